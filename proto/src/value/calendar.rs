@@ -1,6 +1,6 @@
 //! Dates and times between text (ISO 8601) and the counts that travel. Proleptic Gregorian calendar, no leap seconds.
 //!
-//! Named time zones are printed but not read: their rules belong to the member, not to the client.
+//! The name of a time zone is read only behind an offset, as it is printed: this crate has no rules of zones.
 
 use crate::v1::{Duration, LocalDateTime, ZonedDateTime, ZonedTime};
 
@@ -8,6 +8,8 @@ const NANOS_PER_SECOND: u64 = 1_000_000_000;
 const SECONDS_PER_DAY: i64 = 86_400;
 /// Years that text may name; keeps every count far from overflow.
 const MAX_YEAR: i64 = 999_999;
+/// Twice the longest name of a time zone.
+const MAX_ZONE_BYTES: usize = 64;
 
 /// `2024-02-29` to days since 1970-01-01.
 pub(super) fn parse_date(text: &str) -> Option<i64> {
@@ -56,8 +58,14 @@ pub(super) fn parse_local_date_time(text: &str) -> Option<LocalDateTime> {
     })
 }
 
-/// `2024-02-29T13:45:09+02:00` or with `Z`.
+/// `2024-02-29T13:45:09+02:00` or with `Z`; `[Europe/Athens]` may follow.
 pub(super) fn parse_date_time(text: &str) -> Option<ZonedDateTime> {
+    let (text, zone) = match text.strip_suffix(']') {
+        Some(text) => text
+            .split_once('[')
+            .filter(|(_, zone)| (1..=MAX_ZONE_BYTES).contains(&zone.len()))?,
+        None => (text, ""),
+    };
     let time_starts = text.find(['T', ' '])?;
     let (clock, offset_seconds) = split_offset(&text[time_starts..])?;
     let local = parse_local_date_time(&text[..time_starts + clock.len()])?;
@@ -65,7 +73,7 @@ pub(super) fn parse_date_time(text: &str) -> Option<ZonedDateTime> {
         seconds: local.seconds - i64::from(offset_seconds),
         nanoseconds: local.nanoseconds,
         offset_seconds,
-        zone: String::new(),
+        zone: zone.to_owned(),
     })
 }
 
@@ -151,7 +159,7 @@ fn number(text: &str, min_digits: usize, max_digits: usize) -> Option<i64> {
         .flatten()
 }
 
-fn parse_fraction(digits: &str, expected: bool) -> Option<u64> {
+pub(super) fn parse_fraction(digits: &str, expected: bool) -> Option<u64> {
     if !expected {
         return Some(0);
     }
@@ -254,6 +262,7 @@ mod tests {
         for text in [
             "2024-02-29T00:30:00+02:00",
             "1969-12-31T23:59:59Z",
+            "2024-02-29T00:30:00+02:00[Europe/Athens]",
             "-0044-03-15T12:00:00-01:15",
         ] {
             assert_eq!(date_time(&parse_date_time(text).unwrap()), text);

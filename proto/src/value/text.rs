@@ -5,7 +5,7 @@
 use std::fmt;
 use std::str::FromStr;
 
-use super::{calendar, from_json};
+use super::{calendar, duration, from_json, point};
 use crate::v1::Value;
 use crate::v1::value::Kind;
 
@@ -24,6 +24,8 @@ pub enum ValueType {
     Time,
     LocalDateTime,
     DateTime,
+    Duration,
+    Point,
     /// Any JSON: null, booleans, numbers, strings, lists, maps.
     Json,
     /// Elements of one type between separators; the empty text is the empty list.
@@ -39,7 +41,7 @@ pub enum ParseValueError {
     Json { text: String, reason: String },
     #[error(
         "type {name:?} is not known; known are string, int, float, bool, null, bytes, date, localtime, time, \
-         localdatetime, datetime, json, and each with [] for a list"
+         localdatetime, datetime, duration, point, json, and each with [] for a list"
     )]
     Type { name: String },
 }
@@ -67,6 +69,8 @@ impl FromStr for ValueType {
             "time" => ValueType::Time,
             "localdatetime" => ValueType::LocalDateTime,
             "datetime" => ValueType::DateTime,
+            "duration" => ValueType::Duration,
+            "point" => ValueType::Point,
             "json" => ValueType::Json,
             _ => return Err(ParseValueError::Type { name: name.into() }),
         })
@@ -87,6 +91,8 @@ impl fmt::Display for ValueType {
             ValueType::Time => "time",
             ValueType::LocalDateTime => "localdatetime",
             ValueType::DateTime => "datetime",
+            ValueType::Duration => "duration",
+            ValueType::Point => "point",
             ValueType::Json => "json",
             ValueType::List(element) => return write!(f, "{element}[]"),
         })
@@ -125,6 +131,8 @@ impl ValueType {
             ValueType::Time => calendar::parse_time(text).map(Kind::Time),
             ValueType::LocalDateTime => calendar::parse_local_date_time(text).map(Kind::LocalDateTime),
             ValueType::DateTime => calendar::parse_date_time(text).map(Kind::DateTime),
+            ValueType::Duration => duration::parse(text).map(Kind::Duration),
+            ValueType::Point => point::parse(text).map(Kind::Point),
             ValueType::Json | ValueType::List(_) => None,
         };
         kind.map(Value::from).ok_or_else(|| ParseValueError::Value {
@@ -146,6 +154,8 @@ impl ValueType {
             ValueType::Time => "a time with offset such as 13:45:09+02:00",
             ValueType::LocalDateTime => "a date and time such as 2024-02-29T13:45:09",
             ValueType::DateTime => "a date and time with offset such as 2024-02-29T13:45:09Z",
+            ValueType::Duration => "a duration such as P1Y2M3DT4H5M6S",
+            ValueType::Point => "a point such as {x:1, y:2} or {latitude:55.6, longitude:13}",
             ValueType::Json => "JSON",
             ValueType::List(_) => "a list",
         }

@@ -20,6 +20,8 @@ use crate::record::Locator;
 
 /// Rows that wait for earlier ones: with more than this only what lies before them is read.
 const READ_AHEAD_BYTES: usize = 8 << 20;
+/// What is read ahead in later partitions is thrown away at the end of a page, and read again for each next one.
+const READ_AHEAD_ROWS: usize = 512;
 
 /// Where a row stands among the others.
 type Place = Bytes;
@@ -240,7 +242,7 @@ impl Gather {
 
     /// Whether so many rows wait that only what lies before them is read.
     fn is_full(&self) -> bool {
-        self.held_bytes >= READ_AHEAD_BYTES
+        self.held_bytes >= READ_AHEAD_BYTES || self.found.len() >= READ_AHEAD_ROWS
     }
 
     fn ask_fetches(&mut self, remaining: Remaining, first_scan: Option<&Place>) -> Vec<Read> {

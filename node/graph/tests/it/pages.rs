@@ -398,3 +398,35 @@ fn answer_unevenly(read: Read, record: &impl Fn(EntityId) -> Vec<u8>, fast: &mut
     }
     Answer::Pairs { pairs, more }
 }
+
+#[test]
+fn a_page_reads_little_beyond_its_last_row() {
+    let mut graph = Graph::default();
+    let node = Operation::CreateNode {
+        labels: ["A".to_owned()].into(),
+        properties: Properties::new(),
+    };
+    for _ in 0..32 {
+        graph.run(vec![node.clone(); 1_000], LARGE).unwrap();
+    }
+    let query = Query::FindNodes {
+        label: Some("A".to_owned()),
+        filters: Vec::new(),
+        limit: Some(3_000),
+    };
+    let paging = Paging {
+        partitions: 16,
+        ..LARGE
+    };
+    let (mut plan, mut answers, mut records) = (Plan::new(query.clone()).unwrap(), Vec::new(), 0);
+    while let Some(reads) = plan.advance(answers).unwrap().next {
+        records += reads.iter().filter(|read| read.single_key().is_some()).count();
+        answers = graph.store.answer(reads, paging);
+    }
+    assert!(
+        records <= 3_000 + 2 * GETS_PER_STEP,
+        "{records} records were read for 3,000 rows"
+    );
+    let rows = graph.pages(&query, &[], &[(3_000, paging)]).concat();
+    assert!(rows.len() == 32_000 && rows.is_sorted_by(|one, next| one.entity.id() < next.entity.id()));
+}

@@ -59,13 +59,13 @@ impl Latches {
         guards: Vec<Span>,
         within: Duration,
     ) -> Result<Held, LatchError> {
-        let keys: Vec<Key> = keys.cloned().collect();
+        let mut keys: Vec<Key> = keys.cloned().collect();
+        keys.sort_unstable();
         self.wait_until(term, within, |table| {
             // Not even an earlier attempt of the same transaction shares its latches: whichever ended first would
             // take them from the other, whose commit timestamp is still in flight.
-            let free = keys
-                .iter()
-                .all(|key| !table.held.contains_key(key) && !table.is_guarded(txn, key))
+            let free = keys.iter().all(|key| !table.held.contains_key(key))
+                && !table.is_any_guarded(txn, &keys)
                 && !table.foreign_inside(Some(txn), &guards);
             if free {
                 table.held.extend(keys.iter().map(|key| (key.clone(), txn)));
@@ -163,12 +163,13 @@ impl Table {
         self.guarded.clear();
     }
 
-    /// Whether another transaction guards what holds the key.
-    fn is_guarded(&self, txn: TxnId, key: &Key) -> bool {
-        let mut foreign = self.guarded.iter().filter(|(holder, _)| **holder != txn);
-        foreign.any(|(_, spans)| {
-            let mut ranges = spans.iter().flat_map(Span::ranges);
-            ranges.any(|(from, to)| from <= *key && *key < to)
+    /// Whether another transaction guards a range that holds one of these sorted keys.
+    fn is_any_guarded(&self, txn: TxnId, keys: &[Key]) -> bool {
+        let foreign = self.guarded.iter().filter(|(holder, _)| **holder != txn);
+        let mut ranges = foreign.flat_map(|(_, spans)| spans.iter().flat_map(Span::ranges));
+        ranges.any(|(from, to)| {
+            keys.get(keys.partition_point(|key| *key < from))
+                .is_some_and(|key| *key < to)
         })
     }
 

@@ -24,6 +24,10 @@ const MAX_LOOKED_AT: usize = 256;
 const MAX_DROPPED: u32 = 2_048;
 /// Commands of one kind in one round.
 const MAX_COMMANDS: usize = 16;
+/// After a large deletion all partitions collect at once: each pauses so many times as long as its last command took, which leaves
+/// the processors to clients.
+const PAUSE_FACTOR: u32 = 4;
+const MAX_PAUSE: Duration = Duration::from_secs(1);
 /// Timestamps remembered with the time they were taken; one a round covers the longest retention.
 const MAX_SAMPLES: usize = 4_096;
 
@@ -200,8 +204,9 @@ impl Tidier {
                 floor: to,
                 max_versions: MAX_DROPPED,
             };
+            let began = Instant::now();
             match self.leader.propose(&command).await? {
-                Answer::VersionFloor { more: true, .. } => {}
+                Answer::VersionFloor { more: true, .. } => sleep((began.elapsed() * PAUSE_FACTOR).min(MAX_PAUSE)).await,
                 _ => break,
             }
         }

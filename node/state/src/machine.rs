@@ -1,6 +1,6 @@
 //! What the Raft shell needs of a state machine: bytes in, bytes out.
 
-use crate::store::{StoreError, Write};
+use crate::store::{Read, StoreError, Write};
 
 /// Where in the log an entry stands.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -16,6 +16,11 @@ pub struct EntryPosition {
 pub trait StateMachine: Send + Sync + 'static {
     /// Applies one entry and returns the answer for whoever proposed it.
     fn apply(&self, store: &mut dyn Write, at: EntryPosition, command: &[u8]) -> Result<Vec<u8>, StoreError>;
+
+    /// Whether a short command may change thousands of keys of this state, so that it must not be applied on a thread that sends heartbeats.
+    fn is_heavy(&self, _store: &dyn Read, _command: &[u8]) -> bool {
+        false
+    }
 
     /// Begins to check a copy of a state on its way; none where nothing in the state says what it has to be.
     fn check_copy(&self) -> Option<Box<dyn CopyCheck>> {

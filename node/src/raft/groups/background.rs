@@ -18,6 +18,8 @@ use crate::raft::state::{CheckpointPolicy, StateError};
 const SHORTEST_LOOK: Duration = Duration::from_millis(20);
 /// How often it is looked for states to rewrite.
 const REWRITE_LOOK: Duration = Duration::from_secs(1);
+/// A member with more than this in all its memtables is busy.
+const BUSY_DIRTY_BYTES: usize = 8 << 20;
 /// Looks within the age at which a state is due, at least.
 const LOOKS_PER_AGE: u32 = 4;
 
@@ -89,7 +91,19 @@ pub async fn rewrite(registry: Arc<Registry>, room: Arc<dyn DiskRoom>) {
     look.set_missed_tick_behavior(MissedTickBehavior::Delay);
     loop {
         look.tick().await;
-        for replica in registry.all().into_iter().filter(|replica| replica.state.is_wasteful()) {
+        let replicas = registry.all();
+        let is_busy = || {
+            replicas
+                .iter()
+                .map(|replica| replica.state.dirty_bytes())
+                .sum::<usize>()
+                > BUSY_DIRTY_BYTES
+        };
+        let mut was_busy = is_busy();
+        for replica in &replicas {
+            if !replica.state.is_wasteful(was_busy) {
+                continue;
+            }
             let (state, room) = (replica.state.clone(), room.clone());
             let rewrite = tokio::task::spawn_blocking(move || match room.has_to_spare(state.rewritten_bytes()) {
                 true => state.rewrite(),
@@ -112,6 +126,7 @@ pub async fn rewrite(registry: Arc<Registry>, room: Arc<dyn DiskRoom>) {
                     let _ = replica.raft.shutdown().await;
                 }
             }
+            was_busy = is_busy();
         }
     }
 }

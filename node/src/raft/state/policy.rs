@@ -3,8 +3,8 @@
 use std::time::Duration;
 
 /// Of those that are few, all replicas of a member together may have so many times what one has written at once.
-const FEW_OF_A_MEMBER: usize = 4;
-const AGES_OF_FEW: u32 = 6;
+const FEW_OF_A_MEMBER: usize = 8;
+const AGES_OF_FEW: u32 = 12;
 
 /// When a state file is made durable.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -46,10 +46,10 @@ mod tests {
             policy.patience(bytes, rest)
         };
         let patience = |bytes, replicas| patience_at(Duration::ZERO, bytes, replicas);
-        let of_16 = [0, 199, 200, 799, 800].map(|bytes| patience(bytes, 16));
-        assert_eq!(of_16, [6 * age, 6 * age, age, age, Duration::ZERO]);
-        assert_eq!([patience(799, 1), patience(800, 1)], [6 * age, Duration::ZERO]);
-        assert_eq!([patience(11, 256), patience(12, 256)], [6 * age, age]);
+        let of_16 = [0, 399, 400, 799, 800].map(|bytes| patience(bytes, 16));
+        assert_eq!(of_16, [12 * age, 12 * age, age, age, Duration::ZERO]);
+        assert_eq!([patience(799, 1), patience(800, 1)], [12 * age, Duration::ZERO]);
+        assert_eq!([patience(24, 256), patience(25, 256)], [12 * age, age]);
         assert_eq!(patience_at(age / 2, 0, 16), age, "nothing comes any more");
     }
 }

@@ -167,6 +167,15 @@ impl ReplicaState {
         }
     }
 
+    /// Whether applying these entries may take long although they are short.
+    pub fn are_heavy(&self, entries: &[Entry]) -> bool {
+        let Some(layers) = lock(&self.current).layers.clone() else {
+            return false;
+        };
+        let is_heavy = |entry: &Entry| matches!(&entry.payload, Payload::Normal(command) if self.machine.is_heavy(&layers, &command.bytes));
+        entries.iter().any(is_heavy)
+    }
+
     /// Applies entries in one step; readable when it returns.
     pub fn apply(&self, entries: &[Entry]) -> Result<Vec<Answer>, StateError> {
         self.running(|| self.try_apply(entries))

@@ -73,20 +73,23 @@ impl Drop for Copy {
 }
 
 impl ReplicaState {
-    /// Whether so much of the file is empty that it should be rewritten: while it is written to, more than two thirds; at rest,
-    /// more than a seventh. Not before half of what it holds was written, a quarter at rest, or an eighth of it deleted, since the
-    /// last time: rewrites must not cost many times what led to them.
-    pub fn is_wasteful(&self) -> bool {
+    /// Whether so much of the file is empty that it should be rewritten: more than two thirds; at rest, or after an eighth of it was
+    /// deleted, more than a seventh. Not before half of what it holds was written, a quarter at rest, or that eighth deleted, since
+    /// the last time: rewrites must not cost many times what led to them.
+    ///
+    /// The seventh waits while the member is busy: a load comes back to each replica, and would share its processors with rewrites.
+    pub fn is_wasteful(&self, is_member_busy: bool) -> bool {
         let content = match &lock(&self.current).layers {
             Some(layers) => layers.file().content_bytes(),
             None => return false,
         };
-        let (bound, worn) = match self.rest() >= REST {
+        let peak = self.peak_content_bytes.load(Ordering::Relaxed);
+        let has_shrunk = content < peak - peak / 8;
+        let (bound, worn) = match !is_member_busy && (has_shrunk || self.rest() >= REST) {
             true => (content + content / 6, content / 4),
             false => (content * 3, content / 2),
         };
-        let peak = self.peak_content_bytes.load(Ordering::Relaxed);
-        let is_worn = self.written_bytes.load(Ordering::Relaxed) >= worn || content < peak - peak / 8;
+        let is_worn = has_shrunk || self.written_bytes.load(Ordering::Relaxed) >= worn;
         is_worn && self.file_bytes() > bound + LEAST_WASTE_BYTES
     }
 

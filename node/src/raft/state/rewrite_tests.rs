@@ -127,9 +127,9 @@ async fn a_file_that_is_mostly_empty_is_rewritten_and_is_full_then() {
     let world = World::new().await;
     let before = content(&world.state.view().unwrap());
     let bytes = world.state.file_bytes();
-    assert!(world.state.is_wasteful());
+    assert!(world.state.is_wasteful(false));
     assert!(world.state.rewrite().unwrap());
-    assert!(!world.state.is_wasteful());
+    assert!(!world.state.is_wasteful(false));
     assert!(
         world.state.file_bytes() * 4 < bytes,
         "{} of {bytes}",
@@ -137,6 +137,15 @@ async fn a_file_that_is_mostly_empty_is_rewritten_and_is_full_then() {
     );
     assert_eq!(content(&world.state.view().unwrap()), before);
     assert_eq!(files(&world.folder()), ["2.redb", "CURRENT"]);
+}
+
+#[tokio::test]
+async fn the_space_of_a_fifth_comes_back_without_a_rest_but_not_while_the_member_is_busy() {
+    let mut world = World::new().await;
+    world.write(0..20_000);
+    assert!(world.state.rewrite().unwrap());
+    world.write(0..4_000);
+    assert!(world.state.is_wasteful(false) && !world.state.is_wasteful(true));
 }
 
 #[tokio::test]

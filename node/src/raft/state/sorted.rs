@@ -1,7 +1,6 @@
 //! Writes sorted changes into a table of keys. New keys that follow one another go in together, behind which pages are full:
 //! rows of a slot come with ascending ids, and a B-tree that takes them one by one leaves each page half empty behind them.
 
-use std::iter::Peekable;
 use std::ops::Bound;
 
 use redb::ReadableTable;
@@ -11,6 +10,8 @@ use super::memtable::Changed;
 
 /// What a pair takes in a page beside its bytes.
 const PAIR_BYTES: u64 = 8;
+/// A cursor builds its page anew, where an insert changes it in place: that pays from about so many keys on.
+const SHORTEST_RUN: usize = 8;
 
 /// What the pairs of a table take, without the room around them.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
@@ -36,51 +37,52 @@ pub fn write_sorted<'a>(
     content: &mut Content,
     changes: &mut dyn Iterator<Item = Changed<'a>>,
 ) -> Result<(), redb::Error> {
-    let mut changes = changes.peekable();
-    while let Some((key, change)) = changes.next() {
-        match change {
-            None => {
-                if let Some(before) = keys.remove(key)? {
-                    content.remove(key, before.value());
-                }
-            }
-            Some(value) => write_from(keys, content, key, value, &mut changes)?,
+    let changes: Vec<Changed> = changes.collect();
+    let mut rest = changes.as_slice();
+    while !rest.is_empty() {
+        let run = new_run(keys, rest)?;
+        let (taken, behind) = rest.split_at(run.max(SHORTEST_RUN).min(rest.len()));
+        match run == taken.len() {
+            true => write_run(keys, content, taken)?,
+            false => write_each(keys, content, taken)?,
         }
+        rest = behind;
     }
     Ok(())
 }
 
-/// Writes one value and, where its key is new, those of the new keys before the next one that is there.
-fn write_from<'a>(
-    keys: &mut KeyTable,
-    content: &mut Content,
-    key: &[u8],
-    value: &[u8],
-    changes: &mut Peekable<&mut dyn Iterator<Item = Changed<'a>>>,
-) -> Result<(), redb::Error> {
-    let next = match keys.range(key..)?.next() {
-        Some(item) => Some(item?.0.value().to_vec()),
-        None => None,
+/// How many of the first changes lie before the next key of the table.
+fn new_run(keys: &KeyTable, changes: &[Changed]) -> Result<usize, redb::Error> {
+    let Some((next, _)) = keys.range(changes[0].0..)?.next().transpose()? else {
+        return Ok(changes.len());
     };
-    if next.as_deref() == Some(key) {
-        if let Some(before) = keys.insert(key, value)? {
-            content.remove(key, before.value());
-        }
+    Ok(changes.iter().take_while(|(key, _)| *key < next.value()).count())
+}
+
+fn write_run(keys: &mut KeyTable, content: &mut Content, run: &[Changed]) -> Result<(), redb::Error> {
+    let mut gap = keys.lower_bound_mut(Bound::Included(run[0].0))?;
+    // What is deleted and not there was never written.
+    for (key, value) in run.iter().filter_map(|(key, change)| Some((*key, (*change)?))) {
+        gap.insert_before(key, value)?;
         content.add(key, value);
-        return Ok(());
-    }
-    let mut gap = keys.lower_bound_mut(Bound::Included(key))?;
-    gap.insert_before(key, value)?;
-    content.add(key, value);
-    let is_new = |key: &[u8]| next.as_deref().is_none_or(|next| key < next);
-    while let Some((key, change)) = changes.next_if(|(key, _)| is_new(key)) {
-        // What is deleted and not there was never written.
-        if let Some(value) = change {
-            gap.insert_before(key, value)?;
-            content.add(key, value);
-        }
     }
     Ok(gap.close()?)
+}
+
+fn write_each(keys: &mut KeyTable, content: &mut Content, changes: &[Changed]) -> Result<(), redb::Error> {
+    for &(key, change) in changes {
+        let before = match change {
+            Some(value) => {
+                content.add(key, value);
+                keys.insert(key, value)?
+            }
+            None => keys.remove(key)?,
+        };
+        if let Some(before) = before {
+            content.remove(key, before.value());
+        }
+    }
+    Ok(())
 }
 
 #[cfg(test)]

@@ -55,7 +55,7 @@ impl ReplicaStore {
             responders,
             bytes,
         } = batch;
-        let is_small = bytes <= SMALL_BYTES && !self.state.is_overdue();
+        let is_small = bytes <= SMALL_BYTES && !self.state.is_overdue() && !self.state.are_heavy(&entries);
         // Others go first where nobody waits for it; but who is behind must not fall back further.
         let may_wait = responders.iter().all(Option::is_none) && self.applied_at.elapsed() > AT_ONCE;
         let answers = match is_small {

@@ -9,7 +9,7 @@ use super::one_phase::commit_one_phase;
 use super::prepare::prepare;
 use super::records::forget;
 use crate::machine::{CopyCheck, EntryPosition, StateMachine};
-use crate::store::{StoreError, Write};
+use crate::store::{Read, StoreError, Write};
 
 /// The state machine of a partition. It holds nothing: all state is in the store.
 #[derive(Clone, Copy, Debug, Default)]
@@ -56,6 +56,18 @@ impl StateMachine for PartitionMachine {
         let command = Command::decode(command).map_err(StoreError::new)?;
         let answer = self.apply_command(store, at, command)?;
         Ok(answer.encode())
+    }
+
+    fn is_heavy(&self, store: &dyn Read, command: &[u8]) -> bool {
+        /// A longer command lists its keys, so its length tells its cost; it is not decoded twice.
+        const SHORT_BYTES: usize = 64;
+        match (command.len() <= SHORT_BYTES).then(|| Command::decode(command)) {
+            Some(Ok(Command::ResolveIntents { txn, .. })) => intents::are_many(store, txn),
+            decoded => matches!(
+                decoded,
+                Some(Ok(Command::RecordFloor { .. } | Command::VersionFloor { .. }))
+            ),
+        }
     }
 
     fn check_copy(&self) -> Option<Box<dyn CopyCheck>> {

@@ -9,7 +9,7 @@ use bytes::Bytes;
 use super::command::Key;
 use super::intents::intent_of;
 use super::keys;
-use super::versions::drop_temporary;
+use super::versions::{Version, drop_temporary};
 use crate::ids::Timestamp;
 use crate::store::{Read, StoreError, Write};
 
@@ -25,7 +25,7 @@ pub(super) fn collect(store: &mut dyn Write, limit: Timestamp, budget: u32) -> R
             continue;
         }
         anything_done = true;
-        let hidden = older_versions(store, &key, commit_ts, budget + 1)?;
+        let (version, hidden) = version_and_older(store, &key, commit_ts, budget + 1)?;
         for place in hidden.iter().take(budget) {
             store.delete(place)?;
         }
@@ -34,7 +34,9 @@ pub(super) fn collect(store: &mut dyn Write, limit: Timestamp, budget: u32) -> R
         }
         budget -= hidden.len();
         // Last, so that what it hides never comes back.
-        drop_temporary(store, &key, commit_ts)?;
+        if let Some(version) = version.filter(Version::is_temporary) {
+            drop_temporary(store, &key, &version)?;
+        }
         store.delete(&keys::garbage(commit_ts, &key))?;
     }
     // Where intents hold all of the front, the next command would find the same.
@@ -66,8 +68,18 @@ fn front(store: &dyn Read, limit: Timestamp, count: usize) -> Result<(Vec<(Times
     Ok((entries, false))
 }
 
-/// Places of versions below a version, newest first: at a snapshot at or above it they cannot be seen.
-fn older_versions(store: &dyn Read, key: &[u8], than: Timestamp, count: usize) -> Result<Vec<Bytes>, StoreError> {
-    let (from, to) = keys::versions_at(key, Timestamp(than.0.saturating_sub(1)));
-    store.scan(&from, &to)?.take(count).map(|pair| Ok(pair?.0)).collect()
+/// The version of a timestamp, and the places of those below it, newest first: at a snapshot at or above it they cannot be seen.
+fn version_and_older(
+    store: &dyn Read,
+    key: &[u8],
+    commit_ts: Timestamp,
+    count: usize,
+) -> Result<(Option<Version>, Vec<Bytes>), StoreError> {
+    let (from, to) = keys::versions_at(key, commit_ts);
+    let own = keys::version(key, commit_ts);
+    let mut pairs = store.scan(&from, &to)?.peekable();
+    let first = pairs.next_if(|pair| pair.as_ref().is_ok_and(|(place, _)| *place == own));
+    let version = first.map(|pair| Version::of_bytes(commit_ts, &pair?.1)).transpose()?;
+    let older: Result<_, StoreError> = pairs.take(count).map(|pair| Ok(pair?.0)).collect();
+    Ok((version, older?))
 }

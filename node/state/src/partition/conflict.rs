@@ -11,7 +11,7 @@ use super::intents::{self, Intent};
 use super::keys;
 use super::merged::Versions;
 use super::span::Span;
-use super::versions::{Stored, Version, newest, stored_at, version_at};
+use super::versions::{Stored, Version, newest, newest_uncached, version_at};
 use crate::ids::Timestamp;
 use crate::store::{Extract, Read, StoreError};
 
@@ -145,7 +145,7 @@ fn newest_and_foreign(
         };
         return Ok((Some(newest), None));
     }
-    let stored = stored_at(store, key, Timestamp(u64::MAX))?;
+    let stored = newest_uncached(store, key)?;
     let intent = intents::intent_of(store, key)?;
     if let Some(Stored {
         commit_ts,

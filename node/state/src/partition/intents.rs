@@ -149,6 +149,13 @@ fn keys_of(store: &dyn Read, txn: TxnId) -> Result<Vec<Key>, StoreError> {
     Ok(keys.into_iter().map(ByteBuf::into_vec).collect())
 }
 
+/// Whether a transaction has hundreds of intents here.
+pub(super) fn are_many(store: &dyn Read, txn: TxnId) -> bool {
+    const MANY_KEY_BYTES: usize = 8 << 10;
+    let keys = store.get(&keys::intents_of_txn(txn));
+    keys.is_ok_and(|keys| keys.is_some_and(|keys| keys.len() > MANY_KEY_BYTES))
+}
+
 /// Turns a transaction's intents here into versions, or drops them; returns the keys. No intent, nothing to do.
 pub(super) fn resolve(store: &mut dyn Write, txn: TxnId, decided: Decided) -> Result<Vec<Key>, StoreError> {
     let keys_of_txn = keys_of(store, txn)?;

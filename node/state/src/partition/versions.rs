@@ -170,6 +170,16 @@ fn find_at(
     Ok(Some((keys::timestamp_behind(&place, start)?, bytes)))
 }
 
+/// The newest version of a key, read so that the store caches nothing: a load asks this once of millions of nodes, and would evict
+/// what readers use.
+pub(super) fn newest_uncached(store: &dyn Read, key: &[u8]) -> Result<Option<Stored>, StoreError> {
+    let (start, end) = keys::versions_of(key);
+    let first = store.scan(&start, &end)?.next().transpose()?;
+    first
+        .map(|(place, bytes)| Stored::of_bytes(keys::timestamp_behind(&place, &start)?, &bytes))
+        .transpose()
+}
+
 pub(super) fn newest(store: &dyn Read, key: &[u8]) -> Result<Option<Version>, StoreError> {
     version_at(store, key, Timestamp(u64::MAX))
 }
@@ -210,20 +220,15 @@ pub(super) fn write_versions(
     digest.save(store)
 }
 
-/// Drops a version that collection takes away by itself, if it is the one of this timestamp.
-pub(super) fn drop_temporary(store: &mut dyn Write, key: &[u8], commit_ts: Timestamp) -> Result<(), StoreError> {
-    let Some(version) = version_at(store, key, commit_ts)? else {
-        return Ok(());
-    };
-    if version.commit_ts != commit_ts || !version.is_temporary() {
-        return Ok(());
-    }
-    if newest(store, key)?.as_ref() == Some(&version) {
+/// Drops a version that collection takes away by itself.
+pub(super) fn drop_temporary(store: &mut dyn Write, key: &[u8], version: &Version) -> Result<(), StoreError> {
+    // A deletion is not in the digest.
+    if version.exists() && newest(store, key)?.as_ref() == Some(version) {
         let mut digest = StateDigest::load(store)?;
-        digest.remove(key, &version);
+        digest.remove(key, version);
         digest.save(store)?;
     }
-    store.delete(&keys::version(key, commit_ts))
+    store.delete(&keys::version(key, version.commit_ts))
 }
 
 fn write_one(

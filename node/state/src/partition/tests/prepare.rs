@@ -153,3 +153,21 @@ fn a_prepare_that_comes_after_all_that_it_created_is_refused() {
     assert_eq!(partition.prepare(command), too_old);
     assert!(!partition.has_intent("a") && !partition.has_intent("b"));
 }
+
+#[test]
+fn resolving_many_intents_is_heavy_although_its_command_is_short() {
+    let mut partition = Partition::default();
+    let many = (0..2_000).map(|number| put(&format!("key {number}")));
+    partition.prepare(prepare(head(1, 4, ELSEWHERE), many));
+    partition.prepare(prepare(head(2, 4, ELSEWHERE), [put("k")]));
+    let is_heavy = |command: Command| PartitionMachine.is_heavy(&partition.store, &command.encode());
+    let resolve = |counter| Command::ResolveIntents {
+        txn: txn(counter),
+        decided: Decided::Committed(ts(u64::MAX)),
+    };
+    assert!(is_heavy(resolve(1)) && !is_heavy(resolve(2)));
+    assert!(is_heavy(Command::VersionFloor {
+        floor: ts(9),
+        max_versions: 2_048
+    }));
+}

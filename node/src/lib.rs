@@ -22,6 +22,7 @@ pub mod run;
 pub mod scheduling;
 pub mod server;
 pub mod space;
+mod text_file;
 pub mod to_the_end;
 pub mod transaction;
 

@@ -18,6 +18,7 @@ use super::id;
 use super::node::{changes, not_found};
 use super::output::Output;
 use super::property::{PROPERTY_HELP, PropertyArg, properties};
+use super::sample::Among;
 use super::search::{Show, Unordered, search};
 use super::{CliError, ClientArgs};
 
@@ -155,10 +156,13 @@ pub(super) async fn run(
         .into(),
         EdgeCommand::History(args) => {
             let history = cluster.get_edge_history(args.id, args.limit).await?;
-            return history::print(history, output);
+            return history::print("edge", args.id, history, output);
         }
         EdgeCommand::Get(args) => return get(&cluster, args.ids, output).await,
-        EdgeCommand::List(args) => {
+        EdgeCommand::List(mut args) => {
+            Among::Edges(args.types.first())
+                .type_bounds(&cluster, &mut args.conditions)
+                .await?;
             let show = args.show.clone();
             return search(&cluster, args.query()?, show, output, row_record).await;
         }

@@ -48,7 +48,8 @@ impl CliError {
 
     fn exit_code(&self) -> u8 {
         match self {
-            CliError::Cluster(error) | CliError::Load(LoadError::Send { source: error, .. }) => exit_code_of(error),
+            CliError::Cluster(error)
+            | CliError::Load(LoadError::Send { source: error, .. } | LoadError::Cluster(error)) => exit_code_of(error),
             CliError::Usage(_)
             | CliError::Load(LoadError::Open { .. } | LoadError::Layout { .. } | LoadError::Mapping { .. }) => USAGE,
             CliError::NotFound { .. }
@@ -61,12 +62,17 @@ impl CliError {
 
     fn advice(&self) -> Option<&'static str> {
         match self {
-            CliError::Cluster(error) | CliError::Load(LoadError::Send { source: error, .. }) => advice_for(error),
+            // The load has said how to go on.
+            CliError::Load(LoadError::Send {
+                source: ClusterError::UnknownOutcome(_),
+                ..
+            }) => None,
+            CliError::Cluster(error)
+            | CliError::Load(LoadError::Send { source: error, .. } | LoadError::Cluster(error)) => advice_for(error),
             CliError::Load(LoadError::InDoubt { .. }) => Some(
                 "look for one of each in the graph; delete those that are there, then go on with --resend-in-doubt: \
                  all of them are created again",
             ),
-            CliError::Load(LoadError::Interrupted) => Some("run the same command again to go on"),
             CliError::Usage(_)
             | CliError::NotFound { .. }
             | CliError::Refused(_)

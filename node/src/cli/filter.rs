@@ -13,7 +13,7 @@ use super::property::LIST_SEPARATOR;
 pub(super) const FILTER_HELP: &str = "Condition on a property, repeatable, all must hold: KEY=VALUE, KEY!=VALUE, KEY<VALUE, KEY<=VALUE, KEY>VALUE, KEY>=VALUE, \
      'KEY in A;B', KEY^=PREFIX, KEY (it exists), !KEY (it is missing). KEY:TYPE names the type of the value, as with \
      --property; without it, what reads as a number, a boolean, a date or a time is equal to that and to the same text, and < and > \
-     compare it as a number or a text: for dates write born:date<1900-01-01. Quote it for the shell";
+     compare it as a number, as a date or time where the property holds such, else as a text. Quote it for the shell";
 
 /// The part of a long help that says how an order is written.
 pub(super) const ORDER_HELP: &str =
@@ -23,6 +23,8 @@ pub(super) const ORDER_HELP: &str =
 #[derive(Clone, Debug, PartialEq)]
 pub(super) struct FilterArg {
     filters: Vec<PropertyFilter>,
+    /// The condition names the type of its value.
+    is_typed: bool,
 }
 
 #[derive(Debug, thiserror::Error)]
@@ -56,14 +58,30 @@ impl FromStr for FilterArg {
     type Err = ParseFilterError;
 
     fn from_str(text: &str) -> Result<Self, Self::Err> {
-        let filters = match divided(text)? {
+        let divided = divided(text)?;
+        let is_typed = divided.is_some_and(|(key, ..)| key.contains(':'));
+        let filters = match divided {
             Some((key, operator, value)) => compared(key, operator, value)?,
             None => match text.trim().strip_prefix('!') {
                 Some(key) => vec![presence(key, false)?],
                 None => vec![presence(text.trim(), true)?],
             },
         };
-        Ok(FilterArg { filters })
+        Ok(FilterArg { filters, is_typed })
+    }
+}
+
+impl FilterArg {
+    /// Key and bound of a comparison with a text that reads as a date or a time.
+    pub(super) fn untyped_moment(&mut self) -> Option<(&str, &mut Value)> {
+        let filter = self.filters.first_mut().filter(|_| !self.is_typed)?;
+        let (Test::Less(bound) | Test::LessOrEqual(bound) | Test::Greater(bound) | Test::GreaterOrEqual(bound)) =
+            filter.test.as_mut()?
+        else {
+            return None;
+        };
+        moments(bound.as_str()?).next()?;
+        Some((&filter.key, bound))
     }
 }
 
@@ -191,7 +209,7 @@ fn literal(text: &str) -> Option<Value> {
     integer.or_else(float).or_else(boolean)
 }
 
-/// The date or time that a text reads as, as it is printed.
+/// The date, time, duration or point that a text reads as, as it is printed.
 fn moments(text: &str) -> impl Iterator<Item = Value> {
     let types = [
         ValueType::Date,
@@ -199,6 +217,8 @@ fn moments(text: &str) -> impl Iterator<Item = Value> {
         ValueType::Time,
         ValueType::LocalDateTime,
         ValueType::DateTime,
+        ValueType::Duration,
+        ValueType::Point,
     ];
     types
         .into_iter()

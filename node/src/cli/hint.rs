@@ -5,17 +5,20 @@ use std::collections::BTreeSet;
 use kotoba_proto::KotobaCluster;
 use kotoba_proto::cluster::Search;
 use kotoba_proto::v1::property_filter::Test;
+use kotoba_proto::v1::value::Kind;
 use kotoba_proto::v1::{GetNodes, PropertyFilter, Query, Value, query, row};
 use kotoba_proto::value::ValueType;
 
 use super::CliError;
 use super::node::not_found;
+use super::sample::Among;
 
 /// Fails where the search begins at nodes that are not there; else says what the words of the search may have meant.
 pub(super) async fn on_nothing(cluster: &KotobaCluster, search: &Search) -> Result<(), CliError> {
     let begins_at = match &search.query.kind {
         Some(query::Kind::EdgesOf(edges)) => vec![edges.node],
         Some(query::Kind::Traverse(walk)) => walk.start.clone(),
+        Some(query::Kind::ShortestPath(path)) => vec![path.from, path.to],
         _ => Vec::new(),
     };
     if !begins_at.is_empty() {
@@ -30,6 +33,26 @@ pub(super) async fn on_nothing(cluster: &KotobaCluster, search: &Search) -> Resu
     of_query(&search.query)
         .iter()
         .for_each(|hint| eprintln!("kotoba: {hint}"));
+    on_lists(cluster, &search.query).await
+}
+
+/// Says where a single value was compared with a property that holds lists.
+async fn on_lists(cluster: &KotobaCluster, query: &Query) -> Result<(), CliError> {
+    let (among, filters) = match &query.kind {
+        Some(query::Kind::FindNodes(search)) => (Among::Nodes(Some(&search.label)), &search.filters),
+        Some(query::Kind::FindEdges(search)) => (Among::Edges(Some(&search.r#type)), &search.filters),
+        _ => return Ok(()),
+    };
+    let is_list = |kind: &Kind| matches!(kind, Kind::List(_));
+    for PropertyFilter { key, test } in filters {
+        let is_single = match test {
+            Some(Test::Equal(value)) => !value.kind.as_ref().is_some_and(is_list),
+            test => matches!(test, Some(Test::In(_))),
+        };
+        if is_single && among.values(cluster, key, Vec::new()).await?.iter().any(is_list) {
+            eprintln!("kotoba: {key} holds lists, and a condition compares a whole list: '{key}:string[]=A;B'");
+        }
+    }
     Ok(())
 }
 
@@ -53,7 +76,8 @@ fn of_query(query: &Query) -> Vec<String> {
         Some(query::Kind::FindNodes(search)) => (&search.filters, &[]),
         Some(query::Kind::FindEdges(search)) => (&search.filters, std::slice::from_ref(&search.r#type)),
         Some(query::Kind::EdgesOf(search)) => (&search.filters, &search.types),
-        Some(query::Kind::Traverse(walk)) => (&[], &walk.types),
+        Some(query::Kind::Traverse(walk)) => (&walk.node_filters, &walk.types),
+        Some(query::Kind::ShortestPath(path)) => (&[], &path.types),
         _ => (&[], &[]),
     };
     let of_types = types.iter().filter(|name| name.contains(','));
@@ -80,6 +104,9 @@ fn of_filter(filter: &PropertyFilter) -> Option<String> {
                 "{value} is compared as a text; where {key} is a {read_as}, write {key}:{read_as} before the sign"
             ))
         }
+        Test::Exists(true) if key.contains('~') => Some(format!(
+            "a property named {key:?} was looked for; there is no ~, and the beginning of a text is KEY^=PREFIX"
+        )),
         Test::NotEqual(_) | Test::Exists(_) | Test::StartsWith(_) => None,
     }
 }
@@ -130,6 +157,7 @@ mod tests {
             ("name==Ann", "name=Ann"),
             ("name=\"Ann\"", "with its quotes"),
             ("name=Ann and age=30", "--where of its own"),
+            ("name~An", "^="),
             ("ok=TRUE", "ok=true"),
             ("born>=2020-06-01", "born:date"),
         ] {

@@ -20,7 +20,15 @@ pub struct HistoryArgs {
     pub(super) limit: u32,
 }
 
-pub(super) fn print(history: GetHistoryResponse, output: &mut Output<impl Write>) -> Result<(), CliError> {
+pub(super) fn print(
+    kind: &str,
+    id: u64,
+    history: GetHistoryResponse,
+    output: &mut Output<impl Write>,
+) -> Result<(), CliError> {
+    if history.versions.is_empty() {
+        return super::node::not_found(kind, [id].into());
+    }
     let oldest = history.versions.last().map(|version| version.timestamp);
     let records = history.versions.into_iter().map(version_record);
     output.records(records.collect::<Result<Vec<_>, _>>()?)?;

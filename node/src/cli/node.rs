@@ -14,6 +14,7 @@ use super::history::{self, HistoryArgs};
 use super::id;
 use super::output::Output;
 use super::property::{PROPERTY_HELP, PropertyArg, properties};
+use super::sample::Among;
 use super::search::{Show, Unordered, search};
 use super::{CliError, ClientArgs, delete};
 
@@ -103,7 +104,8 @@ pub struct DeleteArgs {
     #[arg(value_parser = id::parse, required_unless_present_any = ["label", "conditions"])]
     id: Option<u64>,
     /// All nodes with this label
-    #[arg(short, long, conflicts_with = "id")]
+    // An empty one, as a variable that is not set gives it, would mean all nodes.
+    #[arg(short, long, conflicts_with = "id", value_parser = clap::builder::NonEmptyStringValueParser::new())]
     label: Option<String>,
     #[arg(short = 'w', long = "where", value_name = "CONDITION", help = FILTER_HELP, conflicts_with = "id")]
     conditions: Vec<FilterArg>,
@@ -137,7 +139,7 @@ pub(super) async fn run(
         NodeCommand::Delete(args) => return delete(&cluster, args, output).await,
         NodeCommand::History(args) => {
             let history = cluster.get_node_history(args.id, args.limit).await?;
-            return history::print(history, output);
+            return history::print("node", args.id, history, output);
         }
         NodeCommand::Get(args) => return get(&cluster, args.ids, output).await,
         NodeCommand::Find(args) => return find(&cluster, args, output).await,
@@ -190,11 +192,18 @@ pub(super) fn changes(set: Vec<PropertyArg>, remove: Vec<String>) -> Result<koto
     Ok(changes)
 }
 
-async fn delete(cluster: &KotobaCluster, args: DeleteArgs, output: &mut Output<impl Write>) -> Result<(), CliError> {
+async fn delete(
+    cluster: &KotobaCluster,
+    mut args: DeleteArgs,
+    output: &mut Output<impl Write>,
+) -> Result<(), CliError> {
     let Some(id) = args.id else {
         if !args.expected.bytes().is_empty() {
             return Err(CliError::Usage("--if-cid is for one node, named by its id".into()));
         }
+        Among::Nodes(args.label.as_ref())
+            .type_bounds(cluster, &mut args.conditions)
+            .await?;
         let search = FindNodes {
             label: args.label.unwrap_or_default(),
             filters: filters(args.conditions),
@@ -207,7 +216,7 @@ async fn delete(cluster: &KotobaCluster, args: DeleteArgs, output: &mut Output<i
         detach: args.detach,
         expected_cid: args.expected.bytes(),
     };
-    let outcome = delete::node(cluster, node).await?;
+    let outcome = delete::node(cluster, node, output.format).await?;
     Ok(output.record(outcome_record(outcome))?)
 }
 
@@ -239,7 +248,10 @@ fn node_of(row: Row) -> Option<kotoba_proto::v1::Node> {
     }
 }
 
-async fn find(cluster: &KotobaCluster, args: FindArgs, output: &mut Output<impl Write>) -> Result<(), CliError> {
+async fn find(cluster: &KotobaCluster, mut args: FindArgs, output: &mut Output<impl Write>) -> Result<(), CliError> {
+    Among::Nodes(args.label.as_ref())
+        .type_bounds(cluster, &mut args.conditions)
+        .await?;
     let query = FindNodes {
         label: args.label.unwrap_or_default(),
         r#where: vec![],

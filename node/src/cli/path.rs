@@ -46,8 +46,10 @@ pub(super) async fn run(args: PathArgs, client: &ClientArgs, output: &mut Output
         id::short(args.from),
         id::short(args.to)
     );
-    let rows = cluster.fetch_rows(args.query()).await?;
+    let query = args.query();
+    let rows = cluster.fetch_rows(query.clone()).await?;
     if rows.is_empty() {
+        super::hint::on_nothing(&cluster, &query.into()).await?;
         return Err(CliError::NotFound { what });
     }
     let records: Vec<Record> = rows.into_iter().map(step_record).collect::<Result<_, _>>()?;

@@ -12,7 +12,7 @@ pub(super) const LIST_SEPARATOR: char = ';';
 
 /// The part of a long help that says how properties are written.
 pub(super) const PROPERTY_HELP: &str = "KEY=VALUE or KEY:TYPE=VALUE, repeatable. Types: string (default), int, float, bool, null, bytes (hex), \
-     date, localtime, time, localdatetime, datetime, json; with [] a list, its elements divided by ';' (quote it for the shell)";
+     date, localtime, time, localdatetime, datetime, duration, point, json; with [] a list, its elements divided by ';' (quote it for the shell)";
 
 /// One `KEY[:TYPE]=VALUE`.
 #[derive(Clone, Debug, PartialEq)]

@@ -14,7 +14,7 @@ use super::{CliError, hint};
 /// Rows a person can take in; more are one flag away.
 const DEFAULT_LIMIT: u64 = 100;
 /// Rows of one page under --all: enough that pages cost nothing, few enough that one takes moments.
-const PAGE_ROWS: u64 = 10_000;
+pub(super) const PAGE_ROWS: u64 = 10_000;
 
 /// How much of an answer a search prints.
 #[derive(Clone, Debug, Args)]
@@ -83,7 +83,10 @@ pub(super) async fn search<W: Write>(
 ) -> Result<(), CliError> {
     let search = show.search(query.into());
     if show.count {
-        let count = cluster.count(search).await?;
+        let count = cluster.count(search.clone()).await?;
+        if count == 0 {
+            hint::on_nothing(cluster, &search).await?;
+        }
         let json = serde_json::json!({ "count": count });
         return Ok(output.either(&json, &format!("{count}\n"))?);
     }

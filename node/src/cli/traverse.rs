@@ -10,6 +10,7 @@ use super::entity::row_record;
 use super::filter::{FILTER_HELP, FilterArg, filters};
 use super::id;
 use super::output::{Output, Record};
+use super::sample::Among;
 use super::search::{Show, Unordered, search};
 use super::{CliError, ClientArgs};
 
@@ -59,12 +60,18 @@ pub struct TraverseArgs {
 }
 
 pub(super) async fn run(
-    args: TraverseArgs,
+    mut args: TraverseArgs,
     client: &ClientArgs,
     output: &mut Output<impl Write>,
 ) -> Result<(), CliError> {
     let cluster = client.connect()?;
     let show = args.show.clone();
+    Among::Nodes(args.labels.first())
+        .type_bounds(&cluster, &mut args.conditions)
+        .await?;
+    Among::Edges(args.types.first())
+        .type_bounds(&cluster, &mut args.edge_where)
+        .await?;
     search(&cluster, args.query()?, show, output, depth_record).await
 }
 

@@ -72,6 +72,12 @@ impl Settings {
             .queries
             .lease_reads
             .unwrap_or(raft::Settings::default().lease_reads);
+        if self.data_dir.as_ref().is_some_and(|path| path.as_os_str().is_empty()) {
+            return Err(Impossible::new(
+                "data_dir",
+                "is empty: name a folder, \".\" for the current one",
+            ));
+        }
         Ok(Config {
             data_dir: self.data_dir.unwrap_or_else(|| PathBuf::from("kotoba-data")),
             peer_listen,

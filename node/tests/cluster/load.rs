@@ -4,7 +4,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::path::Path;
 use std::process::Child;
 
-use kotoba_proto::v1::{Edge, FindNodes, Node, Value};
+use kotoba_proto::v1::{CreateNode, Edge, FindNodes, Node, Value};
 
 use crate::cluster::Cluster;
 use crate::command::{ended, kill, kotoba, stderr};
@@ -169,14 +169,88 @@ fn a_load_that_is_killed_again_and_again_makes_the_graph_of_one_that_is_not() {
     });
 }
 
+/// Cuts off the last record of the progress where it is the answer to a batch, which then is created and not known to be.
+fn lose_last_answer(folder: &Path) -> bool {
+    /// Length and checksum stand before a record; its first byte is its kind.
+    const HEAD: usize = 12;
+    const CREATED: u8 = 2;
+    let progress = std::fs::read(folder.join(PROGRESS)).unwrap();
+    let (mut last, mut next) = (0, "KTB-LOAD2".len());
+    while let Some(length) = progress[next..].first_chunk() {
+        (last, next) = (next, next + HEAD + u32::from_le_bytes(*length) as usize);
+    }
+    let is_answer = progress[last + HEAD] == CREATED;
+    if is_answer {
+        std::fs::write(folder.join(PROGRESS), &progress[..last]).unwrap();
+    }
+    is_answer
+}
+
 #[test]
-fn rows_whose_receipts_are_gone_are_listed_and_created_again_only_when_asked_for() {
+fn batches_whose_receipts_are_gone_are_found_by_their_rows() {
+    run(async {
+        let folder = tempfile::tempdir().unwrap();
+        let folder = folder.path();
+        write_files(folder);
+        let wanted = undisturbed(folder).await;
+        let cluster = Cluster::of(3).await;
+        for bytes in (6_000..).step_by(1_500) {
+            kill_at(&cluster, folder, bytes).await;
+            if lose_last_answer(folder) {
+                break;
+            }
+        }
+        cluster.forget_the_past().await;
+        for count in (300..).step_by(100) {
+            kill_among_relationships(&cluster, folder, count).await;
+            if lose_last_answer(folder) {
+                break;
+            }
+        }
+        cluster.forget_the_past().await;
+        let loaded = ended(kotoba(&cluster, folder, arguments(&[]))).await;
+        let told = stderr(&loaded);
+        assert!(
+            loaded.status.success() && told.contains("looking in the graph"),
+            "{told}"
+        );
+        assert_eq!(content(&cluster).await, wanted);
+    });
+}
+
+#[test]
+fn rows_that_another_client_created_too_are_listed_and_created_again_only_when_asked_for() {
     run(async {
         let folder = tempfile::tempdir().unwrap();
         write_files(folder.path());
         let wanted = undisturbed(folder.path()).await;
         let cluster = Cluster::of(3).await;
-        kill_at(&cluster, folder.path(), 6_000).await;
+        for bytes in (6_000..).step_by(1_500) {
+            kill_at(&cluster, folder.path(), bytes).await;
+            if lose_last_answer(folder.path()) {
+                break;
+            }
+        }
+        let client = cluster.client();
+        let mut people: Vec<_> = nodes(client.fetch_rows(find_nodes("Person", [])).await.unwrap())
+            .into_values()
+            .collect();
+        people.sort_by_key(|node| node.properties["id"].as_integer());
+        let mut twins = BTreeSet::new();
+        for batch in people.chunks(50) {
+            let twin = |node: &Node| {
+                CreateNode {
+                    labels: node.labels.clone(),
+                    properties: node.properties.clone(),
+                }
+                .into()
+            };
+            let created = client
+                .execute_operations(batch.iter().map(twin).collect())
+                .await
+                .unwrap();
+            twins.extend(created.iter().map(|outcome| outcome.id));
+        }
         cluster.forget_the_past().await;
 
         let refused = ended(kotoba(&cluster, folder.path(), arguments(&[]))).await;
@@ -190,12 +264,16 @@ fn rows_whose_receipts_are_gone_are_listed_and_created_again_only_when_asked_for
 
         // As it says: those in doubt are looked for, and those that are there deleted.
         let in_doubt = people_in_doubt(folder.path());
-        let client = cluster.client();
+        assert!(
+            (50..=250).contains(&in_doubt.len()),
+            "only batches that have twins: {}",
+            in_doubt.len()
+        );
         let people = nodes(client.fetch_rows(find_nodes("Person", [])).await.unwrap());
         let is_in_doubt = |node: &&Node| in_doubt.contains(&node.properties["id"].as_integer().unwrap());
         let deletions: Vec<_> = people
             .values()
-            .filter(is_in_doubt)
+            .filter(|node| is_in_doubt(node) || twins.contains(&node.id))
             .map(|node| delete_node(node.id, false))
             .collect();
         for some in deletions.chunks(500) {
@@ -322,5 +400,76 @@ fn later_files_name_nodes_that_are_there_and_all_of_a_label_are_deleted() {
             "{\"deleted\":399}"
         );
         assert_eq!(client.count(find_edges("")).await.unwrap(), 0);
+    });
+}
+
+#[test]
+fn a_node_with_more_edges_than_one_transaction_holds_is_deleted() {
+    run(async {
+        let folder = tempfile::tempdir().unwrap();
+        let folder = folder.path();
+        // By their bytes: a long type is in both keys of each.
+        let rows = format!("0,0,{}\n", "T".repeat(250)).repeat(9_000);
+        std::fs::write(folder.join("n.csv"), ":ID\n0\n").unwrap();
+        std::fs::write(folder.join("r.csv"), format!(":START_ID,:END_ID,:TYPE\n{rows}")).unwrap();
+        let cluster = Cluster::of(1).await;
+        let client = cluster.client();
+        succeeds(&cluster, folder, &["load", "."]).await;
+        let (id, _) = nodes(client.fetch_rows(FindNodes::default()).await.unwrap())
+            .pop_first()
+            .unwrap();
+        let deleted = ended(kotoba(
+            &cluster,
+            folder,
+            ["node", "delete", &id.to_string(), "--detach"],
+        ))
+        .await;
+        let told = stderr(&deleted);
+        assert!(
+            deleted.status.success() && told.contains("not one transaction"),
+            "{told}"
+        );
+        assert_eq!(content(&cluster).await.counts, BTreeMap::new());
+    });
+}
+
+#[test]
+fn what_is_printed_is_found_and_a_search_for_nothing_says_why() {
+    run(async {
+        let folder = tempfile::tempdir().unwrap();
+        let folder = folder.path();
+        let file = ":ID,d:date,text,at:datetime{timezone:Europe/Oslo},took:duration,lang:string[]\n\
+                    1,2021-01-05,2021-01-05,2021-01-05T10:00,PT1M,de;en\n\
+                    Total,2019-01-05,2019-01-05,2019-01-05T10:00,PT2M,fr\n";
+        std::fs::write(folder.join("n.csv"), file).unwrap();
+        let cluster = Cluster::of(1).await;
+        succeeds(&cluster, folder, &["load", "."]).await;
+        for condition in [
+            "d>=2020-06-01",
+            "d=2021-01-05",
+            "text>=2020-06-01",
+            "at<2020-06-01",
+            "at=2021-01-05T10:00:00+01:00[Europe/Oslo]",
+            "took=P0M0DT60S",
+        ] {
+            let count = succeeds(&cluster, folder, &["node", "find", "--count", "-w", condition]).await;
+            assert_eq!(count, "1\n", "{condition}");
+        }
+        for (command, code, told) in [
+            ("node find -w lang=de", 0, "lang holds lists"),
+            ("node find --count -w d:string>2020-06-01", 0, "compared as a text"),
+            ("load . --dry-run", 0, "n.csv:3 may be a row of sums"),
+            ("node history 1", 1, "not found"),
+            ("edge list 1", 1, "not found"),
+            ("traverse 1", 1, "not found"),
+            ("path 1 1", 1, "kotoba: node "),
+            ("node delete --label=", 2, "--label"),
+        ] {
+            let answer = ended(kotoba(&cluster, folder, command.split(' '))).await;
+            assert!(
+                answer.status.code() == Some(code) && stderr(&answer).contains(told),
+                "{command}: {answer:?}"
+            );
+        }
     });
 }

@@ -1,8 +1,14 @@
 //! How the text of a file becomes fields: as the user says, or as its first lines show.
 
+use std::sync::LazyLock;
+
+use clap::Args;
 use encoding_rs::Encoding;
+use kotoba_proto::value::ValueType;
+use regex::bytes::Regex;
 
 use super::error::LayoutError;
+use super::field::{Decimal, parse_date_format};
 use super::mapping::Mapping;
 
 /// What divides columns in files that people bring.
@@ -11,12 +17,35 @@ const DELIMITERS: [char; 4] = [',', ';', '\t', '|'];
 const COMPARED_LINES: usize = 20;
 
 /// What the user has said of the files.
-#[derive(Clone, Copy, Debug, Default)]
+#[derive(Clone, Debug, Default, Args)]
 pub(super) struct Dialect {
+    /// Character between columns, TAB for a tab; without it the first lines show it
+    #[arg(long, value_name = "CHAR", value_parser = parse_separator)]
     pub delimiter: Option<char>,
+    /// Character between the elements of a list; default ';'
+    #[arg(long, value_name = "CHAR", value_parser = parse_separator)]
     pub array_delimiter: Option<char>,
+    /// Character around fields that hold a delimiter; `none` if no field is quoted; default '"'
+    #[arg(long, value_name = "CHAR", value_parser = parse_quote)]
     pub quote: Option<Quote>,
+    /// How text is stored where it is not UTF-8 or UTF-16: windows-1252, gbk, …
+    #[arg(long, alias = "input-encoding", value_name = "NAME", value_parser = parse_encoding)]
     pub encoding: Option<&'static Encoding>,
+    /// Lines above the header, such as a title; a header with :ID or :START_ID is found without it
+    #[arg(long, value_name = "N")]
+    pub skip_lines: Option<u16>,
+    /// What stands before the fraction of a number; without it the first rows show it
+    #[arg(long, value_name = "point|comma")]
+    pub decimal: Option<Decimal>,
+    /// Form of dates that could be read in two ways: %d/%m/%Y, %m/%d/%y, …
+    #[arg(long, value_name = "FORMAT", value_parser = parse_date_format)]
+    pub date_format: Option<String>,
+    /// Text that stands for a missing value, as an empty field does: NULL, N/A, …; repeatable
+    #[arg(long = "null", value_name = "TEXT")]
+    pub nulls: Vec<String>,
+    /// Type of the property that a named :ID column gives, where its header names none; default string
+    #[arg(long, value_name = "TYPE")]
+    pub id_type: Option<ValueType>,
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -56,11 +85,18 @@ impl Dialect {
         let wrong = |setting| move |value| LayoutError::Setting { setting, value };
         let quote = mapping.quote.as_deref().map(parse_quote).transpose();
         let encoding = mapping.encoding.as_deref().map(parse_encoding).transpose();
+        let decimal = mapping.decimal.as_deref().map(str::parse).transpose();
+        let date_format = mapping.date_format.as_deref().map(parse_date_format).transpose();
         Ok(Dialect {
             delimiter: separator("delimiter", &mapping.delimiter)?,
             array_delimiter: separator("array_delimiter", &mapping.array_delimiter)?,
             quote: quote.map_err(wrong("quote"))?,
             encoding: encoding.map_err(wrong("encoding"))?,
+            skip_lines: mapping.skip_lines,
+            decimal: decimal.map_err(wrong("decimal"))?,
+            date_format: date_format.map_err(wrong("date_format"))?,
+            nulls: mapping.null.clone(),
+            id_type: None,
         })
     }
 
@@ -70,6 +106,11 @@ impl Dialect {
             array_delimiter: self.array_delimiter.or(other.array_delimiter),
             quote: self.quote.or(other.quote),
             encoding: self.encoding.or(other.encoding),
+            skip_lines: self.skip_lines.or(other.skip_lines),
+            decimal: self.decimal.or(other.decimal),
+            date_format: self.date_format.clone().or(other.date_format.clone()),
+            nulls: [self.nulls.as_slice(), &other.nulls].concat(),
+            id_type: self.id_type.clone(),
         }
     }
 
@@ -89,6 +130,26 @@ impl Dialect {
             quote,
         };
         Ok((format, passed_over))
+    }
+}
+
+/// How many lines stand above a header that shows by its roles: a title, or comments.
+pub(super) fn lines_above_header(beginning: &[u8]) -> u16 {
+    static ROLE: LazyLock<Regex> = LazyLock::new(|| {
+        Regex::new(r#":(START_)?ID(\([^)]*\))?(\{[^}]*\})?"?\s*([,;\t|]|$)"#).expect("the pattern is valid")
+    });
+    let mut lines = beginning.split(|byte| *byte == b'\n').take(COMPARED_LINES);
+    let Some(header) = lines.clone().position(|line| ROLE.is_match(line)) else {
+        return 0;
+    };
+    // A line with several values is a row, or a header without roles.
+    let is_title = |line: &[u8]| {
+        let fields = line.split(|byte| DELIMITERS.contains(&char::from(*byte)));
+        line.starts_with(b"#") || fields.filter(|field| !field.trim_ascii().is_empty()).count() <= 1
+    };
+    match named_delimiter(beginning).0.is_none() && lines.by_ref().take(header).all(is_title) {
+        true => header as u16,
+        false => 0,
     }
 }
 
@@ -149,13 +210,20 @@ fn count(line: &[u8], character: char, quote: Quote) -> usize {
     count
 }
 
-/// One ASCII character, or `TAB`.
+/// One ASCII character, also as `U+001F`, or `TAB`.
 pub(super) fn parse_separator(text: &str) -> Result<char, String> {
     let mut characters = text.chars();
     match (characters.next(), characters.next()) {
         (Some(character), None) if character.is_ascii() => Ok(character),
-        _ if matches!(text, "TAB" | "\\t") => Ok('\t'),
-        _ => Err(format!("{text:?}: write one ASCII character, or TAB")),
+        _ if text.eq_ignore_ascii_case("TAB") || text == "\\t" => Ok('\t'),
+        _ => {
+            let code = text
+                .strip_prefix("U+")
+                .and_then(|code| u8::from_str_radix(code, 16).ok());
+            code.filter(u8::is_ascii)
+                .map(char::from)
+                .ok_or_else(|| format!("{text:?}: write one ASCII character, or TAB"))
+        }
     }
 }
 

@@ -5,7 +5,6 @@ use std::path::PathBuf;
 use std::sync::Arc;
 
 use kotoba_proto::ClusterError;
-use kotoba_proto::value::ParseValueError;
 
 use super::journal::JournalError;
 use crate::cli::id;
@@ -31,24 +30,27 @@ pub enum LoadError {
     NoneExist { label: String, property: String },
     #[error("{0} rows cannot be loaded")]
     BadRows(u64),
-    #[error("ask the cluster for its settings: {0}")]
+    #[error("ask the cluster: {0}")]
     Cluster(ClusterError),
     #[error("{rows}: {}", id::shorten_in(source))]
-    Send { rows: Rows, source: ClusterError },
-    /// Batches of an earlier run whose answers were lost, and whose receipts may be gone since.
+    Send {
+        rows: Rows,
+        source: ClusterError,
+        may_be_created: bool,
+    },
+    /// Batches whose answers were lost, whose receipts are gone, and whose rows do not tell.
     #[error(
-        "of {count} rows it can no longer be told whether they were created: they are listed in {}, one FILE:LINE a line",
-        listed.display()
+        "of {count} rows it cannot be told whether this load created them, as equal ones were created since: they are {places}"
     )]
-    InDoubt { count: usize, listed: PathBuf },
+    InDoubt { count: usize, places: String },
+    #[error("cannot sort the relationships in the temporary folder: {0}; name one with room in TMPDIR")]
+    Sort(io::Error),
     #[error("{rows}: an earlier run has created other rows from there; put the file back as it was")]
     OtherRows { rows: Rows },
     #[error(transparent)]
     Journal(#[from] JournalError),
     #[error("the load was interrupted")]
     Interrupted,
-    #[error("{rows}: the cluster gave {found} ids for {expected} rows")]
-    Ids { rows: Rows, found: usize, expected: usize },
     /// The reading task panicked or was cancelled.
     #[error("reading stopped unexpectedly: {0}")]
     ReaderStopped(String),
@@ -85,7 +87,7 @@ pub enum LayoutError {
     SameName(String),
     #[error(
         "the first line, {first}, holds values and no names of columns: name a file with the header before it, as in \
-         --nodes header.csv,rows.csv"
+         --nodes header.csv,rows.csv, or give the mapping header = [\"…\"]"
     )]
     NoHeader { first: String },
     #[error(
@@ -98,43 +100,54 @@ pub enum LayoutError {
     Header(RowError),
 }
 
-/// The rows of one batch, in the order of their reading.
-#[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Rows {
-    first: Place,
-    more: Vec<Place>,
-}
-
-impl Rows {
-    pub(super) fn begin(first: Place) -> Self {
-        Rows {
-            first,
-            more: Vec::new(),
+impl LayoutError {
+    pub(super) fn no_header(first: &csv::StringRecord) -> Self {
+        LayoutError::NoHeader {
+            first: first.iter().take(4).map(excerpt).collect::<Vec<_>>().join(", "),
         }
     }
+}
 
+/// Enough of a text to find it.
+pub(super) fn excerpt(text: &str) -> String {
+    const SHOWN: usize = 80;
+    match text.char_indices().nth(SHOWN) {
+        Some((end, _)) => format!("{}…", &text[..end]),
+        None => text.to_owned(),
+    }
+}
+
+/// The rows of one batch.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub struct Rows(Vec<Place>);
+
+impl Rows {
     pub(super) fn push(&mut self, place: Place) {
-        self.more.push(place);
+        self.0.push(place);
+    }
+
+    pub(super) fn count(&self) -> usize {
+        self.0.len()
     }
 
     pub(super) fn places(&self) -> impl Iterator<Item = &Place> {
-        std::iter::once(&self.first).chain(&self.more)
+        self.0.iter()
     }
 }
 
 /// The first and the last: between them there may be rows of other batches.
 impl std::fmt::Display for Rows {
     fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
-        let last = self.more.last().unwrap_or(&self.first);
-        match self.first.file == last.file {
-            true => write!(f, "{}-{}", self.first, last.line),
-            false => write!(f, "{} to {last}", self.first),
+        match self.places().min().zip(self.places().max()) {
+            Some((first, last)) if first.file == last.file => write!(f, "{first}-{}", last.line),
+            Some((first, last)) => write!(f, "{first} to {last}"),
+            None => Ok(()),
         }
     }
 }
 
 /// A line of a file.
-#[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, thiserror::Error)]
 #[error("{file}:{line}")]
 pub struct Place {
     pub file: Arc<str>,
@@ -154,7 +167,7 @@ pub enum RowError {
     #[error("{found} fields where the header has {expected}")]
     Fields { found: usize, expected: usize },
     #[error("column {column:?}: {problem}")]
-    Value { column: String, problem: ParseValueError },
+    Value { column: String, problem: String },
     #[error("the id is empty")]
     EmptyId,
     #[error("id {id:?} occurs twice in id space {space:?}")]
@@ -180,6 +193,8 @@ pub enum RowError {
     BehindQuote(String),
     #[error("the row has more than {0} bytes: is there a quote that is not closed?")]
     TooLong(usize),
+    #[error("the row has more than {0} fields")]
+    TooWide(usize),
     #[error("column {column} has no name, and holds {text:?}: name it, or leave it out as :IGNORE")]
     Unnamed { column: usize, text: String },
     #[error("the header stands here again: were files joined? remove this line")]

@@ -7,9 +7,7 @@ use kotoba_proto::v1::value::Kind;
 use kotoba_proto::v1::{FindNodes, row};
 
 use super::error::LoadError;
-
-/// Rows between two questions for more.
-const PAGE: u64 = 10_000;
+use crate::cli::search::PAGE_ROWS;
 
 /// Where an id space is found in the graph: `SPACE=LABEL.PROPERTY`, or `LABEL.PROPERTY` for ids without a space.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -50,7 +48,7 @@ pub(super) async fn find(cluster: &KotobaCluster, existing: &[Existing]) -> Resu
         let before = known.len();
         let mut rows = cluster.execute_query_in_pages(FindNodes {
             label: label.clone(),
-            limit: PAGE,
+            limit: PAGE_ROWS,
             ..FindNodes::default()
         });
         while let Some(row) = rows.next().await.map_err(LoadError::Cluster)? {

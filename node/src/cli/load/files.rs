@@ -1,5 +1,6 @@
 //! Which files a name stands for: one, several between commas, all that fit a pattern, or those of a folder.
 
+use std::collections::BTreeSet;
 use std::fs;
 use std::path::{Path, PathBuf};
 
@@ -17,9 +18,12 @@ pub(super) fn named(name: &str) -> Result<Vec<PathBuf>, LoadError> {
     if name == "-" || whole.exists() {
         return Ok(vec![whole]);
     }
-    let mut files = Vec::new();
+    let mut files: Vec<PathBuf> = Vec::new();
     for part in name.split(',').map(str::trim).filter(|part| !part.is_empty()) {
-        files.extend(fitting(Path::new(part))?);
+        // A pattern may fit the header file, which is named before it.
+        let before: BTreeSet<_> = files.iter().filter_map(|file| fs::canonicalize(file).ok()).collect();
+        let is_new = |file: &PathBuf| !fs::canonicalize(file).is_ok_and(|file| before.contains(&file));
+        files.extend(fitting(Path::new(part))?.into_iter().filter(is_new));
     }
     Ok(files)
 }
@@ -41,7 +45,7 @@ pub(super) fn fitting(path: &Path) -> Result<Vec<PathBuf>, LoadError> {
         let Ok(pattern) = Regex::new(&format!("^(?:{pattern})$")) else {
             continue;
         };
-        let fits = |file: &&PathBuf| name_of(file).is_some_and(|name| pattern.is_match(name));
+        let fits = |file: &&PathBuf| !file.is_dir() && name_of(file).is_some_and(|name| pattern.is_match(name));
         let found: Vec<PathBuf> = all.iter().filter(fits).cloned().collect();
         if !found.is_empty() {
             return Ok(found);
@@ -58,12 +62,12 @@ pub(super) fn of_folder(folder: &Path) -> Result<(Vec<PathBuf>, Vec<PathBuf>), L
             .iter()
             .find_map(|ending| name.strip_suffix(ending))
             .unwrap_or(&name);
-        TABLES.iter().any(|ending| plain.ends_with(ending))
+        !path.is_dir() && TABLES.iter().any(|ending| plain.ends_with(ending))
     };
     Ok(listed(folder)?.into_iter().partition(is_table))
 }
 
-/// Files in the order of their names, so that two runs read alike.
+/// Files and folders in the order of their names, so that two runs read alike.
 fn listed(folder: &Path) -> Result<Vec<PathBuf>, LoadError> {
     let failed = |source| LoadError::Open {
         path: folder.to_owned(),
@@ -73,7 +77,7 @@ fn listed(folder: &Path) -> Result<Vec<PathBuf>, LoadError> {
     for entry in fs::read_dir(folder).map_err(failed)? {
         let path = entry.map_err(failed)?.path();
         let is_hidden = name_of(&path).is_some_and(|name| name.starts_with('.'));
-        if path.is_file() && !is_hidden {
+        if !is_hidden {
             files.push(path);
         }
     }
@@ -112,6 +116,10 @@ mod tests {
             found(format!("{},{}", at("h.csv"), at("part-?.csv"))),
             "h.csv part-1.csv part-2.csv"
         );
+        assert_eq!(
+            found(format!("{},{}", at("part-2.csv"), at("part-?.csv"))),
+            "part-2.csv part-1.csv"
+        );
         assert_eq!(found(at("missing.csv")), "missing.csv");
         assert!(named(&at("none-*.csv")).unwrap_err().to_string().contains("none-*.csv"));
     }
@@ -122,8 +130,9 @@ mod tests {
         for name in ["a.csv", "B.CSV", "c.tsv", "d.csv.gz", "e.csv.zip", "notes.txt"] {
             fs::write(folder.path().join(name), "").unwrap();
         }
+        fs::create_dir(folder.path().join("parts.csv")).unwrap();
         let (tables, others) = of_folder(folder.path()).unwrap();
         assert_eq!(names(&tables), ["B.CSV", "a.csv", "c.tsv", "d.csv.gz", "e.csv.zip"]);
-        assert_eq!(names(&others), ["notes.txt"]);
+        assert_eq!(names(&others), ["notes.txt", "parts.csv"]);
     }
 }

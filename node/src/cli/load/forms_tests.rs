@@ -75,6 +75,15 @@ async fn ordinary_forms_of_a_file_give_the_same_graph() {
         ("tabs", "id:ID\tname\n1\tMira\n2\tOtto\n"),
         ("Excel's first line", "sep=;\r\nid:ID;name\r\n1;Mira\r\n2;Otto\r\n"),
         ("types in capitals", "id:id|name:STRING\n1|Mira\n2|Otto\n"),
+        ("a delimiter at the end of the header", "id:ID,name,\n1,Mira\n2,Otto\n"),
+        (
+            "a title and a comment",
+            "People;\n;\n# of March, 2024\nid:ID;name\n1;Mira\n2;Otto\n",
+        ),
+        (
+            "options of neo4j-admin",
+            "id:ID(G){label:P, id-type: string},name : string\n1,Mira\n2,Otto\n",
+        ),
         ("all quoted", "\"id:ID\",\"name\"\n\"1\",\"Mira\"\n\"2\",\"Otto\"\n"),
     ] {
         assert_eq!(one_file(text).await.as_deref(), Ok(CLEAN), "{form}");
@@ -186,6 +195,166 @@ async fn a_mapping_gives_files_without_a_header_their_columns() {
     assert!(graph.ends_with("1 -> 2\n2 -> 3\n3 -> 1\n"), "{graph}");
 }
 
+/// The value of a file's only field, as JSON.
+async fn value(column_type: &str, text: &str, dialect: Dialect) -> Result<String, String> {
+    let dir = files(&[("f.csv", &format!(":ID;v:{column_type}\n1;\"{text}\"\n"))]);
+    let graph = loaded(&dir, &["f.csv=P"], &[], dialect).await?;
+    Ok(graph.trim_start_matches("P v=").trim().replace('"', ""))
+}
+
+#[tokio::test]
+async fn a_spelling_with_one_meaning_is_read() {
+    for (column_type, texts, read) in [
+        (
+            "int",
+            "1234567|1234567.0|1,234,567|1.234.567|1 234 567|1'234'567,00",
+            "1234567",
+        ),
+        ("float", "-1234.5|-1234,5|-1,234.5|−1.234,50|-1,2345E+03", "-1234.5"),
+        ("boolean", "TRUE|t|Yes|1", "true"),
+        (
+            "date",
+            "2024-2-9|2024/02/09|09.02.2024|9 Feb 2024|February 9, 2024|2024-02-09 00:00:00",
+            "2024-02-09",
+        ),
+        (
+            "date",
+            "20240101|2024-001|2024-W01-1|2024-W01|2024-01|2024",
+            "2024-01-01",
+        ),
+        ("localtime", "13:05|1:05 PM|130500|T13:05:00.000", "13:05:00"),
+        ("time{timezone:+02:00}", "10:30|10:30+02", "10:30:00+02:00"),
+        (
+            "datetime",
+            "2018-05-10T10:30|2018-05-10 10:30:00 UTC|20180510T1030+0000",
+            "2018-05-10T10:30:00Z",
+        ),
+        (
+            "datetime{timezone:Europe/Oslo}",
+            "2018-05-10T10:30",
+            "2018-05-10T10:30:00+02:00[Europe/Oslo]",
+        ),
+        (
+            "datetime{timezone:Europe/Oslo}",
+            "2018-01-10T10:30[Asia/Tokyo]|2018-01-10T10:30+09:00[Asia/Tokyo]",
+            "2018-01-10T10:30:00+09:00[Asia/Tokyo]",
+        ),
+        ("duration[]", "P1Y; PT1M", "[P12M0DT0S,P0M0DT60S]"),
+        (
+            "point{crs:WGS-84}",
+            "{x:1, y:2}|{latitude:2, longitude:1}",
+            "{srid:4326,x:1.0,y:2.0}",
+        ),
+        (
+            "point{crs:WGS-84}",
+            "{x:1, y:2, crs:'cartesian'}",
+            "{srid:7203,x:1.0,y:2.0}",
+        ),
+    ] {
+        for text in texts.split('|') {
+            assert_eq!(
+                value(column_type, text, Dialect::default()).await.as_deref(),
+                Ok(read),
+                "{text}"
+            );
+        }
+    }
+}
+
+#[tokio::test]
+async fn a_spelling_with_two_meanings_names_the_setting_that_reads_it() {
+    let german = Dialect {
+        decimal: "comma".parse().ok(),
+        date_format: field::parse_date_format("%d/%m/%y").ok(),
+        nulls: vec!["N/A".to_owned()],
+        ..Dialect::default()
+    };
+    for (column_type, text, setting, read) in [
+        ("float", "1.250", "--decimal", "1250.0"),
+        ("float", "1,250", "--decimal", "1.25"),
+        ("int", "1.000", "--decimal", "1000"),
+        ("date", "01/02/03", "--date-format", "2003-02-01"),
+        ("localdatetime", "1/2/03 4:05", "--date-format", "2003-02-01T04:05:00"),
+        ("int", "N/A", "--null 'N/A'", "P"),
+    ] {
+        let error = value(column_type, text, Dialect::default()).await.unwrap_err();
+        assert!(error.contains("f.csv:2:") && error.contains(setting), "{error}");
+        assert_eq!(value(column_type, text, german.clone()).await.as_deref(), Ok(read));
+    }
+}
+
+#[tokio::test]
+async fn nothing_of_a_value_is_dropped_to_make_it_fit() {
+    for (column_type, text) in [
+        ("int", "1.5"),
+        ("int", "1,2,3"),
+        ("int", "1.23457E+15"),
+        ("date", "45351"),
+        ("date", "2024-02-09 10:30"),
+        ("date", "30.02.2024"),
+        ("localdatetime", "2024-02-09T10:30+02:00"),
+        ("datetime", "2024-02-09 10:30 CET"),
+        ("point{crs:WGS-84}", "{x:1, y:200}"),
+        ("json", &"[".repeat(100_000)),
+        ("int[]", &"1;".repeat(100_000)),
+    ] {
+        let read = value(column_type, text, Dialect::default()).await;
+        assert!(
+            read.as_ref().is_err_and(|error| error.len() < 500),
+            "{text:.40}: {read:?}"
+        );
+    }
+}
+
+#[tokio::test]
+async fn one_number_shows_the_decimal_mark_of_its_file() {
+    let prices = async |other| one_file(&format!(":ID;p:float\n1;1.250\n2;{other}\n")).await;
+    assert_eq!(prices("0,5").await.as_deref(), Ok("P p=1250.0\nP p=0.5\n"));
+    assert_eq!(prices("0.5").await.as_deref(), Ok("P p=1.25\nP p=0.5\n"));
+    assert!(prices("0,5\n3;0.5").await.unwrap_err().contains("f.csv:4:"));
+    assert_eq!(one_file(":ID,p:float\n1,1.250\n").await.as_deref(), Ok("P p=1.25\n"));
+}
+
+#[tokio::test]
+async fn one_date_shows_whether_day_or_month_comes_first() {
+    let dates = async |other| one_file(&format!(":ID,d:date\n1,01/02/2024\n2,{other}\n")).await;
+    assert!(dates("13/02/2024").await.unwrap().starts_with("P d=\"2024-02-01\""));
+    assert!(dates("2/13/2024").await.unwrap().starts_with("P d=\"2024-01-02\""));
+    assert!(dates("02/02/2024").await.unwrap_err().contains("--date-format"));
+    assert!(
+        dates("13/02/2024\n3,02/13/2024")
+            .await
+            .unwrap_err()
+            .contains("f.csv:4:")
+    );
+}
+
+#[tokio::test]
+async fn arguments_and_ids_of_several_columns_are_those_of_neo4j_admin() {
+    let dir = files(&[
+        ("n.csv", "id:ID,:ID,:LABEL\naa,11,A; B\nbb,22,\n"),
+        ("r.csv", ":START_ID:string,:END_ID,:END_ID\naa11,bb,22\n"),
+    ]);
+    let named = |name, file| [format!("{name}={}/{file}", dir.path().display())];
+    let plan = Plan::of_headers(&named("P", "n.csv"), &named("T", "r.*"), None, &Dialect::default());
+    assert_eq!(
+        graph_of(plan.unwrap()).await.as_deref(),
+        Ok("P:A:B id=\"aa\"\nP id=\"bb\"\naa -> bb\n")
+    );
+}
+
+#[tokio::test]
+async fn a_relationship_in_the_first_line_is_not_taken_for_a_header() {
+    let load = async |relationships| {
+        let mapping = "nodes = [{ file = 'n.csv', labels = ['A'], id = 'id' }]\n\
+                       relationships = [{ file = 'r.csv', type = 'K', start = 'A', end = 'A', end_prefix = 'people/' }]";
+        let dir = files(&[("m.toml", mapping), ("n.csv", "id\na\nb\n"), ("r.csv", relationships)]);
+        graph_of(Plan::of_mapping(&dir.path().join("m.toml"), Some(dir.path()), &Dialect::default()).unwrap()).await
+    };
+    assert!(load("a,b\nb,a\n").await.unwrap_err().contains("header = "));
+    assert!(load("_from,_to\nb,people/a\n").await.unwrap().ends_with("b -> a\n"));
+}
+
 #[test]
 fn a_folder_says_what_it_leaves_out() {
     let dir = files(&[("A.CSV", ":ID\n1\n"), ("notes.txt", "x")]);
@@ -217,26 +386,9 @@ async fn the_examples_of_the_manual_load() {
     for (_, commands) in blocks(&manual, "console") {
         for command in commands.lines() {
             // Of a folder all files are loaded, so it has those of the example alone.
-            let in_folder: &[&str] = match command.ends_with(" .") && !command.contains("--mapping") {
-                true => &["people.csv", "knows.csv"],
-                false => &[
-                    "people.csv",
-                    "knows.csv",
-                    "cities-header.csv",
-                    "cities-1.csv",
-                    "cities-2.csv",
-                    "places.csv",
-                    "routes.csv",
-                    "mapping.toml",
-                ],
-            };
-            let dir = files(
-                &named
-                    .iter()
-                    .copied()
-                    .filter(|(name, _)| in_folder.contains(name))
-                    .collect::<Vec<_>>(),
-            );
+            let is_folder = command.ends_with(" .") && !command.contains("--mapping");
+            let is_there = |(name, _): &(&str, &str)| !is_folder || ["people.csv", "knows.csv"].contains(name);
+            let dir = files(&named.iter().copied().filter(is_there).collect::<Vec<_>>());
             let is_file = |word: &&str| word.contains('.') && !word.starts_with('-');
             let words = command
                 .strip_prefix("$ kotoba ")
@@ -269,6 +421,7 @@ async fn the_examples_of_the_manual_load() {
             graph,
             "3 nodes, 0 relationships",
             "3 nodes, 0 relationships",
+            "2 nodes, 0 relationships",
             graph
         ]
     );

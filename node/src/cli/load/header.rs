@@ -5,6 +5,7 @@ use csv::StringRecord;
 use kotoba_proto::value::ValueType;
 
 use super::error::LayoutError;
+use super::field::{Defaults, Zone};
 use super::layout::{Column, EdgeLayout, End, LabelColumn, Layout, NodeLayout, Shared};
 
 /// What one column of a header is.
@@ -12,7 +13,8 @@ use super::layout::{Column, EdgeLayout, End, LabelColumn, Layout, NodeLayout, Sh
 enum Role {
     Id {
         space: String,
-        key: Option<(String, ValueType)>,
+        key: Option<String>,
+        value_type: Option<ValueType>,
     },
     Label,
     Start {
@@ -28,6 +30,7 @@ enum Role {
     Property {
         key: String,
         value_type: ValueType,
+        defaults: Defaults,
     },
 }
 
@@ -36,10 +39,11 @@ pub(super) fn nodes(
     header: &StringRecord,
     labels: Vec<String>,
     array_delimiter: char,
+    id_type: Option<&ValueType>,
 ) -> Result<NodeLayout, LayoutError> {
     let roles = roles(header)?;
     is_of_nodes(header, &roles)?;
-    let id = only(&roles, "an :ID", |role| matches!(role, Role::Id { .. }))?;
+    let id = id_columns(&roles, |role| matches!(role, Role::Id { .. }))?;
     let misplaced = |role: &Role| matches!(role, Role::Start { .. } | Role::End { .. } | Role::Type);
     if let Some(index) = roles.iter().position(misplaced) {
         return Err(column_error(
@@ -53,11 +57,11 @@ pub(super) fn nodes(
         names: Default::default(),
     });
     Ok(NodeLayout {
-        id,
-        space: id.map(|index| space_of(&roles[index])).unwrap_or_default(),
+        id: id.columns,
+        space: id.space,
         labels,
         label_columns: label_columns.collect(),
-        shared: shared(header, &roles, array_delimiter)?,
+        shared: shared(header, &roles, array_delimiter, id_type)?,
     })
 }
 
@@ -70,9 +74,7 @@ fn is_of_nodes(header: &StringRecord, roles: &[Role]) -> Result<(), LayoutError>
     let is_named = matches!(roles.first(), Some(Role::Property { key, .. }) if !is_value(key));
     match is_typed || is_named || roles.first() == Some(&Role::Unnamed) {
         true => Ok(()),
-        false => Err(LayoutError::NoHeader {
-            first: header.iter().take(4).collect::<Vec<_>>().join(", "),
-        }),
+        false => Err(LayoutError::no_header(header)),
     }
 }
 
@@ -103,35 +105,42 @@ pub(super) fn edges(
             "belongs to nodes, but the file holds relationships",
         ));
     }
-    let end = |found: Option<usize>, role| {
-        let index = found.ok_or(LayoutError::Missing { role })?;
-        let space = space_of(&roles[index]);
-        Ok(End { index, space })
+    let end = |wanted: fn(&Role) -> bool, role| {
+        let end = id_columns(&roles, wanted)?;
+        if end.columns.is_empty() {
+            Err(LayoutError::Missing { role })
+        } else {
+            Ok(end)
+        }
     };
-    let start_index = only(&roles, ":START_ID", |role| matches!(role, Role::Start { .. }))?;
-    let end_index = only(&roles, ":END_ID", |role| matches!(role, Role::End { .. }))?;
+    let start = end(|role| matches!(role, Role::Start { .. }), ":START_ID")?;
+    let end = end(|role| matches!(role, Role::End { .. }), ":END_ID")?;
     let type_column = only(&roles, ":TYPE", |role| *role == Role::Type)?;
     if type_column.is_none() && default_type.is_none() {
         return Err(LayoutError::NoType);
     }
     Ok(EdgeLayout {
-        start: end(start_index, ":START_ID")?,
-        end: end(end_index, ":END_ID")?,
+        start,
+        end,
         type_column,
         default_type,
-        shared: shared(header, &roles, array_delimiter)?,
+        shared: shared(header, &roles, array_delimiter, None)?,
     })
 }
 
 /// Reads the header of a file of which only the header says what it holds.
-pub(super) fn either(header: &StringRecord, array_delimiter: char) -> Result<Layout, LayoutError> {
+pub(super) fn either(
+    header: &StringRecord,
+    array_delimiter: char,
+    id_type: Option<&ValueType>,
+) -> Result<Layout, LayoutError> {
     let roles = roles(header)?;
     let has = |wanted: fn(&Role) -> bool| roles.iter().any(wanted);
     if has(|role| matches!(role, Role::Start { .. } | Role::End { .. })) {
         return edges(header, None, array_delimiter).map(Layout::Edges);
     }
     match has(|role| matches!(role, Role::Id { .. })) {
-        true => nodes(header, Vec::new(), array_delimiter).map(Layout::Nodes),
+        true => nodes(header, Vec::new(), array_delimiter, id_type).map(Layout::Nodes),
         false => Err(LayoutError::Unclear),
     }
 }
@@ -140,24 +149,17 @@ fn roles(header: &StringRecord) -> Result<Vec<Role>, LayoutError> {
     header.iter().map(role).collect()
 }
 
+/// Reads `name:kind(space){options}`. Without a kind all of it is the name, brackets included.
 fn role(column: &str) -> Result<Role, LayoutError> {
-    let (name, kind) = column.rsplit_once(':').unwrap_or((column, ""));
-    // An option may hold colons of its own: id:ID(Person){id-type:int}
-    let (name, kind) = match column.find('{') {
-        Some(brace) => match column[..brace].rsplit_once(':') {
-            Some((name, _)) => (name, &column[name.len() + 1..]),
-            None => {
-                return Err(column_error(column, "options in braces need a type before them"));
-            }
-        },
-        None => (name, kind),
-    };
-    let (kind, options) = split_options(column, kind)?;
-    let (kind, space) = split_space(column, kind)?;
+    let (rest, options) = cut_brackets(column, '{', '}');
+    let (rest, space) = cut_brackets(rest, '(', ')');
+    let (name, kind) = rest.rsplit_once(':').unwrap_or((column, ""));
+    let (name, kind, space) = (name.trim(), kind.trim(), space.to_owned());
     let role = match kind.to_ascii_uppercase().as_str() {
         "ID" => Role::Id {
             space,
-            key: (!name.is_empty()).then(|| (name.to_owned(), options.unwrap_or(ValueType::String))),
+            key: (!name.is_empty()).then(|| name.to_owned()),
+            value_type: id_type(column, options)?,
         },
         "START_ID" => Role::Start { space },
         "END_ID" => Role::End { space },
@@ -166,61 +168,127 @@ fn role(column: &str) -> Result<Role, LayoutError> {
         "IGNORE" => Role::Ignore,
         "" if name.is_empty() => Role::Unnamed,
         _ if name.is_empty() => return Err(column_error(column, "a property needs a name")),
-        "" => property(name, ValueType::String),
-        _ => property(name, value_type(column, kind)?),
+        "" => property(name, column_type(column, "string")?),
+        // The type of an end means nothing: `:START_ID:int`.
+        _ if [":START_ID", ":END_ID"]
+            .iter()
+            .any(|end| cut_brackets(name, '(', ')').0.ends_with(end)) =>
+        {
+            role(name)?
+        }
+        _ => property(name, column_type(column, &format!("{kind}{{{options}}}"))?),
     };
     Ok(role)
 }
 
-fn property(name: &str, value_type: ValueType) -> Role {
+/// What stands before the brackets at the end of a text, and what between them.
+fn cut_brackets(text: &str, open: char, close: char) -> (&str, &str) {
+    let cut = text
+        .trim_end()
+        .strip_suffix(close)
+        .and_then(|text| text.rsplit_once(open));
+    cut.unwrap_or((text, ""))
+}
+
+fn property(name: &str, (value_type, defaults): (ValueType, Defaults)) -> Role {
     Role::Property {
         key: name.to_owned(),
         value_type,
+        defaults,
     }
 }
 
-fn value_type(column: &str, name: &str) -> Result<ValueType, LayoutError> {
-    name.parse()
-        .map_err(|error: kotoba_proto::value::ParseValueError| column_error(column, &error.to_string()))
-}
-
-/// Cuts `{id-type:int}` off; the only option we know is the type that an id has as a property.
-fn split_options<'a>(column: &str, kind: &'a str) -> Result<(&'a str, Option<ValueType>), LayoutError> {
-    let Some((kind, options)) = kind.split_once('{') else {
-        return Ok((kind, None));
+/// Reads a type with its options: `int`, `datetime{timezone:Europe/Paris}`, `point{crs:WGS-84}`.
+pub(super) fn column_type(column: &str, text: &str) -> Result<(ValueType, Defaults), LayoutError> {
+    let (name, options) = cut_brackets(text, '{', '}');
+    let value_type = name
+        .trim()
+        .parse::<ValueType>()
+        .map_err(|error| column_error(column, &error.to_string()))?;
+    let element = match &value_type {
+        ValueType::List(element) => element,
+        scalar => scalar,
     };
-    let id_type = options
-        .strip_suffix('}')
-        .and_then(|options| options.trim().strip_prefix("id-type"));
-    match id_type.and_then(|rest| rest.trim_start().strip_prefix(':')) {
-        Some(name) => Ok((kind, Some(value_type(column, name.trim())?))),
-        None => Err(column_error(
-            column,
-            "the only option that is understood is {id-type:TYPE}",
-        )),
+    let mut defaults = Defaults::default();
+    for (option, value) in split_options(options) {
+        let is_system = |more| {
+            ValueType::Point
+                .parse(&format!("{{x:0,y:0{more},crs:{value}}}"), ';')
+                .is_ok()
+        };
+        match (element, option.as_str(), value.parse::<Zone>()) {
+            (ValueType::Time, "timezone", Ok(Zone::Named(_))) => {
+                return Err(column_error(
+                    column,
+                    "a time without a date needs an offset such as +02:00",
+                ));
+            }
+            (ValueType::Time | ValueType::DateTime, "timezone", zone) => {
+                defaults.zone = Some(zone.map_err(|problem| column_error(column, &problem))?);
+            }
+            (ValueType::Point, "crs", _) if is_system("") || is_system(",z:0") => defaults.crs = Some(value.to_owned()),
+            _ => return Err(unknown_option(column, &option, value)),
+        }
     }
+    Ok((value_type, defaults))
 }
 
-fn split_space<'a>(column: &str, kind: &'a str) -> Result<(&'a str, String), LayoutError> {
-    match kind.split_once('(') {
-        None => Ok((kind, String::new())),
-        Some((kind, space)) => match space.strip_suffix(')') {
-            Some(space) => Ok((kind, space.to_owned())),
-            None => Err(column_error(column, "a parenthesis is not closed")),
-        },
+fn id_type(column: &str, options: &str) -> Result<Option<ValueType>, LayoutError> {
+    let mut id_type = None;
+    for (option, value) in split_options(options) {
+        match option.as_str() {
+            "id-type" => id_type = Some(column_type(column, value)?.0),
+            // It tells neo4j-admin which constraint has the ids, and labels no node.
+            "label" => {}
+            _ => return Err(unknown_option(column, &option, value)),
+        }
     }
+    Ok(id_type)
 }
 
-fn shared(header: &StringRecord, roles: &[Role], array_delimiter: char) -> Result<Shared, LayoutError> {
+fn split_options(options: &str) -> impl Iterator<Item = (String, &str)> {
+    options
+        .split(',')
+        .filter(|option| !option.trim().is_empty())
+        .map(|option| {
+            let (key, value) = option.split_once(':').unwrap_or((option, ""));
+            (key.trim().to_ascii_lowercase(), value.trim().trim_matches(['"', '\'']))
+        })
+}
+
+fn unknown_option(column: &str, option: &str, value: &str) -> LayoutError {
+    let known = "an :ID takes id-type and label, a time or datetime timezone, a point crs (WGS-84 or cartesian, each also with -3D)";
+    column_error(column, &format!("{option}:{value} is not understood; {known}"))
+}
+
+fn shared(
+    header: &StringRecord,
+    roles: &[Role],
+    array_delimiter: char,
+    id_type: Option<&ValueType>,
+) -> Result<Shared, LayoutError> {
     let column = |(index, role): (usize, &Role)| {
-        let (key, value_type) = match role {
-            Role::Property { key, value_type } => (key.clone(), value_type.clone()),
-            Role::Id { key, .. } => key.clone()?,
+        let (key, value_type, defaults) = match role.clone() {
+            Role::Property {
+                key,
+                value_type,
+                defaults,
+            } => (key, value_type, defaults),
+            Role::Id { key, value_type, .. } => (
+                key?,
+                value_type.or(id_type.cloned()).unwrap_or(ValueType::String),
+                Defaults::default(),
+            ),
             Role::Label | Role::Start { .. } | Role::End { .. } | Role::Type | Role::Ignore | Role::Unnamed => {
                 return None;
             }
         };
-        Some(Column { index, key, value_type })
+        Some(Column {
+            index,
+            key,
+            value_type,
+            defaults,
+        })
     };
     let is_unnamed = |(index, role): (usize, &Role)| (*role == Role::Unnamed).then_some(index);
     Shared::new(
@@ -229,6 +297,23 @@ fn shared(header: &StringRecord, roles: &[Role], array_delimiter: char) -> Resul
         roles.iter().enumerate().filter_map(is_unnamed).collect(),
         array_delimiter,
     )
+}
+
+/// The columns of a role, whose texts together are one id.
+fn id_columns(roles: &[Role], wanted: impl Fn(&Role) -> bool) -> Result<End, LayoutError> {
+    let columns: Vec<usize> = (0..roles.len()).filter(|index| wanted(&roles[*index])).collect();
+    let mut spaces = columns.iter().map(|index| space_of(&roles[*index]));
+    let space = spaces.next().unwrap_or_default();
+    match spaces.all(|other| other == space) {
+        true => Ok(End {
+            columns,
+            space,
+            prefix: String::new(),
+        }),
+        false => Err(LayoutError::Twice {
+            role: "parts of one id, and name different id spaces",
+        }),
+    }
 }
 
 fn space_of(role: &Role) -> String {
@@ -278,9 +363,10 @@ mod tests {
             &header("id:ID(Person),name,age:int,langs:string[],:LABEL,x:IGNORE"),
             vec![],
             ';',
+            None,
         )
         .unwrap();
-        assert_eq!((layout.id, layout.space.as_str()), (Some(0), "Person"));
+        assert_eq!((layout.id, layout.space.as_str()), (vec![0], "Person"));
         assert_eq!(layout.label_columns[0].index, 4);
         assert_eq!(
             types(&layout.shared),
@@ -291,9 +377,9 @@ mod tests {
 
     #[test]
     fn an_id_without_name_is_no_property_and_one_with_id_type_is_typed() {
-        let layout = nodes(&header(":ID,name"), vec![], ';').unwrap();
+        let layout = nodes(&header(":ID,name"), vec![], ';', None).unwrap();
         assert_eq!(types(&layout.shared), ["1:name:string"]);
-        let layout = nodes(&header("id:ID(P){id-type: long}"), vec![], ';').unwrap();
+        let layout = nodes(&header("id:ID(P){id-type: long}"), vec![], ';', None).unwrap();
         assert_eq!(
             (layout.space.as_str(), types(&layout.shared)),
             ("P", vec!["0:id:int".to_owned()])
@@ -303,20 +389,20 @@ mod tests {
     #[test]
     fn a_header_of_relationships_gives_both_ends() {
         let layout = edges(&header(":START_ID(A),:END_ID(B),since:date,:TYPE"), None, ';').unwrap();
-        assert_eq!((layout.start.index, layout.start.space.as_str()), (0, "A"));
-        assert_eq!((layout.end.index, layout.end.space.as_str()), (1, "B"));
+        assert_eq!((layout.start.columns[0], layout.start.space.as_str()), (0, "A"));
+        assert_eq!((layout.end.columns[0], layout.end.space.as_str()), (1, "B"));
         assert_eq!(layout.type_column, Some(3));
         assert_eq!(types(&layout.shared), ["2:since:date"]);
     }
 
     #[test]
     fn a_header_tells_which_of_the_two_it_is() {
-        assert!(matches!(either(&header(":ID,name"), ';'), Ok(Layout::Nodes(_))));
+        assert!(matches!(either(&header(":ID,name"), ';', None), Ok(Layout::Nodes(_))));
         assert!(matches!(
-            either(&header(":START_ID,:END_ID,:TYPE"), ';'),
+            either(&header(":START_ID,:END_ID,:TYPE"), ';', None),
             Ok(Layout::Edges(_))
         ));
-        assert_eq!(either(&header("id,name"), ';'), Err(LayoutError::Unclear));
+        assert_eq!(either(&header("id,name"), ';', None), Err(LayoutError::Unclear));
     }
 
     #[test]
@@ -325,9 +411,10 @@ mod tests {
             &header("id:id(P),text:STRING,size:LONG,made:DateTime,:label"),
             vec![],
             ';',
+            None,
         )
         .unwrap();
-        assert_eq!((layout.id, layout.label_columns[0].index), (Some(0), 4));
+        assert_eq!((layout.id, layout.label_columns[0].index), (vec![0], 4));
         assert_eq!(
             types(&layout.shared),
             ["0:id:string", "1:text:string", "2:size:int", "3:made:datetime"]
@@ -336,10 +423,10 @@ mod tests {
 
     #[test]
     fn columns_without_a_name_are_no_properties() {
-        let layout = nodes(&header("id:ID,name,"), vec![], ';').unwrap();
+        let layout = nodes(&header("id:ID,name,"), vec![], ';', None).unwrap();
         assert_eq!((types(&layout.shared).len(), layout.shared.width), (2, 3));
         assert!(
-            nodes(&header(",name,age"), vec![], ';').is_ok(),
+            nodes(&header(",name,age"), vec![], ';', None).is_ok(),
             "as pandas writes an index"
         );
     }
@@ -347,34 +434,35 @@ mod tests {
     #[test]
     fn a_first_line_of_values_is_no_header() {
         for text in ["1,Mira", "2020-01-01,x", "1.5", "id,name,_start,_end,_type"] {
-            assert!(nodes(&header(text), vec![], ';').is_err(), "{text}");
+            assert!(nodes(&header(text), vec![], ';', None).is_err(), "{text}");
         }
         for text in ["name,1", "country,2010,2011", "2010:int,2011:int"] {
-            assert!(nodes(&header(text), vec![], ';').is_ok(), "{text}");
+            assert!(nodes(&header(text), vec![], ';', None).is_ok(), "{text}");
         }
     }
 
     #[test]
     fn headers_that_cannot_be_meant_are_refused() {
         for text in [
-            ":ID,:ID",
+            ":ID(A),:ID(B)",
             ":ID,:TYPE",
             "a:colour",
             ":ID(x",
             ":int",
-            "a{b}",
-            ":ID{label:X}",
-            "name:point",
+            "a:int{b}",
+            ":ID{colour:X}",
+            "name:point{crs:moon}",
+            "at:datetime{timezone:Moon/Base}",
             "id:ID,name,name",
             "id:ID,id",
         ] {
-            assert!(nodes(&header(text), vec![], ';').is_err(), "{text}");
+            assert!(nodes(&header(text), vec![], ';', None).is_err(), "{text}");
         }
         for text in [
             ":START_ID,:END_ID",
             ":START_ID,:TYPE",
             ":START_ID,:END_ID,:TYPE,:LABEL",
-            ":START_ID,:START_ID,:END_ID,:TYPE",
+            ":START_ID(A),:START_ID(B),:END_ID,:TYPE",
         ] {
             assert!(edges(&header(text), None, ';').is_err(), "{text}");
         }

@@ -3,9 +3,11 @@
 //! Ids are unique inside one space only. A node's place in the load (its ordinal) is known when it is read, its id in the
 //! graph only when its batch came back; so the index maps to ordinals, and a plain list maps those to ids.
 
-use std::collections::{BTreeMap, BTreeSet, HashMap};
+use std::collections::{BTreeMap, BTreeSet};
 
 use super::existing::Known;
+
+type HashMap<K, V> = std::collections::HashMap<K, V, foldhash::fast::RandomState>;
 
 /// The how-manieth node of the load.
 pub(super) type Ordinal = usize;
@@ -85,6 +87,8 @@ impl Ids {
         for Known { space, id, entity } in known {
             match self.index.insert(space, id) {
                 Some(ordinal) => settle(&mut self.entities, ordinal, &[*entity]),
+                // An earlier run of this load has created it.
+                None if self.get(space, id) == Named::One(*entity) => {}
                 None => self.several.extend(self.index.get(space, id)),
             }
         }
@@ -172,7 +176,7 @@ mod tests {
             entity,
         };
         let mut ids = Ids::default();
-        ids.add(&[known("7", 70), known("8", 80), known("7", 71)]);
+        ids.add(&[known("7", 70), known("8", 80), known("7", 71), known("8", 80)]);
         assert_eq!((ids.get("s", "7"), ids.get("s", "8")), (Named::Several, Named::One(80)));
     }
 

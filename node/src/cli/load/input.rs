@@ -6,7 +6,7 @@ use std::path::{Path, PathBuf};
 use std::sync::Arc;
 use std::sync::atomic::{AtomicU64, Ordering};
 
-use encoding_rs::{Encoding, UTF_16BE, UTF_16LE};
+use encoding_rs::{Encoding, UTF_8, UTF_16BE, UTF_16LE};
 use encoding_rs_io::DecodeReaderBytesBuilder;
 use flate2::CrcReader;
 use flate2::read::{DeflateDecoder, MultiGzDecoder};
@@ -16,9 +16,13 @@ use zip::{CompressionMethod, ZipArchive};
 use super::error::{LayoutError, LoadError};
 
 /// Large enough that a read is rarely a system call, small against everything else.
-const READ_BUFFER_BYTES: usize = 1 << 20;
+const READ_BUFFER_BYTES: usize = 64 << 10;
 /// Enough to know every kind of file that is not text.
 const MAGIC_BYTES: u64 = 8;
+/// Tables shrink to a tenth, dull ones to a hundredth; one repeated byte shrinks to a thousandth.
+const MAX_COMPRESSION_RATIO: u64 = 500;
+/// So much is unpacked whatever the ratio.
+const ALWAYS_UNPACKED_BYTES: u64 = 64 << 20;
 
 /// A file as the user named it, to be read more than once.
 #[derive(Clone, Debug)]
@@ -40,6 +44,31 @@ impl<R: Read> Read for Counted<R> {
     fn read(&mut self, buffer: &mut [u8]) -> io::Result<usize> {
         let read = self.input.read(buffer)?;
         self.count.fetch_add(read as u64, Ordering::Relaxed);
+        Ok(read)
+    }
+}
+
+/// Fails where an archive unpacks to far more than a table does.
+struct RatioLimit<R> {
+    input: R,
+    packed_bytes: Arc<AtomicU64>,
+    bytes: u64,
+}
+
+impl<R: Read> Read for RatioLimit<R> {
+    fn read(&mut self, buffer: &mut [u8]) -> io::Result<usize> {
+        let read = self.input.read(buffer)?;
+        self.bytes += read as u64;
+        let allowed = self
+            .packed_bytes
+            .load(Ordering::Relaxed)
+            .saturating_mul(MAX_COMPRESSION_RATIO);
+        if self.bytes > allowed.max(ALWAYS_UNPACKED_BYTES) {
+            let message = format!(
+                "it unpacks to more than {MAX_COMPRESSION_RATIO} times its size: if it is a table, unpack it first"
+            );
+            return Err(io::Error::new(io::ErrorKind::InvalidData, message));
+        }
         Ok(read)
     }
 }
@@ -101,8 +130,12 @@ impl Input {
         count: &Arc<AtomicU64>,
     ) -> Result<Box<dyn Read + Send>, LoadError> {
         let open = || -> io::Result<Box<dyn Read + Send>> {
-            let plain = unpacked(self.readable(), count)?;
-            decoded(plain, encoding)
+            let plain = RatioLimit {
+                input: unpacked(self.readable(), count)?,
+                packed_bytes: count.clone(),
+                bytes: 0,
+            };
+            decoded(Box::new(plain), encoding)
         };
         open().map_err(|source| self.unreadable(source))
     }
@@ -124,7 +157,9 @@ impl Input {
 
 fn copy_of(path: &Path) -> io::Result<(u64, TempPath)> {
     let mut copy = tempfile::NamedTempFile::new()?;
-    let bytes = io::copy(&mut File::open(path)?, &mut copy)?;
+    let (first, mut all) = peek(File::open(path)?)?;
+    check_kind(&first)?;
+    let bytes = io::copy(&mut all, &mut copy)?;
     Ok((bytes, copy.into_temp_path()))
 }
 
@@ -148,11 +183,12 @@ fn unpacked(path: &Path, count: &Arc<AtomicU64>) -> io::Result<Box<dyn Read + Se
             count.store(0, Ordering::Relaxed);
             unzipped(path, counted)
         }
-        first => match other_kind(first) {
-            Some(kind) => Err(io::Error::new(io::ErrorKind::InvalidData, kind)),
-            None => Ok(all),
-        },
+        _ => Ok(all),
     }
+}
+
+fn check_kind(first: &[u8]) -> io::Result<()> {
+    other_kind(first).map_or(Ok(()), |kind| Err(io::Error::new(io::ErrorKind::InvalidData, kind)))
 }
 
 /// What is no text, and cannot be read.
@@ -160,10 +196,14 @@ fn other_kind(first: &[u8]) -> Option<&'static str> {
     match first {
         [0x28, 0xb5, 0x2f, 0xfd, ..] => Some("it is compressed by zstd: unpack it first, or pipe it in by zstdcat"),
         [0xfd, b'7', b'z', b'X', b'Z', ..] => Some("it is compressed by xz: unpack it first, or pipe it in by xzcat"),
-        [b'B', b'Z', b'h', ..] => Some("it is compressed by bzip2: unpack it first, or pipe it in by bzcat"),
+        [b'B', b'Z', b'h', b'1'..=b'9', ..] => {
+            Some("it is compressed by bzip2: unpack it first, or pipe it in by bzcat")
+        }
         [b'7', b'z', 0xbc, 0xaf, ..] => Some("it is a 7z archive: unpack it first"),
-        [b'P', b'A', b'R', b'1', ..] => Some("it is a Parquet file: save it as CSV"),
+        [b'P', b'A', b'R', b'1', 0x15, ..] => Some("it is a Parquet file: save it as CSV"),
         [0xd0, 0xcf, 0x11, 0xe0, ..] => Some("it is a spreadsheet: save it as CSV"),
+        [0xff, 0xfe, 0, 0, ..] | [0, 0, 0xfe, 0xff, ..] => Some("it is UTF-32: save it as UTF-8"),
+        [0, 0, ..] => Some("it is no text"),
         _ => None,
     }
 }
@@ -215,10 +255,18 @@ fn unzipped(path: &Path, counted: impl Fn(File) -> Counted<File>) -> io::Result<
 /// A byte order mark says the encoding, whatever the user said; without one UTF-16 shows by its zeros.
 fn decoded(plain: Box<dyn Read + Send>, named: Option<&'static Encoding>) -> io::Result<Box<dyn Read + Send>> {
     let (first, all) = peek(plain)?;
+    check_kind(&first)?;
+    if matches!(first[..], [0x1f, 0x8b, ..] | [b'P', b'K', 3, 4, ..]) {
+        return Err(io::Error::new(
+            io::ErrorKind::InvalidData,
+            "the archive holds another archive: unpack it first",
+        ));
+    }
     let encoding = match first[..] {
         [1..=255, 0, 1..=255, 0, ..] if named.is_none() => Some(UTF_16LE),
         [0, 1..=255, 0, 1..=255, ..] if named.is_none() => Some(UTF_16BE),
-        _ => named,
+        // A decoder would replace what is not UTF-8; the rows report it, with its line.
+        _ => named.filter(|named| *named != UTF_8),
     };
     let mut builder = DecodeReaderBytesBuilder::new();
     builder
@@ -309,10 +357,15 @@ mod tests {
         let mut damaged = zip(&[("a.csv", TEXT.as_bytes())]);
         let name = damaged.windows(4).position(|window| window == b"name").unwrap();
         damaged[name] ^= 1;
+        let mut bomb = flate2::write::GzEncoder::new(Vec::new(), flate2::Compression::best());
+        bomb.write_all(&vec![b'\n'; 1 << 20]).unwrap();
         for (bytes, expected) in [
             (two, "holds 2 files"),
             (spreadsheet, "save it as CSV"),
             (damaged, "is damaged"),
+            (gz(&gz(TEXT.as_bytes())), "another archive"),
+            (bomb.finish().unwrap().repeat(100), "500 times its size"),
+            (vec![0; 100], "no text"),
             (b"\x28\xb5\x2f\xfd....".to_vec(), "zstdcat"),
         ] {
             let told = read(&bytes, None).unwrap_err();

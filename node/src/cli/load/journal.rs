@@ -13,20 +13,20 @@
 //! A load that stops in order, at a bad row say, notes with *stopped* which batches are in doubt; all others are not.
 //!
 //! The members know a number while they keep old versions. *May send* holds a timestamp from before the sending: by it the
-//! members refuse a batch whose receipt they may have dropped, instead of creating it again.
+//! members refuse a batch whose receipt they may have dropped, instead of creating it again. Then it is looked for by its rows.
 
 mod file;
 mod inputs;
 
 use std::collections::{BTreeMap, BTreeSet};
+use std::ops::Range;
 use std::path::{Path, PathBuf};
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 
 use kotoba_proto::RequestNumber;
-use kotoba_proto::v1::Operation;
-use prost::Message;
 use serde::{Deserialize, Serialize};
 
+use super::batch::Content;
 use super::error::Rows;
 pub(super) use file::FileError;
 use file::RecordFile;
@@ -35,9 +35,6 @@ pub(super) use inputs::{Changed, Inputs};
 /// Batches that may be sent after one sync, and so are in doubt after a crash: a sync is some milliseconds, these are half a
 /// second of work.
 const SENT_AFTER_ONE_SYNC: u64 = 16;
-
-/// A hash of a batch's operations.
-pub(super) type Content = [u8; 16];
 
 /// Why a load cannot go on, or cannot note how far it is.
 #[derive(Debug, thiserror::Error)]
@@ -91,6 +88,8 @@ struct Began {
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub(super) struct Created {
     pub content: Content,
+    /// Of the ids of its rows.
+    pub sequences: Range<u64>,
     /// Of its nodes, in order; relationships have none here, since nothing names them.
     pub ids: Vec<u64>,
 }
@@ -101,15 +100,12 @@ pub(super) struct Terms<'a> {
     pub inputs: Inputs,
     /// A timestamp of the cluster from now.
     pub now: u64,
-    /// What is in doubt is sent again even if its receipt may be gone.
-    pub resend_in_doubt: bool,
 }
 
 /// An open progress file. Only one process has it open.
 pub(super) struct Journal {
     path: PathBuf,
     client_id: [u8; 16],
-    resend_in_doubt: bool,
     state: Mutex<State>,
 }
 
@@ -124,6 +120,8 @@ struct State {
     may_send_below: u64,
     /// Something was created, or may have been.
     holds: bool,
+    /// Nodes and relationships.
+    totals: (u64, u64),
     /// The newest timestamp that is known.
     now: u64,
 }
@@ -159,13 +157,13 @@ impl Journal {
             in_doubt: BTreeMap::new(),
             may_send_below: 0,
             holds: !records.as_slice().is_empty(),
+            totals: (0, 0),
             now: terms.now,
         };
         records.for_each(|record| state.replay(record));
         Ok(Journal {
             path: path.to_owned(),
             client_id: began.client_id,
-            resend_in_doubt: terms.resend_in_doubt,
             state: Mutex::new(state),
         })
     }
@@ -185,7 +183,7 @@ impl Journal {
         RequestNumber {
             client_id: self.client_id,
             sequence: batch + 1,
-            sent_after: self.state().sent_after(batch).filter(|_| !self.resend_in_doubt),
+            sent_after: self.state().sent_after(batch),
         }
     }
 
@@ -202,14 +200,15 @@ impl Journal {
         self.blocking(move |state| {
             state.now = state.now.max(at);
             state.holds = true;
+            state.count(&created);
             Ok(state.file.append(&Record::Created { batch, created })?)
         })
         .await
     }
 
-    /// Whether an earlier run may have sent this batch.
-    pub(super) fn is_in_doubt(&self, batch: u64) -> bool {
-        self.state().sent_after(batch).is_some()
+    /// Nodes and relationships that all runs together have created.
+    pub(super) fn totals(&self) -> (u64, u64) {
+        self.state().totals
     }
 
     /// Notes that this run sends nothing more. In doubt are batches that it sent, and those from `next` on, which it did not
@@ -295,6 +294,7 @@ impl State {
                 self.may_send_below = self.may_send_below.max(below);
             }
             Record::Created { batch, created } => {
+                self.count(&created);
                 self.created.insert(batch, created);
             }
             Record::Stopped { in_doubt } => {
@@ -303,6 +303,13 @@ impl State {
                 self.sent.clear();
                 self.may_send_below = 0;
             }
+        }
+    }
+
+    fn count(&mut self, created: &Created) {
+        match created.ids.len() {
+            0 => self.totals.1 += created.sequences.end - created.sequences.start,
+            nodes => self.totals.0 += nodes as u64,
         }
     }
 
@@ -331,17 +338,6 @@ impl State {
         self.may_send_below = below;
         Ok(())
     }
-}
-
-/// A hash by which a batch that is read again is known.
-pub(super) fn content_of(operations: &[Operation]) -> Content {
-    let mut hasher = blake3::Hasher::new();
-    for operation in operations {
-        hasher.update(&operation.encode_length_delimited_to_vec());
-    }
-    let mut content = Content::default();
-    content.copy_from_slice(&hasher.finalize().as_bytes()[..16]);
-    content
 }
 
 #[cfg(test)]

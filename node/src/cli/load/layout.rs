@@ -1,12 +1,14 @@
 //! What the columns of one file are, and from it: a row of text to an operation. Pure.
 
+use std::borrow::Cow;
 use std::collections::BTreeSet;
 
 use csv::StringRecord;
 use kotoba_proto::v1::{CreateEdge, CreateNode, NodeRef};
-use kotoba_proto::value::{ParseValueError, Properties, ValueType};
+use kotoba_proto::value::{Properties, ValueType};
 
-use super::error::{LayoutError, RowError};
+use super::error::{LayoutError, RowError, excerpt};
+use super::field::{Defaults, Notation};
 use super::ids::{Ids, Named};
 
 /// How the rows of one file become operations.
@@ -18,8 +20,8 @@ pub(super) enum Layout {
 
 #[derive(Clone, Debug, PartialEq)]
 pub(super) struct NodeLayout {
-    /// Column of the external id; without one no relationship can name the node.
-    pub id: Option<usize>,
+    /// Columns whose texts together are the external id; without one no relationship can name the node.
+    pub id: Vec<usize>,
     pub space: String,
     /// Labels of every node of the file.
     pub labels: Vec<String>,
@@ -45,11 +47,13 @@ pub(super) struct EdgeLayout {
     pub shared: Shared,
 }
 
-/// One end of a relationship: the column of the external id, and the space it is from.
+/// One end of a relationship: the columns of the external id, and the space it is from.
 #[derive(Clone, Debug, PartialEq)]
 pub(super) struct End {
-    pub index: usize,
+    pub columns: Vec<usize>,
     pub space: String,
+    /// Stands before the id, and is not part of it.
+    pub prefix: String,
 }
 
 /// What both kinds of file have.
@@ -67,30 +71,42 @@ pub(super) struct Column {
     pub index: usize,
     pub key: String,
     pub value_type: ValueType,
+    pub defaults: Defaults,
 }
 
 /// The external id of a row and the node it describes.
 pub(super) struct NodeRow<'a> {
-    pub id: Option<&'a str>,
+    pub id: Option<Cow<'a, str>>,
     pub operation: CreateNode,
 }
 
+impl Layout {
+    pub(super) fn shared(&self) -> &Shared {
+        match self {
+            Layout::Nodes(layout) => &layout.shared,
+            Layout::Edges(layout) => &layout.shared,
+        }
+    }
+}
+
 impl NodeLayout {
-    pub(super) fn row<'a>(&self, record: &'a StringRecord) -> Result<NodeRow<'a>, RowError> {
-        let properties = self.shared.properties(record)?;
-        let id = self.id.map(|index| external_id(record, index)).transpose()?;
+    pub(super) fn row<'a>(&self, record: &'a StringRecord, notation: &Notation) -> Result<NodeRow<'a>, RowError> {
+        let properties = self.shared.properties(record, notation)?;
+        let id = (!self.id.is_empty())
+            .then(|| external_id(record, &self.id))
+            .transpose()?;
         let operation = CreateNode {
-            labels: self.labels(record),
+            labels: self.labels(record, notation),
             properties,
         };
         Ok(NodeRow { id, operation })
     }
 
-    fn labels(&self, record: &StringRecord) -> Vec<String> {
+    fn labels(&self, record: &StringRecord, notation: &Notation) -> Vec<String> {
         let mut labels = self.labels.clone();
         for column in &self.label_columns {
             let texts = record[column.index].split(self.shared.array_delimiter);
-            for text in texts.filter(|text| !text.is_empty()) {
+            for text in texts.map(str::trim).filter(|text| !notation.is_missing(text)) {
                 let label = column.names.get(text).map_or(text, String::as_str);
                 if !labels.iter().any(|known| known == label) {
                     labels.push(label.to_owned());
@@ -102,14 +118,18 @@ impl NodeLayout {
 }
 
 impl EdgeLayout {
-    pub(super) fn row(&self, record: &StringRecord, ids: &Ids) -> Result<CreateEdge, RowError> {
-        let properties = self.shared.properties(record)?;
+    pub(super) fn row(&self, record: &StringRecord, notation: &Notation, ids: &Ids) -> Result<CreateEdge, RowError> {
+        let properties = self.shared.properties(record, notation)?;
         Ok(CreateEdge {
             r#type: self.edge_type(record)?,
             source: Some(self.start.node(record, ids)?),
             target: Some(self.end.node(record, ids)?),
             properties,
         })
+    }
+
+    pub(super) fn joins_nodes(&self, record: &StringRecord, ids: &Ids) -> bool {
+        self.start.node(record, ids).is_ok() && self.end.node(record, ids).is_ok()
     }
 
     fn edge_type(&self, record: &StringRecord) -> Result<String, RowError> {
@@ -125,12 +145,18 @@ impl EdgeLayout {
 
 impl End {
     fn node(&self, record: &StringRecord, ids: &Ids) -> Result<NodeRef, RowError> {
-        let id = external_id(record, self.index)?;
-        let (space, named) = (self.space.clone(), id.to_owned());
-        match ids.get(&self.space, id) {
+        let id = external_id(record, &self.columns)?;
+        let space = || self.space.clone();
+        match ids.get(&self.space, id.strip_prefix(&self.prefix).unwrap_or(&id)) {
             Named::One(entity) => Ok(NodeRef::id(entity)),
-            Named::None => Err(RowError::UnknownNode { space, id: named }),
-            Named::Several => Err(RowError::SeveralNodes { space, id: named }),
+            Named::None => Err(RowError::UnknownNode {
+                space: space(),
+                id: excerpt(&id),
+            }),
+            Named::Several => Err(RowError::SeveralNodes {
+                space: space(),
+                id: excerpt(&id),
+            }),
         }
     }
 }
@@ -156,55 +182,54 @@ impl Shared {
     }
 
     /// An empty field means that the entity does not have the property.
-    fn properties(&self, record: &StringRecord) -> Result<Properties, RowError> {
+    fn properties(&self, record: &StringRecord, notation: &Notation) -> Result<Properties, RowError> {
         // A delimiter at the end of a line adds an empty field.
-        let is_longer = || record.len() > self.width && record.iter().skip(self.width).all(str::is_empty);
-        if record.len() != self.width && !is_longer() {
+        let has_extra = record.iter().skip(self.width).any(|field| !field.is_empty());
+        if has_extra || (record.len()..self.width).any(|index| self.unnamed.binary_search(&index).is_err()) {
             return Err(RowError::Fields {
                 found: record.len(),
                 expected: self.width,
             });
         }
-        if let Some(index) = self.unnamed.iter().find(|index| !record[**index].is_empty()) {
+        if let Some(index) = self
+            .unnamed
+            .iter()
+            .find(|index| record.get(**index).is_some_and(|text| !text.is_empty()))
+        {
             return Err(RowError::Unnamed {
                 column: index + 1,
                 text: record[*index].chars().take(24).collect(),
             });
         }
-        let present = self.properties.iter().filter(|column| !record[column.index].is_empty());
-        present
-            .map(|column| self.property(column, &record[column.index]))
-            .collect()
-    }
-
-    fn property(&self, column: &Column, text: &str) -> Result<(String, kotoba_proto::v1::Value), RowError> {
-        match parse(&column.value_type, text, self.array_delimiter) {
-            Ok(value) => Ok((column.key.clone(), value)),
-            Err(problem) => Err(RowError::Value {
-                column: column.key.clone(),
-                problem,
-            }),
+        let mut properties = Properties::new();
+        for column in self
+            .properties
+            .iter()
+            .filter(|column| !notation.is_missing(&record[column.index]))
+        {
+            let value = notation.read(
+                &column.value_type,
+                &column.defaults,
+                &record[column.index],
+                self.array_delimiter,
+            );
+            let column = column.key.clone();
+            match value {
+                Ok(value) => properties.insert(column, value),
+                Err(problem) => return Err(RowError::Value { column, problem }),
+            };
         }
+        Ok(properties)
     }
 }
 
-/// Blanks belong to texts alone.
-fn parse(value_type: &ValueType, text: &str, separator: char) -> Result<kotoba_proto::v1::Value, ParseValueError> {
-    match value_type {
-        ValueType::List(element) if **element != ValueType::String && !text.is_empty() => {
-            let elements = text.split(separator).map(|part| element.parse(part.trim(), separator));
-            Ok(kotoba_proto::v1::Value::list(elements.collect::<Result<Vec<_>, _>>()?))
-        }
-        ValueType::String | ValueType::List(_) => value_type.parse(text, separator),
-        typed => typed.parse(text.trim(), separator),
-    }
-}
-
-fn external_id(record: &StringRecord, index: usize) -> Result<&str, RowError> {
-    match &record[index] {
-        "" => Err(RowError::EmptyId),
-        id => Ok(id),
-    }
+fn external_id<'a>(record: &'a StringRecord, columns: &[usize]) -> Result<Cow<'a, str>, RowError> {
+    let field = |index: &usize| record.get(*index).unwrap_or_default();
+    let id = match columns {
+        [only] => Cow::Borrowed(field(only)),
+        several => several.iter().map(field).collect(),
+    };
+    if id.is_empty() { Err(RowError::EmptyId) } else { Ok(id) }
 }
 
 #[cfg(test)]
@@ -216,12 +241,13 @@ mod tests {
             index,
             key: key.into(),
             value_type,
+            defaults: Defaults::default(),
         }
     }
 
     fn people() -> NodeLayout {
         NodeLayout {
-            id: Some(0),
+            id: vec![0],
             space: "Person".into(),
             labels: vec!["Person".into()],
             label_columns: vec![LabelColumn {
@@ -234,7 +260,8 @@ mod tests {
 
     fn knows() -> EdgeLayout {
         let end = |index| End {
-            index,
+            columns: vec![index],
+            prefix: String::new(),
             space: "Person".into(),
         };
         EdgeLayout {
@@ -261,8 +288,8 @@ mod tests {
     #[test]
     fn a_row_becomes_a_node_with_typed_properties() {
         let record = record(&["a", "1815", "w;Person;Mathematician"]);
-        let row = people().row(&record).unwrap();
-        assert_eq!(row.id, Some("a"));
+        let row = people().row(&record, &Notation::default()).unwrap();
+        assert_eq!(row.id.as_deref(), Some("a"));
         assert_eq!(row.operation.labels, ["Person", "Writer", "Mathematician"]);
         assert_eq!(row.operation.properties["born"], 1815.into());
     }
@@ -270,14 +297,20 @@ mod tests {
     #[test]
     fn an_empty_field_is_no_property() {
         let record = record(&["a", "", ""]);
-        let row = people().row(&record).unwrap();
+        let row = people().row(&record, &Notation::default()).unwrap();
         assert!(row.operation.properties.is_empty());
         assert_eq!(row.operation.labels, ["Person"]);
     }
 
     #[test]
     fn rows_that_do_not_fit_say_why() {
-        let problem = |fields: &[&str]| people().row(&record(fields)).map(|_| ()).unwrap_err().to_string();
+        let problem = |fields: &[&str]| {
+            people()
+                .row(&record(fields), &Notation::default())
+                .map(|_| ())
+                .unwrap_err()
+                .to_string()
+        };
         assert_eq!(problem(&["a"]), "1 fields where the header has 3");
         assert_eq!(problem(&["", "1", ""]), "the id is empty");
         assert_eq!(
@@ -289,7 +322,15 @@ mod tests {
     #[test]
     fn blanks_around_typed_values_and_delimiters_at_the_end_change_nothing() {
         let record = record(&["a", " 1815 ", "", "", ""]);
-        assert_eq!(people().row(&record).unwrap().operation.properties["born"], 1815.into());
+        assert_eq!(
+            people()
+                .row(&record, &Notation::default())
+                .unwrap()
+                .operation
+                .properties["born"],
+            1815.into()
+        );
+        let parse = |list, text, separator| Notation::default().read(list, &Defaults::default(), text, separator);
         let numbers = ValueType::List(Box::new(ValueType::Integer));
         assert_eq!(parse(&numbers, "1; 2 ", ';'), Ok(vec![1, 2].into()));
         let texts = ValueType::List(Box::new(ValueType::String));
@@ -298,19 +339,25 @@ mod tests {
 
     #[test]
     fn a_row_becomes_an_edge_between_loaded_nodes() {
-        let edge = knows().row(&record(&["a", "b", ""]), &known_ids()).unwrap();
+        let edge = knows()
+            .row(&record(&["a", "b", ""]), &Notation::default(), &known_ids())
+            .unwrap();
         assert_eq!(
             (edge.source, edge.target),
             (Some(NodeRef::id(70)), Some(NodeRef::id(80)))
         );
         assert_eq!(edge.r#type, "KNOWS");
-        let edge = knows().row(&record(&["a", "b", "LIKES"]), &known_ids()).unwrap();
+        let edge = knows()
+            .row(&record(&["a", "b", "LIKES"]), &Notation::default(), &known_ids())
+            .unwrap();
         assert_eq!(edge.r#type, "LIKES");
     }
 
     #[test]
     fn an_edge_to_a_node_that_was_not_loaded_names_it() {
-        let error = knows().row(&record(&["a", "c", ""]), &known_ids()).unwrap_err();
+        let error = knows()
+            .row(&record(&["a", "c", ""]), &Notation::default(), &known_ids())
+            .unwrap_err();
         assert_eq!(error.to_string(), r#"no node has id "c" in id space "Person""#);
     }
 
@@ -320,7 +367,9 @@ mod tests {
             default_type: None,
             ..knows()
         };
-        let error = layout.row(&record(&["a", "b", ""]), &known_ids()).unwrap_err();
+        let error = layout
+            .row(&record(&["a", "b", ""]), &Notation::default(), &known_ids())
+            .unwrap_err();
         assert_eq!(error, RowError::EmptyType);
     }
 }

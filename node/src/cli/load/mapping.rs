@@ -23,6 +23,12 @@ pub(super) struct Mapping {
     pub quote: Option<String>,
     /// Of files that are not UTF-8.
     pub encoding: Option<String>,
+    pub skip_lines: Option<u16>,
+    pub decimal: Option<String>,
+    pub date_format: Option<String>,
+    /// Texts that stand for a missing value.
+    #[serde(default)]
+    pub null: Vec<String>,
     #[serde(default)]
     pub nodes: Vec<NodeFile>,
     #[serde(default)]
@@ -68,6 +74,11 @@ pub(super) struct EdgeFile {
     /// Columns of the two ids; without them the first two.
     start_column: Option<ColumnName>,
     end_column: Option<ColumnName>,
+    /// What stands before each id and is not part of it, as `people/` in ArangoDB's `people/4999`.
+    #[serde(default)]
+    start_prefix: String,
+    #[serde(default)]
+    end_prefix: String,
     #[serde(default)]
     columns: BTreeMap<String, String>,
 }
@@ -91,7 +102,11 @@ impl NodeFile {
         };
         let default_space = || self.labels.first().cloned().unwrap_or_default();
         Ok(NodeLayout {
-            id: self.id.as_deref().map(|name| position(header, name)).transpose()?,
+            id: self
+                .id
+                .iter()
+                .map(|name| position(header, name))
+                .collect::<Result<_, _>>()?,
             space: self.id_space.clone().unwrap_or_else(default_space),
             labels: self.labels.clone(),
             label_columns: label_column.into_iter().collect(),
@@ -105,16 +120,22 @@ impl EdgeFile {
         if self.r#type.is_none() && self.type_column.is_none() {
             return Err(LayoutError::NoTypeInMapping);
         }
-        if self.start_column.is_none() && header.get(0).is_some_and(names_the_relationship) {
+        if self.start_column.is_none() && header.len() > 2 && names_the_relationship(&header[0]) {
             return Err(LayoutError::EndsUnclear {
                 first: header[0].to_owned(),
             });
         }
-        let start = end(header, self.start_column.as_ref(), 1, &self.start)?;
-        let end = end(header, self.end_column.as_ref(), 2, &self.end)?;
+        let start = end(header, self.start_column.as_ref(), 1, &self.start, &self.start_prefix)?;
+        let end = end(header, self.end_column.as_ref(), 2, &self.end, &self.end_prefix)?;
         let type_column = self.type_column.as_deref().map(|name| position(header, name));
         let type_column = type_column.transpose()?;
-        let taken: Vec<usize> = [start.index, end.index].into_iter().chain(type_column).collect();
+        let taken: Vec<usize> = start
+            .columns
+            .iter()
+            .chain(&end.columns)
+            .copied()
+            .chain(type_column)
+            .collect();
         Ok(EdgeLayout {
             start,
             end,
@@ -130,18 +151,25 @@ fn names_the_relationship(column: &str) -> bool {
     let column = column.to_ascii_lowercase();
     let own = ["edge", "rel", "relation", "relationship", "link"];
     let plain: String = column.chars().filter(char::is_ascii_alphanumeric).collect();
-    own.iter().any(|name| plain == format!("{name}id"))
+    column == "_key" || own.iter().any(|name| plain == format!("{name}id"))
 }
 
-fn end(header: &StringRecord, named: Option<&ColumnName>, default: usize, space: &str) -> Result<End, LayoutError> {
+fn end(
+    header: &StringRecord,
+    named: Option<&ColumnName>,
+    default: usize,
+    space: &str,
+    prefix: &str,
+) -> Result<End, LayoutError> {
     let index = match named {
         Some(ColumnName::Name(name)) => position(header, name)?,
         Some(ColumnName::Number(number)) => at(header, *number)?,
         None => at(header, default)?,
     };
     Ok(End {
-        index,
+        columns: vec![index],
         space: space.to_owned(),
+        prefix: prefix.to_owned(),
     })
 }
 
@@ -170,16 +198,12 @@ fn shared(
             unnamed.push(index);
             continue;
         }
-        let value_type = name
-            .parse()
-            .map_err(|error: kotoba_proto::value::ParseValueError| LayoutError::Column {
-                column: key.to_owned(),
-                problem: error.to_string(),
-            })?;
+        let (value_type, defaults) = super::header::column_type(key, name)?;
         properties.push(Column {
             index,
             key: key.to_owned(),
             value_type,
+            defaults,
         });
     }
     Shared::new(header.len(), properties, unnamed, array_delimiter)
@@ -225,7 +249,7 @@ mod tests {
             "#,
         );
         let layout = mapping.nodes[0].layout(&header("id|name|url|type"), ';').unwrap();
-        assert_eq!((layout.id, layout.space.as_str()), (Some(0), "Place"));
+        assert_eq!((layout.id, layout.space.as_str()), (vec![0], "Place"));
         assert_eq!(layout.label_columns[0].index, 3);
         let keys: Vec<_> = layout
             .shared
@@ -258,7 +282,7 @@ mod tests {
         let layout = mapping.relationships[0]
             .layout(&header("Person.id|Person.id|since"), ';')
             .unwrap();
-        assert_eq!((layout.start.index, layout.end.index), (0, 1));
+        assert_eq!((layout.start.columns[0], layout.end.columns[0]), (0, 1));
         assert_eq!(layout.shared.properties[0].key, "since");
         let error = mapping.relationships[1].layout(&header("a|b|c"), ';').unwrap_err();
         assert!(error.to_string().contains("number 4"), "{error}");
@@ -271,7 +295,7 @@ mod tests {
         assert!(matches!(unclear, Err(LayoutError::EndsUnclear { .. })));
         let named = mapping(&format!("{file}start_column = \"a\"\nend_column = 3\n"));
         let layout = named.relationships[0].layout(&header("edge_id|a|b"), ';').unwrap();
-        assert_eq!((layout.start.index, layout.end.index), (1, 2));
+        assert_eq!((layout.start.columns[0], layout.end.columns[0]), (1, 2));
         assert_eq!(layout.shared.properties[0].key, "edge_id");
     }
 

@@ -1,11 +1,14 @@
 //! `kotoba load`: fills a graph from CSV files, first all nodes, then the relationships between them.
 //!
 //! `plan` decides which file is what, `input` gives its text and `rows` its rows, `layout` turns these into operations (pure),
-//! `reader` streams them, `sink` sends batches, `journal` keeps what was created on disk. No file is ever whole in memory; the ids of the nodes are.
+//! `reader` streams them in batches, `sender` has each created once, `journal` keeps what was created on disk. No file is ever whole in memory; the ids of the nodes are.
 
+mod batch;
 mod dialect;
+mod doubt;
 mod error;
 mod existing;
+mod field;
 mod files;
 mod header;
 mod ids;
@@ -14,13 +17,14 @@ mod journal;
 mod layout;
 mod limits;
 mod mapping;
-mod pace;
 mod pipeline;
 mod plan;
 mod progress;
 mod reader;
 mod rows;
+mod sender;
 mod sink;
+mod sort;
 mod summary;
 mod table;
 
@@ -36,20 +40,20 @@ use kotoba_proto::cluster::MAX_OPERATIONS;
 use kotoba_proto::v1::GetNodes;
 use tokio_util::sync::CancellationToken;
 
-use dialect::{Dialect, Quote};
-use encoding_rs::Encoding;
+use dialect::Dialect;
 pub use error::LoadError;
 use existing::{Existing, Known};
 use journal::Journal;
-use pace::{PATIENCE, Pace};
 use pipeline::Pipeline;
 use plan::Plan;
 use progress::Progress;
 use reader::BadRows;
+use sender::Sender;
 use sink::{DryRun, Sink};
 use summary::Summary;
 
 use super::output::Output;
+use super::pace::{PATIENCE, Pace};
 use super::{CliError, ClientArgs};
 
 /// Load nodes and relationships from CSV files
@@ -62,9 +66,8 @@ All other files need a mapping (TOML), which names for each file its label or ty
 The manual has both: docs/load.md
 
 If a load stops, for whatever reason, run the same command again: it goes on where it was, and creates nothing twice. It
-keeps its progress in a file, ./kotoba-load-….progress unless --progress names one, and deletes it when it is done. Rows whose
-answer was lost are sent again safely for as long as the cluster keeps old versions (storage.history_retention_s); after that
-they are listed, to be looked for.
+keeps its progress in a file, ./kotoba-load-….progress unless --progress names one, and deletes it when it is done. A load that
+is run again after it was done creates all its rows a second time.
 
 Examples:
   kotoba load --nodes people.csv=Person --relationships knows.csv=KNOWS
@@ -89,18 +92,8 @@ pub struct LoadArgs {
     mapping: Option<PathBuf>,
     /// Folder of the files; with a mapping its file names start here
     dir: Option<PathBuf>,
-    /// Character between columns, TAB for a tab; without it the first lines show it
-    #[arg(long, value_name = "CHAR", value_parser = dialect::parse_separator)]
-    delimiter: Option<char>,
-    /// Character between the elements of a list; default ';'
-    #[arg(long, value_name = "CHAR", value_parser = dialect::parse_separator)]
-    array_delimiter: Option<char>,
-    /// Character around fields that hold a delimiter; `none` if no field is quoted; default '"'
-    #[arg(long, value_name = "CHAR", value_parser = dialect::parse_quote)]
-    quote: Option<Quote>,
-    /// How text is stored where it is not UTF-8 or UTF-16: windows-1252, gbk, …
-    #[arg(long, value_name = "NAME", value_parser = dialect::parse_encoding)]
-    encoding: Option<&'static Encoding>,
+    #[command(flatten)]
+    dialect: Dialect,
     /// Rows in one transaction, 1 to 1,000
     #[arg(long, default_value_t = MAX_OPERATIONS as u16, value_parser = clap::value_parser!(u16).range(1..=MAX_OPERATIONS as i64))]
     batch: u16,
@@ -132,20 +125,13 @@ pub struct LoadArgs {
 
 pub(super) async fn run(args: LoadArgs, client: &ClientArgs, output: &mut Output<impl Write>) -> Result<(), CliError> {
     let plan = args.plan()?;
-    let existing: Arc<[Known]> = match args.existing.is_empty() {
-        true => [].into(),
-        false => existing::find(&client.connect()?, &args.existing).await?.into(),
-    };
     if args.dry_run {
-        return load(&args, plan, DryRun::default(), (existing, None), output).await;
-    }
-    if !existing.is_empty() && !args.skip_bad_rows {
-        // Nothing is created where a relationship names a node that is not there.
-        let mut check = args.pipeline(DryRun::default(), existing.clone(), None, Progress::silent());
-        check.run(plan.clone()).await?;
+        let existing = existing::find(&client.connect()?, &args.existing).await?;
+        return load(&args, plan, DryRun::default(), (existing.into(), None), output).await;
     }
     // A load outlives the restart of a member: it waits for one as long as for any answer.
     let cluster = client.connect_with_patience(client.deadline())?;
+    let existing: Arc<[Known]> = existing::find(&cluster, &args.existing).await?.into();
     let journal = match args.not_resumable {
         true => None,
         false => Some(Arc::new(args.journal(&plan, &cluster).await?)),
@@ -161,25 +147,42 @@ async fn load(
     output: &mut Output<impl Write>,
 ) -> Result<(), CliError> {
     let began = Instant::now();
-    plan.notes.iter().for_each(|note| eprintln!("kotoba: {note}"));
     if journal.as_ref().is_some_and(|journal| journal.created_earlier() > 0) {
         eprintln!("kotoba: going on where an earlier run stopped");
     }
     let progress = Progress::start(output.format, plan.total_bytes(), args.dry_run);
+    // No node is created where a relationship names one that is not there. Relationships are all read before any is sent.
+    let is_new = journal.as_ref().is_none_or(|journal| journal.is_of_nothing());
+    let checks_first = is_new && !(existing.is_empty() || plan.nodes.is_empty() || args.skip_bad_rows || args.dry_run);
+    let mut check = args.pipeline(DryRun::default(), existing.clone(), None, Progress::silent());
     let mut pipeline = args.pipeline(sink, existing, journal.clone(), progress);
     let stop = pipeline.stop.clone();
+    let work = async {
+        if checks_first {
+            check.run(plan.clone()).await?;
+        }
+        pipeline.run(plan).await
+    };
     let loaded = tokio::select! {
-        loaded = pipeline.run(plan) => loaded,
+        loaded = work => loaded,
         () = interrupted_twice(&stop) => Err(LoadError::Interrupted),
     };
     let Pipeline { summary, .. } = pipeline;
     if args.dry_run {
         eprintln!("kotoba: a dry run; nothing was sent");
-    } else if loaded.is_err() {
-        eprintln!(
-            "kotoba: created before the load stopped, and still there: {}",
-            summary.totals()
-        );
+    } else if let Err(error) = &loaded {
+        let totals = journal
+            .as_ref()
+            .map_or(summary.totals(), |journal| summary::totals(journal.totals()));
+        eprintln!("kotoba: created before the load stopped, and still there: {totals}");
+        if journal.is_some()
+            && matches!(
+                error,
+                LoadError::Send { .. } | LoadError::Cluster(_) | LoadError::Interrupted
+            )
+        {
+            eprintln!("kotoba: run the same command again to go on; it creates nothing twice");
+        }
     }
     // What has created nothing is begun anew, whatever is changed until then.
     let is_done = loaded.is_ok() || journal.as_ref().is_some_and(|journal| journal.is_of_nothing());
@@ -215,16 +218,18 @@ impl LoadArgs {
         progress: Progress,
     ) -> Pipeline<S> {
         Pipeline {
-            sink,
+            sender: Sender {
+                sink,
+                pace: Pace::new(self.concurrency.into(), PATIENCE),
+                client_id: rand::random(),
+                journal,
+            },
             batch: self.batch.into(),
-            concurrency: self.concurrency.into(),
-            pace: Pace::new(self.concurrency.into(), PATIENCE),
-            client_id: rand::random(),
             bad_rows: self.bad_rows(),
             progress,
             summary: Summary::default(),
             existing,
-            journal,
+            resend_in_doubt: self.resend_in_doubt,
             next_batch: 0,
             unsettled: BTreeSet::new(),
             stop: CancellationToken::new(),
@@ -233,12 +238,14 @@ impl LoadArgs {
 
     fn plan(&self) -> Result<Plan, CliError> {
         let plan = match &self.mapping {
-            Some(mapping) => Plan::of_mapping(mapping, self.dir.as_deref(), &self.dialect())?,
-            None => Plan::of_headers(&self.nodes, &self.relationships, self.dir.as_deref(), &self.dialect())?,
+            Some(mapping) => Plan::of_mapping(mapping, self.dir.as_deref(), &self.dialect)?,
+            None => Plan::of_headers(&self.nodes, &self.relationships, self.dir.as_deref(), &self.dialect)?,
         };
+        plan.notes.iter().for_each(|note| eprintln!("kotoba: {note}"));
         match plan.is_empty() {
             true => Err(CliError::Usage(
-                "nothing to load: name files with --nodes and --relationships, or a folder".into(),
+                "nothing to load: name files with --nodes and --relationships, or a folder that has .csv or .tsv files"
+                    .into(),
             )),
             false => Ok(plan),
         }
@@ -250,7 +257,6 @@ impl LoadArgs {
             cluster_id: &cluster.get_status().await?.cluster_id,
             inputs: journal::Inputs::of(plan, self.batch.into()),
             now: rows.snapshot().0,
-            resend_in_doubt: self.resend_in_doubt,
         };
         let path = self.progress.clone().unwrap_or_else(|| self.default_progress());
         Ok(Journal::open(&path, terms).map_err(LoadError::Journal)?)
@@ -263,15 +269,6 @@ impl LoadArgs {
         let command = format!("{mapping:?} {dir:?} {:?} {:?}", self.nodes, self.relationships);
         let hash = blake3::hash(command.as_bytes()).to_hex();
         PathBuf::from(format!("kotoba-load-{}.progress", &hash[..12]))
-    }
-
-    fn dialect(&self) -> Dialect {
-        Dialect {
-            delimiter: self.delimiter,
-            array_delimiter: self.array_delimiter,
-            quote: self.quote,
-            encoding: self.encoding,
-        }
     }
 
     fn bad_rows(&self) -> BadRows {

@@ -1,10 +1,10 @@
 //! Which files a load reads, in which order, and what each holds. All headers are read before anything is sent.
 
-use std::fs;
 use std::path::Path;
 
 use super::dialect::Dialect;
 use super::error::{LayoutError, LoadError};
+use super::field::{Decimal, Notation};
 use super::input::Input;
 use super::layout::{EdgeLayout, Layout, NodeLayout};
 use super::mapping::Mapping;
@@ -43,7 +43,7 @@ impl Plan {
                 .unwrap_or_default();
             let tables = Table::of(inputs(name)?, None, dialect)?;
             plan.add(tables, |header, separator| {
-                header::nodes(header, labels, separator).map(Layout::Nodes)
+                header::nodes(header, labels, separator, dialect.id_type.as_ref()).map(Layout::Nodes)
             })?;
             plan.note_without_id(name);
         }
@@ -65,20 +65,22 @@ impl Plan {
         let (tables, others) = files::of_folder(dir)?;
         for path in tables {
             let tables = Table::of(vec![Input::of(&path)?], None, dialect)?;
-            self.add(tables, header::either)?;
+            self.add(tables, |header, separator| {
+                header::either(header, separator, dialect.id_type.as_ref())
+            })?;
         }
         if !others.is_empty() {
             let names: Vec<String> = others.iter().map(|path| path.display().to_string()).collect();
             let names = names.join(", ");
             self.notes
-                .push(format!("left out, as they are neither .csv nor .tsv: {names}"));
+                .push(format!("left out, as they are no .csv or .tsv files: {names}"));
         }
         Ok(())
     }
 
     /// Most often that is a mistake; a header whose columns were not recognised shows here, too.
     fn note_without_id(&mut self, name: &str) {
-        let Some(source) = self.nodes.last().filter(|source| source.layout.id.is_none()) else {
+        let Some(source) = self.nodes.last().filter(|source| source.layout.id.is_empty()) else {
             return;
         };
         let keys = source.layout.shared.properties.iter().map(|column| column.key.as_str());
@@ -90,7 +92,7 @@ impl Plan {
 
     /// The files that a mapping names, from `dir` on. What the user typed wins over what the mapping says.
     pub(super) fn of_mapping(mapping: &Path, dir: Option<&Path>, dialect: &Dialect) -> Result<Self, LoadError> {
-        let text = fs::read_to_string(mapping).map_err(|source| LoadError::Open {
+        let text = crate::text_file::read(mapping).map_err(|source| LoadError::Open {
             path: mapping.to_owned(),
             source,
         })?;
@@ -145,7 +147,15 @@ impl Plan {
         };
         let layout = layout(&first.header, first.format.array_delimiter);
         let layout = layout.map_err(|problem| first.input.misunderstood(problem))?;
-        for table in tables {
+        let mut notation = first.notation.clone();
+        // The first may hold the header alone.
+        for table in tables.iter().take(2) {
+            table.sample(&layout.shared().properties, &mut notation)?;
+        }
+        self.notes
+            .extend(recognised(first, &notation).map(|note| format!("{}: {note}", first.name())));
+        for mut table in tables {
+            table.notation = notation.clone();
             match layout.clone() {
                 Layout::Nodes(layout) => self.nodes.push(Source { table, layout }),
                 Layout::Edges(layout) => self.edges.push(Source { table, layout }),
@@ -153,6 +163,19 @@ impl Plan {
         }
         Ok(())
     }
+}
+
+/// What was concluded from the first lines of a file, for the user to check.
+fn recognised(table: &Table, notation: &Notation) -> impl Iterator<Item = String> {
+    let (said, header_line) = (&table.notation, u32::from(table.skipped_lines) + 1);
+    let has_commas = said.decimal.is_none() && notation.decimal == Some(Decimal::Comma);
+    let date_format = notation.date_format.as_ref().filter(|_| said.date_format.is_none());
+    let notes = [
+        (header_line > 1).then(|| format!("what stands above line {header_line} is passed over")),
+        has_commas.then(|| "numbers are read with decimal commas".to_owned()),
+        date_format.map(|format| format!("dates are read as {format}")),
+    ];
+    notes.into_iter().flatten()
 }
 
 fn inputs(name: &str) -> Result<Vec<Input>, LoadError> {
@@ -163,10 +186,17 @@ fn inputs_of(files: Vec<std::path::PathBuf>) -> Result<Vec<Input>, LoadError> {
     files.iter().map(|file| Input::of(file)).collect()
 }
 
-/// `FILE=NAME` or `FILE`.
+/// `FILE`, `FILE=NAME`, or `NAME=FILE` as neo4j-admin takes it.
 fn split_argument(argument: &str) -> (&str, Option<&str>) {
-    match argument.rsplit_once('=') {
-        Some((path, name)) if !name.is_empty() && !Path::new(argument).exists() => (path, Some(name)),
+    let exists = |name: &str| {
+        let is_file = |file: &std::path::PathBuf| name == "-" || (file.exists() && !file.is_dir());
+        files::named(name).is_ok_and(|files| files.first().is_some_and(is_file))
+    };
+    match (argument.rsplit_once('='), argument.split_once('=')) {
+        _ if Path::new(argument).exists() => (argument, None),
+        (Some((path, _)), Some((name, files))) if !exists(path) && exists(files) => (files, Some(name)),
+        // Spark names folders `year=2024`.
+        (Some((path, name)), _) if !name.is_empty() && (exists(path) || !name.contains('/')) => (path, Some(name)),
         _ => (argument, None),
     }
 }

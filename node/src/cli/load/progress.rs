@@ -1,7 +1,7 @@
 //! Shows how far a load is, by the bytes of its files, and which rows it leaves out.
 
 use super::error::BadRow;
-use super::summary::Summary;
+use super::summary::{Summary, grouped};
 use crate::cli::output::Format;
 use crate::cli::progress::Bar;
 
@@ -41,6 +41,11 @@ impl Progress {
     pub(super) fn advance(&mut self, bytes: u64, summary: &Summary) {
         self.bytes = self.bytes.max(bytes);
         self.bar.advance(self.bytes, || summary.totals());
+    }
+
+    pub(super) fn sorting(&self, rows: u64) {
+        self.bar
+            .advance(self.bytes, || format!("sorting relationships: {}", grouped(rows)));
     }
 
     pub(super) fn skipped(&mut self, row: &BadRow) {

@@ -1,51 +1,43 @@
 //! Streams files as batches of operations, on a blocking thread.
 //!
-//! A batch of relationships holds only those between the same two partitions: its transaction then touches two, however
-//! many rows it has. So a batch is open for each pair, and of all together only so many rows wait.
+//! Nodes go in the order of their files. Relationships are sorted first: in the order of a file they fall on random keys, and the
+//! members would write a whole page for each end of each.
 
-use std::collections::BTreeMap;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicU64, Ordering};
 
 use csv::StringRecord;
-use kotoba_graph::id::EntityId;
+use kotoba_proto::cluster::slot_of_entity;
 use kotoba_proto::v1::{CreateNode, NodeRef, Operation, node_ref};
 use kotoba_state::placement;
 use prost::Message;
 use tokio::sync::mpsc;
 
-use super::error::{BadRow, LoadError, Place, RowError, Rows};
+use super::batch::{Batch, OpenBatches, Row};
+use super::error::{BadRow, LayoutError, LoadError, Place, RowError};
 use super::ids::{Ids, Index, Ordinal};
 use super::layout::{EdgeLayout, NodeLayout};
 use super::limits;
 use super::plan::Source;
 use super::rows::Next;
+use super::sort::BucketSort;
 use super::table::Table;
 
-/// A batch of long texts is sent before it is full, well below the 16 MiB that members take.
-const MAX_BATCH_BYTES: usize = 1 << 20;
-/// Rows of all open batches; some 50 MB.
-const MAX_OPEN_ROWS: usize = 100_000;
-
-/// Rows that become one transaction.
-#[derive(Debug)]
-pub(super) struct Batch {
-    pub operations: Vec<Operation>,
-    /// Ordinal of the first node; 0 for relationships.
-    pub first: Ordinal,
-    pub rows: Rows,
-    /// How many of which label or type.
-    pub counts: BTreeMap<String, u64>,
-    /// Bytes of all files that were read up to here.
-    pub bytes_read: u64,
-    encoded_bytes: usize,
-}
+/// Relationships beyond this are sorted in a temporary file.
+const SORT_MEMORY_BYTES: usize = 64 << 20;
+/// Rows between two reports of the sort; a load that is interrupted notices it then.
+const REPORT_EVERY_ROWS: u64 = 1 << 16;
 
 /// What the reader hands over.
 #[derive(Debug)]
 pub(super) enum Item {
-    Batch(Batch),
+    /// With the position of the load, in bytes of all its files.
+    Batch(Batch, u64),
     Skipped(BadRow),
+    /// The last row of a file begins as the sums of a spreadsheet do.
+    MaybeSums(Place),
+    /// So many relationships are read, and none is sent yet.
+    Sorting(u64),
 }
 
 /// How many bad rows may be left out.
@@ -76,108 +68,94 @@ impl BadRows {
 /// Reads files of one phase and sends what they hold; blocks while the queue is full.
 pub(super) struct Phase {
     pub queue: mpsc::Sender<Item>,
-    pub batch_rows: usize,
     pub bad_rows: BadRows,
-    pub bytes_read: u64,
-    pub open: Open,
+    /// In bytes of all files of the load.
+    pub position: u64,
+    pub open: OpenBatches,
 }
 
-/// The batches that are not full yet.
-#[derive(Debug, Default)]
-pub(super) struct Open {
-    batches: BTreeMap<Pair, Batch>,
-    rows: usize,
-}
-
-/// The partitions of a relationship's ends; of nodes there is one pair only.
-type Pair = (u32, u32);
-
-/// The receiving side hung up: it knows why, so nothing is reported from here.
-struct HungUp;
-
-/// Why reading a file ended early.
-enum Stop {
-    HungUp,
-    Failed(LoadError),
-}
-
-impl From<HungUp> for Stop {
-    fn from(HungUp: HungUp) -> Self {
-        Stop::HungUp
-    }
-}
-
-impl From<LoadError> for Stop {
-    fn from(error: LoadError) -> Self {
-        Stop::Failed(error)
-    }
-}
+/// A relationship while it is sorted: the number of its file, its line, the row.
+type Sorted<'a> = (usize, u64, Row<'a>);
 
 impl Phase {
     /// Reads all files of nodes; gives back the index of their ids.
     pub(super) fn nodes(&mut self, sources: &[Source<NodeLayout>]) -> Result<Index, LoadError> {
         let mut index = Index::default();
         for source in sources {
-            // Nodes of a batch follow each other, so that their ids can be told by the first.
-            if !self.file(source, |record| node(&source.layout, record, &mut index))? || !self.flush() {
-                break;
-            }
+            let parse = |record: &StringRecord| node(source, record, &mut index);
+            self.file(&source.table, parse, |phase, parsed, place| {
+                phase.add(&parsed.row(), place)
+            })?;
+            self.flush()?;
         }
         Ok(index)
     }
 
-    /// Reads all files of relationships.
+    /// Reads all files of relationships. Without partitions, as in a dry run, their order does not matter.
     pub(super) fn edges(
         &mut self,
         sources: &[Source<EdgeLayout>],
         ids: &Ids,
-        partitions: u32,
+        partitions: Option<u32>,
     ) -> Result<(), LoadError> {
-        for source in sources {
-            if !self.file(source, |record| edge(&source.layout, record, ids, partitions))? {
-                return Ok(());
+        let (begin, mut count) = (self.position, 0);
+        let mut sort = BucketSort::new(SORT_MEMORY_BYTES);
+        for (file, source) in sources.iter().enumerate() {
+            check_header(source, ids)?;
+            let parse = |record: &StringRecord| edge(source, record, ids, partitions.unwrap_or(1));
+            self.file(&source.table, parse, |phase, parsed, place| {
+                if partitions.is_none() {
+                    return phase.add(&parsed.row(), place);
+                }
+                if count % REPORT_EVERY_ROWS == 0 {
+                    phase.send(Item::Sorting(count))?;
+                }
+                count += 1;
+                let sorted: Sorted = (file, place.line, parsed.row());
+                let record = postcard::to_extend(&sorted, Vec::with_capacity(128)).expect("memory takes every byte");
+                sort.push(parsed.bucket, &record).map_err(LoadError::Sort)
+            })?;
+        }
+        let files: Vec<_> = sources.iter().map(|source| source.table.name()).collect();
+        self.add_sorted(&sort, &files, begin, count)?;
+        self.flush()
+    }
+
+    /// Adds `count` rows, while the position goes once more from `begin` to the end of the files.
+    fn add_sorted(&mut self, sort: &BucketSort, files: &[Arc<str>], begin: u64, count: u64) -> Result<(), LoadError> {
+        let bytes_of_a_row = (self.position - begin) as f64 / count as f64;
+        let mut added = 0_u64;
+        for chunk in sort.chunks() {
+            let chunk = chunk.map_err(LoadError::Sort)?;
+            let mut rest = chunk.as_slice();
+            while !rest.is_empty() {
+                let taken = postcard::take_from_bytes::<Sorted>(rest);
+                let ((file, line, row), behind) =
+                    taken.map_err(|error| LoadError::Sort(std::io::Error::other(error)))?;
+                rest = behind;
+                added += 1;
+                self.position = begin + (added as f64 * bytes_of_a_row) as u64;
+                let file = files[file].clone();
+                self.add(&row, Place { file, line })?;
             }
         }
-        self.flush();
         Ok(())
     }
 
-    /// Reads one file; false where nobody takes what is read any more.
-    fn file<L>(
-        &mut self,
-        source: &Source<L>,
-        row: impl FnMut(&StringRecord) -> Result<Parsed, RowError>,
-    ) -> Result<bool, LoadError> {
-        match self.rows(&source.table, row) {
-            Ok(()) => {
-                self.bytes_read += source.table.input.bytes;
-                Ok(true)
-            }
-            Err(Stop::HungUp) => Ok(false),
-            Err(Stop::Failed(error)) => Err(error),
-        }
-    }
-
-    fn rows(
+    fn file(
         &mut self,
         table: &Table,
-        mut row: impl FnMut(&StringRecord) -> Result<Parsed, RowError>,
-    ) -> Result<(), Stop> {
-        let count = Arc::<AtomicU64>::default();
-        let mut rows = table.rows(&count)?;
-        let mut record = StringRecord::new();
-        let file: Arc<str> = table.input.path.display().to_string().into();
-        let place = |line| Place {
-            file: file.clone(),
-            line,
-        };
-        let mut is_first = true;
+        mut parse: impl FnMut(&StringRecord) -> Result<Parsed, RowError>,
+        mut take: impl FnMut(&mut Self, Parsed, Place) -> Result<(), LoadError>,
+    ) -> Result<(), LoadError> {
+        let (begin, read) = (self.position, Arc::<AtomicU64>::default());
+        let mut rows = table.rows(&read)?;
+        let (mut record, file) = (StringRecord::new(), table.name());
+        let (mut is_first, mut sums) = (true, None);
         loop {
-            let next = rows
-                .next(&mut record)
-                .map_err(|source| table.input.unreadable(source))?;
-            let (line, parsed) = match next {
-                Next::End => return Ok(()),
+            let next = rows.next(&mut record);
+            let (line, parsed) = match next.map_err(|source| table.input.unreadable(source))? {
+                Next::End => break,
                 Next::Bad { line, problem } => (line, Err(problem)),
                 Next::Row { line } if record == *table.header => match is_first && !table.has_header {
                     // Each part of a table that was written in parts may have its header.
@@ -187,84 +165,94 @@ impl Phase {
                 Next::Row { line } if table.is_decoded() && has_replacement(&record) => {
                     (line, Err(RowError::NotEncoded))
                 }
-                Next::Row { line } => (line, row(&record)),
+                Next::Row { line } => (line, parse(&record)),
             };
             is_first = false;
+            sums = (parsed.is_ok() && begins_like_sums(&record)).then_some(line);
+            self.position = begin + read.load(Ordering::Relaxed);
+            let file = file.clone();
             match parsed {
-                Ok(parsed) => {
-                    let bytes_read = self.bytes_read + count.load(Ordering::Relaxed);
-                    self.add(parsed, place(line), bytes_read)?;
-                }
-                Err(problem) => self.bad_row(place(line), problem)?,
+                Ok(parsed) => take(self, parsed, Place { file, line })?,
+                Err(problem) => self.bad_row(Place { file, line }, problem)?,
             }
         }
+        self.position = begin + table.input.bytes;
+        sums.map_or(Ok(()), |line| self.send(Item::MaybeSums(Place { file, line })))
     }
 
-    /// Puts a row into the batch of its pair; sends what is full, and the fullest where too many rows wait.
-    fn add(&mut self, parsed: Parsed, place: Place, bytes_read: u64) -> Result<(), HungUp> {
-        let pair = parsed.pair;
-        let batch = grow(self.open.batches.remove(&pair), parsed, place, bytes_read);
-        self.open.rows += 1;
-        if batch.operations.len() >= self.batch_rows || batch.encoded_bytes >= MAX_BATCH_BYTES {
-            return self.send_batch(batch);
-        }
-        self.open.batches.insert(pair, batch);
-        if self.open.rows < MAX_OPEN_ROWS {
-            return Ok(());
-        }
-        let fullest = self.open.batches.iter().max_by_key(|(_, batch)| batch.operations.len());
-        let fullest = fullest.map(|(pair, _)| *pair);
-        match fullest.and_then(|pair| self.open.batches.remove(&pair)) {
-            Some(batch) => self.send_batch(batch),
+    fn add(&mut self, row: &Row, place: Place) -> Result<(), LoadError> {
+        match self.open.add(row, place) {
+            Some(batch) => self.send(Item::Batch(batch, self.position)),
             None => Ok(()),
         }
     }
 
-    /// Sends all open batches; false where nobody takes them any more.
-    fn flush(&mut self) -> bool {
-        let open = std::mem::take(&mut self.open.batches);
-        open.into_values().all(|batch| self.send_batch(batch).is_ok())
+    fn flush(&mut self) -> Result<(), LoadError> {
+        while let Some(batch) = self.open.take_largest() {
+            self.send(Item::Batch(batch, self.position))?;
+        }
+        Ok(())
     }
 
-    fn send_batch(&mut self, batch: Batch) -> Result<(), HungUp> {
-        self.open.rows -= batch.operations.len();
-        self.send(Item::Batch(batch))
-    }
-
-    fn bad_row(&mut self, place: Place, problem: RowError) -> Result<(), Stop> {
+    fn bad_row(&mut self, place: Place, problem: RowError) -> Result<(), LoadError> {
         let row = BadRow { place, problem };
         self.bad_rows.admit(&row)?;
-        Ok(self.send(Item::Skipped(row))?)
+        self.send(Item::Skipped(row))
     }
 
-    fn send(&self, item: Item) -> Result<(), HungUp> {
-        self.queue.blocking_send(item).map_err(|_| HungUp)
+    /// A receiver that has hung up reports its own reason.
+    fn send(&self, item: Item) -> Result<(), LoadError> {
+        self.queue.blocking_send(item).map_err(|_| LoadError::Interrupted)
     }
 }
 
-/// A row as an operation, with what the summary counts it under.
+/// A first line that joins two nodes is a relationship, which would be lost as a header.
+fn check_header(source: &Source<EdgeLayout>, ids: &Ids) -> Result<(), LoadError> {
+    let Source { table, layout } = source;
+    match table.has_header && layout.joins_nodes(&table.header, ids) {
+        true => Err(table.input.misunderstood(LayoutError::no_header(&table.header))),
+        false => Ok(()),
+    }
+}
+
+/// Owns what a [`Row`] borrows.
 struct Parsed {
-    operation: Operation,
+    operation: Vec<u8>,
     counted_as: String,
     ordinal: Ordinal,
-    pair: Pair,
+    pair: (u32, u32),
+    /// Of a relationship: its place in the order.
+    bucket: u32,
 }
 
-fn node(layout: &NodeLayout, record: &StringRecord, index: &mut Index) -> Result<Parsed, RowError> {
-    let row = layout.row(record)?;
+impl Parsed {
+    fn row(&self) -> Row<'_> {
+        Row {
+            operation: &self.operation,
+            counted_as: &self.counted_as,
+            ordinal: self.ordinal,
+            pair: self.pair,
+        }
+    }
+}
+
+fn node(source: &Source<NodeLayout>, record: &StringRecord, index: &mut Index) -> Result<Parsed, RowError> {
+    let layout = &source.layout;
+    let row = layout.row(record, &source.table.notation)?;
     limits::check_node(&row.operation)?;
     let ordinal = match row.id {
         None => index.insert_anonymous(),
-        Some(id) => index.insert(&layout.space, id).ok_or_else(|| RowError::DuplicateId {
+        Some(id) => index.insert(&layout.space, &id).ok_or_else(|| RowError::DuplicateId {
             space: layout.space.clone(),
-            id: id.to_owned(),
+            id: id.into_owned(),
         })?,
     };
     Ok(Parsed {
         counted_as: labels_text(&row.operation),
-        operation: row.operation.into(),
+        operation: Operation::from(row.operation).encode_length_delimited_to_vec(),
         ordinal,
         pair: (0, 0),
+        bucket: 0,
     })
 }
 
@@ -275,54 +263,37 @@ fn labels_text(node: &CreateNode) -> String {
     }
 }
 
-fn edge(layout: &EdgeLayout, record: &StringRecord, ids: &Ids, partitions: u32) -> Result<Parsed, RowError> {
-    let edge = layout.row(record, ids)?;
+fn edge(source: &Source<EdgeLayout>, record: &StringRecord, ids: &Ids, partitions: u32) -> Result<Parsed, RowError> {
+    let edge = source.layout.row(record, &source.table.notation, ids)?;
     limits::check_edge(&edge)?;
+    let slots = [&edge.source, &edge.target].map(|end| slot_of_entity(node_id(end)));
+    let [from, to] = slots.map(|slot| placement::partition_of_slot(slot, partitions).0);
     Ok(Parsed {
-        pair: (
-            partition_of(&edge.source, partitions),
-            partition_of(&edge.target, partitions),
-        ),
         counted_as: edge.r#type.clone(),
-        operation: edge.into(),
+        operation: Operation::from(edge).encode_length_delimited_to_vec(),
         ordinal: 0,
+        pair: (from, to),
+        // The record lies at the source, and is most of the bytes: in this order members append it, to full pages.
+        bucket: slots[0].into(),
     })
 }
 
-/// The partition of a node; a wrong guess costs time and nothing else.
-fn partition_of(end: &Option<NodeRef>, partitions: u32) -> u32 {
+/// The node at an end of a relationship of the load.
+pub(super) fn node_id(end: &Option<NodeRef>) -> u64 {
     match end.and_then(|end| end.kind) {
-        Some(node_ref::Kind::Id(id)) => {
-            EntityId::from_number(id).map_or(0, |id| placement::partition_of_slot(id.slot().number(), partitions).0)
-        }
-        Some(node_ref::Kind::Operation(_)) | None => 0,
+        Some(node_ref::Kind::Id(id)) => id,
+        Some(node_ref::Kind::Operation(_)) | None => unreachable!("a load names nodes by their ids"),
     }
-}
-
-/// Adds a row to the batch, or begins one with it.
-fn grow(batch: Option<Batch>, parsed: Parsed, place: Place, bytes_read: u64) -> Batch {
-    let mut batch = match batch {
-        Some(mut batch) => {
-            batch.rows.push(place);
-            batch
-        }
-        None => Batch {
-            operations: Vec::new(),
-            first: parsed.ordinal,
-            rows: Rows::begin(place),
-            counts: BTreeMap::new(),
-            bytes_read,
-            encoded_bytes: 0,
-        },
-    };
-    batch.encoded_bytes += parsed.operation.encoded_len();
-    batch.operations.push(parsed.operation);
-    batch.bytes_read = bytes_read;
-    *batch.counts.entry(parsed.counted_as).or_default() += 1;
-    batch
 }
 
 /// A character that stands for what was not in the encoding.
 fn has_replacement(record: &StringRecord) -> bool {
     record.as_slice().contains(char::REPLACEMENT_CHARACTER)
+}
+
+fn begins_like_sums(record: &StringRecord) -> bool {
+    let first = record.get(0).unwrap_or_default().trim_end_matches(':');
+    ["total", "totals", "grand total", "sum"]
+        .iter()
+        .any(|word| first.eq_ignore_ascii_case(word))
 }

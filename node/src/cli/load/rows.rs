@@ -5,13 +5,15 @@
 use std::io::{self, Read};
 
 use csv::StringRecord;
-use memchr::{memchr, memchr_iter, memchr3};
+use memchr::{memchr, memchr_iter, memchr2, memchr3};
 
 use super::dialect::{Format, Quote};
 use super::error::RowError;
 
 /// Longer than any row that members take; a quote that is not closed is given up here.
 const MAX_ROW_BYTES: usize = 16 << 20;
+/// Four times the columns of a spreadsheet.
+const MAX_FIELDS: usize = 1 << 16;
 const FIRST_BUFFER_BYTES: usize = 1 << 20;
 
 /// Reads rows one after the other.
@@ -24,6 +26,8 @@ pub(super) struct Rows<R> {
     ended: bool,
     /// Of `at`, from 1 on.
     line: u64,
+    /// The line at `at` was reported as bad. It is passed over only if reading goes on, since it may have no end.
+    is_at_bad_line: bool,
 }
 
 /// What is next in a file.
@@ -59,6 +63,7 @@ impl<R: Read> Rows<R> {
             at: 0,
             ended: false,
             line: 1,
+            is_at_bad_line: false,
         }
     }
 
@@ -67,17 +72,20 @@ impl<R: Read> Rows<R> {
         if self.buffer.is_empty() {
             self.read_on()?;
         }
-        Ok(&self.buffer)
+        Ok(&self.buffer[self.at..])
     }
 
     /// Sets what was recognised, and passes over so many bytes that are no rows.
     pub(super) fn begin(&mut self, format: Format, passed_over: usize) {
         self.format = format;
-        self.pass(passed_over.min(self.buffer.len()));
+        self.pass(passed_over.min(self.buffer.len() - self.at));
     }
 
     /// Reads the next row.
     pub(super) fn next(&mut self, record: &mut StringRecord) -> io::Result<Next> {
+        if std::mem::take(&mut self.is_at_bad_line) {
+            self.pass_line()?;
+        }
         loop {
             let rest = &self.buffer[self.at..];
             if rest.is_empty() && self.ended {
@@ -94,11 +102,11 @@ impl<R: Read> Rows<R> {
                 Split::Unfinished if rest.len() < MAX_ROW_BYTES => self.read_on()?,
                 Split::Unfinished => {
                     let problem = RowError::TooLong(MAX_ROW_BYTES);
-                    self.pass_line()?;
+                    self.is_at_bad_line = true;
                     return Ok(Next::Bad { line, problem });
                 }
                 Split::Bad(problem) => {
-                    self.pass_line()?;
+                    self.is_at_bad_line = true;
                     return Ok(Next::Bad { line, problem });
                 }
             }
@@ -113,12 +121,13 @@ impl<R: Read> Rows<R> {
         self.at += bytes;
     }
 
-    /// The rows behind a bad one may be in order.
-    fn pass_line(&mut self) -> io::Result<()> {
+    /// Passes over one line, whatever it holds.
+    pub(super) fn pass_line(&mut self) -> io::Result<()> {
         loop {
             let rest = &self.buffer[self.at..];
-            if let Some(end) = memchr(b'\n', rest) {
-                self.pass(end + 1);
+            let end = memchr2(b'\n', b'\r', rest).and_then(|end| end_at(rest, end, self.ended, self.format));
+            if let Some(FieldEnd::Row(bytes) | FieldEnd::Field(bytes)) = end {
+                self.pass(bytes);
                 return Ok(());
             }
             let all = rest.len();
@@ -127,7 +136,8 @@ impl<R: Read> Rows<R> {
                 return Ok(());
             }
             if all >= MAX_ROW_BYTES {
-                self.pass(all);
+                // The last byte may be the end of the line.
+                self.pass(all - 1);
             }
             self.read_on()?;
         }
@@ -153,6 +163,9 @@ fn split(text: &[u8], is_last: bool, format: Format, record: &mut StringRecord) 
             None => plain(&text[at..], is_last, format, record),
         };
         match field {
+            Ok(Some(FieldEnd::Field(_))) if record.len() >= MAX_FIELDS => {
+                return Split::Bad(RowError::TooWide(MAX_FIELDS));
+            }
             Ok(Some(FieldEnd::Field(bytes))) => at += bytes,
             Ok(Some(FieldEnd::Row(bytes))) => return Split::Row(at + bytes),
             Ok(None) => return Split::Unfinished,
@@ -378,6 +391,25 @@ mod tests {
         );
         assert_eq!(rows.next(&mut record).unwrap(), Next::Row { line: 2 });
         assert!(rows.buffer.capacity() <= 4 * MAX_ROW_BYTES);
+    }
+
+    #[test]
+    fn a_bad_row_costs_one_line_whatever_ends_lines() {
+        for end in ["\n", "\r\n", "\r"] {
+            let told = read(format!("1,\"a\"b{end}2,c{end}").as_bytes(), FORMAT);
+            assert_eq!(told[1..], ["2: 2|c"], "{end:?}");
+        }
+    }
+
+    #[test]
+    fn a_line_without_an_end_is_refused_at_once() {
+        for (byte, problem) in [
+            (b'x', RowError::TooLong(MAX_ROW_BYTES)),
+            (b',', RowError::TooWide(MAX_FIELDS)),
+        ] {
+            let next = Rows::new(io::repeat(byte), FORMAT).next(&mut StringRecord::new());
+            assert_eq!(next.unwrap(), Next::Bad { line: 1, problem });
+        }
     }
 
     proptest! {

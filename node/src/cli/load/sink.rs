@@ -6,6 +6,8 @@ use std::sync::atomic::{AtomicU64, Ordering};
 use kotoba_proto::v1::Operation;
 use kotoba_proto::{ClusterError, KotobaCluster, RequestNumber};
 
+use super::doubt::{self, CreatedSequences, InDoubt, Verdict};
+
 /// What became of a batch.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub(super) struct Answer {
@@ -16,31 +18,37 @@ pub(super) struct Answer {
 }
 
 pub(super) trait Sink {
-    /// Creates all of a batch or nothing, under a number if it has one. Where nothing was applied it asks again by itself.
+    /// Creates all of a batch or nothing. Where nothing was applied it asks again by itself.
     fn send(
         &self,
-        number: Option<RequestNumber>,
+        number: RequestNumber,
         operations: Vec<Operation>,
     ) -> impl Future<Output = Result<Answer, ClusterError>>;
 
-    /// Over how many partitions the graph is spread.
-    fn partitions(&self) -> impl Future<Output = Result<u32, ClusterError>>;
+    /// Over how many partitions the graph is spread; none where there is no graph.
+    fn partitions(&self) -> impl Future<Output = Result<Option<u32>, ClusterError>>;
+
+    /// Whether batches were created, by their rows; one verdict for each.
+    async fn look_for(&self, batches: &[InDoubt], _: &CreatedSequences) -> Result<Vec<Verdict>, ClusterError> {
+        Ok(vec![Verdict::Open; batches.len()])
+    }
 }
 
 impl Sink for KotobaCluster {
-    async fn send(&self, number: Option<RequestNumber>, operations: Vec<Operation>) -> Result<Answer, ClusterError> {
-        let outcomes = match number {
-            Some(number) => self.execute_numbered(number, operations).await?,
-            None => self.execute_operations(operations).await?,
-        };
+    async fn send(&self, number: RequestNumber, operations: Vec<Operation>) -> Result<Answer, ClusterError> {
+        let outcomes = self.execute_numbered(number, operations).await?;
         Ok(Answer {
             bookmark: outcomes.first().map_or(0, |outcome| outcome.bookmark),
             ids: outcomes.into_iter().map(|outcome| outcome.id).collect(),
         })
     }
 
-    async fn partitions(&self) -> Result<u32, ClusterError> {
-        Ok(self.get_cluster_config().await?.partition_count)
+    async fn partitions(&self) -> Result<Option<u32>, ClusterError> {
+        Ok(Some(self.get_cluster_config().await?.partition_count))
+    }
+
+    async fn look_for(&self, batches: &[InDoubt], created: &CreatedSequences) -> Result<Vec<Verdict>, ClusterError> {
+        doubt::look_for(self, batches, created).await
     }
 }
 
@@ -51,7 +59,7 @@ pub(super) struct DryRun {
 }
 
 impl Sink for DryRun {
-    async fn send(&self, _: Option<RequestNumber>, operations: Vec<Operation>) -> Result<Answer, ClusterError> {
+    async fn send(&self, _: RequestNumber, operations: Vec<Operation>) -> Result<Answer, ClusterError> {
         let count = operations.len() as u64;
         let first = self.given.fetch_add(count, Ordering::Relaxed);
         Ok(Answer {
@@ -60,7 +68,7 @@ impl Sink for DryRun {
         })
     }
 
-    async fn partitions(&self) -> Result<u32, ClusterError> {
-        Ok(1)
+    async fn partitions(&self) -> Result<Option<u32>, ClusterError> {
+        Ok(None)
     }
 }

@@ -35,10 +35,8 @@ impl Summary {
         self.edges.values().sum()
     }
 
-    /// `34,735 nodes, 70,842 relationships`.
     pub(super) fn totals(&self) -> String {
-        let (nodes, edges) = (grouped(self.node_count()), grouped(self.edge_count()));
-        format!("{nodes} nodes, {edges} relationships")
+        totals((self.node_count(), self.edge_count()))
     }
 
     pub(super) fn to_json(&self, took: Duration) -> Value {
@@ -85,6 +83,11 @@ impl Summary {
     }
 }
 
+/// `34,735 nodes, 70,842 relationships`.
+pub(super) fn totals((nodes, edges): (u64, u64)) -> String {
+    format!("{} nodes, {} relationships", grouped(nodes), grouped(edges))
+}
+
 fn add(total: &mut BTreeMap<String, u64>, counts: &BTreeMap<String, u64>) {
     for (name, count) in counts {
         *total.entry(name.clone()).or_default() += count;
@@ -92,7 +95,7 @@ fn add(total: &mut BTreeMap<String, u64>, counts: &BTreeMap<String, u64>) {
 }
 
 /// 1234567 as `1,234,567`.
-fn grouped(number: u64) -> String {
+pub(super) fn grouped(number: u64) -> String {
     let digits = number.to_string();
     let mut text = String::new();
     for (index, digit) in digits.char_indices() {

@@ -7,9 +7,11 @@ use std::sync::atomic::AtomicU64;
 use csv::StringRecord;
 use encoding_rs::{Encoding, UTF_8, UTF_16BE, UTF_16LE};
 
-use super::dialect::{Dialect, Format};
+use super::dialect::{Dialect, Format, lines_above_header};
 use super::error::{LayoutError, LoadError};
+use super::field::Notation;
 use super::input::Input;
+use super::layout::Column;
 use super::rows::{Next, Rows};
 
 /// The names of the columns.
@@ -24,6 +26,9 @@ pub(super) struct Table {
     pub header: Arc<Header>,
     /// The file begins with the header; else another file has it, or the mapping.
     pub has_header: bool,
+    /// Lines above the header.
+    pub skipped_lines: u16,
+    pub notation: Notation,
     encoding: Option<&'static Encoding>,
 }
 
@@ -33,17 +38,26 @@ impl Table {
         let Some(first) = inputs.first() else {
             return Ok(Vec::new());
         };
-        let (mut rows, format) = open(first, dialect)?;
+        let (mut rows, format, skipped_lines) = open(first, dialect)?;
         let has_header = header.is_none();
         let header = Arc::new(match header {
             Some(header) => header,
             None => read_header(first, &mut rows)?,
         });
+        let notation = Notation {
+            decimal: dialect.decimal,
+            // Spreadsheets divide columns by semicolons where the comma is taken.
+            may_group_by_points: dialect.delimiter.is_none() && format.delimiter == b';',
+            date_format: dialect.date_format.clone(),
+            nulls: dialect.nulls.clone(),
+        };
         let table = |(at, input)| Table {
             input,
             format,
             header: header.clone(),
             has_header: has_header && at == 0,
+            skipped_lines: if at == 0 { skipped_lines } else { 0 },
+            notation: notation.clone(),
             encoding: dialect.encoding,
         };
         Ok(inputs.into_iter().enumerate().map(table).collect())
@@ -55,7 +69,8 @@ impl Table {
             delimiter: Some(char::from(self.format.delimiter)),
             array_delimiter: Some(self.format.array_delimiter),
             quote: Some(self.format.quote),
-            encoding: self.encoding,
+            skip_lines: Some(self.skipped_lines),
+            ..Dialect::default()
         };
         let mut rows = Rows::new(self.input.text(self.encoding, count)?, self.format);
         begin(&self.input, &mut rows, &known)?;
@@ -65,6 +80,26 @@ impl Table {
         Ok(rows)
     }
 
+    /// Completes a notation by what the first rows show.
+    pub(super) fn sample(&self, columns: &[Column], notation: &mut Notation) -> Result<(), LoadError> {
+        const SAMPLED_ROWS: usize = 10_000;
+        let (mut rows, mut record) = (self.rows(&Arc::default())?, StringRecord::new());
+        for _ in 0..SAMPLED_ROWS {
+            // The load itself reports what is wrong with a row.
+            let Ok(Next::Row { .. }) = rows.next(&mut record) else {
+                break;
+            };
+            for column in columns {
+                notation.learn(&column.value_type, record.get(column.index).unwrap_or_default());
+            }
+        }
+        Ok(())
+    }
+
+    pub(super) fn name(&self) -> Arc<str> {
+        self.input.path.display().to_string().into()
+    }
+
     /// Whether what is not in the file's encoding shows by the characters that stand for it.
     pub(super) fn is_decoded(&self) -> bool {
         let whole = [UTF_8, UTF_16LE, UTF_16BE];
@@ -72,27 +107,49 @@ impl Table {
     }
 }
 
-fn open(input: &Input, dialect: &Dialect) -> Result<(FileRows, Format), LoadError> {
+fn open(input: &Input, dialect: &Dialect) -> Result<(FileRows, Format, u16), LoadError> {
     let text = input.text(dialect.encoding, &Arc::default())?;
     let mut rows = Rows::new(text, Format::default());
-    let format = begin(input, &mut rows, dialect)?;
-    Ok((rows, format))
+    let (format, skipped_lines) = begin(input, &mut rows, dialect)?;
+    Ok((rows, format, skipped_lines))
 }
 
-fn begin(input: &Input, rows: &mut FileRows, dialect: &Dialect) -> Result<Format, LoadError> {
-    let beginning = rows.beginning().map_err(|source| input.unreadable(source))?;
+/// Goes to the header; gives the format, and the number of lines above the header.
+fn begin(input: &Input, rows: &mut FileRows, dialect: &Dialect) -> Result<(Format, u16), LoadError> {
+    let unreadable = |source| input.unreadable(source);
+    let beginning = rows.beginning().map_err(unreadable)?;
+    let skipped_lines = dialect.skip_lines.unwrap_or_else(|| lines_above_header(beginning));
+    (0..skipped_lines)
+        .try_for_each(|_| rows.pass_line())
+        .map_err(unreadable)?;
+    let beginning = rows.beginning().map_err(unreadable)?;
     let (format, passed_over) = dialect
         .decide(beginning)
         .map_err(|problem| input.misunderstood(problem))?;
     rows.begin(format, passed_over);
-    Ok(format)
+    Ok((format, skipped_lines))
 }
 
 fn read_header(input: &Input, rows: &mut FileRows) -> Result<Header, LoadError> {
     let mut header = Header::new();
     match rows.next(&mut header).map_err(|source| input.unreadable(source))? {
-        Next::Row { .. } => Ok(header),
+        Next::Row { .. } => Ok(join_options(&header)),
         Next::Bad { problem, .. } => Err(input.misunderstood(LayoutError::Header(problem))),
         Next::End => Err(input.misunderstood(LayoutError::Empty)),
     }
+}
+
+/// Options are divided by commas, and often not quoted: `id:ID{label:Person, id-type:int}` is one column.
+fn join_options(header: &Header) -> Header {
+    let mut columns: Vec<String> = Vec::new();
+    let mut is_open = false;
+    for field in header {
+        match columns.last_mut().filter(|_| is_open) {
+            Some(column) => column.extend([",", field]),
+            None => columns.push(field.to_owned()),
+        }
+        let opens = field.split_once('{').is_some_and(|(before, _)| before.contains(':'));
+        is_open = (is_open || opens) && !field.contains('}');
+    }
+    Header::from(columns)
 }

@@ -22,7 +22,7 @@ pub struct Memory {
 }
 
 impl Sink for &Memory {
-    async fn send(&self, _: Option<RequestNumber>, operations: Vec<Operation>) -> Result<Answer, ClusterError> {
+    async fn send(&self, _: RequestNumber, operations: Vec<Operation>) -> Result<Answer, ClusterError> {
         // Batches of a real cluster come back in any order.
         tokio::task::yield_now().await;
         self.batches.lock().unwrap().push(operations.len());
@@ -33,8 +33,8 @@ impl Sink for &Memory {
         Ok(Answer { ids, bookmark: 0 })
     }
 
-    async fn partitions(&self) -> Result<u32, ClusterError> {
-        Ok(4)
+    async fn partitions(&self) -> Result<Option<u32>, ClusterError> {
+        Ok(Some(4))
     }
 }
 
@@ -88,16 +88,18 @@ pub fn pipeline<S>(sink: S, batch: usize, allowed_bad_rows: u64) -> Pipeline<S> 
 
 fn patient<S>(sink: S, batch: usize, allowed_bad_rows: u64, patience: std::time::Duration) -> Pipeline<S> {
     Pipeline {
-        sink,
+        sender: Sender {
+            sink,
+            pace: Pace::new(4, patience),
+            client_id: [7; 16],
+            journal: None,
+        },
         batch,
-        concurrency: 4,
-        pace: Pace::new(4, patience),
-        client_id: [7; 16],
         bad_rows: BadRows::allowing(allowed_bad_rows),
         progress: Progress::start(crate::cli::output::Format::Json, 0, false),
         summary: Summary::default(),
         existing: [].into(),
-        journal: None,
+        resend_in_doubt: false,
         next_batch: 0,
         unsettled: Default::default(),
         stop: Default::default(),
@@ -147,6 +149,24 @@ async fn rows_go_out_in_batches_of_the_size_asked_for() {
     let mut batches = memory.batches.lock().unwrap().clone();
     batches.sort_unstable();
     assert_eq!(batches, [5, 200, 200, 200, 200, 200]);
+}
+
+#[tokio::test]
+async fn relationships_are_sent_in_the_order_of_their_slots() {
+    let rows: String = (0..64).map(|row| format!("{0},{0},T\n", row * 37 % 64)).collect();
+    let dir = files(&[("r.csv", &format!(":START_ID,:END_ID,:TYPE\n{rows}"))]);
+    let known = |node: u64| Known {
+        space: String::new(),
+        id: node.to_string(),
+        entity: (node * 16) << 51,
+    };
+    let memory = Memory::default();
+    let mut load = pipeline(&memory, 64, 0);
+    load.existing = (0..64).map(known).collect();
+    load.run(plan_of(&dir).unwrap()).await.unwrap();
+    let edges = memory.edges.lock().unwrap();
+    let sources: Vec<u64> = edges.iter().map(|edge| reader::node_id(&edge.source)).collect();
+    assert!(sources.len() == 64 && sources.is_sorted(), "{sources:?}");
 }
 
 #[tokio::test]
@@ -216,8 +236,7 @@ async fn an_unknown_outcome_aborts_and_names_the_rows() {
 struct Slow(Mutex<BTreeMap<u64, Vec<Option<u64>>>>);
 
 impl Sink for &Slow {
-    async fn send(&self, number: Option<RequestNumber>, operations: Vec<Operation>) -> Result<Answer, ClusterError> {
-        let number = number.unwrap();
+    async fn send(&self, number: RequestNumber, operations: Vec<Operation>) -> Result<Answer, ClusterError> {
         let mut sent = self.0.lock().unwrap();
         let attempts = sent.entry(number.sequence).or_default();
         attempts.push(number.sent_after);
@@ -230,8 +249,8 @@ impl Sink for &Slow {
         }
     }
 
-    async fn partitions(&self) -> Result<u32, ClusterError> {
-        Ok(1)
+    async fn partitions(&self) -> Result<Option<u32>, ClusterError> {
+        Ok(Some(1))
     }
 }
 

@@ -12,7 +12,7 @@ use serde::Serialize;
 use serde::de::DeserializeOwned;
 
 /// What the file begins with; the digit is the format's version.
-const MAGIC: &[u8; 9] = b"KTB-LOAD1";
+const MAGIC: &[u8; 9] = b"KTB-LOAD2";
 const CHECK_BYTES: usize = 8;
 const HEAD_BYTES: usize = 4 + CHECK_BYTES;
 /// A batch of a thousand nodes is some 10 KB.
@@ -26,6 +26,8 @@ pub enum FileError {
     InUse { path: PathBuf },
     #[error("{} is no progress file that this version of kotoba knows: name another with --progress", path.display())]
     Format { path: PathBuf },
+    #[error("{} is the progress of a load that another version of kotoba began: go on with that version, or name another file with --progress to begin anew", path.display())]
+    Version { path: PathBuf },
     #[error("the progress file {} is damaged at byte {at}: what was created cannot be told from it; delete what was loaded, and the file", path.display())]
     Damaged { path: PathBuf, at: u64 },
     #[error("cannot note the progress in {}: {source}", path.display())]
@@ -144,7 +146,11 @@ fn read_all<R: DeserializeOwned>(path: &Path, file: &mut File) -> Result<(Vec<R>
     }
     reader.read_exact(&mut magic).map_err(failed)?;
     if magic != *MAGIC {
-        return Err(FileError::Format { path: path.to_owned() });
+        let path = path.to_owned();
+        return Err(match magic[..8] == MAGIC[..8] && magic[8].is_ascii_digit() {
+            true => FileError::Version { path },
+            false => FileError::Format { path },
+        });
     }
     let mut records = Vec::new();
     let mut at = MAGIC.len() as u64;
@@ -269,5 +275,14 @@ mod tests {
         assert!(matches!(open(&path), Err(FileError::InUse { .. })));
         drop(first);
         open(&path).unwrap();
+    }
+
+    #[test]
+    fn the_file_of_another_version_is_left_for_that_version() {
+        let directory = tempfile::tempdir().unwrap();
+        let path = directory.path().join("p");
+        std::fs::write(&path, b"KTB-LOAD1 records").unwrap();
+        assert!(matches!(open(&path), Err(FileError::Version { .. })));
+        assert_eq!(std::fs::read(&path).unwrap(), b"KTB-LOAD1 records");
     }
 }

@@ -9,7 +9,6 @@ fn terms(now: u64) -> Terms<'static> {
         cluster_id: "c",
         inputs: inputs(),
         now,
-        resend_in_doubt: false,
     }
 }
 
@@ -20,6 +19,7 @@ fn open(path: &Path, terms: Terms<'_>) -> Arc<Journal> {
 fn created(ids: &[u64]) -> Created {
     Created {
         content: [1; 16],
+        sequences: 0..ids.len() as u64,
         ids: ids.to_vec(),
     }
 }
@@ -54,12 +54,7 @@ async fn what_was_created_is_known_after_a_crash_and_what_was_sent_is_in_doubt()
     let third = open(&path, terms(30));
     assert_eq!(third.number(next - 1).sent_after, Some(10));
     assert_eq!(third.number(next).sent_after, Some(20));
-    drop(third);
-    let resending = Terms {
-        resend_in_doubt: true,
-        ..terms(40)
-    };
-    assert_eq!(open(&path, resending).number(0).sent_after, None);
+    assert_eq!(third.totals(), (2, 0), "also of batches that this run has not come to");
 }
 
 #[tokio::test]
@@ -110,7 +105,10 @@ async fn a_load_that_stopped_in_order_leaves_in_doubt_only_what_it_says() {
     drop(first);
 
     let second = open(&path, terms(20));
-    assert!(second.is_in_doubt(3) && !second.is_in_doubt(0) && !second.is_in_doubt(4));
+    assert_eq!(
+        [0, 3, 4].map(|batch| second.number(batch).sent_after),
+        [None, Some(10), None]
+    );
     second.may_send(0).await.unwrap();
     drop(second);
 
@@ -141,6 +139,6 @@ async fn what_a_crash_left_in_doubt_stays_so_until_it_is_come_to() {
     let last = open(&path, terms(40));
     assert_eq!(last.number(8).sent_after, Some(10));
     assert_eq!(last.number(SENT_AFTER_ONE_SYNC - 1).sent_after, Some(10));
-    assert!(!last.is_in_doubt(SENT_AFTER_ONE_SYNC));
+    assert_eq!(last.number(SENT_AFTER_ONE_SYNC).sent_after, None);
     assert_eq!(last.created_earlier(), 9);
 }

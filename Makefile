@@ -1,7 +1,7 @@
 # What a person types. `make help` lists it; each target is one line here and a script where it needs more.
 
 .DEFAULT_GOAL := help
-.PHONY: help dev test check fix bench up down generate clean
+.PHONY: help dev test soak check fix bench up down generate clean
 
 help: ## List the targets
 	@sed -n 's/^\([a-z-]*\):.*## /  \1\t/p' $(MAKEFILE_LIST) | expand -t 12
@@ -11,6 +11,9 @@ dev: bin/kotoba ## A three-member database on this machine, without Kubernetes (
 
 test: ## Everything: checks, all tests, then the end-to-end tests on a real Kubernetes
 	scripts/test.sh
+
+soak: ## What is too long for `make test`: a large graph is loaded and deleted from, and every goal of that holds
+	scripts/soak.sh
 
 check: ## Format, lints, unit tests, generated files; never writes
 	scripts/check.sh
@@ -25,7 +28,8 @@ bench: ## Measure against the goals, side by side with etcd, and write bench/RES
 generate: ## Write crds/, the chart's copy of it and docs/settings.md from the code
 	scripts/generate.sh
 
-up: bin/kotoba ## A real three-node Kubernetes with the operator and a sample cluster, left running
+up: ## A real three-node Kubernetes with the operator and a sample cluster, left running
+	KOTOBA_PROFILE=quick scripts/build-release.sh bin
 	kind-test/up.sh
 
 down: ## Remove what `make up` made
@@ -33,7 +37,7 @@ down: ## Remove what `make up` made
 
 .PHONY: bin/kotoba
 bin/kotoba:
-	KOTOBA_PROFILE=quick scripts/build-release.sh bin
+	KOTOBA_PROFILE=quick scripts/build-release.sh bin kotoba
 
 clean:
 	cargo clean

@@ -8,7 +8,7 @@
 set -euo pipefail
 cd "$(dirname "$0")/.."
 
-scripts/build-release.sh bin
+scripts/build-release.sh bin kotoba
 cargo build --release --locked -p kotoba-bench
 code=0
 etcd=$(kind-test/cluster/build-tool.sh etcd) || code=$?

@@ -1,6 +1,7 @@
 #!/usr/bin/env bash
 # Builds the static release binaries `kotoba`, `kotoba-operator` and the plugin `kubectl-kotoba`, and copies them to a folder if
 # one is named. KOTOBA_PROFILE=quick builds them for tests: the same but for optimisation across crates, which takes one thread long.
+# `build-release.sh FOLDER kotoba` builds the database alone, without the libraries for Kubernetes.
 #
 # Static, because the images are made from scratch; one build serves the laptop, the images and the tests.
 # The target is named even where it is the host's: only then does crt-static spare the build scripts and macros.
@@ -9,10 +10,14 @@ cd "$(dirname "$0")/.."
 
 profile=${KOTOBA_PROFILE:-release}
 target=$(rustc -vV | sed -n 's/^host: //p')
+packages=(-p kotoba-node) programs=(kotoba)
+if [[ ${2:-} != kotoba ]]; then
+  packages+=(-p kotoba-operator -p kotoba-kubectl) programs+=(kotoba-operator kubectl-kotoba)
+fi
 RUSTFLAGS="${RUSTFLAGS:-} -C target-feature=+crt-static" \
-  cargo build --profile "$profile" --locked --target "$target" -p kotoba-node -p kotoba-operator -p kotoba-kubectl --bins
+  cargo build --profile "$profile" --locked --target "$target" "${packages[@]}" --bins
 built="${CARGO_TARGET_DIR:-target}/$target/$profile"
 if [[ $# -gt 0 ]]; then
   mkdir -p "$1"
-  install -m 755 "$built/kotoba" "$built/kotoba-operator" "$built/kubectl-kotoba" "$1/"
+  for program in "${programs[@]}"; do install -m 755 "$built/$program" "$1/"; done
 fi

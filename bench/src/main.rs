@@ -1,5 +1,6 @@
 //! Measures KotobaDB and its peers on this machine, one part after the other, and writes down what came out.
 
+mod bulk;
 mod cell;
 mod changes;
 mod contention;
@@ -34,11 +35,11 @@ use std::time::Duration;
 use anyhow::{Context, Result, ensure};
 use clap::Parser;
 
+use crate::goals::Goal;
 use crate::machine::Processors;
 use crate::operation::Operation;
 use crate::part::Part;
 use crate::peer::Programs;
-use crate::report::Report;
 use crate::settings::{Settings, SizeArgs};
 
 #[derive(Parser, Debug)]
@@ -76,6 +77,9 @@ struct Args {
     operations: Vec<Operation>,
     #[command(flatten)]
     sizes: SizeArgs,
+    /// Fail where a goal of a part is not reached
+    #[arg(long)]
+    require_goals: bool,
     /// Where RESULTS.md goes
     #[arg(long, default_value = "bench")]
     results: PathBuf,
@@ -111,20 +115,17 @@ async fn run(args: Args) -> Result<()> {
     };
     std::fs::create_dir_all(&settings.data_dir).context("making the data folder")?;
     let about = machine::describe(&settings)?;
-    let mut failed = Vec::new();
+    let (mut failed, mut missed) = (Vec::new(), Vec::new());
     for part in settings.parts.iter().copied() {
         eprintln!("kotoba-bench: {part}");
         let processors = Processors::now()?;
         match part.measure(&settings).await {
-            Ok(report) => results::write(
-                &args.results,
-                &args.plots,
-                part,
-                &Report {
-                    measured: format!("{about}; {}", Processors::now()?.taken_since(processors)),
-                    ..report
-                },
-            )?,
+            Ok(mut report) => {
+                report.measured = format!("{about}; {}", Processors::now()?.taken_since(processors));
+                results::write(&args.results, &args.plots, part, &report)?;
+                let is_missed = |goal: &Goal| !goal.measured.is_some_and(|value| goal.bound.holds(value));
+                missed.extend(report.goals.into_iter().filter(is_missed).map(|goal| goal.what));
+            }
             Err(error) => {
                 eprintln!("kotoba-bench: {part}: {error:#}");
                 failed.push(part.to_string());
@@ -132,5 +133,10 @@ async fn run(args: Args) -> Result<()> {
         }
     }
     ensure!(failed.is_empty(), "not measured: {}", failed.join(", "));
+    ensure!(
+        !args.require_goals || missed.is_empty(),
+        "not reached: {}",
+        missed.join("; ")
+    );
     Ok(())
 }

@@ -5,7 +5,7 @@ use clap::ValueEnum;
 
 use crate::report::Report;
 use crate::settings::Settings;
-use crate::{changes, contention, creates, failover, growth, idle, load, open, partitions, recovery, traversal};
+use crate::{bulk, changes, contention, creates, failover, growth, idle, load, open, partitions, recovery, traversal};
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, ValueEnum)]
 pub enum Part {
@@ -31,10 +31,12 @@ pub enum Part {
     Growth,
     /// `kotoba load` of a large file
     Load,
+    /// A large graph is loaded beside other clients and PostgreSQL, and a tenth of it deleted
+    Bulk,
 }
 
 impl Part {
-    pub const ALL: [Part; 11] = [
+    pub const ALL: [Part; 12] = [
         Part::Creates,
         Part::Contention,
         Part::Traversal,
@@ -46,6 +48,7 @@ impl Part {
         Part::Open,
         Part::Growth,
         Part::Load,
+        Part::Bulk,
     ];
 
     pub async fn measure(self, settings: &Settings) -> Result<Report> {
@@ -60,6 +63,7 @@ impl Part {
             Part::Recovery => recovery::measure(settings).await,
             Part::Open => open::measure(settings).await,
             Part::Growth => growth::measure(settings).await,
+            Part::Bulk => bulk::measure(settings).await,
             Part::Load => load::measure(settings).await,
         }
     }

@@ -35,6 +35,7 @@ pub struct Sizes {
     pub entities: u64,
     pub degree: u64,
     pub load: u64,
+    pub bulk_nodes: u64,
 }
 
 #[derive(Args, Clone, Copy, Debug, Default)]
@@ -66,6 +67,9 @@ pub struct SizeArgs {
     /// Load: rows of the file [default: 10000000, quick 200000]
     #[arg(long, value_parser = clap::value_parser!(u64).range(100_000..=100_000_000))]
     load_rows: Option<u64>,
+    /// Bulk: nodes of the graph, which has twice as many relationships [default: 3000000, quick 300000]
+    #[arg(long, value_parser = clap::value_parser!(u64).range(200_000..=100_000_000))]
+    bulk_nodes: Option<u64>,
 }
 
 impl SizeArgs {
@@ -79,6 +83,7 @@ impl SizeArgs {
             entities,
             degree,
             load,
+            bulk_nodes,
         } = if self.quick { Sizes::QUICK } else { Sizes::WHOLE };
         Sizes {
             kills: self.kills.unwrap_or(kills),
@@ -89,6 +94,7 @@ impl SizeArgs {
             entities: self.entities.unwrap_or(entities),
             degree: self.degree.unwrap_or(degree),
             load: self.load_rows.unwrap_or(load),
+            bulk_nodes: self.bulk_nodes.unwrap_or(bulk_nodes),
         }
     }
 }
@@ -103,6 +109,7 @@ impl Sizes {
         entities: 10_000_000,
         degree: 1_000_000,
         load: 10_000_000,
+        bulk_nodes: 3_000_000,
     };
 
     const QUICK: Sizes = Sizes {
@@ -114,6 +121,7 @@ impl Sizes {
         entities: 10_000,
         degree: 1_000,
         load: 200_000,
+        bulk_nodes: 300_000,
     };
 }
 

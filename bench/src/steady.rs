@@ -136,9 +136,14 @@ pub struct Felt {
 impl Steady {
     /// Each has a client of its own.
     pub fn start(loads: impl IntoIterator<Item = (Load, KotobaCluster)>) -> Self {
+        Self::start_at(loads, Load::per_s)
+    }
+
+    /// With so many operations of each load a second.
+    pub fn start_at(loads: impl IntoIterator<Item = (Load, KotobaCluster)>, per_s: fn(&Load) -> u32) -> Self {
         let (begin, stop) = (Instant::now(), CancellationToken::new());
         let start = |(load, client): (Load, KotobaCluster)| {
-            let sending = send(client, load.clone(), begin, stop.clone());
+            let sending = send(client, load.clone(), per_s(&load), begin, stop.clone());
             (load, tokio::spawn(sending))
         };
         let sending = loads.into_iter().map(start).collect();
@@ -162,11 +167,11 @@ impl Steady {
     }
 }
 
-async fn send(client: KotobaCluster, load: Load, begin: Instant, stop: CancellationToken) -> Vec<Answer> {
+async fn send(client: KotobaCluster, load: Load, per_s: u32, begin: Instant, stop: CancellationToken) -> Vec<Answer> {
     let answers = Arc::new(Mutex::new(Vec::new()));
     let mut under_way = JoinSet::new();
     // What a stall holds back is caught up with at once, and counts from when it was due.
-    let mut due = interval_at(begin, Duration::from_secs(1) / load.per_s());
+    let mut due = interval_at(begin, Duration::from_secs(1) / per_s);
     while let Some(at) = stop.run_until_cancelled(due.tick()).await {
         let (client, load, answers) = (client.clone(), load.clone(), answers.clone());
         under_way.spawn(async move {

@@ -8,7 +8,8 @@ use kotoba_proto::{KotobaCluster, Options};
 use tokio::time::{Duration, sleep};
 
 use self::making::{Making, QUIET};
-use self::windows::{Change, Window, quantile_ms, sort};
+pub use self::windows::quantile_ms;
+use self::windows::{Change, Window, sort};
 use crate::cell::median;
 use crate::goals::Bound::AtMost;
 use crate::members::Ports;

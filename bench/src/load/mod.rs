@@ -13,7 +13,8 @@ use tempfile::TempDir;
 use tokio::process::{Child, Command};
 use tokio::time::{Duration, Instant, sleep};
 
-use self::timeline::{TENTHS, Timeline};
+use self::timeline::TENTHS;
+pub use self::timeline::Timeline;
 use crate::goals::Bound::{AtLeast, AtMost};
 use crate::members::Members;
 use crate::peer::MEMBERS;

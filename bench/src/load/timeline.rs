@@ -44,7 +44,7 @@ impl Timeline {
     }
 
     /// When so much was done, evenly between two points.
-    fn reached(&self, done: f64) -> Option<f64> {
+    pub fn reached(&self, done: f64) -> Option<f64> {
         let index = self.points.iter().position(|(_, there)| *there as f64 >= done)?;
         let (at, there) = self.points[index];
         let (before, less) = index.checked_sub(1).map_or((0.0, 0), |index| self.points[index]);

@@ -40,7 +40,7 @@ impl Members {
 
     /// Moves replicas to where they belong, until none is left to be moved.
     pub async fn balance(&self) -> Result<()> {
-        self.kotoba(&["rebalance", "--wait"]).await
+        self.kotoba(&["rebalance", "--wait"]).await.map(drop)
     }
 
     /// Moves all off a member and lets it go for ever; gives where it listened.
@@ -101,8 +101,8 @@ impl Members {
         Ok(self.cluster(0, Options::default())?.get_status().await?)
     }
 
-    /// Has it done as by a person.
-    async fn kotoba(&self, args: &[&str]) -> Result<()> {
+    /// Has it done as by a person; gives what it printed.
+    pub async fn kotoba(&self, args: &[&str]) -> Result<String> {
         let what = format!("`kotoba {}`", args.join(" "));
         let mut command = Command::new(&self.program);
         command.arg("--cluster").arg(self.addresses().join(",")).args(args);
@@ -110,7 +110,7 @@ impl Members {
         let output = output.await.with_context(|| format!("starting {what}"))?;
         let said = String::from_utf8_lossy(&output.stderr);
         ensure!(output.status.success(), "{what} failed: {said}");
-        Ok(())
+        Ok(String::from_utf8_lossy(&output.stdout).into_owned())
     }
 }
 

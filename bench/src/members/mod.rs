@@ -35,6 +35,8 @@ pub struct Members {
     pub processes: Vec<Process>,
     ports: Vec<Ports>,
     program: PathBuf,
+    /// Of `kotoba serve`, besides its addresses.
+    flags: Vec<String>,
     /// Members that ever were.
     started: usize,
     folder: TempDir,
@@ -67,11 +69,22 @@ fn local(port: u16) -> String {
 impl Members {
     /// Starts them with their data in a folder of their own, and waits until they are well.
     pub async fn start(program: &Path, data_dir: &Path, count: usize, partitions: u32) -> Result<Self> {
+        Self::start_with(program, data_dir, count, partitions, Vec::new()).await
+    }
+
+    pub async fn start_with(
+        program: &Path,
+        data_dir: &Path,
+        count: usize,
+        partitions: u32,
+        flags: Vec<String>,
+    ) -> Result<Self> {
         let folder = TempDir::new_in(data_dir).context("making a folder for the members")?;
         let mut members = Members {
             processes: Vec::new(),
             ports: Vec::new(),
             program: program.to_owned(),
+            flags,
             started: 0,
             folder,
         };
@@ -85,7 +98,8 @@ impl Members {
 
     fn start_one(&mut self, ports: Ports, peers: &[Ports]) -> Result<()> {
         let own = self.folder.path().join(format!("member-{}", self.started));
-        self.processes.push(start(&self.program, &own, ports, peers)?);
+        self.processes
+            .push(start(&self.program, &own, ports, peers, &self.flags)?);
         self.ports.push(ports);
         self.started += 1;
         Ok(())
@@ -171,6 +185,18 @@ impl Members {
         disk_bytes(&self.processes[number].folder().join(STATE))
     }
 
+    /// The sum of a metric over its labels and all members.
+    pub async fn metric(&self, name: &str) -> Result<f64> {
+        let mut values = Vec::new();
+        for ports in &self.ports {
+            let page = timeout(READY_LIMIT, get(&local(ports.http), "/metrics")).await??;
+            let lines = page.lines().filter(|line| line.split(['{', ' ']).next() == Some(name));
+            values.extend(lines.filter_map(|line| line.rsplit(' ').next()?.parse::<f64>().ok()));
+        }
+        ensure!(!values.is_empty(), "no member has the metric {name}");
+        Ok(values.iter().sum())
+    }
+
     /// The member that leads the most partitions.
     pub async fn leader(&self) -> Result<usize> {
         let status = self.cluster(0, Options::default())?.get_status().await?;
@@ -194,7 +220,7 @@ fn busiest(status: &GetStatusResponse) -> Option<&str> {
 }
 
 /// With peers it asks them to be taken into their cluster.
-fn start(program: &Path, own: &Path, ports: Ports, peers: &[Ports]) -> Result<Process> {
+fn start(program: &Path, own: &Path, ports: Ports, peers: &[Ports], flags: &[String]) -> Result<Process> {
     let args = [
         ["--data-dir", &own.join("data").display().to_string()],
         ["--peer-listen", &local(ports.peer)],
@@ -205,17 +231,17 @@ fn start(program: &Path, own: &Path, ports: Ports, peers: &[Ports]) -> Result<Pr
     let peers: Vec<String> = peers.iter().map(|peer| local(peer.peer)).collect();
     let peers = (!peers.is_empty()).then(|| format!("--peers={}", peers.join(",")));
     let args: Vec<String> = ["serve".to_owned()].into_iter().chain(args).chain(peers).collect();
-    Process::start(program, &args, own)
+    Process::start(program, &[&args, flags].concat(), own)
 }
 
 async fn is_ready(address: &str) -> bool {
-    let answer = timeout(PROBE_LIMIT, probe(address)).await;
+    let answer = timeout(PROBE_LIMIT, get(address, "/readyz")).await;
     answer.is_ok_and(|answer| answer.is_ok_and(|text| text.starts_with("HTTP/1.1 200")))
 }
 
-async fn probe(address: &str) -> std::io::Result<String> {
+async fn get(address: &str, path: &str) -> std::io::Result<String> {
     let mut stream = TcpStream::connect(address).await?;
-    let request = format!("GET /readyz HTTP/1.1\r\nHost: {address}\r\nConnection: close\r\n\r\n");
+    let request = format!("GET {path} HTTP/1.1\r\nHost: {address}\r\nConnection: close\r\n\r\n");
     stream.write_all(request.as_bytes()).await?;
     let mut answer = String::new();
     stream.read_to_string(&mut answer).await?;

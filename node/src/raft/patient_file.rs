@@ -8,12 +8,15 @@ use std::fs::File;
 use std::io;
 use std::ops::Bound;
 use std::sync::Arc;
-use std::sync::atomic::{AtomicBool, Ordering};
+use std::sync::atomic::{AtomicBool, AtomicUsize, Ordering};
 
 use redb::backends::FileBackend;
 use redb::{BackendError, StorageBackend};
 
 use super::room::DiskRoom;
+
+/// A checkpoint is synced in pieces of this size: a sync of the log, which clients wait for, queues behind a whole piece.
+const BYTES_PER_SYNC: usize = 2 << 20;
 
 /// Whether its writes wait; shared with who knows what the file is for.
 pub type Patience = Arc<AtomicBool>;
@@ -23,6 +26,7 @@ pub struct PatientFile {
     file: FileBackend,
     room: Arc<dyn DiskRoom>,
     patience: Patience,
+    unsynced_bytes: AtomicUsize,
 }
 
 impl PatientFile {
@@ -31,6 +35,7 @@ impl PatientFile {
             file: FileBackend::new(file),
             room,
             patience,
+            unsynced_bytes: AtomicUsize::new(0),
         }
     }
 
@@ -82,11 +87,16 @@ impl StorageBackend for PatientFile {
 
     /// Never done again: after a failed one nobody knows what is on the disk.
     fn sync_data(&self) -> Result<(), BackendError> {
+        self.unsynced_bytes.store(0, Ordering::Relaxed);
         self.file.sync_data()
     }
 
     fn write(&self, offset: u64, data: &[u8]) -> Result<(), BackendError> {
-        Ok(self.with_room(|| Ok(self.file.write(offset, data)?))?)
+        self.with_room(|| Ok(self.file.write(offset, data)?))?;
+        match self.unsynced_bytes.fetch_add(data.len(), Ordering::Relaxed) + data.len() >= BYTES_PER_SYNC {
+            true => self.sync_data(),
+            false => Ok(()),
+        }
     }
 
     fn close(&self) -> Result<(), BackendError> {
@@ -120,8 +130,6 @@ impl StorageBackend for PatientFile {
 
 #[cfg(test)]
 mod tests {
-    use std::sync::atomic::AtomicUsize;
-
     use super::*;
 
     /// A disk that has room again after some waits.

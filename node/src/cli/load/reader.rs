@@ -124,7 +124,7 @@ impl Phase {
     /// Adds `count` rows, while the position goes once more from `begin` to the end of the files.
     fn add_sorted(&mut self, sort: &BucketSort, files: &[Arc<str>], begin: u64, count: u64) -> Result<(), LoadError> {
         let bytes_of_a_row = (self.position - begin) as f64 / count as f64;
-        let mut added = 0_u64;
+        let (mut added, mut partition) = (0_u64, 0);
         for chunk in sort.chunks() {
             let chunk = chunk.map_err(LoadError::Sort)?;
             let mut rest = chunk.as_slice();
@@ -133,6 +133,10 @@ impl Phase {
                 let ((file, line, row), behind) =
                     taken.map_err(|error| LoadError::Sort(std::io::Error::other(error)))?;
                 rest = behind;
+                // No more rows come for the batches of the source partition before.
+                if std::mem::replace(&mut partition, row.pair.0) != row.pair.0 {
+                    self.flush()?;
+                }
                 added += 1;
                 self.position = begin + (added as f64 * bytes_of_a_row) as u64;
                 let file = files[file].clone();

@@ -35,7 +35,6 @@ use std::time::Duration;
 use anyhow::{Context, Result, ensure};
 use clap::Parser;
 
-use crate::goals::Goal;
 use crate::machine::Processors;
 use crate::operation::Operation;
 use crate::part::Part;
@@ -77,9 +76,6 @@ struct Args {
     operations: Vec<Operation>,
     #[command(flatten)]
     sizes: SizeArgs,
-    /// Fail where a goal of a part is not reached
-    #[arg(long)]
-    require_goals: bool,
     /// Where RESULTS.md goes
     #[arg(long, default_value = "bench")]
     results: PathBuf,
@@ -123,8 +119,7 @@ async fn run(args: Args) -> Result<()> {
             Ok(mut report) => {
                 report.measured = format!("{about}; {}", Processors::now()?.taken_since(processors));
                 results::write(&args.results, &args.plots, part, &report)?;
-                let is_missed = |goal: &Goal| !goal.measured.is_some_and(|value| goal.bound.holds(value));
-                missed.extend(report.goals.into_iter().filter(is_missed).map(|goal| goal.what));
+                missed.extend(report.missed_requirements);
             }
             Err(error) => {
                 eprintln!("kotoba-bench: {part}: {error:#}");
@@ -133,10 +128,6 @@ async fn run(args: Args) -> Result<()> {
         }
     }
     ensure!(failed.is_empty(), "not measured: {}", failed.join(", "));
-    ensure!(
-        !args.require_goals || missed.is_empty(),
-        "not reached: {}",
-        missed.join("; ")
-    );
+    ensure!(missed.is_empty(), "not reached: {}", missed.join("; "));
     Ok(())
 }

@@ -15,6 +15,9 @@ pub struct Report {
     /// In Markdown.
     pub text: String,
     pub goals: Vec<Goal>,
+    /// The run fails for these, once its figures are written.
+    #[serde(skip)]
+    pub missed_requirements: Vec<String>,
     /// Drawn once.
     #[serde(skip)]
     pub plots: Vec<Plot>,
@@ -30,6 +33,7 @@ impl Report {
             measured: String::new(),
             text: format!("{about}\n"),
             goals: Vec::new(),
+            missed_requirements: Vec::new(),
             plots: Vec::new(),
             samples: Vec::new(),
         }
@@ -56,6 +60,14 @@ impl Report {
             rounds: Vec::new(),
         });
         self
+    }
+
+    /// A goal that holds on a machine of any speed.
+    pub fn require(mut self, what: &str, bound: Bound, measured: Option<f64>) -> Self {
+        if !measured.is_some_and(|value| bound.holds(value)) {
+            self.missed_requirements.push(what.to_owned());
+        }
+        self.goal(what, bound, measured)
     }
 
     pub fn plot(mut self, plot: Plot) -> Self {

@@ -63,7 +63,7 @@ pub async fn measure(settings: &Settings) -> Result<Report> {
 fn report(Tables { rates, steps, disk }: &Tables, nodes: u64) -> Report {
     let about = format!(
         "`kotoba load` with its defaults, of nodes and twice as many relationships in no order, whose targets follow a power law; \
-         then `kotoba node delete --detach`. The rate of relationships includes their sorting. Three members keep old versions for \
+         then `kotoba node delete --detach`. The rate of relationships includes their sorting, that of their first tenth does not. Three members keep old versions for \
          {RETENTION_S} s, so that the space of what is deleted comes back within the run. Other clients send {BYSTANDER_PER_S} \
          creates, edges, updates of two nodes and walks a second each, timed from when they were due. PostgreSQL has indexes on \
          ids, label and both directions, and foreign keys for both ends."
@@ -87,12 +87,12 @@ fn report(Tables { rates, steps, disk }: &Tables, nodes: u64) -> Report {
             AtMost(100.0),
             steps.value(run::LOAD, nodes, P99),
         )
-        .goal(
+        .require(
             "elections during a large load or deletion",
             AtMost(0.0),
             steps.largest(nodes, ELECTIONS),
         )
-        .goal(
+        .require(
             "state after a tenth of the nodes is deleted, of that before",
             AtMost(run::LEFT_OF_STATE),
             disk.largest(nodes, LEFT),

@@ -16,6 +16,8 @@ use super::running::Running;
 
 /// How often a member that is empty and shall be removed asks whether it was.
 const ASK_EVERY: Duration = Duration::from_secs(1);
+/// How often any other empty member asks: it may have left the meta group before its drain has reached it.
+const ASK_UNTOLD_EVERY: Duration = Duration::from_secs(10);
 /// An answer that is not there by then is asked for again.
 const ASK_TIMEOUT: Duration = Duration::from_secs(1);
 /// Requests that came before the removal get this long to end.
@@ -32,10 +34,16 @@ pub async fn watch(running: Arc<Running>, process: Arc<Process>) {
             Standing::Empty => true,
             Standing::Member => false,
         };
+        let holds_nothing = running.catalogue.get().replicas_on(running.me) == 0;
         tokio::select! {
             () = process.member_cancel.cancelled() => return,
             changed = changes.changed() => if changed.is_err() { return },
             () = sleep(ASK_EVERY), if waits => {},
+            () = sleep(ASK_UNTOLD_EVERY), if holds_nothing => {
+                if was_removed(&running, &process).await {
+                    return process.remove().await;
+                }
+            }
         }
     }
 }

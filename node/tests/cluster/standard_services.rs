@@ -4,6 +4,8 @@ use std::net::SocketAddr;
 
 use futures::{StreamExt, TryStreamExt};
 use kotoba_proto::cluster::endpoint;
+use kotoba_proto::v1::MemberState;
+use kotoba_state::ids::MemberId;
 use tonic::transport::Channel;
 use tonic_health::pb::HealthCheckRequest;
 use tonic_health::pb::health_check_response::ServingStatus;
@@ -61,6 +63,27 @@ fn a_member_is_healthy_from_its_joining_to_its_removal_and_to_its_end() {
         let (rest, ()) = tokio::join!(told.try_collect::<Vec<_>>(), cluster.stop(1));
         let rest: Vec<_> = rest.unwrap().iter().map(|news| news.status()).collect();
         assert_eq!(rest, [ServingStatus::NotServing]);
+    });
+}
+
+#[test]
+fn an_empty_member_that_missed_its_drain_learns_of_its_removal() {
+    run(async {
+        let mut cluster = Cluster::of(3).await;
+        let member = cluster.add().await;
+        cluster.join(member, 1).await.unwrap();
+        becomes(&cluster, member, ServingStatus::Serving).await;
+        cluster.links.isolate(MemberId(member));
+        let client = cluster.client_of(1);
+        client.leave_cluster(member).await.unwrap();
+        until("the removal", || async {
+            let members = client.get_status().await.unwrap().members;
+            let is_removed = members.iter().any(|row| row.state() == MemberState::Removed);
+            ensure(is_removed, || format!("{members:?}"))
+        })
+        .await;
+        cluster.links.heal();
+        becomes(&cluster, member, ServingStatus::NotServing).await;
     });
 }
 

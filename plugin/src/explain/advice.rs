@@ -38,11 +38,13 @@ pub(super) fn on_predicate(predicate: Predicate) -> OnPredicate {
         ),
         Predicate::ClusterIdMismatch => (
             "the database that answers is another one than was founded here",
-            "change nothing before you know how its disks came here: compare status.clusterId with `kotoba who-am-i` in each pod",
+            "change nothing before you know how its disks came here: compare status.clusterId with \
+             `kubectl exec POD -- /kotoba who-am-i 127.0.0.1:7600` for each pod, then do what the message says",
         ),
         Predicate::DuplicateMemberId => (
             "two disks claim to be the same member",
-            "one of them is a copy: delete the pod and the PersistentVolumeClaim of the copy, and keep the original",
+            "one of them is a copy: keep the original; annotate the PersistentVolumeClaim of the copy \
+             kotoba.dev/deletion-allowed=true, delete it, and then its pod",
         ),
         Predicate::CopiedDisk => (
             "a disk is a copy, and its process does not use it",

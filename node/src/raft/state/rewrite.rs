@@ -214,10 +214,14 @@ impl ReplicaState {
         self.directory.switch_to(copy.generation, &file)?;
         self.file_bytes.store(file.bytes()?, Ordering::Relaxed);
         let base = Base::pin(Arc::new(file))?;
-        if let Some(layers) = &mut lock(&self.current).layers {
-            layers.file().make_obsolete();
+        let old = lock(&self.current).layers.as_mut().map(|layers| {
+            let old = layers.file().clone();
+            old.make_obsolete();
             layers.rebase(base);
-        }
+            old
+        });
+        // Closing and deleting a file waits for the disk: not under the lock that every reader takes.
+        drop(old);
         count(&self.counters.rewrites);
         Ok(true)
     }

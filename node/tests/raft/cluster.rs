@@ -18,6 +18,7 @@ use tokio_stream::wrappers::TcpListenerStream;
 use tokio_util::sync::CancellationToken;
 
 use crate::machine::{Map, set};
+use crate::slow_disk::StallingDisk;
 
 pub const GROUP: GroupId = GroupId::Partition(PartitionId(3));
 pub const CLUSTER: &str = "test-cluster";
@@ -68,9 +69,10 @@ fn calm() -> Settings {
     settings
 }
 
-/// Where members are, and which links are cut.
+/// Where members are, which links are cut, and the disk that all of them share.
 #[derive(Default)]
 pub struct Net {
+    pub disk: Arc<StallingDisk>,
     addresses: Mutex<BTreeMap<MemberId, String>>,
     cut: Mutex<BTreeSet<(MemberId, MemberId)>>,
 }
@@ -283,7 +285,7 @@ pub async fn start_member(path: &Path, id: MemberId, settings: Settings, net: &A
         cluster_id: CLUSTER.to_owned(),
         member_id: id,
         settings,
-        disk_room: Arc::new(()),
+        disk_room: net.disk.clone(),
         link_filter: Some(net.clone()),
     };
     let groups = Groups::open(config, net.clone(), Box::new(|fatal| panic!("{fatal}")))

@@ -13,4 +13,5 @@ mod machine;
 mod membership;
 mod peer;
 mod replication;
+mod slow_disk;
 mod votes;

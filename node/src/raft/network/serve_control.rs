@@ -1,19 +1,23 @@
 //! The receiving end of a control lane: every request is a call to one replica, answered when it is done.
 
 use std::sync::Arc;
+use std::time::Duration;
 
 use kotoba_proto::v1::{RaftMessage, raft_message::Body};
+use openraft::type_config::TypeConfigExt;
 use tokio::sync::mpsc;
 use tokio::task::JoinSet;
 
 use super::answer_to;
-use super::registry::Registry;
+use super::registry::{LocalReplica, Registry};
 use super::service::Messages;
 use crate::raft::codec::{Coded, from_bytes, to_bytes};
-use crate::raft::types::{AppendRequest, AppendResult, Raft, VoteRequest};
+use crate::raft::types::{AppendRequest, AppendResult, Raft, TypeConfig, VoteRequest};
 
 /// Requests of one peer under way here; beyond, its lane waits. One per group and kind is usual.
 const MAX_CALLS: usize = 512;
+/// How long the answer to a heartbeat waits for the log to be synced.
+const SYNC_WAIT: Duration = Duration::from_millis(10);
 
 /// Serves a lane until it ends.
 pub async fn serve(registry: Arc<Registry>, mut messages: Messages, answers: mpsc::Sender<RaftMessage>) {
@@ -39,7 +43,7 @@ async fn handle(registry: &Registry, message: &RaftMessage) -> Result<Body, Stri
     let raft = &replica.raft;
     match &message.body {
         Some(Body::AppendRequest(bytes)) => {
-            let answer = append(raft, decode(bytes)?).await?;
+            let answer = heartbeat(&replica, decode(bytes)?).await?;
             Ok(Body::AppendAnswer(to_bytes(&answer).into()))
         }
         Some(Body::VoteRequest(bytes)) => {
@@ -67,6 +71,27 @@ async fn handle(registry: &Registry, message: &RaftMessage) -> Result<Body, Stri
             | Body::StreamEnd(_),
         )
         | None => Err("this is no request of the control lane".to_owned()),
+    }
+}
+
+/// openraft answers a heartbeat only when all entries before it are durable, so one slow fsync would cost every leader its lease.
+/// The answer promises no entry, only that the follower votes for no other leader for a while: that holds once its core has
+/// renewed the lease of a vote that is on disk.
+async fn heartbeat(replica: &LocalReplica, request: AppendRequest) -> Result<AppendResult, String> {
+    let (vote, previous, received) = (request.vote, request.prev_log_id, TypeConfig::now());
+    let needs_no_sync = request.entries.is_empty() && replica.log.vote() == Some(vote);
+    let is_renewed = async {
+        tokio::time::sleep(SYNC_WAIT).await;
+        let check = replica.raft.with_raft_state(move |state| {
+            let has_previous = state.log_ids.last().copied() >= previous;
+            *state.vote_ref() == vote && state.vote_last_modified() >= Some(received) && has_previous
+        });
+        check.await
+    };
+    tokio::select! {
+        biased;
+        answer = append(&replica.raft, request) => answer,
+        Ok(true) = is_renewed, if needs_no_sync => Ok(Ok(previous)),
     }
 }
 

@@ -79,7 +79,8 @@ const PART_OF_EXTRACTS: usize = 16;
 
 /// An open state file. Dropped while obsolete, it deletes itself: its readers are gone then.
 pub struct StateFile {
-    database: Database,
+    /// None only while the file is dropped.
+    database: Option<Database>,
     path: Mutex<PathBuf>,
     patience: Patience,
     obsolete: AtomicBool,
@@ -152,7 +153,7 @@ impl StateFile {
             .set_check_integrity_on_open(is_checked)
             .create_with_backend(backend)?;
         Ok(StateFile {
-            database,
+            database: Some(database),
             path: Mutex::new(path.to_owned()),
             patience,
             obsolete: AtomicBool::new(false),
@@ -160,6 +161,10 @@ impl StateFile {
             range_cache_bytes,
             extract_cache_bytes,
         })
+    }
+
+    fn database(&self) -> &Database {
+        self.database.as_ref().expect("only drop takes it")
     }
 
     /// From now on its writes wait for room on a full disk: a replica lives on it. A snapshot that does not fit fails at once,
@@ -171,7 +176,7 @@ impl StateFile {
     fn check(&self, key: ReplicaKey) -> Result<(), StateError> {
         let path = self.path();
         let read = || -> Result<_, redb::Error> {
-            let raft = self.database.begin_read()?.open_table(RAFT)?;
+            let raft = self.database().begin_read()?.open_table(RAFT)?;
             let get = |name| Ok::<_, redb::Error>(raft.get(name)?.map(|value| value.value().to_vec()));
             let content = get(CONTENT)?.and_then(|bytes| Some(u64::from_be_bytes(bytes.try_into().ok()?)));
             Ok((
@@ -253,14 +258,14 @@ impl StateFile {
 
     /// A transaction of a file that is being loaded: durable at the next durable one.
     fn begin_lazy(&self) -> Result<WriteTransaction, redb::Error> {
-        let mut write = self.database.begin_write()?;
+        let mut write = self.database().begin_write()?;
         write.set_durability(Durability::None)?;
         Ok(write)
     }
 
     /// A transaction that makes everything before it durable too. Opening the file after a crash then takes no repair.
     fn begin_durable(&self) -> Result<WriteTransaction, redb::Error> {
-        let mut write = self.database.begin_write()?;
+        let mut write = self.database().begin_write()?;
         write.set_durability(Durability::Immediate)?;
         write.set_quick_repair(true);
         Ok(write)
@@ -268,14 +273,14 @@ impl StateFile {
 
     /// The keys as of the last checkpoint.
     pub fn keys(&self) -> Result<PinnedKeys, StateError> {
-        let open = || -> Result<_, redb::Error> { Ok(self.database.begin_read()?.open_table(KEYS)?) };
+        let open = || -> Result<_, redb::Error> { Ok(self.database().begin_read()?.open_table(KEYS)?) };
         open().map_err(StateError::database(&self.path(), "read"))
     }
 
     /// How far they are.
     pub fn applied(&self) -> Result<Applied, StateError> {
         let path = self.path();
-        let read = || -> Result<_, redb::Error> { read_applied(&self.database.begin_read()?.open_table(RAFT)?) };
+        let read = || -> Result<_, redb::Error> { read_applied(&self.database().begin_read()?.open_table(RAFT)?) };
         let applied = read().map_err(StateError::database(&path, "read"))?;
         applied.map_err(StateError::codec(&path))
     }
@@ -338,6 +343,11 @@ impl Drop for StateFile {
         {
             tracing::warn!(path = %path.display(), %error, "an obsolete state file stays until the next start");
         }
+        // Closing syncs the file and frees its blocks, which may take seconds, and the last reader may be a thread of the runtime.
+        self.patience.store(false, Ordering::Relaxed);
+        let database = self.database.take();
+        // Where no thread can be started the closure is dropped here, which closes the file as well.
+        let _ = std::thread::Builder::new().spawn(move || drop(database));
     }
 }
 

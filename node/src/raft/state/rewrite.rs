@@ -220,7 +220,7 @@ impl ReplicaState {
             layers.rebase(base);
             old
         });
-        // Closing and deleting a file waits for the disk: not under the lock that every reader takes.
+        // Deleting a file waits for the disk: not under the lock that every reader takes.
         drop(old);
         count(&self.counters.rewrites);
         Ok(true)

@@ -22,8 +22,8 @@ fix: generate ## Format, apply lint suggestions, write generated files
 	cargo fmt --all
 	cargo clippy --workspace --all-targets --fix --allow-dirty --allow-staged
 
-bench: ## Measure against the goals, side by side with etcd, and write bench/RESULTS.md
-	scripts/bench.sh
+bench: ## Measure against the goals, side by side with etcd, and write bench/RESULTS.md; for example ARGS='--delay-ms 1'
+	scripts/bench.sh $(ARGS)
 
 generate: ## Write crds/, the chart's copy of it and docs/settings.md from the code
 	scripts/generate.sh

@@ -30,7 +30,7 @@ pub async fn measure(settings: &Settings) -> Result<Report> {
         &[RATE, "p50 ms", "p99 ms", "CPU µs", "errors"],
     );
     for _ in 0..settings.rounds {
-        let cluster = Cluster::start(&settings.programs.kotoba, &settings.data_dir, Shape::default()).await?;
+        let cluster = Cluster::start(settings, Shape::default()).await?;
         for nodes in [shared(&cluster.ids), cluster.ids.clone()] {
             let count = nodes.len();
             for clients in CLIENTS {

@@ -68,7 +68,7 @@ async fn one_round(settings: &Settings, round: u32, cells: &mut Cells) -> Result
 /// Reads first: what writes leave behind would be read more slowly. And batches last: members go on for a while to write what
 /// these left, and whatever is measured meanwhile would pay for it.
 async fn one_peer(settings: &Settings, peer: Peer, cells: &mut Cells) -> Result<()> {
-    let running = Running::start(peer, &settings.programs, &settings.data_dir).await?;
+    let running = Running::start(peer, settings).await?;
     let operations = settings.operations.iter().copied();
     let mut operations: Vec<Operation> = operations.filter(|one| peer.can(*one)).collect();
     operations.sort_by_key(|operation| (!operation.is_read(), *operation == Operation::Batch));

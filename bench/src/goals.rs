@@ -120,6 +120,11 @@ fn of_medians(cells: &Cells) -> Vec<Goal> {
             ratio(Read, 1, p50),
         ),
         goal(
+            "strong reads a second, 64 clients, of etcd's",
+            AtLeast(1.3),
+            ratio(Read, 64, rate),
+        ),
+        goal(
             "strong reads a second, 256 clients, of etcd's",
             AtLeast(1.3),
             ratio(Read, 256, rate),
@@ -130,11 +135,11 @@ fn of_medians(cells: &Cells) -> Vec<Goal> {
             ratio(ReadEventual, 256, rate),
         ),
         goal(
-            "edges between partitions a second, 64 clients, of our creates",
+            "edges between partitions a second, 64 clients, of etcd's puts",
             AtLeast(0.4),
             ours(Edge, 64, rate)
-                .zip(ours(Create, 64, rate))
-                .map(|(edges, creates)| edges / creates),
+                .zip(value(cells, Peer::Etcd, Create, 64, rate))
+                .map(|(edges, puts)| edges / puts),
         ),
         goal(
             "records a second in batches of 100, 16 clients",

@@ -61,7 +61,7 @@ async fn watch(settings: &Settings, partitions: u32, table: &mut Table) -> Resul
         partitions,
         ..Shape::default()
     };
-    let cluster = Cluster::start(&settings.programs.kotoba, &settings.data_dir, shape).await?;
+    let cluster = Cluster::start(settings, shape).await?;
     sleep(SETTLE).await;
     let processes = &cluster.members.processes;
     let before = processes.iter().map(Process::cpu).collect::<Result<Vec<_>>>()?;

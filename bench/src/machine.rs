@@ -31,7 +31,8 @@ pub fn describe(settings: &Settings) -> Result<String> {
     let (rounds, seconds) = (settings.rounds, settings.duration.as_secs());
     let plural = if rounds == 1 { "" } else { "s" };
     let parts = parts.chain([format!("{rounds} round{plural}, {seconds} s each")]);
-    Ok(parts.collect::<Vec<_>>().join("; "))
+    let delay = (!settings.delay.is_zero()).then(|| format!("round trips delayed by {:?}", settings.delay));
+    Ok(parts.chain(delay).collect::<Vec<_>>().join("; "))
 }
 
 /// What a file, or a folder and all in it, takes on the disk.

@@ -5,6 +5,7 @@ mod cell;
 mod changes;
 mod contention;
 mod creates;
+mod delay;
 mod failover;
 mod goals;
 mod growth;
@@ -34,6 +35,7 @@ use std::time::Duration;
 
 use anyhow::{Context, Result, ensure};
 use clap::Parser;
+use clap::builder::ArgPredicate::IsPresent;
 
 use crate::machine::Processors;
 use crate::operation::Operation;
@@ -74,13 +76,24 @@ struct Args {
     /// Operations that are measured beside etcd
     #[arg(long, value_delimiter = ',', value_enum, default_values_t = Operation::ALL)]
     operations: Vec<Operation>,
+    /// Makes each round trip so much longer, between members and from clients; the results then go to target/delayed
+    #[arg(long, value_parser = clap::value_parser!(u64).range(1..=100))]
+    delay_ms: Option<u64>,
     #[command(flatten)]
     sizes: SizeArgs,
     /// Where RESULTS.md goes
-    #[arg(long, default_value = "bench")]
+    #[arg(
+        long,
+        default_value = "bench",
+        default_value_if("delay_ms", IsPresent, "target/delayed")
+    )]
     results: PathBuf,
     /// Where the plots go
-    #[arg(long, default_value = "docs/figures")]
+    #[arg(
+        long,
+        default_value = "docs/figures",
+        default_value_if("delay_ms", IsPresent, "target/delayed")
+    )]
     plots: PathBuf,
 }
 
@@ -105,6 +118,7 @@ async fn run(args: Args) -> Result<()> {
         parts: args.only,
         rounds: args.rounds,
         duration: Duration::from_secs(args.seconds),
+        delay: Duration::from_millis(args.delay_ms.unwrap_or(0)),
         clients: args.clients,
         operations: args.operations,
         sizes: args.sizes.sizes(),

@@ -51,7 +51,7 @@ pub async fn measure(settings: &Settings) -> Result<Report> {
 }
 
 async fn one_round(settings: &Settings, table: &mut Table) -> Result<()> {
-    let cluster = Cluster::start(&settings.programs.kotoba, &settings.data_dir, Shape::default()).await?;
+    let cluster = Cluster::start(settings, Shape::default()).await?;
     let processes = &cluster.members.processes;
     let closed = Arc::new(cluster.client(Operation::Create, CLIENTS)?);
     let whole = sample(&closed, Drive::closed(CLIENTS), processes, settings).await?;

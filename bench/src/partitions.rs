@@ -28,7 +28,7 @@ pub async fn measure(settings: &Settings) -> Result<Report> {
                 loaded: 0,
                 ..Shape::default()
             };
-            let cluster = Cluster::start(&settings.programs.kotoba, &settings.data_dir, shape).await?;
+            let cluster = Cluster::start(settings, shape).await?;
             let client = Arc::new(cluster.client(Operation::Create, CLIENTS)?);
             let sample = sample(&client, Drive::closed(CLIENTS), &cluster.members.processes, settings).await?;
             eprintln!(

@@ -26,7 +26,7 @@ pub async fn measure(settings: &Settings) -> Result<Report> {
             value_bytes: VALUE_BYTES,
             ..Shape::default()
         };
-        let mut cluster = Cluster::start(&settings.programs.kotoba, &settings.data_dir, shape).await?;
+        let mut cluster = Cluster::start(settings, shape).await?;
         for mib in PARTS.map(|part| (whole / part).max(1)) {
             cluster.load(mib * RECORDS_OF_A_MIB).await?;
             kill_each(&mut cluster, mib, &mut table).await?;

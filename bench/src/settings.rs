@@ -18,6 +18,8 @@ pub struct Settings {
     pub rounds: u32,
     /// Of each measurement that is one of rates or times.
     pub duration: Duration,
+    /// Added to each round trip.
+    pub delay: Duration,
     pub clients: Vec<u16>,
     pub operations: Vec<Operation>,
     pub sizes: Sizes,

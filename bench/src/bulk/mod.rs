@@ -48,7 +48,7 @@ pub async fn measure(settings: &Settings) -> Result<Report> {
             .all(folder.path())
             .await?;
         if let Some(programs) = &settings.programs.postgres {
-            let server = Server::start(programs, &settings.data_dir).await?;
+            let server = Server::start(programs, settings).await?;
             let [of_nodes, of_relationships] = postgres::copy(&server, folder.path(), graph).await?;
             tables.rates.enter(
                 "PostgreSQL's COPY, one copy",

@@ -44,14 +44,7 @@ pub struct Run<'a> {
 impl<'a> Run<'a> {
     pub(super) async fn start(settings: &Settings, graph: Graph, tables: &'a mut Tables) -> Result<Self> {
         let flags = vec![format!("--history-retention-s={RETENTION_S}")];
-        let members = Members::start_with(
-            &settings.programs.kotoba,
-            &settings.data_dir,
-            MEMBERS,
-            PARTITIONS,
-            flags,
-        )
-        .await?;
+        let members = Members::start_with(settings, MEMBERS, PARTITIONS, flags).await?;
         let (client, mut shared) = (members.cluster(0, Options::default())?, Vec::new());
         for sequence in 0..SHARED as u64 {
             // Each number has a slot of its own, so that the nodes are in all partitions.

@@ -42,9 +42,9 @@ pub async fn measure(settings: &Settings) -> Result<Report> {
         loaded: settings.sizes.changed,
         ..Shape::default()
     };
-    let mut cluster = Cluster::start(&settings.programs.kotoba, &settings.data_dir, shape).await?;
+    let mut cluster = Cluster::start(settings, shape).await?;
     sleep(SETTLE).await;
-    let vacant = Ports::free()?;
+    let vacant = Ports::free(settings.delay)?;
     let mut addresses = cluster.members.addresses();
     addresses.push(vacant.client_address());
     let mut loads = Vec::new();

@@ -23,7 +23,7 @@ const AWAY: Duration = Duration::from_secs(4);
 const BETWEEN: Duration = Duration::from_secs(2);
 
 pub async fn measure(settings: &Settings) -> Result<Report> {
-    let mut cluster = Cluster::start(&settings.programs.kotoba, &settings.data_dir, Shape::default()).await?;
+    let mut cluster = Cluster::start(settings, Shape::default()).await?;
     let mut loads = Vec::new();
     for (number, load) in Load::all(&cluster.ids).into_iter().enumerate() {
         loads.push((load, cluster.members.cluster(number, Options::default())?));

@@ -27,7 +27,7 @@ pub async fn measure(settings: &Settings) -> Result<Growth> {
     };
     for _ in 0..settings.rounds {
         let shape = Shape::default();
-        let cluster = Cluster::start(&settings.programs.kotoba, &settings.data_dir, shape).await?;
+        let cluster = Cluster::start(settings, shape).await?;
         for clients in CLIENTS {
             growth.point(settings, &cluster, clients.into(), clients).await?;
         }

@@ -80,7 +80,7 @@ pub async fn measure(settings: &Settings, report: Report) -> Result<Report> {
 }
 
 async fn one_round(settings: &Settings, table: &mut Table) -> Result<()> {
-    let cluster = Cluster::start(&settings.programs.kotoba, &settings.data_dir, Shape::default()).await?;
+    let cluster = Cluster::start(settings, Shape::default()).await?;
     let (node, others) = cluster.ids.split_first().context("nothing was loaded")?;
     let mut present = 0;
     for degree in powers_of_ten(FEWEST, settings.sizes.degree) {

@@ -23,7 +23,7 @@ pub async fn measure(settings: &Settings) -> Result<Growth> {
             loaded: 0,
             ..Shape::default()
         };
-        let mut cluster = Cluster::start(&settings.programs.kotoba, &settings.data_dir, shape).await?;
+        let mut cluster = Cluster::start(settings, shape).await?;
         for entities in powers_of_ten(FEWEST, settings.sizes.entities) {
             eprintln!("  loading {entities} nodes");
             cluster.load(entities).await?;

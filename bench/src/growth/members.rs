@@ -25,7 +25,7 @@ pub async fn measure(settings: &Settings) -> Result<Growth> {
                 members,
                 ..Shape::default()
             };
-            let cluster = Cluster::start(&settings.programs.kotoba, &settings.data_dir, shape).await?;
+            let cluster = Cluster::start(settings, shape).await?;
             growth.point(settings, &cluster, members as u64, CLIENTS).await?;
         }
     }

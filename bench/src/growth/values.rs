@@ -30,7 +30,7 @@ pub async fn measure(settings: &Settings) -> Result<Growth> {
                 value_bytes: bytes,
                 ..Shape::default()
             };
-            let cluster = Cluster::start(&settings.programs.kotoba, &settings.data_dir, shape).await?;
+            let cluster = Cluster::start(settings, shape).await?;
             growth.point(settings, &cluster, bytes as u64, CLIENTS).await?;
         }
     }

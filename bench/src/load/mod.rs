@@ -93,7 +93,7 @@ fn slowest_of_first(tenths: &Table) -> Option<f64> {
 
 async fn one_load(settings: &Settings, whole: &mut Table, tenths: &mut Table) -> Result<()> {
     let (program, rows) = (&settings.programs.kotoba, settings.sizes.load);
-    let members = Members::start(program, &settings.data_dir, MEMBERS, PARTITIONS).await?;
+    let members = Members::start(settings, MEMBERS, PARTITIONS).await?;
     let folder = TempDir::new_in(&settings.data_dir).context("making a folder for the file")?;
     eprintln!("  writing {rows} rows");
     let bytes = csv::write(&folder.path().join("people.csv"), rows).await?;

@@ -18,8 +18,10 @@ use tokio::net::TcpStream;
 use tokio::process::Command;
 use tokio::time::{Duration, sleep, timeout};
 
+use crate::delay::delayed;
 use crate::machine::disk_bytes;
 use crate::process::{Process, free_ports};
+use crate::settings::Settings;
 
 const READY_LIMIT: Duration = Duration::from_secs(120);
 const ASK_EVERY: Duration = Duration::from_millis(20);
@@ -42,19 +44,27 @@ pub struct Members {
     folder: TempDir,
 }
 
-/// Where a member listens.
+/// Where a member is dialled, and where it listens.
 #[derive(Clone, Copy)]
 pub struct Ports {
     peer: u16,
     client: u16,
     http: u16,
+    peer_listen: u16,
+    client_listen: u16,
 }
 
 impl Ports {
     /// Those that were free just now.
-    pub fn free() -> Result<Self> {
-        let [peer, client, http] = free_ports()?;
-        Ok(Ports { peer, client, http })
+    pub fn free(delay: Duration) -> Result<Self> {
+        let [peer_listen, client_listen, http] = free_ports()?;
+        Ok(Ports {
+            peer: delayed(peer_listen, delay)?,
+            client: delayed(client_listen, delay)?,
+            http,
+            peer_listen,
+            client_listen,
+        })
     }
 
     pub fn client_address(self) -> String {
@@ -68,28 +78,22 @@ fn local(port: u16) -> String {
 
 impl Members {
     /// Starts them with their data in a folder of their own, and waits until they are well.
-    pub async fn start(program: &Path, data_dir: &Path, count: usize, partitions: u32) -> Result<Self> {
-        Self::start_with(program, data_dir, count, partitions, Vec::new()).await
+    pub async fn start(settings: &Settings, count: usize, partitions: u32) -> Result<Self> {
+        Self::start_with(settings, count, partitions, Vec::new()).await
     }
 
-    pub async fn start_with(
-        program: &Path,
-        data_dir: &Path,
-        count: usize,
-        partitions: u32,
-        flags: Vec<String>,
-    ) -> Result<Self> {
-        let folder = TempDir::new_in(data_dir).context("making a folder for the members")?;
+    pub async fn start_with(settings: &Settings, count: usize, partitions: u32, flags: Vec<String>) -> Result<Self> {
+        let folder = TempDir::new_in(&settings.data_dir).context("making a folder for the members")?;
         let mut members = Members {
             processes: Vec::new(),
             ports: Vec::new(),
-            program: program.to_owned(),
+            program: settings.programs.kotoba.clone(),
             flags,
             started: 0,
             folder,
         };
         for _ in 0..count {
-            members.start_one(Ports::free()?, &[])?;
+            members.start_one(Ports::free(settings.delay)?, &[])?;
         }
         members.found(partitions).await?;
         members.wait_until_well().await?;
@@ -223,8 +227,10 @@ fn busiest(status: &GetStatusResponse) -> Option<&str> {
 fn start(program: &Path, own: &Path, ports: Ports, peers: &[Ports], flags: &[String]) -> Result<Process> {
     let args = [
         ["--data-dir", &own.join("data").display().to_string()],
-        ["--peer-listen", &local(ports.peer)],
-        ["--client-listen", &local(ports.client)],
+        ["--peer-listen", &local(ports.peer_listen)],
+        ["--peer-advertise", &local(ports.peer)],
+        ["--client-listen", &local(ports.client_listen)],
+        ["--client-advertise", &local(ports.client)],
         ["--http-listen", &local(ports.http)],
     ];
     let args = args.iter().flatten().map(|arg| (*arg).to_owned());

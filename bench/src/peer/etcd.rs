@@ -16,8 +16,10 @@ use self::api::kv_client::KvClient;
 use self::api::maintenance_client::MaintenanceClient;
 use self::api::{PutRequest, RangeRequest, RequestOp, StatusRequest, TxnRequest, request_op};
 use super::{MEMBERS, READY_LIMIT};
+use crate::delay::delayed;
 use crate::operation::{BATCH, LOADED, Operation, VALUE_BYTES, value};
 use crate::process::{Process, free_ports};
+use crate::settings::Settings;
 
 /// Generated from bench/proto/etcd.proto.
 #[allow(clippy::pedantic)]
@@ -38,9 +40,13 @@ pub struct Cluster {
 }
 
 impl Cluster {
-    pub async fn start(program: &Path, data_dir: &Path) -> Result<Self> {
-        let folder = TempDir::new_in(data_dir).context("making a folder for the members")?;
-        let ports: [[u16; 2]; MEMBERS] = [free_ports()?, free_ports()?, free_ports()?];
+    pub async fn start(program: &Path, settings: &Settings) -> Result<Self> {
+        let folder = TempDir::new_in(&settings.data_dir).context("making a folder for the members")?;
+        let listening: [[u16; 2]; MEMBERS] = [free_ports()?, free_ports()?, free_ports()?];
+        let mut ports = listening;
+        for port in ports.as_flattened_mut() {
+            *port = delayed(*port, settings.delay)?;
+        }
         let url = |port: u16| format!("http://127.0.0.1:{port}");
         let named: Vec<String> = ports
             .iter()
@@ -51,13 +57,14 @@ impl Cluster {
         for (number, [peer, client]) in ports.into_iter().enumerate() {
             let own = folder.path().join(format!("member-{number}"));
             let (peer, client, name) = (url(peer), url(client), format!("m{number}"));
+            let [peer_listen, client_listen] = listening[number].map(url);
             let data = own.join("data").display().to_string();
             let flags = [
                 ("name", name.as_str()),
                 ("data-dir", &data),
-                ("listen-peer-urls", &peer),
+                ("listen-peer-urls", &peer_listen),
                 ("initial-advertise-peer-urls", &peer),
-                ("listen-client-urls", &client),
+                ("listen-client-urls", &client_listen),
                 ("advertise-client-urls", &client),
                 ("initial-cluster", &named.join(",")),
                 ("log-level", "error"),

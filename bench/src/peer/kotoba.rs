@@ -1,7 +1,5 @@
 //! KotobaDB: a record is a node with one property.
 
-use std::path::Path;
-
 use anyhow::{Context, Result};
 use futures::{StreamExt, TryStreamExt, stream};
 use kotoba_drive::Work;
@@ -13,6 +11,7 @@ use rand::seq::IndexedRandom;
 use super::{CLIENTS_OF_A_CONNECTION, MEMBERS};
 use crate::members::Members;
 use crate::operation::{BATCH, LOADED, Operation, SHARED, VALUE_BYTES, value};
+use crate::settings::Settings;
 
 const LOADS_AT_ONCE: usize = 8;
 /// The default of a cluster of up to eight members.
@@ -49,8 +48,8 @@ pub struct Cluster {
 }
 
 impl Cluster {
-    pub async fn start(program: &Path, data_dir: &Path, shape: Shape) -> Result<Self> {
-        let members = Members::start(program, data_dir, shape.members, shape.partitions).await?;
+    pub async fn start(settings: &Settings, shape: Shape) -> Result<Self> {
+        let members = Members::start(settings, shape.members, shape.partitions).await?;
         let mut cluster = Cluster {
             members,
             value_bytes: shape.value_bytes,

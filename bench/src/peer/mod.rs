@@ -4,7 +4,7 @@ mod etcd;
 pub mod kotoba;
 pub mod postgres;
 
-use std::path::{Path, PathBuf};
+use std::path::PathBuf;
 use std::sync::Arc;
 use std::time::Duration;
 
@@ -15,6 +15,7 @@ use serde::Serialize;
 
 use crate::operation::Operation;
 use crate::process::Process;
+use crate::settings::Settings;
 
 /// Members of each peer.
 pub const MEMBERS: usize = 3;
@@ -75,14 +76,14 @@ pub enum Client {
 }
 
 impl Running {
-    /// Starts a peer with its data in a folder of its own in `data_dir`, and loads what is read.
-    pub async fn start(peer: Peer, programs: &Programs, data_dir: &Path) -> Result<Self> {
-        match (peer, &programs.etcd) {
+    /// Starts a peer with its data in a folder of its own, and loads what is read.
+    pub async fn start(peer: Peer, settings: &Settings) -> Result<Self> {
+        match (peer, &settings.programs.etcd) {
             (Peer::Kotoba, _) => {
-                let cluster = kotoba::Cluster::start(&programs.kotoba, data_dir, kotoba::Shape::default());
+                let cluster = kotoba::Cluster::start(settings, kotoba::Shape::default());
                 cluster.await.map(Running::Kotoba)
             }
-            (Peer::Etcd, Some(etcd)) => etcd::Cluster::start(etcd, data_dir).await.map(Running::Etcd),
+            (Peer::Etcd, Some(etcd)) => etcd::Cluster::start(etcd, settings).await.map(Running::Etcd),
             (Peer::Etcd, None) => bail!("etcd is not there to be measured"),
         }
     }

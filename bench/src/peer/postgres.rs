@@ -10,7 +10,9 @@ use tokio::time::{Duration, sleep};
 use tokio_postgres::{Client, NoTls};
 
 use super::READY_LIMIT;
+use crate::delay::delayed;
 use crate::process::{Process, free_ports};
+use crate::settings::Settings;
 
 const ASK_EVERY: Duration = Duration::from_millis(100);
 const END_LIMIT: Duration = Duration::from_secs(10);
@@ -27,8 +29,8 @@ pub struct Server {
 
 impl Server {
     /// Starts a new one by the programs of a folder.
-    pub async fn start(programs: &Path, data_dir: &Path) -> Result<Self> {
-        let folder = TempDir::new_in(data_dir).context("making a folder for PostgreSQL")?;
+    pub async fn start(programs: &Path, settings: &Settings) -> Result<Self> {
+        let folder = TempDir::new_in(&settings.data_dir).context("making a folder for PostgreSQL")?;
         let data = folder.path().join("data").display().to_string();
         let user = format!("--username={USER}");
         let (program, args) = command(
@@ -41,14 +43,14 @@ impl Server {
         ensure!(made.status.success(), "PostgreSQL's data was not made: {said}");
         let [port] = free_ports()?;
         let port_flag = format!("--port={port}");
-        let settings = SETTINGS.map(|setting| format!("--{setting}"));
+        let fixed = SETTINGS.map(|setting| format!("--{setting}"));
         let place = ["-D", &data, &port_flag];
-        let flags = settings.iter().map(String::as_str).chain(place);
+        let flags = fixed.iter().map(String::as_str).chain(place);
         let (program, args) = command(&programs.join("postgres"), flags);
         let server = Server {
             process: Process::start(&program, &args, folder.path())?,
             _folder: folder,
-            port,
+            port: delayed(port, settings.delay)?,
         };
         let begin = Instant::now();
         while server.connect().await.is_err() {

@@ -89,7 +89,7 @@ pub async fn measure(settings: &Settings) -> Result<Report> {
 
 impl Walks {
     async fn measure(&mut self, settings: &Settings, graph: &Graph, name: &str, count: usize) -> Result<()> {
-        let members = Members::start(&settings.programs.kotoba, &settings.data_dir, count, PARTITIONS).await?;
+        let members = Members::start(settings, count, PARTITIONS).await?;
         let nodes = load(&members, graph).await?;
         for clients in [1, MANY] {
             let connections = 0..clients.div_ceil(CLIENTS_OF_A_CONNECTION);
@@ -111,7 +111,7 @@ impl Walks {
     }
 
     async fn measure_postgres(&mut self, settings: &Settings, graph: &Graph, programs: &Path) -> Result<()> {
-        let server = Server::start(programs, &settings.data_dir).await?;
+        let server = Server::start(programs, settings).await?;
         postgres::load(&server, graph)
             .await
             .context("loading the graph into PostgreSQL")?;

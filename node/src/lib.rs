@@ -1,7 +1,7 @@
 //! The KotobaDB member process: a shell of disk, network and tasks around the pure crates.
 //!
 //! `raft` knows bytes; `transaction` knows keys; `gateway` knows the graph; `member` and `catalogue` know the cluster.
-//! `run` is a process from its start to its end, `scheduling` how its threads share the processors; `cli` is what a person types;
+//! `run` is a process from its start to its end; `cli` is what a person types;
 //! `embedded` is a member inside another program.
 
 pub mod catalogue;
@@ -19,7 +19,6 @@ pub mod peers_flag;
 pub mod raft;
 pub mod router;
 pub mod run;
-pub mod scheduling;
 pub mod server;
 pub mod space;
 mod text_file;

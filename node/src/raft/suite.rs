@@ -12,7 +12,7 @@ use tempfile::TempDir;
 
 use super::counters::Counters;
 use super::log::{LogStore, ReplicaLogHandle};
-use super::state::{Aside, FileSettings, ReplicaState, ReplicaStore};
+use super::state::{FileSettings, ReplicaState, ReplicaStore};
 use super::types::{ReplicaKey, TypeConfig};
 
 /// Answers with the command, and keeps it under its index.
@@ -29,7 +29,6 @@ impl StateMachine for Recorder {
 struct Builder {
     directory: TempDir,
     log: LogStore,
-    aside: Aside,
     next: AtomicU64,
 }
 
@@ -51,7 +50,7 @@ impl StoreBuilder<TypeConfig, ReplicaLogHandle, ReplicaStore, ()> for Builder {
             counters,
         )
         .unwrap();
-        Ok(((), log, ReplicaStore::new(Arc::new(state), self.aside.clone())))
+        Ok(((), log, ReplicaStore::new(Arc::new(state))))
     }
 }
 
@@ -62,7 +61,6 @@ async fn log_and_state_pass_the_storage_suite_of_openraft() {
     let builder = Builder {
         directory,
         log,
-        aside: Aside::start(),
         next: AtomicU64::new(1),
     };
     Suite::test_all(builder).await.unwrap();

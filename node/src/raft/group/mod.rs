@@ -36,7 +36,7 @@ use super::counters::Counters;
 use super::log::ReplicaLogHandle;
 use super::network::{LocalReplica, Network, Transport};
 use super::settings::Settings;
-use super::state::{Aside, ReplicaState, ReplicaStore, StateView};
+use super::state::{ReplicaState, ReplicaStore, StateView};
 use super::types::{Raft, ReplicaKey, TypeConfig};
 
 /// Everything a replica is started from.
@@ -47,7 +47,6 @@ pub struct Parts {
     pub log: ReplicaLogHandle,
     pub state: Arc<ReplicaState>,
     /// Where followers apply.
-    pub aside: Aside,
     pub transport: Arc<Transport>,
     pub counters: Arc<Counters>,
     /// Bytes of proposals under way in all groups of this member.
@@ -90,7 +89,6 @@ impl Group {
             settings,
             log,
             state,
-            aside,
             transport,
             counters,
             room,
@@ -106,7 +104,7 @@ impl Group {
             Arc::new(config),
             network,
             log.clone(),
-            ReplicaStore::new(state.clone(), aside),
+            ReplicaStore::new(state.clone()),
         )
         .await?;
         let (sender, leadership) = watch::channel(Leadership::default());

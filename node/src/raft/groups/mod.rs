@@ -33,7 +33,7 @@ use super::log::{LogStore, ReplicaLogHandle};
 use super::network::{LinkFilter, PeerAddresses, RaftEndpoint, Registry, Transport, TransportConfig};
 use super::room::DiskRoom;
 use super::settings::Settings;
-use super::state::{Aside, FileSettings, ReplicaState, StateError};
+use super::state::{FileSettings, ReplicaState, StateError};
 use super::types::ReplicaKey;
 
 /// Directory of all replicas' states.
@@ -81,7 +81,6 @@ struct Inner {
     transport: Arc<Transport>,
     endpoint: Arc<RaftEndpoint>,
     registry: Arc<Registry>,
-    aside: Aside,
     slots: Slots,
     counters: Arc<Counters>,
     room: Arc<Semaphore>,
@@ -129,7 +128,6 @@ impl Groups {
             transport,
             endpoint: Arc::new(endpoint),
             registry,
-            aside: Aside::start(),
             slots: Slots::default(),
             counters,
             room: Arc::new(Semaphore::new(ROOM_BYTES)),
@@ -348,7 +346,6 @@ impl Inner {
                 .guarded_by(state.durable_end())
                 .paced_by(self.transport.snapshot_pace.clone()),
             state: Arc::new(state),
-            aside: self.aside.clone(),
             transport: self.transport.clone(),
             counters: self.counters.clone(),
             room: self.room.clone(),

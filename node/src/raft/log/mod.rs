@@ -42,7 +42,6 @@ use super::fatal::{Fatal, FatalHook};
 use super::lock::lock;
 use super::room::DiskRoom;
 use super::types::{LogId, ReplicaKey};
-use crate::scheduling::take_at_once;
 
 /// The log's name in the data directory.
 pub const LOG_DIRECTORY: &str = "log";
@@ -172,10 +171,7 @@ impl LogStore {
         let writer = Writer::new(shared.clone(), changes, loaded.rows, loaded.doomed);
         let writer = std::thread::Builder::new()
             .name("raft-log".to_owned())
-            .spawn(move || {
-                take_at_once();
-                writer.run();
-            })
+            .spawn(move || writer.run())
             .map_err(|source| LogError::File {
                 path: LOG_DIRECTORY.into(),
                 action: "given a writer thread",

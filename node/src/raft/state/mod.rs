@@ -1,7 +1,6 @@
 //! The state of each replica: one redb file that is written at checkpoints, and memtables for what came since; for these the
 //! log stands when the power fails.
 
-mod aside;
 mod error;
 mod extracts;
 #[cfg(test)]
@@ -30,7 +29,6 @@ mod tests;
 mod transaction;
 mod view;
 
-pub use aside::Aside;
 pub use error::StateError;
 pub use file::{Applied, FileSettings, StateFile};
 pub use generation::ReplicaDirectory;

@@ -2,13 +2,11 @@
 
 use std::io;
 use std::sync::Arc;
-use std::time::{Duration, Instant};
 
 use futures::{Stream, StreamExt};
 use openraft::storage::{ApplyResponder, EntryResponder, RaftStateMachine};
 use openraft::{OptionalSend, RaftSnapshotBuilder};
 
-use super::aside::Aside;
 use super::error::StateError;
 use super::replica::ReplicaState;
 use crate::raft::snapshot::{SnapshotData, meta_of};
@@ -22,24 +20,14 @@ const APPLY_ENTRIES: usize = 4_096;
 /// changes of the thread, which each replica of a write would pay.
 const SMALL_BYTES: usize = 16 << 10;
 
-/// Entries that are there so soon after the last were applied have waited for that.
-const AT_ONCE: Duration = Duration::from_millis(1);
-
 /// Drives a [`ReplicaState`], on the blocking pool but for what is small.
 pub struct ReplicaStore {
     state: Arc<ReplicaState>,
-    aside: Aside,
-    /// When something was applied last.
-    pub(super) applied_at: Instant,
 }
 
 impl ReplicaStore {
-    pub fn new(state: Arc<ReplicaState>, aside: Aside) -> Self {
-        ReplicaStore {
-            state,
-            aside,
-            applied_at: Instant::now(),
-        }
+    pub fn new(state: Arc<ReplicaState>) -> Self {
+        ReplicaStore { state }
     }
 
     async fn blocking<T: Send + 'static>(
@@ -56,10 +44,7 @@ impl ReplicaStore {
             bytes,
         } = batch;
         let is_small = bytes <= SMALL_BYTES && !self.state.is_overdue() && !self.state.are_heavy(&entries);
-        // Others go first where nobody waits for it; but who is behind must not fall back further.
-        let may_wait = responders.iter().all(Option::is_none) && self.applied_at.elapsed() > AT_ONCE;
         let answers = match is_small {
-            true if may_wait => self.apply_aside(entries).await?,
             true => self.state.apply(&entries)?,
             false => {
                 self.blocking(move |state| {
@@ -74,12 +59,6 @@ impl ReplicaStore {
         };
         answer(responders, answers);
         Ok(())
-    }
-
-    async fn apply_aside(&self, entries: Vec<Entry>) -> io::Result<Vec<Answer>> {
-        let state = self.state.clone();
-        let applied = self.aside.run(move || state.apply(&entries)).await;
-        Ok(applied.ok_or_else(|| io::Error::other("applying panicked"))??)
     }
 }
 
@@ -146,7 +125,6 @@ impl RaftStateMachine<TypeConfig> for ReplicaStore {
                 return Ok(());
             }
             self.apply_batch(batch).await?;
-            self.applied_at = Instant::now();
         }
     }
 

@@ -1,20 +1,17 @@
 //! What a replica's state keeps, and when.
 
 use bytes::Bytes;
+use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
-use std::sync::{Arc, Mutex};
-use std::thread::{self, ThreadId};
-use std::time::{Duration, Instant};
+use std::time::Duration;
 
 use kotoba_state::ids::{GroupId, ReplicaId};
 use kotoba_state::machine::{EntryPosition, StateMachine};
 use kotoba_state::store::{Read, StoreError, Write};
-use openraft::storage::{IOFlushed, RaftLogStorage, RaftStateMachine};
+use openraft::storage::{IOFlushed, RaftLogStorage};
 use tempfile::TempDir;
 
-use super::{
-    Aside, CheckpointPolicy, FileSettings, ReplicaDirectory, ReplicaState, ReplicaStore, StateError, StateFile,
-};
+use super::{CheckpointPolicy, FileSettings, ReplicaDirectory, ReplicaState, StateError, StateFile};
 use crate::raft::log::CrashingFolder;
 use crate::raft::log::crash;
 use crate::raft::log::{LogStore, ReplicaLogHandle};
@@ -221,50 +218,6 @@ async fn a_deletion_is_forgotten_in_a_crowded_space_where_the_key_was_looked_for
         state.apply(&[entry(index)]).unwrap();
     }
     assert!(state.dirty_bytes() < 1_000, "{}", state.dirty_bytes());
-}
-
-/// Notes the threads that apply.
-#[derive(Default)]
-struct Threads(Mutex<Vec<ThreadId>>);
-
-impl StateMachine for Threads {
-    fn apply(&self, _: &mut dyn Write, _: EntryPosition, _: &[u8]) -> Result<Vec<u8>, StoreError> {
-        self.0.lock().unwrap().push(thread::current().id());
-        Ok(Vec::new())
-    }
-}
-
-#[tokio::test]
-async fn a_follower_lets_others_go_first_unless_it_is_behind() {
-    let fixture = Fixture::new().await;
-    let (path, log) = (fixture.directory.path().join("state"), fixture.log.clone());
-    let threads = Arc::new(Threads::default());
-    let state = ReplicaState::open(
-        &path,
-        key(),
-        FileSettings::of_a_test(),
-        threads.clone(),
-        log,
-        Arc::default(),
-    );
-    let mut store = ReplicaStore::new(Arc::new(state.unwrap()), Aside::start());
-    let applies_here = async |store: &mut ReplicaStore, index| {
-        let entries = futures::stream::iter([Ok((entry(index), None))]);
-        store.apply(entries).await.unwrap();
-        threads.0.lock().unwrap().pop() == Some(thread::current().id())
-    };
-    for index in 0..10 {
-        store.applied_at = Instant::now() + Duration::from_secs(60);
-        assert!(applies_here(&mut store, index).await, "it was there already");
-    }
-    // Other tests may leave the other thread no time at first.
-    let (mut index, deadline) = (10, Instant::now() + Duration::from_secs(60));
-    store.applied_at = Instant::now() - Duration::from_millis(100);
-    while applies_here(&mut store, index).await {
-        assert!(Instant::now() < deadline);
-        store.applied_at = Instant::now() - Duration::from_millis(100);
-        index += 1;
-    }
 }
 
 #[tokio::test]

@@ -12,9 +12,9 @@ use tokio::time::sleep;
 use crate::config::{
     AdvertiseSettings, Config, DEFAULT_CLIENT_PORT, DEFAULT_HTTP_PORT, DEFAULT_PEER_PORT, ListenSettings, Settings,
 };
+use crate::listen::raise_open_files;
 use crate::member::{FoundError, FoundingRequest};
 use crate::run::{Member, ended_by_signal};
-use crate::server::raise_open_files;
 
 const READY_WITHIN: Duration = Duration::from_secs(30);
 const LOOK_AGAIN_AFTER: Duration = Duration::from_millis(20);

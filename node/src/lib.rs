@@ -1,28 +1,18 @@
-//! The KotobaDB member process: a shell of disk, network and tasks around the pure crates.
+//! The KotobaDB process: settings, the member with its disk and identity, ports, and the services on them.
 //!
-//! `raft` knows bytes; `transaction` knows keys; `gateway` knows the graph; `member` and `catalogue` know the cluster.
-//! `run` is a process from its start to its end; `cli` is what a person types;
-//! `embedded` is a member inside another program.
+//! `run` is a process from its start to its end; `command` is the command line of the binary; `embedded` is a member inside another
+//! program. Only what this page exports is a stable interface; the modules are public for the tests.
 
-pub mod catalogue;
-pub mod cli;
-pub mod clock;
+pub mod command;
 pub mod config;
 pub mod dev;
+pub mod discovery;
+pub mod disk_space;
 pub mod embedded;
-pub mod gateway;
-pub mod http;
+pub mod listen;
 pub mod member;
 pub mod metrics;
-pub mod peer;
-pub mod peers_flag;
-pub mod raft;
-pub mod router;
 pub mod run;
-pub mod server;
-pub mod space;
-mod text_file;
-pub mod to_the_end;
-pub mod transaction;
+pub mod services;
 
 pub use embedded::{ClusterConfig, EmbeddedMember, KotobaCluster, NodeId, StartError};

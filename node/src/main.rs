@@ -3,7 +3,7 @@
 use std::process::ExitCode;
 
 use clap::Parser;
-use kotoba_node::cli::{self, Cli};
+use kotoba_node::command::{self, Cli};
 use tikv_jemallocator::Jemalloc;
 
 /// Many threads allocate what others free; the system's allocator took a quarter of a load's processor time.
@@ -14,5 +14,5 @@ static ALLOCATOR: Jemalloc = Jemalloc;
 async fn main() -> ExitCode {
     let cli = Cli::parse();
     cli.command.start_logging();
-    cli::run(cli).await
+    command::run(cli).await
 }

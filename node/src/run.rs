@@ -8,9 +8,11 @@ use tokio::task::JoinSet;
 use tracing::{error, info};
 
 use crate::config::Config;
+use crate::discovery;
+use crate::listen::{Ports, raise_open_files, serve_http};
 use crate::member::Process;
-use crate::peers_flag;
-use crate::server::{Ports, raise_open_files, serve_clients, serve_http, serve_peers};
+use crate::metrics::Metrics;
+use crate::services::{serve_clients, serve_peers};
 
 /// Leaders get this long to hand over; those that have not by then are missed for an election's time.
 const HAND_OVER_WITHIN: Duration = Duration::from_secs(2);
@@ -56,20 +58,22 @@ impl Member {
     /// As [`Member::start`], on ports that are open already.
     pub async fn start_on(ports: Ports, config: Config) -> anyhow::Result<Self> {
         let process = Process::open(config)?;
+        let metrics = Arc::new(Metrics::new(process.clone()));
         let cancel = process.cancel.clone();
         let (mut for_clients, mut for_others) = (Servers::new(), Servers::new());
         for_others.spawn(serve_peers(ports.peer, process.clone(), cancel.clone()));
         // Whoever starts at the same time has to be able to ask this one.
-        peers_flag::check_cluster(&process).await?;
+        discovery::check_cluster(&process).await?;
         for_clients.spawn(serve_clients(
             ports.client,
             process.clone(),
+            metrics.clone(),
             process.clients_cancel.clone(),
         ));
-        for_others.spawn(serve_http(ports.http, process.clone(), cancel.clone()));
+        for_others.spawn(serve_http(ports.http, metrics, cancel.clone()));
         process.start_if_assigned().await?;
         if !process.config.peers.is_empty() || process.config.founding.alone {
-            tokio::spawn(cancel.run_until_cancelled_owned(peers_flag::find_cluster(process.clone())));
+            tokio::spawn(cancel.run_until_cancelled_owned(discovery::find_cluster(process.clone())));
         }
         Ok(Member {
             process,

@@ -6,6 +6,7 @@ use std::time::Duration;
 
 use k8s_openapi::apimachinery::pkg::apis::meta::v1::Time;
 use k8s_openapi::jiff::Timestamp;
+use kotoba_proto::error::error_chain;
 use kube::api::Api;
 use kube::runtime::controller::Action;
 use kube::runtime::events::{Event, EventType, Recorder};
@@ -143,7 +144,7 @@ pub fn error_policy(cluster: Arc<KotobaCluster>, error: &Error, _context: Arc<Co
         tracing::debug!(namespace, name, "somebody else wrote first; looking again");
         return Action::requeue(RETRY_SOON);
     }
-    let causes = causes(error);
+    let causes = error_chain(error);
     tracing::warn!(namespace, name, error = causes, "the pass failed; it is tried again");
     Action::requeue(RETRY_AFTER_ERROR)
 }
@@ -154,11 +155,6 @@ fn is_conflict(error: &Error) -> bool {
 
 fn is_ending(error: &Error) -> bool {
     matches!(error, Error::Apply(error) if error.is_namespace_ending())
-}
-
-fn causes(error: &dyn std::error::Error) -> String {
-    let chain = std::iter::successors(Some(error), |error| error.source());
-    chain.map(ToString::to_string).collect::<Vec<_>>().join(": ")
 }
 
 /// A pass that came to its end.

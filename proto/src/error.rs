@@ -218,6 +218,12 @@ impl Failure {
     }
 }
 
+/// The message of an error with those of its causes behind it, in one line.
+pub fn error_chain(error: &dyn std::error::Error) -> String {
+    let chain = std::iter::successors(Some(error), |&error| error.source());
+    chain.map(ToString::to_string).collect::<Vec<_>>().join(": ")
+}
+
 fn from_detail(detail: ErrorDetail) -> ClusterError {
     let kind = detail.kind();
     let message = detail.message;

@@ -6,17 +6,17 @@ use std::path::PathBuf;
 use std::sync::Arc;
 use std::time::Duration;
 
+use kotoba_cluster::catalogue::membership::MembershipConfig;
+use kotoba_gateway::QueryLimits;
+use kotoba_transaction::clock::SystemClock;
 use tracing_subscriber::EnvFilter;
 
 use super::file::{LogSettings, MembershipSettings, QuerySettings, Settings, StorageSettings};
 use super::{
     Config, DEFAULT_CLIENT_PORT, DEFAULT_HTTP_PORT, DEFAULT_MAX_CONNECTIONS, DEFAULT_PEER_PORT, Founding,
-    IntegrityConfig, LogConfig, MARK_EVERY, MembershipConfig, Timing,
+    IntegrityConfig, LogConfig, MARK_EVERY, Timing,
 };
-use crate::clock::SystemClock;
-use crate::gateway::QueryLimits;
-use crate::raft;
-use crate::space::{DEFAULT_RESERVE_BYTES, FileSystem};
+use crate::disk_space::{DEFAULT_RESERVE_BYTES, FileSystem};
 
 /// Below this a query's own buffers do not fit its memory: one step of reads and the parts on their way to a client take
 /// half of it.
@@ -71,7 +71,7 @@ impl Settings {
         let lease_reads = self
             .queries
             .lease_reads
-            .unwrap_or(raft::Settings::default().lease_reads);
+            .unwrap_or(kotoba_raft::Settings::default().lease_reads);
         if self.data_dir.as_ref().is_some_and(|path| path.as_os_str().is_empty()) {
             return Err(Impossible::new(
                 "data_dir",
@@ -102,7 +102,7 @@ impl Settings {
             reserve_bytes: reserve.unwrap_or(DEFAULT_RESERVE_BYTES),
             volume: Arc::new(FileSystem),
             queries: self.queries.into_config()?,
-            raft: raft::Settings {
+            raft: kotoba_raft::Settings {
                 lease_reads,
                 ..self.storage.into_config(heartbeat_interval)?
             },
@@ -137,15 +137,15 @@ impl StorageSettings {
     }
 
     /// The meta group's heartbeats are what members are heard by: they come at least as often as was asked for.
-    fn into_config(self, heartbeat_interval: Duration) -> Result<raft::Settings, Impossible> {
-        let mut default = raft::Settings::default();
+    fn into_config(self, heartbeat_interval: Duration) -> Result<kotoba_raft::Settings, Impossible> {
+        let mut default = kotoba_raft::Settings::default();
         default.meta.heartbeat_interval = default.meta.heartbeat_interval.min(heartbeat_interval);
         let memory = |key, typed: Option<u64>, default| {
             let bytes = mebibytes(key, typed, 1..=MOST_MIB)?;
             Ok(bytes.map_or(default, |bytes| usize::try_from(bytes).unwrap_or(usize::MAX)))
         };
         let pace = mebibytes("storage.snapshot_mib_per_s", self.snapshot_mib_per_s, 1..=MOST_MIB)?;
-        Ok(raft::Settings {
+        Ok(kotoba_raft::Settings {
             snapshot_bytes_per_s: pace.unwrap_or(default.snapshot_bytes_per_s),
             state_cache_bytes: memory(
                 "storage.state_cache_mib",
@@ -312,7 +312,7 @@ mod tests {
         let config = parsed("").unwrap();
         assert_eq!(config.client_advertise, "127.0.0.1:7700");
         assert_eq!(config.membership, MembershipConfig::default());
-        assert_eq!(config.raft, raft::Settings::default());
+        assert_eq!(config.raft, kotoba_raft::Settings::default());
     }
 
     #[test]

@@ -13,18 +13,18 @@ use std::path::PathBuf;
 use std::sync::Arc;
 use std::time::Duration;
 
-use crate::clock::WallClock;
-use crate::gateway::QueryLimits;
-use crate::raft;
-use crate::server::Ports;
-use crate::space::Volume;
-
 pub use check::Impossible;
 pub use file::{
     AdvertiseSettings, ListenSettings, LogFormat, LogSettings, MembershipSettings, QuerySettings, Settings,
     StorageSettings,
 };
+pub use kotoba_cluster::catalogue::membership::MembershipConfig;
+use kotoba_gateway::QueryLimits;
+use kotoba_transaction::clock::WallClock;
 pub use place::{Place, SettingsError, into_config};
+
+use crate::disk_space::Volume;
+use crate::listen::Ports;
 
 /// Where peers speak to this member.
 pub const DEFAULT_PEER_PORT: u16 = 7600;
@@ -68,14 +68,14 @@ pub struct Config {
     /// What one query may take.
     pub queries: QueryLimits,
     /// Intervals and bounds of consensus and of the stores.
-    pub raft: raft::Settings,
+    pub raft: kotoba_raft::Settings,
     pub log: LogConfig,
     /// How often the disk is marked while its log grows: a copy of it that is put in its place later is found out by that.
     pub mark_every: Duration,
     /// The time of day; tests set it.
     pub clock: Arc<dyn WallClock>,
     /// Cuts links between members, in tests.
-    pub link_filter: Option<Arc<dyn raft::LinkFilter>>,
+    pub link_filter: Option<Arc<dyn kotoba_raft::LinkFilter>>,
 }
 
 impl Config {
@@ -192,40 +192,6 @@ fn with_port(advertise: &str, port: u16) -> String {
     match advertise.strip_suffix(":0") {
         Some(host) => format!("{host}:{port}"),
         None => advertise.to_owned(),
-    }
-}
-
-/// When a silent member counts as suspected, and when as failed.
-#[derive(Clone, Debug, PartialEq, Eq)]
-pub struct MembershipConfig {
-    pub heartbeat_interval: Duration,
-    pub failure_detection_interval: Duration,
-    pub max_missed_heartbeats: u32,
-    pub failure_timeout: Duration,
-    /// The replicas of a member that has failed for longer are placed elsewhere; none: never.
-    pub replacement_after: Option<Duration>,
-    /// Leaders are spread over the members.
-    pub balance_leaders: bool,
-}
-
-impl Default for MembershipConfig {
-    fn default() -> Self {
-        MembershipConfig {
-            heartbeat_interval: Duration::from_secs(1),
-            failure_detection_interval: Duration::from_secs(1),
-            max_missed_heartbeats: 3,
-            failure_timeout: Duration::from_secs(15),
-            // Longer than a machine takes to restart: copying everything costs more than waiting for it.
-            replacement_after: Some(Duration::from_secs(600)),
-            balance_leaders: true,
-        }
-    }
-}
-
-impl MembershipConfig {
-    /// Silence after which a member is suspected.
-    pub fn suspect_after(&self) -> Duration {
-        self.heartbeat_interval * self.max_missed_heartbeats
     }
 }
 

@@ -62,7 +62,7 @@ struct File {
 impl File {
     /// An unknown key or a wrong type is refused with its line.
     fn read(path: &Path) -> Result<Self, SettingsError> {
-        let text = crate::text_file::read(path).map_err(|source| SettingsError::ReadFile {
+        let text = kotoba_cli::text_file::read(path).map_err(|source| SettingsError::ReadFile {
             path: path.to_owned(),
             source,
         })?;

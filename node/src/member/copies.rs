@@ -24,6 +24,7 @@ use std::sync::{Arc, PoisonError};
 use std::time::Duration;
 
 use futures::future::join_all;
+use kotoba_cluster::peers::clients::{PEER_FORMAT, client_at, lazy_channel};
 use kotoba_proto::v1::admin_service_client::AdminServiceClient;
 use kotoba_proto::v1::{Envelope, TellMarkRequest, WhoAmIRequest};
 use kotoba_state::ids::MemberId;
@@ -37,7 +38,6 @@ use self::marks::History;
 use super::Process;
 use super::identity::Assignment;
 use super::running::Running;
-use crate::peer::clients::{PEER_FORMAT, client_at, lazy_channel};
 
 /// Members that have not answered by then are not waited for. They are told as soon as they answer.
 const ANSWER_WITHIN: Duration = Duration::from_secs(1);
@@ -182,7 +182,6 @@ impl Watcher {
             }
         }
         self.process.gate.open();
-        self.process.raft_door.open(self.running.groups.service());
         let (mut marked_at, mut logged) = (Instant::now(), self.logged());
         loop {
             sleep(TELL_AGAIN_AFTER).await;

@@ -2,47 +2,24 @@
 //!
 //! Nobody waits for this. What cannot be reported now is found again by the next reader.
 
-use std::collections::{BTreeMap, BTreeSet};
-use std::sync::{Arc, Mutex, PoisonError};
+use std::collections::BTreeMap;
+use std::sync::Arc;
 use std::time::Duration;
 
+use kotoba_cluster::catalogue::client::MetaClient;
+use kotoba_cluster::catalogue::local::LocalCatalogue;
+use kotoba_cluster::router::Router;
+use kotoba_raft::Groups;
 use kotoba_state::ids::{GroupId, MemberId, PartitionId, ReplicaId};
 use kotoba_state::meta::{Partition, ReplicaRole};
-use tokio::sync::Notify;
+use kotoba_transaction::Partitions;
 use tokio::time::Instant;
 use tokio_util::sync::CancellationToken;
 
 use super::replicas::report_diverged;
-use crate::catalogue::client::MetaClient;
-use crate::catalogue::local::LocalCatalogue;
-use crate::raft::Groups;
-use crate::router::Router;
-use crate::transaction::Partitions;
 
 /// Readers that began before a replica was rebuilt may find it damaged a moment after.
 const AGAIN_AFTER: Duration = Duration::from_secs(10);
-
-/// What was found and is not reported yet.
-#[derive(Default)]
-pub struct Damage {
-    found: Mutex<BTreeSet<(PartitionId, MemberId)>>,
-    is_new: Notify,
-}
-
-impl Damage {
-    /// Notes that the replica of a partition on a member is not what was written.
-    pub fn note(&self, partition: PartitionId, member: MemberId) {
-        let mut found = self.found.lock().unwrap_or_else(PoisonError::into_inner);
-        if found.insert((partition, member)) {
-            self.is_new.notify_one();
-        }
-    }
-
-    async fn next(&self) -> BTreeSet<(PartitionId, MemberId)> {
-        self.is_new.notified().await;
-        std::mem::take(&mut *self.found.lock().unwrap_or_else(PoisonError::into_inner))
-    }
-}
 
 /// Reports what readers of this member find damaged, and states that are damaged when they are copied to it, until cancelled.
 pub async fn report(router: Arc<Router>, groups: Groups, meta: MetaClient, cancel: CancellationToken) {

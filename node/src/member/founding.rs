@@ -8,6 +8,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use futures::future::try_join_all;
+use kotoba_cluster::peers::clients::client_at;
 use kotoba_proto::v1::AssignRequest;
 use kotoba_state::ids::{MemberId, ReplicaId};
 use kotoba_state::meta::{Answer, Command, FirstMember};
@@ -18,7 +19,6 @@ use tracing::{info, warn};
 use super::identity::{Assignment, Founding, PeerAddress};
 use super::running::Running;
 use super::{AssignError, Process};
-use crate::peer::clients::client_at;
 
 /// A first member that does not answer fails the bootstrap, which is given again.
 const ASSIGN_TIMEOUT: Duration = Duration::from_secs(5);

@@ -5,12 +5,12 @@ use std::sync::atomic::Ordering;
 use std::time::Duration;
 
 use futures::future::join_all;
+use kotoba_raft::{Group, GroupObservation};
 use kotoba_state::ids::ReplicaId;
 use tokio::time::{Instant, timeout_at};
 use tracing::info;
 
 use super::running::Running;
-use crate::raft::{Group, GroupObservation};
 
 /// More than a few heartbeats.
 const HEARD_WITHIN_MS: u64 = 1_000;

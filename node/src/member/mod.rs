@@ -1,6 +1,5 @@
 //! One process: its disk, its identity, and the member that runs once it has one.
 
-pub mod addresses;
 pub mod copies;
 pub mod damage;
 pub mod directory;
@@ -13,30 +12,25 @@ pub mod replicas;
 mod room;
 pub mod running;
 mod scrub;
-mod sequences;
+pub mod status;
 
 use std::path::PathBuf;
 use std::sync::{Arc, Mutex, MutexGuard, OnceLock, PoisonError};
 
+pub use founding::{FoundError, FoundingRequest};
 use kotoba_state::ids::MemberId;
+pub use ready::NO_MAJORITY;
 use tokio::sync::{Notify, OnceCell};
 use tokio_util::sync::CancellationToken;
 use tracing::{error, info, warn};
 
-pub use founding::{FoundError, FoundingRequest};
-pub use ready::NO_MAJORITY;
-pub use sequences::{SequenceError, Sequences};
-
 use crate::config::Config;
+use crate::disk_space::Space;
 use crate::member::copies::Gate;
 use crate::member::copies::marks::{History, Mark, Marks, MarksError};
 use crate::member::directory::{Directory, DirectoryError};
 use crate::member::identity::{Assignment, Identity, IdentityError};
 use crate::member::running::{Running, StartError};
-use crate::metrics::Requests;
-use crate::peer::raft_door::RaftDoor;
-use crate::server::{Connections, client_connections};
-use crate::space::Space;
 
 /// What a removed member answers to everything.
 const REMOVED: &str =
@@ -73,10 +67,6 @@ pub enum OpenError {
 /// The process: Unassigned while its disk is empty, a member for ever after.
 pub struct Process {
     pub config: Config,
-    pub raft_door: RaftDoor,
-    /// What clients asked of this process.
-    pub requests: Requests,
-    pub client_connections: Arc<Connections>,
     /// The room on the disk of the data directory.
     pub space: Arc<Space>,
     /// Ends everything that runs.
@@ -112,9 +102,6 @@ impl Process {
             source,
         })?;
         Ok(Arc::new(Process {
-            raft_door: RaftDoor::default(),
-            requests: Requests::default(),
-            client_connections: Arc::new(client_connections(config.max_connections)),
             space: Arc::new(space),
             gate: Arc::new(Gate::new(config.link_filter.clone())),
             config,

@@ -7,24 +7,23 @@
 mod rebuild;
 
 use std::collections::{BTreeMap, BTreeSet};
-use std::sync::{Arc, Mutex, PoisonError, RwLock};
+use std::sync::{Arc, Mutex, PoisonError};
 use std::time::Duration;
 
 use futures::StreamExt;
 use futures::stream::FuturesUnordered;
+use kotoba_cluster::catalogue::client::MetaClient;
+use kotoba_cluster::catalogue::local::LocalCatalogue;
+use kotoba_cluster::router::{LocalPartition, LocalPartitions};
+use kotoba_raft::{Group, Groups};
 use kotoba_state::ids::{GroupId, MemberId, PartitionId, ReplicaId};
 use kotoba_state::meta::{Catalogue, Command, Founding, Partition, ReplicaRole};
 use kotoba_state::partition::PartitionMachine;
+use kotoba_transaction::PartitionLeader;
+pub use rebuild::report_diverged;
 use tokio::time::Instant;
 use tokio_util::sync::CancellationToken;
 use tracing::{info, warn};
-
-pub use rebuild::report_diverged;
-
-use crate::catalogue::client::MetaClient;
-use crate::catalogue::local::LocalCatalogue;
-use crate::raft::{Group, Groups};
-use crate::transaction::PartitionLeader;
 
 /// After a failed step the whole pass is made again.
 const RETRY_PAUSE: Duration = Duration::from_millis(500);
@@ -32,50 +31,6 @@ const RETRY_PAUSE: Duration = Duration::from_millis(500);
 const AT_ONCE: usize = 4;
 /// A replica that is gone is reported again at the next pass if the meta leader did not answer.
 const REPORT_TIMEOUT: Duration = Duration::from_secs(5);
-
-/// One partition served from here: its Raft replica and what answers its requests where it leads.
-#[derive(Clone)]
-pub struct LocalPartition {
-    pub group: Group,
-    pub leader: Arc<PartitionLeader>,
-}
-
-/// The partitions of this member, by id.
-#[derive(Clone, Default)]
-pub struct LocalPartitions {
-    running: Arc<RwLock<BTreeMap<PartitionId, LocalPartition>>>,
-}
-
-impl LocalPartitions {
-    pub fn get(&self, partition: PartitionId) -> Option<LocalPartition> {
-        self.read().get(&partition).cloned()
-    }
-
-    pub fn all(&self) -> Vec<(PartitionId, LocalPartition)> {
-        self.read().iter().map(|(id, local)| (*id, local.clone())).collect()
-    }
-
-    pub fn any(&self, is_one: impl Fn(&LocalPartition) -> bool) -> bool {
-        self.read().values().any(is_one)
-    }
-
-    fn read(&self) -> std::sync::RwLockReadGuard<'_, BTreeMap<PartitionId, LocalPartition>> {
-        self.running.read().unwrap_or_else(PoisonError::into_inner)
-    }
-
-    fn insert(&self, partition: PartitionId, local: LocalPartition) {
-        let mut running = self.running.write().unwrap_or_else(PoisonError::into_inner);
-        running.insert(partition, local);
-    }
-
-    fn remove(&self, partition: PartitionId, replica: ReplicaId) -> Option<LocalPartition> {
-        let mut running = self.running.write().unwrap_or_else(PoisonError::into_inner);
-        let same = running
-            .get(&partition)
-            .is_some_and(|local| local.group.replica() == replica);
-        same.then(|| running.remove(&partition)).flatten()
-    }
-}
 
 /// Makes the server side of a partition around its replica.
 pub type ServePartition = Box<dyn Fn(&Partition, Group) -> Arc<PartitionLeader> + Send + Sync>;

@@ -7,17 +7,18 @@ use std::collections::BTreeSet;
 use std::sync::Arc;
 use std::time::Duration;
 
+use kotoba_cluster::catalogue::local::LocalCatalogue;
+use kotoba_cluster::catalogue::short_members::ShortMembers;
+use kotoba_raft::{Group, GroupObservation};
 use kotoba_state::ids::{MemberId, PartitionId, ReplicaId};
 use kotoba_state::meta::ReplicaRole;
+use kotoba_transaction::{Admission, Failure};
 use tokio_util::sync::CancellationToken;
 use tracing::info;
 
 use super::hand_over::successors;
 use super::running::Running;
-use crate::catalogue::local::LocalCatalogue;
-use crate::raft::{Group, GroupObservation};
-use crate::space::{Mib, Reading, ShortMembers, Space};
-use crate::transaction::{Admission, Failure};
+use crate::disk_space::{Mib, Reading, Space};
 
 /// Decides for the partitions that are led here.
 pub struct DiskAdmission {
@@ -30,7 +31,7 @@ pub struct DiskAdmission {
 impl Admission for DiskAdmission {
     fn admit(&self, partition: PartitionId) -> Result<(), Failure> {
         let mine = self.space.reading();
-        let short = self.short.with(self.me, mine);
+        let short = self.short.with(self.me, mine.is_short());
         if short.is_empty() {
             return Ok(());
         }
@@ -118,7 +119,7 @@ pub async fn watch(running: Arc<Running>, space: Arc<Space>, interval: Duration,
             return;
         };
         if reading.is_short() {
-            hand_over(&running, &running.short.with(running.me, reading)).await;
+            hand_over(&running, &running.short.with(running.me, reading.is_short())).await;
         }
     }
 }
@@ -176,7 +177,7 @@ mod tests {
             available_bytes: 12 << 20,
             total_bytes: 4096 << 20,
             reserve_bytes: 64 << 20,
-            level: crate::space::Level::Low,
+            level: crate::disk_space::Level::Low,
         };
         let text = told(&set(&[1]), MemberId(1), mine);
         assert!(

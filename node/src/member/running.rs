@@ -4,33 +4,37 @@ use std::sync::atomic::AtomicBool;
 use std::sync::{Arc, Mutex, OnceLock};
 use std::time::{Duration, Instant};
 
+use kotoba_cluster::catalogue::addresses::AddressBook;
+use kotoba_cluster::catalogue::client::MetaClient;
+use kotoba_cluster::catalogue::driver::{Driver, Observation};
+use kotoba_cluster::catalogue::local::LocalCatalogue;
+use kotoba_cluster::catalogue::sequences::Sequences;
+use kotoba_cluster::catalogue::short_members::ShortMembers;
+use kotoba_cluster::peers::clients::PeerClients;
+use kotoba_cluster::raft_partition::RaftPartition;
+use kotoba_cluster::router::{LocalPartitions, Router};
+use kotoba_cluster::timestamps::TimestampSource;
+use kotoba_cluster::timestamps::oracle::Oracle;
+use kotoba_gateway::Gateway;
 use kotoba_proto::v1::GetStatusResponse;
+use kotoba_raft::{Group, Groups, GroupsConfig};
 use kotoba_state::ids::{GroupId, MemberId};
 use kotoba_state::meta::{Answer, Command, MetaMachine, Partition};
+use kotoba_transaction::clock::WallClock;
+use kotoba_transaction::{ClosedSnapshots, Coordinator, LeaderSettings, PartitionLeader};
 use tokio::sync::watch;
 use tokio::time::sleep;
 use tracing::{error, info, warn};
 
-use super::addresses::AddressBook;
 use super::copies::{self, Gate};
 use super::identity::Assignment;
-use super::replicas::{LocalPartitions, ReplicaKeeper, ServePartition};
+use super::replicas::{ReplicaKeeper, ServePartition};
 use super::room::{self, DiskAdmission};
 use super::scrub::Scrubber;
-use super::{Process, Sequences, damage, founding, removed};
-use crate::catalogue::client::MetaClient;
-use crate::catalogue::driver::{Driver, Observation};
-use crate::catalogue::local::LocalCatalogue;
-use crate::catalogue::oracle::Oracle;
-use crate::catalogue::timestamps::TimestampSource;
-use crate::clock::WallClock;
+use super::{Process, damage, founding, removed};
 use crate::config::Config;
-use crate::gateway::{Gateway, status};
-use crate::peer::clients::PeerClients;
-use crate::raft::{self, Group, Groups, GroupsConfig};
-use crate::router::Router;
-use crate::space::{ShortMembers, Space};
-use crate::transaction::{ClosedSnapshots, Coordinator, LeaderSettings, PartitionLeader};
+use crate::disk_space::Space;
+use crate::member::status;
 
 /// A start waits this long at a time for the meta leader, then says so and goes on waiting.
 const COME_UP_STEP: Duration = Duration::from_secs(5);
@@ -45,14 +49,14 @@ const MIN_RETENTION: Duration = Duration::from_secs(120);
 #[derive(Debug, thiserror::Error)]
 pub enum StartError {
     #[error("open the stores of this member")]
-    OpenGroups(#[source] raft::OpenError),
+    OpenGroups(#[source] kotoba_raft::OpenError),
     #[error("start the replica of the meta group")]
-    StartMeta(#[source] raft::StartError),
+    StartMeta(#[source] kotoba_raft::StartError),
     #[error(
         "the catalogue here is damaged, and no leader of the meta group gave another one within {FETCHED_WITHIN:?}: start the \
          other members first, then this one again"
     )]
-    FetchCatalogue(#[source] raft::StartError),
+    FetchCatalogue(#[source] kotoba_raft::StartError),
     #[error("read the catalogue")]
     ReadCatalogue(#[source] anyhow::Error),
 }
@@ -91,7 +95,7 @@ pub struct Running {
 impl Running {
     /// Opens the stores and starts everything; what needs a leader comes up by itself when there is one.
     pub(super) async fn start(process: Arc<Process>, assignment: Assignment) -> Result<Arc<Self>, StartError> {
-        let addresses = AddressBook::new(&assignment.peers);
+        let addresses = AddressBook::new(assignment.peers.iter().map(|peer| (peer.member, peer.address.clone())));
         let groups = open_groups(&process, &assignment, &addresses).await?;
         let meta = start_meta(&groups, &assignment, &process.gate).await?;
         let catalogue = LocalCatalogue::follow(meta.clone(), process.member_cancel.clone())
@@ -231,7 +235,7 @@ impl Running {
         Box::new(move |partition: &Partition, group: Group| {
             PartitionLeader::start(
                 partition.id,
-                Arc::new(group),
+                Arc::new(RaftPartition(group)),
                 timestamps.clone(),
                 router.clone(),
                 admission.clone(),
@@ -376,7 +380,7 @@ async fn open_groups(
         link_filter: Some(process.gate.clone()),
     };
     let (reason, cancel) = (process.fatal.clone(), process.cancel.clone());
-    let fatal = Box::new(move |fatal: raft::Fatal| {
+    let fatal = Box::new(move |fatal: kotoba_raft::Fatal| {
         error!(error = %fatal, "the disk failed: this process ends, and nothing more is acknowledged");
         let _ = reason.set(fatal.to_string());
         cancel.cancel();

@@ -7,6 +7,10 @@
 use std::collections::BTreeSet;
 use std::time::Duration;
 
+use kotoba_cluster::catalogue::client::MetaClient;
+use kotoba_cluster::catalogue::local::LocalCatalogue;
+use kotoba_cluster::router::{LocalPartition, LocalPartitions};
+use kotoba_raft::StateView;
 use kotoba_state::ids::{PartitionId, ReplicaId};
 use kotoba_state::partition::DigestScan;
 use kotoba_state::store::StoreError;
@@ -14,11 +18,8 @@ use tokio::time::sleep;
 use tokio_util::sync::CancellationToken;
 use tracing::{debug, error};
 
-use super::replicas::{LocalPartition, LocalPartitions, report_diverged};
-use crate::catalogue::client::MetaClient;
-use crate::catalogue::local::LocalCatalogue;
+use super::replicas::report_diverged;
 use crate::config::IntegrityConfig;
-use crate::raft::StateView;
 
 /// Bytes between two pauses.
 const STEP_BYTES: usize = 1 << 20;

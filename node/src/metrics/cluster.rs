@@ -6,8 +6,8 @@ use prometheus_client::metrics::gauge::ConstGauge;
 use prometheus_client::registry::Registry;
 
 use super::{as_gauge, gauge};
-use crate::gateway::status;
 use crate::member::running::Running;
+use crate::member::status;
 
 pub(super) fn register(registry: &mut Registry, running: &Running) {
     let catalogue = running.catalogue.get();

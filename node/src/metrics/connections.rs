@@ -4,7 +4,7 @@ use prometheus_client::metrics::counter::ConstCounter;
 use prometheus_client::registry::Registry;
 
 use super::{as_gauge, gauge};
-use crate::server::Connections;
+use crate::listen::Connections;
 
 pub(super) fn register(registry: &mut Registry, clients: &Connections) {
     gauge(

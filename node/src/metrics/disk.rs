@@ -3,7 +3,7 @@
 use prometheus_client::registry::Registry;
 
 use super::{as_gauge, gauge};
-use crate::space::Reading;
+use crate::disk_space::Reading;
 
 pub(super) fn register(registry: &mut Registry, room: Reading) {
     let rows = [

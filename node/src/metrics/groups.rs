@@ -2,6 +2,7 @@
 
 use std::sync::atomic::AtomicI64;
 
+use kotoba_raft::{GroupObservation, Groups};
 use kotoba_state::ids::{GroupId, ReplicaId};
 use prometheus_client::encoding::EncodeLabelSet;
 use prometheus_client::metrics::family::Family;
@@ -9,7 +10,6 @@ use prometheus_client::metrics::gauge::Gauge;
 use prometheus_client::registry::Registry;
 
 use super::{as_gauge, gauge};
-use crate::raft::{GroupObservation, Groups};
 
 /// A group of this member, as a label.
 #[derive(Clone, Debug, Hash, PartialEq, Eq, EncodeLabelSet)]
@@ -158,8 +158,9 @@ fn silence_s(seen: &GroupObservation) -> u64 {
 
 #[cfg(test)]
 mod tests {
+    use kotoba_raft::ReplicaProgress;
+
     use super::*;
-    use crate::raft::ReplicaProgress;
 
     fn seen() -> GroupObservation {
         let progress = |matched_index, silent_ms| ReplicaProgress {

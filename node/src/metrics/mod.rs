@@ -10,7 +10,6 @@ mod disk;
 mod groups;
 mod process;
 mod requests;
-mod seconds;
 mod text;
 
 use std::sync::Arc;
@@ -19,25 +18,31 @@ use std::time::SystemTime;
 use prometheus_client::metrics::gauge::ConstGauge;
 use prometheus_client::metrics::info::Info;
 use prometheus_client::registry::Registry;
-
 pub use requests::{Requests, Timer};
-pub use seconds::Seconds;
 
-use crate::http::{MetricsFormat, Probes};
+use crate::disk_space::Mib;
+use crate::listen::http::{MetricsFormat, Probes};
+use crate::listen::{Connections, client_connections};
 use crate::member::Process;
 use crate::member::running::Running;
-use crate::space::Mib;
 
 /// Answers the probes and gives the metrics.
 pub struct Metrics {
     process: Arc<Process>,
     begun: SystemTime,
+    /// What clients asked of this process.
+    pub requests: Requests,
+    pub client_connections: Arc<Connections>,
 }
 
 impl Metrics {
     pub fn new(process: Arc<Process>) -> Self {
-        let begun = SystemTime::now();
-        Metrics { process, begun }
+        Metrics {
+            begun: SystemTime::now(),
+            requests: Requests::default(),
+            client_connections: Arc::new(client_connections(process.config.max_connections)),
+            process,
+        }
     }
 
     fn database(&self) -> Registry {
@@ -48,8 +53,8 @@ impl Metrics {
         gauge(&mut registry, "ready", "1 when this member serves clients", ready);
         let room = self.process.space.reading();
         disk::register(&mut registry, room);
-        connections::register(&mut registry, &self.process.client_connections);
-        self.process.requests.register(&mut registry);
+        connections::register(&mut registry, &self.client_connections);
+        self.requests.register(&mut registry);
         if let Some(running) = self.process.running() {
             self.member(&mut registry, &running);
         }

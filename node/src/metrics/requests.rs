@@ -2,6 +2,7 @@
 
 use std::time::Instant;
 
+use kotoba_raft::Seconds;
 use prometheus_client::encoding::EncodeLabelSet;
 use prometheus_client::metrics::counter::Counter;
 use prometheus_client::metrics::family::Family;
@@ -9,8 +10,6 @@ use prometheus_client::metrics::gauge::Gauge;
 use prometheus_client::metrics::histogram::Histogram;
 use prometheus_client::registry::Registry;
 use tonic::Status;
-
-use super::seconds::Seconds;
 
 /// The calls of the client port that end by themselves.
 pub const METHODS: [&str; 8] = [

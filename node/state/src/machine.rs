@@ -1,5 +1,6 @@
 //! What the Raft shell needs of a state machine: bytes in, bytes out.
 
+use crate::ids::{MemberId, ReplicaId};
 use crate::store::{Read, StoreError, Write};
 
 /// Where in the log an entry stands.
@@ -8,6 +9,15 @@ pub struct EntryPosition {
     /// The term of the leader that proposed it.
     pub term: u64,
     pub index: u64,
+}
+
+/// The leader of a group, as one replica knows it. Only a read barrier proves that it still leads.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub struct Leadership {
+    pub term: u64,
+    pub leader: Option<(ReplicaId, MemberId)>,
+    /// This replica is the leader.
+    pub leading: bool,
 }
 
 /// A deterministic state machine over a store.

@@ -4,9 +4,9 @@ use std::collections::BTreeMap;
 use std::time::Duration;
 
 use kotoba_graph::key;
-use kotoba_node::transaction::{Partitions, Reply, Request, Timestamps};
 use kotoba_state::ids::{MemberId, Timestamp};
 use kotoba_state::partition::{Op, Prepare, PrepareAnswer, TxnHead, TxnId, slot_key, slot_of};
+use kotoba_transaction::{Partitions, Reply, Request, Timestamps};
 
 use crate::cluster::Cluster;
 use crate::graph::{create_node, get_nodes, update_node};

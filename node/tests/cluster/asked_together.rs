@@ -2,9 +2,9 @@
 
 use std::collections::BTreeMap;
 
-use kotoba_node::transaction::{Partitions, Reply, Request, Timestamps};
 use kotoba_state::ids::{MemberId, PartitionId, Timestamp};
 use kotoba_state::partition::{Key, Op, Prepare, PrepareAnswer, Push, TxnHead, TxnId, TxnStatus, slot_key};
+use kotoba_transaction::{Partitions, Reply, Request, Timestamps};
 
 use crate::cluster::Cluster;
 use crate::settings::Pace;

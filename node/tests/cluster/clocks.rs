@@ -3,9 +3,9 @@
 use std::sync::atomic::{AtomicI64, Ordering};
 use std::time::{Duration, Instant};
 
-use kotoba_node::clock::{SystemClock, WallClock};
 use kotoba_proto::v1::{GetStatusResponse, MemberHealth};
 use kotoba_state::ids::MemberId;
+use kotoba_transaction::clock::{SystemClock, WallClock};
 
 use crate::cluster::Cluster;
 use crate::settings::Pace;

@@ -5,15 +5,14 @@ use std::path::PathBuf;
 use std::sync::Arc;
 use std::time::Duration;
 
+use kotoba_cluster::peers::clients::lazy_channel;
 use kotoba_node::config::Config;
 use kotoba_node::member::FoundingRequest;
 use kotoba_node::member::running::Running;
-use kotoba_node::peer::clients::lazy_channel;
-use kotoba_proto::ClusterError;
-use kotoba_proto::KotobaCluster;
 use kotoba_proto::cluster::Options;
 use kotoba_proto::v1::admin_service_client::AdminServiceClient;
 use kotoba_proto::v1::{GetStatusResponse, JoinClusterRequest, JoinClusterResponse, RebalanceRequest, ReplicaRole};
+use kotoba_proto::{ClusterError, KotobaCluster};
 use kotoba_state::ids::{GroupId, MemberId, PartitionId, Timestamp};
 use kotoba_state::meta::FirstMember;
 use kotoba_state::partition::{Command, digest};

@@ -1,8 +1,8 @@
 //! Data directories that must not be opened: in use, damaged, or another cluster's.
 
-use kotoba_node::gateway::service::ClientEndpoint;
 use kotoba_node::member::Process;
 use kotoba_node::member::identity::Assignment;
+use kotoba_node::services::client::ClientEndpoint;
 use kotoba_proto::encoded::cluster_service_server::ClusterService;
 use kotoba_proto::error::detail_of;
 use kotoba_proto::v1::GetStatusRequest;

@@ -4,10 +4,10 @@ use std::collections::BTreeSet;
 use std::sync::Mutex;
 
 use futures::future::try_join_all;
-use kotoba_node::transaction::Partitions;
 use kotoba_proto::ClusterError;
 use kotoba_proto::cluster::slot_of_entity;
 use kotoba_proto::v1::{Direction, ExecuteOperationRequest, NodeRef, Operation};
+use kotoba_transaction::Partitions;
 
 use crate::cluster::Cluster;
 use crate::graph::{

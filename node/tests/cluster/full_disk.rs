@@ -2,7 +2,7 @@
 
 use std::sync::atomic::Ordering;
 
-use kotoba_node::space::Level;
+use kotoba_node::disk_space::Level;
 use kotoba_proto::v1::{GetStatusResponse, MemberStatus};
 use kotoba_proto::{ClusterError, KotobaCluster};
 

@@ -3,7 +3,7 @@
 use std::collections::BTreeSet;
 use std::sync::Mutex;
 
-use kotoba_node::raft::LinkFilter;
+use kotoba_raft::LinkFilter;
 use kotoba_state::ids::MemberId;
 
 /// Which directions are cut: Raft's lanes and the calls from member to member.

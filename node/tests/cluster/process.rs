@@ -7,11 +7,11 @@ use std::sync::atomic::{AtomicU16, Ordering};
 use std::time::Duration;
 
 use kotoba_node::config::Config;
+use kotoba_node::listen::Ports;
 use kotoba_node::member::identity::Assignment;
 use kotoba_node::member::running::Running;
 use kotoba_node::member::{AssignError, FoundError, FoundingRequest, Process};
 use kotoba_node::run::Member;
-use kotoba_node::server::Ports;
 use kotoba_state::ids::MemberId;
 use tokio::runtime::Runtime;
 

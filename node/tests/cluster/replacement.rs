@@ -2,7 +2,7 @@
 
 use std::time::Duration;
 
-use kotoba_node::config::MembershipConfig;
+use kotoba_cluster::catalogue::membership::MembershipConfig;
 use kotoba_proto::v1::{GetStatusResponse, MemberState};
 
 use crate::cluster::Cluster;

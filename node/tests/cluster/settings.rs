@@ -4,8 +4,9 @@ use std::path::Path;
 use std::sync::Arc;
 use std::time::Duration;
 
-use kotoba_node::config::{Config, IntegrityConfig, MARK_EVERY, MembershipConfig, Settings, Timing};
-use kotoba_node::raft::{GroupSettings, Settings as RaftSettings};
+use kotoba_cluster::catalogue::membership::MembershipConfig;
+use kotoba_node::config::{Config, IntegrityConfig, MARK_EVERY, Settings, Timing};
+use kotoba_raft::{GroupSettings, Settings as RaftSettings};
 
 use crate::links::Links;
 

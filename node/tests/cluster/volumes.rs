@@ -4,7 +4,7 @@ use std::io;
 use std::path::Path;
 use std::sync::atomic::{AtomicU64, Ordering};
 
-use kotoba_node::space::{Room, Volume};
+use kotoba_node::disk_space::{Room, Volume};
 
 const MIB: u64 = 1 << 20;
 const TOTAL_BYTES: u64 = 1024 * MIB;

@@ -3,10 +3,9 @@
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
 
+use kotoba_raft::LinkFilter;
 use kotoba_state::ids::MemberId;
 use tokio::sync::Notify;
-
-use crate::raft::LinkFilter;
 
 /// Cuts all links of a member until the others have heard of its start.
 pub struct Gate {

@@ -3,6 +3,7 @@
 use std::sync::{Arc, PoisonError};
 use std::time::Duration;
 
+use kotoba_cluster::catalogue::client::MetaClient;
 use kotoba_state::ids::{GroupId, MemberId, ReplicaId};
 use kotoba_state::meta::{Answer, Command, Diverged, Evidence, Partition, ReplicaRole};
 use kotoba_state::partition::PartitionMachine;
@@ -10,7 +11,6 @@ use tokio::time::Instant;
 use tracing::{error, info, warn};
 
 use super::{REPORT_TIMEOUT, ReplicaKeeper};
-use crate::catalogue::client::MetaClient;
 
 /// Tells the meta group that a replica here is not to be trusted; whether it may be stopped is decided there.
 pub async fn report_diverged(meta: &MetaClient, partition: &Partition, replica: ReplicaId) {

@@ -1,0 +1,165 @@
+//! The command line of `kotoba`: what a person types, and what they read back.
+//!
+//! One file per command. A command parses its arguments into messages, calls the cluster as any client would, and prints;
+//! it knows nothing of the member's insides. Exit codes: 0 done, 1 refused or not found, 2 usage, 3 unreachable.
+
+mod admin;
+mod bench;
+mod bootstrap;
+pub mod delete;
+mod edge;
+mod entity;
+mod error;
+mod events;
+mod expected;
+mod filter;
+mod health;
+mod hint;
+mod history;
+mod id;
+mod load;
+mod member;
+mod node;
+mod output;
+mod pace;
+mod path;
+mod progress;
+mod property;
+mod reader;
+mod rebalance;
+mod sample;
+mod search;
+mod status;
+mod table;
+pub mod text_file;
+mod traverse;
+mod who_am_i;
+
+use std::io::Write;
+use std::time::Duration;
+
+use clap::{Args, Subcommand, ValueEnum};
+pub use error::CliError;
+use kotoba_proto::v1::Consistency;
+use kotoba_proto::{ClusterError, KotobaCluster, Options};
+pub use output::{Format, Output};
+
+/// A person at a terminal wants to hear soon that nobody listens there.
+const UNREACHABLE_AFTER: Duration = Duration::from_secs(2);
+
+/// How to reach a cluster and how to print; every client command takes them.
+#[derive(Clone, Debug, Args)]
+pub struct ClientArgs {
+    /// Address of a member's client port, or several: HOST:PORT,HOST:PORT
+    #[arg(
+        short,
+        long,
+        global = true,
+        value_name = "ADDR",
+        env = "KOTOBA_CLUSTER",
+        default_value = "127.0.0.1:7700",
+        help_heading = "Client"
+    )]
+    pub cluster: String,
+    /// Output for people, or one JSON object a line for programs
+    #[arg(short, long, global = true, value_enum, default_value_t = Format::Table, help_heading = "Client")]
+    pub output: Format,
+    /// Longest time for one call, its retries included, in seconds
+    #[arg(long, global = true, value_name = "SECONDS", env = "KOTOBA_TIMEOUT_S", default_value_t = 30, value_parser = clap::value_parser!(u64).range(1..=3600), help_heading = "Client")]
+    timeout_s: u64,
+    /// What a read must see, and when a write counts as done
+    #[arg(long, global = true, value_enum, default_value_t = ConsistencyArg::Strong, help_heading = "Client")]
+    consistency: ConsistencyArg,
+    /// With read-your-writes: the bookmark that a write printed
+    #[arg(long, global = true, value_name = "TIMESTAMP", help_heading = "Client")]
+    bookmark: Option<u64>,
+    /// Read the graph as it was at this timestamp, which a write printed as its bookmark
+    #[arg(long, global = true, value_name = "TIMESTAMP", help_heading = "Client")]
+    as_of: Option<u64>,
+}
+
+#[derive(Clone, Copy, Debug, ValueEnum)]
+enum ConsistencyArg {
+    /// The newest state, behind a majority
+    Strong,
+    /// At least as new as --bookmark
+    ReadYourWrites,
+    /// One consistent snapshot, about a second old at most
+    Eventual,
+}
+
+#[derive(Debug, Subcommand)]
+pub enum Command {
+    Status(status::StatusArgs),
+    Health(health::HealthArgs),
+    #[command(subcommand)]
+    Node(node::NodeCommand),
+    #[command(subcommand)]
+    Edge(edge::EdgeCommand),
+    Traverse(traverse::TraverseArgs),
+    Path(path::PathArgs),
+    Load(load::LoadArgs),
+    Bench(bench::BenchArgs),
+    #[command(subcommand)]
+    Member(member::MemberCommand),
+    Rebalance(rebalance::RebalanceArgs),
+    Events(events::EventsArgs),
+    WhoAmI(who_am_i::WhoAmIArgs),
+    Bootstrap(bootstrap::BootstrapArgs),
+}
+
+impl Command {
+    /// Calls the cluster and prints its answer.
+    pub async fn run(self, client: &ClientArgs, output: &mut Output<impl Write>) -> Result<(), CliError> {
+        match self {
+            Command::Status(args) => status::run(args, client, output).await,
+            Command::Health(args) => health::run(args, client, output).await,
+            Command::Node(command) => node::run(command, client, output).await,
+            Command::Edge(command) => edge::run(command, client, output).await,
+            Command::Traverse(args) => traverse::run(args, client, output).await,
+            Command::Path(args) => path::run(args, client, output).await,
+            Command::Load(args) => load::run(args, client, output).await,
+            Command::Bench(args) => bench::run(args, client, output).await,
+            Command::Member(command) => member::run(command, client, output).await,
+            Command::Rebalance(args) => rebalance::run(args, client, output).await,
+            Command::Events(args) => events::run(args, client, output).await,
+            Command::WhoAmI(args) => who_am_i::run(args, client, output).await,
+            Command::Bootstrap(args) => bootstrap::run(args, client, output).await,
+        }
+    }
+}
+
+impl ClientArgs {
+    /// The cluster for one short command.
+    fn connect(&self) -> Result<KotobaCluster, ClusterError> {
+        self.connect_with_patience(UNREACHABLE_AFTER)
+    }
+
+    /// The cluster for work that should outlive a restart of a member.
+    fn connect_with_patience(&self, unreachable_after: Duration) -> Result<KotobaCluster, ClusterError> {
+        let options = Options {
+            deadline: self.deadline(),
+            unreachable_after,
+            consistency: self.consistency.into(),
+            as_of: self.as_of,
+            ..Options::default()
+        };
+        let cluster = KotobaCluster::connect_with(&self.cluster, options)?;
+        cluster.advance_bookmark(self.bookmark.unwrap_or_default());
+        Ok(cluster)
+    }
+
+    fn deadline(&self) -> Duration {
+        Duration::from_secs(self.timeout_s)
+    }
+}
+
+impl From<ConsistencyArg> for Consistency {
+    fn from(argument: ConsistencyArg) -> Self {
+        match argument {
+            ConsistencyArg::Strong => Consistency::Strong,
+            ConsistencyArg::ReadYourWrites => Consistency::ReadYourWrites,
+            ConsistencyArg::Eventual => Consistency::Eventual,
+        }
+    }
+}

@@ -1,0 +1,149 @@
+//! The text of a field as a value of its column's type. Pure.
+//!
+//! A spelling that has one meaning is read. One that has two, as `1,250` and `01/02/2024` have, needs a setting, which the error names.
+
+mod number;
+mod temporal;
+
+use kotoba_graph::limits::{MAX_ELEMENTS, MAX_ENTITY_BYTES};
+use kotoba_proto::v1::Value;
+use kotoba_proto::value::ValueType;
+pub(super) use number::Decimal;
+pub(super) use temporal::{Zone, parse_date_format};
+
+use super::error::excerpt;
+
+/// A longer field cannot fit an entity, even as hexadecimal digits; it is refused before it takes memory as a value.
+const MAX_FIELD_BYTES: usize = 2 * MAX_ENTITY_BYTES;
+/// What programs write for a missing value.
+const USUAL_NULLS: [&str; 9] = ["null", "\\N", "na", "n/a", "#n/a", "nan", "none", "nil", "-"];
+
+/// How a file spells values.
+#[derive(Clone, Debug, Default)]
+pub(super) struct Notation {
+    pub decimal: Option<Decimal>,
+    /// The file may have decimal commas, so that without `decimal` `1.250` has two meanings.
+    pub may_group_by_points: bool,
+    /// As `strptime` takes it.
+    pub date_format: Option<String>,
+    /// Texts that stand for a missing value.
+    pub nulls: Vec<String>,
+}
+
+/// What the header of a column supplies where a value leaves it out.
+#[derive(Clone, Debug, Default, PartialEq)]
+pub(super) struct Defaults {
+    pub zone: Option<Zone>,
+    /// The coordinate reference system of points.
+    pub crs: Option<String>,
+}
+
+impl Notation {
+    pub(super) fn is_missing(&self, text: &str) -> bool {
+        text.is_empty() || self.nulls.iter().any(|null| null == text)
+    }
+
+    /// Adopts what is not decided yet from a text that can be read in one way only.
+    pub(super) fn learn(&mut self, value_type: &ValueType, text: &str) {
+        if self.decimal.is_none() && matches!(value_type, ValueType::Integer | ValueType::Float) {
+            self.decimal = Decimal::shown_by(text);
+        }
+        if self.date_format.is_none() && has_date(value_type) {
+            self.date_format = temporal::format_shown_by(text).map(str::to_owned);
+        }
+    }
+
+    /// Reads a field; the error says what is wrong with it.
+    pub(super) fn read(
+        &self,
+        value_type: &ValueType,
+        defaults: &Defaults,
+        text: &str,
+        separator: char,
+    ) -> Result<Value, String> {
+        if text.len() > MAX_FIELD_BYTES {
+            return Err(format!(
+                "it has {} bytes, and a node or relationship holds {MAX_ENTITY_BYTES}",
+                text.len()
+            ));
+        }
+        let ValueType::List(element) = value_type else {
+            return self.scalar(value_type, defaults, text);
+        };
+        if text.split(separator).nth(MAX_ELEMENTS).is_some() {
+            return Err(format!("the list has more than {MAX_ELEMENTS} elements"));
+        }
+        let elements = text.split(separator).map(|part| self.scalar(element, defaults, part));
+        Ok(Value::list(elements.collect::<Result<Vec<_>, _>>()?))
+    }
+
+    fn scalar(&self, value_type: &ValueType, defaults: &Defaults, whole: &str) -> Result<Value, String> {
+        let text = whole.trim();
+        let plain = match value_type {
+            // Blanks belong to texts alone.
+            ValueType::String => return Ok(whole.into()),
+            ValueType::Integer => number::plain_integer(text, self)?,
+            ValueType::Float => number::plain_float(text, self)?,
+            ValueType::Boolean => plain_boolean(text),
+            ValueType::Date
+            | ValueType::LocalTime
+            | ValueType::Time
+            | ValueType::LocalDateTime
+            | ValueType::DateTime => {
+                temporal::iso(value_type, text, self.date_format.as_deref(), defaults.zone.as_ref())
+            }
+            ValueType::Point => return point(text, defaults),
+            ValueType::Null | ValueType::Bytes | ValueType::Duration | ValueType::Json | ValueType::List(_) => None,
+        };
+        let read = plain.and_then(|plain| value_type.parse(&plain, ';').ok());
+        read.map_or_else(|| parse(value_type, text), Ok)
+    }
+}
+
+fn plain_boolean(text: &str) -> Option<String> {
+    match text.to_ascii_lowercase().as_str() {
+        "true" | "t" | "yes" | "y" | "1" => Some("true".to_owned()),
+        "false" | "f" | "no" | "n" | "0" => Some("false".to_owned()),
+        _ => None,
+    }
+}
+
+/// A point that names no system has that of its column.
+fn point(text: &str, defaults: &Defaults) -> Result<Value, String> {
+    let names_system = ["crs", "srid"]
+        .iter()
+        .any(|key| text.to_ascii_lowercase().contains(key));
+    match defaults.crs.as_ref().filter(|_| !names_system) {
+        Some(crs) => parse(&ValueType::Point, &text.replacen('{', &format!("{{crs:{crs}, "), 1)),
+        None => parse(&ValueType::Point, text),
+    }
+}
+
+fn parse(value_type: &ValueType, text: &str) -> Result<Value, String> {
+    value_type.parse(text, ';').map_err(|error| {
+        let shortened = error
+            .to_string()
+            .replacen(&format!("{text:?}"), &format!("{:?}", excerpt(text)), 1);
+        shortened + &advice(value_type, text)
+    })
+}
+
+fn has_date(value_type: &ValueType) -> bool {
+    matches!(
+        value_type,
+        ValueType::Date | ValueType::LocalDateTime | ValueType::DateTime
+    )
+}
+
+fn advice(value_type: &ValueType, text: &str) -> String {
+    let has_date = has_date(value_type);
+    if USUAL_NULLS.iter().any(|null| null.eq_ignore_ascii_case(text)) {
+        format!("; if it stands for a missing value, say --null '{text}'")
+    } else if has_date && text.parse::<f64>().is_ok() {
+        "; if a spreadsheet wrote a day as a number, format the column as dates there".to_owned()
+    } else if has_date {
+        "; for another form say --date-format, such as '%d/%m/%Y' or '%m/%d/%y'".to_owned()
+    } else {
+        String::new()
+    }
+}

@@ -1,0 +1,285 @@
+//! `kotoba load`: fills a graph from CSV files, first all nodes, then the relationships between them.
+//!
+//! `plan` decides which file is what, `input` gives its text and `rows` its rows, `layout` turns these into operations (pure),
+//! `reader` streams them in batches, `sender` has each created once, `journal` keeps what was created on disk. No file is ever whole in memory; the ids of the nodes are.
+
+mod batch;
+mod dialect;
+mod doubt;
+mod error;
+mod existing;
+mod field;
+mod files;
+mod header;
+mod ids;
+mod input;
+mod journal;
+mod layout;
+mod limits;
+mod mapping;
+mod pipeline;
+mod plan;
+mod progress;
+mod reader;
+mod rows;
+mod sender;
+mod sink;
+mod sort;
+mod summary;
+mod table;
+
+use std::collections::BTreeSet;
+use std::io::Write;
+use std::path::PathBuf;
+use std::sync::Arc;
+use std::time::Instant;
+
+use clap::Args;
+use dialect::Dialect;
+pub use error::LoadError;
+use existing::{Existing, Known};
+use journal::Journal;
+use kotoba_proto::KotobaCluster;
+use kotoba_proto::cluster::MAX_OPERATIONS;
+use kotoba_proto::v1::GetNodes;
+use pipeline::Pipeline;
+use plan::Plan;
+use progress::Progress;
+use reader::BadRows;
+use sender::Sender;
+use sink::{DryRun, Sink};
+use summary::Summary;
+use tokio_util::sync::CancellationToken;
+
+use crate::output::Output;
+use crate::pace::{PATIENCE, Pace};
+use crate::{CliError, ClientArgs};
+
+/// Load nodes and relationships from CSV files
+#[derive(Debug, Args)]
+#[command(after_help = "\
+Files with neo4j-admin headers say themselves what their columns are:
+  personId:ID(Person),name,born:int,langs:string[],:LABEL
+  :START_ID(Person),:END_ID(Person),since:date,:TYPE
+All other files need a mapping (TOML), which names for each file its label or type, its id spaces and its column types.
+The manual has both: docs/load.md
+
+If a load stops, for whatever reason, run the same command again: it goes on where it was, and creates nothing twice. It
+keeps its progress in a file, ./kotoba-load-….progress unless --progress names one, and deletes it when it is done. A load that
+is run again after it was done creates all its rows a second time.
+
+Examples:
+  kotoba load --nodes people.csv=Person --relationships knows.csv=KNOWS
+  kotoba load --nodes people.csv=Person --dry-run      lists the rows that cannot be loaded
+  kotoba load --nodes header.csv,part-*.csv.gz=Person
+  kotoba load import/                                  all tables of a folder, by their headers
+  kotoba load --relationships likes.csv=LIKES --existing Person.personId
+  kotoba load --mapping ldbc-mini.toml data/ -o json")]
+pub struct LoadArgs {
+    /// CSV file of nodes, with the labels they get besides those of a :LABEL column; or several of one header, as in
+    /// header.csv,part-*.csv; repeatable
+    #[arg(long, value_name = "FILE[=LABEL[:LABEL]]")]
+    nodes: Vec<String>,
+    /// CSV file of relationships, with the type of those whose :TYPE column names none; repeatable
+    #[arg(long, value_name = "FILE[=TYPE]")]
+    relationships: Vec<String>,
+    /// Nodes that relationships name and that are in the graph already: their ids are in this property; repeatable
+    #[arg(long, value_name = "[SPACE=]LABEL.PROPERTY")]
+    existing: Vec<Existing>,
+    /// What the files of DIR are, for files whose headers do not say it
+    #[arg(long, value_name = "FILE", conflicts_with_all = ["nodes", "relationships"])]
+    mapping: Option<PathBuf>,
+    /// Folder of the files; with a mapping its file names start here
+    dir: Option<PathBuf>,
+    #[command(flatten)]
+    dialect: Dialect,
+    /// Rows in one transaction, 1 to 1,000
+    #[arg(long, default_value_t = MAX_OPERATIONS as u16, value_parser = clap::value_parser!(u16).range(1..=MAX_OPERATIONS as i64))]
+    batch: u16,
+    /// Most transactions under way at once, 1 to 256; fewer while the cluster is slow to answer
+    #[arg(long, default_value_t = 32, value_parser = clap::value_parser!(u16).range(1..=256))]
+    concurrency: u16,
+    /// Leave out rows that cannot be loaded, instead of stopping at the first
+    #[arg(long)]
+    skip_bad_rows: bool,
+    /// With --skip-bad-rows: stop when more than so many were left out
+    #[arg(long, default_value_t = 1000, value_name = "N", requires = "skip_bad_rows")]
+    max_bad_rows: u64,
+    /// Read and check everything, send nothing
+    #[arg(long)]
+    dry_run: bool,
+    /// Where to keep the progress, so that the same command goes on after it stopped; default: in this folder
+    #[arg(long, value_name = "FILE")]
+    progress: Option<PathBuf>,
+    /// Keep no progress: if the load stops, what it has created stays, and a second run creates it again
+    #[arg(long, conflicts_with = "progress")]
+    not_resumable: bool,
+    /// Without effect: files may always change behind the rows that are loaded
+    #[arg(long)]
+    accept_changed_files: bool,
+    /// Create again the rows of which it can no longer be told whether they were created
+    #[arg(long)]
+    resend_in_doubt: bool,
+}
+
+pub(super) async fn run(args: LoadArgs, client: &ClientArgs, output: &mut Output<impl Write>) -> Result<(), CliError> {
+    let plan = args.plan()?;
+    if args.dry_run {
+        let existing = existing::find(&client.connect()?, &args.existing).await?;
+        return load(&args, plan, DryRun::default(), (existing.into(), None), output).await;
+    }
+    // A load outlives the restart of a member: it waits for one as long as for any answer.
+    let cluster = client.connect_with_patience(client.deadline())?;
+    let existing: Arc<[Known]> = existing::find(&cluster, &args.existing).await?.into();
+    let journal = match args.not_resumable {
+        true => None,
+        false => Some(Arc::new(args.journal(&plan, &cluster).await?)),
+    };
+    load(&args, plan, cluster, (existing, journal), output).await
+}
+
+async fn load(
+    args: &LoadArgs,
+    plan: Plan,
+    sink: impl Sink,
+    (existing, journal): (Arc<[Known]>, Option<Arc<Journal>>),
+    output: &mut Output<impl Write>,
+) -> Result<(), CliError> {
+    let began = Instant::now();
+    if journal.as_ref().is_some_and(|journal| journal.created_earlier() > 0) {
+        eprintln!("kotoba: going on where an earlier run stopped");
+    }
+    let progress = Progress::start(output.format, plan.total_bytes(), args.dry_run);
+    // No node is created where a relationship names one that is not there. Relationships are all read before any is sent.
+    let is_new = journal.as_ref().is_none_or(|journal| journal.is_of_nothing());
+    let checks_first = is_new && !(existing.is_empty() || plan.nodes.is_empty() || args.skip_bad_rows || args.dry_run);
+    let mut check = args.pipeline(DryRun::default(), existing.clone(), None, Progress::silent());
+    let mut pipeline = args.pipeline(sink, existing, journal.clone(), progress);
+    let stop = pipeline.stop.clone();
+    let work = async {
+        if checks_first {
+            check.run(plan.clone()).await?;
+        }
+        pipeline.run(plan).await
+    };
+    let loaded = tokio::select! {
+        loaded = work => loaded,
+        () = interrupted_twice(&stop) => Err(LoadError::Interrupted),
+    };
+    let Pipeline { summary, .. } = pipeline;
+    if args.dry_run {
+        eprintln!("kotoba: a dry run; nothing was sent");
+    } else if let Err(error) = &loaded {
+        let totals = journal
+            .as_ref()
+            .map_or(summary.totals(), |journal| summary::totals(journal.totals()));
+        eprintln!("kotoba: created before the load stopped, and still there: {totals}");
+        if journal.is_some()
+            && matches!(
+                error,
+                LoadError::Send { .. } | LoadError::Cluster(_) | LoadError::Interrupted
+            )
+        {
+            eprintln!("kotoba: run the same command again to go on; it creates nothing twice");
+        }
+    }
+    // What has created nothing is begun anew, whatever is changed until then.
+    let is_done = loaded.is_ok() || journal.as_ref().is_some_and(|journal| journal.is_of_nothing());
+    if let Some(journal) = journal.filter(|_| is_done) {
+        journal.remove().map_err(LoadError::Journal)?;
+    }
+    loaded?;
+    if args.dry_run && !args.skip_bad_rows && summary.skipped > 0 {
+        return Err(LoadError::BadRows(summary.skipped).into());
+    }
+    Ok(output.either(&summary.to_json(began.elapsed()), &summary.to_text(began.elapsed()))?)
+}
+
+/// The first time what is under way is waited for, so that less is in doubt afterwards.
+async fn interrupted_twice(stop: &CancellationToken) {
+    // Where signals cannot be heard the load goes on to its end.
+    if tokio::signal::ctrl_c().await.is_err() {
+        return std::future::pending().await;
+    }
+    eprintln!("kotoba: waiting for what is under way; ctrl-c again does not wait");
+    stop.cancel();
+    if tokio::signal::ctrl_c().await.is_err() {
+        std::future::pending().await
+    }
+}
+
+impl LoadArgs {
+    fn pipeline<S>(
+        &self,
+        sink: S,
+        existing: Arc<[Known]>,
+        journal: Option<Arc<Journal>>,
+        progress: Progress,
+    ) -> Pipeline<S> {
+        Pipeline {
+            sender: Sender {
+                sink,
+                pace: Pace::new(self.concurrency.into(), PATIENCE),
+                client_id: rand::random(),
+                journal,
+            },
+            batch: self.batch.into(),
+            bad_rows: self.bad_rows(),
+            progress,
+            summary: Summary::default(),
+            existing,
+            resend_in_doubt: self.resend_in_doubt,
+            next_batch: 0,
+            unsettled: BTreeSet::new(),
+            stop: CancellationToken::new(),
+        }
+    }
+
+    fn plan(&self) -> Result<Plan, CliError> {
+        let plan = match &self.mapping {
+            Some(mapping) => Plan::of_mapping(mapping, self.dir.as_deref(), &self.dialect)?,
+            None => Plan::of_headers(&self.nodes, &self.relationships, self.dir.as_deref(), &self.dialect)?,
+        };
+        plan.notes.iter().for_each(|note| eprintln!("kotoba: {note}"));
+        match plan.is_empty() {
+            true => Err(CliError::Usage(
+                "nothing to load: name files with --nodes and --relationships, or a folder that has .csv or .tsv files"
+                    .into(),
+            )),
+            false => Ok(plan),
+        }
+    }
+
+    async fn journal(&self, plan: &Plan, cluster: &KotobaCluster) -> Result<Journal, CliError> {
+        let rows = cluster.execute_query(GetNodes::default()).await?;
+        let terms = journal::Terms {
+            cluster_id: &cluster.get_status().await?.cluster_id,
+            inputs: journal::Inputs::of(plan, self.batch.into()),
+            now: rows.snapshot().0,
+        };
+        let path = self.progress.clone().unwrap_or_else(|| self.default_progress());
+        Ok(Journal::open(&path, terms).map_err(LoadError::Journal)?)
+    }
+
+    /// The same for the same files and mapping; in the current folder, since that of the files is often not ours to write.
+    fn default_progress(&self) -> PathBuf {
+        let whole = |path: &PathBuf| path.canonicalize().unwrap_or_else(|_| path.clone());
+        let (mapping, dir) = (self.mapping.as_ref().map(whole), self.dir.as_ref().map(whole));
+        let command = format!("{mapping:?} {dir:?} {:?} {:?}", self.nodes, self.relationships);
+        let hash = blake3::hash(command.as_bytes()).to_hex();
+        PathBuf::from(format!("kotoba-load-{}.progress", &hash[..12]))
+    }
+
+    fn bad_rows(&self) -> BadRows {
+        BadRows::allowing(match (self.skip_bad_rows, self.dry_run) {
+            (true, _) => self.max_bad_rows,
+            (false, true) => u64::MAX,
+            (false, false) => 0,
+        })
+    }
+}
+
+#[cfg(test)]
+mod forms_tests;
+#[cfg(test)]
+mod tests;

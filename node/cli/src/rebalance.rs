@@ -1,0 +1,204 @@
+//! `kotoba rebalance`: spreads the partitions over the members as the ring wants them.
+
+use std::io::Write;
+use std::time::Duration;
+
+use clap::Args;
+use kotoba_proto::ClusterError;
+use kotoba_proto::v1::{GetStatusResponse, MemberHealth, MemberState, MemberStatus, PlannedMove, RebalanceRequest};
+use tokio::time::sleep;
+
+use crate::admin::Admin;
+use crate::output::{Output, Record};
+use crate::progress::Bar;
+use crate::status::balance_line;
+use crate::{CliError, ClientArgs};
+
+/// Often enough for a person who watches.
+const ASK_EVERY: Duration = Duration::from_millis(500);
+
+/// Start moving partitions to where they belong; watch it with --wait, or with `kotoba status`
+#[derive(Debug, Args)]
+#[command(after_help = "Examples:
+  kotoba rebalance --dry-run
+  kotoba rebalance
+  kotoba rebalance --wait                              until everything is where it belongs")]
+pub struct RebalanceArgs {
+    /// Only say what would move
+    #[arg(long)]
+    dry_run: bool,
+    /// Come back when nothing is left to move
+    #[arg(long, conflicts_with = "dry_run")]
+    wait: bool,
+    /// Peer address to ask; default: the leader's, as `kotoba status` knows it
+    #[arg(long, value_name = "PEER_ADDR")]
+    peer: Option<String>,
+}
+
+pub(super) async fn run(
+    args: RebalanceArgs,
+    client: &ClientArgs,
+    output: &mut Output<impl Write>,
+) -> Result<(), CliError> {
+    let moves = match args.wait {
+        true => until_balanced(&args, client, output).await?,
+        false => {
+            let peer = match &args.peer {
+                Some(peer) => peer.clone(),
+                None => peer_to_ask(&client.connect()?.get_status().await?)?,
+            };
+            let request = RebalanceRequest { dry_run: args.dry_run };
+            Admin::new(&peer, client.deadline())?.rebalance(request).await?.moves
+        }
+    };
+    if moves.is_empty() {
+        eprintln!("kotoba: nothing to move");
+    }
+    Ok(output.records(moves.iter().map(record))?)
+}
+
+/// What is left to do before everything is where it belongs.
+#[derive(Debug, PartialEq, Eq)]
+enum Next {
+    /// Moves are planned for members that have joined; this one has not yet.
+    AwaitMember(u64),
+    Plan,
+    AwaitMoves,
+    Nothing,
+}
+
+fn next(status: &GetStatusResponse) -> Next {
+    let rebalance = status.rebalance.clone().unwrap_or_default();
+    let joins = |member: &&MemberStatus| member.state() == MemberState::Joining;
+    match status.members.iter().find(joins) {
+        _ if !status.linearizable || rebalance.moves_open > 0 => Next::AwaitMoves,
+        Some(member) => Next::AwaitMember(member.id),
+        None if rebalance.balanced => Next::Nothing,
+        None => Next::Plan,
+    }
+}
+
+/// Plans moves until none is left, also for members that join meanwhile; gives all that were planned. A member that is asked
+/// may go away meanwhile, and a new leader be needed; the moves go on.
+async fn until_balanced(
+    args: &RebalanceArgs,
+    client: &ClientArgs,
+    output: &Output<impl Write>,
+) -> Result<Vec<PlannedMove>, CliError> {
+    let cluster = client.connect_with_patience(client.deadline())?;
+    let bar = Bar::start(output.format, 0);
+    let (mut moves, mut awaited) = (Vec::new(), None);
+    loop {
+        let status = cluster.get_status().await?;
+        let doing = match next(&status) {
+            Next::Nothing => return Ok(moves),
+            Next::AwaitMember(id) => {
+                if awaited.replace(id) != Some(id) {
+                    bar.say(&format!(
+                        "waiting for member {id}, which joins; if its process is gone for good: kotoba member remove {id}"
+                    ));
+                }
+                balance_line(&status)
+            }
+            Next::AwaitMoves => balance_line(&status),
+            Next::Plan => {
+                let peer = args.peer.clone().map_or_else(|| peer_to_ask(&status), Ok)?;
+                let request = RebalanceRequest { dry_run: false };
+                match Admin::new(&peer, client.deadline())?.rebalance(request).await {
+                    Ok(plan) => moves.extend(plan.moves),
+                    Err(ClusterError::NoLeader(_) | ClusterError::Transient(_)) => {}
+                    Err(error) => return Err(error.into()),
+                }
+                balance_line(&status)
+            }
+        };
+        let rebalance = status.rebalance.unwrap_or_default();
+        bar.set_total(rebalance.moves_planned.into());
+        bar.advance(rebalance.moves_finished, || doing);
+        sleep(ASK_EVERY).await;
+    }
+}
+
+/// The leader's peer address, else that of any member that is well.
+pub(super) fn peer_to_ask(status: &GetStatusResponse) -> Result<String, CliError> {
+    let is_well = |health, state| health == MemberHealth::Alive && state == MemberState::Active;
+    let leader = status
+        .members
+        .iter()
+        .find(|member| member.id == status.leader_member_id);
+    let other = || {
+        status
+            .members
+            .iter()
+            .find(|member| is_well(member.health(), member.state()))
+    };
+    match leader.or_else(other) {
+        Some(member) => Ok(member.peer_address.clone()),
+        None => Err(CliError::Refused(
+            "no member is alive and active; see `kotoba health`".into(),
+        )),
+    }
+}
+
+fn record(planned: &PlannedMove) -> Record {
+    Record::new()
+        .field("partition", planned.partition)
+        .field("from_member_id", planned.from_member_id)
+        .field("to_member_id", planned.to_member_id)
+}
+
+#[cfg(test)]
+mod tests {
+    use kotoba_proto::v1::RebalanceStatus;
+
+    use super::*;
+
+    fn member(id: u64, health: MemberHealth) -> MemberStatus {
+        MemberStatus {
+            id,
+            peer_address: format!("m{id}:7600"),
+            health: health.into(),
+            state: MemberState::Active.into(),
+            ..MemberStatus::default()
+        }
+    }
+
+    #[test]
+    fn the_leader_is_asked_and_without_one_a_member_that_is_well() {
+        let mut status = GetStatusResponse {
+            leader_member_id: 3,
+            members: vec![
+                member(1, MemberHealth::Failed),
+                member(2, MemberHealth::Alive),
+                member(3, MemberHealth::Alive),
+            ],
+            ..GetStatusResponse::default()
+        };
+        assert_eq!(peer_to_ask(&status).unwrap(), "m3:7600");
+        status.leader_member_id = 0;
+        assert_eq!(peer_to_ask(&status).unwrap(), "m2:7600");
+        status.members.truncate(1);
+        assert!(peer_to_ask(&status).is_err());
+    }
+    #[test]
+    fn members_that_join_are_waited_for_and_what_is_left_is_planned() {
+        let status = |state: MemberState, moves_open, balanced| GetStatusResponse {
+            linearizable: true,
+            members: vec![MemberStatus {
+                state: state.into(),
+                ..member(2, MemberHealth::Alive)
+            }],
+            rebalance: Some(RebalanceStatus {
+                moves_open,
+                balanced,
+                ..RebalanceStatus::default()
+            }),
+            ..GetStatusResponse::default()
+        };
+        let (joining, active) = (MemberState::Joining, MemberState::Active);
+        assert_eq!(next(&status(joining, 0, true)), Next::AwaitMember(2));
+        assert_eq!(next(&status(active, 0, false)), Next::Plan);
+        assert_eq!(next(&status(active, 3, false)), Next::AwaitMoves);
+        assert_eq!(next(&status(active, 0, true)), Next::Nothing);
+    }
+}

@@ -1,0 +1,37 @@
+//! Settings of the meta leader's failure detection.
+
+use std::time::Duration;
+
+/// When a silent member counts as suspected, and when as failed.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct MembershipConfig {
+    pub heartbeat_interval: Duration,
+    pub failure_detection_interval: Duration,
+    pub max_missed_heartbeats: u32,
+    pub failure_timeout: Duration,
+    /// The replicas of a member that has failed for longer are placed elsewhere; none: never.
+    pub replacement_after: Option<Duration>,
+    /// Leaders are spread over the members.
+    pub balance_leaders: bool,
+}
+
+impl Default for MembershipConfig {
+    fn default() -> Self {
+        MembershipConfig {
+            heartbeat_interval: Duration::from_secs(1),
+            failure_detection_interval: Duration::from_secs(1),
+            max_missed_heartbeats: 3,
+            failure_timeout: Duration::from_secs(15),
+            // Longer than a machine takes to restart: copying everything costs more than waiting for it.
+            replacement_after: Some(Duration::from_secs(600)),
+            balance_leaders: true,
+        }
+    }
+}
+
+impl MembershipConfig {
+    /// Silence after which a member is suspected.
+    pub fn suspect_after(&self) -> Duration {
+        self.heartbeat_interval * self.max_missed_heartbeats
+    }
+}

@@ -1,0 +1,80 @@
+//! What clients ask, whatever protocol they speak: operations and queries become transactions here.
+//!
+//! This crate takes and gives the graph's types. It knows no gRPC, no port and nothing of the process.
+
+mod exactly_once;
+mod history;
+mod line;
+mod opening;
+mod operations;
+mod queries;
+mod refusal;
+mod snapshot;
+
+use std::sync::Arc;
+use std::time::{Duration, Instant};
+
+pub use history::Subject;
+use kotoba_cluster::catalogue::sequences::Sequences;
+use kotoba_transaction::{ClosedSnapshots, Coordinator, Outcomes};
+use line::Line;
+use opening::Opening;
+pub use operations::{Numbered, OperationError, OperationRequest};
+pub use queries::{Ask, PARTS_IN_FLIGHT, QueryError, QueryLimits, RowBatch};
+pub use refusal::kind_of_refusal;
+use snapshot::Snapshots;
+pub use snapshot::{Level, Reading};
+
+/// Runs the operations and queries of this member's clients.
+pub struct Gateway {
+    coordinator: Arc<Coordinator>,
+    closed: Arc<ClosedSnapshots>,
+    sequences: Sequences,
+    opening: Opening,
+    line: Line,
+    /// The longest a request may take, all attempts included.
+    request_timeout: Duration,
+    query_limits: QueryLimits,
+}
+
+impl Gateway {
+    pub fn new(
+        coordinator: Coordinator,
+        closed: Arc<ClosedSnapshots>,
+        sequences: Sequences,
+        request_timeout: Duration,
+        query_limits: QueryLimits,
+    ) -> Self {
+        Gateway {
+            coordinator: Arc::new(coordinator),
+            closed,
+            sequences,
+            opening: Opening::begin(),
+            line: Line::default(),
+            request_timeout,
+            query_limits,
+        }
+    }
+
+    /// How the transactions of this member's clients ended.
+    pub fn outcomes(&self) -> &Outcomes {
+        self.coordinator.outcomes()
+    }
+
+    /// Counts a write; says in how many slots those are best made that may be made anywhere.
+    pub fn note_write(&self) -> u32 {
+        self.opening.note_write(Instant::now())
+    }
+
+    /// Whether transactions of several partitions share commits at the moment, so that others do best to come here, too.
+    pub fn shares_commits(&self) -> bool {
+        self.coordinator.shares_commits()
+    }
+
+    fn snapshots(&self) -> Snapshots<'_> {
+        Snapshots {
+            coordinator: &self.coordinator,
+            closed: &self.closed,
+        }
+    }
+}

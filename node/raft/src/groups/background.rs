@@ -1,0 +1,207 @@
+//! What runs beside the groups of a member: checkpoints, one at a time, logs that are shortened, and hints of links that came up.
+
+use std::sync::Arc;
+use std::time::Duration;
+
+use kotoba_state::ids::{MemberId, ReplicaId};
+use openraft::async_runtime::watch::WatchReceiver;
+use tokio::sync::mpsc;
+use tokio::time::{Instant, MissedTickBehavior};
+
+use super::shorten::Shortener;
+use crate::room::DiskRoom;
+use crate::settings::Settings;
+use crate::store::{CheckpointPolicy, StateError};
+use crate::transport::{LocalReplica, Registry};
+
+/// How often states are looked at, at most: a look costs a few atomics per replica.
+const SHORTEST_LOOK: Duration = Duration::from_millis(20);
+/// How often it is looked for states to rewrite.
+const REWRITE_LOOK: Duration = Duration::from_secs(1);
+/// A member with more than this in all its memtables is busy.
+const BUSY_DIRTY_BYTES: usize = 8 << 20;
+/// Looks within the age at which a state is due, at least.
+const LOOKS_PER_AGE: u32 = 4;
+
+/// Makes each state durable when it is due. One at a time: the disk has one head, and the memory of one commit is enough. And one
+/// after the other: those that have waited for half their time have their turn before they are due, or what many partitions take
+/// at once would go to the disk at once, and whoever commits to the log would wait.
+pub async fn checkpoint(registry: Arc<Registry>, settings: Settings, room: Arc<dyn DiskRoom>) {
+    let mut shortener = Shortener::default();
+    let mut shorten_at = Instant::now();
+    let mut replicas = Vec::new();
+    loop {
+        tokio::time::sleep(until_next_look(settings.checkpoint_age, replicas.len())).await;
+        replicas = registry.all();
+        let policy = CheckpointPolicy {
+            dirty_bytes: settings.checkpoint_dirty_bytes,
+            age: settings.checkpoint_age,
+            replicas: replicas.len(),
+        };
+        if Instant::now() >= shorten_at {
+            shortener.shorten(&replicas, &room).await;
+            shorten_at = Instant::now() + policy.age / LOOKS_PER_AGE;
+        }
+        let waited = |replica: &LocalReplica| Some((replica.clone(), replica.state.waited(policy)?));
+        for replica in whose_turn(replicas.iter().filter_map(waited).collect()) {
+            if !write(&replica, &room).await {
+                // It does not go on by itself.
+                registry.damaged.note(replica.key.group, None);
+            }
+        }
+    }
+}
+
+/// As many looks within the age at which a state is due as there are states.
+fn until_next_look(age: Duration, replicas: usize) -> Duration {
+    let looks = u32::try_from(replicas).unwrap_or(u32::MAX).max(LOOKS_PER_AGE);
+    (age / looks).max(SHORTEST_LOOK)
+}
+
+/// Of those that wait, each with how much of its time is over: all that are due, else who has waited longest, and for half of its
+/// time at least.
+fn whose_turn<T>(waiting: Vec<(T, f64)>) -> Vec<T> {
+    let (due, others): (Vec<_>, Vec<_>) = waiting.into_iter().partition(|(_, waited)| *waited >= 1.0);
+    let longest = others.into_iter().max_by(|(_, one), (_, other)| one.total_cmp(other));
+    let turn = match due.is_empty() {
+        true => longest.into_iter().filter(|(_, waited)| *waited >= 0.5).collect(),
+        false => due,
+    };
+    turn.into_iter().map(|(replica, _)| replica).collect()
+}
+
+/// Makes a state durable; whether it could be.
+pub(super) async fn write(replica: &LocalReplica, room: &Arc<dyn DiskRoom>) -> bool {
+    let (state, room) = (replica.state.clone(), room.clone());
+    let checkpoint = tokio::task::spawn_blocking(move || {
+        room.before_write(state.dirty_bytes());
+        state.checkpoint()
+    });
+    let is_written = matches!(checkpoint.await, Ok(Ok(())));
+    if !is_written {
+        // The state said why, and applies nothing any more: a replica like that must not lead.
+        let _ = replica.raft.shutdown().await;
+    }
+    is_written
+}
+
+/// Rewrites states that are mostly empty, one at a time. A look costs a few atomics.
+pub async fn rewrite(registry: Arc<Registry>, room: Arc<dyn DiskRoom>) {
+    let mut look = tokio::time::interval(REWRITE_LOOK);
+    look.set_missed_tick_behavior(MissedTickBehavior::Delay);
+    loop {
+        look.tick().await;
+        let replicas = registry.all();
+        let is_busy = || {
+            replicas
+                .iter()
+                .map(|replica| replica.state.dirty_bytes())
+                .sum::<usize>()
+                > BUSY_DIRTY_BYTES
+        };
+        let mut was_busy = is_busy();
+        for replica in &replicas {
+            if !replica.state.is_wasteful(was_busy) {
+                continue;
+            }
+            let (state, room) = (replica.state.clone(), room.clone());
+            let rewrite = tokio::task::spawn_blocking(move || match room.has_to_spare(state.rewritten_bytes()) {
+                true => state.rewrite(),
+                false => Ok(false),
+            });
+            match rewrite.await {
+                Ok(Ok(true)) => {
+                    tracing::debug!(replica = %replica.key, bytes = replica.state.file_bytes(), "a state file was rewritten");
+                }
+                Ok(Ok(false)) => {}
+                Ok(Err(error)) if replica.state.failure().is_none() => {
+                    if matches!(error, StateError::DamagedCopy { .. } | StateError::Rewrite { .. }) {
+                        registry.damaged.note(replica.key.group, None);
+                    }
+                    let cause = std::error::Error::source(&error);
+                    tracing::warn!(replica = %replica.key, %error, ?cause, "a state file stays as it is");
+                }
+                Ok(Err(_)) | Err(_) => {
+                    // As after a checkpoint that failed.
+                    let _ = replica.raft.shutdown().await;
+                }
+            }
+            was_busy = is_busy();
+        }
+    }
+}
+
+/// Ends the pauses of all leaders here towards a member whose link came up.
+pub async fn reset_backoff(registry: Arc<Registry>, mut links: mpsc::Receiver<MemberId>) {
+    while let Some(member) = links.recv().await {
+        for replica in registry.all() {
+            let there = replicas_on(&replica, member);
+            if replica.raft.is_leader() && !there.is_empty() {
+                // A replica that stops needs no hint.
+                let _ = replica.raft.trigger().reset_backoff(there).await;
+            }
+        }
+    }
+}
+
+fn replicas_on(replica: &LocalReplica, member: MemberId) -> Vec<ReplicaId> {
+    let metrics = replica.raft.server_metrics().borrow_watched().clone();
+    let nodes = metrics.membership_config.nodes();
+    nodes
+        .filter(|(_, there)| **there == member)
+        .map(|(replica, _)| *replica)
+        .collect()
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    const AGE: Duration = Duration::from_secs(5);
+
+    /// When each state is written, if all are written to from the beginning on, and a checkpoint takes no time.
+    fn turns(states: usize, looks: usize) -> Vec<Vec<Duration>> {
+        let mut clean_since = vec![Duration::ZERO; states];
+        let mut turns = vec![Vec::new(); states];
+        let mut now = Duration::ZERO;
+        for _ in 0..looks {
+            now += until_next_look(AGE, states);
+            let waited = clean_since.iter().map(|since| (now - *since).div_duration_f64(AGE));
+            let turn = whose_turn(waited.enumerate().collect());
+            for state in turn {
+                clean_since[state] = now;
+                turns[state].push(now);
+            }
+        }
+        turns
+    }
+
+    #[test]
+    fn states_that_were_all_written_to_at_once_come_to_have_their_turn_one_after_the_other() {
+        for states in [1, 3, 16, 64] {
+            let looks = 10 * states.max(LOOKS_PER_AGE as usize);
+            let turns = turns(states, looks);
+            let mut all: Vec<Duration> = turns.iter().flatten().copied().filter(|at| *at > 2 * AGE).collect();
+            all.sort();
+            assert!(
+                all.windows(2).all(|pair| pair[0] < pair[1]),
+                "{states} states at once: {all:?}"
+            );
+            for of_one in turns {
+                let gaps = of_one.windows(2).map(|pair| pair[1] - pair[0]);
+                assert!(
+                    of_one.len() > 8 && gaps.clone().all(|gap| gap <= AGE && gap >= AGE / 2),
+                    "{of_one:?}"
+                );
+            }
+        }
+    }
+
+    #[test]
+    fn nobody_has_a_turn_before_half_the_time_and_all_that_are_due_have_theirs() {
+        let turn = |waited: [f64; 3]| whose_turn(waited.into_iter().enumerate().collect());
+        assert_eq!(turn([0.2, 0.4, 0.0]), [] as [usize; 0]);
+        assert_eq!(turn([0.6, 0.8, 0.0]), [1]);
+        assert_eq!(turn([1.0, 0.8, 1.2]), [0, 2]);
+    }
+}

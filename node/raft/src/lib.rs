@@ -1,0 +1,39 @@
+//! Consensus: runs the Raft groups of this member. Bytes in, bytes out.
+//!
+//! This crate wraps openraft and redb completely: no other names one of their types. It owns the log file that all groups
+//! share, the state file of each replica, and the lanes between members. It knows nothing of what the bytes mean.
+//!
+//! Start at [`Groups`] (all replicas of this member) and [`Group`] (one running replica).
+
+mod codec;
+mod counters;
+mod damaged;
+mod fatal;
+mod group;
+mod groups;
+mod lock;
+mod log;
+mod patient_file;
+mod rate_limiter;
+mod room;
+mod seconds;
+mod settings;
+mod store;
+mod transport;
+mod types;
+
+#[cfg(test)]
+mod suite;
+
+pub use counters::Counts;
+pub use fatal::{Fatal, FatalHook};
+pub use group::{
+    BarrierError, Group, GroupObservation, LeaderSearch, Leadership, MembershipError, ProposeError, Proposed,
+    ReplicaProgress, SavedVote, WaitError,
+};
+pub use groups::{DiskUsage, Groups, GroupsConfig, OpenError, RebuildError, RetireError, StartError};
+pub use room::DiskRoom;
+pub use seconds::Seconds;
+pub use settings::{GroupSettings, MAX_PROPOSAL_BYTES, Settings};
+pub use store::StateView;
+pub use transport::{LinkFilter, PeerAddresses, RaftEndpoint, peer_server};

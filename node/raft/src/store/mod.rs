@@ -1,0 +1,39 @@
+//! The state of each replica: one redb file that is written at checkpoints, and memtables for what came since; for these the
+//! log stands when the power fails.
+
+mod error;
+mod extracts;
+#[cfg(test)]
+mod extracts_tests;
+mod file;
+mod gaps;
+mod generation;
+mod layers;
+mod machine;
+mod memtable;
+#[cfg(test)]
+mod model_tests;
+#[cfg(test)]
+mod partition_tests;
+mod pins;
+mod policy;
+mod ranges;
+mod recent;
+mod replica;
+mod rewrite;
+#[cfg(test)]
+mod rewrite_tests;
+pub mod snapshot;
+mod sorted;
+#[cfg(test)]
+mod tests;
+mod transaction;
+mod view;
+
+pub use error::StateError;
+pub use file::{Applied, FileSettings, StateFile};
+pub use generation::ReplicaDirectory;
+pub use machine::ReplicaStore;
+pub use policy::CheckpointPolicy;
+pub use replica::ReplicaState;
+pub use view::StateView;

@@ -1,0 +1,88 @@
+//! Logs go to stderr, so that stdout stays the output. `KOTOBA_LOG` filters them, for example `info,openraft=error,kotoba_node::raft=debug`.
+//!
+//! A member takes both from its settings; for what a person runs at a terminal there is the environment alone.
+
+use std::io::{self, IsTerminal};
+
+use clap::ValueEnum;
+use tracing_subscriber::EnvFilter;
+
+use crate::config::{LogConfig, LogFormat};
+
+/// Variable that holds the filter.
+const FILTER: &str = "KOTOBA_LOG";
+/// Variable that chooses the form.
+const FORM: &str = "KOTOBA_LOG_FORMAT";
+/// Targets that released filters name as modules of `kotoba_node`, and where they are.
+const ALIASES: [(&str, &str); 7] = [
+    ("kotoba_node::raft", "kotoba_raft"),
+    ("kotoba_node::transaction", "kotoba_transaction"),
+    ("kotoba_node::gateway", "kotoba_gateway"),
+    ("kotoba_node::catalogue", "kotoba_cluster::catalogue"),
+    ("kotoba_node::router", "kotoba_cluster::router"),
+    ("kotoba_node::peer", "kotoba_cluster::peers"),
+    ("kotoba_node::cli", "kotoba_cli"),
+];
+
+/// Starts logging for a command: what a person runs at a terminal logs only what is wrong.
+pub fn start_from_environment() {
+    let form = std::env::var(FORM).ok();
+    let form = form.and_then(|form| LogFormat::from_str(&form, true).ok());
+    let filter = std::env::var(FILTER)
+        .ok()
+        .and_then(|filter| EnvFilter::try_new(with_crates(&filter)).ok());
+    let filter = filter.unwrap_or_else(|| EnvFilter::new("error"));
+    start_with(filter, form.unwrap_or_default());
+}
+
+/// Starts logging for a member, which tells its life.
+pub fn start(config: &LogConfig) {
+    start_with(EnvFilter::new(with_crates(&config.filter)), config.format);
+}
+
+fn start_with(filter: EnvFilter, format: LogFormat) {
+    let subscriber = tracing_subscriber::fmt()
+        .with_env_filter(filter)
+        .with_writer(io::stderr)
+        .with_ansi(io::stderr().is_terminal());
+    match format {
+        LogFormat::Json => subscriber.json().init(),
+        LogFormat::Text => subscriber.init(),
+    }
+}
+
+/// Adds a directive for each one that names an alias; `kotoba_node` alone stands for all our crates.
+fn with_crates(filter: &str) -> String {
+    let alias = |directive: &str| {
+        if directive.split('=').next() == Some("kotoba_node") {
+            return Some(directive.replacen("kotoba_node", "kotoba", 1));
+        }
+        ALIASES
+            .iter()
+            .find_map(|(alias, target)| Some(format!("{target}{}", directive.strip_prefix(alias)?)))
+    };
+    let added = filter.split(',').filter_map(alias);
+    added.chain([filter.to_owned()]).collect::<Vec<_>>().join(",")
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn filters_of_the_release_still_select_what_they_did() {
+        for (filter, is_logged) in [
+            ("info,kotoba_node::raft=debug", true),
+            ("info,kotoba_node=debug", true),
+            ("kotoba_node=debug,kotoba_node::raft=info", false),
+            ("info,kotoba_node::member=debug", false),
+        ] {
+            let targets: tracing_subscriber::filter::Targets = with_crates(filter).parse().unwrap();
+            assert_eq!(
+                targets.would_enable("kotoba_raft::log", &tracing::Level::DEBUG),
+                is_logged,
+                "{filter}"
+            );
+        }
+    }
+}

@@ -1,0 +1,220 @@
+//! What is not well in the cluster, one line each, with what to do.
+
+use std::collections::BTreeMap;
+use std::time::Duration;
+
+use futures::future::join_all;
+use kotoba_cluster::peers::clients::lazy_channel;
+use kotoba_proto::v1::admin_service_client::AdminServiceClient;
+use kotoba_proto::v1::{
+    CheckHealthResponse, GetStatusResponse, MemberHealth, MemberState, MemberStatus, PartitionStatus, WhoAmIRequest,
+};
+
+use crate::disk_space::Mib;
+
+/// A process that takes no part in its cluster, but says why, does so by then.
+const REASON_WITHIN: Duration = Duration::from_secs(1);
+
+/// Why silent members take no part, by their ids, where their processes say so.
+pub type Refused = BTreeMap<u64, String>;
+
+/// Asks the processes of silent members why they are.
+pub async fn ask_silent(status: &GetStatusResponse) -> Refused {
+    let silent = status.members.iter().filter(|member| is_silent(member));
+    let asked = silent.map(|member| async move {
+        let channel = lazy_channel(&member.peer_address, REASON_WITHIN).ok()?;
+        let mut process = AdminServiceClient::new(channel);
+        let answer = tokio::time::timeout(REASON_WITHIN, process.who_am_i(WhoAmIRequest {})).await;
+        let answer = answer.ok()?.ok()?.into_inner();
+        let is_refused = answer.member_id == member.id && !answer.refused.is_empty();
+        is_refused.then_some((member.id, answer.refused))
+    });
+    join_all(asked).await.into_iter().flatten().collect()
+}
+
+/// What follows from the status.
+pub fn judge(status: &GetStatusResponse, refused: &Refused) -> CheckHealthResponse {
+    let replication = status.replication.clone().unwrap_or_default();
+    let mut findings = Vec::new();
+    if !status.linearizable {
+        findings.push("no leader of the meta group answers: are a majority of the members running?".to_owned());
+    }
+    let members = status.members.iter();
+    findings.extend(members.flat_map(|member| of_member(status, member, refused)));
+    findings.extend(status.partitions.iter().flat_map(of_partition));
+    match replication.quorum_critical_partitions.len() {
+        0 => {}
+        count => findings.push(format!(
+            "{count} partitions would stop with one more loss: {}",
+            what_to_do_first(status)
+        )),
+    }
+    CheckHealthResponse {
+        is_healthy: replication.is_healthy && status.linearizable && findings.is_empty(),
+        failed_nodes_count: replication.failed_nodes_count,
+        findings,
+    }
+}
+
+fn is_silent(member: &MemberStatus) -> bool {
+    let is_silent = matches!(member.health(), MemberHealth::Failed | MemberHealth::Suspected);
+    is_silent && member.state() != MemberState::Removed
+}
+
+/// The member that is in the place of a failed one, with another disk.
+fn successor<'a>(status: &'a GetStatusResponse, failed: &MemberStatus) -> Option<&'a MemberStatus> {
+    status.members.iter().find(|other| {
+        let is_there = matches!(other.state(), MemberState::Joining | MemberState::Active);
+        is_there && other.id > failed.id && other.peer_address == failed.peer_address
+    })
+}
+
+fn of_member(status: &GetStatusResponse, member: &MemberStatus, refused: &Refused) -> Vec<String> {
+    let mut findings = Vec::new();
+    let MemberStatus { id, peer_address, .. } = member;
+    let has_failed = member.health() == MemberHealth::Failed;
+    let successor = successor(status, member).filter(|_| has_failed);
+    if is_silent(member) {
+        findings.push(match (refused.get(id), successor) {
+            (Some(reason), _) => format!("member {id} at {peer_address} takes no part: {reason}"),
+            (None, Some(successor)) => format!(
+                "member {id} at {peer_address} has lost its disk, and member {} is in its place: {} of its copies are still to be \
+                 made anew, which goes on by itself",
+                successor.id, member.replicas
+            ),
+            (None, None) if has_failed && member.gone && member.replicas == 0 => format!(
+                "member {id} at {peer_address} has failed, and its copies are on others now: start it again, or give it up: \
+                 kotoba member remove {id}"
+            ),
+            (None, None) => format!(
+                "member {id} at {peer_address} is {}: is its process running, and its network up?",
+                if has_failed { "failed" } else { "silent" },
+            ),
+        });
+    }
+    if member.disk_full {
+        findings.push(format!(
+            "the disk of member {id} at {peer_address} is full, {} are left: make room on it or enlarge it; it takes no writes \
+             before that, and then by itself",
+            Mib(member.disk_available_bytes),
+        ));
+    }
+    // A drain under way is no trouble, a member that cannot be replaced is.
+    if member.state() == MemberState::Active && !member.waiting_for.is_empty() && successor.is_none() {
+        findings.push(format!("member {id} is not replaced: {}", member.waiting_for));
+    }
+    findings
+}
+
+fn of_partition(partition: &PartitionStatus) -> Vec<String> {
+    let id = partition.id;
+    let leaderless = (partition.leader_member_id == 0)
+        .then(|| format!("partition {id} has no leader: start the members that hold its replicas"));
+    let diverged = partition.replicas.iter().filter(|replica| replica.diverged);
+    let diverged = diverged.map(|replica| {
+        let member = replica.member_id;
+        let what_now = match replica.rebuilding {
+            true => "it is rebuilt from its leader; if it happens again, replace that member's disk",
+            false => {
+                "no majority of others is sound to rebuild it from, so it serves what is sound, and the partition does not \
+                 move: save what can be read"
+            }
+        };
+        format!("the replica of partition {id} on member {member} has diverged: {what_now}")
+    });
+    leaderless.into_iter().chain(diverged).collect()
+}
+
+fn what_to_do_first(status: &GetStatusResponse) -> &'static str {
+    let mut silent = status.members.iter().filter(|member| is_silent(member)).peekable();
+    if silent.peek().is_none() {
+        return "some of their replicas are catching up or being rebuilt; stop no member before that is done";
+    }
+    let may_come_back = |member: &MemberStatus| !member.gone && successor(status, member).is_none();
+    match silent.any(may_come_back) {
+        true => "bring the missing members back before anything else",
+        false => "their copies are being made anew; stop no member before that is done",
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use kotoba_proto::v1::ReplicationHealth;
+
+    use super::*;
+
+    fn member(id: u64, address: &str, health: MemberHealth) -> MemberStatus {
+        MemberStatus {
+            id,
+            peer_address: address.to_owned(),
+            state: MemberState::Active.into(),
+            health: health.into(),
+            replicas: 16,
+            ..MemberStatus::default()
+        }
+    }
+
+    fn findings(members: Vec<MemberStatus>, refused: &Refused) -> Vec<String> {
+        let replication = ReplicationHealth {
+            quorum_critical_partitions: vec![1, 2],
+            ..ReplicationHealth::default()
+        };
+        let status = GetStatusResponse {
+            members,
+            replication: Some(replication),
+            linearizable: true,
+            ..GetStatusResponse::default()
+        };
+        judge(&status, refused).findings
+    }
+
+    #[test]
+    fn a_member_that_is_down_is_to_be_brought_back() {
+        let members = vec![
+            member(1, "a:1", MemberHealth::Alive),
+            member(2, "b:1", MemberHealth::Failed),
+        ];
+        assert_eq!(
+            findings(members, &Refused::new()),
+            [
+                "member 2 at b:1 is failed: is its process running, and its network up?",
+                "2 partitions would stop with one more loss: bring the missing members back before anything else",
+            ]
+        );
+    }
+
+    #[test]
+    fn nobody_is_told_to_bring_back_a_member_whose_disk_is_lost() {
+        let members = vec![
+            member(2, "b:1", MemberHealth::Failed),
+            member(4, "b:1", MemberHealth::Alive),
+        ];
+        assert_eq!(
+            findings(members, &Refused::new()),
+            [
+                "member 2 at b:1 has lost its disk, and member 4 is in its place: 16 of its copies are still to be made anew, \
+                 which goes on by itself",
+                "2 partitions would stop with one more loss: their copies are being made anew; stop no member before that is \
+                 done",
+            ]
+        );
+    }
+
+    #[test]
+    fn a_member_that_is_given_up_has_its_command() {
+        let given_up = MemberStatus {
+            gone: true,
+            replicas: 0,
+            ..member(2, "b:1", MemberHealth::Failed)
+        };
+        let findings = findings(vec![given_up], &Refused::new());
+        assert!(findings[0].ends_with("kotoba member remove 2"), "{findings:?}");
+    }
+
+    #[test]
+    fn a_process_that_takes_no_part_says_why() {
+        let refused = Refused::from([(2, "it is a copy".to_owned())]);
+        let findings = findings(vec![member(2, "b:1", MemberHealth::Suspected)], &refused);
+        assert_eq!(findings[0], "member 2 at b:1 takes no part: it is a copy");
+    }
+}

@@ -1,0 +1,127 @@
+//! The gRPC services of a process: each turns a message into a call of the member or the gateway, and its result into a message.
+
+pub mod admin;
+pub mod client;
+mod convert;
+mod events;
+mod failures;
+mod findings;
+mod health;
+mod leaving;
+mod metered;
+mod peer;
+mod raft;
+
+use std::sync::Arc;
+use std::time::Duration;
+
+use kotoba_cluster::peers::clients::MAX_MESSAGE_BYTES;
+use kotoba_proto::FILE_DESCRIPTORS;
+use kotoba_proto::calls::{CallServer, Calls};
+use kotoba_proto::encoded::cluster_service_server::ClusterServiceServer;
+use kotoba_proto::v1::admin_service_server::AdminServiceServer;
+use kotoba_proto::v1::call_service_server::CallServiceServer;
+use kotoba_proto::v1::peer_service_server::PeerServiceServer;
+use tokio::net::TcpListener;
+use tokio_util::sync::CancellationToken;
+use tonic::server::NamedService;
+use tonic_health::pb::health_server::HealthServer;
+use tonic_reflection::server::v1::ServerReflectionServer;
+use tower::layer::layer_fn;
+
+use self::failures::Explained;
+use self::health::HealthEndpoint;
+use self::raft::RaftDoor;
+use crate::listen::{self, CLIENT_CALL_TIMEOUT, PEER_CALL_TIMEOUT};
+use crate::member::Process;
+use crate::metrics::Metrics;
+use crate::services::admin::AdminEndpoint;
+use crate::services::client::ClientEndpoint;
+use crate::services::metered::Measured;
+use crate::services::peer::PeerEndpoint;
+
+/// Serves members until cancelled.
+pub async fn serve_peers(
+    listener: TcpListener,
+    process: Arc<Process>,
+    cancel: CancellationToken,
+) -> anyhow::Result<()> {
+    let endpoint = PeerEndpoint {
+        process: process.clone(),
+    };
+    let peer = PeerServiceServer::new(endpoint)
+        .max_decoding_message_size(MAX_MESSAGE_BYTES)
+        .max_encoding_message_size(MAX_MESSAGE_BYTES);
+    let admin = AdminServiceServer::new(AdminEndpoint {
+        process: process.clone(),
+    });
+    let raft = RaftDoor::new(process);
+    let calls = calls(peer.clone(), PEER_CALL_TIMEOUT, &cancel);
+    let reflection = reflection(&[name_of(&raft), name_of(&calls), name_of(&peer), name_of(&admin)])?;
+    let (mut server, incoming) = listen::for_peers(listener);
+    server
+        .add_service(raft)
+        .add_service(calls)
+        .add_service(peer)
+        .add_service(admin)
+        .add_service(reflection)
+        .serve_with_incoming_shutdown(incoming, cancel.cancelled_owned())
+        .await?;
+    Ok(())
+}
+
+/// Serves clients until cancelled.
+pub async fn serve_clients(
+    listener: TcpListener,
+    process: Arc<Process>,
+    metrics: Arc<Metrics>,
+    cancel: CancellationToken,
+) -> anyhow::Result<()> {
+    let endpoint = ClientEndpoint {
+        process: process.clone(),
+    };
+    let service = ClusterServiceServer::new(Measured::new(endpoint, metrics.requests.clone()))
+        .max_decoding_message_size(kotoba_proto::MAX_MESSAGE_BYTES)
+        .max_encoding_message_size(kotoba_proto::MAX_MESSAGE_BYTES);
+    let shared = Explained::new(service.clone(), CLIENT_CALL_TIMEOUT);
+    let calls = calls(shared, CLIENT_CALL_TIMEOUT, &cancel);
+    let services = vec![name_of(&service), name_of(&calls)];
+    let health = HealthServer::new(HealthEndpoint {
+        process,
+        services: services.clone(),
+    });
+    let reflection = reflection(&[services, vec![name_of(&health)]].concat())?;
+    let (server, incoming) = listen::for_clients(listener, metrics.client_connections.clone());
+    server
+        .layer(layer_fn(|services| Explained::new(services, CLIENT_CALL_TIMEOUT)))
+        .add_service(calls)
+        .add_service(service)
+        .add_service(health)
+        .add_service(reflection)
+        .serve_with_incoming_shutdown(incoming, cancel.cancelled_owned())
+        .await?;
+    Ok(())
+}
+
+/// The calls of a service that come together.
+fn calls<S: Calls>(service: S, within: Duration, cancel: &CancellationToken) -> CallServiceServer<CallServer<S>> {
+    CallServiceServer::new(CallServer::new(service, within, cancel.clone()))
+}
+
+fn name_of<S: NamedService>(_: &S) -> &'static str {
+    S::NAME
+}
+
+/// Tells of the services of a port, and of itself.
+fn reflection(
+    services: &[&str],
+) -> anyhow::Result<ServerReflectionServer<impl tonic_reflection::server::v1::ServerReflection>> {
+    let builder = tonic_reflection::server::Builder::configure()
+        .register_encoded_file_descriptor_set(FILE_DESCRIPTORS)
+        .register_encoded_file_descriptor_set(tonic_health::pb::FILE_DESCRIPTOR_SET)
+        .with_service_name("grpc.reflection.v1.ServerReflection");
+    let named = services
+        .iter()
+        .fold(builder, |builder, name| builder.with_service_name(*name));
+    Ok(named.build_v1()?)
+}

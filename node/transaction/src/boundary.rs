@@ -1,0 +1,173 @@
+//! The outside world of a transaction, each part one narrow trait, so that tests can break it on purpose.
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::time::Duration;
+
+use async_trait::async_trait;
+use futures::future::join_all;
+use kotoba_state::ids::{MemberId, PartitionId, Timestamp};
+use kotoba_state::machine::Leadership;
+use kotoba_state::partition::TxnId;
+use kotoba_state::store::Read;
+use tokio::sync::{oneshot, watch};
+
+use crate::message::{Failure, Reply, Request};
+use crate::view::Opened;
+
+/// Why a group did not do what was asked.
+#[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
+pub enum GroupError {
+    /// Nothing happened.
+    #[error("this replica does not lead its partition")]
+    NotLeader { leader: Option<MemberId> },
+    /// The proposal may still be applied.
+    #[error("the outcome of a proposal is unknown")]
+    Unknown,
+    #[error("a proposal may have at most {limit} bytes: send fewer or smaller operations in one request")]
+    TooLarge { limit: usize },
+    #[error("the state of the partition cannot be read: {0}")]
+    State(String),
+}
+
+/// The replica of a partition, as the transaction layer sees it.
+#[async_trait]
+pub trait PartitionGroup: Send + Sync + 'static {
+    /// Proposes a command of the partition's state machine; returns its answer when it is applied and visible here.
+    async fn propose(&self, command: Vec<u8>) -> Result<Vec<u8>, GroupError>;
+    /// As `propose`, and tells before the answer that the entry is on this replica's disk.
+    async fn propose_told(&self, command: Vec<u8>, on_disk: oneshot::Sender<()>) -> Result<Vec<u8>, GroupError>;
+    /// Returns once everything committed before the call is applied here. Only a leader can.
+    async fn read_barrier(&self) -> Result<(), GroupError>;
+    /// As `read_barrier`, for what is only read: whether this replica leads may be known from a moment ago.
+    async fn lease_barrier(&self) -> Result<(), GroupError>;
+    /// Whether `lease_barrier` would ask nobody.
+    fn is_covered_by_lease(&self) -> bool;
+    /// Promises that nobody else leads for some time, whatever happens to this replica; false where it cannot.
+    fn promise_to_lead(&self, time: Duration) -> bool;
+    /// Index of the last applied entry. A view that is opened later contains it, and what was answered before is in it.
+    fn applied_index(&self) -> u64;
+    /// Pins the state as of the last applied entry.
+    fn view(&self) -> Result<Box<dyn Read + Send>, GroupError>;
+    fn leadership(&self) -> Leadership;
+    fn watch_leadership(&self) -> watch::Receiver<Leadership>;
+}
+
+/// The source of timestamps. It batches only requests that already wait, and keeps nothing.
+#[async_trait]
+pub trait Timestamps: Send + Sync + 'static {
+    /// A timestamp above every one issued before this call.
+    async fn take(&self) -> Result<Timestamp, CallError>;
+    /// As [`Timestamps::take`], for a reader: sooner, where leaders answer reads by their leases.
+    async fn take_to_read(&self) -> Result<Timestamp, CallError> {
+        self.take().await
+    }
+    /// The largest timestamp known here to be issued, if it was issued a moment ago.
+    fn recent(&self) -> Option<Timestamp>;
+    /// Whether a reader's costs nothing now, as it is given here.
+    fn are_free(&self) -> bool {
+        false
+    }
+}
+
+/// Whether there is room on the disks under a partition.
+pub trait Admission: Send + Sync + 'static {
+    /// Asked before a client's write gets into the log; an error says that nothing was done.
+    fn admit(&self, partition: PartitionId) -> Result<(), Failure>;
+}
+
+/// Disks without an end.
+impl Admission for () {
+    fn admit(&self, _: PartitionId) -> Result<(), Failure> {
+        Ok(())
+    }
+}
+
+/// Why a partition gave no answer.
+#[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
+pub enum CallError {
+    /// Nothing was done: the same call may be made again.
+    #[error("{0}")]
+    Unavailable(String),
+    /// The call was sent, and may have been done.
+    #[error("the outcome of a call is unknown: {0}")]
+    Unknown(String),
+    #[error(transparent)]
+    Failed(#[from] Failure),
+}
+
+/// What the member that began a transaction says of it.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum CoordinatorSays {
+    UnderWay,
+    /// Nobody carries it on: who finds it open may roll it back.
+    Ended,
+    /// It gives no answer, for so long already.
+    Nothing {
+        silent_for: Duration,
+    },
+}
+
+/// The way to the leaders of all partitions.
+#[async_trait]
+pub trait Partitions: Send + Sync + 'static {
+    /// Asks a partition's leader; finds the new one after a change, as long as nothing was done yet.
+    async fn call(&self, partition: PartitionId, request: Request) -> Result<Reply, CallError>;
+    /// Asks the leaders of several partitions at once; the answers are in the order of the requests.
+    async fn call_all(&self, requests: Vec<(PartitionId, Request)>) -> Vec<Result<Reply, CallError>> {
+        join_all(
+            requests
+                .into_iter()
+                .map(|(partition, request)| self.call(partition, request)),
+        )
+        .await
+    }
+    /// Asks one replica, the nearest, whether it leads or not; none where it gave no answer.
+    async fn call_replica(&self, partition: PartitionId, request: Request) -> Option<Reply>;
+    /// Asks the replica of one member; none where it gave no answer.
+    async fn call_member(&self, _member: MemberId, _partition: PartitionId, _request: Request) -> Option<Reply> {
+        None
+    }
+    /// The members that have a copy of a partition, those that lead and those that follow.
+    fn holders(&self, _partition: PartitionId) -> Vec<MemberId> {
+        Vec::new()
+    }
+    /// Tells that the copy of a partition on a member, or on this one, is not what was written, so that it is rebuilt.
+    fn report_damage(&self, _partition: PartitionId, _member: Option<MemberId>) {}
+    /// The replica of a partition that this member has, opened to be read; none where it has none, or it would have to wait.
+    fn open(&self, _partition: PartitionId, _at: Timestamp) -> Option<Opened> {
+        None
+    }
+    /// Asks leaders how far replicas that follow have to have applied the log of each partition to show the present; none where
+    /// nothing is known without waiting.
+    async fn read_indexes(&self, _at_least: Timestamp, partitions: &[PartitionId]) -> Vec<Option<u64>> {
+        vec![None; partitions.len()]
+    }
+    /// Whether the replica of a partition here shows the present only where its leader is asked how far it has to be.
+    fn needs_index(&self, _partition: PartitionId) -> bool {
+        false
+    }
+    /// Whether this member has a replica that does not lead.
+    fn follows(&self) -> bool {
+        false
+    }
+    /// Asks the member that coordinates a transaction whether it still does; the answer is soon there, or none.
+    async fn ask_coordinator(&self, _txn: TxnId) -> CoordinatorSays {
+        CoordinatorSays::Nothing {
+            silent_for: Duration::ZERO,
+        }
+    }
+    fn partition_of(&self, slot: u16) -> PartitionId;
+    /// First and last slot of a partition.
+    fn slots_of(&self, partition: PartitionId) -> (u16, u16);
+    /// All partitions, ascending by their slots.
+    fn all(&self) -> Vec<PartitionId>;
+}
+
+/// Written slots by the partition that holds them now.
+pub fn by_partition(partitions: &dyn Partitions, slots: BTreeSet<u16>) -> BTreeMap<PartitionId, BTreeSet<u16>> {
+    let mut grouped: BTreeMap<PartitionId, BTreeSet<u16>> = BTreeMap::new();
+    for slot in slots {
+        grouped.entry(partitions.partition_of(slot)).or_default().insert(slot);
+    }
+    grouped
+}

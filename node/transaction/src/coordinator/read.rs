@@ -1,0 +1,396 @@
+//! Snapshot reads over all partitions: fan out, merge, and remember what was looked at.
+
+use std::collections::BTreeMap;
+
+use bytes::Bytes;
+use futures::future::join_all;
+use kotoba_graph::id::Slot;
+use kotoba_graph::read::{Answer, Read};
+use kotoba_graph::sound;
+use kotoba_state::ids::{PartitionId, Timestamp};
+use kotoba_state::partition::{KeptVersions, Key, slot_of};
+
+use super::copies::{Damaged, note_damaged};
+use super::{Coordinator, Here, ReadError, Transaction};
+use crate::boundary::CallError;
+use crate::message::{Failure, Newest, Reply, Request, span_of};
+
+/// Reads of one partition, each with the position of the read it answers.
+type Routed = BTreeMap<PartitionId, Vec<(usize, Read)>>;
+
+/// What a step of a query gave.
+#[derive(Debug, PartialEq)]
+pub struct StepAnswers {
+    /// Each at the position of its read.
+    pub answers: Vec<Answer>,
+    /// Gets without an answer, in the order of their positions: with them the step would have taken more than it may.
+    pub put_off: Vec<Read>,
+}
+
+/// What the reads of one step of a transaction may give.
+pub const MAX_TRANSACTION_BYTES: usize = 256 << 20;
+
+/// Who answers reads.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum ReadFrom {
+    /// Any snapshot.
+    Leaders,
+    /// Any snapshot, as long as nothing that is looked at has changed since; else it is [`ReadError::Changed`]. Replicas of this
+    /// member that follow are read beside leaders.
+    IfUnchanged,
+    /// The nearest replica that has reached the snapshot, else the leader. For snapshots that are, or soon will be, closed.
+    Replicas,
+}
+
+impl Transaction<'_> {
+    /// Answers each read at its position, all at the transaction's snapshot, and keeps them as its read set.
+    pub async fn read(&mut self, reads: Vec<Read>) -> Result<Vec<Answer>, ReadError> {
+        self.read_within(reads, MAX_TRANSACTION_BYTES).await
+    }
+
+    /// As [`Transaction::read`], given up where the answers take more than so many bytes.
+    pub(super) async fn read_within(&mut self, reads: Vec<Read>, max_bytes: usize) -> Result<Vec<Answer>, ReadError> {
+        self.spans.extend(reads.iter().map(span_of));
+        let coordinator = self.coordinator;
+        // Mostly nothing that it reads has changed of late, and then it needs no timestamp of its own.
+        if self.start.is_none()
+            && let Some(known) = coordinator.snapshot_if_unchanged(Timestamp(0)).await
+        {
+            let read = coordinator.read_at(known, ReadFrom::IfUnchanged, reads.clone(), max_bytes);
+            match read.await {
+                Err(ReadError::Changed) => {}
+                read => {
+                    (self.start, self.reads_from) = (Some(known), ReadFrom::IfUnchanged);
+                    return read;
+                }
+            }
+        }
+        let snapshot = self.snapshot().await?;
+        coordinator.read_at(snapshot, self.reads_from, reads, max_bytes).await
+    }
+}
+
+impl Coordinator {
+    /// A timestamp to read at: above every commit that was acknowledged before this call, as far as leases can be trusted.
+    pub async fn snapshot_to_read(&self) -> Result<Timestamp, ReadError> {
+        self.timestamp_to_read().await.map_err(ReadError::Unavailable)
+    }
+
+    /// As [`Coordinator::snapshot_to_read`], where what is written follows from what is read.
+    pub async fn take_snapshot(&self) -> Result<Timestamp, ReadError> {
+        self.timestamp().await.map_err(ReadError::Unavailable)
+    }
+
+    /// Answers each read at its position, at a snapshot, without any transaction. It is given up where the answers take more
+    /// than `max_bytes`; then at most one value of each partition is held beyond that.
+    pub async fn read_at(
+        &self,
+        snapshot: Timestamp,
+        from: ReadFrom,
+        reads: Vec<Read>,
+        max_bytes: usize,
+    ) -> Result<Vec<Answer>, ReadError> {
+        let mut here = Here::default();
+        let read = self.read_most(snapshot, from, reads, max_bytes, &mut here).await;
+        let (answers, left) = self.note_change(read)?;
+        if !left.is_empty() || bytes_of(&answers) > max_bytes {
+            return Err(ReadError::TooMuch { limit: max_bytes });
+        }
+        // An answer to a get says so itself, and only who asked for that fails.
+        let is_said = |lost: &str| {
+            answers
+                .iter()
+                .any(|answer| matches!(answer, Answer::Lost(what) if **what == *lost))
+        };
+        if let Some(lost) = here.take_lost().into_iter().find(|lost| !is_said(lost)) {
+            return Err(ReadError::Lost(lost));
+        }
+        self.settle(here).await?;
+        Ok(answers)
+    }
+
+    /// As [`Coordinator::read_at`], one step of several: what they gave stands when [`Coordinator::settle`] says so. Where answers
+    /// take more than `max_bytes` the rest is put off, but never all.
+    pub async fn read_step(
+        &self,
+        snapshot: Timestamp,
+        from: ReadFrom,
+        reads: Vec<Read>,
+        max_bytes: usize,
+        here: &mut Here,
+    ) -> Result<StepAnswers, ReadError> {
+        let read = self.read_most(snapshot, from, reads, max_bytes, here).await;
+        let (mut answers, left) = self.note_change(read)?;
+        let put_off = put_off(&mut answers, left);
+        Ok(StepAnswers { answers, put_off })
+    }
+
+    /// Answers reads until what they give takes `max_bytes`; gives those that are left as well.
+    async fn read_most(
+        &self,
+        snapshot: Timestamp,
+        from: ReadFrom,
+        reads: Vec<Read>,
+        max_bytes: usize,
+        here: &mut Here,
+    ) -> Result<(Vec<Answer>, Routed), ReadError> {
+        let found = self.read_here(snapshot, from, &reads, max_bytes, here).await?;
+        let (mut answers, mut left) = (Vec::with_capacity(reads.len()), Routed::new());
+        let mut damaged = Vec::new();
+        for (read, found) in reads.into_iter().zip(found) {
+            answers.push(match found {
+                Some(answer) => {
+                    note_damaged(answers.len(), &read, &answer, &mut damaged);
+                    answer
+                }
+                None => self.route(read, answers.len(), &mut left),
+            });
+        }
+        let asked = self.ask_most(snapshot, from, &mut answers, left, max_bytes, &mut damaged);
+        let left = asked.await?;
+        if !damaged.is_empty() {
+            here.lost.extend(self.mend(snapshot, &mut answers, damaged).await?);
+        }
+        Ok((answers, left))
+    }
+
+    /// Asks for what is left as it is asked of other members; gives what is still left.
+    async fn ask_most(
+        &self,
+        snapshot: Timestamp,
+        from: ReadFrom,
+        answers: &mut [Answer],
+        mut left: Routed,
+        max_bytes: usize,
+        damaged: &mut Vec<Damaged>,
+    ) -> Result<Routed, ReadError> {
+        let mut bytes = bytes_of(answers);
+        while !left.is_empty() && bytes < max_bytes {
+            // Each partition gives as much as goes into one message; what is left is asked for in the next round.
+            let replies = self.read_once(snapshot, from, &left, max_bytes - bytes).await?;
+            for ((partition, routed), reply) in std::mem::take(&mut left).into_iter().zip(replies) {
+                let (given, rest) = take_answers(routed, answers_at(snapshot, reply)?)?;
+                for (position, read, part) in given {
+                    note_damaged(position, &read, &part, damaged);
+                    bytes += part.bytes();
+                    merge(&mut answers[position], part);
+                }
+                if !rest.is_empty() {
+                    left.insert(partition, rest);
+                }
+            }
+        }
+        Ok(left)
+    }
+
+    /// One message of answers from each partition, in their order.
+    async fn read_once(
+        &self,
+        snapshot: Timestamp,
+        from: ReadFrom,
+        routed: &Routed,
+        max_bytes: usize,
+    ) -> Result<Vec<Reply>, ReadError> {
+        let max_bytes = max_bytes / routed.len().max(1);
+        let mut replies = match from {
+            ReadFrom::Leaders | ReadFrom::IfUnchanged => BTreeMap::new(),
+            ReadFrom::Replicas => self.read_near(snapshot, routed, max_bytes).await,
+        };
+        let far = routed.iter().filter(|(partition, _)| !replies.contains_key(*partition));
+        let request = |(partition, routed): (&PartitionId, &Vec<(usize, Read)>)| {
+            let reads = reads_of(routed);
+            let request = match from {
+                ReadFrom::Leaders | ReadFrom::Replicas => Request::Read {
+                    snapshot,
+                    reads,
+                    max_bytes,
+                },
+                ReadFrom::IfUnchanged => Request::ReadNewest {
+                    at_least: snapshot,
+                    reads,
+                    max_bytes,
+                },
+            };
+            (*partition, request)
+        };
+        let requests: Vec<_> = far.map(request).collect();
+        let asked: Vec<PartitionId> = requests.iter().map(|(partition, _)| *partition).collect();
+        for (partition, reply) in asked.into_iter().zip(self.partitions.call_all(requests).await) {
+            let reply = match reply {
+                Err(CallError::Failed(Failure::Broken(cause))) => {
+                    let reads = routed
+                        .get(&partition)
+                        .map(|routed| reads_of(routed))
+                        .unwrap_or_default();
+                    self.read_elsewhere(partition, snapshot, reads, max_bytes, cause)
+                        .await?
+                }
+                reply => reply?,
+            };
+            replies.insert(partition, reply);
+        }
+        Ok(replies.into_values().collect())
+    }
+
+    /// What the nearest replicas give, those that have reached the snapshot.
+    async fn read_near(&self, snapshot: Timestamp, routed: &Routed, max_bytes: usize) -> BTreeMap<PartitionId, Reply> {
+        let ask = |(partition, routed): (&PartitionId, &Vec<(usize, Read)>)| {
+            let reads = reads_of(routed);
+            let request = Request::ReadReplica {
+                snapshot,
+                reads,
+                max_bytes,
+            };
+            let partition = *partition;
+            async move {
+                match self.partitions.call_replica(partition, request).await {
+                    Some(reply @ Reply::Read(_)) => Some((partition, reply)),
+                    Some(_) | None => None,
+                }
+            }
+        };
+        join_all(routed.iter().map(ask)).await.into_iter().flatten().collect()
+    }
+
+    /// The present value of one key and a snapshot that shows it, no older than an issued timestamp; none where a timestamp
+    /// has to be taken to read it.
+    pub async fn read_newest(
+        &self,
+        key: Key,
+        at_least: Timestamp,
+    ) -> Result<Option<(Timestamp, Option<Bytes>)>, ReadError> {
+        let partition = self.partitions.partition_of(slot_of(&key));
+        let request = Request::ReadNewest {
+            at_least,
+            reads: vec![Read::Get { key: key.clone() }],
+            max_bytes: usize::MAX,
+        };
+        let newest = match self.partitions.call(partition, request).await {
+            Ok(Reply::Newest(newest)) => newest,
+            // Of what its leader cannot read there are copies.
+            Ok(Reply::Undecided) | Err(CallError::Failed(Failure::Broken(_))) => return Ok(None),
+            Ok(other) => return Err(ReadError::Broken(format!("{other:?} is no newest version"))),
+            Err(error) => return Err(error.into()),
+        };
+        match newest.answers.into_iter().next() {
+            // Another copy has it at a snapshot.
+            Some(Answer::Value(Some(value))) if sound::check(&key, &value).is_err() => Ok(None),
+            Some(Answer::Value(value)) => Ok(Some((newest.since, value))),
+            other => Err(ReadError::Broken(format!("{other:?} is no value of a key"))),
+        }
+    }
+
+    /// The kept versions of a key up to a snapshot, newest first, and whether older ones were left out.
+    pub async fn history_of(&self, snapshot: Timestamp, key: Key, limit: u32) -> Result<KeptVersions, ReadError> {
+        let partition = self.partitions.partition_of(slot_of(&key));
+        let request = Request::History {
+            snapshot,
+            key: key.clone(),
+            limit,
+        };
+        match self.partitions.call(partition, request).await? {
+            Reply::History { mut versions, more } => {
+                let mut newest_that_shows_it = snapshot;
+                for (since, value) in &mut versions {
+                    if let Some(value) = value {
+                        *value = self.sound_copy(newest_that_shows_it, &key, value.clone()).await?;
+                    }
+                    newest_that_shows_it = Timestamp(since.0.saturating_sub(1));
+                }
+                Ok(KeptVersions { versions, more })
+            }
+            other => Err(ReadError::Broken(format!("{other:?} is no history"))),
+        }
+    }
+
+    /// Puts a read to those of the partitions that answer it; gives the answer without anything.
+    fn route(&self, read: Read, position: usize, routed: &mut Routed) -> Answer {
+        let mut put = |partition, read| routed.entry(partition).or_default().push((position, read));
+        let read = read.for_others();
+        match read {
+            Read::Get { ref key } => {
+                put(self.partitions.partition_of(slot_of(key)), read);
+                return Answer::Value(None);
+            }
+            Read::Scan { ref from, .. } | Read::Ends { of: ref from, .. } => {
+                put(self.partitions.partition_of(slot_of(from)), read);
+            }
+            Read::ScanSlots(scan) => {
+                for partition in self.partitions.all() {
+                    let (first, last) = self.partitions.slots_of(partition);
+                    let slots = Slot::new(first).zip(Slot::new(last));
+                    if let Some(part) = slots.and_then(|(first, last)| scan.within(first, last)) {
+                        put(partition, Read::ScanSlots(part));
+                    }
+                }
+            }
+        }
+        Answer::Pairs {
+            pairs: Vec::new(),
+            more: Vec::new(),
+        }
+    }
+}
+
+fn bytes_of(answers: &[Answer]) -> usize {
+    answers.iter().map(Answer::bytes).sum()
+}
+
+/// Notes in the answers what is left: a scan goes on from there, and gets are given back.
+fn put_off(answers: &mut [Answer], left: Routed) -> Vec<Read> {
+    let mut gets = BTreeMap::new();
+    for (position, read) in left.into_values().flatten() {
+        match &mut answers[position] {
+            Answer::Pairs { more, .. } => more.push(read),
+            answer => {
+                *answer = Answer::PutOff;
+                gets.insert(position, read);
+            }
+        }
+    }
+    gets.into_values().collect()
+}
+
+fn reads_of(routed: &[(usize, Read)]) -> Vec<Read> {
+    routed.iter().map(|(_, read)| read.clone()).collect()
+}
+
+/// Answers with their positions and reads, and the reads that have yet to be answered.
+type Taken = (Vec<(usize, Read, Answer)>, Vec<(usize, Read)>);
+
+/// Pairs a partition's reads with its answers to the first of them, of which there is at least one.
+fn take_answers(mut routed: Vec<(usize, Read)>, part: Vec<Answer>) -> Result<Taken, ReadError> {
+    if !(1..=routed.len()).contains(&part.len()) {
+        let (reads, answers) = (routed.len(), part.len());
+        return Err(ReadError::Broken(format!("{answers} answers to {reads} reads")));
+    }
+    let rest = routed.split_off(part.len());
+    let answered = routed.into_iter().zip(part);
+    Ok((
+        answered
+            .map(|((position, read), answer)| (position, read, answer))
+            .collect(),
+        rest,
+    ))
+}
+
+/// What a partition holds at the snapshot.
+fn answers_at(snapshot: Timestamp, reply: Reply) -> Result<Vec<Answer>, ReadError> {
+    match reply {
+        Reply::Read(answers) => Ok(answers),
+        Reply::Newest(Newest { since, answers }) if since <= snapshot => Ok(answers),
+        Reply::Newest(_) | Reply::Undecided => Err(ReadError::Changed),
+        other => Err(ReadError::Broken(format!("{other:?} is no answer to these reads"))),
+    }
+}
+
+/// Puts one partition's part into the answer to the whole read.
+fn merge(answer: &mut Answer, part: Answer) {
+    match (answer, part) {
+        (Answer::Pairs { pairs, more }, Answer::Pairs { pairs: new, more: left }) => {
+            pairs.extend(new);
+            more.extend(left);
+        }
+        (answer, part) => *answer = part,
+    }
+}

@@ -1,0 +1,31 @@
+//! Transactions: snapshot reads, buffered writes, commit by one phase or two, and resolving what others left behind.
+//!
+//! It knows partitions as ranges of keys, and nothing of nodes and edges. The protocol is the model-checked one of the
+//! design's transaction reference; a change of it passes the model first. `Coordinator` runs on the gateway,
+//! `PartitionLeader` beside the leader replica of each partition.
+
+mod avoided;
+mod boundary;
+pub mod clock;
+mod closed;
+mod coordinator;
+mod disk_reads;
+mod latch;
+pub mod message;
+mod participant;
+pub mod to_the_end;
+mod under_way;
+mod view;
+
+pub use boundary::{Admission, CallError, CoordinatorSays, GroupError, PartitionGroup, Partitions, Timestamps};
+pub use closed::{ClosedSnapshot, ClosedSnapshots};
+pub use coordinator::outcomes::Outcomes;
+pub use coordinator::{
+    Acknowledgement, CommitError, Coordinator, Here, MAX_TRANSACTION_BYTES, ReadError, ReadFrom, StepAnswers,
+    Transaction, Update, UpdateStep, Writes,
+};
+pub use latch::{LatchError, Latches};
+pub use message::{Failure, Newest, Reply, Request, Response};
+pub use participant::{LeaderSettings, PartitionLeader, ReadIndex};
+pub use under_way::UnderWay;
+pub use view::Opened;

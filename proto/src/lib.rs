@@ -7,7 +7,6 @@ pub mod cid;
 pub mod cluster;
 pub mod encoded;
 pub mod error;
-pub mod executor;
 pub mod pulse;
 mod request;
 pub mod value;

@@ -1,7 +1,5 @@
 //! A Raft group as the transaction layer sees it.
 
-use std::time::Duration;
-
 use async_trait::async_trait;
 use kotoba_raft::{BarrierError, Group, ProposeError, Proposed};
 use kotoba_state::ids::MemberId;
@@ -33,10 +31,6 @@ impl PartitionGroup for RaftPartition {
 
     fn is_covered_by_lease(&self) -> bool {
         self.0.is_covered_by_lease()
-    }
-
-    fn promise_to_lead(&self, time: Duration) -> bool {
-        self.0.promise_to_lead(time)
     }
 
     fn applied_index(&self) -> u64 {

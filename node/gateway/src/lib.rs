@@ -5,20 +5,18 @@
 mod exactly_once;
 mod history;
 mod line;
-mod opening;
 mod operations;
 mod queries;
 mod refusal;
 mod snapshot;
 
 use std::sync::Arc;
-use std::time::{Duration, Instant};
+use std::time::Duration;
 
 pub use history::Subject;
 use kotoba_cluster::catalogue::sequences::Sequences;
 use kotoba_transaction::{ClosedSnapshots, Coordinator, Outcomes};
 use line::Line;
-use opening::Opening;
 pub use operations::{Numbered, OperationError, OperationRequest};
 pub use queries::{Ask, PARTS_IN_FLIGHT, QueryError, QueryLimits, RowBatch};
 pub use refusal::kind_of_refusal;
@@ -30,7 +28,6 @@ pub struct Gateway {
     coordinator: Arc<Coordinator>,
     closed: Arc<ClosedSnapshots>,
     sequences: Sequences,
-    opening: Opening,
     line: Line,
     /// The longest a request may take, all attempts included.
     request_timeout: Duration,
@@ -49,7 +46,6 @@ impl Gateway {
             coordinator: Arc::new(coordinator),
             closed,
             sequences,
-            opening: Opening::begin(),
             line: Line::default(),
             request_timeout,
             query_limits,
@@ -59,11 +55,6 @@ impl Gateway {
     /// How the transactions of this member's clients ended.
     pub fn outcomes(&self) -> &Outcomes {
         self.coordinator.outcomes()
-    }
-
-    /// Counts a write; says in how many slots those are best made that may be made anywhere.
-    pub fn note_write(&self) -> u32 {
-        self.opening.note_write(Instant::now())
     }
 
     /// Whether transactions of several partitions share commits at the moment, so that others do best to come here, too.

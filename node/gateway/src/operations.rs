@@ -13,9 +13,8 @@ use kotoba_graph::read::Read;
 use kotoba_graph::receipt::{Outcome as Told, RequestId};
 use kotoba_state::ids::Timestamp;
 use kotoba_state::partition::{Condition as KeyCondition, ConditionKind as KeyConditionKind, Key, Op};
-use kotoba_transaction::{Acknowledgement, CommitError, ReadError, Update, UpdateStep, Writes};
+use kotoba_transaction::{Acknowledgement, CommitError, ReadError, Writes};
 use rand::Rng;
-use tokio::sync::oneshot;
 use tokio::time::{Instant, sleep};
 
 use crate::Gateway;
@@ -201,8 +200,7 @@ impl Gateway {
         match batch.advance(Vec::new())? {
             Step::Read(reads) => {
                 self.stand_in_line(&reads, standing).await?;
-                let may_share = standing.front.is_none() && batch.only_updates();
-                let work = self.read_and_commit(batch, reads, request, ids.slot, place, may_share);
+                let work = self.read_and_commit(batch, reads, request, ids.slot, place);
                 at_front(&mut standing.front, work).await
             }
             Step::Done(mutation) => {
@@ -236,41 +234,22 @@ impl Gateway {
     async fn read_and_commit(
         &self,
         mut batch: Batch,
-        reads: Vec<Read>,
+        mut reads: Vec<Read>,
         request: &OperationRequest,
         slot: Option<Slot>,
         place: Option<&Place>,
-        may_share: bool,
     ) -> Result<Outcome, OperationError> {
-        let (tell, mut told) = oneshot::channel();
-        let (place_of_receipt, mut tell) = (place.cloned(), Some(tell));
-        let next = move |answers| {
-            let (next, decided) = match batch.advance(answers) {
-                Ok(Step::Read(reads)) => return UpdateStep::Read(reads),
-                Ok(Step::Done(mutation)) => {
-                    let (writes, conditions, results) = to_write(mutation, slot, place_of_receipt.as_ref());
-                    (UpdateStep::Write(writes), Ok((conditions, results)))
-                }
-                Err(refusal) => (UpdateStep::End, Err(refusal)),
-            };
-            // Whoever asked may have gone.
-            let _ = tell.take().map(|tell| tell.send(decided));
-            next
+        let mut transaction = self.coordinator.begin_to_be_told(request.acknowledgement);
+        let mutation = loop {
+            match batch.advance(transaction.read(reads).await?)? {
+                Step::Read(next) => reads = next,
+                Step::Done(mutation) => break mutation,
+            }
         };
-        let update = Update {
-            reads,
-            next: Box::new(next),
-            bytes: request.bytes,
-        };
-        let committed = match may_share {
-            true => self.coordinator.update_shared(update, request.acknowledgement).await,
-            false => self.coordinator.update(update, request.acknowledgement).await,
-        };
-        let (conditions, results) = told.try_recv().unwrap_or_else(|_| Ok((Vec::new(), Vec::new())))?;
-        match committed.map_err(|error| explain(error, &conditions, place))? {
-            Some(bookmark) => Ok(Outcome { results, bookmark }),
-            None => Err(OperationError::Broken("an update ended without a reason".to_owned())),
-        }
+        let (writes, conditions, results) = to_write(mutation, slot, place);
+        let committed = transaction.commit(writes).await;
+        let bookmark = committed.map_err(|error| explain(error, &conditions, place))?;
+        Ok(Outcome { results, bookmark })
     }
 }
 

@@ -2,7 +2,7 @@
 //!
 //! | level | snapshot | answered by |
 //! |---|---|---|
-//! | Strong | taken now; or known before, where what is read has not changed since; of one node its newest version's, or later | leaders, behind a read barrier; or replicas of this member that hold a read lease or, where nothing has changed, are far enough as their leaders say |
+//! | Strong | taken now; or known before, where what is read has not changed since; of one node its newest version's, or later | leaders, behind a read barrier; or replicas of this member that, where nothing has changed, are far enough as their leaders say |
 //! | Read-your-writes | the client's bookmark or newer | the nearest replica that has reached it, else the leader |
 //! | Eventual | the newest that all partitions have closed | the nearest replica, else the leader |
 

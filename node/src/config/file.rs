@@ -268,7 +268,7 @@ pub struct QuerySettings {
         env = "KOTOBA_QUERY_MEMORY_MIB"
     )]
     pub memory_mib: Option<u64>,
-    /// Leaders, and replicas that follow them, answer reads within leases, and ask a majority only where these are over; false where
+    /// Leaders answer reads within leases, and ask a majority only where these are over; false where
     /// machines may be halted together with their clocks for more than a tenth of a second, as a virtual machine is when it is moved
     #[arg(
         id = "queries.lease_reads",

@@ -17,11 +17,10 @@ const HEARD_WITHIN_MS: u64 = 1_000;
 
 impl Running {
     /// Moves all leaders off this member, as far as caught-up voters elsewhere can take them in time; then waits for the answers to
-    /// what was proposed here, and for the end of its read leases.
+    /// what was proposed here.
     pub async fn hand_over(&self, within: Duration) {
         let deadline = Instant::now() + within;
         self.stopping.store(true, Ordering::Relaxed);
-        self.router.want_no_leases();
         let led = self
             .groups
             .list()
@@ -34,7 +33,7 @@ impl Running {
             info!(led = count, handed_over = done, "leaders handed over");
         }
         // A proposal that the old leader took last is decided by the new one, which has to reach this member to say how.
-        let ended = async { tokio::join!(self.groups.proposals_have_ended(), self.router.leases_are_over()) };
+        let ended = self.groups.proposals_have_ended();
         if timeout_at(deadline, ended).await.is_err() {
             info!("this member ends before all that was proposed here is decided");
         }

@@ -28,7 +28,7 @@ use tokio_stream::{Stream, StreamExt};
 use tonic::metadata::{Ascii, MetadataMap, MetadataValue};
 use tonic::{Request, Response, Status};
 
-use super::{convert, events, leaving};
+use super::{convert, events, home_slots, leaving};
 use crate::member::running::Running;
 use crate::member::{NO_MAJORITY, Process, status as cluster_status};
 use crate::services::findings;
@@ -70,7 +70,7 @@ impl ClusterService for ClientEndpoint {
 
     async fn execute_operation(&self, request: Request<ExecuteOperationRequest>) -> Answer<ExecuteOperationResponse> {
         let gateway = self.gateway()?;
-        let open_slots = Some(gateway.note_write());
+        let running = self.member()?;
         let asked = gateway.clone();
         let way = self.way(request.metadata());
         let request = convert::operation_request(request.into_inner()).map_err(invalid)?;
@@ -83,8 +83,7 @@ impl ClusterService for ClientEndpoint {
             ExecuteOperationResponse {
                 results: convert::results(&outcome.results),
                 bookmark: outcome.bookmark.0,
-                open_slots,
-                in_company: asked.shares_commits(),
+                ..home_slots::advice(&running.catalogue.get(), running.clock.now_ms(), asked.shares_commits())
             },
         ))
     }

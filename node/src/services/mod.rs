@@ -7,6 +7,7 @@ mod events;
 mod failures;
 mod findings;
 mod health;
+mod home_slots;
 mod leaving;
 mod metered;
 mod peer;

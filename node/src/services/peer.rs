@@ -180,18 +180,16 @@ impl PeerService for PeerEndpoint {
             return Err(Status::invalid_argument(format!("more than {MAX_PARTS} partitions")));
         }
         let at_least = Timestamp(request.at_least);
-        let reader = MemberId(request.envelope.map_or(0, |envelope| envelope.from_member_id));
         let tell = |partition: &u32| {
             let local = running.partitions.get(PartitionId(*partition));
-            async move {
-                let told = local?.leader.read_index(at_least, reader).await?;
-                let lease_us = u32::try_from(told.lease.as_micros()).ok()?;
-                Some((told.index + 1, lease_us))
-            }
+            async move { Some(local?.leader.read_index(at_least).await? + 1) }
         };
         let told = join_all(request.partitions.iter().map(tell)).await;
-        let (ends, leases_us) = told.into_iter().map(Option::unwrap_or_default).unzip();
-        Ok(Response::new(ReadIndexesResponse { ends, leases_us }))
+        let ends = told.into_iter().map(Option::unwrap_or_default).collect();
+        Ok(Response::new(ReadIndexesResponse {
+            ends,
+            leases_us: Vec::new(),
+        }))
     }
 
     async fn get_transaction(&self, request: Request<GetTransactionRequest>) -> Answer<GetTransactionResponse> {

@@ -42,8 +42,6 @@ pub trait PartitionGroup: Send + Sync + 'static {
     async fn lease_barrier(&self) -> Result<(), GroupError>;
     /// Whether `lease_barrier` would ask nobody.
     fn is_covered_by_lease(&self) -> bool;
-    /// Promises that nobody else leads for some time, whatever happens to this replica; false where it cannot.
-    fn promise_to_lead(&self, time: Duration) -> bool;
     /// Index of the last applied entry. A view that is opened later contains it, and what was answered before is in it.
     fn applied_index(&self) -> u64;
     /// Pins the state as of the last applied entry.
@@ -142,7 +140,7 @@ pub trait Partitions: Send + Sync + 'static {
     async fn read_indexes(&self, _at_least: Timestamp, partitions: &[PartitionId]) -> Vec<Option<u64>> {
         vec![None; partitions.len()]
     }
-    /// Whether the replica of a partition here shows the present only where its leader is asked how far it has to be.
+    /// Whether this member has a follower of the partition, which needs its leader's read index to be read.
     fn needs_index(&self, _partition: PartitionId) -> bool {
         false
     }

@@ -22,10 +22,10 @@ pub use closed::{ClosedSnapshot, ClosedSnapshots};
 pub use coordinator::outcomes::Outcomes;
 pub use coordinator::{
     Acknowledgement, CommitError, Coordinator, Here, MAX_TRANSACTION_BYTES, ReadError, ReadFrom, StepAnswers,
-    Transaction, Update, UpdateStep, Writes,
+    Transaction, Writes,
 };
 pub use latch::{LatchError, Latches};
 pub use message::{Failure, Newest, Reply, Request, Response};
-pub use participant::{LeaderSettings, PartitionLeader, ReadIndex};
+pub use participant::{LeaderSettings, PartitionLeader};
 pub use under_way::UnderWay;
 pub use view::Opened;

@@ -68,7 +68,7 @@ pub enum Request {
     },
     /// As `OnePhase`, answered where it can be as soon as the leader has the entry on its own disk.
     OnePhaseEventual(OnePhase),
-    /// To a replica that follows: its leader wants to write.
+    /// Leaders of format 0 send this before they write. Followers of this build use no read lease, and agree at once.
     GiveUpReadLease,
     /// As `Prepare`; transactions that have committed at these timestamps are resolved by the same entry.
     PrepareBehind {

@@ -17,9 +17,7 @@ use tonic::{Code, Request, Response, Status};
 use tonic_prost::ProstCodec;
 
 use super::routes::{Routed, Routes};
-
 use crate::calls::CallChannel;
-use crate::executor::PerConnection;
 use crate::pulse::{Asked, Pulse};
 use crate::v1::cluster_service_client::ClusterServiceClient;
 use crate::{ClusterError, MAX_MESSAGE_BYTES};
@@ -55,8 +53,7 @@ pub fn endpoint(address: &str) -> Result<Endpoint, ClusterError> {
         .connect_timeout(CONNECT_TIMEOUT)
         .http2_keep_alive_interval(KEEPALIVE)
         .keep_alive_timeout(KEEPALIVE)
-        .keep_alive_while_idle(true)
-        .executor(PerConnection::default()))
+        .keep_alive_while_idle(true))
 }
 
 fn host_and_port(address: &str) -> &str {

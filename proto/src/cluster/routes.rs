@@ -49,23 +49,12 @@ const STEP_OF_A_TURN: u64 = 1_597;
 const STEP_OF_A_LANE: u64 = 2_531;
 
 /// The slot that is open at a time since 1970, in one of the lanes that are open side by side.
-///
-/// All clients of about the same time come to the same slots without asking; whose clock is wrong only goes without company.
 pub fn open_slot(since_1970: Duration, lane: u32) -> u16 {
     let turn = u64::try_from(since_1970.as_millis() / OPEN_FOR.as_millis()).unwrap_or(u64::MAX);
     let steps = turn
         .wrapping_mul(STEP_OF_A_TURN)
         .wrapping_add(u64::from(lane).wrapping_mul(STEP_OF_A_LANE));
     (steps % u64::from(SLOTS)) as u16
-}
-
-/// Turns for which writes that join slots meet at one place: many times as long as a commit of many takes under load, for at each
-/// change some meet nobody.
-const TURNS_OF_A_MEETING: u32 = 16;
-
-/// The slot whose leader commits, at a time since 1970, what joins slots: more of it shares a commit in all partitions that way.
-pub(crate) fn meeting_slot(since_1970: Duration, lane: u32) -> u16 {
-    open_slot(since_1970 / TURNS_OF_A_MEETING, lane)
 }
 
 /// Whether a write names no stored entity, so that it may be made anywhere.
@@ -248,14 +237,6 @@ mod tests {
         }
         let side_by_side: BTreeSet<u16> = (0..64).map(|lane| at(7, lane)).collect();
         assert_eq!(side_by_side.len(), 64);
-    }
-
-    #[test]
-    fn a_meeting_lasts_for_many_turns_and_the_next_is_elsewhere() {
-        let at = |millis| meeting_slot(Duration::from_millis(1_700_000_000_000 + millis), 0);
-        let length = u64::from(TURNS_OF_A_MEETING) * 100;
-        assert!((0..length).all(|millis| at(millis) == at(0)));
-        assert_ne!(at(length), at(0));
     }
 
     #[test]

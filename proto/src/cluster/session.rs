@@ -1,12 +1,12 @@
-//! What a client remembers from one write to the next: their numbers, and where others make theirs at the moment.
+//! What a client remembers from one write to the next: their numbers, and the slots that members advised.
 
-use std::sync::atomic::{AtomicBool, AtomicU32, AtomicU64, Ordering};
-use std::time::{Duration, SystemTime, UNIX_EPOCH};
+use std::sync::atomic::{AtomicU64, Ordering};
+use std::sync::{Mutex, MutexGuard, PoisonError};
 
 use prost::Message;
 
 use super::RequestNumber;
-use super::routes::{is_free, joins_slots, meeting_slot, open_slot};
+use super::routes::{is_free, joins_slots};
 use crate::v1::{ExecuteOperationResponse, Operation};
 
 /// Writes of no more are made where others make theirs at the moment: more fill an entry of the log, or a partition's memory, by
@@ -18,10 +18,14 @@ const MAX_BYTES_TOGETHER: usize = 16 << 10;
 pub(super) struct Session {
     id: [u8; 16],
     next_sequence: AtomicU64,
-    /// How many slots are open, as the newest answer said; 0 before the first.
-    open_slots: AtomicU32,
-    /// Whether writes that join slots share commits, as the newest answer to one of them said.
-    in_company: AtomicBool,
+    advice: Mutex<Advice>,
+}
+
+/// From the newest answers.
+#[derive(Default)]
+struct Advice {
+    create_slot: Option<u32>,
+    edge_slot: Option<u32>,
 }
 
 impl Session {
@@ -29,8 +33,7 @@ impl Session {
         Session {
             id: rand::random(),
             next_sequence: AtomicU64::new(1),
-            open_slots: AtomicU32::new(0),
-            in_company: AtomicBool::new(false),
+            advice: Mutex::default(),
         }
     }
 
@@ -44,32 +47,27 @@ impl Session {
 
     /// The slot for a small write that may be made anywhere, or that joins slots while others do: larger ones are better spread.
     pub fn home_of(&self, operations: &[Operation]) -> Option<u32> {
-        let (now, lane) = self.now_in_a_lane()?;
-        let slot_at = if is_free(operations) {
-            open_slot
-        } else if self.in_company.load(Ordering::Relaxed) && joins_slots(operations) {
-            meeting_slot
+        let slot = if is_free(operations) {
+            self.advice().create_slot
+        } else if joins_slots(operations) {
+            self.advice().edge_slot
         } else {
-            return None;
+            None
         };
-        are_small(operations).then(|| slot_at(now, lane).into())
+        slot.filter(|_| are_small(operations))
     }
 
-    /// Keeps what an answer says of others.
+    /// Keeps the advice of an answer. Only a member that is sent edges knows whether many come.
     pub fn learn(&self, joined_slots: bool, response: &ExecuteOperationResponse) {
-        if let Some(open) = response.open_slots {
-            self.open_slots.store(open, Ordering::Relaxed);
-        }
+        let mut advice = self.advice();
+        advice.create_slot = response.create_slot;
         if joined_slots {
-            self.in_company.store(response.in_company, Ordering::Relaxed);
+            advice.edge_slot = response.edge_slot;
         }
     }
 
-    /// The time since 1970, and one of the lanes that are open; none before the first answer.
-    fn now_in_a_lane(&self) -> Option<(Duration, u32)> {
-        let open = self.open_slots.load(Ordering::Relaxed);
-        let now = SystemTime::now().duration_since(UNIX_EPOCH).ok()?;
-        (open > 0).then(|| (now, rand::random_range(0..open)))
+    fn advice(&self) -> MutexGuard<'_, Advice> {
+        self.advice.lock().unwrap_or_else(PoisonError::into_inner)
     }
 }
 
@@ -95,31 +93,23 @@ mod tests {
         vec![edge.into(); count]
     }
 
-    fn answer(in_company: bool) -> ExecuteOperationResponse {
+    fn answer(is_busy: bool) -> ExecuteOperationResponse {
         ExecuteOperationResponse {
-            open_slots: Some(1),
-            in_company,
+            create_slot: Some(7),
+            edge_slot: is_busy.then_some(9),
             ..ExecuteOperationResponse::default()
         }
     }
 
-    /// Whether a write is made where others are, by this rule; their place may change meanwhile.
-    fn is_made_in(slot_at: fn(Duration, u32) -> u16, session: &Session, operations: &[Operation]) -> bool {
-        let now = || slot_at(SystemTime::now().duration_since(UNIX_EPOCH).unwrap(), 0).into();
-        let before: u32 = now();
-        let home = session.home_of(operations);
-        home == Some(before) || home == Some(now())
-    }
-
     #[test]
-    fn edges_meet_while_they_have_company() {
+    fn edges_follow_the_advice_of_answers_to_edges() {
         let session = Session::begin();
         assert_eq!(session.home_of(&edges(1)), None);
         session.learn(true, &answer(true));
-        assert!(is_made_in(meeting_slot, &session, &edges(1)));
+        assert_eq!(session.home_of(&edges(1)), Some(9));
         // What other writes are told says nothing of it.
         session.learn(false, &answer(false));
-        assert!(is_made_in(meeting_slot, &session, &edges(1)));
+        assert_eq!(session.home_of(&edges(1)), Some(9));
         session.learn(true, &answer(false));
         assert_eq!(session.home_of(&edges(1)), None);
     }
@@ -134,7 +124,7 @@ mod tests {
             "nobody has said yet where others are"
         );
         session.learn(true, &answer(true));
-        assert!(is_made_in(open_slot, &session, std::slice::from_ref(&create)));
+        assert_eq!(session.home_of(std::slice::from_ref(&create)), Some(7));
         assert_eq!(session.home_of(&vec![create; MAX_OPERATIONS_TOGETHER + 1]), None);
         assert_eq!(session.home_of(&edges(MAX_OPERATIONS_TOGETHER + 1)), None);
         let update = UpdateNode {

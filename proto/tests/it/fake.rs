@@ -217,8 +217,7 @@ impl ClusterService for Script {
         Ok(Response::new(ExecuteOperationResponse {
             results,
             bookmark: 55,
-            open_slots: None,
-            in_company: false,
+            ..Default::default()
         }))
     }
 

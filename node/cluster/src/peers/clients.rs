@@ -7,7 +7,6 @@ use std::sync::{Arc, Mutex, PoisonError};
 use std::time::Duration;
 
 use kotoba_proto::calls::CallChannel;
-use kotoba_proto::executor::PerConnection;
 use kotoba_proto::pulse::Pulse;
 use kotoba_proto::v1::Envelope;
 use kotoba_proto::v1::peer_service_client::PeerServiceClient;
@@ -139,7 +138,6 @@ pub fn lazy_channel(address: &str, call_timeout: Duration) -> Result<Channel, Di
         .http2_keep_alive_interval(KEEPALIVE_INTERVAL)
         .keep_alive_timeout(KEEPALIVE_TIMEOUT)
         .keep_alive_while_idle(true)
-        .executor(PerConnection::default())
         .connect_lazy())
 }
 

@@ -2,27 +2,19 @@
 //! leads.
 
 use std::collections::BTreeMap;
-use std::iter::repeat;
 use std::sync::atomic::Ordering;
-use std::time::Duration;
 
 use futures::future::join_all;
 use kotoba_proto::calls::CallChannel;
+use kotoba_proto::v1::ReadIndexesRequest;
 use kotoba_proto::v1::peer_service_client::PeerServiceClient;
-use kotoba_proto::v1::{ReadIndexesRequest, ReadIndexesResponse};
 use kotoba_state::ids::{MemberId, PartitionId, Timestamp};
-use kotoba_transaction::ReadIndex;
-use tokio::time::Instant;
 
 use super::Router;
 
 impl Router {
-    /// None of those whose leader is not known, does not answer, or cannot say it without waiting; nor where this member ends, as it
-    /// would get leases with the answers.
+    /// None of those whose leader is not known, does not answer, or cannot say it without waiting.
     pub(super) async fn ask_indexes(&self, at_least: Timestamp, partitions: &[PartitionId]) -> Vec<Option<u64>> {
-        if !self.leases.are_wanted() {
-            return vec![None; partitions.len()];
-        }
         let mut by_leader: BTreeMap<MemberId, Vec<usize>> = BTreeMap::new();
         for (position, partition) in partitions.iter().enumerate() {
             let leader = self.known_leader(*partition);
@@ -48,35 +40,13 @@ impl Router {
         let request = ReadIndexesRequest {
             envelope: self.peers.envelope(leader),
             at_least: at_least.0,
-            partitions: partitions.clone(),
+            partitions,
         };
-        let asked_at = Instant::now();
         let ask = |mut client: PeerServiceClient<CallChannel>| async move { client.get_read_indexes(request).await };
         let Ok(response) = self.peers.call(leader, ask).await else {
             return Vec::new();
         };
-        let told = read_indexes(response);
-        let keep = |(partition, read_index): (u32, Option<ReadIndex>)| {
-            let read_index = read_index?;
-            if !read_index.lease.is_zero()
-                && let Some(local) = self.local.get(PartitionId(partition))
-            {
-                self.leases.note(read_index.counted());
-                local.leader.hold_lease(read_index, asked_at);
-            }
-            Some(read_index.index)
-        };
-        partitions.into_iter().zip(told).map(keep).collect()
+        // 0 stands for no index.
+        response.ends.into_iter().map(|end| end.checked_sub(1)).collect()
     }
-}
-
-fn read_indexes(response: ReadIndexesResponse) -> impl Iterator<Item = Option<ReadIndex>> {
-    // An earlier version gives no leases.
-    let leases = response.leases_us.into_iter().chain(repeat(0));
-    response.ends.into_iter().zip(leases).map(|(end, lease_us)| {
-        // 0 says nothing.
-        let index = end.checked_sub(1)?;
-        let lease = Duration::from_micros(lease_us.into());
-        Some(ReadIndex { index, lease })
-    })
 }

@@ -7,7 +7,6 @@ mod batch;
 mod coordinators;
 mod damage;
 mod indexes;
-mod leases;
 mod local;
 
 use std::collections::BTreeMap;
@@ -32,7 +31,6 @@ use kotoba_transaction::{
 use tokio::time::Instant;
 
 pub use self::damage::Damage;
-use self::leases::LeasesHere;
 pub use self::local::{LocalPartition, LocalPartitions};
 use crate::catalogue::local::LocalCatalogue;
 use crate::peers::clients::PeerClients;
@@ -53,7 +51,6 @@ pub struct Router {
     /// What readers of this member find.
     pub damage: Damage,
     leaders: Mutex<BTreeMap<PartitionId, MemberId>>,
-    leases: LeasesHere,
     turn: AtomicUsize,
     sent: AtomicU64,
 }
@@ -78,7 +75,6 @@ impl Router {
             under_way: Arc::default(),
             damage: Damage::default(),
             leaders: Mutex::default(),
-            leases: LeasesHere::default(),
             turn: AtomicUsize::new(0),
             sent: AtomicU64::new(0),
         }
@@ -112,16 +108,6 @@ impl Router {
         let address = &catalogue.members.get(&leader)?.client_address;
         let (first, last) = self.slots_of(partition);
         Some(route(first, last, address))
-    }
-
-    /// Replicas here get no read leases any more.
-    pub fn want_no_leases(&self) {
-        self.leases.want_none();
-    }
-
-    /// Returns when no leader counts on a read lease that it gave to this member.
-    pub async fn leases_are_over(&self) {
-        self.leases.are_over().await;
     }
 
     /// Messages of the transaction protocol sent to other members since the start.
@@ -287,7 +273,7 @@ impl Partitions for Router {
 
     fn needs_index(&self, partition: PartitionId) -> bool {
         let here = self.local.get(partition);
-        here.is_some_and(|local| !local.group.leadership().leading && local.leader.needs_index())
+        here.is_some_and(|local| !local.group.leadership().leading)
     }
 
     fn follows(&self) -> bool {

@@ -71,18 +71,6 @@ impl Batch {
         Ok(Step::Read(reads))
     }
 
-    /// Whether all that it does is to change entities that are there: then it reads single keys and writes beside them.
-    pub fn only_updates(&self) -> bool {
-        let updates = |operation: &Operation| match operation {
-            Operation::UpdateNode { .. } | Operation::UpdateEdge { .. } => true,
-            Operation::CreateNode { .. }
-            | Operation::DeleteNode { .. }
-            | Operation::CreateEdge { .. }
-            | Operation::DeleteEdge { .. } => false,
-        };
-        self.operations.iter().all(updates)
-    }
-
     fn finish(&mut self) -> Result<Mutation, Error> {
         let operations = std::mem::take(&mut self.operations);
         let mut results = Vec::with_capacity(operations.len());

@@ -4,7 +4,6 @@
 //! left the group: then another replica may lead before the lease is over. So that is noted here before it is done.
 
 use std::sync::atomic::{AtomicU64, Ordering};
-use std::sync::{Mutex, PoisonError};
 use std::time::Duration;
 
 use openraft::ServerState;
@@ -12,7 +11,6 @@ use openraft::async_runtime::watch::WatchReceiver;
 use openraft::metrics::RaftMetrics;
 use openraft::type_config::TypeConfigExt;
 use openraft::type_config::alias::WatchReceiverOf;
-use tokio::time::Instant;
 
 use crate::types::{LogId, TypeConfig};
 
@@ -22,8 +20,6 @@ pub struct Lease {
     reports: WatchReceiverOf<TypeConfig, Metrics>,
     /// The last term in which this replica was asked to hand over or to leave; 0 for none, as no leader has that.
     handed_over: AtomicU64,
-    /// Until when it has promised to lead, if it did.
-    promised: Mutex<Option<Instant>>,
 }
 
 impl Lease {
@@ -31,28 +27,12 @@ impl Lease {
         Lease {
             reports,
             handed_over: AtomicU64::new(0),
-            promised: Mutex::default(),
         }
     }
 
-    /// Comes before the core is asked to hand over or to leave the group, which has to wait until the time that is given.
-    pub fn hand_over(&self, term: u64) -> Option<Instant> {
-        let promised = self.promised.lock().unwrap_or_else(PoisonError::into_inner);
+    /// Comes before the core is asked to hand over or to leave the group.
+    pub fn hand_over(&self, term: u64) {
         self.handed_over.fetch_max(term, Ordering::SeqCst);
-        *promised
-    }
-
-    /// Promises that nobody else leads for some time, whatever happens to this replica; false where it cannot. One that is alone
-    /// cannot: started anew, it leads at once.
-    pub fn promise(&self, applied: Option<LogId>, used: Duration, time: Duration) -> bool {
-        let mut promised = self.promised.lock().unwrap_or_else(PoisonError::into_inner);
-        let until = Instant::now() + time;
-        let can =
-            !has_no_other_voter(&self.reports.borrow_watched()) && self.covers(applied, used.saturating_sub(time));
-        if can {
-            *promised = Some(until);
-        }
-        can
     }
 
     /// Whether another replica may lead although this one has a fresh majority: it was asked to hand over or to leave, or it
@@ -143,23 +123,6 @@ mod tests {
         assert!(lease.covers(entry_of(TERM), USED));
         lease.hand_over(TERM);
         assert!(!lease.covers(entry_of(TERM), USED));
-    }
-
-    #[tokio::test(start_paused = true)]
-    async fn a_promise_to_lead_is_kept_and_fits_into_the_lease() {
-        let lease = lease(|_| {});
-        assert!(!lease.promise(entry_of(TERM), USED, USED));
-        assert_eq!(lease.hand_over(0), None);
-        assert!(lease.promise(entry_of(TERM), USED, USED / 2));
-        assert_eq!(lease.hand_over(TERM), Some(Instant::now() + USED / 2));
-        assert!(!lease.promise(entry_of(TERM), USED, USED / 2), "it hands over");
-    }
-
-    #[tokio::test(start_paused = true)]
-    async fn one_that_is_alone_promises_nothing() {
-        let alone = lease(|metrics| metrics.membership_config = Arc::new(voters(1)));
-        assert!(alone.covers(entry_of(TERM), USED));
-        assert!(!alone.promise(entry_of(TERM), USED, USED / 2));
     }
 
     #[tokio::test(start_paused = true)]

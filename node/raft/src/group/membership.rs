@@ -78,7 +78,7 @@ impl Group {
         let unchanged = unchanged_since(expected_membership_log_id)?;
         if !voters.contains(&self.replica()) {
             // The voters that stay need not wait for the end of this leader's lease to elect another one.
-            self.give_up_lease().await;
+            self.give_up_lease();
         }
         self.change(move |raft| async move { raft.change_membership_if(voters, false, [unchanged]).await })
             .await
@@ -128,18 +128,16 @@ impl Group {
             return Err(MembershipError::Refused(reason));
         }
         // Behind the wait, in which this replica may have led anew.
-        self.give_up_lease().await;
+        self.give_up_lease();
         let asked = self.inner.raft.trigger().transfer_leader(to).await;
         asked.map_err(|_| MembershipError::Stopped)
     }
 
-    /// Answers no read by its lease any more, and returns when what this leader has promised is over. The core may be a term ahead
+    /// Answers no read by its lease any more. The core may be a term ahead
     /// of its report; as another replica leads the next one, that costs nothing.
-    async fn give_up_lease(&self) {
+    fn give_up_lease(&self) {
         let term = self.inner.raft.metrics().borrow_watched().current_term;
-        if let Some(promised) = self.inner.lease.hand_over(term + 1) {
-            tokio::time::sleep_until(promised).await;
-        }
+        self.inner.lease.hand_over(term + 1);
     }
 
     /// Whether a replica is reached, has answered since this call began, and has all that was in this leader's log then, now or in

@@ -58,14 +58,6 @@ impl Group {
             && !self.inner.stopped.is_cancelled()
     }
 
-    /// Promises that nobody else leads for some time, whatever happens to this replica; false where it cannot.
-    pub fn promise_to_lead(&self, time: Duration) -> bool {
-        let applied = self.inner.state.applied().log_id;
-        self.inner.settings.lease_reads
-            && self.inner.lease.promise(applied, self.used_lease(), time)
-            && !self.inner.stopped.is_cancelled()
-    }
-
     fn used_lease(&self) -> Duration {
         self.inner.settings.of(self.id()).used_lease()
     }

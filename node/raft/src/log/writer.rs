@@ -1,7 +1,6 @@
 //! The one thread that writes the log: drains the queue, commits once, completes the callbacks in order.
 //!
-//! The commit before is the batching window. Where it held many entries, the next waits a moment for as many, while they come; else
-//! nothing waits on a timer except changes that need not be durable soon.
+//! The commit before is the batching window. Only changes that need not be durable soon wait on a timer.
 
 use std::collections::{BTreeMap, VecDeque};
 use std::sync::Arc;
@@ -23,17 +22,8 @@ const MAX_CHANGES: usize = 4_096;
 const MAX_COMMIT_BYTES: usize = 16 << 20;
 /// Purged entries dropped per commit: a purge drops ten thousand at once, and appends must not wait behind it.
 const MAX_DROPS: usize = 4_096;
-/// How long a change that is not urgent may wait for company. What it loses in a crash is found again by Raft.
+/// How long a change that is not urgent may wait for a batch. What it loses in a crash is found again by Raft.
 const LAZY_DELAY: Duration = Duration::from_millis(500);
-
-/// Entries of a commit after which as many are expected at once.
-const MANY_ENTRIES: usize = 4;
-/// A commit waits for those this many times as long as the one before took: so a fast disk makes nobody wait for long, and a slow
-/// one is not asked for more than it can do.
-const WAITS_OF_A_COMMIT: u32 = 4;
-/// The longest that a commit waits for company, and how soon somebody has to come for it to wait on.
-const COMPANY_WITHIN: Duration = Duration::from_millis(1);
-const SOMEBODY_WITHIN: Duration = Duration::from_micros(100);
 
 /// One change of one replica's log.
 pub enum Change {
@@ -101,8 +91,6 @@ pub struct Writer {
     rows: BTreeMap<ReplicaKey, Row>,
     /// Sequences that nothing refers to any more.
     doomed: VecDeque<u64>,
-    /// How long the next commit waits for company.
-    company_within: Duration,
     closing: bool,
 }
 
@@ -119,7 +107,6 @@ impl Writer {
             received: 0,
             rows,
             doomed,
-            company_within: Duration::ZERO,
             closing: false,
         }
     }
@@ -132,30 +119,17 @@ impl Writer {
         self.shared.disk.close();
     }
 
-    /// Waits for work: an urgent change, or enough of the others, or the end of their patience, and of what wakes nobody.
+    /// Blocks until a change needs an fsync, the batch is full, or `LAZY_DELAY` has passed.
     fn gather(&mut self) -> Vec<Queued> {
         let mut gathered = Gathered::default();
         let deadline = Instant::now() + LAZY_DELAY;
         while self.take_one(&mut gathered, deadline.saturating_duration_since(Instant::now())) {
-            if gathered.urgent > 0 {
-                self.wait_for_company(&mut gathered);
+            if gathered.is_urgent {
+                self.take_all(&mut gathered);
                 break;
             }
         }
         gathered.changes
-    }
-
-    /// As long as somebody comes. Asleep it costs those who come nothing to queue; waiting for each of them would wake this thread
-    /// as often.
-    fn wait_for_company(&mut self, gathered: &mut Gathered) {
-        let begun = Instant::now();
-        let mut urgent = 0;
-        self.take_all(gathered);
-        while gathered.urgent > urgent && begun.elapsed() < self.company_within {
-            urgent = gathered.urgent;
-            std::thread::sleep(SOMEBODY_WITHIN.min(self.company_within));
-            self.take_all(gathered);
-        }
     }
 
     fn take_all(&mut self, gathered: &mut Gathered) {
@@ -186,17 +160,12 @@ impl Writer {
             return fail(changes, reason);
         }
         let batch = self.batch(&mut changes);
-        let is_busy = batch.inserts.len() >= MANY_ENTRIES;
-        self.company_within = Duration::ZERO;
         if batch == Batch::default() && !self.shared.disk.is_untidy() {
             return self.complete(changes);
         }
         let begun = Instant::now();
         match self.shared.disk.commit(&batch) {
             Ok(()) => {
-                if is_busy {
-                    self.company_within = (begun.elapsed() * WAITS_OF_A_COMMIT).min(COMPANY_WITHIN);
-                }
                 if batch.says_something() {
                     self.shared.counters.log_fsync.observe(begun.elapsed());
                     self.count(&batch);
@@ -296,14 +265,14 @@ impl Writer {
 struct Gathered {
     changes: Vec<Queued>,
     bytes: usize,
-    /// Of the changes, those that somebody waits for.
-    urgent: usize,
+    /// A caller waits for one of the changes to be durable.
+    is_urgent: bool,
 }
 
 impl Gathered {
     fn add(&mut self, queued: Queued) {
         self.bytes += queued.cost;
-        self.urgent += usize::from(queued.change.is_urgent());
+        self.is_urgent |= queued.change.is_urgent();
         self.changes.push(queued);
     }
 

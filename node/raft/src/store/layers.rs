@@ -13,7 +13,6 @@ use redb::ReadableTable;
 use super::error::StateError;
 use super::extracts::Extracts;
 use super::file::{PinnedKeys, StateFile};
-use super::gaps::Gaps;
 use super::memtable::{Below, Change, Memtable, Scan, Step};
 use super::pins::Pin;
 use super::ranges::{Generation, Range, Ranges};
@@ -35,7 +34,6 @@ pub struct Base {
     keys: PinnedKeys,
     spaces: Spaces,
     ranges: Arc<Ranges>,
-    gaps: Arc<Gaps>,
     generation: Generation,
     file: Arc<StateFile>,
 }
@@ -130,7 +128,7 @@ impl Space {
 impl Base {
     pub fn pin(file: Arc<StateFile>) -> Result<Arc<Self>, StateError> {
         let ranges = Arc::new(Ranges::new(file.range_cache_bytes()));
-        Self::pin_with(None, (ranges, Arc::default()), 0, file)
+        Self::pin_with(None, ranges, 0, file)
     }
 
     /// The same file behind a checkpoint of these changes.
@@ -144,16 +142,19 @@ impl Base {
                 }
                 changed.push(key);
             }
-            self.gaps.advance(&changed);
             self.ranges.advance(&changed)
         });
-        let known = (self.ranges.clone(), self.gaps.clone());
-        Self::pin_with(Some((&self.spaces, deleted_in)), known, generation, self.file.clone())
+        Self::pin_with(
+            Some((&self.spaces, deleted_in)),
+            self.ranges.clone(),
+            generation,
+            self.file.clone(),
+        )
     }
 
     fn pin_with(
         before: Option<(&Spaces, BTreeSet<u8>)>,
-        (ranges, gaps): (Arc<Ranges>, Arc<Gaps>),
+        ranges: Arc<Ranges>,
         generation: Generation,
         file: Arc<StateFile>,
     ) -> Result<Arc<Self>, StateError> {
@@ -171,7 +172,6 @@ impl Base {
             keys,
             spaces,
             ranges,
-            gaps,
             generation,
             file,
         }))
@@ -208,11 +208,13 @@ impl Base {
                 (0..kept.pairs.len()).map(move |at| Ok(kept.pairs[at].clone())),
             ));
         }
-        if self.gaps.have(from, end, self.generation) {
-            return Ok(Box::new(std::iter::empty()));
-        }
-        Ok(match self.read_any(from, end)? {
-            Some(pairs) => Box::new(self.ranges.watch(Range::new(from, end), self.generation, pairs)),
+        let mut pairs = self.read(from, to)?.peekable();
+        // Empty ranges are not cached: each create looks at a new one.
+        Ok(match pairs.peek() {
+            Some(_) => Box::new(
+                self.ranges
+                    .watch(Range::new(from, end), self.generation, Box::new(pairs)),
+            ),
             None => Box::new(std::iter::empty()),
         })
     }
@@ -227,43 +229,19 @@ impl Base {
         Ok(!self.spaces.may_have_any(from, to) || self.scan(from, to)?.next().transpose()?.is_none())
     }
 
-    /// The pairs of a range; where there is none, notes the gap.
-    fn read_any(&self, from: &[u8], end: &[u8]) -> Result<Option<Pairs<'_>>, StoreError> {
-        let mut range = guarded(|| self.keys.range(from..))?;
-        let first = guarded(|| {
-            let first = range.next().transpose()?;
-            Ok(first.map(|(key, value)| match key.value() < end {
-                true => Ok(pair(key.value(), value.value())),
-                false => Err(key.value().to_vec()),
-            }))
-        })?;
-        let behind = match first {
-            Some(Ok(first)) => {
-                let end = end.to_vec();
-                let rest = pairs_of(range, move |key| key < end.as_slice());
-                return Ok(Some(Box::new(std::iter::once(Ok(first)).chain(rest))));
-            }
-            Some(Err(behind)) => Some(behind),
-            None => None,
-        };
-        self.gaps.note(from, behind.as_deref(), self.generation);
-        Ok(None)
-    }
-
     fn read(&self, from: &[u8], to: Bound<&[u8]>) -> Result<Pairs<'_>, StoreError> {
         let bounds = (Bound::Included(from), to);
         let range = guarded(|| self.keys.range(bounds))?;
-        Ok(Box::new(pairs_of(range, |_| true)))
+        Ok(Box::new(pairs_of(range)))
     }
 }
 
-/// The pairs of a range, up to the first key that is not inside.
+/// The pairs of a range.
 fn pairs_of<'a>(
     mut range: redb::Range<'a, &'static [u8], &'static [u8]>,
-    is_inside: impl Fn(&[u8]) -> bool + 'a,
 ) -> impl Iterator<Item = Result<Pair, StoreError>> + 'a {
     let mut next = move || {
-        let next = range.next().transpose()?.filter(|(key, _)| is_inside(key.value()));
+        let next = range.next().transpose()?;
         Ok(next.map(|(key, value)| pair(key.value(), value.value())))
     };
     std::iter::from_fn(move || guarded(&mut next).transpose())

@@ -6,7 +6,6 @@ mod extracts;
 #[cfg(test)]
 mod extracts_tests;
 mod file;
-mod gaps;
 mod generation;
 mod layers;
 mod machine;

@@ -25,9 +25,6 @@ mod tests;
 /// How long a stream to a peer that is down is withheld: openraft asks for the next one at once, without its own backoff, and
 /// would do so thousands of times a second.
 const DOWN_PAUSE: Duration = Duration::from_millis(200);
-/// For how long a request waits that only says how far the log is committed, where entries have come that close upon each other:
-/// the next ones say so, too, and each message wakes both ends. A follower applies its entries later by as much.
-const COMMIT_WAITS: Duration = Duration::from_millis(50);
 /// Answers of a stream that its reader has not taken. One more than the credits: an error may follow the answers.
 const ANSWER_QUEUE: usize = STREAM_CREDITS + 1;
 
@@ -99,9 +96,6 @@ impl ReplicateLane {
             in_flight_bytes: 0,
             next_request: 0,
             deadline: Instant::now(),
-            commit: None,
-            last_entries: None,
-            is_busy: false,
         };
         Ok(futures::stream::unfold(Some(stream), |stream| async move {
             let mut stream = stream?;
@@ -124,12 +118,6 @@ struct AppendStream<S> {
     next_request: u64,
     /// When the oldest of them counts as lost.
     deadline: Instant,
-    /// Waits for entries that say the same, until then.
-    commit: Option<(AppendRequest, Instant)>,
-    /// When entries were sent last.
-    last_entries: Option<Instant>,
-    /// Whether the ones before had been sent shortly before.
-    is_busy: bool,
 }
 
 /// A request without an answer.
@@ -143,8 +131,6 @@ struct InFlight {
 enum Event {
     Answer(Option<Body>),
     Request(Option<AppendRequest>),
-    /// No entries came that would have said how far the log is committed.
-    CommitIsDue,
     Timeout,
 }
 
@@ -163,40 +149,13 @@ impl<S: Stream<Item = AppendRequest> + Unpin> AppendStream<S> {
                     Err(error) => return Some(Err(error)),
                 },
                 Event::Timeout => return Some(Err(CallError::Timeout)),
-                Event::CommitIsDue => {
-                    if !self.send_commit().await {
-                        return Some(Err(CallError::Lost));
-                    }
-                }
-                Event::Request(None) => {
-                    self.requests = None;
-                    if !self.send_commit().await {
-                        return Some(Err(CallError::Lost));
-                    }
-                }
-                Event::Request(Some(request)) if self.may_wait(&request) => {
-                    let due = self.commit.take().map(|(_, due)| due);
-                    self.commit = Some((request, due.unwrap_or_else(|| Instant::now() + COMMIT_WAITS)));
-                }
+                Event::Request(None) => self.requests = None,
                 Event::Request(Some(request)) => {
-                    self.commit = None;
                     if !self.send(&request).await {
                         return Some(Err(CallError::Lost));
                     }
                 }
             }
-        }
-    }
-
-    /// Whether it only says how far the log is committed, and others that say it, too, are likely to come soon.
-    fn may_wait(&self, request: &AppendRequest) -> bool {
-        self.is_busy && request.entries.is_empty() && self.next_request > 0
-    }
-
-    async fn send_commit(&mut self) -> bool {
-        match self.commit.take() {
-            Some((request, _)) => self.send(&request).await,
-            None => true,
         }
     }
 
@@ -209,14 +168,10 @@ impl<S: Stream<Item = AppendRequest> + Unpin> AppendStream<S> {
                 Some(_) | None => std::future::pending().await,
             }
         };
-        let (at, what) = match &self.commit {
-            Some((_, due)) if !waiting || *due < self.deadline => (*due, Event::CommitIsDue),
-            Some(_) | None => (self.deadline, Event::Timeout),
-        };
         tokio::select! {
             biased;
             answer = self.answers.recv() => Event::Answer(answer),
-            () = tokio::time::sleep_until(at), if waiting || self.commit.is_some() => what,
+            () = tokio::time::sleep_until(self.deadline), if waiting => Event::Timeout,
             request = request => Event::Request(request),
         }
     }
@@ -226,10 +181,6 @@ impl<S: Stream<Item = AppendRequest> + Unpin> AppendStream<S> {
         let now = Instant::now();
         if self.in_flight.is_empty() {
             self.deadline = now + STREAM_ANSWER_TIMEOUT;
-        }
-        if !request.entries.is_empty() {
-            let before = self.last_entries.replace(now);
-            self.is_busy = before.is_some_and(|before| now - before <= COMMIT_WAITS);
         }
         self.in_flight.push_back(InFlight {
             bytes: bytes.len(),
@@ -258,18 +209,13 @@ impl<S: Stream<Item = AppendRequest> + Unpin> AppendStream<S> {
         self.deadline = Instant::now() + STREAM_ANSWER_TIMEOUT;
         let answer: AppendResult = from_bytes(&bytes).map_err(|error| CallError::Refused(error.to_string()))?;
         let is_passed_over = answer.is_ok() && self.would_date_too_late(&answered);
-        if is_passed_over && let Some((_, due)) = &mut self.commit {
-            // What was passed over may be what the next commit needs.
-            *due = Instant::now();
-        }
         Ok((!is_passed_over).then_some(answer))
     }
 
     /// openraft takes an answer for that to every request up to the same entry, and counts the lease from when the last of
     /// them was asked for. Of one that came late that would be a promise which the follower has not made.
     fn would_date_too_late(&self, answered: &InFlight) -> bool {
-        let waits = self.commit.as_ref().map(|(request, _)| last_of(request));
-        let next = self.in_flight.front().map(|next| next.last).or(waits);
+        let next = self.in_flight.front().map(|next| next.last);
         let has_later = next.is_some_and(|last| last == answered.last);
         has_later && answered.sent.elapsed() > self.end.lane.lease_margin
     }

@@ -1,6 +1,6 @@
 //! Reads that a leader answers within its lease, and the restart that could break the lease.
 
-use std::time::{Duration, Instant};
+use std::time::Duration;
 
 use kotoba_raft::{BarrierError, Settings};
 use kotoba_state::ids::MemberId;
@@ -87,24 +87,6 @@ async fn a_replica_that_restarts_keeps_the_promise_that_it_gave() {
         "the old leader answers with what was before the write"
     );
     assert_eq!(get(&view, "key").as_deref(), Some(b"new".as_slice()));
-}
-
-/// What follows from a promise must be over before another one leads.
-#[tokio::test(flavor = "multi_thread")]
-async fn a_leader_hands_over_only_when_its_promise_to_lead_is_over() {
-    const PROMISED: Duration = Duration::from_millis(500);
-    let cluster = Cluster::calm(3).await;
-    let leader = cluster.leader().await;
-    let heir = replica_of(MemberId(leader.0 % 3 + 1));
-    let group = cluster.group(leader);
-    let begun = Instant::now();
-    eventually("a promise", || async { group.promise_to_lead(PROMISED).then_some(()) }).await;
-    eventually("an heir that is ready", || async {
-        group.transfer_leader(heir).await.ok()
-    })
-    .await;
-    assert!(begun.elapsed() >= PROMISED);
-    assert!(!group.promise_to_lead(PROMISED), "it hands over");
 }
 
 /// A group with one copy moves to another member: the new voter is alone, and leads as soon as it knows that.

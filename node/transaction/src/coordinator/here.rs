@@ -1,9 +1,8 @@
-//! Reading from the replicas of this member. What a query touches mostly lies here, and a replica that is opened once for it gives
-//! that in place, where asking each partition at each step cost more than what was read.
+//! Reads from the replicas of this member. Each is opened once for a query and read in place, which saves a request for each
+//! partition at each step.
 //!
-//! Those that lead show what they show to any reader, and those that follow, too, while they hold a read lease. Without one they
-//! show the present where their leaders say so, who are only asked how far their logs have to be applied, once for each
-//! query; with the answer comes a lease, where nobody writes. Why all that is the present: `unchanged.rs`.
+//! A local leader's view is current. A follower's is current if it has applied the log up to its leader's read index, which is
+//! asked for once for each query, while the query reads. `unchanged.rs` has the argument.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::{Arc, Mutex, PoisonError};

@@ -1,10 +1,9 @@
-//! Who waits to commit with whom: transactions that have read nothing yet, by where they write.
+//! The queues of group commit: one for each partition, and one for transactions that write several.
 //!
-//! In a lane one commit is under way; what comes meanwhile waits, and commits together with all that waits. So whoever is alone
-//! never waits, and the more there are the more share what a commit costs. Clients that were answered together come back
-//! together: behind a commit of many the next one waits a moment for them, unless they did not come the last time.
+//! A queue has one commit in flight; transactions that arrive meanwhile form the next group, so a single client never waits. Clients
+//! that were answered together come back together: after a large group the next one lingers for them, unless that failed last time.
 //!
-//! What shares a commit touches nothing in common, so that each of them could have been alone, before or after the others.
+//! The transactions of a group touch disjoint keys, so each could have committed alone, in any order.
 
 use std::collections::{BTreeMap, HashSet, VecDeque};
 use std::hash::{BuildHasher, RandomState};
@@ -14,7 +13,7 @@ use kotoba_state::partition::{Condition, ConditionKind, Key};
 use smallvec::SmallVec;
 use tokio::sync::oneshot;
 
-use super::{Acknowledgement, Update, Writes};
+use super::{Acknowledgement, Writes};
 
 /// Fewer are not waited for: they share too little.
 const WORTH_WAITING: usize = 4;
@@ -33,16 +32,9 @@ pub struct Lane {
     pub acknowledgement: Acknowledgement,
 }
 
-/// What a transaction writes.
-pub enum Change {
-    Known(Writes),
-    /// Known once it has read.
-    Update(Update),
-}
-
 /// A transaction that waits, and whom to tell.
 pub struct Waiting<T> {
-    pub change: Change,
+    pub writes: Writes,
     pub whom: T,
 }
 
@@ -180,7 +172,7 @@ impl<T> Queue<T> {
         while share.len() < MAX_SHARING
             && let Some((ticket, waiting)) = self.waiting.pop_front()
         {
-            match touched.admits_change(&waiting.change) {
+            match touched.try_add(&waiting.writes) {
                 true => share.push(waiting),
                 false => left.push_back((ticket, waiting)),
             }
@@ -197,64 +189,35 @@ type Hashes = SmallVec<[u64; 8]>;
 /// What the transactions of one commit write and require so far. Keys are known by their hashes; where two keys have the same, the
 /// second transaction waits though it need not.
 #[derive(Debug, Default)]
-pub struct Touched {
+struct Touched {
     hashes: RandomState,
     written: HashSet<u64>,
-    /// Or read.
     required: HashSet<u64>,
     bytes: usize,
 }
 
 impl Touched {
-    /// Adds a transaction, if nobody of them writes what another one writes or requires something of, and all have room.
-    fn admits_change(&mut self, change: &Change) -> bool {
-        let bytes = match change {
-            Change::Known(writes) => writes.size_bytes(),
-            Change::Update(update) => update.bytes,
-        };
-        let has_room = self.bytes == 0 || self.bytes + bytes <= MAX_SHARED_BYTES;
-        let may = has_room
-            && match change {
-                Change::Known(writes) => self.admits(writes, &[]),
-                // It will write there, as far as is known.
-                Change::Update(update) => self.admits_keys(update.first_keys(), std::iter::empty()),
-            };
-        if may {
-            self.bytes += bytes;
+    /// Adds a transaction if it fits and touches no key of the others.
+    fn try_add(&mut self, writes: &Writes) -> bool {
+        let bytes = self.bytes + writes.size_bytes();
+        if self.bytes > 0 && bytes > MAX_SHARED_BYTES {
+            return false;
         }
-        may
-    }
-
-    /// Adds a transaction that shares the commit already.
-    pub fn add(&mut self, writes: &Writes) {
-        let required = writes.conditions.iter().map(|condition| &condition.key);
-        let (written, required) = (self.hash(writes.writes.keys()), self.hash(required));
+        let written = self.hash(writes.writes.keys());
+        let required = self.hash(writes.conditions.iter().map(|condition| &condition.key));
+        if !self.is_disjoint_from(&written, &required) {
+            return false;
+        }
         self.written.extend(written);
         self.required.extend(required);
+        self.bytes = bytes;
+        true
     }
 
-    /// As far as keys are concerned.
-    pub fn admits(&mut self, writes: &Writes, read: &[Key]) -> bool {
-        let required = writes.conditions.iter().map(|condition| &condition.key);
-        self.admits_keys(writes.writes.keys(), required.chain(read))
-    }
-
-    fn admits_keys<'k>(
-        &mut self,
-        written: impl Iterator<Item = &'k Key>,
-        required: impl Iterator<Item = &'k Key>,
-    ) -> bool {
-        let (written, required) = (self.hash(written), self.hash(required));
-        let is_unwritten = |key: &u64| !self.written.contains(key);
-        let may = written
-            .iter()
-            .all(|key| is_unwritten(key) && !self.required.contains(key))
-            && required.iter().all(is_unwritten);
-        if may {
-            self.written.extend(written);
-            self.required.extend(required);
-        }
-        may
+    /// Two transactions may require the same key, as long as neither writes it.
+    fn is_disjoint_from(&self, written: &[u64], required: &[u64]) -> bool {
+        written.iter().chain(required).all(|key| !self.written.contains(key))
+            && written.iter().all(|key| !self.required.contains(key))
     }
 
     fn hash<'k>(&self, keys: impl Iterator<Item = &'k Key>) -> Hashes {
@@ -283,7 +246,6 @@ pub fn merge<'w>(sharing: impl Iterator<Item = &'w Writes>) -> Writes {
 
 #[cfg(test)]
 mod tests {
-    use kotoba_graph::read::Read;
     use kotoba_state::partition::{Op, slot_key};
 
     use super::*;
@@ -314,7 +276,7 @@ mod tests {
 
     fn waiting(written: usize, required: &[usize]) -> Waiting<usize> {
         Waiting {
-            change: Change::Known(writes(written, required)),
+            writes: writes(written, required),
             whom: written,
         }
     }
@@ -372,42 +334,6 @@ mod tests {
     }
 
     #[test]
-    fn an_update_is_taken_to_write_what_it_reads_first() {
-        let update = |read: usize, bytes: usize| Waiting {
-            change: Change::Update(Update {
-                reads: vec![Read::Get { key: key(read) }],
-                next: Box::new(|_| super::super::UpdateStep::End),
-                bytes,
-            }),
-            whom: read,
-        };
-        let waits = [
-            update(1, 10),
-            update(1, 10),
-            waiting(1, &[]),
-            waiting(2, &[1]),
-            update(3, 10),
-            update(4, MAX_SHARED_BYTES),
-        ];
-        let (mut lanes, _) = lane_with(waits);
-        assert_eq!(who_shares(&mut lanes), [1, 3]);
-        assert_eq!(who_shares(&mut lanes), [1]);
-        assert_eq!(who_shares(&mut lanes), [1]);
-        assert_eq!(who_shares(&mut lanes), [2]);
-        assert_eq!(who_shares(&mut lanes), [4], "however much it brings");
-    }
-
-    #[test]
-    fn who_comes_to_a_commit_later_is_held_against_all_that_share_it() {
-        let mut touched = Touched::default();
-        touched.add(&writes(1, &[2]));
-        assert!(!touched.admits(&writes(1, &[]), &[]), "it is written");
-        assert!(!touched.admits(&writes(2, &[]), &[]), "it is required");
-        assert!(!touched.admits(&writes(3, &[]), &[key(1)]), "it reads what is written");
-        assert!(touched.admits(&writes(4, &[2]), &[key(2)]));
-    }
-
-    #[test]
     fn a_commit_has_an_end_in_transactions_and_in_bytes() {
         let (mut lanes, _) = lane_with((0..=MAX_SHARING).map(|name| waiting(name, &[])));
         assert_eq!(who_shares(&mut lanes).len(), MAX_SHARING);
@@ -416,10 +342,7 @@ mod tests {
         let large = |name| {
             let mut writes = writes(name, &[]);
             writes.writes.insert(key(name), Op::Put(vec![0; MAX_SHARED_BYTES]));
-            Waiting {
-                change: Change::Known(writes),
-                whom: name,
-            }
+            Waiting { writes, whom: name }
         };
         let (mut lanes, _) = lane_with([large(1), large(2), waiting(3, &[])]);
         assert_eq!(who_shares(&mut lanes), [1], "however large it is");

@@ -14,7 +14,6 @@ mod read;
 mod resolve;
 mod shared;
 mod unchanged;
-mod update;
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
@@ -28,7 +27,6 @@ pub use read::{MAX_TRANSACTION_BYTES, ReadFrom, StepAnswers};
 use resolve::{Left, MAX_FORGOTTEN};
 use shared::SharedCommits;
 use tokio::sync::{Semaphore, mpsc};
-pub use update::{Update, UpdateStep};
 
 use crate::avoided::Avoided;
 use crate::boundary::{CallError, Partitions, Timestamps};
@@ -286,6 +284,19 @@ impl From<CallError> for ReadError {
             CallError::Failed(failure) => ReadError::Unavailable(failure.to_string()),
             // A read that may have been done is a read that may be done again.
             CallError::Unavailable(cause) | CallError::Unknown(cause) => ReadError::Unavailable(cause),
+        }
+    }
+}
+
+impl From<ReadError> for CommitError {
+    /// Nothing was applied: the commit was never begun.
+    fn from(error: ReadError) -> Self {
+        match error {
+            ReadError::Unavailable(_) | ReadError::TooOld | ReadError::Changed => {
+                CommitError::Unavailable(error.to_string())
+            }
+            ReadError::TooMuch { .. } => CommitError::TooLarge(error.to_string()),
+            ReadError::Lost(cause) | ReadError::Broken(cause) => CommitError::Broken(cause),
         }
     }
 }

@@ -45,18 +45,13 @@ pub enum ReadFrom {
 impl Transaction<'_> {
     /// Answers each read at its position, all at the transaction's snapshot, and keeps them as its read set.
     pub async fn read(&mut self, reads: Vec<Read>) -> Result<Vec<Answer>, ReadError> {
-        self.read_within(reads, MAX_TRANSACTION_BYTES).await
-    }
-
-    /// As [`Transaction::read`], given up where the answers take more than so many bytes.
-    pub(super) async fn read_within(&mut self, reads: Vec<Read>, max_bytes: usize) -> Result<Vec<Answer>, ReadError> {
         self.spans.extend(reads.iter().map(span_of));
         let coordinator = self.coordinator;
         // Mostly nothing that it reads has changed of late, and then it needs no timestamp of its own.
         if self.start.is_none()
             && let Some(known) = coordinator.snapshot_if_unchanged(Timestamp(0)).await
         {
-            let read = coordinator.read_at(known, ReadFrom::IfUnchanged, reads.clone(), max_bytes);
+            let read = coordinator.read_at(known, ReadFrom::IfUnchanged, reads.clone(), MAX_TRANSACTION_BYTES);
             match read.await {
                 Err(ReadError::Changed) => {}
                 read => {
@@ -66,7 +61,9 @@ impl Transaction<'_> {
             }
         }
         let snapshot = self.snapshot().await?;
-        coordinator.read_at(snapshot, self.reads_from, reads, max_bytes).await
+        coordinator
+            .read_at(snapshot, self.reads_from, reads, MAX_TRANSACTION_BYTES)
+            .await
     }
 }
 

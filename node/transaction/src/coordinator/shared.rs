@@ -1,8 +1,7 @@
-//! Commits that several transactions share: those that have read nothing yet, came at the same moment and touch nothing in common.
-//! What they read is then read together, at one snapshot.
+//! Group commit: transactions that have read nothing, arrive together and touch disjoint keys commit as one.
 //!
-//! The protocol sees one transaction, so all of them are applied or none. Where none is, each is tried alone: nobody fails for
-//! another one's sake. Where the outcome is not known, none of theirs is.
+//! The protocol sees one transaction, so all of them are applied or none. Where none is, each is tried alone, so that no transaction
+//! fails because of another. Where the outcome is unknown, it is unknown for all.
 
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
@@ -15,9 +14,9 @@ use tokio::sync::oneshot;
 use tokio::time::{Instant, timeout};
 use tracing::error;
 
-use super::lanes::{Change, Entered, Lane, Lanes, Next, Touched, Waiting, merge};
+use super::lanes::{Entered, Lane, Lanes, Next, Waiting, merge};
 use super::pace::Pace;
-use super::{Acknowledgement, CommitError, Coordinator, Transaction, Update, Writes};
+use super::{Acknowledgement, CommitError, Coordinator, Writes};
 use crate::avoided::Avoided;
 use crate::to_the_end::to_the_end;
 
@@ -36,11 +35,8 @@ const COMPANY: usize = 4;
 const GATHERS_FOR_PART: u32 = 2;
 const LEAST_GATHERING: Duration = Duration::from_millis(1);
 const LONGEST_GATHERING: Duration = Duration::from_millis(50);
-/// What those that share a commit may read: with what they bring along it stays well below the largest proposal.
-const MAX_READ_BYTES: usize = 1 << 20;
 
-/// None where nothing was written.
-type Ended = Result<Option<Timestamp>, CommitError>;
+type Ended = Result<Timestamp, CommitError>;
 type Told = oneshot::Sender<Ended>;
 
 /// What is under way and what waits on one member.
@@ -61,17 +57,6 @@ struct Runner {
     has_ended: bool,
 }
 
-/// Who shares a commit, once it is known what each writes.
-struct Sharing {
-    writes: Writes,
-    /// It follows from what was read, so it cannot be tried again as it is.
-    is_update: bool,
-    whom: Told,
-}
-
-/// What some wanted to read was not to be had in time. The others did not need it.
-struct Unread(Vec<Sharing>);
-
 impl Coordinator {
     /// Commits a transaction that has read nothing; the timestamp is the client's bookmark.
     pub async fn commit_shared(
@@ -91,21 +76,7 @@ impl Coordinator {
             partition: partition.filter(|_| !goes_along),
             acknowledgement,
         };
-        let ended = self.share(lane, Change::Known(writes)).await?;
-        Ok(ended.expect("it writes what it came with"))
-    }
-
-    /// As [`Coordinator::update`], together with what else comes for the partition that it reads.
-    pub async fn update_shared(self: &Arc<Self>, update: Update, acknowledgement: Acknowledgement) -> Ended {
-        let partition = self.only_partition_of(update.first_keys());
-        if partition.is_none() || update.bytes > MAX_BYTES {
-            return self.update(update, acknowledgement).await;
-        }
-        let lane = Lane {
-            partition,
-            acknowledgement,
-        };
-        self.share(lane, Change::Update(update)).await
+        self.share(lane, writes).await
     }
 
     /// Whether many transactions of several partitions come at a time.
@@ -113,12 +84,12 @@ impl Coordinator {
         self.shared.in_company.load(Ordering::Relaxed)
     }
 
-    async fn share(self: &Arc<Self>, lane: Lane, change: Change) -> Ended {
+    async fn share(self: &Arc<Self>, lane: Lane, writes: Writes) -> Ended {
         if self.shared.avoided.at(Instant::now()) {
-            return self.commit_alone(change, lane.acknowledgement).await;
+            return self.commit_alone(writes, lane.acknowledgement).await;
         }
         let (whom, mut told) = oneshot::channel();
-        let entered = self.shared.lock().enter(lane, Waiting { change, whom });
+        let entered = self.shared.lock().enter(lane, Waiting { writes, whom });
         match entered {
             Entered::Begins(first) => {
                 let begun = to_the_end(Runner::new(self.clone(), lane).begin(first)).await;
@@ -131,21 +102,15 @@ impl Coordinator {
                 }
                 let waits = self.shared.lock().take_back(lane, ticket);
                 if let Some(waits) = waits {
-                    return self.commit_alone(waits.change, lane.acknowledgement).await;
+                    return self.commit_alone(waits.writes, lane.acknowledgement).await;
                 }
             }
         }
         told.await.unwrap_or_else(|_| Err(never_told()))
     }
 
-    async fn commit_alone(&self, change: Change, acknowledgement: Acknowledgement) -> Ended {
-        match change {
-            Change::Known(writes) => {
-                let committed = self.begin_to_be_told(acknowledgement).commit(writes).await;
-                committed.map(Some)
-            }
-            Change::Update(update) => self.update(update, acknowledgement).await,
-        }
+    async fn commit_alone(&self, writes: Writes, acknowledgement: Acknowledgement) -> Ended {
+        self.begin_to_be_told(acknowledgement).commit(writes).await
     }
 
     fn only_partition_of<'k>(&self, mut keys: impl Iterator<Item = &'k Key>) -> Option<PartitionId> {
@@ -160,107 +125,30 @@ impl Coordinator {
         }
         let mut transaction = self.begin_to_be_told(lane.acknowledgement);
         transaction.is_followed = lane.partition.is_none();
-        let sharing = match self.read_together(&mut transaction, sharing, lane).await {
-            Ok(sharing) if sharing.is_empty() => return,
-            Ok(sharing) => sharing,
-            Err(Unread(known)) => return self.commit_again(known, lane.acknowledgement).await,
-        };
         let merged = merge(sharing.iter().map(|one| &one.writes));
-        let ended = transaction.commit_for(merged, sharing.len() as u64).await.map(Some);
+        let ended = transaction.commit_for(merged, sharing.len() as u64).await;
         if ended.as_ref().is_err_and(CommitError::applied_nothing) {
-            return self.commit_again(sharing, lane.acknowledgement).await;
+            self.shared.avoided.until(Instant::now() + AVOIDED_FOR);
+            return self.commit_each(sharing, lane.acknowledgement).await;
         }
         for one in sharing {
             tell(one.whom, ended.clone());
         }
     }
 
-    /// Finds out what each writes. Those that write nothing are told, and those that cannot share after all.
-    async fn read_together(
-        &self,
-        transaction: &mut Transaction<'_>,
-        sharing: Vec<Waiting<Told>>,
-        lane: Lane,
-    ) -> Result<Vec<Sharing>, Unread> {
-        let (mut known, mut updates, mut whom) = (Vec::new(), Vec::new(), Vec::new());
-        for one in sharing {
-            match one.change {
-                Change::Known(writes) => known.push(Sharing::new(writes, false, one.whom)),
-                Change::Update(update) => {
-                    updates.push(update);
-                    whom.push(one.whom);
-                }
-            }
-        }
-        if updates.is_empty() {
-            return Ok(known);
-        }
-        let mut touched = Touched::default();
-        known.iter().for_each(|one| touched.add(&one.writes));
-        // What one of them reads may be in the hands of another transaction.
-        let reading = transaction.decide(updates, MAX_READ_BYTES);
-        let Ok(Ok(decided)) = timeout(self.shared.patience(lane), reading).await else {
-            whom.into_iter().for_each(tell_to_go_alone);
-            return Err(Unread(known));
-        };
-        for (decided, whom) in decided.into_iter().zip(whom) {
-            match decided.writes {
-                Some(writes) if touched.admits(&writes, &decided.read) => known.push(Sharing::new(writes, true, whom)),
-                Some(_) => tell_to_go_alone(whom),
-                None => tell(whom, Ok(None)),
-            }
-        }
-        Ok(known)
-    }
-
-    /// After nothing was applied.
-    async fn commit_again(&self, sharing: Vec<Sharing>, acknowledgement: Acknowledgement) {
-        self.shared.avoided.until(Instant::now() + AVOIDED_FOR);
-        let again = sharing.into_iter().filter_map(Sharing::again);
-        self.commit_each(again.collect(), acknowledgement).await;
-    }
-
     /// Alone, all at once.
     async fn commit_each(&self, sharing: Vec<Waiting<Told>>, acknowledgement: Acknowledgement) {
         let each = sharing.into_iter().map(|one| async {
-            let ended = self.commit_alone(one.change, acknowledgement).await;
+            let ended = self.commit_alone(one.writes, acknowledgement).await;
             tell(one.whom, ended);
         });
         join_all(each).await;
     }
 }
 
-impl Sharing {
-    fn new(writes: Writes, is_update: bool, whom: Told) -> Self {
-        Sharing {
-            writes,
-            is_update,
-            whom,
-        }
-    }
-
-    /// To be tried alone. An update has to be read anew, which whoever asked for it does.
-    fn again(self) -> Option<Waiting<Told>> {
-        if self.is_update {
-            tell_to_go_alone(self.whom);
-            return None;
-        }
-        Some(Waiting {
-            change: Change::Known(self.writes),
-            whom: self.whom,
-        })
-    }
-}
-
 fn tell(whom: Told, ended: Ended) {
     // Whoever asked may have gone.
     let _ = whom.send(ended);
-}
-
-/// Nothing was applied.
-fn tell_to_go_alone(whom: Told) {
-    let cause = "what was to share its commit was in the way".to_owned();
-    tell(whom, Err(CommitError::Conflict(cause)));
 }
 
 impl SharedCommits {

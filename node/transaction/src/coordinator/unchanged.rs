@@ -16,8 +16,6 @@
 //! applied the log, if it holds no latch at all. Then each commit at or below M is in the log up to there, or has its intents
 //! there, and what the replica gives once it has come as far is as above, whichever of the two was first.
 //!
-//! While it holds a read lease (`leader/read_leases.rs`) its leader would say the same again, so that it is not asked.
-//!
 //! A transaction that writes begins in this way, too. To the protocol it is one that took L and was slow: what it has read and what
 //! it writes is looked at again when it commits. That what it has read is the present counts where it is refused for it.
 //!

@@ -45,7 +45,6 @@ impl PartitionLeader {
         let deadline = Instant::now() + WRITE_WAIT;
         loop {
             prepare.min_commit_hint = Timestamp(self.seen().0 + 1);
-            let _writer = self.begin_to_write().await;
             let command = match committed.is_empty() {
                 true => Command::Prepare(prepare),
                 false => Command::PrepareBehind {
@@ -87,7 +86,6 @@ impl PartitionLeader {
             if let Some(refusal) = self.clear_the_way(&request, Instant::now() + WRITE_WAIT).await? {
                 return Ok(OnePhaseReply::NotProposed(refusal));
             }
-            let _writer = self.begin_to_write().await;
             let term = self.leading_term()?;
             let held = self
                 .latches

@@ -51,7 +51,6 @@ impl PartitionLeader {
         if let Some(refusal) = self.clear_the_way(&request, Instant::now() + WRITE_WAIT).await? {
             return Ok(Early::Ended(OnePhaseReply::NotProposed(refusal)));
         }
-        let _writer = self.begin_to_write().await;
         let term = self.leading_term()?;
         self.settle_older_terms(term).await?;
         let (txn, keys) = (request.head.txn, request.writes.keys());

@@ -8,7 +8,6 @@ mod eventual;
 mod maintenance;
 mod opened;
 mod read;
-mod read_leases;
 mod replica;
 mod settle;
 mod sightings;
@@ -25,8 +24,6 @@ use kotoba_state::partition::{self as state, CheckTxn, Command, Push, Status, Tx
 use tokio::time::Instant;
 use tokio_util::sync::CancellationToken;
 
-pub use self::opened::ReadIndex;
-use self::read_leases::{GivenLeases, HeldLease, Writer};
 use self::sightings::Sightings;
 pub(super) use self::small::{KEYS_OF_A_RANGE, SMALL_KEYS, keys_of};
 use self::small::{Size, SmallReads};
@@ -53,8 +50,6 @@ pub struct LeaderSettings {
     pub record_retention: Duration,
     /// The least time between two notes of the state's digest.
     pub digest_interval: Duration,
-    /// For how long replicas that follow may have the right to show the present; also how long a write waits for one that is lost.
-    pub read_lease: Duration,
 }
 
 impl Default for LeaderSettings {
@@ -65,7 +60,6 @@ impl Default for LeaderSettings {
             transaction_lifetime: DEADLINE,
             record_retention: Duration::from_secs(30),
             digest_interval: Duration::from_secs(60),
-            read_lease: Duration::from_millis(200),
         }
     }
 }
@@ -80,8 +74,6 @@ pub struct PartitionLeader {
     pub(super) settings: LeaderSettings,
     pub(super) latches: Arc<Latches>,
     turns: Turns,
-    given_leases: GivenLeases,
-    held_lease: HeldLease,
     /// The newest term of which it is known that all entries of older ones are applied here.
     settled_term: AtomicU64,
     sightings: Sightings,
@@ -114,8 +106,6 @@ impl PartitionLeader {
             settings,
             latches: Arc::default(),
             turns: Turns::default(),
-            given_leases: GivenLeases::default(),
-            held_lease: HeldLease::default(),
             settled_term: AtomicU64::new(0),
             sightings: Sightings::default(),
             small_reads: SmallReads::default(),
@@ -190,10 +180,7 @@ impl PartitionLeader {
                 reads,
                 max_bytes,
             } => self.read_replica(snapshot, reads, max_bytes).await,
-            Request::GiveUpReadLease => {
-                self.held_lease.give_up();
-                Ok(Reply::ReadLeaseGivenUp)
-            }
+            Request::GiveUpReadLease => Ok(Reply::ReadLeaseGivenUp),
         }
     }
 
@@ -276,17 +263,6 @@ impl PartitionLeader {
     fn note_open(&self, head: &TxnHead) -> bool {
         let lifetime = self.settings.transaction_lifetime;
         self.sightings.is_live(head.txn, Instant::now(), lifetime)
-    }
-
-    /// Comes before anything that lets a commit have its timestamp: a latch, or intents.
-    pub(super) async fn begin_to_write(&self) -> Writer<'_> {
-        let give_up = |member| async move {
-            let answer = self
-                .partitions
-                .call_member(member, self.partition, Request::GiveUpReadLease);
-            answer.await == Some(Reply::ReadLeaseGivenUp)
-        };
-        self.given_leases.end(give_up).await
     }
 
     /// Proposes anything but a one-phase commit, whose keys are latched.

@@ -78,11 +78,6 @@ impl Turns {
         })
     }
 
-    /// Whether nothing unlatched is, or may be, under way.
-    pub fn are_free(&self) -> bool {
-        self.lock().are_free()
-    }
-
     fn lock(&self) -> MutexGuard<'_, Counts> {
         self.counts.lock().unwrap_or_else(PoisonError::into_inner)
     }

@@ -199,10 +199,7 @@ async fn run(seed: u64) {
         ACCOUNTS as i64 * OPENING_BALANCE,
         "{at_last:?}"
     );
-    let leases: usize = (0..PARTITIONS)
-        .map(|partition| cluster.group(partition).promised())
-        .sum();
-    println!("{committed} transfers, {checked} checks, {walked} walks, {leases} read leases");
+    println!("{committed} transfers, {checked} checks, {walked} walks");
     assert!(
         committed >= 5 && checked >= 5 && walked >= 5,
         "almost nothing happened: {committed} transfers, {checked} checks, {walked} walks"

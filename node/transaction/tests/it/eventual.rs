@@ -114,10 +114,6 @@ impl PartitionGroup for SlowGroup {
         false
     }
 
-    fn promise_to_lead(&self, _: Duration) -> bool {
-        false
-    }
-
     fn applied_index(&self) -> u64 {
         *self.applied.borrow()
     }

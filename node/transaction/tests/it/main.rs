@@ -12,7 +12,6 @@ mod holes_of_one_phase;
 mod holes_of_outcomes;
 mod holes_of_reads;
 mod newest;
-mod read_leases;
 mod reads;
 mod shared;
 mod unchanged;

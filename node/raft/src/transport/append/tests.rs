@@ -100,6 +100,7 @@ async fn an_answer_that_comes_late_is_left_to_the_one_behind_it() {
     for late in [false, true] {
         scene.ask(request(4, 1, 4)).await;
         scene.ask(request(5, 0, 5)).await;
+        assert_eq!(scene.sent().await, [(1, 4), (0, 5)]);
         if late {
             tokio::time::advance(MARGIN * 2).await;
         }
@@ -111,54 +112,4 @@ async fn an_answer_that_comes_late_is_left_to_the_one_behind_it() {
         scene.answer(5);
         assert_eq!(scene.told().await, 5);
     }
-}
-
-#[tokio::test(start_paused = true)]
-async fn between_entries_that_close_upon_each_other_a_commit_is_not_told_by_itself() {
-    let mut scene = Scene::new().await;
-    scene.ask(request(4, 1, 4)).await;
-    scene.ask(request(5, 0, 5)).await;
-    assert_eq!(scene.sent().await, [(1, 4), (0, 5)], "no more is known to come");
-    scene.ask(request(5, 1, 5)).await;
-    scene.ask(request(6, 0, 6)).await;
-    assert_eq!(scene.sent().await, [(1, 5)]);
-    scene.ask(request(6, 1, 6)).await;
-    assert_eq!(scene.sent().await, [(1, 6)], "it says the same");
-
-    scene.ask(request(7, 0, 6)).await;
-    tokio::time::advance(COMMIT_WAITS / 2).await;
-    scene.ask(request(7, 0, 7)).await;
-    assert_eq!(scene.sent().await, []);
-    tokio::time::advance(COMMIT_WAITS / 2).await;
-    assert_eq!(
-        scene.sent().await,
-        [(0, 7)],
-        "it does not wait for longer than the first of them"
-    );
-}
-
-#[tokio::test(start_paused = true)]
-async fn a_commit_is_told_at_the_end_of_a_stream() {
-    let mut scene = Scene::new().await;
-    scene.ask(request(4, 1, 4)).await;
-    scene.ask(request(5, 1, 5)).await;
-    scene.ask(request(6, 0, 6)).await;
-    assert_eq!(scene.sent().await.len(), 2);
-    scene.requests = mpsc::channel(1).0;
-    assert_eq!(scene.sent().await, [(0, 6)]);
-}
-
-#[tokio::test(start_paused = true)]
-async fn a_late_answer_is_soon_made_good_by_the_commit_that_waits() {
-    let mut scene = Scene::new().await;
-    scene.ask(request(4, 1, 4)).await;
-    scene.ask(request(5, 1, 5)).await;
-    tokio::time::advance(MARGIN * 2).await;
-    scene.ask(request(6, 0, 5)).await;
-    scene.answer(5);
-    assert_eq!(scene.told().await, 5);
-    scene.answer(6);
-    assert_eq!(scene.sent().await, [(1, 4), (1, 5), (0, 5)]);
-    scene.answer(6);
-    assert_eq!(scene.told().await, 6);
 }

@@ -54,7 +54,6 @@ pub fn busy() -> LeaderSettings {
         maintenance_interval: Duration::from_millis(3),
         history_retention: Duration::from_secs(3_600),
         record_retention: DEADLINE,
-        read_lease: Duration::from_millis(80),
     }
 }
 
@@ -65,7 +64,6 @@ pub async fn in_chaos<T: Send + 'static>(cluster: &Arc<Cluster>, seed: u64, work
     for partition in 0..cluster.partitions() {
         let rng = StdRng::seed_from_u64(seed * 100 + partition as u64);
         cluster.group(partition).unleash(rng.clone().random());
-        cluster.group(partition).promises();
         troubles.spawn(
             over.clone()
                 .run_until_cancelled_owned(change_leaders(cluster.clone(), partition, rng)),
@@ -88,12 +86,10 @@ async fn change_leaders(cluster: Arc<Cluster>, partition: usize, mut rng: StdRng
         entries += rng.random_range(1..2 * ENTRIES_PER_LEADER);
         let group = cluster.group(partition);
         group.grown_to(entries).await;
-        group.wait_for_promises().await;
         match rng.random() {
             true => cluster.lose_and_regain_leadership(partition),
             false => cluster.move_leadership(partition),
         }
-        group.promises();
     }
 }
 

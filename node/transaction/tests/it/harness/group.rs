@@ -5,7 +5,6 @@
 //! Raft's does; where a test holds a proposal, later ones overtake it.
 
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
-use std::time::Duration;
 
 use async_trait::async_trait;
 use kotoba_state::ids::{MemberId, ReplicaId};
@@ -16,7 +15,6 @@ use kotoba_transaction::{GroupError, PartitionGroup};
 use rand::rngs::StdRng;
 use rand::{Rng, SeedableRng};
 use tokio::sync::{oneshot, watch};
-use tokio::time::Instant;
 
 use super::gate::Gate;
 
@@ -45,17 +43,6 @@ struct State {
     followed_to: Option<usize>,
     /// Proposals of each replica that come late.
     late: [Vec<Vec<u8>>; REPLICAS],
-    promises: Promises,
-}
-
-/// Of a leader, that nobody else leads for some time.
-#[derive(Default)]
-struct Promises {
-    /// Where not, it cannot tell how long it leads.
-    are_given: bool,
-    /// How many were given.
-    count: usize,
-    until: Option<Instant>,
 }
 
 /// What chaos does to a proposal.
@@ -92,7 +79,6 @@ impl TestGroup {
                 chaos: None,
                 followed_to: None,
                 late: Default::default(),
-                promises: Promises::default(),
             }),
             appended: watch::channel(0).0,
             leaderships: (0..REPLICAS).map(|_| watch::channel(Leadership::default()).0).collect(),
@@ -132,28 +118,6 @@ impl TestGroup {
                 leader: Some((ReplicaId(leader as u64 + 1), MemberId(leader as u64 + 1))),
                 leading: number == leader,
             });
-        }
-    }
-
-    /// From now on leaders may promise to lead for some time.
-    pub fn promises(&self) {
-        self.lock().promises.are_given = true;
-    }
-
-    /// How often they did.
-    pub fn promised(&self) -> usize {
-        self.lock().promises.count
-    }
-
-    /// Comes before the leader is changed where it may have promised something: it promises no more, and what it did is over.
-    pub async fn wait_for_promises(&self) {
-        let until = {
-            let promises = &mut self.lock().promises;
-            promises.are_given = false;
-            promises.until
-        };
-        if let Some(until) = until {
-            tokio::time::sleep_until(until).await;
         }
     }
 
@@ -388,16 +352,6 @@ impl PartitionGroup for Replica {
 
     fn is_covered_by_lease(&self) -> bool {
         self.check_leading().is_ok()
-    }
-
-    fn promise_to_lead(&self, time: Duration) -> bool {
-        let mut state = self.group.lock();
-        let can = state.promises.are_given && state.leader == self.number;
-        if can {
-            state.promises.until = Some(Instant::now() + time);
-            state.promises.count += 1;
-        }
-        can
     }
 
     fn applied_index(&self) -> u64 {

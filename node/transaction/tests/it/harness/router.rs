@@ -285,14 +285,8 @@ impl Partitions for Route {
         let mut indexes = Vec::new();
         for partition in partitions {
             let served = &self.router.served()[partition.0 as usize];
-            let (reader, asked_at) = (self.number_here(served), Instant::now());
-            let member = MemberId(reader.unwrap_or_default() as u64);
-            let told = served.leaders[served.group.leader()].read_index(at_least, member).await;
-            let told = told.filter(|_| !self.router.loses_an_answer());
-            if let (Some(told), Some(reader)) = (told, reader) {
-                served.leaders[reader].hold_lease(told, asked_at);
-            }
-            indexes.push(told.map(|told| told.index));
+            let index = served.leaders[served.group.leader()].read_index(at_least).await;
+            indexes.push(index.filter(|_| !self.router.loses_an_answer()));
         }
         indexes
     }
@@ -313,7 +307,7 @@ impl Partitions for Route {
     }
 
     fn needs_index(&self, partition: PartitionId) -> bool {
-        self.has == Has::Followers && self.here(partition).is_some_and(|here| here.needs_index())
+        self.has == Has::Followers && self.here(partition).is_some()
     }
 
     fn partition_of(&self, slot: u16) -> PartitionId {

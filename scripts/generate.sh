@@ -7,7 +7,7 @@ crd=crds/kotobaclusters.yaml
 settings=docs/settings.md
 fresh=$(mktemp -d)
 trap 'rm -rf "$fresh"' EXIT
-# run PROGRAM ARGUMENTS...: as it lies in KOTOBA_BUILT, for who has just built it, else as cargo builds it. Features are not the
+# run PROGRAM ARGUMENTS...: as it lies in KOTOBA_BUILT, where it was just built, else as cargo builds it. Features are not the
 # same there and with tests, so that all dependencies would be compiled twice.
 run() {
   case ${KOTOBA_BUILT:-} in

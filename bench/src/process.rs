@@ -142,7 +142,7 @@ impl Drop for Process {
     }
 }
 
-/// Ports that were free just now, and that nobody was given before: who was may not listen yet.
+/// Ports that were free just now and were not given out before: an earlier process may not listen on its port yet.
 pub fn free_ports<const N: usize>() -> Result<[u16; N]> {
     let mut ports = [0; N];
     let mut held = Vec::new();

@@ -32,7 +32,7 @@ anything_left() {
   [ -e "$RUN" ] || [ -e "/sys/class/net/$BRIDGE" ]
 }
 
-# Who starts things goes before what it started; the API server and etcd go last.
+# A supervisor goes before what it started; the API server and etcd go last.
 stop_all_processes() {
   local names
   for names in 'kubelet-* kube-proxy-*' 'local-path coredns kube-scheduler kube-controller-manager' CONTAINERS \

@@ -1,5 +1,5 @@
-//! Who is there: pods by uid, members by disk, the StatefulSet by uid and generation. What a step may not touch is the
-//! same before and after it.
+//! What exists: pods by uid, members by disk, the StatefulSet by uid and generation. What a step may not touch is the same
+//! before and after it.
 
 use std::collections::BTreeMap;
 

@@ -62,7 +62,7 @@ impl Member {
         let cancel = process.cancel.clone();
         let (mut for_clients, mut for_others) = (Servers::new(), Servers::new());
         for_others.spawn(serve_peers(ports.peer, process.clone(), cancel.clone()));
-        // Whoever starts at the same time has to be able to ask this one.
+        // A member that starts at the same time has to be able to ask this one.
         discovery::check_cluster(&process).await?;
         for_clients.spawn(serve_clients(
             ports.client,
@@ -85,7 +85,7 @@ impl Member {
     /// Hands over what is led here, answers the clients, stops the other servers, then the groups with a last checkpoint of each.
     pub async fn stop(mut self) {
         if let Some(running) = self.process.running() {
-            running.hand_over(HAND_OVER_WITHIN).await;
+            running.transfer_leadership(HAND_OVER_WITHIN).await;
         }
         // What they asked for may wait for what members send.
         self.process.clients_cancel.cancel();

@@ -61,7 +61,7 @@ async fn read_clusters(client: &Client, args: &CheckArgs) -> Result<(), Error> {
     Ok(())
 }
 
-/// Waits until somebody renews the lease, and says who. By two looks and not by the time in it: clocks may differ.
+/// Waits until an operator renews the lease, and names it. By two looks and not by the time in it: clocks may differ.
 async fn wait_for_renewal(api: &Api<Lease>, name: &str) -> Result<String, Error> {
     let deadline = Instant::now() + LEASE_LIMIT;
     let mut first: Option<MicroTime> = None;

@@ -18,7 +18,7 @@ use tokio::time::Instant;
 const DURATION: Duration = Duration::from_secs(15);
 /// After so long without a renewal the holder stops, well before others begin.
 const RENEW_DEADLINE: Duration = Duration::from_secs(10);
-/// Between two tries, of the holder and of those who wait. Several fit into the deadline.
+/// Between two tries, of the holder and of standby operators. Several fit into the deadline.
 const RETRY_INTERVAL: Duration = Duration::from_secs(2);
 /// One call of the API; below the deadline, so that one that hangs is tried again in time.
 const CALL_TIMEOUT: Duration = Duration::from_secs(4);
@@ -111,7 +111,7 @@ impl Lease {
         }
     }
 
-    /// One try; none: the API did not answer, or somebody else wrote at the same moment.
+    /// One try; none: the API did not answer, or another operator wrote at the same moment.
     async fn attempt(&mut self) -> Option<Try> {
         // Counted from before the call: the others count from when the write was made, which is later.
         let asked_at = Instant::now();

@@ -31,7 +31,7 @@ use crate::validate::{self, Invalid, ValidatedCluster, validate};
 const PASS_DEADLINE: Duration = Duration::from_secs(60);
 /// After a pass that failed. The cause is mostly an API server that is busy.
 const RETRY_AFTER_ERROR: Duration = Duration::from_secs(10);
-/// After somebody else wrote first, or a step failed: the next look may already see it done.
+/// After another writer wrote first, or a step failed: the next look may already see it done.
 const RETRY_SOON: Duration = Duration::from_secs(2);
 /// After the database or Kubernetes said no by a rule. Every request to the database is an entry in its log.
 const RECHECK_REFUSED: Duration = Duration::from_secs(30);

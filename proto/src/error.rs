@@ -71,7 +71,7 @@ pub enum ClusterError {
         deadline: Duration,
         last: Option<Box<ClusterError>>,
     },
-    /// Whoever answers at this address does not offer the call.
+    /// The server at this address does not offer the call.
     #[error("{address} does not offer this call: is it the right port, and the same version?")]
     Unsupported { address: String },
     /// An address as typed is not `HOST:PORT`.

@@ -47,7 +47,7 @@ impl Pulse {
         *self.is_silent.borrow()
     }
 
-    /// Returns when the member is silent; asks it, once for all who wait.
+    /// Returns when the member is silent; asks it, once for all waiting calls.
     pub async fn falls_silent<F>(self: &Arc<Self>, ask: impl Fn() -> F + Clone + Send + 'static)
     where
         F: Future<Output = Asked> + Send + 'static,

@@ -64,7 +64,7 @@ impl Server {
     pub async fn connect(&self) -> Result<Client> {
         let to = format!("host=127.0.0.1 port={} user={USER} dbname=postgres", self.port);
         let (client, connection) = tokio_postgres::connect(&to, NoTls).await?;
-        // It ends with the client; what fails is told to whoever asks.
+        // It ends with the client; what fails is told to the caller.
         tokio::spawn(connection);
         Ok(client)
     }
@@ -81,7 +81,7 @@ impl Drop for Server {
     }
 }
 
-/// PostgreSQL does not run as root: for root it is started in a user namespace of its own, where it is somebody else.
+/// PostgreSQL does not run as root: for root it is started in a user namespace of its own, where it has another user id.
 fn command<A: AsRef<str>>(program: &Path, args: impl IntoIterator<Item = A>) -> (PathBuf, Vec<String>) {
     let args = args.into_iter().map(|arg| arg.as_ref().to_owned());
     if !rustix::process::geteuid().is_root() {

@@ -61,7 +61,7 @@ const P50: &str = "p50 ms";
 /// For 3 hops, where the goals were set.
 const POSTGRES_THERE_MS: f64 = 0.44;
 
-/// Who are there at once: more than the processors can serve.
+/// Concurrent clients: more than the processors can serve.
 const MANY: u16 = 32;
 
 struct Walks {

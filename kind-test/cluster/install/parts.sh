@@ -1,7 +1,7 @@
 # shellcheck shell=bash
 # Builds one part into the cache: aside, then moved there when whole, then stamped; sourced by install.sh and build-tool.sh.
 
-# Two cores are shared with whoever else works on the machine.
+# Two cores are shared with other work on the machine.
 limit_builds() {
   export CGO_ENABLED=0
   GOMAXPROCS=$(nproc)

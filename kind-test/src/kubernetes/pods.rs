@@ -1,4 +1,4 @@
-//! Pods and volume claims: who is there, deleting, and waiting for the successor.
+//! Pods and volume claims: listing, deleting, and waiting for the successor.
 
 use std::collections::BTreeMap;
 use std::time::Duration;
@@ -195,8 +195,9 @@ pub async fn all_ready(pods: &Pods, at_least: usize, limit: Duration) -> Result<
 
 #[cfg(test)]
 mod tests {
-    use super::*;
     use serde_json::json;
+
+    use super::*;
 
     fn pod(uid: &str, ready: &str) -> Pod {
         serde_json::from_value(json!({

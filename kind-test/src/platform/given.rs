@@ -1,4 +1,4 @@
-//! A cluster that somebody else runs: its kubeconfig is used, its nodes get images by a command, it is never removed.
+//! The user's own cluster: its kubeconfig is used, its nodes get images by a command, it is never removed.
 
 use std::path::Path;
 use std::time::Duration;

@@ -110,7 +110,7 @@ impl Platform {
     }
 }
 
-/// Takes away whatever `start` would have brought up, without asking who did.
+/// Takes away whatever `start` would have brought up, whichever run started it.
 pub async fn remove(settings: &Settings) -> Result<()> {
     if settings.given_kubeconfig.is_some() {
         return Ok(());

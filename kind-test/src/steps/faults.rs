@@ -1,4 +1,4 @@
-//! Pods are deleted under a writer: the members come back as who they were, with everything that was acknowledged.
+//! Pods are deleted under a writer: the members come back with their identities, with everything that was acknowledged.
 
 use std::collections::BTreeMap;
 use std::time::Duration;

@@ -114,7 +114,7 @@ async fn guards(kubectl: &Kubectl, cluster: &str) -> Result<()> {
     Ok(())
 }
 
-/// The same person, who says so.
+/// The same user, impersonating the break-glass group.
 async fn break_glass(kubectl: &Kubectl, cluster: &str) -> Result<()> {
     let cases = [
         format!("scale statefulset {cluster} --replicas=1 --dry-run=server"),

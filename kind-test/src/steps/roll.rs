@@ -12,8 +12,9 @@ use serde_json::json;
 
 use super::create::MEMBERS;
 use super::operator;
+use crate::database::Database;
+use crate::database::member::Member;
 use crate::database::status::{active, pod_of};
-use crate::database::{Database, member::Member};
 use crate::inventory;
 use crate::kubernetes::resource::State;
 use crate::kubernetes::witness::{Testimony, Witness};
@@ -89,7 +90,7 @@ async fn leaders(address: &str, witness: &Witness) -> Result<Vec<String>> {
     let seen = Mutex::new(BTreeMap::new());
     until("stop of the last pod", ROLL_LIMIT, || async {
         let status = Member::connect(address)?.status().await?;
-        // Asked before it was counted: so whoever led did so before the next pod was stopped.
+        // Asked before it was counted: so each leader was elected before the next pod was stopped.
         let stopped = witness.testimony().stopped.len();
         if stopped >= MEMBERS {
             return Ok(Seen::Done(()));

@@ -1,5 +1,5 @@
-//! Suspended: the pods go, the disks stay, and it is said so; resumed, the members are who they were. While the operator
-//! is paused it does nothing about it.
+//! Suspended: the pods go, the disks stay, and it is said so; resumed, the members have their identities. While the operator is
+//! paused it does nothing about it.
 
 use std::time::Duration;
 

@@ -56,7 +56,7 @@ pub(super) async fn run(
     Ok(())
 }
 
-/// Each event is flushed: whoever reads our pipe wants it now.
+/// Each event is flushed: the reader of our pipe wants it now.
 fn print(event: &ClusterEvent, output: &mut Output<impl Write>) -> std::io::Result<()> {
     let time = time_text(event.time_ms);
     let json = json!({

@@ -111,7 +111,7 @@ fn divided(text: &str) -> Result<Option<(&str, Operator, &str)>, ParseFilterErro
     }
     let (key, rest) = text.split_at(at);
     let (operator, value) = operator_of(rest)?;
-    // Who writes a space before the operator writes one behind it, too.
+    // A space before the operator implies one behind it.
     let value = if key.ends_with(' ') { value.trim_start() } else { value };
     Ok(Some((key.trim(), operator, value)))
 }

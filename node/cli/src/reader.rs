@@ -1,4 +1,4 @@
-//! Whoever reads what a command prints.
+//! The process that reads what a command prints.
 
 use std::future::pending;
 use std::io::{self, stdout};
@@ -18,7 +18,7 @@ pub(super) async fn is_gone() {
     pending().await
 }
 
-/// Only to watch it: unchecked, since it stays as it is for those who write to it.
+/// Only to watch it: unchecked, since it stays as it is for its writers.
 fn watched() -> io::Result<Sender> {
     Sender::from_owned_fd_unchecked(stdout().as_fd().try_clone_to_owned()?)
 }

@@ -17,8 +17,8 @@ impl PartitionGroup for RaftPartition {
         answer(self.0.propose(command).await)
     }
 
-    async fn propose_told(&self, command: Vec<u8>, on_disk: oneshot::Sender<()>) -> Result<Vec<u8>, GroupError> {
-        answer(self.0.propose_told(command, on_disk).await)
+    async fn propose_notifying(&self, command: Vec<u8>, on_disk: oneshot::Sender<()>) -> Result<Vec<u8>, GroupError> {
+        answer(self.0.propose_notifying(command, on_disk).await)
     }
 
     async fn read_barrier(&self) -> Result<(), GroupError> {

@@ -8,9 +8,9 @@ use std::sync::Arc;
 
 use kotoba_graph::operation::{Error as GraphError, Operation};
 use kotoba_graph::read::Read;
-use kotoba_graph::receipt::{Outcome as Told, Receipt};
+use kotoba_graph::receipt::{Outcome as ReceiptOutcome, Receipt};
 use kotoba_proto::error::error_chain;
-use kotoba_state::partition::{Condition, ConditionKind, Key, Op};
+use kotoba_state::kv::{Condition, ConditionKind, Key, Op};
 use kotoba_transaction::{CommitError, MAX_TRANSACTION_BYTES, ReadError, ReadFrom, Writes};
 
 use crate::operations::{OperationError, Outcome};
@@ -25,8 +25,9 @@ pub struct Place {
 }
 
 impl Place {
-    /// Adds the receipt to a transaction's writes. Whoever breaks the condition writes the same key, so that it is guarded.
-    pub fn put(&self, writes: &mut Writes, told: Told) {
+    /// Adds the receipt to a transaction's writes. A transaction that breaks the condition writes the same key, so that it is
+    /// guarded.
+    pub fn put(&self, writes: &mut Writes, told: ReceiptOutcome) {
         let receipt = Receipt {
             content: self.number.content,
             outcome: told,
@@ -58,11 +59,13 @@ impl Gateway {
             return Err(OperationError::OtherContent(place.number.id.sequence));
         }
         let results = match receipt.outcome {
-            Told::Applied(results) => results,
-            Told::Created(created) => created
+            ReceiptOutcome::Applied(results) => results,
+            ReceiptOutcome::Created(created) => created
                 .results(&place.operations)
                 .map_err(|error| OperationError::Broken(error_chain(&error)))?,
-            Told::Refused { kind, message } => return Ok(Some(Err(OperationError::RefusedBefore { kind, message }))),
+            ReceiptOutcome::Refused { kind, message } => {
+                return Ok(Some(Err(OperationError::RefusedBefore { kind, message })));
+            }
         };
         Ok(Some(Ok(Outcome {
             results,
@@ -92,7 +95,7 @@ impl Gateway {
     }
 
     /// The receipt that a commit has met.
-    pub(super) async fn told_again(&self, place: &Place) -> Result<Outcome, OperationError> {
+    pub(super) async fn replay_receipt(&self, place: &Place) -> Result<Outcome, OperationError> {
         match self.earlier_outcome(place).await? {
             Some(outcome) => outcome,
             None => Err(OperationError::UnknownOutcome("its receipt has expired".to_owned())),
@@ -107,7 +110,7 @@ impl Gateway {
         if !place.number.repeated {
             return Err(OperationError::Refused(refusal));
         }
-        let told = Told::Refused {
+        let told = ReceiptOutcome::Refused {
             kind: kind_of_refusal(&refusal) as u8,
             message: refusal.to_string(),
         };
@@ -115,7 +118,7 @@ impl Gateway {
         place.put(&mut writes, told);
         match self.coordinator.begin().commit(writes).await {
             Ok(_) => Err(OperationError::Refused(refusal)),
-            Err(CommitError::ConditionFailed(_)) => self.told_again(place).await,
+            Err(CommitError::ConditionFailed(_)) => self.replay_receipt(place).await,
             Err(CommitError::DiskFull(cause)) => Err(OperationError::DiskFull(cause)),
             Err(CommitError::Broken(cause)) => Err(OperationError::Broken(cause)),
             Err(error) => Err(OperationError::Transient(error.to_string())),

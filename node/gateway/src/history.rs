@@ -6,7 +6,7 @@ use kotoba_graph::key;
 use kotoba_graph::query::{Entity, Row};
 use kotoba_graph::record::Locator;
 use kotoba_state::ids::Timestamp;
-use kotoba_state::partition::KeptVersions;
+use kotoba_state::kv::KeptVersions;
 use kotoba_transaction::ReadError;
 
 use crate::snapshot::{Level, Reading};

@@ -4,7 +4,7 @@
 
 mod exactly_once;
 mod history;
-mod line;
+mod key_queue;
 mod operations;
 mod queries;
 mod refusal;
@@ -14,11 +14,11 @@ use std::sync::Arc;
 use std::time::Duration;
 
 pub use history::Subject;
+use key_queue::KeyQueue;
 use kotoba_cluster::catalogue::sequences::Sequences;
 use kotoba_transaction::{ClosedSnapshots, Coordinator, Outcomes};
-use line::Line;
 pub use operations::{Numbered, OperationError, OperationRequest};
-pub use queries::{Ask, PARTS_IN_FLIGHT, QueryError, QueryLimits, RowBatch};
+pub use queries::{PARTS_IN_FLIGHT, QueryError, QueryLimits, QueryRequest, RowBatch};
 pub use refusal::kind_of_refusal;
 use snapshot::Snapshots;
 pub use snapshot::{Level, Reading};
@@ -28,7 +28,7 @@ pub struct Gateway {
     coordinator: Arc<Coordinator>,
     closed: Arc<ClosedSnapshots>,
     sequences: Sequences,
-    line: Line,
+    key_queue: KeyQueue,
     /// The longest a request may take, all attempts included.
     request_timeout: Duration,
     query_limits: QueryLimits,
@@ -46,7 +46,7 @@ impl Gateway {
             coordinator: Arc::new(coordinator),
             closed,
             sequences,
-            line: Line::default(),
+            key_queue: KeyQueue::default(),
             request_timeout,
             query_limits,
         }

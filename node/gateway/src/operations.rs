@@ -10,16 +10,16 @@ use kotoba_graph::operation::{
     Batch, Condition, ConditionKind, Error as GraphError, Mutation, Operation, OperationResult, Step, Write,
 };
 use kotoba_graph::read::Read;
-use kotoba_graph::receipt::{Outcome as Told, RequestId};
+use kotoba_graph::receipt::{Outcome as ReceiptOutcome, RequestId};
 use kotoba_state::ids::Timestamp;
-use kotoba_state::partition::{Condition as KeyCondition, ConditionKind as KeyConditionKind, Key, Op};
-use kotoba_transaction::{Acknowledgement, CommitError, ReadError, Writes};
+use kotoba_state::kv::{Condition as KeyCondition, ConditionKind as KeyConditionKind, Key, Op};
+use kotoba_transaction::{CommitError, Durability, ReadError, Writes};
 use rand::Rng;
 use tokio::time::{Instant, sleep};
 
 use crate::Gateway;
 use crate::exactly_once::Place;
-use crate::line::{Front, at_front};
+use crate::key_queue::{QueueGuard, at_front};
 
 /// Pause before the second attempt at a transaction that conflicted; it doubles, with jitter, up to the last.
 const FIRST_PAUSE: Duration = Duration::from_millis(2);
@@ -37,7 +37,7 @@ pub struct OperationRequest {
     /// None where the client does not ask for exactly once.
     pub number: Option<Numbered>,
     /// When the client is told.
-    pub acknowledgement: Acknowledgement,
+    pub durability: Durability,
 }
 
 /// By what a request is known when it comes again.
@@ -110,7 +110,7 @@ struct NewIds {
 struct Standing {
     /// Its last attempt lost to another transaction.
     has_lost: bool,
-    front: Option<Front>,
+    front: Option<QueueGuard>,
     /// Of the request.
     deadline: Instant,
 }
@@ -137,7 +137,7 @@ impl Gateway {
         let together = RequestId::is_home_free(&request.operations) && request.bytes <= MAX_BYTES_TOGETHER;
         let ids = self.ids_for(&request.operations, together.then_some(home)).await?;
         match self.execute_anew(&request, &ids, Some(&place)).await {
-            Err(OperationError::Repeated) => self.told_again(&place).await,
+            Err(OperationError::Repeated) => self.replay_receipt(&place).await,
             Err(OperationError::Refused(refusal)) => self.refuse(&place, refusal).await,
             settled => settled,
         }
@@ -199,30 +199,30 @@ impl Gateway {
         let mut batch = Batch::new(request.operations.to_vec(), ids.slot, &mut next)?;
         match batch.advance(Vec::new())? {
             Step::Read(reads) => {
-                self.stand_in_line(&reads, standing).await?;
+                self.wait_in_queue(&reads, standing).await?;
                 let work = self.read_and_commit(batch, reads, request, ids.slot, place);
                 at_front(&mut standing.front, work).await
             }
             Step::Done(mutation) => {
                 let (writes, conditions, results) = to_write(mutation, ids.slot, place);
-                let committed = self.coordinator.commit_shared(writes, request.acknowledgement).await;
+                let committed = self.coordinator.commit_shared(writes, request.durability).await;
                 let bookmark = committed.map_err(|error| explain(error, &conditions, place))?;
                 Ok(Outcome { results, bookmark })
             }
         }
     }
 
-    /// Behind others on what is read first, where this request has lost to somebody or others stand there already.
-    async fn stand_in_line(&self, reads: &[Read], standing: &mut Standing) -> Result<(), OperationError> {
+    /// Queues for the keys that are read first, if this request had a conflict or others are queued there.
+    async fn wait_in_queue(&self, reads: &[Read], standing: &mut Standing) -> Result<(), OperationError> {
         if standing.front.is_some() {
             return Ok(());
         }
         // What else is read tells nothing of what is written.
         let keys: BTreeSet<Key> = reads.iter().filter_map(Read::single_key).cloned().collect();
-        if !standing.has_lost && !self.line.is_at(&keys) {
+        if !standing.has_lost && !self.key_queue.is_at(&keys) {
             return Ok(());
         }
-        standing.front = self.line.stand(keys, standing.deadline).await;
+        standing.front = self.key_queue.enqueue(keys, standing.deadline).await;
         match standing.front {
             Some(_) => Ok(()),
             None => Err(OperationError::Conflict(
@@ -239,7 +239,7 @@ impl Gateway {
         slot: Option<Slot>,
         place: Option<&Place>,
     ) -> Result<Outcome, OperationError> {
-        let mut transaction = self.coordinator.begin_to_be_told(request.acknowledgement);
+        let mut transaction = self.coordinator.begin_with(request.durability);
         let mutation = loop {
             match batch.advance(transaction.read(reads).await?)? {
                 Step::Read(next) => reads = next,
@@ -269,7 +269,7 @@ fn to_write(
         conditions: conditions.iter().map(on_keys).collect(),
     };
     if let Some(place) = place {
-        place.put(&mut writes, Told::of(&place.operations, slot, &results));
+        place.put(&mut writes, ReceiptOutcome::of(&place.operations, slot, &results));
     }
     (writes, conditions, results)
 }

@@ -14,11 +14,11 @@ use kotoba_graph::key;
 use kotoba_graph::query::{Cursor, Error as GraphError, OrderBy, Plan, Position, Query, Row, Terms, row_bytes};
 use kotoba_graph::read::{Answer, Read};
 use kotoba_state::ids::Timestamp;
-use kotoba_transaction::{Here, ReadError, StepAnswers};
+use kotoba_transaction::{LocalReads, ReadError, StepAnswers};
 use tokio::sync::mpsc;
 use tokio::time::{Instant, timeout_at};
 
-use self::short::Held;
+use self::short::RowBuffer;
 use crate::Gateway;
 use crate::snapshot::{Reading, Snapshot, Snapshots};
 
@@ -52,7 +52,7 @@ impl Default for QueryLimits {
 
 /// A query as it was asked.
 #[derive(Clone, Debug, PartialEq)]
-pub struct Ask {
+pub struct QueryRequest {
     pub query: Query,
     pub order: Vec<OrderBy>,
     /// Of an earlier answer; empty for the first.
@@ -80,7 +80,7 @@ pub enum QueryError {
     CursorTooOld,
     #[error("the answer has more than {0} rows: give the query a limit and follow its cursor, or only count")]
     TooManyRows(u64),
-    /// Whoever asked is gone.
+    /// The client is gone.
     #[error("the client does not listen any more")]
     Gone,
 }
@@ -101,14 +101,14 @@ pub type Parts = mpsc::Sender<Result<RowBatch, QueryError>>;
 
 impl Gateway {
     /// Runs a query and sends its rows; waits while the receiver is full, and stops when it is gone.
-    pub async fn query(&self, ask: Ask, parts: Parts) {
+    pub async fn query(&self, ask: QueryRequest, parts: Parts) {
         answer(self.snapshots(), &self.query_limits, self.request_timeout, ask, parts).await;
     }
 }
 
-async fn answer(snapshots: Snapshots<'_>, limits: &QueryLimits, within: Duration, ask: Ask, parts: Parts) {
+async fn answer(snapshots: Snapshots<'_>, limits: &QueryLimits, within: Duration, ask: QueryRequest, parts: Parts) {
     let deadline = Instant::now() + within;
-    let running = Running {
+    let running = RunningQuery {
         snapshots,
         limits,
         parts: &parts,
@@ -126,50 +126,50 @@ async fn answer(snapshots: Snapshots<'_>, limits: &QueryLimits, within: Duration
 }
 
 /// A query under way.
-struct Running<'a> {
+struct RunningQuery<'a> {
     snapshots: Snapshots<'a>,
     limits: &'a QueryLimits,
     parts: &'a Parts,
 }
 
-impl Running<'_> {
-    async fn run(&self, ask: Ask) -> Result<(), QueryError> {
+impl RunningQuery<'_> {
+    async fn run(&self, ask: QueryRequest) -> Result<(), QueryError> {
         let (asked, position) = match ask.cursor()? {
             Some(Cursor { snapshot, position, .. }) => (Some(Timestamp(snapshot)), Some(position)),
             None => (None, None),
         };
-        if ask.is_of_one_node() && self.answer_of_one_node(&ask).await? == Ended::Answered {
+        if ask.is_of_one_node() && self.answer_of_one_node(&ask).await? == Attempt::Answered {
             return Ok(());
         }
         if ask.is_short()
             && ask.is_now()
-            && let Some(known) = self.snapshots.if_unchanged(ask.reading.bookmark).await
-            && self.answer(&ask, Course::at(known)).await? == Ended::Answered
+            && let Some(known) = self.snapshots.optimistic(ask.reading.bookmark).await
+            && self.answer(&ask, Execution::at(known)).await? == Attempt::Answered
         {
             return Ok(());
         }
-        let course = Course {
+        let execution = Execution {
             after: position,
-            ..Course::at(self.snapshot(asked, ask.reading).await?)
+            ..Execution::at(self.snapshot(asked, ask.reading).await?)
         };
-        match self.answer(&ask, course).await? {
-            Ended::Answered => Ok(()),
+        match self.answer(&ask, execution).await? {
+            Attempt::Answered => Ok(()),
             // A snapshot that was taken stands: a leader has answered what it was not asked.
-            Ended::Early => {
+            Attempt::Early => {
                 Err(ReadError::Broken("an answer at a snapshot that was taken does not stand".to_owned()).into())
             }
         }
     }
 
     /// Answers at a snapshot, or ends before anything was sent.
-    async fn answer(&self, ask: &Ask, course: Course) -> Result<Ended, QueryError> {
-        let snapshot = course.snapshot;
-        let mut plan = ask.plan(course.after, self.limits)?;
-        let mut read = course.read;
+    async fn answer(&self, ask: &QueryRequest, execution: Execution) -> Result<Attempt, QueryError> {
+        let snapshot = execution.snapshot;
+        let mut plan = ask.plan(execution.after, self.limits)?;
+        let mut read = execution.read;
         let mut step = plan.advance(Vec::new())?;
         let mut total = 0;
-        let mut held = Held::of(snapshot);
-        let mut here = Here::default();
+        let mut held = RowBuffer::of(snapshot);
+        let mut here = LocalReads::default();
         // What no copy can give: the other rows are sent all the same, and this is told behind them.
         let mut lost = Vec::new();
         loop {
@@ -181,11 +181,11 @@ impl Running<'_> {
                 // What is only counted comes in no order, so there is no place to go on from.
                 let cut = step.cut.filter(|_| !ask.count_only);
                 if cut.is_some() && !held.stands() {
-                    return Ok(Ended::Early);
+                    return Ok(Attempt::Early);
                 }
                 match self.snapshots.coordinator.settle(here).await {
                     Ok(()) => {}
-                    Err(ReadError::Changed) => return Ok(Ended::Early),
+                    Err(ReadError::Changed) => return Ok(Attempt::Early),
                     Err(error) => return Err(error.into()),
                 }
                 if !lost.is_empty() {
@@ -196,7 +196,7 @@ impl Running<'_> {
                 let cursor = cursor.unwrap_or_default();
                 let end = Some(End { total, cursor });
                 self.send_rows(held.take(), snapshot, total, end).await?;
-                return Ok(Ended::Answered);
+                return Ok(Attempt::Answered);
             };
             if held.stands() {
                 let rows = held.take();
@@ -206,22 +206,22 @@ impl Running<'_> {
                     self.send_rows(rows, snapshot, total, None).await?;
                 }
             } else if held.is_full() {
-                return Ok(Ended::Early);
+                return Ok(Attempt::Early);
             }
             if let Some(answers) = read.take() {
                 step = plan.advance(answers)?;
                 continue;
             }
-            let StepAnswers { answers, put_off } = match self.read(snapshot, reads, &mut here).await {
+            let StepAnswers { answers, deferred } = match self.read(snapshot, reads, &mut here).await {
                 Ok(read) => read,
-                Err(ReadError::Changed) => return Ok(Ended::Early),
+                Err(ReadError::Changed) => return Ok(Attempt::Early),
                 Err(error) => return Err(too_old(error, ask)),
             };
             lost.extend(here.take_lost());
-            step = match plan.advance_but(answers, put_off) {
+            step = match plan.advance_but(answers, deferred) {
                 Ok(step) => step,
                 // Replicas may have answered from different moments, so that what one names is missing at another.
-                Err(_) if !held.stands() => return Ok(Ended::Early),
+                Err(_) if !held.stands() => return Ok(Attempt::Early),
                 // What is missing then follows from what is lost.
                 Err(_) if !lost.is_empty() => return Err(all_lost(&lost)),
                 Err(error) => return Err(error.into()),
@@ -230,22 +230,27 @@ impl Running<'_> {
     }
 
     /// Its newest version will do, whenever that was written.
-    async fn answer_of_one_node(&self, ask: &Ask) -> Result<Ended, QueryError> {
+    async fn answer_of_one_node(&self, ask: &QueryRequest) -> Result<Attempt, QueryError> {
         let Query::GetNodes { ids } = &ask.query else {
-            return Ok(Ended::Early);
+            return Ok(Attempt::Early);
         };
         let key = key::node(ids[0]);
         let Some((snapshot, value)) = self.snapshots.newest(key, ask.reading.bookmark).await? else {
-            return Ok(Ended::Early);
+            return Ok(Attempt::Early);
         };
-        let course = Course {
+        let execution = Execution {
             read: Some(vec![Answer::Value(value)]),
-            ..Course::at(snapshot)
+            ..Execution::at(snapshot)
         };
-        self.answer(ask, course).await
+        self.answer(ask, execution).await
     }
 
-    async fn read(&self, snapshot: Snapshot, reads: Vec<Read>, here: &mut Here) -> Result<StepAnswers, ReadError> {
+    async fn read(
+        &self,
+        snapshot: Snapshot,
+        reads: Vec<Read>,
+        here: &mut LocalReads,
+    ) -> Result<StepAnswers, ReadError> {
         let max_bytes = self.limits.memory_bytes / STEPS_IN_MEMORY;
         let coordinator = self.snapshots.coordinator;
         coordinator
@@ -299,7 +304,7 @@ impl Running<'_> {
 }
 
 /// How a query is answered.
-struct Course {
+struct Execution {
     snapshot: Snapshot,
     /// Behind which place.
     after: Option<Position>,
@@ -307,9 +312,9 @@ struct Course {
     read: Option<Vec<Answer>>,
 }
 
-impl Course {
+impl Execution {
     fn at(snapshot: Snapshot) -> Self {
-        Course {
+        Execution {
             snapshot,
             after: None,
             read: None,
@@ -318,7 +323,7 @@ impl Course {
 }
 
 #[derive(PartialEq, Eq)]
-enum Ended {
+enum Attempt {
     Answered,
     /// Nothing was sent: begin anew, in a more careful way.
     Early,
@@ -330,7 +335,7 @@ struct End {
     cursor: Vec<u8>,
 }
 
-impl Ask {
+impl QueryRequest {
     fn cursor(&self) -> Result<Option<Cursor>, QueryError> {
         if self.cursor.is_empty() {
             return Ok(None);
@@ -362,7 +367,7 @@ fn all_lost(lost: &[String]) -> QueryError {
 }
 
 /// Asking again helps where the snapshot was a fresh one, but not with the same cursor or timestamp.
-fn too_old(error: ReadError, ask: &Ask) -> QueryError {
+fn too_old(error: ReadError, ask: &QueryRequest) -> QueryError {
     match (error, ask.reading.as_of) {
         (ReadError::TooOld, _) if !ask.cursor.is_empty() => QueryError::CursorTooOld,
         (ReadError::TooOld, Some(at)) => QueryError::TooFarBack(at.0),

@@ -1,4 +1,4 @@
-//! At which snapshot a query reads, and who may answer it: the consistency levels.
+//! At which snapshot a query reads, and which replicas may answer it: the consistency levels.
 //!
 //! | level | snapshot | answered by |
 //! |---|---|---|
@@ -99,9 +99,9 @@ impl Snapshots<'_> {
     }
 
     /// A snapshot that is as good as one taken now, as long as nothing that is read has changed since.
-    pub async fn if_unchanged(&self, bookmark: Timestamp) -> Option<Snapshot> {
-        let at = self.coordinator.snapshot_if_unchanged(bookmark).await?;
-        Some(exactly(at, ReadFrom::IfUnchanged))
+    pub async fn optimistic(&self, bookmark: Timestamp) -> Option<Snapshot> {
+        let at = self.coordinator.optimistic_snapshot(bookmark).await?;
+        Some(exactly(at, ReadFrom::Optimistic))
     }
 
     /// A client that has no bookmark yet has written nothing that it must see.

@@ -12,7 +12,7 @@ use crate::id::{EntityId, Slot};
 use crate::key::{self, Key, SlotRange};
 use crate::record::{self, EdgeRecord, Locator, NodeRecord, RecordRef};
 
-/// A key with its value. Who gives it may keep it as well.
+/// A key with its value. The store may share the bytes with its cache.
 pub type Pair = (Bytes, Bytes);
 
 /// One read of the ordered store.
@@ -71,7 +71,7 @@ pub enum Answer {
     Ends(Arc<[u8]>),
     /// Of a get that was put off, as its step gave enough without it. A scan that was put off is in its page's `more`.
     #[serde(skip)]
-    PutOff,
+    Deferred,
     /// Of a get whose value is damaged in every copy that can be read: what to tell.
     #[serde(skip)]
     Lost(Box<str>),
@@ -181,7 +181,7 @@ impl Answer {
             Answer::Value(value) => value.as_ref().map_or(0, Bytes::len),
             Answer::Pairs { pairs, .. } => pairs.iter().map(|pair| pair.0.len() + pair.1.len()).sum(),
             Answer::Ends(ends) => ends.len(),
-            Answer::PutOff | Answer::Lost(_) => 0,
+            Answer::Deferred | Answer::Lost(_) => 0,
         }
     }
 
@@ -190,7 +190,7 @@ impl Answer {
         match self {
             Answer::Value(value) => Ok(value),
             Answer::Lost(what) => Err(Error::Lost(what)),
-            Answer::Pairs { .. } | Answer::Ends(_) | Answer::PutOff => Err(Error::AnswerKind),
+            Answer::Pairs { .. } | Answer::Ends(_) | Answer::Deferred => Err(Error::AnswerKind),
         }
     }
 
@@ -198,7 +198,7 @@ impl Answer {
     pub fn into_pairs(self) -> Result<(Vec<Pair>, Vec<Read>), Error> {
         match self {
             Answer::Pairs { pairs, more } => Ok((pairs, more)),
-            Answer::Value(_) | Answer::Ends(_) | Answer::PutOff | Answer::Lost(_) => Err(Error::AnswerKind),
+            Answer::Value(_) | Answer::Ends(_) | Answer::Deferred | Answer::Lost(_) => Err(Error::AnswerKind),
         }
     }
 }

@@ -1,5 +1,5 @@
-//! Replicas whose states were found damaged when they were copied: from these nothing is taken, and whoever keeps the catalogue is
-//! told.
+//! Replicas whose states were found damaged when they were copied: from these nothing is taken, and the member reports them to
+//! the catalogue.
 
 use std::collections::BTreeMap;
 use std::sync::Mutex;

@@ -8,14 +8,14 @@
 mod codec;
 mod counters;
 mod damaged;
+mod disk_space;
 mod fatal;
 mod group;
 mod groups;
 mod lock;
 mod log;
-mod patient_file;
 mod rate_limiter;
-mod room;
+mod retrying_file;
 mod seconds;
 mod settings;
 mod store;
@@ -26,13 +26,13 @@ mod types;
 mod suite;
 
 pub use counters::Counts;
+pub use disk_space::DiskSpace;
 pub use fatal::{Fatal, FatalHook};
 pub use group::{
-    BarrierError, Group, GroupObservation, LeaderSearch, Leadership, MembershipError, ProposeError, Proposed,
-    ReplicaProgress, SavedVote, WaitError,
+    BarrierError, Group, GroupObservation, LeaderSearch, Leadership, MembershipError, PersistedVote, ProposeError,
+    Proposed, ReplicaProgress, WaitError,
 };
 pub use groups::{DiskUsage, Groups, GroupsConfig, OpenError, RebuildError, RetireError, StartError};
-pub use room::DiskRoom;
 pub use seconds::Seconds;
 pub use settings::{GroupSettings, MAX_PROPOSAL_BYTES, Settings};
 pub use store::StateView;

@@ -10,7 +10,7 @@ pub fn lock<T>(mutex: &Mutex<T>) -> MutexGuard<'_, T> {
     mutex.lock().expect("nothing panics while it holds one of these locks")
 }
 
-/// As [`lock`], with others who read.
+/// As [`lock`], shared with other readers.
 pub fn read<T>(shared: &RwLock<T>) -> RwLockReadGuard<'_, T> {
     shared.read().expect("nothing panics while it holds one of these locks")
 }

@@ -10,21 +10,21 @@ use crate::lock::lock;
 
 /// All that one member sends so shares it.
 #[derive(Debug)]
-pub struct Pace {
+pub struct RateLimiter {
     bytes_per_s: u64,
     /// When what was let through so far is paid for.
     free_at: Mutex<Instant>,
 }
 
-impl Pace {
+impl RateLimiter {
     pub fn new(bytes_per_s: u64) -> Self {
-        Pace {
+        RateLimiter {
             bytes_per_s: bytes_per_s.max(1),
             free_at: Mutex::new(Instant::now()),
         }
     }
 
-    /// Waits until the bytes may be sent. Callers wait in the order in which they came; who sends none of them waits for nobody.
+    /// Waits until the bytes may be sent. Callers wait in the order in which they came; a call for zero bytes returns at once.
     pub async fn take(&self, bytes: usize) {
         if bytes == 0 {
             return;
@@ -54,29 +54,29 @@ mod tests {
 
     #[test]
     fn no_more_bytes_pass_in_a_second_than_allowed() {
-        let (pace, begun) = (Pace::new(1_000), Instant::now());
-        let turns: Vec<_> = (0..5).map(|_| pace.reserve(500, begun) - begun).collect();
+        let (limiter, begun) = (RateLimiter::new(1_000), Instant::now());
+        let turns: Vec<_> = (0..5).map(|_| limiter.reserve(500, begun) - begun).collect();
         assert_eq!(turns, [0, 500, 1_000, 1_500, 2_000].map(Duration::from_millis));
     }
 
     #[tokio::test(start_paused = true)]
-    async fn who_need_not_wait_is_let_through_without_a_timer() {
-        let pace = Pace::new(1_000);
-        assert_eq!(pace.take(500).now_or_never(), Some(()));
+    async fn a_sender_that_need_not_wait_is_let_through_without_a_timer() {
+        let limiter = RateLimiter::new(1_000);
+        assert_eq!(limiter.take(500).now_or_never(), Some(()));
         assert_eq!(
-            pace.take(0).now_or_never(),
+            limiter.take(0).now_or_never(),
             Some(()),
             "the log in memory does not wait for a copy"
         );
-        assert_eq!(pace.take(1).now_or_never(), None);
+        assert_eq!(limiter.take(1).now_or_never(), None);
     }
 
     #[test]
     fn a_pause_is_not_saved_up_for_a_burst() {
-        let (pace, begun) = (Pace::new(1_000), Instant::now());
-        pace.reserve(100, begun);
+        let (limiter, begun) = (RateLimiter::new(1_000), Instant::now());
+        limiter.reserve(100, begun);
         let later = begun + Duration::from_secs(60);
-        assert_eq!(pace.reserve(1_000, later), later);
-        assert_eq!(pace.reserve(1, later), later + Duration::from_secs(1));
+        assert_eq!(limiter.reserve(1_000, later), later);
+        assert_eq!(limiter.reserve(1, later), later + Duration::from_secs(1));
     }
 }

@@ -48,8 +48,8 @@ pub struct Settings {
     pub checkpoint_dirty_bytes: usize,
     /// A state file with changes older than this is made durable: a restart re-applies no more than that.
     pub checkpoint_age: Duration,
-    /// Bytes of snapshots, and of entries read from the disk for those who are behind, that this member sends in a second, to
-    /// all others together.
+    /// Bytes of snapshots, and of entries read from the disk for lagging followers, that this member sends in a second, to all
+    /// others together.
     pub snapshot_bytes_per_s: u64,
     /// After this the outcome of a proposal counts as unknown.
     pub propose_timeout: Duration,
@@ -115,7 +115,7 @@ impl Settings {
 }
 
 impl GroupSettings {
-    /// How long those who answered a leader vote for no other one.
+    /// How long followers that answered a leader vote for no other one.
     pub fn lease(&self) -> Duration {
         self.election_timeout_max
     }

@@ -15,20 +15,20 @@ use crate::store::ReplicaStore;
 #[derive(Clone)]
 pub struct Command {
     pub bytes: Bytes,
-    /// Only at the member that proposed it, and only where somebody wants to know.
-    pub witness: Option<Witness>,
+    /// Only at the member that proposed it, and only where the proposer waits for the fsync.
+    pub notifier: Option<DurableNotifier>,
 }
 
 /// Tells a proposer that the entry is on the disk of the proposing member, which is before a majority has it.
 #[derive(Clone)]
-pub struct Witness(Arc<Mutex<Option<oneshot::Sender<()>>>>);
+pub struct DurableNotifier(Arc<Mutex<Option<oneshot::Sender<()>>>>);
 
-impl Witness {
+impl DurableNotifier {
     pub fn new(on_disk: oneshot::Sender<()>) -> Self {
-        Witness(Arc::new(Mutex::new(Some(on_disk))))
+        DurableNotifier(Arc::new(Mutex::new(Some(on_disk))))
     }
 
-    /// Once; whoever does not listen any more is not told.
+    /// Notifies once; a proposer that is gone is ignored.
     pub fn tell(&self) {
         if let Some(on_disk) = lock(&self.0).take() {
             let _ = on_disk.send(());
@@ -38,11 +38,11 @@ impl Witness {
 
 impl From<Bytes> for Command {
     fn from(bytes: Bytes) -> Self {
-        Command { bytes, witness: None }
+        Command { bytes, notifier: None }
     }
 }
 
-/// Who wants to hear of a command is no part of it.
+/// The notifier is no part of a command.
 impl PartialEq for Command {
     fn eq(&self, other: &Self) -> bool {
         self.bytes == other.bytes

@@ -1,22 +1,22 @@
-//! The room on the file system of the data directory: what is kept free, and what a member does when it runs short.
+//! The space on the file system of the data directory: what is kept free, and what a member does when it runs short.
 //!
-//! A write of the log or of a state that finds no room waits until there is some (`raft/patient_file.rs`): nothing is lost,
-//! but its replicas cannot vote or follow meanwhile. So a member stops taking writes while it still has room for what it must
+//! A write of the log or of a state that finds no space waits until there is some (`raft/retrying_file.rs`): nothing is lost,
+//! but its replicas cannot vote or follow meanwhile. So a member stops taking writes while it still has space for what it must
 //! write without being asked:
 //!
 //! | level | when | what is refused |
 //! |---|---|---|
 //! | `Enough` | at least the reserve is available, a quarter more after a shortage | nothing |
-//! | `Low` | less than the reserve | where this member leads: clients' writes, before they get into the log; where it follows: snapshots. Leaders are handed over to members that have room, if there are such |
+//! | `Low` | less than the reserve | where this member leads: clients' writes, before they get into the log; where it follows: snapshots. Leaders are handed over to members that have space, if there are such |
 //! | `Exhausted` | less than half of the ballast | where it follows: entries of partitions, too; it then lags behind like a member that is away |
 //!
 //! Reads, heartbeats, elections, the meta group (timestamps!), and the ends of transactions that had begun are never
 //! refused: they are small. Deletions are refused as other writes are: they write first, what they free is collected after the
-//! retention, and it is room inside the files, not on the disk.
+//! retention, and it is space inside the files, not on the disk.
 //!
-//! A part of the reserve is the *ballast*, a file whose blocks are allocated. Somebody else may fill the disk to its last
-//! byte at any moment; the ballast is given up when a write would not fit, not earlier, so that whoever fills the disk is likely
-//! to have met its end before. It is allocated again when there is room.
+//! A part of the reserve is the *ballast*, a file whose blocks are allocated. Another process may fill the disk at any moment;
+//! the ballast is given up only when a write would not fit, by when that process has likely failed. It is allocated again when
+//! there is space.
 //!
 //! Leaders hear which members are short from the leader of the meta group, with each of its looks (`ShortMembers`): a
 //! partition most of whose voters are short takes no writes wherever its leader is. Nothing of this is stored.
@@ -29,20 +29,20 @@ use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::time::Duration;
 
-use kotoba_raft::DiskRoom;
+use kotoba_raft::DiskSpace;
 use rule::Rule;
 pub use rule::{DEFAULT_RESERVE_BYTES, Level};
 use tracing::{info, warn};
-pub use volume::{FileSystem, Room, Volume};
+pub use volume::{Capacity, FileSystem, Volume};
 
 /// The ballast's name in the data directory.
 const BALLAST: &str = "ballast";
 /// What a byte in memory takes in a state file at most: pages have sizes of powers of two.
 const WRITTEN_PER_BYTE: u64 = 2;
-/// How long a write that found no room waits before it is made again.
+/// How long a write that found no space waits before it is made again.
 const WRITE_AGAIN_AFTER: Duration = Duration::from_millis(50);
 
-/// What is known of the room, as of the last look.
+/// What is known of the space, as of the last look.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Reading {
     /// As the file system says, and what the ballast would free.
@@ -62,34 +62,34 @@ impl Reading {
     }
 }
 
-/// The room of one member.
+/// The space of one member.
 pub struct Space {
     directory: PathBuf,
     volume: Arc<dyn Volume>,
     rule: Rule,
     state: Mutex<State>,
-    /// Writes that find no room fail.
+    /// Writes that find no space fail.
     ending: AtomicBool,
 }
 
 struct State {
     ballast_bytes: u64,
-    /// What is in memory only and will take room on the disk.
+    /// What is in memory only and will take space on the disk.
     unwritten_bytes: u64,
     reading: Reading,
     /// The volume's last word was an error, which is logged once.
     is_mute: bool,
     /// So was the last attempt to allocate the ballast: some file systems never allow it.
     is_without_ballast: bool,
-    /// A write found no room since there was enough, which is logged once too.
+    /// A write found no space since there was enough, which is logged once too.
     is_waiting: bool,
 }
 
 impl Space {
     /// Looks for the first time. On a small volume less is kept free than was asked for; 0 keeps nothing.
     pub fn open(directory: &Path, volume: Arc<dyn Volume>, reserve_bytes: u64) -> std::io::Result<Self> {
-        let room = volume.room(directory)?;
-        let rule = Rule::new(rule::reserve(reserve_bytes, room.total_bytes));
+        let capacity = volume.capacity(directory)?;
+        let rule = Rule::new(rule::reserve(reserve_bytes, capacity.total_bytes));
         let ballast_bytes = volume.held(&directory.join(BALLAST))?;
         let space = Space {
             directory: directory.to_owned(),
@@ -99,8 +99,8 @@ impl Space {
                 ballast_bytes,
                 unwritten_bytes: 0,
                 reading: Reading {
-                    available_bytes: room.free_bytes + ballast_bytes,
-                    total_bytes: room.total_bytes,
+                    available_bytes: capacity.free_bytes + ballast_bytes,
+                    total_bytes: capacity.total_bytes,
                     reserve_bytes: rule.reserve_bytes,
                     level: Level::Enough,
                 },
@@ -119,14 +119,14 @@ impl Space {
         self.state().reading
     }
 
-    /// Looks again; allocates the ballast where it is missing and fits. What is in memory only has its room on the disk kept
+    /// Looks again; allocates the ballast where it is missing and fits. What is in memory only has its space on the disk kept
     /// for it. Blocks.
     pub fn look(&self, unwritten_bytes: u64) -> Reading {
         let mut state = self.state();
-        if let Some(room) = self.ask(&mut state) {
+        if let Some(capacity) = self.ask(&mut state) {
             state.unwritten_bytes = unwritten_bytes.saturating_mul(WRITTEN_PER_BYTE);
-            self.note(&mut state, room);
-            if state.ballast_bytes < self.rule.ballast_bytes && self.rule.may_hold(room.free_bytes) {
+            self.note(&mut state, capacity);
+            if state.ballast_bytes < self.rule.ballast_bytes && self.rule.may_hold(capacity.free_bytes) {
                 self.hold(&mut state);
             } else if state.ballast_bytes > self.rule.ballast_bytes {
                 // Of a start with a larger reserve.
@@ -136,11 +136,11 @@ impl Space {
         state.reading
     }
 
-    fn ask(&self, state: &mut State) -> Option<Room> {
-        match self.volume.room(&self.directory) {
-            Ok(room) => {
+    fn ask(&self, state: &mut State) -> Option<Capacity> {
+        match self.volume.capacity(&self.directory) {
+            Ok(capacity) => {
                 state.is_mute = false;
-                Some(room)
+                Some(capacity)
             }
             Err(error) => {
                 if !std::mem::replace(&mut state.is_mute, true) {
@@ -151,13 +151,13 @@ impl Space {
         }
     }
 
-    fn note(&self, state: &mut State, room: Room) {
-        let available_bytes = (room.free_bytes + state.ballast_bytes).saturating_sub(state.unwritten_bytes);
+    fn note(&self, state: &mut State, capacity: Capacity) {
+        let available_bytes = (capacity.free_bytes + state.ballast_bytes).saturating_sub(state.unwritten_bytes);
         let before = state.reading.level;
         let level = self.rule.level(before, available_bytes);
         state.reading = Reading {
             available_bytes,
-            total_bytes: room.total_bytes,
+            total_bytes: capacity.total_bytes,
             level,
             ..state.reading
         };
@@ -207,20 +207,20 @@ impl Space {
     }
 }
 
-impl DiskRoom for Space {
+impl DiskSpace for Space {
     fn before_write(&self, bytes: usize) {
         let mut state = self.state();
         if self.rule.reserve_bytes == 0 {
             return;
         }
-        if let Some(room) = self.ask(&mut state) {
-            if state.ballast_bytes > 0 && self.rule.must_release(room.free_bytes, bytes) {
+        if let Some(capacity) = self.ask(&mut state) {
+            if state.ballast_bytes > 0 && self.rule.must_release(capacity.free_bytes, bytes) {
                 self.release(&mut state);
-                if let Some(room) = self.ask(&mut state) {
-                    return self.note(&mut state, room);
+                if let Some(capacity) = self.ask(&mut state) {
+                    return self.note(&mut state, capacity);
                 }
             }
-            self.note(&mut state, room);
+            self.note(&mut state, capacity);
         }
     }
 
@@ -231,8 +231,8 @@ impl DiskRoom for Space {
             if held > 0 {
                 self.release(&mut state);
             }
-            if let Some(room) = self.ask(&mut state) {
-                self.note(&mut state, room);
+            if let Some(capacity) = self.ask(&mut state) {
+                self.note(&mut state, capacity);
             }
             let has_given_up_ballast = state.ballast_bytes < held;
             if !has_given_up_ballast && !std::mem::replace(&mut state.is_waiting, true) {
@@ -261,11 +261,11 @@ impl DiskRoom for Space {
         !self.reading().is_short()
     }
 
-    /// Twice what would make the room short: others write meanwhile.
+    /// Twice what would make the space short: others write meanwhile.
     fn has_to_spare(&self, bytes: u64) -> bool {
         let mut state = self.state();
-        if let Some(room) = self.ask(&mut state) {
-            self.note(&mut state, room);
+        if let Some(capacity) = self.ask(&mut state) {
+            self.note(&mut state, capacity);
         }
         let Reading {
             available_bytes,
@@ -293,7 +293,7 @@ mod tests {
 
     const MIB: u64 = 1 << 20;
 
-    /// A disk of 1 GiB on which the test takes room away.
+    /// A disk of 1 GiB on which the test takes space away.
     #[derive(Default)]
     struct TestVolume {
         taken: AtomicU64,
@@ -301,9 +301,9 @@ mod tests {
     }
 
     impl Volume for TestVolume {
-        fn room(&self, _: &Path) -> std::io::Result<Room> {
+        fn capacity(&self, _: &Path) -> std::io::Result<Capacity> {
             let used = self.taken.load(Ordering::Relaxed) + self.held.load(Ordering::Relaxed);
-            Ok(Room {
+            Ok(Capacity {
                 free_bytes: (1024 * MIB).saturating_sub(used),
                 total_bytes: 4096 * MIB,
             })
@@ -334,13 +334,13 @@ mod tests {
         let space = space(&volume);
         assert_eq!(space.reading().available_bytes, 1024 * MIB);
         assert_eq!(volume.held.load(Ordering::Relaxed), 50 * MIB);
-        // Somebody else takes every byte that is left.
+        // Another process takes every byte that is left.
         volume.taken.store(974 * MIB, Ordering::Relaxed);
         assert_eq!(space.look(0).level, Level::Low);
         assert_eq!(volume.held.load(Ordering::Relaxed), 50 * MIB, "a look gives nothing up");
         space.before_write(4096);
         assert_eq!(volume.held.load(Ordering::Relaxed), 0);
-        assert_eq!(volume.room(Path::new("")).unwrap().free_bytes, 50 * MIB);
+        assert_eq!(volume.capacity(Path::new("")).unwrap().free_bytes, 50 * MIB);
         assert!(space.takes_entries() && !space.takes_snapshots());
     }
 

@@ -1,4 +1,4 @@
-//! When a member is short of room: a decision on numbers alone.
+//! When a member is short of space: a decision on numbers alone.
 
 const MIB: u64 = 1 << 20;
 /// More is of no use as ballast: what must be written without being asked is small.
@@ -6,7 +6,7 @@ const MAX_BALLAST_BYTES: u64 = 64 * MIB;
 /// What is written between two looks at the file system, besides what a writer says.
 const MARGIN_BYTES: u64 = 4 * MIB;
 
-/// How much room there is.
+/// How much space there is.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Level {
     Enough,
@@ -57,7 +57,7 @@ impl Rule {
         }
     }
 
-    /// The ballast must not be what makes the room short.
+    /// The ballast must not be what makes the space short.
     pub fn may_hold(self, free_bytes: u64) -> bool {
         self.ballast_bytes > 0 && free_bytes >= self.reserve_bytes + self.reserve_bytes / 4
     }

@@ -8,7 +8,7 @@ use rustix::fs::{FallocateFlags, fallocate, statvfs};
 
 /// What a file system says of itself.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct Room {
+pub struct Capacity {
     /// What this user may still write.
     pub free_bytes: u64,
     pub total_bytes: u64,
@@ -16,7 +16,7 @@ pub struct Room {
 
 /// The file system, or something that stands for it in a test. All calls block.
 pub trait Volume: Send + Sync + 'static {
-    fn room(&self, directory: &Path) -> io::Result<Room>;
+    fn capacity(&self, directory: &Path) -> io::Result<Capacity>;
     /// The bytes that a ballast holds; 0 where there is none.
     fn held(&self, ballast: &Path) -> io::Result<u64>;
     /// Allocates a ballast of so many bytes, blocks and all.
@@ -29,9 +29,9 @@ pub trait Volume: Send + Sync + 'static {
 pub struct FileSystem;
 
 impl Volume for FileSystem {
-    fn room(&self, directory: &Path) -> io::Result<Room> {
+    fn capacity(&self, directory: &Path) -> io::Result<Capacity> {
         let stat = statvfs(directory)?;
-        Ok(Room {
+        Ok(Capacity {
             free_bytes: stat.f_bavail.saturating_mul(stat.f_frsize),
             total_bytes: stat.f_blocks.saturating_mul(stat.f_frsize),
         })
@@ -66,8 +66,8 @@ mod tests {
     fn a_ballast_takes_room_until_it_is_given_up() {
         let directory = tempfile::tempdir().unwrap();
         let path = directory.path().join("ballast");
-        let room = FileSystem.room(directory.path()).unwrap();
-        assert!(room.free_bytes > 0 && room.free_bytes <= room.total_bytes);
+        let capacity = FileSystem.capacity(directory.path()).unwrap();
+        assert!(capacity.free_bytes > 0 && capacity.free_bytes <= capacity.total_bytes);
         assert_eq!(FileSystem.held(&path).unwrap(), 0);
         FileSystem.hold(&path, 1 << 20).unwrap();
         assert_eq!(FileSystem.held(&path).unwrap(), 1 << 20);

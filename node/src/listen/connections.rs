@@ -153,7 +153,7 @@ pub struct Connection {
 
 impl Connection {
     fn new(stream: TcpStream, peer: SocketAddr, hello: Hello, permit: OwnedSemaphorePermit) -> Self {
-        // Answers are small and somebody waits for each. A connection that is gone already is found out by its reader.
+        // Answers are small and a client waits for each. A connection that is gone already is found out by its reader.
         let _ = stream.set_nodelay(true);
         Connection {
             stream,

@@ -37,7 +37,7 @@ pub use self::gate::Gate;
 use self::marks::History;
 use super::Process;
 use super::identity::Assignment;
-use super::running::Running;
+use super::runtime::MemberRuntime;
 
 /// Members that have not answered by then are not waited for. They are told as soon as they answer.
 const ANSWER_WITHIN: Duration = Duration::from_secs(1);
@@ -144,7 +144,7 @@ enum Reply {
 
 /// Marks the disk, tells the others, and lets the member take part once they have heard. Then it goes on telling, until
 /// cancelled or refused.
-pub(super) async fn watch(process: Arc<Process>, running: Arc<Running>, assignment: Assignment) {
+pub(super) async fn watch(process: Arc<Process>, running: Arc<MemberRuntime>, assignment: Assignment) {
     let watcher = Watcher {
         process,
         running,
@@ -158,7 +158,7 @@ pub(super) async fn watch(process: Arc<Process>, running: Arc<Running>, assignme
 
 struct Watcher {
     process: Arc<Process>,
-    running: Arc<Running>,
+    running: Arc<MemberRuntime>,
     assignment: Assignment,
     /// Members that have heard of the newest mark.
     heard: BTreeSet<MemberId>,

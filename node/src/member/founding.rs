@@ -17,7 +17,7 @@ use tokio::time::{Instant, sleep};
 use tracing::{info, warn};
 
 use super::identity::{Assignment, Founding, PeerAddress};
-use super::running::Running;
+use super::runtime::MemberRuntime;
 use super::{AssignError, Process};
 
 /// A first member that does not answer fails the bootstrap, which is given again.
@@ -216,7 +216,7 @@ async fn assign_other((address, request): &(String, AssignRequest)) -> Result<()
 }
 
 /// Does what is left of a founding: gives the meta group its voters, logs the command, and notes that it is done.
-pub(super) async fn finish(process: Arc<Process>, running: Arc<Running>, founding: Founding) {
+pub(super) async fn finish(process: Arc<Process>, running: Arc<MemberRuntime>, founding: Founding) {
     if process
         .cancel
         .run_until_cancelled(process.gate.opened())
@@ -241,7 +241,7 @@ pub(super) async fn finish(process: Arc<Process>, running: Arc<Running>, foundin
     }
 }
 
-async fn try_finish(running: &Running, founding: &Founding) -> Result<(), String> {
+async fn try_finish(running: &MemberRuntime, founding: &Founding) -> Result<(), String> {
     let voters = founding.meta_voters.iter().copied().collect();
     running
         .meta

@@ -1,16 +1,16 @@
 //! One process: its disk, its identity, and the member that runs once it has one.
 
+mod admission;
 pub mod copies;
 pub mod damage;
 pub mod directory;
 mod founding;
-mod hand_over;
 pub mod identity;
+mod leadership_transfer;
 mod ready;
 mod removed;
 pub mod replicas;
-mod room;
-pub mod running;
+pub mod runtime;
 mod scrub;
 pub mod status;
 
@@ -30,7 +30,7 @@ use crate::member::copies::Gate;
 use crate::member::copies::marks::{History, Mark, Marks, MarksError};
 use crate::member::directory::{Directory, DirectoryError};
 use crate::member::identity::{Assignment, Identity, IdentityError};
-use crate::member::running::{Running, StartError};
+use crate::member::runtime::{MemberRuntime, StartError};
 
 /// What a removed member answers to everything.
 const REMOVED: &str =
@@ -67,7 +67,7 @@ pub enum OpenError {
 /// The process: Unassigned while its disk is empty, a member for ever after.
 pub struct Process {
     pub config: Config,
-    /// The room on the disk of the data directory.
+    /// The space on the disk of the data directory.
     pub space: Arc<Space>,
     /// Ends everything that runs.
     pub cancel: CancellationToken,
@@ -81,7 +81,7 @@ pub struct Process {
     asked: Notify,
     /// Why this disk takes no part in its cluster.
     refused: OnceLock<String>,
-    running: OnceCell<Arc<Running>>,
+    running: OnceCell<Arc<MemberRuntime>>,
     /// Ends what the member runs, while the process goes on to say that the member was removed.
     member_cancel: CancellationToken,
     /// Why the process has to end, where that is not a signal.
@@ -90,7 +90,7 @@ pub struct Process {
 }
 
 impl Process {
-    /// Locks the data directory and reads who this is; nothing runs yet.
+    /// Locks the data directory and reads the identity; nothing runs yet.
     pub fn open(config: Config) -> Result<Arc<Self>, OpenError> {
         let directory = Directory::open(&config.data_dir)?;
         let identity = Identity::open(directory.path(), || uuid::Uuid::new_v4().to_string())?;
@@ -158,24 +158,24 @@ impl Process {
         }
         let started = self
             .running
-            .get_or_try_init(|| Running::start(self.clone(), assignment));
+            .get_or_try_init(|| MemberRuntime::start(self.clone(), assignment));
         started.await.map_err(|error| AssignError::Start(Arc::new(error)))?;
         Ok(())
     }
 
     /// The member, once it runs and while it belongs to its cluster.
-    pub fn running(&self) -> Option<Arc<Running>> {
+    pub fn running(&self) -> Option<Arc<MemberRuntime>> {
         self.started()
             .filter(|_| !self.is_removed() && self.refused.get().is_none())
     }
 
     /// The member that was started here, also when it was removed since.
-    pub fn started(&self) -> Option<Arc<Running>> {
+    pub fn started(&self) -> Option<Arc<MemberRuntime>> {
         self.running.get().cloned()
     }
 
-    /// Comes when whoever listens here hears nothing more: the member was removed, or the process ends.
-    pub fn falls_silent(&self) -> impl Future<Output = ()> + Send + use<> {
+    /// Completes when subscriptions have to end: the member was removed, or the process stops.
+    pub fn closing(&self) -> impl Future<Output = ()> + Send + use<> {
         let (member, clients) = (self.member_cancel.clone(), self.clients_cancel.clone());
         async move {
             tokio::select! {

@@ -6,7 +6,7 @@ use std::time::{Duration, Instant};
 use kotoba_state::meta::MemberState;
 
 use super::Process;
-use super::running::Running;
+use super::runtime::MemberRuntime;
 
 const ENDING: &str = "this member is ending: ask another one";
 /// What a member waits for that has not found a leader of the meta group since its start.
@@ -23,7 +23,7 @@ impl Process {
     }
 }
 
-impl Running {
+impl MemberRuntime {
     /// As [`Process::ready`].
     pub fn ready(&self) -> Result<(), String> {
         if self.stopping.load(Ordering::Relaxed) {

@@ -1,8 +1,8 @@
 //! A member that was removed from its cluster: how it learns of it, and how it ends while its process goes on.
 //!
-//! A removed member is no longer in the meta group, so it does not see its own removal in its copy of the catalogue: as soon
-//! as nothing is left on it, it asks. The process keeps its ports open and says what became of it; ending it would only have
-//! it started again by whoever watches over it.
+//! A removed member is no longer in the meta group, so it does not see its own removal in its copy of the catalogue: as soon as
+//! nothing is left on it, it asks. The process keeps its ports open and says what became of it; ending it would only have it
+//! started again by its supervisor.
 
 use std::sync::Arc;
 use std::time::Duration;
@@ -12,7 +12,7 @@ use tokio::time::sleep;
 use tracing::{error, info};
 
 use super::Process;
-use super::running::Running;
+use super::runtime::MemberRuntime;
 
 /// How often a member that is empty and shall be removed asks whether it was.
 const ASK_EVERY: Duration = Duration::from_secs(1);
@@ -24,7 +24,7 @@ const ASK_TIMEOUT: Duration = Duration::from_secs(1);
 const REQUESTS_END_WITHIN: Duration = Duration::from_secs(2);
 
 /// Ends the member once it was removed.
-pub async fn watch(running: Arc<Running>, process: Arc<Process>) {
+pub async fn watch(running: Arc<MemberRuntime>, process: Arc<Process>) {
     let mut changes = running.catalogue.watch();
     loop {
         changes.mark_unchanged();
@@ -56,7 +56,7 @@ enum Standing {
     Removed,
 }
 
-fn standing(running: &Running) -> Standing {
+fn standing(running: &MemberRuntime) -> Standing {
     let catalogue = running.catalogue.get();
     let Some(member) = catalogue.members.get(&running.me) else {
         return Standing::Member;
@@ -69,7 +69,7 @@ fn standing(running: &Running) -> Standing {
     }
 }
 
-async fn was_removed(running: &Running, process: &Process) -> bool {
+async fn was_removed(running: &MemberRuntime, process: &Process) -> bool {
     let answer = running
         .meta_client
         .propose(&running.description(process), ASK_TIMEOUT)

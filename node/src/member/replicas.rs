@@ -17,8 +17,8 @@ use kotoba_cluster::catalogue::local::LocalCatalogue;
 use kotoba_cluster::router::{LocalPartition, LocalPartitions};
 use kotoba_raft::{Group, Groups};
 use kotoba_state::ids::{GroupId, MemberId, PartitionId, ReplicaId};
+use kotoba_state::kv::PartitionMachine;
 use kotoba_state::meta::{Catalogue, Command, Founding, Partition, ReplicaRole};
-use kotoba_state::partition::PartitionMachine;
 use kotoba_transaction::PartitionLeader;
 pub use rebuild::report_diverged;
 use tokio::time::Instant;
@@ -36,7 +36,7 @@ const REPORT_TIMEOUT: Duration = Duration::from_secs(5);
 pub type ServePartition = Box<dyn Fn(&Partition, Group) -> Arc<PartitionLeader> + Send + Sync>;
 
 /// The task that follows the catalogue.
-pub struct ReplicaKeeper {
+pub struct ReplicaReconciler {
     pub me: MemberId,
     pub groups: Groups,
     pub meta: MetaClient,
@@ -50,7 +50,7 @@ pub struct ReplicaKeeper {
     pub postponed: Mutex<BTreeMap<ReplicaId, Instant>>,
 }
 
-impl ReplicaKeeper {
+impl ReplicaReconciler {
     /// Runs until cancelled; wakes at every change of the catalogue, and after a failed pass.
     pub async fn run(self, cancel: CancellationToken) {
         let mut changes = self.catalogue.watch();

@@ -12,7 +12,7 @@ use kotoba_cluster::catalogue::local::LocalCatalogue;
 use kotoba_cluster::router::{LocalPartition, LocalPartitions};
 use kotoba_raft::StateView;
 use kotoba_state::ids::{PartitionId, ReplicaId};
-use kotoba_state::partition::DigestScan;
+use kotoba_state::kv::DigestScan;
 use kotoba_state::store::StoreError;
 use tokio::time::sleep;
 use tokio_util::sync::CancellationToken;

@@ -16,10 +16,10 @@ use kotoba_state::ids::{MemberId, PartitionId};
 use kotoba_state::meta::driver::{LeaderView, Observed, is_drained, why_member_waits, why_not_begin};
 use kotoba_state::meta::{Catalogue, Health, Member, MemberState, Move, MoveStep, Partition, ReplicaRole};
 
-use crate::member::running::Running;
+use crate::member::runtime::MemberRuntime;
 
 /// The status, from the meta leader where it can be reached.
-pub async fn gather(running: &Arc<Running>) -> GetStatusResponse {
+pub async fn gather(running: &Arc<MemberRuntime>) -> GetStatusResponse {
     let mut status = match running.leader_status().await {
         Some(status) => status,
         None => match ask_leader(running).await {
@@ -31,7 +31,7 @@ pub async fn gather(running: &Arc<Running>) -> GetStatusResponse {
     status
 }
 
-async fn ask_leader(running: &Running) -> Option<GetStatusResponse> {
+async fn ask_leader(running: &MemberRuntime) -> Option<GetStatusResponse> {
     let leader = running.meta_client.leader().filter(|leader| *leader != running.me)?;
     let request = LeaderStatusRequest {
         envelope: running.peers.envelope(leader),
@@ -41,7 +41,7 @@ async fn ask_leader(running: &Running) -> Option<GetStatusResponse> {
 }
 
 /// What the leader of the meta group knows.
-pub fn from_leader(running: &Running, observation: &Observation) -> GetStatusResponse {
+pub fn from_leader(running: &MemberRuntime, observation: &Observation) -> GetStatusResponse {
     let leaders = leaders_of(observation);
     let meta = observation.meta_view();
     let mut status = GetStatusResponse {
@@ -60,16 +60,16 @@ pub fn from_leader(running: &Running, observation: &Observation) -> GetStatusRes
 }
 
 /// What this member knows by itself: the places from its catalogue, leaders where it has a replica.
-fn from_local(running: &Running) -> GetStatusResponse {
+fn from_local(running: &MemberRuntime) -> GetStatusResponse {
     let mut leaders = BTreeMap::new();
     for (id, local) in running.partitions.all() {
         leaders.extend(local.group.leadership().leader.map(|(_, member)| (id, member)));
     }
     let mut status = build(running, &Observed::new(), None, &leaders);
-    let room = running.space.reading();
+    let capacity = running.space.reading();
     for member in status.members.iter_mut().filter(|member| member.id == running.me.0) {
-        member.disk_available_bytes = room.available_bytes;
-        member.disk_full = room.is_short();
+        member.disk_available_bytes = capacity.available_bytes;
+        member.disk_full = capacity.is_short();
     }
     status
 }
@@ -80,7 +80,7 @@ fn leaders_of(observation: &Observation) -> BTreeMap<PartitionId, MemberId> {
 }
 
 fn build(
-    running: &Running,
+    running: &MemberRuntime,
     observed: &Observed,
     meta: Option<&LeaderView>,
     leaders: &BTreeMap<PartitionId, MemberId>,

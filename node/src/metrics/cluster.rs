@@ -6,10 +6,10 @@ use prometheus_client::metrics::gauge::ConstGauge;
 use prometheus_client::registry::Registry;
 
 use super::{as_gauge, gauge};
-use crate::member::running::Running;
+use crate::member::runtime::MemberRuntime;
 use crate::member::status;
 
-pub(super) fn register(registry: &mut Registry, running: &Running) {
+pub(super) fn register(registry: &mut Registry, running: &MemberRuntime) {
     let catalogue = running.catalogue.get();
     members(registry, &catalogue);
     moves(registry, &catalogue);

@@ -1,4 +1,4 @@
-//! The replicas on this member: who leads, how far each is, what each takes on disk.
+//! The replicas on this member: which of them lead, how far each is, what each takes on disk.
 
 use std::sync::atomic::AtomicI64;
 

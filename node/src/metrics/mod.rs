@@ -24,7 +24,7 @@ use crate::disk_space::Mib;
 use crate::listen::http::{MetricsFormat, Probes};
 use crate::listen::{Connections, client_connections};
 use crate::member::Process;
-use crate::member::running::Running;
+use crate::member::runtime::MemberRuntime;
 
 /// Answers the probes and gives the metrics.
 pub struct Metrics {
@@ -51,8 +51,8 @@ impl Metrics {
         registry.register("build", "The build that runs", Info::new(version));
         let ready = i64::from(self.process.ready().is_ok());
         gauge(&mut registry, "ready", "1 when this member serves clients", ready);
-        let room = self.process.space.reading();
-        disk::register(&mut registry, room);
+        let capacity = self.process.space.reading();
+        disk::register(&mut registry, capacity);
         connections::register(&mut registry, &self.client_connections);
         self.requests.register(&mut registry);
         if let Some(running) = self.process.running() {
@@ -61,7 +61,7 @@ impl Metrics {
         registry
     }
 
-    fn member(&self, registry: &mut Registry, running: &Running) {
+    fn member(&self, registry: &mut Registry, running: &MemberRuntime) {
         groups::register(registry, &running.groups);
         running.groups.register(registry);
         cluster::register(registry, running);
@@ -85,11 +85,11 @@ impl Probes for Metrics {
     }
 
     fn restriction(&self) -> Option<String> {
-        let room = self.process.space.reading();
-        room.is_short().then(|| {
+        let capacity = self.process.space.reading();
+        capacity.is_short().then(|| {
             format!(
                 "the disk is full, {} are left: writes are refused, reads go on",
-                Mib(room.available_bytes)
+                Mib(capacity.available_bytes)
             )
         })
     }

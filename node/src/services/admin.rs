@@ -1,4 +1,4 @@
-//! What an operator or a person at the shell asks of one process: who it is, founding, rebalancing, members that leave.
+//! What an operator or a person at the shell asks of one process: its identity, founding, rebalancing, members that leave.
 
 use std::sync::Arc;
 use std::time::Duration;
@@ -15,7 +15,7 @@ use kotoba_state::ids::MemberId;
 use kotoba_state::meta::{Answer, Command, FirstMember};
 use tonic::{Request, Response, Status};
 
-use crate::member::running::Running;
+use crate::member::runtime::MemberRuntime;
 use crate::member::{FoundError, FoundingRequest, Process};
 use crate::services::client::not_running;
 use crate::services::leaving;
@@ -115,7 +115,7 @@ impl AdminService for AdminEndpoint {
 }
 
 impl AdminEndpoint {
-    fn about(&self, member_id: u64) -> Result<(Arc<Running>, MemberId), Status> {
+    fn about(&self, member_id: u64) -> Result<(Arc<MemberRuntime>, MemberId), Status> {
         let running = self.process.running().ok_or_else(|| not_running(&self.process))?;
         Ok((running, MemberId(member_id)))
     }

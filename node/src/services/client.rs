@@ -4,7 +4,7 @@ use std::pin::Pin;
 use std::sync::Arc;
 
 use futures::stream;
-use kotoba_gateway::{Ask, Gateway, OperationError, PARTS_IN_FLIGHT, QueryError, kind_of_refusal};
+use kotoba_gateway::{Gateway, OperationError, PARTS_IN_FLIGHT, QueryError, QueryRequest, kind_of_refusal};
 use kotoba_graph::query::Row;
 use kotoba_proto::cluster::{AFTER_POSITION_KEY, ROUTE_KEY, SLOT_KEY};
 use kotoba_proto::encoded::ExecuteQueryResponse;
@@ -21,7 +21,7 @@ use kotoba_state::ids::{MemberId, Timestamp};
 use kotoba_state::meta::{Answer as MetaAnswer, Command};
 use kotoba_state::placement::VIRTUAL_NODES;
 use kotoba_transaction::ReadError;
-use kotoba_transaction::to_the_end::to_the_end;
+use kotoba_transaction::completion::run_to_completion;
 use tokio::sync::mpsc;
 use tokio_stream::wrappers::ReceiverStream;
 use tokio_stream::{Stream, StreamExt};
@@ -29,7 +29,7 @@ use tonic::metadata::{Ascii, MetadataMap, MetadataValue};
 use tonic::{Request, Response, Status};
 
 use super::{convert, events, home_slots, leaving};
-use crate::member::running::Running;
+use crate::member::runtime::MemberRuntime;
 use crate::member::{NO_MAJORITY, Process, status as cluster_status};
 use crate::services::findings;
 
@@ -46,7 +46,7 @@ type Answer<T> = Result<Response<T>, Status>;
 type Streamed<T> = Pin<Box<dyn Stream<Item = Result<T, Status>> + Send>>;
 
 impl ClientEndpoint {
-    fn member(&self) -> Result<Arc<Running>, Status> {
+    fn member(&self) -> Result<Arc<MemberRuntime>, Status> {
         self.process.running().ok_or_else(|| not_running(&self.process))
     }
 
@@ -57,9 +57,9 @@ impl ClientEndpoint {
     }
 
     /// What to tell a client that says which slot it asks about and could have asked the leader of it.
-    fn way(&self, asked: &MetadataMap) -> Option<MetadataValue<Ascii>> {
+    fn route(&self, asked: &MetadataMap) -> Option<MetadataValue<Ascii>> {
         let slot = asked.get(SLOT_KEY)?.to_str().ok()?.parse().ok()?;
-        self.process.running()?.router.way(slot)?.parse().ok()
+        self.process.running()?.router.route(slot)?.parse().ok()
     }
 }
 
@@ -72,14 +72,14 @@ impl ClusterService for ClientEndpoint {
         let gateway = self.gateway()?;
         let running = self.member()?;
         let asked = gateway.clone();
-        let way = self.way(request.metadata());
+        let route = self.route(request.metadata());
         let request = convert::operation_request(request.into_inner()).map_err(invalid)?;
         // Runs on where the client goes away: a commit must not be cut off in the middle.
-        let outcome = to_the_end(async move { gateway.execute(request).await }).await;
+        let outcome = run_to_completion(async move { gateway.execute(request).await }).await;
         let outcome = outcome.map_err(|error| status(Kind::UnknownOutcome, error.to_string()))?;
         let outcome = outcome.map_err(operation_status)?;
-        Ok(with_way(
-            way,
+        Ok(with_route(
+            route,
             ExecuteOperationResponse {
                 results: convert::results(&outcome.results),
                 bookmark: outcome.bookmark.0,
@@ -90,9 +90,9 @@ impl ClusterService for ClientEndpoint {
 
     async fn execute_query(&self, request: Request<ExecuteQueryRequest>) -> Answer<Self::ExecuteQueryStream> {
         let gateway = self.gateway()?;
-        let way = self.way(request.metadata());
+        let route = self.route(request.metadata());
         let request = request.into_inner();
-        let ask = Ask {
+        let ask = QueryRequest {
             reading: convert::reading(&request).map_err(invalid)?,
             query: convert::query(request.query).map_err(invalid)?,
             order: convert::order(request.order_by),
@@ -107,7 +107,7 @@ impl ClusterService for ClientEndpoint {
                 Err(error) => vec![Err(query_status(error))],
             })
         });
-        Ok(with_way(way, Box::pin(answer)))
+        Ok(with_route(route, Box::pin(answer)))
     }
 
     async fn get_history(&self, request: Request<GetHistoryRequest>) -> Answer<GetHistoryResponse> {
@@ -151,7 +151,7 @@ impl ClusterService for ClientEndpoint {
         let (sender, sent) = mpsc::channel(events::EVENTS_IN_FLIGHT);
         tokio::spawn(events::send(running.meta.clone(), newest, after, sender));
         // The subscriber goes elsewhere then.
-        let sent = futures::StreamExt::take_until(ReceiverStream::new(sent), self.process.falls_silent());
+        let sent = futures::StreamExt::take_until(ReceiverStream::new(sent), self.process.closing());
         let mut answer: Response<Self::SubscribeEventsStream> = Response::new(Box::pin(sent));
         answer.metadata_mut().insert(AFTER_POSITION_KEY, after.into());
         Ok(answer)
@@ -216,7 +216,7 @@ impl ClusterService for ClientEndpoint {
 }
 
 /// The parts of an answer. What makes them runs where the first is waited for: most answers have no other. If there is more it
-/// gets a task, and is ahead of whoever takes the parts.
+/// gets a task, and is ahead of the client.
 fn begun_in_place<T>(
     work: impl Future<Output = ()> + Send + 'static,
     mut parts: mpsc::Receiver<T>,
@@ -236,10 +236,10 @@ fn begun_in_place<T>(
     })
 }
 
-fn with_way<T>(way: Option<MetadataValue<Ascii>>, answer: T) -> Response<T> {
+fn with_route<T>(route: Option<MetadataValue<Ascii>>, answer: T) -> Response<T> {
     let mut answer = Response::new(answer);
-    if let Some(way) = way {
-        answer.metadata_mut().insert(ROUTE_KEY, way);
+    if let Some(route) = route {
+        answer.metadata_mut().insert(ROUTE_KEY, route);
     }
     answer
 }

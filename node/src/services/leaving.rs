@@ -10,14 +10,14 @@ use kotoba_state::ids::MemberId;
 use kotoba_state::meta::{Answer, Command};
 use tonic::Status;
 
-use crate::member::running::Running;
+use crate::member::runtime::MemberRuntime;
 use crate::member::status as cluster_status;
 
 /// The request is logged by then, or it is asked again.
 const LOG_TIMEOUT: Duration = Duration::from_secs(10);
 
 /// Logs a command about a member that exists.
-pub async fn propose(running: &Running, command: &Command) -> Result<(), Status> {
+pub async fn propose(running: &MemberRuntime, command: &Command) -> Result<(), Status> {
     match running.meta_client.propose(command, LOG_TIMEOUT).await {
         Ok(Answer::Done) => Ok(()),
         Ok(Answer::Refused(reason)) => Err(status(kind_of_refusal(running, command), reason)),
@@ -26,7 +26,7 @@ pub async fn propose(running: &Running, command: &Command) -> Result<(), Status>
     }
 }
 
-fn kind_of_refusal(running: &Running, command: &Command) -> Kind {
+fn kind_of_refusal(running: &MemberRuntime, command: &Command) -> Kind {
     let known = |member: &MemberId| running.catalogue.get().members.contains_key(member);
     match command {
         Command::Drain { member, .. } | Command::CancelDrain { member } | Command::AskRemoval { member }
@@ -39,7 +39,7 @@ fn kind_of_refusal(running: &Running, command: &Command) -> Kind {
 }
 
 /// How far a member is, from the leader where that can be reached.
-pub async fn progress(running: &Arc<Running>, id: MemberId) -> Result<MemberProgress, Status> {
+pub async fn progress(running: &Arc<MemberRuntime>, id: MemberId) -> Result<MemberProgress, Status> {
     let seen = cluster_status::gather(running).await;
     let member = seen.members.iter().find(|member| member.id == id.0);
     let member = member.ok_or_else(|| status(Kind::NotFound, format!("there is no member {id}")))?;

@@ -19,7 +19,7 @@ use crate::services::client::ClientEndpoint;
 
 /// The service that is served.
 #[derive(Clone)]
-pub struct Measured {
+pub struct Metered {
     endpoint: ClientEndpoint,
     requests: Requests,
 }
@@ -27,9 +27,9 @@ pub struct Measured {
 type Answer<T> = Result<Response<T>, Status>;
 type Streamed<T> = Pin<Box<dyn Stream<Item = Result<T, Status>> + Send>>;
 
-impl Measured {
+impl Metered {
     pub fn new(endpoint: ClientEndpoint, requests: Requests) -> Self {
-        Measured { endpoint, requests }
+        Metered { endpoint, requests }
     }
 
     async fn call<T>(&self, method: &'static str, call: impl Future<Output = Answer<T>>) -> Answer<T> {
@@ -39,7 +39,7 @@ impl Measured {
 }
 
 #[tonic::async_trait]
-impl ClusterService for Measured {
+impl ClusterService for Metered {
     type ExecuteQueryStream = Streamed<ExecuteQueryResponse>;
     type SubscribeEventsStream = Streamed<ClusterEvent>;
 

@@ -32,13 +32,13 @@ use tower::layer::layer_fn;
 
 use self::failures::Explained;
 use self::health::HealthEndpoint;
-use self::raft::RaftDoor;
+use self::raft::LateRaftService;
 use crate::listen::{self, CLIENT_CALL_TIMEOUT, PEER_CALL_TIMEOUT};
 use crate::member::Process;
 use crate::metrics::Metrics;
 use crate::services::admin::AdminEndpoint;
 use crate::services::client::ClientEndpoint;
-use crate::services::metered::Measured;
+use crate::services::metered::Metered;
 use crate::services::peer::PeerEndpoint;
 
 /// Serves members until cancelled.
@@ -56,7 +56,7 @@ pub async fn serve_peers(
     let admin = AdminServiceServer::new(AdminEndpoint {
         process: process.clone(),
     });
-    let raft = RaftDoor::new(process);
+    let raft = LateRaftService::new(process);
     let calls = calls(peer.clone(), PEER_CALL_TIMEOUT, &cancel);
     let reflection = reflection(&[name_of(&raft), name_of(&calls), name_of(&peer), name_of(&admin)])?;
     let (mut server, incoming) = listen::for_peers(listener);
@@ -81,7 +81,7 @@ pub async fn serve_clients(
     let endpoint = ClientEndpoint {
         process: process.clone(),
     };
-    let service = ClusterServiceServer::new(Measured::new(endpoint, metrics.requests.clone()))
+    let service = ClusterServiceServer::new(Metered::new(endpoint, metrics.requests.clone()))
         .max_decoding_message_size(kotoba_proto::MAX_MESSAGE_BYTES)
         .max_encoding_message_size(kotoba_proto::MAX_MESSAGE_BYTES);
     let shared = Explained::new(service.clone(), CLIENT_CALL_TIMEOUT);

@@ -1,5 +1,5 @@
-//! What a member answers to its peers, apart from Raft's lanes. Every message says whom it is meant for, and is refused
-//! by anyone else.
+//! What a member answers to its peers, apart from Raft's lanes. Every message names its receiver, and any other member refuses
+//! it.
 
 use std::collections::BTreeSet;
 use std::pin::Pin;
@@ -24,14 +24,14 @@ use kotoba_proto::v1::{
 };
 use kotoba_raft::{Group, MembershipError, ProposeError};
 use kotoba_state::ids::{GroupId, MemberId, PartitionId, ReplicaId, Timestamp};
-use kotoba_state::partition::{self, TxnId};
+use kotoba_state::kv::{self, TxnId};
 use kotoba_transaction::{Failure, message};
 use tonic::{Request, Response, Status};
 
 use crate::member::Process;
 use crate::member::copies::marks::History;
 use crate::member::identity::{Assignment, PeerAddress};
-use crate::member::running::Running;
+use crate::member::runtime::MemberRuntime;
 
 /// The service on the peer port.
 #[derive(Clone)]
@@ -46,7 +46,7 @@ type Answer<T> = Result<Response<T>, Status>;
 
 impl PeerEndpoint {
     /// The running member, if the message is meant for it.
-    fn member(&self, envelope: Option<&Envelope>) -> Result<Arc<Running>, Status> {
+    fn member(&self, envelope: Option<&Envelope>) -> Result<Arc<MemberRuntime>, Status> {
         let running = self
             .process
             .running()
@@ -138,7 +138,7 @@ impl PeerService for PeerEndpoint {
 
     async fn get_meta_vote(&self, request: Request<GetMetaVoteRequest>) -> Answer<SavedVote> {
         let running = self.member(request.into_inner().envelope.as_ref())?;
-        let vote = running.meta.saved_vote();
+        let vote = running.meta.persisted_vote();
         let vote = vote.ok_or_else(|| Status::unavailable("this member's meta replica has not voted yet"))?;
         Ok(Response::new(votes::sent(vote)))
     }
@@ -262,7 +262,7 @@ impl PeerService for PeerEndpoint {
         let running = self.member(request.envelope.as_ref())?;
         let full = request.full_member_ids.into_iter().map(MemberId);
         running.short.tell(full.collect());
-        let room = running.space.reading();
+        let capacity = running.space.reading();
         let groups = running.groups.clone();
         let observe = move || {
             let replicas = groups.list().iter().map(observed).collect();
@@ -276,8 +276,8 @@ impl PeerService for PeerEndpoint {
             data_bytes,
             version: env!("CARGO_PKG_VERSION").to_owned(),
             stopping: running.stopping.load(Ordering::Relaxed),
-            disk_available_bytes: room.available_bytes,
-            disk_full: room.is_short(),
+            disk_available_bytes: capacity.available_bytes,
+            disk_full: capacity.is_short(),
             now_ms: self.process.config.clock.now_ms(),
         }))
     }
@@ -293,7 +293,11 @@ impl PeerEndpoint {
     }
 }
 
-async fn answer_part(running: Arc<Running>, position: u32, part: PartPartition) -> Result<PartitionsResponse, Status> {
+async fn answer_part(
+    running: Arc<MemberRuntime>,
+    position: u32,
+    part: PartPartition,
+) -> Result<PartitionsResponse, Status> {
     let decoded: message::Request =
         message::decode(&part.body).map_err(|error| Status::invalid_argument(error.to_string()))?;
     let response = answer_of_partition(&running, PartitionId(part.partition), decoded).await;
@@ -304,7 +308,7 @@ async fn answer_part(running: Arc<Running>, position: u32, part: PartPartition) 
 }
 
 async fn answer_of_partition(
-    running: &Running,
+    running: &MemberRuntime,
     partition: PartitionId,
     request: message::Request,
 ) -> message::Response {
@@ -363,7 +367,7 @@ fn noted_digest_of(group: &Group) -> Option<NotedDigest> {
     let GroupId::Partition(_) = group.id() else {
         return None;
     };
-    let noted = partition::noted_digest(&group.view().ok()?).ok().flatten()?;
+    let noted = kv::noted_digest(&group.view().ok()?).ok().flatten()?;
     Some(NotedDigest {
         index: noted.index,
         digest: noted.digest.to_vec().into(),

@@ -24,14 +24,14 @@ type Response = http::Response<Body>;
 
 /// The Raft service, which opens when the member of this process takes part.
 #[derive(Clone)]
-pub struct RaftDoor {
+pub struct LateRaftService {
     process: Arc<Process>,
     inner: Arc<OnceLock<Inner>>,
 }
 
-impl RaftDoor {
+impl LateRaftService {
     pub fn new(process: Arc<Process>) -> Self {
-        RaftDoor {
+        LateRaftService {
             process,
             inner: Arc::default(),
         }
@@ -46,11 +46,11 @@ impl RaftDoor {
     }
 }
 
-impl NamedService for RaftDoor {
+impl NamedService for LateRaftService {
     const NAME: &'static str = <Inner as NamedService>::NAME;
 }
 
-impl Service<Request> for RaftDoor {
+impl Service<Request> for LateRaftService {
     type Response = Response;
     type Error = Infallible;
     type Future = Pin<Box<dyn Future<Output = Result<Response, Infallible>> + Send>>;

@@ -14,8 +14,8 @@
 //! | timestamp | a u64 from the meta group's oracle; a snapshot is the timestamp a transaction reads at |
 
 pub mod ids;
+pub mod kv;
 pub mod machine;
 pub mod meta;
-pub mod partition;
 pub mod placement;
 pub mod store;

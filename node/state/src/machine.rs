@@ -24,7 +24,7 @@ pub struct Leadership {
 ///
 /// A command that cannot be decoded is a bug or a newer version's entry: the replica stops rather than skip it.
 pub trait StateMachine: Send + Sync + 'static {
-    /// Applies one entry and returns the answer for whoever proposed it.
+    /// Applies one entry and returns the answer for its proposer.
     fn apply(&self, store: &mut dyn Write, at: EntryPosition, command: &[u8]) -> Result<Vec<u8>, StoreError>;
 
     /// Whether a short command may change thousands of keys of this state, so that it must not be applied on a thread that sends heartbeats.

@@ -9,7 +9,7 @@ use std::sync::{Arc, OnceLock};
 use bytes::Bytes;
 
 use crate::ids::Timestamp;
-use crate::partition::NewestVersions;
+use crate::kv::NewestVersions;
 
 /// The disk failed or holds something unreadable. The replica stops; nothing is retried.
 #[derive(Debug, thiserror::Error)]
@@ -23,7 +23,7 @@ impl StoreError {
     }
 }
 
-/// A key with its value. Who gives it may keep it as well.
+/// A key with its value. The store may share the bytes with its cache.
 pub type Pair = (Bytes, Bytes);
 
 /// Pairs in key order, read lazily.
@@ -31,17 +31,17 @@ pub type Pairs<'a> = Box<dyn Iterator<Item = Result<Pair, StoreError>> + 'a>;
 
 /// The pairs of a range that a store has in memory.
 #[derive(Debug)]
-pub struct Kept {
+pub struct CachedRange {
     /// The first of them, at least.
     pub pairs: Box<[Pair]>,
     pub is_whole: bool,
-    /// What follows from them where they are versions, once somebody has asked.
+    /// What follows from them where they are versions, computed on first use.
     pub newest: OnceLock<Option<NewestVersions>>,
 }
 
-impl Kept {
+impl CachedRange {
     pub fn new(pairs: impl IntoIterator<Item = Pair>, is_whole: bool) -> Arc<Self> {
-        Arc::new(Kept {
+        Arc::new(CachedRange {
             pairs: pairs.into_iter().collect(),
             is_whole,
             newest: OnceLock::new(),
@@ -66,17 +66,17 @@ pub trait Read {
     fn scan<'a>(&'a self, from: &[u8], to: &[u8]) -> Result<Pairs<'a>, StoreError>;
 
     /// What a scan would give, or the first of it, where that is in memory as one piece; the range must not be reversed.
-    fn kept(&self, _from: &[u8], _to: &[u8]) -> Option<Arc<Kept>> {
+    fn kept(&self, _from: &[u8], _to: &[u8]) -> Option<Arc<CachedRange>> {
         None
     }
 
     /// What was kept of all keys with this beginning, where none of them has been written since, nor an intent on one.
-    fn extract(&self, _beginning: &[u8]) -> Option<Extract> {
+    fn extract(&self, _prefix: &[u8]) -> Option<Extract> {
         None
     }
 
     /// Keeps what was made of this view, where there is no intent on any of these keys.
-    fn keep_extract(&self, _beginning: &[u8], _extract: Extract) {}
+    fn keep_extract(&self, _prefix: &[u8], _extract: Extract) {}
 
     /// Whether a scan would give nothing.
     fn is_empty(&self, from: &[u8], to: &[u8]) -> Result<bool, StoreError> {
@@ -125,12 +125,12 @@ impl<S: Read> Read for Keeps<S> {
         self.store.scan(from, to)
     }
 
-    fn kept(&self, from: &[u8], to: &[u8]) -> Option<Arc<Kept>> {
+    fn kept(&self, from: &[u8], to: &[u8]) -> Option<Arc<CachedRange>> {
         let pairs: Result<Vec<Pair>, StoreError> = self.store.scan(from, to).ok()?.collect();
         let mut pairs = pairs.ok().filter(|pairs| !pairs.is_empty())?;
         let is_whole = pairs.len() <= self.pairs;
         pairs.truncate(self.pairs);
-        Some(Kept::new(pairs, is_whole))
+        Some(CachedRange::new(pairs, is_whole))
     }
 }
 

@@ -5,7 +5,7 @@ use std::time::Duration;
 
 use kotoba_graph::key;
 use kotoba_state::ids::{MemberId, Timestamp};
-use kotoba_state::partition::{Op, Prepare, PrepareAnswer, TxnHead, TxnId, slot_key, slot_of};
+use kotoba_state::kv::{Op, Prepare, PrepareAnswer, TxnHead, TxnId, slot_key, slot_of};
 use kotoba_transaction::{Partitions, Reply, Request, Timestamps};
 
 use crate::cluster::Cluster;

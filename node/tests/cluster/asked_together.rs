@@ -1,9 +1,9 @@
-//! Several partitions are asked at the same time, whoever leads them.
+//! Several partitions are asked at the same time, wherever their leaders are.
 
 use std::collections::BTreeMap;
 
 use kotoba_state::ids::{MemberId, PartitionId, Timestamp};
-use kotoba_state::partition::{Key, Op, Prepare, PrepareAnswer, Push, TxnHead, TxnId, TxnStatus, slot_key};
+use kotoba_state::kv::{Key, Op, Prepare, PrepareAnswer, Push, TxnHead, TxnId, TxnStatus, slot_key};
 use kotoba_transaction::{Partitions, Reply, Request, Timestamps};
 
 use crate::cluster::Cluster;
@@ -58,7 +58,7 @@ fn partitions_here_and_there(cluster: &Cluster) -> Result<(PartitionId, [Partiti
 }
 
 #[test]
-fn who_leads_a_partition_here_is_asked_while_others_have_not_answered() {
+fn a_local_leader_is_asked_while_others_have_not_answered() {
     run(async {
         let cluster = Cluster::with(Pace::default(), 3, PARTITIONS).await;
         let (here, there) = until("leaders on two members", || async {

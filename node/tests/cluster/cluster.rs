@@ -8,14 +8,14 @@ use std::time::Duration;
 use kotoba_cluster::peers::clients::lazy_channel;
 use kotoba_node::config::Config;
 use kotoba_node::member::FoundingRequest;
-use kotoba_node::member::running::Running;
+use kotoba_node::member::runtime::MemberRuntime;
 use kotoba_proto::cluster::Options;
 use kotoba_proto::v1::admin_service_client::AdminServiceClient;
 use kotoba_proto::v1::{GetStatusResponse, JoinClusterRequest, JoinClusterResponse, RebalanceRequest, ReplicaRole};
 use kotoba_proto::{ClusterError, KotobaCluster};
 use kotoba_state::ids::{GroupId, MemberId, PartitionId, Timestamp};
+use kotoba_state::kv::{Command, digest};
 use kotoba_state::meta::FirstMember;
-use kotoba_state::partition::{Command, digest};
 use tempfile::TempDir;
 use tonic::transport::Channel;
 
@@ -207,7 +207,7 @@ impl Cluster {
         &self.hosts[&number]
     }
 
-    pub fn running(&self, number: u64) -> Arc<Running> {
+    pub fn running(&self, number: u64) -> Arc<MemberRuntime> {
         self.host(number).running()
     }
 

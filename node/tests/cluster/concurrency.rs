@@ -160,7 +160,7 @@ fn retried(cluster: &Cluster) -> u64 {
 }
 
 #[test]
-fn who_lost_to_another_change_stands_in_line_and_does_not_lose_again_and_again() {
+fn a_request_that_had_a_conflict_queues_and_does_not_lose_again_and_again() {
     const WRITERS: usize = 128;
     run(async {
         let cluster = Cluster::of(3).await;
@@ -170,7 +170,7 @@ fn who_lost_to_another_change_stands_in_line_and_does_not_lose_again_and_again()
         let both = || ids.iter().map(|id| update_node(*id, [("n", 1.into())])).collect();
         let outcomes = join_all((0..WRITERS).map(|_| client.execute_operations(both()))).await;
         assert!(outcomes.iter().all(Result::is_ok), "{outcomes:?}");
-        // Who came before anybody had lost does so once.
+        // A request that came before the first conflict may lose once.
         let retried = retried(&cluster) - before;
         assert!(retried < WRITERS as u64 * 3 / 2, "{retried} attempts in vain");
     });

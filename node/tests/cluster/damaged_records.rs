@@ -9,7 +9,7 @@ use kotoba_proto::cluster::Options;
 use kotoba_proto::v1::{Consistency, Row};
 use kotoba_proto::{ClusterError, KotobaCluster};
 use kotoba_state::ids::GroupId;
-use kotoba_state::partition::{digest, digest_by_scan};
+use kotoba_state::kv::{digest, digest_by_scan};
 
 use crate::cluster::{Cluster, PARTITIONS};
 use crate::disks::replica_directories;

@@ -7,7 +7,7 @@ use std::time::Duration;
 use kotoba_node::config::IntegrityConfig;
 use kotoba_proto::v1::EventKind;
 use kotoba_state::ids::{GroupId, PartitionId};
-use kotoba_state::partition::{digest, digest_by_scan};
+use kotoba_state::kv::{digest, digest_by_scan};
 
 use crate::cluster::Cluster;
 use crate::disks::{flip_bit, state_file};

@@ -121,7 +121,7 @@ fn a_listener_hears_when_a_member_falls_silent_fails_and_returns() {
 }
 
 #[test]
-fn a_listener_hears_who_leads_after_the_meta_leader_is_lost() {
+fn a_listener_hears_of_the_election_after_the_meta_leader_is_lost() {
     run(async {
         let mut cluster = Cluster::with(Pace::with_quick_detection(), 3, PARTITIONS).await;
         let leader = cluster.meta_leader().await;
@@ -139,7 +139,7 @@ fn a_listener_hears_who_leads_after_the_meta_leader_is_lost() {
 }
 
 #[test]
-fn a_listener_hears_who_leads_a_partition_after_its_leader_is_killed() {
+fn a_listener_hears_of_the_election_in_a_partition_after_its_leader_is_killed() {
     run(async {
         let mut cluster = Cluster::with(Pace::with_quick_detection(), 3, PARTITIONS).await;
         let leader = cluster.meta_leader().await;

@@ -34,7 +34,7 @@ fn partition_of(id: u64) -> PartitionId {
     partition_of_slot((id >> SEQUENCE_BITS) as u16, PARTITIONS)
 }
 
-/// A partition, the member that leads it, and the others that have a replica: all without the meta leader, who gives the
+/// A partition, the member that leads it, and the others that have a replica: all without the meta leader, which gives the
 /// timestamps.
 struct Apart {
     partition: PartitionId,

@@ -50,7 +50,7 @@ fn bootstrap_given_twice_founds_one_cluster() {
         let first = first.unwrap().into_inner();
         assert_eq!(first.cluster_id, CLUSTER);
         assert_eq!(first.member_id, 1);
-        // At the same moment the founder may not have its own identity yet and ask the others anew, who say yes again.
+        // At the same moment the founder may not have its own identity yet and ask the others anew, which say yes again.
         assert_eq!(second.unwrap().into_inner(), first);
         cluster.ready().await;
         let status = cluster.client().get_status().await.unwrap();
@@ -59,7 +59,7 @@ fn bootstrap_given_twice_founds_one_cluster() {
         let other = cluster.admin(2).bootstrap(request).await.unwrap().into_inner();
         assert_eq!((other.cluster_id.as_str(), other.member_id), (CLUSTER, 2));
         let after = cluster.client().get_status().await.unwrap();
-        // What room they have, and who leads, changes meanwhile.
+        // Their free space and the leaders change meanwhile.
         let who = |status: &GetStatusResponse| -> Vec<_> {
             let members = status.members.iter();
             members
@@ -165,7 +165,7 @@ fn a_founder_that_crashed_after_writing_its_identity_finishes_the_founding_at_it
         let mut cluster = Cluster::unassigned(3).await;
         let assignments = (1..=3).map(|member| assignment(&cluster, member)).collect::<Vec<_>>();
         let disk_id = cluster.host(1).process.disk_id();
-        // The others know who they are already; the founder has written its record and then crashed.
+        // The others have their identities already; the founder has written its record and then crashed.
         for member in [2, 3] {
             let at = member as usize - 1;
             cluster.host(member).assign(assignments[at].clone()).await.unwrap();

@@ -9,7 +9,7 @@ use std::time::Duration;
 use kotoba_node::config::Config;
 use kotoba_node::listen::Ports;
 use kotoba_node::member::identity::Assignment;
-use kotoba_node::member::running::Running;
+use kotoba_node::member::runtime::MemberRuntime;
 use kotoba_node::member::{AssignError, FoundError, FoundingRequest, Process};
 use kotoba_node::run::Member;
 use kotoba_state::ids::MemberId;
@@ -94,7 +94,7 @@ impl Host {
     }
 
     /// The member, which has an identity.
-    pub fn running(&self) -> Arc<Running> {
+    pub fn running(&self) -> Arc<MemberRuntime> {
         self.process.running().expect("the member has an identity")
     }
 
@@ -104,7 +104,7 @@ impl Host {
         self.within(async move { process.found(request).await }).await
     }
 
-    /// Tells the process who it is.
+    /// Gives the process its identity.
     pub async fn assign(&self, assignment: Assignment) -> Result<(), AssignError> {
         let process = self.process.clone();
         self.within(async move { process.assign(&process.disk_id(), assignment).await })
@@ -126,7 +126,7 @@ impl Host {
 
     /// Ends every task where it stands. The stores stay open until what is returned is dropped: closing them would make
     /// durable what a real crash loses.
-    pub async fn kill(mut self) -> Option<Arc<Running>> {
+    pub async fn kill(mut self) -> Option<Arc<MemberRuntime>> {
         let stores = self.process.running();
         end(self.runtime.take().unwrap()).await;
         stores

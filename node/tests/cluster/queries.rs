@@ -319,7 +319,7 @@ fn ranges_and_orders_hold_over_all_partitions() {
 }
 
 #[test]
-fn pages_are_of_one_snapshot_whoever_answers_them_and_whatever_is_written_between() {
+fn pages_are_of_one_snapshot_whichever_member_answers_them_and_whatever_is_written_between() {
     run(async {
         let cluster = Cluster::of(3).await;
         people(&cluster.client()).await;
@@ -406,7 +406,7 @@ fn a_round_of_a_query_takes_one_message_to_each_member() {
             client.execute_operation(create_node("Item", [])).await.unwrap();
         }
         let router = cluster.running(1).router.clone();
-        // The first one learns who leads what.
+        // The first one learns the leaders.
         assert_eq!(client.count(find_nodes("Item", [])).await.unwrap(), 40);
         until("a query with two messages a round", || async {
             let before = router.messages_sent();

@@ -1,4 +1,4 @@
-//! Crashes: what was acknowledged is there afterwards, whoever was down, and for however long.
+//! Crashes: what was acknowledged is there afterwards, whichever member was down, and for however long.
 
 use crate::cluster::{Cluster, PARTITIONS};
 use crate::settings::Pace;

@@ -4,7 +4,7 @@ use std::io;
 use std::path::Path;
 use std::sync::atomic::{AtomicU64, Ordering};
 
-use kotoba_node::disk_space::{Room, Volume};
+use kotoba_node::disk_space::{Capacity, Volume};
 
 const MIB: u64 = 1 << 20;
 const TOTAL_BYTES: u64 = 1024 * MIB;
@@ -19,7 +19,7 @@ pub struct TestVolume {
 }
 
 impl TestVolume {
-    /// Somebody takes the last byte that is free now.
+    /// Another process takes the last byte that is free now.
     pub fn fill(&self) {
         let ballast = self.ballast.load(Ordering::Relaxed);
         self.taken.store(TOTAL_BYTES - ballast, Ordering::Relaxed);
@@ -36,9 +36,9 @@ impl TestVolume {
 }
 
 impl Volume for TestVolume {
-    fn room(&self, _: &Path) -> io::Result<Room> {
+    fn capacity(&self, _: &Path) -> io::Result<Capacity> {
         let used = self.taken.load(Ordering::Relaxed) + self.ballast.load(Ordering::Relaxed);
-        Ok(Room {
+        Ok(Capacity {
             free_bytes: TOTAL_BYTES.saturating_sub(used),
             total_bytes: 4 * TOTAL_BYTES,
         })

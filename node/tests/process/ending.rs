@@ -4,7 +4,7 @@ use crate::member::Member;
 use crate::wait::run;
 
 #[test]
-fn whoever_listens_does_not_hold_up_the_end() {
+fn a_subscriber_does_not_hold_up_the_end() {
     run(async {
         let directory = tempfile::tempdir().unwrap();
         let member = Member::founded(directory.path(), "").await;

@@ -246,7 +246,7 @@ async fn found(members: &[Member], cluster_id: &str) {
     }
 }
 
-/// The binary, deaf to the environment of whoever runs the tests.
+/// The binary, without the settings in the environment of the tests.
 pub fn kotoba() -> Command {
     program(Path::new(env!("CARGO_BIN_EXE_kotoba")))
 }

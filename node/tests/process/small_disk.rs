@@ -58,7 +58,7 @@ impl SmallDisk {
         assert!(Self::command("mount", &["-o", &options], self.directory.path()));
     }
 
-    /// Somebody else's file takes everything up to the last byte.
+    /// Another process's file takes everything up to the last byte.
     fn fill(&self) -> PathBuf {
         let path = self.directory.path().join("not-ours");
         let mut file = File::create(&path).unwrap();
@@ -206,7 +206,7 @@ fn a_disk_that_is_filled_before_what_is_in_memory_is_written_stops_no_replica() 
 }
 
 #[test]
-fn a_disk_that_somebody_else_fills_to_the_last_byte_stops_writes_only_and_only_for_that_long() {
+fn a_disk_that_another_process_fills_to_the_last_byte_stops_writes_only_and_only_for_that_long() {
     let Some(disk) = SmallDisk::mount(SIZE) else { return };
     run(async {
         let mut member = Member::founded(&disk.data_dir(), "").await;

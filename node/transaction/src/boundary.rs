@@ -6,13 +6,13 @@ use std::time::Duration;
 use async_trait::async_trait;
 use futures::future::join_all;
 use kotoba_state::ids::{MemberId, PartitionId, Timestamp};
+use kotoba_state::kv::TxnId;
 use kotoba_state::machine::Leadership;
-use kotoba_state::partition::TxnId;
 use kotoba_state::store::Read;
 use tokio::sync::{oneshot, watch};
 
 use crate::message::{Failure, Reply, Request};
-use crate::view::Opened;
+use crate::view::ReplicaView;
 
 /// Why a group did not do what was asked.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
@@ -35,7 +35,7 @@ pub trait PartitionGroup: Send + Sync + 'static {
     /// Proposes a command of the partition's state machine; returns its answer when it is applied and visible here.
     async fn propose(&self, command: Vec<u8>) -> Result<Vec<u8>, GroupError>;
     /// As `propose`, and tells before the answer that the entry is on this replica's disk.
-    async fn propose_told(&self, command: Vec<u8>, on_disk: oneshot::Sender<()>) -> Result<Vec<u8>, GroupError>;
+    async fn propose_notifying(&self, command: Vec<u8>, on_disk: oneshot::Sender<()>) -> Result<Vec<u8>, GroupError>;
     /// Returns once everything committed before the call is applied here. Only a leader can.
     async fn read_barrier(&self) -> Result<(), GroupError>;
     /// As `read_barrier`, for what is only read: whether this replica leads may be known from a moment ago.
@@ -95,9 +95,9 @@ pub enum CallError {
 
 /// What the member that began a transaction says of it.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum CoordinatorSays {
-    UnderWay,
-    /// Nobody carries it on: who finds it open may roll it back.
+pub enum CoordinatorStatus {
+    Active,
+    /// It was abandoned: a participant that finds it open may abort it.
     Ended,
     /// It gives no answer, for so long already.
     Nothing {
@@ -132,7 +132,7 @@ pub trait Partitions: Send + Sync + 'static {
     /// Tells that the copy of a partition on a member, or on this one, is not what was written, so that it is rebuilt.
     fn report_damage(&self, _partition: PartitionId, _member: Option<MemberId>) {}
     /// The replica of a partition that this member has, opened to be read; none where it has none, or it would have to wait.
-    fn open(&self, _partition: PartitionId, _at: Timestamp) -> Option<Opened> {
+    fn open_local(&self, _partition: PartitionId, _at: Timestamp) -> Option<ReplicaView> {
         None
     }
     /// Asks leaders how far replicas that follow have to have applied the log of each partition to show the present; none where
@@ -149,8 +149,8 @@ pub trait Partitions: Send + Sync + 'static {
         false
     }
     /// Asks the member that coordinates a transaction whether it still does; the answer is soon there, or none.
-    async fn ask_coordinator(&self, _txn: TxnId) -> CoordinatorSays {
-        CoordinatorSays::Nothing {
+    async fn ask_coordinator(&self, _txn: TxnId) -> CoordinatorStatus {
+        CoordinatorStatus::Nothing {
             silent_for: Duration::ZERO,
         }
     }

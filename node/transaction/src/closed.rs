@@ -1,7 +1,7 @@
 //! A snapshot that every partition has closed, so that any replica may serve it: what Eventual and read-your-writes read at.
 //!
-//! Closing is one small log entry per partition. It is done on demand and shared by all who ask here: where nobody reads
-//! this way nothing is closed.
+//! Closing is one small log entry per partition. It is done on demand and shared by this member's readers: without such reads
+//! nothing is closed.
 
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::time::Duration;
@@ -14,12 +14,12 @@ use crate::message::Request;
 
 /// An Eventual read is as stale as this at most while all partitions have leaders.
 const FRESH_FOR: Duration = Duration::from_secs(1);
-/// A snapshot older than this is renewed behind the reader who is given it.
+/// A snapshot older than this is renewed in the background, while readers still get it.
 const RENEW_AFTER: Duration = Duration::from_millis(300);
 /// Between two rounds of closing, however many ask.
 const ROUND_PAUSE: Duration = Duration::from_millis(50);
-/// A round may take as long as a partition has no leader; the next one is quick then. More do not help a reader who bears less
-/// than a round takes.
+/// A round may take as long as a partition has no leader; the next one is quick then. More do not help a reader that tolerates
+/// less staleness than a round takes.
 const MAX_ROUNDS: usize = 3;
 /// How long a reader waits for a newer snapshot while an older one would do.
 const WAIT_FOR_NEWER: Duration = Duration::from_millis(250);
@@ -37,7 +37,7 @@ pub struct ClosedSnapshots {
     timestamps: Arc<dyn Timestamps>,
     partitions: Arc<dyn Partitions>,
     newest: Mutex<Option<ClosedSnapshot>>,
-    /// Held by whoever closes: one round at a time.
+    /// Held while a timestamp is closed: one round at a time.
     turn: tokio::sync::Mutex<()>,
 }
 
@@ -110,13 +110,13 @@ impl ClosedSnapshots {
             let snapshots = self.clone();
             tokio::spawn(async move {
                 let before = snapshots.newest().map_or(Timestamp(0), |newest| newest.at);
-                // Whoever needs it hears of the failure when asking.
+                // The next reader that needs it gets the failure.
                 let _ = snapshots.renew(before).await;
             });
         }
     }
 
-    /// Closes everywhere, unless somebody else has meanwhile.
+    /// Closes everywhere, unless another reader has meanwhile.
     async fn renew(&self, than: Timestamp) -> Result<ClosedSnapshot, CallError> {
         let _turn = self.turn.lock().await;
         if let Some(newest) = self.newest().filter(|newest| newest.at > than) {

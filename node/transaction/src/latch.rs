@@ -1,14 +1,14 @@
 //! Latches: keys that a one-phase transaction is about to write, from before its commit timestamp until its result is
 //! visible. Readers and refreshes that meet one wait.
 //!
-//! They live in the leader's memory only. At step-down all vanish at once and whoever waits fails: letting readers go
-//! on because "the latch is gone" would let them miss a commit that is still in flight (the protocol's hole 3).
+//! They live in the leader's memory only. At step-down all vanish at once and all waiters fail: letting readers go on because
+//! "the latch is gone" would let them miss a commit that is still in flight (the protocol's hole 3).
 
 use std::collections::BTreeMap;
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::time::Duration;
 
-use kotoba_state::partition::{Key, Span, TxnId};
+use kotoba_state::kv::{Key, Span, TxnId};
 use tokio::sync::Notify;
 use tokio::time::{Instant, timeout_at};
 
@@ -41,7 +41,7 @@ pub struct Latches {
 
 /// Latches held by one transaction; released when dropped.
 #[derive(Debug)]
-pub struct Held {
+pub struct LatchGuard {
     latches: Arc<Latches>,
     txn: TxnId,
     keys: Vec<Key>,
@@ -58,7 +58,7 @@ impl Latches {
         keys: impl Iterator<Item = &Key>,
         guards: Vec<Span>,
         within: Duration,
-    ) -> Result<Held, LatchError> {
+    ) -> Result<LatchGuard, LatchError> {
         let mut keys: Vec<Key> = keys.cloned().collect();
         keys.sort_unstable();
         self.wait_until(term, within, |table| {
@@ -76,7 +76,7 @@ impl Latches {
             free
         })
         .await?;
-        Ok(Held {
+        Ok(LatchGuard {
             latches: self.clone(),
             txn,
             keys,
@@ -108,7 +108,7 @@ impl Latches {
         self.lock().held.values().any(|holder| *holder == txn)
     }
 
-    /// Voids the latches of all terms up to this one, and fails who waits in them.
+    /// Voids the latches of all terms up to this one, and fails their waiters.
     pub fn step_down(&self, term: u64) {
         let mut table = self.lock();
         table.ended = table.ended.max(term);
@@ -145,7 +145,7 @@ impl Latches {
 }
 
 impl Table {
-    /// Whoever comes first in a new term ends the ones before it.
+    /// The first request of a new term ends the ones before it.
     fn enter(&mut self, term: u64) -> Result<(), LatchError> {
         if term > self.term {
             self.clear();
@@ -184,7 +184,7 @@ impl Table {
     }
 }
 
-impl Held {
+impl LatchGuard {
     /// The leadership in which these latches were taken has not ended.
     pub fn is_valid(&self) -> bool {
         let table = self.latches.lock();
@@ -192,7 +192,7 @@ impl Held {
     }
 }
 
-impl Drop for Held {
+impl Drop for LatchGuard {
     fn drop(&mut self) {
         let mut table = self.latches.lock();
         if table.term == self.term {

@@ -4,28 +4,28 @@
 //! design's transaction reference; a change of it passes the model first. `Coordinator` runs on the gateway,
 //! `PartitionLeader` beside the leader replica of each partition.
 
-mod avoided;
+mod active;
 mod boundary;
 pub mod clock;
 mod closed;
+pub mod completion;
+mod cooldown;
 mod coordinator;
 mod disk_reads;
 mod latch;
 pub mod message;
 mod participant;
-pub mod to_the_end;
-mod under_way;
 mod view;
 
-pub use boundary::{Admission, CallError, CoordinatorSays, GroupError, PartitionGroup, Partitions, Timestamps};
+pub use active::ActiveTransactions;
+pub use boundary::{Admission, CallError, CoordinatorStatus, GroupError, PartitionGroup, Partitions, Timestamps};
 pub use closed::{ClosedSnapshot, ClosedSnapshots};
 pub use coordinator::outcomes::Outcomes;
 pub use coordinator::{
-    Acknowledgement, CommitError, Coordinator, Here, MAX_TRANSACTION_BYTES, ReadError, ReadFrom, StepAnswers,
+    CommitError, Coordinator, Durability, LocalReads, MAX_TRANSACTION_BYTES, ReadError, ReadFrom, StepAnswers,
     Transaction, Writes,
 };
 pub use latch::{LatchError, Latches};
 pub use message::{Failure, Newest, Reply, Request, Response};
 pub use participant::{LeaderSettings, PartitionLeader};
-pub use under_way::UnderWay;
-pub use view::Opened;
+pub use view::ReplicaView;

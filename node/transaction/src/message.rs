@@ -6,7 +6,7 @@ use bytes::Bytes;
 use kotoba_graph::key;
 use kotoba_graph::read::{Answer, Read};
 use kotoba_state::ids::{MemberId, Timestamp};
-use kotoba_state::partition::{
+use kotoba_state::kv::{
     CommitOnePhase, Condition, Decided, Key, Op, Prepare, PrepareAnswer, Push, Refusal, Resolved, Span, TxnHead, TxnId,
     TxnStatus,
 };
@@ -91,13 +91,13 @@ pub struct Refresh {
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct OnePhase {
     pub head: TxnHead,
-    #[serde(with = "kotoba_state::partition::writes")]
+    #[serde(with = "kotoba_state::kv::writes")]
     pub writes: BTreeMap<Key, Op>,
     /// Read on this partition.
     pub reads: Vec<Span>,
     pub conditions: Vec<Condition>,
     /// Read, or required, on other partitions: refreshed there by the leader while it holds the latches.
-    pub elsewhere: Vec<Elsewhere>,
+    pub elsewhere: Vec<RemoteReads>,
     /// Slots of other partitions, in which intents wait for the outcome.
     pub prepared: BTreeSet<u16>,
 }
@@ -119,7 +119,7 @@ impl OnePhase {
 
 /// What must hold at the commit timestamp on a partition other than the primary, and is not sure to since it was prepared.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Elsewhere {
+pub struct RemoteReads {
     /// Any slot of that partition.
     pub slot: u16,
     pub spans: Vec<Span>,
@@ -164,7 +164,7 @@ pub struct Newest {
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub enum RefreshReply {
     Valid,
-    /// What was read has changed, or someone undecided may change it.
+    /// What was read has changed, or an undecided transaction may change it.
     Changed,
     /// A condition is false at the commit timestamp.
     ConditionFailed(Key),
@@ -177,7 +177,7 @@ pub enum OnePhaseReply {
     Refused(Refusal),
     /// Refused before anything was proposed.
     NotProposed(Refusal),
-    /// Rolled back by someone else.
+    /// Rolled back by another transaction, or by maintenance.
     Aborted,
     /// An earlier attempt may have ended in any way.
     TooOld,

@@ -1,4 +1,4 @@
-//! One call: a place among the calls that may run, a connection, a deadline, and an error that says whom it was for.
+//! One call: a place among the calls that may run, a connection, a deadline, and an error that names its target.
 
 use std::time::Duration;
 

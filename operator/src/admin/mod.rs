@@ -6,12 +6,11 @@ mod route;
 
 use std::sync::Arc;
 
-use kotoba_proto::v1;
-use tokio::sync::Semaphore;
-
 pub use call::CallError;
 use call::call;
+use kotoba_proto::v1;
 pub use route::{Port, Route, Target, by_pod_ip};
+use tokio::sync::Semaphore;
 
 /// Calls that run at the same time, of all clusters together. A hundred clusters must not open a thousand sockets.
 const MAX_CALLS: usize = 32;
@@ -32,7 +31,7 @@ impl Admin {
         }
     }
 
-    /// Asks a process who it is; answered in every state.
+    /// Asks a process for its identity; answered in every state.
     pub async fn who_am_i(&self, target: &Target) -> Result<v1::WhoAmIResponse, CallError> {
         call(self, target, Port::Peer, async |channel| {
             let mut client = v1::admin_service_client::AdminServiceClient::new(channel);

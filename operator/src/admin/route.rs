@@ -1,7 +1,7 @@
 //! Where a pod is dialled.
 //!
-//! By its IP, as Kubernetes reports it now: a DNS name of a new pod is published seconds later, and the answer
-//! "no such name" is cached. An IP may be given to another pod meanwhile, so whoever answers is checked by name.
+//! By its IP, as Kubernetes reports it now: a DNS name of a new pod is published seconds later, and the answer "no such name"
+//! is cached. An IP may be given to another pod meanwhile, so the process that answers is checked by name.
 
 use std::net::IpAddr;
 use std::sync::Arc;

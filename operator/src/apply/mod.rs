@@ -57,7 +57,7 @@ impl Error {
         }
     }
 
-    /// Somebody else wrote first; looking again is all that is needed.
+    /// Another writer wrote first; looking again is all that is needed.
     pub fn is_conflict(&self) -> bool {
         match self {
             Error::Object { source, .. } | Error::Status { source, .. } => {

@@ -1,4 +1,4 @@
-//! Asks the processes who they are and one member how the database is, and turns the wire's answers into ours.
+//! Asks the processes for their identities and one member how the database is, and turns the wire's answers into ours.
 
 use futures::StreamExt;
 use kotoba_proto::v1;

@@ -1,4 +1,4 @@
-//! With whom the disks go, as Kubernetes tells it.
+//! The owners with which the disks would be deleted, as Kubernetes tells it.
 
 use k8s_openapi::api::apps::v1::StatefulSet;
 use k8s_openapi::apimachinery::pkg::apis::meta::v1::OwnerReference;

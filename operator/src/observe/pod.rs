@@ -69,7 +69,7 @@ fn compute(pod: &KubePod) -> Compute {
     }
 }
 
-/// By who has written what: nothing else tells a change by the operator from one by an admission plugin.
+/// By the field managers: nothing else tells a change by the operator from one by an admission plugin.
 fn was_resized(pod: &KubePod) -> bool {
     let mut writers = pod.managed_fields().iter();
     writers.any(|fields| fields.subresource.as_deref() == Some("resize") && fields.manager.as_deref() == Some(OPERATOR))

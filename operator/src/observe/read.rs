@@ -25,7 +25,8 @@ use crate::validate::ValidatedCluster;
 
 /// On a claim: the Kubernetes node that its volume was made for, where volumes belong to one.
 const SELECTED_NODE: &str = "volume.kubernetes.io/selected-node";
-/// On a claim: who makes its volume, where it is made for the claim. Not on one that was given a volume that was there before.
+/// On a claim: the provisioner of its volume, where it is made for the claim. Not on one that was given a volume that was there
+/// before.
 const PROVISIONER: [&str; 2] = [
     "volume.kubernetes.io/storage-provisioner",
     "volume.beta.kubernetes.io/storage-provisioner",
@@ -108,7 +109,7 @@ fn could_resize(set: Option<&StatefulSet>, slots: &BTreeMap<u32, Slot>) -> bool 
     pods.any(|pod| !pod.compute.holds(&wanted.compute))
 }
 
-/// Whether this Kubernetes has the subresource: from 1.33 on, unless somebody has switched it off.
+/// Whether this Kubernetes has the subresource: from 1.33 on, unless an administrator has switched it off.
 async fn resizes_pods(client: &Client) -> Result<bool, Error> {
     let known = client.list_core_api_resources("v1").await;
     let known = known.map_err(|source| Error::Discover { source })?;

@@ -291,7 +291,8 @@ fn is_useless(claim: &Claim, catalogue: &Catalogue) -> bool {
 }
 
 /// Nobody has seen its disk, which began empty: its pod was stopped before it could be asked. A disk becomes a member's only
-/// behind a note of it; and should somebody have taken this one in by hand, it is the one of a member that is seen nowhere else.
+/// behind a note of it; and should an administrator have taken this one in by hand, it is the one of a member that is seen
+/// nowhere else.
 fn never_held_a_member(claim: &Claim, observed: &Observed, catalogue: &Catalogue) -> bool {
     let mut seen: BTreeSet<&str> = observed
         .identities()

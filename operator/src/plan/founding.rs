@@ -101,7 +101,7 @@ fn found_when_all_answer(cluster: &ValidatedCluster, observed: &Observed, slots:
     }
 }
 
-/// Every slot as a first member, so that the first membership already has its full voter set; or who is missing.
+/// Every slot as a first member, so that the first membership already has its full voter set; or the slots that are missing.
 fn first_members(cluster: &ValidatedCluster, observed: &Observed, slots: u32) -> Result<Vec<Candidate>, Vec<String>> {
     let mut members = Vec::new();
     let mut missing = Vec::new();

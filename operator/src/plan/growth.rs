@@ -124,7 +124,7 @@ fn unfinished(cluster: &ValidatedCluster, observed: &Observed) -> Activity {
     }
 }
 
-/// The wanted slots by who is in them.
+/// The wanted slots by their occupants.
 #[derive(Default)]
 struct Census<'a> {
     empty: Vec<u32>,

@@ -18,16 +18,17 @@ mod wait;
 use std::collections::BTreeSet;
 use std::time::Duration;
 
-use crate::crd::MemberState;
-use crate::names::PAUSED_ANNOTATION;
-use crate::observe::{Catalogue, Claim, NotedDisk, Observed};
-use crate::recipe::Compute;
-use crate::validate::ValidatedCluster;
 pub use drift::{Drift, drift};
 pub use occupant::{Occupant, occupant};
 pub use places::{Places, seen_in};
 pub use volumes::ClaimGrowth;
 pub use wait::{Predicate, Wait};
+
+use crate::crd::MemberState;
+use crate::names::PAUSED_ANNOTATION;
+use crate::observe::{Catalogue, Claim, NotedDisk, Observed};
+use crate::recipe::Compute;
+use crate::validate::ValidatedCluster;
 
 /// After a step its effect is looked for at once, so that ten members join in seconds and not in minutes.
 const RECHECK_AFTER_STEP: Duration = Duration::from_secs(1);
@@ -54,7 +55,7 @@ pub struct Plan {
     pub growth: Vec<ClaimGrowth>,
     /// Claims have an owner, or would come to have one: it is taken off, whatever else is left as it is.
     pub disown_claims: bool,
-    /// The Kubernetes objects are left as they are, because some of them belong to somebody else.
+    /// The Kubernetes objects are left as they are, because some of them have another owner.
     pub hold_objects: bool,
     pub activity: Activity,
     pub step: Option<Step>,

@@ -1,4 +1,4 @@
-//! Who is in a slot: what the process says of its disk, held against what the database says of its members.
+//! The occupant of a slot: what the process says of its disk, held against what the database says of its members.
 //!
 //! A slot is only a place. The disk decides which member is there; the pod's name says nothing about it once
 //! the disk has an identity.
@@ -6,7 +6,7 @@
 use crate::names::ClusterName;
 use crate::observe::{Catalogue, Identity, Member, Observed, Process};
 
-/// Who is in a slot.
+/// The process in a slot.
 #[derive(Clone, Debug, PartialEq)]
 pub enum Occupant<'a> {
     /// No process has answered, and no member is known here; why, in words.
@@ -26,7 +26,7 @@ pub enum Occupant<'a> {
     Foreign(&'a str),
 }
 
-/// Finds who is in a slot.
+/// Finds the occupant of a slot.
 pub fn occupant<'a>(
     name: &ClusterName,
     cluster_id: &str,

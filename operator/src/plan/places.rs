@@ -29,7 +29,8 @@ impl<'a> Places<'a> {
         self.0.keys().next_back().map_or(0, |slot| slot + 1)
     }
 
-    /// Members in slots that are not wanted, those that go first in front: the highest slot, and in it who has failed.
+    /// Members in slots that are not wanted, those that go first in front: the highest slot, and in it the member that has
+    /// failed.
     pub fn surplus(&self, wanted: u32) -> Vec<(u32, &'a Member)> {
         let above = self.0.range(wanted..).rev();
         above

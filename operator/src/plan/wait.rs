@@ -45,7 +45,7 @@ pub enum Predicate {
 }
 
 impl Predicate {
-    /// All of them, so that whoever reads a name finds the rule.
+    /// All of them, so that a name leads to the rule.
     pub const ALL: [Predicate; 24] = [
         Predicate::NameTaken,
         Predicate::PodsStarting,

@@ -3,8 +3,8 @@
 use super::View;
 use crate::observe::{Host, HostState};
 
-/// A pod on a Kubernetes node that is not there, and what a person can do: nobody else may say that the machine is off,
-/// and until somebody does, its pod may still run and write.
+/// A pod on a Kubernetes node that is not there, and what a person can do: only a person may say that the machine is off, and
+/// until then its pod may still run and write.
 pub(super) fn lost(view: &View<'_>) -> Option<String> {
     (0..view.plan.slots).find_map(|slot| {
         let (pod, claim) = (view.cluster.name.pod(slot), view.cluster.name.claim(slot));

@@ -13,6 +13,7 @@ use std::collections::BTreeSet;
 
 use k8s_openapi::apimachinery::pkg::apis::meta::v1::{Condition, Time};
 use k8s_openapi::jiff::SignedDuration;
+pub use notices::{Notice, Severity, notices};
 
 use crate::apply::{Applied, Refusals, StepOutcome};
 use crate::crd::{
@@ -22,7 +23,6 @@ use crate::crd::{
 use crate::observe::{Catalogue, Observed};
 use crate::plan::{Plan, Predicate, Step};
 use crate::validate::{Invalid, ValidatedCluster};
-pub use notices::{Notice, Severity, notices};
 
 /// How often a status is written in which only the time of observation is new. Every write goes to every watcher.
 const REFRESH_INTERVAL: SignedDuration = SignedDuration::from_secs(30);
@@ -218,7 +218,7 @@ fn partitions(catalogue: &Catalogue) -> PartitionSummary {
     }
 }
 
-/// Of those noted, who is still on the way out, or could not be asked for.
+/// Of those noted, the members that are still on the way out, or could not be asked for.
 fn leaving(view: &View<'_>) -> Vec<i64> {
     let Some(catalogue) = view.current() else {
         return view.observed.recorded.leaving.clone();

@@ -20,7 +20,7 @@ type Key = (String, String, String);
 pub struct Store {
     objects: BTreeMap<Key, Value>,
     version: u64,
-    /// Somebody else deletes the object of this kind that is written next, just before.
+    /// Another client deletes the object of this kind that is written next, just before.
     pub ends_before_write: Option<&'static str>,
 }
 
@@ -270,7 +270,7 @@ impl Store {
         found.map(|(_, object)| object.clone()).collect()
     }
 
-    /// Puts an object as somebody else than the operator, giving it a new version.
+    /// Puts an object as another client than the operator, giving it a new version.
     pub fn put(&mut self, (plural, namespace, name): Key, mut object: Value) -> Value {
         self.version += 1;
         let metadata = &mut object["metadata"];
@@ -285,7 +285,7 @@ impl Store {
         object
     }
 
-    /// Changes an object in place, as somebody else than the operator.
+    /// Changes an object in place, as another client than the operator.
     pub fn edit(&mut self, plural: &str, name: &str, change: impl FnOnce(&mut Value)) {
         let key = self
             .objects
@@ -369,7 +369,7 @@ fn check_version(method: &Method, before: Option<&Value>, body: &Value) -> Resul
     Ok(())
 }
 
-/// A pod whose container got other resources; who wrote them is noted, as an API server does.
+/// A pod whose container got other resources; their field manager is noted, as an API server does.
 fn resized(before: &Value, body: &Value) -> Value {
     let mut pod = before.clone();
     let wanted = &body["spec"]["containers"][0];

@@ -15,7 +15,7 @@ fn args(watch_namespaces: &[&str]) -> CheckArgs {
 }
 
 #[tokio::test(start_paused = true)]
-async fn an_installation_works_where_somebody_renews_the_lease() {
+async fn an_installation_works_where_an_operator_renews_the_lease() {
     let api = ApiServer::default();
     let mut lease = Lease::new(api.client(), "kotoba-system", "kotoba-operator", "one");
     lease.acquire().await;

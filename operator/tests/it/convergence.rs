@@ -306,7 +306,7 @@ async fn a_lost_volume_is_reported_and_never_replaced_in_silence() {
 }
 
 #[tokio::test]
-async fn an_object_of_somebody_else_is_not_taken_over() {
+async fn an_object_of_another_owner_is_not_taken_over() {
     let mut world = World::new(json!({ "replicas": 3 }));
     let theirs =
         json!({ "apiVersion": "v1", "kind": "Service", "metadata": { "name": "g" }, "spec": { "theirs": true } });
@@ -408,7 +408,7 @@ async fn an_answer_from_the_wrong_pod_is_no_answer() {
     );
 }
 
-/// Without the record that outlives the failed call, the founded disks would look like somebody else's.
+/// Without the record that outlives the failed call, the founded disks would look like another cluster's.
 #[tokio::test]
 async fn a_founding_whose_answer_was_lost_is_recognized() {
     let mut world = World::new(json!({ "replicas": 3 }));

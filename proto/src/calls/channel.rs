@@ -92,12 +92,12 @@ impl CallChannel {
 
 /// Opens a stream; else says how it stands with it.
 async fn open(channel: Channel) -> Result<(Arc<Session>, Streaming<CallFrame>), Stream> {
-    let room = Arc::new(Semaphore::new(MAX_CALLS));
-    let taken = room.clone();
+    let call_permits = Arc::new(Semaphore::new(MAX_CALLS));
+    let taken = call_permits.clone();
     let (parts, frames) = frames(move || taken.available_permits() + 1 < MAX_CALLS);
     let mut client = CallServiceClient::new(channel).max_decoding_message_size(MAX_FRAME_BYTES);
     match client.calls(frames).await {
-        Ok(answers) => Ok((Session::new(parts, room), answers.into_inner())),
+        Ok(answers) => Ok((Session::new(parts, call_permits), answers.into_inner())),
         Err(status) if status.code() == Code::Unimplemented => Err(Stream::Unsupported),
         Err(_) => Err(Stream::None {
             until: Some(Instant::now() + OPEN_AGAIN_AFTER),
@@ -120,10 +120,10 @@ impl Service<http::Request<Body>> for CallChannel {
             Some(Ordinary) => None,
             None => self.session(),
         };
-        let room = session.and_then(|session| Some((session.room()?, session)));
+        let call_permits = session.and_then(|session| Some((session.try_permit()?, session)));
         let (channel, within) = (self.channel.clone(), self.within);
         Box::pin(async move {
-            let Some((room, session)) = room else {
+            let Some((call_permits, session)) = call_permits else {
                 return ordinary(channel, request).await;
             };
             let (head, body) = request.into_parts();
@@ -135,7 +135,7 @@ impl Service<http::Request<Body>> for CallChannel {
             }
             let asked = headers::timeout_of(&head.headers);
             let within = [asked, within].into_iter().flatten().min();
-            let answer = session.call(head, data, room);
+            let answer = session.call(head, data, call_permits);
             let answer = match within {
                 Some(within) => tokio::time::timeout(within, answer)
                     .await

@@ -20,14 +20,14 @@ const PART_BYTES: usize = 256;
 /// Where parts are put.
 #[derive(Clone)]
 pub struct Parts {
-    sender: mpsc::UnboundedSender<Waiting>,
-    room: Arc<Semaphore>,
+    sender: mpsc::UnboundedSender<QueuedPart>,
+    byte_budget: Arc<Semaphore>,
 }
 
 /// A part, and the room that it takes until it goes.
-struct Waiting {
+struct QueuedPart {
     part: CallPart,
-    _room: Option<OwnedSemaphorePermit>,
+    _byte_budget: Option<OwnedSemaphorePermit>,
 }
 
 /// The other end takes nothing any more.
@@ -36,10 +36,10 @@ pub struct Gone;
 
 impl Parts {
     /// Waits until there is some room.
-    pub async fn has_room(&self) {
-        if self.room.available_permits() == 0 {
+    pub async fn has_capacity(&self) {
+        if self.byte_budget.available_permits() == 0 {
             // Nobody closes it.
-            drop(self.room.acquire().await);
+            drop(self.byte_budget.acquire().await);
         }
     }
 
@@ -48,11 +48,16 @@ impl Parts {
         // What is alone has room, whatever its size.
         let bytes = (part.data.len() + PART_BYTES).min(WAITING_BYTES) as u32;
         // Where there is room, a task is not made to yield for it.
-        let room = match self.room.clone().try_acquire_many_owned(bytes) {
-            Ok(room) => room,
-            Err(_) => self.room.clone().acquire_many_owned(bytes).await.map_err(|_| Gone)?,
+        let byte_budget = match self.byte_budget.clone().try_acquire_many_owned(bytes) {
+            Ok(byte_budget) => byte_budget,
+            Err(_) => self
+                .byte_budget
+                .clone()
+                .acquire_many_owned(bytes)
+                .await
+                .map_err(|_| Gone)?,
         };
-        self.push(part, Some(room))
+        self.push(part, Some(byte_budget))
     }
 
     /// Puts a part in that needs no room, as the caller bounds what it puts in.
@@ -60,8 +65,13 @@ impl Parts {
         self.push(part, None)
     }
 
-    fn push(&self, part: CallPart, room: Option<OwnedSemaphorePermit>) -> Result<(), Gone> {
-        self.sender.send(Waiting { part, _room: room }).map_err(|_| Gone)
+    fn push(&self, part: CallPart, byte_budget: Option<OwnedSemaphorePermit>) -> Result<(), Gone> {
+        self.sender
+            .send(QueuedPart {
+                part,
+                _byte_budget: byte_budget,
+            })
+            .map_err(|_| Gone)
     }
 }
 
@@ -71,27 +81,27 @@ pub fn frames(
     are_many: impl Fn() -> bool + Send + Sync + 'static,
 ) -> (Parts, impl Stream<Item = CallFrame> + Send + 'static) {
     let (sender, receiver) = mpsc::unbounded_channel();
-    let room = Arc::new(Semaphore::new(WAITING_BYTES));
+    let byte_budget = Arc::new(Semaphore::new(WAITING_BYTES));
     let frames = futures::stream::unfold((receiver, are_many), |(mut parts, are_many)| async move {
         let frame = next(&mut parts, &are_many).await?;
         Some((frame, (parts, are_many)))
     });
-    (Parts { sender, room }, frames)
+    (Parts { sender, byte_budget }, frames)
 }
 
 async fn next(
-    waiting: &mut mpsc::UnboundedReceiver<Waiting>,
+    waiting: &mut mpsc::UnboundedReceiver<QueuedPart>,
     are_many: &(impl Fn() -> bool + Sync),
 ) -> Option<CallFrame> {
     let mut parts = vec![waiting.recv().await?.part];
     if are_many() {
-        // Whoever is about to put in more does it before.
+        // Lets other callers add their parts first.
         tokio::task::yield_now().await;
     }
     let mut bytes = parts[0].data.len();
     while parts.len() < FRAME_PARTS
         && bytes < FRAME_BYTES
-        && let Ok(Waiting { part, .. }) = waiting.try_recv()
+        && let Ok(QueuedPart { part, .. }) = waiting.try_recv()
     {
         bytes += part.data.len();
         parts.push(part);
@@ -173,7 +183,7 @@ mod tests {
     }
 
     #[tokio::test]
-    async fn whoever_waits_for_room_is_told_when_nobody_takes_anything_any_more() {
+    async fn a_waiting_sender_fails_when_the_stream_ends() {
         let (parts, frames) = super::frames(|| false);
         parts.send(part(1, WAITING_BYTES)).await.unwrap();
         let mut second = pin!(parts.send(part(2, 0)));

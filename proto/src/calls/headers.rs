@@ -9,7 +9,7 @@ use crate::v1::{CallEnd, CallHeader};
 const STATUS: HeaderName = HeaderName::from_static("grpc-status");
 const TIMEOUT: &str = "grpc-timeout";
 const OK: HeaderValue = HeaderValue::from_static("0");
-/// Of every request and answer; said by whoever takes one off the stream.
+/// Of every request and answer; added by the receiver.
 const GRPC: HeaderValue = HeaderValue::from_static("application/grpc");
 
 /// What has to be said of headers: all but what every call has.

@@ -76,13 +76,13 @@ impl<S: Calls> CallService for CallServer<S> {
     type CallsStream = Answers;
 
     async fn calls(&self, request: Request<Streaming<CallFrame>>) -> Result<Response<Answers>, Status> {
-        let room = Arc::new(Semaphore::new(MAX_SERVED));
-        let taken = room.clone();
+        let call_permits = Arc::new(Semaphore::new(MAX_SERVED));
+        let taken = call_permits.clone();
         let (parts, frames) = frames(move || taken.available_permits() + 1 < MAX_SERVED);
         let served = Served {
             server: self.clone(),
             parts,
-            room,
+            call_permits,
             open: Arc::default(),
             tasks: JoinSet::new(),
         };
@@ -104,7 +104,7 @@ struct Open {
 struct Served<S> {
     server: CallServer<S>,
     parts: Parts,
-    room: Arc<Semaphore>,
+    call_permits: Arc<Semaphore>,
     open: OpenCalls,
     /// Dropped with the stream: nobody waits for what is left then.
     tasks: JoinSet<()>,
@@ -116,7 +116,7 @@ impl<S: Calls> Served<S> {
         let stop = self.server.stop.clone();
         while let Some(Ok(Some(frame))) = stop.run_until_cancelled(requests.message()).await {
             for part in frame.parts {
-                stop.run_until_cancelled(self.parts.has_room()).await;
+                stop.run_until_cancelled(self.parts.has_capacity()).await;
                 self.take(part).await;
             }
             while self.tasks.try_join_next().is_some() {}
@@ -143,7 +143,7 @@ impl<S: Calls> Served<S> {
 
     /// Most calls are answered from memory at once, and need no task.
     async fn begin(&mut self, call: u64, head: CallHead, data: Bytes) {
-        let Ok(permit) = self.room.clone().try_acquire_owned() else {
+        let Ok(permit) = self.call_permits.clone().try_acquire_owned() else {
             let refusal = Status::resource_exhausted("too many calls are under way on one stream");
             return send_status(&self.parts, call, &refusal).await;
         };

@@ -25,13 +25,13 @@ fn lost() -> Status {
 pub struct Session {
     parts: Parts,
     next: AtomicU64,
-    waiting: Mutex<BTreeMap<u64, Waiting>>,
-    room: Arc<Semaphore>,
+    waiting: Mutex<BTreeMap<u64, PendingCall>>,
+    call_permits: Arc<Semaphore>,
     is_over: AtomicBool,
 }
 
-/// Who waits for a call.
-enum Waiting {
+/// Where the next part of a call's answer goes.
+enum PendingCall {
     First(oneshot::Sender<First>),
     Rest(mpsc::Sender<CallPart>),
 }
@@ -43,19 +43,19 @@ struct First {
 }
 
 impl Session {
-    /// `room` is for [`MAX_CALLS`].
-    pub fn new(parts: Parts, room: Arc<Semaphore>) -> Arc<Self> {
+    /// `call_permits` is for [`MAX_CALLS`].
+    pub fn new(parts: Parts, call_permits: Arc<Semaphore>) -> Arc<Self> {
         Arc::new(Session {
             parts,
             next: AtomicU64::new(1),
             waiting: Mutex::default(),
-            room,
+            call_permits,
             is_over: AtomicBool::new(false),
         })
     }
 
-    /// Hands out what comes, until the stream ends; whoever waits then is told that it is lost. It ends, too, when nobody has
-    /// the session any more.
+    /// Hands out what comes, until the stream ends; pending calls then fail as lost. It ends, too, when nobody has the session
+    /// any more.
     pub async fn run(session: Weak<Self>, mut answers: Streaming<CallFrame>) {
         while let Ok(Some(frame)) = answers.message().await {
             let Some(session) = session.upgrade() else { return };
@@ -72,8 +72,8 @@ impl Session {
     }
 
     /// Room for one call; none where as many are under way as may be.
-    pub fn room(&self) -> Option<OwnedSemaphorePermit> {
-        self.room.clone().try_acquire_owned().ok()
+    pub fn try_permit(&self) -> Option<OwnedSemaphorePermit> {
+        self.call_permits.clone().try_acquire_owned().ok()
     }
 
     /// Asks, and waits for the head of the answer. Dropped before, it says so to the server.
@@ -81,16 +81,16 @@ impl Session {
         self: Arc<Self>,
         request: http::request::Parts,
         data: Bytes,
-        room: OwnedSemaphorePermit,
+        call_permits: OwnedSemaphorePermit,
     ) -> Result<http::Response<Answer>, Status> {
         let (sender, first) = oneshot::channel();
         let call = self.next.fetch_add(1, Ordering::Relaxed);
-        self.lock().insert(call, Waiting::First(sender));
-        let guard = UnderWay {
+        self.lock().insert(call, PendingCall::First(sender));
+        let guard = ActiveCall {
             session: self.clone(),
             call,
             is_ended: false,
-            _room: room,
+            _permit: call_permits,
         };
         let sent = self.parts.put(CallPart {
             head: Some(CallHead {
@@ -117,7 +117,7 @@ impl Session {
         let call = part.call;
         let is_last = part.end.is_some();
         match waiting.remove(&call) {
-            Some(Waiting::First(first)) => {
+            Some(PendingCall::First(first)) => {
                 let (sender, rest) = match is_last {
                     true => (None, None),
                     false => {
@@ -129,14 +129,14 @@ impl Session {
                 if first.send(First { part, rest }).is_ok()
                     && let Some(sender) = sender
                 {
-                    waiting.insert(call, Waiting::Rest(sender));
+                    waiting.insert(call, PendingCall::Rest(sender));
                 }
             }
             // One part more than may be ahead: the server does not follow the protocol, and its call is lost.
-            Some(Waiting::Rest(sender)) => {
+            Some(PendingCall::Rest(sender)) => {
                 let is_taken = sender.try_send(part).is_ok();
                 if is_taken && !is_last {
-                    waiting.insert(call, Waiting::Rest(sender));
+                    waiting.insert(call, PendingCall::Rest(sender));
                 }
             }
             // Cancelled meanwhile.
@@ -144,20 +144,20 @@ impl Session {
         }
     }
 
-    fn lock(&self) -> MutexGuard<'_, BTreeMap<u64, Waiting>> {
+    fn lock(&self) -> MutexGuard<'_, BTreeMap<u64, PendingCall>> {
         self.waiting.lock().unwrap_or_else(PoisonError::into_inner)
     }
 }
 
 /// A call until its last part came; dropped before, it is cancelled.
-struct UnderWay {
+struct ActiveCall {
     session: Arc<Session>,
     call: u64,
     is_ended: bool,
-    _room: OwnedSemaphorePermit,
+    _permit: OwnedSemaphorePermit,
 }
 
-impl UnderWay {
+impl ActiveCall {
     /// Lets the server send one part more.
     fn taken(&self) {
         // A stream that is over needs none.
@@ -168,7 +168,7 @@ impl UnderWay {
     }
 }
 
-impl Drop for UnderWay {
+impl Drop for ActiveCall {
     fn drop(&mut self) {
         if self.is_ended {
             return;
@@ -186,11 +186,11 @@ pub struct Answer {
     data: Option<Bytes>,
     end: Option<CallEnd>,
     rest: Option<mpsc::Receiver<CallPart>>,
-    under_way: UnderWay,
+    under_way: ActiveCall,
 }
 
 impl Answer {
-    fn new(first: CallPart, rest: Option<mpsc::Receiver<CallPart>>, under_way: UnderWay) -> Self {
+    fn new(first: CallPart, rest: Option<mpsc::Receiver<CallPart>>, under_way: ActiveCall) -> Self {
         let mut answer = Answer {
             data: None,
             end: None,

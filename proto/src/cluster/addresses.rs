@@ -1,7 +1,7 @@
 //! The members a client knows by address: which one to ask next, and the connection to each.
 //!
-//! A connection is made at the first call and made anew by tonic whenever it broke; nothing here retries a call. An address that
-//! refused a connection is passed over until somebody listens there again, which a task looks for: no call waits for it.
+//! A connection is made at the first call and made anew by tonic whenever it broke; nothing here retries a call. An address
+//! that refused a connection is passed over until a member listens there again, which a task looks for: no call waits for it.
 
 use std::collections::BTreeMap;
 use std::sync::atomic::{AtomicBool, AtomicUsize, Ordering};
@@ -28,8 +28,8 @@ const SCHEME: &str = "http://";
 const CONNECT_TIMEOUT: Duration = Duration::from_secs(3);
 /// A peer that died without a word is noticed after two of these: interval, then no answer to the ping.
 const KEEPALIVE: Duration = Duration::from_secs(5);
-/// Before the first look whether somebody listens again at an address that refused a connection: a member that is restarted
-/// is back after a few of these. Each pause is twice the one before it.
+/// Before the first look whether a member listens again at an address that refused a connection: a member that is restarted is
+/// back after a few of these. Each pause is twice the one before it.
 const FIRST_LOOK: Duration = Duration::from_millis(50);
 const LONGEST_LOOK: Duration = Duration::from_millis(500);
 /// Leaders that were named in redirects and are not in the list; a cluster has tens of members, so this is ample.
@@ -95,11 +95,11 @@ impl Member {
             .max_encoding_message_size(MAX_MESSAGE_BYTES)
     }
 
-    /// Notes that no connection could be made: calls ask other addresses until somebody listens at this one. Must be called inside
-    /// a tokio runtime.
+    /// Notes that no connection could be made: calls ask other addresses until a member listens at this one. Must be called
+    /// inside a tokio runtime.
     pub(crate) fn refused_connection(self: &Arc<Self>) {
         if !self.is_passed_over.swap(true, Ordering::Relaxed) {
-            tokio::spawn(look_until_somebody_listens(Arc::downgrade(self)));
+            tokio::spawn(look_until_a_member_listens(Arc::downgrade(self)));
         }
     }
 
@@ -136,7 +136,7 @@ async fn ask_for_health(channel: CallChannel) -> Asked {
 }
 
 /// Ends when the client is dropped, too.
-async fn look_until_somebody_listens(member: Weak<Member>) {
+async fn look_until_a_member_listens(member: Weak<Member>) {
     let mut pause = FIRST_LOOK;
     loop {
         sleep(pause).await;
@@ -257,7 +257,7 @@ mod tests {
     }
 
     #[test]
-    fn who_was_asked_already_comes_last() {
+    fn an_address_that_was_asked_already_comes_last() {
         let addresses = Addresses::parse("a:1,b:2,c:3").unwrap();
         assert_eq!(chosen(&addresses, &["a:1", "c:3"], 3), ["b:2", "b:2", "b:2"]);
         assert!(addresses.others_than(&["a:1".to_owned()]));
@@ -267,7 +267,7 @@ mod tests {
     }
 
     #[tokio::test]
-    async fn an_address_that_refused_is_passed_over_until_somebody_listens_there() {
+    async fn an_address_that_refused_is_passed_over_until_a_member_listens_there() {
         // Refuses for as long as nobody listens: it is bound, so nobody else takes the port.
         let socket = tokio::net::TcpSocket::new_v4().unwrap();
         socket.bind("127.0.0.1:0".parse().unwrap()).unwrap();
@@ -291,7 +291,7 @@ mod tests {
     #[tokio::test]
     async fn nobody_looks_for_the_members_of_a_client_that_is_gone() {
         let member = Arc::new(Member::new("127.0.0.1:1").unwrap());
-        let looking = tokio::spawn(look_until_somebody_listens(Arc::downgrade(&member)));
+        let looking = tokio::spawn(look_until_a_member_listens(Arc::downgrade(&member)));
         drop(member);
         timeout(Duration::from_secs(20), looking).await.unwrap().unwrap();
     }

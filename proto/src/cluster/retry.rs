@@ -198,8 +198,8 @@ impl Retry {
         }
     }
 
-    /// The first redirect is followed at once; members that send us in circles are given time to agree. Whoever sends us on was
-    /// asked: that comes to nothing is no reason to ask it again at once.
+    /// The first redirect is followed at once; members that send us in circles are given time to agree. A member that redirects
+    /// counts as asked: a failed redirect is no reason to ask it again at once.
     fn follow(&mut self, leader: Option<String>) -> Duration {
         let at_once = leader.is_some() && !self.redirected;
         self.redirected = true;
@@ -424,7 +424,7 @@ mod tests {
     }
 
     #[test]
-    fn of_a_leader_that_is_not_reached_this_is_told_whoever_was_asked_last() {
+    fn of_a_leader_that_is_not_reached_this_is_told_whichever_member_was_asked_last() {
         let now = Instant::now();
         let late = now + Options::default().deadline;
         let names = |leader: &str| {

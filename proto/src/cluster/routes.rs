@@ -218,7 +218,7 @@ mod tests {
     }
 
     #[test]
-    fn a_slot_is_led_by_whom_an_answer_named_last() {
+    fn a_slot_is_led_by_the_member_that_an_answer_named_last() {
         let routes = learnt(&[&route(0, 255, "a:1"), &route(512, 767, "b:1"), &route(0, 255, "c:1")]);
         let leaders: Vec<_> = [0, 255, 256, 600, 768].map(|slot| routes.of(slot)).into();
         let named = |address: &str| Some(address.to_owned());

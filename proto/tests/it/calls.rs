@@ -226,7 +226,7 @@ impl Running {
 
     async fn client_is_together(&self) -> bool {
         let answer = self.client.clone().partition(request(ECHO, 1)).await.unwrap();
-        // Only who takes an answer off the stream leaves this out.
+        // Only an answer that came over the shared stream lacks this.
         !answer.metadata().contains_key("date")
     }
 }
@@ -347,7 +347,7 @@ async fn a_long_answer_waits_for_its_reader_and_others_do_not_wait_for_it() {
     assert_eq!(positions, (0..PARTS).collect::<Vec<_>>());
 }
 
-/// Small answers are there at once, so nothing but their room bounds how many wait for one who reads none.
+/// Small answers are there at once, so nothing but their room bounds how many wait for a client that reads none.
 #[tokio::test]
 async fn calls_of_a_client_that_reads_no_answers_are_not_taken_up_for_ever() {
     const CALLS: usize = 4_000;

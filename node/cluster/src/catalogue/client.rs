@@ -1,6 +1,6 @@
 //! Changing the catalogue from any member: the command goes to the meta leader, wherever it is.
 //!
-//! Every command is idempotent or compare-and-set, so it is sent again until someone answers or the deadline passes.
+//! Every command is idempotent or compare-and-set, so it is sent again until a leader answers or the deadline passes.
 
 use std::sync::Arc;
 use std::time::{Duration, Instant};
@@ -8,7 +8,7 @@ use std::time::{Duration, Instant};
 use kotoba_proto::v1::MetaCommand;
 use kotoba_proto::v1::pass_on_request::Call;
 use kotoba_proto::v1::pass_on_response::Answer as Answered;
-use kotoba_raft::{Group, LeaderSearch, ProposeError, SavedVote};
+use kotoba_raft::{Group, LeaderSearch, PersistedVote, ProposeError};
 use kotoba_state::ids::MemberId;
 use kotoba_state::meta::{Answer, Command};
 use kotoba_transaction::clock::WallClock;
@@ -73,11 +73,11 @@ impl MetaClient {
     }
 
     /// The vote of the meta replica that is here.
-    pub fn saved_vote(&self) -> Option<SavedVote> {
-        self.meta.saved_vote()
+    pub fn persisted_vote(&self) -> Option<PersistedVote> {
+        self.meta.persisted_vote()
     }
 
-    /// A search for the leader, for those who ask all candidates in rounds.
+    /// A search for the leader, for callers that ask all candidates in rounds.
     pub fn search(&self) -> LeaderSearch {
         LeaderSearch::new(Some(&self.meta))
     }

@@ -63,7 +63,7 @@ impl LocalCatalogue {
     }
 }
 
-/// Wakes those who watch only where something changed: the meta log also holds entries that leave no trace here.
+/// Wakes watchers only where something changed: the meta log also holds entries that leave no trace here.
 fn publish(sender: &watch::Sender<Arc<Catalogue>>, catalogue: Catalogue) {
     sender.send_if_modified(|current| {
         let changed = **current != catalogue;

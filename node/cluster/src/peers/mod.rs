@@ -1,4 +1,4 @@
 //! Calls to other members, apart from Raft's own streams.
 
 pub mod clients;
-pub mod ways;
+pub mod relay;

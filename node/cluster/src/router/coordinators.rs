@@ -4,8 +4,8 @@ use std::sync::atomic::Ordering;
 use std::time::Duration;
 
 use kotoba_proto::v1::GetTransactionRequest;
-use kotoba_state::partition::TxnId;
-use kotoba_transaction::CoordinatorSays;
+use kotoba_state::kv::TxnId;
+use kotoba_transaction::CoordinatorStatus;
 use tokio::time::{Instant, timeout};
 
 use super::Router;
@@ -14,7 +14,7 @@ use super::Router;
 const ANSWERS_WITHIN: Duration = Duration::from_millis(500);
 
 impl Router {
-    pub(super) async fn ask_who_coordinates(&self, txn: TxnId) -> CoordinatorSays {
+    pub(super) async fn coordinator_status(&self, txn: TxnId) -> CoordinatorStatus {
         let down_for = self.groups.link_down_for(txn.member).unwrap_or_default();
         let begun = Instant::now();
         let is_under_way = match txn.member == self.peers.me() {
@@ -24,9 +24,9 @@ impl Router {
             false => timeout(ANSWERS_WITHIN, self.ask_member_of(txn)).await.ok().flatten(),
         };
         match is_under_way {
-            Some(true) => CoordinatorSays::UnderWay,
-            Some(false) => CoordinatorSays::Ended,
-            None => CoordinatorSays::Nothing {
+            Some(true) => CoordinatorStatus::Active,
+            Some(false) => CoordinatorStatus::Ended,
+            None => CoordinatorStatus::Nothing {
                 silent_for: begun.elapsed().max(down_for),
             },
         }

@@ -1,4 +1,4 @@
-//! From a key to the leader of its partition: slot, partition, replicas, whoever leads them now.
+//! From a key to the leader of its partition: slot, partition, replicas, their current leader.
 //!
 //! Places come from the local copy of the catalogue, leaders from the replicas here, from the last answers, and by
 //! asking. A call is made again only where nothing was done, or where doing it twice does no harm.
@@ -22,11 +22,12 @@ use kotoba_proto::v1::pass_on_request::Call;
 use kotoba_proto::v1::pass_on_response::Answer;
 use kotoba_raft::{Groups, LeaderSearch};
 use kotoba_state::ids::{MemberId, PartitionId, Timestamp};
+use kotoba_state::kv::TxnId;
 use kotoba_state::meta::ReplicaRole;
-use kotoba_state::partition::TxnId;
 use kotoba_state::placement;
 use kotoba_transaction::{
-    CallError, CoordinatorSays, Failure, Opened, Partitions, Reply, Request, Response, UnderWay, message,
+    ActiveTransactions, CallError, CoordinatorStatus, Failure, Partitions, ReplicaView, Reply, Request, Response,
+    message,
 };
 use tokio::time::Instant;
 
@@ -34,7 +35,7 @@ pub use self::damage::Damage;
 pub use self::local::{LocalPartition, LocalPartitions};
 use crate::catalogue::local::LocalCatalogue;
 use crate::peers::clients::PeerClients;
-use crate::peers::ways::NoAnswer;
+use crate::peers::relay::NoAnswer;
 
 /// Longer than an election takes, so that a change of leader is waited out here and not by the client.
 const FIND_LEADER_FOR: Duration = Duration::from_secs(10);
@@ -44,10 +45,10 @@ pub struct Router {
     pub catalogue: LocalCatalogue,
     pub local: LocalPartitions,
     pub peers: Arc<PeerClients>,
-    /// Whose links tell who is away.
+    /// Their links show which members are down.
     groups: Groups,
     /// What this member coordinates.
-    pub under_way: Arc<UnderWay>,
+    pub under_way: Arc<ActiveTransactions>,
     /// What readers of this member find.
     pub damage: Damage,
     leaders: Mutex<BTreeMap<PartitionId, MemberId>>,
@@ -98,8 +99,8 @@ impl Router {
             .or_else(|| self.hints().get(&partition).copied())
     }
 
-    /// Who else leads a slot, and which slots go with it; none where that is this member, or is not known.
-    pub fn way(&self, slot: u16) -> Option<String> {
+    /// The address of a slot's leader, with the slots of its partition; none where that is this member, or is not known.
+    pub fn route(&self, slot: u16) -> Option<String> {
         let partition = self.partition_of(slot);
         let leader = self
             .known_leader(partition)
@@ -140,7 +141,7 @@ impl Router {
         candidates
     }
 
-    /// The voters in turn, so that those who do not lead have their part of the reads.
+    /// The voters in turn, so that followers have their part of the reads.
     fn any_voter(&self, partition: PartitionId) -> Option<MemberId> {
         let candidates = self.candidates(partition);
         let turn = self.turn.fetch_add(1, Ordering::Relaxed);
@@ -259,7 +260,7 @@ impl Partitions for Router {
         self.damage.note(partition, member.unwrap_or(self.peers.me()));
     }
 
-    fn open(&self, partition: PartitionId, at: Timestamp) -> Option<Opened> {
+    fn open_local(&self, partition: PartitionId, at: Timestamp) -> Option<ReplicaView> {
         self.local.get(partition)?.leader.open(at)
     }
 
@@ -267,8 +268,8 @@ impl Partitions for Router {
         self.ask_indexes(at_least, partitions).await
     }
 
-    async fn ask_coordinator(&self, txn: TxnId) -> CoordinatorSays {
-        self.ask_who_coordinates(txn).await
+    async fn ask_coordinator(&self, txn: TxnId) -> CoordinatorStatus {
+        self.coordinator_status(txn).await
     }
 
     fn needs_index(&self, partition: PartitionId) -> bool {

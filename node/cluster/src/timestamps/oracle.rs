@@ -6,7 +6,7 @@
 
 use std::sync::{Arc, Mutex, PoisonError};
 
-use kotoba_raft::{BarrierError, Group, SavedVote};
+use kotoba_raft::{BarrierError, Group, PersistedVote};
 use kotoba_state::ids::Timestamp;
 use kotoba_state::meta::{Answer, Command};
 use tokio::sync::{mpsc, oneshot};
@@ -33,12 +33,12 @@ pub enum OracleError {
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Proof {
     /// A majority says so: for whatever is written. The vote of another member, looked at for this request, is half of one.
-    Majority { vote: Option<SavedVote> },
-    /// The lease of the meta group's leader: for readers, who trust the leases of partitions as well.
+    Majority { vote: Option<PersistedVote> },
+    /// The lease of the meta group's leader: for readers, which trust the leases of partitions as well.
     Lease,
 }
 
-struct Waiting {
+struct PendingTimestamps {
     count: u32,
     proof: Proof,
     answer: oneshot::Sender<Result<Timestamp, OracleError>>,
@@ -49,7 +49,7 @@ struct Waiting {
 pub struct Oracle {
     meta: Group,
     logged: Arc<Logged>,
-    requests: mpsc::Sender<Waiting>,
+    requests: mpsc::Sender<PendingTimestamps>,
 }
 
 impl Oracle {
@@ -75,7 +75,7 @@ impl Oracle {
         }
         let (answer, answered) = oneshot::channel();
         self.requests
-            .try_send(Waiting { count, proof, answer })
+            .try_send(PendingTimestamps { count, proof, answer })
             .map_err(|_| OracleError::Busy)?;
         answered.await.unwrap_or(Err(OracleError::NotLeader))
     }
@@ -89,7 +89,7 @@ impl Oracle {
     pub fn take_at_once(&self, count: u32, proof: Proof) -> Option<Timestamp> {
         let term = match proof {
             Proof::Lease => self.term_covered_by_lease(),
-            Proof::Majority { vote } => vote.and_then(|vote| self.meta.term_proven_by(&vote)),
+            Proof::Majority { vote } => vote.and_then(|vote| self.meta.prove_leadership(&vote)),
         };
         self.logged.take(count.into(), term?).map(Timestamp)
     }
@@ -135,8 +135,8 @@ struct Issuer {
 }
 
 impl Issuer {
-    async fn run(self, mut waiting: mpsc::Receiver<Waiting>) {
-        let mut batch: Vec<Waiting> = Vec::new();
+    async fn run(self, mut waiting: mpsc::Receiver<PendingTimestamps>) {
+        let mut batch: Vec<PendingTimestamps> = Vec::new();
         while waiting.recv_many(&mut batch, MAX_WAITING).await > 0 {
             // Readers do not wait for the others' proof.
             let (to_read, to_write): (Vec<_>, _) = batch.drain(..).partition(|request| request.proof == Proof::Lease);
@@ -145,7 +145,7 @@ impl Issuer {
         }
     }
 
-    async fn serve(&self, batch: Vec<Waiting>, proof: impl Future<Output = Result<(), BarrierError>>) {
+    async fn serve(&self, batch: Vec<PendingTimestamps>, proof: impl Future<Output = Result<(), BarrierError>>) {
         let total: u64 = batch.iter().map(|request| u64::from(request.count)).sum();
         if total > 0 {
             let first = self.issue(total, proof).await;
@@ -193,7 +193,7 @@ impl Issuer {
     }
 }
 
-fn answer_all(batch: Vec<Waiting>, first: Result<u64, OracleError>) {
+fn answer_all(batch: Vec<PendingTimestamps>, first: Result<u64, OracleError>) {
     let mut next = first;
     for request in batch {
         let count = u64::from(request.count);

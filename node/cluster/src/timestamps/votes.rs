@@ -7,7 +7,7 @@ use std::time::Duration;
 use futures::FutureExt;
 use futures::future::select_ok;
 use kotoba_proto::v1::{self, GetMetaVoteRequest};
-use kotoba_raft::SavedVote;
+use kotoba_raft::PersistedVote;
 use kotoba_state::ids::{MemberId, ReplicaId};
 use tokio::time::{sleep, timeout};
 use tonic::Status;
@@ -51,9 +51,9 @@ impl Votes {
 
     /// A vote that is looked at during this call and is not that of the oracle's own member: the one that is here, or where the
     /// oracle is here, another's.
-    pub async fn beside(&self, oracle: MemberId) -> Option<SavedVote> {
+    pub async fn beside(&self, oracle: MemberId) -> Option<PersistedVote> {
         if oracle != self.peers.me() {
-            return self.meta.saved_vote();
+            return self.meta.persisted_vote();
         }
         let (first, second) = self.in_turn()?;
         let late = async {
@@ -66,7 +66,7 @@ impl Votes {
         Some(vote)
     }
 
-    async fn ask(&self, member: MemberId) -> Result<(MemberId, SavedVote), AskError> {
+    async fn ask(&self, member: MemberId) -> Result<(MemberId, PersistedVote), AskError> {
         let request = GetMetaVoteRequest {
             envelope: self.peers.envelope(member),
         };
@@ -86,7 +86,7 @@ impl Votes {
     }
 }
 
-pub fn sent(vote: SavedVote) -> v1::SavedVote {
+pub fn sent(vote: PersistedVote) -> v1::SavedVote {
     v1::SavedVote {
         replica_id: vote.replica.0,
         term: vote.term,
@@ -94,8 +94,8 @@ pub fn sent(vote: SavedVote) -> v1::SavedVote {
     }
 }
 
-pub fn received(vote: v1::SavedVote) -> SavedVote {
-    SavedVote {
+pub fn received(vote: v1::SavedVote) -> PersistedVote {
+    PersistedVote {
         replica: ReplicaId(vote.replica_id),
         term: vote.term,
         leader: ReplicaId(vote.leader_replica_id),

@@ -1,13 +1,13 @@
 //! Short answers: what is tried first, and begun anew where it was too much.
 //!
 //! At a snapshot that was not taken for it an answer stands only if nothing that is read has changed since (why:
-//! `transaction/coordinator/unchanged.rs`), which is not known before all is read. So nothing is sent until then, and what takes
+//! `transaction/coordinator/optimistic_snapshot.rs`), which is not known before all is read. So nothing is sent until then, and what takes
 //! long or gives much begins anew, at a snapshot taken for it.
 
 use kotoba_graph::query::{Query, Row, row_bytes};
 use kotoba_transaction::ReadFrom;
 
-use super::Ask;
+use super::QueryRequest;
 use crate::snapshot::{Level, Snapshot};
 
 /// Steps for which rows are held back: a walk of three hops takes four or five.
@@ -16,22 +16,22 @@ const MAX_STEPS: usize = 6;
 const MAX_BYTES: usize = 1 << 20;
 
 /// Rows that may not be sent yet.
-pub(super) struct Held {
+pub(super) struct RowBuffer {
     rows: Vec<Row>,
     bytes: usize,
     steps: usize,
     stands: bool,
 }
 
-impl Held {
+impl RowBuffer {
     pub fn of(snapshot: Snapshot) -> Self {
-        Held {
+        RowBuffer {
             rows: Vec::new(),
             bytes: 0,
             steps: 0,
             stands: match snapshot.from {
                 ReadFrom::Leaders | ReadFrom::Replicas => true,
-                ReadFrom::IfUnchanged => false,
+                ReadFrom::Optimistic => false,
             },
         }
     }
@@ -59,7 +59,7 @@ impl Held {
     }
 }
 
-impl Ask {
+impl QueryRequest {
     /// Whether it is the first that is asked, of the present.
     pub(super) fn is_now(&self) -> bool {
         self.reading.level == Level::Strong && self.reading.as_of.is_none() && self.cursor.is_empty()

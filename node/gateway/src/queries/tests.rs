@@ -105,8 +105,8 @@ impl Timestamps for Clock {
     }
 }
 
-fn all_nodes(limit: Option<u64>) -> Ask {
-    Ask {
+fn all_nodes(limit: Option<u64>) -> QueryRequest {
+    QueryRequest {
         query: Query::FindNodes {
             label: None,
             filters: Vec::new(),
@@ -126,7 +126,11 @@ fn all_nodes(limit: Option<u64>) -> Ask {
 
 type Answers = mpsc::Receiver<Result<RowBatch, QueryError>>;
 
-fn start(partitions: &Arc<impl Partitions>, limits: QueryLimits, ask: Ask) -> (tokio::task::JoinHandle<()>, Answers) {
+fn start(
+    partitions: &Arc<impl Partitions>,
+    limits: QueryLimits,
+    ask: QueryRequest,
+) -> (tokio::task::JoinHandle<()>, Answers) {
     let clock = Arc::new(Clock { recent: None });
     start_with(clock, partitions, limits, ask)
 }
@@ -135,7 +139,7 @@ fn start_with(
     clock: Arc<Clock>,
     partitions: &Arc<impl Partitions>,
     limits: QueryLimits,
-    ask: Ask,
+    ask: QueryRequest,
 ) -> (tokio::task::JoinHandle<()>, Answers) {
     let coordinator = Coordinator::new(
         MemberId(1),
@@ -158,7 +162,7 @@ fn start_with(
 }
 
 /// All parts of an answer.
-async fn run(partitions: &Arc<Endless>, limits: QueryLimits, ask: Ask) -> Result<Vec<RowBatch>, QueryError> {
+async fn run(partitions: &Arc<Endless>, limits: QueryLimits, ask: QueryRequest) -> Result<Vec<RowBatch>, QueryError> {
     let (_task, mut answers) = start(partitions, limits, ask);
     let mut parts = Vec::new();
     while let Some(part) = answers.recv().await {
@@ -178,7 +182,7 @@ async fn settle() {
 async fn a_query_stops_reading_when_its_client_is_gone() {
     let endless = Arc::new(Endless::default());
     for count_only in [false, true] {
-        let ask = Ask {
+        let ask = QueryRequest {
             count_only,
             ..all_nodes(None)
         };
@@ -235,7 +239,7 @@ async fn an_answer_of_too_many_rows_says_what_to_do_and_a_limit_within_is_answer
 #[tokio::test]
 async fn a_query_without_an_end_runs_into_its_time() {
     let endless = Arc::new(Endless::default());
-    let ask = Ask {
+    let ask = QueryRequest {
         count_only: true,
         ..all_nodes(None)
     };
@@ -266,7 +270,7 @@ async fn the_next_page_is_read_at_the_snapshot_of_the_first() {
         .unwrap();
     let cursor = Cursor::decode(&first.last().unwrap().cursor, &all_nodes(None).query, &[]).unwrap();
     assert_eq!(cursor.snapshot, NOW.0);
-    let at = |snapshot| Ask {
+    let at = |snapshot| QueryRequest {
         cursor: Cursor::new(snapshot, &all_nodes(None).query, &[], cursor.position.clone()).encode(),
         ..all_nodes(Some(10))
     };
@@ -287,7 +291,7 @@ async fn cursors_that_cannot_be_followed_are_refused_with_what_to_do() {
         Cursor::new(snapshot, &query, &[], Position::Key(key::node(id))).encode()
     };
     let error = async |cursor| {
-        let ask = Ask {
+        let ask = QueryRequest {
             cursor,
             ..all_nodes(Some(1))
         };
@@ -413,7 +417,7 @@ async fn read_nodes_of(
     recent: Option<Timestamp>,
 ) -> (Vec<(String, usize)>, Vec<Timestamp>) {
     let everybody = Arc::new(everybody);
-    let ask = Ask {
+    let ask = QueryRequest {
         query: Query::GetNodes {
             ids: (1..=nodes).map(EntityId::for_node).collect(),
         },
@@ -482,7 +486,7 @@ async fn large_nodes_behind_many_small_ones_are_all_given() {
     }
 }
 
-/// One partition with one edge, whose record is missing to some who follow its locator.
+/// One partition with one edge, whose record is missing for some readers of its locator.
 struct Torn {
     edge: EntityId,
     /// To readers at a snapshot that was taken as well.
@@ -542,7 +546,7 @@ impl Partitions for Torn {
 #[tokio::test]
 async fn only_at_a_snapshot_that_was_taken_a_missing_record_is_damage() {
     let edge = EntityId::for_edge(1, EntityId::for_node(1).slot());
-    let get = || Ask {
+    let get = || QueryRequest {
         query: Query::GetEdges { ids: vec![edge] },
         ..all_nodes(None)
     };

@@ -1,7 +1,7 @@
 //! How much is read at once, by the sizes seen so far, and what rows take in memory.
 //!
-//! The number of values in a step bounds nothing by itself: a value may have ten bytes or a million. What is too much for one step
-//! is put off by whoever answers; it need not come to that where sizes are known.
+//! The number of values in a step bounds nothing by itself: a value may have ten bytes or a million. What is too much for one
+//! step is deferred by the coordinator; it need not come to that where sizes are known.
 
 use super::{Entity, GETS_PER_STEP, PAGE_PAIRS, Row, SCANS_PER_STEP};
 use crate::read::{Answer, Read};
@@ -17,22 +17,22 @@ const FIRST_PAIRS: usize = 4;
 
 /// Says how many values the next step may read.
 #[derive(Clone, Debug)]
-pub struct Pace {
+pub struct StepSize {
     values: usize,
     /// Whether nothing is known yet.
     is_new: bool,
 }
 
-impl Default for Pace {
+impl Default for StepSize {
     fn default() -> Self {
-        Pace {
+        StepSize {
             values: FIRST_VALUES,
             is_new: true,
         }
     }
 }
 
-impl Pace {
+impl StepSize {
     /// Learns from the answers to a step.
     pub fn note(&mut self, answers: &[Answer]) {
         let (mut values, mut bytes, mut largest) = (0, 0, 0);
@@ -49,7 +49,7 @@ impl Pace {
                     let sizes = pairs.iter().map(|(_, value)| value.len());
                     sizes.filter(|size| *size > 0).for_each(&mut count);
                 }
-                Answer::Ends(_) | Answer::PutOff | Answer::Lost(_) => {}
+                Answer::Ends(_) | Answer::Deferred | Answer::Lost(_) => {}
             }
         }
         if values == 0 {
@@ -123,7 +123,7 @@ mod tests {
 
     #[test]
     fn small_values_let_a_step_grow_to_its_most() {
-        let mut pace = Pace::default();
+        let mut pace = StepSize::default();
         assert_eq!(pace.gets(), FIRST_VALUES);
         pace.note(&values(32, 100));
         assert_eq!((pace.gets(), pace.scans(16)), (GETS_PER_STEP, (16, PAGE_PAIRS)));
@@ -131,7 +131,7 @@ mod tests {
 
     #[test]
     fn large_values_shrink_a_step_to_what_its_bytes_allow() {
-        let mut pace = Pace::default();
+        let mut pace = StepSize::default();
         pace.note(&values(32, 1 << 20));
         assert!(pace.gets() <= 8, "{}", pace.gets());
         let (scans, pairs) = pace.scans(16);
@@ -142,7 +142,7 @@ mod tests {
 
     #[test]
     fn one_large_value_among_small_ones_slows_the_next_step() {
-        let mut pace = Pace::default();
+        let mut pace = StepSize::default();
         let mut mixed = values(200, 100);
         mixed.extend(values(1, 1 << 20));
         pace.note(&mixed);

@@ -7,7 +7,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use bytes::Bytes;
 
-use super::budget::{Pace, row_bytes, with_limit};
+use super::budget::{StepSize, row_bytes, with_limit};
 use super::fetch::Fetch;
 use super::filter::{Filter, all_hold};
 use super::plan::Remaining;
@@ -47,7 +47,7 @@ pub struct Gather {
     /// The place of the last row that was given.
     last: Option<Place>,
     asked: Vec<Asked>,
-    pace: Pace,
+    pace: StepSize,
 }
 
 #[derive(Debug)]
@@ -162,7 +162,7 @@ impl Gather {
         self.pace.note(&answers);
         for (asked, answer) in match_up(std::mem::take(&mut self.asked), answers)? {
             match asked {
-                asked if matches!(answer, Answer::PutOff) => self.asked.push(asked),
+                asked if matches!(answer, Answer::Deferred) => self.asked.push(asked),
                 // The others are rows all the same; the reader of this plan tells of the lost one.
                 Asked::Fetch(..) if matches!(answer, Answer::Lost(_)) => {}
                 Asked::Fetch(place, fetch) => self.fetched(place, fetch, answer.into_value()?)?,
@@ -200,11 +200,11 @@ impl Gather {
         let fetch = self.fetches.first_key_value().map(|(place, _)| place);
         let scan = self.scans.first_key_value().map(|(place, _)| place);
         // They were asked for in the order of their places.
-        let put_off = self.asked.first().and_then(|asked| match asked {
+        let deferred = self.asked.first().and_then(|asked| match asked {
             Asked::Fetch(place, _) => Some(place),
             Asked::Page => None,
         });
-        fetch.into_iter().chain(scan).chain(put_off).min().cloned()
+        fetch.into_iter().chain(scan).chain(deferred).min().cloned()
     }
 
     /// Where to go on after the rows that were given; `None` where nothing is left.

@@ -72,16 +72,16 @@ impl Path {
     }
 
     fn take_ends(&mut self, unknown: usize, answers: Vec<Answer>) -> Result<(), Error> {
-        let (mut all_exist, mut put_off) = (true, 0);
+        let (mut all_exist, mut deferred) = (true, 0);
         for ((), answer) in match_up(vec![(); unknown], answers)? {
             match answer {
-                Answer::PutOff => put_off += 1,
+                Answer::Deferred => deferred += 1,
                 // It is there, whatever it holds.
                 Answer::Lost(_) => {}
                 answer => all_exist &= answer.into_value()?.is_some(),
             }
         }
-        self.stage = match (all_exist, put_off) {
+        self.stage = match (all_exist, deferred) {
             (true, 0) => Stage::Search(Box::new(Search::new(&self.query))),
             (true, unknown) => Stage::Ends(unknown),
             (false, _) => Stage::Done,

@@ -103,7 +103,7 @@ impl Plan {
     }
 
     /// As [`Plan::advance`], where some gets were put off: they are what is read next, and are given in the order of their places.
-    pub fn advance_but(&mut self, answers: Vec<Answer>, put_off: Vec<Read>) -> Result<QueryStep, Error> {
+    pub fn advance_but(&mut self, answers: Vec<Answer>, deferred: Vec<Read>) -> Result<QueryStep, Error> {
         let mut rows = self.machine.absorb(answers, self.remaining)?;
         if let Some(top) = &mut self.top {
             top.put(std::mem::take(&mut rows))?;
@@ -112,7 +112,7 @@ impl Plan {
         let mut count = rows.len() as u64 + self.machine.take_count(&mut self.remaining);
         let reads = match self.remaining.is_zero() {
             true => Vec::new(),
-            false if !put_off.is_empty() => put_off,
+            false if !deferred.is_empty() => deferred,
             false => self.machine.ask(self.remaining),
         };
         // A traversal counts a level when it turns to it.

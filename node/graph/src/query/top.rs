@@ -13,7 +13,7 @@ pub struct Top {
     /// Only rows behind this place.
     after: Option<Rank>,
     limit: Option<usize>,
-    rows: BTreeMap<Rank, Held>,
+    rows: BTreeMap<Rank, HeapEntry>,
     bytes: usize,
     max_bytes: usize,
     /// Whether the limit cut rows off.
@@ -21,7 +21,7 @@ pub struct Top {
 }
 
 #[derive(Debug)]
-struct Held {
+struct HeapEntry {
     row: Row,
     bytes: usize,
 }
@@ -50,7 +50,7 @@ impl Top {
         }
         let bytes = row_bytes(&row);
         self.bytes += bytes;
-        self.rows.insert(rank, Held { row, bytes });
+        self.rows.insert(rank, HeapEntry { row, bytes });
         if self.limit.is_some_and(|limit| self.rows.len() > limit) {
             self.dropped = true;
             if let Some((_, last)) = self.rows.pop_last() {

@@ -8,7 +8,7 @@ use std::collections::VecDeque;
 
 use bytes::Bytes;
 
-use super::budget::{Pace, with_limit};
+use super::budget::{StepSize, with_limit};
 use super::filter::all_hold;
 use super::plan::Remaining;
 use super::scans::{ask_ends, far_end, scans_of_halves};
@@ -45,7 +45,7 @@ pub struct Traverse {
     counts: bool,
     counted: u64,
     asked: Vec<Asked>,
-    pace: Pace,
+    pace: StepSize,
 }
 
 /// A page to read.
@@ -82,7 +82,7 @@ impl Traverse {
             counts: false,
             counted: 0,
             asked: Vec::new(),
-            pace: Pace::default(),
+            pace: StepSize::default(),
         }
     }
 
@@ -107,7 +107,7 @@ impl Traverse {
         let mut rows = Vec::new();
         for (asked, answer) in match_up(std::mem::take(&mut self.asked), answers)? {
             match asked {
-                asked if matches!(answer, Answer::PutOff) => self.asked.push(asked),
+                asked if matches!(answer, Answer::Deferred) => self.asked.push(asked),
                 // The others are rows all the same; the reader of this plan tells of the lost one.
                 Asked::Node(_) | Asked::Edge(..) if matches!(answer, Answer::Lost(_)) => {}
                 Asked::Node(id) => rows.extend(self.take_node(id, answer.into_value()?)?),

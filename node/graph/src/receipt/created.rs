@@ -1,7 +1,7 @@
 //! What is kept of a request that only creates: the sequences it was given, a byte or two each, and where its nodes live.
 //!
-//! Its ids and content ids follow from them and from its operations, which whoever repeats the request sends along. They are
-//! made again by the very machine that made them first, so there is no second way that could come to differ.
+//! Its ids and content ids follow from them and from its operations, which the client sends again with a repeated request. They
+//! are made again by the very machine that made them first, so there is no second way that could come to differ.
 
 use serde::{Deserialize, Serialize};
 

@@ -66,10 +66,10 @@ impl Graph {
     /// All rows of a query, and where its limit cut it.
     pub fn page(&self, query: Query, terms: Terms, paging: Paging) -> Result<QueryStep, query::Error> {
         let mut plan = Plan::with_terms(query, terms)?;
-        let (mut answers, mut put_off) = (Vec::new(), Vec::new());
+        let (mut answers, mut deferred) = (Vec::new(), Vec::new());
         let (mut rows, mut count) = (Vec::new(), 0);
         loop {
-            let step = plan.advance_but(answers, put_off)?;
+            let step = plan.advance_but(answers, deferred)?;
             rows.extend(step.rows);
             count += step.count;
             let Some(reads) = step.next else {
@@ -79,7 +79,7 @@ impl Graph {
             };
             assert!(step.cut.is_none());
             assert_bounded(&reads);
-            (answers, put_off) = self.store.answer_most(reads, paging);
+            (answers, deferred) = self.store.answer_most(reads, paging);
         }
     }
 

@@ -232,7 +232,7 @@ fn answers_that_do_not_fit_the_reads_are_refused() {
         more: Vec::new(),
     };
     assert!(get().advance(vec![page]).is_err());
-    // What is only passed on is looked at by whoever sends it.
+    // A record that is only passed on is decoded when it is sent.
     let damaged = get().advance(vec![Answer::Value(Some(vec![1, 2, 3].into()))]).unwrap();
     assert!(damaged.rows[0].entity.record().is_err());
 }

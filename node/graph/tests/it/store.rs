@@ -44,21 +44,21 @@ impl Store {
 
     /// Answers a step of a query, and gives back what is put off.
     pub fn answer_most(&self, reads: Vec<Read>, paging: Paging) -> (Vec<Answer>, Vec<Read>) {
-        let (mut given, mut put_off) = (BTreeMap::new(), Vec::new());
+        let (mut given, mut deferred) = (BTreeMap::new(), Vec::new());
         let mut answer = |read: Read| {
             if let Some(key) = read.single_key() {
                 let partition = key::slot_of(key).unwrap().number() / (SLOTS / paging.partitions);
                 let given = given.entry(partition).or_insert(0);
                 if *given == paging.values {
-                    put_off.push(read);
-                    return Answer::PutOff;
+                    deferred.push(read);
+                    return Answer::Deferred;
                 }
                 *given += 1;
             }
             self.answer_one(read, paging)
         };
         let answers = reads.into_iter().map(&mut answer).collect();
-        (answers, put_off)
+        (answers, deferred)
     }
 
     fn answer_one(&self, read: Read, paging: Paging) -> Answer {

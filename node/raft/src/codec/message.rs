@@ -14,7 +14,7 @@ const HIGHER_VOTE: u8 = 2;
 const VOTE_CHANGED: u8 = 1;
 const LOG_NOT_FLUSHED: u8 = 2;
 
-/// The first block of a snapshot: who sends it, and what it holds.
+/// The first block of a snapshot: its sender, and what it holds.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct SnapshotHeader {
     pub vote: Vote,

@@ -1,4 +1,4 @@
-//! Who leads a group, as one of its replicas knows it.
+//! The leader of a group, as one of its replicas knows it.
 
 use std::collections::BTreeSet;
 use std::sync::{Arc, Mutex};

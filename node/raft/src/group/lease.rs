@@ -31,7 +31,7 @@ impl Lease {
     }
 
     /// Comes before the core is asked to hand over or to leave the group.
-    pub fn hand_over(&self, term: u64) {
+    pub fn give_up(&self, term: u64) {
         self.handed_over.fetch_max(term, Ordering::SeqCst);
     }
 
@@ -119,14 +119,14 @@ mod tests {
     #[tokio::test(start_paused = true)]
     async fn one_that_hands_over_is_not_covered_in_that_term_any_more() {
         let lease = lease(|_| {});
-        lease.hand_over(TERM - 1);
+        lease.give_up(TERM - 1);
         assert!(lease.covers(entry_of(TERM), USED));
-        lease.hand_over(TERM);
+        lease.give_up(TERM);
         assert!(!lease.covers(entry_of(TERM), USED));
     }
 
     #[tokio::test(start_paused = true)]
-    async fn whoever_does_not_lead_or_has_applied_no_entry_of_its_own_is_not_covered() {
+    async fn a_replica_that_does_not_lead_or_has_applied_no_entry_of_its_own_is_not_covered() {
         assert!(!lease(|metrics| metrics.state = ServerState::Follower).covers(entry_of(TERM), USED));
         assert!(!lease(|metrics| metrics.vote = Vote::new(TERM, ME)).covers(entry_of(TERM), USED));
         assert!(!lease(|metrics| metrics.last_quorum_acked = None).covers(entry_of(TERM), USED));

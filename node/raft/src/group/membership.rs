@@ -40,8 +40,8 @@ type WriteResult = Result<ClientWriteResponse<TypeConfig>, RaftError<TypeConfig,
 const READY_WITHIN: Duration = Duration::from_millis(500);
 
 impl Group {
-    /// Gives a new group its first voters, of whom this replica is one. Where the group has a membership already, whatever
-    /// it is, nothing happens.
+    /// Gives a new group its first voters, this replica among them. Where the group has a membership already, whatever it is,
+    /// nothing happens.
     pub async fn initialize(&self, voters: BTreeMap<ReplicaId, MemberId>) -> Result<(), MembershipError> {
         match self.inner.raft.initialize(voters).await {
             Ok(()) | Err(RaftError::APIError(InitializeError::NotAllowed(_))) => Ok(()),
@@ -137,7 +137,7 @@ impl Group {
     /// of its report; as another replica leads the next one, that costs nothing.
     fn give_up_lease(&self) {
         let term = self.inner.raft.metrics().borrow_watched().current_term;
-        self.inner.lease.hand_over(term + 1);
+        self.inner.lease.give_up(term + 1);
     }
 
     /// Whether a replica is reached, has answered since this call began, and has all that was in this leader's log then, now or in

@@ -29,7 +29,7 @@ use tokio::sync::{Semaphore, watch};
 use tokio::time::{Instant, sleep_until};
 use tokio_util::sync::CancellationToken;
 use tokio_util::task::TaskTracker;
-pub use vote::SavedVote;
+pub use vote::PersistedVote;
 
 use crate::counters::Counters;
 use crate::log::ReplicaLogHandle;
@@ -49,7 +49,7 @@ pub struct Parts {
     pub transport: Arc<Transport>,
     pub counters: Arc<Counters>,
     /// Bytes of proposals under way in all groups of this member.
-    pub room: Arc<Semaphore>,
+    pub byte_budget: Arc<Semaphore>,
     /// See [`LocalReplica::votes_from`].
     pub votes_from: Option<Instant>,
 }
@@ -68,7 +68,7 @@ struct Inner {
     settings: Settings,
     transport: Arc<Transport>,
     counters: Arc<Counters>,
-    room: Arc<Semaphore>,
+    byte_budget: Arc<Semaphore>,
     leadership: watch::Receiver<Leadership>,
     led_since: Arc<LedSince>,
     lease: Lease,
@@ -90,7 +90,7 @@ impl Group {
             state,
             transport,
             counters,
-            room,
+            byte_budget,
             votes_from,
         } = parts;
         let config = Config {
@@ -136,7 +136,7 @@ impl Group {
             settings,
             transport,
             counters,
-            room,
+            byte_budget,
             leadership,
             led_since,
             lease,
@@ -176,7 +176,7 @@ impl Group {
         self.inner.state.watch_applied()
     }
 
-    /// Who leads, as this replica knows it.
+    /// The leader, as this replica knows it.
     pub fn leadership(&self) -> Leadership {
         *self.inner.leadership.borrow()
     }

@@ -32,7 +32,7 @@ pub struct GroupObservation {
     pub applied: u64,
     /// State up to here survives a loss of power without the log.
     pub durable_applied: u64,
-    /// Entries up to here are gone from the log; who needs them gets a snapshot.
+    /// Entries up to here are gone from the log; a follower that needs them gets a snapshot.
     pub purged_index: u64,
     /// One set; two while a joint change is under way; none before the group is initialized.
     pub voters: Vec<BTreeSet<ReplicaId>>,

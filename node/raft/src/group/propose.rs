@@ -12,7 +12,7 @@ use tokio::time::{Instant, sleep, timeout_at};
 use super::{Group, leader_of};
 use crate::counters::count;
 use crate::settings::MAX_PROPOSAL_BYTES;
-use crate::types::{Command, TypeConfig, Witness};
+use crate::types::{Command, DurableNotifier, TypeConfig};
 
 /// Bytes of proposals under way in all groups of a member; beyond, proposers wait.
 pub const ROOM_BYTES: usize = 64 << 20;
@@ -57,10 +57,14 @@ impl Group {
     }
 
     /// As [`Group::propose`], and tells before the answer, where it comes to that, that the entry is on this member's disk.
-    pub async fn propose_told(&self, command: Vec<u8>, on_disk: oneshot::Sender<()>) -> Result<Proposed, ProposeError> {
+    pub async fn propose_notifying(
+        &self,
+        command: Vec<u8>,
+        on_disk: oneshot::Sender<()>,
+    ) -> Result<Proposed, ProposeError> {
         let command = Command {
             bytes: Bytes::from(command),
-            witness: Some(Witness::new(on_disk)),
+            notifier: Some(DurableNotifier::new(on_disk)),
         };
         self.propose_command(command).await
     }
@@ -83,8 +87,8 @@ impl Group {
 
     async fn propose_in_turn(&self, command: Command) -> Result<Proposed, ProposeError> {
         let cost = u32::try_from(command.bytes.len() + PROPOSAL_OVERHEAD).expect("a proposal is limited to a few MiB");
-        let room = self.inner.room.acquire_many(cost).await;
-        let _room = room.map_err(|_| ProposeError::Stopped)?;
+        let byte_budget = self.inner.byte_budget.acquire_many(cost).await;
+        let _room = byte_budget.map_err(|_| ProposeError::Stopped)?;
         let patience = Instant::now() + self.election_timeout();
         loop {
             match self.attempt(command.clone()).await {

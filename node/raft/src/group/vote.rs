@@ -8,10 +8,10 @@ use openraft::async_runtime::watch::WatchReceiver;
 use super::Group;
 use crate::types::Membership;
 
-/// For which leader a replica voted last, or whom it follows: the vote that its disk holds. It is on disk, and seen here, before
-/// the candidate is told of it.
+/// The vote on a replica's disk: the leader that it last voted for or follows. It is on disk, and seen here, before the
+/// candidate is told of it.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct SavedVote {
+pub struct PersistedVote {
     pub replica: ReplicaId,
     pub term: u64,
     pub leader: ReplicaId,
@@ -19,9 +19,9 @@ pub struct SavedVote {
 
 impl Group {
     /// What this replica's vote is now; none where it never had one.
-    pub fn saved_vote(&self) -> Option<SavedVote> {
+    pub fn persisted_vote(&self) -> Option<PersistedVote> {
         let vote = self.inner.log.vote()?;
-        Some(SavedVote {
+        Some(PersistedVote {
             replica: self.replica(),
             term: vote.leader_id.term,
             leader: vote.leader_id.node_id,
@@ -31,10 +31,10 @@ impl Group {
     /// The term in which this replica led when another saved a vote that was looked at before this call, where the two votes
     /// are a majority; none where that is not proven by them.
     ///
-    /// A later leader would need the vote of one of the two, and neither had given it then. No clock is asked. Who leads by the
-    /// time of the answer is not said; a read barrier does not say that, either.
-    pub fn term_proven_by(&self, other: &SavedVote) -> Option<u64> {
-        let own = self.saved_vote()?;
+    /// A later leader would need the vote of one of the two, and neither had given it then. No clock is asked. As with a read
+    /// barrier, another replica may lead by the time of the answer.
+    pub fn prove_leadership(&self, other: &PersistedVote) -> Option<u64> {
+        let own = self.persisted_vote()?;
         // A change that begins later is none of the past's; one that is over is in the reports: those of the core, which alone
         // changes it, come before its answer.
         let is_settled = self.inner.membership_turn.available_permits() > 0;

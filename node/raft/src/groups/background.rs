@@ -8,8 +8,8 @@ use openraft::async_runtime::watch::WatchReceiver;
 use tokio::sync::mpsc;
 use tokio::time::{Instant, MissedTickBehavior};
 
-use super::shorten::Shortener;
-use crate::room::DiskRoom;
+use super::compaction::LogCompactor;
+use crate::disk_space::DiskSpace;
 use crate::settings::Settings;
 use crate::store::{CheckpointPolicy, StateError};
 use crate::transport::{LocalReplica, Registry};
@@ -23,12 +23,12 @@ const BUSY_DIRTY_BYTES: usize = 8 << 20;
 /// Looks within the age at which a state is due, at least.
 const LOOKS_PER_AGE: u32 = 4;
 
-/// Makes each state durable when it is due. One at a time: the disk has one head, and the memory of one commit is enough. And one
-/// after the other: those that have waited for half their time have their turn before they are due, or what many partitions take
-/// at once would go to the disk at once, and whoever commits to the log would wait.
-pub async fn checkpoint(registry: Arc<Registry>, settings: Settings, room: Arc<dyn DiskRoom>) {
-    let mut shortener = Shortener::default();
-    let mut shorten_at = Instant::now();
+/// Makes each state durable when it is due. One at a time: the disk has one head, and the memory of one commit is enough.
+/// States that have waited for half their time go early, so that the checkpoints of all partitions do not fall together and
+/// delay the log's fsyncs.
+pub async fn checkpoint(registry: Arc<Registry>, settings: Settings, disk_space: Arc<dyn DiskSpace>) {
+    let mut compactor = LogCompactor::default();
+    let mut compact_at = Instant::now();
     let mut replicas = Vec::new();
     loop {
         tokio::time::sleep(until_next_look(settings.checkpoint_age, replicas.len())).await;
@@ -38,13 +38,13 @@ pub async fn checkpoint(registry: Arc<Registry>, settings: Settings, room: Arc<d
             age: settings.checkpoint_age,
             replicas: replicas.len(),
         };
-        if Instant::now() >= shorten_at {
-            shortener.shorten(&replicas, &room).await;
-            shorten_at = Instant::now() + policy.age / LOOKS_PER_AGE;
+        if Instant::now() >= compact_at {
+            compactor.compact(&replicas, &disk_space).await;
+            compact_at = Instant::now() + policy.age / LOOKS_PER_AGE;
         }
         let waited = |replica: &LocalReplica| Some((replica.clone(), replica.state.waited(policy)?));
         for replica in whose_turn(replicas.iter().filter_map(waited).collect()) {
-            if !write(&replica, &room).await {
+            if !write(&replica, &disk_space).await {
                 // It does not go on by itself.
                 registry.damaged.note(replica.key.group, None);
             }
@@ -58,8 +58,7 @@ fn until_next_look(age: Duration, replicas: usize) -> Duration {
     (age / looks).max(SHORTEST_LOOK)
 }
 
-/// Of those that wait, each with how much of its time is over: all that are due, else who has waited longest, and for half of its
-/// time at least.
+/// Given how much of each state's time is over: all that are due, else the oldest that is at least half due.
 fn whose_turn<T>(waiting: Vec<(T, f64)>) -> Vec<T> {
     let (due, others): (Vec<_>, Vec<_>) = waiting.into_iter().partition(|(_, waited)| *waited >= 1.0);
     let longest = others.into_iter().max_by(|(_, one), (_, other)| one.total_cmp(other));
@@ -71,10 +70,10 @@ fn whose_turn<T>(waiting: Vec<(T, f64)>) -> Vec<T> {
 }
 
 /// Makes a state durable; whether it could be.
-pub(super) async fn write(replica: &LocalReplica, room: &Arc<dyn DiskRoom>) -> bool {
-    let (state, room) = (replica.state.clone(), room.clone());
+pub(super) async fn write(replica: &LocalReplica, disk_space: &Arc<dyn DiskSpace>) -> bool {
+    let (state, disk_space) = (replica.state.clone(), disk_space.clone());
     let checkpoint = tokio::task::spawn_blocking(move || {
-        room.before_write(state.dirty_bytes());
+        disk_space.before_write(state.dirty_bytes());
         state.checkpoint()
     });
     let is_written = matches!(checkpoint.await, Ok(Ok(())));
@@ -86,7 +85,7 @@ pub(super) async fn write(replica: &LocalReplica, room: &Arc<dyn DiskRoom>) -> b
 }
 
 /// Rewrites states that are mostly empty, one at a time. A look costs a few atomics.
-pub async fn rewrite(registry: Arc<Registry>, room: Arc<dyn DiskRoom>) {
+pub async fn rewrite(registry: Arc<Registry>, disk_space: Arc<dyn DiskSpace>) {
     let mut look = tokio::time::interval(REWRITE_LOOK);
     look.set_missed_tick_behavior(MissedTickBehavior::Delay);
     loop {
@@ -104,8 +103,8 @@ pub async fn rewrite(registry: Arc<Registry>, room: Arc<dyn DiskRoom>) {
             if !replica.state.is_wasteful(was_busy) {
                 continue;
             }
-            let (state, room) = (replica.state.clone(), room.clone());
-            let rewrite = tokio::task::spawn_blocking(move || match room.has_to_spare(state.rewritten_bytes()) {
+            let (state, disk_space) = (replica.state.clone(), disk_space.clone());
+            let rewrite = tokio::task::spawn_blocking(move || match disk_space.has_to_spare(state.rewritten_bytes()) {
                 true => state.rewrite(),
                 false => Ok(false),
             });

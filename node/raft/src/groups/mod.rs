@@ -1,11 +1,11 @@
 //! All replicas of this member: opens the stores, starts and retires replicas, and ends in order.
 
 mod background;
+mod campaign;
+mod compaction;
 mod error;
 mod rebuild;
-mod shorten;
 mod slots;
-mod stand;
 
 use std::collections::BTreeMap;
 use std::fs;
@@ -25,11 +25,11 @@ use tokio_util::task::TaskTracker;
 
 use self::slots::{Claim, Slots};
 use crate::counters::{Counters, Counts};
+use crate::disk_space::DiskSpace;
 use crate::fatal::FatalHook;
 use crate::group::{Group, Parts, ROOM_BYTES};
 use crate::lock::sync_directory;
 use crate::log::{LogStore, ReplicaLogHandle};
-use crate::room::DiskRoom;
 use crate::settings::Settings;
 use crate::store::{FileSettings, ReplicaState, StateError};
 use crate::transport::{LinkFilter, PeerAddresses, RaftEndpoint, Registry, Transport, TransportConfig};
@@ -47,7 +47,7 @@ pub struct GroupsConfig {
     pub cluster_id: String,
     pub member_id: MemberId,
     pub settings: Settings,
-    pub disk_room: Arc<dyn DiskRoom>,
+    pub disk_space: Arc<dyn DiskSpace>,
     /// Cuts links on purpose.
     pub link_filter: Option<Arc<dyn LinkFilter>>,
 }
@@ -82,8 +82,8 @@ struct Inner {
     registry: Arc<Registry>,
     slots: Slots,
     counters: Arc<Counters>,
-    room: Arc<Semaphore>,
-    disk_room: Arc<dyn DiskRoom>,
+    byte_budget: Arc<Semaphore>,
+    disk_space: Arc<dyn DiskSpace>,
     tasks: TaskTracker,
     closed: CancellationToken,
 }
@@ -117,7 +117,7 @@ impl Groups {
             config.member_id,
             registry.clone(),
             transport.clone(),
-            config.disk_room.clone(),
+            config.disk_space.clone(),
         );
         let inner = Inner {
             data_dir: config.data_dir,
@@ -129,19 +129,23 @@ impl Groups {
             registry,
             slots: Slots::default(),
             counters,
-            room: Arc::new(Semaphore::new(ROOM_BYTES)),
-            disk_room: config.disk_room.clone(),
+            byte_budget: Arc::new(Semaphore::new(ROOM_BYTES)),
+            disk_space: config.disk_space.clone(),
             tasks: TaskTracker::new(),
             closed: CancellationToken::new(),
         };
         inner.spawn(background::reset_backoff(inner.registry.clone(), links_up));
-        inner.spawn(stand::stand(inner.registry.clone(), inner.settings.clone(), links_lost));
+        inner.spawn(campaign::campaign(
+            inner.registry.clone(),
+            inner.settings.clone(),
+            links_lost,
+        ));
         inner.spawn(background::checkpoint(
             inner.registry.clone(),
             inner.settings.clone(),
-            config.disk_room.clone(),
+            config.disk_space.clone(),
         ));
-        inner.spawn(background::rewrite(inner.registry.clone(), config.disk_room));
+        inner.spawn(background::rewrite(inner.registry.clone(), config.disk_space));
         Ok(Groups { inner: Arc::new(inner) })
     }
 
@@ -286,7 +290,7 @@ impl Groups {
     pub async fn proposals_have_ended(&self) {
         let all = u32::try_from(ROOM_BYTES).expect("the room is some MiB");
         // Each holds its part of the room until then. Closed, there would be none.
-        let _ = self.inner.room.acquire_many(all).await;
+        let _ = self.inner.byte_budget.acquire_many(all).await;
     }
 
     /// Ends the lanes that others opened: they would stay open for as long as the process does. What is led here goes on.
@@ -297,7 +301,7 @@ impl Groups {
     /// Stops all replicas, makes their states durable, and closes the log.
     pub async fn shutdown(&self) {
         self.inner.closed.cancel();
-        self.inner.disk_room.end_waits();
+        self.inner.disk_space.end_waits();
         self.inner.tasks.close();
         self.inner.tasks.wait().await;
         self.inner.endpoint.close().await;
@@ -343,11 +347,11 @@ impl Inner {
             settings: self.settings.clone(),
             log: log
                 .guarded_by(state.durable_end())
-                .paced_by(self.transport.snapshot_pace.clone()),
+                .limited_by(self.transport.snapshot_pace.clone()),
             state: Arc::new(state),
             transport: self.transport.clone(),
             counters: self.counters.clone(),
-            room: self.room.clone(),
+            byte_budget: self.byte_budget.clone(),
             votes_from,
         };
         Group::start(parts).await.map_err(|error| StartError::Raft {
@@ -359,7 +363,7 @@ impl Inner {
     fn file_settings(&self) -> FileSettings {
         FileSettings {
             cache_bytes: self.settings.file_cache_bytes(self.registry.all().len()),
-            room: self.disk_room.clone(),
+            disk_space: self.disk_space.clone(),
         }
     }
 
@@ -406,7 +410,7 @@ async fn open_log(
 ) -> Result<Arc<LogStore>, OpenError> {
     let data_dir = config.data_dir.clone();
     let cache_bytes = config.settings.log_cache_bytes;
-    let room = config.disk_room.clone();
+    let byte_budget = config.disk_space.clone();
     let owner = format!("member {} of cluster {}", config.member_id, config.cluster_id);
     let open = move || -> Result<LogStore, OpenError> {
         let replicas = data_dir.join(REPLICAS);
@@ -417,7 +421,7 @@ async fn open_log(
         fs::create_dir_all(&replicas).map_err(failed)?;
         sync_directory(&data_dir).map_err(failed)?;
         let is_new = fs::read_dir(&replicas).map_err(failed)?.next().is_none();
-        let log = LogStore::open(&data_dir, cache_bytes, is_new, &owner, room, counters, fatal)?;
+        let log = LogStore::open(&data_dir, cache_bytes, is_new, &owner, byte_budget, counters, fatal)?;
         remove_retired(&log, &replicas).map_err(failed)?;
         Ok(log)
     };

@@ -1,7 +1,7 @@
 //! Rebuilds a replica whose state is not to be trusted: it keeps its number, its vote and its log, and gets the leader's state.
 //!
 //! On disk when the power fails: the old state until the new one is whole, durable, and named by `CURRENT`; the log loses
-//! before that only what contradicts an entry that a majority has. Whoever asked for this asks again after the restart.
+//! before that only what contradicts an entry that a majority has. The caller asks again after the restart.
 
 use std::sync::Arc;
 

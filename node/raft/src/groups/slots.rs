@@ -1,4 +1,4 @@
-//! One slot per group: free, claimed by whoever starts or retires its replica, or running.
+//! One slot per group: free, claimed by the task that starts or retires its replica, or running.
 //!
 //! A claim stands for a lock that may be held across awaits: it frees itself when it is dropped.
 

@@ -11,7 +11,7 @@ use openraft::storage::{IOFlushed, RaftLogStorage};
 use openraft::type_config::TypeConfigExt;
 use proptest::prelude::*;
 
-use super::oracle::Oracle;
+use super::reference_log::Oracle;
 use super::segments::{CrashingFolder, SegmentLog};
 use super::{LogDisk, LogStore, ReplicaLogHandle};
 use crate::counters::Counters;

@@ -11,7 +11,7 @@ mod index;
 #[cfg(test)]
 mod index_tests;
 #[cfg(test)]
-mod oracle;
+mod reference_log;
 mod replica;
 #[cfg(test)]
 mod replica_tests;
@@ -37,9 +37,9 @@ use self::replica::ReplicaLog;
 use self::segments::SegmentLog;
 use self::writer::{Change, Done, Message, Queued, Writer};
 use crate::counters::Counters;
+use crate::disk_space::DiskSpace;
 use crate::fatal::{Fatal, FatalHook};
 use crate::lock::lock;
-use crate::room::DiskRoom;
 use crate::types::{LogId, ReplicaKey};
 
 /// The log's name in the data directory.
@@ -128,11 +128,11 @@ impl LogStore {
         cache_bytes: usize,
         may_create: bool,
         owner: &str,
-        room: Arc<dyn DiskRoom>,
+        disk_space: Arc<dyn DiskSpace>,
         counters: Arc<Counters>,
         on_fatal: FatalHook,
     ) -> Result<Self, LogError> {
-        let disk = SegmentLog::open(&directory.join(LOG_DIRECTORY), may_create, owner, room)?;
+        let disk = SegmentLog::open(&directory.join(LOG_DIRECTORY), may_create, owner, disk_space)?;
         Self::start(Arc::new(disk), cache_bytes, counters, on_fatal)
     }
 
@@ -140,9 +140,17 @@ impl LogStore {
     #[cfg(test)]
     pub fn of_a_test(directory: &Path, may_create: bool) -> Self {
         let on_fatal = Box::new(|fatal| panic!("{fatal}"));
-        let room = Arc::new(());
-        LogStore::open(directory, 1 << 20, may_create, "a test", room, Arc::default(), on_fatal)
-            .unwrap_or_else(|error| panic!("{error}"))
+        let disk_space = Arc::new(());
+        LogStore::open(
+            directory,
+            1 << 20,
+            may_create,
+            "a test",
+            disk_space,
+            Arc::default(),
+            on_fatal,
+        )
+        .unwrap_or_else(|error| panic!("{error}"))
     }
 
     /// Starts the log on a disk that is open. Blocks while it reads all of it.

@@ -17,8 +17,8 @@ use super::writer::{Change, Done, Queued};
 use super::{Shared, reply};
 use crate::codec;
 use crate::lock::lock;
-use crate::rate_limiter::Pace;
-use crate::types::{Entry, LogId, Payload, ReplicaKey, TypeConfig, Vote, Witness};
+use crate::rate_limiter::RateLimiter;
+use crate::types::{DurableNotifier, Entry, LogId, Payload, ReplicaKey, TypeConfig, Vote};
 
 /// Bytes of entries in one replication request, or in one step of re-applying: big enough to use a link, small enough for
 /// the message limit and for memory times groups.
@@ -74,7 +74,7 @@ pub struct ReplicaLogHandle {
     /// State up to below this index is durable, so the log may forget it. `None` where no state watches over it.
     durable_state: Option<Arc<AtomicU64>>,
     /// What followers are fed from the disk takes its bytes from here. `None` where it may be as fast as it can.
-    pace: Option<Arc<Pace>>,
+    limiter: Option<Arc<RateLimiter>>,
 }
 
 impl ReplicaLogHandle {
@@ -83,7 +83,7 @@ impl ReplicaLogHandle {
             shared,
             log,
             durable_state: None,
-            pace: None,
+            limiter: None,
         }
     }
 
@@ -94,8 +94,8 @@ impl ReplicaLogHandle {
     }
 
     /// Bounds, from now on, how fast followers that are behind are fed from the disk.
-    pub fn paced_by(mut self, pace: Arc<Pace>) -> Self {
-        self.pace = Some(pace);
+    pub fn limited_by(mut self, limiter: Arc<RateLimiter>) -> Self {
+        self.limiter = Some(limiter);
         self
     }
 
@@ -256,8 +256,8 @@ impl RaftLogReader<TypeConfig> for ReplicaLogHandle {
             return Ok(Vec::new());
         }
         let (entries, cold_bytes) = self.read_counted(start..end, READ_BYTES).await?;
-        if let Some(pace) = &self.pace {
-            pace.take(cold_bytes).await;
+        if let Some(limiter) = &self.limiter {
+            limiter.take(cold_bytes).await;
         }
         Ok(entries)
     }
@@ -336,7 +336,7 @@ impl RaftLogStorage<TypeConfig> for ReplicaLogHandle {
             (entry, bytes)
         };
         let entries: Vec<_> = entries.into_iter().map(encode).collect();
-        let witnesses: Vec<Witness> = entries.iter().filter_map(|(entry, _)| witness(entry)).collect();
+        let notifiers: Vec<DurableNotifier> = entries.iter().filter_map(|(entry, _)| notifier(entry)).collect();
         let cost = self
             .shared
             .reserve(entries.iter().map(|(_, bytes)| bytes.len()).sum())
@@ -362,7 +362,7 @@ impl RaftLogStorage<TypeConfig> for ReplicaLogHandle {
         let log = self.log.clone();
         let done = move |result: Result<(), LogError>| {
             if result.is_ok() {
-                witnesses.iter().for_each(Witness::tell);
+                notifiers.iter().for_each(DurableNotifier::tell);
             }
             callback.io_completed(result.map_err(io::Error::from));
         };
@@ -394,10 +394,10 @@ impl RaftLogStorage<TypeConfig> for ReplicaLogHandle {
     }
 }
 
-/// Who wants to hear that an entry is on disk.
-fn witness(entry: &Entry) -> Option<Witness> {
+/// The notifier of an entry whose proposer waits for its fsync.
+fn notifier(entry: &Entry) -> Option<DurableNotifier> {
     match &entry.payload {
-        Payload::Normal(command) => command.witness.clone(),
+        Payload::Normal(command) => command.notifier.clone(),
         Payload::Blank | Payload::Membership(_) => None,
     }
 }

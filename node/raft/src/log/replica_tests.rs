@@ -1,4 +1,4 @@
-//! Feeding those who are behind: from memory at once, from the disk at a pace; and how far a log is committed.
+//! Feeding lagging followers: from memory at once, from the disk at a pace; and how far a log is committed.
 
 use std::sync::Arc;
 use std::time::Duration;
@@ -10,7 +10,7 @@ use openraft::storage::{IOFlushed, RaftLogStorage};
 use tokio::time::Instant;
 
 use super::{LogStore, ReplicaLogHandle};
-use crate::rate_limiter::Pace;
+use crate::rate_limiter::RateLimiter;
 use crate::types::{Command, Entry, LeaderId, LogId, Payload, ReplicaKey};
 
 const ENTRIES: u64 = 10;
@@ -45,14 +45,21 @@ async fn feeding(log: &mut ReplicaLogHandle) -> Duration {
 async fn entries_from_the_disk_are_paced_and_those_in_memory_are_not() {
     let directory = tempfile::tempdir().unwrap();
     let store = LogStore::of_a_test(directory.path(), true);
-    let mut log = store.create(key()).await.unwrap().paced_by(Arc::new(Pace::new(1_000)));
+    let mut log = store
+        .create(key())
+        .await
+        .unwrap()
+        .limited_by(Arc::new(RateLimiter::new(1_000)));
     log.append((0..ENTRIES).map(entry), IOFlushed::noop()).await.unwrap();
     assert_eq!(feeding(&mut log).await, Duration::ZERO);
     drop(log);
     tokio::task::spawn_blocking(move || store.close()).await.unwrap();
 
     let store = LogStore::of_a_test(directory.path(), false);
-    let mut log = store.replica(key()).unwrap().paced_by(Arc::new(Pace::new(1_000)));
+    let mut log = store
+        .replica(key())
+        .unwrap()
+        .limited_by(Arc::new(RateLimiter::new(1_000)));
     // The last one is let through before it is paid for.
     assert!(feeding(&mut log).await >= Duration::from_secs(ENTRIES - 1));
     // What a start re-applies is not for a follower.

@@ -53,7 +53,7 @@ pub enum Change {
 }
 
 impl Change {
-    /// Whether someone waits for it to be durable.
+    /// Whether a caller waits for it to be durable.
     fn is_urgent(&self) -> bool {
         match self {
             Change::Create | Change::Append { .. } | Change::Vote { .. } | Change::Retire { .. } | Change::Barrier => {
@@ -281,7 +281,7 @@ impl Gathered {
     }
 }
 
-/// Budget is not given back: whoever waits for it is told by the closed semaphore.
+/// Budget is not given back: the closed semaphore wakes waiting appends.
 fn fail(changes: Vec<Queued>, reason: &str) {
     for done in changes.into_iter().filter_map(|queued| queued.done) {
         done(Err(LogError::Failed(reason.to_owned())));

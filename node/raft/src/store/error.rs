@@ -1,4 +1,4 @@
-//! What can go wrong with a replica's state, in words for whoever runs the member.
+//! What can go wrong with a replica's state, in words for the administrator.
 
 use std::path::{Path, PathBuf};
 

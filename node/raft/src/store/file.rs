@@ -17,9 +17,9 @@ use super::error::StateError;
 use super::memtable::{Memtable, Step};
 use super::sorted::{Content, write_sorted};
 use crate::codec;
+use crate::disk_space::DiskSpace;
 use crate::lock::lock;
-use crate::patient_file::{Patience, PatientFile};
-use crate::room::DiskRoom;
+use crate::retrying_file::{FileRetryingNoSpace, Patience};
 use crate::types::{LogId, ReplicaKey, StoredMembership};
 
 /// The version of the tables below and of what is in them. In 1 ids and timestamps had all their bytes; in 2 transactions
@@ -59,7 +59,7 @@ impl Applied {
 pub struct FileSettings {
     /// Of each file: pages, and the ranges in front of them.
     pub cache_bytes: usize,
-    pub room: Arc<dyn DiskRoom>,
+    pub disk_space: Arc<dyn DiskSpace>,
 }
 
 #[cfg(test)]
@@ -67,7 +67,7 @@ impl FileSettings {
     pub fn of_a_test() -> Self {
         FileSettings {
             cache_bytes: 1 << 20,
-            room: Arc::new(()),
+            disk_space: Arc::new(()),
         }
     }
 }
@@ -147,7 +147,7 @@ impl StateFile {
         let range_cache_bytes = settings.cache_bytes / PART_OF_RANGES;
         let extract_cache_bytes = settings.cache_bytes / PART_OF_EXTRACTS;
         let patience = Patience::default();
-        let backend = PatientFile::new(file, settings.room.clone(), patience.clone());
+        let backend = FileRetryingNoSpace::new(file, settings.disk_space.clone(), patience.clone());
         let database = Builder::new()
             .set_cache_size(settings.cache_bytes - range_cache_bytes - extract_cache_bytes)
             .set_check_integrity_on_open(is_checked)

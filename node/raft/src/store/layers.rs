@@ -7,15 +7,15 @@ use std::panic::{AssertUnwindSafe, catch_unwind};
 use std::sync::Arc;
 
 use bytes::{Bytes, BytesMut};
-use kotoba_state::store::{Extract, Kept, Pair, Pairs, Read, StoreError};
+use kotoba_state::store::{CachedRange, Extract, Pair, Pairs, Read, StoreError};
 use redb::ReadableTable;
 
+use super::adjacency_cache::AdjacencyCache;
 use super::error::StateError;
-use super::extracts::Extracts;
 use super::file::{PinnedKeys, StateFile};
 use super::memtable::{Below, Change, Memtable, Scan, Step};
 use super::pins::Pin;
-use super::ranges::{Generation, Range, Ranges};
+use super::range_cache::{Generation, Range, RangeCache};
 
 /// The state as of one step; clones share it.
 #[derive(Clone)]
@@ -24,7 +24,7 @@ pub struct Layers {
     /// Complete: nothing is written to it any more.
     frozen: Option<Arc<Memtable>>,
     base: Arc<Base>,
-    extracts: Arc<Extracts>,
+    adjacency: Arc<AdjacencyCache>,
     step: Step,
 }
 
@@ -32,15 +32,15 @@ pub struct Layers {
 pub struct Base {
     // Before the file: a table of a closed database reads nothing.
     keys: PinnedKeys,
-    spaces: Spaces,
-    ranges: Arc<Ranges>,
+    spaces: Keyspaces,
+    ranges: Arc<RangeCache>,
     generation: Generation,
     file: Arc<StateFile>,
 }
 
 /// What of a space is known without the file. Most spaces hold what lives for moments only, so that little of it ever comes to
 /// the file, and what is not there need not be looked for.
-enum Space {
+enum Keyspace {
     /// All its keys.
     Few(BTreeSet<Vec<u8>>),
     Many,
@@ -55,14 +55,14 @@ const MANY: usize = if cfg!(test) { 4 } else { 4_096 };
 const MANY_BYTES: usize = 256 << 10;
 
 /// By the first byte of a key; none holds nothing.
-struct Spaces(BTreeMap<u8, Space>);
+struct Keyspaces(BTreeMap<u8, Keyspace>);
 
-impl Spaces {
+impl Keyspaces {
     /// Those that had many keys have many still where none was deleted since, and are not counted anew.
     fn of(keys: &PinnedKeys, before: Option<(&Self, BTreeSet<u8>)>) -> Result<Self, redb::Error> {
         let has_many_still = |space: u8| {
             before.as_ref().is_some_and(|(before, deleted_in)| {
-                matches!(before.0.get(&space), Some(Space::Many)) && !deleted_in.contains(&space)
+                matches!(before.0.get(&space), Some(Keyspace::Many)) && !deleted_in.contains(&space)
             })
         };
         let mut spaces = BTreeMap::new();
@@ -73,13 +73,13 @@ impl Spaces {
             let found = item?.0.value().first().copied();
             let Some(space) = found else { break };
             let found = match has_many_still(space) {
-                true => Space::Many,
-                false => Space::of(keys, space)?,
+                true => Keyspace::Many,
+                false => Keyspace::of(keys, space)?,
             };
             spaces.insert(space, found);
             from = space.checked_add(1);
         }
-        Ok(Spaces(spaces))
+        Ok(Keyspaces(spaces))
     }
 
     /// Whether the file may have a key.
@@ -87,8 +87,8 @@ impl Spaces {
         let Some(space) = key.first() else { return true };
         match self.0.get(space) {
             None => false,
-            Some(Space::Few(keys)) => keys.contains(key),
-            Some(Space::Many) => true,
+            Some(Keyspace::Few(keys)) => keys.contains(key),
+            Some(Keyspace::Many) => true,
         }
     }
 
@@ -100,13 +100,13 @@ impl Spaces {
             Bound::Unbounded => u8::MAX,
         };
         self.0.range(first..=last).any(|(_, space)| match space {
-            Space::Few(keys) => keys.range::<[u8], _>((Bound::Included(from), to)).next().is_some(),
-            Space::Many => true,
+            Keyspace::Few(keys) => keys.range::<[u8], _>((Bound::Included(from), to)).next().is_some(),
+            Keyspace::Many => true,
         })
     }
 }
 
-impl Space {
+impl Keyspace {
     fn of(keys: &PinnedKeys, space: u8) -> Result<Self, redb::Error> {
         let (mut few, mut bytes) = (BTreeSet::new(), 0);
         for item in keys.range([space].as_slice()..)? {
@@ -118,16 +118,16 @@ impl Space {
             bytes += key.len() + value.value().len();
             few.insert(key);
             if few.len() > MANY || bytes > MANY_BYTES {
-                return Ok(Space::Many);
+                return Ok(Keyspace::Many);
             }
         }
-        Ok(Space::Few(few))
+        Ok(Keyspace::Few(few))
     }
 }
 
 impl Base {
     pub fn pin(file: Arc<StateFile>) -> Result<Arc<Self>, StateError> {
-        let ranges = Arc::new(Ranges::new(file.range_cache_bytes()));
+        let ranges = Arc::new(RangeCache::new(file.range_cache_bytes()));
         Self::pin_with(None, ranges, 0, file)
     }
 
@@ -153,13 +153,13 @@ impl Base {
     }
 
     fn pin_with(
-        before: Option<(&Spaces, BTreeSet<u8>)>,
-        ranges: Arc<Ranges>,
+        before: Option<(&Keyspaces, BTreeSet<u8>)>,
+        ranges: Arc<RangeCache>,
         generation: Generation,
         file: Arc<StateFile>,
     ) -> Result<Arc<Self>, StateError> {
         let keys = file.keys()?;
-        let spaces = match catch_unwind(AssertUnwindSafe(|| Spaces::of(&keys, before))) {
+        let spaces = match catch_unwind(AssertUnwindSafe(|| Keyspaces::of(&keys, before))) {
             Ok(spaces) => spaces.map_err(StateError::database(&file.path(), "read"))?,
             Err(_) => {
                 return Err(StateError::Damaged {
@@ -219,7 +219,7 @@ impl Base {
         })
     }
 
-    fn kept(&self, from: &[u8], end: &[u8]) -> Option<Arc<Kept>> {
+    fn kept(&self, from: &[u8], end: &[u8]) -> Option<Arc<CachedRange>> {
         self.ranges.get(from, end, self.generation)
     }
 
@@ -270,7 +270,7 @@ impl Layers {
         Layers {
             recent: Arc::default(),
             frozen: None,
-            extracts: Arc::new(Extracts::new(base.file.extract_cache_bytes())),
+            adjacency: Arc::new(AdjacencyCache::new(base.file.extract_cache_bytes())),
             base,
             step: 0,
         }
@@ -294,13 +294,13 @@ impl Layers {
     }
 
     pub fn put(&self, key: &[u8], change: Change, below: Below) {
-        self.extracts.note_written(key, self.step);
+        self.adjacency.note_written(key, self.step);
         self.recent.put(self.step, key, change, below);
     }
 
-    /// For who is still writing this step: what it has written there already is not kept, and what it writes there later ends it.
-    pub fn keep_extract_of_step_before(&self, beginning: &[u8], extract: Extract) {
-        self.extracts.put(beginning, extract, self.step - 1);
+    /// For the writer of this step: what it has written there already is not kept, and what it writes there later ends it.
+    pub fn keep_extract_of_step_before(&self, prefix: &[u8], extract: Extract) {
+        self.adjacency.put(prefix, extract, self.step - 1);
     }
 
     /// Whether only the file can tell that it does not have a key.
@@ -378,18 +378,18 @@ impl Read for Layers {
         self.merge(from, Bound::Excluded(to))
     }
 
-    fn kept(&self, from: &[u8], to: &[u8]) -> Option<Arc<Kept>> {
+    fn kept(&self, from: &[u8], to: &[u8]) -> Option<Arc<CachedRange>> {
         let kept = self.base.kept(from, to)?;
         let changed = self.memtables().any(|table| table.touches(from, to));
         (!changed).then_some(kept)
     }
 
-    fn extract(&self, beginning: &[u8]) -> Option<Extract> {
-        self.extracts.get(beginning, self.step)
+    fn extract(&self, prefix: &[u8]) -> Option<Extract> {
+        self.adjacency.get(prefix, self.step)
     }
 
-    fn keep_extract(&self, beginning: &[u8], extract: Extract) {
-        self.extracts.put(beginning, extract, self.step);
+    fn keep_extract(&self, prefix: &[u8], extract: Extract) {
+        self.adjacency.put(prefix, extract, self.step);
     }
 
     fn is_empty(&self, from: &[u8], to: &[u8]) -> Result<bool, StoreError> {

@@ -49,22 +49,22 @@ pub enum Below {
 pub struct Memtable {
     table: RwLock<Table>,
     pins: Pins,
-    /// Changed by who writes the table only.
+    /// Only the table's writer changes it.
     bytes: AtomicUsize,
 }
 
 #[derive(Default)]
 struct Table {
-    spaces: Spaces,
+    spaces: Keyspaces,
     /// Keys with something that no later reader sees, each with the step since when; oldest first.
     superseded: VecDeque<(Step, Key)>,
 }
 
 /// Changes by key, by the first byte of the key. The empty key comes first.
 #[derive(Default)]
-struct Spaces(BTreeMap<Option<u8>, BTreeMap<Key, Changes>>);
+struct Keyspaces(BTreeMap<Option<u8>, BTreeMap<Key, Changes>>);
 
-impl Spaces {
+impl Keyspaces {
     fn get(&self, key: &[u8]) -> Option<&Changes> {
         self.0.get(&key.first().copied())?.get(key)
     }
@@ -97,7 +97,7 @@ struct Changes {
     below: Below,
 }
 
-/// A change, the step that made it, and what it was before, for those who read at an earlier step.
+/// A change, the step that made it, and what it was before, for readers at an earlier step.
 struct Made {
     step: Step,
     change: Change,
@@ -127,7 +127,7 @@ impl Changes {
         None
     }
 
-    /// Drops what nobody sees who reads at `oldest` or later; gives the bytes of it.
+    /// Drops what no reader sees at `oldest` or later; gives the bytes of it.
     fn forget_unseen(&mut self, oldest: Step) -> usize {
         let mut seen = &mut self.newest;
         while seen.step > oldest {
@@ -199,8 +199,8 @@ impl Memtable {
         self.bytes.store(bytes, Ordering::Relaxed);
     }
 
-    /// Drops what nobody sees who reads at a pinned step or from `published` on, and deletions of what is not below: what lived
-    /// for moments only never comes to the file.
+    /// Drops what no reader sees at a pinned step or from `published` on, and deletions of what is not below: what lived for
+    /// moments only never comes to the file.
     pub fn forget_unseen(&self, published: Step, is_below: impl Fn(&[u8]) -> bool) {
         let oldest = self.pins.oldest().map_or(published, |pinned| pinned.min(published));
         while self.forget_some(oldest, &is_below) {}

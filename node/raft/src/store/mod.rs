@@ -1,10 +1,10 @@
 //! The state of each replica: one redb file that is written at checkpoints, and memtables for what came since; for these the
 //! log stands when the power fails.
 
-mod error;
-mod extracts;
+mod adjacency_cache;
 #[cfg(test)]
-mod extracts_tests;
+mod adjacency_cache_tests;
+mod error;
 mod file;
 mod generation;
 mod layers;
@@ -16,8 +16,7 @@ mod model_tests;
 mod partition_tests;
 mod pins;
 mod policy;
-mod ranges;
-mod recent;
+mod range_cache;
 mod replica;
 mod rewrite;
 #[cfg(test)]
@@ -27,6 +26,7 @@ mod sorted;
 #[cfg(test)]
 mod tests;
 mod transaction;
+mod two_generation_cache;
 mod view;
 
 pub use error::StateError;

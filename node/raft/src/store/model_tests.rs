@@ -252,7 +252,7 @@ proptest! {
     #![proptest_config(ProptestConfig::with_cases(48))]
 
     #[test]
-    fn a_state_is_a_plain_map_to_whoever_reads_it(steps in proptest::collection::vec(step(), 1..30)) {
+    fn a_state_is_a_plain_map_to_every_reader(steps in proptest::collection::vec(step(), 1..30)) {
         let runtime = tokio::runtime::Runtime::new().unwrap();
         runtime.block_on(async {
             let mut world = World::new().await;

@@ -4,11 +4,11 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
 use kotoba_state::ids::{GroupId, MemberId, ReplicaId, Timestamp};
-use kotoba_state::machine::{EntryPosition, StateMachine};
-use kotoba_state::partition::{
+use kotoba_state::kv::{
     Command as PartitionCommand, CommitOnePhase, Condition, ConditionKind, Decided, HEAD_BYTES, Key, Op,
     PartitionMachine, Prepare, TxnHead, TxnId,
 };
+use kotoba_state::machine::{EntryPosition, StateMachine};
 use kotoba_state::store::MemoryStore;
 use proptest::prelude::*;
 use proptest::test_runner::TestCaseResult;

@@ -1,4 +1,4 @@
-//! At which steps of a memtable somebody reads: what none of them sees may be forgotten.
+//! The steps of a memtable that have readers: what none of them sees may be dropped.
 
 use std::collections::BTreeMap;
 use std::sync::{Arc, Mutex};
@@ -17,7 +17,7 @@ impl Pins {
     }
 }
 
-/// Somebody reads a memtable at a step for as long as this is held.
+/// Keeps a step of a memtable readable for as long as it is held.
 pub struct Pin {
     table: Arc<Memtable>,
     step: Step,

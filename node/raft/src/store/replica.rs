@@ -37,11 +37,11 @@ pub struct ReplicaState {
     pub(super) directory: ReplicaDirectory,
     pub(super) machine: Arc<dyn StateMachine>,
     log: ReplicaLogHandle,
-    /// Held by who rewrites the file.
+    /// Held while the file is rewritten.
     pub(super) rewrite_turn: Mutex<()>,
-    /// Held by who changes the file: one checkpoint at a time.
+    /// Held while the file is changed: one checkpoint at a time.
     pub(super) file_change: Mutex<()>,
-    /// Held by who changes the memtables: a step, or what puts another one in its place.
+    /// Held while entries are applied or the memtable is replaced.
     step: Mutex<()>,
     pub(super) current: Mutex<Current>,
     pub(super) rewriting: Mutex<Rewriting>,
@@ -418,7 +418,7 @@ impl ReplicaState {
         self.applied_index.send_replace(index);
     }
 
-    /// Makes everything durable and lets go of the file; waits a while for those who still read it.
+    /// Makes everything durable and lets go of the file; waits a while for its last readers.
     pub fn close(&self) -> Result<(), StateError> {
         /// Views are held for moments; a reader that hangs must not keep the process from ending.
         const PATIENCE: Duration = Duration::from_secs(2);

@@ -6,7 +6,7 @@ use std::collections::BTreeSet;
 use std::sync::Arc;
 
 use bytes::Bytes;
-use kotoba_state::store::{Extract, Kept, Pairs, Read, StoreError, Write};
+use kotoba_state::store::{CachedRange, Extract, Pairs, Read, StoreError, Write};
 
 use super::layers::Layers;
 use super::memtable::{Below, Change, Step};
@@ -57,16 +57,16 @@ impl Read for Transaction {
         self.layers.scan(from, to)
     }
 
-    fn kept(&self, from: &[u8], to: &[u8]) -> Option<Arc<Kept>> {
+    fn kept(&self, from: &[u8], to: &[u8]) -> Option<Arc<CachedRange>> {
         self.layers.kept(from, to)
     }
 
-    fn extract(&self, beginning: &[u8]) -> Option<Extract> {
-        self.layers.extract(beginning)
+    fn extract(&self, prefix: &[u8]) -> Option<Extract> {
+        self.layers.extract(prefix)
     }
 
-    fn keep_extract(&self, beginning: &[u8], extract: Extract) {
-        self.layers.keep_extract_of_step_before(beginning, extract);
+    fn keep_extract(&self, prefix: &[u8], extract: Extract) {
+        self.layers.keep_extract_of_step_before(prefix, extract);
     }
 }
 

@@ -3,7 +3,7 @@
 use std::sync::Arc;
 
 use bytes::Bytes;
-use kotoba_state::store::{Extract, Kept, Pairs, Read, StoreError};
+use kotoba_state::store::{CachedRange, Extract, Pairs, Read, StoreError};
 
 use super::file::Applied;
 use super::layers::Layers;
@@ -54,16 +54,16 @@ impl Read for StateView {
         self.layers.scan(from, to)
     }
 
-    fn kept(&self, from: &[u8], to: &[u8]) -> Option<Arc<Kept>> {
+    fn kept(&self, from: &[u8], to: &[u8]) -> Option<Arc<CachedRange>> {
         self.layers.kept(from, to)
     }
 
-    fn extract(&self, beginning: &[u8]) -> Option<Extract> {
-        self.layers.extract(beginning)
+    fn extract(&self, prefix: &[u8]) -> Option<Extract> {
+        self.layers.extract(prefix)
     }
 
-    fn keep_extract(&self, beginning: &[u8], extract: Extract) {
-        self.layers.keep_extract(beginning, extract);
+    fn keep_extract(&self, prefix: &[u8], extract: Extract) {
+        self.layers.keep_extract(prefix, extract);
     }
 
     fn is_empty(&self, from: &[u8], to: &[u8]) -> Result<bool, StoreError> {

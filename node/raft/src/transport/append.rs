@@ -13,7 +13,7 @@ use tokio::sync::mpsc;
 use tokio::time::Instant;
 
 use super::call::CallError;
-use super::lane::{Answers, Lane};
+use super::peer_stream::{Answers, PeerStream};
 use super::{Route, STREAM_ANSWER_TIMEOUT, STREAM_BYTES, STREAM_CREDITS};
 use crate::codec::{from_bytes, to_bytes};
 use crate::lock::lock;
@@ -52,7 +52,7 @@ impl Answers for OpenStreams {
 
 /// The sending side of a replicate lane.
 pub struct ReplicateLane {
-    lane: Lane,
+    lane: PeerStream,
     streams: Arc<OpenStreams>,
     next: AtomicU64,
     /// By how much the word of a follower may be dated too late.
@@ -60,7 +60,7 @@ pub struct ReplicateLane {
 }
 
 impl ReplicateLane {
-    pub fn new(lane: Lane, streams: Arc<OpenStreams>, lease_margin: Duration) -> Self {
+    pub fn new(lane: PeerStream, streams: Arc<OpenStreams>, lease_margin: Duration) -> Self {
         ReplicateLane {
             lane,
             streams,

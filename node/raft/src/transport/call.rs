@@ -10,7 +10,7 @@ use kotoba_proto::v1::raft_message::Body;
 use tokio::sync::oneshot;
 
 use super::Route;
-use super::lane::{Answers, Lane};
+use super::peer_stream::{Answers, PeerStream};
 use crate::lock::lock;
 
 /// Why a call has no answer.
@@ -46,13 +46,13 @@ impl Answers for PendingCalls {
 
 /// The calling side of a control lane.
 pub struct ControlLane {
-    lane: Lane,
+    lane: PeerStream,
     pending: Arc<PendingCalls>,
     next: AtomicU64,
 }
 
 impl ControlLane {
-    pub fn new(lane: Lane, pending: Arc<PendingCalls>) -> Self {
+    pub fn new(lane: PeerStream, pending: Arc<PendingCalls>) -> Self {
         ControlLane {
             lane,
             pending,

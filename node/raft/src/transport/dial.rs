@@ -69,7 +69,7 @@ pub struct Dialer {
 }
 
 impl Dialer {
-    /// Who speaks to whom; the first message of each stream says it.
+    /// Sender and receiver; the first message of each stream names them.
     pub fn envelope(&self) -> Envelope {
         envelope(&self.cluster_id, self.from, self.to)
     }

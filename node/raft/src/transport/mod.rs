@@ -12,7 +12,7 @@ mod append;
 mod call;
 mod client;
 mod dial;
-mod lane;
+mod peer_stream;
 mod peers;
 mod registry;
 mod serve_append;
@@ -114,8 +114,8 @@ fn message_bytes(message: &RaftMessage) -> usize {
     body + MESSAGE_OVERHEAD
 }
 
-/// Takes all messages that are queued, once there is one; true unless the queue is closed. Whoever is about to queue more does it
-/// before, so that a frame takes what comes together.
+/// Takes all messages that are queued, once there is one; true unless the queue is closed. Lets other senders queue first, so
+/// that one frame takes their messages, too.
 async fn gather(queued: &mut mpsc::Receiver<RaftMessage>, batch: &mut Vec<RaftMessage>) -> bool {
     let Some(first) = queued.recv().await else {
         return false;

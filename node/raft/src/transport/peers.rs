@@ -12,10 +12,10 @@ use tokio_util::task::TaskTracker;
 use super::append::{OpenStreams, ReplicateLane};
 use super::call::{ControlLane, PendingCalls};
 use super::dial::{Dialer, LinkFilter, PeerAddresses};
-use super::lane::{Lane, LaneKind, LinkNews};
+use super::peer_stream::{LaneKind, LinkNews, PeerStream};
 use crate::counters::Counters;
 use crate::lock::lock;
-use crate::rate_limiter::Pace;
+use crate::rate_limiter::RateLimiter;
 
 /// Snapshots this member sends at a time: each pins a view and fills a link.
 pub const MAX_SNAPSHOTS_SENT: usize = 2;
@@ -49,7 +49,7 @@ pub struct Transport {
     config: TransportConfig,
     peers: Mutex<Peers>,
     pub snapshots: Semaphore,
-    pub snapshot_pace: Arc<Pace>,
+    pub snapshot_pace: Arc<RateLimiter>,
     tasks: TaskTracker,
     closed: CancellationToken,
 }
@@ -64,7 +64,7 @@ struct Peers {
 impl Transport {
     pub fn new(config: TransportConfig) -> Self {
         Transport {
-            snapshot_pace: Arc::new(Pace::new(config.snapshot_bytes_per_s)),
+            snapshot_pace: Arc::new(RateLimiter::new(config.snapshot_bytes_per_s)),
             config,
             peers: Mutex::default(),
             snapshots: Semaphore::new(MAX_SNAPSHOTS_SENT),
@@ -135,11 +135,11 @@ impl Transport {
         let ended = self.closed.child_token();
         let pending = Arc::new(PendingCalls::default());
         let lost = hint(LinkNews::Lost, member, self.config.link_lost.clone());
-        let (control, run) = Lane::new(dialer.clone(), LaneKind::Control, pending.clone(), lost);
+        let (control, run) = PeerStream::new(dialer.clone(), LaneKind::Control, pending.clone(), lost);
         self.spawn(&ended, run);
         let streams = Arc::new(OpenStreams::default());
         let up = hint(LinkNews::Up, member, self.config.link_up.clone());
-        let (replicate, run) = Lane::new(dialer.clone(), LaneKind::Replicate, streams.clone(), up);
+        let (replicate, run) = PeerStream::new(dialer.clone(), LaneKind::Replicate, streams.clone(), up);
         self.spawn(&ended, run);
         Peer {
             dialer,

@@ -15,7 +15,7 @@ use super::registry::{LocalReplica, Registry};
 use super::service::Messages;
 use super::{STREAM_CREDITS, answer_to};
 use crate::codec::{from_bytes, to_bytes};
-use crate::room::DiskRoom;
+use crate::disk_space::DiskSpace;
 use crate::types::{AppendRequest, Payload};
 
 /// Group, sender and target: a leader has one append stream for them at a time.
@@ -24,7 +24,7 @@ type Between = (u64, u64, u64);
 /// Streams of one lane.
 struct Streams {
     registry: Arc<Registry>,
-    room: Arc<dyn DiskRoom>,
+    disk_space: Arc<dyn DiskSpace>,
     answers: mpsc::Sender<RaftMessage>,
     open: BTreeMap<u64, mpsc::Sender<AppendRequest>>,
     newest: BTreeMap<Between, u64>,
@@ -34,13 +34,13 @@ struct Streams {
 /// Serves a lane until it ends; its streams end with it.
 pub async fn serve(
     registry: Arc<Registry>,
-    room: Arc<dyn DiskRoom>,
+    disk_space: Arc<dyn DiskSpace>,
     mut messages: Messages,
     answers: mpsc::Sender<RaftMessage>,
 ) {
     let mut streams = Streams {
         registry,
-        room,
+        disk_space,
         answers,
         open: BTreeMap::new(),
         newest: BTreeMap::new(),
@@ -76,7 +76,7 @@ impl Streams {
                     return Ok(());
                 };
                 let request: AppendRequest = from_bytes(bytes).map_err(|error| error.to_string())?;
-                self.check_room(message.group, &request)?;
+                self.check_disk_space(message.group, &request)?;
                 match stream.try_send(request) {
                     Ok(()) => Ok(()),
                     Err(mpsc::error::TrySendError::Closed(_)) => {
@@ -104,13 +104,13 @@ impl Streams {
 
     /// A replica may refuse entries at any time: the leader sends them again later, and until then the replica is behind.
     /// What a new leader logs to be able to serve reads is not refused.
-    fn check_room(&self, group: u64, request: &AppendRequest) -> Result<(), String> {
+    fn check_disk_space(&self, group: u64, request: &AppendRequest) -> Result<(), String> {
         let is_meta = GroupId::from_number(group) == Some(GroupId::Meta);
         let has_command = request.entries.iter().any(|entry| match entry.payload {
             Payload::Normal(_) => true,
             Payload::Blank | Payload::Membership(_) => false,
         });
-        match is_meta || !has_command || self.room.takes_entries() {
+        match is_meta || !has_command || self.disk_space.takes_entries() {
             true => Ok(()),
             false => Err("the disk of this member is full: it takes no entries before there is room".to_owned()),
         }

@@ -1,4 +1,4 @@
-//! Where peers' lanes end: checks who speaks, and hands each message to the replica it is for.
+//! Where peers' lanes end: checks the sender, and hands each message to the replica it is for.
 
 use std::pin::Pin;
 use std::sync::Arc;
@@ -21,7 +21,7 @@ use super::registry::Registry;
 use super::{
     FRAME_MESSAGES, LANE_QUEUE, MAX_FRAME_BYTES, WIRE_FORMAT, frames, gather, serve_append, serve_control, snapshot,
 };
-use crate::room::DiskRoom;
+use crate::disk_space::DiskSpace;
 use crate::store::StateView;
 use crate::transport::peers::Transport;
 use crate::types::Vote;
@@ -32,17 +32,17 @@ const FIRST_FRAME_TIMEOUT: Duration = Duration::from_secs(5);
 const MAX_CALLS_PER_CONNECTION: usize = 256;
 /// Snapshots this member takes in at a time: each fills the disk.
 const MAX_SNAPSHOTS_RECEIVED: usize = 2;
-/// Snapshots this member gives at a time to those who ask for one: each reads a whole state.
+/// Snapshots this member serves at a time: each reads a whole state.
 const MAX_SNAPSHOTS_GIVEN: usize = 1;
 /// A leader that no majority confirms by then gives no state.
 const LEADERSHIP_PROOF_TIMEOUT: Duration = Duration::from_secs(5);
 
-/// Who this member is, and what runs here.
+/// This member's identity, and what runs here.
 pub struct RaftEndpoint {
     cluster_id: Arc<str>,
     member: MemberId,
     registry: Arc<Registry>,
-    room: Arc<dyn DiskRoom>,
+    disk_space: Arc<dyn DiskSpace>,
     snapshots: Arc<Semaphore>,
     given: Arc<Semaphore>,
     transport: Arc<Transport>,
@@ -61,13 +61,13 @@ impl RaftEndpoint {
         member: MemberId,
         registry: Arc<Registry>,
         transport: Arc<Transport>,
-        room: Arc<dyn DiskRoom>,
+        disk_space: Arc<dyn DiskSpace>,
     ) -> Self {
         RaftEndpoint {
             cluster_id,
             member,
             registry,
-            room,
+            disk_space,
             snapshots: Arc::new(Semaphore::new(MAX_SNAPSHOTS_RECEIVED)),
             given: Arc::new(Semaphore::new(MAX_SNAPSHOTS_GIVEN)),
             transport,
@@ -201,8 +201,8 @@ impl RaftService for RaftEndpoint {
     }
 
     async fn replicate(&self, request: Request<Streaming<Frame>>) -> Result<Response<Frames>, Status> {
-        let room = self.room.clone();
-        let serve = |registry, messages, answers| serve_append::serve(registry, room, messages, answers);
+        let disk_space = self.disk_space.clone();
+        let serve = |registry, messages, answers| serve_append::serve(registry, disk_space, messages, answers);
         self.open_lane(request, serve).await
     }
 
@@ -210,7 +210,7 @@ impl RaftService for RaftEndpoint {
         &self,
         request: Request<Streaming<SnapshotBlock>>,
     ) -> Result<Response<SnapshotAnswer>, Status> {
-        if !self.room.takes_snapshots() {
+        if !self.disk_space.takes_snapshots() {
             return Err(Status::resource_exhausted(
                 "the disk of this member is full: it takes no snapshot before there is room",
             ));

@@ -234,12 +234,12 @@ impl Cluster {
         .await
     }
 
-    /// Sets a key at whoever leads; repeats until it is acknowledged.
+    /// Sets a key at the current leader; repeats until it is acknowledged.
     pub async fn set(&self, key: &str, value: &[u8]) -> Proposed {
         self.write(&set(key, value)).await
     }
 
-    /// Proposes at whoever leads; repeats until it is acknowledged. On a busy machine leaders come and go.
+    /// Proposes at the current leader; repeats until it is acknowledged. On a busy machine leaders come and go.
     pub async fn write(&self, command: &[u8]) -> Proposed {
         eventually("an acknowledged write", || async {
             for member in self.members.values() {
@@ -285,7 +285,7 @@ pub async fn start_member(path: &Path, id: MemberId, settings: Settings, net: &A
         cluster_id: CLUSTER.to_owned(),
         member_id: id,
         settings,
-        disk_room: net.disk.clone(),
+        disk_space: net.disk.clone(),
         link_filter: Some(net.clone()),
     };
     let groups = Groups::open(config, net.clone(), Box::new(|fatal| panic!("{fatal}")))

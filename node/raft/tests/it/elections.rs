@@ -1,4 +1,4 @@
-//! Who leads where the link to a leader is lost.
+//! Elections after the link to a leader is lost.
 
 use std::time::{Duration, Instant};
 

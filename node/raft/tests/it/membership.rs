@@ -34,7 +34,7 @@ async fn write_until(stop: Arc<AtomicBool>, replicas: Vec<Group>) -> BTreeMap<u6
     acknowledged
 }
 
-/// Adds a learner at whoever leads; a leader that was just elected may refuse for a moment.
+/// Adds a learner at the current leader; a leader that was just elected may refuse for a moment.
 async fn add_learner(cluster: &Cluster, member: MemberId) {
     eventually("the learner is added", || async {
         let leader = cluster.group(cluster.leader().await);

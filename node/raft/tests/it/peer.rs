@@ -1,4 +1,4 @@
-//! Messages that are not for this member, this cluster or this replica are refused, whoever sends them.
+//! Messages that are not for this member, this cluster or this replica are refused, from any sender.
 
 use kotoba_proto::v1::raft_message::Body;
 use kotoba_proto::v1::raft_service_client::RaftServiceClient;

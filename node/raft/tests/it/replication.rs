@@ -171,7 +171,7 @@ async fn refuses_to_hand_over(leader: &Group, heir: MemberId) {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn a_follower_says_who_leads_and_proposes_nothing() {
+async fn a_follower_names_the_leader_and_proposes_nothing() {
     let cluster = Cluster::calm(3).await;
     let leader = cluster.leader().await;
     let follower = cluster.group(MemberId(leader.0 % 3 + 1));

@@ -3,7 +3,7 @@
 use std::sync::{Condvar, Mutex};
 use std::time::{Duration, Instant};
 
-use kotoba_raft::DiskRoom;
+use kotoba_raft::DiskSpace;
 
 use crate::cluster::{Cluster, PATIENCE, quick};
 use crate::machine::set;
@@ -22,7 +22,7 @@ impl StallingDisk {
     }
 }
 
-impl DiskRoom for StallingDisk {
+impl DiskSpace for StallingDisk {
     fn before_write(&self, _: usize) {
         let is_stalled = self.is_stalled.lock().unwrap();
         drop(

@@ -17,21 +17,21 @@ async fn two_votes_prove_the_leader_until_one_of_them_is_given_to_another() {
     let (leader, asker) = (cluster.group(leading), cluster.group(others[0]));
     let term = leader.leadership().term;
     eventually("the follower has heard of its leader", || async {
-        let vote = asker.saved_vote()?;
+        let vote = asker.persisted_vote()?;
         (vote.term == term).then_some(())
     })
     .await;
-    let before = asker.saved_vote().unwrap();
+    let before = asker.persisted_vote().unwrap();
     // Nobody can be asked.
     cluster.net.isolate(leading);
-    assert_eq!(leader.term_proven_by(&before), Some(term));
+    assert_eq!(leader.prove_leadership(&before), Some(term));
     assert_eq!(
-        leader.term_proven_by(&leader.saved_vote().unwrap()),
+        leader.prove_leadership(&leader.persisted_vote().unwrap()),
         None,
         "one of three"
     );
     assert_eq!(
-        asker.term_proven_by(&leader.saved_vote().unwrap()),
+        asker.prove_leadership(&leader.persisted_vote().unwrap()),
         None,
         "it does not lead"
     );
@@ -43,8 +43,8 @@ async fn two_votes_prove_the_leader_until_one_of_them_is_given_to_another() {
     .await;
     assert!(new > term);
     for other in &others {
-        let vote = cluster.group(*other).saved_vote().unwrap();
-        let proven = leader.term_proven_by(&vote);
+        let vote = cluster.group(*other).persisted_vote().unwrap();
+        let proven = leader.prove_leadership(&vote);
         assert_eq!(proven, None, "{vote:?} was given to another before it was asked for");
     }
 }
@@ -62,9 +62,9 @@ async fn the_vote_of_a_learner_proves_nothing() {
     })
     .await;
     let vote = eventually("the learner follows", || async {
-        let vote = learner.saved_vote()?;
-        (vote.term == leader.saved_vote()?.term).then_some(vote)
+        let vote = learner.persisted_vote()?;
+        (vote.term == leader.persisted_vote()?.term).then_some(vote)
     })
     .await;
-    assert_eq!(leader.term_proven_by(&vote), None);
+    assert_eq!(leader.prove_leadership(&vote), None);
 }

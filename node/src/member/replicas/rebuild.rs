@@ -5,12 +5,12 @@ use std::time::Duration;
 
 use kotoba_cluster::catalogue::client::MetaClient;
 use kotoba_state::ids::{GroupId, MemberId, ReplicaId};
+use kotoba_state::kv::PartitionMachine;
 use kotoba_state::meta::{Answer, Command, Diverged, Evidence, Partition, ReplicaRole};
-use kotoba_state::partition::PartitionMachine;
 use tokio::time::Instant;
 use tracing::{error, info, warn};
 
-use super::{REPORT_TIMEOUT, ReplicaKeeper};
+use super::{REPORT_TIMEOUT, ReplicaReconciler};
 
 /// Tells the meta group that a replica here is not to be trusted; whether it may be stopped is decided there.
 pub async fn report_diverged(meta: &MetaClient, partition: &Partition, replica: ReplicaId) {
@@ -38,7 +38,7 @@ enum Fetched {
     Damaged,
 }
 
-impl ReplicaKeeper {
+impl ReplicaReconciler {
     /// Replaces the state of a replica by that of its group's leader; says whether that is done.
     pub(super) async fn rebuild(&self, found: &Diverged, partition: &Partition, replica: ReplicaId) -> bool {
         let this_time = (replica, found.since_ms);

@@ -11,7 +11,7 @@ use kotoba_graph::receipt::RequestId;
 use kotoba_proto::v1;
 use kotoba_proto::v1::operation::Kind;
 use kotoba_state::ids::Timestamp;
-use kotoba_transaction::Acknowledgement;
+use kotoba_transaction::Durability;
 use kotoba_wire::{Invalid, properties_from};
 use prost::Message;
 
@@ -35,13 +35,13 @@ pub fn operation_request(sent: v1::ExecuteOperationRequest) -> Result<OperationR
             sent_after: (sent.sent_after > 0).then_some(Timestamp(sent.sent_after)),
         }),
     };
-    let acknowledgement = match v1::Consistency::try_from(sent.consistency) {
-        Ok(v1::Consistency::Strong | v1::Consistency::ReadYourWrites) => Acknowledgement::ByMajority,
-        Ok(v1::Consistency::Eventual) => Acknowledgement::ByLeader,
+    let durability = match v1::Consistency::try_from(sent.consistency) {
+        Ok(v1::Consistency::Strong | v1::Consistency::ReadYourWrites) => Durability::Quorum,
+        Ok(v1::Consistency::Eventual) => Durability::LeaderDisk,
         Err(_) => return Err(Invalid::new("consistency", "is of a kind this version does not know")),
     };
     Ok(OperationRequest {
-        acknowledgement,
+        durability,
         bytes: sent.operations.iter().map(Message::encoded_len).sum(),
         operations: operations(sent.operations)?,
         number,

@@ -358,7 +358,7 @@ impl Catalogue {
     }
 }
 
-/// What the state machine would refuse of a founding, for those who want to know before.
+/// What the state machine would refuse of a founding, so that the founder can check first.
 pub fn check_founding(command: &Command) -> Result<(), Refusal> {
     Catalogue::default().apply(command).map(|_| ())
 }

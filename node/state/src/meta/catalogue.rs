@@ -189,7 +189,7 @@ impl Default for Counters {
     }
 }
 
-/// Who was seen to lead a group.
+/// The last observed leader of a group.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Leader {
     pub member: MemberId,
@@ -208,7 +208,7 @@ pub struct Catalogue {
     pub diverged: BTreeMap<ReplicaId, Diverged>,
     pub rebalance: Option<Rebalance>,
     pub counters: Counters,
-    /// For events alone: requests go to whom the groups themselves name.
+    /// For events alone: requests go to the leaders that the groups themselves name.
     pub leaders: BTreeMap<GroupId, Leader>,
 }
 

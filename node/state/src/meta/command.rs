@@ -132,7 +132,7 @@ pub enum Command {
         partition: PartitionId,
         replica: ReplicaId,
     },
-    /// Who was seen to lead in a newer term than the catalogue knows of; older news changes nothing.
+    /// Leaders that were observed in a newer term than the catalogue knows of; older news changes nothing.
     NoteLeaders {
         leaders: Vec<ElectedLeader>,
     },
@@ -162,7 +162,7 @@ pub struct PlannedMove {
     pub to: Option<MemberId>,
 }
 
-/// What applying a command answers to whoever proposed it.
+/// What applying a command answers to its proposer.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub enum Answer {
     /// Done now or before.

@@ -73,10 +73,10 @@ fn to_plan(catalogue: &Catalogue, wanted: &Placement) -> Vec<Departure> {
     departures
 }
 
-type Waiting = (PartitionId, MemberId, Option<u64>);
+type PendingMove = (PartitionId, MemberId, Option<u64>);
 
 /// Replicas on departing members without a move, or with one to a member that cannot take it.
-fn waiting(catalogue: &Catalogue) -> impl Iterator<Item = Waiting> {
+fn waiting(catalogue: &Catalogue) -> impl Iterator<Item = PendingMove> {
     let departing = catalogue.members.values().filter(|member| member.is_departing());
     let places = departing.flat_map(|member| catalogue.partitions.keys().map(|partition| (*partition, member.id)));
     // A learner belongs to a move, which is given up or ends first.
@@ -104,7 +104,7 @@ fn can_go(catalogue: &Catalogue, row: &Move) -> bool {
     row.to.is_none() || target.is_some_and(Member::may_be_target)
 }
 
-/// Who holds the partition, or will, when the replica that goes is not counted.
+/// The members that hold the partition, or will, when the replica that goes is not counted.
 fn staying(
     catalogue: &Catalogue,
     partition: PartitionId,

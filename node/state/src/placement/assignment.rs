@@ -2,8 +2,8 @@
 //!
 //! Each partition sends one unit per replica through one of its zones to a member. Units are added one at a time along the
 //! cheapest path, which may take replicas from members and give them others (successive shortest paths, Dijkstra with
-//! potentials): so the result is the best there is, not only one that no single exchange improves.
-//! The graph is not stored: its edges follow from who holds what.
+//! potentials): so the result is the best there is, not only one that no single exchange improves. The graph is not stored: its
+//! edges follow from the current assignment.
 
 use std::cmp::Reverse;
 use std::collections::{BTreeSet, BinaryHeap};

@@ -5,16 +5,14 @@ use std::mem;
 use std::time::Duration;
 
 use kotoba_state::ids::{PartitionId, Timestamp};
-use kotoba_state::partition::{
-    Condition, Key, Op, Prepare, PrepareAnswer, Push, Refusal, Span, TxnHead, TxnStatus, slot_of,
-};
+use kotoba_state::kv::{Condition, Key, Op, Prepare, PrepareAnswer, Push, Refusal, Span, TxnHead, TxnStatus, slot_of};
 use tokio::time::{Instant, sleep};
 
 use super::resolve::Unresolved;
-use super::{Acknowledgement, CommitError, Transaction, Writes};
+use super::{CommitError, Durability, Transaction, Writes};
 use crate::boundary::CallError;
 use crate::coordinator::outcomes::Phases;
-use crate::message::{Elsewhere, Failure, OnePhase, OnePhaseReply, Refresh, RefreshReply, Reply, Request};
+use crate::message::{Failure, OnePhase, OnePhaseReply, Refresh, RefreshReply, RemoteReads, Reply, Request};
 
 /// How long the truth about a commit is asked for before it is called unknown.
 const ASK_OUTCOME_FOR: Duration = Duration::from_secs(10);
@@ -194,7 +192,7 @@ impl Transaction<'_> {
                     false => self.coordinator.resolve_in_background(unresolved),
                 }
             }
-            // Whoever meets an intent of a lost message ends it by asking.
+            // A reader that meets the intent of a lost message resolves it by asking the primary.
             Err(_) if prepared.is_empty() => {}
             // Told already or not, it ends only by what the primary's log says.
             Err(_) => self.coordinator.abort_in_background(head, prepared),
@@ -271,9 +269,9 @@ impl Transaction<'_> {
                 .collect(),
             prepared,
         };
-        let request = match self.acknowledgement {
-            Acknowledgement::ByMajority => Request::OnePhase(one_phase),
-            Acknowledgement::ByLeader => Request::OnePhaseEventual(one_phase),
+        let request = match self.durability {
+            Durability::Quorum => Request::OnePhase(one_phase),
+            Durability::LeaderDisk => Request::OnePhaseEventual(one_phase),
         };
         match self.coordinator.partitions.call(primary, request).await {
             Ok(Reply::OnePhase(reply)) => one_phase_outcome(reply),
@@ -284,8 +282,8 @@ impl Transaction<'_> {
     }
 
     /// What is refreshed on another partition.
-    fn elsewhere(&self, partition: PartitionId, part: Part) -> Option<Elsewhere> {
-        let elsewhere = Elsewhere {
+    fn elsewhere(&self, partition: PartitionId, part: Part) -> Option<RemoteReads> {
+        let elsewhere = RemoteReads {
             slot: self.coordinator.partitions.slots_of(partition).0,
             spans: part.spans,
             conditions: part.conditions,

@@ -14,7 +14,7 @@ use futures::{FutureExt, StreamExt};
 use kotoba_graph::read::{Answer, Read};
 use kotoba_graph::{key, sound};
 use kotoba_state::ids::{MemberId, PartitionId, Timestamp};
-use kotoba_state::partition::{Key, slot_of};
+use kotoba_state::kv::{Key, slot_of};
 use tokio::time::{Instant, sleep, timeout_at};
 
 use super::{Coordinator, ReadError};

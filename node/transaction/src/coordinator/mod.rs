@@ -5,34 +5,34 @@
 //! commit was never sent or the primary's log says so, else the outcome is called unknown.
 
 mod commit;
+mod commit_queues;
 mod copies;
-mod here;
-mod lanes;
+mod group_commit;
+mod local_reads;
+mod optimistic_snapshot;
 pub mod outcomes;
-mod pace;
 mod read;
+mod recent_latency;
 mod resolve;
-mod shared;
-mod unchanged;
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicU64, Ordering};
 
-use here::Behind;
-pub use here::Here;
+use group_commit::GroupCommit;
 use kotoba_state::ids::{MemberId, PartitionId, Timestamp};
-use kotoba_state::partition::{Condition, ConditionKind, Key, Op, Resolved, Span, TxnHead, TxnId};
+use kotoba_state::kv::{Condition, ConditionKind, Key, Op, Resolved, Span, TxnHead, TxnId};
+use local_reads::LaggingReplicas;
+pub use local_reads::LocalReads;
 pub use read::{MAX_TRANSACTION_BYTES, ReadFrom, StepAnswers};
 use resolve::{Left, MAX_FORGOTTEN};
-use shared::SharedCommits;
 use tokio::sync::{Semaphore, mpsc};
 
-use crate::avoided::Avoided;
+use crate::active::{ActiveTransactions, DEADLINE};
 use crate::boundary::{CallError, Partitions, Timestamps};
 use crate::clock::WallClock;
+use crate::cooldown::Cooldown;
 use crate::coordinator::outcomes::Outcomes;
-use crate::under_way::{DEADLINE, UnderWay};
 
 /// Transactions whose secondaries are resolved in the background at once; beyond that, readers do it as they meet them.
 const MAX_RESOLVING: usize = 1_024;
@@ -48,14 +48,14 @@ pub struct Coordinator {
     resolving: Arc<Semaphore>,
     forgetting: mpsc::Sender<(PartitionId, Resolved)>,
     outcomes: Outcomes,
-    under_way: Arc<UnderWay>,
-    shared: SharedCommits,
+    under_way: Arc<ActiveTransactions>,
+    shared: GroupCommit,
     left: Left,
     /// Reads at timestamps that were not taken for them, after one had met a change.
-    changed: Avoided,
-    behind: Behind,
+    changed: Cooldown,
+    lagging: LaggingReplicas,
     /// Reads in place, after one had to wait for the disk.
-    slow_here: Avoided,
+    slow_local: Cooldown,
 }
 
 /// A read did not get its answer; nothing is changed by it.
@@ -139,18 +139,18 @@ impl Writes {
 
 /// When a commit is told.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
-pub enum Acknowledgement {
+pub enum Durability {
     /// A majority has it on disk.
-    ByMajority,
+    Quorum,
     /// Where one partition alone takes part, and nothing is in the way: its leader has it on disk. The commit is lost where
     /// that leader is before a majority has it.
-    ByLeader,
+    LeaderDisk,
 }
 
 /// A transaction under way.
 pub struct Transaction<'a> {
     coordinator: &'a Coordinator,
-    acknowledgement: Acknowledgement,
+    durability: Durability,
     id: TxnId,
     start: Option<Timestamp>,
     /// Once it has started.
@@ -167,7 +167,7 @@ impl Coordinator {
         incarnation: u64,
         timestamps: Arc<dyn Timestamps>,
         partitions: Arc<dyn Partitions>,
-        under_way: Arc<UnderWay>,
+        under_way: Arc<ActiveTransactions>,
         clock: Arc<dyn WallClock>,
     ) -> Self {
         let (forgetting, resolved) = mpsc::channel(MAX_FORGOTTEN);
@@ -183,24 +183,24 @@ impl Coordinator {
             forgetting,
             outcomes: Outcomes::default(),
             under_way,
-            shared: SharedCommits::default(),
+            shared: GroupCommit::default(),
             left: Left::default(),
-            changed: Avoided::default(),
-            behind: Behind::default(),
-            slow_here: Avoided::default(),
+            changed: Cooldown::default(),
+            lagging: LaggingReplicas::default(),
+            slow_local: Cooldown::default(),
         }
     }
 
     /// Begins a transaction; its snapshot is taken when it first reads.
     pub fn begin(&self) -> Transaction<'_> {
-        self.begin_to_be_told(Acknowledgement::ByMajority)
+        self.begin_with(Durability::Quorum)
     }
 
     /// As [`Coordinator::begin`], for a client that may be told of the commit early.
-    pub fn begin_to_be_told(&self, acknowledgement: Acknowledgement) -> Transaction<'_> {
+    pub fn begin_with(&self, durability: Durability) -> Transaction<'_> {
         Transaction {
             coordinator: self,
-            acknowledgement,
+            durability,
             id: TxnId {
                 member: self.member,
                 incarnation: self.incarnation,

@@ -8,10 +8,10 @@ use kotoba_graph::id::Slot;
 use kotoba_graph::read::{Answer, Read};
 use kotoba_graph::sound;
 use kotoba_state::ids::{PartitionId, Timestamp};
-use kotoba_state::partition::{KeptVersions, Key, slot_of};
+use kotoba_state::kv::{KeptVersions, Key, slot_of};
 
 use super::copies::{Damaged, note_damaged};
-use super::{Coordinator, Here, ReadError, Transaction};
+use super::{Coordinator, LocalReads, ReadError, Transaction};
 use crate::boundary::CallError;
 use crate::message::{Failure, Newest, Reply, Request, span_of};
 
@@ -24,20 +24,20 @@ pub struct StepAnswers {
     /// Each at the position of its read.
     pub answers: Vec<Answer>,
     /// Gets without an answer, in the order of their positions: with them the step would have taken more than it may.
-    pub put_off: Vec<Read>,
+    pub deferred: Vec<Read>,
 }
 
 /// What the reads of one step of a transaction may give.
 pub const MAX_TRANSACTION_BYTES: usize = 256 << 20;
 
-/// Who answers reads.
+/// Which replicas answer reads.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum ReadFrom {
     /// Any snapshot.
     Leaders,
     /// Any snapshot, as long as nothing that is looked at has changed since; else it is [`ReadError::Changed`]. Replicas of this
     /// member that follow are read beside leaders.
-    IfUnchanged,
+    Optimistic,
     /// The nearest replica that has reached the snapshot, else the leader. For snapshots that are, or soon will be, closed.
     Replicas,
 }
@@ -49,13 +49,13 @@ impl Transaction<'_> {
         let coordinator = self.coordinator;
         // Mostly nothing that it reads has changed of late, and then it needs no timestamp of its own.
         if self.start.is_none()
-            && let Some(known) = coordinator.snapshot_if_unchanged(Timestamp(0)).await
+            && let Some(known) = coordinator.optimistic_snapshot(Timestamp(0)).await
         {
-            let read = coordinator.read_at(known, ReadFrom::IfUnchanged, reads.clone(), MAX_TRANSACTION_BYTES);
+            let read = coordinator.read_at(known, ReadFrom::Optimistic, reads.clone(), MAX_TRANSACTION_BYTES);
             match read.await {
                 Err(ReadError::Changed) => {}
                 read => {
-                    (self.start, self.reads_from) = (Some(known), ReadFrom::IfUnchanged);
+                    (self.start, self.reads_from) = (Some(known), ReadFrom::Optimistic);
                     return read;
                 }
             }
@@ -87,13 +87,13 @@ impl Coordinator {
         reads: Vec<Read>,
         max_bytes: usize,
     ) -> Result<Vec<Answer>, ReadError> {
-        let mut here = Here::default();
+        let mut here = LocalReads::default();
         let read = self.read_most(snapshot, from, reads, max_bytes, &mut here).await;
         let (answers, left) = self.note_change(read)?;
         if !left.is_empty() || bytes_of(&answers) > max_bytes {
             return Err(ReadError::TooMuch { limit: max_bytes });
         }
-        // An answer to a get says so itself, and only who asked for that fails.
+        // An answer to a get says so itself, and only the query that asked for it fails.
         let is_said = |lost: &str| {
             answers
                 .iter()
@@ -114,12 +114,12 @@ impl Coordinator {
         from: ReadFrom,
         reads: Vec<Read>,
         max_bytes: usize,
-        here: &mut Here,
+        here: &mut LocalReads,
     ) -> Result<StepAnswers, ReadError> {
         let read = self.read_most(snapshot, from, reads, max_bytes, here).await;
         let (mut answers, left) = self.note_change(read)?;
-        let put_off = put_off(&mut answers, left);
-        Ok(StepAnswers { answers, put_off })
+        let deferred = deferred(&mut answers, left);
+        Ok(StepAnswers { answers, deferred })
     }
 
     /// Answers reads until what they give takes `max_bytes`; gives those that are left as well.
@@ -129,9 +129,9 @@ impl Coordinator {
         from: ReadFrom,
         reads: Vec<Read>,
         max_bytes: usize,
-        here: &mut Here,
+        here: &mut LocalReads,
     ) -> Result<(Vec<Answer>, Routed), ReadError> {
-        let found = self.read_here(snapshot, from, &reads, max_bytes, here).await?;
+        let found = self.read_local(snapshot, from, &reads, max_bytes, here).await?;
         let (mut answers, mut left) = (Vec::with_capacity(reads.len()), Routed::new());
         let mut damaged = Vec::new();
         for (read, found) in reads.into_iter().zip(found) {
@@ -190,7 +190,7 @@ impl Coordinator {
     ) -> Result<Vec<Reply>, ReadError> {
         let max_bytes = max_bytes / routed.len().max(1);
         let mut replies = match from {
-            ReadFrom::Leaders | ReadFrom::IfUnchanged => BTreeMap::new(),
+            ReadFrom::Leaders | ReadFrom::Optimistic => BTreeMap::new(),
             ReadFrom::Replicas => self.read_near(snapshot, routed, max_bytes).await,
         };
         let far = routed.iter().filter(|(partition, _)| !replies.contains_key(*partition));
@@ -202,7 +202,7 @@ impl Coordinator {
                     reads,
                     max_bytes,
                 },
-                ReadFrom::IfUnchanged => Request::ReadNewest {
+                ReadFrom::Optimistic => Request::ReadNewest {
                     at_least: snapshot,
                     reads,
                     max_bytes,
@@ -334,13 +334,13 @@ fn bytes_of(answers: &[Answer]) -> usize {
 }
 
 /// Notes in the answers what is left: a scan goes on from there, and gets are given back.
-fn put_off(answers: &mut [Answer], left: Routed) -> Vec<Read> {
+fn deferred(answers: &mut [Answer], left: Routed) -> Vec<Read> {
     let mut gets = BTreeMap::new();
     for (position, read) in left.into_values().flatten() {
         match &mut answers[position] {
             Answer::Pairs { more, .. } => more.push(read),
             answer => {
-                *answer = Answer::PutOff;
+                *answer = Answer::Deferred;
                 gets.insert(position, read);
             }
         }

@@ -1,6 +1,6 @@
 //! After the outcome: secondaries are resolved in the background, so that readers do not have to.
 //!
-//! Nothing waits for it, and a crash in the middle loses nothing: whoever meets what is left finishes it.
+//! Nothing waits for it, and a crash in the middle loses nothing: the next reader or writer resolves what is left.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::mem;
@@ -8,7 +8,7 @@ use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::time::Duration;
 
 use kotoba_state::ids::{PartitionId, Timestamp};
-use kotoba_state::partition::{Decided, Push, Resolved, TxnHead, TxnId, TxnStatus, slot_of};
+use kotoba_state::kv::{Decided, Push, Resolved, TxnHead, TxnId, TxnStatus, slot_of};
 use tokio::sync::mpsc;
 use tokio::time::sleep;
 

@@ -9,7 +9,7 @@ use std::time::Duration;
 
 use futures::future::join_all;
 use kotoba_state::ids::Timestamp;
-use kotoba_state::partition::{
+use kotoba_state::kv::{
     self as state, Command, Condition, Key, MetIntent, OnePhaseAnswer, Prepare, PrepareAnswer, Refusal, Span, TxnId,
     intent_of,
 };
@@ -19,9 +19,9 @@ use tokio::time::{Instant, sleep};
 use super::settle::Met;
 use super::small::Size;
 use super::{PartitionLeader, failure, latch_failure, wrong_answer};
-use crate::latch::{Held, LatchError};
+use crate::completion::run_to_completion;
+use crate::latch::{LatchError, LatchGuard};
 use crate::message::{Failure, OnePhase, OnePhaseReply, Refresh, RefreshReply, Reply, Request};
-use crate::to_the_end::to_the_end;
 
 /// How long a writer waits for others on its keys before it gives way; the client's transaction is then tried again.
 pub(super) const WRITE_WAIT: Duration = Duration::from_secs(1);
@@ -76,14 +76,14 @@ impl PartitionLeader {
     /// Commits in one phase. The work goes on where the caller does not wait for it any more, because of its latches.
     pub(super) async fn one_phase(self: &Arc<Self>, request: OnePhase) -> Result<OnePhaseReply, Failure> {
         let leader = self.clone();
-        let work = to_the_end(async move { leader.commit_one_phase(request).await });
+        let work = run_to_completion(async move { leader.commit_one_phase(request).await });
         work.await.unwrap_or(Err(Failure::Unknown))
     }
 
     async fn commit_one_phase(self: &Arc<Self>, request: OnePhase) -> Result<OnePhaseReply, Failure> {
         let request = Arc::new(request);
         for _ in 0..MAX_ATTEMPTS {
-            if let Some(refusal) = self.clear_the_way(&request, Instant::now() + WRITE_WAIT).await? {
+            if let Some(refusal) = self.wait_for_intents(&request, Instant::now() + WRITE_WAIT).await? {
                 return Ok(OnePhaseReply::NotProposed(refusal));
             }
             let term = self.leading_term()?;
@@ -93,7 +93,7 @@ impl PartitionLeader {
                     term,
                     request.head.txn,
                     request.writes.keys(),
-                    beside_writes(&request),
+                    read_guards(&request),
                     WRITE_WAIT,
                 )
                 .await;
@@ -129,7 +129,7 @@ impl PartitionLeader {
         request: &OnePhase,
         commit_ts: Timestamp,
         term: u64,
-        held: Held,
+        held: LatchGuard,
     ) -> Result<OnePhaseAnswer, Failure> {
         let command = Command::CommitOnePhase(request.clone().into_command(commit_ts, term));
         match self.propose_latched(&command).await {
@@ -145,7 +145,7 @@ impl PartitionLeader {
 
     /// Keeps latches whose proposal was not answered, until a later entry of the same leader is applied: then the
     /// earlier one is, too, or never will be.
-    pub(super) async fn hold_until_visible(self: Arc<Self>, held: Held) {
+    pub(super) async fn hold_until_visible(self: Arc<Self>, held: LatchGuard) {
         let probe = Command::CloseTs { closed: Timestamp(0) };
         while held.is_valid() && self.propose(&probe).await.is_err() {
             sleep(PROBE_AFTER).await;
@@ -181,7 +181,7 @@ impl PartitionLeader {
     }
 
     /// As [`PartitionLeader::wait_until_clear`], for one that has met nobody yet.
-    pub(super) async fn clear_the_way<T: Foreseen>(
+    pub(super) async fn wait_for_intents<T: Precheck>(
         &self,
         transaction: &Arc<T>,
         deadline: Instant,
@@ -196,7 +196,7 @@ impl PartitionLeader {
 
     /// Waits, holding nothing, until no intent is in the way of a transaction, on keys it writes, reads or requires something of.
     /// One that stays open until the deadline is left to the state machine to refuse. Where it has lost for good by now, gives why.
-    async fn wait_until_clear<T: Foreseen>(
+    async fn wait_until_clear<T: Precheck>(
         &self,
         transaction: &Arc<T>,
         deadline: Instant,
@@ -204,7 +204,7 @@ impl PartitionLeader {
         loop {
             let view = self.group.view().map_err(failure)?;
             let asked = transaction.clone();
-            let foreseen = self.look_at(transaction.size(), move || asked.foresee(view.as_ref()));
+            let foreseen = self.look_at(transaction.size(), move || asked.precheck(view.as_ref()));
             match foreseen.await? {
                 Some(Refusal::Intent { key, .. }) if Instant::now() < deadline => {
                     self.wait_for_intents_of(vec![key], deadline).await?;
@@ -247,19 +247,19 @@ impl PartitionLeader {
 }
 
 /// What can be judged before it is proposed.
-pub(super) trait Foreseen: Send + Sync + 'static {
+pub(super) trait Precheck: Send + Sync + 'static {
     fn size(&self) -> Size;
     /// What applying it to this view would refuse it for; nothing where an earlier attempt at it was applied.
-    fn foresee(&self, view: &dyn View) -> Result<Option<Refusal>, StoreError>;
+    fn precheck(&self, view: &dyn View) -> Result<Option<Refusal>, StoreError>;
 }
 
-impl Foreseen for OnePhase {
+impl Precheck for OnePhase {
     fn size(&self) -> Size {
         Size::of_spans(self.writes.len() + self.conditions.len(), &self.reads)
     }
 
-    fn foresee(&self, view: &dyn View) -> Result<Option<Refusal>, StoreError> {
-        let refusal = state::foresee(view, &self.head, &self.writes, &self.reads, &self.conditions)?;
+    fn precheck(&self, view: &dyn View) -> Result<Option<Refusal>, StoreError> {
+        let refusal = state::precheck(view, &self.head, &self.writes, &self.reads, &self.conditions)?;
         // What is in its way then may be its own.
         let is_decided = match refusal.as_ref().is_some_and(is_final) {
             true => state::status(view, &self.head)?.is_decided(),
@@ -269,18 +269,18 @@ impl Foreseen for OnePhase {
     }
 }
 
-impl Foreseen for Prepare {
+impl Precheck for Prepare {
     fn size(&self) -> Size {
         Size::of_spans(self.writes.len() + self.conditions.len(), &self.reads)
     }
 
-    fn foresee(&self, view: &dyn View) -> Result<Option<Refusal>, StoreError> {
-        state::foresee(view, &self.head, &self.writes, &self.reads, &self.conditions)
+    fn precheck(&self, view: &dyn View) -> Result<Option<Refusal>, StoreError> {
+        state::precheck(view, &self.head, &self.writes, &self.reads, &self.conditions)
     }
 }
 
-/// Whoever is refused so once is refused at every later time: what changed since it began stays changed. So is an attempt at the
-/// same that is under way, or was applied before and is in the same view.
+/// A transaction that is refused so once is refused at every later time: what changed since it began stays changed. So is an
+/// attempt at the same that is under way, or was applied before and is in the same view.
 fn is_final(refusal: &Refusal) -> bool {
     match refusal {
         Refusal::WriteConflict { .. } | Refusal::ReadConflict { .. } => true,
@@ -292,9 +292,9 @@ fn is_final(refusal: &Refusal) -> bool {
 }
 
 /// What it reads or requires here and does not write. A writer of that could have an earlier timestamp and be applied later:
-/// then what was read would be wrong at the timestamp of this commit, and the log would not show it. Guarded conditions are safe,
-/// as whoever makes them false reads what is latched here.
-fn beside_writes(request: &OnePhase) -> Vec<Span> {
+/// then what was read would be wrong at the timestamp of this commit, and the log would not show it. Guarded conditions are
+/// safe, as a transaction that makes them false reads what is latched here.
+fn read_guards(request: &OnePhase) -> Vec<Span> {
     let required = request.conditions.iter().filter(|condition| !condition.guarded);
     let required = required.map(|condition| Span::Key(condition.key.clone()));
     let is_written = |span: &Span| matches!(span, Span::Key(key) if request.writes.contains_key(key));

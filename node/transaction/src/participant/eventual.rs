@@ -9,7 +9,7 @@ use std::sync::Arc;
 use std::sync::atomic::Ordering;
 
 use kotoba_state::ids::Timestamp;
-use kotoba_state::partition::{self as state, Command, CommitOnePhase, OnePhaseAnswer, Span, would_commit};
+use kotoba_state::kv::{self as state, Command, CommitOnePhase, OnePhaseAnswer, Span, would_commit};
 use tokio::sync::oneshot;
 use tokio::time::Instant;
 use tracing::warn;
@@ -17,14 +17,14 @@ use tracing::warn;
 use super::commit::WRITE_WAIT;
 use super::small::Size;
 use super::{PartitionLeader, failure};
-use crate::latch::Held;
+use crate::completion::run_to_completion;
+use crate::latch::LatchGuard;
 use crate::message::{Failure, OnePhase, OnePhaseReply};
-use crate::to_the_end::to_the_end;
 
 /// What became of a proposal before its promise could be made: the work on it goes on elsewhere.
 enum Early {
     Promised(Timestamp),
-    Ended(OnePhaseReply),
+    TxnOutcome(OnePhaseReply),
     /// Nothing was proposed.
     NotNow,
 }
@@ -35,10 +35,10 @@ impl PartitionLeader {
         let leader = self.clone();
         let asked = request.clone();
         // As a Strong one it goes on where the caller does not wait any more, because of its latches.
-        let early = to_the_end(async move { leader.commit_early(asked).await });
+        let early = run_to_completion(async move { leader.commit_early(asked).await });
         match early.await.unwrap_or(Err(Failure::Unknown))? {
             Early::Promised(at) => Ok(OnePhaseReply::Committed(at)),
-            Early::Ended(reply) => Ok(reply),
+            Early::TxnOutcome(reply) => Ok(reply),
             Early::NotNow => self.one_phase(request).await,
         }
     }
@@ -48,8 +48,8 @@ impl PartitionLeader {
             return Ok(Early::NotNow);
         }
         let request = Arc::new(request);
-        if let Some(refusal) = self.clear_the_way(&request, Instant::now() + WRITE_WAIT).await? {
-            return Ok(Early::Ended(OnePhaseReply::NotProposed(refusal)));
+        if let Some(refusal) = self.wait_for_intents(&request, Instant::now() + WRITE_WAIT).await? {
+            return Ok(Early::TxnOutcome(OnePhaseReply::NotProposed(refusal)));
         }
         let term = self.leading_term()?;
         self.settle_older_terms(term).await?;
@@ -58,7 +58,7 @@ impl PartitionLeader {
             .latches
             .acquire(term, txn, keys, guards(&request), WRITE_WAIT)
             .await;
-        let (Ok(held), Some(_turn)) = (held, self.turns.try_eventual()) else {
+        let (Ok(held), Some(_turn)) = (held, self.proposal_gate.try_eventual()) else {
             return Ok(Early::NotNow);
         };
         let Ok(commit_ts) = self.timestamps.take().await else {
@@ -101,11 +101,11 @@ impl PartitionLeader {
         self: Arc<Self>,
         command: CommitOnePhase,
         on_disk: oneshot::Sender<()>,
-        held: Held,
+        held: LatchGuard,
     ) -> Result<OnePhaseAnswer, Failure> {
         let txn = command.head.txn;
         let bytes = Command::CommitOnePhase(command).encode();
-        let answer = match self.group.propose_told(bytes, on_disk).await.map_err(failure) {
+        let answer = match self.group.propose_notifying(bytes, on_disk).await.map_err(failure) {
             Ok(bytes) => state::Answer::decode(&bytes).map_err(|error| Failure::Broken(error.to_string())),
             Err(failure) => Err(failure),
         };
@@ -133,7 +133,7 @@ fn guards(request: &OnePhase) -> Vec<Span> {
 }
 
 fn ended(answer: OnePhaseAnswer) -> Result<Early, Failure> {
-    Ok(Early::Ended(match answer {
+    Ok(Early::TxnOutcome(match answer {
         OnePhaseAnswer::Committed(at) => OnePhaseReply::Committed(at),
         OnePhaseAnswer::Aborted => OnePhaseReply::Aborted,
         OnePhaseAnswer::Refused(refusal) => OnePhaseReply::Refused(refusal),

@@ -8,7 +8,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use kotoba_state::ids::Timestamp;
-use kotoba_state::partition::{
+use kotoba_state::kv::{
     self as state, Answer, Command, Decided, Floors, Push, Resolved, TxnHead, Unfinished, expired_intents, unfinished,
 };
 use tokio::time::{Instant, sleep};
@@ -33,7 +33,7 @@ const MAX_SAMPLES: usize = 4_096;
 
 /// Runs until the leader stops; does something only while the replica leads.
 pub(super) async fn run(leader: Arc<PartitionLeader>) {
-    let mut tidier = Tidier {
+    let mut collector = GarbageCollector {
         leader: leader.clone(),
         samples: VecDeque::new(),
         looked_up_to: Vec::new(),
@@ -43,16 +43,16 @@ pub(super) async fn run(leader: Arc<PartitionLeader>) {
         sleep(leader.settings.maintenance_interval).await;
         match leader.leading_term() {
             Ok(_) => {
-                if let Err(error) = tidier.round().await {
+                if let Err(error) = collector.round().await {
                     debug!(partition = %leader.partition, error = %error, "maintenance goes on in the next round");
                 }
             }
-            Err(_) => tidier.samples.clear(),
+            Err(_) => collector.samples.clear(),
         }
     }
 }
 
-struct Tidier {
+struct GarbageCollector {
     leader: Arc<PartitionLeader>,
     /// Timestamps with the moment at which they were the newest.
     samples: VecDeque<(Instant, Timestamp)>,
@@ -62,7 +62,7 @@ struct Tidier {
     digest_noted: Instant,
 }
 
-impl Tidier {
+impl GarbageCollector {
     async fn round(&mut self) -> Result<(), Failure> {
         self.end_expired().await?;
         self.finish_unresolved().await?;

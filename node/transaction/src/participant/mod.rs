@@ -5,34 +5,34 @@
 
 mod commit;
 mod eventual;
+mod liveness;
 mod maintenance;
-mod opened;
+mod open_local;
+mod proposal_gate;
 mod read;
 mod replica;
 mod settle;
-mod sightings;
+mod single_flight;
 mod small;
-mod together;
-mod turns;
 
 use std::sync::Arc;
 use std::sync::atomic::{AtomicU64, Ordering};
 use std::time::Duration;
 
 use kotoba_state::ids::{PartitionId, Timestamp};
-use kotoba_state::partition::{self as state, CheckTxn, Command, Push, Status, TxnHead, TxnStatus};
+use kotoba_state::kv::{self as state, CheckTxn, Command, Push, Status, TxnHead, TxnStatus};
 use tokio::time::Instant;
 use tokio_util::sync::CancellationToken;
 
-use self::sightings::Sightings;
+use self::liveness::TransactionLiveness;
+use self::proposal_gate::ProposalGate;
+use self::single_flight::{Flight, SingleFlight};
 pub(super) use self::small::{KEYS_OF_A_RANGE, SMALL_KEYS, keys_of};
 use self::small::{Size, SmallReads};
-use self::together::{Doing, Together};
-use self::turns::Turns;
+use crate::active::DEADLINE;
 use crate::boundary::{Admission, GroupError, PartitionGroup, Partitions, Timestamps};
 use crate::latch::{LatchError, Latches};
 use crate::message::{Failure, Reply, Request, Response};
-use crate::under_way::DEADLINE;
 
 /// How often a reader waits for the push of another one, before it pushes an open transaction itself.
 const PUSHES_OF_OTHERS: usize = 4;
@@ -46,7 +46,7 @@ pub struct LeaderSettings {
     pub maintenance_interval: Duration,
     /// An open transaction that was known for so long here, its primary, is rolled back, even where its coordinator carries on.
     pub transaction_lifetime: Duration,
-    /// How long outcomes of transactions are kept for those who ask late; longer than a transaction may live.
+    /// How long outcomes of transactions are kept for late askers; longer than a transaction may live.
     pub record_retention: Duration,
     /// The least time between two notes of the state's digest.
     pub digest_interval: Duration,
@@ -73,15 +73,15 @@ pub struct PartitionLeader {
     admission: Arc<dyn Admission>,
     pub(super) settings: LeaderSettings,
     pub(super) latches: Arc<Latches>,
-    turns: Turns,
+    proposal_gate: ProposalGate,
     /// The newest term of which it is known that all entries of older ones are applied here.
     settled_term: AtomicU64,
-    sightings: Sightings,
+    liveness: TransactionLiveness,
     small_reads: SmallReads,
     /// What decided transactions left here, as it is cleared.
-    clearing: Together,
+    clearing: SingleFlight,
     /// Open transactions that commit above readers, as they are made to.
-    pushing: Together,
+    pushing: SingleFlight,
     /// The largest snapshot served: later intents commit above it anyway, and say so to readers below.
     max_seen: AtomicU64,
     stop: CancellationToken,
@@ -105,12 +105,12 @@ impl PartitionLeader {
             admission,
             settings,
             latches: Arc::default(),
-            turns: Turns::default(),
+            proposal_gate: ProposalGate::default(),
             settled_term: AtomicU64::new(0),
-            sightings: Sightings::default(),
+            liveness: TransactionLiveness::default(),
             small_reads: SmallReads::default(),
-            clearing: Together::default(),
-            pushing: Together::default(),
+            clearing: SingleFlight::default(),
+            pushing: SingleFlight::default(),
             max_seen: AtomicU64::new(0),
             stop: CancellationToken::new(),
         });
@@ -190,7 +190,7 @@ impl PartitionLeader {
         self.admission.admit(self.partition)
     }
 
-    /// A transaction's outcome. It is read, and only what has to change it is proposed; of readers who all want it above them one
+    /// A transaction's outcome. It is read, and only what has to change it is proposed; of several readers that push it, one
     /// proposes for all.
     async fn check_txn(&self, head: TxnHead, push: Push) -> Result<TxnStatus, Failure> {
         let Push::MinCommit(snapshot) = push else {
@@ -199,8 +199,8 @@ impl PartitionLeader {
         self.note_seen(snapshot);
         for _ in 0..PUSHES_OF_OTHERS {
             match self.pushing.begin(head.txn) {
-                Doing::Another(another) => another.ended().await,
-                Doing::Mine(_mine) => return self.check_once(head, push).await,
+                Flight::Join(another) => another.ended().await,
+                Flight::Run(_mine) => return self.check_once(head, push).await,
             }
         }
         self.check_once(head, push).await
@@ -251,23 +251,23 @@ impl PartitionLeader {
     /// far as is known.
     pub(super) async fn is_live(&self, head: &TxnHead) -> bool {
         let is_live = self.note_open(head);
-        if !is_live || !self.sightings.is_to_ask(head.txn, Instant::now()) {
+        if !is_live || !self.liveness.is_to_ask(head.txn, Instant::now()) {
             return is_live;
         }
         let says = self.partitions.ask_coordinator(head.txn).await;
-        self.sightings.hear(head.txn, says, Instant::now());
+        self.liveness.hear(head.txn, says, Instant::now());
         self.note_open(head)
     }
 
     /// Notes that a transaction is open; tells whether it is live, as far as is known.
     fn note_open(&self, head: &TxnHead) -> bool {
         let lifetime = self.settings.transaction_lifetime;
-        self.sightings.is_live(head.txn, Instant::now(), lifetime)
+        self.liveness.is_live(head.txn, Instant::now(), lifetime)
     }
 
     /// Proposes anything but a one-phase commit, whose keys are latched.
     pub(super) async fn propose(&self, command: &Command) -> Result<state::Answer, Failure> {
-        let turn = self.turns.unlatched().await;
+        let turn = self.proposal_gate.unlatched().await;
         let answer = self.propose_latched(command).await;
         match &answer {
             Ok(_) => turn.applied(),

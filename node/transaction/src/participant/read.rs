@@ -5,7 +5,7 @@ use std::time::Duration;
 
 use kotoba_graph::read::{Answer, Read};
 use kotoba_state::ids::Timestamp;
-use kotoba_state::partition::{self as state, Key, Known, RefreshOutcome, Refusal, Span};
+use kotoba_state::kv::{self as state, Key, Known, RefreshOutcome, Refusal, Span};
 use kotoba_state::store::{Read as View, StoreError};
 use tokio::time::Instant;
 
@@ -19,7 +19,7 @@ use crate::view::evaluate::Evaluated;
 
 /// The longest that a read waits for latches and for undecided transactions together.
 const READ_WITHIN: Duration = Duration::from_secs(8);
-/// A refresh may be asked for by one who holds latches elsewhere: it waits only a moment, or two could wait for ever.
+/// A refresh may be asked for by a commit that holds latches elsewhere: it waits only a moment, or two could wait for ever.
 const REFRESH_LATCH_WITHIN: Duration = Duration::from_millis(100);
 /// Rounds of a refresh; each has resolved what the one before met.
 const REFRESH_ROUNDS: usize = 8;

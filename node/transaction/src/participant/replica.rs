@@ -7,10 +7,10 @@ use std::time::Duration;
 
 use kotoba_graph::read::Read;
 use kotoba_state::ids::Timestamp;
-use kotoba_state::partition::{Command, Known, closed_ts};
+use kotoba_state::kv::{Command, Known, closed_ts};
 use tokio::time::{Instant, sleep};
 
-use super::settle::Ended;
+use super::settle::TxnOutcome;
 use super::small::Size;
 use super::{PartitionLeader, failure};
 use crate::message::{Failure, Reply};
@@ -46,9 +46,9 @@ impl PartitionLeader {
                 Evaluated::Blocked(intents) => {
                     for (txn, ended) in self.ended(intents, snapshot).await? {
                         match ended {
-                            Ended::Known(settled) => known.insert(txn, settled),
+                            TxnOutcome::Known(settled) => known.insert(txn, settled),
                             // The resolution may not have come here yet: only the leader can tell what it was.
-                            Ended::Gone => return Ok(Reply::Behind),
+                            TxnOutcome::Gone => return Ok(Reply::Behind),
                         };
                     }
                 }

@@ -5,11 +5,11 @@ use std::time::Duration;
 
 use futures::future::{join_all, try_join_all};
 use kotoba_state::ids::Timestamp;
-use kotoba_state::partition::{Command, Decided, Known, MetIntent, Push, Settled, TxnHead, TxnId, TxnStatus, slot_of};
+use kotoba_state::kv::{Command, Decided, Known, MetIntent, Push, Settled, TxnHead, TxnId, TxnStatus, slot_of};
 use tokio::time::sleep;
 
 use super::PartitionLeader;
-use super::together::Doing;
+use super::single_flight::Flight;
 use crate::boundary::CallError;
 use crate::message::{Failure, Reply, Request};
 
@@ -28,7 +28,7 @@ pub(crate) enum Met {
 }
 
 /// How a transaction ended, for a reader.
-pub(super) enum Ended {
+pub(super) enum TxnOutcome {
     Known(Settled),
     /// Its record is collected: rolled back, or committed and resolved in the log.
     Gone,
@@ -44,9 +44,9 @@ impl PartitionLeader {
     ) -> Result<(), Failure> {
         let ended = self.ended(intents, snapshot).await?;
         known.extend(ended.into_iter().map(|(txn, ended)| match ended {
-            Ended::Known(settled) => (txn, settled),
+            TxnOutcome::Known(settled) => (txn, settled),
             // The view is opened anew after this answer, and what is still an intent there was rolled back.
-            Ended::Gone => (txn, Settled::RolledBack),
+            TxnOutcome::Gone => (txn, Settled::RolledBack),
         }));
         Ok(())
     }
@@ -56,7 +56,7 @@ impl PartitionLeader {
         &self,
         intents: Vec<MetIntent>,
         snapshot: Timestamp,
-    ) -> Result<Vec<(TxnId, Ended)>, Failure> {
+    ) -> Result<Vec<(TxnId, TxnOutcome)>, Failure> {
         let asked = heads(intents).into_values().map(|head| async move {
             let ended = self.settle(&head, snapshot).await?;
             Ok::<_, Failure>((head.txn, ended))
@@ -64,23 +64,23 @@ impl PartitionLeader {
         try_join_all(asked).await
     }
 
-    async fn settle(&self, head: &TxnHead, snapshot: Timestamp) -> Result<Ended, Failure> {
+    async fn settle(&self, head: &TxnHead, snapshot: Timestamp) -> Result<TxnOutcome, Failure> {
         let mut push = Push::None;
         loop {
             match self.ask(head, push).await? {
                 TxnStatus::Committed(at) => {
                     self.clear(head.txn, Decided::Committed(at)).await;
-                    return Ok(Ended::Known(Settled::Committed(at)));
+                    return Ok(TxnOutcome::Known(Settled::Committed(at)));
                 }
                 TxnStatus::Aborted => {
                     self.clear(head.txn, Decided::Aborted).await;
-                    return Ok(Ended::Known(Settled::RolledBack));
+                    return Ok(TxnOutcome::Known(Settled::RolledBack));
                 }
                 TxnStatus::Gone => {
                     self.clear(head.txn, Decided::Aborted).await;
-                    return Ok(Ended::Gone);
+                    return Ok(TxnOutcome::Gone);
                 }
-                TxnStatus::PendingAbove(above) => return Ok(Ended::Known(Settled::Above(above))),
+                TxnStatus::PendingAbove(above) => return Ok(TxnOutcome::Known(Settled::Above(above))),
                 TxnStatus::Pending => {
                     push = match push {
                         Push::None => {
@@ -136,12 +136,12 @@ impl PartitionLeader {
         }
     }
 
-    /// Turns a decided transaction's intents here into versions, or drops them, once for all who met them. A failure leaves them
-    /// to the next, and so does a replica that does not lead.
+    /// Turns a decided transaction's intents here into versions, or drops them, once for all requests that met them. A failure
+    /// leaves them to the next, and so does a replica that does not lead.
     async fn clear(&self, txn: TxnId, decided: Decided) {
         match self.clearing.begin(txn) {
-            Doing::Mine(_mine) => drop(self.propose(&Command::ResolveIntents { txn, decided }).await),
-            Doing::Another(another) => another.ended().await,
+            Flight::Run(_mine) => drop(self.propose(&Command::ResolveIntents { txn, decided }).await),
+            Flight::Join(another) => another.ended().await,
         }
     }
 }

@@ -7,18 +7,18 @@ use std::fmt::Debug;
 use std::time::Duration;
 
 use kotoba_graph::read::Read;
-use kotoba_state::partition::Span;
+use kotoba_state::kv::Span;
 use tokio::time::Instant;
 
 use super::{PartitionLeader, blocking};
-use crate::avoided::Avoided;
+use crate::cooldown::Cooldown;
 use crate::disk_reads::has_read_disk;
 use crate::message::Failure;
 
 /// Longer than anything takes that is in memory.
 const SLOW: Duration = Duration::from_millis(1);
 /// How long nothing is tried where it comes after something was slow.
-const AVOIDED_FOR: Duration = Duration::from_millis(100);
+const COOLDOWN: Duration = Duration::from_millis(100);
 /// Most keys of a small read.
 pub const SMALL_KEYS: usize = 64;
 /// What a range counts for: most are of the edges of one node, and most nodes have few.
@@ -35,7 +35,7 @@ pub enum Size {
 /// What a read counts for.
 pub fn keys_of(read: &Read) -> usize {
     match read {
-        // Far ends are mostly kept; whoever finds that they are not counts them as a range.
+        // Neighbours are mostly cached; after a miss the reader counts them as a range.
         Read::Get { .. } | Read::Ends { .. } => 1,
         Read::Scan { .. } => KEYS_OF_A_RANGE,
         Read::ScanSlots(_) => SMALL_KEYS + 1,
@@ -85,7 +85,7 @@ impl PartitionLeader {
 
 /// Runs the small reads of one partition.
 #[derive(Default)]
-pub struct SmallReads(Avoided);
+pub struct SmallReads(Cooldown);
 
 impl SmallReads {
     async fn run<T: Send + 'static, E: Debug + Send + 'static>(
@@ -103,7 +103,7 @@ impl SmallReads {
 
     fn note(&self, begin: Instant, took: Duration, has_read_disk: impl FnOnce() -> bool) {
         if took > SLOW && has_read_disk() {
-            self.0.until(begin + took + AVOIDED_FOR);
+            self.0.until(begin + took + COOLDOWN);
         }
     }
 }
@@ -121,7 +121,7 @@ mod tests {
         assert!(!reads.0.at(begin));
         reads.note(begin, SLOW * 2, || true);
         assert!(reads.0.at(begin + SLOW * 2));
-        assert!(!reads.0.at(begin + SLOW * 2 + AVOIDED_FOR));
+        assert!(!reads.0.at(begin + SLOW * 2 + COOLDOWN));
     }
 
     #[test]

@@ -5,7 +5,7 @@ use kotoba_graph::key;
 use kotoba_graph::query::PAGE_PAIRS;
 use kotoba_graph::read::{Answer, Pair, Read, SlotScan};
 use kotoba_state::ids::Timestamp;
-use kotoba_state::partition::{
+use kotoba_state::kv::{
     self as state, HistoryAt, KeptVersions, Known, MetIntent, ReadAt, ScanLimits, ScanPage, history_at, read_at,
     scan_at,
 };
@@ -188,7 +188,7 @@ impl<'a> Reader<'a> {
             return Ok(Answer::Ends(bytes));
         }
         let to = key::end_of(of);
-        // Whoever asks for a whole page wants them all.
+        // A reader that asks for a whole page wants them all.
         let pairs = match limit < PAGE_PAIRS {
             true => limit,
             false => PAGES_OF_ENDS * PAGE_PAIRS,

@@ -7,18 +7,18 @@ use kotoba_state::ids::Timestamp;
 use kotoba_state::store::{Read as View, StoreError};
 
 /// One view of a replica.
-pub struct Opened {
+pub struct ReplicaView {
     pub(crate) view: Box<dyn View + Send>,
-    pub shows: Shows,
+    pub freshness: Freshness,
 }
 
 /// What is sure to be in a view.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Shows {
+pub enum Freshness {
     /// All that was acknowledged before it was opened.
-    Present,
+    Current,
     /// What the log has up to here.
-    Applied(u64),
+    AppliedTo(u64),
 }
 
 /// What a read found.
@@ -32,7 +32,7 @@ pub struct Found {
     pub cold_pages: usize,
 }
 
-impl Opened {
+impl ReplicaView {
     /// Answers one read at a snapshot.
     pub fn read(&self, snapshot: Timestamp, read: &Read, max_bytes: usize) -> Result<Found, StoreError> {
         evaluate::one(self.view.as_ref(), snapshot, read, max_bytes)

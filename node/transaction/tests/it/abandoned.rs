@@ -1,5 +1,5 @@
-//! Transactions whose coordinator does not carry on: who meets what they left does not wait for long, and those that are slow and
-//! alive are waited for.
+//! Transactions whose coordinator does not carry on: a request that meets what they left does not wait for long, and those that
+//! are slow and alive are waited for.
 
 use std::pin::pin;
 use std::sync::Arc;
@@ -7,7 +7,7 @@ use std::sync::atomic::Ordering;
 use std::time::Duration;
 
 use kotoba_state::ids::PartitionId;
-use kotoba_state::partition::Key;
+use kotoba_state::kv::Key;
 use kotoba_transaction::{LeaderSettings, Request};
 
 use crate::harness::router::Fate;

@@ -6,14 +6,14 @@ use std::sync::Arc;
 
 use kotoba_graph::read::Read;
 use kotoba_state::ids::Timestamp;
-use kotoba_state::partition::Key;
+use kotoba_state::kv::Key;
 use kotoba_transaction::{Coordinator, ReadFrom};
 use rand::rngs::StdRng;
 use rand::seq::IndexedRandom;
 use rand::{Rng, SeedableRng};
 use tokio::task::JoinSet;
 
-use crate::harness::chaos::{Told, busy, in_chaos, member, to_the_end};
+use crate::harness::chaos::{Told, busy, in_chaos, member, run_to_completion};
 use crate::harness::*;
 
 const PARTITIONS: usize = 4;
@@ -97,7 +97,7 @@ async fn work(cluster: Arc<Cluster>, seed: u64, worker: u64) -> Vec<Seen> {
         let receipt = cluster.key(rng.random_range(0..PARTITIONS), &format!("receipt {worker} {number}"));
         let (coordinator, doom) = member(&cluster, &mut rng);
         let transaction = transfer(&cluster, &coordinator, &mut rng, &receipt);
-        if let Some(told) = to_the_end(&cluster, &doom, transaction).await {
+        if let Some(told) = run_to_completion(&cluster, &doom, transaction).await {
             seen.push(Seen::Transfer { receipt, told });
         }
     }
@@ -133,7 +133,7 @@ async fn walk(cluster: Arc<Cluster>, seed: u64, reads: fn(&Cluster) -> Arc<Coord
         for _ in 0..2 {
             let number = rng.random_range(0..ACCOUNTS);
             let read = vec![get(&account(&cluster, number))];
-            let read = reader.read_at(known, ReadFrom::IfUnchanged, read, usize::MAX).await;
+            let read = reader.read_at(known, ReadFrom::Optimistic, read, usize::MAX).await;
             if let Ok(mut read) = read {
                 balances.insert(number, balance(value(read.remove(0))));
             } else {

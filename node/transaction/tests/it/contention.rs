@@ -5,7 +5,7 @@ use std::sync::Arc;
 
 use futures::future::join_all;
 use kotoba_state::ids::PartitionId;
-use kotoba_state::partition::{CheckTxn, Command, Key, Push};
+use kotoba_state::kv::{CheckTxn, Command, Key, Push};
 use kotoba_transaction::{Coordinator, Request, Transaction};
 
 use crate::harness::gate::Gate;
@@ -42,7 +42,7 @@ fn hold_commit(cluster: &Cluster) -> Arc<Gate> {
 }
 
 #[tokio::test]
-async fn who_was_refused_everywhere_leaves_nothing_to_be_cleared() {
+async fn a_transaction_that_was_refused_everywhere_leaves_nothing_to_be_cleared() {
     let cluster = Cluster::new(2);
     let (a, b) = (cluster.key(0, "a"), cluster.key(1, "b"));
     let coordinator = cluster.coordinator();
@@ -63,7 +63,7 @@ async fn who_was_refused_everywhere_leaves_nothing_to_be_cleared() {
 }
 
 #[tokio::test]
-async fn who_was_refused_by_one_clears_what_the_others_have_prepared() {
+async fn a_transaction_that_was_refused_by_one_clears_what_the_others_have_prepared() {
     let cluster = Cluster::new(3);
     let [a, b, c] = ["a", "b", "c"].map(|name| cluster.key(usize::from(name.as_bytes()[0] - b'a'), name));
     let coordinator = cluster.coordinator();
@@ -83,7 +83,7 @@ async fn who_was_refused_by_one_clears_what_the_others_have_prepared() {
 }
 
 #[tokio::test]
-async fn who_waits_for_one_that_commits_is_refused_without_another_proposal() {
+async fn a_writer_that_waits_for_one_that_commits_is_refused_without_another_proposal() {
     let cluster = Cluster::new(2);
     let (a, b) = (cluster.key(0, "a"), cluster.key(1, "b"));
     let late = hold_commit(&cluster);
@@ -138,7 +138,7 @@ async fn readers_that_meet_the_same_open_transaction_push_it_together() {
 }
 
 #[tokio::test]
-async fn what_is_decided_is_cleared_once_for_all_who_met_it() {
+async fn what_is_decided_is_cleared_once_for_all_readers_that_met_it() {
     let cluster = Cluster::new(2);
     let (a, b) = (cluster.key(0, "a"), cluster.key(1, "b"));
     // Its coordinator is gone when it is committed.

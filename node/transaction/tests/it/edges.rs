@@ -6,14 +6,14 @@ use std::sync::{Arc, Mutex, PoisonError};
 
 use kotoba_graph::read::Read;
 use kotoba_state::ids::Timestamp;
-use kotoba_state::partition::ConditionKind::{Absent, Exists};
-use kotoba_state::partition::Key;
-use kotoba_transaction::{Acknowledgement, Coordinator, ReadFrom, Writes};
+use kotoba_state::kv::ConditionKind::{Absent, Exists};
+use kotoba_state::kv::Key;
+use kotoba_transaction::{Coordinator, Durability, ReadFrom, Writes};
 use rand::rngs::StdRng;
 use rand::{Rng, SeedableRng};
 use tokio::task::JoinSet;
 
-use crate::harness::chaos::{Told, busy, in_chaos, member, to_the_end};
+use crate::harness::chaos::{Told, busy, in_chaos, member, run_to_completion};
 use crate::harness::*;
 
 const PARTITIONS: usize = 3;
@@ -27,7 +27,7 @@ const CHECKS: u64 = 25;
 /// A member that has all the work sends at least so many messages before it dies, and at most twice as many.
 const MESSAGES_OF_ONE: i64 = 150;
 
-/// Who runs the changes.
+/// The coordinators that run the changes.
 enum Members {
     /// A member for each.
     Many,
@@ -76,7 +76,7 @@ fn parse(halves: Vec<(Key, Vec<u8>)>) -> Vec<(usize, String)> {
 
 /// As a member's gateway commits what has read nothing.
 async fn commit(coordinator: &Arc<Coordinator>, writes: Writes) -> Told {
-    Told::by(coordinator.commit_shared(writes, Acknowledgement::ByMajority).await)
+    Told::by(coordinator.commit_shared(writes, Durability::Quorum).await)
 }
 
 async fn create_edge(cluster: &Cluster, coordinator: &Arc<Coordinator>, rng: &mut StdRng, edge: &str) -> Told {
@@ -142,7 +142,7 @@ async fn work(cluster: Arc<Cluster>, members: Arc<Members>, seed: u64, worker: u
                 _ => delete_node(&cluster, &coordinator, &mut rng).await,
             }
         };
-        if let Some(outcome) = to_the_end(&cluster, &doom, change).await {
+        if let Some(outcome) = run_to_completion(&cluster, &doom, change).await {
             told.push(((kind < 5).then_some(edge), outcome));
         }
     }

@@ -7,10 +7,10 @@ use std::time::Duration;
 
 use async_trait::async_trait;
 use kotoba_state::ids::{MemberId, PartitionId, ReplicaId};
-use kotoba_state::machine::{EntryPosition, Leadership, StateMachine};
-use kotoba_state::partition::{
+use kotoba_state::kv::{
     Condition, ConditionKind, Key, Op, PartitionMachine, Prepare, PrepareAnswer, Refusal, TxnHead, TxnId, slot_key,
 };
+use kotoba_state::machine::{EntryPosition, Leadership, StateMachine};
 use kotoba_state::store::{MemoryStore, Read};
 use kotoba_transaction::message::{OnePhase, OnePhaseReply};
 use kotoba_transaction::{
@@ -93,7 +93,7 @@ impl PartitionGroup for SlowGroup {
         self.append(command).await.map_err(|_| GroupError::Unknown)
     }
 
-    async fn propose_told(&self, command: Vec<u8>, on_disk: oneshot::Sender<()>) -> Result<Vec<u8>, GroupError> {
+    async fn propose_notifying(&self, command: Vec<u8>, on_disk: oneshot::Sender<()>) -> Result<Vec<u8>, GroupError> {
         let answer = self.append(command);
         let _ = on_disk.send(());
         answer.await.map_err(|_| GroupError::Unknown)

@@ -3,7 +3,7 @@
 use std::sync::Arc;
 use std::time::Duration;
 
-use kotoba_state::partition::{Command, Droppable, Floors, droppable};
+use kotoba_state::kv::{Command, Droppable, Floors, droppable};
 use kotoba_transaction::{LeaderSettings, ReadError};
 
 use crate::harness::{Cluster, ReadValue, put};

@@ -6,7 +6,7 @@
 use std::pin::pin;
 
 use kotoba_state::ids::Timestamp;
-use kotoba_state::partition::{
+use kotoba_state::kv::{
     Answer, Command, ConditionKind, Decided, Key, Op, Prepare, PrepareAnswer, Push, TxnHead, TxnId, TxnStatus,
 };
 use kotoba_transaction::message::{OnePhase, OnePhaseReply};

@@ -4,7 +4,7 @@ use std::pin::pin;
 use std::sync::{Arc, Mutex};
 
 use kotoba_state::ids::{PartitionId, Timestamp};
-use kotoba_state::partition::{
+use kotoba_state::kv::{
     Answer, Command, Known, PrepareAnswer, Push, ReadAt, Resolved, TxnHead, TxnStatus, read_at, slot_of,
 };
 use kotoba_transaction::{Reply, Request};
@@ -67,7 +67,7 @@ async fn hole_09_a_commit_that_comes_after_the_tombstone_is_refused() {
     let mut commit = pin!(coordinator.begin().commit(only([put(&a, "1"), put(&b, "1")])));
     run_until(&prepared, commit.as_mut()).await;
 
-    // Someone finds the intent at b and no record at a, and ends the transaction.
+    // A reader finds the intent at b and no record at a, and ends the transaction.
     let head = only_head(&cluster, 1);
     assert_eq!(cluster.partition_of(&head.primary), 0);
     assert_eq!(ask(&cluster, &head, Push::Abort).await, TxnStatus::Aborted);
@@ -120,7 +120,7 @@ async fn hole_10_a_prepare_and_a_commit_after_the_collected_tombstone_change_not
 }
 
 /// The last Prepare in a partition's log, as a network that doubles messages would bring it again.
-fn last_prepare(cluster: &Cluster, partition: usize) -> kotoba_state::partition::Prepare {
+fn last_prepare(cluster: &Cluster, partition: usize) -> kotoba_state::kv::Prepare {
     let log = cluster.group(partition).log();
     let mut prepares = log.into_iter().rev().filter_map(|command| match command {
         Command::Prepare(prepare) => Some(prepare),
@@ -233,7 +233,7 @@ async fn a_commit_that_comes_again_is_told_as_committed_though_its_own_version_i
     cluster.wrote([put(&b, "1")]).await;
     let commit = sent.lock().unwrap().take().expect("it was sent");
     let told = cluster.send(1, commit.clone()).await;
-    // With somebody's intent here commits are judged before they are proposed.
+    // With another transaction's intent here commits are judged before they are proposed.
     let open = cluster.router.on_next(Fate::HoldRequest, at(0, is_commit));
     let beside = cluster.committing(only([put(&a, "2"), put(&other, "2")]));
     within("it was not sent", open.reached()).await;
@@ -276,7 +276,7 @@ async fn an_acknowledged_creation_is_no_missing_node_to_the_next_transaction() {
     });
     cluster.wrote([put(&a, "1"), put(&b, "node")]).await;
     let mut writes = only([put(&cluster.key(1, "edge"), "edge")]);
-    writes.conditions = vec![condition(&b, kotoba_state::partition::ConditionKind::Exists, true)];
+    writes.conditions = vec![condition(&b, kotoba_state::kv::ConditionKind::Exists, true)];
     let created = joined(cluster.committing(writes)).await;
     assert!(created.is_ok(), "{created:?}");
 }

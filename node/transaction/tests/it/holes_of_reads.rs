@@ -4,7 +4,7 @@ use std::pin::pin;
 
 use kotoba_graph::read::Read;
 use kotoba_state::ids::PartitionId;
-use kotoba_state::partition::{Command, ConditionKind, Key, Span, TxnHead, TxnId};
+use kotoba_state::kv::{Command, ConditionKind, Key, Span, TxnHead, TxnId};
 use kotoba_transaction::message::Refresh;
 use kotoba_transaction::{CommitError, Failure, ReadError, Request, Writes};
 
@@ -175,7 +175,7 @@ async fn hole_12_a_commit_timestamp_is_taken_after_the_last_prepare() {
     });
     let coordinator = cluster.coordinator();
     let mut transaction = coordinator.begin();
-    // Whoever kept a batch from here would have timestamps below the reader's.
+    // A member that kept a batch from here would have timestamps below the reader's.
     transaction.snapshot().await.unwrap();
     let snapshot = cluster.oracle.issue();
     assert_eq!(cluster.read(&a, snapshot).await, None);

@@ -2,7 +2,7 @@
 
 use bytes::Bytes;
 use kotoba_state::ids::{PartitionId, Timestamp};
-use kotoba_state::partition::{ConditionKind, Key};
+use kotoba_state::kv::{ConditionKind, Key};
 use kotoba_transaction::Request;
 
 use crate::harness::router::Fate;

@@ -4,7 +4,7 @@ use std::sync::Arc;
 
 use futures::future::join_all;
 use kotoba_state::ids::Timestamp;
-use kotoba_state::partition::Key;
+use kotoba_state::kv::Key;
 use kotoba_transaction::{CommitError, Coordinator, Request};
 
 use crate::harness::router::Fate;

@@ -8,16 +8,16 @@ mod process;
 use std::net::SocketAddr;
 use std::sync::{Arc, Mutex, MutexGuard};
 
+use catalogue::State;
+pub use catalogue::{Disk, Standing};
 use kotoba_proto::v1::admin_service_server::AdminServiceServer;
 use kotoba_proto::v1::cluster_service_server::ClusterServiceServer;
+use process::Process;
 use tokio::net::TcpListener;
 use tokio_stream::wrappers::TcpListenerStream;
 use tonic::Status;
 
 use crate::tripwire::{Tripwire, Verdict};
-use catalogue::State;
-pub use catalogue::{Disk, Standing};
-use process::Process;
 
 #[derive(Clone, Default)]
 pub struct Database {
@@ -54,8 +54,8 @@ impl Database {
         address
     }
 
-    /// Lets time pass: a joining member becomes active, one move ends, one copy leaves each drained member, and who is
-    /// empty and shall be removed is.
+    /// Lets time pass: a joining member becomes active, one move ends, one copy leaves each drained member, and a member that
+    /// is empty and shall be removed is.
     pub fn tick(&self) {
         let mut state = self.state();
         if state.stuck {

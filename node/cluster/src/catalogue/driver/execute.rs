@@ -12,7 +12,7 @@ use tracing::{info, warn};
 
 use super::{Driver, Observation, PROPOSE_TIMEOUT};
 
-/// A group that was asked to hand over has done so by then, or has elected somebody by itself.
+/// A group that was asked to hand over has done so by then, or has elected a leader by itself.
 const TRANSFER_WITHIN: Duration = Duration::from_secs(3);
 
 impl Driver {

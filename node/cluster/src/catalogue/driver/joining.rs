@@ -1,4 +1,4 @@
-//! Members that join: the process is told who it is, then learns the catalogue, then is active.
+//! Members that join: the process is given its identity, then learns the catalogue, then is active.
 
 use std::time::Duration;
 

@@ -80,7 +80,7 @@ impl Driver {
         }
     }
 
-    /// Observes everything once, judges who is silent where that is due, then takes the steps that are safe now.
+    /// Observes everything once, judges which members are silent where that is due, then takes the steps that are safe now.
     async fn pass(&self, judges_health: bool) {
         if self.meta.read_barrier().await.is_err() {
             self.observed.send_replace(None);
@@ -106,7 +106,7 @@ impl Driver {
         }
     }
 
-    /// Logs who was elected since the last pass, all in one command, so that subscribers hear of it.
+    /// Logs the leaders that were elected since the last pass, all in one command, so that subscribers hear of it.
     async fn note_leaders(&self, catalogue: &Catalogue, observation: &Observation) {
         let leaders = elected_leaders(catalogue, &observation.partitions, &observation.meta_view());
         if !leaders.is_empty() {

@@ -7,9 +7,9 @@ use futures::future::join_all;
 use kotoba_proto::v1::{ObserveReplicasRequest, ObserveReplicasResponse, ObservedReplica};
 use kotoba_raft::{Group, GroupObservation, ReplicaProgress};
 use kotoba_state::ids::{GroupId, MemberId, PartitionId, ReplicaId};
+use kotoba_state::kv::NotedDigest;
 use kotoba_state::meta::driver::{LeaderView, NotedDigests, Observed};
 use kotoba_state::meta::{Catalogue, MemberState};
-use kotoba_state::partition::NotedDigest;
 
 use crate::peers::clients::PeerClients;
 

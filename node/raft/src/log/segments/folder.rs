@@ -8,9 +8,9 @@ use std::sync::Arc;
 
 use rustix::fs::{FallocateFlags, fallocate};
 
+use crate::disk_space::DiskSpace;
 use crate::lock::{create_directory, sync_directory};
-use crate::patient_file::until_it_fits;
-use crate::room::DiskRoom;
+use crate::retrying_file::until_it_fits;
 
 const EXTENSION: &str = "segment";
 /// A segment that is being made has this one: under its own name it is whole.
@@ -26,7 +26,7 @@ pub trait Folder: Send + Sync {
 
     fn open(&self, number: u64) -> io::Result<Arc<dyn SegmentFile>>;
 
-    /// Removes a segment, durably. Whoever has it open can still read it.
+    /// Removes a segment, durably. A reader that has it open can still read it.
     fn remove(&self, number: u64) -> io::Result<()>;
 
     /// What a segment is called in errors.
@@ -44,17 +44,17 @@ pub trait SegmentFile: Send + Sync {
 /// A directory on the disk of this member. Writes that find no room wait for it.
 pub struct Directory {
     path: PathBuf,
-    room: Arc<dyn DiskRoom>,
+    disk_space: Arc<dyn DiskSpace>,
 }
 
 impl Directory {
-    pub fn new(path: PathBuf, room: Arc<dyn DiskRoom>) -> Self {
-        Directory { path, room }
+    pub fn new(path: PathBuf, disk_space: Arc<dyn DiskSpace>) -> Self {
+        Directory { path, disk_space }
     }
 
     fn file(&self, file: File) -> Arc<dyn SegmentFile> {
-        let room = self.room.clone();
-        Arc::new(PatientSegment { file, room })
+        let disk_space = self.disk_space.clone();
+        Arc::new(PatientSegment { file, disk_space })
     }
 
     fn write_new(&self, path: &Path, bytes: u64, begin: &[u8]) -> io::Result<File> {
@@ -69,9 +69,9 @@ impl Directory {
                 .truncate(true)
                 .open(path)
         };
-        let file = until_it_fits(|| self.room.wait(), options)?;
-        until_it_fits(|| self.room.wait(), || allocate(&file, bytes))?;
-        until_it_fits(|| self.room.wait(), || file.write_all_at(begin, 0))?;
+        let file = until_it_fits(|| self.disk_space.wait(), options)?;
+        until_it_fits(|| self.disk_space.wait(), || allocate(&file, bytes))?;
+        until_it_fits(|| self.disk_space.wait(), || file.write_all_at(begin, 0))?;
         file.sync_all()?;
         Ok(file)
     }
@@ -103,7 +103,7 @@ impl Folder for Directory {
         let path = self.path(number);
         let unfinished = path.with_extension(UNFINISHED);
         let file = self.write_new(&unfinished, bytes, begin)?;
-        until_it_fits(|| self.room.wait(), || fs::rename(&unfinished, &path))?;
+        until_it_fits(|| self.disk_space.wait(), || fs::rename(&unfinished, &path))?;
         sync_directory(&self.path)?;
         Ok(self.file(file))
     }
@@ -125,7 +125,7 @@ impl Folder for Directory {
 
 struct PatientSegment {
     file: File,
-    room: Arc<dyn DiskRoom>,
+    disk_space: Arc<dyn DiskSpace>,
 }
 
 impl SegmentFile for PatientSegment {
@@ -138,7 +138,7 @@ impl SegmentFile for PatientSegment {
     }
 
     fn write_at(&self, offset: u64, bytes: &[u8]) -> io::Result<()> {
-        until_it_fits(|| self.room.wait(), || self.file.write_all_at(bytes, offset))
+        until_it_fits(|| self.disk_space.wait(), || self.file.write_all_at(bytes, offset))
     }
 
     /// Never done again: after a failed one nobody knows what is on the disk.

@@ -35,8 +35,8 @@ use head::Head;
 use places::{Place, Places};
 
 use super::disk::{Batch, Found, FoundEntry, LogDisk, LogError, PinnedLog, Record, Row};
+use crate::disk_space::DiskSpace;
 use crate::lock::lock;
-use crate::room::DiskRoom;
 use crate::types::ReplicaKey;
 
 /// Length of a segment; one that a single commit needs may be longer.
@@ -54,7 +54,7 @@ pub struct SegmentLog {
     folder: Arc<dyn Folder>,
     name: PathBuf,
     owner: String,
-    room: Arc<dyn DiskRoom>,
+    disk_space: Arc<dyn DiskSpace>,
     segment_bytes: u64,
     /// `None` before the start and after the end.
     appender: Mutex<Option<Appender>>,
@@ -85,10 +85,15 @@ struct Tail {
 
 impl SegmentLog {
     /// Opens the log of this owner, or makes it where `may_create` says that this directory never had one.
-    pub fn open(directory: &Path, may_create: bool, owner: &str, room: Arc<dyn DiskRoom>) -> Result<Self, LogError> {
-        let folder = Arc::new(Directory::new(directory.to_owned(), room.clone()));
+    pub fn open(
+        directory: &Path,
+        may_create: bool,
+        owner: &str,
+        disk_space: Arc<dyn DiskSpace>,
+    ) -> Result<Self, LogError> {
+        let folder = Arc::new(Directory::new(directory.to_owned(), disk_space.clone()));
         let log = SegmentLog {
-            room,
+            disk_space,
             ..Self::in_folder(directory, folder, SEGMENT_BYTES, owner)
         };
         log.start(may_create)?;
@@ -109,7 +114,7 @@ impl SegmentLog {
             folder,
             name: name.to_owned(),
             owner: owner.to_owned(),
-            room: Arc::new(()),
+            disk_space: Arc::new(()),
             segment_bytes,
             appender: Mutex::new(None),
             places: Mutex::default(),
@@ -197,7 +202,7 @@ impl SegmentLog {
         };
         let mut content = head.encode();
         content.extend_from_slice(draft.seal(bytes, head.salt, first_frame));
-        self.room
+        self.disk_space
             .before_write(usize::try_from(head.file_bytes).unwrap_or(usize::MAX));
         let created = self.folder.create(segment, head.file_bytes, &content);
         let file = created.map_err(|error| self.file_error("given a new segment", error))?;

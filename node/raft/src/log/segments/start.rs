@@ -119,7 +119,7 @@ impl SegmentLog {
         Ok(newest)
     }
 
-    /// A disk that is busy with others' writes, as behind a load, gives who asks for one file at a time little of itself.
+    /// On a busy disk, as after a load, a reader of one file at a time gets a small share of the bandwidth.
     fn read_files(&self, numbers: &[u64]) -> Vec<Result<FileRead, LogError>> {
         thread::scope(|scope| {
             let begin = |number| scope.spawn(move || self.read_file(number));

@@ -38,7 +38,7 @@ struct Scene {
 
 impl Scene {
     async fn new() -> Self {
-        let (lane, sent) = Lane::of_a_test();
+        let (lane, sent) = PeerStream::of_a_test();
         let streams = Arc::new(OpenStreams::default());
         let replicate = Arc::new(ReplicateLane::new(lane, streams.clone(), MARGIN));
         let (requests, queued) = mpsc::channel(16);

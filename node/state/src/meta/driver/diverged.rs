@@ -4,10 +4,10 @@ use std::collections::BTreeMap;
 
 use super::Action;
 use crate::ids::{PartitionId, ReplicaId};
+use crate::kv::NotedDigest;
 use crate::meta::catalogue::{Catalogue, Partition, ReplicaRole};
 use crate::meta::command::Command;
 use crate::meta::diverged::Evidence;
-use crate::partition::NotedDigest;
 
 /// What each replica that answered noted last.
 pub type NotedDigests = BTreeMap<PartitionId, BTreeMap<ReplicaId, NotedDigest>>;

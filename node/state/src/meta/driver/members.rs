@@ -1,4 +1,4 @@
-//! Members that leave: who counts as gone, what is planned for their replicas, and their leaders first.
+//! Members that leave: which count as gone, what is planned for their replicas, and their leaders first.
 
 use std::collections::BTreeMap;
 

@@ -1,4 +1,4 @@
-//! The meta group's own membership: who learns, who votes.
+//! The meta group's own membership: its learners and voters.
 
 use std::collections::BTreeSet;
 
@@ -149,8 +149,8 @@ fn lead_elsewhere(catalogue: &Catalogue, meta: &LeaderView) -> Option<MetaAction
     Some(MetaAction::TransferLeader { to: next.meta_replica })
 }
 
-/// Drops the vote of a member that is drained where nobody is left who could have it, or nobody needs it: the group gets
-/// smaller with its cluster. All voters that stay have to be in sync.
+/// Drops the vote of a member that is drained where no other member can take it, or none has to: the group gets smaller with
+/// its cluster. All voters that stay have to be in sync.
 fn shrink(catalogue: &Catalogue, meta: &LeaderView) -> Option<MetaAction> {
     let votes = |member: &&Member| meta.voters.contains(&member.meta_replica);
     let ended = |member: &&Member| has_ended(catalogue, member) && member.meta_replica != meta.replica;

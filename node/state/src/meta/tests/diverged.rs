@@ -4,9 +4,9 @@ use std::collections::BTreeMap;
 
 use super::Group;
 use crate::ids::{PartitionId, ReplicaId};
+use crate::kv::NotedDigest;
 use crate::meta::driver::{Action, NotedDigests, report_diverged};
 use crate::meta::{Answer, Command, Evidence};
-use crate::partition::NotedDigest;
 
 const PARTITION: PartitionId = PartitionId(0);
 
@@ -79,7 +79,7 @@ fn a_replica_that_is_not_placed_is_nobodys() {
 }
 
 #[test]
-fn who_contradicts_a_majority_at_the_same_index_is_reported() {
+fn a_replica_that_contradicts_a_majority_at_the_same_index_is_reported() {
     let group = Group::founded(3);
     let catalogue = group.catalogue();
     let [a, b, c] = replicas(&group)[..] else {

@@ -191,7 +191,7 @@ fn an_event_has_the_time_of_its_proposal() {
 }
 
 #[test]
-fn the_newest_events_are_kept_and_who_asks_for_others_is_told_so() {
+fn the_newest_events_are_kept_and_a_subscriber_that_asks_for_others_is_told_so() {
     let mut group = Group::founded(3);
     let last = 2 * KEPT_EVENTS + 7;
     for term in 1..=last {

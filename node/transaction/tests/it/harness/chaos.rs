@@ -103,7 +103,7 @@ pub fn member(cluster: &Cluster, rng: &mut StdRng) -> (Arc<Coordinator>, Doom) {
 }
 
 /// Runs a transaction to its end or the death of its member; then its deadline passes, sooner or later.
-pub async fn to_the_end(
+pub async fn run_to_completion(
     cluster: &Cluster,
     doom: &Doom,
     transaction: impl Future<Output = Option<Told>>,

@@ -8,8 +8,8 @@ use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 
 use async_trait::async_trait;
 use kotoba_state::ids::{MemberId, ReplicaId};
+use kotoba_state::kv::{Answer, Command, PartitionMachine};
 use kotoba_state::machine::{EntryPosition, Leadership, StateMachine};
-use kotoba_state::partition::{Answer, Command, PartitionMachine};
 use kotoba_state::store::{Keeps, MemoryStore, Read};
 use kotoba_transaction::{GroupError, PartitionGroup};
 use rand::rngs::StdRng;
@@ -106,7 +106,7 @@ impl TestGroup {
         let mut state = self.lock();
         state.term += 1;
         if leader != state.leader {
-            // Who led until now has applied all, and does not forget it.
+            // The old leader has applied all, and does not forget it.
             let all = state.log.len();
             state.followed_to = state.followed_to.map(|_| all);
         }
@@ -271,7 +271,7 @@ impl TestGroup {
 
 impl Replica {
     fn check_leading(&self) -> Result<(), GroupError> {
-        // A majority knows who leads, whatever this replica has heard.
+        // A majority knows the leader, whatever this replica has heard.
         match self.group.leader() == self.number {
             true => Ok(()),
             false => Err(self.not_leader()),
@@ -335,7 +335,7 @@ impl PartitionGroup for Replica {
     }
 
     /// Here an entry is on disk when it is applied.
-    async fn propose_told(&self, command: Vec<u8>, on_disk: oneshot::Sender<()>) -> Result<Vec<u8>, GroupError> {
+    async fn propose_notifying(&self, command: Vec<u8>, on_disk: oneshot::Sender<()>) -> Result<Vec<u8>, GroupError> {
         let answer = self.propose(command).await?;
         let _ = on_disk.send(());
         Ok(answer)
@@ -381,7 +381,7 @@ impl PartitionGroup for Replica {
 
 mod tests {
     use kotoba_state::ids::Timestamp;
-    use kotoba_state::partition::closed_ts;
+    use kotoba_state::kv::closed_ts;
 
     use super::*;
 

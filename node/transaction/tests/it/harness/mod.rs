@@ -18,13 +18,13 @@ pub use gate::run_until;
 use group::{REPLICAS, TestGroup};
 use kotoba_graph::read::{Answer, Read};
 use kotoba_state::ids::{MemberId, PartitionId, Timestamp};
-use kotoba_state::partition::{
+use kotoba_state::kv::{
     self as state, Condition, ConditionKind, Decided, Key, Op, Push, TxnHead, TxnStatus, slot_key, slot_of,
 };
 use kotoba_transaction::clock::SystemClock;
 use kotoba_transaction::{
-    CommitError, Coordinator, LeaderSettings, PartitionLeader, ReadError, ReadFrom, Reply, Request, Response, UnderWay,
-    Writes,
+    ActiveTransactions, CommitError, Coordinator, LeaderSettings, PartitionLeader, ReadError, ReadFrom, Reply, Request,
+    Response, Writes,
 };
 use oracle::Oracle;
 use router::{Fate, Has, Route, Router, Served};
@@ -162,7 +162,7 @@ impl Cluster {
     }
 
     fn coordinator_on(&self, member: MemberId, route: Arc<Route>) -> Arc<Coordinator> {
-        let under_way: Arc<UnderWay> = Arc::default();
+        let under_way: Arc<ActiveTransactions> = Arc::default();
         let death = route.death.clone();
         self.router.coordinates(member, under_way.clone(), death);
         let (oracle, clock) = (self.oracle.clone(), Arc::new(SystemClock));

@@ -1,4 +1,4 @@
-//! The timestamp oracle in memory: strictly increasing, and nothing is kept by who asks.
+//! The timestamp oracle in memory: strictly increasing, and nothing is kept by its callers.
 
 use std::sync::atomic::{AtomicU64, Ordering};
 

@@ -7,9 +7,10 @@ use std::time::Duration;
 
 use async_trait::async_trait;
 use kotoba_state::ids::{MemberId, PartitionId, Timestamp};
-use kotoba_state::partition::TxnId;
+use kotoba_state::kv::TxnId;
 use kotoba_transaction::{
-    CallError, CoordinatorSays, Failure, Opened, PartitionLeader, Partitions, Reply, Request, Response, UnderWay,
+    ActiveTransactions, CallError, CoordinatorStatus, Failure, PartitionLeader, Partitions, ReplicaView, Reply,
+    Request, Response,
 };
 use rand::rngs::StdRng;
 use rand::{Rng, SeedableRng};
@@ -65,7 +66,7 @@ pub struct Router {
 
 /// What a member has under way, and whether it is dead.
 struct Coordinating {
-    under_way: Arc<UnderWay>,
+    under_way: Arc<ActiveTransactions>,
     death: CancellationToken,
 }
 
@@ -87,8 +88,8 @@ impl Router {
         self.chaos.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
-    /// Who answers for the transactions of a member; as long as it lives.
-    pub fn coordinates(&self, member: MemberId, under_way: Arc<UnderWay>, death: CancellationToken) {
+    /// Answers for the transactions of a member, as long as that lives.
+    pub fn coordinates(&self, member: MemberId, under_way: Arc<ActiveTransactions>, death: CancellationToken) {
         self.coordinating().insert(member, Coordinating { under_way, death });
     }
 
@@ -276,7 +277,7 @@ impl Partitions for Route {
         reply.filter(|_| !self.router.loses_an_answer())
     }
 
-    fn open(&self, partition: PartitionId, at: Timestamp) -> Option<Opened> {
+    fn open_local(&self, partition: PartitionId, at: Timestamp) -> Option<ReplicaView> {
         self.here(partition)?.open(at)
     }
 
@@ -291,16 +292,16 @@ impl Partitions for Route {
         indexes
     }
 
-    async fn ask_coordinator(&self, txn: TxnId) -> CoordinatorSays {
+    async fn ask_coordinator(&self, txn: TxnId) -> CoordinatorStatus {
         self.router.coordinators_asked.fetch_add(1, Ordering::SeqCst);
         let coordinating = self.router.coordinating();
         match coordinating
             .get(&txn.member)
             .filter(|member| !member.death.is_cancelled())
         {
-            Some(member) if member.under_way.has(txn) => CoordinatorSays::UnderWay,
-            Some(_) => CoordinatorSays::Ended,
-            None => CoordinatorSays::Nothing {
+            Some(member) if member.under_way.has(txn) => CoordinatorStatus::Active,
+            Some(_) => CoordinatorStatus::Ended,
+            None => CoordinatorStatus::Nothing {
                 silent_for: Duration::ZERO,
             },
         }

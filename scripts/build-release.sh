@@ -19,5 +19,11 @@ RUSTFLAGS="${RUSTFLAGS:-} -C target-feature=+crt-static" \
 built="${CARGO_TARGET_DIR:-target}/$target/$profile"
 if [[ $# -gt 0 ]]; then
   mkdir -p "$1"
-  for program in "${programs[@]}"; do install -m 755 "$built/$program" "$1/"; done
+  for program in "${programs[@]}"; do
+    # Symbols are most of a binary. Debuggers, perf and backtraces find them in the file beside it.
+    objcopy --only-keep-debug "$built/$program" "$1/$program.debug"
+    rm -f "$1/$program"
+    objcopy --strip-all --add-gnu-debuglink="$1/$program.debug" "$built/$program" "$1/$program"
+    chmod 755 "$1/$program"
+  done
 fi

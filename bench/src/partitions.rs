@@ -47,10 +47,7 @@ pub async fn measure(settings: &Settings) -> Result<Report> {
         }
     }
     let about = format!(
-        "Creates of {CLIENTS} clients in three members. Processor time is that of all members, for one create.\n\n\
-         What bends the curve: little. Creates that name no stored node are made in one slot at a time (decision 93), so as \
-         many share an entry of the log with 64 partitions as with one; what 64 cost more is about what idle members cost more \
-         (see there)."
+        "Creates of {CLIENTS} clients in three members. Processor time is that of all members, for one create."
     );
     Ok(Report::new("Partitions", &about).table(&table).plot(Plot {
         name: "partitions".to_owned(),

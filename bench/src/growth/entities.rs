@@ -9,14 +9,7 @@ use crate::settings::Settings;
 const FEWEST: u64 = 10_000;
 
 pub async fn measure(settings: &Settings) -> Result<Growth> {
-    let about = format!(
-        "{CLIENTS} clients; a read is of any of so many nodes, right behind their load.\n\n\
-         What bends the curves: reads share the processors with the checkpoints that a load leaves to be done, which \
-         wrote 0.5 to 0.7 KB to the disk for each read from 100,000 nodes on and nothing with 10,000; with a million a \
-         read takes 0.6 context switches in place of 0.3. With ten million it takes 2, and 1.6 KB come from the disk for \
-         it: the states are larger than what members keep of them. Creates took the same flushes (0.08 to 0.09) and \
-         context switches (1.3) at every size up to a million."
-    );
+    let about = format!("{CLIENTS} clients; a read is of any of so many nodes, right behind their load.");
     let mut growth = Growth::new("entities", "By the number of nodes in the graph", "nodes", about);
     for _ in 0..settings.rounds {
         let shape = Shape {

@@ -40,9 +40,7 @@ struct Growth {
 pub async fn measure(settings: &Settings) -> Result<Report> {
     let about = "Creates and strong reads of single nodes, by the number of clients edges as well, in three members with 16 \
                  partitions unless said otherwise. \
-                 Processor time is that of all members, for one operation. What bends a curve was looked up in a run that \
-                 was watched (decision 119): context switches of the members, flushes and bytes of the disk, and idle \
-                 processors, each half second, from /proc.";
+                 Processor time is that of all members, for one operation.";
     let mut report = Report::new("Growth", about);
     report = members::measure(settings).await?.onto(report);
     report = clients::measure(settings).await?.onto(report);

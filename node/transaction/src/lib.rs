@@ -1,8 +1,8 @@
-//! Transactions: snapshot reads, buffered writes, commit by one phase or two, and resolving what others left behind.
+//! Transactions: snapshot reads, buffered writes, commit in one phase or two, and the resolution of intents.
 //!
-//! It knows partitions as ranges of keys, and nothing of nodes and edges. The protocol is the model-checked one of the
-//! design's transaction reference; a change of it passes the model first. `Coordinator` runs on the gateway,
-//! `PartitionLeader` beside the leader replica of each partition.
+//! [`Coordinator`] runs at the member that a client asks, [`PartitionLeader`] beside each replica. They know neither Raft nor sockets:
+//! their outside world is the traits of `boundary`. Of the graph they know what a read asks and whether a record is sound.
+//! A change of the protocol passes the model in `model/` first.
 
 mod active;
 mod boundary;

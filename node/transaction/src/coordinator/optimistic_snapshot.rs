@@ -22,7 +22,7 @@
 //! What is not read in this way is at L only. So a part of which it does not hold spoils what was read before, none of which may
 //! have been told; and nothing may go on later at L.
 //!
-//! Model: `docs/txmodel.patch`, scenarios `unchanged` and `lease`.
+//! Model: `node/transaction/model`, scenario `unchanged`.
 
 use std::time::Duration;
 

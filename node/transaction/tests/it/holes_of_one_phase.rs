@@ -1,5 +1,5 @@
 //! Holes 1 to 4, 8 and 14: transactions that write one partition. Number 14 is not in the reference: what a one-phase transaction
-//! reads or requires beside its writes, and a writer of that with a smaller timestamp and a later entry (decision 91).
+//! reads or requires beside its writes, and a writer of that with a smaller timestamp and a later entry.
 //!
 //! "Remove the rule" was tried for each: what is then seen is said in the comment at the assertion that fails.
 

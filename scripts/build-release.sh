@@ -10,12 +10,16 @@ cd "$(dirname "$0")/.."
 
 profile=${KOTOBA_PROFILE:-release}
 target=$(rustc -vV | sed -n 's/^host: //p')
-packages=(-p kotoba-node) programs=(kotoba)
+build() {
+  RUSTFLAGS="${RUSTFLAGS:-} -C target-feature=+crt-static" cargo build --profile "$profile" --locked --target "$target" --bins "$@"
+}
+# Apart from the operator, whose libraries would add features: the database is the same binary with it and without.
+build -p kotoba-node
+programs=(kotoba)
 if [[ ${2:-} != kotoba ]]; then
-  packages+=(-p kotoba-operator -p kotoba-kubectl) programs+=(kotoba-operator kubectl-kotoba)
+  build -p kotoba-operator -p kotoba-kubectl
+  programs+=(kotoba-operator kubectl-kotoba)
 fi
-RUSTFLAGS="${RUSTFLAGS:-} -C target-feature=+crt-static" \
-  cargo build --profile "$profile" --locked --target "$target" "${packages[@]}" --bins
 built="${CARGO_TARGET_DIR:-target}/$target/$profile"
 if [[ $# -gt 0 ]]; then
   mkdir -p "$1"

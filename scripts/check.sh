@@ -5,15 +5,25 @@ cd "$(dirname "$0")/.."
 
 step() { printf '\n== %s\n' "$*" >&2; }
 
+log=$(mktemp)
+trap 'rm -f "$log"' EXIT
+
+# The test harness prints times only with an unstable option, which the variable unlocks for it and not for the compiler.
+timed() {
+  cargo --config "target.'cfg(unix)'.runner = ['env', 'RUSTC_BOOTSTRAP=1']" test --workspace --locked "$@" \
+    -Z unstable-options --report-time | tee -a "$log"
+}
+
 step "format"
 cargo fmt --all --check
 step "lints"
 cargo clippy --workspace --all-targets --locked -- -D warnings
 step "tests"
-cargo test --workspace --locked --lib --bins --test it
-# Whole clusters, in one process and in several, one at a time: each has the machine for itself.
+timed --lib --bins --test it --
 step "tests of whole clusters"
-cargo test --workspace --locked --test cluster --test process --test released -- --test-threads=1
+timed --test cluster --test process --test released -- --test-threads=2
+step "the slowest twenty, in seconds"
+sed -n 's/^test \([^ ]*\) .* <\([0-9]*\)\.[0-9]*s>$/\2\t\1/p' "$log" | sort -rn | sed -n 1,20p
 step "generated files"
 # By the programs that the tests have just run.
 KOTOBA_BUILT=${CARGO_TARGET_DIR:-target}/debug scripts/generate.sh --check

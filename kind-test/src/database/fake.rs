@@ -55,13 +55,8 @@ impl Fake {
         model.nodes.insert(id, Node { id, ..copy });
     }
 
-    pub fn create_written(&self, serial: u64) {
-        use crate::writer::{LABEL, SERIAL};
-        let properties = [(SERIAL.to_owned(), (serial as i64).into())].into();
-        self.0.lock().unwrap().create_node(CreateNode {
-            labels: vec![LABEL.clone()],
-            properties,
-        });
+    pub fn create(&self, node: CreateNode) {
+        self.0.lock().unwrap().create_node(node);
     }
 
     /// The node with this label and property.

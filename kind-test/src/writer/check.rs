@@ -174,6 +174,8 @@ async fn both_ends_faults<D: Database>(database: &D, promises: &Promises) -> Res
 
 #[cfg(test)]
 mod tests {
+    use kotoba_proto::v1::CreateNode;
+
     use super::*;
     use crate::database::fake::Fake;
     use crate::writer::Writer;
@@ -240,7 +242,7 @@ mod tests {
     async fn a_refused_write_that_is_there_is_found() {
         let (database, ledger) = written().await;
         let serial = ledger.next_serial();
-        database.create_written(serial);
+        database.create(node(serial));
         ledger.note_not_applied(serial, "refused");
         assert!(fault(&database, &ledger).await.contains("was refused and is there"));
     }
@@ -250,13 +252,20 @@ mod tests {
         use crate::writer::ledger::Attempt;
         let (database, ledger) = written().await;
         let whole = ledger.next_serial();
-        database.create_written(whole);
+        database.create(node(whole));
         ledger.note_unknown(whole, Attempt { source: None }, "lost");
         ledger.note_unknown(ledger.next_serial(), Attempt { source: Some(1) }, "lost");
         check(&database, &ledger).await.unwrap();
         let half = ledger.next_serial();
-        database.create_written(half);
+        database.create(node(half));
         ledger.note_unknown(half, Attempt { source: Some(1) }, "lost");
         assert!(fault(&database, &ledger).await.contains("left 1 nodes and 0 edges"));
+    }
+
+    fn node(serial: u64) -> CreateNode {
+        CreateNode {
+            labels: vec![LABEL.clone()],
+            properties: [(SERIAL.to_owned(), (serial as i64).into())].into(),
+        }
     }
 }

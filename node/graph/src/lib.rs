@@ -17,6 +17,7 @@
 //! | locator | the key that finds an edge's halves from its id |
 //! | short id | the number that people see for an id; programs that compute in doubles hold it exactly |
 
+pub mod block;
 pub mod cid;
 pub mod id;
 pub mod key;

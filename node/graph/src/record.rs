@@ -7,11 +7,11 @@ use std::collections::BTreeSet;
 
 use serde::{Deserialize, Serialize};
 
-use crate::cid::{self, VersionCid};
+use crate::block::{edge_block, node_block};
+use crate::cid::VersionCid;
 use crate::id::EntityId;
-use crate::key;
-use crate::limits;
 use crate::value::{Properties, PropertiesRef, Value};
+use crate::{key, limits};
 
 const FORMAT: u8 = 1;
 
@@ -70,7 +70,7 @@ impl NodeRecord {
     pub fn new(id: EntityId, labels: BTreeSet<String>, properties: Properties) -> Result<Self, limits::Error> {
         let properties = without_nulls(properties);
         limits::check_node(&labels, &properties)?;
-        let block = cid::node_block(id, &labels, &properties);
+        let block = node_block(id, &labels, &properties);
         limits::check_size(&block)?;
         Ok(NodeRecord {
             labels,
@@ -113,7 +113,7 @@ impl EdgeRecord {
             source,
             target,
         } = locator;
-        let block = cid::edge_block(id, edge_type, *source, *target, &properties);
+        let block = edge_block(id, edge_type, *source, *target, &properties);
         limits::check_size(&block)?;
         Ok(EdgeRecord {
             properties,

@@ -1,6 +1,7 @@
 //! Whether what is stored is what was written: a record says by its content id what it has to be.
 
-use crate::cid::{VersionCid, edge_block_in_place, node_block_in_place};
+use crate::block::{edge_block_in_place, node_block_in_place};
+use crate::cid::VersionCid;
 use crate::key::{self, Key};
 use crate::read::Error;
 use crate::record::{self, Locator, RecordRef};

@@ -3,7 +3,7 @@
 use std::pin::Pin;
 use std::sync::Arc;
 
-use futures::stream;
+use futures::{Stream, StreamExt, stream};
 use kotoba_gateway::{Gateway, OperationError, PARTS_IN_FLIGHT, QueryError, QueryRequest, kind_of_refusal};
 use kotoba_graph::query::Row;
 use kotoba_proto::cluster::{AFTER_POSITION_KEY, ROUTE_KEY, SLOT_KEY};
@@ -24,7 +24,6 @@ use kotoba_transaction::ReadError;
 use kotoba_transaction::completion::run_to_completion;
 use tokio::sync::mpsc;
 use tokio_stream::wrappers::ReceiverStream;
-use tokio_stream::{Stream, StreamExt};
 use tonic::metadata::{Ascii, MetadataMap, MetadataValue};
 use tonic::{Request, Response, Status};
 
@@ -101,7 +100,7 @@ impl ClusterService for ClientEndpoint {
         };
         let (sender, parts) = mpsc::channel(PARTS_IN_FLIGHT);
         let parts = begun_in_place(async move { gateway.query(ask, sender).await }, parts);
-        let answer = futures::StreamExt::flat_map(parts, |part| {
+        let answer = parts.flat_map(|part| {
             stream::iter(match part.and_then(convert::messages) {
                 Ok(messages) => messages.into_iter().map(Ok).collect(),
                 Err(error) => vec![Err(query_status(error))],
@@ -151,7 +150,7 @@ impl ClusterService for ClientEndpoint {
         let (sender, sent) = mpsc::channel(events::EVENTS_IN_FLIGHT);
         tokio::spawn(events::send(running.meta.clone(), newest, after, sender));
         // The subscriber goes elsewhere then.
-        let sent = futures::StreamExt::take_until(ReceiverStream::new(sent), self.process.closing());
+        let sent = ReceiverStream::new(sent).take_until(self.process.closing());
         let mut answer: Response<Self::SubscribeEventsStream> = Response::new(Box::pin(sent));
         answer.metadata_mut().insert(AFTER_POSITION_KEY, after.into());
         Ok(answer)

@@ -150,7 +150,7 @@ fn folders(path: &Path) -> impl Iterator<Item = String> + use<> {
         .map(|entry| entry.file_name().to_string_lossy().into_owned())
 }
 
-/// The text of a file, or of all in a folder, without tests.
+/// The text of a file, or of all in a folder, without tests and comments.
 fn code_in(path: &Path) -> String {
     if path.with_extension("").to_string_lossy().ends_with("tests") {
         return String::new();
@@ -159,7 +159,8 @@ fn code_in(path: &Path) -> String {
         return entries.flatten().map(|entry| code_in(&entry.path())).collect();
     }
     let text = fs::read_to_string(path).unwrap_or_default();
-    text.split("mod tests {").take(1).collect()
+    let lines = text.lines().take_while(|line| !line.ends_with("mod tests {"));
+    lines.filter(|line| !line.trim_start().starts_with("//")).collect()
 }
 
 /// Whether code names `crate::module`, alone or in braces.

@@ -172,7 +172,7 @@ pub enum RowError {
     EmptyId,
     #[error("id {id:?} occurs twice in id space {space:?}")]
     DuplicateId { space: String, id: String },
-    #[error("no node has id {id:?} in id space {space:?}")]
+    #[error("no node has id {id:?} in id space {space:?} (--existing finds the nodes of earlier loads)")]
     UnknownNode { space: String, id: String },
     #[error("several nodes have id {id:?} in id space {space:?}")]
     SeveralNodes { space: String, id: String },

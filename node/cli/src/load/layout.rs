@@ -358,7 +358,10 @@ mod tests {
         let error = knows()
             .row(&record(&["a", "c", ""]), &Notation::default(), &known_ids())
             .unwrap_err();
-        assert_eq!(error.to_string(), r#"no node has id "c" in id space "Person""#);
+        assert_eq!(
+            error.to_string(),
+            r#"no node has id "c" in id space "Person" (--existing finds the nodes of earlier loads)"#
+        );
     }
 
     #[test]

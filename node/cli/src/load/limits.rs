@@ -2,7 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use kotoba_graph::cid::{edge_block, node_block};
+use kotoba_graph::block::{edge_block, node_block};
 use kotoba_graph::id::EntityId;
 use kotoba_graph::limits::{self, MAX_NAME_BYTES};
 use kotoba_proto::v1::value::Kind;

@@ -1,19 +1,14 @@
 //! The content id of one version of a node or an edge.
 //!
-//! CIDv1, codec dag-cbor, multihash blake3-256, of the canonical block that [`node_block`] and [`edge_block`]
-//! write. Any IPFS tool can read the id, and anyone with a blake3 can check it. Fixed by tests/vectors/cid.txt.
+//! CIDv1, codec dag-cbor, multihash blake3-256, of the canonical block that [`crate::block`]
+//! writes. Any IPFS tool can read the id, and anyone with a blake3 can check it. Fixed by tests/vectors/cid.txt.
 
 mod base32;
-mod block;
-#[cfg(test)]
-mod tests;
 
 use std::fmt;
 use std::str::FromStr;
 
 use serde::{Deserialize, Serialize};
-
-pub use block::{edge_block, edge_block_in_place, node_block, node_block_in_place};
 
 /// Length of the binary form.
 pub const CID_BYTES: usize = 36;
@@ -84,5 +79,24 @@ impl FromStr for VersionCid {
     fn from_str(text: &str) -> Result<Self, Self::Err> {
         let digits = text.strip_prefix(BASE32).ok_or(Error::Text)?;
         VersionCid::from_bytes(&base32::decode(digits).ok_or(Error::Text)?)
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn ids_of_other_codecs_hashes_or_lengths_are_refused() {
+        let good = VersionCid::of_block(b"block").to_bytes();
+        for at in 0..PREFIX.len() {
+            let mut other = good;
+            other[at] ^= 1;
+            assert_eq!(VersionCid::from_bytes(&other), Err(Error::Prefix));
+        }
+        assert_eq!(VersionCid::from_bytes(&good[..35]), Err(Error::Length(35)));
+        let text = VersionCid::from_bytes(&good).unwrap().to_string();
+        assert_eq!(text.to_uppercase().parse::<VersionCid>(), Err(Error::Text));
+        assert_eq!(text[1..].parse::<VersionCid>(), Err(Error::Text));
     }
 }

@@ -3,7 +3,8 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use super::{Condition, ConditionKind, Write};
-use crate::cid::{self, VersionCid};
+use crate::block::{edge_block, node_block};
+use crate::cid::VersionCid;
 use crate::id::EntityId;
 use crate::key;
 use crate::record::{EdgeRecord, Locator, NodeRecord};
@@ -59,7 +60,7 @@ impl Overlay {
     /// Remembers a node of which the store knows the labels alone.
     pub fn load_lost_node(&mut self, id: EntityId, labels: BTreeSet<String>, lost: Box<str>) {
         let properties = Properties::new();
-        let cid = VersionCid::of_block(&cid::node_block(id, &labels, &properties));
+        let cid = VersionCid::of_block(&node_block(id, &labels, &properties));
         self.lost.insert(id, lost);
         self.load_node(
             id,
@@ -79,7 +80,7 @@ impl Overlay {
             source,
             target,
         } = &locator;
-        let cid = VersionCid::of_block(&cid::edge_block(id, edge_type, *source, *target, &properties));
+        let cid = VersionCid::of_block(&edge_block(id, edge_type, *source, *target, &properties));
         self.lost.insert(id, lost);
         self.load_edge(id, locator, Some(EdgeRecord { properties, cid }));
     }

@@ -1,6 +1,6 @@
 //! Property values: openCypher's, plus bytes and links.
 //!
-//! Limits are checked by [`crate::limits`], the hashed form is made by [`crate::cid`], the stored one by
+//! Limits are checked by [`crate::limits`], the hashed form is made by [`crate::block`], the stored one by
 //! [`crate::record`]. The order of the variants is part of the stored form: new ones go to the end.
 
 mod borrowed;
@@ -10,9 +10,8 @@ mod temporal;
 
 use std::collections::BTreeMap;
 
-use serde::{Deserialize, Serialize};
-
 pub use borrowed::{PropertiesRef, ValueRef};
+use serde::{Deserialize, Serialize};
 pub use temporal::{
     Date, DateTime, Duration, LocalDateTime, LocalTime, MAX_DAYS, MAX_OFFSET_SECONDS, MAX_SECONDS, NANOSECONDS_PER_DAY,
     NANOSECONDS_PER_SECOND, Point, Time,

@@ -3,7 +3,8 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::fmt::Write as _;
 
-use kotoba_graph::cid::{VersionCid, edge_block, node_block};
+use kotoba_graph::block::{edge_block, node_block};
+use kotoba_graph::cid::VersionCid;
 use kotoba_graph::id::EntityId;
 use kotoba_graph::key::printable;
 use kotoba_graph::value::{Date, DateTime, Duration, LocalDateTime, LocalTime, Point, Properties, Time, Value};

@@ -8,7 +8,7 @@ use std::collections::{BTreeMap, BTreeSet, HashSet};
 use std::ops::Range;
 
 use futures::stream::{self, StreamExt, TryStreamExt};
-use kotoba_graph::cid::{edge_block, node_block};
+use kotoba_graph::block::{edge_block, node_block};
 use kotoba_graph::id::EntityId;
 use kotoba_graph::value::Value;
 use kotoba_proto::v1::{Direction, EdgesOf, FindNodes, Operation, Query, operation, row};

@@ -6,6 +6,9 @@
 //! which consists of `$` only gets one more `$`; so no map of a user can look like a special value, and
 //! different values have different bytes.
 
+#[cfg(test)]
+mod tests;
+
 use std::collections::BTreeSet;
 
 use crate::cid::VersionCid;

@@ -4,7 +4,6 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use proptest::prelude::*;
 
-use super::block::value_bytes;
 use super::*;
 use crate::id::EntityId;
 use crate::value::{Date, DateTime, Duration, LocalDateTime, LocalTime, Point, Properties, Time, Value};
@@ -306,18 +305,4 @@ fn the_same_content_under_another_id_is_another_version() {
     let (a, b) = (EntityId::for_node(1), EntityId::for_node(2));
     let block = |id| node_block(id, &BTreeSet::new(), &Properties::new());
     assert_ne!(VersionCid::of_block(&block(a)), VersionCid::of_block(&block(b)));
-}
-
-#[test]
-fn ids_of_other_codecs_hashes_or_lengths_are_refused() {
-    let good = VersionCid::of_block(b"block").to_bytes();
-    for at in 0..PREFIX.len() {
-        let mut other = good;
-        other[at] ^= 1;
-        assert_eq!(VersionCid::from_bytes(&other), Err(Error::Prefix));
-    }
-    assert_eq!(VersionCid::from_bytes(&good[..35]), Err(Error::Length(35)));
-    let text = VersionCid::from_bytes(&good).unwrap().to_string();
-    assert_eq!(text.to_uppercase().parse::<VersionCid>(), Err(Error::Text));
-    assert_eq!(text[1..].parse::<VersionCid>(), Err(Error::Text));
 }

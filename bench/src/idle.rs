@@ -1,4 +1,4 @@
-//! What members cost that nobody asks anything.
+//! What members cost that no client asks anything.
 
 use anyhow::Result;
 use tokio::time::{Duration, Instant, sleep};

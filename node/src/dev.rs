@@ -64,7 +64,7 @@ fn config(number: u8, data_dir: &Path) -> anyhow::Result<Config> {
     Ok(settings.into_config()?)
 }
 
-/// Of each cluster its own, so that nobody takes a new one for the one before.
+/// Of each cluster its own, so that no client takes a new one for the one before.
 fn cluster_id(members: &[Member]) -> String {
     let kept = members.iter().find_map(|member| member.process.assignment());
     match kept {

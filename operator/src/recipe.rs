@@ -56,7 +56,7 @@ impl Recipe {
         serde_json::to_string(self).expect("text, numbers and maps of text are JSON")
     }
 
-    /// None where nobody can tell any more what the pod was made from.
+    /// None where no annotation can tell any more what the pod was made from.
     pub fn from_text(text: &str) -> Option<Self> {
         serde_json::from_str(text).ok()
     }

@@ -166,7 +166,7 @@ where
     }
 }
 
-/// Pods and claims belong to the StatefulSet, or to nobody, so the label names their cluster.
+/// Pods and claims belong to the StatefulSet, or to no owner, so the label names their cluster.
 fn cluster_of(object: impl ResourceExt) -> Option<ObjectRef<KotobaCluster>> {
     let name = object.labels().get(CLUSTER_LABEL)?;
     Some(ObjectRef::new(name).within(&object.namespace()?))

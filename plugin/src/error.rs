@@ -59,7 +59,7 @@ impl Error {
         if matches!(self, Error::Write(error) if error.kind() == io::ErrorKind::BrokenPipe) {
             return ExitCode::SUCCESS;
         }
-        // Nobody is left to tell if stderr is closed too.
+        // No reader is left to tell if stderr is closed too.
         let _ = writeln!(stderr, "kubectl kotoba: {}", self.with_causes());
         ExitCode::FAILURE
     }

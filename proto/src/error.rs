@@ -180,7 +180,7 @@ impl ClusterError {
         Failure::from_status(status, address).error
     }
 
-    /// True when nobody could be talked to, as opposed to an answer that says no.
+    /// True when no member could be talked to, as opposed to an answer that says no.
     pub fn is_unreachable(&self) -> bool {
         match self {
             ClusterError::NetworkError { .. } | ClusterError::Timeout { .. } => true,

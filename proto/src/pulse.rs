@@ -22,7 +22,7 @@ pub enum Asked {
     Answered,
     /// It could not be asked, or refused: calls fail by themselves there.
     Failed,
-    /// Nobody wants to know any more.
+    /// No caller wants to know any more.
     Unwanted,
 }
 

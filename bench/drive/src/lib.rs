@@ -281,7 +281,7 @@ mod tests {
         assert_eq!(schedule.due(0, schedule.end), None);
     }
 
-    /// The clock of the test stands still where nobody waits for it.
+    /// The clock of the test stands still where no task waits for it.
     #[tokio::test(start_paused = true)]
     async fn what_is_due_is_sent_at_once() {
         let schedule = schedule(None, Duration::from_secs(1_000));

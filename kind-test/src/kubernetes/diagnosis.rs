@@ -15,7 +15,7 @@ use serde::de::DeserializeOwned;
 use crate::kubernetes::pods;
 use crate::say::say;
 
-/// Of each container; older lines help nobody.
+/// Of each container; older lines help no diagnosis.
 const LOG_LINES: i64 = 5_000;
 
 /// Writes all it can into the folder.

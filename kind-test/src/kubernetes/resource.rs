@@ -87,7 +87,7 @@ impl Resource {
             .with_context(|| format!("editing {} by {patch}", self.name))
     }
 
-    /// The same of the status, which nobody but the operator should write.
+    /// The same of the status, which no controller but the operator should write.
     pub async fn try_edit_status(&self, patch: &Value) -> Result<Value> {
         let edited = self.api.patch_status(&self.name, &asking(), &Patch::Merge(patch)).await;
         edited

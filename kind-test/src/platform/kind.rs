@@ -79,7 +79,7 @@ pub async fn load_image(archive: &Path) -> Result<()> {
         .map(drop)
 }
 
-/// A node is a container: frozen, it answers nobody.
+/// A node is a container: frozen, it answers no request.
 pub async fn pause_node(node: &str) -> Result<()> {
     docker("pause", node).await
 }

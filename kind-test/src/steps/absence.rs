@@ -20,7 +20,7 @@ use crate::wait::{Seen, until};
 const WHOLE_LIMIT: Duration = Duration::from_secs(240);
 /// Silence counts as a failure after seconds; then there are elections.
 const FAIL_OVER_LIMIT: Duration = Duration::from_secs(60);
-/// With a majority in place nobody should wait longer than for elections and one client's deadline.
+/// With a majority in place no client should wait longer than for elections and one client's deadline.
 const GAP_LIMIT: Duration = Duration::from_secs(20);
 const WRITES_AFTER: usize = 40;
 

@@ -15,7 +15,7 @@ use crate::trial::Trial;
 const BACK_LIMIT: Duration = Duration::from_secs(240);
 /// Writes after a fault, before it counts as over.
 const WRITES_AFTER: usize = 40;
-/// With a majority in place nobody should wait longer than for elections and one client's deadline.
+/// With a majority in place no client should wait longer than for elections and one client's deadline.
 const GAP_LIMIT: Duration = Duration::from_secs(20);
 
 pub async fn delete_first(trial: &mut Trial) -> Result<()> {

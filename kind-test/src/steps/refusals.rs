@@ -1,5 +1,5 @@
 //! What the API server refuses, and that it says why: manifests that cannot be right, edits of what is fixed, and what
-//! nobody but the operator may do to its objects.
+//! no account but the operator may do to its objects.
 //!
 //! All of it is only asked (`--dry-run=server`), so that a rule that is missing breaks nothing.
 

@@ -32,7 +32,7 @@ const WRITES_AFTER: usize = 40;
 const AUTOMATIC_AFTER_SECONDS: u32 = 60;
 const REPLACE: &str = "kotoba.dev/replace-member";
 
-/// Nobody is sure that a lost disk does not come back, so a person says it.
+/// No program is sure that a lost disk does not come back, so a person says it.
 pub async fn lost(trial: &mut Trial) -> Result<()> {
     trial.wait_until_whole(MEMBERS, WHOLE_LIMIT).await?;
     let before = inventory::take(trial).await?;
@@ -54,7 +54,7 @@ pub async fn lost(trial: &mut Trial) -> Result<()> {
     trial.verify().await
 }
 
-/// As [`lost`], where the resource says that nobody needs to be asked; the operator has forgotten since when it waits.
+/// As [`lost`], where the resource says that no person needs to be asked; the operator has forgotten since when it waits.
 pub async fn replaced(trial: &mut Trial) -> Result<()> {
     trial.wait_until_whole(MEMBERS, WHOLE_LIMIT).await?;
     let before = inventory::take(trial).await?;

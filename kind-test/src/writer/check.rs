@@ -116,7 +116,7 @@ fn exactly_one<T: std::fmt::Debug>(
     }
 }
 
-/// What is there although it was refused, or although nobody wrote it.
+/// What is there although it was refused, or although no writer wrote it.
 fn stranger_faults(promises: &Promises, found: &Found) -> Vec<String> {
     let known: std::collections::BTreeSet<u64> = promises
         .acknowledged

@@ -29,7 +29,7 @@ pub struct WrittenEdge {
     pub source: u64,
 }
 
-/// A write whose outcome nobody knows.
+/// A write whose outcome no member knows.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Attempt {
     /// Source of the edge it would have made.

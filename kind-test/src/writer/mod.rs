@@ -100,7 +100,7 @@ impl Writer {
 
     /// Ends the tasks and says what they did; violations are an error.
     pub async fn finish(mut self) -> Result<Report> {
-        // Nobody listens any more if all tasks have ended, which join_next then says.
+        // No task listens any more if all tasks have ended, which join_next then says.
         let _sent = self.stop.send(true);
         let ended = async {
             while let Some(task) = self.tasks.join_next().await {

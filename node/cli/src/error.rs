@@ -38,7 +38,7 @@ impl CliError {
         if matches!(self, CliError::Write(error) if error.kind() == io::ErrorKind::BrokenPipe) {
             return ExitCode::SUCCESS;
         }
-        // Nobody is left to tell if stderr is closed too.
+        // No reader is left to tell if stderr is closed too.
         let _ = writeln!(stderr, "kotoba: {self}");
         if let Some(advice) = self.advice() {
             let _ = writeln!(stderr, "  {advice}");

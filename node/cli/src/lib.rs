@@ -44,7 +44,7 @@ use kotoba_proto::v1::Consistency;
 use kotoba_proto::{ClusterError, KotobaCluster, Options};
 pub use output::{Format, Output};
 
-/// A person at a terminal wants to hear soon that nobody listens there.
+/// A person at a terminal wants to hear soon that no member listens there.
 const UNREACHABLE_AFTER: Duration = Duration::from_secs(2);
 
 /// How to reach a cluster and how to print; every client command takes them.

@@ -7,7 +7,7 @@ use std::os::fd::AsFd;
 use tokio::io::Interest;
 use tokio::net::unix::pipe::Sender;
 
-/// Waits until nobody reads the standard output any more, so that `kotoba events | head` ends with `head` and not with the next
+/// Waits until no program reads the standard output any more, so that `kotoba events | head` ends with `head` and not with the next
 /// event. For ever where that cannot be known, as of a file.
 pub(super) async fn is_gone() {
     if let Ok(output) = watched()

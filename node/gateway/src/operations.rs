@@ -54,7 +54,7 @@ pub struct Numbered {
     pub sent_after: Option<Timestamp>,
 }
 
-/// Why a request changed nothing, or nobody knows whether it did.
+/// Why a request changed nothing, or no member knows whether it did.
 #[derive(Debug, thiserror::Error)]
 pub enum OperationError {
     #[error(transparent)]

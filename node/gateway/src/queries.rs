@@ -1,6 +1,6 @@
 //! Queries: one snapshot over all partitions, rows as soon as they are known, a bounded number on the way.
 //!
-//! What a query may take is bounded in time, rows and bytes. It stops when nobody listens any more, and goes on behind
+//! What a query may take is bounded in time, rows and bytes. It stops when no client listens any more, and goes on behind
 //! an earlier answer's last row, at that answer's snapshot, where it is given its cursor.
 
 mod short;
@@ -115,12 +115,12 @@ async fn answer(snapshots: Snapshots<'_>, limits: &QueryLimits, within: Duration
     };
     let outcome = tokio::select! {
         biased;
-        // Also in the middle of a read: nobody waits for what it would give.
+        // Also in the middle of a read: no client waits for what it would give.
         () = parts.closed() => Err(QueryError::Gone),
         outcome = timeout_at(deadline, running.run(ask)) => outcome.unwrap_or(Err(QueryError::Timeout)),
     };
     if let Err(error) = outcome {
-        // Nobody to tell where the receiver is gone.
+        // No client to tell where the receiver is gone.
         let _ = parts.send(Err(error)).await;
     }
 }

@@ -48,7 +48,7 @@ impl DamagedStates {
             .is_some_and(|found| found.at.elapsed() < REFUSED_FOR)
     }
 
-    /// Waits for the next that nobody was told of.
+    /// Waits for the next that no caller was told of.
     pub async fn next(&self) -> Place {
         loop {
             if let Some(place) = self.untold() {

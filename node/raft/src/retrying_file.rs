@@ -84,7 +84,7 @@ impl StorageBackend for FileRetryingNoSpace {
         Ok(self.retrying(|| Ok(self.file.set_len(length)?))?)
     }
 
-    /// Never done again: after a failed one nobody knows what is on the disk.
+    /// Never done again: after a failed one no process knows what is on the disk.
     fn sync_data(&self) -> Result<(), BackendError> {
         self.unsynced_bytes.store(0, Ordering::Relaxed);
         self.file.sync_data()

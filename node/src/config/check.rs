@@ -23,7 +23,7 @@ use crate::disk_space::{DEFAULT_RESERVE_BYTES, FileSystem};
 const LEAST_QUERY_MIB: u64 = 48;
 /// More than any member has; what is typed with too many digits is found here.
 const MOST_MIB: u64 = 1 << 20;
-/// Intervals of detection: below, the log of changes would be nothing but health; above, nobody is ever missed.
+/// Intervals of detection: below, the log of changes would be nothing but health; above, no member is ever missed.
 const INTERVAL_MS: RangeInclusive<u64> = 10..=60_000;
 const DAY_MS: u64 = 24 * 3_600 * 1_000;
 const YEAR_S: u64 = 365 * 24 * 3_600;

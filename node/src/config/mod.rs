@@ -158,7 +158,7 @@ impl Default for LogConfig {
     }
 }
 
-/// With what a process with an empty disk founds its cluster, where nobody tells it; zeros stand for defaults.
+/// With what a process with an empty disk founds its cluster, where no operator tells it; zeros stand for defaults.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Founding {
     pub replication_factor: u32,

@@ -21,7 +21,7 @@ use tokio_util::task::TaskTracker;
 
 use crate::listen::Connection;
 
-/// A probe sends its few lines at once; also between two requests of one connection nobody is waited for longer.
+/// A probe sends its few lines at once; also between two requests of one connection no client is waited for longer.
 pub(crate) const HEADER_TIMEOUT: Duration = Duration::from_secs(30);
 /// Of a request's first line and headers, and with it of everything that is read before an answer: no route reads a body,
 /// and a connection whose request has one is closed with the answer.

@@ -2,7 +2,7 @@
 //!
 //! Such a copy would vote for leaders without entries that its member has acknowledged. So each start marks the disk, and so
 //! does each half minute in which the log grew: a count that rises, and a random number. The member tells each mark to all
-//! others, which keep the newest. After a start it speaks with nobody before the others have heard of its mark; one that knows
+//! others, which keep the newest. After a start it speaks with no member before the others have heard of its mark; one that knows
 //! of a mark that this disk never had refuses it.
 //!
 //! Those that are silent are waited for no longer than a second, for a cluster has to come up with a majority: so a copy is not
@@ -13,7 +13,7 @@
 //! old one, the directory is a copy of what is in use.
 //!
 //! On Kubernetes a member never moves to another cluster: a disk whose members are in another one was copied with its volume. Its
-//! process speaks with nobody, as those members may be running.
+//! process speaks with no member, as those members may be running.
 
 mod gate;
 pub mod marks;
@@ -186,7 +186,7 @@ impl Watcher {
         loop {
             sleep(TELL_AGAIN_AFTER).await;
             if marked_at.elapsed() >= self.process.config.mark_every {
-                // One that nobody has heard of is not followed by another: a copy must not get ahead of its original by itself.
+                // One that no member has heard of is not followed by another: a copy must not get ahead of its original by itself.
                 if !self.heard.is_empty() && self.logged() != logged {
                     self.mark().await;
                 }

@@ -1,6 +1,6 @@
 //! Replicas that were found damaged when they were read or copied, reported so that they are rebuilt.
 //!
-//! Nobody waits for this. What cannot be reported now is found again by the next reader.
+//! No task waits for this. What cannot be reported now is found again by the next reader.
 
 use std::collections::BTreeMap;
 use std::sync::Arc;

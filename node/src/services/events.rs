@@ -27,7 +27,7 @@ pub async fn send(meta: Group, mut newest: watch::Receiver<u64>, mut after: u64,
         newest.mark_unchanged();
         let page = match page(&meta, after).await {
             Ok(page) => page,
-            // An error says that nobody listens any more.
+            // An error says that no subscriber listens any more.
             Err(status) => return drop(sender.send(Err(status)).await),
         };
         if page.is_empty() {

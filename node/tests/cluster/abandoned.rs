@@ -1,4 +1,4 @@
-//! What a transaction left whose coordinator does not carry on is in nobody's way for long.
+//! What a transaction left whose coordinator does not carry on is in no transaction's way for long.
 
 use std::collections::BTreeMap;
 use std::time::Duration;

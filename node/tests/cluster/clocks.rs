@@ -1,4 +1,4 @@
-//! Clocks on walls that are hours off, or jump while clients write: nothing is lost, nothing hangs, nobody is given up.
+//! Clocks on walls that are hours off, or jump while clients write: nothing is lost, nothing hangs, no member is given up.
 
 use std::sync::atomic::{AtomicI64, Ordering};
 use std::time::{Duration, Instant};
@@ -84,7 +84,7 @@ fn a_leader_whose_clock_jumps_gives_nobody_up_before_the_time_and_not_never() {
         let leader = cluster.meta_leader().await;
         let led_since = Instant::now();
         let writer = Writer::start(cluster.client_of(leader), "given");
-        // One that has led for less counts nobody as gone, whatever its clock says.
+        // One that has led for less counts no member as gone, whatever its clock says.
         until("a leader of some standing", || async {
             let led = led_since.elapsed();
             ensure(led > after, || format!("{led:?}"))

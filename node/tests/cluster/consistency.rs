@@ -57,7 +57,7 @@ fn without_a_majority_an_eventual_read_goes_on_until_it_would_be_too_stale_and_a
         let later = eventual.execute_query(find_nodes("Item", [])).await.unwrap();
         assert_eq!(later.snapshot(), snapshot, "nobody could have closed a newer one");
         assert!(later.staleness() > staleness);
-        // What this replica has reached needs nobody else either.
+        // What this replica has reached needs no other member either.
         let mine = read_your_writes(&client);
         mine.advance_bookmark(bookmark);
         assert_eq!(mine.count(find_nodes("Item", [])).await.unwrap(), 40);

@@ -22,7 +22,7 @@ async fn refused(cluster: &Cluster, number: u64) -> String {
     .await
 }
 
-/// Nobody but the copy and a member that was away is up: they would be a majority without what was acknowledged.
+/// No member but the copy and a member that was away is up: they would be a majority without what was acknowledged.
 #[test]
 fn an_older_copy_of_a_disk_takes_no_acknowledged_write_back() {
     run(async {

@@ -205,7 +205,7 @@ fn an_only_replica_that_is_damaged_is_reported_and_left_alone() {
             ensure(told && !health.is_healthy, || format!("{health:?}"))
         })
         .await;
-        // There is nobody to rebuild it from, so it goes on with what it has.
+        // There is no replica to rebuild it from, so it goes on with what it has.
         Writer::start(cluster.client(), "B").progress(10).await;
     });
 }

@@ -56,7 +56,7 @@ fn the_events_example_hears_of_a_member_that_joins() {
             })
             .await
         });
-        // A member is added until one was heard of: the first may have come before anybody listened.
+        // A member is added until one was heard of: the first may have come before any subscriber listened.
         while !heard.lock().unwrap().contains(&EventKind::NodeJoined) {
             let number = cluster.add().await;
             cluster.join(number, 1).await.unwrap();

@@ -20,7 +20,7 @@ pub struct KnownEdge {
     pub target: u64,
 }
 
-/// Everything that was acknowledged under one label and one type, which nobody else uses.
+/// Everything that was acknowledged under one label and one type, which no other writer uses.
 #[derive(Debug, Default)]
 pub struct Ledger {
     pub label: String,

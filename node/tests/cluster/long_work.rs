@@ -1,4 +1,4 @@
-//! Commands that last: they come back when their work is done, and say nothing on the way where nobody watches.
+//! Commands that last: they come back when their work is done, and say nothing on the way where no person watches.
 
 use std::path::Path;
 

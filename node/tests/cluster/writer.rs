@@ -44,7 +44,7 @@ impl Writer {
         self.acknowledged.load(Ordering::Relaxed)
     }
 
-    /// Writes that were given up after all retries, or whose outcome nobody knows.
+    /// Writes that were given up after all retries, or whose outcome no member knows.
     pub fn failed(&self) -> usize {
         self.failed.load(Ordering::Relaxed)
     }
@@ -148,7 +148,7 @@ impl Writing {
         match self.send(delete_node(made.id, false)).await {
             Told::Applied(_) => {
                 self.ledger.deleted.insert(made.id);
-                // Deletions share their commit with nobody.
+                // Deletions share their commit with no transaction.
                 self.ledger.alone.extend(self.ledger.bookmarks.last());
             }
             Told::Nothing => drop(self.ledger.nodes.insert(made.id, made.cid)),

@@ -294,7 +294,7 @@ fn a_flood_of_calls_that_are_reset_at_once_ends_with_its_connection() {
     });
 }
 
-/// A head by the byte, and a body that nobody asked for.
+/// A head by the byte, and a body that no route asked for.
 #[test]
 fn the_port_of_the_probes_bounds_heads_and_reads_no_bodies() {
     run(async {

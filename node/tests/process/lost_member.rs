@@ -1,4 +1,4 @@
-//! What the others write to their logs while a member is down, with the settings that nobody has changed.
+//! What the others write to their logs while a member is down, with the settings that no user has changed.
 
 use kotoba_proto::v1::MemberHealth;
 

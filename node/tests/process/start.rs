@@ -274,7 +274,7 @@ fn a_damaged_data_directory_is_refused_untouched_and_never_opened_as_an_empty_on
     });
 }
 
-/// Nothing was purged of the log, so nobody else is needed.
+/// Nothing was purged of the log, so no other member is needed.
 #[test]
 fn damaged_states_are_made_anew_out_of_the_log_and_told() {
     run(async {

@@ -40,7 +40,7 @@ pub trait PartitionGroup: Send + Sync + 'static {
     async fn read_barrier(&self) -> Result<(), GroupError>;
     /// As `read_barrier`, for what is only read: whether this replica leads may be known from a moment ago.
     async fn lease_barrier(&self) -> Result<(), GroupError>;
-    /// Whether `lease_barrier` would ask nobody.
+    /// Whether `lease_barrier` would ask no follower.
     fn is_covered_by_lease(&self) -> bool;
     /// Index of the last applied entry. A view that is opened later contains it, and what was answered before is in it.
     fn applied_index(&self) -> u64;

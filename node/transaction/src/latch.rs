@@ -24,7 +24,7 @@ pub enum LatchError {
 #[derive(Debug, Default)]
 struct Table {
     held: BTreeMap<Key, TxnId>,
-    /// What transactions read or require beside the keys they have latched: nobody may latch a key in there.
+    /// What transactions read or require beside the keys they have latched: no transaction may latch a key in there.
     guarded: BTreeMap<TxnId, Vec<Span>>,
     /// The term in which the held ones were taken.
     term: u64,
@@ -96,7 +96,7 @@ impl Latches {
             .await
     }
 
-    /// Whether nobody holds a latch now, in the term of this leader.
+    /// Whether no transaction holds a latch now, in the term of this leader.
     pub fn are_free(&self, term: u64) -> Result<bool, LatchError> {
         let mut table = self.lock();
         table.enter(term)?;

@@ -1,4 +1,4 @@
-//! Writes the status, on the condition that nobody wrote the resource since it was read.
+//! Writes the status, on the condition that no other client wrote the resource since it was read.
 
 use kube::api::{Api, Patch, PatchParams};
 use kube::{Client, Resource, ResourceExt};

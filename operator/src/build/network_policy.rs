@@ -1,4 +1,4 @@
-//! Access by port: the peer port is for the cluster's own pods and the operator, the others for everybody.
+//! Access by port: the peer port is for the cluster's own pods and the operator, the others for every client.
 //!
 //! The peer port trusts its callers (it founds clusters and carries Raft), so it must not be open to all.
 

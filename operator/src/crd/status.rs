@@ -207,7 +207,7 @@ pub struct Operation {
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub progress: Option<Progress>,
 
-    /// When `progress.done` last grew. When it has not for ten minutes, and nobody has to act first, the condition
+    /// When `progress.done` last grew. When it has not for ten minutes, and no person has to act first, the condition
     /// Progressing has the reason Stalled.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     #[schemars(extend("description" = "When progress.done last grew. When it has not for ten minutes, and nobody has to act first, the condition Progressing has the reason Stalled."))]

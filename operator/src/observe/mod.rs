@@ -109,7 +109,7 @@ pub struct Pod {
     /// Passes its readiness probe.
     pub ready: bool,
     pub deleting: bool,
-    /// What it was made from; none where nobody can tell.
+    /// What it was made from; none where no annotation can tell.
     pub recipe: Option<Recipe>,
     /// CPU and memory that it shall have now.
     pub compute: Compute,
@@ -245,7 +245,7 @@ pub struct Membership {
 /// What the database says of itself.
 #[derive(Clone, Debug, Default, PartialEq)]
 pub enum Database {
-    /// Nobody could be asked, because no process has joined.
+    /// No member could be asked, because no process has joined.
     #[default]
     NotAsked,
     /// Members were asked and none answered; the reason in words.

@@ -2,7 +2,7 @@
 //! Then the next.
 //!
 //! Where each of them is follows from observation alone: a member that drains, one that is drained, one that is
-//! removed, a pod in a slot that nobody needs, a claim without a pod. So an edit back, at any of these, is simply
+//! removed, a pod in a slot that no member needs, a claim without a pod. So an edit back, at any of these, is simply
 //! another plan. Before the drain everything that speaks against it is told, and nothing is touched.
 
 use std::collections::BTreeSet;
@@ -239,7 +239,7 @@ fn joining(catalogue: &Catalogue, member: &Member) -> Option<(Predicate, String)
     Some((Predicate::MemberJoining, message))
 }
 
-/// Pods in slots that nobody needs any more. The StatefulSet stops them; they are never stopped by force.
+/// Pods in slots that no member needs any more. The StatefulSet stops them; they are never stopped by force.
 fn pods_stopping(cluster: &ValidatedCluster, observed: &Observed, slots: u32) -> Option<Next> {
     let (slot, pod) = observed
         .slots
@@ -290,7 +290,7 @@ fn is_useless(claim: &Claim, catalogue: &Catalogue) -> bool {
     !is_current && (was_member || noted.member_id.is_none())
 }
 
-/// Nobody has seen its disk, which began empty: its pod was stopped before it could be asked. A disk becomes a member's only
+/// No operator has seen its disk, which began empty: its pod was stopped before it could be asked. A disk becomes a member's only
 /// behind a note of it; and should an administrator have taken this one in by hand, it is the one of a member that is seen
 /// nowhere else.
 fn never_held_a_member(claim: &Claim, observed: &Observed, catalogue: &Catalogue) -> bool {

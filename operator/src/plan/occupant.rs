@@ -11,7 +11,7 @@ use crate::observe::{Catalogue, Identity, Member, Observed, Process};
 pub enum Occupant<'a> {
     /// No process has answered, and no member is known here; why, in words.
     Nobody(String),
-    /// A process with an empty disk that nobody expects.
+    /// A process with an empty disk that no plan expects.
     Newcomer(&'a Identity),
     /// The database took this disk in, but its process does not know yet.
     Unfinished(&'a Identity, &'a Member),

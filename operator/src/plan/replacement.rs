@@ -1,6 +1,6 @@
 //! A member whose disk is lost: another takes its slot, and then it is drained and removed like any member that leaves.
 //!
-//! In this order, because with as many members as copies nobody could take the copies of the lost one before the other
+//! In this order, because with as many members as copies no member could take the copies of the lost one before the other
 //! is there. The database moves each copy in one joint change. Begun only when a person or the policy says so, one at a
 //! time, and only while everyone else answers: a second failure is mostly not a second lost disk.
 

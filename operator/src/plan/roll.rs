@@ -4,14 +4,14 @@
 //! The StatefulSet does not do it (`OnDelete`), because it cannot see whether the database can spare a pod. Here a pod
 //! that serves is stopped only when every other pod is ready and has been for a while, every other member answers, and
 //! every partition has a leader and all its copies. So an image that does not start stops the roll at the first pod; and
-//! editing it back heals that pod at once, because one that is broken is spared by nobody.
+//! editing it back heals that pod at once, because one that is broken is never spared.
 
 use super::{Activity, Drift, Next, Places, PodStep, Predicate, ResizeStep, Step, drift, has_foreign_disks};
 use crate::crd::{Health, MemberState};
 use crate::observe::{Catalogue, Database, Observed, Pod, Process};
 use crate::validate::ValidatedCluster;
 
-/// Seconds that a pod has to start in, where nobody serves, before it is stopped for a newer recipe.
+/// Seconds that a pod has to start in, where no member serves, before it is stopped for a newer recipe.
 const PATIENCE_S: i32 = 60;
 
 /// An outdated pod that does nothing for the database; it may go at once, whatever else is going on.

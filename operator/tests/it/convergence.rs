@@ -155,7 +155,7 @@ async fn the_volumes_of_pods_that_were_stopped_before_they_answered_are_deleted_
     assert_eq!(claims(&world).len(), 5);
     world.stop_process("g-3");
     world.stop_process("g-4");
-    // Its volume was there before, so nobody knows what is on it.
+    // Its volume was there before, so no operator knows what is on it.
     world.api.store().edit("persistentvolumeclaims", "data-g-4", |claim| {
         claim["metadata"]["annotations"] = json!({});
     });

@@ -1,5 +1,5 @@
 //! Random edits and losses, one after the other and in the middle of each other. After every pass the rules hold; and
-//! when nobody edits any more, the cluster comes to what the last edit wanted.
+//! when no person edits any more, the cluster comes to what the last edit wanted.
 
 use kotoba_operator::crd::{ConditionType, KotobaClusterStatus, Operation};
 use proptest::prelude::*;

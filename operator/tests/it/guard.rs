@@ -268,7 +268,7 @@ fn a_disk_is_deleted_only_after_it_was_released() {
     delete(annotated("data-g-0", "other", "true")).refusal();
     let released = delete(annotated("data-g-0", "kotoba.dev/deletion-allowed", "true"));
     assert_eq!(released.refusals(), Vec::<String>::new());
-    // Growing it is nobody's harm.
+    // Growing it does no harm.
     let grown = Request::update("", "persistentvolumeclaims", ours("data-g-0"));
     assert_eq!(grown.refusals(), Vec::<String>::new());
 }

@@ -105,7 +105,7 @@ fn start(server: &str) -> Child {
         .unwrap()
 }
 
-/// Pods as the StatefulSet's controller makes them, at an address where nobody answers.
+/// Pods as the StatefulSet's controller makes them, at an address where no process answers.
 fn make_pods(api: &ApiServer, set: &Value) {
     let cluster = set["metadata"]["name"].as_str().unwrap();
     for slot in 0..PODS {

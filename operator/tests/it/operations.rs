@@ -226,7 +226,7 @@ async fn a_suspended_cluster_keeps_its_disks_and_comes_back_as_it_was() {
         |status: &KotobaClusterStatus| status.replicas == 0 && reason(status, ConditionType::Available) == "Suspended";
     world.run_until(stopped).await;
     assert_eq!((replicas(&world), claims(&world).len()), (0, 3));
-    // A number that is edited meanwhile takes nothing away: nobody could be asked.
+    // A number that is edited meanwhile takes nothing away: no member could be asked.
     world.edit_spec(|spec| {
         spec["replicas"] = json!(4);
         spec["suspend"] = json!(false);

@@ -36,7 +36,7 @@ pub struct World {
 }
 
 impl World {
-    /// A cluster resource that nobody has looked at yet.
+    /// A cluster resource that no operator has looked at yet.
     pub fn new(spec: Value) -> Self {
         let api = ApiServer::default();
         let ports: Arc<Mutex<BTreeMap<String, u16>>> = Arc::default();
@@ -269,7 +269,7 @@ impl World {
         });
     }
 
-    /// Pods that were told to stop have stopped; claims that nobody uses any more go.
+    /// Pods that were told to stop have stopped; claims that no pod uses any more go.
     fn end_deletions(&self) {
         let stopping = |object: &Value| !object["metadata"]["deletionTimestamp"].is_null();
         let name = |object: &Value| object["metadata"]["name"].as_str().unwrap().to_owned();

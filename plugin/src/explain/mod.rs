@@ -24,7 +24,7 @@ const BOOTSTRAPPING: &str = "Bootstrapping";
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Told {
     pub warning: bool,
-    /// Minutes since it was told last; none where nobody noted when.
+    /// Minutes since it was told last; none where no operator noted when.
     pub minutes: Option<u64>,
     pub reason: String,
     pub note: String,
@@ -162,7 +162,7 @@ fn condition(status: &KotobaClusterStatus, type_: ConditionType) -> Option<Findi
     (truth != known.good && !told).then(|| Finding::new(says, to_do))
 }
 
-/// The questions that nobody could answer, one sentence for all that have the same cause.
+/// The questions that no member could answer, one sentence for all that have the same cause.
 fn unknown(status: &KotobaClusterStatus) -> Vec<Finding> {
     let mut causes: Vec<(&str, Vec<&str>)> = Vec::new();
     for type_ in ConditionType::ALL {

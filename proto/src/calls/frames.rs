@@ -38,7 +38,7 @@ impl Parts {
     /// Waits until there is some room.
     pub async fn has_capacity(&self) {
         if self.byte_budget.available_permits() == 0 {
-            // Nobody closes it.
+            // No caller closes it.
             drop(self.byte_budget.acquire().await);
         }
     }
@@ -75,7 +75,7 @@ impl Parts {
     }
 }
 
-/// Gives the frames of all parts that are put in, until nobody can put any more. Where many calls are under way, a part waits for
+/// Gives the frames of all parts that are put in, until no caller can put any more. Where many calls are under way, a part waits for
 /// what comes at the same moment.
 pub fn frames(
     are_many: impl Fn() -> bool + Send + Sync + 'static,

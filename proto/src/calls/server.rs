@@ -106,7 +106,7 @@ struct Served<S> {
     parts: Parts,
     call_permits: Arc<Semaphore>,
     open: OpenCalls,
-    /// Dropped with the stream: nobody waits for what is left then.
+    /// Dropped with the stream: no client waits for what is left then.
     tasks: JoinSet<()>,
 }
 

@@ -54,7 +54,7 @@ impl Session {
         })
     }
 
-    /// Hands out what comes, until the stream ends; pending calls then fail as lost. It ends, too, when nobody has the session
+    /// Hands out what comes, until the stream ends; pending calls then fail as lost. It ends, too, when no caller has the session
     /// any more.
     pub async fn run(session: Weak<Self>, mut answers: Streaming<CallFrame>) {
         while let Ok(Some(frame)) = answers.message().await {

@@ -65,7 +65,7 @@ pub(crate) struct Member {
     pub address: String,
     endpoint: Endpoint,
     channel: OnceLock<CallChannel>,
-    /// Nobody listened there when it was last looked; while this is set, a task looks again.
+    /// No member listened there when it was last looked; while this is set, a task looks again.
     is_passed_over: AtomicBool,
     pulse: Arc<Pulse>,
 }
@@ -268,7 +268,7 @@ mod tests {
 
     #[tokio::test]
     async fn an_address_that_refused_is_passed_over_until_a_member_listens_there() {
-        // Refuses for as long as nobody listens: it is bound, so nobody else takes the port.
+        // Refuses for as long as no process listens: it is bound, so no other process takes the port.
         let socket = tokio::net::TcpSocket::new_v4().unwrap();
         socket.bind("127.0.0.1:0".parse().unwrap()).unwrap();
         let address = socket.local_addr().unwrap().to_string();

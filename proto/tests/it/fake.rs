@@ -85,7 +85,7 @@ impl Fake {
 pub const OLDEST_EVENT: u64 = 100;
 pub const NEWEST_EVENT: u64 = 200;
 
-/// An address at which nobody listens.
+/// An address at which no process listens.
 pub async fn refusing_address() -> String {
     let listener = TcpListener::bind("127.0.0.1:0").await.unwrap();
     listener.local_addr().unwrap().to_string()

@@ -56,7 +56,7 @@ impl Sequences {
         }
     }
 
-    /// Takes `count` sequences that nobody has had.
+    /// Takes `count` sequences that no member has had.
     pub async fn take(&self, count: u64) -> Result<Range<u64>, SequenceError> {
         loop {
             let lease = {

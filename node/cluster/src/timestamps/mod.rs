@@ -26,7 +26,7 @@ use crate::timestamps::votes::Votes;
 
 /// Requests that may wait at once; beyond that the member is overloaded and says so.
 const MAX_WAITING: usize = 16_384;
-/// A batch that nobody answers fails after this; the transactions behind it may be tried again.
+/// A batch that no leader answers fails after this; the transactions behind it may be tried again.
 const GIVE_UP_AFTER: Duration = Duration::from_secs(8);
 /// A timestamp this old still starts a transaction that only writes; far below what the floors keep.
 const RECENT: Duration = Duration::from_secs(10);

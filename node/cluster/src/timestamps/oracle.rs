@@ -85,7 +85,7 @@ impl Oracle {
         self.meta.is_covered_by_lease()
     }
 
-    /// What a lease covers needs nobody's answer; none where it does not.
+    /// What a lease covers needs no member's answer; none where it does not.
     pub fn take_at_once(&self, count: u32, proof: Proof) -> Option<Timestamp> {
         let term = match proof {
             Proof::Lease => self.term_covered_by_lease(),

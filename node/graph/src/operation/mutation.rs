@@ -21,7 +21,7 @@ pub struct Mutation {
 /// What becomes of a key.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Write {
-    /// It holds the id of an entity that this request creates, so nobody has written it before.
+    /// It holds the id of an entity that this request creates, so no writer has written it before.
     Create(Vec<u8>),
     Put(Vec<u8>),
     Delete,

@@ -50,7 +50,7 @@ impl Group {
         self.barrier(LinearizerOption::new(Some(self.used_lease()), true)).await
     }
 
-    /// Whether [`Group::lease_barrier`] would ask nobody.
+    /// Whether [`Group::lease_barrier`] would ask no follower.
     pub fn is_covered_by_lease(&self) -> bool {
         let applied = self.inner.state.applied().log_id;
         self.inner.settings.lease_reads

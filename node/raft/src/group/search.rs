@@ -20,7 +20,7 @@ pub struct LeaderSearch {
 }
 
 impl LeaderSearch {
-    /// Begins behind the first round that found nobody; what became known in a later one ends the pause behind that.
+    /// Begins behind the first round that found no leader; what became known in a later one ends the pause behind that.
     pub fn new(group: Option<&Group>) -> Self {
         LeaderSearch::following(group.map(Group::watch_leadership))
     }

@@ -17,7 +17,7 @@ use crate::types::ReplicaKey;
 
 /// How old an entry has to be to go although there is room for it: a member that restarts is away for less.
 const YOUNG: Duration = Duration::from_secs(10);
-/// What is old and nobody needs stays while it is less than this: a purge is an entry of the log itself.
+/// What is old and no follower needs stays while it is less than this: a purge is an entry of the log itself.
 const KEPT_AT_REST_BYTES: usize = 256 << 10;
 /// A log may have this many bytes while a follower may need them,
 const KEPT_BYTES: usize = 8 << 20;
@@ -77,7 +77,7 @@ impl Age {
     }
 }
 
-/// The last entry that may go, where it is worth it. For what nobody needs no state is made durable: it goes after the next checkpoint.
+/// The last entry that may go, where it is worth it. For what no follower needs no state is made durable: it goes after the next checkpoint.
 fn superfluous(replica: &LocalReplica, old: Option<u64>, replicas: usize) -> Option<u64> {
     let log = &replica.log;
     if log.bytes() <= KEPT_AT_REST_BYTES {

@@ -30,7 +30,7 @@ pub enum Claim {
     Claimed(Claimed),
 }
 
-/// A slot that is nobody else's; free again when dropped.
+/// A slot that is no other caller's; free again when dropped.
 pub struct Claimed {
     slots: Slots,
     group: GroupId,

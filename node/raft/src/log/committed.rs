@@ -1,5 +1,5 @@
-//! Up to where replicas know their logs to be committed, on its way to the disk. Nobody waits for it: what a crash loses of it is
-//! found again by Raft. So it goes with what is written next, and wakes nobody.
+//! Up to where replicas know their logs to be committed, on its way to the disk. No caller waits for it: what a crash loses of it is
+//! found again by Raft. So it goes with what is written next, and wakes no thread.
 
 use std::collections::BTreeMap;
 

@@ -168,7 +168,7 @@ async fn crash_and_recover(steps: Vec<Step>, calls: usize, kept: Vec<u8>) {
     let image = folder.after_crash(&kept);
     drop(log);
     store.close();
-    // Changes that nobody waits for may be what meets the dead disk, at the close.
+    // Changes that no caller waits for may be what meets the dead disk, at the close.
     let calls = fatal.load(Ordering::SeqCst);
     assert!(
         calls == 1 || (calls == 0 && !died),

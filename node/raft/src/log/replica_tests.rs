@@ -31,7 +31,7 @@ fn entry(index: u64) -> Entry {
     }
 }
 
-/// How long it takes to feed a follower, by the clock of the test, which stands still where nobody waits.
+/// How long it takes to feed a follower, by the clock of the test, which stands still where no task waits.
 async fn feeding(log: &mut ReplicaLogHandle) -> Duration {
     let begun = Instant::now();
     let mut next = 0;

@@ -251,7 +251,7 @@ impl StateFile {
         path.clone_into(&mut lock(&self.path));
     }
 
-    /// Deletes the file once nobody reads it any more.
+    /// Deletes the file once no reader reads it any more.
     pub fn make_obsolete(&self) {
         self.obsolete.store(true, Ordering::Relaxed);
     }

@@ -313,7 +313,7 @@ impl Layers {
         Pin::new(self.recent.clone(), self.step)
     }
 
-    /// Lets go of changes that nobody sees at this step, at later ones, or where a view is pinned.
+    /// Lets go of changes that no reader sees at this step, at later ones, or where a view is pinned.
     pub fn forget_unseen(&self) {
         let frozen = self.frozen.as_deref();
         self.recent.forget_unseen(self.step, |key| {

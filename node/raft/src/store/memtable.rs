@@ -25,7 +25,7 @@ const CHANGE_OVERHEAD_BYTES: usize = 128;
 const FIRST_CHUNK: usize = 1;
 const LAST_CHUNK: usize = 256;
 
-/// Keys that are looked at under the lock at once, for what nobody sees any more.
+/// Keys that are looked at under the lock at once, for what no reader sees any more.
 const FORGOTTEN_AT_ONCE: usize = 256;
 
 /// Entries applied in one go; counted up.

@@ -11,7 +11,7 @@ use crate::lock::lock;
 pub struct Pins(Mutex<BTreeMap<Step, usize>>);
 
 impl Pins {
-    /// None where nobody reads.
+    /// None where no reader reads.
     pub fn oldest(&self) -> Option<Step> {
         lock(&self.0).keys().next().copied()
     }

@@ -19,7 +19,7 @@ use super::replica::{Frozen, ReplicaState};
 use crate::counters::count;
 use crate::lock::lock;
 
-/// A state that nobody has written to for so long is at rest.
+/// A state that no entry has written to for so long is at rest.
 const REST: Duration = Duration::from_secs(5);
 /// Less is not worth a rewrite.
 const LEAST_WASTE_BYTES: u64 = 1 << 20;

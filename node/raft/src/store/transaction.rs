@@ -1,4 +1,4 @@
-//! The store as a state machine sees it while it applies: what it writes is read back at once, and by nobody else until the
+//! The store as a state machine sees it while it applies: what it writes is read back at once, and by no other reader until the
 //! step is over.
 
 use std::cell::RefCell;

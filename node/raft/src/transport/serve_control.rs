@@ -31,7 +31,7 @@ pub async fn serve(registry: Arc<Registry>, mut messages: Messages, answers: mps
             let (registry, answers) = (registry.clone(), answers.clone());
             calls.spawn(async move {
                 let body = handle(&registry, &message).await.unwrap_or_else(Body::Error);
-                // Nobody takes the answer when the lane has ended.
+                // No caller takes the answer when the lane has ended.
                 let _ = answers.send(answer_to(&message, body)).await;
             });
         }

@@ -303,7 +303,7 @@ pub async fn start_member(path: &Path, id: MemberId, settings: Settings, net: &A
 }
 
 impl Member {
-    /// From now on nobody reaches it; its own links to others stay.
+    /// From now on no member reaches it; its own links to others stay.
     pub async fn stop_serving(&self) {
         self.stop.cancel();
         self.groups.end_lanes().await;

@@ -31,7 +31,7 @@ async fn a_leader_answers_without_asking_until_its_lease_is_over() {
     let group = cluster.group(leader);
     group.lease_barrier().await.unwrap();
     cluster.net.isolate(leader);
-    // Nobody can be asked any more, and nobody else can lead yet.
+    // No member can be asked any more, and no other member can lead yet.
     assert!(group.lease_barrier().await.is_ok());
     eventually("the lease is over", || async {
         let unsure = Err(BarrierError::NoQuorum);

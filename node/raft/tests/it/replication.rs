@@ -139,7 +139,7 @@ async fn leadership_is_handed_over_on_request() {
     assert_eq!(cluster.leader().await, second);
 }
 
-/// openraft would have given up the lead before it saw that nobody took it: an election's time without a leader.
+/// openraft would have given up the lead before it saw that no follower took it: an election's time without a leader.
 #[tokio::test(flavor = "multi_thread")]
 async fn the_lead_is_kept_until_its_heir_can_take_it() {
     let mut cluster = Cluster::calm(3).await;

@@ -22,7 +22,7 @@ async fn two_votes_prove_the_leader_until_one_of_them_is_given_to_another() {
     })
     .await;
     let before = asker.persisted_vote().unwrap();
-    // Nobody can be asked.
+    // No member can be asked.
     cluster.net.isolate(leading);
     assert_eq!(leader.prove_leadership(&before), Some(term));
     assert_eq!(

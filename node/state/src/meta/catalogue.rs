@@ -312,7 +312,7 @@ impl Catalogue {
         self.members.get(&member).is_some_and(Member::is_departing)
     }
 
-    /// Learners and voters on a member; those that retire are nobody's copy any more.
+    /// Learners and voters on a member; those that retire are no member's copy any more.
     pub fn replicas_on(&self, member: MemberId) -> usize {
         let partitions = self.partitions.keys();
         partitions

@@ -26,7 +26,7 @@ pub struct Diverged {
     pub evidence: Evidence,
     /// Milliseconds since the epoch.
     pub since_ms: u64,
-    /// It is stopped and rebuilt. False where a majority of sound voters is missing: then there is nobody to rebuild it from,
+    /// It is stopped and rebuilt. False where a majority of sound voters is missing: then there is no replica to rebuild it from,
     /// and stopping it would only end the service.
     pub to_rebuild: bool,
 }

@@ -75,7 +75,7 @@ pub struct Rules {
     pub tso_no_cache: bool, // nodes never use timestamps fetched before the request
     // MVCC garbage collection
     pub vgc_check: bool,
-    /// nobody latches what a one-phase transaction reads or requires beside its writes, while it holds latches
+    /// no transaction latches what a one-phase transaction reads or requires beside its writes, while it holds latches
     pub op_local: bool,
     // last participant: the primary gets no Prepare; it commits in one phase when all others are prepared
     pub last: bool,
@@ -1347,7 +1347,7 @@ impl Model {
                     _ => {}
                 }
             }
-            // pushers: anybody who met an intent of t may abort t at its primary
+            // pushers: any transaction that met an intent of t may abort t at its primary
             let has_intent = (0..self.sc.nk).any(|k| s.kv.intent[k] == t as u8 + 1);
             if self.sc.pushes && has_intent && pend_record && pr.kind == Kind::Rw {
                 if s.rec[t] == PEND || self.r.tombstone {

@@ -105,7 +105,7 @@ impl Transaction<'_> {
         for span in mem::take(&mut self.spans) {
             for (partition, span) in self.spread(span) {
                 let part = parts.entry(partition).or_default();
-                // What is written is looked at anyway, and nobody else may have written it since either.
+                // What is written is looked at anyway, and no other transaction may have written it since either.
                 if !matches!(&span, Span::Key(key) if part.writes.contains_key(key)) {
                     part.spans.push(span);
                 }
@@ -321,7 +321,7 @@ impl Transaction<'_> {
 /// The key whose partition decides.
 ///
 /// Of transactions that change the same keys one comes through, for all decide in the first partition that they write. What only
-/// creates is in nobody's way, and decides where it writes the most: there it needs no intents.
+/// creates is in no transaction's way, and decides where it writes the most: there it needs no intents.
 fn primary_of(parts: &BTreeMap<PartitionId, Part>) -> Option<Key> {
     let changes = |op: &Op| matches!(op, Op::Put(_) | Op::Delete);
     let written = || parts.values().filter(|part| !part.writes.is_empty());

@@ -226,7 +226,7 @@ impl Coordinator {
         if let Some(found) = found {
             return Ok(Copy::Sound(found.clone()));
         }
-        // A key that others do not have is damaged itself: what else is missing here nobody can tell before it is rebuilt.
+        // A key that others do not have is damaged itself: what else is missing here no member can tell before it is rebuilt.
         if copies.iter().any(|(_, copy)| *copy == Some(None)) {
             return Err(ReadError::Unavailable(format!(
                 "a replica of partition {partition} is damaged and will be rebuilt"

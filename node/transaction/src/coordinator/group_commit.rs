@@ -192,7 +192,7 @@ impl Runner {
         }
     }
 
-    /// Until nobody waits.
+    /// Until no caller waits.
     async fn run(mut self, mut sharing: Vec<PendingCommit<ResultSender>>) {
         while !sharing.is_empty() {
             let count = sharing.len();

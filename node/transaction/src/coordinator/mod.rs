@@ -77,7 +77,7 @@ pub enum ReadError {
     Broken(String),
 }
 
-/// A transaction did not commit, or nobody can say.
+/// A transaction did not commit, or no member can say.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum CommitError {
     /// Nothing was applied: run the whole transaction again.

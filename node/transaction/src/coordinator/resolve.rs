@@ -137,7 +137,7 @@ fn tell_resolved(forgetting: &mpsc::Sender<(PartitionId, Resolved)>, home: Parti
     }
 }
 
-/// Tells primaries what is resolved, of many transactions at once: nobody waits for it, and each entry costs as much as a write.
+/// Tells primaries what is resolved, of many transactions at once: no caller waits for it, and each entry costs as much as a write.
 pub(super) async fn forget(partitions: Arc<dyn Partitions>, mut resolved: mpsc::Receiver<(PartitionId, Resolved)>) {
     let mut batch = Vec::new();
     while resolved.recv_many(&mut batch, MAX_FORGOTTEN).await > 0 {

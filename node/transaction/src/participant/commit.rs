@@ -180,7 +180,7 @@ impl PartitionLeader {
         Ok(None)
     }
 
-    /// As [`PartitionLeader::wait_until_clear`], for one that has met nobody yet.
+    /// As [`PartitionLeader::wait_until_clear`], for one that has met no transaction yet.
     pub(super) async fn wait_for_intents<T: Precheck>(
         &self,
         transaction: &Arc<T>,

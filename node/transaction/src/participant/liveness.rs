@@ -3,7 +3,7 @@
 //! A transaction whose coordinator is gone is rolled back. Its coordinator is asked whether it carries on: one that says no, or
 //! that gives no answer for a while, has left it, and even one that says yes has a time for it. A deadline on the coordinator's
 //! wall clock is no measure of that: by a clock that is hours ahead every transaction would be over before it began, and by one
-//! that is behind none ever would, with its intents in everybody's way. So the primary's leader counts from when it first heard
+//! that is behind none ever would, with its intents in every transaction's way. So the primary's leader counts from when it first heard
 //! of the transaction, by a clock that only runs on. A new leader counts anew.
 //!
 //! Only liveness hangs on all this. What is rolled back too soon fails as by a conflict.
@@ -17,7 +17,7 @@ use tokio::time::Instant;
 
 use crate::boundary::CoordinatorStatus;
 
-/// Above this, transactions nobody has asked about for long are forgotten.
+/// Above this, transactions no participant has asked about for long are forgotten.
 const TIDY_ABOVE: usize = 1_024;
 /// More open transactions are not counted: they live until others have ended.
 const MAX_SIGHTINGS: usize = 65_536;

@@ -1,5 +1,5 @@
 //! Tidying up, at each partition's leader: ends transactions whose coordinator is gone, resolves what they left, drops
-//! outcomes nobody asks for any more and versions no snapshot can see.
+//! outcomes no participant asks for any more and versions no snapshot can see.
 //!
 //! Every command is bounded, and a partition in which nothing happens proposes nothing.
 

@@ -49,7 +49,7 @@ pub fn evaluate(
     })
 }
 
-/// The versions of one key; what is gone below the version floor is not missed, for nobody asked for it by its timestamp.
+/// The versions of one key; what is gone below the version floor is not missed, for no reader asked for it by its timestamp.
 pub fn history(
     view: &dyn View,
     snapshot: Timestamp,

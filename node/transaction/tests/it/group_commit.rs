@@ -157,7 +157,7 @@ async fn of_equal_requests_only_one_writes_the_receipt() {
     assert_eq!(told.iter().filter(|told| is_told(told)).count(), MANY - 1, "{told:?}");
 }
 
-/// A client that goes away takes nobody with it.
+/// A client that goes away takes no other client with it.
 #[tokio::test]
 async fn a_queued_commit_ends_though_the_client_before_has_gone() {
     let cluster = Cluster::new(2);

@@ -329,7 +329,7 @@ async fn hole_04c_a_refused_attempt_leaves_a_tombstone_against_the_one_before() 
     let cluster = Cluster::new(2);
     let k = cluster.key(0, "k");
     let request = one_phase(&cluster, 1, [put(&k, "new")]);
-    // The first attempt sits in the leader's queue and nobody waits for it any more.
+    // The first attempt sits in the leader's queue and no caller waits for it any more.
     let first = cluster.group(0).lose_next(is_one_phase);
     assert_eq!(
         cluster.send(0, Request::OnePhase(request.clone())).await,

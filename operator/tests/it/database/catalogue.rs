@@ -50,11 +50,11 @@ pub struct State {
     pub moves_finished: u64,
     /// Why processes do not use their disks, by the names of their pods.
     pub copies: BTreeMap<String, String>,
-    /// Answers nobody but to WhoAmI.
+    /// Answers no client but to WhoAmI.
     pub mute: bool,
     /// Does what it is told, and its answers are lost on the way.
     pub loses_answers: bool,
-    /// Takes nobody in.
+    /// Takes no member in.
     pub refuses_joins: bool,
     /// Says no to every drain.
     pub refuses_drains: bool,

@@ -229,7 +229,7 @@ pub fn observed() -> impl Strategy<Value = Observed> {
                 ..StatefulSet::default()
             }),
             slots: (0..).zip(seen).collect(),
-            // Before the latch nobody is asked.
+            // Before the latch no member is asked.
             database,
             taken_names: Vec::new(),
             now: scene::now(),

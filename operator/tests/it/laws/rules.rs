@@ -233,7 +233,7 @@ fn check_pod(step: &PodStep, plan: &Plan, observed: &Observed) {
     check_spared(step.slot, plan, observed);
 }
 
-/// Where nobody serves, a process that runs has its time, and so have all others.
+/// Where no member serves, a process that runs has its time, and so have all others.
 fn check_patience(step: &PodStep, observed: &Observed) {
     let serves = observed
         .slots

@@ -38,7 +38,7 @@ fn silence(member: &Member, observation: &Observation) -> Option<Duration> {
     progress.silent_ms.map(Duration::from_millis)
 }
 
-/// A leader that is new has heard from nobody yet: it counts silence from its own start at the earliest, and calls nobody
+/// A leader that is new has heard from no member yet: it counts silence from its own start at the earliest, and calls no member
 /// better than the last leader did before it has heard from them.
 fn health_of(config: &MembershipConfig, known: Health, silence: Option<Duration>, leading: Duration) -> Health {
     let is_heard = silence.is_some_and(|silence| silence < leading);

@@ -141,7 +141,7 @@ impl SegmentFile for PatientSegment {
         until_it_fits(|| self.disk_space.wait(), || self.file.write_all_at(bytes, offset))
     }
 
-    /// Never done again: after a failed one nobody knows what is on the disk.
+    /// Never done again: after a failed one no process knows what is on the disk.
     fn sync(&self) -> io::Result<()> {
         self.file.sync_data()
     }

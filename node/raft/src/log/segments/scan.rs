@@ -14,7 +14,7 @@ pub struct End {
     pub offset: usize,
     /// The number that the next frame gets.
     pub next_frame: u64,
-    /// What a crash left of a frame; nobody was told that it is there.
+    /// What a crash left of a frame; no client was told that it is there.
     pub torn: Range<usize>,
 }
 

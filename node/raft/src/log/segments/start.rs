@@ -165,7 +165,7 @@ impl SegmentLog {
         Ok(Newest { head, end, file })
     }
 
-    /// What was read may be in the kernel's memory only, since a process that was killed: it has to be durable before anybody
+    /// What was read may be in the kernel's memory only, since a process that was killed: it has to be durable before any client
     /// acts on it.
     ///
     /// Frames of release 0.1 may end within a block. Nothing is written behind such a one: the next commit begins a segment.

@@ -1,4 +1,4 @@
-//! Which answers are told; the clock stands still where nobody waits for it.
+//! Which answers are told; the clock stands still where no task waits for it.
 
 use futures::stream::BoxStream;
 use kotoba_state::ids::{GroupId, PartitionId, ReplicaId};

@@ -11,7 +11,7 @@ use crate::meta::command::Command;
 /// Leaders moved off draining members in one pass: each one's clients wait for a moment.
 const MAX_TRANSFERS: usize = 4;
 
-/// A leader counts nobody as gone before it has led for this long: after a power cut of the whole cluster everyone was silent
+/// A leader counts no member as gone before it has led for this long: after a power cut of the whole cluster everyone was silent
 /// for hours, and is back in a moment.
 const LED_BEFORE_MS: u64 = 60_000;
 

@@ -15,6 +15,7 @@ mod load;
 mod machine;
 mod measure;
 mod members;
+mod neighbours;
 mod open;
 mod operation;
 mod part;

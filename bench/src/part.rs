@@ -5,7 +5,9 @@ use clap::ValueEnum;
 
 use crate::report::Report;
 use crate::settings::Settings;
-use crate::{bulk, changes, contention, creates, failover, growth, idle, load, open, partitions, recovery, traversal};
+use crate::{
+    bulk, changes, contention, creates, failover, growth, idle, load, neighbours, open, partitions, recovery, traversal,
+};
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, ValueEnum)]
 pub enum Part {
@@ -33,10 +35,12 @@ pub enum Part {
     Load,
     /// A large graph is loaded beside other clients and PostgreSQL, and a tenth of it deleted
     Bulk,
+    /// A modest client beside greedy ones
+    Neighbours,
 }
 
 impl Part {
-    pub const ALL: [Part; 12] = [
+    pub const ALL: [Part; 13] = [
         Part::Creates,
         Part::Contention,
         Part::Traversal,
@@ -49,6 +53,7 @@ impl Part {
         Part::Growth,
         Part::Load,
         Part::Bulk,
+        Part::Neighbours,
     ];
 
     pub async fn measure(self, settings: &Settings) -> Result<Report> {
@@ -64,6 +69,7 @@ impl Part {
             Part::Open => open::measure(settings).await,
             Part::Growth => growth::measure(settings).await,
             Part::Bulk => bulk::measure(settings).await,
+            Part::Neighbours => neighbours::measure(settings).await,
             Part::Load => load::measure(settings).await,
         }
     }

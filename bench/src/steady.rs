@@ -4,7 +4,7 @@
 use std::sync::{Arc, Mutex, PoisonError};
 
 use anyhow::{Context, Result};
-use kotoba_proto::v1::{Direction, Traverse};
+use kotoba_proto::v1::{Direction, GetNodes, Traverse};
 use kotoba_proto::{ClusterError, KotobaCluster};
 use tokio::task::{JoinHandle, JoinSet};
 use tokio::time::{Duration, Instant, interval_at};
@@ -26,10 +26,12 @@ pub enum Load {
     Updates(Arc<[u64]>),
     /// Strong walks of one hop from one of these nodes.
     Walks(Arc<[u64]>),
+    /// Strong reads of one of these nodes.
+    Reads(Arc<[u64]>),
 }
 
 impl Load {
-    /// One of each kind, with some of these nodes in common.
+    /// Creates, edges, updates and walks, with some of these nodes in common.
     pub fn all(nodes: &[u64]) -> [Self; 4] {
         Load::of(shared(nodes).into())
     }
@@ -48,14 +50,14 @@ impl Load {
         match self {
             Load::Creates | Load::Edges(_) => 200,
             // More are too much for two processors that clients share: a gap is then mostly the work that a stall has held back.
-            Load::Updates(_) | Load::Walks(_) => 50,
+            Load::Updates(_) | Load::Walks(_) | Load::Reads(_) => 50,
         }
     }
 
     pub fn is_write(&self) -> bool {
         match self {
             Load::Creates | Load::Edges(_) | Load::Updates(_) => true,
-            Load::Walks(_) => false,
+            Load::Walks(_) | Load::Reads(_) => false,
         }
     }
 
@@ -71,6 +73,7 @@ impl Load {
     pub fn name(&self) -> &'static str {
         match self {
             Load::Creates => "creates",
+            Load::Reads(_) => "strong reads",
             Load::Edges(_) => "edges",
             Load::Updates(_) => "updates of two nodes",
             Load::Walks(_) => "walks of one hop",
@@ -85,6 +88,10 @@ impl Load {
                 client.execute_operation(edge(source, target)).await.map(drop)
             }
             Load::Updates(nodes) => client.execute_operations(update_two(nodes)).await.map(drop),
+            Load::Reads(nodes) => {
+                let ids = vec![two_of(nodes)[0]];
+                client.fetch_rows(GetNodes { ids }).await.map(drop)
+            }
             Load::Walks(nodes) => {
                 let [start, _] = two_of(nodes);
                 client.fetch_rows(walk(start)).await.map(drop)

@@ -3,6 +3,8 @@
 use std::io::{self, Write};
 use std::process::ExitCode;
 
+use kotoba_proto::terminal::printable_lines;
+
 /// Why a command did not do what it was asked to.
 #[derive(Debug, thiserror::Error)]
 pub enum Error {
@@ -60,7 +62,7 @@ impl Error {
             return ExitCode::SUCCESS;
         }
         // No reader is left to tell if stderr is closed too.
-        let _ = writeln!(stderr, "kubectl kotoba: {}", self.with_causes());
+        let _ = writeln!(stderr, "kubectl kotoba: {}", printable_lines(self.with_causes()));
         ExitCode::FAILURE
     }
 

@@ -4,6 +4,7 @@
 
 use std::io::{self, Write};
 
+use kotoba_proto::terminal::printable_json;
 use serde_json::Value;
 
 use crate::args::Format;
@@ -30,7 +31,7 @@ pub fn records(out: &mut impl Write, format: Format, records: &[Record]) -> io::
     match format {
         Format::Json => records
             .iter()
-            .try_for_each(|record| writeln!(out, "{}", record.to_json())),
+            .try_for_each(|record| writeln!(out, "{}", printable_json(&record.to_json()))),
         Format::Table => {
             let Some(first) = records.first() else {
                 return Ok(());
@@ -47,7 +48,7 @@ pub fn records(out: &mut impl Write, format: Format, records: &[Record]) -> io::
 /// One record: `name:  value` lines, or a JSON object.
 pub fn pairs(out: &mut impl Write, format: Format, record: &Record) -> io::Result<()> {
     match format {
-        Format::Json => writeln!(out, "{}", record.to_json()),
+        Format::Json => writeln!(out, "{}", printable_json(&record.to_json())),
         Format::Table => {
             let pairs = record.0.iter().map(|(name, value)| (title(name), plain(value)));
             out.write_all(table::pairs(pairs.collect()).as_bytes())

@@ -1,5 +1,6 @@
 //! Aligned columns: two spaces between them, no lines, nothing that a terminal could take for a command. As `kotoba` prints them.
 
+pub use kotoba_proto::terminal::printable;
 use unicode_width::UnicodeWidthStr;
 
 /// Rows under the names of their columns.
@@ -33,16 +34,4 @@ fn line(cells: &[String], widths: &[usize]) -> String {
     text.truncate(text.trim_end().len());
     text.push('\n');
     text
-}
-
-/// Data must not be able to move the cursor or colour the screen.
-pub fn printable(text: &str) -> String {
-    let mut safe = String::with_capacity(text.len());
-    for character in text.chars() {
-        match character.is_control() {
-            true => safe.extend(character.escape_default()),
-            false => safe.push(character),
-        }
-    }
-    safe
 }

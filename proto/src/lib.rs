@@ -9,6 +9,7 @@ pub mod encoded;
 pub mod error;
 pub mod pulse;
 mod request;
+pub mod terminal;
 pub mod value;
 
 pub use cid::ContentId;
@@ -24,5 +25,5 @@ pub mod v1 {
 /// The encoded file descriptors, for server reflection.
 pub const FILE_DESCRIPTORS: &[u8] = include_bytes!(concat!(env!("OUT_DIR"), "/descriptors.bin"));
 
-/// Largest message that members and clients accept on the client port; a thousand operations with long texts fit.
+/// Largest message that members and clients accept on the client port. One partition takes at most 4 MiB of a request.
 pub const MAX_MESSAGE_BYTES: usize = 16 << 20;

@@ -113,6 +113,13 @@ spec:
                     minimum: 1.0
                     nullable: true
                     type: integer
+                  memoryMib:
+                    description: 'Memory of a member, for caches and requests, in MiB. Default: three quarters of its memory limit, else 2048.'
+                    format: int64
+                    maximum: 1048576.0
+                    minimum: 256.0
+                    nullable: true
+                    type: integer
                   queryMaxRows:
                     description: Most rows that one query may answer. Default 10000000.
                     format: int64

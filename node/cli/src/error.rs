@@ -4,6 +4,7 @@ use std::io::{self, Write};
 use std::process::ExitCode;
 
 use kotoba_proto::ClusterError;
+use kotoba_proto::terminal::printable_lines;
 
 use crate::id;
 use crate::load::LoadError;
@@ -39,7 +40,7 @@ impl CliError {
             return ExitCode::SUCCESS;
         }
         // No reader is left to tell if stderr is closed too.
-        let _ = writeln!(stderr, "kotoba: {self}");
+        let _ = writeln!(stderr, "kotoba: {}", printable_lines(self));
         if let Some(advice) = self.advice() {
             let _ = writeln!(stderr, "  {advice}");
         }

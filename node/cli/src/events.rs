@@ -8,7 +8,7 @@ use kotoba_proto::ClusterError;
 use kotoba_proto::v1::{ClusterEvent, EventKind};
 use serde_json::json;
 
-use crate::output::Output;
+use crate::output::{Output, note};
 use crate::{CliError, ClientArgs, reader};
 
 /// Follow the cluster's events: members that come, fail and return, elections, moves
@@ -46,7 +46,7 @@ pub(super) async fn run(
         match event {
             Ok(event) => print(&event, output)?,
             Err(error @ ClusterError::EventsLost { .. }) => {
-                eprintln!("kotoba: {error}; going on from there");
+                note(format_args!("{error}; going on from there"));
                 continue;
             }
             Err(error) => return Err(error.into()),

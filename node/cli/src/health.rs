@@ -1,9 +1,13 @@
 //! `kotoba health`: is anything wrong, and what to do about it. Exits with 1 when something is.
 
 use std::io::Write;
+use std::time::Duration;
 
 use clap::Args;
-use kotoba_proto::v1::CheckHealthResponse;
+use futures::future::join_all;
+use kotoba_proto::cluster::endpoint;
+use kotoba_proto::v1::cluster_service_client::ClusterServiceClient;
+use kotoba_proto::v1::{CheckHealthRequest, CheckHealthResponse, MemberState, MemberStatus};
 use serde_json::json;
 
 use crate::output::Output;
@@ -21,8 +25,26 @@ pub(super) async fn run(
     client: &ClientArgs,
     output: &mut Output<impl Write>,
 ) -> Result<(), CliError> {
-    let health = client.connect()?.check_health().await?;
+    let cluster = client.connect()?;
+    let mut health = cluster.check_health().await?;
+    if health.is_healthy {
+        let members = cluster.get_status().await?.members;
+        let others = members.iter().filter(|member| member.state() != MemberState::Removed);
+        health
+            .findings
+            .extend(join_all(others.map(warnings_of)).await.into_iter().flatten().flatten());
+        health.findings.sort();
+        health.findings.dedup();
+    }
     print(&health, output)
+}
+
+/// Only a member itself knows that it refuses requests. Behind a forwarded port the others cannot be asked.
+async fn warnings_of(member: &MemberStatus) -> Option<Vec<String>> {
+    let mut client = ClusterServiceClient::new(endpoint(&member.client_address).ok()?.connect_lazy());
+    let answer = tokio::time::timeout(Duration::from_secs(1), client.check_health(CheckHealthRequest {})).await;
+    let health = answer.ok()?.ok()?.into_inner();
+    health.is_healthy.then_some(health.findings)
 }
 
 fn print(health: &CheckHealthResponse, output: &mut Output<impl Write>) -> Result<(), CliError> {

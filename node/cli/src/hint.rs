@@ -11,6 +11,7 @@ use kotoba_proto::value::ValueType;
 
 use crate::CliError;
 use crate::node::not_found;
+use crate::output::note;
 use crate::sample::Among;
 
 /// Fails where the search begins at nodes that are not there; else says what the words of the search may have meant.
@@ -30,9 +31,7 @@ pub(super) async fn on_nothing(cluster: &KotobaCluster, search: &Search) -> Resu
         }
         not_found("node", missing)?;
     }
-    of_query(&search.query)
-        .iter()
-        .for_each(|hint| eprintln!("kotoba: {hint}"));
+    of_query(&search.query).iter().for_each(note);
     on_lists(cluster, &search.query).await
 }
 
@@ -50,7 +49,9 @@ async fn on_lists(cluster: &KotobaCluster, query: &Query) -> Result<(), CliError
             test => matches!(test, Some(Test::In(_))),
         };
         if is_single && among.values(cluster, key, Vec::new()).await?.iter().any(is_list) {
-            eprintln!("kotoba: {key} holds lists, and a condition compares a whole list: '{key}:string[]=A;B'");
+            note(format_args!(
+                "{key} holds lists, and a condition compares a whole list: '{key}:string[]=A;B'"
+            ));
         }
     }
     Ok(())

@@ -5,6 +5,7 @@
 use std::io::{self, Write};
 
 use clap::ValueEnum;
+use kotoba_proto::terminal::{printable_json, printable_lines};
 use serde_json::Value;
 
 use crate::table::Table;
@@ -121,8 +122,8 @@ impl<W: Write> Output<W> {
     /// The one of the two that the format asks for.
     pub fn either(&mut self, json: &Value, text: &str) -> io::Result<()> {
         match self.format {
-            Format::Json => writeln!(self.out, "{json}"),
-            Format::Table => self.out.write_all(text.as_bytes()),
+            Format::Json => writeln!(self.out, "{}", printable_json(json)),
+            Format::Table => self.out.write_all(printable_lines(text).as_bytes()),
         }
     }
 
@@ -134,7 +135,7 @@ impl<W: Write> Output<W> {
 impl<W: Write> List<'_, W> {
     pub(super) fn push(&mut self, record: Record) -> io::Result<()> {
         match self.output.format {
-            Format::Json => writeln!(self.output.out, "{}", record.to_json()),
+            Format::Json => writeln!(self.output.out, "{}", printable_json(&record.to_json())),
             Format::Table => {
                 let table = self.table.get_or_insert_with(|| Table::new(record.names()));
                 table.push(record.texts());
@@ -153,6 +154,11 @@ impl<W: Write> List<'_, W> {
             None => Ok(()),
         }
     }
+}
+
+/// Says something on stderr that quotes data.
+pub(super) fn note(text: impl std::fmt::Display) {
+    eprintln!("kotoba: {}", printable_lines(text));
 }
 
 fn plain(json: &Value) -> String {

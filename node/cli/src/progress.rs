@@ -4,7 +4,7 @@ use std::io::{self, IsTerminal};
 
 use indicatif::{ProgressBar, ProgressStyle};
 
-use crate::output::Format;
+use crate::output::{Format, note};
 
 /// Shown only on a terminal, and only where the output is for people. Gone when it is dropped.
 pub(super) struct Bar {
@@ -36,8 +36,8 @@ impl Bar {
     /// Says something that stays, also where no bar is shown.
     pub(super) fn say(&self, text: &str) {
         match &self.bar {
-            Some(bar) => bar.println(format!("kotoba: {text}")),
-            None => eprintln!("kotoba: {text}"),
+            Some(bar) => bar.suspend(|| note(text)),
+            None => note(text),
         }
     }
 }

@@ -8,7 +8,7 @@ use kotoba_proto::cluster::{Cursor, Search};
 use kotoba_proto::v1::{Query, Row, query};
 
 use crate::filter::{ORDER_HELP, OrderArg};
-use crate::output::{Output, Record};
+use crate::output::{Output, Record, note};
 use crate::{CliError, hint};
 
 /// Rows a person can take in; more are one flag away.
@@ -91,7 +91,7 @@ pub(super) async fn search<W: Write>(
         return Ok(output.either(&json, &format!("{count}\n"))?);
     }
     if let Some(hint) = hint::of_order(&search) {
-        eprintln!("kotoba: {hint}");
+        note(hint);
     }
     let printed = match show.all {
         true => print_pages(cluster, search.clone(), output, record).await?,

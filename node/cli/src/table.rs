@@ -1,5 +1,6 @@
 //! Aligned columns for people: two spaces between columns, no lines, nothing that a terminal could take for a command.
 
+use kotoba_proto::terminal::printable;
 use unicode_width::UnicodeWidthStr;
 
 /// Rows of text under column names.
@@ -75,18 +76,6 @@ fn line(cells: &[String], widths: &[usize]) -> String {
     text.truncate(text.trim_end().len());
     text.push('\n');
     text
-}
-
-/// Data must not be able to move the cursor or colour the screen.
-fn printable(text: &str) -> String {
-    let mut safe = String::with_capacity(text.len());
-    for character in text.chars() {
-        match character.is_control() {
-            true => safe.extend(character.escape_default()),
-            false => safe.push(character),
-        }
-    }
-    safe
 }
 
 #[cfg(test)]

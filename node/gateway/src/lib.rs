@@ -2,23 +2,27 @@
 //!
 //! This crate takes and gives the graph's types. It knows no gRPC, no port and nothing of the process.
 
+pub mod admission;
 mod exactly_once;
 mod history;
 mod key_queue;
+mod long_writes;
 mod operations;
 mod queries;
 mod refusal;
 mod snapshot;
+mod spread;
 
 use std::sync::Arc;
 use std::time::Duration;
 
+use admission::Admission;
 pub use history::Subject;
 use key_queue::KeyQueue;
 use kotoba_cluster::catalogue::sequences::Sequences;
 use kotoba_transaction::{ClosedSnapshots, Coordinator, Outcomes};
 pub use operations::{Numbered, OperationError, OperationRequest};
-pub use queries::{PARTS_IN_FLIGHT, QueryError, QueryLimits, QueryRequest, RowBatch};
+pub use queries::{PARTS_IN_FLIGHT, Part, QueryError, QueryLimits, QueryRequest, RowBatch};
 pub use refusal::kind_of_refusal;
 use snapshot::Snapshots;
 pub use snapshot::{Level, Reading};
@@ -32,6 +36,7 @@ pub struct Gateway {
     /// The longest a request may take, all attempts included.
     request_timeout: Duration,
     query_limits: QueryLimits,
+    admission: Arc<Admission>,
 }
 
 impl Gateway {
@@ -41,6 +46,7 @@ impl Gateway {
         sequences: Sequences,
         request_timeout: Duration,
         query_limits: QueryLimits,
+        admission: Arc<Admission>,
     ) -> Self {
         Gateway {
             coordinator: Arc::new(coordinator),
@@ -49,6 +55,7 @@ impl Gateway {
             key_queue: KeyQueue::default(),
             request_timeout,
             query_limits,
+            admission,
         }
     }
 

@@ -1,7 +1,6 @@
 //! Operations: one request is one transaction, tried again while it conflicts and the time allows; one that lost stands in line.
 
 use std::collections::BTreeSet;
-use std::ops::Range;
 use std::sync::Arc;
 use std::time::Duration;
 
@@ -17,9 +16,10 @@ use kotoba_transaction::{CommitError, Durability, ReadError, Writes};
 use rand::Rng;
 use tokio::time::{Instant, sleep};
 
-use crate::Gateway;
 use crate::exactly_once::Place;
 use crate::key_queue::{QueueGuard, at_front};
+use crate::long_writes::{Class, Counted};
+use crate::{Gateway, spread};
 
 /// Pause before the second attempt at a transaction that conflicted; it doubles, with jitter, up to the last.
 const FIRST_PAUSE: Duration = Duration::from_millis(2);
@@ -32,12 +32,18 @@ const MAX_BYTES_TOGETHER: usize = 1 << 20;
 #[derive(Clone, Debug)]
 pub struct OperationRequest {
     pub operations: Arc<[Operation]>,
-    /// Of the operations as they were sent.
-    pub bytes: usize,
+    /// Bytes of each operation as it was sent.
+    pub sizes: Vec<usize>,
     /// None where the client does not ask for exactly once.
     pub number: Option<Numbered>,
     /// When the client is told.
     pub durability: Durability,
+}
+
+impl OperationRequest {
+    fn fits_together(&self) -> bool {
+        self.sizes.iter().sum::<usize>() <= MAX_BYTES_TOGETHER
+    }
 }
 
 /// By what a request is known when it comes again.
@@ -62,6 +68,9 @@ pub enum OperationError {
     /// As an earlier attempt was.
     #[error("{message}")]
     RefusedBefore { kind: u8, message: String },
+    /// Ends the attempt at a short write; no client sees it.
+    #[error("the write is a long one")]
+    Long,
     /// Its receipt is there.
     #[error("the request was applied by an earlier attempt")]
     Repeated,
@@ -103,7 +112,7 @@ struct NewIds {
     /// Where the receipt may lie anywhere, the nodes live beside it: creating one, or a thousand of them, is then a transaction on
     /// one partition, and keys that are new together lie together.
     slot: Option<Slot>,
-    sequences: Range<u64>,
+    sequences: Vec<u64>,
 }
 
 /// How a request stands to others on the same keys.
@@ -116,11 +125,10 @@ struct Standing {
 }
 
 impl Gateway {
-    /// Applies all operations in one transaction, or none; a request that comes again is answered as it was.
-    pub async fn execute(&self, request: OperationRequest) -> Result<Outcome, OperationError> {
+    pub(super) async fn execute_as(&self, class: Class, request: &OperationRequest) -> Result<Outcome, OperationError> {
         let Some(number) = request.number else {
-            let ids = self.ids_for(&request.operations, None).await?;
-            return self.execute_anew(&request, &ids, None).await;
+            let ids = self.ids_for(request, None).await?;
+            return self.execute_anew(class, request, &ids, None).await;
         };
         let home = number.id.home(&request.operations, number.home);
         let place = Place {
@@ -134,9 +142,9 @@ impl Gateway {
             }
             self.no_receipt_was_dropped(&place).await?;
         }
-        let together = RequestId::is_home_free(&request.operations) && request.bytes <= MAX_BYTES_TOGETHER;
-        let ids = self.ids_for(&request.operations, together.then_some(home)).await?;
-        match self.execute_anew(&request, &ids, Some(&place)).await {
+        let together = RequestId::is_home_free(&request.operations) && request.fits_together();
+        let ids = self.ids_for(request, together.then_some(home)).await?;
+        match self.execute_anew(class, request, &ids, Some(&place)).await {
             Err(OperationError::Repeated) => self.replay_receipt(&place).await,
             Err(OperationError::Refused(refusal)) => self.refuse(&place, refusal).await,
             settled => settled,
@@ -145,6 +153,7 @@ impl Gateway {
 
     async fn execute_anew(
         &self,
+        class: Class,
         request: &OperationRequest,
         ids: &NewIds,
         place: Option<&Place>,
@@ -157,7 +166,7 @@ impl Gateway {
         };
         loop {
             // The ids of an attempt that was not applied were never seen, so the next may have them.
-            let error = match self.attempt(request, ids, place, &mut standing).await {
+            let error = match self.attempt(class, request, ids, place, &mut standing).await {
                 Err(error @ OperationError::Conflict(_)) => {
                     standing.has_lost = true;
                     error
@@ -180,27 +189,39 @@ impl Gateway {
     }
 
     /// One sequence per creation.
-    async fn ids_for(&self, operations: &[Operation], slot: Option<Slot>) -> Result<NewIds, OperationError> {
+    async fn ids_for(&self, request: &OperationRequest, slot: Option<Slot>) -> Result<NewIds, OperationError> {
+        let (operations, partitions) = (&request.operations, self.coordinator.partitions());
         let wanted = operations.iter().filter(|operation| operation.creates()).count() as u64;
-        let taken = self.sequences.take(wanted).await;
-        let sequences = taken.map_err(|error| OperationError::Transient(error.to_string()))?;
+        let spare = match wanted == 0 || request.fits_together() {
+            true => 0,
+            false => wanted + spread::SPARE_SEQUENCES * partitions.all().len() as u64,
+        };
+        let taken = self.sequences.take(wanted + spare).await;
+        let taken = taken.map_err(|error| OperationError::Transient(error.to_string()))?;
+        let sequences = match spare {
+            0 => taken.collect(),
+            _ => spread::sequences(operations, &request.sizes, taken, |id| {
+                partitions.partition_of(id.slot().number())
+            }),
+        };
         Ok(NewIds { slot, sequences })
     }
 
     async fn attempt(
         &self,
+        class: Class,
         request: &OperationRequest,
         ids: &NewIds,
         place: Option<&Place>,
         standing: &mut Standing,
     ) -> Result<Outcome, OperationError> {
-        let mut sequences = ids.sequences.clone();
+        let mut sequences = ids.sequences.iter().copied();
         let mut next = || sequences.next().expect("a sequence was taken for every creation");
         let mut batch = Batch::new(request.operations.to_vec(), ids.slot, &mut next)?;
         match batch.advance(Vec::new())? {
             Step::Read(reads) => {
                 self.wait_in_queue(&reads, standing).await?;
-                let work = self.read_and_commit(batch, reads, request, ids.slot, place);
+                let work = self.read_and_commit(class, batch, reads, request, ids.slot, place);
                 at_front(&mut standing.front, work).await
             }
             Step::Done(mutation) => {
@@ -233,6 +254,7 @@ impl Gateway {
 
     async fn read_and_commit(
         &self,
+        class: Class,
         mut batch: Batch,
         mut reads: Vec<Read>,
         request: &OperationRequest,
@@ -240,8 +262,9 @@ impl Gateway {
         place: Option<&Place>,
     ) -> Result<Outcome, OperationError> {
         let mut transaction = self.coordinator.begin_with(request.durability);
+        let mut counted = Counted::default();
         let mutation = loop {
-            match batch.advance(transaction.read(reads).await?)? {
+            match batch.advance(self.read_counted(&mut transaction, reads, class, &mut counted).await?)? {
                 Step::Read(next) => reads = next,
                 Step::Done(mutation) => break mutation,
             }

@@ -3,10 +3,12 @@
 //! What a query may take is bounded in time, rows and bytes. It stops when no client listens any more, and goes on behind
 //! an earlier answer's last row, at that answer's snapshot, where it is given its cursor.
 
-mod short;
+mod class;
+mod optimistic;
 #[cfg(test)]
 mod tests;
 
+use std::sync::Arc;
 use std::time::Duration;
 use std::vec;
 
@@ -16,10 +18,12 @@ use kotoba_graph::read::{Answer, Read};
 use kotoba_state::ids::Timestamp;
 use kotoba_transaction::{LocalReads, ReadError, StepAnswers};
 use tokio::sync::mpsc;
-use tokio::time::{Instant, timeout_at};
+use tokio::time::timeout;
 
-use self::short::RowBuffer;
+use self::class::{Class, SHORT_BYTES, Work};
+use self::optimistic::RowBuffer;
 use crate::Gateway;
+use crate::admission::{Admission, Busy, ClientId, Grant};
 use crate::snapshot::{Reading, Snapshot, Snapshots};
 
 /// Parts of an answer that wait for a slow client; then the query waits. With rows of at most a megabyte each part stays
@@ -80,6 +84,11 @@ pub enum QueryError {
     CursorTooOld,
     #[error("the answer has more than {0} rows: give the query a limit and follow its cursor, or only count")]
     TooManyRows(u64),
+    #[error(transparent)]
+    Busy(#[from] Busy),
+    /// Ends the attempt at a short query; no client sees it.
+    #[error("the query is a long one")]
+    Long,
     /// The client is gone.
     #[error("the client does not listen any more")]
     Gone,
@@ -94,30 +103,37 @@ pub struct RowBatch {
     pub total: Option<u64>,
     /// In the last part: where to go on if the limit cut the answer; else empty.
     pub cursor: Vec<u8>,
+    /// Counts all rows of its step; a [`Part`] keeps it.
+    pub buffer: Option<Arc<Grant>>,
+}
+
+/// A batch in a protocol's own form. It is encoded where the query runs, so a long one takes no time of the runtime for that.
+pub trait Part: Sized + Send + 'static {
+    fn encode(batch: RowBatch) -> Result<Self, QueryError>;
 }
 
 /// Where the parts of an answer go.
-pub type Parts = mpsc::Sender<Result<RowBatch, QueryError>>;
+pub type Parts<P> = mpsc::Sender<Result<P, QueryError>>;
 
 impl Gateway {
     /// Runs a query and sends its rows; waits while the receiver is full, and stops when it is gone.
-    pub async fn query(&self, ask: QueryRequest, parts: Parts) {
-        answer(self.snapshots(), &self.query_limits, self.request_timeout, ask, parts).await;
+    pub async fn query(self: Arc<Self>, client: ClientId, ask: QueryRequest, parts: Parts<impl Part>) {
+        answer(
+            self.request_timeout,
+            &parts,
+            std::pin::pin!(self.admit_query(client, ask, &parts)),
+        )
+        .await;
     }
 }
 
-async fn answer(snapshots: Snapshots<'_>, limits: &QueryLimits, within: Duration, ask: QueryRequest, parts: Parts) {
-    let deadline = Instant::now() + within;
-    let running = RunningQuery {
-        snapshots,
-        limits,
-        parts: &parts,
-    };
+/// Runs a query while it has time and a client, and sends its error.
+async fn answer(within: Duration, parts: &Parts<impl Part>, query: impl Future<Output = Result<(), QueryError>>) {
     let outcome = tokio::select! {
         biased;
         // Also in the middle of a read: no client waits for what it would give.
         () = parts.closed() => Err(QueryError::Gone),
-        outcome = timeout_at(deadline, running.run(ask)) => outcome.unwrap_or(Err(QueryError::Timeout)),
+        outcome = timeout(within, query) => outcome.unwrap_or(Err(QueryError::Timeout)),
     };
     if let Err(error) = outcome {
         // No client to tell where the receiver is gone.
@@ -126,25 +142,30 @@ async fn answer(snapshots: Snapshots<'_>, limits: &QueryLimits, within: Duration
 }
 
 /// A query under way.
-struct RunningQuery<'a> {
+struct RunningQuery<'a, P> {
     snapshots: Snapshots<'a>,
     limits: &'a QueryLimits,
-    parts: &'a Parts,
+    admission: &'a Admission,
+    class: Class,
+    client: ClientId,
+    /// Of a short query, until it has read all.
+    short_grant: Option<Grant>,
+    parts: &'a Parts<P>,
 }
 
-impl RunningQuery<'_> {
-    async fn run(&self, ask: QueryRequest) -> Result<(), QueryError> {
+impl<P: Part> RunningQuery<'_, P> {
+    async fn run(&mut self, ask: &QueryRequest) -> Result<(), QueryError> {
         let (asked, position) = match ask.cursor()? {
             Some(Cursor { snapshot, position, .. }) => (Some(Timestamp(snapshot)), Some(position)),
             None => (None, None),
         };
-        if ask.is_of_one_node() && self.answer_of_one_node(&ask).await? == Attempt::Answered {
+        if ask.is_of_one_node() && self.answer_of_one_node(ask).await? == Attempt::Answered {
             return Ok(());
         }
-        if ask.is_short()
+        if ask.may_be_optimistic()
             && ask.is_now()
             && let Some(known) = self.snapshots.optimistic(ask.reading.bookmark).await
-            && self.answer(&ask, Execution::at(known)).await? == Attempt::Answered
+            && self.answer(ask, Execution::at(known)).await? == Attempt::Answered
         {
             return Ok(());
         }
@@ -152,7 +173,7 @@ impl RunningQuery<'_> {
             after: position,
             ..Execution::at(self.snapshot(asked, ask.reading).await?)
         };
-        match self.answer(&ask, execution).await? {
+        match self.answer(ask, execution).await? {
             Attempt::Answered => Ok(()),
             // A snapshot that was taken stands: a leader has answered what it was not asked.
             Attempt::Early => {
@@ -162,12 +183,12 @@ impl RunningQuery<'_> {
     }
 
     /// Answers at a snapshot, or ends before anything was sent.
-    async fn answer(&self, ask: &QueryRequest, execution: Execution) -> Result<Attempt, QueryError> {
+    async fn answer(&mut self, ask: &QueryRequest, execution: Execution) -> Result<Attempt, QueryError> {
         let snapshot = execution.snapshot;
         let mut plan = ask.plan(execution.after, self.limits)?;
         let mut read = execution.read;
         let mut step = plan.advance(Vec::new())?;
-        let mut total = 0;
+        let (mut total, mut work) = (0, Work::default());
         let mut held = RowBuffer::of(snapshot);
         let mut here = LocalReads::default();
         // What no copy can give: the other rows are sent all the same, and this is told behind them.
@@ -188,6 +209,7 @@ impl RunningQuery<'_> {
                     Err(ReadError::Changed) => return Ok(Attempt::Early),
                     Err(error) => return Err(error.into()),
                 }
+                self.short_grant = None;
                 if !lost.is_empty() {
                     self.send_rows(held.take(), snapshot, total, None).await?;
                     return Err(all_lost(&lost));
@@ -198,25 +220,28 @@ impl RunningQuery<'_> {
                 self.send_rows(held.take(), snapshot, total, end).await?;
                 return Ok(Attempt::Answered);
             };
-            if held.stands() {
+            if held.stands() && self.class == Class::Long {
                 let rows = held.take();
                 if !rows.is_empty() {
                     // The client may be slow.
                     here.let_go();
                     self.send_rows(rows, snapshot, total, None).await?;
                 }
-            } else if held.is_full() {
+            } else if !held.stands() && held.is_full() {
                 return Ok(Attempt::Early);
             }
             if let Some(answers) = read.take() {
                 step = plan.advance(answers)?;
                 continue;
             }
+            work.reads += reads.len();
+            let _turn = self.turn(&work).await?;
             let StepAnswers { answers, deferred } = match self.read(snapshot, reads, &mut here).await {
                 Ok(read) => read,
                 Err(ReadError::Changed) => return Ok(Attempt::Early),
                 Err(error) => return Err(too_old(error, ask)),
             };
+            work.bytes += answers.iter().map(Answer::bytes).sum::<usize>();
             lost.extend(here.take_lost());
             step = match plan.advance_but(answers, deferred) {
                 Ok(step) => step,
@@ -230,7 +255,7 @@ impl RunningQuery<'_> {
     }
 
     /// Its newest version will do, whenever that was written.
-    async fn answer_of_one_node(&self, ask: &QueryRequest) -> Result<Attempt, QueryError> {
+    async fn answer_of_one_node(&mut self, ask: &QueryRequest) -> Result<Attempt, QueryError> {
         let Query::GetNodes { ids } = &ask.query else {
             return Ok(Attempt::Early);
         };
@@ -251,7 +276,10 @@ impl RunningQuery<'_> {
         reads: Vec<Read>,
         here: &mut LocalReads,
     ) -> Result<StepAnswers, ReadError> {
-        let max_bytes = self.limits.memory_bytes / STEPS_IN_MEMORY;
+        let max_bytes = match self.class {
+            Class::Short => SHORT_BYTES,
+            Class::Long => self.limits.memory_bytes / STEPS_IN_MEMORY,
+        };
         let coordinator = self.snapshots.coordinator;
         coordinator
             .read_step(snapshot.at, snapshot.from, reads, max_bytes, here)
@@ -281,6 +309,7 @@ impl RunningQuery<'_> {
         if !found.is_empty() && total > self.limits.max_rows {
             return Err(QueryError::TooManyRows(self.limits.max_rows));
         }
+        let buffer = self.buffer(found.iter().map(row_bytes).sum()).await?;
         let mut found = found.into_iter();
         loop {
             let rows = next_batch(&mut found);
@@ -297,7 +326,9 @@ impl RunningQuery<'_> {
                 snapshot,
                 total,
                 cursor: cursor.unwrap_or_default(),
+                buffer: buffer.clone(),
             };
+            let part = P::encode(part)?;
             self.parts.send(Ok(part)).await.map_err(|_| QueryError::Gone)?;
         }
     }

@@ -29,7 +29,7 @@ pub const MAX_PROPERTIES: usize = 1_024;
 pub enum Error {
     #[error("property {property} {fault}")]
     Property { property: String, fault: Fault },
-    #[error("{subject} {name} has {bytes} bytes: give it 1 to {MAX_NAME_BYTES}")]
+    #[error("{subject} {name:?} has {bytes} bytes: give it 1 to {MAX_NAME_BYTES}")]
     Name {
         subject: Subject,
         name: String,
@@ -146,7 +146,7 @@ fn name_fits(name: &str) -> bool {
 }
 
 /// Enough of a name to find it again; a message must not carry a megabyte.
-fn shortened(name: &str) -> String {
+pub fn shortened(name: &str) -> String {
     name.chars().take(32).collect()
 }
 

@@ -3,10 +3,9 @@
 use std::time::Duration;
 
 use kotoba_state::ids::GroupId;
+pub use kotoba_state::machine::MAX_PROPOSAL_BYTES;
 use openraft::{Config, SnapshotPolicy};
 
-/// Largest command that is accepted: four of them fit a message between members, with room for their frames.
-pub const MAX_PROPOSAL_BYTES: usize = 4 << 20;
 /// A snapshot of this age is given up: its pinned view costs disk at the sender all the while.
 const SNAPSHOT_TIMEOUT: Duration = Duration::from_secs(15 * 60);
 /// Calls that may wait for one group's core; beyond, callers wait in front of it.

@@ -14,13 +14,15 @@ use tracing_subscriber::EnvFilter;
 use super::file::{LogSettings, MembershipSettings, QuerySettings, Settings, StorageSettings};
 use super::{
     Config, DEFAULT_CLIENT_PORT, DEFAULT_HTTP_PORT, DEFAULT_MAX_CONNECTIONS, DEFAULT_PEER_PORT, Founding,
-    IntegrityConfig, LogConfig, MARK_EVERY, Timing,
+    IntegrityConfig, LogConfig, MARK_EVERY, Timing, memory,
 };
 use crate::disk_space::{DEFAULT_RESERVE_BYTES, FileSystem};
 
 /// Below this a query's own buffers do not fit its memory: one step of reads and the parts on their way to a client take
 /// half of it.
 const LEAST_QUERY_MIB: u64 = 48;
+/// One message of the largest size needs half of this.
+const LEAST_MEMORY_MIB: u64 = 256;
 /// More than any member has; what is typed with too many digits is found here.
 const MOST_MIB: u64 = 1 << 20;
 /// Intervals of detection: below, the log of changes would be nothing but health; above, no member is ever missed.
@@ -51,6 +53,10 @@ impl Impossible {
 impl Settings {
     /// Fills in the defaults and checks what can be checked without starting.
     pub fn into_config(self) -> Result<Config, Impossible> {
+        self.into_config_in(memory::of_container())
+    }
+
+    fn into_config_in(self, default_memory: usize) -> Result<Config, Impossible> {
         let peer_listen = listen("listen.peer", self.listen.peer, DEFAULT_PEER_PORT)?;
         let client_listen = listen("listen.client", self.listen.client, DEFAULT_CLIENT_PORT)?;
         let http_listen = listen("listen.http", self.listen.http, DEFAULT_HTTP_PORT)?;
@@ -78,6 +84,15 @@ impl Settings {
                 "is empty: name a folder, \".\" for the current one",
             ));
         }
+        let typed_memory = mebibytes(
+            "memory_mib",
+            self.memory_mib.filter(|mib| *mib > 0),
+            LEAST_MEMORY_MIB..=MOST_MIB,
+        )?;
+        let memory = typed_memory.map_or(default_memory, |bytes| usize::try_from(bytes).unwrap_or(usize::MAX));
+        let integrity = self.storage.integrity()?;
+        let raft = self.storage.into_config(heartbeat_interval, memory)?;
+        let caches = raft.state_cache_bytes + raft.log_cache_bytes;
         Ok(Config {
             data_dir: self.data_dir.unwrap_or_else(|| PathBuf::from("kotoba-data")),
             peer_listen,
@@ -98,14 +113,13 @@ impl Settings {
                 ..timing
             },
             history_retention: history_retention.unwrap_or(Duration::from_secs(600)),
-            integrity: self.storage.integrity()?,
+            integrity,
+            working_memory_bytes: memory::beside_caches(memory, typed_memory.is_some(), caches)?,
+            processors: std::thread::available_parallelism().map_or(0, usize::from).max(2),
             reserve_bytes: reserve.unwrap_or(DEFAULT_RESERVE_BYTES),
             volume: Arc::new(FileSystem),
             queries: self.queries.into_config()?,
-            raft: kotoba_raft::Settings {
-                lease_reads,
-                ..self.storage.into_config(heartbeat_interval)?
-            },
+            raft: kotoba_raft::Settings { lease_reads, ..raft },
             log: self.log.into_config()?,
             mark_every: MARK_EVERY,
             clock: Arc::new(SystemClock),
@@ -115,7 +129,9 @@ impl Settings {
 
     /// The defaults, with nothing absent.
     pub fn defaults() -> Self {
-        let config = Settings::default().into_config().expect("the defaults go together");
+        let config = Settings::default()
+            .into_config_in(memory::DEFAULT_BYTES)
+            .expect("the defaults go together");
         config.into_settings()
     }
 }
@@ -137,9 +153,11 @@ impl StorageSettings {
     }
 
     /// The meta group's heartbeats are what members are heard by: they come at least as often as was asked for.
-    fn into_config(self, heartbeat_interval: Duration) -> Result<kotoba_raft::Settings, Impossible> {
+    fn into_config(self, heartbeat_interval: Duration, memory: usize) -> Result<kotoba_raft::Settings, Impossible> {
         let mut default = kotoba_raft::Settings::default();
         default.meta.heartbeat_interval = default.meta.heartbeat_interval.min(heartbeat_interval);
+        default.state_cache_bytes = default.state_cache_bytes.min(memory / 4);
+        default.log_cache_bytes = default.log_cache_bytes.min(memory / 32);
         let memory = |key, typed: Option<u64>, default| {
             let bytes = mebibytes(key, typed, 1..=MOST_MIB)?;
             Ok(bytes.map_or(default, |bytes| usize::try_from(bytes).unwrap_or(usize::MAX)))

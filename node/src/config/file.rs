@@ -30,6 +30,9 @@ pub struct Settings {
     /// Longest time that a request of a client may take, in milliseconds
     #[arg(long, value_name = "MS", env = "KOTOBA_REQUEST_TIMEOUT_MS")]
     pub request_timeout_ms: Option<u64>,
+    /// Memory of the member, for caches and requests, in MiB; 0: three quarters of the container's limit, else 2048
+    #[arg(long, value_name = "MIB", env = "KOTOBA_MEMORY_MIB")]
+    pub memory_mib: Option<u64>,
     #[command(flatten)]
     pub listen: ListenSettings,
     #[command(flatten)]
@@ -182,7 +185,7 @@ pub struct MembershipSettings {
 #[command(next_help_heading = "Storage")]
 #[serde(deny_unknown_fields, default)]
 pub struct StorageSettings {
-    /// Memory for the caches of all state files together, in MiB
+    /// Memory for the caches of all state files together, in MiB; by default at most a quarter of memory_mib
     #[arg(
         id = "storage.state_cache_mib",
         long = "state-cache-mib",

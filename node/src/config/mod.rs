@@ -5,6 +5,7 @@
 
 mod check;
 mod file;
+mod memory;
 mod place;
 pub mod table;
 
@@ -65,6 +66,10 @@ pub struct Config {
     pub reserve_bytes: u64,
     /// The file system, or what stands for it in tests.
     pub volume: Arc<dyn Volume>,
+    /// The memory that the caches leave.
+    pub working_memory_bytes: usize,
+    /// That the process may use; counted as two at least, so that one slow read holds up no other.
+    pub processors: usize,
     /// What one query may take.
     pub queries: QueryLimits,
     /// Intervals and bounds of consensus and of the stores.
@@ -89,6 +94,7 @@ impl Config {
             node_id: Some(self.name),
             peers: Some(self.peers),
             request_timeout_ms: millis(self.timing.request_timeout),
+            memory_mib: Some(0),
             listen: ListenSettings {
                 peer: Some(self.peer_listen.to_string()),
                 client: Some(self.client_listen.to_string()),

@@ -1,10 +1,9 @@
 //! The connections of one port: bounded in number, accepted whatever the system says, and let go where they say nothing.
 
 use std::io;
-use std::net::SocketAddr;
 use std::pin::Pin;
-use std::sync::Arc;
 use std::sync::atomic::{AtomicU64, Ordering};
+use std::sync::{Arc, Weak};
 use std::task::{Context, Poll};
 use std::time::Duration;
 
@@ -13,12 +12,16 @@ use rustix::process::{Resource, Rlimit, getrlimit, setrlimit};
 use tokio::io::{AsyncRead, AsyncWrite, ReadBuf};
 use tokio::net::{TcpListener, TcpStream};
 use tokio::sync::{OwnedSemaphorePermit, Semaphore};
-use tokio::time::{Sleep, sleep};
+use tokio::time::{Sleep, sleep, timeout};
 use tonic::transport::server::Connected;
 use tracing::{info, warn};
 
+use super::ConnectionHandle;
+
 /// After an accept that failed for want of descriptors or memory: the connection waits in the system's queue meanwhile.
 const ACCEPT_AGAIN_AFTER: Duration = Duration::from_millis(100);
+/// A connection that was closed to make way has ended by then.
+const CLOSED_WITHIN: Duration = Duration::from_secs(1);
 /// Descriptors that clients must leave to the stores, to other members and to probes.
 const KEPT_FILES: u64 = 768;
 /// However few descriptors there are.
@@ -65,6 +68,8 @@ pub struct Hello {
     pub within: Duration,
     /// Said to those that are too many.
     pub refusal: &'static [u8],
+    /// On a full port the longest idle connection that is not kept makes way for a new one.
+    pub evicts_idle: bool,
 }
 
 /// Accepts for ever.
@@ -73,42 +78,68 @@ pub fn accept(
     connections: Arc<Connections>,
     hello: Hello,
 ) -> impl Stream<Item = io::Result<Connection>> + Send {
-    let door = Door {
+    let acceptor = Acceptor {
         listener,
         connections,
         hello,
         is_full: false,
+        accepted: 0,
+        evictable: Vec::new(),
     };
-    futures::stream::unfold(door, |mut door| async move { Some((Ok(door.next().await), door)) })
+    futures::stream::unfold(acceptor, |mut acceptor| async move {
+        Some((Ok(acceptor.next().await), acceptor))
+    })
 }
 
-struct Door {
+struct Acceptor {
     listener: TcpListener,
     connections: Arc<Connections>,
     hello: Hello,
     /// Said once, not for every connection.
     is_full: bool,
+    accepted: u64,
+    evictable: Vec<Weak<ConnectionHandle>>,
 }
 
-impl Door {
+impl Acceptor {
     async fn next(&mut self) -> Connection {
         loop {
-            let (stream, peer) = self.accepted().await;
-            match self.connections.free.clone().try_acquire_owned() {
-                Ok(permit) => {
-                    self.is_full = false;
-                    return Connection::new(stream, peer, self.hello, permit);
-                }
-                Err(_) => self.refuse(&stream),
+            let stream = self.accepted().await;
+            let Some(permit) = self.permit().await else {
+                self.refuse(&stream);
+                continue;
+            };
+            self.is_full = false;
+            self.accepted += 1;
+            let handle = Arc::new(ConnectionHandle::new(self.accepted));
+            if self.hello.evicts_idle {
+                self.evictable.retain(|handle| handle.strong_count() > 0);
+                self.evictable.push(Arc::downgrade(&handle));
             }
+            return Connection::new(stream, handle, self.hello, permit);
         }
     }
 
+    async fn permit(&self) -> Option<OwnedSemaphorePermit> {
+        let free = &self.connections.free;
+        if let Ok(permit) = free.clone().try_acquire_owned() {
+            return Some(permit);
+        }
+        self.longest_idle()?.close();
+        timeout(CLOSED_WITHIN, free.clone().acquire_owned()).await.ok()?.ok()
+    }
+
+    fn longest_idle(&self) -> Option<Arc<ConnectionHandle>> {
+        let open = self.evictable.iter().filter_map(Weak::upgrade);
+        let idle = open.filter_map(|handle| Some((handle.idle_since()?, handle)));
+        idle.min_by_key(|(since, _)| *since).map(|(_, handle)| handle)
+    }
+
     /// The next connection of the system's queue. No error of one connection, and no want of descriptors, closes the port.
-    async fn accepted(&self) -> (TcpStream, SocketAddr) {
+    async fn accepted(&self) -> TcpStream {
         loop {
             match self.listener.accept().await {
-                Ok(accepted) => return accepted,
+                Ok((stream, _)) => return stream,
                 Err(error) if is_of_one_connection(&error) => {}
                 Err(error) => {
                     warn!(port = self.connections.purpose, %error, "no connection can be accepted at the moment");
@@ -145,30 +176,37 @@ fn is_of_one_connection(error: &io::Error) -> bool {
 /// A connection that counts until it is dropped.
 pub struct Connection {
     stream: TcpStream,
-    peer: SocketAddr,
+    handle: Arc<ConnectionHandle>,
     /// What it still has to say, and until when; none once it has.
     hello: Option<(usize, Pin<Box<Sleep>>)>,
     _permit: OwnedSemaphorePermit,
 }
 
 impl Connection {
-    fn new(stream: TcpStream, peer: SocketAddr, hello: Hello, permit: OwnedSemaphorePermit) -> Self {
+    fn new(stream: TcpStream, handle: Arc<ConnectionHandle>, hello: Hello, permit: OwnedSemaphorePermit) -> Self {
         // Answers are small and a client waits for each. A connection that is gone already is found out by its reader.
         let _ = stream.set_nodelay(true);
         Connection {
             stream,
-            peer,
+            handle,
             hello: Some((hello.bytes, Box::pin(sleep(hello.within)))),
             _permit: permit,
+        }
+    }
+
+    fn ensure_open(&self, context: &Context<'_>) -> io::Result<()> {
+        match self.handle.is_closed(context.waker()) {
+            true => Err(io::ErrorKind::ConnectionAborted.into()),
+            false => Ok(()),
         }
     }
 }
 
 impl Connected for Connection {
-    type ConnectInfo = SocketAddr;
+    type ConnectInfo = Arc<ConnectionHandle>;
 
-    fn connect_info(&self) -> SocketAddr {
-        self.peer
+    fn connect_info(&self) -> Self::ConnectInfo {
+        self.handle.clone()
     }
 }
 
@@ -178,8 +216,12 @@ impl AsyncRead for Connection {
         context: &mut Context<'_>,
         buffer: &mut ReadBuf<'_>,
     ) -> Poll<io::Result<()>> {
+        self.ensure_open(context)?;
         let before = buffer.filled().len();
         let read = Pin::new(&mut self.stream).poll_read(context, buffer);
+        if read.is_ready() {
+            self.handle.note_activity();
+        }
         let Some((missing, deadline)) = &mut self.hello else {
             return read;
         };
@@ -195,6 +237,7 @@ impl AsyncRead for Connection {
 
 impl AsyncWrite for Connection {
     fn poll_write(mut self: Pin<&mut Self>, context: &mut Context<'_>, buffer: &[u8]) -> Poll<io::Result<usize>> {
+        self.ensure_open(context)?;
         Pin::new(&mut self.stream).poll_write(context, buffer)
     }
 
@@ -211,6 +254,7 @@ impl AsyncWrite for Connection {
         context: &mut Context<'_>,
         buffers: &[io::IoSlice<'_>],
     ) -> Poll<io::Result<usize>> {
+        self.ensure_open(context)?;
         Pin::new(&mut self.stream).poll_write_vectored(context, buffers)
     }
 
@@ -259,6 +303,8 @@ fn bounded(asked: usize, files: u64) -> usize {
 
 #[cfg(test)]
 mod tests {
+    use std::net::SocketAddr;
+
     use futures::StreamExt;
     use tokio::io::{AsyncReadExt, AsyncWriteExt};
 
@@ -268,9 +314,10 @@ mod tests {
         bytes: 4,
         within: Duration::from_millis(50),
         refusal: b"too many",
+        evicts_idle: false,
     };
 
-    async fn door(max: usize) -> (SocketAddr, impl Stream<Item = io::Result<Connection>>, Arc<Connections>) {
+    async fn acceptor(max: usize) -> (SocketAddr, impl Stream<Item = io::Result<Connection>>, Arc<Connections>) {
         let listener = TcpListener::bind("127.0.0.1:0").await.unwrap();
         let address = listener.local_addr().unwrap();
         let connections = Arc::new(Connections::new("test", max));
@@ -279,7 +326,7 @@ mod tests {
 
     #[tokio::test]
     async fn one_too_many_is_told_so_and_the_place_of_one_that_went_is_free_again() {
-        let (address, accepted, connections) = door(1).await;
+        let (address, accepted, connections) = acceptor(1).await;
         let mut accepted = std::pin::pin!(accepted);
         let _first = TcpStream::connect(address).await.unwrap();
         let served = accepted.next().await.unwrap().unwrap();
@@ -298,7 +345,7 @@ mod tests {
 
     #[tokio::test]
     async fn a_connection_that_does_not_say_hello_is_let_go() {
-        let (address, accepted, _) = door(2).await;
+        let (address, accepted, _) = acceptor(2).await;
         let mut accepted = std::pin::pin!(accepted);
         let mut slow = TcpStream::connect(address).await.unwrap();
         let mut served = accepted.next().await.unwrap().unwrap();

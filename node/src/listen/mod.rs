@@ -2,7 +2,8 @@
 //!
 //! | limit | clients | peers | probes |
 //! |---|---|---|---|
-//! | connections; more are told so and closed | `listen.max_connections`, at most the open files less 768 | 384 | 128 |
+//! | connections | `listen.max_connections`, at most the open files less 768 | 384 | 128 |
+//! | one more | is told so and closed | replaces the longest idle one that is no member's | replaces the longest idle one |
 //! | first bytes of a connection | the preface of HTTP/2 within 30 s | as clients | a byte in 30 s, the head in 30 s |
 //! | idle connections | a ping each 10 s, answered within 10 s | as clients | the next head within 30 s, closed after 10 min |
 //! | header list, decoded | 16 KiB | 16 KiB | 16 KiB, 64 headers |
@@ -19,6 +20,7 @@
 //! A connection has no greatest age on the other ports: subscriptions and lanes live as long as their members.
 
 mod connections;
+mod handle;
 pub mod http;
 
 use std::net::SocketAddr;
@@ -28,6 +30,7 @@ use std::time::Duration;
 pub use connections::{Connection, Connections, raise_open_files};
 use connections::{Hello, accept, bounded_by_open_files};
 use futures::Stream;
+pub use handle::ConnectionHandle;
 use kotoba_proto::calls::{CONNECTION_WINDOW_BYTES, STREAM_WINDOW_BYTES};
 use tokio::net::{TcpListener, TcpSocket};
 use tokio_util::sync::CancellationToken;
@@ -70,6 +73,7 @@ const GRPC_HELLO: Hello = Hello {
     bytes: PREFACE_BYTES,
     within: HELLO_WITHIN,
     refusal: GO_AWAY,
+    evicts_idle: false,
 };
 /// To a probe.
 const BUSY: &[u8] =
@@ -133,6 +137,7 @@ pub async fn serve_http(
         bytes: 1,
         within: http::HEADER_TIMEOUT,
         refusal: BUSY,
+        evicts_idle: true,
     };
     let connections = accept(
         listener,
@@ -150,7 +155,11 @@ pub fn for_peers(listener: TcpListener) -> (Server, impl Stream<Item = std::io::
         .initial_stream_window_size(PEER_STREAM_WINDOW)
         .initial_connection_window_size(PEER_CONNECTION_WINDOW);
     let connections = Arc::new(Connections::new("peers", MAX_PEER_CONNECTIONS));
-    (server, accept(listener, connections, GRPC_HELLO))
+    let hello = Hello {
+        evicts_idle: true,
+        ..GRPC_HELLO
+    };
+    (server, accept(listener, connections, hello))
 }
 
 /// The server of the client port, and its connections.

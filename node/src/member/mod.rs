@@ -18,6 +18,7 @@ use std::path::PathBuf;
 use std::sync::{Arc, Mutex, MutexGuard, OnceLock, PoisonError};
 
 pub use founding::{FoundError, FoundingRequest};
+use kotoba_gateway::admission::Admission;
 use kotoba_state::ids::MemberId;
 pub use ready::NO_MAJORITY;
 use tokio::sync::{Notify, OnceCell};
@@ -69,6 +70,7 @@ pub struct Process {
     pub config: Config,
     /// The space on the disk of the data directory.
     pub space: Arc<Space>,
+    pub admission: Arc<Admission>,
     /// Ends everything that runs.
     pub cancel: CancellationToken,
     /// Ends the service of clients, which comes first where there is time.
@@ -103,6 +105,11 @@ impl Process {
         })?;
         Ok(Arc::new(Process {
             space: Arc::new(space),
+            admission: Arc::new(Admission::new(
+                config.working_memory_bytes,
+                config.processors,
+                config.timing.request_timeout,
+            )),
             gate: Arc::new(Gate::new(config.link_filter.clone())),
             config,
             member_cancel: cancel.child_token(),

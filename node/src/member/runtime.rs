@@ -22,7 +22,7 @@ use kotoba_state::ids::{GroupId, MemberId};
 use kotoba_state::meta::{Answer, Command, MetaMachine, Partition};
 use kotoba_transaction::clock::WallClock;
 use kotoba_transaction::{ClosedSnapshots, Coordinator, LeaderSettings, PartitionLeader};
-use tokio::sync::watch;
+use tokio::sync::{Semaphore, watch};
 use tokio::time::sleep;
 use tracing::{error, info, warn};
 
@@ -316,6 +316,7 @@ impl MemberRuntime {
             Sequences::new(self.meta_client.clone()),
             process.config.timing.request_timeout,
             process.config.queries.clone(),
+            process.admission.clone(),
         );
         let _ = self.gateway.set(Arc::new(gateway));
         info!(member = %self.me, incarnation, "serving clients");
@@ -338,6 +339,7 @@ fn leader_settings(config: &Config) -> LeaderSettings {
     LeaderSettings {
         history_retention: config.history_retention.max(MIN_RETENTION),
         digest_interval: config.integrity.digest_interval,
+        large_reads: Arc::new(Semaphore::new(config.processors)),
         ..LeaderSettings::default()
     }
 }

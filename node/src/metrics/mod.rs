@@ -4,6 +4,7 @@
 //! Names are those of the original where it has one (`total_nodes`, `health_score`), with the units and suffixes that
 //! Prometheus asks for. `/metrics` never waits for another member.
 
+mod admission;
 mod cluster;
 mod connections;
 mod disk;
@@ -54,6 +55,7 @@ impl Metrics {
         let capacity = self.process.space.reading();
         disk::register(&mut registry, capacity);
         connections::register(&mut registry, &self.client_connections);
+        admission::register(&mut registry, &self.process.admission);
         self.requests.register(&mut registry);
         if let Some(running) = self.process.running() {
             self.member(&mut registry, &running);

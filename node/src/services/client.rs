@@ -4,18 +4,19 @@ use std::pin::Pin;
 use std::sync::Arc;
 
 use futures::{Stream, StreamExt, stream};
-use kotoba_gateway::{Gateway, OperationError, PARTS_IN_FLIGHT, QueryError, QueryRequest, kind_of_refusal};
+use kotoba_gateway::admission::on_own_thread;
+use kotoba_gateway::{Gateway, OperationError, PARTS_IN_FLIGHT, QueryError, QueryRequest, Subject, kind_of_refusal};
 use kotoba_graph::query::Row;
 use kotoba_proto::cluster::{AFTER_POSITION_KEY, ROUTE_KEY, SLOT_KEY};
 use kotoba_proto::encoded::ExecuteQueryResponse;
 use kotoba_proto::encoded::cluster_service_server::ClusterService;
-use kotoba_proto::error::{error_chain, status};
+use kotoba_proto::error::{error_chain, status, to_status};
 use kotoba_proto::v1::error_detail::Kind;
 use kotoba_proto::v1::{
-    CheckHealthRequest, CheckHealthResponse, ClusterEvent, ExecuteOperationRequest, ExecuteOperationResponse,
-    ExecuteQueryRequest, GetClusterConfigRequest, GetClusterConfigResponse, GetHistoryRequest, GetHistoryResponse,
-    GetStatusRequest, GetStatusResponse, JoinClusterRequest, JoinClusterResponse, LeaveClusterRequest,
-    LeaveClusterResponse, SubscribeEventsRequest, Version,
+    CheckHealthRequest, CheckHealthResponse, ClusterEvent, ErrorDetail, ExecuteOperationRequest,
+    ExecuteOperationResponse, ExecuteQueryRequest, GetClusterConfigRequest, GetClusterConfigResponse,
+    GetHistoryRequest, GetHistoryResponse, GetStatusRequest, GetStatusResponse, JoinClusterRequest,
+    JoinClusterResponse, LeaveClusterRequest, LeaveClusterResponse, SubscribeEventsRequest, Version,
 };
 use kotoba_state::ids::{MemberId, Timestamp};
 use kotoba_state::meta::{Answer as MetaAnswer, Command};
@@ -25,8 +26,9 @@ use kotoba_transaction::completion::run_to_completion;
 use tokio::sync::mpsc;
 use tokio_stream::wrappers::ReceiverStream;
 use tonic::metadata::{Ascii, MetadataMap, MetadataValue};
-use tonic::{Request, Response, Status};
+use tonic::{Code, Request, Response, Status};
 
+use super::admitted::{busy, client_of};
 use super::{convert, events, home_slots, leaving};
 use crate::member::runtime::MemberRuntime;
 use crate::member::{NO_MAJORITY, Process, status as cluster_status};
@@ -34,6 +36,11 @@ use crate::services::findings;
 
 /// A join is logged by then, or the joiner asks again.
 const JOIN_TIMEOUT: std::time::Duration = std::time::Duration::from_secs(10);
+
+/// Of each name and address of a member: every status repeats them.
+const MAX_MEMBER_TEXT_BYTES: usize = 512;
+/// The versions of one answer, stored and as messages.
+const HISTORY_BYTES: usize = 16 << 20;
 
 /// The client port's service.
 #[derive(Clone)]
@@ -72,9 +79,10 @@ impl ClusterService for ClientEndpoint {
         let running = self.member()?;
         let asked = gateway.clone();
         let route = self.route(request.metadata());
-        let request = convert::operation_request(request.into_inner()).map_err(invalid)?;
+        let (_, admitted, request) = request.into_parts();
+        let request = convert::operation_request(request).map_err(invalid)?;
         // Runs on where the client goes away: a commit must not be cut off in the middle.
-        let outcome = run_to_completion(async move { gateway.execute(request).await }).await;
+        let outcome = run_to_completion(async move { gateway.execute(client_of(&admitted), request).await }).await;
         let outcome = outcome.map_err(|error| status(Kind::UnknownOutcome, error.to_string()))?;
         let outcome = outcome.map_err(operation_status)?;
         Ok(with_route(
@@ -90,7 +98,7 @@ impl ClusterService for ClientEndpoint {
     async fn execute_query(&self, request: Request<ExecuteQueryRequest>) -> Answer<Self::ExecuteQueryStream> {
         let gateway = self.gateway()?;
         let route = self.route(request.metadata());
-        let request = request.into_inner();
+        let (_, admitted, request) = request.into_parts();
         let ask = QueryRequest {
             reading: convert::reading(&request).map_err(invalid)?,
             query: convert::query(request.query).map_err(invalid)?,
@@ -99,10 +107,13 @@ impl ClusterService for ClientEndpoint {
             count_only: request.count_only,
         };
         let (sender, parts) = mpsc::channel(PARTS_IN_FLIGHT);
-        let parts = begun_in_place(async move { gateway.query(ask, sender).await }, parts);
+        let parts = begun_in_place(
+            async move { gateway.query(client_of(&admitted), ask, sender).await },
+            parts,
+        );
         let answer = parts.flat_map(|part| {
-            stream::iter(match part.and_then(convert::messages) {
-                Ok(messages) => messages.into_iter().map(Ok).collect(),
+            stream::iter(match part {
+                Ok(convert::EncodedPart { messages, .. }) => messages.into_iter().map(Ok).collect(),
                 Err(error) => vec![Err(query_status(error))],
             })
         });
@@ -111,24 +122,18 @@ impl ClusterService for ClientEndpoint {
 
     async fn get_history(&self, request: Request<GetHistoryRequest>) -> Answer<GetHistoryResponse> {
         let gateway = self.gateway()?;
-        let request = request.into_inner();
+        let (client, request) = (client_of(request.extensions()), request.into_inner());
         let subject = convert::subject(&request).map_err(invalid)?;
         let as_of = Some(Timestamp(request.as_of)).filter(|at| at.0 > 0);
-        let history = gateway.history(subject, as_of, request.limit).await;
-        let history = history.map_err(query_status)?;
-        let version = |(at, row): (Timestamp, Option<Row>)| {
-            let row = row.as_ref().map(kotoba_wire::row_message).transpose();
-            let row = row.map_err(|error| Status::internal(error_chain(&error)))?;
-            Ok(Version { timestamp: at.0, row })
-        };
-        Ok(Response::new(GetHistoryResponse {
-            versions: history
-                .versions
-                .into_iter()
-                .map(version)
-                .collect::<Result<_, Status>>()?,
-            more: history.more,
-        }))
+        let admission = &self.process.admission;
+        let _grant = admission
+            .long_queries
+            .take_with_thread(client, HISTORY_BYTES)
+            .await
+            .map_err(busy)?;
+        // Waits while the client has too much unread.
+        drop(admission.buffers.take(client, 1).await.map_err(busy)?);
+        on_own_thread(history(gateway, subject, as_of, request.limit)).await
     }
 
     async fn get_status(&self, _: Request<GetStatusRequest>) -> Answer<GetStatusResponse> {
@@ -140,7 +145,11 @@ impl ClusterService for ClientEndpoint {
         let running = self.member()?;
         let status = cluster_status::gather(&running).await;
         let refused = findings::ask_silent(&status).await;
-        Ok(Response::new(findings::judge(&status, &refused)))
+        let mut health = findings::judge(&status, &refused);
+        health
+            .findings
+            .extend(findings::of_admission(running.me, &self.process.admission));
+        Ok(Response::new(health))
     }
 
     async fn subscribe_events(&self, request: Request<SubscribeEventsRequest>) -> Answer<Self::SubscribeEventsStream> {
@@ -165,6 +174,7 @@ impl ClusterService for ClientEndpoint {
                 "a join needs disk_id, peer_address and client_address",
             ));
         }
+        check_lengths(&request)?;
         let command = Command::Join {
             disk_id: request.disk_id,
             peer_address: request.peer_address,
@@ -214,6 +224,29 @@ impl ClusterService for ClientEndpoint {
     }
 }
 
+async fn history(
+    gateway: Arc<Gateway>,
+    subject: Subject,
+    as_of: Option<Timestamp>,
+    limit: u32,
+) -> Answer<GetHistoryResponse> {
+    let history = gateway.history(subject, as_of, limit).await;
+    let history = history.map_err(query_status)?;
+    let version = |(at, row): (Timestamp, Option<Row>)| {
+        let row = row.as_ref().map(kotoba_wire::row_message).transpose();
+        let row = row.map_err(|error| Status::internal(error_chain(&error)))?;
+        Ok(Version { timestamp: at.0, row })
+    };
+    Ok(Response::new(GetHistoryResponse {
+        versions: history
+            .versions
+            .into_iter()
+            .map(version)
+            .collect::<Result<_, Status>>()?,
+        more: history.more,
+    }))
+}
+
 /// The parts of an answer. What makes them runs where the first is waited for: most answers have no other. If there is more it
 /// gets a task, and is ahead of the client.
 fn begun_in_place<T>(
@@ -233,6 +266,27 @@ fn begun_in_place<T>(
         }
         part
     })
+}
+
+fn check_lengths(join: &JoinClusterRequest) -> Result<(), Status> {
+    let texts = [
+        ("peer_address", &join.peer_address),
+        ("client_address", &join.client_address),
+        ("zone", &join.zone),
+        ("disk_id", &join.disk_id),
+        ("name", &join.name),
+        ("version", &join.version),
+    ];
+    match texts.iter().find(|(_, text)| text.len() > MAX_MEMBER_TEXT_BYTES) {
+        Some((field, text)) => Err(status(
+            Kind::Invalid,
+            format!(
+                "{field} has {} bytes: give it at most {MAX_MEMBER_TEXT_BYTES}",
+                text.len()
+            ),
+        )),
+        None => Ok(()),
+    }
 }
 
 fn with_route<T>(route: Option<MetadataValue<Ascii>>, answer: T) -> Response<T> {
@@ -263,7 +317,7 @@ fn operation_status(error: OperationError) -> Status {
         OperationError::RefusedBefore { kind, .. } => {
             status(Kind::try_from(i32::from(kind)).unwrap_or(Kind::Refused), text)
         }
-        OperationError::Repeated => status(Kind::Transient, text),
+        OperationError::Repeated | OperationError::Long => status(Kind::Transient, text),
         OperationError::OtherContent(_) | OperationError::NeverIssued(_) => status(Kind::Invalid, text),
         OperationError::Expired(_) => status(Kind::ReceiptExpired, text),
         OperationError::Conflict(_) | OperationError::Transient(_) => status(Kind::Transient, text),
@@ -293,7 +347,16 @@ fn query_status(error: QueryError) -> Status {
         QueryError::Read(ReadError::Unavailable(_) | ReadError::TooOld | ReadError::Changed) => {
             status(Kind::Transient, text)
         }
-        QueryError::Timeout => Status::deadline_exceeded(text),
+        QueryError::Busy(_) | QueryError::Long => status(Kind::Transient, text),
+        // Asked again it would take as long.
+        QueryError::Timeout => {
+            let detail = ErrorDetail {
+                kind: Kind::Refused.into(),
+                message: text,
+                ..ErrorDetail::default()
+            };
+            to_status(detail, Code::DeadlineExceeded)
+        }
         QueryError::Gone => Status::cancelled(text),
     }
 }

@@ -5,10 +5,12 @@ use std::time::Duration;
 
 use futures::future::join_all;
 use kotoba_cluster::peers::clients::lazy_channel;
+use kotoba_gateway::admission::Admission;
 use kotoba_proto::v1::admin_service_client::AdminServiceClient;
 use kotoba_proto::v1::{
     CheckHealthResponse, GetStatusResponse, MemberHealth, MemberState, MemberStatus, PartitionStatus, WhoAmIRequest,
 };
+use kotoba_state::ids::MemberId;
 
 use crate::disk_space::Mib;
 
@@ -54,6 +56,15 @@ pub fn judge(status: &GetStatusResponse, refused: &Refused) -> CheckHealthRespon
         failed_nodes_count: replication.failed_nodes_count,
         findings,
     }
+}
+
+/// What this member has refused in the last minute. The cluster is healthy all the same: its clients ask too much.
+pub fn of_admission(me: MemberId, admission: &Admission) -> impl Iterator<Item = String> {
+    admission.budgets().into_iter().filter_map(move |budget| {
+        let is_recent = budget.usage().last_refusal?.elapsed() < Duration::from_secs(60);
+        let refusal = budget.terms.refusal;
+        is_recent.then(|| format!("member {me} has refused requests in the last minute, busy with {refusal}"))
+    })
 }
 
 fn is_silent(member: &MemberStatus) -> bool {

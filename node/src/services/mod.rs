@@ -1,16 +1,19 @@
 //! The gRPC services of a process: each turns a message into a call of the member or the gateway, and its result into a message.
 
 pub mod admin;
+mod admitted;
 pub mod client;
 mod convert;
 mod events;
 mod failures;
 mod findings;
+mod footprint;
 mod health;
 mod home_slots;
 mod leaving;
 mod metered;
 mod peer;
+mod peer_port;
 mod raft;
 
 use std::sync::Arc;
@@ -30,8 +33,10 @@ use tonic_health::pb::health_server::HealthServer;
 use tonic_reflection::server::v1::ServerReflectionServer;
 use tower::layer::layer_fn;
 
+use self::admitted::Admitted;
 use self::failures::Explained;
 use self::health::HealthEndpoint;
+use self::peer_port::PeerPort;
 use self::raft::LateRaftService;
 use crate::listen::{self, CLIENT_CALL_TIMEOUT, PEER_CALL_TIMEOUT};
 use crate::member::Process;
@@ -40,6 +45,9 @@ use crate::services::admin::AdminEndpoint;
 use crate::services::client::ClientEndpoint;
 use crate::services::metered::Metered;
 use crate::services::peer::PeerEndpoint;
+
+/// A frame of a shared stream is decoded before its calls are admitted. Those of the client library stay below 400 KiB.
+const MAX_CALL_FRAME_BYTES: usize = 512 << 10;
 
 /// Serves members until cancelled.
 pub async fn serve_peers(
@@ -57,10 +65,11 @@ pub async fn serve_peers(
         process: process.clone(),
     });
     let raft = LateRaftService::new(process);
-    let calls = calls(peer.clone(), PEER_CALL_TIMEOUT, &cancel);
+    let calls = calls(PeerPort(peer.clone()), PEER_CALL_TIMEOUT, &cancel);
     let reflection = reflection(&[name_of(&raft), name_of(&calls), name_of(&peer), name_of(&admin)])?;
-    let (mut server, incoming) = listen::for_peers(listener);
+    let (server, incoming) = listen::for_peers(listener);
     server
+        .layer(layer_fn(PeerPort))
         .add_service(raft)
         .add_service(calls)
         .add_service(peer)
@@ -84,8 +93,12 @@ pub async fn serve_clients(
     let service = ClusterServiceServer::new(Metered::new(endpoint, metrics.requests.clone()))
         .max_decoding_message_size(kotoba_proto::MAX_MESSAGE_BYTES)
         .max_encoding_message_size(kotoba_proto::MAX_MESSAGE_BYTES);
+    let service = Admitted {
+        service,
+        admission: process.admission.clone(),
+    };
     let shared = Explained::new(service.clone(), CLIENT_CALL_TIMEOUT);
-    let calls = calls(shared, CLIENT_CALL_TIMEOUT, &cancel);
+    let calls = calls(shared, CLIENT_CALL_TIMEOUT, &cancel).max_decoding_message_size(MAX_CALL_FRAME_BYTES);
     let services = vec![name_of(&service), name_of(&calls)];
     let health = HealthServer::new(HealthEndpoint {
         process,

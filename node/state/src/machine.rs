@@ -3,6 +3,9 @@
 use crate::ids::{MemberId, ReplicaId};
 use crate::store::{Read, StoreError, Write};
 
+/// Largest command that is accepted: four of them fit a message between members, with room for their frames.
+pub const MAX_PROPOSAL_BYTES: usize = 4 << 20;
+
 /// Where in the log an entry stands.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub struct EntryPosition {

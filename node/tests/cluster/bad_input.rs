@@ -484,3 +484,16 @@ fn every_field_of_a_query_is_checked_and_named_where_it_cannot_be_right() {
         assert_eq!(client.count(find_nodes("Good", [])).await.unwrap(), 3);
     });
 }
+
+/// Four nodes fit each of the four partitions; by their hashes they would fall so once in seventy times.
+#[test]
+fn a_request_that_just_fits_its_partitions_is_taken_and_answered_the_same_again() {
+    run(async {
+        let cluster = Cluster::of(1).await;
+        let mut batch = request(vec![node_with("x".repeat(900_000).into()); 16]);
+        batch.client_id = vec![7; 16].into();
+        let first = send(&cluster, 1, &batch).await.unwrap();
+        batch.repeated = true;
+        assert_eq!(send(&cluster, 1, &batch).await.unwrap().results, first.results);
+    });
+}

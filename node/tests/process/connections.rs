@@ -6,13 +6,16 @@ use std::time::Duration;
 
 use futures::{StreamExt, stream};
 use kotoba_proto::KotobaCluster;
+use kotoba_proto::cluster::endpoint;
+use kotoba_proto::v1::GetStatusRequest;
+use kotoba_proto::v1::cluster_service_client::ClusterServiceClient;
 use rustix::process::{Resource, Rlimit, getrlimit, setrlimit};
 use tokio::io::{AsyncReadExt, AsyncWriteExt};
 use tokio::net::TcpStream;
 use tokio::time::timeout;
 
 use crate::graph::{create_node, find_nodes};
-use crate::member::Member;
+use crate::member::{Member, Ports};
 use crate::wait::{PATIENCE, run, until};
 
 const PREFACE: &[u8] = b"PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n";
@@ -342,5 +345,72 @@ fn connections_that_say_nothing_are_let_go_after_half_a_minute() {
         let passed = begun.elapsed();
         assert!((Duration::from_secs(29)..PATIENCE).contains(&passed), "{passed:?}");
         write_and_read(&member.client(), "Good").await;
+    });
+}
+
+#[test]
+fn probes_are_answered_though_a_monitor_leaks_connections() {
+    run(async {
+        let directory = tempfile::tempdir().unwrap();
+        let member = Member::founded(directory.path(), "").await;
+        let ask = async |connection: &mut TcpStream| {
+            connection
+                .write_all(b"GET /livez HTTP/1.1\r\nhost: x\r\n\r\n")
+                .await
+                .unwrap();
+            let mut answer = [0; 999];
+            let length = connection.read(&mut answer).await.unwrap();
+            assert!(answer[..length].starts_with(b"HTTP/1.1 200"));
+        };
+        let (mut busy, mut leaked) = (connect(member.ports.http).await, Vec::new());
+        for _ in 0..150 {
+            let mut kept_alive = connect(member.ports.http).await;
+            ask(&mut kept_alive).await;
+            ask(&mut busy).await;
+            leaked.extend([kept_alive, connect(member.ports.http).await]);
+        }
+    });
+}
+
+#[test]
+fn strays_on_the_peer_port_do_not_keep_a_restarted_member_out() {
+    run(async {
+        let directories = [(); 3].map(|()| tempfile::tempdir().unwrap());
+        let start = |number: usize, ports| Member::start(ports, directories[number].path(), "");
+        let mut members = Member::found_together((0..3).map(|number| start(number, Ports::free())).collect()).await;
+        let ports = members[2].ports;
+        members.remove(2).stop().await;
+        let mut strays = Vec::new();
+        for member in members.iter().cycle().take(affordable(800)) {
+            strays.push(idle(member.ports.peer).await);
+        }
+        let restarted = start(2, ports);
+        // Sooner than the strays are found out by their missing answers to pings.
+        timeout(Duration::from_secs(15), restarted.ready()).await.unwrap();
+        write_and_read(&restarted.client(), "Back").await;
+    });
+}
+
+#[test]
+fn a_client_on_the_peer_port_is_told_so_and_let_go() {
+    run(async {
+        let directory = tempfile::tempdir().unwrap();
+        let member = Member::founded(directory.path(), "").await;
+        // A relay shows when the member closes the connection.
+        let relay = tokio::net::TcpListener::bind("127.0.0.1:0").await.unwrap();
+        let mut client = ClusterServiceClient::new(
+            endpoint(&relay.local_addr().unwrap().to_string())
+                .unwrap()
+                .connect_lazy(),
+        );
+        let relayed = async {
+            let (mut near, mut far) = (relay.accept().await.unwrap().0, connect(member.ports.peer).await);
+            timeout(PATIENCE, tokio::io::copy_bidirectional(&mut near, &mut far))
+                .await
+                .is_ok()
+        };
+        let (answer, is_closed) = tokio::join!(client.get_status(GetStatusRequest {}), relayed);
+        assert!(answer.unwrap_err().message().contains("clients use the client port"));
+        assert!(is_closed);
     });
 }

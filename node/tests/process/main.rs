@@ -7,6 +7,7 @@ mod ending;
 #[path = "../cluster/graph.rs"]
 #[expect(dead_code, reason = "shared with the tests of clusters, which use more of it")]
 mod graph;
+mod greedy;
 mod hanging;
 mod lost_member;
 mod member;

@@ -161,6 +161,21 @@ impl Member {
         resident * rustix::param::page_size() as u64
     }
 
+    /// The most that has been in use.
+    pub fn peak_mib(&self) -> u64 {
+        let status = std::fs::read_to_string(format!("/proc/{}/status", self.child.id())).unwrap();
+        let mut words = status.split_whitespace().skip_while(|word| *word != "VmHWM:");
+        words.nth(1).unwrap().parse::<u64>().unwrap() >> 10
+    }
+
+    /// The sum of the series that begin so.
+    pub async fn metric(&self, name: &str) -> f64 {
+        let page = self.probe("/metrics").await;
+        let lines = page.lines().filter(|line| line.starts_with(name));
+        let values = lines.map(|line| line.rsplit(' ').next().unwrap().parse::<f64>().unwrap());
+        values.reduce(|sum, value| sum + value).expect(name)
+    }
+
     pub fn is_running(&mut self) -> bool {
         self.child.try_wait().unwrap().is_none()
     }

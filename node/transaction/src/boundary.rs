@@ -23,7 +23,9 @@ pub enum GroupError {
     /// The proposal may still be applied.
     #[error("the outcome of a proposal is unknown")]
     Unknown,
-    #[error("a proposal may have at most {limit} bytes: send fewer or smaller operations in one request")]
+    #[error(
+        "a request may write at most {limit} bytes in one partition, which holds a node with all its edges: send fewer or smaller operations in one request"
+    )]
     TooLarge { limit: usize },
     #[error("the state of the partition cannot be read: {0}")]
     State(String),

@@ -20,6 +20,11 @@ pub struct Config {
     #[schemars(range(min = 100, max = 86400000))]
     pub request_timeout_ms: Option<i64>,
 
+    /// Memory of a member, for caches and requests, in MiB. Default: three quarters of its memory limit, else 2048.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[schemars(range(min = 256, max = 1048576))]
+    pub memory_mib: Option<i64>,
+
     /// Connections of clients that a member takes at a time. Default 16384.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     #[schemars(range(min = 1, max = 1000000))]
@@ -112,7 +117,7 @@ const MOST_MIB: i64 = 1_048_576;
 
 impl Config {
     /// All settings that count something, set or not.
-    pub fn numbers(&self) -> [Number; 13] {
+    pub fn numbers(&self) -> [Number; 14] {
         let number = |field, variable, value, least, most| Number {
             field,
             variable,
@@ -127,6 +132,7 @@ impl Config {
                 100,
                 DAY_MS,
             ),
+            number("memoryMib", "KOTOBA_MEMORY_MIB", self.memory_mib, 256, MOST_MIB),
             number(
                 "maxConnections",
                 "KOTOBA_MAX_CONNECTIONS",

@@ -81,6 +81,7 @@ impl<S: Calls> CallService for CallServer<S> {
         let (parts, frames) = frames(move || taken.available_permits() + 1 < MAX_SERVED);
         let served = Served {
             server: self.clone(),
+            extensions: request.extensions().clone(),
             parts,
             call_permits,
             open: Arc::default(),
@@ -103,6 +104,8 @@ struct Open {
 /// One stream of calls.
 struct Served<S> {
     server: CallServer<S>,
+    /// What the transport knows of the connection; each call gets it.
+    extensions: http::Extensions,
     parts: Parts,
     call_permits: Arc<Semaphore>,
     open: OpenCalls,
@@ -147,10 +150,11 @@ impl<S: Calls> Served<S> {
             let refusal = Status::resource_exhausted("too many calls are under way on one stream");
             return send_status(&self.parts, call, &refusal).await;
         };
-        let request = match request_of(head, data) {
+        let mut request = match request_of(head, data) {
             Ok(request) => request,
             Err(status) => return send_status(&self.parts, call, &status).await,
         };
+        *request.extensions_mut() = self.extensions.clone();
         let credit = Arc::new(Semaphore::new(PARTS_AHEAD));
         let answering = Answering {
             call,

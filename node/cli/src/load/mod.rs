@@ -51,7 +51,7 @@ use sink::{DryRun, Sink};
 use summary::Summary;
 use tokio_util::sync::CancellationToken;
 
-use crate::output::Output;
+use crate::output::{Output, note};
 use crate::pace::{PATIENCE, Pace};
 use crate::{CliError, ClientArgs};
 
@@ -240,7 +240,7 @@ impl LoadArgs {
             Some(mapping) => Plan::of_mapping(mapping, self.dir.as_deref(), &self.dialect)?,
             None => Plan::of_headers(&self.nodes, &self.relationships, self.dir.as_deref(), &self.dialect)?,
         };
-        plan.notes.iter().for_each(|note| eprintln!("kotoba: {note}"));
+        plan.notes.iter().for_each(note);
         match plan.is_empty() {
             true => Err(CliError::Usage(
                 "nothing to load: name files with --nodes and --relationships, or a folder that has .csv or .tsv files"

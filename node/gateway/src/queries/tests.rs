@@ -156,9 +156,35 @@ fn start_with(
             coordinator: &coordinator,
             closed: &closed,
         };
-        answer(snapshots, &limits, AMPLE, ask, sender).await;
+        answer_as_long(snapshots, &limits, AMPLE, ask, sender).await;
     });
     (task, answers)
+}
+
+impl Part for RowBatch {
+    fn encode(batch: RowBatch) -> Result<Self, QueryError> {
+        Ok(batch)
+    }
+}
+
+async fn answer_as_long(
+    snapshots: Snapshots<'_>,
+    limits: &QueryLimits,
+    within: Duration,
+    ask: QueryRequest,
+    parts: Parts<RowBatch>,
+) {
+    let admission = Admission::new(usize::MAX, 1, AMPLE);
+    let mut running = RunningQuery {
+        snapshots,
+        limits,
+        admission: &admission,
+        class: Class::Long,
+        client: ClientId::default(),
+        short_grant: None,
+        parts: &parts,
+    };
+    answer(within, &parts, running.run(&ask)).await;
 }
 
 /// All parts of an answer.
@@ -258,7 +284,7 @@ async fn a_query_without_an_end_runs_into_its_time() {
         coordinator: &coordinator,
         closed: &closed,
     };
-    answer(snapshots, &QueryLimits::default(), Duration::ZERO, ask, sender).await;
+    answer_as_long(snapshots, &QueryLimits::default(), Duration::ZERO, ask, sender).await;
     assert!(matches!(answers.recv().await, Some(Err(QueryError::Timeout))));
 }
 

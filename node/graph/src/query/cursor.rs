@@ -10,6 +10,9 @@ use crate::id::EntityId;
 use crate::value::Value;
 
 const FORMAT: u8 = 1;
+/// The same with a checksum of all bytes behind them. It is read, and not written: the next page may be asked of a released member.
+const CHECKED_FORMAT: u8 = 2;
+const CHECKSUM_BYTES: usize = 8;
 /// Largest cursor that is read: the values that rows are ordered by are part of one entity, which is smaller.
 const MAX_BYTES: usize = 2 << 20;
 
@@ -36,7 +39,9 @@ pub enum Position {
 pub enum CursorError {
     #[error("the cursor is damaged: send it as it came, or ask again without one")]
     Malformed,
-    #[error("the cursor has format {0}, this member reads format {FORMAT}: ask again without one")]
+    #[error(
+        "the cursor has format {0}, this member reads formats {FORMAT} and {CHECKED_FORMAT}: ask again without one"
+    )]
     UnknownFormat(u8),
     #[error("the cursor belongs to another query: send the same query and order, only the limit may change")]
     OtherQuery,
@@ -57,13 +62,15 @@ impl Cursor {
 
     /// Reads a cursor that was given for this query.
     pub fn decode(bytes: &[u8], query: &Query, order: &[OrderBy]) -> Result<Self, CursorError> {
-        let (format, body) = bytes.split_first().ok_or(CursorError::Malformed)?;
-        if *format != FORMAT {
-            return Err(CursorError::UnknownFormat(*format));
-        }
         if bytes.len() > MAX_BYTES {
             return Err(CursorError::Malformed);
         }
+        let body = match (bytes, bytes.split_last_chunk()) {
+            ([FORMAT, body @ ..], _) => body,
+            (_, Some((summed @ [CHECKED_FORMAT, body @ ..], sum))) if *sum == checksum(summed) => body,
+            ([] | [CHECKED_FORMAT, ..], _) => return Err(CursorError::Malformed),
+            ([format, ..], _) => return Err(CursorError::UnknownFormat(*format)),
+        };
         let Ok((cursor, [])) = postcard::take_from_bytes::<Cursor>(body) else {
             return Err(CursorError::Malformed);
         };
@@ -72,6 +79,10 @@ impl Cursor {
         }
         Ok(cursor)
     }
+}
+
+fn checksum(bytes: &[u8]) -> [u8; CHECKSUM_BYTES] {
+    *blake3::hash(bytes).as_bytes().first_chunk().expect("a hash is longer")
 }
 
 /// Names a query without its limit.
@@ -139,8 +150,32 @@ mod tests {
         assert_eq!(decode(&bytes[..bytes.len() - 1]), CursorError::Malformed);
         assert_eq!(decode(&[&bytes[..], &[0]].concat()), CursorError::Malformed);
         assert_eq!(decode(&[1; 40]), CursorError::Malformed);
-        let newer = decode(&[&[2], &bytes[1..]].concat());
-        assert_eq!(newer, CursorError::UnknownFormat(2));
+        let newer = decode(&[&[3], &bytes[1..]].concat());
+        assert_eq!(newer, CursorError::UnknownFormat(3));
         assert!(newer.to_string().contains("ask again without"));
+    }
+
+    #[test]
+    fn a_cursor_with_a_checksum_is_read_and_refused_with_any_byte_changed() {
+        let mut bytes = encode(&cursor(), vec![CHECKED_FORMAT]);
+        bytes.extend(checksum(&bytes));
+        let decode = |bytes: &[u8]| Cursor::decode(bytes, &find("A", 5), &by("p"));
+        assert_eq!(decode(&bytes), Ok(cursor()));
+        for (at, bits) in (0..bytes.len()).flat_map(|at| (1..=u8::MAX).map(move |bits| (at, bits))) {
+            let mut edited = bytes.clone();
+            edited[at] ^= bits;
+            assert!(decode(&edited).is_err(), "byte {at} ^ {bits}");
+        }
+    }
+
+    #[test]
+    fn a_cursor_of_lists_in_lists_does_not_overflow_the_stack() {
+        let seven = encode(&Value::from(7), Vec::new());
+        let in_list = encode(&Value::List(vec![Value::from(7)]), Vec::new());
+        let (bytes, list) = (cursor().encode(), in_list.strip_suffix(seven.as_slice()).unwrap());
+        let (head, tail) = bytes.split_at(bytes.len() - encode(&EntityId::for_node(1), seven).len());
+        let nested = |depth| Cursor::decode(&[head, &list.repeat(depth), tail].concat(), &find("A", 5), &by("p"));
+        assert_eq!(nested(500_000), Err(CursorError::Malformed));
+        assert!(nested(32).is_ok());
     }
 }

@@ -5,6 +5,7 @@
 
 mod borrowed;
 mod compare;
+mod depth;
 mod order;
 mod temporal;
 
@@ -32,8 +33,8 @@ pub enum Value {
     String(String),
     Bytes(#[serde(with = "serde_bytes")] Vec<u8>),
     Link(VersionCid),
-    List(Vec<Value>),
-    Map(BTreeMap<String, Value>),
+    List(#[serde(deserialize_with = "depth::one_deeper")] Vec<Value>),
+    Map(#[serde(deserialize_with = "depth::one_deeper")] BTreeMap<String, Value>),
     Date(Date),
     LocalTime(LocalTime),
     Time(Time),

@@ -1,17 +1,33 @@
 //! A part of a query's answer, as messages.
 
 use std::mem;
+use std::sync::Arc;
 
 use bytes::BytesMut;
-use kotoba_gateway::{QueryError, RowBatch};
+use kotoba_gateway::admission::Grant;
+use kotoba_gateway::{Part, QueryError, RowBatch};
 use kotoba_graph::query::{Error as GraphError, row_bytes};
 use kotoba_proto::encoded::ExecuteQueryResponse;
 
 /// Bytes after which a message takes no further row. Lists of small values are several times as long in protobuf as in memory.
 const BYTES_PER_MESSAGE: usize = 1 << 20;
 
+pub struct EncodedPart {
+    pub messages: Vec<ExecuteQueryResponse>,
+    _buffer: Option<Arc<Grant>>,
+}
+
+impl Part for EncodedPart {
+    fn encode(mut batch: RowBatch) -> Result<Self, QueryError> {
+        Ok(EncodedPart {
+            _buffer: batch.buffer.take(),
+            messages: messages(batch)?,
+        })
+    }
+}
+
 /// Nearly always one; the last says whether the answer is done.
-pub fn messages(part: RowBatch) -> Result<Vec<ExecuteQueryResponse>, QueryError> {
+fn messages(part: RowBatch) -> Result<Vec<ExecuteQueryResponse>, QueryError> {
     let message = |rows| ExecuteQueryResponse {
         rows,
         snapshot: part.snapshot.at.0,

@@ -4,6 +4,6 @@ mod answer;
 mod operation;
 mod query;
 
-pub use answer::messages;
+pub use answer::EncodedPart;
 pub use operation::{operation_request, results};
 pub use query::{order, query, reading, subject};

@@ -42,7 +42,7 @@ pub fn operation_request(sent: v1::ExecuteOperationRequest) -> Result<OperationR
     };
     Ok(OperationRequest {
         durability,
-        bytes: sent.operations.iter().map(Message::encoded_len).sum(),
+        sizes: sent.operations.iter().map(Message::encoded_len).collect(),
         operations: operations(sent.operations)?,
         number,
     })

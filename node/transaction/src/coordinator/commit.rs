@@ -6,11 +6,12 @@ use std::time::Duration;
 
 use kotoba_state::ids::{PartitionId, Timestamp};
 use kotoba_state::kv::{Condition, Key, Op, Prepare, PrepareAnswer, Push, Refusal, Span, TxnHead, TxnStatus, slot_of};
+use kotoba_state::machine::MAX_PROPOSAL_BYTES;
 use tokio::time::{Instant, sleep};
 
 use super::resolve::Unresolved;
 use super::{CommitError, Durability, Transaction, Writes};
-use crate::boundary::CallError;
+use crate::boundary::{CallError, GroupError};
 use crate::coordinator::outcomes::Phases;
 use crate::message::{Failure, OnePhase, OnePhaseReply, Refresh, RefreshReply, RemoteReads, Reply, Request};
 
@@ -27,6 +28,11 @@ struct Part {
 }
 
 impl Part {
+    /// Of keys and values: its command has at least these.
+    fn written_bytes(&self) -> usize {
+        self.writes.iter().map(|(key, op)| key.len() + op.size_bytes()).sum()
+    }
+
     /// Leaves what must be refreshed all the same: where the transaction has left intents, guarded conditions hold anyway.
     fn take_to_prepare(&mut self, head: &TxnHead) -> Prepare {
         let unguarded = self.conditions.iter().filter(|condition| !condition.guarded);
@@ -68,11 +74,17 @@ impl Transaction<'_> {
     }
 
     async fn run_phases(mut self, writes: Writes) -> (Phases, Result<Timestamp, CommitError>) {
+        let parts = self.split(writes);
+        if parts.values().any(|part| part.written_bytes() > MAX_PROPOSAL_BYTES) {
+            let limit = GroupError::TooLarge {
+                limit: MAX_PROPOSAL_BYTES,
+            };
+            return (Phases::None, Err(CommitError::TooLarge(limit.to_string())));
+        }
         let start = match self.start_for_writing().await {
             Ok(start) => start,
             Err(error) => return (Phases::None, Err(error)),
         };
-        let parts = self.split(writes);
         let written: Vec<PartitionId> = parts
             .iter()
             .filter(|(_, part)| !part.writes.is_empty())

@@ -191,6 +191,10 @@ impl Coordinator {
         }
     }
 
+    pub fn partitions(&self) -> &dyn Partitions {
+        self.partitions.as_ref()
+    }
+
     /// Begins a transaction; its snapshot is taken when it first reads.
     pub fn begin(&self) -> Transaction<'_> {
         self.begin_with(Durability::Quorum)

@@ -45,13 +45,18 @@ pub enum ReadFrom {
 impl Transaction<'_> {
     /// Answers each read at its position, all at the transaction's snapshot, and keeps them as its read set.
     pub async fn read(&mut self, reads: Vec<Read>) -> Result<Vec<Answer>, ReadError> {
+        self.read_at_most(reads, MAX_TRANSACTION_BYTES).await
+    }
+
+    /// As [`Transaction::read`]; larger answers are [`ReadError::TooMuch`].
+    pub async fn read_at_most(&mut self, reads: Vec<Read>, max_bytes: usize) -> Result<Vec<Answer>, ReadError> {
         self.spans.extend(reads.iter().map(span_of));
         let coordinator = self.coordinator;
         // Mostly nothing that it reads has changed of late, and then it needs no timestamp of its own.
         if self.start.is_none()
             && let Some(known) = coordinator.optimistic_snapshot(Timestamp(0)).await
         {
-            let read = coordinator.read_at(known, ReadFrom::Optimistic, reads.clone(), MAX_TRANSACTION_BYTES);
+            let read = coordinator.read_at(known, ReadFrom::Optimistic, reads.clone(), max_bytes);
             match read.await {
                 Err(ReadError::Changed) => {}
                 read => {
@@ -61,9 +66,7 @@ impl Transaction<'_> {
             }
         }
         let snapshot = self.snapshot().await?;
-        coordinator
-            .read_at(snapshot, self.reads_from, reads, MAX_TRANSACTION_BYTES)
-            .await
+        coordinator.read_at(snapshot, self.reads_from, reads, max_bytes).await
     }
 }
 

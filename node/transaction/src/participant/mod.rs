@@ -21,6 +21,7 @@ use std::time::Duration;
 
 use kotoba_state::ids::{PartitionId, Timestamp};
 use kotoba_state::kv::{self as state, CheckTxn, Command, Push, Status, TxnHead, TxnStatus};
+use tokio::sync::Semaphore;
 use tokio::time::Instant;
 use tokio_util::sync::CancellationToken;
 
@@ -50,6 +51,8 @@ pub struct LeaderSettings {
     pub record_retention: Duration,
     /// The least time between two notes of the state's digest.
     pub digest_interval: Duration,
+    /// Large reads that may run at once, in all partitions that were given clones of these settings.
+    pub large_reads: Arc<Semaphore>,
 }
 
 impl Default for LeaderSettings {
@@ -60,6 +63,7 @@ impl Default for LeaderSettings {
             transaction_lifetime: DEADLINE,
             record_retention: Duration::from_secs(30),
             digest_interval: Duration::from_secs(60),
+            large_reads: Arc::new(Semaphore::new(2)),
         }
     }
 }

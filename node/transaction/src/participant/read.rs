@@ -71,7 +71,7 @@ impl PartitionLeader {
         let view = self.group.view().map_err(failure)?;
         let size = Size::of(&reads);
         let look = move || evaluate::newest(view.as_ref(), at_least, &reads, max_bytes);
-        let Some(newest) = self.look_at(size, look).await? else {
+        let Some(newest) = self.read_in_turn(size, look).await? else {
             return Ok(Reply::Undecided);
         };
         self.note_seen(newest.since);
@@ -106,7 +106,7 @@ impl PartitionLeader {
             let view = self.group.view().map_err(failure)?;
             self.note_seen(snapshot);
             let (look, seen) = (look.clone(), known.clone());
-            match self.look_at(size, move || look(view.as_ref(), &seen)).await? {
+            match self.read_in_turn(size, move || look(view.as_ref(), &seen)).await? {
                 Evaluated::Answers(answers) => return Ok(answers),
                 Evaluated::TooOld => return Err(Failure::TooOld),
                 Evaluated::Blocked(intents) => self.settle_for_reading(intents, snapshot, &mut known).await?,

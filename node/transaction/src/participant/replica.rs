@@ -40,7 +40,7 @@ impl PartitionLeader {
             let view = self.group.view().map_err(failure)?;
             let (asked, seen) = (reads.clone(), known.clone());
             let evaluate = move || evaluate::evaluate(view.as_ref(), snapshot, &asked, max_bytes, &seen);
-            match self.look_at(size, evaluate).await? {
+            match self.read_in_turn(size, evaluate).await? {
                 Evaluated::Answers(answers) => return Ok(Reply::Read(answers)),
                 Evaluated::TooOld => return Err(Failure::TooOld),
                 Evaluated::Blocked(intents) => {

@@ -66,6 +66,23 @@ impl Size {
 }
 
 impl PartitionLeader {
+    /// As [`PartitionLeader::look_at`], for a client's read. Large ones take turns; the checks of a commit do not wait for them.
+    pub(super) async fn read_in_turn<T: Send + 'static, E: Debug + Send + 'static>(
+        &self,
+        size: Size,
+        read: impl FnOnce() -> Result<T, E> + Send + 'static,
+    ) -> Result<T, Failure> {
+        let turn = match size {
+            Size::Small => None,
+            Size::Large => self.settings.large_reads.clone().acquire_owned().await.ok(),
+        };
+        self.look_at(size, move || {
+            let _turn = turn;
+            read()
+        })
+        .await
+    }
+
     /// Looks at a view: where it comes, or on the blocking pool.
     pub(super) async fn look_at<T: Send + 'static, E: Debug + Send + 'static>(
         &self,

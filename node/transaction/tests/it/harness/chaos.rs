@@ -54,6 +54,7 @@ pub fn busy() -> LeaderSettings {
         maintenance_interval: Duration::from_millis(3),
         history_retention: Duration::from_secs(3_600),
         record_retention: DEADLINE,
+        ..LeaderSettings::default()
     }
 }
 

@@ -1,4 +1,4 @@
-//! Short answers: what is tried first, and begun anew where it was too much.
+//! Answers at an optimistic snapshot: tried first, and begun anew where it was too much.
 //!
 //! At a snapshot that was not taken for it an answer stands only if nothing that is read has changed since (why:
 //! `transaction/coordinator/optimistic_snapshot.rs`), which is not known before all is read. So nothing is sent until then, and what takes
@@ -71,7 +71,7 @@ impl QueryRequest {
     }
 
     /// Whether it begins at what it names, and gives no cursor.
-    pub(super) fn is_short(&self) -> bool {
+    pub(super) fn may_be_optimistic(&self) -> bool {
         if !self.cursor.is_empty() {
             return false;
         }

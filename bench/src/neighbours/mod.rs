@@ -1,0 +1,162 @@
+//! What a modest client notices of greedy ones on the same member.
+
+mod greedy;
+
+use std::sync::atomic::AtomicU64;
+use std::time::Duration;
+
+use anyhow::{Result, ensure};
+
+use self::greedy::Greed;
+use crate::changes::quantile_ms;
+use crate::goals::Bound::AtMost;
+use crate::members::Members;
+use crate::operation::VALUE_BYTES;
+use crate::peer::MEMBERS;
+use crate::peer::kotoba::{PARTITIONS, edge, execute, nodes, two_of};
+use crate::report::Report;
+use crate::settings::Settings;
+use crate::steady::{Answer, Load, Steady};
+use crate::table::Table;
+
+const NODES: u64 = 500_000;
+/// So many of them have twice as many edges among each other.
+const LINKED: usize = 100_000;
+const MEMORY_MIB: u32 = 2_048;
+const PER_S: u32 = 50;
+/// Longer than a request may queue.
+const WATCHED: Duration = Duration::from_secs(15);
+/// Checkpoints of the load are written by then.
+const SETTLED_AFTER: Duration = Duration::from_secs(30);
+
+const P99: [&str; 2] = ["creates, p99 ms", "reads, p99 ms"];
+const ELECTIONS: &str = "elections";
+const PEAK: &str = "peak of a member so far, MiB";
+const COLUMNS: [&str; 7] = [
+    "creates, p50 ms",
+    P99[0],
+    "reads, p50 ms",
+    P99[1],
+    "messages to the greedy a second",
+    ELECTIONS,
+    PEAK,
+];
+
+pub async fn measure(settings: &Settings) -> Result<Report> {
+    let mut table = Table::new(["beside", "at once"], &COLUMNS);
+    for _ in 0..settings.rounds {
+        let members = Members::start_with(
+            settings,
+            MEMBERS,
+            PARTITIONS,
+            vec![format!("--memory-mib={MEMORY_MIB}")],
+        )
+        .await?;
+        let ids = load(&members).await?;
+        for greed in Greed::ALL {
+            let ((name, count), figures) = (greed.row(), beside(&members, &ids, greed).await?);
+            eprintln!("  {name}: {figures:.1?}");
+            table.enter(name, count, figures);
+        }
+    }
+    Ok(report(&table))
+}
+
+async fn load(members: &Members) -> Result<Vec<u64>> {
+    let ids = execute(members, (0..NODES / 1_000).map(|_| nodes(1_000, VALUE_BYTES))).await?;
+    let linked = &ids[..LINKED];
+    let edges_of = |source: &u64| two_of(linked).map(|target| edge(*source, target).into());
+    execute(
+        members,
+        linked
+            .chunks(500)
+            .map(|sources| sources.iter().flat_map(edges_of).collect()),
+    )
+    .await?;
+    members.wait_until_leaders_rest().await?;
+    tokio::time::sleep(SETTLED_AFTER).await;
+    Ok(ids)
+}
+
+async fn beside(members: &Members, ids: &[u64], greed: Greed) -> Result<[f64; 7]> {
+    let terms = members.metric("kotoba_raft_term").await?;
+    let (client, address, start) = (members.only(0)?, members.addresses().remove(0), ids[0]);
+    client.get_cluster_config().await?;
+    let modest = Steady::start_at(
+        [Load::Creates, Load::Reads(ids.into())].map(|load| (load, client.clone())),
+        |_| PER_S,
+    );
+    let messages = tokio::task::spawn_blocking(move || in_own_runtime(greed, &address, start)).await??;
+    let mut times = Vec::new();
+    for mut felt in modest.end().await? {
+        ensure!(
+            felt.answers.iter().all(|answer| answer.is_success),
+            "requests of the modest client failed"
+        );
+        felt.answers.sort_by_key(Answer::waited);
+        times.extend([0.5, 0.99].map(|quantile| quantile_ms(&felt.answers, quantile)));
+    }
+    let elections = (members.metric("kotoba_raft_term").await? - terms) / MEMBERS as f64;
+    let peak = members
+        .processes
+        .iter()
+        .try_fold(0.0, |peak, process| anyhow::Ok(process.peak_memory_mib()?.max(peak)))?;
+    Ok([
+        times[0],
+        times[1],
+        times[2],
+        times[3],
+        messages as f64 / WATCHED.as_secs_f64(),
+        elections,
+        peak,
+    ])
+}
+
+/// The modest client's tasks do not wait behind those of the greedy ones.
+fn in_own_runtime(greed: Greed, address: &str, start: u64) -> Result<u64> {
+    let messages = AtomicU64::new(0);
+    let runtime = tokio::runtime::Builder::new_current_thread().enable_all().build()?;
+    runtime
+        .block_on(async { tokio::time::timeout(WATCHED, greed.run(address, start, &messages)).await })
+        .unwrap_or(Ok(()))?;
+    Ok(messages.into_inner())
+}
+
+fn report(table: &Table) -> Report {
+    let about = format!(
+        "A client sends {PER_S} creates and {PER_S} strong reads a second for {WATCHED:?}, timed from when they were due, while greedy \
+         clients ask the member that it knows, again and again. The unread searches share a connection; all others have their own. \
+         Searches and full reads are of {NODES} nodes, traversals reach {LINKED}. A message is up to 256 rows, or the result of a batch. \
+         `memory_mib` is {MEMORY_MIB}."
+    );
+    let value = |greed: Greed, column| table.value(greed.row().0, greed.row().1, column);
+    let largest = |column| {
+        Greed::ALL
+            .into_iter()
+            .filter_map(|greed| value(greed, column))
+            .reduce(f64::max)
+    };
+    let mut report = Report::new("Greedy neighbours", &about).table(table);
+    for greed in [Greed::UnreadSearches, Greed::FullReads, Greed::Traversals] {
+        let ratios = P99
+            .into_iter()
+            .filter_map(|column| Some(value(greed, column)? / value(Greed::Nothing, column)?));
+        report = report.goal(
+            &format!("p99 beside {}, of that without", greed.row().0),
+            AtMost(3.0),
+            ratios.reduce(f64::max),
+        );
+    }
+    let beside_batches = P99
+        .into_iter()
+        .filter_map(|column| value(Greed::Batches, column))
+        .reduce(f64::max);
+    report
+        .goal("p99 beside batches of 16 MB, in ms", AtMost(100.0), beside_batches)
+        .require("elections beside greedy clients", AtMost(0.0), largest(ELECTIONS))
+        .require(
+            "peak memory of a member beside them, in MiB",
+            AtMost(MEMORY_MIB.into()),
+            largest(PEAK),
+        )
+}

@@ -1,0 +1,113 @@
+//! Admission control: the memory and the processors that the requests of clients may take on this member.
+//!
+//! A long query or a large write runs on a thread of its own, once its budget has admitted it. The threads of the runtime are
+//! left to Raft, probes and short requests.
+
+mod budget;
+
+use std::sync::Arc;
+use std::time::Duration;
+
+use budget::Terms;
+pub use budget::{Budget, Busy, ClientId, Grant, Usage};
+use tokio::runtime::Handle;
+use tokio::sync::{Semaphore, oneshot};
+
+/// Smaller messages are not counted: the limits on connections and their calls bound them.
+pub const UNCOUNTED_BYTES: usize = 16 << 10;
+/// Of a text that is written: received, decoded, in an attempt, as a record, in a prepare, and on its way to a leader and its log.
+pub const COPIES: usize = 8;
+/// Threads of the blocking pool that the requests of one budget may occupy; the stores need the others.
+const MAX_THREADS: usize = 64;
+/// Most of them wait for another member at any moment.
+const SHORT_QUERIES_PER_PROCESSOR: usize = 32;
+const MAX_QUEUED: usize = 256;
+/// All that one connection can ask at once.
+const MAX_QUEUED_SHORT: usize = 2_048;
+
+/// The budgets of one member.
+pub struct Admission {
+    /// Bytes of requests that are being received or queued, and of answers that their clients have not read.
+    pub buffers: Arc<Budget>,
+    /// Bytes of large requests, from their decoding to their answer.
+    pub requests: Arc<Budget>,
+    /// Bytes of scans, and of queries that have turned out to be long.
+    pub long_queries: Arc<Budget>,
+    /// The number of other queries that run.
+    pub short_queries: Arc<Budget>,
+    /// Long queries take turns on half of the processors, a step at a time; that also bounds what they ask of other members.
+    pub(crate) steps: Semaphore,
+}
+
+impl Admission {
+    /// Shares out the memory that the caches leave. Two fifths of it stay for replication, memtables and connections.
+    pub fn new(memory_bytes: usize, processors: usize, request_timeout: Duration) -> Self {
+        // A request that has queued has most of its time left to run.
+        let max_wait = (request_timeout / 3).min(Duration::from_secs(10));
+        let budget = |name, capacity, max_queued, refusal| {
+            Budget::new(Terms {
+                name,
+                refusal,
+                capacity,
+                max_queued,
+                max_wait,
+            })
+        };
+        Admission {
+            buffers: budget(
+                "buffers",
+                memory_bytes / 10,
+                MAX_QUEUED,
+                "large messages: send fewer at once, read the answers that wait, or raise memory_mib",
+            ),
+            requests: budget(
+                "requests",
+                memory_bytes / 6,
+                MAX_QUEUED,
+                "large requests: send fewer at once or smaller ones, or raise memory_mib",
+            ),
+            long_queries: budget(
+                "long_queries",
+                memory_bytes / 3,
+                MAX_QUEUED,
+                "long queries: ask fewer at once, give them limits, read their answers, or raise memory_mib",
+            ),
+            short_queries: budget(
+                "short_queries",
+                processors * SHORT_QUERIES_PER_PROCESSOR,
+                MAX_QUEUED_SHORT,
+                "queries: ask fewer at once, or spread them over the members",
+            ),
+            steps: Semaphore::new(processors.div_ceil(2)),
+        }
+    }
+
+    pub fn budgets(&self) -> [&Budget; 4] {
+        [&self.buffers, &self.requests, &self.long_queries, &self.short_queries]
+    }
+}
+
+impl Budget {
+    /// As [`Budget::take`], for work that is to run [`on_own_thread`].
+    pub async fn take_with_thread(self: &Arc<Self>, client: ClientId, amount: usize) -> Result<Grant, Busy> {
+        self.take(client, amount.max(self.terms.capacity / MAX_THREADS)).await
+    }
+}
+
+/// Polls work on a thread of the blocking pool, where it holds up no task. It is dropped when this future is.
+pub async fn on_own_thread<T: Send + 'static>(work: impl Future<Output = T> + Send + 'static) -> T {
+    let (_caller, caller_is_gone) = oneshot::channel::<()>();
+    let work = Box::pin(async {
+        tokio::select! {
+            biased;
+            _ = caller_is_gone => None,
+            done = work => Some(done),
+        }
+    });
+    match tokio::task::spawn_blocking(|| Handle::current().block_on(work)).await {
+        Ok(Some(done)) => done,
+        Err(error) if error.is_panic() => std::panic::resume_unwind(error.into_panic()),
+        // The runtime shuts down, and drops the caller.
+        Ok(None) | Err(_) => std::future::pending().await,
+    }
+}

@@ -41,8 +41,7 @@ use clap::builder::ArgPredicate::IsPresent;
 use crate::machine::Processors;
 use crate::operation::Operation;
 use crate::part::Part;
-use crate::peer::Programs;
-use crate::settings::{Settings, SizeArgs};
+use crate::settings::{Programs, Settings, SizeArgs};
 
 #[derive(Parser, Debug)]
 #[command(
@@ -116,7 +115,6 @@ async fn run(args: Args) -> Result<()> {
             postgres: args.postgres,
         },
         data_dir: args.data_dir,
-        parts: args.only,
         rounds: args.rounds,
         duration: Duration::from_secs(args.seconds),
         delay: Duration::from_millis(args.delay_ms.unwrap_or(0)),
@@ -127,7 +125,7 @@ async fn run(args: Args) -> Result<()> {
     std::fs::create_dir_all(&settings.data_dir).context("making the data folder")?;
     let about = machine::describe(&settings)?;
     let (mut failed, mut missed) = (Vec::new(), Vec::new());
-    for part in settings.parts.iter().copied() {
+    for part in args.only {
         eprintln!("kotoba-bench: {part}");
         let processors = Processors::now()?;
         match part.measure(&settings).await {

@@ -6,15 +6,21 @@ use std::time::Duration;
 use clap::Args;
 
 use crate::operation::Operation;
-use crate::part::Part;
-use crate::peer::Programs;
+
+/// Where the binaries are.
+#[derive(Clone, Debug)]
+pub struct Programs {
+    pub kotoba: PathBuf,
+    pub etcd: Option<PathBuf>,
+    /// A folder of several.
+    pub postgres: Option<PathBuf>,
+}
 
 #[derive(Clone, Debug)]
 pub struct Settings {
     pub programs: Programs,
     /// Members have folders of their own in it, which are removed.
     pub data_dir: PathBuf,
-    pub parts: Vec<Part>,
     pub rounds: u32,
     /// Of each measurement that is one of rates or times.
     pub duration: Duration,

@@ -4,7 +4,6 @@ mod etcd;
 pub mod kotoba;
 pub mod postgres;
 
-use std::path::PathBuf;
 use std::sync::Arc;
 use std::time::Duration;
 
@@ -15,7 +14,7 @@ use serde::Serialize;
 
 use crate::operation::Operation;
 use crate::process::Process;
-use crate::settings::Settings;
+use crate::settings::{Programs, Settings};
 
 /// Members of each peer.
 pub const MEMBERS: usize = 3;
@@ -45,15 +44,6 @@ impl Peer {
             Peer::Etcd => operation != Operation::Edge,
         }
     }
-}
-
-/// Where the binaries are.
-#[derive(Clone, Debug)]
-pub struct Programs {
-    pub kotoba: PathBuf,
-    pub etcd: Option<PathBuf>,
-    /// A folder of several.
-    pub postgres: Option<PathBuf>,
 }
 
 impl Programs {

@@ -8,20 +8,15 @@ step() { printf '\n== %s\n' "$*" >&2; }
 log=$(mktemp)
 trap 'rm -f "$log"' EXIT
 
-# The test harness prints times only with an unstable option, which the variable unlocks for it and not for the compiler.
-timed() {
-  cargo --config "target.'cfg(unix)'.runner = ['env', 'RUSTC_BOOTSTRAP=1']" test --workspace --locked "$@" \
-    -Z unstable-options --report-time | tee -a "$log"
-}
-
 step "format"
 cargo fmt --all --check
 step "lints"
 cargo clippy --workspace --all-targets --locked -- -D warnings
 step "tests"
-timed --lib --bins --test it --
-step "tests of whole clusters"
-timed --test cluster --test process --test released -- --test-threads=2
+# Two at a time, as many start whole clusters. The harness prints times only with an unstable option, which the runner's
+# variable unlocks for it and not for the compiler.
+cargo --config "target.'cfg(unix)'.runner = ['env', 'RUSTC_BOOTSTRAP=1']" test --workspace --locked --tests -- \
+  --test-threads=2 -Z unstable-options --report-time | tee "$log"
 step "the slowest twenty, in seconds"
 sed -n 's/^test \([^ ]*\) .* <\([0-9]*\)\.[0-9]*s>$/\2\t\1/p' "$log" | sort -rn | sed -n 1,20p
 step "generated files"

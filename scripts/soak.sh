@@ -1,10 +1,12 @@
 #!/usr/bin/env bash
-# Loads a large graph into a release build and deletes a tenth of it; fails where a count is wrong, a request fails, a leader
-# changes or the space does not come back. The figures are in target/soak/RESULTS.md. Arguments go to the generator.
+# What is too long for `make test`, on a release build: all steps on Kubernetes; a large graph that is loaded, and a tenth of it
+# deleted; greedy clients. Fails where a count is wrong, a request fails, a leader changes, a member exceeds its memory or the
+# space does not come back. The figures are in target/soak/RESULTS.md. Arguments go to the generator.
 set -euo pipefail
 cd "$(dirname "$0")/.."
 
-scripts/build-release.sh bin kotoba
-# The generator sends little here, so a debug build will do.
-exec cargo run --quiet --locked --bin kotoba-bench -- \
-  --only bulk --rounds 1 --results target/soak --plots target/soak "$@"
+scripts/build-release.sh bin
+# 77: this machine can have no Kubernetes, and the run has said so.
+cargo run --quiet --locked --bin kind-test -- run || [[ $? == 77 ]]
+exec cargo run --quiet --locked --release -p kotoba-bench -- \
+  --only bulk,neighbours --rounds 1 --results target/soak --plots target/soak "$@"

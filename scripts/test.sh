@@ -49,7 +49,7 @@ trap 'report; [[ -z ${forgets:-} ]] || forget || true' EXIT
 phase "checks" scripts/check.sh
 phase "build" scripts/build-release.sh bin
 kubernetes=0
-phase "kubernetes" cargo run --quiet --locked --bin kind-test -- run || kubernetes=$?
+phase "kubernetes" cargo run --quiet --locked --bin kind-test -- run --short || kubernetes=$?
 if [[ $kubernetes == "$skip_code" ]]; then
   printf '\n!!!! The end-to-end tests on Kubernetes were SKIPPED on this machine; everything else passed.\n'
   exit 0

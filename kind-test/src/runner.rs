@@ -31,10 +31,11 @@ struct Outcome {
 }
 
 pub async fn run(settings: Settings, options: RunArgs) -> Result<ExitCode> {
-    let chosen = match &options.until {
+    let mut chosen = match &options.until {
         Some(last) => steps::until(last)?,
         None => steps::chosen(&options.only)?,
     };
+    chosen.retain(|step| !(options.short && steps::SOAK_ONLY.contains(&step.name)));
     clear(&settings)?;
     let platform = match Platform::start(&settings).await {
         Ok(Start::Up(platform)) => platform,

@@ -219,6 +219,22 @@ pub const ALL: &[Step] = &[
     step!("uninstall", "the operator goes, the CRD stays", 4, removal::operator),
 ];
 
+/// What a short run leaves to `make soak`.
+pub const SOAK_ONLY: &[&str] = &[
+    "delete-pod-1",
+    "delete-pod-2",
+    "verify-scaled",
+    "scale-in-refused",
+    "plugin",
+    "reverse",
+    "bad-image",
+    "replaced",
+    "operator-gone",
+    "operator-upgrade",
+    "suspend",
+    "config-in-the-middle",
+];
+
 /// All steps, or these with what any step needs.
 pub fn chosen(only: &[String]) -> Result<Vec<&'static Step>> {
     if only.is_empty() {

@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # Builds the static release binaries `kotoba`, `kotoba-operator` and the plugin `kubectl-kotoba`, and copies them to a folder if
-# one is named. KOTOBA_PROFILE=quick builds them for tests: the same but for optimisation across crates, which takes one thread long.
+# one is named. KOTOBA_PROFILE=quick builds them sooner, and less optimised.
 # `build-release.sh FOLDER kotoba` builds the database alone, without the libraries for Kubernetes.
 #
 # Static, because the images are made from scratch; one build serves the laptop, the images and the tests.

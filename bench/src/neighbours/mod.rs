@@ -26,8 +26,8 @@ const MEMORY_MIB: u32 = 2_048;
 const PER_S: u32 = 50;
 /// Longer than a request may queue.
 const WATCHED: Duration = Duration::from_secs(15);
-/// Checkpoints of the load are written by then.
-const SETTLED_AFTER: Duration = Duration::from_secs(30);
+/// What the load has left for the disk is done by then; it would flatter the ratios to the quiet row.
+const SETTLED_AFTER: Duration = Duration::from_secs(90);
 
 const P99: [&str; 2] = ["creates, p99 ms", "reads, p99 ms"];
 const ELECTIONS: &str = "elections";

@@ -9,7 +9,7 @@ help: ## List the targets
 dev: bin/kotoba ## A three-member database on this machine, without Kubernetes (ctrl-c ends it)
 	bin/kotoba dev
 
-test: ## Everything: checks, all tests, then the end-to-end tests on a real Kubernetes
+test: ## Checks, the tests of all crates, then the end-to-end tests on a real Kubernetes
 	scripts/test.sh
 
 soak: ## What is too long for `make test`: all steps on Kubernetes, a large graph, greedy clients

@@ -1,4 +1,4 @@
-//! How far long work is: a bar on stderr for a person who watches, nothing where no person does.
+//! How far long work is: a bar on stderr where that is a terminal, else nothing.
 
 use std::io::{self, IsTerminal};
 

@@ -1,5 +1,7 @@
 //! A Raft group as the transaction layer sees it.
 
+use std::time::Duration;
+
 use async_trait::async_trait;
 use kotoba_raft::{BarrierError, Group, ProposeError, Proposed};
 use kotoba_state::ids::MemberId;
@@ -35,6 +37,10 @@ impl PartitionGroup for RaftPartition {
 
     fn applied_index(&self) -> u64 {
         self.0.applied_index()
+    }
+
+    fn write_delay(&self) -> Duration {
+        self.0.write_delay()
     }
 
     fn view(&self) -> Result<Box<dyn Read + Send>, GroupError> {

@@ -46,6 +46,10 @@ pub trait PartitionGroup: Send + Sync + 'static {
     fn is_covered_by_lease(&self) -> bool;
     /// Index of the last applied entry. A view that is opened later contains it, and what was answered before is in it.
     fn applied_index(&self) -> u64;
+    /// How long a large write should wait before it is proposed, so that checkpoints keep up.
+    fn write_delay(&self) -> Duration {
+        Duration::ZERO
+    }
     /// Pins the state as of the last applied entry.
     fn view(&self) -> Result<Box<dyn Read + Send>, GroupError>;
     fn leadership(&self) -> Leadership;

@@ -171,6 +171,11 @@ impl Group {
         self.inner.state.applied().end().saturating_sub(1)
     }
 
+    /// How long a large write should wait before it is proposed, so that this replica's checkpoints keep up.
+    pub fn write_delay(&self) -> Duration {
+        self.inner.state.write_delay()
+    }
+
     /// Index of the last applied entry, as it grows.
     pub fn applied(&self) -> watch::Receiver<u64> {
         self.inner.state.watch_applied()

@@ -11,7 +11,7 @@ use tokio::time::{Instant, MissedTickBehavior};
 use super::compaction::LogCompactor;
 use crate::disk_space::DiskSpace;
 use crate::settings::Settings;
-use crate::store::{CheckpointPolicy, StateError};
+use crate::store::{CheckpointPolicy, SLOWDOWN_BYTES, StateError};
 use crate::transport::{LocalReplica, Registry};
 
 /// How often states are looked at, at most: a look costs a few atomics per replica.
@@ -42,9 +42,20 @@ pub async fn checkpoint(registry: Arc<Registry>, settings: Settings, disk_space:
             compactor.compact(&replicas, &disk_space).await;
             compact_at = Instant::now() + policy.age / LOOKS_PER_AGE;
         }
-        let waited = |replica: &LocalReplica| Some((replica.clone(), replica.state.waited(policy)?));
-        for replica in whose_turn(replicas.iter().filter_map(waited).collect()) {
-            if !write(&replica, &disk_space).await {
+        // A checkpoint may take seconds, so the next state is chosen anew after each.
+        for written in 0..replicas.len() {
+            let running = replicas.iter().filter(|replica| replica.state.failure().is_none());
+            let dirty = running.filter_map(|replica| {
+                Some(Dirty {
+                    state: replica,
+                    bytes: replica.state.dirty_bytes(),
+                    waited: replica.state.waited(policy)?,
+                })
+            });
+            let Some(replica) = next_to_write(dirty, written == 0) else {
+                break;
+            };
+            if !write(replica, &disk_space).await {
                 // It does not go on by itself.
                 registry.damaged.note(replica.key.group, None);
             }
@@ -58,15 +69,26 @@ fn until_next_look(age: Duration, replicas: usize) -> Duration {
     (age / looks).max(SHORTEST_LOOK)
 }
 
-/// Given how much of each state's time is over: all that are due, else the oldest that is at least half due.
-fn whose_turn<T>(waiting: Vec<(T, f64)>) -> Vec<T> {
-    let (due, others): (Vec<_>, Vec<_>) = waiting.into_iter().partition(|(_, waited)| *waited >= 1.0);
-    let longest = others.into_iter().max_by(|(_, one), (_, other)| one.total_cmp(other));
-    let turn = match due.is_empty() {
-        true => longest.into_iter().filter(|(_, waited)| *waited >= 0.5).collect(),
-        false => due,
-    };
-    turn.into_iter().map(|(replica, _)| replica).collect()
+/// A state with changes that are not in its file.
+struct Dirty<T> {
+    state: T,
+    bytes: usize,
+    /// The part of its time that is over.
+    waited: f64,
+}
+
+/// The fullest of the states whose writers are delayed; else the one that is due longest, or, to go early, half due.
+fn next_to_write<T>(dirty: impl Iterator<Item = Dirty<T>>, may_go_early: bool) -> Option<T> {
+    let least = if may_go_early { 0.5 } else { 1.0 };
+    let excess = |dirty: &Dirty<T>| dirty.bytes.saturating_sub(SLOWDOWN_BYTES);
+    dirty
+        .filter(|dirty| dirty.waited >= least || excess(dirty) > 0)
+        .max_by(|one, other| {
+            excess(one)
+                .cmp(&excess(other))
+                .then(one.waited.total_cmp(&other.waited))
+        })
+        .map(|dirty| dirty.state)
 }
 
 /// Makes a state durable; whether it could be.
@@ -158,6 +180,16 @@ mod tests {
 
     const AGE: Duration = Duration::from_secs(5);
 
+    /// Of states with so many MiB, and so much of their time over.
+    fn next(states: impl IntoIterator<Item = (usize, f64)>, may_go_early: bool) -> Option<usize> {
+        let dirty = states.into_iter().enumerate().map(|(state, (mib, waited))| Dirty {
+            state,
+            bytes: mib << 20,
+            waited,
+        });
+        next_to_write(dirty, may_go_early)
+    }
+
     /// When each state is written, if all are written to from the beginning on, and a checkpoint takes no time.
     fn turns(states: usize, looks: usize) -> Vec<Vec<Duration>> {
         let mut clean_since = vec![Duration::ZERO; states];
@@ -165,9 +197,11 @@ mod tests {
         let mut now = Duration::ZERO;
         for _ in 0..looks {
             now += until_next_look(AGE, states);
-            let waited = clean_since.iter().map(|since| (now - *since).div_duration_f64(AGE));
-            let turn = whose_turn(waited.enumerate().collect());
-            for state in turn {
+            for written in 0..states {
+                let waited = clean_since
+                    .iter()
+                    .map(|since| (0, (now - *since).div_duration_f64(AGE)));
+                let Some(state) = next(waited, written == 0) else { break };
                 clean_since[state] = now;
                 turns[state].push(now);
             }
@@ -197,10 +231,15 @@ mod tests {
     }
 
     #[test]
-    fn nobody_has_a_turn_before_half_the_time_and_all_that_are_due_have_theirs() {
-        let turn = |waited: [f64; 3]| whose_turn(waited.into_iter().enumerate().collect());
-        assert_eq!(turn([0.2, 0.4, 0.0]), [] as [usize; 0]);
-        assert_eq!(turn([0.6, 0.8, 0.0]), [1]);
-        assert_eq!(turn([1.0, 0.8, 1.2]), [0, 2]);
+    fn no_state_is_written_before_half_its_time_and_the_one_that_is_due_longest_first() {
+        assert_eq!(next([(1, 0.2), (2, 0.4)], true), None);
+        assert_eq!(next([(2, 0.6), (1, 0.8)], true), Some(1));
+        assert_eq!(next([(2, 0.6), (1, 0.8)], false), None);
+        assert_eq!(next([(9, 1.0), (1, 0.8), (1, 1.2)], false), Some(2));
+    }
+
+    #[test]
+    fn a_state_whose_writers_are_delayed_is_written_before_all_others() {
+        assert_eq!(next([(13, 1.0), (20, 1.0), (1, 9.0)], false), Some(1));
     }
 }

@@ -33,6 +33,6 @@ pub use error::StateError;
 pub use file::{Applied, FileSettings, StateFile};
 pub use generation::ReplicaDirectory;
 pub use machine::ReplicaStore;
-pub use policy::CheckpointPolicy;
+pub use policy::{CheckpointPolicy, SLOWDOWN_BYTES};
 pub use replica::ReplicaState;
 pub use view::StateView;

@@ -1,10 +1,24 @@
-//! When the state of a replica is made durable.
+//! When the state of a replica is made durable, and how writers are slowed down when checkpoints fall behind.
 
 use std::time::Duration;
 
 /// Of those that are few, all replicas of a member together may have so many times what one has written at once.
 const FEW_OF_A_MEMBER: usize = 8;
 const AGES_OF_FEW: u32 = 12;
+
+/// Bytes not yet durable from which large writes are delayed, and the state is the next to be written.
+pub const SLOWDOWN_BYTES: usize = 12 << 20;
+/// Bytes not yet durable at which no more are applied.
+pub(super) const STOP_BYTES: usize = 32 << 20;
+/// Well below a transaction's lifetime: a delayed transaction may hold intents in other partitions.
+const MAX_WRITE_DELAY: Duration = Duration::from_secs(2);
+
+/// How long a large write waits before it is proposed to a state with so many bytes that are not durable. The delay grows slowly at
+/// first, so that writers settle at the rate of the checkpoints and the state never comes to a stop, which every client would feel.
+pub(super) fn write_delay(dirty_bytes: usize) -> Duration {
+    let filled = dirty_bytes.saturating_sub(SLOWDOWN_BYTES) as f64 / (STOP_BYTES - SLOWDOWN_BYTES) as f64;
+    MAX_WRITE_DELAY.mul_f64(filled.min(1.0).powi(3))
+}
 
 /// When a state file is made durable.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -33,6 +47,12 @@ impl CheckpointPolicy {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn the_delay_of_writes_begins_gently_and_has_a_bound() {
+        let delays = [0, 12, 14, 22, 32, 500].map(|mib: usize| write_delay(mib << 20).as_millis());
+        assert_eq!(delays, [0, 0, 2, 250, 2_000, 2_000]);
+    }
 
     #[test]
     fn many_bytes_are_written_at_once_and_few_wait_longer_than_others() {

@@ -16,7 +16,7 @@ use super::file::{Applied, FileSettings};
 use super::generation::ReplicaDirectory;
 use super::layers::{Base, Layers};
 use super::memtable::{Memtable, Step};
-use super::policy::CheckpointPolicy;
+use super::policy::{CheckpointPolicy, STOP_BYTES, write_delay};
 use super::rewrite::Rewriting;
 use super::transaction::Transaction;
 use super::view::StateView;
@@ -25,9 +25,6 @@ use crate::lock::lock;
 use crate::log::ReplicaLogHandle;
 use crate::store::snapshot::{LoadedFile, Loader, SnapshotData};
 use crate::types::{Answer, Entry, Payload, ReplicaKey, SnapshotMeta, StoredMembership};
-
-/// Bytes not yet durable at which no more are applied.
-const MAX_DIRTY_BYTES: usize = 32 << 20;
 
 /// One replica's state.
 ///
@@ -257,7 +254,12 @@ impl ReplicaState {
 
     /// Whether applying waits for a checkpoint: the checkpointer cannot keep up.
     pub fn is_overdue(&self) -> bool {
-        self.dirty_bytes() > MAX_DIRTY_BYTES
+        self.dirty_bytes() > STOP_BYTES
+    }
+
+    /// How long a large write should wait, so that checkpoints keep up.
+    pub fn write_delay(&self) -> Duration {
+        write_delay(self.dirty_bytes())
     }
 
     /// For how long nothing was applied and nothing written.

@@ -204,6 +204,7 @@ impl GarbageCollector {
                 floor: to,
                 max_versions: MAX_DROPPED,
             };
+            sleep(self.leader.group.write_delay()).await;
             let began = Instant::now();
             match self.leader.propose(&command).await? {
                 Answer::VersionFloor { more: true, .. } => sleep((began.elapsed() * PAUSE_FACTOR).min(MAX_PAUSE)).await,

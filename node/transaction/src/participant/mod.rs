@@ -15,14 +15,15 @@ mod settle;
 mod single_flight;
 mod small;
 
+use std::collections::BTreeMap;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicU64, Ordering};
 use std::time::Duration;
 
 use kotoba_state::ids::{PartitionId, Timestamp};
-use kotoba_state::kv::{self as state, CheckTxn, Command, Push, Status, TxnHead, TxnStatus};
+use kotoba_state::kv::{self as state, CheckTxn, Command, Key, Op, Push, Status, TxnHead, TxnStatus};
 use tokio::sync::Semaphore;
-use tokio::time::Instant;
+use tokio::time::{Instant, sleep};
 use tokio_util::sync::CancellationToken;
 
 use self::liveness::TransactionLiveness;
@@ -37,6 +38,9 @@ use crate::message::{Failure, Reply, Request, Response};
 
 /// How often a reader waits for the push of another one, before it pushes an open transaction itself.
 const PUSHES_OF_OTHERS: usize = 4;
+/// A write with more keys or more bytes is large. A group commit of some dozen small writes is not.
+const LARGE_WRITE_KEYS: usize = 256;
+const LARGE_WRITE_BYTES: usize = 256 << 10;
 
 /// Bounds and intervals of a partition's leader.
 #[derive(Clone, Debug)]
@@ -148,19 +152,19 @@ impl PartitionLeader {
             } => self.read(snapshot, reads, max_bytes).await.map(Reply::Read),
             Request::Refresh(refresh) => self.refresh(refresh).await.map(Reply::Refresh),
             Request::OnePhase(one_phase) => {
-                self.admit()?;
+                self.admit(&one_phase.writes).await?;
                 self.one_phase(one_phase).await.map(Reply::OnePhase)
             }
             Request::OnePhaseEventual(one_phase) => {
-                self.admit()?;
+                self.admit(&one_phase.writes).await?;
                 self.one_phase_eventual(one_phase).await.map(Reply::OnePhase)
             }
             Request::Prepare(prepare) => {
-                self.admit()?;
+                self.admit(&prepare.writes).await?;
                 self.prepare(prepare, Vec::new()).await.map(Reply::Prepare)
             }
             Request::PrepareBehind { committed, prepare } => {
-                self.admit()?;
+                self.admit(&prepare.writes).await?;
                 self.prepare(prepare, committed).await.map(Reply::Prepare)
             }
             Request::CheckTxn { head, push } => self.check_txn(head, push).await.map(Reply::Status),
@@ -188,10 +192,17 @@ impl PartitionLeader {
         }
     }
 
-    /// Only the leader refuses for want of room: elsewhere the request has nothing to do.
-    fn admit(&self) -> Result<(), Failure> {
+    /// Refuses a write for want of disk space, and delays a large one while checkpoints are behind: here it holds no latch yet.
+    async fn admit(&self, writes: &BTreeMap<Key, Op>) -> Result<(), Failure> {
         self.leading_term()?;
-        self.admission.admit(self.partition)
+        self.admission.admit(self.partition)?;
+        if is_large(writes) {
+            let delay = self.group.write_delay();
+            if !delay.is_zero() {
+                sleep(delay).await;
+            }
+        }
+        Ok(())
     }
 
     /// A transaction's outcome. It is read, and only what has to change it is proposed; of several readers that push it, one
@@ -330,6 +341,10 @@ impl PartitionLeader {
             }
         }
     }
+}
+
+fn is_large(writes: &BTreeMap<Key, Op>) -> bool {
+    writes.len() > LARGE_WRITE_KEYS || writes.values().map(Op::size_bytes).sum::<usize>() > LARGE_WRITE_BYTES
 }
 
 pub(super) fn failure(error: GroupError) -> Failure {

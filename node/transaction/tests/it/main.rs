@@ -16,3 +16,4 @@ mod newest;
 mod optimistic_snapshot;
 mod reads;
 mod updates;
+mod write_delay;

@@ -5,6 +5,7 @@
 //! Raft's does; where a test holds a proposal, later ones overtake it.
 
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
+use std::time::Duration;
 
 use async_trait::async_trait;
 use kotoba_state::ids::{MemberId, ReplicaId};
@@ -43,6 +44,7 @@ struct State {
     followed_to: Option<usize>,
     /// Proposals of each replica that come late.
     late: [Vec<Vec<u8>>; REPLICAS],
+    write_delay: Duration,
 }
 
 /// What chaos does to a proposal.
@@ -79,6 +81,7 @@ impl TestGroup {
                 chaos: None,
                 followed_to: None,
                 late: Default::default(),
+                write_delay: Duration::ZERO,
             }),
             appended: watch::channel(0).0,
             leaderships: (0..REPLICAS).map(|_| watch::channel(Leadership::default()).0).collect(),
@@ -123,6 +126,11 @@ impl TestGroup {
 
     pub fn leader(&self) -> usize {
         self.lock().leader
+    }
+
+    /// As a replica does whose checkpoints are behind.
+    pub fn delay_writes(&self, delay: Duration) {
+        self.lock().write_delay = delay;
     }
 
     /// Holds back the next proposal that matches, before it is appended.
@@ -356,6 +364,10 @@ impl PartitionGroup for Replica {
 
     fn applied_index(&self) -> u64 {
         self.group.applied_by(self.number) as u64
+    }
+
+    fn write_delay(&self) -> Duration {
+        self.group.lock().write_delay
     }
 
     fn view(&self) -> Result<Box<dyn Read + Send>, GroupError> {

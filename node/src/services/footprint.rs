@@ -13,14 +13,16 @@ use prost::encoding::{WireType, decode_key, decode_varint};
 use prost_types::field_descriptor_proto::{Label, Type};
 use prost_types::{FieldDescriptorProto, FileDescriptorSet};
 
-/// Of one request: properties, labels, ids and elements together.
-const MAX_VALUES: usize = 2_000_000;
-/// A map allocates space for about so many entries with its first.
-const VALUES_OF_A_MAP: usize = 10;
+/// Of one request. An element of a list takes four bytes or more, so only a flood of tiny maps comes to this within a message's size.
+const MAX_VALUES: usize = 4_400_000;
+/// A property, a label or an id: each is allocated by itself.
+const VALUES_OF_AN_ENTRY: usize = 2;
+/// A map allocates space for about ten entries with its first.
+const VALUES_OF_A_MAP: usize = 20;
 /// Its keys, conditions and result.
-const VALUES_OF_AN_OPERATION: usize = 10;
-/// As a message, as an operation, and in an attempt at it.
-const BYTES_OF_A_VALUE: usize = 192;
+const VALUES_OF_AN_OPERATION: usize = 20;
+/// An element of a list, in the operation and in an attempt at it.
+const BYTES_OF_A_VALUE: usize = 96;
 
 static SCHEMA: LazyLock<Schema> = LazyLock::new(Schema::read);
 
@@ -33,7 +35,9 @@ pub enum Refusal {
     Operations(usize),
     #[error(transparent)]
     Value(limits::Error),
-    #[error("a request has more than {MAX_VALUES} values, where a map or an operation counts for ten: split it")]
+    #[error(
+        "a request has more than {MAX_VALUES} values, where a property counts for two and a map for twenty: split it"
+    )]
     Values,
 }
 
@@ -155,8 +159,9 @@ impl<'a> Counter<'a> {
             Shape::Batch if elements > most => return Err(Refusal::Operations(elements)),
             Shape::List | Shape::Map if elements > most => return Err(self.refusal(Fault::Elements(elements))),
             Shape::Batch => elements * VALUES_OF_AN_OPERATION,
-            Shape::Map => elements.max(VALUES_OF_A_MAP),
-            Shape::List | Shape::Other => elements,
+            Shape::Map => (elements * VALUES_OF_AN_ENTRY).max(VALUES_OF_A_MAP),
+            Shape::List => elements,
+            Shape::Other => elements * VALUES_OF_AN_ENTRY,
         };
         if self.values > MAX_VALUES {
             Err(Refusal::Values)
@@ -186,6 +191,7 @@ fn next_field<'a>(bytes: &mut &'a [u8]) -> Option<(u32, &'a [u8])> {
 
 #[cfg(test)]
 mod tests {
+    use kotoba_proto::MAX_MESSAGE_BYTES;
     use kotoba_proto::v1::{CreateNode, ExecuteOperationRequest, ExecuteQueryRequest, GetNodes, Value};
 
     use super::*;
@@ -213,20 +219,33 @@ mod tests {
     #[test]
     fn each_limit_takes_its_last_and_refuses_the_next() {
         let list = |length| create(Value::list(vec![Value::from(1); length]));
+        let maps = |length| {
+            create(Value::list(vec![
+                Value::map([("k".to_owned(), Value::from(1))]);
+                length
+            ]))
+        };
         let nested = |depth| create((0..depth).fold(Value::from(1), |inner, _| Value::list([inner])));
         for (last, next, words) in [
             (list(1).repeat(1_000), list(1).repeat(1_001), "has 1001 operations"),
             (list(65_536), list(65_537), "property p has a list or map of 65537"),
             (nested(32), nested(33), "property p nests"),
             (
-                list(1_989).repeat(1_000),
-                list(1_990).repeat(1_000),
-                "more than 2000000 values",
+                maps(208).repeat(1_000),
+                maps(209).repeat(1_000),
+                "more than 4400000 values",
             ),
         ] {
             assert_eq!(refusal(&last), "");
             assert!(refusal(&next).contains(words), "{words}");
         }
+    }
+
+    #[test]
+    fn the_largest_message_of_the_shortest_values_is_taken() {
+        let message = create(Value::list(vec![Value::from(1); 4_188])).repeat(1_000);
+        assert!((MAX_MESSAGE_BYTES - 8_000..=MAX_MESSAGE_BYTES).contains(&message.len()));
+        assert_eq!(refusal(&message), "");
     }
 
     #[test]
@@ -239,7 +258,7 @@ mod tests {
         .encode_to_vec();
         assert_eq!(
             of("/ExecuteQuery", &message).unwrap(),
-            message.len() * COPIES + 1_000 * BYTES_OF_A_VALUE
+            message.len() * COPIES + 1_000 * VALUES_OF_AN_ENTRY * BYTES_OF_A_VALUE
         );
     }
 

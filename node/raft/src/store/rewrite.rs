@@ -35,6 +35,8 @@ const ROUNDS: usize = 3;
 pub struct Rewriting {
     /// Of checkpoints since the copy began, oldest first; none while nothing is rewritten.
     missed: Option<Vec<Frozen>>,
+    /// What the file held behind its last rewrite, and how much of it was empty.
+    rewritten: Option<(u64, u64)>,
 }
 
 impl Rewriting {
@@ -51,6 +53,14 @@ impl Rewriting {
     /// The state is another one.
     pub fn give_up(&mut self) {
         self.missed = None;
+    }
+
+    /// Whether a deletion went on behind the last rewrite, and has left an eighth more of the file empty. Its last keys are few, but
+    /// each is on a page of its own, and a checkpoint copies that page.
+    fn came_too_early(&self, content: u64, file_bytes: u64) -> bool {
+        let waste = file_bytes.saturating_sub(content);
+        self.rewritten
+            .is_some_and(|(content_then, waste_then)| content < content_then && waste > waste_then + content / 8)
     }
 
     fn take(&mut self) -> Option<Vec<Frozen>> {
@@ -79,17 +89,23 @@ impl ReplicaState {
     ///
     /// The seventh waits while the member is busy: a load comes back to each replica, and would share its processors with rewrites.
     pub fn is_wasteful(&self, is_member_busy: bool) -> bool {
+        self.is_wasteful_after(REST, is_member_busy)
+    }
+
+    pub(super) fn is_wasteful_after(&self, rest: Duration, is_member_busy: bool) -> bool {
         let content = match &lock(&self.current).layers {
             Some(layers) => layers.file().content_bytes(),
             None => return false,
         };
         let peak = self.peak_content_bytes.load(Ordering::Relaxed);
         let has_shrunk = content < peak - peak / 8;
-        let (bound, worn) = match !is_member_busy && (has_shrunk || self.rest() >= REST) {
+        let is_calm = !is_member_busy && (has_shrunk || self.rest() >= rest);
+        let (bound, worn) = match is_calm {
             true => (content + content / 6, content / 4),
             false => (content * 3, content / 2),
         };
         let is_worn = has_shrunk || self.written_bytes.load(Ordering::Relaxed) >= worn;
+        let is_worn = is_worn || (is_calm && lock(&self.rewriting).came_too_early(content, self.file_bytes()));
         is_worn && self.file_bytes() > bound + LEAST_WASTE_BYTES
     }
 
@@ -133,7 +149,10 @@ impl ReplicaState {
         self.written_bytes.store(0, Ordering::Relaxed);
         self.peak_content_bytes
             .store(base.file().content_bytes(), Ordering::Relaxed);
-        lock(&self.rewriting).missed = Some(Vec::new());
+        *lock(&self.rewriting) = Rewriting {
+            missed: Some(Vec::new()),
+            rewritten: None,
+        };
         Some((base, applied))
     }
 
@@ -213,6 +232,8 @@ impl ReplicaState {
         let file = copy.file.take().expect("it is taken here alone");
         self.directory.switch_to(copy.generation, &file)?;
         self.file_bytes.store(file.bytes()?, Ordering::Relaxed);
+        let content = file.content_bytes();
+        lock(&self.rewriting).rewritten = Some((content, self.file_bytes().saturating_sub(content)));
         let base = Base::pin(Arc::new(file))?;
         let old = lock(&self.current).layers.as_mut().map(|layers| {
             let old = layers.file().clone();

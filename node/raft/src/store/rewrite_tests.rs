@@ -1,9 +1,9 @@
 //! A state file is rewritten while the replica goes on, or is left as it was.
 
 use std::collections::BTreeMap;
-use std::ops::Range;
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
+use std::time::Duration;
 
 use bytes::Bytes;
 use kotoba_state::ids::{GroupId, ReplicaId};
@@ -64,7 +64,7 @@ impl World {
     }
 
     /// Puts rows, or deletes them at each second call, durably.
-    fn write(&mut self, rows: Range<u16>) {
+    fn write(&mut self, rows: impl Iterator<Item = u16>) {
         write(&self.state, self.next, rows);
         self.next += 1;
     }
@@ -89,7 +89,7 @@ impl World {
     }
 }
 
-fn write(state: &ReplicaState, index: u64, rows: Range<u16>) {
+fn write(state: &ReplicaState, index: u64, rows: impl Iterator<Item = u16>) {
     let leader = LeaderId {
         term: 1,
         node_id: ReplicaId(1),
@@ -146,6 +146,23 @@ async fn the_space_of_a_fifth_comes_back_without_a_rest_but_not_while_the_member
     assert!(world.state.rewrite().unwrap());
     world.write(0..4_000);
     assert!(world.state.is_wasteful(false) && !world.state.is_wasteful(true));
+}
+
+#[tokio::test]
+async fn the_end_of_a_deletion_behind_a_rewrite_leaves_no_waste_at_rest() {
+    let mut world = World::new().await;
+    world.write(0..20_000);
+    assert!(world.state.rewrite().unwrap());
+    let rewritten = world.state.file_bytes();
+    world.write((0..20_000).step_by(10));
+    assert!(
+        world.state.file_bytes() > rewritten,
+        "a checkpoint copies the pages that it touches"
+    );
+    assert!(!world.state.is_wasteful(false), "the deletion may go on");
+    assert!(world.state.is_wasteful_after(Duration::ZERO, false));
+    assert!(world.state.rewrite().unwrap());
+    assert!(world.state.file_bytes() < rewritten && !world.state.is_wasteful_after(Duration::ZERO, false));
 }
 
 #[tokio::test]

@@ -41,12 +41,12 @@ pub async fn run(count: u8, kept: Option<PathBuf>) -> anyhow::Result<()> {
 async fn start(count: u8, data_dir: &Path) -> anyhow::Result<Vec<Member>> {
     let mut members = Vec::new();
     for number in 0..count {
-        members.push(Member::start(config(number, data_dir)?).await?);
+        members.push(Member::start(config(number, count, data_dir)?).await?);
     }
     Ok(members)
 }
 
-fn config(number: u8, data_dir: &Path) -> anyhow::Result<Config> {
+fn config(number: u8, count: u8, data_dir: &Path) -> anyhow::Result<Config> {
     let local = |port: u16| Some(SocketAddr::from(([127, 0, 0, 1], port + u16::from(number))).to_string());
     let settings = Settings {
         data_dir: Some(data_dir.join(format!("member-{}", number + 1))),
@@ -56,6 +56,8 @@ fn config(number: u8, data_dir: &Path) -> anyhow::Result<Config> {
             peer: local(DEFAULT_PEER_PORT),
             client: local(DEFAULT_CLIENT_PORT),
             http: local(DEFAULT_HTTP_PORT),
+            // Beside the client port; the probes of an eighth member need the first of those ports.
+            bolt: (count > 7).then(|| "127.0.0.1:0".to_owned()),
             max_connections: None,
         },
         advertise: AdvertiseSettings::default(),
@@ -129,16 +131,20 @@ fn print_welcome(members: &[Member], data_dir: &Path, took: Duration) -> std::io
     )?;
     for member in members {
         let config = &member.process.config;
+        let bolt = member
+            .bolt
+            .map(|address| format!("  bolt://{address}"))
+            .unwrap_or_default();
         writeln!(
             out,
-            "  {}  clients {}  metrics http://{}/metrics  {}",
+            "  {}  clients {}{bolt}  metrics http://{}/metrics  {}",
             config.name, config.client_advertise, config.http_listen, config.zone
         )?;
     }
     writeln!(out, "\nTry, in another terminal:")?;
-    writeln!(out, "  kotoba status")?;
-    writeln!(out, "  kotoba node create --label Person --property name=Ada")?;
+    writeln!(out, "  kotoba query \"CREATE (p:Person {{name: 'Ada'}}) RETURN p\"")?;
     writeln!(out, "  kotoba node find --label Person")?;
+    writeln!(out, "  kotoba status")?;
     writeln!(out, "\nctrl-c ends it.")?;
     out.flush()
 }

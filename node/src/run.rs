@@ -1,18 +1,20 @@
 //! A process from its start to its end: open the disk and the ports, serve, find the cluster, stop in reverse.
 
+use std::net::SocketAddr;
 use std::sync::Arc;
 use std::time::Duration;
 
+use tokio::net::TcpListener;
 use tokio::signal::unix::{SignalKind, signal};
 use tokio::task::JoinSet;
 use tracing::{error, info};
 
-use crate::config::Config;
+use crate::config::{BoltListen, Config};
 use crate::discovery;
-use crate::listen::{Ports, raise_open_files, serve_http};
+use crate::listen::{Ports, open_bolt, raise_open_files, serve_http};
 use crate::member::Process;
 use crate::metrics::Metrics;
-use crate::services::{serve_clients, serve_peers};
+use crate::services::{serve_bolt, serve_clients, serve_peers};
 
 /// Leaders get this long to hand over; those that have not by then are missed for an election's time.
 const HAND_OVER_WITHIN: Duration = Duration::from_secs(2);
@@ -43,6 +45,8 @@ type Servers = JoinSet<anyhow::Result<()>>;
 /// A process with its ports, serving.
 pub struct Member {
     pub process: Arc<Process>,
+    /// Where it serves Bolt, if it does.
+    pub bolt: Option<SocketAddr>,
     for_clients: Servers,
     for_others: Servers,
 }
@@ -57,6 +61,11 @@ impl Member {
 
     /// As [`Member::start`], on ports that are open already.
     pub async fn start_on(ports: Ports, config: Config) -> anyhow::Result<Self> {
+        let is_required = config.bolt_listen != BoltListen::Beside;
+        let bolt_port = config
+            .bolt_address()
+            .map_or(Ok(None), |address| open_bolt(address, is_required))?;
+        let bolt = bolt_port.as_ref().map(TcpListener::local_addr).transpose()?;
         let process = Process::open(config)?;
         let metrics = Arc::new(Metrics::new(process.clone()));
         let cancel = process.cancel.clone();
@@ -70,6 +79,14 @@ impl Member {
             metrics.clone(),
             process.clients_cancel.clone(),
         ));
+        if let Some(port) = bolt_port {
+            for_clients.spawn(serve_bolt(
+                port,
+                process.clone(),
+                metrics.clone(),
+                process.clients_cancel.clone(),
+            ));
+        }
         for_others.spawn(serve_http(ports.http, metrics, cancel.clone()));
         process.start_if_assigned().await?;
         if !process.config.peers.is_empty() || process.config.founding.alone {
@@ -77,6 +94,7 @@ impl Member {
         }
         Ok(Member {
             process,
+            bolt,
             for_clients,
             for_others,
         })

@@ -8,6 +8,8 @@ pub const PEER_PORT: i32 = 7600;
 pub const CLIENT_PORT: i32 = 7700;
 /// Probes and metrics of a member.
 pub const HTTP_PORT: i32 = 7680;
+/// Neo4j's drivers. A member opens it beside its client port without a setting, which older images would refuse.
+pub const BOLT_PORT: i32 = 7687;
 
 /// The label that all objects of a cluster carry, and the only one in selectors: selectors cannot change later.
 pub const CLUSTER_LABEL: &str = "kotoba.dev/cluster";

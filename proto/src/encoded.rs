@@ -25,6 +25,12 @@ pub struct ExecuteQueryResponse {
     pub staleness_ms: u32,
     #[prost(bytes = "bytes", tag = "20")]
     pub cursor: Bytes,
+    #[prost(string, repeated, tag = "21")]
+    pub columns: Vec<String>,
+    #[prost(message, repeated, tag = "22")]
+    pub records: Vec<crate::v1::Record>,
+    #[prost(message, optional, tag = "23")]
+    pub summary: Option<crate::v1::Summary>,
 }
 
 #[cfg(test)]
@@ -44,6 +50,9 @@ mod tests {
             done: true,
             staleness_ms: 5,
             cursor: Bytes::from_static(b"cursor"),
+            columns: vec!["a".to_owned()],
+            records: vec![v1::Record::default(); 2],
+            summary: Some(v1::Summary::default()),
         };
         let read = v1::ExecuteQueryResponse::decode(sent.encode_to_vec().as_slice()).unwrap();
         let expected = v1::ExecuteQueryResponse {
@@ -53,6 +62,9 @@ mod tests {
             done: true,
             staleness_ms: 5,
             cursor: Bytes::from_static(b"cursor"),
+            columns: vec!["a".to_owned()],
+            records: vec![v1::Record::default(); 2],
+            summary: Some(v1::Summary::default()),
         };
         assert_eq!(read, expected);
     }

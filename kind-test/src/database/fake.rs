@@ -153,7 +153,9 @@ impl Model {
             }
             query::Kind::EdgesOf(of) => self.edges_of(&of),
             query::Kind::Traverse(traverse) => self.traverse(&traverse),
-            query::Kind::GetEdges(_) | query::Kind::ShortestPath(_) => panic!("the tests never ask this"),
+            query::Kind::GetEdges(_) | query::Kind::ShortestPath(_) | query::Kind::Cypher(_) => {
+                panic!("the tests never ask this")
+            }
         }
     }
 

@@ -25,6 +25,7 @@ mod pace;
 mod path;
 mod progress;
 mod property;
+mod query;
 mod reader;
 mod rebalance;
 mod sample;
@@ -90,6 +91,7 @@ enum ConsistencyArg {
 
 #[derive(Debug, Subcommand)]
 pub enum Command {
+    Query(query::QueryArgs),
     Status(status::StatusArgs),
     Health(health::HealthArgs),
     #[command(subcommand)]
@@ -112,6 +114,7 @@ impl Command {
     /// Calls the cluster and prints its answer.
     pub async fn run(self, client: &ClientArgs, output: &mut Output<impl Write>) -> Result<(), CliError> {
         match self {
+            Command::Query(args) => query::run(args, client, output).await,
             Command::Status(args) => status::run(args, client, output).await,
             Command::Health(args) => health::run(args, client, output).await,
             Command::Node(command) => node::run(command, client, output).await,

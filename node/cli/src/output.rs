@@ -36,7 +36,7 @@ pub struct Output<W> {
 }
 
 /// Rows of a table that are held back for their widths; then it goes on under wide enough columns.
-const ROWS_PER_TABLE: usize = 1_000;
+pub(super) const ROWS_PER_TABLE: usize = 1_000;
 
 /// Records of one kind. JSON goes out at once; a table is held back for a while, since its widths need the rows.
 pub(super) struct List<'a, W> {
@@ -125,6 +125,11 @@ impl<W: Write> Output<W> {
             Format::Json => writeln!(self.out, "{}", printable_json(json)),
             Format::Table => self.out.write_all(printable_lines(text).as_bytes()),
         }
+    }
+
+    /// Text that is printable already.
+    pub(super) fn text(&mut self, text: &str) -> io::Result<()> {
+        self.out.write_all(text.as_bytes())
     }
 
     pub fn flush(&mut self) -> io::Result<()> {

@@ -14,9 +14,13 @@ pub(super) struct Table {
 
 impl Table {
     pub(super) fn new(names: impl IntoIterator<Item = impl AsRef<str>>) -> Self {
-        let names = names.into_iter().map(|name| name.as_ref().to_uppercase());
+        Self::named(names.into_iter().map(|name| name.as_ref().to_uppercase()))
+    }
+
+    /// With names that are shown as they are.
+    pub(super) fn named(names: impl IntoIterator<Item = String>) -> Self {
         Table {
-            names: names.collect(),
+            names: names.into_iter().map(|name| printable(&name)).collect(),
             rows: Vec::new(),
             widths: Vec::new(),
         }

@@ -1,4 +1,4 @@
-//! Small files that people write in an editor: settings and mappings.
+//! Small files that people write in an editor: settings, mappings and scripts.
 
 use std::fs::File;
 use std::io::{self, Read};
@@ -9,9 +9,13 @@ const MAX_BYTES: u64 = 4 << 20;
 
 /// Reads UTF-8, or UTF-16 behind a byte order mark.
 pub fn read(path: &Path) -> io::Result<String> {
+    read_from(File::open(path)?)
+}
+
+pub(super) fn read_from(source: impl Read) -> io::Result<String> {
     let invalid = |message: String| io::Error::new(io::ErrorKind::InvalidData, message);
     let mut bytes = Vec::new();
-    if File::open(path)?.take(MAX_BYTES + 1).read_to_end(&mut bytes)? as u64 > MAX_BYTES {
+    if source.take(MAX_BYTES + 1).read_to_end(&mut bytes)? as u64 > MAX_BYTES {
         return Err(invalid(format!(
             "it has more than {MAX_BYTES} bytes: is it the right file?"
         )));

@@ -3,6 +3,7 @@
 //! This crate takes and gives the graph's types. It knows no gRPC, no port and nothing of the process.
 
 pub mod admission;
+pub mod cypher;
 mod exactly_once;
 mod history;
 mod key_queue;
@@ -37,6 +38,7 @@ pub struct Gateway {
     request_timeout: Duration,
     query_limits: QueryLimits,
     admission: Arc<Admission>,
+    statements: cypher::Statements,
 }
 
 impl Gateway {
@@ -56,6 +58,7 @@ impl Gateway {
             request_timeout,
             query_limits,
             admission,
+            statements: cypher::Statements::default(),
         }
     }
 

@@ -22,8 +22,8 @@ use crate::long_writes::{Class, Counted};
 use crate::{Gateway, spread};
 
 /// Pause before the second attempt at a transaction that conflicted; it doubles, with jitter, up to the last.
-const FIRST_PAUSE: Duration = Duration::from_millis(2);
-const LAST_PAUSE: Duration = Duration::from_millis(200);
+pub(super) const FIRST_PAUSE: Duration = Duration::from_millis(2);
+pub(super) const LAST_PAUSE: Duration = Duration::from_millis(200);
 
 /// Creations of more bytes are spread over the partitions: each takes a bounded proposal only.
 const MAX_BYTES_TOGETHER: usize = 1 << 20;
@@ -277,7 +277,7 @@ impl Gateway {
 }
 
 /// What a transaction writes, under which conditions, those in the words of the graph too, and what it answers.
-fn to_write(
+pub(super) fn to_write(
     mutation: Mutation,
     slot: Option<Slot>,
     place: Option<&Place>,

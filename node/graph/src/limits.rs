@@ -150,7 +150,8 @@ pub fn shortened(name: &str) -> String {
     name.chars().take(32).collect()
 }
 
-fn check_value(value: &Value, depth: usize) -> Result<(), Fault> {
+/// Checks one value, which lies so deep in a property.
+pub fn check_value(value: &Value, depth: usize) -> Result<(), Fault> {
     match value {
         Value::Null | Value::Boolean(_) | Value::Integer(_) | Value::Float(_) => Ok(()),
         Value::Link(_) | Value::Point(_) => Ok(()),

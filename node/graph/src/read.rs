@@ -16,7 +16,7 @@ use crate::record::{self, EdgeRecord, Locator, NodeRecord, RecordRef};
 pub type Pair = (Bytes, Bytes);
 
 /// One read of the ordered store.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 pub enum Read {
     /// The value of one key. Answered by [`Answer::Value`].
     Get {
@@ -43,7 +43,7 @@ pub enum Read {
 }
 
 /// A range of key suffixes in each slot of a span of slots.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 pub struct SlotScan {
     pub first: Slot,
     /// Inclusive.
@@ -240,7 +240,7 @@ pub(crate) fn locator(id: EntityId, bytes: &[u8]) -> Result<Locator, Error> {
 }
 
 /// The edge that a half belongs to.
-pub(crate) fn edge_of_half(key: &[u8]) -> Result<(EntityId, Locator), Error> {
+pub fn edge_of_half(key: &[u8]) -> Result<(EntityId, Locator), Error> {
     match Key::decode(key)? {
         Key::Out {
             source,

@@ -13,8 +13,8 @@ use tracing_subscriber::EnvFilter;
 
 use super::file::{LogSettings, MembershipSettings, QuerySettings, Settings, StorageSettings};
 use super::{
-    Config, DEFAULT_CLIENT_PORT, DEFAULT_HTTP_PORT, DEFAULT_MAX_CONNECTIONS, DEFAULT_PEER_PORT, Founding,
-    IntegrityConfig, LogConfig, MARK_EVERY, Timing, memory,
+    BoltListen, Config, DEFAULT_BOLT_PORT, DEFAULT_CLIENT_PORT, DEFAULT_HTTP_PORT, DEFAULT_MAX_CONNECTIONS,
+    DEFAULT_PEER_PORT, Founding, IntegrityConfig, LogConfig, MARK_EVERY, Timing, memory,
 };
 use crate::disk_space::{DEFAULT_RESERVE_BYTES, FileSystem};
 
@@ -60,6 +60,11 @@ impl Settings {
         let peer_listen = listen("listen.peer", self.listen.peer, DEFAULT_PEER_PORT)?;
         let client_listen = listen("listen.client", self.listen.client, DEFAULT_CLIENT_PORT)?;
         let http_listen = listen("listen.http", self.listen.http, DEFAULT_HTTP_PORT)?;
+        let bolt_listen = match self.listen.bolt {
+            None => BoltListen::Beside,
+            Some(off) if off == "off" => BoltListen::Off,
+            typed => BoltListen::At(listen("listen.bolt", typed, DEFAULT_BOLT_PORT)?),
+        };
         let peer_advertise = advertise("advertise.peer", "listen.peer", self.advertise.peer, peer_listen)?;
         let client_advertise = advertise(
             "advertise.client",
@@ -98,6 +103,7 @@ impl Settings {
             peer_listen,
             client_listen,
             http_listen,
+            bolt_listen,
             max_connections: max_connections.map_or(DEFAULT_MAX_CONNECTIONS, |most| {
                 usize::try_from(most).unwrap_or(usize::MAX)
             }),

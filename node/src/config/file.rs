@@ -67,6 +67,14 @@ pub struct ListenSettings {
         env = "KOTOBA_CLIENT_LISTEN"
     )]
     pub client: Option<String>,
+    /// Where Neo4j's drivers connect, or "off"; unless set, 13 below a client port of 7700 to 7706, if that port is free
+    #[arg(
+        id = "listen.bolt",
+        long = "bolt-listen",
+        value_name = "IP:PORT",
+        env = "KOTOBA_BOLT_LISTEN"
+    )]
+    pub bolt: Option<String>,
     /// Probes and metrics
     #[arg(
         id = "listen.http",
@@ -100,6 +108,7 @@ impl ListenSettings {
             peer: above(0),
             client: above(DEFAULT_CLIENT_PORT - DEFAULT_PEER_PORT),
             http: above(DEFAULT_HTTP_PORT - DEFAULT_PEER_PORT),
+            bolt: None,
             max_connections: None,
         }
     }

@@ -31,6 +31,8 @@ use crate::listen::Ports;
 pub const DEFAULT_PEER_PORT: u16 = 7600;
 /// Where clients speak to this member.
 pub const DEFAULT_CLIENT_PORT: u16 = 7700;
+/// Where Neo4j's drivers connect.
+pub const DEFAULT_BOLT_PORT: u16 = 7687;
 /// Ten thousand clients, and room for those that come and go.
 pub const DEFAULT_MAX_CONNECTIONS: usize = 16_384;
 /// Probes and metrics.
@@ -46,6 +48,7 @@ pub struct Config {
     pub peer_listen: SocketAddr,
     pub client_listen: SocketAddr,
     pub http_listen: SocketAddr,
+    pub bolt_listen: BoltListen,
     /// Connections of clients; more are refused.
     pub max_connections: usize,
     /// host:port that other members reach; kept in the catalogue, so a name is better than an IP.
@@ -83,11 +86,37 @@ pub struct Config {
     pub link_filter: Option<Arc<dyn kotoba_raft::LinkFilter>>,
 }
 
+/// Where the Bolt port is.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum BoltListen {
+    /// Beside a usual client port. Elsewhere it could take a port that a set-up from before Bolt has given to another member.
+    Beside,
+    At(SocketAddr),
+    Off,
+}
+
 impl Config {
+    pub fn bolt_address(&self) -> Option<SocketAddr> {
+        let client = self.client_listen;
+        // Below those lie the ports of the same members' probes.
+        let usual = DEFAULT_CLIENT_PORT..DEFAULT_CLIENT_PORT + (DEFAULT_BOLT_PORT - DEFAULT_HTTP_PORT);
+        match self.bolt_listen {
+            BoltListen::Beside if usual.contains(&client.port()) => Some(SocketAddr::new(
+                client.ip(),
+                client.port() - DEFAULT_CLIENT_PORT + DEFAULT_BOLT_PORT,
+            )),
+            BoltListen::At(address) => Some(address),
+            BoltListen::Beside | BoltListen::Off => None,
+        }
+    }
+
     /// As it would be typed; what only tests set is left out.
     fn into_settings(self) -> Settings {
         let millis = |duration: Duration| u64::try_from(duration.as_millis()).ok();
         let mebibytes = |bytes: usize| u64::try_from(bytes >> 20).ok();
+        let bolt = self
+            .bolt_address()
+            .map_or("off".to_owned(), |address| address.to_string());
         Settings {
             data_dir: Some(self.data_dir),
             zone: Some(self.zone),
@@ -99,6 +128,7 @@ impl Config {
                 peer: Some(self.peer_listen.to_string()),
                 client: Some(self.client_listen.to_string()),
                 http: Some(self.http_listen.to_string()),
+                bolt: Some(bolt),
                 max_connections: u64::try_from(self.max_connections).ok(),
             },
             advertise: AdvertiseSettings {

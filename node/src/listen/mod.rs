@@ -1,4 +1,4 @@
-//! The ports of a process: peers, clients, probes. All limits of tonic, h2 and hyper are set here and in `http`.
+//! The ports of a process: peers, clients, probes, Bolt. All limits of tonic, h2 and hyper are set here and in `http`.
 //!
 //! | limit | clients | peers | probes |
 //! |---|---|---|---|
@@ -172,6 +172,31 @@ pub fn for_clients(
         .initial_stream_window_size(STREAM_WINDOW_BYTES)
         .initial_connection_window_size(CONNECTION_WINDOW_BYTES);
     (server, accept(listener, connections, GRPC_HELLO))
+}
+
+/// The Bolt port. Where it was not asked for, a member that cannot open it serves without it.
+pub fn open_bolt(address: SocketAddr, is_required: bool) -> Result<Option<TcpListener>, ListenError> {
+    match listen(address, "Bolt", "bolt-listen") {
+        Err(error) if !is_required => {
+            tracing::warn!(%error, "this member serves no Bolt");
+            Ok(None)
+        }
+        opened => opened.map(Some),
+    }
+}
+
+/// The connections of the Bolt port; they count among those of clients.
+pub fn for_bolt(
+    listener: TcpListener,
+    connections: Arc<Connections>,
+) -> impl Stream<Item = std::io::Result<Connection>> {
+    let hello = Hello {
+        bytes: 1,
+        // The protocol has no word for it.
+        refusal: b"",
+        ..GRPC_HELLO
+    };
+    accept(listener, connections, hello)
 }
 
 fn builder() -> Server {

@@ -78,7 +78,10 @@ impl Requests {
     }
 
     pub fn failed(&self, method: &'static str, status: &Status) {
-        let code = format!("{:?}", status.code());
+        self.failed_with(method, format!("{:?}", status.code()));
+    }
+
+    pub fn failed_with(&self, method: &'static str, code: String) {
         self.failed.get_or_create(&FailureLabel { method, code }).inc();
     }
 
@@ -90,7 +93,7 @@ impl Requests {
         );
         registry.register(
             "requests_failed",
-            "Calls of clients that ended with an error, by its gRPC code",
+            "Calls of clients that ended with an error, by its gRPC code; of Bolt by Neo4j's",
             self.failed.clone(),
         );
         registry.register(

@@ -16,7 +16,7 @@ use kotoba_proto::v1::{
     CheckHealthRequest, CheckHealthResponse, ClusterEvent, ErrorDetail, ExecuteOperationRequest,
     ExecuteOperationResponse, ExecuteQueryRequest, GetClusterConfigRequest, GetClusterConfigResponse,
     GetHistoryRequest, GetHistoryResponse, GetStatusRequest, GetStatusResponse, JoinClusterRequest,
-    JoinClusterResponse, LeaveClusterRequest, LeaveClusterResponse, SubscribeEventsRequest, Version,
+    JoinClusterResponse, LeaveClusterRequest, LeaveClusterResponse, Query, SubscribeEventsRequest, Version, query,
 };
 use kotoba_state::ids::{MemberId, Timestamp};
 use kotoba_state::meta::{Answer as MetaAnswer, Command};
@@ -29,7 +29,7 @@ use tonic::metadata::{Ascii, MetadataMap, MetadataValue};
 use tonic::{Code, Request, Response, Status};
 
 use super::admitted::{busy, client_of};
-use super::{convert, events, home_slots, leaving};
+use super::{convert, cypher, events, home_slots, leaving};
 use crate::member::runtime::MemberRuntime;
 use crate::member::{NO_MAJORITY, Process, status as cluster_status};
 use crate::services::findings;
@@ -99,9 +99,21 @@ impl ClusterService for ClientEndpoint {
         let gateway = self.gateway()?;
         let route = self.route(request.metadata());
         let (_, admitted, request) = request.into_parts();
+        let reading = convert::reading(&request).map_err(invalid)?;
+        let is_plain = request.cursor.is_empty() && request.order_by.is_empty() && !request.count_only;
+        let query = match request.query {
+            Some(Query {
+                kind: Some(query::Kind::Cypher(statement)),
+            }) if is_plain => {
+                return Ok(Response::new(Box::pin(
+                    Box::pin(cypher::execute(gateway, admitted, statement, reading)).await?,
+                )));
+            }
+            query => query,
+        };
         let ask = QueryRequest {
-            reading: convert::reading(&request).map_err(invalid)?,
-            query: convert::query(request.query).map_err(invalid)?,
+            reading,
+            query: convert::query(query).map_err(invalid)?,
             order: convert::order(request.order_by),
             cursor: request.cursor.into(),
             count_only: request.count_only,

@@ -66,7 +66,9 @@ impl ClusterService for Metered {
                 let _until_the_end = &timer;
                 match part {
                     Ok(part) => {
-                        requests.query_rows.inc_by(part.rows.len() as u64);
+                        requests
+                            .query_rows
+                            .inc_by((part.rows.len() + part.records.len()) as u64);
                         Ok(part)
                     }
                     Err(status) => {

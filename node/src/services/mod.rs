@@ -1,9 +1,11 @@
-//! The gRPC services of a process: each turns a message into a call of the member or the gateway, and its result into a message.
+//! The services of a process: each turns a message into a call of the member or the gateway, and its result into a message.
 
 pub mod admin;
 mod admitted;
+mod bolt;
 pub mod client;
 mod convert;
+mod cypher;
 mod events;
 mod failures;
 mod findings;
@@ -34,6 +36,7 @@ use tonic_reflection::server::v1::ServerReflectionServer;
 use tower::layer::layer_fn;
 
 use self::admitted::Admitted;
+pub use self::bolt::serve_bolt;
 use self::failures::Explained;
 use self::health::HealthEndpoint;
 use self::peer_port::PeerPort;

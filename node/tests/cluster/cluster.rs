@@ -207,6 +207,10 @@ impl Cluster {
         &self.hosts[&number]
     }
 
+    pub fn bolt(&self, number: u64) -> std::net::SocketAddr {
+        self.host(number).bolt()
+    }
+
     pub fn running(&self, number: u64) -> Arc<MemberRuntime> {
         self.host(number).running()
     }

@@ -14,6 +14,7 @@ mod concurrency;
 mod consistency;
 mod copies;
 mod cut_link;
+mod cypher;
 mod damaged_records;
 mod data_directory;
 mod detection;

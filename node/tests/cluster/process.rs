@@ -6,7 +6,7 @@ use std::sync::Arc;
 use std::sync::atomic::{AtomicU16, Ordering};
 use std::time::Duration;
 
-use kotoba_node::config::Config;
+use kotoba_node::config::{BoltListen, Config};
 use kotoba_node::listen::Ports;
 use kotoba_node::member::identity::Assignment;
 use kotoba_node::member::runtime::MemberRuntime;
@@ -73,6 +73,7 @@ impl Host {
                 peer_listen: addresses.peer,
                 client_listen: addresses.client,
                 http_listen: addresses.http,
+                bolt_listen: BoltListen::At(SocketAddr::new(addresses.client.ip(), 0)),
                 peer_advertise: addresses.peer.to_string(),
                 client_advertise: addresses.client.to_string(),
                 ..config
@@ -91,6 +92,11 @@ impl Host {
                 Err(error)
             }
         }
+    }
+
+    /// Another port after every restart.
+    pub fn bolt(&self) -> SocketAddr {
+        self.member.as_ref().unwrap().bolt.unwrap()
     }
 
     /// The member, which has an identity.

@@ -8,22 +8,29 @@ use std::process::Command;
 use serde::Deserialize;
 
 /// Each crate, without `kotoba-`, and those of ours that it uses. docs/architecture.md draws the same.
-const ARROWS: [(&str, &[&str]); 15] = [
+const ARROWS: [(&str, &[&str]); 17] = [
     ("proto", &[]),
     ("graph", &[]),
     ("state", &[]),
     ("drive", &[]),
+    ("cypher", &["graph"]),
+    ("bolt", &["cypher", "graph"]),
     ("wire", &["graph", "proto"]),
     ("raft", &["proto", "state"]),
     ("transaction", &["graph", "state"]),
     ("cluster", &["graph", "proto", "raft", "state", "transaction"]),
-    ("gateway", &["cluster", "graph", "proto", "state", "transaction"]),
+    (
+        "gateway",
+        &["cluster", "cypher", "graph", "proto", "state", "transaction"],
+    ),
     ("cli", &["drive", "graph", "proto", "state", "wire"]),
     (
         "node",
         &[
+            "bolt",
             "cli",
             "cluster",
+            "cypher",
             "gateway",
             "graph",
             "proto",

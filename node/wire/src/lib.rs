@@ -4,7 +4,7 @@ mod row;
 mod value;
 
 pub use row::{row, row_message};
-pub use value::{list_from, properties_from, value_from};
+pub use value::{list_from, properties_from, value_from, value_message};
 
 /// A field of a request that cannot be right.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]

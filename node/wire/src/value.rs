@@ -85,6 +85,49 @@ fn read(sent: v1::Value, depth: usize) -> Result<Value, Invalid> {
     })
 }
 
+/// One value as it is sent.
+pub fn value_message(value: &Value) -> v1::Value {
+    let kind = match value {
+        Value::Null => Kind::Null(v1::NullValue {}),
+        Value::Boolean(boolean) => Kind::Boolean(*boolean),
+        Value::Integer(integer) => Kind::Integer(*integer),
+        Value::Float(float) => Kind::Float(*float),
+        Value::String(text) => Kind::String(text.clone()),
+        Value::Bytes(bytes) => Kind::Bytes(bytes.clone().into()),
+        Value::Link(cid) => Kind::Link(cid.to_bytes().to_vec().into()),
+        Value::List(values) => return v1::Value::list(values.iter().map(value_message)),
+        Value::Map(entries) => {
+            return v1::Value::map(entries.iter().map(|(key, value)| (key.clone(), value_message(value))));
+        }
+        Value::Date(date) => Kind::Date(date.days),
+        Value::LocalTime(time) => Kind::LocalTime(time.nanoseconds),
+        &Value::Time(Time {
+            nanoseconds,
+            offset_seconds,
+        }) => Kind::Time(v1::ZonedTime {
+            nanoseconds,
+            offset_seconds,
+        }),
+        &Value::LocalDateTime(LocalDateTime { seconds, nanoseconds }) => {
+            Kind::LocalDateTime(v1::LocalDateTime { seconds, nanoseconds })
+        }
+        Value::DateTime(time) => Kind::DateTime(v1::ZonedDateTime {
+            seconds: time.seconds,
+            nanoseconds: time.nanoseconds,
+            offset_seconds: time.offset_seconds,
+            zone: time.zone.clone().unwrap_or_default(),
+        }),
+        Value::Duration(duration) => Kind::Duration(v1::Duration {
+            months: duration.months,
+            days: duration.days,
+            seconds: duration.seconds,
+            nanoseconds: duration.nanoseconds.cast_signed(),
+        }),
+        &Value::Point(Point { srid, x, y, z }) => Kind::Point(v1::Point { srid, x, y, z }),
+    };
+    v1::Value { kind: Some(kind) }
+}
+
 fn link(cid: &[u8]) -> Result<VersionCid, Invalid> {
     VersionCid::from_bytes(cid).map_err(|error| Invalid::new("link", error.to_string()))
 }

@@ -4,7 +4,7 @@ use k8s_openapi::api::core::v1::{Service, ServicePort, ServiceSpec};
 
 use super::metadata;
 use super::peer_service::port;
-use crate::names::{CLIENT_PORT, HTTP_PORT};
+use crate::names::{BOLT_PORT, CLIENT_PORT, HTTP_PORT};
 use crate::validate::ValidatedCluster;
 
 pub(super) fn build(cluster: &ValidatedCluster) -> Service {
@@ -18,7 +18,7 @@ pub(super) fn build(cluster: &ValidatedCluster) -> Service {
     };
     let spec = ServiceSpec {
         selector: Some(cluster.name.selector()),
-        ports: Some(vec![client, http]),
+        ports: Some(vec![client, http, port("bolt", BOLT_PORT)]),
         ..ServiceSpec::default()
     };
     Service {

@@ -9,7 +9,7 @@ use k8s_openapi::apimachinery::pkg::apis::meta::v1::LabelSelector;
 use k8s_openapi::apimachinery::pkg::util::intstr::IntOrString;
 
 use super::{metadata, selector};
-use crate::names::{CLIENT_PORT, HTTP_PORT, OPERATOR, PEER_PORT};
+use crate::names::{BOLT_PORT, CLIENT_PORT, HTTP_PORT, OPERATOR, PEER_PORT};
 use crate::validate::ValidatedCluster;
 
 pub(super) fn build(cluster: &ValidatedCluster, operator_namespace: Option<&str>) -> NetworkPolicy {
@@ -23,7 +23,7 @@ pub(super) fn build(cluster: &ValidatedCluster, operator_namespace: Option<&str>
     };
     let for_all = NetworkPolicyIngressRule {
         from: None,
-        ports: Some(vec![port(CLIENT_PORT), port(HTTP_PORT)]),
+        ports: Some(vec![port(CLIENT_PORT), port(HTTP_PORT), port(BOLT_PORT)]),
     };
     NetworkPolicy {
         metadata: metadata(cluster, &cluster.name.name),

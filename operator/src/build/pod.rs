@@ -16,7 +16,9 @@ use k8s_openapi::apimachinery::pkg::apis::meta::v1::ObjectMeta;
 use k8s_openapi::apimachinery::pkg::util::intstr::IntOrString;
 
 use super::{config_map, selector};
-use crate::names::{CLIENT_PORT, CONTAINER, DATA_VOLUME, HTTP_PORT, PEER_PORT, RECIPE_ANNOTATION, RESTART_ANNOTATION};
+use crate::names::{
+    BOLT_PORT, CLIENT_PORT, CONTAINER, DATA_VOLUME, HTTP_PORT, PEER_PORT, RECIPE_ANNOTATION, RESTART_ANNOTATION,
+};
 use crate::recipe::Recipe;
 use crate::validate::ValidatedCluster;
 
@@ -72,6 +74,7 @@ fn container(cluster: &ValidatedCluster, image: &str) -> Container {
             port("client", CLIENT_PORT),
             port("peer", PEER_PORT),
             port("http", HTTP_PORT),
+            port("bolt", BOLT_PORT),
         ]),
         resources: Some(resources(cluster)),
         security_context: Some(container_security()),

@@ -4,6 +4,7 @@
 
 mod addresses;
 mod events;
+mod records;
 mod retry;
 mod routes;
 mod rows;
@@ -19,6 +20,7 @@ use tonic::{Request, Status};
 
 pub use addresses::endpoint;
 pub use events::{AFTER_POSITION_KEY, Events};
+pub use records::Records;
 pub use rows::{Rows, Snapshot};
 pub use search::{Cursor, Pages, ParseCursorError, Search};
 

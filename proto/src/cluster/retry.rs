@@ -30,6 +30,8 @@ pub(crate) enum Repeat {
     Always,
     /// Writes: the members tell an earlier attempt by its number.
     Numbered,
+    /// Statements: one that may have been applied is not sent again.
+    Never,
 }
 
 /// One sending of a request.
@@ -159,7 +161,10 @@ impl Retry {
         now: Instant,
     ) -> Result<Duration, ClusterError> {
         self.asked.push(asked.to_owned());
-        self.uncertain |= self.repeat == Repeat::Numbered && !failure.nothing_applied;
+        self.uncertain |= self.repeat != Repeat::Always && !failure.nothing_applied;
+        if self.uncertain && self.repeat == Repeat::Never {
+            return Err(self.give_up(failure.error));
+        }
         if !is_connection_refused(&failure) {
             self.unreachable_ends = self.ends;
         }
@@ -226,7 +231,7 @@ impl Retry {
         };
         match self.repeat {
             Repeat::Always => timeout,
-            Repeat::Numbered => unknown_outcome(timeout),
+            Repeat::Numbered | Repeat::Never => unknown_outcome(timeout),
         }
     }
 

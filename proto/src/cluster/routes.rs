@@ -106,7 +106,7 @@ pub(crate) fn slot_of_query(asked: &Query) -> Option<u16> {
         query::Kind::EdgesOf(edges) => Some(edges.node),
         query::Kind::Traverse(traverse) => traverse.start.first().copied(),
         query::Kind::ShortestPath(path) => Some(path.from),
-        query::Kind::FindNodes(_) | query::Kind::FindEdges(_) => None,
+        query::Kind::FindNodes(_) | query::Kind::FindEdges(_) | query::Kind::Cypher(_) => None,
     };
     entity.map(slot_of_entity)
 }

@@ -106,10 +106,7 @@ impl Rows {
     }
 
     async fn fetch(&mut self) -> Result<(), Status> {
-        let message = tokio::time::timeout(self.idle, self.stream.message())
-            .await
-            .map_err(|_elapsed| Status::unavailable("the answer stopped coming"))??
-            .ok_or_else(|| Status::unavailable("the answer was cut off before its end"))?;
+        let message = next_message(&mut self.stream, self.idle).await?;
         self.snapshot = Snapshot(message.snapshot);
         self.staleness = Duration::from_millis(message.staleness_ms.into());
         self.batch = message.rows.into_iter();
@@ -119,4 +116,14 @@ impl Rows {
         }
         Ok(())
     }
+}
+
+pub(super) async fn next_message(
+    stream: &mut Streaming<ExecuteQueryResponse>,
+    idle: Duration,
+) -> Result<ExecuteQueryResponse, Status> {
+    tokio::time::timeout(idle, stream.message())
+        .await
+        .map_err(|_elapsed| Status::unavailable("the answer stopped coming"))??
+        .ok_or_else(|| Status::unavailable("the answer was cut off before its end"))
 }

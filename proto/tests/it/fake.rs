@@ -173,6 +173,7 @@ fn answer_a_page(request: &ExecuteQueryRequest) -> Vec<Result<ExecuteQueryRespon
         row_count: 1,
         done: true,
         cursor: if id < 3 { vec![id].into() } else { vec![].into() },
+        ..ExecuteQueryResponse::default()
     })]
 }
 

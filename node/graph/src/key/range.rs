@@ -12,8 +12,16 @@ pub struct Range {
     pub to: Vec<u8>,
 }
 
+impl Range {
+    /// Of a node's halves of one type, those that lead to another node.
+    pub fn leading_to(mut self, far_end: EntityId) -> Range {
+        self.from.extend(far_end.number().to_be_bytes());
+        all_with(self.from)
+    }
+}
+
 /// A range without its slot: in every slot of a partition, the keys `slot|suffix_from <= key < slot|suffix_to`.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 pub struct SlotRange {
     pub suffix_from: Vec<u8>,
     pub suffix_to: Vec<u8>,

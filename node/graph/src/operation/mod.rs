@@ -16,6 +16,7 @@ use std::collections::BTreeSet;
 pub use batch::{Batch, Step};
 pub use error::Error;
 pub use mutation::{Condition, ConditionKind, Mutation, OperationResult, Write};
+pub use overlay::Overlay;
 
 use crate::cid::VersionCid;
 use crate::id::EntityId;

@@ -70,6 +70,7 @@ pub fn query(sent: Option<v1::Query>) -> Result<Query, Invalid> {
             limit: limit(edges.limit),
         },
         Kind::Traverse(traverse) => Query::Traverse(traversal(traverse)?),
+        Kind::Cypher(_) => return Err(Invalid::new("query.cypher", "takes no cursor, order_by or count_only")),
         Kind::ShortestPath(path) => Query::ShortestPath(PathQuery {
             from: entity_id("query.from", path.from)?,
             to: entity_id("query.to", path.to)?,

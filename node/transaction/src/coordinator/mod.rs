@@ -217,6 +217,15 @@ impl Coordinator {
         }
     }
 
+    /// A transaction whose caller has done its reads: these spans, from leaders, at a snapshot that was taken for it.
+    pub fn resume(&self, snapshot: Timestamp, spans: Vec<Span>) -> Transaction<'_> {
+        Transaction {
+            start: Some(snapshot),
+            spans,
+            ..self.begin()
+        }
+    }
+
     /// A timestamp that was issued, the largest that is known here; zero where none was of late.
     pub fn known_issued(&self) -> Timestamp {
         self.timestamps.recent().unwrap_or_default()

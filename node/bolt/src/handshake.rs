@@ -1,0 +1,55 @@
+//! Which version a connection speaks.
+
+pub const MAGIC: [u8; 4] = [0x60, 0x60, 0xb0, 0x17];
+/// The magic, and four proposals.
+pub const HANDSHAKE_BYTES: usize = 20;
+
+/// Major and minor.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub struct Version(pub u8, pub u8);
+
+/// The newest first.
+const SPOKEN: [Version; 6] = [
+    Version(5, 4),
+    Version(5, 3),
+    Version(5, 2),
+    Version(5, 1),
+    Version(5, 0),
+    Version(4, 4),
+];
+
+/// How values are written.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct Dialect {
+    pub has_element_ids: bool,
+    /// The seconds of a zoned time count from the epoch in UTC. A driver of 4.4 may ask for that.
+    pub is_utc: bool,
+}
+
+impl Version {
+    /// The best of the client's first proposal that is spoken here. A proposal names a version, and how many before it will do.
+    pub fn negotiate(proposals: &[u8]) -> Option<Version> {
+        proposals.as_chunks().0.iter().find_map(|&[_, range, minor, major]| {
+            SPOKEN
+                .into_iter()
+                .find(|own| own.0 == major && (minor.saturating_sub(range)..=minor).contains(&own.1))
+        })
+    }
+
+    /// The answer to the handshake.
+    pub fn to_bytes(self) -> [u8; 4] {
+        [0, 0, self.1, self.0]
+    }
+
+    /// Before, HELLO holds the login.
+    pub fn has_logon(self) -> bool {
+        self >= Version(5, 1)
+    }
+
+    pub fn dialect(self) -> Dialect {
+        Dialect {
+            has_element_ids: self.0 >= 5,
+            is_utc: self.0 >= 5,
+        }
+    }
+}

@@ -1,0 +1,92 @@
+//! The messages of a client.
+
+use std::collections::BTreeMap;
+use std::mem::take;
+
+use kotoba_graph::value::Value;
+
+use crate::unpack::{Malformed, unpack_message};
+
+const RESET: u8 = 0x0f;
+
+/// The map that most messages carry.
+pub type Metadata = BTreeMap<String, Value>;
+
+#[derive(Debug, PartialEq)]
+pub enum Request {
+    Hello(Metadata),
+    Logon(Metadata),
+    Logoff,
+    Goodbye,
+    Reset,
+    Run {
+        text: String,
+        parameters: Metadata,
+        extra: Metadata,
+    },
+    Begin(Metadata),
+    Commit,
+    Rollback,
+    /// PULL, or DISCARD.
+    Fetch {
+        /// None for all.
+        rows: Option<u64>,
+        /// None for the last statement's.
+        result: Option<u64>,
+        discards: bool,
+    },
+    Route {
+        context: Metadata,
+        extra: Metadata,
+    },
+    Telemetry,
+}
+
+impl Request {
+    pub fn decode(message: &[u8]) -> Result<Self, Malformed> {
+        use Value::Map;
+        let (tag, mut fields) = unpack_message(message, |_, _| None)?;
+        Ok(match (tag, fields.as_mut_slice()) {
+            (0x01, [Map(extra)]) => Request::Hello(take(extra)),
+            (0x6a, [Map(token)]) => Request::Logon(take(token)),
+            (0x6b, []) => Request::Logoff,
+            (0x02, []) => Request::Goodbye,
+            (RESET, []) => Request::Reset,
+            (0x10, [Value::String(text), Map(parameters), Map(extra)]) => Request::Run {
+                text: take(text),
+                parameters: take(parameters),
+                extra: take(extra),
+            },
+            (0x11, [Map(extra)]) => Request::Begin(take(extra)),
+            (0x12, []) => Request::Commit,
+            (0x13, []) => Request::Rollback,
+            (0x2f | 0x3f, [Map(extra)]) => {
+                // -1 stands for none.
+                let number = |key: &str| match extra.get(key) {
+                    Some(Value::Integer(number)) => u64::try_from(*number).ok(),
+                    _ => None,
+                };
+                Request::Fetch {
+                    rows: number("n"),
+                    result: number("qid"),
+                    discards: tag == 0x2f,
+                }
+            }
+            (0x66, [Map(context), _, extra]) => Request::Route {
+                context: take(context),
+                extra: if let Map(extra) = extra {
+                    take(extra)
+                } else {
+                    Metadata::new()
+                },
+            },
+            (0x54, [_]) => Request::Telemetry,
+            _ => return Err(Malformed::Message(tag)),
+        })
+    }
+}
+
+/// A RESET interrupts what came before it, so it is known without being decoded.
+pub fn is_reset(message: &[u8]) -> bool {
+    message == [0xb0, RESET]
+}

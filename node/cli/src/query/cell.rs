@@ -1,0 +1,89 @@
+//! A value of a result: for people, for programs, and as a field of CSV.
+
+use kotoba_proto::v1::cell::Kind;
+use kotoba_proto::v1::{Cell, Edge, Node, Path};
+use kotoba_proto::value::{Properties, to_json};
+use serde_json::{Value, json};
+
+use crate::entity::{edge_record, node_record};
+
+/// Nodes and edges are objects as other commands print them.
+pub fn json(cell: &Cell) -> Value {
+    let (node, edge) = (
+        |node: &Node| node_record(node.clone()).to_json(),
+        |edge: &Edge| edge_record(edge.clone()).to_json(),
+    );
+    match &cell.kind {
+        None => Value::Null,
+        Some(Kind::Value(value)) => to_json(value),
+        Some(Kind::List(list)) => list.cells.iter().map(json).collect(),
+        Some(Kind::Map(map)) => map.cells.iter().map(|(key, cell)| (key.clone(), json(cell))).collect(),
+        Some(Kind::Node(own)) => node(own),
+        Some(Kind::Edge(own)) => edge(own),
+        Some(Kind::Path(path)) => {
+            json!({"nodes": Vec::from_iter(path.nodes.iter().map(node)), "edges": Vec::from_iter(path.edges.iter().map(edge))})
+        }
+    }
+}
+
+/// Null is empty, and what has parts is JSON.
+pub fn field(cell: &Cell) -> String {
+    match json(cell) {
+        Value::Null => String::new(),
+        Value::String(text) => text,
+        other => other.to_string(),
+    }
+}
+
+/// As a pattern would have it; a string by itself has no quotes.
+pub fn text(cell: &Cell) -> String {
+    match (&cell.kind, json(cell)) {
+        (Some(Kind::Value(_)), Value::String(text)) => text,
+        _ => literal(cell),
+    }
+}
+
+fn literal(cell: &Cell) -> String {
+    match &cell.kind {
+        None | Some(Kind::Value(_)) => json(cell).to_string(),
+        Some(Kind::List(list)) => format!("[{}]", Vec::from_iter(list.cells.iter().map(literal)).join(", ")),
+        Some(Kind::Map(map)) => map_text(map.cells.iter().map(|(key, cell)| (key, literal(cell)))),
+        Some(Kind::Node(node)) => node_text(node),
+        Some(Kind::Edge(edge)) => edge_text(edge),
+        Some(Kind::Path(path)) => path_text(path),
+    }
+}
+
+fn map_text<'a>(entries: impl Iterator<Item = (&'a String, String)>) -> String {
+    format!(
+        "{{{}}}",
+        Vec::from_iter(entries.map(|(key, value)| format!("{key}: {value}"))).join(", ")
+    )
+}
+
+fn content(names: &[String], properties: &Properties) -> String {
+    let names: String = names.iter().map(|name| format!(":{name}")).collect();
+    let map = (!properties.is_empty())
+        .then(|| map_text(properties.iter().map(|(key, value)| (key, to_json(value).to_string()))));
+    format!("{names} {}", map.unwrap_or_default()).trim().to_owned()
+}
+
+fn node_text(node: &Node) -> String {
+    format!("({})", content(&node.labels, &node.properties))
+}
+
+fn edge_text(edge: &Edge) -> String {
+    format!("[{}]", content(std::slice::from_ref(&edge.r#type), &edge.properties))
+}
+
+fn path_text(path: &Path) -> String {
+    let hops = path
+        .edges
+        .iter()
+        .zip(path.nodes.iter().skip(1))
+        .map(|(edge, to)| match edge.target == to.id {
+            true => format!("-{}->{}", edge_text(edge), node_text(to)),
+            false => format!("<-{}-{}", edge_text(edge), node_text(to)),
+        });
+    path.nodes.first().map(node_text).into_iter().chain(hops).collect()
+}

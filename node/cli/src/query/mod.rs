@@ -1,0 +1,116 @@
+//! `kotoba query`: Cypher from an argument, a file or standard input.
+
+mod cell;
+mod script;
+
+use std::io::Write;
+use std::path::{Path, PathBuf};
+
+use clap::Args;
+use kotoba_proto::cluster::Records;
+use kotoba_proto::terminal::{printable_json, printable_lines};
+use kotoba_proto::v1::Summary;
+
+use crate::output::{Format, Output, ROWS_PER_TABLE, note};
+use crate::property::{PROPERTY_HELP, PropertyArg, properties};
+use crate::table::Table;
+use crate::{CliError, ClientArgs, text_file};
+
+/// Run Cypher; each statement is a transaction of its own, and the first that fails is the last
+#[derive(Debug, Args)]
+#[command(after_help = "Examples:
+  kotoba query \"CREATE (:Person {name: 'Ada'})-[:KNOWS]->(:Person {name: 'Bob'})\"
+  kotoba query 'MATCH (p:Person {name: $name})-->(friend) RETURN friend.name' --param name=Ada
+  kotoba query --file report.cypher --csv")]
+pub struct QueryArgs {
+    /// Statements, divided by ';'; without them and without --file they are read from standard input
+    #[arg(value_name = "CYPHER", conflicts_with = "file")]
+    text: Option<String>,
+    /// A file of statements
+    #[arg(short, long, value_name = "FILE")]
+    file: Option<PathBuf>,
+    /// The value of $KEY: KEY=VALUE or KEY:TYPE=VALUE, repeatable
+    #[arg(short, long = "param", value_name = "KEY=VALUE", long_help = PROPERTY_HELP)]
+    parameters: Vec<PropertyArg>,
+    /// Print CSV, with the names of the columns in its first line
+    #[arg(long)]
+    csv: bool,
+}
+
+pub(super) async fn run(args: QueryArgs, client: &ClientArgs, output: &mut Output<impl Write>) -> Result<(), CliError> {
+    let text = match (args.text, &args.file) {
+        (Some(text), _) => text,
+        (None, file) => {
+            let path = file.as_deref().unwrap_or(Path::new("/dev/stdin"));
+            let read = if file.is_some() {
+                text_file::read(path)
+            } else {
+                text_file::read_from(std::io::stdin())
+            };
+            read.map_err(|error| CliError::Usage(format!("cannot read {}: {error}", path.display())))?
+        }
+    };
+    let (statements, parameters) = (script::statements(&text), properties(args.parameters)?);
+    if statements.is_empty() {
+        return Err(CliError::Usage("there is no statement to run".to_owned()));
+    }
+    let cluster = client.connect()?;
+    for (done, (line, statement)) in statements.iter().enumerate() {
+        let ran = async { print(cluster.run(*statement, parameters.clone()).await?, args.csv, output).await };
+        ran.await.inspect_err(|_| {
+            if statements.len() > 1 {
+                note(format!(
+                    "the statement in line {line} has failed; the {done} before it are committed"
+                ));
+            }
+        })?;
+    }
+    Ok(())
+}
+
+async fn print(mut records: Records, is_csv: bool, output: &mut Output<impl Write>) -> Result<(), CliError> {
+    let columns = records.columns().to_vec();
+    let mut table = Table::named(columns.clone());
+    if is_csv && !columns.is_empty() {
+        output.text(&csv_line(columns.iter().cloned()))?;
+    }
+    while let Some(row) = records.next().await? {
+        match output.format {
+            _ if is_csv => output.text(&csv_line(row.iter().map(cell::field)))?,
+            Format::Json => {
+                let object = columns.iter().cloned().zip(row.iter().map(cell::json)).collect();
+                output.text(&(printable_json(&serde_json::Value::Object(object)) + "\n"))?;
+            }
+            Format::Table => table.push(row.iter().map(cell::text)),
+        }
+        if table.len() == ROWS_PER_TABLE {
+            output.text(&table.render())?;
+        }
+    }
+    if !is_csv && output.format == Format::Table && !columns.is_empty() {
+        output.text(&table.render())?;
+    }
+    output.flush()?;
+    records.summary().and_then(changes).into_iter().for_each(note);
+    Ok(())
+}
+
+/// A pipe or a file gets the data as they are.
+fn csv_line(fields: impl Iterator<Item = String>) -> String {
+    let mut writer = csv::Writer::from_writer(Vec::new());
+    writer.write_record(fields).expect("memory takes every byte");
+    let line = String::from_utf8_lossy(&writer.into_inner().unwrap_or_default()).into_owned();
+    match std::io::IsTerminal::is_terminal(&std::io::stdout()) {
+        true => printable_lines(line),
+        false => line,
+    }
+}
+
+fn changes(summary: &Summary) -> Option<String> {
+    let counts = summary
+        .counters
+        .iter()
+        .map(|(name, count)| format!("{} {count}", name.replace('-', " ")));
+    (!summary.counters.is_empty())
+        .then(|| format!("{}; bookmark {}", Vec::from_iter(counts).join(", "), summary.bookmark))
+}

@@ -1,0 +1,307 @@
+//! From the syntax tree to a plan: gives each variable a column and a set of possible types, and orders the steps of each MATCH.
+//!
+//! It refuses only what can never be right. Everything else is an error of the rows that meet it.
+
+mod call;
+mod expression;
+mod function;
+mod order;
+mod pattern;
+mod projection;
+mod scope;
+mod update;
+
+use std::collections::BTreeMap;
+use std::mem;
+
+use self::projection::Grouped;
+use self::scope::{Scope, Type, Variable};
+use crate::datum::Kinds;
+use crate::error::{Error, Result};
+use crate::plan::{Column, Expr, Operator, Plan, Source};
+use crate::procedure::Procedures;
+use crate::syntax::tree::{Clause, ClauseKind, Imports, Place, Query};
+
+/// Variables that are copied from scope to scope, and steps of patterns that are compared: they grow with the square of a text.
+const MAX_EFFORT: usize = 2_000_000;
+
+/// What a query returns.
+type Outputs<'a> = Vec<(&'a str, Variable)>;
+
+pub fn bind(query: &Query, procedures: &Procedures) -> Result<Plan> {
+    let mut binder = Binder {
+        procedures,
+        scope: Scope::default(),
+        columns: 0,
+        parameters: BTreeMap::new(),
+        mentioned: Vec::new(),
+        dereferenced: Vec::new(),
+        grouped: Grouped::default(),
+        random_calls: 0,
+        updates: 0,
+        reads: false,
+        effort: 0,
+    };
+    let (operators, outputs) = match (query.parts.len(), query.parts[0].as_slice()) {
+        (
+            1,
+            [
+                Clause {
+                    kind: ClauseKind::Call(call),
+                    ..
+                },
+            ],
+        ) => binder.standalone_call(call)?,
+        _ => {
+            let (operators, outputs) = binder.query(query, Purpose::Statement)?;
+            let named = outputs
+                .into_iter()
+                .map(|(name, output)| (name.to_owned(), output.column));
+            (operators, named.collect())
+        }
+    };
+    let mut parameters = Vec::from_iter(binder.parameters);
+    parameters.sort_by_key(|(_, position)| *position);
+    let (names, outputs) = outputs.into_iter().unzip();
+    Ok(Plan {
+        operators,
+        outputs,
+        parameters: parameters.into_iter().map(|(name, _)| name).collect(),
+        names,
+        reads: binder.reads,
+        writes: binder.updates > 0,
+    })
+}
+
+struct Binder<'a> {
+    procedures: &'a Procedures,
+    scope: Scope<'a>,
+    columns: usize,
+    /// With their positions in the plan.
+    parameters: BTreeMap<String, usize>,
+    /// Every use of a variable, in order: what an expression needs is what was added while it was bound.
+    mentioned: Vec<Column>,
+    /// Likewise, of variables whose records are read.
+    dereferenced: Vec<Column>,
+    grouped: Grouped<'a>,
+    random_calls: usize,
+    updates: usize,
+    reads: bool,
+    effort: usize,
+}
+
+/// Where a query stands.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum Purpose {
+    Statement,
+    /// In `CALL { }`, where only a leading WITH sees the outer variables.
+    CallByWith,
+    /// In `CALL (…) { }`.
+    Call,
+    /// In an expression; it need not return anything.
+    Expression,
+}
+
+impl<'a> Binder<'a> {
+    fn column(&mut self) -> Column {
+        self.columns += 1;
+        self.columns - 1
+    }
+
+    fn parameter(&mut self, name: &str) -> Expr {
+        let next = self.parameters.len();
+        Expr::Parameter(*self.parameters.entry(name.to_owned()).or_insert(next))
+    }
+
+    fn spend(&mut self, effort: usize, at: Place) -> Result<()> {
+        self.effort += effort;
+        let message = "the statement has too many variables and patterns: send data as parameters, and UNWIND them";
+        match self.effort <= MAX_EFFORT {
+            true => Ok(()),
+            false => Err(Error::syntax(at.0, "StatementTooLong", message)),
+        }
+    }
+
+    /// Binds in a copy of the scope, which is dropped afterwards.
+    fn in_inner_scope<T>(&mut self, at: Place, bind: impl FnOnce(&mut Self) -> Result<T>) -> Result<T> {
+        self.spend(self.scope.len(), at)?;
+        let (scope, grouped) = (self.scope.clone(), mem::take(&mut self.grouped));
+        let bound = bind(self);
+        (self.scope, self.grouped) = (scope, grouped);
+        bound
+    }
+
+    /// Its outputs have columns of their own, which all branches of a union fill.
+    fn query(&mut self, query: &'a Query, purpose: Purpose) -> Result<(Vec<Operator>, Outputs<'a>)> {
+        let (mut branches, mut outputs, updates) = (Vec::new(), None::<Outputs>, self.updates);
+        for clauses in &query.parts {
+            let at = clauses[0].at;
+            let (mut operators, returned) = self.in_inner_scope(at, |this| this.clauses(clauses, purpose))?;
+            let fresh = |(name, returned): &(&'a str, Variable)| {
+                let known = if query.parts.len() == 1 {
+                    returned.known
+                } else {
+                    Type::ANY
+                };
+                let column = self.column();
+                (*name, Variable { column, known })
+            };
+            let outputs = match &mut outputs {
+                Some(outputs) => outputs,
+                none => none.insert(returned.iter().map(fresh).collect()),
+            };
+            let returned = BTreeMap::from_iter(returned);
+            let copy =
+                |(name, output): &(&str, Variable)| Some((output.column, Expr::Column(returned.get(name)?.column)));
+            let copies = outputs.iter().map(copy).collect::<Option<Vec<_>>>();
+            let differ = || {
+                Error::syntax(
+                    at.0,
+                    "DifferentColumnsInUnion",
+                    "all parts of a UNION return the same names",
+                )
+            };
+            operators.push(Operator::Project(
+                copies.filter(|_| outputs.len() == returned.len()).ok_or_else(differ)?,
+            ));
+            branches.push(operators);
+        }
+        let outputs = outputs.unwrap_or_default();
+        if branches.len() == 1 {
+            return Ok((branches.remove(0), outputs));
+        }
+        let mut operators = self.applied(branches, false, updates, true);
+        if query.is_distinct {
+            operators.push(Operator::Distinct(
+                outputs.iter().map(|(_, output)| output.column).collect(),
+            ));
+        }
+        Ok((operators, outputs))
+    }
+
+    /// Runs branches for each row. They write if the number of updates has changed since it was `updates`.
+    fn applied(&self, branches: Vec<Vec<Operator>>, is_optional: bool, updates: usize, returns: bool) -> Vec<Operator> {
+        let operators = vec![Operator::Expand(Source::Apply { branches, is_optional })];
+        match self.updates > updates || !returns {
+            true => vec![update::subquery(operators, returns)],
+            false => operators,
+        }
+    }
+
+    fn clauses(&mut self, clauses: &'a [Clause], purpose: Purpose) -> Result<(Vec<Operator>, Outputs<'a>)> {
+        if purpose == Purpose::CallByWith && !matches!(clauses[0].kind, ClauseKind::With(_)) {
+            self.scope = Scope::default();
+        }
+        let mut operators = Vec::new();
+        for (position, Clause { kind, at }) in clauses.iter().enumerate() {
+            let is_last = position + 1 == clauses.len();
+            let misplaced = |message| Err(Error::syntax(at.0, "InvalidClauseComposition", message));
+            let is_conclusive = match kind {
+                ClauseKind::Return(_) | ClauseKind::Finish if !is_last => {
+                    return misplaced("nothing can follow this clause: use WITH to go on");
+                }
+                ClauseKind::Return(projection) => {
+                    let needs_names = matches!(purpose, Purpose::Call | Purpose::CallByWith);
+                    let outputs = self.projection(projection, *at, needs_names, &mut operators)?;
+                    if outputs.is_empty() {
+                        return Err(Error::syntax(at.0, "NoVariablesInScope", "RETURN * finds no variable"));
+                    }
+                    return Ok((operators, outputs));
+                }
+                _ => self.clause(kind, *at, &mut operators)?,
+            };
+            if is_last && !is_conclusive && purpose != Purpose::Expression {
+                return misplaced("a query ends with RETURN, or with a clause that writes");
+            }
+        }
+        Ok((operators, Vec::new()))
+    }
+
+    /// Whether a query may end with it.
+    fn clause(&mut self, kind: &'a ClauseKind, at: Place, operators: &mut Vec<Operator>) -> Result<bool> {
+        match kind {
+            ClauseKind::Match {
+                is_optional,
+                patterns,
+                filter,
+            } => {
+                let (steps, _) = self.match_patterns(patterns, filter.as_ref())?;
+                operators.extend(optionally(steps, *is_optional));
+            }
+            ClauseKind::Unwind(list, name) => {
+                let (list, known) = self.expression(list)?;
+                let column = self.declare(name, known.element())?;
+                operators.push(Operator::Expand(Source::Unwind(column, list)));
+            }
+            ClauseKind::With(projection) => {
+                let outputs = self.projection(projection, at, true, operators)?;
+                self.scope.replace(outputs);
+            }
+            ClauseKind::Subquery {
+                is_optional,
+                imports,
+                query,
+            } => return self.subquery_call(query, imports, *is_optional, at, operators),
+            ClauseKind::Call(call) => return self.call(call, operators),
+            ClauseKind::Return(_) | ClauseKind::Finish => return Ok(true),
+            _ => {
+                operators.push(self.update(kind, at)?);
+                return Ok(true);
+            }
+        }
+        Ok(false)
+    }
+
+    fn subquery_call(
+        &mut self,
+        query: &'a Query,
+        imports: &'a Imports,
+        is_optional: bool,
+        at: Place,
+        operators: &mut Vec<Operator>,
+    ) -> Result<bool> {
+        let updates = self.updates;
+        let (inner, outputs) = self.in_inner_scope(at, |this| {
+            match imports {
+                Imports::ByWith => {
+                    this.scope.release_all();
+                    return this.query(query, Purpose::CallByWith);
+                }
+                Imports::All => {}
+                Imports::Named(names) => {
+                    let named = names
+                        .iter()
+                        .map(|name| Ok((name.text.as_str(), this.variable(&name.text, name.at)?)));
+                    this.scope = Scope::of(named.collect::<Result<_>>()?);
+                }
+            }
+            this.scope.keep_all();
+            this.query(query, Purpose::Call)
+        })?;
+        let returns = !outputs.is_empty();
+        for (name, output) in outputs {
+            self.check_new(name, at)?;
+            self.scope.insert(name, output);
+        }
+        operators.extend(self.applied(vec![inner], is_optional, updates, returns));
+        Ok(!returns)
+    }
+}
+
+fn optionally(operators: Vec<Operator>, is_optional: bool) -> Vec<Operator> {
+    match is_optional {
+        true => vec![Operator::Expand(Source::Apply {
+            branches: vec![operators],
+            is_optional,
+        })],
+        false => operators,
+    }
+}
+
+fn mismatch(at: Place, place: &str, wanted: Kinds, found: Kinds) -> Error {
+    Error::syntax(
+        at.0,
+        "InvalidArgumentType",
+        format!("{place} takes {wanted}, not {found}"),
+    )
+}

@@ -1,0 +1,250 @@
+//! The order of a MATCH's steps: go on from what is known while an edge leads anywhere, else begin at the most selective node.
+//! Each condition is tested as soon as its variables are there.
+
+use std::collections::BTreeSet;
+use std::ops::Range;
+
+use crate::plan::{Column, End, Expr, Hop, Operator, Source};
+use crate::syntax::tree::{Direction, Labels, Length, Shortest};
+
+/// What is left to be found.
+pub struct Search {
+    /// Those that this MATCH fills.
+    pub columns: Range<Column>,
+    pub starts: Vec<Start>,
+    pub links: Vec<Link>,
+    pub conditions: Vec<Condition>,
+    /// Entities with a list of the ids that they may have.
+    pub seeks: Vec<(Column, Condition)>,
+    /// Each with its first node and its edges.
+    pub paths: Vec<(Column, Column, Vec<Column>)>,
+    filled: BTreeSet<Column>,
+    /// The edges of the links that were walked.
+    walked: Vec<Column>,
+    steps: Vec<Operator>,
+}
+
+/// A node of a pattern.
+pub struct Start {
+    pub column: Column,
+    pub label: Option<String>,
+    pub is_filtered: bool,
+}
+
+/// An edge of a pattern.
+pub struct Link {
+    pub column: Column,
+    /// Left and right.
+    pub ends: [Column; 2],
+    pub direction: Direction,
+    pub types: Vec<String>,
+    pub length: Option<Length>,
+    pub each: Option<(Column, Expr)>,
+    /// With the column of its path.
+    pub shortest: Option<(Shortest, Option<Column>)>,
+}
+
+pub struct Condition {
+    pub expr: Expr,
+    /// Among the columns of the search.
+    pub needs: BTreeSet<Column>,
+}
+
+impl Search {
+    pub fn new(columns: Range<Column>) -> Self {
+        Search {
+            columns,
+            starts: Vec::new(),
+            links: Vec::new(),
+            conditions: Vec::new(),
+            seeks: Vec::new(),
+            paths: Vec::new(),
+            filled: BTreeSet::new(),
+            walked: Vec::new(),
+            steps: Vec::new(),
+        }
+    }
+
+    /// Each step looks at all that is left.
+    pub fn effort(&self) -> usize {
+        self.starts.len() * (self.starts.len() + self.conditions.len() + self.seeks.len())
+    }
+
+    pub fn into_steps(mut self) -> Vec<Operator> {
+        loop {
+            self.add_ready();
+            if !(self.seek() || self.follow() || self.scan() || self.follow_shortest()) {
+                return self.steps;
+            }
+        }
+    }
+
+    fn has(&self, column: Column) -> bool {
+        !self.columns.contains(&column) || self.filled.contains(&column)
+    }
+
+    fn end(&mut self, column: Column) -> End {
+        let is_bound = self.has(column);
+        self.filled.insert(column);
+        End { column, is_bound }
+    }
+
+    fn add_ready(&mut self) {
+        while let Some(position) = self
+            .paths
+            .iter()
+            .position(|(_, start, edges)| self.has(*start) && edges.iter().all(|edge| self.has(*edge)))
+        {
+            let path = self.take_path(position);
+            self.steps.push(Operator::Project(vec![path]));
+        }
+        let ready = self.take_ready_conditions();
+        self.steps.extend(ready.map(Operator::Filter));
+    }
+
+    fn take_path(&mut self, position: usize) -> (Column, Expr) {
+        let (column, start, edges) = self.paths.remove(position);
+        self.filled.insert(column);
+        (column, Expr::Path(start, edges))
+    }
+
+    fn take_ready_conditions(&mut self) -> Option<Expr> {
+        let ready = self
+            .conditions
+            .extract_if(.., |condition| condition.needs.is_subset(&self.filled));
+        Expr::all(ready.map(|condition| condition.expr).collect())
+    }
+
+    /// The condition that a seek was made of is tested all the same.
+    fn seek(&mut self) -> bool {
+        let is_edge = |column| self.links.iter().any(|link| link.column == column);
+        let is_shortest = |column| {
+            self.links
+                .iter()
+                .any(|link| link.column == column && link.shortest.is_some())
+        };
+        let is_ready = |(column, ids): &(Column, Condition)| {
+            !self.has(*column) && ids.needs.is_subset(&self.filled) && !is_shortest(*column)
+        };
+        let Some(position) = self.seeks.iter().position(is_ready) else {
+            return false;
+        };
+        let finds_edges = is_edge(self.seeks[position].0);
+        let (column, ids) = self.seeks.remove(position);
+        self.filled.insert(column);
+        self.steps.push(Operator::Expand(Source::Seek {
+            column,
+            ids: ids.expr,
+            finds_edges,
+        }));
+        true
+    }
+
+    fn follow(&mut self) -> bool {
+        let merit = |link: &Link| {
+            let known = link.ends.iter().filter(|end| self.has(**end)).count() + 3 * usize::from(self.has(link.column));
+            (known > 0 && link.shortest.is_none()).then_some((known, link.length.is_none()))
+        };
+        let merits = self
+            .links
+            .iter()
+            .enumerate()
+            .filter_map(|(position, link)| Some((position, merit(link)?)));
+        let Some((position, _)) = merits.rev().max_by_key(|(_, merit)| *merit) else {
+            return false;
+        };
+        let link = self.links.remove(position);
+        let source = if self.has(link.column) {
+            let left = self.end(link.ends[0]);
+            let pattern = self.hop(link);
+            Source::Ends { left, pattern }
+        } else {
+            Source::Hop(self.hop(link))
+        };
+        self.steps.push(Operator::Expand(source));
+        true
+    }
+
+    fn hop(&mut self, link: Link) -> Hop {
+        let [left, right] = link.ends;
+        let is_reversed = !self.has(left);
+        let (from, to) = if is_reversed { (right, left) } else { (left, right) };
+        let unlike = self.walked.clone();
+        self.walked.push(link.column);
+        self.filled.insert(link.column);
+        Hop {
+            from,
+            to: self.end(to),
+            edge: link.column,
+            direction: if is_reversed {
+                link.direction.reversed()
+            } else {
+                link.direction
+            },
+            types: link.types,
+            length: link.length,
+            is_reversed,
+            each: link.each,
+            unlike,
+        }
+    }
+
+    fn scan(&mut self) -> bool {
+        let alone = |condition: &Condition| condition.needs.first().copied().filter(|_| condition.needs.len() == 1);
+        let is_label = |condition: &&Condition| matches!(condition.expr, Expr::HasLabels(..));
+        let filtered: BTreeSet<Column> = self
+            .conditions
+            .iter()
+            .filter(|it| !is_label(it))
+            .filter_map(alone)
+            .collect();
+        let merit = |start: &&Start| {
+            (
+                start.is_filtered || filtered.contains(&start.column),
+                start.label.is_some(),
+            )
+        };
+        let open = self.starts.iter().filter(|start| !self.has(start.column));
+        let Some(column) = open.rev().max_by_key(merit).map(|start| start.column) else {
+            return false;
+        };
+        // The scan of a label is its test, wherever the statement names it.
+        let label_of = |condition: &Condition| match &condition.expr {
+            Expr::HasLabels(subject, Labels::Name(label)) if matches!(**subject, Expr::Column(own) if own == column) => {
+                Some(label.clone())
+            }
+            _ => None,
+        };
+        let position = self
+            .conditions
+            .iter()
+            .position(|condition| label_of(condition).is_some());
+        let label = position.and_then(|position| label_of(&self.conditions.remove(position)));
+        self.filled.insert(column);
+        self.steps.push(Operator::Expand(Source::Scan(column, label)));
+        true
+    }
+
+    /// All nodes are known by now. The conditions on the path belong to the search: it finds the shortest of those that meet them.
+    fn follow_shortest(&mut self) -> bool {
+        let Some(&Link {
+            shortest: Some((kind, name)),
+            ..
+        }) = self.links.first()
+        else {
+            return false;
+        };
+        let link = self.links.remove(0);
+        let hop = self.hop(link);
+        let position = self.paths.iter().position(|(column, ..)| Some(*column) == name);
+        let path = position.map(|position| self.take_path(position));
+        let filter = self.take_ready_conditions();
+        self.steps.push(Operator::Expand(Source::Shortest {
+            hop,
+            kind,
+            path,
+            filter,
+        }));
+        true
+    }
+}

@@ -1,0 +1,218 @@
+//! WITH and RETURN: items, groups, and then ORDER BY, SKIP, LIMIT and WHERE.
+
+use std::collections::BTreeSet;
+use std::mem;
+
+use super::scope::{Scope, Variable};
+use super::{Binder, Outputs};
+use crate::datum::{Datum, Kinds};
+use crate::error::{Error, Result, quoted};
+use crate::plan::{Aggregate, Column, Expr, Grouping, Operator};
+use crate::syntax::tree::{self, ExprKind, Item, Place, Projection};
+
+/// What an expression sees behind an aggregation or a DISTINCT, beside the variables of its scope.
+#[derive(Default)]
+pub struct Grouped<'a> {
+    /// Expressions that have their value in a column already.
+    projected: Vec<(&'a tree::Expr, Variable)>,
+    /// None where no aggregation may stand.
+    pub aggregates: Option<Vec<Aggregate>>,
+    /// The scope of an aggregation's arguments.
+    pub input: Scope<'a>,
+    /// Variables of comprehensions that are being bound.
+    pub locals: Vec<&'a str>,
+}
+
+/// What is computed into which column.
+type Values = Vec<(Column, Expr)>;
+
+/// The variable of `a` or `a.b.c`.
+fn root_of(expr: &tree::Expr) -> Option<&str> {
+    match &*expr.kind {
+        ExprKind::Variable(name) => Some(name),
+        ExprKind::Property(subject, _) => root_of(subject),
+        _ => None,
+    }
+}
+
+impl<'a> Binder<'a> {
+    pub(super) fn projected(&mut self, expr: &tree::Expr) -> Result<Option<Variable>> {
+        self.spend(self.grouped.projected.len(), expr.at)?;
+        let Grouped { projected, locals, .. } = &self.grouped;
+        let found = projected
+            .iter()
+            .find(|(known, _)| *known == expr)
+            .map(|(_, variable)| *variable);
+        Ok(found.filter(|_| locals.is_empty() || root_of(expr).is_some_and(|root| !locals.contains(&root))))
+    }
+
+    /// Leaves the scope as it was.
+    pub(super) fn projection(
+        &mut self,
+        projection: &'a Projection,
+        at: Place,
+        needs_names: bool,
+        operators: &mut Vec<Operator>,
+    ) -> Result<Outputs<'a>> {
+        let starred: Outputs = self.scope.own().filter(|_| projection.has_star).collect();
+        check_names(&starred, &projection.items, needs_names)?;
+        self.in_inner_scope(at, |this| {
+            let is_grouped = projection.items.iter().any(|item| item.aggregates);
+            let variables = match is_grouped {
+                true => this.aggregation(&starred, &projection.items, operators)?,
+                false => {
+                    let (variables, values) = this.items(projection.items.iter())?;
+                    operators.extend((!values.is_empty()).then_some(Operator::Project(values)));
+                    variables
+                }
+            };
+            let named = projection
+                .items
+                .iter()
+                .map(|item| item.name.as_str())
+                .zip(variables.iter().copied());
+            let outputs: Outputs = starred.into_iter().chain(named).collect();
+            if projection.is_distinct {
+                operators.push(Operator::Distinct(
+                    outputs.iter().map(|(_, output)| output.column).collect(),
+                ));
+            }
+            if is_grouped || projection.is_distinct {
+                this.scope.replace([]);
+                this.see_projected(projection.items.iter().zip(variables));
+            }
+            for (name, output) in &outputs {
+                this.scope.insert(name, *output);
+            }
+            this.modifiers(projection, operators)?;
+            Ok(outputs)
+        })
+    }
+
+    /// A variable keeps its column; everything else is computed into a new one.
+    fn items(&mut self, items: impl Iterator<Item = &'a Item>) -> Result<(Vec<Variable>, Values)> {
+        let (mut variables, mut values) = (Vec::new(), Vec::new());
+        for item in items {
+            let (column, known) = match self.expression(&item.value)? {
+                (Expr::Column(column), known) => (column, known),
+                (value, known) => {
+                    let column = self.column();
+                    values.push((column, value));
+                    (column, known)
+                }
+            };
+            variables.push(Variable { column, known });
+        }
+        Ok((variables, values))
+    }
+
+    /// From now on these items stand for their columns.
+    fn see_projected(&mut self, items: impl Iterator<Item = (&'a Item, Variable)>) {
+        self.grouped.projected.clear();
+        for (item, variable) in items {
+            match &*item.value.kind {
+                ExprKind::Variable(name) => drop(self.scope.insert(name, variable)),
+                _ => self.grouped.projected.push((&item.value, variable)),
+            }
+        }
+    }
+
+    fn aggregation(
+        &mut self,
+        starred: &Outputs<'a>,
+        items: &'a [Item],
+        operators: &mut Vec<Operator>,
+    ) -> Result<Vec<Variable>> {
+        let key_items = || items.iter().filter(|item| !item.aggregates);
+        let (key_variables, mut keys) = self.items(key_items())?;
+        let mut passed: BTreeSet<Column> = (starred.iter().map(|(_, key)| key).chain(&key_variables))
+            .map(|key| key.column)
+            .collect();
+        passed.retain(|passed| keys.binary_search_by_key(passed, |(column, _)| *column).is_err());
+        keys.extend(passed.into_iter().map(|column| (column, Expr::Column(column))));
+        let input = self.scope.clone();
+        self.scope.replace(starred.iter().copied());
+        self.scope.ungrouped = input.own().map(|(name, _)| name).collect();
+        // Beside an aggregation only a key that is a variable or a property may be named again.
+        let simple = key_items().zip(key_variables.iter().copied());
+        self.see_projected(simple.filter(|(item, _)| root_of(&item.value).is_some()));
+        (self.grouped.input, self.grouped.aggregates) = (input, Some(Vec::new()));
+        let (totals, values) = self.items(items.iter().filter(|item| item.aggregates))?;
+        let aggregates = mem::take(&mut self.grouped).aggregates.unwrap_or_default();
+        operators.push(Operator::Aggregate(Grouping { keys, aggregates }));
+        operators.extend((!values.is_empty()).then_some(Operator::Project(values)));
+        let (mut keys, mut totals) = (key_variables.into_iter(), totals.into_iter());
+        let in_order = items
+            .iter()
+            .map(|item| if item.aggregates { totals.next() } else { keys.next() });
+        Ok(in_order.flatten().collect())
+    }
+
+    fn modifiers(&mut self, projection: &'a Projection, operators: &mut Vec<Operator>) -> Result<()> {
+        let Projection { order, skip, limit, .. } = projection;
+        let random_calls = self.random_calls;
+        let skipped = skip.as_ref().map(|skip| self.row_count(skip)).transpose()?;
+        let limited = limit.as_ref().map(|limit| self.row_count(limit)).transpose()?;
+        if !order.is_empty() {
+            let is_bounded = limit.is_some() && self.random_calls == random_calls;
+            let bounds = skip.iter().chain(limit).filter(|_| is_bounded);
+            let bounds = bounds.map(|bound| self.row_count(bound)).collect::<Result<_>>()?;
+            let keys = order.iter().map(|(key, descends)| Ok((self.value(key)?, *descends)));
+            let keys = keys.collect::<Result<_>>()?;
+            operators.push(Operator::Sort { keys, bounds });
+        }
+        operators.extend(
+            skipped
+                .map(Operator::Skip)
+                .into_iter()
+                .chain(limited.map(Operator::Limit)),
+        );
+        if let Some(filter) = &projection.filter {
+            operators.push(Operator::Filter(self.predicate(filter)?));
+        }
+        Ok(())
+    }
+
+    fn row_count(&mut self, count: &'a tree::Expr) -> Result<Expr> {
+        let (columns, since, at) = (self.columns, self.mentioned.len(), count.at);
+        // An ORDER BY binds it twice, which must not double again with each subquery in it.
+        self.spend(1_000, at)?;
+        let bound = self.in_inner_scope(at, |this| this.checked(count, "a number of rows", Kinds::INTEGER))?;
+        if self.mentioned[since..].iter().any(|column| *column < columns) {
+            return Err(Error::syntax(
+                at.0,
+                "NonConstantExpression",
+                "SKIP and LIMIT cannot depend on a variable",
+            ));
+        }
+        match bound {
+            Expr::Constant(Datum::Integer(..0)) => Err(Error::syntax(
+                at.0,
+                "NegativeIntegerArgument",
+                "a number of rows cannot be negative",
+            )),
+            bound => Ok(bound),
+        }
+    }
+}
+
+fn check_names(starred: &Outputs, items: &[Item], needs_names: bool) -> Result<()> {
+    let mut names = BTreeSet::new();
+    for Item {
+        name, value, is_named, ..
+    } in items
+    {
+        if needs_names && !is_named {
+            return Err(Error::syntax(
+                value.at.0,
+                "NoExpressionAlias",
+                "this expression needs a name: add AS",
+            ));
+        }
+        if !names.insert(name) || starred.binary_search_by_key(&name.as_str(), |(name, _)| name).is_ok() {
+            let message = format!("two columns are named {}", quoted(name));
+            return Err(Error::syntax(value.at.0, "ColumnNameConflict", message));
+        }
+    }
+    Ok(())
+}

@@ -1,0 +1,304 @@
+//! The clauses that write.
+
+use std::collections::BTreeSet;
+
+use super::pattern::Placed;
+use super::scope::{Type, Variable};
+use super::{Binder, Purpose};
+use crate::datum::Kinds;
+use crate::error::{Error, Result};
+use crate::plan::{Assignment, Change, Column, Creation, Expr, Operator, Source, Update};
+use crate::syntax::tree::{
+    self, Clause, ClauseKind, Direction, EdgePattern, Element, ExprKind, Labels, Name, Pattern, Place,
+};
+
+pub(super) fn subquery(operators: Vec<Operator>, returns: bool) -> Operator {
+    Operator::Update {
+        update: Update::Subquery { operators, returns },
+        prefetch: Vec::new(),
+    }
+}
+
+impl<'a> Binder<'a> {
+    pub(super) fn update(&mut self, kind: &'a ClauseKind, at: Place) -> Result<Operator> {
+        self.updates += 1;
+        let (columns, since) = (self.columns, self.dereferenced.len());
+        let update = match kind {
+            ClauseKind::Create(patterns) => {
+                let creations = patterns.iter().map(|pattern| self.create(pattern));
+                Update::Create(creations.collect::<Result<Vec<_>>>()?.into_iter().flatten().collect())
+            }
+            ClauseKind::Merge {
+                pattern,
+                on_create,
+                on_match,
+            } => {
+                let (search, create) = self.merge(pattern)?;
+                Update::Merge {
+                    search,
+                    create,
+                    on_create: self.assignments(on_create)?,
+                    on_match: self.assignments(on_match)?,
+                }
+            }
+            ClauseKind::Set(assignments) => Update::Set(self.assignments(assignments)?),
+            ClauseKind::Delete { detach, targets } => Update::Delete {
+                detach: *detach,
+                targets: targets
+                    .iter()
+                    .map(|target| self.deleted(target))
+                    .collect::<Result<_>>()?,
+            },
+            ClauseKind::Foreach(name, list, body) => self.foreach(name, list, body, at)?,
+            _ => unreachable!("`clause` binds all other kinds"),
+        };
+        let outer = self.dereferenced[since..]
+            .iter()
+            .copied()
+            .filter(|column| *column < columns);
+        let prefetch = Vec::from_iter(outer.collect::<BTreeSet<_>>());
+        Ok(Operator::Update { update, prefetch })
+    }
+
+    fn create(&mut self, pattern: &'a Pattern) -> Result<Vec<Creation>> {
+        check_creatable(pattern, true)?;
+        self.check_single_is_new(pattern)?;
+        let mut creations = Vec::new();
+        let mut nodes = vec![self.created_node(&pattern.start, &mut creations)?];
+        let mut edges = Vec::new();
+        for (position, (edge, node)) in pattern.hops.iter().enumerate() {
+            let properties = self.properties(&edge.element)?;
+            nodes.push(self.created_node(node, &mut creations)?);
+            edges.push(match &edge.element.name {
+                Some(name) => self.declare(name, Type::of(Kinds::EDGE))?,
+                None => self.column(),
+            });
+            creations.push(created_edge(
+                edge,
+                edges[position],
+                [nodes[position], nodes[position + 1]],
+                properties,
+            ));
+        }
+        if let Some(name) = &pattern.name {
+            creations.push(Creation::Path(
+                self.declare(name, Type::of(Kinds::PATH))?,
+                Expr::Path(nodes[0], edges),
+            ));
+        }
+        Ok(creations)
+    }
+
+    fn check_single_is_new(&self, pattern: &Pattern) -> Result<()> {
+        let single = pattern.start.name.iter().filter(|_| pattern.hops.is_empty());
+        let edges = pattern.hops.iter().filter_map(|(edge, _)| edge.element.name.as_ref());
+        single
+            .chain(edges)
+            .try_for_each(|name| self.check_new(&name.text, name.at))
+    }
+
+    fn created_node(&mut self, node: &'a Element, creations: &mut Vec<Creation>) -> Result<Column> {
+        let properties = self.properties(node)?;
+        let first_new = self.columns;
+        let column = self.element(node, Type::of(Kinds::NODE))?;
+        match column >= first_new {
+            true => creations.push(created_node(node, column, properties)),
+            false => check_bare(node)?,
+        }
+        Ok(column)
+    }
+
+    fn properties(&mut self, element: &'a Element) -> Result<Option<Expr>> {
+        element
+            .properties
+            .as_ref()
+            .map(|properties| self.value(properties))
+            .transpose()
+    }
+
+    /// The search and the creation fill the same columns.
+    fn merge(&mut self, pattern: &'a Pattern) -> Result<(Vec<Operator>, Vec<Creation>)> {
+        check_creatable(pattern, false)?;
+        self.check_single_is_new(pattern)?;
+        let first_new = self.columns;
+        let (search, mut placed) = self.match_patterns(std::slice::from_ref(pattern), None)?;
+        let placed: Placed = placed.remove(0);
+        let (mut creations, mut created) = (Vec::new(), BTreeSet::new());
+        let nodes = std::iter::once(&pattern.start).chain(pattern.hops.iter().map(|(_, node)| node));
+        for (node, column) in nodes.zip(&placed.nodes) {
+            match *column >= first_new && created.insert(*column) {
+                true => creations.push(created_node(node, *column, self.properties(node)?)),
+                false => check_bare(node)?,
+            }
+        }
+        for (position, (edge, _)) in pattern.hops.iter().enumerate() {
+            let ends = [placed.nodes[position], placed.nodes[position + 1]];
+            creations.push(created_edge(
+                edge,
+                placed.edges[position],
+                ends,
+                self.properties(&edge.element)?,
+            ));
+        }
+        creations.extend(placed.name.map(|column| Creation::Path(column, placed.path())));
+        Ok((search, creations))
+    }
+
+    fn assignments(&mut self, assignments: &'a [tree::Assignment]) -> Result<Vec<Assignment>> {
+        assignments
+            .iter()
+            .map(|assignment| self.assignment(assignment))
+            .collect()
+    }
+
+    fn assignment(&mut self, assignment: &'a tree::Assignment) -> Result<Assignment> {
+        let (target, kinds, change) = match assignment {
+            tree::Assignment::Property(target, key, value) => {
+                let key = self.checked(key, "a key", Kinds::STRING)?;
+                (target, Kinds::ENTITY, Change::Property(key, self.value(value)?))
+            }
+            tree::Assignment::Properties {
+                target,
+                values,
+                replaces,
+            } => {
+                let (values, replaces) = (self.checked(values, "SET", Kinds::KEYED)?, *replaces);
+                (
+                    target,
+                    Kinds::ENTITY,
+                    Change::Properties {
+                        values: *self.dereference(values),
+                        replaces,
+                    },
+                )
+            }
+            tree::Assignment::Labels { target, labels, adds } => {
+                let (labels, adds) = (labels.clone(), *adds);
+                (target, Kinds::NODE, Change::Labels { labels, adds })
+            }
+        };
+        let target = self.checked(target, "SET", kinds)?;
+        let target = *self.dereference(target);
+        Ok(Assignment { target, change })
+    }
+
+    fn deleted(&mut self, target: &'a tree::Expr) -> Result<Expr> {
+        if matches!(*target.kind, ExprKind::HasLabels(..)) {
+            return Err(Error::syntax(
+                target.at.0,
+                "InvalidDelete",
+                "DELETE takes no labels: use REMOVE",
+            ));
+        }
+        self.checked(target, "DELETE", Kinds::ENTITY | Kinds::PATH)
+    }
+
+    fn foreach(&mut self, name: &'a Name, list: &'a tree::Expr, body: &'a [Clause], at: Place) -> Result<Update> {
+        use ClauseKind::{Create, Delete, Foreach, Merge, Set};
+        let writes = |clause: &&Clause| {
+            matches!(
+                clause.kind,
+                Create(_) | Merge { .. } | Set(_) | Delete { .. } | Foreach(..)
+            )
+        };
+        if let Some(clause) = body.iter().find(|clause| !writes(clause)) {
+            return Err(Error::syntax(
+                clause.at.0,
+                "InvalidClauseComposition",
+                "FOREACH takes only clauses that write",
+            ));
+        }
+        let (list, known) = self.typed(list, "FOREACH", Kinds::LIST)?;
+        let (column, known) = (self.column(), known.element());
+        let (body, _) = self.in_inner_scope(at, |this| {
+            this.scope.insert(&name.text, Variable { column, known });
+            this.clauses(body, Purpose::Call)
+        })?;
+        Ok(Update::Subquery {
+            operators: vec![Operator::Expand(Source::Unwind(column, list)), subquery(body, false)],
+            returns: false,
+        })
+    }
+}
+
+/// MERGE takes an edge without a direction, and creates it from left to right.
+fn check_creatable(pattern: &Pattern, needs_direction: bool) -> Result<()> {
+    let refuse = |element: &Element, detail, message| Err(Error::syntax(element.at.0, detail, message));
+    for node in std::iter::once(&pattern.start).chain(pattern.hops.iter().map(|(_, node)| node)) {
+        let mut labels = node.labels.iter().flat_map(Labels::conjuncts);
+        if pattern.shortest.is_some() || node.filter.is_some() || labels.any(|label| label.name().is_none()) {
+            return refuse(
+                node,
+                "UnexpectedSyntax",
+                "a node that is created has plain labels and properties, and no condition",
+            );
+        }
+    }
+    for (
+        EdgePattern {
+            element,
+            direction,
+            length,
+        },
+        _,
+    ) in &pattern.hops
+    {
+        if length.is_some() || element.filter.is_some() {
+            return refuse(
+                element,
+                "CreatingVarLength",
+                "a relationship that is created has no length and no condition",
+            );
+        }
+        if !matches!(element.labels, Some(Labels::Name(_))) {
+            return refuse(
+                element,
+                "NoSingleRelationshipType",
+                "a relationship that is created has exactly one type",
+            );
+        }
+        if needs_direction && *direction == Direction::Both {
+            return refuse(
+                element,
+                "RequiresDirectedRelationship",
+                "a relationship that is created has one direction",
+            );
+        }
+    }
+    Ok(())
+}
+
+/// Of a node that exists already.
+fn check_bare(node: &Element) -> Result<()> {
+    let message = "this node is declared already, and takes no labels or properties here: use SET";
+    match node.labels.is_none() && node.properties.is_none() {
+        true => Ok(()),
+        false => Err(Error::syntax(node.at.0, "VariableAlreadyBound", message)),
+    }
+}
+
+fn created_node(node: &Element, column: Column, properties: Option<Expr>) -> Creation {
+    Creation::Node {
+        column,
+        labels: node
+            .labels
+            .iter()
+            .flat_map(Labels::conjuncts)
+            .filter_map(Labels::name)
+            .collect(),
+        properties,
+    }
+}
+
+fn created_edge(edge: &EdgePattern, column: Column, [left, right]: [Column; 2], properties: Option<Expr>) -> Creation {
+    Creation::Edge {
+        column,
+        edge_type: edge.element.labels.as_ref().and_then(Labels::name).unwrap_or_default(),
+        ends: if edge.direction == Direction::In {
+            [right, left]
+        } else {
+            [left, right]
+        },
+        properties,
+    }
+}

@@ -1,0 +1,94 @@
+//! The values of a result.
+
+use std::collections::BTreeMap;
+use std::sync::Arc;
+
+use kotoba_graph::cid::VersionCid;
+use kotoba_graph::id::EntityId;
+use kotoba_graph::value::{Properties, Value};
+
+/// One value of a row that a statement returns.
+#[derive(Clone, Debug, PartialEq)]
+pub enum Cell {
+    /// Never a list or a map.
+    Value(Value),
+    List(Vec<Cell>),
+    Map(BTreeMap<String, Cell>),
+    Node(Arc<NodeCell>),
+    Edge(Arc<EdgeCell>),
+    Path(PathCell),
+}
+
+/// A node as its transaction sees it; one that was deleted has no labels and no properties.
+#[derive(Clone, Debug, PartialEq)]
+pub struct NodeCell {
+    pub id: EntityId,
+    pub labels: Vec<String>,
+    pub properties: Properties,
+    /// None where the transaction has deleted it.
+    pub cid: Option<VersionCid>,
+}
+
+/// An edge, likewise.
+#[derive(Clone, Debug, PartialEq)]
+pub struct EdgeCell {
+    pub id: EntityId,
+    pub edge_type: String,
+    pub source: EntityId,
+    pub target: EntityId,
+    pub properties: Properties,
+    pub cid: Option<VersionCid>,
+}
+
+#[derive(Clone, Debug, PartialEq)]
+pub struct PathCell {
+    pub start: Arc<NodeCell>,
+    /// Each edge with the node that it leads to.
+    pub hops: Vec<(Arc<EdgeCell>, Arc<NodeCell>)>,
+}
+
+impl From<Value> for Cell {
+    fn from(value: Value) -> Self {
+        match value {
+            Value::List(values) => Cell::List(values.into_iter().map(Cell::from).collect()),
+            Value::Map(entries) => Cell::Map(entries.into_iter().map(|(key, value)| (key, value.into())).collect()),
+            scalar => Cell::Value(scalar),
+        }
+    }
+}
+
+impl Cell {
+    /// About how much memory it takes, or how many bytes on a wire.
+    pub fn bytes(&self) -> usize {
+        size_of::<Cell>()
+            + match self {
+                Cell::Value(value) => value_bytes(value),
+                Cell::List(cells) => cells.iter().map(Cell::bytes).sum(),
+                Cell::Map(entries) => entries.iter().map(|(key, cell)| key.len() + cell.bytes()).sum(),
+                Cell::Node(node) => properties_bytes(&node.properties),
+                Cell::Edge(edge) => properties_bytes(&edge.properties),
+                Cell::Path(PathCell { start, hops }) => {
+                    let all = hops
+                        .iter()
+                        .flat_map(|(edge, node)| [&edge.properties, &node.properties]);
+                    all.chain([&start.properties]).map(properties_bytes).sum()
+                }
+            }
+    }
+}
+
+fn properties_bytes(properties: &Properties) -> usize {
+    let entry = |(key, value): (&String, &Value)| key.len() + size_of::<Value>() + value_bytes(value);
+    size_of::<NodeCell>() + properties.iter().map(entry).sum::<usize>()
+}
+
+/// Beside the value itself.
+fn value_bytes(value: &Value) -> usize {
+    match value {
+        Value::String(text) => text.len(),
+        Value::Bytes(bytes) => bytes.len(),
+        Value::List(values) => size_of_val(values.as_slice()) + values.iter().map(value_bytes).sum::<usize>(),
+        Value::Map(entries) => properties_bytes(entries),
+        _ => 0,
+    }
+}

@@ -1,0 +1,275 @@
+//! What a transaction has written so far. Its own reads look here before they look at the store, and its commit writes the difference.
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::sync::Arc;
+
+use bytes::Bytes;
+use kotoba_graph::id::EntityId;
+use kotoba_graph::key;
+use kotoba_graph::operation::{Condition, ConditionKind, Mutation, Overlay};
+use kotoba_graph::record::{self, EdgeRecord, NodeRecord, RecordRef};
+use kotoba_graph::value::Properties;
+
+use crate::datum::{Datum, Edge};
+use crate::error::{Error, ErrorKind, Result};
+
+/// Of a changed entity beside its records: its entries here, and its keys at the commit.
+const CHANGE_BYTES: usize = 256;
+
+#[derive(Debug, Default)]
+pub struct Changes {
+    nodes: BTreeMap<EntityId, Change>,
+    edges: BTreeMap<EntityId, (Arc<Edge>, Change)>,
+    /// By both their ends; those that were deleted again, too.
+    created_edges: BTreeMap<EntityId, Vec<Arc<Edge>>>,
+    bytes: usize,
+}
+
+#[derive(Debug)]
+struct Change {
+    /// None of what the transaction has created; empty of an edge whose record was never read.
+    stored: Option<Bytes>,
+    /// None of what it has deleted.
+    current: Option<Bytes>,
+}
+
+/// What one statement did, as Neo4j counts it.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub struct Counters {
+    pub nodes_created: u64,
+    pub nodes_deleted: u64,
+    pub relationships_created: u64,
+    pub relationships_deleted: u64,
+    pub properties_set: u64,
+    pub labels_added: u64,
+    pub labels_removed: u64,
+}
+
+impl Counters {
+    /// Those that are not zero, by Neo4j's names.
+    pub fn named(&self) -> impl Iterator<Item = (&'static str, u64)> + use<> {
+        let all = [
+            ("nodes-created", self.nodes_created),
+            ("nodes-deleted", self.nodes_deleted),
+            ("relationships-created", self.relationships_created),
+            ("relationships-deleted", self.relationships_deleted),
+            ("properties-set", self.properties_set),
+            ("labels-added", self.labels_added),
+            ("labels-removed", self.labels_removed),
+        ];
+        all.into_iter().filter(|(_, count)| *count > 0)
+    }
+}
+
+#[derive(Clone, Debug)]
+pub(crate) enum Entity {
+    Node(EntityId),
+    Edge(Arc<Edge>),
+}
+
+impl Entity {
+    pub fn of(datum: &Datum) -> Option<Self> {
+        match datum {
+            Datum::Node(id) => Some(Entity::Node(*id)),
+            Datum::Edge(edge) => Some(Entity::Edge(edge.clone())),
+            _ => None,
+        }
+    }
+
+    pub fn id(&self) -> EntityId {
+        match self {
+            Entity::Node(id) => *id,
+            Entity::Edge(edge) => edge.id,
+        }
+    }
+
+    /// Of its record.
+    pub fn key(&self) -> Vec<u8> {
+        match self {
+            Entity::Node(id) => key::node(*id),
+            Entity::Edge(edge) => edge.locator.out_half(edge.id),
+        }
+    }
+
+    pub fn decode<'a>(&self, record: &'a [u8]) -> Result<RecordRef<'a>> {
+        match self {
+            Entity::Node(_) => RecordRef::of_node(record).map_err(damaged),
+            Entity::Edge(_) => RecordRef::of_edge(record).map_err(damaged),
+        }
+    }
+
+    /// Checks the limits of an entity; null properties are left out.
+    pub fn encode(&self, labels: BTreeSet<String>, properties: Properties) -> Result<Bytes> {
+        let record = match self {
+            Entity::Node(id) => NodeRecord::new(*id, labels, properties)?.encode(),
+            Entity::Edge(edge) => EdgeRecord::new(edge.id, &edge.locator, properties)?.encode(),
+        };
+        Ok(record.into_boxed_slice().into())
+    }
+
+    pub fn is_deleted(&self) -> Error {
+        let what = if matches!(self, Entity::Node(_)) {
+            "node"
+        } else {
+            "relationship"
+        };
+        let id = self.id().to_short();
+        ErrorKind::EntityNotFound.error(format!(
+            "DeletedEntityAccess: {what} {id} was deleted in this transaction"
+        ))
+    }
+}
+
+pub(crate) fn damaged(error: record::Error) -> Error {
+    ErrorKind::Storage.error(error.to_string())
+}
+
+impl Changes {
+    pub fn is_empty(&self) -> bool {
+        self.nodes.is_empty() && self.edges.is_empty()
+    }
+
+    /// About how much memory they take.
+    pub fn bytes(&self) -> usize {
+        self.bytes
+    }
+
+    /// None where the transaction has not touched the entity; else its record, or none where it is deleted.
+    pub(crate) fn record(&self, entity: &Entity) -> Option<Option<Bytes>> {
+        match entity {
+            Entity::Node(id) => self.nodes.get(id).map(|change| change.current.clone()),
+            Entity::Edge(edge) => self.edges.get(&edge.id).map(|(_, change)| change.current.clone()),
+        }
+    }
+
+    /// Likewise, of an edge of which only the id is known.
+    pub(crate) fn edge(&self, id: EntityId) -> Option<Option<Arc<Edge>>> {
+        self.edges
+            .get(&id)
+            .map(|(edge, change)| change.current.as_ref().map(|_| edge.clone()))
+    }
+
+    pub(crate) fn has_created(&self, node: EntityId) -> bool {
+        self.nodes.get(&node).is_some_and(|change| change.stored.is_none())
+    }
+
+    pub(crate) fn created_edges(&self, node: EntityId) -> &[Arc<Edge>] {
+        self.created_edges.get(&node).map_or(&[], Vec::as_slice)
+    }
+
+    pub(crate) fn changed_nodes(&self) -> usize {
+        self.nodes.len()
+    }
+
+    /// Whether a node that the store lists under a label, or among all, has left that list.
+    pub(crate) fn hides(&self, node: EntityId, label: Option<&str>) -> bool {
+        self.nodes
+            .get(&node)
+            .is_some_and(|change| !is_listed(change.current.as_ref(), label))
+    }
+
+    /// The nodes that have joined that list.
+    pub(crate) fn added_nodes(&self, label: Option<&str>) -> impl Iterator<Item = EntityId> {
+        let is_added = move |change: &Change| {
+            is_listed(change.current.as_ref(), label) && !is_listed(change.stored.as_ref(), label)
+        };
+        self.nodes
+            .iter()
+            .filter(move |(_, change)| is_added(change))
+            .map(|(id, _)| *id)
+    }
+
+    /// Replaces the record that the transaction has seen. None before is a creation, and none after a deletion.
+    pub(crate) fn write(&mut self, entity: &Entity, before: Option<Bytes>, after: Option<Bytes>) {
+        let length = |record: &Option<Bytes>| record.as_ref().map_or(0, Bytes::len);
+        let first = || {
+            self.bytes += CHANGE_BYTES + length(&before);
+            Change {
+                stored: before.clone(),
+                current: None,
+            }
+        };
+        let change = match entity {
+            Entity::Node(id) => self.nodes.entry(*id).or_insert_with(first),
+            Entity::Edge(edge) => {
+                &mut self
+                    .edges
+                    .entry(edge.id)
+                    .or_insert_with({
+                        let mut first = first;
+                        move || (edge.clone(), first())
+                    })
+                    .1
+            }
+        };
+        self.bytes = self.bytes + length(&after) - length(&change.current);
+        change.current = after;
+        if let (Entity::Edge(edge), None) = (entity, before) {
+            for end in BTreeSet::from([edge.locator.source, edge.locator.target]) {
+                self.created_edges.entry(end).or_default().push(edge.clone());
+            }
+        }
+    }
+
+    /// What the commit writes, and the nodes that have to exist for it. What is as it was is not written.
+    pub fn into_mutation(self) -> Result<Mutation> {
+        let (mut writes, mut ends) = (BTreeMap::new(), BTreeSet::new());
+        let node = |record: &Option<Bytes>| record.as_deref().map(NodeRecord::decode).transpose().map_err(damaged);
+        for (id, change) in self.nodes.iter().filter(|(_, change)| change.stored != change.current) {
+            let mut overlay = Overlay::default();
+            overlay.load_node(*id, node(&change.stored)?);
+            match node(&change.current)? {
+                Some(record) => overlay.put_node(*id, record),
+                None => overlay.delete_node(*id),
+            }
+            writes.extend(overlay.writes());
+        }
+        for (id, (edge, change)) in self
+            .edges
+            .into_iter()
+            .filter(|(_, (_, change))| change.stored != change.current)
+        {
+            let (mut overlay, locator) = (Overlay::default(), edge.locator.clone());
+            match change
+                .current
+                .as_deref()
+                .map(EdgeRecord::decode)
+                .transpose()
+                .map_err(damaged)?
+            {
+                Some(record) if change.stored.is_none() => {
+                    ends.extend([locator.source, locator.target]);
+                    overlay.create_edge(id, locator, record);
+                }
+                record => {
+                    overlay.load_edge(id, locator, None);
+                    match record {
+                        Some(record) => overlay.update_edge(id, record),
+                        None => overlay.delete_edge(id),
+                    }
+                }
+            }
+            writes.extend(overlay.writes());
+        }
+        // A node that is changed here was read, and the commit checks what was read.
+        let required = ends.into_iter().filter(|id| !self.nodes.contains_key(id));
+        let conditions = required.map(|id| Condition {
+            key: key::node(id),
+            kind: ConditionKind::Exists,
+            guarded: true,
+            operation: 0,
+            id,
+        });
+        Ok(Mutation {
+            writes,
+            conditions: conditions.collect(),
+            results: Vec::new(),
+        })
+    }
+}
+
+/// The records here were all decoded or encoded before.
+fn is_listed(record: Option<&Bytes>, label: Option<&str>) -> bool {
+    let has = |record, label| RecordRef::of_node(record).is_ok_and(|record| record.labels.contains(&label));
+    record.is_some_and(|record| label.is_none_or(|label| has(record, label)))
+}

@@ -1,0 +1,275 @@
+//! Values while a statement runs. They are cheap to clone, and large ones count against the statement's memory for as long as any
+//! row holds them.
+
+mod arithmetic;
+mod compare;
+mod kinds;
+mod shared;
+mod text;
+
+use std::collections::BTreeMap;
+use std::sync::Arc;
+
+pub use arithmetic::{calculate, negate};
+pub use compare::{Ordered, compare};
+pub use kinds::Kinds;
+use kotoba_graph::id::EntityId;
+use kotoba_graph::record::Locator;
+use kotoba_graph::value::{Value, ValueRef};
+pub use shared::Shared;
+use shared::Weight;
+
+use crate::error::{Error, ErrorKind, Result};
+use crate::meter::Meter;
+
+/// Lists and maps inside each other. Comparing and dropping a value recurse so deep.
+const MAX_DEPTH: usize = 64;
+/// An entry of a map, beside its key and its value.
+const ENTRY_BYTES: usize = 64;
+/// The first node of a B-tree.
+const MAP_BYTES: usize = 400;
+pub const EDGE_BYTES: usize = 96;
+
+pub type Map = BTreeMap<String, Datum>;
+
+#[derive(Clone, Debug, Default)]
+pub enum Datum {
+    #[default]
+    Null,
+    Boolean(bool),
+    Integer(i64),
+    Float(f64),
+    String(Shared<String>),
+    List(Shared<Vec<Datum>>),
+    Map(Shared<Map>),
+    Node(EntityId),
+    Edge(Arc<Edge>),
+    Path(Shared<Path>),
+    /// Bytes, a link, a point, or a temporal value.
+    Other(Shared<Value>),
+}
+
+/// What the key of an edge says.
+#[derive(Debug)]
+pub struct Edge {
+    pub id: EntityId,
+    pub locator: Locator,
+}
+
+impl Edge {
+    pub fn other_end(&self, end: EntityId) -> EntityId {
+        match self.locator.source == end {
+            true => self.locator.target,
+            false => self.locator.source,
+        }
+    }
+}
+
+#[derive(Debug)]
+pub struct Path {
+    pub start: EntityId,
+    pub edges: Vec<Arc<Edge>>,
+}
+
+impl Path {
+    pub fn nodes(&self) -> impl Iterator<Item = EntityId> + '_ {
+        let ends = self.edges.iter().scan(self.start, |node, edge| {
+            *node = edge.other_end(*node);
+            Some(*node)
+        });
+        std::iter::once(self.start).chain(ends)
+    }
+}
+
+impl Datum {
+    pub fn is_null(&self) -> bool {
+        matches!(self, Datum::Null)
+    }
+
+    pub fn as_str(&self) -> Option<&str> {
+        match self {
+            Datum::String(text) => Some(text),
+            _ => None,
+        }
+    }
+
+    pub fn as_integer(&self) -> Option<i64> {
+        match self {
+            Datum::Integer(integer) => Some(*integer),
+            _ => None,
+        }
+    }
+
+    /// Of any number.
+    pub fn as_float(&self) -> Option<f64> {
+        match self {
+            Datum::Integer(integer) => Some(*integer as f64),
+            Datum::Float(float) => Some(*float),
+            _ => None,
+        }
+    }
+
+    pub fn as_list(&self) -> Option<&[Datum]> {
+        match self {
+            Datum::List(list) => Some(list),
+            _ => None,
+        }
+    }
+
+    pub fn as_other(&self) -> Option<&Value> {
+        match self {
+            Datum::Other(value) => Some(value),
+            _ => None,
+        }
+    }
+
+    /// True, false or not known.
+    pub fn truth(&self) -> Result<Option<bool>> {
+        match self {
+            Datum::Null => Ok(None),
+            Datum::Boolean(boolean) => Ok(Some(*boolean)),
+            other => Err(other.mismatch("a condition", Kinds::BOOLEAN)),
+        }
+    }
+
+    /// The error for a value of a type that has no place here.
+    pub fn mismatch(&self, place: &str, wanted: Kinds) -> Error {
+        ErrorKind::Type.error(format!(
+            "InvalidArgumentType: {place} takes {wanted}, not {}",
+            self.kind()
+        ))
+    }
+
+    /// The same as the graph's value; none where it holds a node, an edge or a path.
+    pub fn to_value(&self) -> Option<Value> {
+        Some(match self {
+            Datum::Null => Value::Null,
+            Datum::Boolean(boolean) => Value::Boolean(*boolean),
+            Datum::Integer(integer) => Value::Integer(*integer),
+            Datum::Float(float) => Value::Float(*float),
+            Datum::String(text) => Value::String(String::clone(text)),
+            Datum::List(list) => Value::List(list.iter().map(Datum::to_value).collect::<Option<_>>()?),
+            Datum::Map(map) => {
+                let entries = map.iter().map(|(key, value)| Some((key.clone(), value.to_value()?)));
+                Value::Map(entries.collect::<Option<_>>()?)
+            }
+            Datum::Other(value) => Value::clone(value),
+            Datum::Node(_) | Datum::Edge(_) | Datum::Path(_) => return None,
+        })
+    }
+
+    fn weight(&self) -> Weight {
+        let own = Weight::flat(size_of::<Datum>());
+        match self {
+            Datum::Null | Datum::Boolean(_) | Datum::Integer(_) | Datum::Float(_) | Datum::Node(_) => own,
+            Datum::Edge(_) => Weight::flat(EDGE_BYTES),
+            Datum::String(text) => own + text.weight(),
+            Datum::List(list) => own + list.weight(),
+            Datum::Map(map) => own + map.weight(),
+            Datum::Path(path) => own + path.weight(),
+            Datum::Other(value) => own + value.weight(),
+        }
+    }
+
+    /// The bytes of a copy that shares nothing. Comparing or sending the value is as much work.
+    pub fn size(&self) -> usize {
+        self.weight().size
+    }
+
+    /// The bytes that the value has not charged itself, and its holder has to.
+    pub fn uncharged_bytes(&self) -> usize {
+        self.weight().uncharged
+    }
+
+    /// Lets a large value that was just made count until it is dropped.
+    pub fn charged(self, meter: &Arc<Meter>) -> Result<Self> {
+        match &self {
+            Datum::String(text) => text.charge(meter)?,
+            Datum::List(list) => list.charge(meter)?,
+            Datum::Map(map) => map.charge(meter)?,
+            Datum::Path(path) => path.charge(meter)?,
+            Datum::Other(value) => value.charge(meter)?,
+            _ => return Ok(self),
+        }
+        match self.weight().depth <= MAX_DEPTH {
+            true => Ok(self),
+            false => Err(ErrorKind::Argument.error(format!("lists and maps nest at most {MAX_DEPTH} levels"))),
+        }
+    }
+}
+
+impl From<String> for Datum {
+    fn from(text: String) -> Self {
+        let weight = Weight::flat(text.capacity());
+        Datum::String(Shared::new(text, weight))
+    }
+}
+
+impl From<&str> for Datum {
+    fn from(text: &str) -> Self {
+        text.to_owned().into()
+    }
+}
+
+impl From<Vec<Datum>> for Datum {
+    fn from(mut list: Vec<Datum>) -> Self {
+        list.shrink_to_fit();
+        let weight = list.iter().fold(Weight::flat(0), |sum, element| sum + element.weight());
+        Datum::List(Shared::new(list, weight.deeper()))
+    }
+}
+
+impl FromIterator<Datum> for Datum {
+    fn from_iter<I: IntoIterator<Item = Datum>>(elements: I) -> Self {
+        Vec::from_iter(elements).into()
+    }
+}
+
+impl From<Map> for Datum {
+    fn from(map: Map) -> Self {
+        let entry = |sum, (key, value): (&String, &Datum)| sum + Weight::flat(ENTRY_BYTES + key.len()) + value.weight();
+        let weight = map.iter().fold(Weight::flat(MAP_BYTES), entry);
+        Datum::Map(Shared::new(map, weight.deeper()))
+    }
+}
+
+impl From<Path> for Datum {
+    fn from(path: Path) -> Self {
+        let weight = Weight::flat(path.edges.len() * EDGE_BYTES);
+        Datum::Path(Shared::new(path, weight))
+    }
+}
+
+impl From<Option<bool>> for Datum {
+    fn from(truth: Option<bool>) -> Self {
+        truth.map_or(Datum::Null, Datum::Boolean)
+    }
+}
+
+impl From<Value> for Datum {
+    fn from(value: Value) -> Self {
+        match value {
+            Value::Null => Datum::Null,
+            Value::Boolean(boolean) => Datum::Boolean(boolean),
+            Value::Integer(integer) => Datum::Integer(integer),
+            Value::Float(float) => Datum::Float(float),
+            Value::String(text) => text.into(),
+            Value::List(list) => list.into_iter().map(Datum::from).collect(),
+            Value::Map(map) => Map::from_iter(map.into_iter().map(|(key, value)| (key, value.into()))).into(),
+            other => {
+                let bytes = if let Value::Bytes(bytes) = &other {
+                    bytes.len()
+                } else {
+                    0
+                };
+                Datum::Other(Shared::new(other, Weight::flat(bytes)))
+            }
+        }
+    }
+}
+
+impl From<&ValueRef<'_>> for Datum {
+    fn from(value: &ValueRef) -> Self {
+        Value::from(value).into()
+    }
+}

@@ -1,0 +1,43 @@
+//! Values as `toString` writes them.
+
+use kotoba_graph::value::Value;
+
+use super::Datum;
+use crate::temporal::temporal_text;
+
+impl Datum {
+    /// None of null, and of what has no text: lists, maps, entities, paths and bytes.
+    pub fn to_text(&self) -> Option<String> {
+        match self {
+            Datum::Boolean(boolean) => Some(boolean.to_string()),
+            Datum::Integer(integer) => Some(integer.to_string()),
+            Datum::Float(float) => Some(float_text(*float)),
+            Datum::String(text) => Some(String::clone(text)),
+            Datum::Other(value) => match &**value {
+                Value::Link(cid) => Some(cid.to_string()),
+                Value::Point(point) => {
+                    let [x, y] = [point.x, point.y].map(float_text);
+                    let z = point.z.map(|z| format!(", z: {}", float_text(z))).unwrap_or_default();
+                    Some(format!("point({{x: {x}, y: {y}{z}, srid: {}}})", point.srid))
+                }
+                other => temporal_text(other),
+            },
+            _ => None,
+        }
+    }
+}
+
+/// As Java writes it, which is what programs for Neo4j expect.
+fn float_text(float: f64) -> String {
+    if float.is_infinite() {
+        return if float > 0.0 { "Infinity" } else { "-Infinity" }.to_owned();
+    }
+    if float == 0.0 || float.is_nan() || (1e-3..1e7).contains(&float.abs()) {
+        return format!("{float:?}");
+    }
+    let text = format!("{float:E}");
+    match text.contains('.') {
+        true => text,
+        false => text.replace('E', ".0E"),
+    }
+}

@@ -1,0 +1,162 @@
+//! Functions that make one value of many rows. All of them pass over nulls.
+
+use std::collections::BTreeSet;
+
+use crate::datum::{Datum, Kinds, Ordered, calculate};
+use crate::error::{ErrorKind, Result};
+use crate::syntax::tree::Arithmetic;
+
+/// A value in a set, beside its own bytes.
+const DISTINCT_BYTES: usize = 16;
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Aggregation {
+    Count,
+    Sum,
+    Average,
+    Min,
+    Max,
+    Collect,
+    SampleDeviation,
+    PopulationDeviation,
+    ContinuousPercentile,
+    DiscretePercentile,
+}
+
+impl Aggregation {
+    pub fn named(name: &str) -> Option<Self> {
+        Some(match name {
+            "count" => Aggregation::Count,
+            "sum" => Aggregation::Sum,
+            "avg" => Aggregation::Average,
+            "min" => Aggregation::Min,
+            "max" => Aggregation::Max,
+            "collect" => Aggregation::Collect,
+            "stdev" => Aggregation::SampleDeviation,
+            "stdevp" => Aggregation::PopulationDeviation,
+            "percentilecont" => Aggregation::ContinuousPercentile,
+            "percentiledisc" => Aggregation::DiscretePercentile,
+            _ => return None,
+        })
+    }
+
+    /// What it takes, and what it gives.
+    pub fn signature(self) -> (&'static [Kinds], Kinds) {
+        const SUMMABLE: Kinds = Kinds::NUMBER.or(Kinds::DURATION);
+        match self {
+            Aggregation::Count => (&[Kinds::ANY], Kinds::INTEGER),
+            Aggregation::Sum | Aggregation::Average => (&[SUMMABLE], SUMMABLE),
+            Aggregation::Min | Aggregation::Max => (&[Kinds::ANY], Kinds::ANY),
+            Aggregation::Collect => (&[Kinds::ANY], Kinds::LIST),
+            Aggregation::SampleDeviation | Aggregation::PopulationDeviation => (&[Kinds::NUMBER], Kinds::FLOAT),
+            Aggregation::ContinuousPercentile | Aggregation::DiscretePercentile => (&[Kinds::NUMBER; 2], Kinds::NUMBER),
+        }
+    }
+}
+
+/// One aggregation of one group, under way.
+#[derive(Default)]
+pub struct Accumulator {
+    count: i64,
+    /// The sum, the least or the greatest so far; of a percentile its fraction.
+    value: Datum,
+    /// Where all of them are needed in the end.
+    values: Vec<Datum>,
+    seen: BTreeSet<Ordered>,
+}
+
+impl Accumulator {
+    /// Takes the arguments of one row; gives how many bytes it holds more.
+    pub fn add(&mut self, aggregation: Aggregation, is_distinct: bool, arguments: &[Datum]) -> Result<usize> {
+        let Some(value) = arguments.first() else {
+            self.count += 1;
+            return Ok(0);
+        };
+        if value.is_null() || (is_distinct && !self.seen.insert(Ordered(value.clone()))) {
+            return Ok(0);
+        }
+        let wanted = aggregation.signature().0[0];
+        if !value.kind().meets(wanted) {
+            return Err(value.mismatch("this aggregation", wanted));
+        }
+        self.count += 1;
+        let mut bytes = if is_distinct {
+            DISTINCT_BYTES + value.uncharged_bytes()
+        } else {
+            0
+        };
+        match aggregation {
+            Aggregation::Count => {}
+            Aggregation::Sum | Aggregation::Average | Aggregation::Min | Aggregation::Max => {
+                self.value = self.combined(aggregation, value)?;
+            }
+            _ => {
+                self.value = arguments.get(1).map(fraction).transpose()?.unwrap_or_default();
+                bytes += value.uncharged_bytes();
+                self.values.push(value.clone());
+            }
+        }
+        Ok(bytes)
+    }
+
+    fn combined(&self, aggregation: Aggregation, value: &Datum) -> Result<Datum> {
+        // A sum of integers may overflow where their mean does not.
+        let as_float = value
+            .as_float()
+            .filter(|_| aggregation == Aggregation::Average)
+            .map(Datum::Float);
+        let value = as_float.as_ref().unwrap_or(value);
+        Ok(match aggregation {
+            _ if self.value.is_null() => value.clone(),
+            Aggregation::Min => std::cmp::min_by(&self.value, value, |one, other| one.ordered(other)).clone(),
+            Aggregation::Max => std::cmp::max_by(value, &self.value, |one, other| one.ordered(other)).clone(),
+            _ => calculate(Arithmetic::Add, &self.value, value)?,
+        })
+    }
+
+    pub fn finish(self, aggregation: Aggregation) -> Result<Datum> {
+        Ok(match aggregation {
+            Aggregation::Count => Datum::Integer(self.count),
+            Aggregation::Sum if self.count == 0 => Datum::Integer(0),
+            Aggregation::Sum | Aggregation::Min | Aggregation::Max => self.value,
+            Aggregation::Average => calculate(Arithmetic::Divide, &self.value, &Datum::Integer(self.count))?,
+            Aggregation::Collect => self.values.into(),
+            Aggregation::SampleDeviation => self.deviation(self.count - 1),
+            Aggregation::PopulationDeviation => self.deviation(self.count),
+            Aggregation::ContinuousPercentile => self.percentile(true),
+            Aggregation::DiscretePercentile => self.percentile(false),
+        })
+    }
+
+    fn deviation(&self, divisor: i64) -> Datum {
+        let numbers = || self.values.iter().filter_map(Datum::as_float);
+        let mean = numbers().sum::<f64>() / self.count as f64;
+        let squares: f64 = numbers().map(|number| (number - mean).powi(2)).sum();
+        Datum::Float(if self.count < 2 {
+            0.0
+        } else {
+            (squares / divisor as f64).sqrt()
+        })
+    }
+
+    fn percentile(mut self, interpolates: bool) -> Datum {
+        let Some(fraction) = self.value.as_float() else {
+            return Datum::Null;
+        };
+        self.values.sort_by(Datum::ordered);
+        if !interpolates {
+            let rank = (fraction * self.count as f64).ceil() as usize;
+            return self.values.swap_remove(rank.max(1) - 1);
+        }
+        let position = fraction * (self.count - 1) as f64;
+        let number = |position: f64| self.values[position as usize].as_float().unwrap_or(f64::NAN);
+        let (below, above) = (number(position.floor()), number(position.ceil()));
+        Datum::Float(below + (above - below) * position.fract())
+    }
+}
+
+fn fraction(value: &Datum) -> Result<Datum> {
+    let fraction = value.as_float().filter(|fraction| (0.0..=1.0).contains(fraction));
+    let wrong = || ErrorKind::Argument.error("NumberOutOfRange: a percentile is a number from 0.0 to 1.0");
+    fraction.map(Datum::Float).ok_or_else(wrong)
+}

@@ -1,0 +1,101 @@
+//! Functions of nodes, edges and paths.
+
+use kotoba_graph::id::EntityId;
+
+use super::{Arguments, Function, length};
+use crate::datum::{Datum, Edge, Kinds, Path};
+use crate::error::Result;
+
+const ENTITY: &[Kinds] = &[Kinds::ENTITY];
+const EDGE: &[Kinds] = &[Kinds::EDGE];
+const PATH: &[Kinds] = &[Kinds::PATH];
+
+pub const FUNCTIONS: &[Function] = &[
+    Function::new("id", ENTITY, Kinds::INTEGER, |a| {
+        Ok(short_id(a).map_or(Datum::Null, Datum::Integer))
+    }),
+    Function::new("elementid", ENTITY, Kinds::STRING, |a| {
+        Ok(short_id(a).map_or(Datum::Null, |id| id.to_string().into()))
+    }),
+    Function::new("type", EDGE, Kinds::STRING, |a| {
+        of_edge(a, |edge| edge.locator.edge_type.as_str().into())
+    }),
+    Function::new("startnode", EDGE, Kinds::NODE, |a| {
+        of_edge(a, |edge| Datum::Node(edge.locator.source))
+    }),
+    Function::new("endnode", EDGE, Kinds::NODE, |a| {
+        of_edge(a, |edge| Datum::Node(edge.locator.target))
+    }),
+    Function::new("length", PATH, Kinds::INTEGER, |a| {
+        of_path(a, |path| length(path.edges.len()))
+    }),
+    Function::new("nodes", PATH, Kinds::LIST, |a| {
+        of_path(a, |path| Ok(path.nodes().map(Datum::Node).collect()))
+    }),
+    Function::new("relationships", PATH, Kinds::LIST, |a| {
+        of_path(a, |path| Ok(path.edges.iter().cloned().map(Datum::Edge).collect()))
+    }),
+];
+
+/// The functions that read a record; the evaluator has their bodies.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum RecordPart {
+    Labels,
+    Keys,
+    Properties,
+    Cid,
+}
+
+impl RecordPart {
+    pub fn named(name: &str) -> Option<Self> {
+        Some(match name {
+            "labels" => RecordPart::Labels,
+            "keys" => RecordPart::Keys,
+            "properties" => RecordPart::Properties,
+            "cid" => RecordPart::Cid,
+            _ => return None,
+        })
+    }
+
+    /// What it takes, and what it gives.
+    pub fn signature(self) -> (Kinds, Kinds) {
+        match self {
+            RecordPart::Labels => (Kinds::NODE, Kinds::LIST),
+            RecordPart::Keys => (Kinds::KEYED, Kinds::LIST),
+            RecordPart::Properties => (Kinds::KEYED, Kinds::MAP),
+            RecordPart::Cid => (Kinds::ENTITY, Kinds::STRING),
+        }
+    }
+}
+
+/// The entity that a value of `id()` or `elementId()` may name. Its caller still compares the two.
+pub fn entity_of(id: &Datum) -> Option<EntityId> {
+    let number = match id {
+        Datum::Integer(integer) => u64::try_from(*integer).ok()?,
+        Datum::Float(float) => *float as u64,
+        other => other.as_str()?.parse().ok()?,
+    };
+    EntityId::from_short(number)
+}
+
+fn short_id(arguments: &Arguments) -> Option<i64> {
+    match arguments.get(0) {
+        Datum::Node(id) => Some(id.to_short().cast_signed()),
+        Datum::Edge(edge) => Some(edge.id.to_short().cast_signed()),
+        _ => None,
+    }
+}
+
+fn of_edge(arguments: &Arguments, part: fn(&Edge) -> Datum) -> Result<Datum> {
+    match arguments.get(0) {
+        Datum::Edge(edge) => Ok(part(edge)),
+        _ => Ok(Datum::Null),
+    }
+}
+
+fn of_path(arguments: &Arguments, part: fn(&Path) -> Result<Datum>) -> Result<Datum> {
+    match arguments.get(0) {
+        Datum::Path(path) => part(path),
+        _ => Ok(Datum::Null),
+    }
+}

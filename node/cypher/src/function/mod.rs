@@ -1,0 +1,155 @@
+//! The functions of the language, each one row of a table: its name, what it takes and gives, and its body.
+
+mod aggregate;
+mod conversion;
+mod graph;
+mod list;
+mod math;
+mod point;
+mod string;
+mod time;
+
+use std::sync::atomic::{AtomicU64, Ordering};
+
+pub use aggregate::{Accumulator, Aggregation};
+pub use graph::{RecordPart, entity_of};
+pub use list::Range;
+pub use point::field_of_point;
+
+use crate::datum::{Datum, Kinds};
+use crate::error::{ErrorKind, Result};
+
+type Body = fn(&Arguments) -> Result<Datum>;
+
+#[derive(Debug)]
+pub struct Function {
+    /// In lower case.
+    pub name: &'static str,
+    pub takes: &'static [Kinds],
+    /// Of the arguments; the others are optional.
+    pub required: usize,
+    pub gives: Kinds,
+    /// Else a null among the arguments makes the result null, and the body is not run.
+    sees_nulls: bool,
+    body: Body,
+    /// Of the result, where that may be many times the arguments; it is checked before the body runs.
+    result_bytes: Option<fn(&Arguments) -> usize>,
+}
+
+/// What a statement knows of the world.
+#[derive(Debug)]
+pub struct Ambient {
+    /// In nanoseconds since the epoch.
+    pub statement_began: i128,
+    pub transaction_began: i128,
+    /// The state of its random numbers.
+    pub seed: AtomicU64,
+}
+
+/// Arguments whose types were checked.
+pub struct Arguments<'a> {
+    pub values: &'a [Datum],
+    pub ambient: &'a Ambient,
+}
+
+impl Function {
+    const fn new(name: &'static str, takes: &'static [Kinds], gives: Kinds, body: Body) -> Self {
+        Function {
+            name,
+            takes,
+            required: takes.len(),
+            gives,
+            sees_nulls: false,
+            body,
+            result_bytes: None,
+        }
+    }
+
+    const fn requiring(self, required: usize) -> Self {
+        Function { required, ..self }
+    }
+
+    const fn seeing_nulls(self) -> Self {
+        let sees_nulls = true;
+        Function { sees_nulls, ..self }
+    }
+
+    const fn giving_bytes(self, bytes: fn(&Arguments) -> usize) -> Self {
+        let result_bytes = Some(bytes);
+        Function { result_bytes, ..self }
+    }
+
+    pub fn named(name: &str) -> Option<&'static Function> {
+        let tables = [
+            conversion::FUNCTIONS,
+            graph::FUNCTIONS,
+            list::FUNCTIONS,
+            math::FUNCTIONS,
+            point::FUNCTIONS,
+            string::FUNCTIONS,
+            time::FUNCTIONS,
+        ];
+        tables.into_iter().flatten().find(|function| function.name == name)
+    }
+
+    pub fn is_random(&self) -> bool {
+        matches!(self.name, "rand" | "randomuuid")
+    }
+
+    pub fn check(&self, arguments: &Arguments) -> Result<()> {
+        let mut pairs = arguments.values.iter().zip(self.takes);
+        match pairs.find(|(value, wanted)| !value.kind().meets(**wanted)) {
+            Some((value, wanted)) => Err(value.mismatch(&format!("{}()", self.name), *wanted)),
+            None => Ok(()),
+        }
+    }
+
+    pub fn result_bytes(&self, arguments: &Arguments) -> usize {
+        self.result_bytes.map_or(0, |bytes| bytes(arguments))
+    }
+
+    pub fn call(&self, arguments: &Arguments) -> Result<Datum> {
+        self.check(arguments)?;
+        match !self.sees_nulls && arguments.values.iter().any(Datum::is_null) {
+            true => Ok(Datum::Null),
+            false => (self.body)(arguments),
+        }
+    }
+}
+
+/// An optional argument that is missing reads as empty, or as zero.
+impl Arguments<'_> {
+    fn get(&self, at: usize) -> &Datum {
+        self.values.get(at).unwrap_or(&Datum::Null)
+    }
+
+    fn text(&self, at: usize) -> &str {
+        self.get(at).as_str().unwrap_or_default()
+    }
+
+    fn float(&self, at: usize) -> f64 {
+        self.get(at).as_float().unwrap_or_default()
+    }
+
+    fn list(&self, at: usize) -> &[Datum] {
+        self.get(at).as_list().unwrap_or_default()
+    }
+
+    /// A length or a position.
+    fn count(&self, at: usize) -> Result<usize> {
+        let negative = |_| ErrorKind::Argument.error("NumberOutOfRange: a length or a position cannot be negative");
+        usize::try_from(self.get(at).as_integer().unwrap_or_default()).map_err(negative)
+    }
+
+    /// SplitMix64 (Steele, Lea and Flood 2014): the same seed gives the same statement again.
+    fn random(&self) -> u64 {
+        let state = self.ambient.seed.fetch_add(0x9e37_79b9_7f4a_7c15, Ordering::Relaxed);
+        let mixed = (state ^ (state >> 30)).wrapping_mul(0xbf58_476d_1ce4_e5b9);
+        let mixed = (mixed ^ (mixed >> 27)).wrapping_mul(0x94d0_49bb_1331_11eb);
+        mixed ^ (mixed >> 31)
+    }
+}
+
+fn length(count: usize) -> Result<Datum> {
+    Ok(Datum::Integer(count as i64))
+}

@@ -1,0 +1,41 @@
+//! Cypher: a text is parsed, bound into a [`Plan`], and run.
+//!
+//! Nothing here reads a clock or does I/O. A [`Run`] says what it wants read, its caller reads that at one snapshot and feeds the
+//! answers back. Writes gather in [`Changes`], which the caller commits.
+//!
+//! | word | meaning |
+//! |---|---|
+//! | statement | one text with its parameters |
+//! | datum | a value while a statement runs; of a node or an edge it holds the id alone |
+//! | cell | a value of a result, with the labels and properties of its nodes and edges |
+//! | row | the data of all variables; the binder gives each variable a column of it |
+//! | edge | what Cypher, and so every message to its users, calls a relationship |
+
+mod bind;
+mod cell;
+mod changes;
+mod datum;
+mod error;
+mod function;
+mod meter;
+mod plan;
+mod procedure;
+mod run;
+mod syntax;
+mod temporal;
+
+pub use cell::{Cell, EdgeCell, NodeCell, PathCell};
+pub use changes::{Changes, Counters};
+pub use datum::Kinds;
+pub use error::{Error, ErrorKind};
+pub use plan::Plan;
+pub use procedure::{Procedure, Procedures};
+pub use run::{Environment, Run, Step};
+pub use syntax::MAX_TEXT_BYTES;
+pub use temporal::{offset_in_zone, offset_of_local_time, temporal_text};
+
+/// Parses a statement, checks its names and types, and plans it.
+pub fn compile(text: &str, procedures: &Procedures) -> Result<Plan, Error> {
+    let planned = syntax::parse(text).and_then(|query| bind::bind(&query, procedures));
+    planned.map_err(|error| error.located_in(text))
+}

@@ -1,0 +1,218 @@
+//! What all operators of one statement share: its memory, its fuel, its reads, and the graph as its transaction sees it.
+
+use std::collections::BTreeMap;
+use std::ops::Range;
+use std::sync::atomic::Ordering::Relaxed;
+use std::sync::atomic::{AtomicIsize, AtomicU64, AtomicUsize};
+use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
+
+use bytes::Bytes;
+use kotoba_graph::id::{EntityId, Slot};
+use kotoba_graph::read::{self, Answer, Pair, Read};
+use regex::Regex;
+
+use super::Environment;
+use super::join::until;
+use super::reads::{Promise, Reads};
+use crate::cell::Cell;
+use crate::changes::{Changes, Counters, Entity};
+use crate::datum::Datum;
+use crate::error::Result;
+use crate::function::Ambient;
+use crate::meter::{Charge, Meter};
+
+/// Work between two pauses. A unit is one operation on small values, or on [`BYTES_PER_UNIT`] of large ones: about 100 ns.
+const FUEL: isize = 20_000;
+const BYTES_PER_UNIT: usize = 64;
+const UNITS_OF_A_READ: usize = 10;
+/// The part of the statement's memory that is for answers it may need again.
+const CACHE_PART: usize = 4;
+/// The part that the records of one batch may take.
+const BATCH_PART: usize = 8;
+pub const MAX_BATCH_ROWS: usize = 1_024;
+/// New nodes go to the home slot while the transaction is smaller than this, and then anywhere: a partition takes a bounded write.
+const BYTES_AT_HOME: usize = 512 << 10;
+const MAX_SEQUENCES: u64 = 1_024;
+
+pub struct Context {
+    pub meter: Arc<Meter>,
+    pub ambient: Ambient,
+    pub parameters: Vec<Datum>,
+    pub reads: Mutex<Reads>,
+    pub changes: Mutex<Changes>,
+    pub counters: Mutex<Counters>,
+    pub sequences: Mutex<Sequences>,
+    /// Rows of the result that were not taken yet.
+    pub output: Mutex<Option<Vec<Vec<Cell>>>>,
+    /// Nodes that were deleted without their edges, which have to be gone too when the statement ends.
+    pub deleted_alone: Mutex<Vec<EntityId>>,
+    pub regexes: Mutex<BTreeMap<String, Arc<Regex>>>,
+    /// That are open now.
+    pub pipelines: AtomicUsize,
+    changes_charge: Mutex<Charge>,
+    fuel: AtomicIsize,
+    largest_record: AtomicUsize,
+    home: Slot,
+}
+
+#[derive(Default)]
+pub struct Sequences {
+    pub granted: Range<u64>,
+    pub wanted: Option<u64>,
+    used: u64,
+}
+
+/// One thread runs a statement at a time; its locks are never contended, and only let it move between threads.
+pub fn lock<T>(mutex: &Mutex<T>) -> MutexGuard<'_, T> {
+    mutex.lock().unwrap_or_else(PoisonError::into_inner)
+}
+
+/// The answer to a scan.
+pub struct Page(Promise);
+
+impl Page {
+    /// The pairs, and the reads that go on from them.
+    pub fn parts(&self) -> Result<(&[Pair], &[Read])> {
+        match self.0.get() {
+            Some(Answer::Pairs { pairs, more }) => Ok((pairs, more)),
+            _ => Err(read::Error::AnswerKind.into()),
+        }
+    }
+}
+
+impl Context {
+    pub fn new(parameters: Vec<Datum>, changes: Changes, environment: Environment) -> Result<Self> {
+        let meter = Meter::new(environment.memory_bytes);
+        let mut changes_charge = meter.open();
+        changes_charge.add(changes.bytes())?;
+        Ok(Context {
+            ambient: Ambient {
+                statement_began: environment.statement_began,
+                transaction_began: environment.transaction_began,
+                seed: AtomicU64::new(environment.seed),
+            },
+            parameters,
+            reads: Mutex::new(Reads::new(meter.limit() / CACHE_PART)),
+            changes: Mutex::new(changes),
+            counters: Mutex::default(),
+            sequences: Mutex::default(),
+            output: Mutex::default(),
+            deleted_alone: Mutex::default(),
+            regexes: Mutex::default(),
+            pipelines: AtomicUsize::new(0),
+            changes_charge: Mutex::new(changes_charge),
+            fuel: AtomicIsize::new(FUEL),
+            largest_record: AtomicUsize::new(1),
+            home: environment.home,
+            meter,
+        })
+    }
+
+    /// Takes the fuel for work that is about to be done. Work that needs more than is left begins behind a pause.
+    pub async fn work(&self, units: usize) {
+        let units = units.min(FUEL as usize) as isize;
+        if self.fuel.fetch_sub(units, Relaxed) <= units {
+            until(|| (self.fuel.load(Relaxed) > 0).then_some(())).await;
+            self.fuel.fetch_sub(units, Relaxed);
+        }
+    }
+
+    pub async fn work_on(&self, bytes: usize) {
+        self.work(1 + bytes / BYTES_PER_UNIT).await;
+    }
+
+    /// Whether the fuel was used up.
+    pub fn refuel(&self) -> bool {
+        self.fuel
+            .fetch_update(Relaxed, Relaxed, |fuel| (fuel <= 0).then_some(FUEL))
+            .is_ok()
+    }
+
+    /// How many rows an operator takes side by side: fewer where records are large, or many subqueries do the same.
+    pub fn batch_rows(&self) -> usize {
+        let by_memory = self.meter.limit() / BATCH_PART / self.largest_record.load(Relaxed);
+        (by_memory.min(MAX_BATCH_ROWS) / self.pipelines.load(Relaxed).max(1)).max(2)
+    }
+
+    pub fn largest_record(&self) -> usize {
+        self.largest_record.load(Relaxed)
+    }
+
+    pub fn take_answers(&self, answers: Vec<Answer>) -> Result<()> {
+        let records = answers.iter().filter(|answer| matches!(answer, Answer::Value(_)));
+        self.largest_record
+            .fetch_max(records.map(Answer::bytes).max().unwrap_or(0), Relaxed);
+        let bytes = lock(&self.reads).take(answers)?;
+        self.fuel.fetch_sub((bytes / BYTES_PER_UNIT) as isize, Relaxed);
+        Ok(())
+    }
+
+    async fn read(&self, read: Read) -> Promise {
+        self.work(UNITS_OF_A_READ).await;
+        let promise = lock(&self.reads).ask(read);
+        until(|| promise.get().map(drop)).await;
+        promise
+    }
+
+    pub async fn page(&self, scan: Read) -> Result<Page> {
+        Ok(Page(self.read(scan).await))
+    }
+
+    pub async fn get(&self, key: Vec<u8>) -> Result<Option<Bytes>> {
+        match self.read(Read::Get { key }).await.get() {
+            Some(Answer::Value(value)) => Ok(value.clone()),
+            _ => Err(read::Error::AnswerKind.into()),
+        }
+    }
+
+    /// None where the entity does not exist.
+    pub async fn record(&self, entity: &Entity) -> Result<Option<Bytes>> {
+        let changed = lock(&self.changes).record(entity);
+        let record = match changed {
+            Some(record) => record,
+            None => self.get(entity.key()).await?,
+        };
+        self.work_on(record.as_ref().map_or(0, Bytes::len)).await;
+        Ok(record)
+    }
+
+    pub async fn live_record(&self, entity: &Entity) -> Result<Bytes> {
+        self.record(entity).await?.ok_or_else(|| entity.is_deleted())
+    }
+
+    /// Whether the transaction has deleted an entity that it had found.
+    pub fn is_deleted(&self, entity: &Entity) -> bool {
+        lock(&self.changes).record(entity) == Some(None)
+    }
+
+    /// See [`Changes::write`].
+    pub fn write(&self, entity: &Entity, before: Option<Bytes>, after: Option<Bytes>) -> Result<()> {
+        self.largest_record
+            .fetch_max(after.as_ref().map_or(0, Bytes::len), Relaxed);
+        let mut changes = lock(&self.changes);
+        changes.write(entity, before, after);
+        lock(&self.changes_charge).set(changes.bytes())
+    }
+
+    /// Asks for as many as the statement has used so far, so at most half are wasted.
+    pub async fn sequence(&self) -> u64 {
+        until(|| {
+            let mut sequences = lock(&self.sequences);
+            let next = sequences.granted.next();
+            match next {
+                Some(_) => sequences.used += 1,
+                None => sequences.wanted = Some(sequences.used.clamp(1, MAX_SEQUENCES)),
+            }
+            next
+        })
+        .await
+    }
+
+    pub async fn new_node(&self) -> EntityId {
+        let sequence = self.sequence().await;
+        match lock(&self.changes).bytes() < BYTES_AT_HOME {
+            true => EntityId::for_node_in(self.home, sequence),
+            false => EntityId::for_node(sequence),
+        }
+    }
+}

@@ -1,0 +1,199 @@
+//! Cursors: the rows that one row is expanded to, page by page.
+
+mod hop;
+mod nodes;
+mod shortest;
+mod trails;
+
+use kotoba_graph::value::Value;
+
+use super::Row;
+use super::context::Context;
+use super::evaluate::{evaluate, evaluate_all};
+use super::join::Boxed;
+use super::pipeline::Pipeline;
+use crate::datum::{Datum, Kinds};
+use crate::error::Result;
+use crate::function::Range;
+use crate::plan::{Column, Expr, Operator, Source};
+use crate::procedure::Procedure;
+
+pub trait Cursor: Send {
+    /// About so many rows. There may be none although it is not done.
+    fn page(&mut self, size: usize) -> Boxed<'_, Result<Vec<Row>>>;
+    fn is_done(&self) -> bool;
+}
+
+type Opened<'a> = Box<dyn Cursor + 'a>;
+
+pub async fn open<'a>(context: &'a Context, source: &'a Source, mut row: Row) -> Result<Opened<'a>> {
+    Ok(match source {
+        Source::Unwind(column, list) => unwind(context, *column, list, row).await?,
+        Source::Scan(column, label) => Box::new(nodes::Scan::new(context, *column, label.as_deref(), row)),
+        Source::Seek {
+            column,
+            ids,
+            finds_edges,
+        } => {
+            let ids = evaluate(context, ids, &mut row).await?;
+            context.work_on(ids.size()).await;
+            Box::new(nodes::Seek::new(context, *column, &ids, *finds_edges, row)?)
+        }
+        Source::Hop(hop) => match (row.get(hop.from), hop.length) {
+            (&Datum::Node(from), None) => Box::new(hop::Edges::new(context, hop, from, row)),
+            (&Datum::Node(from), Some(length)) => Box::new(trails::Trails::new(context, hop, from, length, row)),
+            _ => given([]),
+        },
+        Source::Ends { left, pattern } => given(hop::ends(context, *left, pattern, &row)?),
+        Source::Shortest {
+            hop,
+            kind,
+            path,
+            filter,
+        } => {
+            let search = shortest::Search {
+                context,
+                hop,
+                kind: *kind,
+                path: path.as_ref(),
+                filter: filter.as_ref(),
+                row,
+            };
+            given_counted(context, Box::pin(search.paths()).await?)?
+        }
+        Source::Apply { branches, is_optional } => Box::new(Apply {
+            context,
+            branches,
+            running: None,
+            is_wanting: *is_optional,
+            row,
+        }),
+        Source::Call {
+            procedure,
+            arguments,
+            outputs,
+        } => {
+            let arguments = evaluate_all(context, arguments, &mut row).await?;
+            call(procedure, &arguments, outputs, row)?
+        }
+    })
+}
+
+/// Rows that need no read.
+struct Given<I> {
+    rows: I,
+    is_done: bool,
+}
+
+fn given<'a>(rows: impl IntoIterator<Item = Row, IntoIter: Send + 'a>) -> Opened<'a> {
+    Box::new(Given {
+        rows: rows.into_iter(),
+        is_done: false,
+    })
+}
+
+fn given_counted<'a>(context: &Context, rows: Vec<Row>) -> Result<Opened<'a>> {
+    let mut charge = context.meter.open();
+    charge.add(super::bytes_of(&rows))?;
+    Ok(given(rows.into_iter().inspect(move |row| charge.release(row.bytes()))))
+}
+
+impl<I: Iterator<Item = Row> + Send> Cursor for Given<I> {
+    fn page(&mut self, size: usize) -> Boxed<'_, Result<Vec<Row>>> {
+        let rows = Vec::from_iter(self.rows.by_ref().take(size));
+        self.is_done = rows.len() < size;
+        Box::pin(std::future::ready(Ok(rows)))
+    }
+
+    fn is_done(&self) -> bool {
+        self.is_done
+    }
+}
+
+async fn unwind<'a>(context: &'a Context, column: Column, list: &Expr, mut row: Row) -> Result<Opened<'a>> {
+    if let Expr::Function(function, arguments) = list
+        && function.name == "range"
+    {
+        let range = Range::of(&evaluate_all(context, arguments, &mut row).await?)?;
+        return Ok(given(range.map(move |value| row.with(column, value))));
+    }
+    Ok(match evaluate(context, list, &mut row).await? {
+        Datum::Null => given([]),
+        Datum::List(list) => given((0..list.len()).map(move |at| row.with(column, list[at].clone()))),
+        single => given([row.with(column, single)]),
+    })
+}
+
+fn call<'a>(
+    procedure: &Procedure,
+    arguments: &[Datum],
+    outputs: &'a [(usize, Column)],
+    row: Row,
+) -> Result<Opened<'a>> {
+    let input = |(argument, (name, kinds)): (&Datum, &(String, Kinds))| {
+        let value = match argument {
+            Datum::Integer(integer) if *kinds == Kinds::FLOAT => Some(Value::Float(*integer as f64)),
+            other => other.to_value().filter(|_| other.kind().meets(*kinds)),
+        };
+        value.ok_or_else(|| argument.mismatch(&format!("{name} of {}()", procedure.name), *kinds))
+    };
+    let results = (procedure.body)(
+        &arguments
+            .iter()
+            .zip(&procedure.inputs)
+            .map(input)
+            .collect::<Result<Vec<_>>>()?,
+    );
+    if procedure.outputs.is_empty() {
+        return Ok(given([row]));
+    }
+    Ok(given(results.into_iter().map(move |result| {
+        let mut row = row.clone();
+        for (position, column) in outputs {
+            row.set(
+                *column,
+                result.get(*position).cloned().map(Datum::from).unwrap_or_default(),
+            );
+        }
+        row
+    })))
+}
+
+/// The rows of a subquery, one branch after the other.
+struct Apply<'a> {
+    context: &'a Context,
+    /// Those that have not begun.
+    branches: &'a [Vec<Operator>],
+    running: Option<Pipeline<'a>>,
+    /// It is optional, and has given no row yet.
+    is_wanting: bool,
+    row: Row,
+}
+
+impl Cursor for Apply<'_> {
+    fn page(&mut self, size: usize) -> Boxed<'_, Result<Vec<Row>>> {
+        Box::pin(async move {
+            let mut rows = Vec::new();
+            while rows.len() < size && !self.is_done() {
+                match &mut self.running {
+                    Some(pipeline) => match pipeline.next().await? {
+                        Some(more) => rows.extend(more),
+                        None => self.running = None,
+                    },
+                    None => {
+                        let branch = self.branches.split_off_first();
+                        self.running = branch.map(|branch| Pipeline::new(self.context, branch, self.row.clone()));
+                    }
+                }
+            }
+            if std::mem::take(&mut self.is_wanting) && rows.is_empty() {
+                rows.push(self.row.clone());
+            }
+            Ok(rows)
+        })
+    }
+
+    fn is_done(&self) -> bool {
+        self.running.is_none() && self.branches.is_empty()
+    }
+}

@@ -1,0 +1,106 @@
+//! Expressions that go through a list: comprehensions, quantifiers and `reduce`.
+
+use super::{evaluate, holds, prefetch};
+use crate::datum::{Datum, Kinds, Shared};
+use crate::error::Result;
+use crate::plan::{Column, Expr, Iteration};
+use crate::run::Row;
+use crate::run::context::Context;
+use crate::syntax::tree::Quantifier;
+
+/// Elements whose records are read together. Every row of a batch does the same beside it.
+const READ_AHEAD: usize = 32;
+
+struct Elements<'a> {
+    over: &'a Iteration,
+    list: Shared<Vec<Datum>>,
+    position: usize,
+}
+
+impl<'a> Elements<'a> {
+    /// None where the list is null.
+    async fn of(context: &Context, over: &'a Iteration, row: &mut Row) -> Result<Option<Self>> {
+        match evaluate(context, &over.list, row).await? {
+            Datum::Null => Ok(None),
+            Datum::List(list) => Ok(Some(Elements {
+                over,
+                list,
+                position: 0,
+            })),
+            other => Err(other.mismatch("IN", Kinds::LIST)),
+        }
+    }
+
+    /// Puts the next element into the row; false at the end.
+    async fn next(&mut self, context: &Context, row: &mut Row) -> Result<bool> {
+        let rest = &self.list[self.position..];
+        if self.over.reads_records && self.position.is_multiple_of(READ_AHEAD) {
+            prefetch(context, &rest[..rest.len().min(READ_AHEAD)]).await?;
+        }
+        context.work(1).await;
+        row.set(self.over.column, rest.first().cloned().unwrap_or_default());
+        self.position += 1;
+        Ok(!rest.is_empty())
+    }
+
+    /// Likewise, of those that pass the filter.
+    async fn next_passing(&mut self, context: &Context, row: &mut Row) -> Result<bool> {
+        while self.next(context, row).await? {
+            match &self.over.filter {
+                Some(filter) if !holds(context, filter, row).await? => {}
+                _ => return Ok(true),
+            }
+        }
+        Ok(false)
+    }
+}
+
+pub async fn comprehension(context: &Context, over: &Iteration, value: Option<&Expr>, row: &mut Row) -> Result<Datum> {
+    let Some(mut elements) = Elements::of(context, over, row).await? else {
+        return Ok(Datum::Null);
+    };
+    let (mut values, mut charge, element) = (Vec::new(), context.meter.open(), Expr::Column(over.column));
+    while elements.next_passing(context, row).await? {
+        let value = evaluate(context, value.unwrap_or(&element), row).await?;
+        charge.add(value.uncharged_bytes())?;
+        values.push(value);
+    }
+    Ok(values.into())
+}
+
+pub async fn quantifier(context: &Context, quantifier: Quantifier, over: &Iteration, row: &mut Row) -> Result<Datum> {
+    let (Some(mut elements), Some(condition)) = (Elements::of(context, over, row).await?, &over.filter) else {
+        return Ok(Datum::Null);
+    };
+    let (mut has_true, mut has_unknown) = (false, false);
+    while elements.next(context, row).await? {
+        match (quantifier, evaluate(context, condition, row).await?.truth()?) {
+            (Quantifier::All, Some(false)) | (Quantifier::None, Some(true)) => return Ok(Datum::Boolean(false)),
+            (Quantifier::Single, Some(true)) if has_true => return Ok(Datum::Boolean(false)),
+            (Quantifier::Any, Some(true)) => return Ok(Datum::Boolean(true)),
+            (_, Some(truth)) => has_true |= truth,
+            (_, None) => has_unknown = true,
+        }
+    }
+    let truth = matches!(quantifier, Quantifier::All | Quantifier::None) || has_true;
+    Ok((!has_unknown).then_some(truth).into())
+}
+
+pub async fn reduce(
+    context: &Context,
+    total: Column,
+    over: &Iteration,
+    [initial, step]: &[Expr; 2],
+    row: &mut Row,
+) -> Result<Datum> {
+    let mut value = evaluate(context, initial, row).await?;
+    let Some(mut elements) = Elements::of(context, over, row).await? else {
+        return Ok(Datum::Null);
+    };
+    while elements.next_passing(context, row).await? {
+        row.set(total, value);
+        value = evaluate(context, step, row).await?;
+    }
+    row.set(total, Datum::Null);
+    Ok(value)
+}

@@ -1,0 +1,179 @@
+//! Runs a plan, as a machine without I/O.
+//!
+//! The operators are `async` functions, and no runtime polls them: [`Run::advance`] does. Rows of a batch are evaluated side by side,
+//! each until it needs a read. When none can go on, all their reads are handed out as one step, so the number of round trips grows
+//! with the depth of a statement and not with its rows.
+
+mod adjacency;
+mod context;
+mod cursor;
+mod evaluate;
+mod expand;
+mod group;
+mod join;
+mod output;
+mod pipeline;
+mod reads;
+mod sort;
+mod update;
+
+use std::collections::BTreeMap;
+use std::ops::Range;
+use std::sync::Arc;
+use std::task::{self, Poll, Waker};
+
+use kotoba_graph::id::Slot;
+use kotoba_graph::limits::check_value;
+use kotoba_graph::read::{Answer, Read};
+use kotoba_graph::value::Value;
+
+use self::context::{Context, lock};
+use self::join::Boxed;
+use crate::cell::Cell;
+use crate::changes::{Changes, Counters};
+use crate::datum::{Datum, Map};
+use crate::error::{ErrorKind, Result, quoted};
+use crate::plan::{Column, Plan};
+
+/// A statement under way.
+pub struct Run {
+    context: Arc<Context>,
+    work: Boxed<'static, Result<()>>,
+}
+
+/// All that a statement knows of the world beside the graph. The same environment gives the same result.
+#[derive(Clone, Copy, Debug)]
+pub struct Environment {
+    /// In nanoseconds since the epoch.
+    pub statement_began: i128,
+    pub transaction_began: i128,
+    /// Of its random numbers.
+    pub seed: u64,
+    /// Its values, the rows that it holds, and the changes of its transaction may take so much.
+    pub memory_bytes: usize,
+    /// Where the first nodes go that the transaction creates; a small one then commits in one partition.
+    pub home: Slot,
+}
+
+/// What a statement wants next.
+#[derive(Debug)]
+pub enum Step {
+    /// A part of the result; the statement rests until it is advanced again.
+    Rows(Vec<Vec<Cell>>),
+    /// Give [`Run::answer`] one answer for each. Gets may be deferred, but not all of them.
+    Read(Vec<Read>),
+    /// Give [`Run::grant`] so many sequences that were never given before.
+    Sequences(u64),
+    /// It has worked for some milliseconds: time to look at clocks and clients.
+    Paused,
+    Done(Counters),
+}
+
+impl Run {
+    /// `changes` are those of the transaction's earlier statements.
+    pub fn new(
+        plan: Arc<Plan>,
+        parameters: &BTreeMap<String, Value>,
+        changes: Changes,
+        environment: Environment,
+    ) -> Result<Self> {
+        plan.check(parameters)?;
+        let used = plan.parameters.iter().map(|name| parameter(name, &parameters[name]));
+        let context = Arc::new(Context::new(used.collect::<Result<_>>()?, changes, environment)?);
+        let work = Box::pin(output::produce(context.clone(), plan));
+        Ok(Run { context, work })
+    }
+
+    /// Not to be called again after an error or `Done`.
+    pub fn advance(&mut self) -> Result<Step> {
+        let context = &self.context;
+        if let Poll::Ready(ended) = self.work.as_mut().poll(&mut task::Context::from_waker(Waker::noop())) {
+            return ended.map(|()| Step::Done(*lock(&context.counters)));
+        }
+        Ok(if let Some(rows) = lock(&context.output).take() {
+            Step::Rows(rows)
+        } else if context.refuel() {
+            Step::Paused
+        } else if let Some(count) = lock(&context.sequences).wanted.take() {
+            Step::Sequences(count)
+        } else {
+            Step::Read(lock(&context.reads).hand_out())
+        })
+    }
+
+    pub fn answer(&mut self, answers: Vec<Answer>) -> Result<()> {
+        self.context.take_answers(answers)
+    }
+
+    pub fn grant(&mut self, sequences: Range<u64>) {
+        lock(&self.context.sequences).granted = sequences;
+    }
+
+    /// Those of the whole transaction, once the statement is done.
+    pub fn into_changes(self) -> Changes {
+        std::mem::take(&mut lock(&self.context.changes))
+    }
+}
+
+impl Plan {
+    /// Whether all parameters that it uses are given.
+    pub fn check(&self, parameters: &BTreeMap<String, Value>) -> Result<()> {
+        match self.parameters.iter().find(|name| !parameters.contains_key(*name)) {
+            Some(name) => {
+                Err(ErrorKind::ParameterMissing.error(format!("MissingParameter: give the parameter {}", quoted(name))))
+            }
+            None => Ok(()),
+        }
+    }
+}
+
+/// Calculations rely on dates and times that can exist.
+fn parameter(name: &str, value: &Value) -> Result<Datum> {
+    match value {
+        Value::List(values) => values.iter().map(|value| parameter(name, value)).collect(),
+        Value::Map(entries) => {
+            let entries = entries
+                .iter()
+                .map(|(key, value)| Ok((key.clone(), parameter(name, value)?)));
+            Ok(entries.collect::<Result<Map>>()?.into())
+        }
+        Value::String(_) | Value::Bytes(_) => Ok(value.clone().into()),
+        _ => match check_value(value, 0) {
+            Ok(()) => Ok(value.clone().into()),
+            Err(fault) => Err(ErrorKind::Argument.error(format!("parameter {} {fault}", quoted(name)))),
+        },
+    }
+}
+
+/// The values of all variables. A column that was never set is null.
+#[derive(Clone, Debug, Default)]
+struct Row(Vec<Datum>);
+
+impl Row {
+    fn get(&self, column: Column) -> &Datum {
+        self.0.get(column).unwrap_or(&Datum::Null)
+    }
+
+    fn set(&mut self, column: Column, value: Datum) {
+        if self.0.len() <= column {
+            self.0.resize(column + 1, Datum::Null);
+        }
+        self.0[column] = value;
+    }
+
+    fn with(&self, column: Column, value: Datum) -> Row {
+        let mut row = Row(Vec::with_capacity(self.0.len().max(column + 2)));
+        row.0.extend_from_slice(&self.0);
+        row.set(column, value);
+        row
+    }
+
+    /// What an operator that holds it has to charge.
+    fn bytes(&self) -> usize {
+        size_of::<Row>() + self.0.iter().map(Datum::uncharged_bytes).sum::<usize>()
+    }
+}
+
+fn bytes_of(rows: &[Row]) -> usize {
+    rows.iter().map(Row::bytes).sum()
+}

@@ -1,0 +1,189 @@
+//! The whole of a statement: takes the rows of its plan, reads the records of their nodes and edges, and hands them out.
+
+use std::collections::BTreeMap;
+use std::sync::Arc;
+
+use kotoba_graph::id::EntityId;
+use kotoba_graph::value::{Properties, Value};
+
+use super::context::{Context, lock};
+use super::join::{join, until};
+use super::pipeline::Pipeline;
+use super::{Row, update};
+use crate::cell::{Cell, EdgeCell, NodeCell, PathCell};
+use crate::changes::Entity;
+use crate::datum::Datum;
+use crate::error::Result;
+use crate::plan::{Column, Plan};
+
+/// Rows are handed out in parts of about this size.
+const PART_BYTES: usize = 1 << 20;
+/// A node or an edge in a result, beside its record.
+const ENTITY_BYTES: usize = 128;
+
+pub async fn produce(context: Arc<Context>, plan: Arc<Plan>) -> Result<()> {
+    let mut pipeline = Pipeline::new(&context, &plan.operators, Row::default());
+    while let Some(rows) = pipeline.next().await? {
+        let mut rest = if plan.outputs.is_empty() { &[] } else { rows.as_slice() };
+        while !rest.is_empty() {
+            let (count, entities) = next_part(&context, &plan.outputs, rest).await;
+            let mut records = Records::read(&context, entities).await?;
+            let cells = rest[..count]
+                .iter()
+                .map(|row| records.cells(&plan.outputs, row))
+                .collect::<Result<_>>()?;
+            *lock(&context.output) = Some(cells);
+            until(|| lock(&context.output).is_none().then_some(())).await;
+            rest = &rest[count..];
+        }
+    }
+    update::check_deleted_nodes(&context).await
+}
+
+/// How many of the rows make one part, and their entities.
+async fn next_part(context: &Context, outputs: &[Column], rows: &[Row]) -> (usize, Vec<Entity>) {
+    let (mut count, mut bytes, mut entities) = (0, 0, BTreeMap::new());
+    while count < rows.len() && bytes + entities.len() * context.largest_record() < PART_BYTES {
+        for column in outputs {
+            let value = rows[count].get(*column);
+            context.work_on(value.size()).await;
+            bytes += value.size();
+            note_entities(value, &mut entities);
+        }
+        count += 1;
+    }
+    (count, entities.into_values().collect())
+}
+
+fn note_entities(value: &Datum, entities: &mut BTreeMap<EntityId, Entity>) {
+    match value {
+        Datum::List(list) => list.iter().for_each(|value| note_entities(value, entities)),
+        Datum::Map(map) => map.values().for_each(|value| note_entities(value, entities)),
+        Datum::Path(path) => {
+            let all = path
+                .nodes()
+                .map(Entity::Node)
+                .chain(path.edges.iter().cloned().map(Entity::Edge));
+            entities.extend(all.map(|entity| (entity.id(), entity)));
+        }
+        other => entities.extend(Entity::of(other).map(|entity| (entity.id(), entity))),
+    }
+}
+
+/// The entities of one part, each with its bytes.
+struct Records<'a> {
+    context: &'a Context,
+    nodes: BTreeMap<EntityId, (Arc<NodeCell>, usize)>,
+    edges: BTreeMap<EntityId, (Arc<EdgeCell>, usize)>,
+    /// Of the row that is being made: an entity counts as often as it is sent.
+    row_bytes: usize,
+}
+
+impl<'a> Records<'a> {
+    async fn read(context: &'a Context, entities: Vec<Entity>) -> Result<Self> {
+        let mut records = Records {
+            context,
+            nodes: BTreeMap::new(),
+            edges: BTreeMap::new(),
+            row_bytes: 0,
+        };
+        let (mut rest, mut bytes) = (entities.as_slice(), 0);
+        while let Some(batch) = rest
+            .split_off(..rest.len().min(context.batch_rows()))
+            .filter(|batch| !batch.is_empty())
+        {
+            for (entity, record) in batch
+                .iter()
+                .zip(join(batch.iter().map(|entity| context.record(entity))).await?)
+            {
+                bytes += records.insert(entity, record.as_deref())?;
+            }
+            context.meter.check(bytes)?;
+        }
+        Ok(records)
+    }
+
+    fn insert(&mut self, entity: &Entity, record: Option<&[u8]>) -> Result<usize> {
+        let bytes = ENTITY_BYTES + record.map_or(0, <[u8]>::len);
+        let record = record.map(|record| entity.decode(record)).transpose()?;
+        let (id, cid) = (entity.id(), record.as_ref().map(|record| record.cid));
+        let entries = record.iter().flat_map(|record| record.properties.iter());
+        let properties: Properties = entries.map(|(key, value)| ((*key).to_owned(), value.into())).collect();
+        match entity {
+            Entity::Node(_) => {
+                let labels = record
+                    .iter()
+                    .flat_map(|record| &record.labels)
+                    .map(|label| (*label).to_owned())
+                    .collect();
+                self.nodes.insert(
+                    id,
+                    (
+                        Arc::new(NodeCell {
+                            id,
+                            labels,
+                            properties,
+                            cid,
+                        }),
+                        bytes,
+                    ),
+                );
+            }
+            Entity::Edge(edge) => {
+                let cell = EdgeCell {
+                    id,
+                    edge_type: edge.locator.edge_type.clone(),
+                    source: edge.locator.source,
+                    target: edge.locator.target,
+                    properties,
+                    cid,
+                };
+                self.edges.insert(id, (Arc::new(cell), bytes));
+            }
+        }
+        Ok(bytes)
+    }
+
+    fn cells(&mut self, outputs: &[Column], row: &Row) -> Result<Vec<Cell>> {
+        self.row_bytes = outputs.iter().map(|column| row.get(*column).size()).sum();
+        let meter = &self.context.meter;
+        let fits = |bytes| {
+            if bytes <= meter.limit() {
+                Ok(())
+            } else {
+                Err(meter.exceeded())
+            }
+        };
+        fits(self.row_bytes)?;
+        let cells = outputs.iter().map(|column| self.cell(row.get(*column))).collect();
+        fits(self.row_bytes).map(|()| cells)
+    }
+
+    fn cell(&mut self, value: &Datum) -> Cell {
+        match value {
+            Datum::List(list) => Cell::List(list.iter().map(|value| self.cell(value)).collect()),
+            Datum::Map(map) => Cell::Map(map.iter().map(|(key, value)| (key.clone(), self.cell(value))).collect()),
+            Datum::Node(id) => Cell::Node(self.node(*id)),
+            Datum::Edge(edge) => Cell::Edge(self.edge(edge.id)),
+            Datum::Path(path) => Cell::Path(PathCell {
+                start: self.node(path.start),
+                hops: (path.edges.iter().zip(path.nodes().skip(1)))
+                    .map(|(edge, node)| (self.edge(edge.id), self.node(node)))
+                    .collect(),
+            }),
+            scalar => Cell::Value(scalar.to_value().unwrap_or(Value::Null)),
+        }
+    }
+
+    fn node(&mut self, id: EntityId) -> Arc<NodeCell> {
+        let (node, bytes) = &self.nodes[&id];
+        self.row_bytes += bytes;
+        node.clone()
+    }
+
+    fn edge(&mut self, id: EntityId) -> Arc<EdgeCell> {
+        let (edge, bytes) = &self.edges[&id];
+        self.row_bytes += bytes;
+        edge.clone()
+    }
+}

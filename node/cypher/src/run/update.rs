@@ -1,0 +1,353 @@
+//! The clauses that write. Each takes its rows one after the other, so a row sees what those before it wrote.
+
+use std::collections::BTreeSet;
+use std::mem;
+use std::sync::Arc;
+
+use bytes::Bytes;
+use kotoba_graph::id::EntityId;
+use kotoba_graph::record::Locator;
+use kotoba_graph::value::{Properties, Value};
+
+use super::Row;
+use super::adjacency::Adjacency;
+use super::context::{Context, MAX_BATCH_ROWS, lock};
+use super::evaluate::{entries, evaluate, evaluate_all, prefetch};
+use super::join::{Boxed, join};
+use super::pipeline::Pipeline;
+use crate::changes::Entity;
+use crate::datum::{Datum, Edge, Kinds};
+use crate::error::{ErrorKind, Result, quoted};
+use crate::plan::{Assignment, Change, Column, Creation, Expr, Operator, Source, Update};
+use crate::syntax::tree::Direction;
+
+/// Hashing and encoding a small record.
+const UNITS_OF_A_WRITE: usize = 30;
+
+pub fn apply<'a>(
+    context: &'a Context,
+    update: &'a Update,
+    read_ahead: &'a [Column],
+    rows: Vec<Row>,
+) -> Boxed<'a, Result<Vec<Row>>> {
+    Box::pin(async move {
+        let (mut input, mut output, mut charge) = (rows.into_iter(), Vec::new(), context.meter.open());
+        loop {
+            let mut batch = Vec::from_iter(input.by_ref().take(context.batch_rows()));
+            if batch.is_empty() {
+                return Ok(output);
+            }
+            let entities = Vec::from_iter(
+                batch
+                    .iter()
+                    .flat_map(|row| read_ahead.iter().map(|column| row.get(*column).clone())),
+            );
+            prefetch(context, &entities).await?;
+            match update {
+                Update::Create(creations) => {
+                    for row in &mut batch {
+                        create(context, creations, row, false).await?;
+                    }
+                }
+                Update::Set(assignments) => assign(context, assignments, &mut batch).await?,
+                Update::Delete { detach, targets } => delete(context, targets, *detach, &mut batch).await?,
+                Update::Merge {
+                    search,
+                    create: creations,
+                    on_create,
+                    on_match,
+                } => {
+                    search_ahead(context, search, &batch).await?;
+                    for mut row in mem::take(&mut batch) {
+                        let mut found = Pipeline::new(context, search, row.clone()).collect(&mut charge).await?;
+                        assign(context, on_match, &mut found).await?;
+                        if found.is_empty() {
+                            create(context, creations, &mut row, true).await?;
+                            found.push(row);
+                            assign(context, on_create, &mut found).await?;
+                        }
+                        batch.append(&mut found);
+                    }
+                }
+                Update::Subquery {
+                    operators,
+                    returns: true,
+                } => {
+                    for row in mem::take(&mut batch) {
+                        batch.extend(Pipeline::new(context, operators, row).collect(&mut charge).await?);
+                    }
+                }
+                Update::Subquery {
+                    operators,
+                    returns: false,
+                } => {
+                    for row in &batch {
+                        let mut pipeline = Pipeline::new(context, operators, row.clone());
+                        while pipeline.next().await?.is_some() {}
+                    }
+                }
+            }
+            output.append(&mut batch);
+        }
+    })
+}
+
+/// Searches for all rows of a MERGE side by side, so that each finds its reads in the cache. All rows share the reads of a scan anyway.
+async fn search_ahead(context: &Context, search: &[Operator], rows: &[Row]) -> Result<()> {
+    if rows.len() > 1 && !matches!(search.first(), Some(Operator::Expand(Source::Scan(..)))) {
+        // An error comes again in its row's turn, unless an earlier row has written what it was about.
+        let search = |row: &Row| {
+            let mut pipeline = Pipeline::new(context, search, row.clone());
+            async move { Ok(pipeline.next().await.is_ok()) }
+        };
+        join(rows.iter().map(search)).await?;
+    }
+    Ok(())
+}
+
+async fn create(context: &Context, creations: &[Creation], row: &mut Row, merges: bool) -> Result<()> {
+    for creation in creations {
+        let (column, value) = match creation {
+            Creation::Node {
+                column,
+                labels,
+                properties,
+            } => {
+                let properties = new_properties(context, properties.as_ref(), row, merges).await?;
+                let id = context.new_node().await;
+                insert(context, &Entity::Node(id), labels.iter().cloned().collect(), properties).await?;
+                lock(&context.counters).nodes_created += 1;
+                (column, Datum::Node(id))
+            }
+            Creation::Edge {
+                column,
+                edge_type,
+                ends,
+                properties,
+            } => {
+                let properties = new_properties(context, properties.as_ref(), row, merges).await?;
+                let locator = Locator {
+                    edge_type: edge_type.clone(),
+                    source: end_of_new_edge(context, row.get(ends[0]))?,
+                    target: end_of_new_edge(context, row.get(ends[1]))?,
+                };
+                let id = EntityId::for_edge(context.sequence().await, locator.source.slot());
+                let edge = Arc::new(Edge { id, locator });
+                insert(context, &Entity::Edge(edge.clone()), BTreeSet::new(), properties).await?;
+                lock(&context.counters).relationships_created += 1;
+                (column, Datum::Edge(edge))
+            }
+            Creation::Path(column, path) => (column, evaluate(context, path, row).await?),
+        };
+        row.set(*column, value);
+    }
+    Ok(())
+}
+
+fn end_of_new_edge(context: &Context, end: &Datum) -> Result<EntityId> {
+    match end {
+        Datum::Node(id) if context.is_deleted(&Entity::Node(*id)) => Err(Entity::Node(*id).is_deleted()),
+        Datum::Node(id) => Ok(*id),
+        Datum::Null => {
+            Err(ErrorKind::Semantic.error("a relationship cannot be created at null: filter such rows before"))
+        }
+        other => Err(other.mismatch("the end of a relationship", Kinds::NODE)),
+    }
+}
+
+async fn new_properties(context: &Context, map: Option<&Expr>, row: &mut Row, merges: bool) -> Result<Properties> {
+    let Some(map) = map else {
+        return Ok(Properties::new());
+    };
+    let mut properties = properties_of(context, &evaluate(context, map, row).await?).await?;
+    if merges && let Some((key, _)) = properties.iter().find(|(_, value)| **value == Value::Null) {
+        let message = format!(
+            "MergeReadOwnWrites: MERGE cannot find what it creates, as property {} is null",
+            quoted(key)
+        );
+        return Err(ErrorKind::Semantic.error(message));
+    }
+    properties.retain(|_, value| *value != Value::Null);
+    Ok(properties)
+}
+
+async fn properties_of(context: &Context, keyed: &Datum) -> Result<Properties> {
+    let entries = entries(context, keyed).await?;
+    entries
+        .iter()
+        .map(|(key, value)| Ok((key.clone(), property_value(key, value)?)))
+        .collect()
+}
+
+fn property_value(key: &str, value: &Datum) -> Result<Value> {
+    let is_scalar = |value: &Datum| !value.kind().meets(Kinds::KEYED | Kinds::LIST | Kinds::PATH);
+    let is_storable =
+        value.is_null() || is_scalar(value) || value.as_list().is_some_and(|list| list.iter().all(is_scalar));
+    let stored = is_storable.then(|| value.to_value()).flatten();
+    stored.ok_or_else(|| {
+        let message = format!(
+            "InvalidPropertyType: property {} takes a scalar, or a list of scalars without null",
+            quoted(key)
+        );
+        ErrorKind::Type.error(message)
+    })
+}
+
+async fn insert(context: &Context, entity: &Entity, labels: BTreeSet<String>, properties: Properties) -> Result<()> {
+    {
+        let mut counters = lock(&context.counters);
+        counters.labels_added += labels.len() as u64;
+        counters.properties_set += properties.len() as u64;
+    }
+    write(context, entity, None, entity.encode(labels, properties)?).await
+}
+
+async fn write(context: &Context, entity: &Entity, before: Option<Bytes>, after: Bytes) -> Result<()> {
+    context.work(UNITS_OF_A_WRITE + after.len() / 32).await;
+    context.write(entity, before, Some(after))
+}
+
+async fn assign(context: &Context, assignments: &[Assignment], rows: &mut [Row]) -> Result<()> {
+    for row in rows {
+        for Assignment { target, change } in assignments {
+            let target = evaluate(context, target, row).await?;
+            let wanted = if matches!(change, Change::Labels { .. }) {
+                Kinds::NODE
+            } else {
+                Kinds::ENTITY
+            };
+            if !target.kind().meets(wanted) {
+                return Err(target.mismatch("SET", wanted));
+            }
+            if let Some(entity) = Entity::of(&target) {
+                let values = assigned_values(context, change, row).await?;
+                let before = context.live_record(&entity).await?;
+                let after = changed(context, &entity, &before, change, values)?;
+                write(context, &entity, Some(before), after).await?;
+            }
+        }
+    }
+    Ok(())
+}
+
+async fn assigned_values(context: &Context, change: &Change, row: &mut Row) -> Result<Properties> {
+    match change {
+        Change::Property(key, value) => {
+            let (key, value) = (evaluate(context, key, row).await?, evaluate(context, value, row).await?);
+            let key = key.as_str().ok_or_else(|| key.mismatch("a key", Kinds::STRING))?;
+            Ok(Properties::from([(key.to_owned(), property_value(key, &value)?)]))
+        }
+        Change::Properties { values, .. } => properties_of(context, &evaluate(context, values, row).await?).await,
+        Change::Labels { .. } => Ok(Properties::new()),
+    }
+}
+
+/// The record behind a change, which is counted.
+fn changed(context: &Context, entity: &Entity, before: &[u8], change: &Change, values: Properties) -> Result<Bytes> {
+    let (before, mut counters) = (entity.decode(before)?, lock(&context.counters));
+    let mut labels: BTreeSet<String> = before.labels.iter().map(|label| (*label).to_owned()).collect();
+    let mut properties: Properties = before
+        .properties
+        .iter()
+        .map(|(key, value)| ((*key).to_owned(), value.into()))
+        .collect();
+    match change {
+        Change::Labels {
+            labels: named,
+            adds: true,
+        } => {
+            counters.labels_added += named.iter().filter(|label| labels.insert((*label).clone())).count() as u64;
+        }
+        Change::Labels {
+            labels: named,
+            adds: false,
+        } => {
+            counters.labels_removed += named.iter().filter(|label| labels.remove(*label)).count() as u64;
+        }
+        Change::Properties { replaces: true, .. } => {
+            counters.properties_set += properties.keys().filter(|key| !values.contains_key(*key)).count() as u64;
+            properties.retain(|key, _| values.contains_key(key));
+        }
+        Change::Properties { .. } | Change::Property(..) => {}
+    }
+    for (key, value) in values {
+        let sets = value != Value::Null;
+        counters.properties_set += u64::from(properties.insert(key, value).is_some() || sets);
+    }
+    entity.encode(labels, properties)
+}
+
+async fn delete(context: &Context, targets: &[Expr], detach: bool, rows: &mut [Row]) -> Result<()> {
+    let values = join(rows.iter_mut().map(|row| evaluate_all(context, targets, row))).await?;
+    let mut nodes = BTreeSet::new();
+    for value in values.into_iter().flatten() {
+        match value {
+            Datum::Null => {}
+            Datum::Node(id) => drop(nodes.insert(id)),
+            Datum::Edge(edge) => delete_edge(context, edge)?,
+            Datum::Path(path) => {
+                nodes.extend(path.nodes());
+                path.edges
+                    .iter()
+                    .try_for_each(|edge| delete_edge(context, edge.clone()))?;
+            }
+            other => return Err(other.mismatch("DELETE", Kinds::ENTITY | Kinds::PATH)),
+        }
+    }
+    for batch in Vec::from_iter(nodes).chunks(context.batch_rows()) {
+        join(batch.iter().map(|node| delete_node(context, *node, detach))).await?;
+    }
+    Ok(())
+}
+
+fn delete_edge(context: &Context, edge: Arc<Edge>) -> Result<()> {
+    let entity = Entity::Edge(edge);
+    if context.is_deleted(&entity) {
+        return Ok(());
+    }
+    lock(&context.counters).relationships_deleted += 1;
+    context.write(&entity, Some(Bytes::new()), None)
+}
+
+async fn delete_node(context: &Context, node: EntityId, detach: bool) -> Result<()> {
+    let entity = Entity::Node(node);
+    if let Some(before) = context.record(&entity).await? {
+        lock(&context.counters).nodes_deleted += 1;
+        context.write(&entity, Some(before), None)?;
+        lock(&context.deleted_alone).extend((!detach).then_some(node));
+    }
+    let (mut edges, mut size) = (Adjacency::new(context, node, Direction::Both, &[], None), 0);
+    while detach && !edges.is_done() {
+        edges
+            .page(context, size)
+            .await?
+            .into_iter()
+            .try_for_each(|edge| delete_edge(context, edge))?;
+        size = MAX_BATCH_ROWS;
+    }
+    Ok(())
+}
+
+/// A later clause may still delete the edges of a node, so they are looked for when the statement ends.
+pub async fn check_deleted_nodes(context: &Context) -> Result<()> {
+    let nodes = mem::take(&mut *lock(&context.deleted_alone));
+    for batch in nodes.chunks(context.batch_rows()) {
+        join(batch.iter().map(|node| check_has_no_edges(context, *node))).await?;
+    }
+    Ok(())
+}
+
+async fn check_has_no_edges(context: &Context, node: EntityId) -> Result<()> {
+    let (mut edges, mut size) = (Adjacency::new(context, node, Direction::Both, &[], None), 0);
+    while !edges.is_done() {
+        if !edges.page(context, size).await?.is_empty() {
+            let id = node.to_short();
+            let message = format!(
+                "DeleteConnectedNode: node {id} still has relationships: delete them too, or use DETACH DELETE"
+            );
+            return Err(ErrorKind::Constraint.error(message));
+        }
+        size = MAX_BATCH_ROWS;
+    }
+    Ok(())
+}

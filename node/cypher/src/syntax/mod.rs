@@ -1,0 +1,18 @@
+//! From a text to its syntax tree. Nothing here knows what names mean.
+
+mod lexer;
+mod parser;
+pub mod tree;
+
+use crate::error::{Error, Result};
+
+/// The longest text of a statement. Data belongs into parameters.
+pub const MAX_TEXT_BYTES: usize = 4 << 20;
+
+pub fn parse(text: &str) -> Result<tree::Query> {
+    if text.len() > MAX_TEXT_BYTES {
+        let message = format!("a statement has at most {MAX_TEXT_BYTES} bytes: send data as parameters");
+        return Err(Error::syntax(0, "StatementTooLong", message));
+    }
+    parser::Parser::new(text, lexer::tokens(text)?).statement()
+}

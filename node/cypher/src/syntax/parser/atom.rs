@@ -1,0 +1,244 @@
+//! Expressions without operators: literals, variables, calls, comprehensions, subqueries.
+
+use std::mem;
+
+use kotoba_graph::value::Value;
+
+use super::{DEPTH_OF_A_QUERY, Parser};
+use crate::error::Result;
+use crate::function::Aggregation;
+use crate::syntax::lexer::{self, Kind};
+use crate::syntax::tree::{Clause, Expr, ExprKind, Iteration, Quantifier, Query, Subquery};
+
+const CONSTANTS: [(&str, Value); 3] = [
+    ("true", Value::Boolean(true)),
+    ("false", Value::Boolean(false)),
+    ("null", Value::Null),
+];
+const QUANTIFIERS: [(&str, Quantifier); 4] = [
+    ("all (", Quantifier::All),
+    ("any (", Quantifier::Any),
+    ("none (", Quantifier::None),
+    ("single (", Quantifier::Single),
+];
+const SUBQUERIES: [(&str, Subquery); 3] = [
+    ("EXISTS {", Subquery::Exists),
+    ("COUNT {", Subquery::Count),
+    ("COLLECT {", Subquery::Collect),
+];
+
+impl Parser<'_> {
+    pub(super) fn atom(&mut self) -> Result<Expr> {
+        let at = self.place();
+        let kind = match self.peek().kind {
+            Kind::Integer | Kind::Float => self.number(false)?,
+            Kind::String => ExprKind::Literal(Value::String(lexer::string(self.take())?)),
+            Kind::Word | Kind::Escaped => self.word()?,
+            _ if self.eat("-") => self.number(true)?,
+            _ if self.eat("$") => self.parameter()?,
+            _ if self.eat("[") => self.list()?,
+            _ if self.eat("{") => ExprKind::Map(self.until("}", Self::entry)?),
+            _ if self.begins_pattern(self.position) => self.pattern_expression()?,
+            _ if self.eat("(") => {
+                let inner = self.expression()?;
+                return self.expect(")").map(|()| inner);
+            }
+            _ => return Err(self.expected("an expression")),
+        };
+        Ok(kind.at(at))
+    }
+
+    /// The sign belongs to the literal, or the smallest integer could not be written.
+    fn number(&mut self, is_negative: bool) -> Result<ExprKind> {
+        Ok(ExprKind::Literal(match self.peek().kind {
+            Kind::Integer => Value::Integer(lexer::integer(self.take(), is_negative)?),
+            Kind::Float => Value::Float(lexer::float(self.take())? * if is_negative { -1.0 } else { 1.0 }),
+            _ => return Err(self.expected("a number")),
+        }))
+    }
+
+    fn parameter(&mut self) -> Result<ExprKind> {
+        Ok(ExprKind::Parameter(match self.peek().kind {
+            Kind::Integer => self.take().text.to_owned(),
+            _ => self.name()?.text,
+        }))
+    }
+
+    fn entry(&mut self) -> Result<(String, Expr)> {
+        let key = self.name()?.text;
+        self.expect(":")?;
+        Ok((key, self.expression()?))
+    }
+
+    fn pattern_expression(&mut self) -> Result<ExprKind> {
+        Ok(ExprKind::Pattern(Box::new(
+            self.nested(DEPTH_OF_A_QUERY, Self::pattern)?,
+        )))
+    }
+
+    fn word(&mut self) -> Result<ExprKind> {
+        if let Some((_, value)) = CONSTANTS.into_iter().find(|(word, _)| self.eat(word)) {
+            return Ok(ExprKind::Literal(value));
+        }
+        if let Some((_, quantifier)) = QUANTIFIERS.into_iter().find(|(words, _)| self.eat(words)) {
+            let iteration = self.iteration(Self::expression)?;
+            self.expect(")")?;
+            return Ok(ExprKind::Quantifier(quantifier, iteration));
+        }
+        if let Some((_, kind)) = SUBQUERIES.into_iter().find(|(words, _)| self.eat(words)) {
+            return self.nested(DEPTH_OF_A_QUERY, |this| this.subquery(kind));
+        }
+        if self.eat("CASE") {
+            self.case()
+        } else if self.eat("count ( * )") {
+            self.has_aggregate = true;
+            Ok(ExprKind::CountRows)
+        } else if self.eat("reduce (") {
+            self.reduce()
+        } else if self.ahead(1).is("(") && (self.peek().is("shortestPath") || self.peek().is("allShortestPaths")) {
+            self.pattern_expression()
+        } else if self.begins_call() {
+            self.function_call()
+        } else {
+            self.variable()
+        }
+    }
+
+    fn begins_call(&self) -> bool {
+        let mut steps = 1;
+        while self.ahead(steps).is(".") && self.ahead(steps + 1).is_name() {
+            steps += 2;
+        }
+        self.ahead(steps).is("(")
+    }
+
+    fn function_call(&mut self) -> Result<ExprKind> {
+        let function = self.dotted_name()?.text.to_lowercase();
+        self.expect("(")?;
+        self.has_aggregate |= Aggregation::named(&function).is_some();
+        Ok(ExprKind::Call {
+            function,
+            is_distinct: self.eat("DISTINCT"),
+            arguments: self.until(")", Self::expression)?,
+        })
+    }
+
+    fn variable(&mut self) -> Result<ExprKind> {
+        let name = self.name()?;
+        let variable = ExprKind::Variable(name.text);
+        if !self.eat("{") {
+            return Ok(variable);
+        }
+        let entries = self.until("}", Self::projected_entry)?;
+        let has_star = entries.iter().any(Option::is_none);
+        let entries = entries.into_iter().flatten().collect();
+        Ok(ExprKind::MapProjection(variable.at(name.at), has_star, entries))
+    }
+
+    /// None for `.*`.
+    fn projected_entry(&mut self) -> Result<Option<(String, Option<Expr>)>> {
+        if self.eat(". *") {
+            return Ok(None);
+        }
+        if self.eat(".") {
+            return Ok(Some((self.name()?.text, None)));
+        }
+        let name = self.name()?;
+        let value = self.behind(":", Self::expression)?;
+        let value = value.unwrap_or_else(|| ExprKind::Variable(name.text.clone()).at(name.at));
+        Ok(Some((name.text, Some(value))))
+    }
+
+    fn case(&mut self) -> Result<ExprKind> {
+        let subject = (!self.peek().is("WHEN")).then(|| self.expression()).transpose()?;
+        let mut branches = Vec::new();
+        while branches.is_empty() || self.peek().is("WHEN") {
+            self.expect("WHEN")?;
+            let condition = self.expression()?;
+            self.expect("THEN")?;
+            branches.push((condition, self.expression()?));
+        }
+        let otherwise = self.behind("ELSE", Self::expression)?;
+        self.expect("END")?;
+        Ok(ExprKind::Case {
+            subject,
+            branches,
+            otherwise,
+        })
+    }
+
+    fn reduce(&mut self) -> Result<ExprKind> {
+        let total = self.name()?;
+        self.expect("=")?;
+        let initial = self.expression()?;
+        self.expect(",")?;
+        let over = self.iteration(Self::expression_before_bar)?;
+        self.expect("|")?;
+        let step = self.expression()?;
+        self.expect(")")?;
+        Ok(ExprKind::Reduce {
+            total,
+            initial,
+            over,
+            step,
+        })
+    }
+
+    fn iteration(&mut self, expression: fn(&mut Self) -> Result<Expr>) -> Result<Iteration> {
+        let variable = self.name()?;
+        self.expect("IN")?;
+        Ok(Iteration {
+            variable,
+            list: expression(self)?,
+            filter: self.behind("WHERE", expression)?,
+        })
+    }
+
+    /// What follows `[`.
+    fn list(&mut self) -> Result<ExprKind> {
+        let is_variable = self.peek().is_name() && !CONSTANTS.iter().any(|(word, _)| self.peek().is(word));
+        let pattern = self.position + 2 * usize::from(is_variable && self.ahead(1).is("="));
+        let kind = if is_variable && self.ahead(1).is("IN") && !self.bracket_holds(",") {
+            let iteration = self.iteration(Self::expression_before_bar)?;
+            ExprKind::Comprehension(iteration, self.behind("|", Self::expression)?)
+        } else if self.begins_pattern(pattern) && self.bracket_holds("|") {
+            self.nested(DEPTH_OF_A_QUERY, Self::pattern_comprehension)?
+        } else {
+            return Ok(ExprKind::List(self.until("]", Self::expression)?));
+        };
+        self.expect("]").map(|()| kind)
+    }
+
+    /// Whether the bracket that was just opened has this symbol outside of inner brackets.
+    fn bracket_holds(&self, symbol: &str) -> bool {
+        let (mut position, end) = (self.position, self.token(self.position - 1).last);
+        while position < end && !self.token(position).is(symbol) {
+            position = self.token(position).last + 1;
+        }
+        position < end
+    }
+
+    fn pattern_comprehension(&mut self) -> Result<ExprKind> {
+        let pattern = Box::new(self.pattern()?);
+        let filter = self.behind("WHERE", Self::expression_before_bar)?;
+        self.expect("|")?;
+        Ok(ExprKind::PatternComprehension(pattern, filter, self.expression()?))
+    }
+
+    /// What follows `{`: a query, or what a MATCH has.
+    fn subquery(&mut self, kind: Subquery) -> Result<ExprKind> {
+        let outer = mem::take(&mut self.has_aggregate);
+        let query = if self.peek().is("(") || self.ahead(1).is("=") {
+            let (at, kind) = (self.place(), self.match_clause(false)?);
+            Query {
+                parts: vec![vec![Clause { kind, at }]],
+                is_distinct: false,
+            }
+        } else {
+            self.query()?
+        };
+        self.has_aggregate = outer;
+        self.expect("}")?;
+        Ok(ExprKind::Subquery(kind, query))
+    }
+}

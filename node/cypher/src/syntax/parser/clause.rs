@@ -1,0 +1,284 @@
+//! Queries and their clauses.
+
+use kotoba_graph::value::Value;
+
+use super::{DEPTH_OF_A_QUERY, Parser};
+use crate::error::{Error, Result};
+use crate::syntax::tree::{
+    Assignment, Call, Clause, ClauseKind, Expr, ExprKind, Imports, Item, Projection, Query, Yields,
+};
+
+/// Statements of Neo4j that are told apart from mistakes.
+const UNSUPPORTED: [(&str, &str); 6] = [
+    ("SHOW", "SHOW is not supported"),
+    ("DROP", "indexes and constraints are not supported"),
+    ("EXPLAIN", "EXPLAIN is not supported"),
+    ("PROFILE", "PROFILE is not supported"),
+    ("USE", "USE is not supported: a cluster has one database"),
+    ("LOAD", "LOAD CSV is not supported: `kotoba load` reads files"),
+];
+
+impl Parser<'_> {
+    pub(super) fn query(&mut self) -> Result<Query> {
+        let (mut parts, mut is_distinct) = (vec![self.clauses()?], None);
+        while self.eat("UNION") {
+            let this = self.eat("DISTINCT") || !self.eat("ALL");
+            if *is_distinct.get_or_insert(this) != this {
+                return Err(self.error("InvalidClauseComposition", "UNION and UNION ALL cannot be mixed"));
+            }
+            parts.push(self.clauses()?);
+        }
+        let is_distinct = is_distinct.unwrap_or(false);
+        Ok(Query { parts, is_distinct })
+    }
+
+    fn clauses(&mut self) -> Result<Vec<Clause>> {
+        let mut clauses = Vec::new();
+        loop {
+            let at = self.place();
+            match self.clause()? {
+                Some(kind) => clauses.push(Clause { kind, at }),
+                None if clauses.is_empty() => return Err(self.expected("a clause, such as MATCH, CREATE or RETURN")),
+                None => return Ok(clauses),
+            }
+        }
+    }
+
+    fn clause(&mut self) -> Result<Option<ClauseKind>> {
+        if let Some((_, message)) = UNSUPPORTED.iter().find(|(word, _)| self.peek().is(word)) {
+            return Err(self.error("UnsupportedFeature", message));
+        }
+        let is_optional = self.eat("OPTIONAL");
+        Ok(Some(if self.eat("MATCH") {
+            self.match_clause(is_optional)?
+        } else if self.eat("CALL") {
+            self.call(is_optional)?
+        } else if is_optional {
+            return Err(self.expected("MATCH or CALL"));
+        } else if self.eat("UNWIND") {
+            let list = self.expression()?;
+            self.expect("AS")?;
+            ClauseKind::Unwind(list, self.name()?)
+        } else if self.eat("WITH") {
+            let mut projection = self.projection()?;
+            projection.filter = self.filter()?;
+            ClauseKind::With(projection)
+        } else if self.eat("RETURN") {
+            ClauseKind::Return(self.projection()?)
+        } else if self.eat("FINISH") {
+            ClauseKind::Finish
+        } else {
+            return self.update();
+        }))
+    }
+
+    pub(super) fn match_clause(&mut self, is_optional: bool) -> Result<ClauseKind> {
+        Ok(ClauseKind::Match {
+            is_optional,
+            patterns: self.several(Self::pattern)?,
+            filter: self.filter()?,
+        })
+    }
+
+    pub(super) fn filter(&mut self) -> Result<Option<Expr>> {
+        self.behind("WHERE", Self::expression)
+    }
+
+    fn update(&mut self) -> Result<Option<ClauseKind>> {
+        Ok(Some(if self.eat("CREATE") {
+            let is_schema = |at| self.ahead(at).is("INDEX") || self.ahead(at).is("CONSTRAINT");
+            if self.peek().is_name() && !self.ahead(1).is("=") && (is_schema(0) || is_schema(1)) {
+                return Err(self.error("UnsupportedFeature", "indexes and constraints are not supported"));
+            }
+            ClauseKind::Create(self.several(Self::pattern)?)
+        } else if self.eat("MERGE") {
+            self.merge()?
+        } else if self.eat("SET") {
+            ClauseKind::Set(self.several(Self::set_item)?)
+        } else if self.eat("REMOVE") {
+            ClauseKind::Set(self.several(Self::remove_item)?)
+        } else if self.eat("DETACH DELETE") {
+            self.delete(true)?
+        } else if self.eat("DELETE") || self.eat("NODETACH DELETE") {
+            self.delete(false)?
+        } else if self.eat("FOREACH (") {
+            let variable = self.name()?;
+            self.expect("IN")?;
+            let list = self.expression_before_bar()?;
+            self.expect("|")?;
+            let body = self.nested(DEPTH_OF_A_QUERY, Self::clauses)?;
+            self.expect(")")?;
+            ClauseKind::Foreach(variable, list, body)
+        } else {
+            return Ok(None);
+        }))
+    }
+
+    fn delete(&mut self, detach: bool) -> Result<ClauseKind> {
+        let targets = self.several(Self::expression)?;
+        Ok(ClauseKind::Delete { detach, targets })
+    }
+
+    fn merge(&mut self) -> Result<ClauseKind> {
+        let pattern = self.pattern()?;
+        let (mut on_create, mut on_match) = (Vec::new(), Vec::new());
+        while self.eat("ON") {
+            let assignments = if self.eat("CREATE SET") {
+                &mut on_create
+            } else if self.eat("MATCH SET") {
+                &mut on_match
+            } else {
+                return Err(self.expected("CREATE SET or MATCH SET"));
+            };
+            assignments.extend(self.several(Self::set_item)?);
+        }
+        Ok(ClauseKind::Merge {
+            pattern,
+            on_create,
+            on_match,
+        })
+    }
+
+    fn set_item(&mut self) -> Result<Assignment> {
+        if let Some(labels) = self.labels_item(true)? {
+            return Ok(labels);
+        }
+        let target = self.nested(1, Self::postfix)?;
+        let replaces = !self.eat("+=");
+        if replaces {
+            self.expect("=")?;
+        }
+        let values = self.expression()?;
+        match replaces && !matches!(*target.kind, ExprKind::Variable(_)) {
+            true => property_assignment(target, values),
+            false => Ok(Assignment::Properties {
+                target,
+                values,
+                replaces,
+            }),
+        }
+    }
+
+    fn remove_item(&mut self) -> Result<Assignment> {
+        if let Some(labels) = self.labels_item(false)? {
+            return Ok(labels);
+        }
+        let null = ExprKind::Literal(Value::Null).at(self.place());
+        property_assignment(self.nested(1, Self::postfix)?, null)
+    }
+
+    fn labels_item(&mut self, adds: bool) -> Result<Option<Assignment>> {
+        if !self.ahead(1).is(":") {
+            return Ok(None);
+        }
+        let (variable, mut labels) = (self.name()?, Vec::new());
+        while self.eat(":") {
+            labels.push(self.name()?.text);
+        }
+        let target = ExprKind::Variable(variable.text).at(variable.at);
+        Ok(Some(Assignment::Labels { target, labels, adds }))
+    }
+
+    fn projection(&mut self) -> Result<Box<Projection>> {
+        let is_distinct = self.eat("DISTINCT");
+        let has_star = self.eat("*");
+        let items = match !has_star || self.eat(",") {
+            true => self.several(Self::item)?,
+            false => Vec::new(),
+        };
+        let order = self.behind("ORDER BY", |this| this.several(Self::sort_item))?;
+        let skips = self.eat("SKIP") || self.eat("OFFSET");
+        Ok(Box::new(Projection {
+            is_distinct,
+            has_star,
+            items,
+            order: order.unwrap_or_default(),
+            skip: skips.then(|| self.expression()).transpose()?,
+            limit: self.behind("LIMIT", Self::expression)?,
+            filter: None,
+        }))
+    }
+
+    fn item(&mut self) -> Result<Item> {
+        let start = self.peek().offset;
+        self.has_aggregate = false;
+        let value = self.expression()?;
+        let last = self.token(self.position - 1);
+        let name = match (self.behind("AS", Self::name)?, &*value.kind) {
+            (Some(alias), _) => Some(alias.text),
+            (None, ExprKind::Variable(name)) => Some(name.clone()),
+            (None, _) => None,
+        };
+        Ok(Item {
+            value,
+            is_named: name.is_some(),
+            name: name.unwrap_or_else(|| self.text[start..last.offset + last.text.len()].to_owned()),
+            aggregates: self.has_aggregate,
+        })
+    }
+
+    fn sort_item(&mut self) -> Result<(Expr, bool)> {
+        let key = self.expression()?;
+        let ascends = self.eat("ASC") || self.eat("ASCENDING");
+        Ok((key, !ascends && (self.eat("DESC") || self.eat("DESCENDING"))))
+    }
+
+    fn call(&mut self, is_optional: bool) -> Result<ClauseKind> {
+        let imports = if self.eat("( * )") {
+            Imports::All
+        } else if self.eat("(") {
+            Imports::Named(self.until(")", Self::name)?)
+        } else if self.peek().is("{") {
+            Imports::ByWith
+        } else {
+            return self.procedure_call(is_optional);
+        };
+        self.expect("{")?;
+        let query = self.nested(DEPTH_OF_A_QUERY, Self::query)?;
+        self.expect("}")?;
+        if self.peek().is("IN") {
+            let message = "CALL IN TRANSACTIONS is not supported: send the rows in several statements";
+            return Err(self.error("UnsupportedFeature", message));
+        }
+        Ok(ClauseKind::Subquery {
+            is_optional,
+            imports,
+            query,
+        })
+    }
+
+    fn procedure_call(&mut self, is_optional: bool) -> Result<ClauseKind> {
+        let procedure = self.dotted_name()?;
+        let arguments = self.behind("(", |this| this.until(")", Self::expression))?;
+        let (yields, filter) = if self.eat("YIELD *") {
+            (Yields::All, None)
+        } else if self.eat("YIELD") {
+            let named = self.several(|this| Ok((this.name()?, this.behind("AS", Self::name)?)))?;
+            (Yields::Named(named), self.filter()?)
+        } else {
+            (Yields::Absent, None)
+        };
+        Ok(ClauseKind::Call(Box::new(Call {
+            is_optional,
+            procedure,
+            arguments,
+            yields,
+            filter,
+        })))
+    }
+}
+
+fn property_assignment(target: Expr, value: Expr) -> Result<Assignment> {
+    match *target.kind {
+        ExprKind::Property(entity, key) => {
+            let key = ExprKind::Literal(Value::String(key)).at(target.at);
+            Ok(Assignment::Property(entity, key, value))
+        }
+        ExprKind::Index(entity, key) => Ok(Assignment::Property(entity, key, value)),
+        _ => Err(Error::syntax(
+            target.at.0,
+            "UnexpectedSyntax",
+            "expected a property, as in n.name, or labels, as in n:Person",
+        )),
+    }
+}

@@ -1,0 +1,171 @@
+//! A recursive descent over the tokens. This file has the steps that all its parts take.
+
+mod atom;
+mod clause;
+mod expression;
+mod pattern;
+
+use super::lexer::{Kind, Token};
+use super::tree::{Name, Place, Query};
+use crate::error::{Error, Result, quoted};
+
+/// Binder and evaluator recurse as deep as the tree is.
+const MAX_DEPTH: usize = 100;
+/// What a subquery counts for: its frames are larger than those of an expression.
+const DEPTH_OF_A_QUERY: usize = 4;
+
+pub struct Parser<'a> {
+    text: &'a str,
+    tokens: Vec<Token<'a>>,
+    position: usize,
+    depth: usize,
+    /// An aggregating function was called in this item of a projection.
+    has_aggregate: bool,
+    /// A `|` ends the expression, and is no part of a condition on labels.
+    ends_at_bar: bool,
+}
+
+impl<'a> Parser<'a> {
+    pub fn new(text: &'a str, tokens: Vec<Token<'a>>) -> Self {
+        Parser {
+            text,
+            tokens,
+            position: 0,
+            depth: 0,
+            has_aggregate: false,
+            ends_at_bar: false,
+        }
+    }
+
+    pub fn statement(mut self) -> Result<Query> {
+        // Tools name a version of the language, or options of Neo4j's planner.
+        if self.eat("CYPHER") {
+            self.position += usize::from(matches!(self.peek().kind, Kind::Integer | Kind::Float));
+            while self.peek().is_name() && self.ahead(1).is("=") {
+                self.position += 3;
+            }
+        }
+        let query = self.query()?;
+        let is_ended = self.eat(";");
+        match self.peek().kind {
+            Kind::End => Ok(query),
+            _ if is_ended => Err(self.expected("the end: send one statement at a time")),
+            _ => Err(self.expected("a clause or the end")),
+        }
+    }
+
+    fn token(&self, position: usize) -> Token<'a> {
+        self.tokens[position.min(self.tokens.len() - 1)]
+    }
+
+    fn peek(&self) -> Token<'a> {
+        self.ahead(0)
+    }
+
+    fn ahead(&self, steps: usize) -> Token<'a> {
+        self.token(self.position + steps)
+    }
+
+    fn place(&self) -> Place {
+        Place(self.peek().offset)
+    }
+
+    fn take(&mut self) -> Token<'a> {
+        self.position += 1;
+        self.token(self.position - 1)
+    }
+
+    /// Takes these keywords or symbols, which blanks divide, if all of them come next.
+    fn eat(&mut self, words: &str) -> bool {
+        let are_next = words.split(' ').enumerate().all(|(at, word)| self.ahead(at).is(word));
+        if are_next {
+            self.position += words.split(' ').count();
+        }
+        are_next
+    }
+
+    fn expect(&mut self, words: &str) -> Result<()> {
+        match self.eat(words) {
+            true => Ok(()),
+            false => Err(self.expected(&format!("'{words}'"))),
+        }
+    }
+
+    fn expected(&self, what: &str) -> Error {
+        let found = match self.peek() {
+            Token { kind: Kind::End, .. } => "the end of the statement".to_owned(),
+            token => quoted(token.text),
+        };
+        self.error("UnexpectedSyntax", &format!("found {found}, expected {what}"))
+    }
+
+    fn error(&self, detail: &str, message: &str) -> Error {
+        Error::syntax(self.peek().offset, detail, message)
+    }
+
+    fn name(&mut self) -> Result<Name> {
+        let Token { kind, text, offset, .. } = self.peek();
+        let text = match kind {
+            Kind::Word => text.to_owned(),
+            Kind::Escaped => text[1..text.len() - 1].replace("``", "`"),
+            _ => return Err(self.expected("a name")),
+        };
+        self.position += 1;
+        let at = Place(offset);
+        Ok(Name { text, at })
+    }
+
+    fn dotted_name(&mut self) -> Result<Name> {
+        let mut name = self.name()?;
+        while self.eat(".") {
+            name.text.push('.');
+            name.text += &self.name()?.text;
+        }
+        Ok(name)
+    }
+
+    /// What follows these words, if they come next.
+    fn behind<T>(&mut self, words: &str, parse: impl FnOnce(&mut Self) -> Result<T>) -> Result<Option<T>> {
+        self.eat(words).then(|| parse(self)).transpose()
+    }
+
+    /// One or more, divided by commas.
+    fn several<T>(&mut self, mut parse: impl FnMut(&mut Self) -> Result<T>) -> Result<Vec<T>> {
+        let mut all = vec![parse(self)?];
+        while self.eat(",") {
+            all.push(parse(self)?);
+        }
+        Ok(all)
+    }
+
+    /// Any number, and then the closing bracket.
+    fn until<T>(&mut self, bracket: &str, parse: impl FnMut(&mut Self) -> Result<T>) -> Result<Vec<T>> {
+        if self.eat(bracket) {
+            return Ok(Vec::new());
+        }
+        let all = self.several(parse)?;
+        match self.eat(bracket) {
+            true => Ok(all),
+            false => Err(self.expected(&format!("',' or '{bracket}'"))),
+        }
+    }
+
+    fn descend(&mut self, levels: usize) -> Result<()> {
+        self.depth += levels;
+        match self.depth <= MAX_DEPTH {
+            true => Ok(()),
+            false => Err(self.error(
+                "StatementTooDeep",
+                &format!("a statement nests at most {MAX_DEPTH} levels"),
+            )),
+        }
+    }
+
+    fn nested<T>(&mut self, levels: usize, parse: impl FnOnce(&mut Self) -> Result<T>) -> Result<T> {
+        let depth = self.depth;
+        self.descend(levels)?;
+        let parsed = parse(self);
+        self.depth = depth;
+        parsed
+    }
+}

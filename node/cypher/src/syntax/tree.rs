@@ -1,0 +1,342 @@
+//! The syntax tree. Chains of operators are lists, so that its depth is that of the text's brackets.
+
+use kotoba_graph::value::Value;
+
+/// An offset in the text. All are equal, so that two expressions compare by what they say.
+#[derive(Clone, Copy, Debug)]
+pub struct Place(pub usize);
+
+impl PartialEq for Place {
+    fn eq(&self, _: &Self) -> bool {
+        true
+    }
+}
+
+#[derive(Debug, PartialEq)]
+pub struct Name {
+    pub text: String,
+    pub at: Place,
+}
+
+/// One list of clauses, or the union of several.
+#[derive(Debug, PartialEq)]
+pub struct Query {
+    pub parts: Vec<Vec<Clause>>,
+    pub is_distinct: bool,
+}
+
+#[derive(Debug, PartialEq)]
+pub struct Clause {
+    pub kind: ClauseKind,
+    pub at: Place,
+}
+
+#[derive(Debug, PartialEq)]
+pub enum ClauseKind {
+    Match {
+        is_optional: bool,
+        patterns: Vec<Pattern>,
+        filter: Option<Expr>,
+    },
+    Unwind(Expr, Name),
+    With(Box<Projection>),
+    Return(Box<Projection>),
+    Finish,
+    Create(Vec<Pattern>),
+    Merge {
+        pattern: Pattern,
+        on_create: Vec<Assignment>,
+        on_match: Vec<Assignment>,
+    },
+    /// SET and REMOVE.
+    Set(Vec<Assignment>),
+    Delete {
+        detach: bool,
+        targets: Vec<Expr>,
+    },
+    Foreach(Name, Expr, Vec<Clause>),
+    Subquery {
+        is_optional: bool,
+        imports: Imports,
+        query: Query,
+    },
+    Call(Box<Call>),
+}
+
+/// The outer variables that a `CALL { }` sees.
+#[derive(Debug, PartialEq)]
+pub enum Imports {
+    /// Those that a leading WITH names.
+    ByWith,
+    All,
+    Named(Vec<Name>),
+}
+
+#[derive(Debug, PartialEq)]
+pub struct Call {
+    pub is_optional: bool,
+    pub procedure: Name,
+    /// None without brackets: parameters of the inputs' names are the arguments then.
+    pub arguments: Option<Vec<Expr>>,
+    pub yields: Yields,
+    pub filter: Option<Expr>,
+}
+
+#[derive(Debug, PartialEq)]
+pub enum Yields {
+    Absent,
+    All,
+    /// Outputs with their aliases.
+    Named(Vec<(Name, Option<Name>)>),
+}
+
+#[derive(Debug, PartialEq)]
+pub struct Projection {
+    pub is_distinct: bool,
+    pub has_star: bool,
+    pub items: Vec<Item>,
+    /// With whether it descends.
+    pub order: Vec<(Expr, bool)>,
+    pub skip: Option<Expr>,
+    pub limit: Option<Expr>,
+    pub filter: Option<Expr>,
+}
+
+#[derive(Debug, PartialEq)]
+pub struct Item {
+    pub value: Expr,
+    /// The alias, else the text of the expression.
+    pub name: String,
+    /// It has an alias, or is a variable.
+    pub is_named: bool,
+    pub aggregates: bool,
+}
+
+#[derive(Debug, PartialEq)]
+pub enum Assignment {
+    /// Of an entity, a key and a value; a null removes.
+    Property(Expr, Expr, Expr),
+    Properties {
+        target: Expr,
+        values: Expr,
+        replaces: bool,
+    },
+    Labels {
+        target: Expr,
+        labels: Vec<String>,
+        adds: bool,
+    },
+}
+
+#[derive(Debug, PartialEq)]
+pub struct Pattern {
+    pub name: Option<Name>,
+    pub shortest: Option<Shortest>,
+    pub start: Element,
+    /// Each edge with the node to its right.
+    pub hops: Vec<(EdgePattern, Element)>,
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Shortest {
+    One,
+    All,
+}
+
+/// What stands in the brackets of a node or an edge.
+#[derive(Debug, PartialEq)]
+pub struct Element {
+    pub name: Option<Name>,
+    pub labels: Option<Labels>,
+    pub properties: Option<Expr>,
+    pub filter: Option<Expr>,
+    pub at: Place,
+}
+
+#[derive(Debug, PartialEq)]
+pub struct EdgePattern {
+    pub element: Element,
+    pub direction: Direction,
+    pub length: Option<Length>,
+}
+
+/// As seen from the node on the left.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Direction {
+    Out,
+    In,
+    Both,
+}
+
+impl Direction {
+    pub fn reversed(self) -> Self {
+        match self {
+            Direction::Out => Direction::In,
+            Direction::In => Direction::Out,
+            Direction::Both => Direction::Both,
+        }
+    }
+}
+
+/// Edges of a path, both bounds included.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct Length {
+    pub min: usize,
+    pub max: usize,
+}
+
+/// A condition on the labels of a node, or on the type of an edge.
+#[derive(Clone, Debug, PartialEq)]
+pub enum Labels {
+    Name(String),
+    Wildcard,
+    Not(Box<Labels>),
+    All(Vec<Labels>),
+    Any(Vec<Labels>),
+}
+
+impl Labels {
+    pub fn matches(&self, labels: &[&str]) -> bool {
+        match self {
+            Labels::Name(name) => labels.contains(&name.as_str()),
+            Labels::Wildcard => !labels.is_empty(),
+            Labels::Not(inner) => !inner.matches(labels),
+            Labels::All(all) => all.iter().all(|inner| inner.matches(labels)),
+            Labels::Any(any) => any.iter().any(|inner| inner.matches(labels)),
+        }
+    }
+
+    /// The conditions that all have to hold.
+    pub fn conjuncts(&self) -> &[Labels] {
+        match self {
+            Labels::All(all) => all,
+            one => std::slice::from_ref(one),
+        }
+    }
+
+    /// The conditions of which one has to hold.
+    pub fn disjuncts(&self) -> &[Labels] {
+        match self {
+            Labels::Any(any) => any,
+            one => std::slice::from_ref(one),
+        }
+    }
+
+    pub fn name(&self) -> Option<String> {
+        match self {
+            Labels::Name(name) => Some(name.clone()),
+            _ => None,
+        }
+    }
+}
+
+#[derive(Debug, PartialEq)]
+pub struct Expr {
+    pub kind: Box<ExprKind>,
+    pub at: Place,
+}
+
+#[derive(Debug, PartialEq)]
+pub enum ExprKind {
+    Literal(Value),
+    Variable(String),
+    Parameter(String),
+    List(Vec<Expr>),
+    Map(Vec<(String, Expr)>),
+    /// `n {.name, age: 3, .*}`; the flag is the star, and a key without a value is a property.
+    MapProjection(Expr, bool, Vec<(String, Option<Expr>)>),
+    Property(Expr, String),
+    Index(Expr, Expr),
+    Slice(Expr, Option<Expr>, Option<Expr>),
+    HasLabels(Expr, Labels),
+    Not(Expr),
+    Negate(Expr),
+    IsNull(Expr),
+    Logic(Logic, Vec<Expr>),
+    Compare(Expr, Vec<(Comparison, Expr)>),
+    Arithmetic(Expr, Vec<(Arithmetic, Expr)>),
+    Test(Test, Expr, Expr),
+    Case {
+        subject: Option<Expr>,
+        branches: Vec<(Expr, Expr)>,
+        otherwise: Option<Expr>,
+    },
+    /// `count(*)` has no arguments.
+    Call {
+        function: String,
+        is_distinct: bool,
+        arguments: Vec<Expr>,
+    },
+    CountRows,
+    Comprehension(Iteration, Option<Expr>),
+    Quantifier(Quantifier, Iteration),
+    Reduce {
+        total: Name,
+        initial: Expr,
+        over: Iteration,
+        step: Expr,
+    },
+    /// A pattern as a predicate; or `shortestPath(…)` as a value.
+    Pattern(Box<Pattern>),
+    PatternComprehension(Box<Pattern>, Option<Expr>, Expr),
+    Subquery(Subquery, Query),
+}
+
+/// `x IN list WHERE filter`.
+#[derive(Debug, PartialEq)]
+pub struct Iteration {
+    pub variable: Name,
+    pub list: Expr,
+    pub filter: Option<Expr>,
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Logic {
+    Or,
+    Xor,
+    And,
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Comparison {
+    Equal,
+    NotEqual,
+    Less,
+    LessOrEqual,
+    Greater,
+    GreaterOrEqual,
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Arithmetic {
+    Add,
+    Subtract,
+    Multiply,
+    Divide,
+    Modulo,
+    Power,
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Test {
+    In,
+    StartsWith,
+    EndsWith,
+    Contains,
+    Matches,
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Quantifier {
+    All,
+    Any,
+    None,
+    Single,
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Subquery {
+    Exists,
+    Count,
+    Collect,
+}

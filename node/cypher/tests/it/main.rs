@@ -1,0 +1,10 @@
+//! The language over a store in memory.
+
+#![allow(clippy::unwrap_used, reason = "a test fails where it unwraps")]
+
+mod conformance;
+mod differential;
+mod examples;
+mod limits;
+mod memory;
+mod tck;

@@ -1,0 +1,349 @@
+//! One attempt at a transaction: its snapshot, what it has read and written, and the statement that runs.
+//!
+//! A statement begins on the runtime. Once it has worked for some milliseconds it takes its memory from the budget of long queries,
+//! and goes on where it was, on a thread of its own and in turns.
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::mem;
+use std::sync::Arc;
+use std::time::{Duration, SystemTime};
+
+use kotoba_cypher::{Cell, Changes, Counters, Environment, Plan, Run, Step};
+use kotoba_graph::id::Slot;
+use kotoba_graph::operation::Write;
+use kotoba_graph::read::{Answer, Read};
+use kotoba_graph::value::Value;
+use kotoba_proto::cluster::open_slot;
+use kotoba_state::ids::Timestamp;
+use kotoba_state::kv::Key;
+use kotoba_transaction::completion::run_to_completion;
+use kotoba_transaction::{Durability, LocalReads};
+use tokio::time::{Instant, timeout};
+
+use super::read_set::ReadSet;
+use super::{Failure, Options, code};
+use crate::admission::{COPIES, ClientId, Grant, UNCOUNTED_BYTES, on_own_thread};
+use crate::operations::to_write;
+use crate::snapshot::Snapshot;
+use crate::{Gateway, Level, Reading};
+
+/// Parameters or changes of more bytes take milliseconds to convert, and are given a thread.
+const SHORT_BYTES: usize = 256 << 10;
+/// What one round of reads may give, of a short statement; of a long one this part of its memory.
+const SHORT_READ_BYTES: usize = 1 << 20;
+const READ_PART: usize = 8;
+/// Of the keys of a commit that has lost; its next attempt queues for them.
+const MAX_QUEUED_KEYS: usize = 16;
+
+/// A statement that is ready to run, more than once if need be.
+pub struct Prepared {
+    pub plan: Arc<Plan>,
+    pub parameters: BTreeMap<String, Value>,
+    pub bytes: usize,
+}
+
+pub enum Progress {
+    Rows(Vec<Vec<Cell>>),
+    Done(Counters),
+}
+
+/// A commit has failed.
+pub struct Lost {
+    pub failure: Failure,
+    /// The stored keys that it would have changed.
+    pub keys: BTreeSet<Key>,
+}
+
+pub struct Attempt {
+    gateway: Arc<Gateway>,
+    client: ClientId,
+    options: Options,
+    /// Since the epoch.
+    began: Duration,
+    deadline: Option<Instant>,
+    /// Taken at the first read.
+    snapshot: Option<Snapshot>,
+    read_set: ReadSet,
+    /// While no statement has them.
+    changes: Changes,
+    changes_grant: Option<Grant>,
+    running: Option<Running>,
+}
+
+struct Running {
+    statement: Arc<Prepared>,
+    /// From its first step on.
+    run: Option<Run>,
+    /// The time that its client takes to read is not its own.
+    time_left: Duration,
+    long_grant: Option<Grant>,
+    rows: u64,
+}
+
+fn now() -> Duration {
+    SystemTime::now()
+        .duration_since(SystemTime::UNIX_EPOCH)
+        .unwrap_or_default()
+}
+
+impl Attempt {
+    pub fn new(gateway: Arc<Gateway>, client: ClientId, options: Options) -> Box<Self> {
+        Box::new(Attempt {
+            gateway,
+            client,
+            options,
+            began: now(),
+            deadline: options.timeout.and_then(|timeout| Instant::now().checked_add(timeout)),
+            snapshot: None,
+            read_set: ReadSet::default(),
+            changes: Changes::default(),
+            changes_grant: None,
+            running: None,
+        })
+    }
+
+    pub fn start(&mut self, statement: Arc<Prepared>) -> Result<(), Failure> {
+        if statement.plan.writes && (self.options.is_read_only || self.options.reading.as_of.is_some()) {
+            return Err(Failure::new(
+                code::ACCESS_MODE,
+                "the statement writes, and its transaction may only read",
+            ));
+        }
+        self.running = Some(Running {
+            statement,
+            run: None,
+            time_left: self.gateway.request_timeout,
+            long_grant: None,
+            rows: 0,
+        });
+        Ok(())
+    }
+
+    /// Runs the statement up to its next rows or its end. A failure, or a caller that goes away, ends the attempt.
+    pub async fn advance(mut self: Box<Self>) -> Result<(Box<Self>, Progress), Failure> {
+        let began = Instant::now();
+        let of_statement = self.running().time_left;
+        let left = self
+            .deadline
+            .map_or(of_statement, |deadline| of_statement.min(deadline - began));
+        let advanced = timeout(left, self.advance_anywhere())
+            .await
+            .ok()
+            .filter(|_| !left.is_zero());
+        let (mut this, progress) = advanced.ok_or_else(|| match left == of_statement {
+            true => Failure::new(
+                code::TIMED_OUT,
+                "the statement took longer than request_timeout_ms: narrow it, or give it a LIMIT",
+            ),
+            false => over_time(),
+        })??;
+        if let Some(running) = &mut this.running {
+            running.time_left = of_statement.saturating_sub(began.elapsed());
+        }
+        Ok((this, progress))
+    }
+
+    async fn advance_anywhere(mut self: Box<Self>) -> Result<(Box<Self>, Progress), Failure> {
+        if self.running().long_grant.is_none() {
+            if self.running().statement.bytes <= SHORT_BYTES
+                && let Some(progress) = self.steps().await?
+            {
+                return Ok((self, progress));
+            }
+            let (budget, bytes) = (
+                &self.gateway.admission.long_queries,
+                self.gateway.query_limits.memory_bytes,
+            );
+            // The changes are part of that, and the cache of its reads is a quarter more.
+            self.changes_grant = None;
+            self.running().long_grant = Some(budget.clone().take_with_thread(self.client, bytes + bytes / 4).await?);
+        }
+        on_own_thread(async move {
+            loop {
+                if let Some(progress) = self.steps().await? {
+                    return Ok((self, progress));
+                }
+                tokio::task::yield_now().await;
+            }
+        })
+        .await
+    }
+
+    fn running(&mut self) -> &mut Running {
+        self.running
+            .as_mut()
+            .expect("a session advances only a statement that it has started")
+    }
+
+    /// None where the statement pauses.
+    async fn steps(&mut self) -> Result<Option<Progress>, Failure> {
+        let (gateway, is_long) = (self.gateway.clone(), self.running().long_grant.is_some());
+        let (mut run, mut place) = (self.take_run()?, None);
+        let progress = loop {
+            let _turn = if is_long {
+                gateway.admission.steps.acquire().await.ok()
+            } else {
+                None
+            };
+            match run.advance()? {
+                Step::Read(reads) => {
+                    if !is_long && place.is_none() {
+                        place = Some(gateway.admission.short_queries.take(self.client, 1).await?);
+                    }
+                    run.answer(self.read(reads, is_long).await?)?;
+                }
+                Step::Sequences(count) => {
+                    let sequences = gateway.sequences.take(count).await;
+                    run.grant(sequences.map_err(|error| Failure::new(code::OUTDATED, error))?);
+                }
+                Step::Paused => break None,
+                Step::Rows(rows) => break Some(self.counted(rows)?),
+                Step::Done(counters) => {
+                    (self.changes, self.running) = (run.into_changes(), None);
+                    return self.count_changes().map(|()| Some(Progress::Done(counters)));
+                }
+            }
+        };
+        self.running().run = Some(run);
+        Ok(progress)
+    }
+
+    fn take_run(&mut self) -> Result<Run, Failure> {
+        if let Some(run) = self.running().run.take() {
+            return Ok(run);
+        }
+        let environment = Environment {
+            statement_began: now().as_nanos().cast_signed(),
+            transaction_began: self.began.as_nanos().cast_signed(),
+            seed: rand::random(),
+            memory_bytes: self.gateway.query_limits.memory_bytes,
+            // Small transactions of one moment go to one partition, and share its log entries.
+            home: Slot::new(open_slot(self.began, 0)).unwrap_or(Slot::FIRST),
+        };
+        let (statement, changes) = (self.running().statement.clone(), mem::take(&mut self.changes));
+        Ok(Run::new(
+            statement.plan.clone(),
+            &statement.parameters,
+            changes,
+            environment,
+        )?)
+    }
+
+    fn counted(&mut self, rows: Vec<Vec<Cell>>) -> Result<Progress, Failure> {
+        let (most, running) = (self.gateway.query_limits.max_rows, self.running());
+        running.rows += rows.len() as u64;
+        match running.rows <= most {
+            true => Ok(Progress::Rows(rows)),
+            false => Err(Failure::new(
+                code::TOO_LARGE,
+                format!("the result has more than {most} rows (queries.max_rows): give it a LIMIT"),
+            )),
+        }
+    }
+
+    /// They wait for the commit, for as long as the client likes.
+    fn count_changes(&mut self) -> Result<(), Failure> {
+        let (budget, bytes) = (&self.gateway.admission.long_queries, self.changes.bytes());
+        self.changes_grant = None;
+        if bytes > UNCOUNTED_BYTES {
+            self.changes_grant = Some(budget.try_take(self.client, bytes).ok_or_else(|| budget.refuse())?);
+        }
+        Ok(())
+    }
+
+    async fn read(&mut self, reads: Vec<Read>, is_long: bool) -> Result<Vec<Answer>, Failure> {
+        let Options {
+            is_read_only, reading, ..
+        } = self.options;
+        let Snapshot { at, from, .. } = match self.snapshot {
+            Some(snapshot) => snapshot,
+            None => {
+                let level = if is_read_only { reading.level } else { Level::Strong };
+                *self
+                    .snapshot
+                    .insert(self.gateway.snapshots().of(Reading { level, ..reading }).await?)
+            }
+        };
+        if !is_read_only {
+            reads.iter().for_each(|read| self.read_set.add(read));
+        }
+        let max_bytes = if is_long {
+            self.gateway.query_limits.memory_bytes / READ_PART
+        } else {
+            SHORT_READ_BYTES
+        };
+        let (coordinator, mut here) = (&self.gateway.coordinator, LocalReads::default());
+        let step = coordinator.read_step(at, from, reads, max_bytes, &mut here).await?;
+        if let Some(lost) = here.take_lost().into_iter().next() {
+            return Err(Failure::new(code::BROKEN, lost));
+        }
+        coordinator.settle(here).await?;
+        Ok(step.answers)
+    }
+
+    /// Gives the client's bookmark. It runs to its end, also where its caller goes away.
+    pub async fn commit(mut self: Box<Self>) -> Result<Timestamp, Lost> {
+        if self.deadline.is_some_and(|deadline| Instant::now() >= deadline) {
+            return Err(over_time().into());
+        }
+        if self.changes.is_empty() {
+            return Ok(self
+                .snapshot
+                .map_or(self.options.reading.bookmark, |snapshot| snapshot.at));
+        }
+        let (admission, client, bytes) = (self.gateway.admission.clone(), self.client, self.changes.bytes());
+        let commit = run_to_completion(async move {
+            if bytes <= SHORT_BYTES {
+                return self.write().await;
+            }
+            self.changes_grant = None;
+            let _grant = admission
+                .long_queries
+                .take_with_thread(client, bytes * COPIES / 2)
+                .await
+                .map_err(Failure::from)?;
+            on_own_thread(self.write()).await
+        });
+        commit
+            .await
+            .map_err(|error| Failure::new(code::UNKNOWN_OUTCOME, error))?
+    }
+
+    async fn write(mut self: Box<Self>) -> Result<Timestamp, Lost> {
+        let mutation = mem::take(&mut self.changes).into_mutation().map_err(Failure::from)?;
+        let changed = mutation
+            .writes
+            .iter()
+            .filter(|(_, write)| !matches!(write, Write::Create(_)));
+        let keys = changed.map(|(key, _)| key.clone()).take(MAX_QUEUED_KEYS).collect();
+        let (coordinator, (writes, ..)) = (&self.gateway.coordinator, to_write(mutation, None, None));
+        let committed = match self.snapshot {
+            Some(snapshot) => {
+                coordinator
+                    .resume(snapshot.at, mem::take(&mut self.read_set).into_spans())
+                    .commit(writes)
+                    .await
+            }
+            None if writes.writes.is_empty() => Ok(self.options.reading.bookmark),
+            None => coordinator.commit_shared(writes, Durability::Quorum).await,
+        };
+        committed.map_err(|error| Lost {
+            failure: error.into(),
+            keys,
+        })
+    }
+}
+
+impl From<Failure> for Lost {
+    fn from(failure: Failure) -> Self {
+        let keys = BTreeSet::new();
+        Lost { failure, keys }
+    }
+}
+
+fn over_time() -> Failure {
+    Failure::new(
+        code::TIMED_OUT,
+        "the transaction took longer than the timeout that its client gave it",
+    )
+}

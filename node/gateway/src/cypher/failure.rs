@@ -1,0 +1,112 @@
+//! Why a statement or a commit failed, by Neo4j's status codes.
+//!
+//! Drivers repeat a transaction after a `TransientError`, so that class is for failures that have certainly applied nothing.
+
+use kotoba_transaction::{CommitError, ReadError};
+
+use crate::QueryError;
+use crate::admission::Busy;
+
+/// The codes beside those of the language.
+pub mod code {
+    pub const OUTDATED: &str = "Neo.TransientError.Transaction.Outdated";
+    pub const UNAVAILABLE: &str = "Neo.TransientError.General.DatabaseUnavailable";
+    pub const BUSY: &str = "Neo.TransientError.General.MemoryPoolOutOfMemoryError";
+    pub const TOO_MANY_TRANSACTIONS: &str = "Neo.TransientError.Transaction.MaximumTransactionLimitReached";
+    pub const DISK_FULL: &str = "Neo.TransientError.General.DiskFull";
+    pub const UNKNOWN_OUTCOME: &str = "Neo.DatabaseError.Transaction.TransactionCommitFailed";
+    pub const BROKEN: &str = "Neo.DatabaseError.General.UnknownError";
+    pub const TOO_LARGE: &str = "Neo.ClientError.General.TransactionOutOfMemoryError";
+    pub const TIMED_OUT: &str = "Neo.ClientError.Transaction.TransactionTimedOut";
+    pub const TERMINATED: &str = "Neo.ClientError.Transaction.Terminated";
+    pub const INVALID_BOOKMARK: &str = "Neo.ClientError.Transaction.InvalidBookmark";
+    pub const ACCESS_MODE: &str = "Neo.ClientError.Statement.AccessMode";
+    pub const INVALID_REQUEST: &str = "Neo.ClientError.Request.Invalid";
+    pub const DATABASE_NOT_FOUND: &str = "Neo.ClientError.Database.DatabaseNotFound";
+}
+
+#[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
+#[error("{code}: {message}")]
+pub struct Failure {
+    pub code: &'static str,
+    pub message: String,
+}
+
+impl Failure {
+    pub fn new(code: &'static str, message: impl ToString) -> Self {
+        let message = message.to_string();
+        Failure { code, message }
+    }
+}
+
+impl From<kotoba_cypher::Error> for Failure {
+    fn from(error: kotoba_cypher::Error) -> Self {
+        Failure::new(error.kind().code(), error)
+    }
+}
+
+impl From<Busy> for Failure {
+    fn from(busy: Busy) -> Self {
+        Failure::new(code::BUSY, busy)
+    }
+}
+
+impl From<ReadError> for Failure {
+    fn from(error: ReadError) -> Self {
+        let code = match error {
+            ReadError::Unavailable(_) | ReadError::TooOld | ReadError::Changed => code::OUTDATED,
+            ReadError::TooMuch { .. } => code::TOO_LARGE,
+            ReadError::Lost(_) | ReadError::Broken(_) => code::BROKEN,
+        };
+        Failure::new(code, error)
+    }
+}
+
+/// Of taking a snapshot.
+impl From<QueryError> for Failure {
+    fn from(error: QueryError) -> Self {
+        match error {
+            QueryError::Read(error) => error.into(),
+            QueryError::Bookmark(_) | QueryError::TooFarBack(_) => Failure::new(code::INVALID_BOOKMARK, error),
+            other => Failure::new(code::BROKEN, other),
+        }
+    }
+}
+
+impl From<CommitError> for Failure {
+    fn from(error: CommitError) -> Self {
+        match error {
+            CommitError::Conflict(_) | CommitError::Unavailable(_) => Failure::new(code::OUTDATED, error),
+            CommitError::ConditionFailed(_) => Failure::new(
+                code::OUTDATED,
+                "another transaction has deleted a node at which this one creates a relationship",
+            ),
+            CommitError::TooLarge(_) => Failure::new(code::TOO_LARGE, error),
+            CommitError::DiskFull(_) => Failure::new(code::DISK_FULL, error),
+            CommitError::UnknownOutcome(_) | CommitError::Broken(_) => Failure::new(code::UNKNOWN_OUTCOME, error),
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_commit_that_may_have_been_applied_is_never_transient() {
+        for make in [
+            CommitError::Conflict,
+            CommitError::Unavailable,
+            CommitError::DiskFull,
+            CommitError::UnknownOutcome,
+            CommitError::Broken,
+        ] {
+            let error = make(String::new());
+            assert_eq!(
+                Failure::from(error.clone()).code.contains("Transient"),
+                error.applied_nothing(),
+                "{error:?}"
+            );
+        }
+    }
+}

@@ -1,0 +1,72 @@
+//! Cypher for every protocol: a [`Session`] takes statements, alone or in a transaction, and gives their rows as they are asked for.
+//!
+//! Transactions are optimistic. They read one snapshot, keep their writes here, and are checked when they commit; so nothing is locked
+//! while a client thinks.
+
+mod execution;
+mod failure;
+mod read_set;
+mod session;
+mod statements;
+
+use std::collections::BTreeMap;
+use std::time::Duration;
+
+pub use failure::{Failure, code};
+use kotoba_cypher::{Cell, Counters};
+use kotoba_graph::value::Value;
+use kotoba_state::ids::Timestamp;
+pub use session::Session;
+pub(crate) use statements::Statements;
+
+use crate::{Level, Reading};
+
+/// A text with its parameters.
+pub struct Statement {
+    pub text: String,
+    pub parameters: BTreeMap<String, Value>,
+    /// Of the request that it came in.
+    pub bytes: usize,
+}
+
+/// What a client asks of a transaction.
+#[derive(Clone, Copy, Debug)]
+pub struct Options {
+    pub is_read_only: bool,
+    /// A transaction that may write reads the present, whatever the level.
+    pub reading: Reading,
+    /// Of the whole transaction. A statement has the time of a request at most.
+    pub timeout: Option<Duration>,
+}
+
+impl Default for Options {
+    fn default() -> Self {
+        Options {
+            is_read_only: false,
+            reading: Reading {
+                level: Level::Strong,
+                bookmark: Timestamp(0),
+                as_of: None,
+                max_staleness: None,
+            },
+            timeout: None,
+        }
+    }
+}
+
+/// Some rows of a result.
+#[derive(Debug)]
+pub struct Page {
+    pub rows: Vec<Vec<Cell>>,
+    /// With the last of them.
+    pub summary: Option<Summary>,
+}
+
+#[derive(Clone, Copy, Debug)]
+pub struct Summary {
+    pub counters: Counters,
+    pub returns: bool,
+    pub writes: bool,
+    /// Of a statement that was its own transaction.
+    pub bookmark: Option<Timestamp>,
+}

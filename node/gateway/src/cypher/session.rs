@@ -1,0 +1,326 @@
+//! The statements and results of one client.
+//!
+//! A failure, or a call that is dropped, ends the transaction: the session is then to be reset.
+
+use std::collections::{BTreeMap, BTreeSet, VecDeque};
+use std::sync::Arc;
+use std::sync::atomic::{AtomicBool, Ordering};
+use std::time::Duration;
+
+use kotoba_cypher::Cell;
+use kotoba_state::ids::Timestamp;
+use rand::Rng;
+use tokio::sync::OwnedSemaphorePermit;
+use tokio::time::{Instant, sleep};
+
+use super::execution::{Attempt, Lost, Prepared, Progress};
+use super::{Failure, Options, Page, Statement, Summary, code};
+use crate::Gateway;
+use crate::admission::{ClientId, Grant, UNCOUNTED_BYTES};
+use crate::key_queue::at_front;
+use crate::operations::{FIRST_PAUSE, LAST_PAUSE};
+
+/// Of one transaction.
+const MAX_OPEN_RESULTS: usize = 16;
+/// Rows are taken out of those that are held in pages of at most so many.
+const PAGE_ROWS: usize = 1_024;
+
+pub struct Session {
+    gateway: Arc<Gateway>,
+    client: ClientId,
+    /// Between BEGIN and its end.
+    transaction: Option<OwnedSemaphorePermit>,
+    attempt: Option<Box<Attempt>>,
+    options: Options,
+    /// By the numbers of their statements. Only the last may be without its summary.
+    results: BTreeMap<u64, Held>,
+    statements: u64,
+    is_committing: Arc<AtomicBool>,
+}
+
+/// Rows that wait for the client.
+struct Held {
+    statement: Arc<Prepared>,
+    rows: VecDeque<Vec<Cell>>,
+    /// Of the rows that were added since there were none.
+    bytes: usize,
+    grant: Option<Grant>,
+    summary: Option<Summary>,
+}
+
+impl Session {
+    pub fn new(gateway: Arc<Gateway>, client: ClientId) -> Self {
+        Session {
+            gateway,
+            client,
+            transaction: None,
+            attempt: None,
+            options: Options::default(),
+            results: BTreeMap::new(),
+            statements: 0,
+            is_committing: Arc::default(),
+        }
+    }
+
+    /// Whether it has no transaction and no result.
+    pub fn is_idle(&self) -> bool {
+        self.transaction.is_none() && self.results.is_empty()
+    }
+
+    pub fn has_no_result(&self) -> bool {
+        self.results.is_empty()
+    }
+
+    pub fn is_in_transaction(&self) -> bool {
+        self.transaction.is_some()
+    }
+
+    /// While it is set a call should not be dropped: its client would not hear the outcome of a commit.
+    pub fn is_committing(&self) -> Arc<AtomicBool> {
+        self.is_committing.clone()
+    }
+
+    /// Rolls back whatever is open.
+    pub fn reset(&mut self) {
+        (self.transaction, self.attempt, self.statements) = (None, None, 0);
+        self.results.clear();
+    }
+
+    pub fn begin(&mut self, options: Options) -> Result<(), Failure> {
+        self.expect_idle()?;
+        let full = |_| {
+            Failure::new(
+                code::TOO_MANY_TRANSACTIONS,
+                "this member has too many open transactions: end some, or ask another",
+            )
+        };
+        self.transaction = Some(
+            self.gateway
+                .statements
+                .transactions
+                .clone()
+                .try_acquire_owned()
+                .map_err(full)?,
+        );
+        self.attempt = Some(Attempt::new(self.gateway.clone(), self.client, options));
+        Ok(())
+    }
+
+    /// Gives the number of the result, and the names of its columns. Nothing runs before its rows are asked for. The options are
+    /// those of a statement that is its own transaction.
+    pub async fn run(&mut self, statement: Statement, options: Options) -> Result<(u64, Vec<String>), Failure> {
+        let plan = self.gateway.plan(self.client, &statement.text).await?;
+        plan.check(&statement.parameters)?;
+        if self.is_in_transaction() {
+            self.finish_statement(true).await?;
+        } else {
+            self.expect_idle()?;
+            let is_read_only = options.is_read_only || !plan.writes;
+            self.options = Options {
+                is_read_only,
+                ..options
+            };
+            self.attempt = Some(Attempt::new(self.gateway.clone(), self.client, self.options));
+        }
+        if self.results.len() == MAX_OPEN_RESULTS {
+            return Err(invalid(&format!(
+                "a transaction has at most {MAX_OPEN_RESULTS} open results: read or discard some"
+            )));
+        }
+        let (number, names, Statement { parameters, bytes, .. }) = (self.statements, plan.names.clone(), statement);
+        let statement = Arc::new(Prepared {
+            plan,
+            parameters,
+            bytes,
+        });
+        self.attempt.as_mut().ok_or_else(ended)?.start(statement.clone())?;
+        self.statements += 1;
+        self.results.insert(number, Held::of(statement));
+        Ok((number, names))
+    }
+
+    /// At most so many rows of a result, or of the last one; at least one, or its summary.
+    pub async fn pull(&mut self, result: Option<u64>, most: usize) -> Result<Page, Failure> {
+        let number = result.unwrap_or(self.statements.wrapping_sub(1));
+        let is_empty = |held: &Held| held.rows.is_empty() && held.summary.is_none();
+        while self.results.get(&number).is_some_and(is_empty) {
+            match !self.is_in_transaction() && !self.options.is_read_only {
+                true => self.write_and_commit().await?,
+                false => self.step(true).await?,
+            }
+        }
+        let held = self
+            .results
+            .get_mut(&number)
+            .ok_or_else(|| invalid("there is no such result"))?;
+        let rows = held.rows.drain(..most.min(PAGE_ROWS).min(held.rows.len())).collect();
+        if !held.rows.is_empty() {
+            return Ok(Page { rows, summary: None });
+        }
+        let summary = held.summary;
+        (held.bytes, held.grant) = (0, None);
+        if summary.is_some() {
+            self.results.remove(&number);
+        }
+        Ok(Page { rows, summary })
+    }
+
+    /// Statements whose results are open run to their end first.
+    pub async fn commit(&mut self) -> Result<Timestamp, Failure> {
+        if !self.is_in_transaction() {
+            return Err(invalid("there is no transaction to commit"));
+        }
+        self.finish_statement(false).await?;
+        let committed = self.commit_attempt().await;
+        self.reset();
+        committed.map_err(|lost| lost.failure)
+    }
+
+    fn expect_idle(&self) -> Result<(), Failure> {
+        match self.is_idle() {
+            true => Ok(()),
+            false => Err(invalid("a transaction or a result is still open")),
+        }
+    }
+
+    /// Advances the last statement, which has no summary yet. One that only reads, and is its own transaction, ends that with it.
+    async fn step(&mut self, keeps_rows: bool) -> Result<(), Failure> {
+        let (attempt, progress) = self.attempt.take().ok_or_else(ended)?.advance().await?;
+        self.attempt = Some(attempt);
+        let counters = match progress {
+            Progress::Rows(rows) if keeps_rows => return self.hold(rows).await,
+            Progress::Rows(_) => return Ok(()),
+            Progress::Done(counters) => counters,
+        };
+        let bookmark = match !self.is_in_transaction() && self.options.is_read_only {
+            true => Some(self.commit_attempt().await.map_err(|lost| lost.failure)?),
+            false => None,
+        };
+        let held = self.last()?;
+        held.summary = Some(Summary {
+            counters,
+            returns: !held.statement.plan.names.is_empty(),
+            writes: held.statement.plan.writes,
+            bookmark,
+        });
+        Ok(())
+    }
+
+    fn last(&mut self) -> Result<&mut Held, Failure> {
+        self.results.values_mut().next_back().ok_or_else(ended)
+    }
+
+    async fn hold(&mut self, rows: Vec<Vec<Cell>>) -> Result<(), Failure> {
+        let (gateway, client) = (self.gateway.clone(), self.client);
+        let (held, limit) = (self.last()?, gateway.query_limits.memory_bytes);
+        let has_rows = !held.rows.is_empty();
+        held.bytes += rows.iter().flatten().map(Cell::bytes).sum::<usize>();
+        held.rows.extend(rows);
+        if has_rows && held.bytes > limit {
+            let message = format!(
+                "more than {} MiB of rows would wait for a commit or for another statement: return less, or read them first",
+                limit >> 20
+            );
+            return Err(Failure::new(code::TOO_LARGE, message));
+        }
+        if held.bytes > UNCOUNTED_BYTES {
+            held.grant = None;
+            held.grant = Some(gateway.admission.buffers.take(client, held.bytes).await?);
+        }
+        Ok(())
+    }
+
+    async fn finish_statement(&mut self, keeps_rows: bool) -> Result<(), Failure> {
+        while self
+            .results
+            .values()
+            .next_back()
+            .is_some_and(|held| held.summary.is_none())
+        {
+            self.step(keeps_rows).await?;
+        }
+        Ok(())
+    }
+
+    async fn commit_attempt(&mut self) -> Result<Timestamp, Lost> {
+        let attempt = self.attempt.take().ok_or_else(ended)?;
+        self.is_committing.store(true, Ordering::Relaxed);
+        let committed = attempt.commit().await;
+        self.is_committing.store(false, Ordering::Relaxed);
+        committed
+    }
+
+    /// A statement that writes, and is its own transaction, commits before its first row is given. So it can be repeated here when it
+    /// loses to another: a driver would wait a second for that, or not repeat it at all.
+    async fn write_and_commit(&mut self) -> Result<(), Failure> {
+        let (gateway, statement) = (self.gateway.clone(), self.last()?.statement.clone());
+        let time = self
+            .options
+            .timeout
+            .unwrap_or(Duration::MAX)
+            .min(gateway.request_timeout);
+        let (deadline, mut pause, mut front) = (Instant::now() + time, FIRST_PAUSE, None);
+        loop {
+            let attempt = async {
+                self.finish_statement(true).await?;
+                self.commit_attempt().await
+            };
+            let Lost { failure, mut keys } = match at_front(&mut front, attempt).await {
+                Ok(bookmark) => {
+                    self.last()?
+                        .summary
+                        .iter_mut()
+                        .for_each(|summary| summary.bookmark = Some(bookmark));
+                    return Ok(());
+                }
+                Err(lost) => lost,
+            };
+            let jittered = pause.mul_f64(rand::rng().random_range(0.5..1.5));
+            if failure.code != code::OUTDATED || Instant::now() + jittered >= deadline {
+                return Err(failure);
+            }
+            gateway.outcomes().retried.inc();
+            if front.is_none() {
+                // Statements that only create lose to each other over what they have searched, and have their plan in common.
+                if keys.is_empty() {
+                    keys = BTreeSet::from([Arc::as_ptr(&statement.plan).addr().to_be_bytes().to_vec()]);
+                }
+                front = Some(gateway.key_queue.enqueue(keys, deadline).await.ok_or(failure)?);
+            } else {
+                sleep(jittered).await;
+                pause = (pause * 2).min(LAST_PAUSE);
+            }
+            *self.last()? = Held::of(statement.clone());
+            let timeout = self.options.timeout.map(|_| deadline - Instant::now());
+            let attempt = Attempt::new(
+                gateway.clone(),
+                self.client,
+                Options {
+                    timeout,
+                    ..self.options
+                },
+            );
+            self.attempt.insert(attempt).start(statement.clone())?;
+        }
+    }
+}
+
+impl Held {
+    fn of(statement: Arc<Prepared>) -> Self {
+        Held {
+            statement,
+            rows: VecDeque::new(),
+            bytes: 0,
+            grant: None,
+            summary: None,
+        }
+    }
+}
+
+fn invalid(message: &str) -> Failure {
+    Failure::new(code::INVALID_REQUEST, message)
+}
+
+fn ended() -> Failure {
+    Failure::new(code::TERMINATED, "the transaction has ended")
+}

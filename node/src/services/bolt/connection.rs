@@ -1,0 +1,426 @@
+//! One connection, from its handshake to its end.
+//!
+//! Behind a failure every request is ignored until a RESET. A RESET does not wait for its turn: it interrupts what runs, unless
+//! that is a commit, and what stands before it is ignored.
+
+use std::future::poll_fn;
+use std::io;
+use std::pin::pin;
+use std::sync::Arc;
+use std::sync::atomic::{AtomicBool, Ordering};
+use std::task::Poll;
+use std::time::Duration;
+
+use kotoba_bolt::{Answer, HANDSHAKE_BYTES, MAGIC, Metadata, Packer, Request, Version, footprint, is_reset};
+use kotoba_gateway::admission::{ClientId, Grant, on_own_thread};
+use kotoba_gateway::cypher::{Failure, Session, Statement, code};
+use kotoba_graph::value::Value;
+use tokio::io::{AsyncReadExt, AsyncWriteExt, WriteHalf};
+use tokio::time::{Instant, timeout_at};
+use tokio_util::sync::CancellationToken;
+use tonic::transport::server::Connected;
+
+use super::inbox::{Inbox, Message, Received};
+use super::{metadata, route};
+use crate::listen::Connection;
+use crate::member::{NO_MAJORITY, Process};
+use crate::metrics::Requests;
+
+const LOGIN_WITHIN: Duration = Duration::from_secs(30);
+/// For the next request while a transaction or a result is open, and for room to write in.
+const PATIENCE: Duration = Duration::from_secs(60);
+/// Drivers keep a connection for an hour. One that is silent for longer has lost its client.
+const IDLE_WITHIN: Duration = Duration::from_secs(2 * 3_600);
+const FLUSH_BYTES: usize = 32 << 10;
+/// A smaller footprint takes nothing of the budget; a larger one than the last is refused.
+const COUNTED_FROM: usize = 64 << 10;
+const MAX_FOOTPRINT: usize = 512 << 20;
+/// A longer message is counted and decoded on a thread of its own.
+const IN_PLACE_BYTES: usize = 64 << 10;
+/// The connections of each port are numbered by themselves.
+const BOLT_CLIENTS: u64 = 1 << 63;
+const NOT_BOLT: &[u8] = b"HTTP/1.1 400 Bad Request\r\nconnection: close\r\n\r\nThis port speaks Bolt, without TLS: connect with bolt:// or neo4j://\n";
+
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum State {
+    /// Before HELLO.
+    Connected,
+    /// Before LOGON.
+    Greeted,
+    Ready,
+    /// Its transaction waited too long for it, and the next request is told so.
+    Expired,
+    Failed,
+    Closed,
+}
+
+struct Peer {
+    process: Arc<Process>,
+    requests: Requests,
+    client: ClientId,
+    port: u16,
+    version: Version,
+    state: State,
+    /// From the first statement on: a member that starts has no gateway yet.
+    session: Option<Session>,
+    database: &'static str,
+    /// For the parameters of statements that are open.
+    grants: Vec<Grant>,
+    out: Outbox,
+}
+
+struct Outbox {
+    stream: WriteHalf<Connection>,
+    packer: Packer,
+    bytes: Vec<u8>,
+    /// Of those; a write may be interrupted.
+    written: usize,
+    has_failed: bool,
+}
+
+pub async fn serve(
+    mut stream: Connection,
+    port: u16,
+    process: Arc<Process>,
+    requests: Requests,
+    cancel: CancellationToken,
+) -> io::Result<()> {
+    let (client, login_by) = (
+        ClientId(BOLT_CLIENTS | stream.connect_info().id),
+        Instant::now() + LOGIN_WITHIN,
+    );
+    let Some(version) = cancel
+        .run_until_cancelled(timeout_at(login_by, handshake(&mut stream)))
+        .await
+    else {
+        return Ok(());
+    };
+    let (version, (reader, writer)) = (version??, tokio::io::split(stream));
+    let mut inbox = Inbox::new(reader, client, process.admission.buffers.clone());
+    let mut peer = Peer {
+        process,
+        requests,
+        client,
+        port,
+        version,
+        state: State::Connected,
+        session: None,
+        database: "",
+        grants: Vec::new(),
+        out: Outbox {
+            stream: writer,
+            packer: Packer::new(version.dialect()),
+            bytes: Vec::new(),
+            written: 0,
+            has_failed: false,
+        },
+    };
+    while peer.state != State::Closed {
+        inbox.is_logged_in = !matches!(peer.state, State::Connected | State::Greeted);
+        let is_open = peer.session.as_ref().is_some_and(|session| !session.is_idle());
+        let deadline = match (inbox.is_logged_in || peer.session.is_some(), is_open) {
+            (false, _) => login_by,
+            (true, true) => Instant::now() + PATIENCE,
+            (true, false) => Instant::now() + IDLE_WITHIN,
+        };
+        match cancel.run_until_cancelled(timeout_at(deadline, inbox.next())).await {
+            Some(Ok(received)) => peer.answer(received?, &mut inbox).await,
+            Some(Err(_)) if is_open => peer.reset(State::Expired),
+            Some(Err(_)) | None => peer.state = State::Closed,
+        }
+        if inbox.is_empty() || peer.state == State::Closed || peer.out.is_full() {
+            peer.out.flush().await?;
+        }
+    }
+    Ok(())
+}
+
+async fn handshake(stream: &mut Connection) -> io::Result<Version> {
+    let mut bytes = [0; HANDSHAKE_BYTES];
+    let (magic, proposals) = bytes.split_at_mut(MAGIC.len());
+    stream.read_exact(magic).await?;
+    if *magic != MAGIC {
+        stream.write_all(NOT_BOLT).await?;
+        return Err(io::Error::other("the client speaks no Bolt"));
+    }
+    stream.read_exact(proposals).await?;
+    let version = Version::negotiate(proposals);
+    stream.write_all(&version.map_or([0; 4], Version::to_bytes)).await?;
+    version.ok_or_else(|| io::Error::other("the client speaks neither Bolt 4.4 nor 5"))
+}
+
+impl Peer {
+    async fn answer(&mut self, received: Received, inbox: &mut Inbox<impl AsyncReadExt + Unpin>) {
+        let is_logged_in = inbox.is_logged_in;
+        if is_logged_in && received.as_ref().is_ok_and(|message| is_reset(&message.bytes)) {
+            self.reset(State::Ready);
+            return self.out.put(Answer::Success(&Metadata::new()));
+        }
+        if self.state == State::Failed || (is_logged_in && inbox.has_reset()) {
+            self.reset(State::Failed);
+            return self.out.put(Answer::Ignored);
+        }
+        let is_committing = self.session.as_ref().map(Session::is_committing).unwrap_or_default();
+        let outcome = match is_logged_in {
+            true => interruptible(self.handle(received), inbox.interrupted(), &is_committing).await,
+            false => Some(self.handle(received).await),
+        };
+        match outcome.unwrap_or_else(|| {
+            Err(Failure::new(
+                code::TERMINATED,
+                "the client has interrupted the transaction",
+            ))
+        }) {
+            Ok(_) if self.state == State::Closed => {}
+            Ok(metadata) => self.out.put(Answer::Success(&metadata)),
+            Err(Failure { code, message }) => {
+                self.requests.failed_with("Bolt", code.to_owned());
+                self.out.put(Answer::Failure {
+                    code,
+                    message: &message,
+                });
+                self.reset(if is_logged_in { State::Failed } else { State::Closed });
+            }
+        }
+        if self.session.as_ref().is_none_or(Session::has_no_result) {
+            self.grants.clear();
+        }
+    }
+
+    fn reset(&mut self, state: State) {
+        self.session.iter_mut().for_each(Session::reset);
+        self.grants.clear();
+        self.state = state;
+    }
+
+    async fn handle(&mut self, received: Received) -> Result<Metadata, Failure> {
+        let message = received?;
+        let bytes = message.bytes.len();
+        let _timer = self.requests.begin("Bolt");
+        match (self.state, self.decode(message).await?) {
+            (_, Request::Goodbye) => self.state = State::Closed,
+            (State::Connected, Request::Hello(extra)) => return self.hello(&extra),
+            (State::Greeted, Request::Logon(token)) => {
+                self.state = metadata::authenticate(&token).map(|()| State::Ready)?
+            }
+            (State::Expired, _) => {
+                let message = format!(
+                    "the transaction was rolled back: its client sent nothing for {} s",
+                    PATIENCE.as_secs()
+                );
+                return Err(Failure::new(code::TIMED_OUT, message));
+            }
+            (State::Ready, Request::Logoff) if self.version.has_logon() && self.session()?.is_idle() => {
+                self.state = State::Greeted
+            }
+            (State::Ready, Request::Telemetry) => {}
+            (State::Ready, Request::Route { context, extra }) => return self.route(&context, &extra),
+            (State::Ready, Request::Begin(extra)) => {
+                self.database = metadata::database(&extra)?;
+                self.session()?.begin(metadata::options(&extra)?)?;
+            }
+            (
+                State::Ready,
+                Request::Run {
+                    text,
+                    parameters,
+                    extra,
+                },
+            ) => {
+                return self
+                    .run(
+                        Statement {
+                            text,
+                            parameters,
+                            bytes,
+                        },
+                        &extra,
+                    )
+                    .await;
+            }
+            (State::Ready, Request::Fetch { rows, result, discards }) => {
+                return self.fetch(result, rows, discards).await;
+            }
+            (State::Ready, Request::Commit) => {
+                return Ok(metadata::of([(
+                    "bookmark",
+                    metadata::bookmark(self.session()?.commit().await?),
+                )]));
+            }
+            (State::Ready, Request::Rollback) => self.reset(State::Ready),
+            _ => {
+                return Err(Failure::new(
+                    code::INVALID_REQUEST,
+                    "the protocol does not allow this message now",
+                ));
+            }
+        }
+        Ok(Metadata::new())
+    }
+
+    /// Counts the memory of a request before it is taken.
+    async fn decode(&mut self, message: Message) -> Result<Request, Failure> {
+        let malformed = |error| Failure::new(code::INVALID_REQUEST, format!("the message cannot be read: {error}"));
+        let (is_short, message) = (message.bytes.len() <= IN_PLACE_BYTES, Arc::new(message));
+        let counted = message.clone();
+        let bytes = anywhere(is_short, move || footprint(&counted.bytes))
+            .await
+            .map_err(malformed)?;
+        if bytes > MAX_FOOTPRINT {
+            return Err(Failure::new(
+                code::INVALID_REQUEST,
+                "the message has too many values: split it",
+            ));
+        }
+        if bytes >= COUNTED_FROM {
+            self.grants
+                .push(self.process.admission.requests.take(self.client, bytes).await?);
+        }
+        anywhere(is_short, move || Request::decode(&message.bytes))
+            .await
+            .map_err(malformed)
+    }
+
+    fn hello(&mut self, extra: &Metadata) -> Result<Metadata, Failure> {
+        let id = format!("bolt-{}", self.client.0 & !BOLT_CLIENTS);
+        let mut answer = metadata::of([
+            ("server", metadata::SERVER.into()),
+            ("connection_id", Value::String(id)),
+        ]);
+        if !self.out.packer.dialect.is_utc && metadata::list(extra, "patch_bolt").contains(&"utc".into()) {
+            self.out.packer.dialect.is_utc = true;
+            answer.insert("patch_bolt".to_owned(), Value::List(vec!["utc".into()]));
+        }
+        self.state = match self.version.has_logon() {
+            true => State::Greeted,
+            false => metadata::authenticate(extra).map(|()| State::Ready)?,
+        };
+        Ok(answer)
+    }
+
+    fn session(&mut self) -> Result<&mut Session, Failure> {
+        let session = match self.session.take() {
+            Some(session) => session,
+            None => {
+                let running = self
+                    .process
+                    .running()
+                    .ok_or_else(|| Failure::new(code::UNAVAILABLE, self.process.why_not_running()))?;
+                Session::new(
+                    running
+                        .gateway()
+                        .ok_or_else(|| Failure::new(code::UNAVAILABLE, NO_MAJORITY))?,
+                    self.client,
+                )
+            }
+        };
+        Ok(self.session.insert(session))
+    }
+
+    fn route(&self, context: &Metadata, extra: &Metadata) -> Result<Metadata, Failure> {
+        let catalogue = self.process.running().map(|running| running.catalogue.get());
+        let well = catalogue
+            .iter()
+            .flat_map(|catalogue| catalogue.members.values())
+            .filter(|member| member.is_well());
+        let members = Vec::from_iter(well.map(|member| member.client_address.clone()));
+        let own = route::Own {
+            client_address: &self.process.config.client_advertise,
+            bolt_port: self.port,
+        };
+        Ok(route::table(
+            metadata::text(context, "address"),
+            &own,
+            &members,
+            metadata::database(extra)?,
+        ))
+    }
+
+    async fn run(&mut self, statement: Statement, extra: &Metadata) -> Result<Metadata, Failure> {
+        let (began, is_in_transaction) = (Instant::now(), self.session()?.is_in_transaction());
+        if !is_in_transaction {
+            self.database = metadata::database(extra)?;
+        }
+        let (number, names) = self.session()?.run(statement, metadata::options(extra)?).await?;
+        let names = Value::List(names.into_iter().map(Value::String).collect());
+        let mut answer = metadata::of([("fields", names), ("t_first", metadata::milliseconds(began.elapsed()))]);
+        answer.extend(is_in_transaction.then(|| ("qid".to_owned(), Value::Integer(number.cast_signed()))));
+        Ok(answer)
+    }
+
+    async fn fetch(&mut self, result: Option<u64>, rows: Option<u64>, discards: bool) -> Result<Metadata, Failure> {
+        let (began, mut left) = (Instant::now(), rows.map_or(usize::MAX, |rows| rows as usize));
+        while left > 0 {
+            let page = self.session()?.pull(result, left).await?;
+            left -= page.rows.len();
+            for row in page.rows.iter().filter(|_| !discards) {
+                self.requests.query_rows.inc();
+                self.out.put(Answer::Record(row));
+                if self.out.is_full() {
+                    self.out
+                        .flush()
+                        .await
+                        .map_err(|error| Failure::new(code::TERMINATED, error))?;
+                }
+            }
+            if let Some(summary) = page.summary {
+                return Ok(metadata::summary(summary, self.database, began.elapsed()));
+            }
+        }
+        Ok(metadata::of([("has_more", true.into())]))
+    }
+}
+
+async fn anywhere<T: Send + 'static>(is_short: bool, work: impl FnOnce() -> T + Send + 'static) -> T {
+    match is_short {
+        true => work(),
+        false => on_own_thread(async { work() }).await,
+    }
+}
+
+/// None where the interrupt came first. It waits for a commit, whose outcome the client has to hear.
+async fn interruptible<T>(
+    work: impl Future<Output = T>,
+    interrupt: impl Future<Output = ()>,
+    is_committing: &AtomicBool,
+) -> Option<T> {
+    let (mut work, mut interrupt, mut is_interrupted) = (pin!(work), pin!(interrupt), false);
+    poll_fn(|context| {
+        if let Poll::Ready(outcome) = work.as_mut().poll(context) {
+            return Poll::Ready(Some(outcome));
+        }
+        is_interrupted = is_interrupted || interrupt.as_mut().poll(context).is_ready();
+        match is_interrupted && !is_committing.load(Ordering::Relaxed) {
+            true => Poll::Ready(None),
+            false => Poll::Pending,
+        }
+    })
+    .await
+}
+
+impl Outbox {
+    fn put(&mut self, answer: Answer) {
+        self.packer.answer(answer, &mut self.bytes);
+    }
+
+    fn is_full(&self) -> bool {
+        self.bytes.len() >= FLUSH_BYTES
+    }
+
+    /// Nothing is lost or sent twice where it is dropped. Once it has failed it fails at once.
+    async fn flush(&mut self) -> io::Result<()> {
+        while self.written < self.bytes.len() && !self.has_failed {
+            match tokio::time::timeout(PATIENCE, self.stream.write(&self.bytes[self.written..])).await {
+                Ok(Ok(length @ 1..)) => self.written += length,
+                _ => self.has_failed = true,
+            }
+        }
+        self.written = 0;
+        self.bytes.clear();
+        self.bytes.shrink_to(FLUSH_BYTES / 4);
+        match self.has_failed {
+            true => Err(io::Error::other("the client does not read its answers")),
+            false => Ok(()),
+        }
+    }
+}

@@ -1,0 +1,116 @@
+//! The maps that requests and their answers carry.
+
+use std::time::Duration;
+
+use kotoba_bolt::Metadata;
+use kotoba_gateway::cypher::{Failure, Options, Summary, code};
+use kotoba_graph::limits::shortened;
+use kotoba_graph::value::Value;
+use kotoba_state::ids::Timestamp;
+
+/// Older drivers want the beginning, and JavaScript's has a pattern for the rest.
+pub const SERVER: &str = concat!("Neo4j/5.26.0+kotoba-", env!("CARGO_PKG_VERSION"));
+/// All name the one database of a cluster; the first is the default of most tools.
+const DATABASES: [&str; 2] = ["neo4j", "kotoba"];
+const BOOKMARK_PREFIX: &str = "kotoba:";
+
+pub fn of<const N: usize>(entries: [(&str, Value); N]) -> Metadata {
+    entries
+        .into_iter()
+        .map(|(key, value)| (key.to_owned(), value))
+        .collect()
+}
+
+pub fn text<'a>(metadata: &'a Metadata, key: &str) -> Option<&'a str> {
+    match metadata.get(key)? {
+        Value::String(text) => Some(text),
+        _ => None,
+    }
+}
+
+pub fn list<'a>(metadata: &'a Metadata, key: &str) -> &'a [Value] {
+    match metadata.get(key) {
+        Some(Value::List(list)) => list,
+        _ => &[],
+    }
+}
+
+/// Decides whether a login is let in, for HELLO and LOGON alike. There are no users yet, so every login is.
+pub fn authenticate(_token: &Metadata) -> Result<(), Failure> {
+    Ok(())
+}
+
+/// The name that the client has used for the database.
+pub fn database(extra: &Metadata) -> Result<&'static str, Failure> {
+    let named = text(extra, "db")
+        .filter(|name| !name.is_empty())
+        .unwrap_or(DATABASES[0]);
+    DATABASES
+        .into_iter()
+        .find(|name| name.eq_ignore_ascii_case(named))
+        .ok_or_else(|| {
+            let message = format!(
+                "there is no database {:?}: a cluster has one, named neo4j or kotoba",
+                shortened(named)
+            );
+            Failure::new(code::DATABASE_NOT_FOUND, message)
+        })
+}
+
+pub fn options(extra: &Metadata) -> Result<Options, Failure> {
+    let mut options = Options {
+        is_read_only: text(extra, "mode") == Some("r"),
+        ..Options::default()
+    };
+    if let Some(&Value::Integer(milliseconds @ 1..)) = extra.get("tx_timeout") {
+        options.timeout = Some(Duration::from_millis(milliseconds.cast_unsigned()));
+    }
+    for bookmark in list(extra, "bookmarks") {
+        let number = match bookmark {
+            Value::String(text) => text
+                .strip_prefix(BOOKMARK_PREFIX)
+                .and_then(|number| number.parse().ok()),
+            _ => None,
+        };
+        let number = number.ok_or_else(|| {
+            Failure::new(
+                code::INVALID_BOOKMARK,
+                "a bookmark was not given by KotobaDB: leave it out",
+            )
+        })?;
+        options.reading.bookmark = options.reading.bookmark.max(Timestamp(number));
+    }
+    Ok(options)
+}
+
+pub fn bookmark(at: Timestamp) -> Value {
+    Value::String(format!("{BOOKMARK_PREFIX}{}", at.0))
+}
+
+pub fn milliseconds(time: Duration) -> Value {
+    Value::Integer(time.as_millis() as i64)
+}
+
+pub fn summary(summary: Summary, database: &str, took: Duration) -> Metadata {
+    let kind = match (summary.returns, summary.writes) {
+        (_, false) => "r",
+        (true, true) => "rw",
+        (false, true) => "w",
+    };
+    let mut metadata = of([
+        ("type", kind.into()),
+        ("db", database.into()),
+        ("t_last", milliseconds(took)),
+    ]);
+    let counters = summary
+        .counters
+        .named()
+        .map(|(name, count)| (name.to_owned(), Value::Integer(count.cast_signed())));
+    let mut counters: Metadata = counters.collect();
+    if !counters.is_empty() {
+        counters.insert("contains-updates".to_owned(), true.into());
+        metadata.insert("stats".to_owned(), Value::Map(counters));
+    }
+    metadata.extend(summary.bookmark.map(|at| ("bookmark".to_owned(), bookmark(at))));
+    metadata
+}

@@ -1,0 +1,100 @@
+//! Cypher in `ExecuteQuery`: one statement as a transaction of its own, its rows as a stream.
+
+use std::sync::Arc;
+
+use futures::Stream;
+use kotoba_gateway::cypher::{Failure, Options, Page, Session, Statement, code};
+use kotoba_gateway::{Gateway, Reading};
+use kotoba_proto::encoded::ExecuteQueryResponse;
+use kotoba_proto::error::status;
+use kotoba_proto::v1::error_detail::Kind;
+use kotoba_proto::v1::{Cypher, Record, Summary};
+use prost::Message;
+use tonic::Status;
+use tonic::codegen::http::Extensions;
+
+use super::admitted::client_of;
+
+/// With records of the largest size a message stays below its limit.
+const ROWS_PER_MESSAGE: usize = 256;
+
+struct Answering {
+    session: Session,
+    /// Until they are sent.
+    columns: Vec<String>,
+    rows: u64,
+    /// Hold the memory of the request.
+    _admitted: Extensions,
+}
+
+pub async fn execute(
+    gateway: Arc<Gateway>,
+    admitted: Extensions,
+    cypher: Cypher,
+    reading: Reading,
+) -> Result<impl Stream<Item = Result<ExecuteQueryResponse, Status>> + Send, Status> {
+    let statement = Statement {
+        bytes: cypher.encoded_len(),
+        text: cypher.text,
+        parameters: kotoba_wire::properties_from(cypher.parameters)
+            .map_err(|invalid| status(Kind::Invalid, invalid.to_string()))?,
+    };
+    let mut session = Session::new(gateway, client_of(&admitted));
+    let options = Options {
+        reading,
+        ..Options::default()
+    };
+    let (_, columns) = session.run(statement, options).await.map_err(failure_status)?;
+    let answering = Answering {
+        session,
+        columns,
+        rows: 0,
+        _admitted: admitted,
+    };
+    Ok(futures::stream::try_unfold(answering, |mut answering| async {
+        if answering.session.is_idle() {
+            return Ok(None);
+        }
+        let page = answering
+            .session
+            .pull(None, ROWS_PER_MESSAGE)
+            .await
+            .map_err(failure_status)?;
+        Ok(Some((answering.message(page), answering)))
+    }))
+}
+
+impl Answering {
+    fn message(&mut self, Page { rows, summary }: Page) -> ExecuteQueryResponse {
+        self.rows += rows.len() as u64;
+        let record = |row: &Vec<_>| Record {
+            cells: row.iter().map(super::convert::cell).collect(),
+        };
+        ExecuteQueryResponse {
+            columns: std::mem::take(&mut self.columns),
+            records: rows.iter().map(record).collect(),
+            done: summary.is_some(),
+            row_count: summary.map_or(0, |_| self.rows),
+            summary: summary.map(|summary| Summary {
+                counters: summary
+                    .counters
+                    .named()
+                    .map(|(name, count)| (name.to_owned(), count))
+                    .collect(),
+                bookmark: summary.bookmark.unwrap_or_default().0,
+            }),
+            ..ExecuteQueryResponse::default()
+        }
+    }
+}
+
+fn failure_status(failure: Failure) -> Status {
+    let kind = match failure.code {
+        code::DISK_FULL => Kind::DiskFull,
+        code::UNKNOWN_OUTCOME => Kind::UnknownOutcome,
+        transient if transient.starts_with("Neo.TransientError.") => Kind::Transient,
+        text if text.ends_with(".SyntaxError") || text.ends_with(".ParameterMissing") => Kind::Invalid,
+        _ => Kind::Refused,
+    };
+    status(kind, failure.to_string())
+}

@@ -1,0 +1,10 @@
+//! Cypher on real members: over Bolt, over gRPC, and from the command line.
+
+mod bolt;
+mod command;
+mod conformance;
+mod drivers;
+mod protocol;
+#[path = "../../../cypher/tests/it/tck/mod.rs"]
+mod tck;
+mod transactions;

@@ -1,0 +1,61 @@
+// What a program expects of the official Go driver.
+package main
+
+import (
+	"context"
+	"fmt"
+	"log"
+	"os"
+	"reflect"
+	"time"
+
+	"github.com/neo4j/neo4j-go-driver/v5/neo4j"
+)
+
+func must[T any](value T, err error) T {
+	if err != nil {
+		log.Fatal(err)
+	}
+	return value
+}
+
+func expect(found, wanted any) {
+	if !reflect.DeepEqual(found, wanted) {
+		log.Fatalf("found %v, wanted %v", found, wanted)
+	}
+}
+
+func main() {
+	ctx := context.Background()
+	routed := must(neo4j.NewDriverWithContext("neo4j://"+os.Args[1], neo4j.BasicAuth("any", "login", "")))
+	direct := must(neo4j.NewDriverWithContext("bolt://"+os.Args[2], neo4j.NoAuth()))
+	one := func(text string, v any) any {
+		return must(neo4j.ExecuteQuery(ctx, routed, text, map[string]any{"v": v}, neo4j.EagerResultTransformer)).Records[0].Values[0]
+	}
+
+	for _, v := range []any{true, int64(-1 << 63), 1.5, "größe", []byte{0, 255}, []any{"a"}, neo4j.DurationOf(1, 2, 3, 4),
+		neo4j.Point3D{X: 1, Y: 2, Z: 3, SpatialRefId: 9157}} {
+		expect(one("CREATE (n {v: $v}) RETURN n", v).(neo4j.Node).Props["v"], v)
+	}
+	moment := time.Date(2024, 7, 1, 12, 30, 15, 5, time.FixedZone("Offset", 7200))
+	expect(one("RETURN $v", moment).(time.Time).Equal(moment), true)
+	path := one("CREATE p = (:A)-[:T]->(:B)<-[:U]-(:C) RETURN p", nil).(neo4j.Path)
+	expect(path.Relationships[1].StartElementId, path.Nodes[2].ElementId)
+
+	writer := routed.NewSession(ctx, neo4j.SessionConfig{})
+	expect(must(must(writer.Run(ctx, "CREATE (:Marked)", nil)).Consume(ctx)).Counters().NodesCreated(), 1)
+	reader := direct.NewSession(ctx, neo4j.SessionConfig{Bookmarks: writer.LastBookmarks(), FetchSize: 10})
+	expect(len(must(must(reader.Run(ctx, "MATCH (n:Marked) UNWIND range(1, 95) AS i RETURN i", nil)).Collect(ctx))), 95)
+
+	short, cancel := context.WithTimeout(ctx, 200*time.Millisecond)
+	defer cancel()
+	_, err := neo4j.ExecuteQuery(short, direct, "UNWIND range(1, 9223372036854775807) AS i RETURN count(*)", nil, neo4j.EagerResultTransformer)
+	expect(err != nil, true)
+
+	const countUp = "MERGE (c:Counter) SET c.n = coalesce(c.n, 0) + 1 RETURN c.n"
+	expect(one(countUp, nil), int64(1))
+	fmt.Println("kill")
+	fmt.Scanln()
+	expect(one(countUp, nil), int64(2))
+	fmt.Println("done")
+}

@@ -1,0 +1,41 @@
+// What a program expects of the official JavaScript driver.
+const assert = require('node:assert')
+const { once } = require('node:events')
+const neo4j = require('neo4j-driver')
+
+async function main () {
+  const routed = neo4j.driver(`neo4j://${process.argv[2]}`, neo4j.auth.basic('any', 'login'))
+  const direct = neo4j.driver(`bolt://${process.argv[3]}`, undefined, { disableLosslessIntegers: true })
+  const one = async (driver, text, parameters) => (await driver.executeQuery(text, parameters)).records[0]
+
+  const { Date, DateTime, Duration, LocalTime, Point } = neo4j.types
+  for (const v of [true, neo4j.int('9007199254740993'), 1.5, 'größe 😀', ['a'], new Date(1815, 12, 10), new LocalTime(1, 2, 3, 4),
+    new DateTime(2024, 7, 1, 12, 30, 15, 5, 7200, 'Europe/Berlin'), new Duration(1, 2, 3, 4), new Point(neo4j.int(7203), 1.5, 2.5)]) {
+    assert.equal(String((await one(routed, 'CREATE (n {v: $v}) RETURN n', { v })).get('n').properties.v), String(v))
+  }
+  const path = (await one(direct, 'CREATE p = (:A)-[:T]->(:B)<-[:U]-(:C) RETURN p')).get('p')
+  assert.deepEqual(path.segments.map(hop => hop.relationship.start === hop.start.identity), [true, false])
+  assert.ok(Number.isSafeInteger(path.end.identity) && path.end.elementId === String(path.end.identity))
+  assert.deepEqual((await one(direct, 'MATCH (n) WHERE id(n) = $id RETURN labels(n)', { id: path.end.identity })).get(0), ['C'])
+  await assert.rejects(routed.executeQuery('RETURN'), { code: 'Neo.ClientError.Statement.SyntaxError' })
+
+  const writer = routed.session()
+  await writer.run('CREATE (:Marked)')
+  const reader = direct.session({ bookmarks: writer.lastBookmarks(), fetchSize: 10 })
+  assert.equal((await reader.run('MATCH (n:Marked) UNWIND range(1, 95) AS i RETURN i')).records.length, 95)
+  await Promise.all([writer.close(), reader.close()])
+
+  const countUp = async () => (await one(routed, 'MERGE (c:Counter) SET c.n = coalesce(c.n, 0) + 1 RETURN c.n')).get(0).toNumber()
+  const counts = Promise.all([countUp(), countUp()])
+  console.log('kill')
+  await once(process.stdin, 'data')
+  process.stdin.destroy()
+  assert.deepEqual([...await counts, await countUp()].sort(), [1, 2, 3])
+  await Promise.all([routed.close(), direct.close()])
+  console.log('done')
+}
+
+main().catch(error => {
+  console.error(error)
+  process.exit(1)
+})

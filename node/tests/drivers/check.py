@@ -1,0 +1,69 @@
+"""What a program expects of the official Python driver, in any of its versions."""
+import sys
+from concurrent.futures import ThreadPoolExecutor
+
+import pytz
+from neo4j import GraphDatabase, Query
+from neo4j.exceptions import ClientError, CypherSyntaxError
+from neo4j.spatial import CartesianPoint, WGS84Point
+from neo4j.time import Date, DateTime, Duration, Time
+
+routed = GraphDatabase.driver(f"neo4j://{sys.argv[1]}", auth=("any", "login"))
+direct = GraphDatabase.driver(f"bolt://{sys.argv[2]}")
+
+
+def fails(kind, code, work):
+    try:
+        work()
+    except kind as error:
+        assert code in error.code, error
+    else:
+        raise AssertionError(f"no {code}")
+
+
+def count_up(_):
+    with routed.session() as session:
+        write = getattr(session, "execute_write", None) or session.write_transaction
+        return write(lambda tx: tx.run("MERGE (c:Counter) SET c.n = coalesce(c.n, 0) + 1 RETURN c.n").single()[0])
+
+
+with routed.session(fetch_size=100) as session:
+    moment = DateTime(2024, 7, 1, 12, 30, 15, 123456789)
+    for value in [
+        True, -(2**63), 1.5, "größe 😀", bytearray(b"\0\xff"), ["a", "b"], Date(1815, 12, 10), Time(1, 2, 3, 4),
+        Time(1, 2, 3, 4, pytz.FixedOffset(90)), moment, pytz.FixedOffset(-300).localize(moment),
+        pytz.timezone("Europe/Berlin").localize(moment), Duration(months=-1, days=2, seconds=3, nanoseconds=4),
+        CartesianPoint((1.0, 2.0)), WGS84Point((13.4, 52.5, 34.0)),
+    ]:
+        back = session.run("CREATE (n:Value {v: $v}) RETURN n.v, n, {in: [$v, null]}", v=value).single()
+        assert back[0] == value == back[1]["v"] and back[2] == {"in": [value, None]}, (value, back)
+    berlin = pytz.timezone("Europe/Berlin").localize(moment)
+    assert session.run("RETURN toString($v)", v=berlin).single()[0] == "2024-07-01T12:30:15.123456789+02:00[Europe/Berlin]"
+
+    result = session.run("CREATE p = (:A {n: 1})-[:T {w: 2}]->(:B)<-[:U]-(:C) RETURN p")
+    path = result.single()[0]
+    assert [(r.type, set(r.start_node.labels)) for r in path.relationships] == [("T", {"A"}), ("U", {"C"})]
+    assert result.consume().counters.relationships_created == 2
+    assert sum(row[0] for row in session.run("UNWIND range(1, 1000) AS i RETURN i")) == 500500
+
+    with session.begin_transaction() as tx:
+        tx.run("CREATE (:RolledBack)")
+        assert tx.run("MATCH (n:RolledBack) RETURN count(n)").single()[0] == 1
+        tx.rollback()
+    fails(CypherSyntaxError, "SyntaxError", lambda: session.run("RETURN").consume())
+    endless = Query("UNWIND range(1, 9223372036854775807) AS i RETURN count(*)", timeout=0.2)
+    fails(ClientError, "TransactionTimedOut", lambda: session.run(endless).consume())
+    session.run("CREATE (:Marked)").consume()
+    bookmarks = session.last_bookmarks() if hasattr(session, "last_bookmarks") else [session.last_bookmark()]
+
+with direct.session(bookmarks=bookmarks, database="kotoba") as session:
+    assert session.run("MATCH (n:Marked|RolledBack) RETURN labels(n)").value() == [["Marked"]]
+
+with ThreadPoolExecutor(2) as pool:
+    counts = pool.map(count_up, range(6))
+    print("kill")
+    input()
+    assert sorted([*counts, count_up(0)]) == list(range(1, 8))
+routed.close()
+direct.close()
+print("done")

@@ -1,0 +1,32 @@
+#!/usr/bin/env bash
+# run.sh DRIVER ADDRESS ADDRESS: installs one of Neo4j's drivers into the cache, and runs its program against two members.
+# Ends with 77 where the language or the driver cannot be had.
+set -euo pipefail
+here=$(cd "$(dirname "$0")" && pwd)
+driver=$1
+shift
+cache=${KOTOBA_CACHE:-$HOME/.cache/kotoba}/drivers/${driver//[^a-z0-9]/}
+mkdir -p "$cache"
+cd "$cache"
+
+# install COMMAND... : once.
+install() { [[ -e installed ]] || { "$@" >&2 && touch installed; } || exit 77; }
+
+case $driver in
+  python*)
+    install env PIP_ROOT_USER_ACTION=ignore python3 -m pip install --quiet --disable-pip-version-check --upgrade --target . "neo4j${driver#python}"
+    PYTHONPATH=$cache exec timeout 100 python3 -u "$here/check.py" "$@"
+    ;;
+  javascript)
+    install npm install --silent --no-audit --no-fund --prefix . neo4j-driver@6
+    NODE_PATH=$cache/node_modules exec timeout 100 node "$here/check.js" "$@"
+    ;;
+  go)
+    cp "$here/check.go" .
+    echo 'module check' >go.mod.new
+    install sh -c 'mv go.mod.new go.mod && go get github.com/neo4j/neo4j-go-driver/v5@v5.28.4'
+    go build -o check check.go
+    exec timeout 100 ./check "$@"
+    ;;
+  *) echo "usage: run.sh python==VERSION|javascript|go ADDRESS ADDRESS" >&2 && exit 2 ;;
+esac

@@ -4,8 +4,17 @@ use kotoba_graph::value::Value;
 
 use super::{Datum, Kinds};
 use crate::error::{Error, ErrorKind, Result};
-use crate::syntax::tree::Arithmetic;
 use crate::temporal;
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Arithmetic {
+    Add,
+    Subtract,
+    Multiply,
+    Divide,
+    Modulo,
+    Power,
+}
 
 pub fn calculate(operator: Arithmetic, left: &Datum, right: &Datum) -> Result<Datum> {
     if left.is_null() || right.is_null() {

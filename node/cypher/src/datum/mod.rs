@@ -10,7 +10,7 @@ mod text;
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
-pub use arithmetic::{calculate, negate};
+pub use arithmetic::{Arithmetic, calculate, negate};
 pub use compare::{Ordered, compare};
 pub use kinds::Kinds;
 use kotoba_graph::id::EntityId;

@@ -2,9 +2,8 @@
 
 use std::collections::BTreeSet;
 
-use crate::datum::{Datum, Kinds, Ordered, calculate};
+use crate::datum::{Arithmetic, Datum, Kinds, Ordered, calculate};
 use crate::error::{ErrorKind, Result};
-use crate::syntax::tree::Arithmetic;
 
 /// A value in a set, beside its own bytes.
 const DISTINCT_BYTES: usize = 16;

@@ -2,6 +2,8 @@
 
 use kotoba_graph::value::Value;
 
+pub use crate::datum::Arithmetic;
+
 /// An offset in the text. All are equal, so that two expressions compare by what they say.
 #[derive(Clone, Copy, Debug)]
 pub struct Place(pub usize);
@@ -305,16 +307,6 @@ pub enum Comparison {
     LessOrEqual,
     Greater,
     GreaterOrEqual,
-}
-
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Arithmetic {
-    Add,
-    Subtract,
-    Multiply,
-    Divide,
-    Modulo,
-    Power,
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

@@ -82,7 +82,7 @@ mod tests {
     use super::*;
 
     fn parse(line: &str) -> Result<Cli, clap::Error> {
-        Cli::try_parse_from(line.split_whitespace().map(|word| word.trim_matches('\'')))
+        Cli::try_parse_from(shlex::split(line).unwrap())
     }
 
     #[test]

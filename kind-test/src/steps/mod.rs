@@ -2,6 +2,7 @@
 
 mod absence;
 mod create;
+mod cypher;
 mod faults;
 mod install;
 mod load;
@@ -76,6 +77,7 @@ pub const ALL: &[Step] = &[
         5,
         load::verify
     ),
+    step!("cypher", "counts in Cypher; Bolt through the service", 3, cypher::ask),
     step!(
         "delete-pod-0",
         "the pod of slot 0, under a writer",

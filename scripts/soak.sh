@@ -1,12 +1,12 @@
 #!/usr/bin/env bash
-# What is too long for `make test`: the openCypher TCK over Bolt. Then on a release build: all steps on Kubernetes; a large graph that is loaded, and a tenth of it
-# deleted; greedy clients. Fails where a count is wrong, a request fails, a leader changes, a member exceeds its memory or the
-# space does not come back. The figures are in target/soak/RESULTS.md. Arguments go to the generator.
+# What is too long for `make test`, on a release build: the openCypher TCK over Bolt; all steps on Kubernetes; a large graph that is
+# loaded, and a tenth of it deleted; greedy clients. Fails where a count is wrong, a request fails, a leader changes, a member
+# exceeds its memory or the space does not come back. The figures are in target/soak/RESULTS.md. Arguments go to the generator.
 set -euo pipefail
 cd "$(dirname "$0")/.."
 
-cargo test --workspace --locked --test cluster -- --ignored --nocapture
 scripts/build-release.sh bin
+KOTOBA_BINARY=$PWD/bin/kotoba cargo test --workspace --locked --tests -- --ignored --nocapture the_tck_passes
 # 77: this machine can have no Kubernetes, and the run has said so.
 cargo run --quiet --locked --bin kind-test -- run || [[ $? == 77 ]]
 exec cargo run --quiet --locked --release -p kotoba-bench -- \

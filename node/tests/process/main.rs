@@ -2,6 +2,10 @@
 
 #![allow(clippy::unwrap_used, reason = "a test fails where it unwraps")]
 
+#[path = "../cluster/cypher/bolt.rs"]
+#[expect(dead_code, reason = "shared with the tests of clusters, which use more of it")]
+mod bolt;
+mod conformance;
 mod connections;
 mod ending;
 #[path = "../cluster/graph.rs"]
@@ -13,5 +17,7 @@ mod lost_member;
 mod member;
 mod small_disk;
 mod start;
+#[path = "../../cypher/tests/it/tck/mod.rs"]
+mod tck;
 #[path = "../cluster/wait.rs"]
 mod wait;

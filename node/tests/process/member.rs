@@ -107,12 +107,12 @@ impl Member {
 
     /// Processes that serve one cluster.
     pub async fn found_together(members: Vec<Self>) -> Vec<Self> {
-        found(&members, "test").await;
+        found(&members, &["--cluster-id", "test"]).await;
         members
     }
 
     async fn found(self, cluster_id: &str) -> Self {
-        found(std::slice::from_ref(&self), cluster_id).await;
+        found(std::slice::from_ref(&self), &["--cluster-id", cluster_id]).await;
         self
     }
 
@@ -237,15 +237,11 @@ impl Drop for Member {
     }
 }
 
-async fn found(members: &[Member], cluster_id: &str) {
+/// Runs `kotoba bootstrap` with `flags`, and waits until the members are ready.
+pub async fn found(members: &[Member], flags: &[&str]) {
     until("a founded cluster", || async {
         let peers = members.iter().map(|member| member.ports.peer.to_string());
-        let told = kotoba()
-            .arg("bootstrap")
-            .args(peers)
-            .args(["--cluster-id", cluster_id])
-            .output()
-            .unwrap();
+        let told = kotoba().arg("bootstrap").args(peers).args(flags).output().unwrap();
         match told.status.success() {
             true => Ok(()),
             false => Err(format!(

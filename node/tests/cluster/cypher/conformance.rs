@@ -1,4 +1,5 @@
-//! The openCypher TCK over Bolt.
+//! The cases of the openCypher TCK that bring procedures, over Bolt. Only a member in the test's own process can be given those;
+//! `tests/process/conformance.rs` runs the others.
 
 use std::collections::BTreeMap;
 
@@ -16,6 +17,10 @@ struct Remote {
 }
 
 impl Database for Remote {
+    fn takes(&self, brings_procedures: bool) -> bool {
+        brings_procedures
+    }
+
     fn set_procedures(&mut self, procedures: Procedures) {
         self.cluster.running(1).gateway().unwrap().set_procedures(procedures);
     }
@@ -25,21 +30,10 @@ impl Database for Remote {
     }
 }
 
-fn check(members: u64, partitions: u32) {
+#[test]
+fn the_cases_with_procedures_pass() {
     let runtime = tokio::runtime::Runtime::new().unwrap();
-    let cluster = runtime.block_on(Cluster::with(Pace::default(), members, partitions));
+    let cluster = runtime.block_on(Cluster::with(Pace::default(), 1, 1));
     let bolt = Bolt::connect(cluster.bolt(1));
     tck::check(&mut Remote { cluster, bolt });
-}
-
-#[test]
-#[ignore = "takes minutes: make soak runs it"]
-fn the_tck_passes_on_sixteen_partitions_of_three_members() {
-    check(3, 16);
-}
-
-#[test]
-#[ignore = "takes minutes: make soak runs it"]
-fn the_tck_passes_on_one_partition() {
-    check(1, 1);
 }

@@ -14,6 +14,8 @@ use kotoba_graph::value::Value;
 use self::feature::{Case, Step};
 use self::notation::Written;
 
+const PROCEDURE: &str = "there exists a procedure ";
+
 /// Names and rows.
 pub type Table = (Vec<String>, Vec<Vec<Cell>>);
 
@@ -26,6 +28,10 @@ pub struct Failure {
 }
 
 pub trait Database {
+    /// Whether the cases that bring procedures, or the others, are run.
+    fn takes(&self, _brings_procedures: bool) -> bool {
+        true
+    }
     fn set_procedures(&mut self, procedures: Procedures);
     fn query(&mut self, text: &str, parameters: &BTreeMap<String, Value>) -> Result<Table, Failure>;
 }
@@ -54,11 +60,17 @@ pub fn surprises(database: &mut impl Database) -> Option<Vec<String>> {
     };
     // Passed and all, of cases that expect a result and of those that expect an error.
     let (mut counts, mut surprises) = ([[0; 2]; 2], Vec::new());
+    let mut found = 0;
     for file in features(&folder.join("features")) {
         for case in feature::cases(
             &file.file_stem().unwrap().to_string_lossy(),
             &fs::read_to_string(&file).unwrap(),
         ) {
+            found += 1;
+            let brings_procedures = case.steps.iter().any(|step| step.text.starts_with(PROCEDURE));
+            if !database.inner.takes(brings_procedures) {
+                continue;
+            }
             let outcome = run(&mut database, &case, &folder);
             let count = &mut counts[usize::from(case.steps.iter().any(|step| step.text.contains("should be raised")))];
             *count = [count[0] + usize::from(outcome.is_ok()), count[1] + 1];
@@ -70,7 +82,7 @@ pub fn surprises(database: &mut impl Database) -> Option<Vec<String>> {
         }
     }
     eprintln!("TCK, passed and all: results {:?}, errors {:?}", counts[0], counts[1]);
-    assert!(counts[0][1] > 2_000, "the cases were not found");
+    assert!(found > 2_500 && counts[0][1] > 0, "the cases were not found");
     Some(surprises)
 }
 
@@ -87,7 +99,7 @@ fn run(database: &mut Watched<impl Database>, case: &Case, folder: &Path) -> Res
     let signatures = case
         .steps
         .iter()
-        .filter_map(|step| Some((step.text.strip_prefix("there exists a procedure ")?, step)));
+        .filter_map(|step| Some((step.text.strip_prefix(PROCEDURE)?, step)));
     signatures.for_each(|(signature, step)| procedures.add(procedure(signature, &step.table)));
     database.inner.set_procedures(procedures);
     if !database.facts()?.is_empty() {
@@ -121,7 +133,7 @@ fn run(database: &mut Watched<impl Database>, case: &Case, folder: &Path) -> Res
                 Ok(())
             }
             "no side effects" | "the side effects should be:" => check_effects(&before, &database.facts()?, table),
-            _ if text.starts_with("there exists a procedure") => Ok(()),
+            _ if text.starts_with(PROCEDURE) => Ok(()),
             _ if text.starts_with("the result should be") => check_result(text, &outcome, table),
             _ if text.contains("should be raised") => {
                 check_error(text, &outcome).and(check_effects(&before, &database.facts()?, &[]))

@@ -82,7 +82,21 @@ mod tests {
     use super::*;
 
     fn parse(line: &str) -> Result<Cli, clap::Error> {
-        Cli::try_parse_from(shlex::split(line).unwrap())
+        Cli::try_parse_from(words(line))
+    }
+
+    /// As a shell divides a line whose quotes stand around whole words.
+    fn words(line: &str) -> Vec<&str> {
+        let (mut words, mut rest) = (Vec::new(), line.trim_start());
+        while let Some(first) = rest.chars().next() {
+            let (word, behind) = match first {
+                '\'' | '"' => rest[1..].split_once(first).unwrap(),
+                _ => rest.split_once(' ').unwrap_or((rest, "")),
+            };
+            words.push(word);
+            rest = behind.trim_start();
+        }
+        words
     }
 
     #[test]

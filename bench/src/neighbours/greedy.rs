@@ -8,7 +8,7 @@ use futures::future::try_join_all;
 use kotoba_proto::cluster::endpoint;
 use kotoba_proto::error::detail_of;
 use kotoba_proto::v1::error_detail::Kind;
-use kotoba_proto::v1::{ExecuteOperationRequest, ExecuteQueryRequest, FindNodes, Query, Traverse};
+use kotoba_proto::v1::{Cypher, ExecuteOperationRequest, ExecuteQueryRequest, FindNodes, Query, Traverse, query};
 use tonic::client::Grpc;
 use tonic::codegen::http::uri::PathAndQuery;
 use tonic::transport::Channel;
@@ -19,6 +19,7 @@ use crate::peer::kotoba::nodes;
 
 const QUERY: &str = "/kotoba.v1.ClusterService/ExecuteQuery";
 const OPERATION: &str = "/kotoba.v1.ClusterService/ExecuteOperation";
+const RUNAWAY: &str = "MATCH (a), (b), (c) WHERE id(a) + id(b) < id(c) RETURN count(*)";
 const AFTER_A_REFUSAL: Duration = Duration::from_millis(100);
 
 #[derive(Clone, Copy, PartialEq, Eq)]
@@ -27,16 +28,18 @@ pub enum Greed {
     UnreadSearches,
     FullReads,
     Traversals,
+    Statement,
     Batches,
 }
 
 impl Greed {
     /// The batches come last: they change the graph.
-    pub const ALL: [Greed; 5] = [
+    pub const ALL: [Greed; 6] = [
         Greed::Nothing,
         Greed::UnreadSearches,
         Greed::FullReads,
         Greed::Traversals,
+        Greed::Statement,
         Greed::Batches,
     ];
 
@@ -47,6 +50,7 @@ impl Greed {
             Greed::UnreadSearches => ("unread searches", 1_000),
             Greed::FullReads => ("full reads", 50),
             Greed::Traversals => ("endless traversals", 20),
+            Greed::Statement => ("a runaway statement", 1),
             Greed::Batches => ("batches of 16 MB", 8),
         }
     }
@@ -104,6 +108,14 @@ impl Greed {
                     ),
                 )
                 .await?
+            }
+            Greed::Statement => {
+                let statement = Cypher {
+                    text: RUNAWAY.to_owned(),
+                    ..Default::default()
+                };
+                let kind = Some(query::Kind::Cypher(statement));
+                call(channel, QUERY, request(Query { kind })).await?
             }
             Greed::Nothing | Greed::UnreadSearches | Greed::FullReads => {
                 call(channel, QUERY, request(FindNodes::default().into())).await?

@@ -126,8 +126,8 @@ fn report(table: &Table) -> Report {
     let about = format!(
         "A client sends {PER_S} creates and {PER_S} strong reads a second for {WATCHED:?}, timed from when they were due, while greedy \
          clients ask the member that it knows, again and again. The unread searches share a connection; all others have their own. \
-         Searches and full reads are of {NODES} nodes, traversals reach {LINKED}. A message is up to 256 rows, or the result of a batch. \
-         `memory_mib` is {MEMORY_MIB}."
+         Searches and full reads are of {NODES} nodes, traversals reach {LINKED}, the statement counts all triples of nodes. \
+         A message is up to 256 rows, or the result of a batch. `memory_mib` is {MEMORY_MIB}."
     );
     let value = |greed: Greed, column| table.value(greed.row().0, greed.row().1, column);
     let largest = |column| {
@@ -137,7 +137,12 @@ fn report(table: &Table) -> Report {
             .reduce(f64::max)
     };
     let mut report = Report::new("Greedy neighbours", &about).table(table);
-    for greed in [Greed::UnreadSearches, Greed::FullReads, Greed::Traversals] {
+    for greed in [
+        Greed::UnreadSearches,
+        Greed::FullReads,
+        Greed::Traversals,
+        Greed::Statement,
+    ] {
         let ratios = P99
             .into_iter()
             .filter_map(|column| Some(value(greed, column)? / value(Greed::Nothing, column)?));

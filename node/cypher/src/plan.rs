@@ -68,6 +68,12 @@ pub enum Source {
     Unwind(Column, Expr),
     /// The nodes with a label, or all.
     Scan(Column, Option<String>),
+    /// The same by ascending `id()`. Nodes below a number may be left out.
+    ScanInOrder {
+        column: Column,
+        label: Option<String>,
+        least: Option<Expr>,
+    },
     /// The nodes, or the edges, with an id of a list.
     Seek {
         column: Column,

@@ -4,6 +4,8 @@
 //! another entity, since those of neighbours differ in their last bits. A short id is 2^50 + sequence * 4,096 + slot: below
 //! 2^51, so doubles hold it exactly, and among numbers that no id has, so either form can be read for the other.
 
+use std::ops::RangeInclusive;
+
 use crate::id::{EntityId, SLOTS, Slot};
 
 const FIRST: u64 = 1 << 50;
@@ -33,6 +35,28 @@ impl EntityId {
         let slot = Slot::new(slot as u16).expect("a remainder is below its divisor");
         Some(EntityId::for_node_in(slot, sequence))
     }
+}
+
+/// All ids whose numbers to show are `least` or more, as ranges of one slot each. Within a range those numbers ascend as the ids do.
+pub fn ascending_from(least: u64) -> impl Iterator<Item = RangeInclusive<EntityId>> {
+    let slots = std::iter::successors(Some(Slot::FIRST), |slot| slot.next());
+    // Only in the first slot are ids that are shown as they are below the short ones.
+    let runs = slots.flat_map(|slot| match slot == Slot::FIRST {
+        true => vec![(slot, 0..SHORT_SEQUENCES), (slot, SHORT_SEQUENCES..USABLE_SEQUENCES)],
+        false => vec![(slot, 0..USABLE_SEQUENCES)],
+    });
+    runs.filter_map(move |(slot, sequences)| {
+        let id = |sequence| EntityId::for_node_in(slot, sequence);
+        let (mut low, mut high) = (sequences.start, sequences.end);
+        while low < high {
+            let middle = low.midpoint(high);
+            match id(middle).to_short() < least {
+                true => low = middle + 1,
+                false => high = middle,
+            }
+        }
+        (low < sequences.end).then(|| id(low)..=id(sequences.end - 1))
+    })
 }
 
 #[cfg(test)]
@@ -71,6 +95,17 @@ mod tests {
             assert_eq!(id.to_short(), short, "{id}");
         }
         assert_eq!(EntityId::from_short(1 << 63), None);
+    }
+
+    proptest! {
+        #![proptest_config(ProptestConfig::with_cases(64))]
+        #[test]
+        fn the_ranges_from_a_number_hold_the_ids_that_are_shown_as_that_or_more(bound in ids(), id in ids()) {
+            let ranges = Vec::from_iter(ascending_from(bound.to_short()));
+            let holding = |id| ranges.iter().filter(|range| range.contains(&id)).count();
+            prop_assert_eq!((holding(bound), holding(id)), (1, usize::from(id.to_short() >= bound.to_short())));
+            prop_assert!(ranges.iter().all(|range| range.start().to_short() <= range.end().to_short()));
+        }
     }
 
     proptest! {

@@ -6,6 +6,7 @@ mod call;
 mod expression;
 mod function;
 mod order;
+mod paging;
 mod pattern;
 mod projection;
 mod scope;

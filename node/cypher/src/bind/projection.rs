@@ -4,7 +4,7 @@ use std::collections::BTreeSet;
 use std::mem;
 
 use super::scope::{Scope, Variable};
-use super::{Binder, Outputs};
+use super::{Binder, Outputs, paging};
 use crate::datum::{Datum, Kinds};
 use crate::error::{Error, Result, quoted};
 use crate::plan::{Aggregate, Column, Expr, Grouping, Operator};
@@ -158,8 +158,10 @@ impl<'a> Binder<'a> {
             let bounds = skip.iter().chain(limit).filter(|_| is_bounded);
             let bounds = bounds.map(|bound| self.row_count(bound)).collect::<Result<_>>()?;
             let keys = order.iter().map(|(key, descends)| Ok((self.value(key)?, *descends)));
-            let keys = keys.collect::<Result<_>>()?;
-            operators.push(Operator::Sort { keys, bounds });
+            let keys: Vec<_> = keys.collect::<Result<_>>()?;
+            if limit.is_none() || !paging::scan_in_order(operators, &keys) {
+                operators.push(Operator::Sort { keys, bounds });
+            }
         }
         operators.extend(
             skipped

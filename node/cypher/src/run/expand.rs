@@ -71,7 +71,7 @@ impl<'a> Expander<'a> {
         let (context, source) = (self.context, self.source);
         // Each scan reads the same keys, and each search of paths reads many by itself.
         let side_by_side = match source {
-            Source::Scan(..) | Source::Shortest { .. } => 1,
+            Source::Scan(..) | Source::ScanInOrder { .. } | Source::Shortest { .. } => 1,
             _ => wanted.min(MAX_OPEN),
         };
         let rows = Vec::from_iter(self.waiting.drain(..side_by_side.min(self.waiting.len())));

@@ -7,4 +7,6 @@ mod differential;
 mod examples;
 mod limits;
 mod memory;
+mod naive;
+mod paging;
 mod tck;

@@ -34,6 +34,8 @@ pub struct Outcome {
     pub counters: Counters,
     pub rounds: usize,
     pub reads: usize,
+    /// That scans have given.
+    pub keys: usize,
     pub is_given_up: bool,
 }
 
@@ -90,13 +92,14 @@ impl Memory {
                 Step::Read(reads) => {
                     assert!(!reads.is_empty(), "the statement waits for nothing");
                     (outcome.rounds, outcome.reads) = (outcome.rounds + 1, outcome.reads + reads.len());
-                    run.answer(
-                        reads
-                            .into_iter()
-                            .enumerate()
-                            .map(|(position, read)| self.answer(position, read))
-                            .collect(),
-                    )?;
+                    let answers = reads.into_iter().enumerate();
+                    let answers = Vec::from_iter(answers.map(|(position, read)| self.answer(position, read)));
+                    for answer in &answers {
+                        if let Answer::Pairs { pairs, .. } = answer {
+                            outcome.keys += pairs.len();
+                        }
+                    }
+                    run.answer(answers)?;
                 }
                 Step::Sequences(count) => {
                     self.next_sequence += count;

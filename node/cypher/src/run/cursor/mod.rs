@@ -1,6 +1,7 @@
 //! Cursors: the rows that one row is expanded to, page by page.
 
 mod hop;
+mod in_order;
 mod nodes;
 mod shortest;
 mod trails;
@@ -30,6 +31,13 @@ pub async fn open<'a>(context: &'a Context, source: &'a Source, mut row: Row) ->
     Ok(match source {
         Source::Unwind(column, list) => unwind(context, *column, list, row).await?,
         Source::Scan(column, label) => Box::new(nodes::Scan::new(context, *column, label.as_deref(), row)),
+        Source::ScanInOrder { column, label, least } => {
+            let least = match least {
+                Some(least) => evaluate(context, least, &mut row).await?,
+                None => Datum::Null,
+            };
+            Box::new(in_order::ScanInOrder::open(context, *column, label.as_deref(), &least, row).await)
+        }
         Source::Seek {
             column,
             ids,

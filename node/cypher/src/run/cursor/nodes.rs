@@ -60,16 +60,8 @@ impl<'a> Scan<'a> {
             context.work(pairs.len()).await;
             let changes = lock(&context.changes);
             for (key, _) in pairs {
-                match Key::decode(key)? {
-                    Key::Node(node) | Key::Label { node, .. } if changes.hides(node, self.label) => {}
-                    Key::Node(node) | Key::Label { node, .. } => self.found.push_back(node),
-                    _ => {
-                        return Err(read::Error::ForeignKey {
-                            found: key::printable(key),
-                        }
-                        .into());
-                    }
-                }
+                let node = node_of(key)?;
+                self.found.extend((!changes.hides(node, self.label)).then_some(node));
             }
         }
         if rest.is_empty() {
@@ -80,6 +72,17 @@ impl<'a> Scan<'a> {
             self.scans = Some(rest);
         }
         Ok(())
+    }
+}
+
+/// Of its record's key, or of that of a label.
+pub fn node_of(key: &[u8]) -> Result<EntityId> {
+    match Key::decode(key)? {
+        Key::Node(node) | Key::Label { node, .. } => Ok(node),
+        _ => Err(read::Error::ForeignKey {
+            found: key::printable(key),
+        }
+        .into()),
     }
 }
 

@@ -1,0 +1,276 @@
+//! Random graphs and statements, with the answers of nested loops over plain lists that know no plan, no key and no page.
+
+use std::collections::BTreeMap;
+
+use rand::Rng;
+use rand::rngs::StdRng;
+use rand::seq::IndexedRandom;
+
+const VARIABLES: [&str; 4] = ["a", "b", "c", "d"];
+
+/// A node's position is its property `i`.
+#[derive(Default)]
+pub struct Graph {
+    /// None where it was deleted.
+    labels: Vec<Option<&'static str>>,
+    /// Source, type, target.
+    edges: Vec<(usize, &'static str, usize)>,
+}
+
+struct Node {
+    variable: &'static str,
+    label: Option<&'static str>,
+}
+
+struct Hop {
+    /// Whether it may go out, and whether in.
+    directions: (bool, bool),
+    edge_type: Option<&'static str>,
+    length: Option<(usize, usize)>,
+    to: Node,
+}
+
+struct Pattern(Node, Vec<Hop>);
+
+enum Filter {
+    Less(&'static str, &'static str),
+    Exists(bool, Pattern),
+}
+
+struct Match {
+    is_optional: bool,
+    patterns: Vec<Pattern>,
+    filter: Option<Filter>,
+}
+
+/// None is null.
+type Row = BTreeMap<&'static str, Option<usize>>;
+/// With the edges that its MATCH has used.
+type Partial = (Row, Vec<usize>);
+
+impl Graph {
+    fn at(&self, node: &Node, position: usize, (row, used): &Partial) -> Option<Partial> {
+        let label = self.labels[position]?;
+        let mut row = row.clone();
+        let fits = *row.entry(node.variable).or_insert(Some(position)) == Some(position);
+        (fits && node.label.is_none_or(|wanted| wanted == label)).then(|| (row, used.clone()))
+    }
+
+    fn walk(&self, hop: &Hop, from: usize, length: usize, partial: &Partial, found: &mut Vec<Partial>) {
+        let (min, max) = hop.length.unwrap_or((1, 1));
+        found.extend(self.at(&hop.to, from, partial).filter(|_| length >= min));
+        for (number, (source, edge_type, target)) in self.edges.iter().enumerate() {
+            let next = match hop.directions {
+                (true, _) if *source == from => *target,
+                (_, true) if *target == from => *source,
+                _ => continue,
+            };
+            if length < max && hop.edge_type.is_none_or(|wanted| wanted == *edge_type) && !partial.1.contains(&number) {
+                self.walk(
+                    hop,
+                    next,
+                    length + 1,
+                    &(partial.0.clone(), [&partial.1[..], &[number]].concat()),
+                    found,
+                );
+            }
+        }
+    }
+
+    fn matches(&self, patterns: &[Pattern], row: &Row) -> Vec<Row> {
+        let mut partials = vec![(row.clone(), Vec::new())];
+        for Pattern(start, hops) in patterns {
+            let starts = partials.iter().flat_map(|partial| {
+                (0..self.labels.len()).filter_map(move |position| self.at(start, position, partial))
+            });
+            let mut from = start.variable;
+            partials = starts.collect();
+            for hop in hops {
+                for partial in std::mem::take(&mut partials) {
+                    self.walk(hop, partial.0[from].unwrap(), 0, &partial, &mut partials);
+                }
+                from = hop.to.variable;
+            }
+        }
+        partials.into_iter().map(|(row, _)| row).collect()
+    }
+
+    fn rows(&self, clause: &Match, row: &Row) -> Vec<Row> {
+        let mut rows = self.matches(&clause.patterns, row);
+        rows.retain(|row| match &clause.filter {
+            None => true,
+            Some(Filter::Less(one, other)) => row[one].zip(row[other]).is_some_and(|(one, other)| one < other),
+            Some(Filter::Exists(wanted, pattern)) => {
+                self.matches(std::slice::from_ref(pattern), row).is_empty() != *wanted
+            }
+        });
+        if rows.is_empty() && clause.is_optional {
+            let nulls = clause
+                .patterns
+                .iter()
+                .flat_map(Pattern::variables)
+                .map(|variable| (variable, None));
+            rows.push(nulls.chain(row.clone()).collect());
+        }
+        rows
+    }
+
+    /// Changes the graph; gives a statement that does the same.
+    pub fn change(&mut self, random: &mut StdRng) -> String {
+        let live = Vec::from_iter((0..self.labels.len()).filter(|position| self.labels[*position].is_some()));
+        let (name, edge_type) = (*["A", "B"].choose(random).unwrap(), *["T", "U"].choose(random).unwrap());
+        let (&one, &other) = (live.choose(random).unwrap_or(&0), live.choose(random).unwrap_or(&0));
+        let both = format!("MATCH (a {{i: {one}}}), (b {{i: {other}}})");
+        match random.random_range(0..12) {
+            choice if live.len() < 3 || choice == 0 => {
+                self.labels.push(Some(name));
+                format!("CREATE (:{name} {{i: {}}})", self.labels.len() - 1)
+            }
+            1 => {
+                self.labels[one] = None;
+                self.edges
+                    .retain(|(source, _, target)| *source != one && *target != one);
+                format!("{both} DETACH DELETE a")
+            }
+            2 => {
+                self.edges.retain(|edge| *edge != (one, edge_type, other));
+                format!("{both} MATCH (a)-[r:{edge_type}]->(b) DELETE r")
+            }
+            3 => {
+                self.labels[one] = Some(name);
+                format!("{both} REMOVE a:A:B SET a:{name}")
+            }
+            4 => {
+                let edge = (one, edge_type, other);
+                self.edges.extend((!self.edges.contains(&edge)).then_some(edge));
+                format!("{both} MERGE (b)<-[:{edge_type}]-(a)")
+            }
+            _ => {
+                self.edges.push((one, edge_type, other));
+                format!("{both} CREATE (a)-[:{edge_type}]->(b)")
+            }
+        }
+    }
+}
+
+impl Node {
+    fn random(random: &mut StdRng) -> Self {
+        Node {
+            variable: VARIABLES.choose(random).unwrap(),
+            label: *[None, None, None, Some("A"), Some("B")].choose(random).unwrap(),
+        }
+    }
+
+    fn text(&self) -> String {
+        format!(
+            "({}{})",
+            self.variable,
+            self.label.map(|label| format!(":{label}")).unwrap_or_default()
+        )
+    }
+}
+
+impl Pattern {
+    fn random(random: &mut StdRng) -> Self {
+        let hop = |random: &mut StdRng| Hop {
+            directions: *[(true, false), (false, true), (true, true)].choose(random).unwrap(),
+            edge_type: *[None, Some("T"), Some("U")].choose(random).unwrap(),
+            length: *[None, None, None, Some((0, 1)), Some((1, 2)), Some((2, 3))]
+                .choose(random)
+                .unwrap(),
+            to: Node::random(random),
+        };
+        Pattern(
+            Node::random(random),
+            (0..random.random_range(0..3)).map(|_| hop(random)).collect(),
+        )
+    }
+
+    fn variables(&self) -> impl Iterator<Item = &'static str> {
+        self.1.iter().map(|hop| hop.to.variable).chain([self.0.variable])
+    }
+
+    fn text(&self) -> String {
+        self.1.iter().fold(self.0.text(), |text, hop| {
+            let edge_type = hop.edge_type.map(|name| format!(":{name}")).unwrap_or_default();
+            let length = hop
+                .length
+                .map(|(min, max)| format!("*{min}..{max}"))
+                .unwrap_or_default();
+            let (left, right) = (
+                if hop.directions.0 { "" } else { "<" },
+                if hop.directions.1 { "" } else { ">" },
+            );
+            format!("{text}{left}-[{edge_type}{length}]-{right}{}", hop.to.text())
+        })
+    }
+}
+
+impl Match {
+    /// Adds its variables to those that are known.
+    fn random(random: &mut StdRng, known: &mut Vec<&'static str>) -> Self {
+        let patterns = Vec::from_iter((0..*[1, 1, 2].choose(random).unwrap()).map(|_| Pattern::random(random)));
+        known.extend(patterns.iter().flat_map(Pattern::variables));
+        let filter = match random.random_range(0..5) {
+            0 => Some(Filter::Less(
+                known.choose(random).unwrap(),
+                known.choose(random).unwrap(),
+            )),
+            1 => Some(Filter::Exists(random.random(), Pattern::random(random))),
+            _ => None,
+        };
+        Match {
+            is_optional: random.random_bool(0.3),
+            patterns,
+            filter,
+        }
+    }
+
+    fn text(&self) -> String {
+        let filter = match &self.filter {
+            None => String::new(),
+            Some(Filter::Less(one, other)) => format!("WHERE {one}.i < {other}.i"),
+            Some(Filter::Exists(wanted, pattern)) => format!(
+                "WHERE {}EXISTS {{ {} }}",
+                if *wanted { "" } else { "NOT " },
+                pattern.text()
+            ),
+        };
+        let patterns = Vec::from_iter(self.patterns.iter().map(Pattern::text)).join(", ");
+        format!(
+            "{}MATCH {patterns} {filter} ",
+            if self.is_optional { "OPTIONAL " } else { "" }
+        )
+    }
+}
+
+/// A statement that counts its rows by two of its variables, and what it has to give.
+pub fn random_pair(graph: &Graph, random: &mut StdRng) -> (String, String) {
+    let (mut known, mut text, mut rows) = (Vec::new(), String::new(), vec![Row::new()]);
+    for _ in 0..random.random_range(1..3) {
+        let clause = Match::random(random, &mut known);
+        text += &clause.text();
+        rows = rows.iter().flat_map(|row| graph.rows(&clause, row)).collect();
+    }
+    let [x, y] = [(); 2].map(|()| *known.choose(random).unwrap());
+    let mut groups = BTreeMap::<[usize; 2], usize>::new();
+    rows.iter().for_each(|row| {
+        *groups
+            .entry([x, y].map(|name| row[name].unwrap_or(usize::MAX)))
+            .or_default() += 1
+    });
+    let shown = |value: usize| {
+        if value == usize::MAX {
+            "null".to_owned()
+        } else {
+            value.to_string()
+        }
+    };
+    let expected = groups
+        .iter()
+        .map(|([x, y], count)| format!("{}, {}, {count}", shown(*x), shown(*y)));
+    (
+        format!("{text}RETURN {x}.i AS x, {y}.i AS y, count(*) ORDER BY x, y"),
+        Vec::from_iter(expected).join("; "),
+    )
+}

@@ -34,6 +34,8 @@ const SHORT_READ_BYTES: usize = 1 << 20;
 const READ_PART: usize = 8;
 /// Of the keys of a commit that has lost; its next attempt queues for them.
 const MAX_QUEUED_KEYS: usize = 16;
+/// An older transaction is renewed before its commit, which takes one more round.
+const RENEW_AFTER: Duration = Duration::from_secs(5);
 
 /// A statement that is ready to run, more than once if need be.
 pub struct Prepared {
@@ -60,6 +62,7 @@ pub struct Attempt {
     options: Options,
     /// Since the epoch.
     began: Duration,
+    opened: Instant,
     deadline: Option<Instant>,
     /// Taken at the first read.
     snapshot: Option<Snapshot>,
@@ -93,6 +96,7 @@ impl Attempt {
             client,
             options,
             began: now(),
+            opened: Instant::now(),
             deadline: options.timeout.and_then(|timeout| Instant::now().checked_add(timeout)),
             snapshot: None,
             read_set: ReadSet::default(),
@@ -319,10 +323,11 @@ impl Attempt {
         let (coordinator, (writes, ..)) = (&self.gateway.coordinator, to_write(mutation, None, None));
         let committed = match self.snapshot {
             Some(snapshot) => {
-                coordinator
-                    .resume(snapshot.at, mem::take(&mut self.read_set).into_spans())
-                    .commit(writes)
-                    .await
+                let mut transaction = coordinator.resume(snapshot.at, mem::take(&mut self.read_set).into_spans());
+                if self.opened.elapsed() > RENEW_AFTER {
+                    transaction.renew(&writes).await.map_err(Failure::from)?;
+                }
+                transaction.commit(writes).await
             }
             None if writes.writes.is_empty() => Ok(self.options.reading.bookmark),
             None => coordinator.commit_shared(writes, Durability::Quorum).await,

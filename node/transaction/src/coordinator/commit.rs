@@ -61,6 +61,26 @@ impl Transaction<'_> {
         self.commit_for(writes, 1).await
     }
 
+    /// Moves the start to the present, provided that nothing that was read or is to be changed has changed since. Primaries forget
+    /// outcomes after half a minute, and refuse a transaction that started before what they have forgotten.
+    pub async fn renew(&mut self, writes: &Writes) -> Result<(), CommitError> {
+        let Some(start) = self.start else { return Ok(()) };
+        let changed = writes.writes.iter().filter(|(_, op)| !matches!(op, Op::Create(_)));
+        let changed = changed.map(|(key, _)| Span::Key(key.clone()));
+        let mut parts = BTreeMap::<PartitionId, Part>::new();
+        for (partition, span) in self
+            .spans
+            .iter()
+            .cloned()
+            .chain(changed)
+            .flat_map(|span| self.spread(span))
+        {
+            parts.entry(partition).or_default().spans.push(span);
+        }
+        self.start = Some(self.refresh(start, parts).await?);
+        Ok(())
+    }
+
     /// As [`Transaction::commit`], for so many transactions that share it. One that failed was one attempt.
     pub(super) async fn commit_for(self, writes: Writes, sharing: u64) -> Result<Timestamp, CommitError> {
         let outcomes = self.coordinator.outcomes();
@@ -161,6 +181,11 @@ impl Transaction<'_> {
         if parts.values().all(|part| part.conditions.is_empty()) {
             return Ok(start);
         }
+        self.refresh(start, parts).await
+    }
+
+    /// A new timestamp, at which these reads and conditions still hold.
+    async fn refresh(&self, start: Timestamp, parts: BTreeMap<PartitionId, Part>) -> Result<Timestamp, CommitError> {
         let now = self.coordinator.timestamp().await.map_err(CommitError::Unavailable)?;
         let head = self.head(start, Key::new());
         let refreshes = parts.into_iter().map(|(partition, part)| {

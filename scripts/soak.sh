@@ -6,7 +6,7 @@ set -euo pipefail
 cd "$(dirname "$0")/.."
 
 scripts/build-release.sh bin
-KOTOBA_BINARY=$PWD/bin/kotoba cargo test --workspace --locked --tests -- --ignored --nocapture the_tck_passes
+KOTOBA_BINARY=$PWD/bin/kotoba cargo test --workspace --locked --tests -- --ignored --nocapture conformance::
 # 77: this machine can have no Kubernetes, and the run has said so.
 cargo run --quiet --locked --bin kind-test -- run || [[ $? == 77 ]]
 exec cargo run --quiet --locked --release -p kotoba-bench -- \

@@ -91,6 +91,16 @@ pub async fn open(
             forward: None,
         });
     }
+    open_forward(settings, kubeconfig, namespace, service).await
+}
+
+/// Opens a port-forward to the service, also where its address is routed here.
+pub async fn open_forward(
+    settings: &Settings,
+    kubeconfig: &std::path::Path,
+    namespace: &str,
+    service: &ClientService,
+) -> Result<Reach> {
     let kubectl = tools::find(settings, "kubectl").await?;
     let port = free_port()?;
     let forward = forward(kubectl, kubeconfig.to_owned(), namespace, service, port);

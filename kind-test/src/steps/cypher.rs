@@ -1,19 +1,19 @@
-//! Cypher on the loaded data set, and the Bolt port of the client service.
+//! Cypher on the loaded data set, by the command line and by a driver.
 
 use std::time::Duration;
 
-use anyhow::{Context, Result, ensure};
-use tokio::io::{AsyncReadExt, AsyncWriteExt};
-use tokio::net::TcpStream;
+use anyhow::{Result, ensure};
 
 use crate::kubernetes::reach;
-use crate::process::Program;
+use crate::process::{Program, last_lines};
+use crate::say::say;
 use crate::trial::Trial;
 
 const STATEMENT_LIMIT: Duration = Duration::from_secs(60);
 const BOLT_PORT: u16 = 7687;
-const BOLT_MAGIC: [u8; 4] = [0x60, 0x60, 0xb0, 0x17];
-const BOLT_5_4: [u8; 4] = [0, 0, 4, 5];
+/// With its installation.
+const DRIVER_LIMIT: Duration = Duration::from_secs(240);
+const NO_DRIVER: i32 = 77;
 
 pub async fn ask(trial: &mut Trial) -> Result<()> {
     let data = trial.data()?;
@@ -31,19 +31,37 @@ pub async fn ask(trial: &mut Trial) -> Result<()> {
             "{statement} printed {printed:?}, and the files have {expected}"
         );
     }
-    shake_hands(trial).await
+    ask_by_driver(trial, data.graph.nodes.len()).await
 }
 
-async fn shake_hands(trial: &Trial) -> Result<()> {
-    let namespace = trial.installation.namespace;
+/// Neo4j's Python driver routes through the service, and through a port-forward.
+async fn ask_by_driver(trial: &Trial, nodes: usize) -> Result<()> {
+    let (settings, kubeconfig, namespace) = (
+        &trial.settings,
+        &trial.platform.kubeconfig,
+        trial.installation.namespace,
+    );
     let mut service = reach::find_service(&trial.kube, namespace).await?;
     service.port = BOLT_PORT;
-    let reach = reach::open(&trial.settings, &trial.platform.kubeconfig, namespace, &service).await?;
-    let mut stream = TcpStream::connect(&reach.address).await?;
-    let offer = [BOLT_MAGIC, BOLT_5_4, [0; 4], [0; 4], [0; 4]];
-    stream.write_all(offer.as_flattened()).await?;
-    let mut agreed = [0; 4];
-    stream.read_exact(&mut agreed).await.context("reading Bolt's version")?;
-    ensure!(agreed == BOLT_5_4, "the Bolt port answered {agreed:?}");
+    for reach in [
+        reach::open(settings, kubeconfig, namespace, &service).await?,
+        reach::open_forward(settings, kubeconfig, namespace, &service).await?,
+    ] {
+        let program = Program::new(settings.repository.join("node/tests/drivers/run.sh")).env("PROGRAM", "count.py");
+        let output = program
+            .args(["python==6.*", &reach.address])
+            .output(DRIVER_LIMIT)
+            .await?;
+        if output.status.code() == Some(NO_DRIVER) {
+            say("SKIPPED: the Python driver cannot be installed here");
+            return Ok(());
+        }
+        ensure!(
+            output.stdout == format!("{}\n{nodes}\n", nodes + 1).as_bytes(),
+            "the files have {nodes} nodes, and the driver at {} says:{}",
+            reach.address,
+            last_lines(&output)
+        );
+    }
     Ok(())
 }

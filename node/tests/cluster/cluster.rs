@@ -102,7 +102,10 @@ impl Cluster {
         let number = self.places.len() as u64 + 1;
         let place = Place {
             data_dir: self.directory.path().join(format!("member-{number}")),
-            addresses: Addresses::any(),
+            addresses: match self.pace.has_usual_ports {
+                true => Addresses::usual(),
+                false => Addresses::any(),
+            },
             zone: ZONES[(number as usize - 1) % ZONES.len()],
             volume: Arc::default(),
             clock: Arc::default(),
@@ -268,6 +271,15 @@ impl Cluster {
 
     /// Drops what no snapshot from now on can see, receipts among it, as the retention does when it has passed.
     pub async fn forget_the_past(&self) {
+        self.forget(true).await;
+    }
+
+    /// Drops the outcomes of transactions, as their retention does long before that of versions.
+    pub async fn forget_outcomes(&self) {
+        self.forget(false).await;
+    }
+
+    async fn forget(&self, versions_too: bool) {
         let client = self.client();
         let rows = client.execute_query(crate::graph::get_nodes([])).await.unwrap();
         let floor = Timestamp(rows.snapshot().0);
@@ -291,7 +303,7 @@ impl Cluster {
                     local.group.leadership().leading.then_some(local)
                 };
                 let leader = self.hosts.values().find_map(leading).ok_or("nobody leads")?;
-                for command in &commands {
+                for command in &commands[..1 + usize::from(versions_too)] {
                     let proposed = leader.group.propose(command.encode()).await;
                     proposed.map_err(|_| "not proposed")?;
                 }
@@ -313,6 +325,23 @@ impl Cluster {
             Err("nobody leads")
         })
         .await
+    }
+
+    /// Waits until one member leads all groups, the meta group too. Placement will spread them again.
+    pub async fn lead_all_from(&self, number: u64) {
+        until("one leader of all groups", || async {
+            let mut following = self.running(number).groups.list();
+            following.retain(|own| !own.leadership().leading);
+            for group in self.hosts.values().flat_map(|host| host.running().groups.list()) {
+                if let Some(own) = following.iter().find(|own| own.id() == group.id()) {
+                    // A follower refuses, and a transfer that fails is asked for again.
+                    let _ = group.transfer_leader(own.replica()).await;
+                }
+            }
+            let others = following.len();
+            ensure(others == 0, || format!("{others} groups have another leader"))
+        })
+        .await;
     }
 
     /// Takes a process with an empty disk into the cluster, through one of the members.

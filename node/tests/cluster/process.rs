@@ -6,7 +6,7 @@ use std::sync::Arc;
 use std::sync::atomic::{AtomicU16, Ordering};
 use std::time::Duration;
 
-use kotoba_node::config::{BoltListen, Config};
+use kotoba_node::config::{BoltListen, Config, DEFAULT_BOLT_PORT, DEFAULT_CLIENT_PORT};
 use kotoba_node::listen::Ports;
 use kotoba_node::member::identity::Assignment;
 use kotoba_node::member::runtime::MemberRuntime;
@@ -41,6 +41,18 @@ impl Addresses {
         }
     }
 
+    /// The same, with the default ports for clients and for Bolt.
+    pub fn usual() -> Self {
+        let mut addresses = Addresses::any();
+        addresses.client.set_port(DEFAULT_CLIENT_PORT);
+        addresses
+    }
+
+    fn bolt(self) -> SocketAddr {
+        let is_usual = self.client.port() == DEFAULT_CLIENT_PORT;
+        SocketAddr::new(self.client.ip(), if is_usual { DEFAULT_BOLT_PORT } else { 0 })
+    }
+
     async fn open(self) -> anyhow::Result<(Ports, Self)> {
         let ports = Ports::open(self.peer, self.client, self.http)?;
         let opened = Addresses {
@@ -73,7 +85,7 @@ impl Host {
                 peer_listen: addresses.peer,
                 client_listen: addresses.client,
                 http_listen: addresses.http,
-                bolt_listen: BoltListen::At(SocketAddr::new(addresses.client.ip(), 0)),
+                bolt_listen: BoltListen::At(addresses.bolt()),
                 peer_advertise: addresses.peer.to_string(),
                 client_advertise: addresses.client.to_string(),
                 ..config

@@ -19,6 +19,8 @@ pub struct Pace {
     pub membership: MembershipConfig,
     pub integrity: IntegrityConfig,
     pub mark_every: Duration,
+    /// Only with these do members tell drivers of each other.
+    pub has_usual_ports: bool,
 }
 
 impl Default for Pace {
@@ -29,6 +31,7 @@ impl Default for Pace {
             membership: MembershipConfig::default(),
             integrity: IntegrityConfig::default(),
             mark_every: MARK_EVERY,
+            has_usual_ports: false,
         }
     }
 }

@@ -54,8 +54,26 @@ func main() {
 
 	const countUp = "MERGE (c:Counter) SET c.n = coalesce(c.n, 0) + 1 RETURN c.n"
 	expect(one(countUp, nil), int64(1))
-	fmt.Println("kill")
-	fmt.Scanln()
-	expect(one(countUp, nil), int64(2))
+	var attempts []string
+	last := must(writer.ExecuteWrite(ctx, func(tx neo4j.ManagedTransaction) (any, error) {
+		result, err := tx.Run(ctx, countUp, nil)
+		if err != nil {
+			return nil, err
+		}
+		summary, err := result.Consume(ctx)
+		if err != nil {
+			return nil, err
+		}
+		if attempts = append(attempts, summary.Server().Address()); len(attempts) == 1 {
+			fmt.Println("kill", attempts[0])
+			fmt.Scanln()
+		}
+		if result, err = tx.Run(ctx, countUp, nil); err != nil {
+			return nil, err
+		}
+		return result.Single(ctx)
+	}))
+	expect(last.(*neo4j.Record).Values[0], int64(3))
+	expect(attempts[len(attempts)-1] != attempts[0], true)
 	fmt.Println("done")
 }

@@ -25,12 +25,21 @@ async function main () {
   assert.equal((await reader.run('MATCH (n:Marked) UNWIND range(1, 95) AS i RETURN i')).records.length, 95)
   await Promise.all([writer.close(), reader.close()])
 
-  const countUp = async () => (await one(routed, 'MERGE (c:Counter) SET c.n = coalesce(c.n, 0) + 1 RETURN c.n')).get(0).toNumber()
-  const counts = Promise.all([countUp(), countUp()])
-  console.log('kill')
-  await once(process.stdin, 'data')
-  process.stdin.destroy()
-  assert.deepEqual([...await counts, await countUp()].sort(), [1, 2, 3])
+  const countUp = 'MERGE (c:Counter) SET c.n = coalesce(c.n, 0) + 1 RETURN c.n'
+  const counts = await Promise.all([one(routed, countUp), one(routed, countUp)])
+  assert.deepEqual(counts.map(count => count.get(0).toNumber()).sort(), [1, 2])
+  const [session, attempts] = [routed.session(), []]
+  const last = await session.executeWrite(async tx => {
+    attempts.push((await tx.run(countUp)).summary.server.address)
+    if (attempts.length === 1) {
+      console.log('kill', attempts[0])
+      await once(process.stdin, 'data')
+      process.stdin.destroy()
+    }
+    return (await tx.run(countUp)).records[0].get(0).toNumber()
+  })
+  assert.ok(last === 4 && attempts.at(-1) !== attempts[0], `${last} by ${attempts}`)
+  await session.close()
   await Promise.all([routed.close(), direct.close()])
   console.log('done')
 }

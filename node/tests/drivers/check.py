@@ -8,6 +8,8 @@ from neo4j.exceptions import ClientError, CypherSyntaxError
 from neo4j.spatial import CartesianPoint, WGS84Point
 from neo4j.time import Date, DateTime, Duration, Time
 
+COUNT_UP = "MERGE (c:Counter) SET c.n = coalesce(c.n, 0) + 1 RETURN c.n"
+
 routed = GraphDatabase.driver(f"neo4j://{sys.argv[1]}", auth=("any", "login"))
 direct = GraphDatabase.driver(f"bolt://{sys.argv[2]}")
 
@@ -21,10 +23,13 @@ def fails(kind, code, work):
         raise AssertionError(f"no {code}")
 
 
-def count_up(_):
+def write(work):
     with routed.session() as session:
-        write = getattr(session, "execute_write", None) or session.write_transaction
-        return write(lambda tx: tx.run("MERGE (c:Counter) SET c.n = coalesce(c.n, 0) + 1 RETURN c.n").single()[0])
+        return (getattr(session, "execute_write", None) or session.write_transaction)(work)
+
+
+def count_up(tx):
+    return tx.run(COUNT_UP).single()[0]
 
 
 with routed.session(fetch_size=100) as session:
@@ -60,10 +65,19 @@ with direct.session(bookmarks=bookmarks, database="kotoba") as session:
     assert session.run("MATCH (n:Marked|RolledBack) RETURN labels(n)").value() == [["Marked"]]
 
 with ThreadPoolExecutor(2) as pool:
-    counts = pool.map(count_up, range(6))
-    print("kill")
-    input()
-    assert sorted([*counts, count_up(0)]) == list(range(1, 8))
+    assert sorted(pool.map(lambda _: write(count_up), range(6))) == list(range(1, 7))
+attempts = []
+
+
+def interrupted(tx):
+    attempts.append(tx.run(COUNT_UP).consume().server.address)
+    if len(attempts) == 1:
+        print("kill", attempts[0])
+        input()
+    return count_up(tx)
+
+
+assert write(interrupted) == 8 and attempts[-1] != attempts[0], attempts
 routed.close()
 direct.close()
 print("done")

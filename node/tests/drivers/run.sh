@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # run.sh DRIVER ADDRESS ADDRESS: installs one of Neo4j's drivers into the cache, and runs its program against two members.
-# Ends with 77 where the language or the driver cannot be had.
+# PROGRAM names another one for Python. Ends with 77 where the language or the driver cannot be had.
 set -euo pipefail
 here=$(cd "$(dirname "$0")" && pwd)
 driver=$1
@@ -15,7 +15,7 @@ install() { [[ -e installed ]] || { "$@" >&2 && touch installed; } || exit 77; }
 case $driver in
   python*)
     install env PIP_ROOT_USER_ACTION=ignore python3 -m pip install --quiet --disable-pip-version-check --upgrade --target . "neo4j${driver#python}"
-    PYTHONPATH=$cache exec timeout 100 python3 -u "$here/check.py" "$@"
+    PYTHONPATH=$cache exec timeout 100 python3 -u "$here/${PROGRAM:-check.py}" "$@"
     ;;
   javascript)
     install npm install --silent --no-audit --no-fund --prefix . neo4j-driver@6
@@ -28,5 +28,10 @@ case $driver in
     go build -o check check.go
     exec timeout 100 ./check "$@"
     ;;
-  *) echo "usage: run.sh python==VERSION|javascript|go ADDRESS ADDRESS" >&2 && exit 2 ;;
+  java)
+    cp "$here/pom.xml" .
+    install mvn --quiet --batch-mode dependency:copy-dependencies -DoutputDirectory=lib
+    exec timeout 100 java -XX:TieredStopAtLevel=1 -cp 'lib/*' "$here/Check.java" "$@"
+    ;;
+  *) echo "usage: run.sh python==VERSION|javascript|go|java ADDRESS ADDRESS" >&2 && exit 2 ;;
 esac

@@ -1,14 +1,18 @@
-//! The openCypher TCK over Bolt, on processes of the binary that `KOTOBA_BINARY` names: one that is not optimised takes too long.
+//! The openCypher TCK, random statements and hostile texts over Bolt, on processes of the binary that `KOTOBA_BINARY` names: one that is not optimised takes too long.
 
 use std::collections::BTreeMap;
-use std::net::SocketAddr;
+use std::io::{Read, Write};
+use std::net::{SocketAddr, TcpStream};
 use std::path::PathBuf;
+use std::sync::atomic::{AtomicUsize, Ordering};
+use std::time::{Duration, Instant};
 
 use kotoba_cypher::Procedures;
 use kotoba_graph::value::Value;
 
 use crate::bolt::Bolt;
-use crate::member::{Member, Ports, found, program};
+use crate::comparison::compare;
+use crate::member::{Member, Ports, found, kotoba, program};
 use crate::tck::{self, Database, Failure, Table};
 
 impl Database for Bolt {
@@ -23,7 +27,8 @@ impl Database for Bolt {
     }
 }
 
-fn check(members: usize, partitions: &str) {
+/// Runs a test with the first member of a new cluster, and its Bolt address.
+fn with_cluster(members: usize, partitions: &str, test: impl FnOnce(SocketAddr, &Member)) {
     let binary = std::env::var_os("KOTOBA_BINARY").map_or(PathBuf::from(env!("CARGO_BIN_EXE_kotoba")), PathBuf::from);
     let data = tempfile::tempdir().unwrap();
     let bolt_address = |ports: Ports| SocketAddr::new(ports.client.ip(), 7687);
@@ -34,7 +39,13 @@ fn check(members: usize, partitions: &str) {
     }));
     let runtime = tokio::runtime::Runtime::new().unwrap();
     runtime.block_on(found(&members, &["--cluster-id", "tck", "--partitions", partitions]));
-    tck::check(&mut Bolt::connect(bolt_address(members[0].ports)));
+    test(bolt_address(members[0].ports), &members[0]);
+}
+
+fn check(members: usize, partitions: &str) {
+    with_cluster(members, partitions, |address, _| {
+        tck::check(&mut Bolt::connect(address))
+    });
 }
 
 #[test]
@@ -47,4 +58,69 @@ fn the_tck_passes_on_sixteen_partitions_of_three_members() {
 #[ignore = "takes minutes: make soak runs it"]
 fn the_tck_passes_on_one_partition() {
     check(1, "1");
+}
+
+#[test]
+#[ignore = "takes minutes: make soak runs it"]
+fn twenty_thousand_random_statements_are_right_while_partitions_move() {
+    with_cluster(4, "8", |address, member| {
+        let (pairs, mut drains) = (AtomicUsize::new(0), 0);
+        std::thread::scope(|scope| {
+            let client = scope.spawn(|| {
+                compare(Bolt::connect(address), &pairs, || {
+                    pairs.load(Ordering::Relaxed) >= 20_000
+                })
+            });
+            while !client.is_finished() {
+                for command in ["member drain 4", "member cancel-drain 4", "rebalance --wait"] {
+                    let cluster = member.ports.client.to_string();
+                    let told = kotoba()
+                        .args(command.split(' '))
+                        .args(["--cluster", &cluster])
+                        .output()
+                        .unwrap();
+                    assert!(told.status.success(), "{told:?}");
+                }
+                drains += 1;
+            }
+        });
+        eprintln!("a member was drained and filled again {drains} times");
+        assert!(drains > 1);
+    });
+}
+
+#[test]
+#[ignore = "wants a release build: make soak runs it"]
+fn bombs_and_garbage_end_within_100_ms() {
+    // The fastest of three: a busy machine only adds to it.
+    let mut slow = Vec::new();
+    let mut ends_soon = |what: &str, attempt: &mut dyn FnMut()| {
+        let timed = (0..3).map(|_| {
+            let began = Instant::now();
+            attempt();
+            began.elapsed()
+        });
+        let took = timed.min().unwrap();
+        eprintln!("{what}: {took:?}");
+        slow.extend((took >= Duration::from_millis(100)).then(|| what.to_owned()));
+    };
+    with_cluster(1, "1", |address, _| {
+        let mut bolt = Bolt::connect(address);
+        for (what, text) in [
+            ("brackets", format!("RETURN {}", "[(".repeat(100_000))),
+            ("subqueries", "CALL { ".repeat(100_000)),
+            ("a long list", format!("RETURN [{}1]", "1,".repeat(2_000_000))),
+            ("a long pattern", format!("MATCH (){} RETURN 1", "--()".repeat(50_000))),
+            ("15 MB of text", " ".repeat(15_000_000)),
+        ] {
+            ends_soon(what, &mut || assert_eq!(bolt.query(&text), "SyntaxError", "{what}"));
+        }
+        ends_soon("garbage", &mut || {
+            let mut stream = TcpStream::connect(address).unwrap();
+            stream.set_read_timeout(Some(Duration::from_secs(1))).unwrap();
+            stream.write_all(&[0xff; 4]).unwrap();
+            stream.read_to_end(&mut Vec::new()).unwrap();
+        });
+    });
+    assert!(slow.is_empty(), "{slow:?}");
 }

@@ -5,6 +5,8 @@
 #[path = "../cluster/cypher/bolt.rs"]
 #[expect(dead_code, reason = "shared with the tests of clusters, which use more of it")]
 mod bolt;
+#[path = "../cluster/cypher/comparison.rs"]
+mod comparison;
 mod conformance;
 mod connections;
 mod ending;

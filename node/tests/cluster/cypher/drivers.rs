@@ -9,10 +9,15 @@ use crate::settings::Pace;
 /// The driver or its language cannot be had on this machine.
 const SKIPPED: i32 = 77;
 
-/// Each program says "kill" once, and then goes on writing through the first member while the second is crashed.
+/// In the middle of a transaction each program says "kill" and the address of the member that has it. That member is made the leader
+/// of all groups, and crashed.
 fn check(driver: &str) {
     let runtime = tokio::runtime::Runtime::new().unwrap();
-    let mut cluster = runtime.block_on(Cluster::with(Pace::default(), 3, 4));
+    let pace = Pace {
+        has_usual_ports: true,
+        ..Pace::default()
+    };
+    let mut cluster = runtime.block_on(Cluster::with(pace, 3, 4));
     let mut program = Command::new(concat!(env!("CARGO_MANIFEST_DIR"), "/tests/drivers/run.sh"));
     program
         .arg(driver)
@@ -23,11 +28,16 @@ fn check(driver: &str) {
         .lines()
         .map(Result::unwrap)
     {
-        if line == "kill" {
-            runtime.block_on(cluster.crash(2));
+        let (word, address) = line.split_once(' ').unwrap_or((&line, ""));
+        if word == "kill" {
+            let member = (1..=3)
+                .find(|member| cluster.bolt(*member).to_string() == address)
+                .expect(address);
+            runtime.block_on(cluster.lead_all_from(member));
+            runtime.block_on(cluster.crash(member));
             writeln!(program.stdin.as_mut().unwrap()).unwrap();
         }
-        said.push(line);
+        said.push(word.to_owned());
     }
     match program.wait().unwrap().code() {
         Some(SKIPPED) => eprintln!("SKIPPED: {driver} cannot be installed here"),
@@ -58,4 +68,9 @@ fn javascript() {
 #[test]
 fn go() {
     check("go");
+}
+
+#[test]
+fn java() {
+    check("java");
 }

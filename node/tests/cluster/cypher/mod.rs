@@ -2,7 +2,9 @@
 
 mod bolt;
 mod command;
+mod comparison;
 mod conformance;
+mod differential;
 mod drivers;
 mod protocol;
 #[path = "../../../cypher/tests/it/tck/mod.rs"]

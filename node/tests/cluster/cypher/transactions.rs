@@ -1,10 +1,11 @@
 //! Transactions of Cypher beside each other, through different members.
 
 use std::thread;
+use std::time::{Duration, Instant};
 
 use super::bolt::{Bolt, COMMIT, ROLLBACK, last_word};
 use crate::cluster::Cluster;
-use crate::wait::run;
+use crate::wait::{PATIENCE, becomes, run};
 
 fn commit(bolt: &mut Bolt) -> String {
     bolt.ask(COMMIT, &[])
@@ -73,6 +74,46 @@ fn of_two_transactions_that_cannot_both_be_right_the_second_is_told_to_begin_aga
                 "{second}"
             );
         }
+    });
+}
+
+#[test]
+fn a_transaction_that_outlasts_the_outcomes_of_others_commits_unless_its_reads_have_changed() {
+    run(async {
+        let cluster = Cluster::of(3).await;
+        let [mut calm, mut overtaken, mut other] = [1, 2, 3].map(|member| Bolt::connect(cluster.bolt(member)));
+        other.query("CREATE (:Calm {n: 1}), (:Busy {n: 1})");
+        for (bolt, text) in [
+            (&mut calm, "MATCH (c:Calm) SET c.n = c.n + 1"),
+            (&mut overtaken, "MATCH (b:Busy) CREATE (:Copy {n: b.n})"),
+        ] {
+            bolt.begin();
+            assert_eq!(bolt.query(text), "");
+        }
+        let began = Instant::now();
+        other.query("MATCH (b:Busy) SET b.n = 7");
+        cluster.forget_outcomes().await;
+        assert!(becomes(|| began.elapsed() > Duration::from_secs(5), PATIENCE).await);
+        assert_eq!([commit(&mut overtaken), commit(&mut calm)], ["Outdated", "committed"]);
+        assert_eq!(other.query("MATCH (n) RETURN n.n ORDER BY n.n"), "2; 7");
+    });
+}
+
+#[test]
+fn pages_by_id_give_every_node_once_in_order() {
+    run(async {
+        let cluster = Cluster::of(3).await;
+        let mut bolt = Bolt::connect(cluster.bolt(1));
+        assert_eq!(bolt.query("UNWIND range(1, 2500) AS i CREATE (:Paged)"), "");
+        let (mut pages, mut last) = (Vec::new(), "-1".to_owned());
+        for _ in 0..3 {
+            let page = bolt.query(&format!(
+                "MATCH (n:Paged) WHERE id(n) > {last} RETURN id(n) ORDER BY id(n) LIMIT 1000"
+            ));
+            last = page.rsplit("; ").next().unwrap().to_owned();
+            pages.push(page);
+        }
+        assert_eq!(pages.join("; "), bolt.query("MATCH (n) RETURN id(n) ORDER BY id(n)"));
     });
 }
 

@@ -1,0 +1,44 @@
+//! Random statements over Bolt against the naive evaluator.
+
+#[path = "../../../cypher/tests/it/naive.rs"]
+mod naive;
+
+use std::sync::atomic::{AtomicUsize, Ordering};
+use std::time::Instant;
+
+use rand::SeedableRng;
+use rand::rngs::StdRng;
+
+use self::naive::{Graph, random_pair};
+use super::bolt::Bolt;
+use crate::wait::PATIENCE;
+
+/// As a driver does, it repeats what has certainly applied nothing.
+fn query(bolt: &mut Bolt, text: &str) -> String {
+    let deadline = Instant::now() + PATIENCE;
+    loop {
+        let answer = bolt.query(text);
+        if !["Outdated", "DatabaseUnavailable"].contains(&answer.as_str()) || Instant::now() > deadline {
+            return answer;
+        }
+    }
+}
+
+/// Counts its pairs of graph and statement. It ends behind the graph during which it is told to.
+pub fn compare(mut bolt: Bolt, pairs: &AtomicUsize, has_ended: impl Fn() -> bool) {
+    for seed in 0.. {
+        let (mut random, mut graph) = (StdRng::seed_from_u64(seed), Graph::default());
+        assert_eq!(query(&mut bolt, "MATCH (n) DETACH DELETE n"), "");
+        for step in 0..14 {
+            assert_eq!(query(&mut bolt, &graph.change(&mut random)), "", "seed {seed}");
+            for _ in 0..step / 2 {
+                let (text, expected) = random_pair(&graph, &mut random);
+                assert_eq!(query(&mut bolt, &text), expected, "seed {seed}: {text}");
+                pairs.fetch_add(1, Ordering::Relaxed);
+            }
+        }
+        if has_ended() {
+            return;
+        }
+    }
+}

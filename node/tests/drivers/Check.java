@@ -1,0 +1,75 @@
+// What a program expects of the official Java driver.
+
+import java.time.*;
+import java.util.*;
+import org.neo4j.driver.*;
+import org.neo4j.driver.exceptions.ClientException;
+
+public class Check {
+    static final String COUNT_UP = "MERGE (c:Counter) SET c.n = coalesce(c.n, 0) + 1 RETURN c.n";
+    static final String ENDLESS = "UNWIND range(1, 9223372036854775807) AS i RETURN count(*)";
+
+    static void expect(Object found, Object wanted) {
+        if (!found.equals(wanted)) {
+            throw new AssertionError("found " + found + ", wanted " + wanted);
+        }
+    }
+
+    static void fails(String code, Runnable work) {
+        try {
+            work.run();
+        } catch (ClientException error) {
+            expect(error.code(), code);
+            return;
+        }
+        throw new AssertionError("no " + code);
+    }
+
+    static Value one(Driver driver, String text, Object v) {
+        return driver.executableQuery(text).withParameters(Map.of("v", v)).execute().records().get(0).get(0);
+    }
+
+    public static void main(String[] addresses) {
+        var config = Config.builder().withLogging(Logging.none()).withFetchSize(10).build();
+        try (var routed = GraphDatabase.driver("neo4j://" + addresses[0], AuthTokens.basic("any", "login"), config);
+                var direct = GraphDatabase.driver("bolt://" + addresses[1], config);
+                var writer = routed.session()) {
+            var moment = LocalDateTime.of(2024, 7, 1, 12, 30, 15, 5);
+            for (var v : List.of(true, Long.MIN_VALUE, 1.5, "gr\u00f6\u00dfe", new byte[] {0, -1}, List.of("a"), moment,
+                    moment.toLocalDate(), moment.toLocalTime(), moment.toLocalTime().atOffset(ZoneOffset.ofHours(-5)),
+                    moment.atZone(ZoneOffset.ofHours(2)), moment.atZone(ZoneId.of("Europe/Berlin")),
+                    Values.isoDuration(1, 2, 3, 4), Values.point(4979, 13.4, 52.5, 34))) {
+                expect(one(routed, "CREATE (n {v: $v}) RETURN n", v).get("v"), Values.value(v));
+            }
+            var path = one(direct, "CREATE p = (:A)-[:T]->(:B)<-[:U]-(:C {v: $v}) RETURN p", 1).asPath();
+            var types = new ArrayList<String>();
+            path.forEach(hop -> types.add(hop.relationship().type() + hop.relationship().startNodeElementId().equals(hop.start().elementId())));
+            expect(types, List.of("Ttrue", "Ufalse"));
+
+            try (var tx = writer.beginTransaction()) {
+                tx.run("CREATE (:Marked)");
+                tx.rollback();
+            }
+            fails("Neo.ClientError.Statement.SyntaxError", () -> writer.run("RETURN").consume());
+            var soon = TransactionConfig.builder().withTimeout(Duration.ofMillis(200)).build();
+            fails("Neo.ClientError.Transaction.TransactionTimedOut", () -> writer.run(ENDLESS, soon).consume());
+            expect(writer.run("CREATE (:Marked)").consume().counters().nodesCreated(), 1);
+            try (var reader = direct.session(SessionConfig.builder().withBookmarks(writer.lastBookmarks()).build())) {
+                expect(reader.run("MATCH (n:Marked) UNWIND range(1, 95) AS i RETURN i").list().size(), 95);
+            }
+
+            var attempts = new ArrayList<String>();
+            long last = writer.executeWrite(tx -> {
+                attempts.add(tx.run(COUNT_UP).consume().server().address());
+                if (attempts.size() == 1) {
+                    System.out.println("kill " + attempts.get(0));
+                    new Scanner(System.in).nextLine();
+                }
+                return tx.run(COUNT_UP).single().get(0).asLong();
+            });
+            expect(last, 2L);
+            expect(attempts.get(attempts.size() - 1).equals(attempts.get(0)), false);
+        }
+        System.out.println("done");
+    }
+}

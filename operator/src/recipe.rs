@@ -8,7 +8,7 @@ use std::collections::BTreeMap;
 
 use serde::{Deserialize, Serialize};
 
-use crate::crd::{Config, PullPolicy, Topology};
+use crate::crd::{Config, Finalize, PullPolicy, Topology};
 use crate::validate::{ValidatedCluster, quantity};
 
 /// Raised to have every pod of every cluster made anew after an upgrade of the operator: only where a pod of the older
@@ -28,6 +28,13 @@ pub struct Recipe {
     pub restart: Option<String>,
     pub config: Config,
     pub compute: Compute,
+    /// Left out at its default, so that the text on older pods stays what it would be now.
+    #[serde(skip_serializing_if = "is_auto")]
+    pub finalize: Finalize,
+}
+
+fn is_auto(finalize: &Finalize) -> bool {
+    *finalize == Finalize::Auto
 }
 
 /// CPU, memory and what else is counted, as Kubernetes quantities.
@@ -49,6 +56,7 @@ impl Recipe {
             restart: cluster.restart.clone(),
             config: cluster.config.clone(),
             compute: cluster.compute.clone(),
+            finalize: cluster.update.finalize,
         }
     }
 

@@ -34,6 +34,7 @@ mod status;
 mod table;
 pub mod text_file;
 mod traverse;
+mod upgrade;
 mod who_am_i;
 
 use std::io::Write;
@@ -105,6 +106,8 @@ pub enum Command {
     #[command(subcommand)]
     Member(member::MemberCommand),
     Rebalance(rebalance::RebalanceArgs),
+    #[command(subcommand)]
+    Upgrade(upgrade::UpgradeCommand),
     Events(events::EventsArgs),
     WhoAmI(who_am_i::WhoAmIArgs),
     Bootstrap(bootstrap::BootstrapArgs),
@@ -125,6 +128,7 @@ impl Command {
             Command::Bench(args) => bench::run(args, client, output).await,
             Command::Member(command) => member::run(command, client, output).await,
             Command::Rebalance(args) => rebalance::run(args, client, output).await,
+            Command::Upgrade(command) => upgrade::run(command, client, output).await,
             Command::Events(args) => events::run(args, client, output).await,
             Command::WhoAmI(args) => who_am_i::run(args, client, output).await,
             Command::Bootstrap(args) => bootstrap::run(args, client, output).await,

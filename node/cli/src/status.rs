@@ -3,6 +3,7 @@
 use std::io::Write;
 
 use clap::Args;
+use kotoba_proto::v1::upgrade_status::State;
 use kotoba_proto::v1::{GetStatusResponse, MoveStatus, PartitionStatus, ReplicaRole, ReplicaStatus};
 use serde_json::{Value, json};
 
@@ -77,7 +78,7 @@ fn summary(status: &GetStatusResponse) -> Vec<(&'static str, String)> {
         true => "",
         false => " (as the answering member last heard; the leader could not be asked)",
     };
-    vec![
+    let mut lines = vec![
         ("Cluster", status.cluster_id.clone()),
         ("Version", status.version.clone()),
         ("Leader", leader + freshness),
@@ -85,7 +86,10 @@ fn summary(status: &GetStatusResponse) -> Vec<(&'static str, String)> {
         ("Replication", replication_line(status)),
         ("Balance", balance_line(status)),
         ("Disks", disks_line(status)),
-    ]
+    ];
+    let under_way = status.upgrade.iter().filter(|upgrade| upgrade.state() != State::Finished);
+    lines.extend(under_way.map(|_| ("Upgrade", "not finished: see `kotoba upgrade status`".to_owned())));
+    lines
 }
 
 fn disks_line(status: &GetStatusResponse) -> String {

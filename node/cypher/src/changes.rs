@@ -5,9 +5,10 @@ use std::sync::Arc;
 
 use bytes::Bytes;
 use kotoba_graph::id::EntityId;
-use kotoba_graph::key;
-use kotoba_graph::operation::{Condition, ConditionKind, Mutation, Overlay};
+use kotoba_graph::key::{self, SlotRange};
+use kotoba_graph::operation::{Condition, ConditionKind, Indexing, Mutation, Overlay, Stored};
 use kotoba_graph::record::{self, EdgeRecord, NodeRecord, RecordRef};
+use kotoba_graph::schema::Schema;
 use kotoba_graph::value::Properties;
 
 use crate::datum::{Datum, Edge};
@@ -15,6 +16,8 @@ use crate::error::{Error, ErrorKind, Result};
 
 /// Of a changed entity beside its records: its entries here, and its keys at the commit.
 const CHANGE_BYTES: usize = 256;
+/// Likewise of an index entry beside its key.
+const ENTRY_BYTES: usize = 128;
 
 #[derive(Debug, Default)]
 pub struct Changes {
@@ -22,6 +25,9 @@ pub struct Changes {
     edges: BTreeMap<EntityId, (Arc<Edge>, Change)>,
     /// By both their ends; those that were deleted again, too.
     created_edges: BTreeMap<EntityId, Vec<Arc<Edge>>>,
+    schema: Arc<Schema>,
+    /// The entries that the current records here have in that schema, without their slots.
+    entries: BTreeMap<Vec<u8>, Entity>,
     bytes: usize,
 }
 
@@ -43,6 +49,10 @@ pub struct Counters {
     pub properties_set: u64,
     pub labels_added: u64,
     pub labels_removed: u64,
+    pub indexes_added: u64,
+    pub indexes_removed: u64,
+    pub constraints_added: u64,
+    pub constraints_removed: u64,
 }
 
 impl Counters {
@@ -56,6 +66,10 @@ impl Counters {
             ("properties-set", self.properties_set),
             ("labels-added", self.labels_added),
             ("labels-removed", self.labels_removed),
+            ("indexes-added", self.indexes_added),
+            ("indexes-removed", self.indexes_removed),
+            ("constraints-added", self.constraints_added),
+            ("constraints-removed", self.constraints_removed),
         ];
         all.into_iter().filter(|(_, count)| *count > 0)
     }
@@ -80,6 +94,13 @@ impl Entity {
         match self {
             Entity::Node(id) => *id,
             Entity::Edge(edge) => edge.id,
+        }
+    }
+
+    pub fn into_datum(self) -> Datum {
+        match self {
+            Entity::Node(id) => Datum::Node(id),
+            Entity::Edge(edge) => Datum::Edge(edge),
         }
     }
 
@@ -132,6 +153,55 @@ impl Changes {
     /// About how much memory they take.
     pub fn bytes(&self) -> usize {
         self.bytes
+    }
+
+    /// Lets the next statement use the indexes of a schema.
+    pub fn follow(&mut self, schema: &Arc<Schema>) {
+        if std::mem::replace(&mut self.schema, schema.clone()).version == schema.version {
+            return;
+        }
+        self.bytes -= std::mem::take(&mut self.entries).keys().map(|key| ENTRY_BYTES + key.len()).sum::<usize>();
+        let current = Vec::from_iter(self.all().filter_map(|(entity, change)| Some((entity, change.current.clone()?))));
+        for (entity, record) in current {
+            self.note_entries(&entity, &record, true);
+        }
+    }
+
+    pub(crate) fn schema(&self) -> &Arc<Schema> {
+        &self.schema
+    }
+
+    fn all(&self) -> impl Iterator<Item = (Entity, &Change)> {
+        let nodes = self.nodes.iter().map(|(id, change)| (Entity::Node(*id), change));
+        nodes.chain(self.edges.values().map(|(edge, change)| (Entity::Edge(edge.clone()), change)))
+    }
+
+    fn note_entries(&mut self, entity: &Entity, record: &[u8], adds: bool) {
+        if self.schema.rules.is_empty() {
+            return;
+        }
+        // The records here were all encoded here.
+        let entries = self.schema.entries(&entity.key(), record).unwrap_or_default();
+        for entry in entries.into_iter().filter_map(|(_, entry)| entry.ok().flatten()) {
+            let key = key::index::without_slot(&entry.key);
+            if adds {
+                self.bytes += ENTRY_BYTES + key.len();
+                self.entries.insert(key.to_vec(), entity.clone());
+            } else if self.entries.remove(key).is_some() {
+                self.bytes -= ENTRY_BYTES + key.len();
+            }
+        }
+    }
+
+    /// The entities here that have an entry in a range. Their stored entries do not count.
+    pub(crate) fn indexed(&self, range: &SlotRange) -> impl Iterator<Item = Entity> + use<'_> {
+        let entries = self.entries.range(range.suffix_from.clone()..range.suffix_to.clone());
+        entries.map(|(_, entity)| entity.clone())
+    }
+
+    /// Those that were created or changed, and are not deleted.
+    pub(crate) fn live_edges(&self) -> impl Iterator<Item = &Arc<Edge>> {
+        self.edges.values().filter(|(_, change)| change.current.is_some()).map(|(edge, _)| edge)
     }
 
     /// None where the transaction has not touched the entity; else its record, or none where it is deleted.
@@ -203,7 +273,10 @@ impl Changes {
             }
         };
         self.bytes = self.bytes + length(&after) - length(&change.current);
-        change.current = after;
+        let replaced = std::mem::replace(&mut change.current, after.clone());
+        for (record, adds) in [(replaced, false), (after, true)] {
+            record.into_iter().for_each(|record| self.note_entries(entity, &record, adds));
+        }
         if let (Entity::Edge(edge), None) = (entity, before) {
             for end in BTreeSet::from([edge.locator.source, edge.locator.target]) {
                 self.created_edges.entry(end).or_default().push(edge.clone());
@@ -211,8 +284,18 @@ impl Changes {
         }
     }
 
-    /// What the commit writes, and the nodes that have to exist for it. What is as it was is not written.
-    pub fn into_mutation(self) -> Result<Mutation> {
+    /// The machine that gives what the commit writes, under the newest schema.
+    pub fn into_indexing(self, schema: Arc<Schema>) -> Result<Indexing> {
+        let read = |(entity, change): (Entity, &Change)| Some((entity.key(), change.stored.clone().filter(|record| !record.is_empty())?));
+        let stored = match schema.rules.is_empty() {
+            true => Stored::new(),
+            false => self.all().filter_map(read).collect(),
+        };
+        Ok(Indexing::new(schema, self.into_mutation()?, stored))
+    }
+
+    /// With the nodes that have to exist for it. What is as it was is not written.
+    fn into_mutation(self) -> Result<Mutation> {
         let (mut writes, mut ends) = (BTreeMap::new(), BTreeSet::new());
         let node = |record: &Option<Bytes>| record.as_deref().map(NodeRecord::decode).transpose().map_err(damaged);
         for (id, change) in self.nodes.iter().filter(|(_, change)| change.stored != change.current) {

@@ -33,6 +33,7 @@ pub enum ErrorKind {
     EntityNotFound,
     Constraint,
     ProcedureNotFound,
+    ProcedureFailed,
     /// The statement needs more memory than one may have.
     Memory,
     /// What was read is damaged.
@@ -52,6 +53,7 @@ impl ErrorKind {
             ErrorKind::EntityNotFound => "Neo.ClientError.Statement.EntityNotFound",
             ErrorKind::Constraint => "Neo.ClientError.Schema.ConstraintValidationFailed",
             ErrorKind::ProcedureNotFound => "Neo.ClientError.Procedure.ProcedureNotFound",
+            ErrorKind::ProcedureFailed => "Neo.ClientError.Procedure.ProcedureCallFailed",
             ErrorKind::Memory => "Neo.ClientError.General.TransactionOutOfMemoryError",
             ErrorKind::Storage => "Neo.DatabaseError.General.StorageDamageDetected",
         }

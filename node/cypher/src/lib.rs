@@ -12,9 +12,12 @@
 //! | edge | what Cypher, and so every message to its users, calls a relationship |
 
 mod bind;
+mod builtin;
 mod cell;
 mod changes;
+mod command;
 mod datum;
+mod description;
 mod error;
 mod function;
 mod meter;
@@ -26,16 +29,24 @@ mod temporal;
 
 pub use cell::{Cell, EdgeCell, NodeCell, PathCell};
 pub use changes::{Changes, Counters};
+pub use command::SchemaCommand;
 pub use datum::Kinds;
+pub use description::{Description, Work};
+use kotoba_graph::schema::Schema;
 pub use error::{Error, ErrorKind};
 pub use plan::Plan;
 pub use procedure::{Procedure, Procedures};
-pub use run::{Environment, Run, Step};
+pub use run::{BatchOutcome, Environment, Run, Step};
 pub use syntax::MAX_TEXT_BYTES;
 pub use temporal::{offset_in_zone, offset_of_local_time, temporal_text};
 
-/// Parses a statement, checks its names and types, and plans it.
+/// Parses a statement, checks its names and types, and plans it for a graph without indexes.
 pub fn compile(text: &str, procedures: &Procedures) -> Result<Plan, Error> {
-    let planned = syntax::parse(text).and_then(|query| bind::bind(&query, procedures));
+    compile_for(text, procedures, &Schema::default())
+}
+
+/// The same with the indexes of a schema. The plan stays right when the schema changes.
+pub fn compile_for(text: &str, procedures: &Procedures, schema: &Schema) -> Result<Plan, Error> {
+    let planned = syntax::parse(text).and_then(|statement| bind::bind(&statement, procedures, schema));
     planned.map_err(|error| error.located_in(text))
 }

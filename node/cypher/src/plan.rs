@@ -2,11 +2,13 @@
 
 use std::sync::Arc;
 
+use crate::builtin::Native;
+use crate::command::SchemaCommand;
 use crate::datum::Datum;
 use crate::function::{Aggregation, Function, RecordPart};
 use crate::procedure::Procedure;
 use crate::syntax::tree::{
-    Arithmetic, Comparison, Direction, Labels, Length, Logic, Quantifier, Shortest, Subquery, Test,
+    Arithmetic, Comparison, Direction, Labels, Length, Logic, Mode, OnError, Quantifier, Shortest, Subquery, Test,
 };
 
 /// The place of a variable in a row. No two variables of a statement share one, so the row of a subquery holds that of its caller.
@@ -22,6 +24,13 @@ pub struct Plan {
     pub names: Vec<String>,
     pub reads: bool,
     pub writes: bool,
+    pub(crate) mode: Mode,
+    /// In the place of operators.
+    pub command: Option<SchemaCommand>,
+    /// It commits parts of its work, and so cannot be repeated, or be part of a transaction.
+    pub has_batches: bool,
+    /// It reads all of the graph on purpose, and may take as long as its snapshot lives.
+    pub is_check: bool,
 }
 
 /// Each takes the rows of the one before it. The first takes one row: an empty one, or that of a subquery's caller.
@@ -74,6 +83,7 @@ pub enum Source {
         label: Option<String>,
         least: Option<Expr>,
     },
+    Lookup(Lookup),
     /// The nodes, or the edges, with an id of a list.
     Seek {
         column: Column,
@@ -98,11 +108,40 @@ pub enum Source {
         is_optional: bool,
     },
     Call {
-        procedure: Arc<Procedure>,
+        procedure: Callee,
         arguments: Vec<Expr>,
         /// The position of an output, and its column.
         outputs: Vec<(usize, Column)>,
     },
+}
+
+#[derive(Debug)]
+pub enum Callee {
+    Given(Arc<Procedure>),
+    Native(&'static str, Native),
+}
+
+/// The nodes with a label, or the edges of a type, that may pass some tests. Filters behind it test them.
+#[derive(Debug)]
+pub struct Lookup {
+    pub column: Column,
+    pub of_edges: bool,
+    pub label: String,
+    /// Each with its property and its operand.
+    pub probes: Vec<(String, Probe, Expr)>,
+    /// The name of the index that was chosen for it.
+    pub index: String,
+}
+
+/// A test that an index can narrow down.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Probe {
+    Equal,
+    In,
+    AtMost,
+    AtLeast,
+    StartsWith,
+    Exists,
 }
 
 /// An edge of a pattern, or a trail of them, from a node that the row has.
@@ -150,6 +189,16 @@ pub enum Update {
         operators: Vec<Operator>,
         returns: bool,
     },
+    Batches(Box<Batches>),
+}
+
+/// A subquery that is committed after every so many rows.
+#[derive(Debug)]
+pub struct Batches {
+    pub subquery: Update,
+    pub rows: Expr,
+    pub on_error: OnError,
+    pub status: Option<Column>,
 }
 
 #[derive(Debug)]
@@ -184,7 +233,8 @@ pub enum Change {
         replaces: bool,
     },
     Labels {
-        labels: Vec<String>,
+        /// Each is a string, or a list of them.
+        labels: Vec<Expr>,
         adds: bool,
     },
 }

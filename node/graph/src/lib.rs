@@ -15,6 +15,8 @@
 //! | bookmark | a commit timestamp in a client's hand |
 //! | half | one of the two keys of an edge: the out half beside its source, the in half beside its target |
 //! | locator | the key that finds an edge's halves from its id |
+//! | rule | an index or a constraint; the schema is all of them |
+//! | entry | the key by which an index finds one node or edge |
 //! | short id | the number that people see for an id; programs that compute in doubles hold it exactly |
 
 pub mod block;
@@ -27,6 +29,7 @@ pub mod query;
 pub mod read;
 pub mod receipt;
 pub mod record;
+pub mod schema;
 pub mod short_id;
 pub mod sound;
 pub mod value;

@@ -209,6 +209,9 @@ impl MembershipSettings {
                 Some(after) => (!after.is_zero()).then_some(after),
             },
             balance_leaders: self.balance_leaders.unwrap_or(default.balance_leaders),
+            upgrade_window: seconds("membership.upgrade_window_s", self.upgrade_window_s)?
+                .or(default.upgrade_window)
+                .filter(|window| !window.is_zero()),
         };
         if config.failure_timeout < config.suspect_after() {
             let least = config.suspect_after().as_millis();

@@ -188,6 +188,14 @@ pub struct MembershipSettings {
         env = "KOTOBA_BALANCE_LEADERS"
     )]
     pub balance_leaders: Option<bool>,
+    /// An upgrade is finished, with no way back, when all members have run the new release for so long, in seconds; 0 is never
+    #[arg(
+        id = "membership.upgrade_window_s",
+        long = "upgrade-window-s",
+        value_name = "SECONDS",
+        env = "KOTOBA_UPGRADE_WINDOW_S"
+    )]
+    pub upgrade_window_s: Option<u64>,
 }
 
 #[derive(Clone, Debug, Default, PartialEq, Args, Deserialize, Serialize)]

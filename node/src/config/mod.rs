@@ -142,6 +142,7 @@ impl Config {
                 failure_timeout_ms: millis(self.membership.failure_timeout),
                 replacement_after_s: Some(self.membership.replacement_after.map_or(0, |after| after.as_secs())),
                 balance_leaders: Some(self.membership.balance_leaders),
+                upgrade_window_s: Some(self.membership.upgrade_window.map_or(0, |window| window.as_secs())),
             },
             storage: StorageSettings {
                 state_cache_mib: mebibytes(self.raft.state_cache_bytes),

@@ -9,9 +9,10 @@ use std::time::Duration;
 
 use futures::future::try_join_all;
 use kotoba_cluster::peers::clients::client_at;
+use kotoba_cluster::peers::level::readable_level;
 use kotoba_proto::v1::AssignRequest;
 use kotoba_state::ids::{MemberId, ReplicaId};
-use kotoba_state::meta::{Answer, Command, FirstMember};
+use kotoba_state::meta::{Answer, Command, FirstMember, LEVEL};
 use kotoba_state::placement::{Candidate, choose_voters};
 use tokio::time::{Instant, sleep};
 use tracing::{info, warn};
@@ -73,10 +74,14 @@ impl Process {
             self.wait_until_founded().await?;
             return Ok(assignment.member);
         }
-        let plan = plan(&self.disk_id(), request)?;
+        let mut plan = plan(&self.disk_id(), request)?;
+        let levels = try_join_all(plan.others.iter().map(|(address, _)| level_of_other(address))).await?;
+        let level = levels.into_iter().fold(LEVEL, u32::min);
+        plan.others.iter_mut().for_each(|(_, request)| request.fence = level);
+        plan.own.founding.iter_mut().for_each(|founding| founding.level = level);
         try_join_all(plan.others.iter().map(assign_other)).await?;
         let member = plan.own.member;
-        self.assign(&self.disk_id(), plan.own).await?;
+        self.assign(&self.disk_id(), plan.own, level).await?;
         self.wait_until_founded().await?;
         info!(%member, "cluster founded");
         Ok(member)
@@ -139,6 +144,7 @@ fn plan(disk_id: &str, request: FoundingRequest) -> Result<Plan, FoundError> {
     let founding = Founding {
         meta_voters: voters.map(|(at, _)| (ReplicaId(id(at)), MemberId(id(at)))).collect(),
         command,
+        level: 0,
     };
     let others = members
         .iter()
@@ -151,6 +157,7 @@ fn plan(disk_id: &str, request: FoundingRequest) -> Result<Plan, FoundError> {
                 disk_id: member.disk_id.clone(),
                 meta_replica_id: id(at),
                 peers: peers.iter().map(wire_address).collect(),
+                fence: 0,
             };
             (member.peer_address.clone(), request)
         });
@@ -202,6 +209,12 @@ fn wire_address(peer: &PeerAddress) -> kotoba_proto::v1::PeerAddress {
     }
 }
 
+async fn level_of_other(address: &str) -> Result<u32, FoundError> {
+    let level = readable_level(address, ASSIGN_TIMEOUT).await;
+    let address = address.to_owned();
+    level.map_err(|reason| FoundError::Assign { address, reason })
+}
+
 async fn assign_other((address, request): &(String, AssignRequest)) -> Result<(), FoundError> {
     let failed = |reason: String| FoundError::Assign {
         address: address.clone(),
@@ -250,7 +263,14 @@ async fn try_finish(running: &MemberRuntime, founding: &Founding) -> Result<(), 
         .map_err(|error| error.to_string())?;
     let answer = running.meta_client.propose(&founding.command, ASSIGN_TIMEOUT).await;
     match answer.map_err(|error| error.to_string())? {
-        Answer::Done => Ok(()),
-        other => Err(format!("the founding was answered {other:?}")),
+        Answer::Done => {}
+        other => return Err(format!("the founding was answered {other:?}")),
     }
+    if let (Command::Found { members, .. }, level @ 1..) = (&founding.command, founding.level) {
+        // Where another member has joined meanwhile it is refused, and the driver raises the level.
+        let fenced = (1..=members.len() as u64).map(MemberId).collect();
+        let raised = running.meta_client.propose(&Command::RaiseLevel { level, fenced }, ASSIGN_TIMEOUT).await;
+        raised.map_err(|error| error.to_string())?;
+    }
+    Ok(())
 }

@@ -7,12 +7,14 @@ use std::io;
 use std::path::{Path, PathBuf};
 
 use kotoba_state::ids::{MemberId, ReplicaId};
+use kotoba_state::meta::LEVEL;
 use serde::{Deserialize, Serialize};
 
 use super::directory::write_durably;
 
-/// The format this build writes; a record of a later one is refused.
-const FORMAT: u32 = 1;
+const FIRST_FORMAT: u32 = 1;
+/// Of a record with a fence. The first release knows no fence, and refuses this format.
+const FORMAT: u32 = 2;
 const FILE_NAME: &str = "identity.json";
 
 /// Why the identity record cannot be used.
@@ -35,6 +37,11 @@ pub enum IdentityError {
     },
     #[error("the identity record {path} has format {format}, this build knows {FORMAT}: start a newer build")]
     Format { path: PathBuf, format: u32 },
+    #[error(
+        "the data beside {path} have format level {level}, and this build reads up to level {LEVEL}: start the release that the \
+         other members run; behind a finished upgrade there is no way back"
+    )]
+    Level { path: PathBuf, level: u32 },
     #[error("write the identity record {path}")]
     Write {
         path: PathBuf,
@@ -64,6 +71,9 @@ struct Record {
     /// The member was removed from its cluster: this disk is of no use any more.
     #[serde(default)]
     removed: bool,
+    /// The fence: a build that does not read this format level does not start here.
+    #[serde(default)]
+    level: u32,
 }
 
 /// Membership of a cluster, once given and never changed.
@@ -91,6 +101,9 @@ pub struct PeerAddress {
 pub struct Founding {
     pub meta_voters: Vec<(ReplicaId, MemberId)>,
     pub command: kotoba_state::meta::Command,
+    /// All first members have written the fence of this format level.
+    #[serde(default)]
+    pub level: u32,
 }
 
 /// The identity of this disk; the file behind it is written before a change is seen here.
@@ -121,7 +134,8 @@ impl Identity {
             });
         }
         let record = Record {
-            format: FORMAT,
+            format: FIRST_FORMAT,
+            level: 0,
             disk_id,
             assignment: None,
             removed: false,
@@ -140,7 +154,7 @@ impl Identity {
     }
 
     /// Binds this disk to a member; the same assignment again is fine, another one is refused.
-    pub fn assign(&mut self, disk_id: &str, assignment: Assignment) -> Result<(), IdentityError> {
+    pub fn assign(&mut self, disk_id: &str, assignment: Assignment, fence: u32) -> Result<(), IdentityError> {
         if disk_id != self.record.disk_id {
             return Err(IdentityError::OtherDisk {
                 actual: self.record.disk_id.clone(),
@@ -149,13 +163,14 @@ impl Identity {
         }
         if let Some(existing) = &self.record.assignment {
             return match is_same_member(existing, &assignment) {
-                true => Ok(()),
+                true => self.write_fence(fence),
                 false => Err(IdentityError::Foreign {
                     cluster_id: existing.cluster_id.clone(),
                     member: existing.member,
                 }),
             };
         }
+        self.write_fence(fence)?;
         let mut record = self.record.clone();
         record.assignment = Some(assignment);
         self.write(record)
@@ -173,6 +188,23 @@ impl Identity {
             ..self.record.clone()
         };
         self.write(record)
+    }
+
+    pub fn fence(&self) -> u32 {
+        self.record.level
+    }
+
+    /// A fence is never lowered.
+    pub fn write_fence(&mut self, level: u32) -> Result<(), IdentityError> {
+        check_level(&self.path, level)?;
+        if level <= self.record.level {
+            return Ok(());
+        }
+        self.write(Record {
+            format: FORMAT,
+            level,
+            ..self.record.clone()
+        })
     }
 
     /// The founding is in the log: nothing is left to do at the next start.
@@ -199,17 +231,28 @@ fn is_same_member(a: &Assignment, b: &Assignment) -> bool {
     a.cluster_id == b.cluster_id && a.member == b.member && a.meta_replica == b.meta_replica
 }
 
+fn check_level(path: &Path, level: u32) -> Result<(), IdentityError> {
+    let path = path.to_owned();
+    match level <= LEVEL {
+        true => Ok(()),
+        false => Err(IdentityError::Level { path, level }),
+    }
+}
+
 fn decode(path: &Path, bytes: &[u8]) -> Result<Record, IdentityError> {
     #[derive(Deserialize)]
     struct Header {
         format: u32,
+        #[serde(default)]
+        level: u32,
     }
     let damaged = |source| IdentityError::Damaged {
         path: path.to_owned(),
         source,
     };
     let header: Header = serde_json::from_slice(bytes).map_err(damaged)?;
-    if header.format != FORMAT {
+    check_level(path, header.level)?;
+    if !(FIRST_FORMAT..=FORMAT).contains(&header.format) {
         return Err(IdentityError::Format {
             path: path.to_owned(),
             format: header.format,
@@ -236,17 +279,17 @@ mod tests {
     fn an_assignment_survives_a_restart_and_is_never_replaced() {
         let dir = tempfile::tempdir().unwrap();
         let mut identity = Identity::open(dir.path(), || "disk-1".into()).unwrap();
-        identity.assign("disk-1", assignment("a", 1)).unwrap();
+        identity.assign("disk-1", assignment("a", 1), 0).unwrap();
         let mut again = Identity::open(dir.path(), || "disk-2".into()).unwrap();
         assert_eq!(again.disk_id(), "disk-1");
         assert_eq!(again.assignment(), Some(&assignment("a", 1)));
-        again.assign("disk-1", assignment("a", 1)).unwrap();
+        again.assign("disk-1", assignment("a", 1), 0).unwrap();
         assert!(matches!(
-            again.assign("disk-1", assignment("b", 1)),
+            again.assign("disk-1", assignment("b", 1), 0),
             Err(IdentityError::Foreign { .. })
         ));
         assert!(matches!(
-            again.assign("disk-1", assignment("a", 2)),
+            again.assign("disk-1", assignment("a", 2), 0),
             Err(IdentityError::Foreign { .. })
         ));
     }
@@ -255,17 +298,31 @@ mod tests {
     fn a_removal_survives_a_restart() {
         let dir = tempfile::tempdir().unwrap();
         let mut identity = Identity::open(dir.path(), || "disk-1".into()).unwrap();
-        identity.assign("disk-1", assignment("a", 1)).unwrap();
+        identity.assign("disk-1", assignment("a", 1), 0).unwrap();
         assert!(!Identity::open(dir.path(), || "x".into()).unwrap().is_removed());
         identity.note_removal().unwrap();
         assert!(Identity::open(dir.path(), || "x".into()).unwrap().is_removed());
     }
 
     #[test]
+    fn a_fence_survives_a_restart_and_one_that_is_too_high_keeps_this_build_out() {
+        let dir = tempfile::tempdir().unwrap();
+        let (open, path) = (|| Identity::open(dir.path(), || "disk-1".into()), dir.path().join(FILE_NAME));
+        for level in [LEVEL, 0] {
+            open().unwrap().write_fence(level).unwrap();
+            assert_eq!(open().unwrap().fence(), LEVEL);
+        }
+        assert!(open().unwrap().write_fence(LEVEL + 1).is_err());
+        let text = std::fs::read_to_string(&path).unwrap();
+        std::fs::write(&path, text.replace(&format!("\"level\": {LEVEL}"), "\"level\": 99")).unwrap();
+        assert!(open().unwrap_err().to_string().contains("format level 99"));
+    }
+
+    #[test]
     fn an_assignment_for_another_disk_is_refused() {
         let dir = tempfile::tempdir().unwrap();
         let mut identity = Identity::open(dir.path(), || "disk-1".into()).unwrap();
-        let error = identity.assign("disk-9", assignment("a", 1)).unwrap_err();
+        let error = identity.assign("disk-9", assignment("a", 1), 0).unwrap_err();
         assert!(matches!(error, IdentityError::OtherDisk { .. }));
     }
 

@@ -13,9 +13,11 @@ pub mod replicas;
 pub mod runtime;
 mod scrub;
 pub mod status;
+mod upgrade;
 
 use std::path::PathBuf;
 use std::sync::{Arc, Mutex, MutexGuard, OnceLock, PoisonError};
+use std::time::Instant;
 
 pub use founding::{FoundError, FoundingRequest};
 use kotoba_gateway::admission::Admission;
@@ -88,6 +90,7 @@ pub struct Process {
     member_cancel: CancellationToken,
     /// Why the process has to end, where that is not a signal.
     fatal: Arc<OnceLock<String>>,
+    started: Instant,
     _directory: Directory,
 }
 
@@ -121,6 +124,7 @@ impl Process {
             refused: OnceLock::new(),
             running: OnceCell::new(),
             fatal: Arc::default(),
+            started: Instant::now(),
             _directory: directory,
         }))
     }
@@ -145,8 +149,8 @@ impl Process {
     }
 
     /// Binds the disk to a member, durably, and starts it; saying it again does no harm.
-    pub async fn assign(self: &Arc<Self>, disk_id: &str, assignment: Assignment) -> Result<(), AssignError> {
-        self.identity().assign(disk_id, assignment)?;
+    pub async fn assign(self: &Arc<Self>, disk_id: &str, assignment: Assignment, fence: u32) -> Result<(), AssignError> {
+        self.identity().assign(disk_id, assignment, fence)?;
         let assignment = self.identity().assignment().cloned();
         match assignment {
             Some(_) if self.is_removed() => Err(AssignError::Removed),

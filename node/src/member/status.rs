@@ -13,7 +13,7 @@ use kotoba_proto::v1::{
     PartitionStatus, RebalanceStatus, ReplicaStatus, ReplicationHealth,
 };
 use kotoba_state::ids::{MemberId, PartitionId};
-use kotoba_state::meta::driver::{LeaderView, Observed, is_drained, why_member_waits, why_not_begin};
+use kotoba_state::meta::driver::{LeaderView, Observed, is_drained, upgrade, why_member_waits, why_not_begin};
 use kotoba_state::meta::{Catalogue, Health, Member, MemberState, Move, MoveStep, Partition, ReplicaRole};
 
 use crate::member::runtime::MemberRuntime;
@@ -43,9 +43,10 @@ async fn ask_leader(running: &MemberRuntime) -> Option<GetStatusResponse> {
 /// What the leader of the meta group knows.
 pub fn from_leader(running: &MemberRuntime, observation: &Observation) -> GetStatusResponse {
     let leaders = leaders_of(observation);
-    let meta = observation.meta_view();
+    let (meta, catalogue) = (observation.meta_view(), running.catalogue.get());
     let mut status = GetStatusResponse {
         linearizable: true,
+        upgrade: Some(super::upgrade::status(catalogue.level, upgrade(&catalogue, &observation.levels()))),
         meta_membership_log_id: observation.meta.membership_log_id.clone(),
         ..build(running, &observation.partitions, Some(&meta), &leaders)
     };
@@ -112,6 +113,7 @@ fn build(
         linearizable: false,
         version: env!("CARGO_PKG_VERSION").to_owned(),
         meta_membership_log_id: String::new(),
+        upgrade: None,
     }
 }
 

@@ -8,11 +8,11 @@ use kotoba_proto::v1::admin_service_server::AdminService;
 use kotoba_proto::v1::error_detail::Kind;
 use kotoba_proto::v1::{
     Assignment, BootstrapRequest, BootstrapResponse, CancelDrainRequest, CancelDrainResponse, DrainRequest,
-    DrainResponse, PlannedMove, RebalanceRequest, RebalanceResponse, RemoveMemberRequest, RemoveMemberResponse,
+    DrainResponse, FinishUpgradeRequest, FinishUpgradeResponse, PlannedMove, RebalanceRequest, RebalanceResponse, RemoveMemberRequest, RemoveMemberResponse,
     WhoAmIRequest, WhoAmIResponse,
 };
 use kotoba_state::ids::MemberId;
-use kotoba_state::meta::{Answer, Command, FirstMember};
+use kotoba_state::meta::{Answer, Command, FirstMember, LEVEL};
 use tonic::{Request, Response, Status};
 
 use crate::member::runtime::MemberRuntime;
@@ -85,6 +85,11 @@ impl AdminService for AdminEndpoint {
         }
     }
 
+    async fn finish_upgrade(&self, _: Request<FinishUpgradeRequest>) -> Result<Response<FinishUpgradeResponse>, Status> {
+        super::upgrade::finish(self.process.clone()).await?;
+        Ok(Response::new(FinishUpgradeResponse {}))
+    }
+
     async fn drain(&self, request: Request<DrainRequest>) -> Result<Response<DrainResponse>, Status> {
         let (running, member) = self.about(request.into_inner().member_id)?;
         let then_remove = false;
@@ -142,6 +147,7 @@ pub fn who_am_i(process: &Process) -> WhoAmIResponse {
         zone: config.zone.clone(),
         name: config.name.clone(),
         ready: process.ready().is_ok(),
+        readable_level: LEVEL,
         refused: process.refused().unwrap_or_default(),
     }
 }

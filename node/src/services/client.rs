@@ -4,6 +4,7 @@ use std::pin::Pin;
 use std::sync::Arc;
 
 use futures::{Stream, StreamExt, stream};
+use kotoba_cluster::peers::level::{check_level, readable_level};
 use kotoba_gateway::admission::on_own_thread;
 use kotoba_gateway::{Gateway, OperationError, PARTS_IN_FLIGHT, QueryError, QueryRequest, Subject, kind_of_refusal};
 use kotoba_graph::query::Row;
@@ -36,6 +37,7 @@ use crate::services::findings;
 
 /// A join is logged by then, or the joiner asks again.
 const JOIN_TIMEOUT: std::time::Duration = std::time::Duration::from_secs(10);
+const LEVEL_TIMEOUT: Duration = Duration::from_secs(1);
 
 /// Of each name and address of a member: every status repeats them.
 const MAX_MEMBER_TEXT_BYTES: usize = 512;
@@ -187,6 +189,12 @@ impl ClusterService for ClientEndpoint {
             ));
         }
         check_lengths(&request)?;
+        // A process that does not answer now is asked by the driver, before it is given its identity.
+        if let level @ 1.. = running.catalogue.get().level
+            && let Ok(readable) = readable_level(&request.peer_address, LEVEL_TIMEOUT).await
+        {
+            check_level(&request.peer_address, readable, level).map_err(|reason| status(Kind::Refused, reason))?;
+        }
         let command = Command::Join {
             disk_id: request.disk_id,
             peer_address: request.peer_address,

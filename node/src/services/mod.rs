@@ -17,6 +17,7 @@ mod metered;
 mod peer;
 mod peer_port;
 mod raft;
+mod upgrade;
 
 use std::sync::Arc;
 use std::time::Duration;

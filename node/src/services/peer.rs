@@ -20,11 +20,12 @@ use kotoba_proto::v1::{
     NotedDigest, ObserveReplicasRequest, ObserveReplicasResponse, ObservedReplica, PartPartition, PartitionRequest,
     PartitionResponse, PartitionsRequest, PartitionsResponse, PassOnRequest, PassOnResponse, ReadIndexesRequest,
     ReadIndexesResponse, ReplicaProgress, SavedVote, TakeTimestampsRequest, TakeTimestampsResponse, TellMarkRequest,
-    TellMarkResponse,
+    TellMarkResponse, WriteFenceRequest, WriteFenceResponse,
 };
 use kotoba_raft::{Group, MembershipError, ProposeError};
 use kotoba_state::ids::{GroupId, MemberId, PartitionId, ReplicaId, Timestamp};
 use kotoba_state::kv::{self, TxnId};
+use kotoba_state::meta::LEVEL;
 use kotoba_transaction::{Failure, message};
 use tonic::{Request, Response, Status};
 
@@ -95,7 +96,7 @@ impl PeerService for PeerEndpoint {
             founding: None,
         };
         self.process
-            .assign(&request.disk_id, assignment)
+            .assign(&request.disk_id, assignment, request.fence)
             .await
             .map_err(|error| Status::failed_precondition(format!("{error:#}")))?;
         Ok(Response::new(AssignResponse {}))
@@ -257,6 +258,13 @@ impl PeerService for PeerEndpoint {
         }))
     }
 
+    async fn write_fence(&self, request: Request<WriteFenceRequest>) -> Answer<WriteFenceResponse> {
+        let request = request.into_inner();
+        self.member(request.envelope.as_ref())?;
+        super::upgrade::write_fence(self.process.clone(), request.level).await?;
+        Ok(Response::new(WriteFenceResponse {}))
+    }
+
     async fn observe_replicas(&self, request: Request<ObserveReplicasRequest>) -> Answer<ObserveReplicasResponse> {
         let request = request.into_inner();
         let running = self.member(request.envelope.as_ref())?;
@@ -279,6 +287,9 @@ impl PeerService for PeerEndpoint {
             disk_available_bytes: capacity.available_bytes,
             disk_full: capacity.is_short(),
             now_ms: self.process.config.clock.now_ms(),
+            readable_level: LEVEL,
+            fence: self.process.fence(),
+            window_left_ms: self.process.window_left().map(|left| left.as_millis() as u64),
         }))
     }
 }

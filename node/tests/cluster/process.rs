@@ -125,7 +125,7 @@ impl Host {
     /// Gives the process its identity.
     pub async fn assign(&self, assignment: Assignment) -> Result<(), AssignError> {
         let process = self.process.clone();
-        self.within(async move { process.assign(&process.disk_id(), assignment).await })
+        self.within(async move { process.assign(&process.disk_id(), assignment, 0).await })
             .await
     }
 

@@ -16,6 +16,7 @@ use k8s_openapi::apimachinery::pkg::apis::meta::v1::ObjectMeta;
 use k8s_openapi::apimachinery::pkg::util::intstr::IntOrString;
 
 use super::{config_map, selector};
+use crate::crd::Finalize;
 use crate::names::{
     BOLT_PORT, CLIENT_PORT, CONTAINER, DATA_VOLUME, HTTP_PORT, PEER_PORT, RECIPE_ANNOTATION, RESTART_ANNOTATION,
 };
@@ -123,6 +124,9 @@ fn environment(cluster: &ValidatedCluster) -> Vec<EnvVar> {
         value("KOTOBA_CLIENT_ADVERTISE", format!("{host}:{CLIENT_PORT}")),
     ];
     variables.extend(settings.map(|(variable, setting)| value(variable, as_typed(&setting))));
+    if cluster.update.finalize == Finalize::Manual {
+        variables.push(value("KOTOBA_UPGRADE_WINDOW_S", "0".to_owned()));
+    }
     variables
 }
 

@@ -11,10 +11,10 @@ mod status;
 pub use conditions::{ConditionStatus, ConditionType, set_conditions, truth_of};
 pub use config::{Config, LogFormat, Number};
 pub use spec::{
-    KotobaCluster, KotobaClusterSpec, PullPolicy, Reclaim, ReclaimPolicy, Replacement, ReplacementMode, Resources,
+    Finalize, KotobaCluster, KotobaClusterSpec, PullPolicy, Reclaim, ReclaimPolicy, Replacement, ReplacementMode, Resources,
     Storage, Topology, Update, WhenUnsatisfiable,
 };
 pub use status::{
     BlockedBy, Bootstrap, BootstrapState, Health, KotobaClusterStatus, MemberState, MemberSummary, Operation,
-    OperationType, PartitionSummary, Progress,
+    OperationType, PartitionSummary, Progress, UpgradeSummary,
 };

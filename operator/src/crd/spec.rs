@@ -153,6 +153,19 @@ pub struct Update {
     /// Stops and changes no more pods; those that are made anew for another reason get the new template. Default false.
     #[serde(default)]
     pub paused: bool,
+
+    /// When a new release begins to write its own formats, which closes the way back. Auto: when all pods have run it for
+    /// 24 hours. Manual: at `kotoba upgrade finish`. Changing it makes the pods anew. Default Auto.
+    #[serde(default)]
+    pub finalize: Finalize,
+}
+
+/// What finishes an upgrade.
+#[derive(JsonSchema, Clone, Copy, Debug, Default, PartialEq, Eq, Deserialize, Serialize)]
+pub enum Finalize {
+    #[default]
+    Auto,
+    Manual,
 }
 
 impl Default for Update {
@@ -160,6 +173,7 @@ impl Default for Update {
         Update {
             min_ready_seconds: default_min_ready_seconds(),
             paused: false,
+            finalize: Finalize::default(),
         }
     }
 }

@@ -54,6 +54,10 @@ pub struct KotobaClusterStatus {
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub partitions: Option<PartitionSummary>,
 
+    /// Whether spec.image can still be taken back to the release before.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub upgrade: Option<UpgradeSummary>,
+
     /// Members that the operator takes out of the database: noted before the first step of it, so that after any
     /// crash a drain of the operator, which an edit may take back, is told from one that a person asked for.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
@@ -169,6 +173,18 @@ pub struct PartitionSummary {
     #[serde(default)]
     #[schemars(length(max = 4096))]
     pub quorum_critical: Vec<i32>,
+}
+
+/// How far the last upgrade is.
+#[derive(KubeSchema, Clone, Debug, PartialEq, Eq, Deserialize, Serialize)]
+#[serde(rename_all = "camelCase")]
+pub struct UpgradeSummary {
+    /// The format level that the members write.
+    pub level: i64,
+    /// False once the upgrade is finished: a pod of an older image does not start then.
+    pub can_go_back: bool,
+    /// What the upgrade waits for, and what finishes it.
+    pub message: String,
 }
 
 /// What is being done now.

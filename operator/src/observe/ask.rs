@@ -5,7 +5,7 @@ use kotoba_proto::v1;
 
 use super::{Catalogue, Database, Identity, Member, Membership, Observed, Process, Rebalance, RemovedMember};
 use crate::admin::{Admin, Target};
-use crate::crd::{Health, MemberState};
+use crate::crd::{UpgradeSummary, Health, MemberState};
 use crate::names::ClusterName;
 
 /// Processes of one cluster that are asked at the same time.
@@ -140,6 +140,11 @@ fn catalogue(slot: u32, answer: v1::GetStatusResponse) -> Catalogue {
         under_replicated: replication.under_replicated_partitions,
         leaderless: replication.leaderless_partitions,
         quorum_critical: replication.quorum_critical_partitions,
+        upgrade: answer.upgrade.map(|upgrade| UpgradeSummary {
+            level: upgrade.level.into(),
+            can_go_back: upgrade.can_go_back,
+            message: upgrade.message,
+        }),
         rebalance: Rebalance {
             balanced: rebalance.balanced,
             moves_open: rebalance.moves_open,

@@ -12,7 +12,7 @@ use std::collections::BTreeMap;
 
 use k8s_openapi::jiff::Timestamp;
 
-use crate::crd::{Health, KotobaClusterStatus, MemberState};
+use crate::crd::{UpgradeSummary, Health, KotobaClusterStatus, MemberState};
 use crate::recipe::{Compute, Recipe};
 pub use ask::{ask_database, target};
 pub use owners::{owns_claims, takes_along};
@@ -282,6 +282,8 @@ pub struct Catalogue {
     pub leaderless: u32,
     pub quorum_critical: Vec<u32>,
     pub rebalance: Rebalance,
+    /// None from a release without format levels.
+    pub upgrade: Option<UpgradeSummary>,
 }
 
 impl Catalogue {

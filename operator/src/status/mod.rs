@@ -115,6 +115,7 @@ pub fn derive(
         leader: leader(cluster, observed),
         default_image: default_image(cluster, observed),
         partitions: view.current().map(partitions),
+        upgrade: view.current().map_or(&before.upgrade, |catalogue| &catalogue.upgrade).clone(),
         leaving: leaving(&view),
         bootstrap: bootstrap(&view),
         operation: view.operation,

@@ -13,6 +13,8 @@ pub struct MembershipConfig {
     pub replacement_after: Option<Duration>,
     /// Leaders are spread over the members.
     pub balance_leaders: bool,
+    /// How long a member runs before it agrees that an upgrade is finished; none: until a person says so.
+    pub upgrade_window: Option<Duration>,
 }
 
 impl Default for MembershipConfig {
@@ -25,6 +27,7 @@ impl Default for MembershipConfig {
             // Longer than a machine takes to restart: copying everything costs more than waiting for it.
             replacement_after: Some(Duration::from_secs(600)),
             balance_leaders: true,
+            upgrade_window: Some(Duration::from_secs(24 * 3_600)),
         }
     }
 }

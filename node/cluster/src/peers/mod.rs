@@ -1,4 +1,5 @@
 //! Calls to other members, apart from Raft's own streams.
 
 pub mod clients;
+pub mod level;
 pub mod relay;

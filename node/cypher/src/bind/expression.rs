@@ -202,7 +202,7 @@ impl<'a> Binder<'a> {
         Ok((Expr::Property(self.dereference(bound), key.to_owned()), Type::ANY))
     }
 
-    fn index(&mut self, subject: &'a tree::Expr, index: &'a tree::Expr) -> Result<Typed> {
+    pub(super) fn index(&mut self, subject: &'a tree::Expr, index: &'a tree::Expr) -> Result<Typed> {
         let subject = self.value(subject)?;
         Ok((
             Expr::Index(Box::new([*self.dereference(subject), self.value(index)?])),

@@ -45,6 +45,7 @@ impl<'a> Binder<'a> {
                     Type::ANY,
                 ))
             }
+            ("apoc.any.property", [subject, key]) => self.index(subject, key),
             ("exists", [subject]) => Ok((self.exists(subject)?, Type::of(Kinds::BOOLEAN))),
             _ => {
                 let unknown = || {

@@ -2,12 +2,14 @@
 //!
 //! It refuses only what can never be right. Everything else is an error of the rows that meet it.
 
+mod batches;
 mod call;
 mod expression;
 mod function;
 mod order;
 mod paging;
 mod pattern;
+mod probe;
 mod projection;
 mod scope;
 mod update;
@@ -15,13 +17,17 @@ mod update;
 use std::collections::BTreeMap;
 use std::mem;
 
+use kotoba_graph::schema::Schema;
+
 use self::projection::Grouped;
 use self::scope::{Scope, Type, Variable};
+use crate::command::SchemaCommand;
 use crate::datum::Kinds;
+use crate::description::MAX_OPERATORS;
 use crate::error::{Error, Result};
 use crate::plan::{Column, Expr, Operator, Plan, Source};
 use crate::procedure::Procedures;
-use crate::syntax::tree::{Clause, ClauseKind, Imports, Place, Query};
+use crate::syntax::tree::{Clause, ClauseKind, Imports, Mode, Place, Query, Statement};
 
 /// Variables that are copied from scope to scope, and steps of patterns that are compared: they grow with the square of a text.
 const MAX_EFFORT: usize = 2_000_000;
@@ -29,9 +35,42 @@ const MAX_EFFORT: usize = 2_000_000;
 /// What a query returns.
 type Outputs<'a> = Vec<(&'a str, Variable)>;
 
-pub fn bind(query: &Query, procedures: &Procedures) -> Result<Plan> {
+pub fn bind(statement: &Statement, procedures: &Procedures, schema: &Schema) -> Result<Plan> {
+    let (mode, query) = match statement {
+        Statement::Query(mode, query) => (*mode, query),
+        Statement::Command(command) => return Ok(of_command(command)),
+    };
+    let mut plan = of_query(query, mode, procedures, schema)?;
+    if mode != Mode::Run && plan.operator_count() > MAX_OPERATORS {
+        return Err(Error::syntax(0, "StatementTooLong", format!("EXPLAIN and PROFILE show at most {MAX_OPERATORS} operators")));
+    }
+    if mode == Mode::Explain {
+        (plan.writes, plan.has_batches, plan.parameters) = (false, false, Vec::new());
+    }
+    Ok(plan)
+}
+
+fn of_command(command: &SchemaCommand) -> Plan {
+    Plan {
+        operators: Vec::new(),
+        outputs: Vec::new(),
+        parameters: Vec::new(),
+        names: Vec::new(),
+        reads: false,
+        writes: !matches!(command, SchemaCommand::Await { .. }),
+        mode: Mode::Run,
+        command: Some(command.clone()),
+        has_batches: false,
+        is_check: false,
+    }
+}
+
+fn of_query(query: &Query, mode: Mode, procedures: &Procedures, schema: &Schema) -> Result<Plan> {
     let mut binder = Binder {
         procedures,
+        schema,
+        batched_updates: 0,
+        is_check: false,
         scope: Scope::default(),
         columns: 0,
         parameters: BTreeMap::new(),
@@ -71,11 +110,16 @@ pub fn bind(query: &Query, procedures: &Procedures) -> Result<Plan> {
         names,
         reads: binder.reads,
         writes: binder.updates > 0,
+        mode,
+        command: None,
+        has_batches: binder.batched_updates > 0,
+        is_check: binder.is_check,
     })
 }
 
 struct Binder<'a> {
     procedures: &'a Procedures,
+    schema: &'a Schema,
     scope: Scope<'a>,
     columns: usize,
     /// With their positions in the plan.
@@ -87,6 +131,9 @@ struct Binder<'a> {
     grouped: Grouped<'a>,
     random_calls: usize,
     updates: usize,
+    /// Those of them that are committed in batches.
+    batched_updates: usize,
+    is_check: bool,
     reads: bool,
     effort: usize,
 }
@@ -171,6 +218,9 @@ impl<'a> Binder<'a> {
         if branches.len() == 1 {
             return Ok((branches.remove(0), outputs));
         }
+        if purpose == Purpose::Statement && self.batched_updates > 0 {
+            return Err(Error::syntax(query.parts[0][0].at.0, "InvalidClauseComposition", "IN TRANSACTIONS cannot stand in a UNION"));
+        }
         let mut operators = self.applied(branches, false, updates, true);
         if query.is_distinct {
             operators.push(Operator::Distinct(
@@ -209,6 +259,12 @@ impl<'a> Binder<'a> {
                     }
                     return Ok((operators, outputs));
                 }
+                ClauseKind::Subquery { batches: Some(batches), .. } if purpose == Purpose::Statement => {
+                    self.in_batches(kind, batches, *at, &mut operators)?
+                }
+                ClauseKind::Subquery { batches: Some(_), .. } => {
+                    return misplaced("IN TRANSACTIONS cannot stand in a subquery");
+                }
                 _ => self.clause(kind, *at, &mut operators)?,
             };
             if is_last && !is_conclusive && purpose != Purpose::Expression {
@@ -242,6 +298,7 @@ impl<'a> Binder<'a> {
                 is_optional,
                 imports,
                 query,
+                ..
             } => return self.subquery_call(query, imports, *is_optional, at, operators),
             ClauseKind::Call(call) => return self.call(call, operators),
             ClauseKind::Return(_) | ClauseKind::Finish => return Ok(true),

@@ -1,10 +1,12 @@
 //! The order of a MATCH's steps: go on from what is known while an edge leads anywhere, else begin at the most selective node.
 //! Each condition is tested as soon as its variables are there.
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 use std::ops::Range;
 
-use crate::plan::{Column, End, Expr, Hop, Operator, Source};
+use kotoba_graph::schema::{Choice, Schema, Shape};
+
+use crate::plan::{Column, End, Expr, Hop, Lookup, Operator, Probe, Source};
 use crate::syntax::tree::{Direction, Labels, Length, Shortest};
 
 /// What is left to be found.
@@ -16,6 +18,7 @@ pub struct Search {
     pub conditions: Vec<Condition>,
     /// Entities with a list of the ids that they may have.
     pub seeks: Vec<(Column, Condition)>,
+    pub narrowings: Vec<Narrowing>,
     /// Each with its first node and its edges.
     pub paths: Vec<(Column, Column, Vec<Column>)>,
     filled: BTreeSet<Column>,
@@ -50,6 +53,14 @@ pub struct Condition {
     pub needs: BTreeSet<Column>,
 }
 
+/// A test of an entity's property, which is among the conditions, too.
+pub struct Narrowing {
+    pub column: Column,
+    pub key: String,
+    pub probe: Probe,
+    pub operand: Condition,
+}
+
 impl Search {
     pub fn new(columns: Range<Column>) -> Self {
         Search {
@@ -58,6 +69,7 @@ impl Search {
             links: Vec::new(),
             conditions: Vec::new(),
             seeks: Vec::new(),
+            narrowings: Vec::new(),
             paths: Vec::new(),
             filled: BTreeSet::new(),
             walked: Vec::new(),
@@ -67,13 +79,19 @@ impl Search {
 
     /// Each step looks at all that is left.
     pub fn effort(&self) -> usize {
-        self.starts.len() * (self.starts.len() + self.conditions.len() + self.seeks.len())
+        self.starts.len() * (self.starts.len() + self.conditions.len() + self.seeks.len() + self.narrowings.len())
     }
 
-    pub fn into_steps(mut self) -> Vec<Operator> {
+    pub fn into_steps(mut self, schema: &Schema) -> Vec<Operator> {
         loop {
             self.add_ready();
-            if !(self.seek() || self.follow() || self.scan() || self.follow_shortest()) {
+            let has_step = self.seek()
+                || self.look_up(schema, true)
+                || self.follow()
+                || self.look_up(schema, false)
+                || self.scan()
+                || self.follow_shortest();
+            if !has_step {
                 return self.steps;
             }
         }
@@ -137,6 +155,46 @@ impl Search {
             ids: ids.expr,
             finds_edges,
         }));
+        true
+    }
+
+    /// A single entity is looked up even where an edge leads to it: the edges between two nodes are one short range.
+    fn look_up(&mut self, schema: &Schema, only_single: bool) -> bool {
+        let is_ready = |narrowing: &Narrowing| narrowing.operand.needs.is_subset(&self.filled);
+        let mut shapes = BTreeMap::<Column, Vec<(&str, Shape)>>::new();
+        for narrowing in self.narrowings.iter().filter(|it| is_ready(it) && !self.has(it.column)) {
+            let shape = match narrowing.probe {
+                Probe::In if only_single => continue,
+                Probe::Equal | Probe::In => Shape::Equal,
+                Probe::AtMost | Probe::AtLeast | Probe::StartsWith => Shape::Range,
+                Probe::Exists => Shape::Present,
+            };
+            shapes.entry(narrowing.column).or_default().push((&narrowing.key, shape));
+        }
+        if shapes.is_empty() {
+            return false;
+        }
+        let nodes = BTreeSet::from_iter(self.starts.iter().map(|start| start.column));
+        let labels = self.conditions.iter().filter_map(label_of).filter(|(column, _)| nodes.contains(column));
+        let nodes = labels.map(|(column, label)| (column, false, label));
+        let single = self.links.iter().filter(|link| link.length.is_none() && link.shortest.is_none() && link.types.len() == 1);
+        let choice = |(column, of_edges, label)| Some((schema.choose(of_edges, label, shapes.get(&column)?)?, column, label));
+        let choices = nodes.chain(single.map(|link| (link.column, true, link.types[0].as_str()))).filter_map(choice);
+        let merit = |(choice, ..): &(Choice, Column, &str)| Choice { rule: 0, ..*choice };
+        let best = choices.filter(|(choice, ..)| choice.is_unique || !only_single).rev().max_by_key(merit);
+        let Some((rule, column, label)) = best.and_then(|(choice, column, label)| Some((schema.rule(choice.rule)?, column, label.to_owned()))) else {
+            return false;
+        };
+        let own = self.narrowings.extract_if(.., |it| it.column == column && is_ready(it) && rule.definition.properties.contains(&it.key));
+        let lookup = Lookup {
+            column,
+            of_edges: rule.definition.of_edges,
+            label,
+            probes: own.map(|it| (it.key, it.probe, it.operand.expr)).collect(),
+            index: rule.name.clone(),
+        };
+        self.filled.insert(column);
+        self.steps.push(Operator::Expand(Source::Lookup(lookup)));
         true
     }
 
@@ -209,12 +267,7 @@ impl Search {
             return false;
         };
         // The scan of a label is its test, wherever the statement names it.
-        let label_of = |condition: &Condition| match &condition.expr {
-            Expr::HasLabels(subject, Labels::Name(label)) if matches!(**subject, Expr::Column(own) if own == column) => {
-                Some(label.clone())
-            }
-            _ => None,
-        };
+        let label_of = |condition: &Condition| label_of(condition).filter(|(own, _)| *own == column).map(|(_, label)| label.to_owned());
         let position = self
             .conditions
             .iter()
@@ -246,5 +299,16 @@ impl Search {
             filter,
         }));
         true
+    }
+}
+
+/// Of a condition that says that a column has one label.
+fn label_of(condition: &Condition) -> Option<(Column, &str)> {
+    match &condition.expr {
+        Expr::HasLabels(subject, Labels::Name(label)) => match **subject {
+            Expr::Column(column) => Some((column, label)),
+            _ => None,
+        },
+        _ => None,
     }
 }

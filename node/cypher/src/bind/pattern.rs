@@ -7,7 +7,7 @@ use super::order::{Condition, Link, Search, Start};
 use super::scope::{Type, Variable};
 use crate::datum::Kinds;
 use crate::error::{Error, Result, quoted};
-use crate::plan::{Column, Expr, Iteration, Operator};
+use crate::plan::{Column, Expr, Iteration, Operator, Probe};
 use crate::syntax::tree::{self, Comparison, EdgePattern, Element, ExprKind, Labels, Logic, Pattern, Quantifier, Test};
 
 /// The columns of one pattern.
@@ -57,7 +57,7 @@ impl<'a> Binder<'a> {
         }
         filter.map(|filter| self.conjuncts(filter, &mut search)).transpose()?;
         self.spend(search.effort(), at)?;
-        Ok((search.into_steps(), placed))
+        Ok((search.into_steps(self.schema), placed))
     }
 
     fn place(&mut self, pattern: &'a Pattern, used_edges: &mut BTreeSet<Column>) -> Result<Placed> {
@@ -115,7 +115,7 @@ impl<'a> Binder<'a> {
     }
 
     /// Binds a condition, and notes which columns of the search it needs.
-    fn condition_of(
+    pub(super) fn condition_of(
         &mut self,
         search: &Search,
         subject: Option<Column>,
@@ -163,6 +163,7 @@ impl<'a> Binder<'a> {
             search
                 .conditions
                 .push(self.condition_of(search, Some(column), |this| this.has_property(column, key, value))?);
+            self.note_probe(column, key, Probe::Equal, Some(value), search)?;
         }
         element
             .filter
@@ -249,6 +250,7 @@ impl<'a> Binder<'a> {
         }
         let condition = self.condition_of(search, None, |this| this.predicate(filter))?;
         search.conditions.push(condition);
+        self.note_probes(filter, search)?;
         let (sides, is_list) = match &*filter.kind {
             ExprKind::Compare(left, rest) => match rest.as_slice() {
                 [(Comparison::Equal, right)] => (vec![(left, right), (right, left)], false),

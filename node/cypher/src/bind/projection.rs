@@ -175,7 +175,7 @@ impl<'a> Binder<'a> {
         Ok(())
     }
 
-    fn row_count(&mut self, count: &'a tree::Expr) -> Result<Expr> {
+    pub(super) fn row_count(&mut self, count: &'a tree::Expr) -> Result<Expr> {
         let (columns, since, at) = (self.columns, self.mentioned.len(), count.at);
         // An ORDER BY binds it twice, which must not double again with each subquery in it.
         self.spend(1_000, at)?;

@@ -1,6 +1,7 @@
 //! The functions of the language, each one row of a table: its name, what it takes and gives, and its body.
 
 mod aggregate;
+mod apoc;
 mod conversion;
 mod graph;
 mod list;
@@ -80,7 +81,12 @@ impl Function {
     }
 
     pub fn named(name: &str) -> Option<&'static Function> {
+        Function::all().find(|function| function.name == name)
+    }
+
+    pub fn all() -> impl Iterator<Item = &'static Function> {
         let tables = [
+            apoc::FUNCTIONS,
             conversion::FUNCTIONS,
             graph::FUNCTIONS,
             list::FUNCTIONS,
@@ -89,7 +95,7 @@ impl Function {
             string::FUNCTIONS,
             time::FUNCTIONS,
         ];
-        tables.into_iter().flatten().find(|function| function.name == name)
+        tables.into_iter().flatten()
     }
 
     pub fn is_random(&self) -> bool {

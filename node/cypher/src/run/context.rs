@@ -9,10 +9,14 @@ use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use bytes::Bytes;
 use kotoba_graph::id::{EntityId, Slot};
 use kotoba_graph::read::{self, Answer, Pair, Read};
+use kotoba_graph::schema::Schema;
+use kotoba_graph::value::Properties;
 use regex::Regex;
 
 use super::Environment;
+use super::batches::Exchange;
 use super::join::until;
+use super::profile::Profile;
 use super::reads::{Promise, Reads};
 use crate::cell::Cell;
 use crate::changes::{Changes, Counters, Entity};
@@ -40,7 +44,10 @@ pub struct Context {
     pub parameters: Vec<Datum>,
     pub reads: Mutex<Reads>,
     pub changes: Mutex<Changes>,
+    pub schema: Arc<Schema>,
     pub counters: Mutex<Counters>,
+    pub batch: Mutex<Exchange>,
+    pub profile: Option<Profile>,
     pub sequences: Mutex<Sequences>,
     /// Rows of the result that were not taken yet.
     pub output: Mutex<Option<Vec<Vec<Cell>>>>,
@@ -93,7 +100,10 @@ impl Context {
             },
             parameters,
             reads: Mutex::new(Reads::new(meter.limit() / CACHE_PART)),
+            schema: changes.schema().clone(),
             changes: Mutex::new(changes),
+            batch: Mutex::default(),
+            profile: None,
             counters: Mutex::default(),
             sequences: Mutex::default(),
             output: Mutex::default(),
@@ -149,6 +159,9 @@ impl Context {
 
     async fn read(&self, read: Read) -> Promise {
         self.work(UNITS_OF_A_READ).await;
+        if let Some(profile) = self.profile.as_ref().filter(|_| !lock(&self.reads).has(&read)) {
+            profile.note_read(&read, &self.schema);
+        }
         let promise = lock(&self.reads).ask(read);
         until(|| promise.get().map(drop)).await;
         promise
@@ -194,6 +207,16 @@ impl Context {
         lock(&self.changes_charge).set(changes.bytes())
     }
 
+    /// Gives the changes so far, and forgets all that was read.
+    pub fn begin_anew(&self) -> Result<Changes> {
+        let mut fresh = Changes::default();
+        fresh.follow(&self.schema);
+        *lock(&self.reads) = Reads::new(self.meter.limit() / CACHE_PART);
+        lock(&self.deleted_alone).clear();
+        lock(&self.changes_charge).set(0)?;
+        Ok(std::mem::replace(&mut lock(&self.changes), fresh))
+    }
+
     /// Asks for as many as the statement has used so far, so at most half are wasted.
     pub async fn sequence(&self) -> u64 {
         until(|| {
@@ -208,8 +231,14 @@ impl Context {
         .await
     }
 
-    pub async fn new_node(&self) -> EntityId {
+    pub async fn new_node(&self, labels: &[String], properties: &Properties) -> EntityId {
         let sequence = self.sequence().await;
+        let has_label = |label: &str| labels.iter().any(|own| own == label);
+        if !self.schema.rules.is_empty()
+            && let Some(slot) = self.schema.home_of(has_label, &properties.into())
+        {
+            return EntityId::for_node_in(slot, sequence);
+        }
         match lock(&self.changes).bytes() < BYTES_AT_HOME {
             true => EntityId::for_node_in(self.home, sequence),
             false => EntityId::for_node(sequence),

@@ -5,14 +5,17 @@
 //! with the depth of a statement and not with its rows.
 
 mod adjacency;
+mod batches;
 mod context;
 mod cursor;
 mod evaluate;
 mod expand;
 mod group;
 mod join;
+mod native;
 mod output;
 mod pipeline;
+mod profile;
 mod reads;
 mod sort;
 mod update;
@@ -27,17 +30,22 @@ use kotoba_graph::limits::check_value;
 use kotoba_graph::read::{Answer, Read};
 use kotoba_graph::value::Value;
 
+pub use self::batches::BatchOutcome;
 use self::context::{Context, lock};
 use self::join::Boxed;
+use self::profile::Profile;
 use crate::cell::Cell;
 use crate::changes::{Changes, Counters};
 use crate::datum::{Datum, Map};
+use crate::description::Description;
 use crate::error::{ErrorKind, Result, quoted};
 use crate::plan::{Column, Plan};
+use crate::syntax::tree::Mode;
 
 /// A statement under way.
 pub struct Run {
     context: Arc<Context>,
+    plan: Arc<Plan>,
     work: Boxed<'static, Result<()>>,
 }
 
@@ -64,6 +72,12 @@ pub enum Step {
     Read(Vec<Read>),
     /// Give [`Run::grant`] so many sequences that were never given before.
     Sequences(u64),
+    /// Commit these changes with what was read, and read at a new snapshot from now on; then tell [`Run::committed`].
+    Commit {
+        changes: Box<Changes>,
+        /// Else a failure of the commit is that of the statement.
+        survives_failure: bool,
+    },
     /// It has worked for some milliseconds: time to look at clocks and clients.
     Paused,
     Done(Counters),
@@ -79,9 +93,14 @@ impl Run {
     ) -> Result<Self> {
         plan.check(parameters)?;
         let used = plan.parameters.iter().map(|name| parameter(name, &parameters[name]));
-        let context = Arc::new(Context::new(used.collect::<Result<_>>()?, changes, environment)?);
-        let work = Box::pin(output::produce(context.clone(), plan));
-        Ok(Run { context, work })
+        let mut context = Context::new(used.collect::<Result<_>>()?, changes, environment)?;
+        context.profile = (plan.mode == Mode::Profile).then(|| Profile::of(&plan));
+        let context = Arc::new(context);
+        let work: Boxed<_> = match plan.mode {
+            Mode::Explain => Box::pin(std::future::ready(Ok(()))),
+            Mode::Run | Mode::Profile => Box::pin(output::produce(context.clone(), plan.clone())),
+        };
+        Ok(Run { context, plan, work })
     }
 
     /// Not to be called again after an error or `Done`.
@@ -92,11 +111,14 @@ impl Run {
         }
         Ok(if let Some(rows) = lock(&context.output).take() {
             Step::Rows(rows)
+        } else if let Some(commit) = lock(&context.batch).wanted.take() {
+            commit
         } else if context.refuel() {
             Step::Paused
         } else if let Some(count) = lock(&context.sequences).wanted.take() {
             Step::Sequences(count)
         } else {
+            context.profile.iter().for_each(Profile::end_round);
             Step::Read(lock(&context.reads).hand_out())
         })
     }
@@ -107,6 +129,16 @@ impl Run {
 
     pub fn grant(&mut self, sequences: Range<u64>) {
         lock(&self.context.sequences).granted = sequences;
+    }
+
+    pub fn committed(&mut self, outcome: BatchOutcome) {
+        lock(&self.context.batch).outcome = Some(outcome);
+    }
+
+    /// Of EXPLAIN and PROFILE, once the statement is done.
+    pub fn description(&self) -> Option<Description> {
+        let mut work = |operator| self.context.profile.as_ref().map(|profile| profile.work(operator));
+        (self.plan.mode != Mode::Run).then(|| self.plan.describe(&mut work))
     }
 
     /// Those of the whole transaction, once the statement is done.

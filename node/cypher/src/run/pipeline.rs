@@ -3,6 +3,7 @@
 
 use std::collections::{BTreeSet, VecDeque};
 use std::mem;
+use std::pin::pin;
 use std::sync::atomic::Ordering::Relaxed;
 
 use super::context::Context;
@@ -10,9 +11,11 @@ use super::evaluate::{evaluate, filter, row_count};
 use super::expand::Expander;
 use super::group::Groups;
 use super::join::{Boxed, join};
+use super::profile::attributed;
 use super::sort::Sorter;
 use super::{Row, bytes_of, update};
 use crate::datum::Ordered;
+use crate::description::identity;
 use crate::error::Result;
 use crate::meter::Charge;
 use crate::plan::{Column, Expr, Operator, Update};
@@ -29,6 +32,8 @@ pub struct Pipeline<'a> {
 }
 
 struct Stage<'a> {
+    /// Of its operator.
+    identity: usize,
     state: State<'a>,
     /// Rows that wait for the next operator.
     ready: VecDeque<Row>,
@@ -56,6 +61,7 @@ impl<'a> Pipeline<'a> {
     pub fn new(context: &'a Context, operators: &'a [Operator], argument: Row) -> Self {
         context.pipelines.fetch_add(1, Relaxed);
         let stage = |operator| Stage {
+            identity: identity(operator),
             state: State::of(context, operator, &argument),
             ready: VecDeque::new(),
             charge: context.meter.open(),
@@ -73,24 +79,25 @@ impl<'a> Pipeline<'a> {
     pub fn next(&mut self) -> Boxed<'_, Result<Option<Vec<Row>>>> {
         Box::pin(async move {
             // The number of stages up to the one that is asked.
-            let mut level = self.stages.len();
+            let (mut level, context, profile) = (self.stages.len(), self.context, self.context.profile.as_ref());
             loop {
                 self.context.work(1).await;
                 let rows = match level.checked_sub(1).map(|at| &mut self.stages[at]) {
                     None => self.argument.take().map(|row| vec![row]),
-                    Some(stage) => match stage.give(self.context).await? {
-                        rows if !rows.is_empty() => Some(rows),
-                        _ if stage.has_ended => None,
-                        _ => {
+                    Some(stage) => {
+                        let rows = attributed(profile, stage.identity, pin!(stage.give(context))).await?;
+                        profile.iter().for_each(|profile| profile.note_rows(stage.identity, rows.len()));
+                        if rows.is_empty() && !stage.has_ended {
                             level -= 1;
                             continue;
                         }
-                    },
+                        (!rows.is_empty()).then_some(rows)
+                    }
                 };
                 match (self.stages.get_mut(level), rows) {
                     (None, rows) => return Ok(rows),
-                    (Some(stage), Some(rows)) => stage.take(self.context, rows).await?,
-                    (Some(stage), None) => stage.end(self.context).await?,
+                    (Some(stage), Some(rows)) => attributed(profile, stage.identity, pin!(stage.take(context, rows))).await?,
+                    (Some(stage), None) => attributed(profile, stage.identity, pin!(stage.end(context))).await?,
                 }
                 level += 1;
             }

@@ -37,6 +37,10 @@ impl Reads {
         }
     }
 
+    pub fn has(&self, read: &Read) -> bool {
+        self.recent.contains_key(read) || self.older.contains_key(read)
+    }
+
     pub fn ask(&mut self, read: Read) -> Promise {
         if let Some(promise) = self.recent.get(&read).or_else(|| self.older.get(&read)) {
             return promise.clone();

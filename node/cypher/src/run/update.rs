@@ -3,6 +3,7 @@
 use std::collections::BTreeSet;
 use std::mem;
 use std::sync::Arc;
+use std::sync::atomic::Ordering::Relaxed;
 
 use bytes::Bytes;
 use kotoba_graph::id::EntityId;
@@ -30,6 +31,9 @@ pub fn apply<'a>(
     read_ahead: &'a [Column],
     rows: Vec<Row>,
 ) -> Boxed<'a, Result<Vec<Row>>> {
+    if let Update::Batches(batches) = update {
+        return Box::pin(super::batches::run(context, batches, rows));
+    }
     Box::pin(async move {
         let (mut input, mut output, mut charge) = (rows.into_iter(), Vec::new(), context.meter.open());
         loop {
@@ -44,6 +48,7 @@ pub fn apply<'a>(
             );
             prefetch(context, &entities).await?;
             match update {
+                Update::Batches(_) => unreachable!("they take all rows at once, above"),
                 Update::Create(creations) => {
                     for row in &mut batch {
                         create(context, creations, row, false).await?;
@@ -100,7 +105,10 @@ async fn search_ahead(context: &Context, search: &[Operator], rows: &[Row]) -> R
             let mut pipeline = Pipeline::new(context, search, row.clone());
             async move { Ok(pipeline.next().await.is_ok()) }
         };
+        let mark = |reads_ahead| context.profile.iter().for_each(|profile| profile.reads_ahead.store(reads_ahead, Relaxed));
+        mark(true);
         join(rows.iter().map(search)).await?;
+        mark(false);
     }
     Ok(())
 }
@@ -114,7 +122,7 @@ async fn create(context: &Context, creations: &[Creation], row: &mut Row, merges
                 properties,
             } => {
                 let properties = new_properties(context, properties.as_ref(), row, merges).await?;
-                let id = context.new_node().await;
+                let id = context.new_node(labels, &properties).await;
                 insert(context, &Entity::Node(id), labels.iter().cloned().collect(), properties).await?;
                 lock(&context.counters).nodes_created += 1;
                 (column, Datum::Node(id))
@@ -126,22 +134,28 @@ async fn create(context: &Context, creations: &[Creation], row: &mut Row, merges
                 properties,
             } => {
                 let properties = new_properties(context, properties.as_ref(), row, merges).await?;
-                let locator = Locator {
-                    edge_type: edge_type.clone(),
-                    source: end_of_new_edge(context, row.get(ends[0]))?,
-                    target: end_of_new_edge(context, row.get(ends[1]))?,
-                };
-                let id = EntityId::for_edge(context.sequence().await, locator.source.slot());
-                let edge = Arc::new(Edge { id, locator });
-                insert(context, &Entity::Edge(edge.clone()), BTreeSet::new(), properties).await?;
-                lock(&context.counters).relationships_created += 1;
-                (column, Datum::Edge(edge))
+                let ends = ends.map(|column| row.get(column));
+                (column, create_edge(context, edge_type, ends, properties).await?)
             }
             Creation::Path(column, path) => (column, evaluate(context, path, row).await?),
         };
         row.set(*column, value);
     }
     Ok(())
+}
+
+pub async fn create_edge(context: &Context, edge_type: &str, [source, target]: [&Datum; 2], mut properties: Properties) -> Result<Datum> {
+    let locator = Locator {
+        edge_type: edge_type.to_owned(),
+        source: end_of_new_edge(context, source)?,
+        target: end_of_new_edge(context, target)?,
+    };
+    let id = EntityId::for_edge(context.sequence().await, locator.source.slot());
+    let edge = Arc::new(Edge { id, locator });
+    properties.retain(|_, value| *value != Value::Null);
+    insert(context, &Entity::Edge(edge.clone()), BTreeSet::new(), properties).await?;
+    lock(&context.counters).relationships_created += 1;
+    Ok(Datum::Edge(edge))
 }
 
 fn end_of_new_edge(context: &Context, end: &Datum) -> Result<EntityId> {
@@ -171,7 +185,7 @@ async fn new_properties(context: &Context, map: Option<&Expr>, row: &mut Row, me
     Ok(properties)
 }
 
-async fn properties_of(context: &Context, keyed: &Datum) -> Result<Properties> {
+pub async fn properties_of(context: &Context, keyed: &Datum) -> Result<Properties> {
     let entries = entries(context, keyed).await?;
     entries
         .iter()
@@ -238,12 +252,18 @@ async fn assigned_values(context: &Context, change: &Change, row: &mut Row) -> R
             Ok(Properties::from([(key.to_owned(), property_value(key, &value)?)]))
         }
         Change::Properties { values, .. } => properties_of(context, &evaluate(context, values, row).await?).await,
-        Change::Labels { .. } => Ok(Properties::new()),
+        // As the keys of a map.
+        Change::Labels { labels, .. } => {
+            let values = evaluate_all(context, labels, row).await?;
+            let names = values.iter().flat_map(|value| value.as_list().unwrap_or(std::slice::from_ref(value)));
+            let named = |name: &Datum| Ok((name.as_str().ok_or_else(|| name.mismatch("a label", Kinds::STRING))?.to_owned(), Value::Null));
+            names.map(named).collect()
+        }
     }
 }
 
 /// The record behind a change, which is counted.
-fn changed(context: &Context, entity: &Entity, before: &[u8], change: &Change, values: Properties) -> Result<Bytes> {
+fn changed(context: &Context, entity: &Entity, before: &[u8], change: &Change, mut values: Properties) -> Result<Bytes> {
     let (before, mut counters) = (entity.decode(before)?, lock(&context.counters));
     let mut labels: BTreeSet<String> = before.labels.iter().map(|label| (*label).to_owned()).collect();
     let mut properties: Properties = before
@@ -252,17 +272,11 @@ fn changed(context: &Context, entity: &Entity, before: &[u8], change: &Change, v
         .map(|(key, value)| ((*key).to_owned(), value.into()))
         .collect();
     match change {
-        Change::Labels {
-            labels: named,
-            adds: true,
-        } => {
-            counters.labels_added += named.iter().filter(|label| labels.insert((*label).clone())).count() as u64;
+        Change::Labels { adds: true, .. } => {
+            counters.labels_added += mem::take(&mut values).keys().filter(|label| labels.insert((*label).clone())).count() as u64;
         }
-        Change::Labels {
-            labels: named,
-            adds: false,
-        } => {
-            counters.labels_removed += named.iter().filter(|label| labels.remove(*label)).count() as u64;
+        Change::Labels { adds: false, .. } => {
+            counters.labels_removed += mem::take(&mut values).keys().filter(|label| labels.remove(*label)).count() as u64;
         }
         Change::Properties { replaces: true, .. } => {
             counters.properties_set += properties.keys().filter(|key| !values.contains_key(*key)).count() as u64;

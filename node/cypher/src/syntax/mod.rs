@@ -9,7 +9,7 @@ use crate::error::{Error, Result};
 /// The longest text of a statement. Data belongs into parameters.
 pub const MAX_TEXT_BYTES: usize = 4 << 20;
 
-pub fn parse(text: &str) -> Result<tree::Query> {
+pub fn parse(text: &str) -> Result<tree::Statement> {
     if text.len() > MAX_TEXT_BYTES {
         let message = format!("a statement has at most {MAX_TEXT_BYTES} bytes: send data as parameters");
         return Err(Error::syntax(0, "StatementTooLong", message));

@@ -2,6 +2,7 @@
 
 use kotoba_graph::value::Value;
 
+use crate::command::SchemaCommand;
 pub use crate::datum::Arithmetic;
 
 /// An offset in the text. All are equal, so that two expressions compare by what they say.
@@ -18,6 +19,20 @@ impl PartialEq for Place {
 pub struct Name {
     pub text: String,
     pub at: Place,
+}
+
+pub enum Statement {
+    Query(Mode, Query),
+    Command(SchemaCommand),
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Mode {
+    Run,
+    /// The plan is told, and not run.
+    Explain,
+    /// The plan is told with what each operator did.
+    Profile,
 }
 
 /// One list of clauses, or the union of several.
@@ -61,8 +76,24 @@ pub enum ClauseKind {
         is_optional: bool,
         imports: Imports,
         query: Query,
+        batches: Option<Box<Batches>>,
     },
     Call(Box<Call>),
+}
+
+/// `IN TRANSACTIONS`.
+#[derive(Debug, PartialEq)]
+pub struct Batches {
+    pub rows: Option<Expr>,
+    pub on_error: OnError,
+    pub status: Option<Name>,
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum OnError {
+    Fail,
+    Continue,
+    Break,
 }
 
 /// The outer variables that a `CALL { }` sees.
@@ -125,7 +156,8 @@ pub enum Assignment {
     },
     Labels {
         target: Expr,
-        labels: Vec<String>,
+        /// Each is a string, or a list of them.
+        labels: Vec<Expr>,
         adds: bool,
     },
 }

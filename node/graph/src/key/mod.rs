@@ -10,9 +10,10 @@
 //! | `I` in half, in the target's slot | target, type, source, edge | empty |
 //! | `L` label index, in the node's slot | label, node | empty |
 //! | `R` receipt, in a slot that the request writes | client, sequence | [`crate::receipt::Receipt`] |
-//! | `P`, `U` | property and unique indexes: reserved | |
+//! | `P`, `U`, `S` | see [`index`] | |
 
 mod bytes;
+pub mod index;
 mod range;
 #[cfg(test)]
 mod tests;
@@ -20,7 +21,7 @@ mod tests;
 use std::fmt::Write as _;
 
 pub use range::{
-    Range, SlotRange, end_of, in_halves, in_halves_begin, label_everywhere, labels_in, nodes_everywhere, out_halves,
+    Range, SlotRange, end_of, in_halves, in_halves_begin, label_everywhere, labels_everywhere, labels_in, nodes_everywhere, out_halves,
     out_halves_begin, out_halves_everywhere, successor,
 };
 
@@ -77,10 +78,6 @@ enum Kind {
     Label,
     Receipt,
 }
-
-/// Kind bytes that are taken, so that nothing else uses them before the indexes come.
-pub const RESERVED_PROPERTY_INDEX: u8 = b'P';
-pub const RESERVED_UNIQUE_INDEX: u8 = b'U';
 
 impl Kind {
     const fn byte(self) -> u8 {

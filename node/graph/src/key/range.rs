@@ -79,6 +79,11 @@ pub fn label_everywhere(label: &str) -> SlotRange {
     of_suffix(suffix)
 }
 
+/// All labels of all nodes.
+pub fn labels_everywhere() -> SlotRange {
+    of_suffix(vec![Kind::Label.byte()])
+}
+
 /// All labels of all nodes in one slot.
 pub fn labels_in(slot: Slot) -> Range {
     all_with(prefix(slot, Kind::Label, 0))

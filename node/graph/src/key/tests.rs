@@ -157,7 +157,7 @@ fn a_key_in_the_wrong_slot_or_of_a_reserved_kind_is_refused() {
         })
     );
     assert_eq!(Key::decode(&[0x10, 0, b'N']), Err(Error::Slot(4096)));
-    for reserved in [RESERVED_PROPERTY_INDEX, RESERVED_UNIQUE_INDEX] {
+    for reserved in [index::PROPERTY, index::UNIQUE, index::SCHEMA] {
         assert_eq!(Key::decode(&[0, 0, reserved]), Err(Error::UnknownKind(reserved)));
     }
 }

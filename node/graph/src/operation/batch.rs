@@ -1,12 +1,14 @@
 //! The machine: assigns ids, asks for what must be known, does the operations in order.
 
 use std::collections::BTreeMap;
+use std::sync::Arc;
 
 use super::load::{self, Load};
 use super::overlay::Overlay;
-use super::{EntityRef, Error, MAX_MUTATION_BYTES, MAX_OPERATIONS, Mutation, Operation, apply};
+use super::{EntityRef, Error, Indexing, MAX_MUTATION_BYTES, MAX_OPERATIONS, Mutation, Operation, Stored, apply};
 use crate::id::{EntityId, Slot};
 use crate::read::{Answer, Read, match_up};
+use crate::schema::Schema;
 
 /// A request under way.
 #[derive(Debug)]
@@ -16,6 +18,18 @@ pub struct Batch {
     overlay: Overlay,
     asked: Vec<Load>,
     started: bool,
+    /// Where there are rules.
+    indexed: Option<Indexed>,
+    /// Behind the operations.
+    indexing: Option<Indexing>,
+}
+
+#[derive(Debug)]
+struct Indexed {
+    schema: Arc<Schema>,
+    /// The keys of the last step's gets, at their positions.
+    asked: Vec<Option<Vec<u8>>>,
+    stored: Stored,
 }
 
 /// What a batch wants next.
@@ -50,11 +64,33 @@ impl Batch {
             overlay: Overlay::default(),
             asked: Vec::new(),
             started: false,
+            indexed: None,
+            indexing: None,
         })
+    }
+
+    /// Lets it keep these indexes and constraints.
+    pub fn under(mut self, schema: &Arc<Schema>) -> Self {
+        self.indexed = (!schema.rules.is_empty()).then(|| Indexed {
+            schema: schema.clone(),
+            asked: Vec::new(),
+            stored: Stored::new(),
+        });
+        self
     }
 
     /// Takes the answers to the reads of the last step, first none. Not to be called again after `Done`.
     pub fn advance(&mut self, answers: Vec<Answer>) -> Result<Step, Error> {
+        if let Some(indexing) = &mut self.indexing {
+            return indexing.advance(answers);
+        }
+        if let Some(Indexed { asked, stored, .. }) = &mut self.indexed {
+            for (key, answer) in asked.drain(..).zip(&answers) {
+                if let (Some(key), Answer::Value(Some(record))) = (key, answer) {
+                    stored.insert(key, record.clone());
+                }
+            }
+        }
         let mut wanted = Vec::new();
         if !self.started {
             self.started = true;
@@ -64,9 +100,16 @@ impl Batch {
             wanted.extend(load::absorb(&mut self.overlay, load, answer)?);
         }
         if wanted.is_empty() {
-            return self.finish().map(Step::Done);
+            let mutation = self.finish()?;
+            return match self.indexed.take() {
+                Some(Indexed { schema, stored, .. }) => self.indexing.insert(Indexing::new(schema, mutation, stored)).advance(Vec::new()),
+                None => Ok(Step::Done(mutation)),
+            };
         }
-        let (asked, reads) = wanted.into_iter().unzip();
+        let (asked, reads): (_, Vec<Read>) = wanted.into_iter().unzip();
+        if let Some(indexed) = &mut self.indexed {
+            indexed.asked = reads.iter().map(|read| read.single_key().cloned()).collect();
+        }
         self.asked = asked;
         Ok(Step::Read(reads))
     }

@@ -3,6 +3,7 @@
 use super::{MAX_DETACHED_EDGES, MAX_MUTATION_BYTES, MAX_OPERATIONS};
 use crate::cid::VersionCid;
 use crate::id::EntityId;
+use crate::schema::Violation;
 use crate::{limits, read};
 
 /// A request cannot be done; nothing of it is applied. Operations are counted from 0, as in the request.
@@ -44,6 +45,8 @@ pub enum Error {
     #[error("the request writes {0} bytes, more than {MAX_MUTATION_BYTES}: split it")]
     TooLarge(usize),
     #[error(transparent)]
+    Constraint(#[from] Violation),
+    #[error(transparent)]
     Read(#[from] read::Error),
 }
 
@@ -58,7 +61,7 @@ impl Error {
             | Error::EdgeNotFound { operation, .. }
             | Error::OtherVersion { operation, .. }
             | Error::HasEdges { operation, .. } => Some(*operation),
-            Error::OperationCount(_) | Error::TooManyEdges | Error::TooLarge(_) | Error::Read(_) => None,
+            Error::OperationCount(_) | Error::TooManyEdges | Error::TooLarge(_) | Error::Constraint(_) | Error::Read(_) => None,
         }
     }
 }

@@ -7,6 +7,7 @@
 mod apply;
 mod batch;
 mod error;
+mod indexing;
 mod load;
 mod mutation;
 mod overlay;
@@ -15,6 +16,7 @@ use std::collections::BTreeSet;
 
 pub use batch::{Batch, Step};
 pub use error::Error;
+pub use indexing::{Indexing, Stored};
 pub use mutation::{Condition, ConditionKind, Mutation, OperationResult, Write};
 pub use overlay::Overlay;
 

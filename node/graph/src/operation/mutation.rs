@@ -9,7 +9,7 @@ use crate::cid::VersionCid;
 use crate::id::EntityId;
 
 /// The writes of one transaction, and what must hold when it commits besides its reads.
-#[derive(Clone, Debug, PartialEq, Eq)]
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Mutation {
     /// By key. Empty where the request undoes itself: then only the conditions matter.
     pub writes: BTreeMap<Vec<u8>, Write>,
@@ -53,7 +53,6 @@ pub struct Condition {
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum ConditionKind {
     Exists,
-    /// For unique indexes.
     Absent,
 }
 

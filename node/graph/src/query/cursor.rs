@@ -10,7 +10,7 @@ use crate::id::EntityId;
 use crate::value::Value;
 
 const FORMAT: u8 = 1;
-/// The same with a checksum of all bytes behind them. It is read, and not written: the next page may be asked of a released member.
+/// The same with a checksum of all bytes behind them. Members of format level 0 do not read it.
 const CHECKED_FORMAT: u8 = 2;
 const CHECKSUM_BYTES: usize = 8;
 /// Largest cursor that is read: the values that rows are ordered by are part of one entity, which is smaller.
@@ -58,6 +58,12 @@ impl Cursor {
 
     pub fn encode(&self) -> Vec<u8> {
         encode(self, vec![FORMAT])
+    }
+
+    pub fn encode_checked(&self) -> Vec<u8> {
+        let mut bytes = encode(self, vec![CHECKED_FORMAT]);
+        bytes.extend(checksum(&bytes));
+        bytes
     }
 
     /// Reads a cursor that was given for this query.
@@ -157,8 +163,7 @@ mod tests {
 
     #[test]
     fn a_cursor_with_a_checksum_is_read_and_refused_with_any_byte_changed() {
-        let mut bytes = encode(&cursor(), vec![CHECKED_FORMAT]);
-        bytes.extend(checksum(&bytes));
+        let bytes = cursor().encode_checked();
         let decode = |bytes: &[u8]| Cursor::decode(bytes, &find("A", 5), &by("p"));
         assert_eq!(decode(&bytes), Ok(cursor()));
         for (at, bits) in (0..bytes.len()).flat_map(|at| (1..=u8::MAX).map(move |bits| (at, bits))) {

@@ -10,7 +10,7 @@ use bytes::Bytes;
 use super::budget::{StepSize, row_bytes, with_limit};
 use super::fetch::Fetch;
 use super::filter::{Filter, all_hold};
-use super::plan::Remaining;
+use super::plan::{Candidate, Remaining};
 use super::scans::{covers, first_key, keys_only, rest_of, scans_of_halves};
 use super::{CursorError, Direction, Entity, Error, PAGE_PAIRS, Row};
 use crate::id::EntityId;
@@ -41,6 +41,8 @@ pub struct Gather {
     fetches: BTreeMap<Place, Fetch>,
     /// By the smallest key that each may still give.
     scans: BTreeMap<Place, Read>,
+    /// The scan that candidates stand for.
+    replaced: Option<Read>,
     found: BTreeMap<Place, Row>,
     /// What `found` takes in memory.
     held_bytes: usize,
@@ -107,6 +109,18 @@ impl Gather {
         gather
     }
 
+    /// Fetches these in the place of its scan, each at the place where the scan would find it.
+    pub fn among(mut self, label: Option<&str>, candidates: Option<Vec<Candidate>>) -> Self {
+        let Some(candidates) = candidates else { return self };
+        let placed = |(id, locator): Candidate| match locator {
+            Some(locator) => (locator.out_half(id).into(), Fetch::Edge(id, locator)),
+            None => (key::label(label.unwrap_or_default(), id).into(), Fetch::Node(id)),
+        };
+        self.fetches = candidates.into_iter().map(placed).collect();
+        self.replaced = std::mem::take(&mut self.scans).into_values().next();
+        self
+    }
+
     fn scan_slots(mut self, range: SlotRange, keys_only: bool) -> Self {
         let scan = SlotScan::everywhere(range, PAGE_PAIRS, keys_only);
         self.open([Read::ScanSlots(scan)]);
@@ -144,7 +158,8 @@ impl Gather {
     /// Only rows behind a place that this query gave a row at.
     pub fn after(mut self, place: &[u8]) -> Result<Self, CursorError> {
         let scans = std::mem::take(&mut self.scans);
-        let mut inside = false;
+        let mut inside = self.replaced.as_ref().is_some_and(|scan| covers(scan, place));
+        self.fetches.retain(|own, _| own > place);
         for scan in scans.into_values() {
             inside |= covers(&scan, place);
             self.open(rest_of(scan, place)?);

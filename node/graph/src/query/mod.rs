@@ -27,7 +27,7 @@ pub use cursor::{Cursor, CursorError, Position};
 pub use error::Error;
 pub use filter::{Filter, NodeFilter, Test};
 pub use order::OrderBy;
-pub use plan::{Plan, QueryStep, Terms};
+pub use plan::{Candidate, Plan, QueryStep, Terms};
 
 use crate::id::EntityId;
 use crate::read;

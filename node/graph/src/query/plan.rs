@@ -7,7 +7,9 @@ use super::path::Path;
 use super::top::Top;
 use super::traverse::Traverse;
 use super::{CursorError, DEFAULT_MEMORY_BYTES, Error, Position, Query, Row};
+use crate::id::EntityId;
 use crate::read::{Answer, Read};
+use crate::record::Locator;
 
 /// How a query is to be answered, besides what it asks.
 #[derive(Clone, Debug, PartialEq)]
@@ -20,7 +22,12 @@ pub struct Terms {
     pub count_only: bool,
     /// What rows that are held to be ordered may take.
     pub max_bytes: usize,
+    /// Of a search by label or type: an index has shown that no others can be rows. Order and places are those of the scan.
+    pub candidates: Option<Vec<Candidate>>,
 }
+
+/// A node, or an edge with its locator.
+pub type Candidate = (EntityId, Option<Locator>);
 
 impl Default for Terms {
     fn default() -> Self {
@@ -29,6 +36,7 @@ impl Default for Terms {
             after: None,
             count_only: false,
             max_bytes: DEFAULT_MEMORY_BYTES,
+            candidates: None,
         }
     }
 }
@@ -71,7 +79,7 @@ impl Plan {
     pub fn with_terms(query: Query, terms: Terms) -> Result<Self, Error> {
         check(&query, &terms)?;
         let limit = query.limit();
-        let mut machine = Machine::of(query);
+        let mut machine = Machine::of(query, terms.candidates);
         if terms.count_only && terms.after.is_none() {
             return Ok(Plan {
                 machine: machine.counting(),
@@ -145,12 +153,12 @@ impl Plan {
 }
 
 impl Machine {
-    fn of(query: Query) -> Self {
+    fn of(query: Query, candidates: Option<Vec<Candidate>>) -> Self {
         match query {
             Query::GetNodes { ids } => Machine::Gather(Gather::nodes(ids)),
             Query::GetEdges { ids } => Machine::Gather(Gather::edges(ids)),
-            Query::FindNodes { label, filters, .. } => Machine::Gather(Gather::find_nodes(label.as_deref(), filters)),
-            Query::FindEdges { edge_type, filters, .. } => Machine::Gather(Gather::find_edges(edge_type, filters)),
+            Query::FindNodes { label, filters, .. } => Machine::Gather(Gather::find_nodes(label.as_deref(), filters).among(label.as_deref(), candidates)),
+            Query::FindEdges { edge_type, filters, .. } => Machine::Gather(Gather::find_edges(edge_type, filters).among(None, candidates)),
             Query::EdgesOf {
                 node,
                 direction,

@@ -7,6 +7,7 @@ mod borrowed;
 mod compare;
 mod depth;
 mod order;
+mod ordered_bytes;
 mod temporal;
 
 use std::collections::BTreeMap;

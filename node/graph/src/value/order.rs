@@ -32,7 +32,7 @@ impl Value {
     }
 }
 
-fn rank(value: &Value) -> u8 {
+pub(super) fn rank(value: &Value) -> u8 {
     match value {
         Value::Map(_) => 0,
         Value::List(_) => 1,
@@ -93,7 +93,7 @@ fn order_points(mine: &Point, theirs: &Point) -> Ordering {
 }
 
 /// By average length; durations of one length that are written differently stay apart.
-fn length_of(duration: &Duration) -> (i128, u32, i64, i64) {
+pub(super) fn length_of(duration: &Duration) -> (i128, u32, i64, i64) {
     let months = i128::from(duration.months) * SECONDS_PER_MONTH;
     let days = i128::from(duration.days) * SECONDS_PER_DAY;
     let seconds = months + days + i128::from(duration.seconds);
@@ -122,9 +122,9 @@ pub(super) fn integer_to_float(integer: i64, float: f64) -> Option<Ordering> {
 #[derive(PartialEq, Eq, PartialOrd, Ord)]
 pub(super) struct TemporalKey<'a> {
     pub kind: u8,
-    instant: i128,
-    offset_seconds: i32,
-    zone: Option<&'a str>,
+    pub instant: i128,
+    pub offset_seconds: i32,
+    pub zone: Option<&'a str>,
 }
 
 /// The key of a value of a temporal type that has an order; durations have none.
@@ -249,8 +249,29 @@ mod tests {
         for (i, left) in values.iter().enumerate() {
             for (j, right) in values.iter().enumerate() {
                 assert_eq!(left.ordered(right), i.cmp(&j), "{left:?} and {right:?}");
+                assert_eq!(bytes(left).cmp(&bytes(right)), i.cmp(&j), "{left:?} and {right:?}");
             }
         }
+    }
+
+    fn bytes(value: &Value) -> Vec<u8> {
+        let mut bytes = Vec::new();
+        value.put_ordered(&mut bytes);
+        bytes
+    }
+
+    #[test]
+    fn the_ordered_bytes_are_frozen() {
+        for (value, expected) in [
+            (Value::from(1), "0ebff00000000000000000"),
+            (Value::from(-0.0), "0e80000000000000000000"),
+            (Value::from(i64::MAX), "0ec3dfffffffffffff03ff"),
+            (Value::List(vec!["a\0".into(), true.into()]), "020a6100ff00010d0100"),
+        ] {
+            assert_eq!(crate::key::printable(&bytes(&value)), expected);
+        }
+        let all = blake3::hash(&ascending().iter().flat_map(bytes).collect::<Vec<_>>());
+        assert_eq!(&all.to_hex()[..16], "FROZEN");
     }
 
     fn any_value() -> impl Strategy<Value = Value> {
@@ -258,7 +279,7 @@ mod tests {
         let floats = any::<f64>().prop_map(Value::from);
         let integers = any::<i64>().prop_map(Value::from);
         let near = (-3i64..3, -1i8..2).prop_map(|(whole, half)| Value::from(whole as f64 + f64::from(half) / 2.0));
-        let texts = "[a-cé]{0,3}".prop_map(|text| Value::from(text.as_str()));
+        let texts = "[\\x00a-cé]{0,3}".prop_map(|text| Value::from(text.as_str()));
         let leaf = prop_oneof![leaf, floats, integers, near, texts];
         leaf.prop_recursive(2, 8, 3, |inner| {
             prop_oneof![
@@ -276,6 +297,20 @@ mod tests {
             prop_assert_eq!(a.ordered(&b), b.ordered(&a).reverse());
             if a.ordered(&b).is_le() && b.ordered(&c).is_le() {
                 prop_assert!(a.ordered(&c).is_le());
+            }
+        }
+
+        #[test]
+        fn ordered_bytes_compare_as_their_values_do(a in any_value(), b in any_value()) {
+            prop_assert_eq!(bytes(&a).cmp(&bytes(&b)), a.ordered(&b));
+            prop_assert_eq!(bytes(&a).starts_with(&bytes(&b)), a.ordered(&b).is_eq());
+        }
+
+        #[test]
+        fn an_integer_has_its_place_among_the_floats_beside_it(integer in any::<i64>(), shift in 0..12) {
+            let (integer, float) = (Value::from(integer >> shift), (integer >> shift) as f64);
+            for float in [float.next_down(), float, float.next_up()].map(Value::from) {
+                prop_assert_eq!(bytes(&integer).cmp(&bytes(&float)), integer.ordered(&float));
             }
         }
 

@@ -102,6 +102,8 @@ impl Catalogue {
             } => self.report_diverged(*partition, *replica, *evidence, *now_ms),
             Command::ReportRebuilt { partition, replica } => self.report_rebuilt(*partition, *replica),
             Command::NoteLeaders { leaders } => Ok(self.note_leaders(leaders)),
+            Command::RaiseLevel { level, fenced } => self.raise_level(*level, fenced),
+            Command::SetSchema(schema) => self.set_schema(schema),
         }
     }
 

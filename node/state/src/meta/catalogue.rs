@@ -5,6 +5,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use serde::{Deserialize, Serialize};
 
 use super::diverged::Diverged;
+use super::level::StoredSchema;
 use super::rows;
 use crate::ids::{GroupId, MemberId, PartitionId, ReplicaId, Timestamp};
 use crate::placement::{self, Candidate, Placement, Replacement};
@@ -210,6 +211,9 @@ pub struct Catalogue {
     pub counters: Counters,
     /// For events alone: requests go to the leaders that the groups themselves name.
     pub leaders: BTreeMap<GroupId, Leader>,
+    /// Writers use no format of a higher one.
+    pub level: u32,
+    pub schema: StoredSchema,
 }
 
 impl Catalogue {

@@ -1,10 +1,13 @@
 //! What the meta group's log entries say, and what applying one answers.
 
+use std::collections::BTreeSet;
+
 use serde::de::DeserializeOwned;
 use serde::{Deserialize, Serialize};
 
 use super::catalogue::{Health, MemberState, MoveStep};
 use super::diverged::Evidence;
+use super::level::StoredSchema;
 use crate::ids::{GroupId, MemberId, PartitionId, ReplicaId, Timestamp};
 
 /// Of commands, answers and rows; a build that changes the shape of one writes another number.
@@ -136,6 +139,13 @@ pub enum Command {
     NoteLeaders {
         leaders: Vec<ElectedLeader>,
     },
+    /// Refused unless all members that are not removed are among the fenced ones.
+    RaiseLevel {
+        level: u32,
+        fenced: BTreeSet<MemberId>,
+    },
+    /// Compare-and-set: its revision is the next one.
+    SetSchema(StoredSchema),
 }
 
 /// The leader of a group, as its own members tell.

@@ -14,6 +14,7 @@ pub mod events;
 mod laws;
 mod leases;
 mod leaving;
+mod level;
 mod moves;
 mod rows;
 #[cfg(test)]
@@ -26,3 +27,4 @@ pub use catalogue::{
 };
 pub use command::{Answer, Command, ElectedLeader, FirstMember, FormatError, PlannedMove};
 pub use diverged::{Diverged, Evidence};
+pub use level::{LEVEL, LEVEL_OF_CHECKED_CURSORS, LEVEL_OF_INDEXES, StoredSchema};

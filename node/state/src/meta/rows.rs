@@ -1,5 +1,5 @@
 //! The catalogue as rows of the store: one key per member, partition, move and diverged replica, and
-//! four single ones.
+//! some single ones.
 //!
 //! A change writes only the rows that differ, so that the log of changes stays small on disk.
 
@@ -15,6 +15,8 @@ const COUNTERS: &[u8] = b"c";
 const REBALANCE: &[u8] = b"r";
 /// All of them in one row: they change together, when a member is lost.
 const LEADERS: &[u8] = b"l";
+const LEVEL: &[u8] = b"f";
+const SCHEMA: &[u8] = b"i";
 const MEMBERS: u8 = b'm';
 const PARTITIONS: u8 = b'p';
 const MOVES: u8 = b'v';
@@ -26,6 +28,8 @@ pub(super) fn load(view: &dyn Read) -> Result<Catalogue, StoreError> {
         counters: single(view, COUNTERS)?.unwrap_or_default(),
         rebalance: single(view, REBALANCE)?,
         leaders: single(view, LEADERS)?.unwrap_or_default(),
+        level: single(view, LEVEL)?.unwrap_or_default(),
+        schema: single(view, SCHEMA)?.unwrap_or_default(),
         members: all(view, MEMBERS)?,
         partitions: all(view, PARTITIONS)?,
         moves: all(view, MOVES)?,
@@ -42,6 +46,12 @@ pub(super) fn save(store: &mut dyn Write, before: &Catalogue, after: &Catalogue)
     }
     if before.leaders != after.leaders {
         store.put(LEADERS, &encode(&after.leaders))?;
+    }
+    if before.level != after.level {
+        store.put(LEVEL, &encode(&after.level))?;
+    }
+    if before.schema != after.schema {
+        store.put(SCHEMA, &encode(&after.schema))?;
     }
     save_all(store, MEMBERS, &before.members, &after.members, |id| id.0)?;
     save_all(store, PARTITIONS, &before.partitions, &after.partitions, |id| {

@@ -4,8 +4,9 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::mem;
 use std::time::Duration;
 
+use kotoba_graph::key;
 use kotoba_state::ids::{PartitionId, Timestamp};
-use kotoba_state::kv::{Condition, Key, Op, Prepare, PrepareAnswer, Push, Refusal, Span, TxnHead, TxnStatus, slot_of};
+use kotoba_state::kv::{Condition, ConditionKind, Key, Op, Prepare, PrepareAnswer, Push, Refusal, Span, TxnHead, TxnStatus, slot_of};
 use kotoba_state::machine::MAX_PROPOSAL_BYTES;
 use tokio::time::{Instant, sleep};
 
@@ -94,6 +95,7 @@ impl Transaction<'_> {
     }
 
     async fn run_phases(mut self, writes: Writes) -> (Phases, Result<Timestamp, CommitError>) {
+        self.schema_version = writes.schema_version;
         let parts = self.split(writes);
         if parts.values().any(|part| part.written_bytes() > MAX_PROPOSAL_BYTES) {
             let limit = GroupError::TooLarge {
@@ -294,7 +296,16 @@ impl Transaction<'_> {
         mut parts: BTreeMap<PartitionId, Part>,
         prepared: BTreeSet<u16>,
     ) -> Result<Timestamp, CommitError> {
-        let own = parts.remove(&primary).unwrap_or_default();
+        let mut own = parts.remove(&primary).unwrap_or_default();
+        // One transaction writes a version's fences in all partitions. Once it has committed, every commit point that came before
+        // it in any log has its timestamp, so that a later snapshot shows it. No latch is needed for that.
+        let slot = self.coordinator.partitions.slots_of(primary).0;
+        let fence = self.schema_version.map(|version| key::index::fence(slot, version + 1));
+        own.conditions.extend(fence.clone().map(|key| Condition {
+            key,
+            kind: ConditionKind::Absent,
+            guarded: true,
+        }));
         let one_phase = OnePhase {
             head: head.clone(),
             writes: own.writes,
@@ -311,7 +322,12 @@ impl Transaction<'_> {
             Durability::LeaderDisk => Request::OnePhaseEventual(one_phase),
         };
         match self.coordinator.partitions.call(primary, request).await {
-            Ok(Reply::OnePhase(reply)) => one_phase_outcome(reply),
+            Ok(Reply::OnePhase(reply)) => one_phase_outcome(reply).map_err(|error| match error {
+                CommitError::ConditionFailed(key) if Some(&key) == fence.as_ref() => {
+                    CommitError::Conflict("an index or a constraint was changed meanwhile".to_owned())
+                }
+                other => other,
+            }),
             Ok(other) => Err(CommitError::Broken(format!("{other:?} is no answer to a commit"))),
             Err(error) if was_never_done(&error) => Err(refused_call(error)),
             Err(error) => self.learn_outcome(primary, &head, &error.to_string()).await,

@@ -232,6 +232,7 @@ pub fn merge<'w>(sharing: impl Iterator<Item = &'w Writes>) -> Writes {
     for writes in sharing {
         let cloned = writes.writes.iter().map(|(key, op)| (key.clone(), op.clone()));
         merged.writes.extend(cloned);
+        merged.schema_version = merged.schema_version.into_iter().chain(writes.schema_version).min();
         for condition in &writes.conditions {
             // Only where each would see to it is it not looked at again.
             let known = conditions

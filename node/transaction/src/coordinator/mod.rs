@@ -120,6 +120,8 @@ impl CommitError {
 pub struct Writes {
     pub writes: BTreeMap<Key, Op>,
     pub conditions: Vec<Condition>,
+    /// The version of the schema whose index entries are among the writes. They conflict with the fence of the next one.
+    pub schema_version: Option<u64>,
 }
 
 impl Writes {
@@ -158,6 +160,7 @@ pub struct Transaction<'a> {
     spans: Vec<Span>,
     /// By another one that resolves by the way what this one leaves.
     is_followed: bool,
+    schema_version: Option<u64>,
 }
 
 impl Coordinator {
@@ -214,6 +217,7 @@ impl Coordinator {
             reads_from: ReadFrom::Leaders,
             spans: Vec::new(),
             is_followed: false,
+            schema_version: None,
         }
     }
 

@@ -8,6 +8,7 @@ use tracing::{info, warn};
 
 use super::Driver;
 use crate::peers::clients::client_at;
+use crate::peers::level::{check_level, readable_level};
 
 /// A process that does not answer is asked again in the next pass.
 const ASSIGN_TIMEOUT: Duration = Duration::from_secs(2);
@@ -32,7 +33,13 @@ impl Driver {
 
 async fn assign(catalogue: &Catalogue, member: &Member) -> Result<(), String> {
     let settings = catalogue.settings.as_ref().ok_or("the cluster is not founded")?;
+    // The first release would ignore the fence, and then the catalogue's rows that it does not know.
+    if catalogue.level > 0 {
+        let readable = readable_level(&member.peer_address, ASSIGN_TIMEOUT).await?;
+        check_level(&member.peer_address, readable, catalogue.level)?;
+    }
     let request = AssignRequest {
+        fence: catalogue.level,
         cluster_id: settings.cluster_id.clone(),
         member_id: member.id.0,
         disk_id: member.disk_id.clone(),

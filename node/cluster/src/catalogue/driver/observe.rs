@@ -8,7 +8,7 @@ use kotoba_proto::v1::{ObserveReplicasRequest, ObserveReplicasResponse, Observed
 use kotoba_raft::{Group, GroupObservation, ReplicaProgress};
 use kotoba_state::ids::{GroupId, MemberId, PartitionId, ReplicaId};
 use kotoba_state::kv::NotedDigest;
-use kotoba_state::meta::driver::{LeaderView, NotedDigests, Observed};
+use kotoba_state::meta::driver::{LeaderView, Levels, NotedDigests, Observed};
 use kotoba_state::meta::{Catalogue, MemberState};
 
 use crate::peers::clients::PeerClients;
@@ -54,6 +54,15 @@ impl Observation {
     /// neither ages what is recorded nor keeps it young.
     pub fn now_ms(&self) -> u64 {
         median(self.members.values().map(|answer| answer.now_ms))
+    }
+
+    pub fn levels(&self) -> BTreeMap<MemberId, Levels> {
+        let levels = |answer: &ObserveReplicasResponse| Levels {
+            readable: answer.readable_level,
+            fence: answer.fence,
+            window_left_ms: answer.window_left_ms,
+        };
+        self.members.iter().map(|(member, answer)| (*member, levels(answer))).collect()
     }
 
     /// Members whose disks are full, as they said.

@@ -1,23 +1,24 @@
 //! Cursors: the rows that one row is expanded to, page by page.
 
+mod call;
 mod hop;
 mod in_order;
+mod lookup;
 mod nodes;
 mod shortest;
 mod trails;
 
-use kotoba_graph::value::Value;
+use kotoba_graph::query::Filter;
 
 use super::Row;
 use super::context::Context;
 use super::evaluate::{evaluate, evaluate_all};
 use super::join::Boxed;
 use super::pipeline::Pipeline;
-use crate::datum::{Datum, Kinds};
+use crate::datum::Datum;
 use crate::error::Result;
 use crate::function::Range;
-use crate::plan::{Column, Expr, Operator, Source};
-use crate::procedure::Procedure;
+use crate::plan::{Column, Expr, Lookup, Operator, Source};
 
 pub trait Cursor: Send {
     /// About so many rows. There may be none although it is not done.
@@ -38,6 +39,7 @@ pub async fn open<'a>(context: &'a Context, source: &'a Source, mut row: Row) ->
             };
             Box::new(in_order::ScanInOrder::open(context, *column, label.as_deref(), &least, row).await)
         }
+        Source::Lookup(lookup) => Box::pin(look_up(context, lookup, row)).await?,
         Source::Seek {
             column,
             ids,
@@ -82,7 +84,7 @@ pub async fn open<'a>(context: &'a Context, source: &'a Source, mut row: Row) ->
             outputs,
         } => {
             let arguments = evaluate_all(context, arguments, &mut row).await?;
-            call(procedure, &arguments, outputs, row)?
+            Box::pin(call::open(context, procedure, arguments, outputs, row)).await?
         }
     })
 }
@@ -132,39 +134,14 @@ async fn unwind<'a>(context: &'a Context, column: Column, list: &Expr, mut row: 
     })
 }
 
-fn call<'a>(
-    procedure: &Procedure,
-    arguments: &[Datum],
-    outputs: &'a [(usize, Column)],
-    row: Row,
-) -> Result<Opened<'a>> {
-    let input = |(argument, (name, kinds)): (&Datum, &(String, Kinds))| {
-        let value = match argument {
-            Datum::Integer(integer) if *kinds == Kinds::FLOAT => Some(Value::Float(*integer as f64)),
-            other => other.to_value().filter(|_| other.kind().meets(*kinds)),
-        };
-        value.ok_or_else(|| argument.mismatch(&format!("{name} of {}()", procedure.name), *kinds))
-    };
-    let results = (procedure.body)(
-        &arguments
-            .iter()
-            .zip(&procedure.inputs)
-            .map(input)
-            .collect::<Result<Vec<_>>>()?,
-    );
-    if procedure.outputs.is_empty() {
-        return Ok(given([row]));
+async fn look_up<'a>(context: &'a Context, lookup: &Lookup, mut row: Row) -> Result<Opened<'a>> {
+    let mut filters = Vec::with_capacity(lookup.probes.len());
+    for (key, probe, operand) in &lookup.probes {
+        let operand = evaluate(context, operand, &mut row).await?;
+        context.work_on(operand.size()).await;
+        filters.push(Filter::new(key, lookup::test(*probe, &operand)));
     }
-    Ok(given(results.into_iter().map(move |result| {
-        let mut row = row.clone();
-        for (position, column) in outputs {
-            row.set(
-                *column,
-                result.get(*position).cloned().map(Datum::from).unwrap_or_default(),
-            );
-        }
-        row
-    })))
+    lookup::open(context, lookup.column, lookup.of_edges, &lookup.label, &filters, row).await
 }
 
 /// The rows of a subquery, one branch after the other.

@@ -27,7 +27,7 @@ const LAST_PAGE: usize = 512;
 pub struct Scan<'a> {
     context: &'a Context,
     column: Column,
-    label: Option<&'a str>,
+    label: Option<String>,
     row: Row,
     /// None once the transaction's own nodes are found, too.
     scans: Option<Vec<Read>>,
@@ -36,12 +36,12 @@ pub struct Scan<'a> {
 }
 
 impl<'a> Scan<'a> {
-    pub fn new(context: &'a Context, column: Column, label: Option<&'a str>, row: Row) -> Self {
+    pub fn new(context: &'a Context, column: Column, label: Option<&str>, row: Row) -> Self {
         let range = label.map_or_else(key::nodes_everywhere, key::label_everywhere);
         Scan {
             context,
             column,
-            label,
+            label: label.map(str::to_owned),
             row,
             scans: Some(vec![Read::ScanSlots(SlotScan::everywhere(range, FIRST_PAGE, true))]),
             page_keys: FIRST_PAGE,
@@ -61,13 +61,13 @@ impl<'a> Scan<'a> {
             let changes = lock(&context.changes);
             for (key, _) in pairs {
                 let node = node_of(key)?;
-                self.found.extend((!changes.hides(node, self.label)).then_some(node));
+                self.found.extend((!changes.hides(node, self.label.as_deref())).then_some(node));
             }
         }
         if rest.is_empty() {
             let changed = lock(&context.changes).changed_nodes();
             context.work(changed).await;
-            self.found.extend(lock(&context.changes).added_nodes(self.label));
+            self.found.extend(lock(&context.changes).added_nodes(self.label.as_deref()));
         } else {
             self.scans = Some(rest);
         }

@@ -5,15 +5,11 @@ use kotoba_graph::value::Value;
 use super::{DEPTH_OF_A_QUERY, Parser};
 use crate::error::{Error, Result};
 use crate::syntax::tree::{
-    Assignment, Call, Clause, ClauseKind, Expr, ExprKind, Imports, Item, Projection, Query, Yields,
+    Assignment, Batches, Call, Clause, ClauseKind, Expr, ExprKind, Imports, Item, OnError, Projection, Query, Yields,
 };
 
 /// Statements of Neo4j that are told apart from mistakes.
-const UNSUPPORTED: [(&str, &str); 6] = [
-    ("SHOW", "SHOW is not supported"),
-    ("DROP", "indexes and constraints are not supported"),
-    ("EXPLAIN", "EXPLAIN is not supported"),
-    ("PROFILE", "PROFILE is not supported"),
+const UNSUPPORTED: [(&str, &str); 2] = [
     ("USE", "USE is not supported: a cluster has one database"),
     ("LOAD", "LOAD CSV is not supported: `kotoba load` reads files"),
 ];
@@ -86,10 +82,6 @@ impl Parser<'_> {
 
     fn update(&mut self) -> Result<Option<ClauseKind>> {
         Ok(Some(if self.eat("CREATE") {
-            let is_schema = |at| self.ahead(at).is("INDEX") || self.ahead(at).is("CONSTRAINT");
-            if self.peek().is_name() && !self.ahead(1).is("=") && (is_schema(0) || is_schema(1)) {
-                return Err(self.error("UnsupportedFeature", "indexes and constraints are not supported"));
-            }
             ClauseKind::Create(self.several(Self::pattern)?)
         } else if self.eat("MERGE") {
             self.merge()?
@@ -173,13 +165,19 @@ impl Parser<'_> {
         }
         let (variable, mut labels) = (self.name()?, Vec::new());
         while self.eat(":") {
-            labels.push(self.name()?.text);
+            labels.push(match self.eat("$ (") || self.eat("$ all (") {
+                true => {
+                    let computed = self.expression()?;
+                    self.expect(")").map(|()| computed)?
+                }
+                false => ExprKind::Literal(Value::String(self.name()?.text)).at(variable.at),
+            });
         }
         let target = ExprKind::Variable(variable.text).at(variable.at);
         Ok(Some(Assignment::Labels { target, labels, adds }))
     }
 
-    fn projection(&mut self) -> Result<Box<Projection>> {
+    pub(super) fn projection(&mut self) -> Result<Box<Projection>> {
         let is_distinct = self.eat("DISTINCT");
         let has_star = self.eat("*");
         let items = match !has_star || self.eat(",") {
@@ -236,15 +234,32 @@ impl Parser<'_> {
         self.expect("{")?;
         let query = self.nested(DEPTH_OF_A_QUERY, Self::query)?;
         self.expect("}")?;
-        if self.peek().is("IN") {
-            let message = "CALL IN TRANSACTIONS is not supported: send the rows in several statements";
-            return Err(self.error("UnsupportedFeature", message));
-        }
         Ok(ClauseKind::Subquery {
             is_optional,
             imports,
             query,
+            batches: self.behind("IN TRANSACTIONS", Self::batches)?,
         })
+    }
+
+    fn batches(&mut self) -> Result<Box<Batches>> {
+        let (mut rows, mut on_error, mut status) = (None, OnError::Fail, None);
+        loop {
+            if self.eat("OF") {
+                rows = Some(self.expression()?);
+                if !self.eat("ROW") {
+                    self.expect("ROWS")?;
+                }
+            } else if self.eat("ON ERROR") {
+                let choices = [("FAIL", OnError::Fail), ("CONTINUE", OnError::Continue), ("BREAK", OnError::Break)];
+                let chosen = choices.into_iter().find(|(word, _)| self.eat(word));
+                on_error = chosen.ok_or_else(|| self.expected("FAIL, CONTINUE or BREAK"))?.1;
+            } else if self.eat("REPORT STATUS AS") {
+                status = Some(self.name()?);
+            } else {
+                return Ok(Box::new(Batches { rows, on_error, status }));
+            }
+        }
     }
 
     fn procedure_call(&mut self, is_optional: bool) -> Result<ClauseKind> {

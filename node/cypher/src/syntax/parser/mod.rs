@@ -4,9 +4,11 @@ mod atom;
 mod clause;
 mod expression;
 mod pattern;
+mod schema;
+mod show;
 
 use super::lexer::{Kind, Token};
-use super::tree::{Name, Place, Query};
+use super::tree::{Mode, Name, Place, Statement};
 use crate::error::{Error, Result, quoted};
 
 /// Binder and evaluator recurse as deep as the tree is.
@@ -37,20 +39,37 @@ impl<'a> Parser<'a> {
         }
     }
 
-    pub fn statement(mut self) -> Result<Query> {
-        // Tools name a version of the language, or options of Neo4j's planner.
+    pub fn statement(mut self) -> Result<Statement> {
+        self.options();
+        let mode = if self.eat("EXPLAIN") {
+            Mode::Explain
+        } else if self.eat("PROFILE") {
+            Mode::Profile
+        } else {
+            Mode::Run
+        };
+        self.options();
+        let statement = match self.schema_command()? {
+            Some(_) if mode != Mode::Run => return Err(Error::syntax(0, "UnsupportedFeature", "a change of the schema has no plan")),
+            Some(command) => Statement::Command(command),
+            None if self.eat("SHOW") => Statement::Query(mode, self.show()?),
+            None => Statement::Query(mode, self.query()?),
+        };
+        let is_ended = self.eat(";");
+        match self.peek().kind {
+            Kind::End => Ok(statement),
+            _ if is_ended => Err(self.expected("the end: send one statement at a time")),
+            _ => Err(self.expected("a clause or the end")),
+        }
+    }
+
+    /// Tools name a version of the language, or options of Neo4j's planner.
+    fn options(&mut self) {
         if self.eat("CYPHER") {
             self.position += usize::from(matches!(self.peek().kind, Kind::Integer | Kind::Float));
             while self.peek().is_name() && self.ahead(1).is("=") {
                 self.position += 3;
             }
-        }
-        let query = self.query()?;
-        let is_ended = self.eat(";");
-        match self.peek().kind {
-            Kind::End => Ok(query),
-            _ if is_ended => Err(self.expected("the end: send one statement at a time")),
-            _ => Err(self.expected("a clause or the end")),
         }
     }
 

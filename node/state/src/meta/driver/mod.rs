@@ -10,6 +10,7 @@ mod members;
 mod meta_group;
 mod moves;
 mod removal;
+mod upgrade;
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -19,6 +20,7 @@ pub use members::next_member_steps;
 pub use meta_group::{MetaAction, next_meta_step};
 pub use moves::{Action, next_step, why_not_begin};
 pub use removal::{is_drained, next_removal, why_member_waits};
+pub use upgrade::{Levels, Upgrade, upgrade};
 
 use crate::ids::{MemberId, PartitionId, ReplicaId};
 

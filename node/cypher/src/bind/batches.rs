@@ -1,0 +1,47 @@
+//! `CALL { } IN TRANSACTIONS`.
+
+use super::Binder;
+use super::scope::Type;
+use crate::datum::{Datum, Kinds};
+use crate::error::{Error, Result};
+use crate::plan::{Batches, Expr, Operator, Update};
+use crate::syntax::tree::{self, ClauseKind, OnError, Place};
+
+/// Neo4j's.
+const DEFAULT_ROWS: i64 = 1_000;
+
+impl<'a> Binder<'a> {
+    /// Whether a query may end with it.
+    pub(super) fn in_batches(&mut self, call: &'a ClauseKind, batches: &'a tree::Batches, at: Place, operators: &mut Vec<Operator>) -> Result<bool> {
+        let refuse = |message| Err(Error::syntax(at.0, "InvalidClauseComposition", message));
+        if self.updates > self.batched_updates {
+            return refuse("IN TRANSACTIONS cannot follow a clause that writes");
+        }
+        if batches.status.is_some() && batches.on_error == OnError::Fail {
+            return refuse("REPORT STATUS needs ON ERROR CONTINUE or ON ERROR BREAK");
+        }
+        let rows = batches.rows.as_ref().map(|rows| self.row_count(rows)).transpose()?;
+        let mut inner = Vec::new();
+        let is_conclusive = self.clause(call, at, &mut inner)?;
+        let subquery = match inner.pop() {
+            Some(Operator::Update { update, .. }) => update,
+            reading => Update::Subquery {
+                operators: reading.into_iter().collect(),
+                returns: true,
+            },
+        };
+        self.updates += 1;
+        self.batched_updates = self.updates;
+        let batches = Batches {
+            subquery,
+            rows: rows.unwrap_or(Expr::Constant(Datum::Integer(DEFAULT_ROWS))),
+            on_error: batches.on_error,
+            status: batches.status.as_ref().map(|name| self.declare(name, Type::of(Kinds::MAP))).transpose()?,
+        };
+        operators.push(Operator::Update {
+            update: Update::Batches(Box::new(batches)),
+            prefetch: Vec::new(),
+        });
+        Ok(is_conclusive)
+    }
+}

@@ -1,0 +1,140 @@
+//! Nodes and edges by an index. Entities that the transaction has touched are found among its own entries, and not in the store.
+//!
+//! The index's marker is read beside the first entries. Where the snapshot has none, the label or the type is scanned.
+
+use std::collections::VecDeque;
+use std::sync::Arc;
+
+use kotoba_graph::key;
+use kotoba_graph::query::{Filter, Test};
+use kotoba_graph::read::{self, Pair, Read, SlotScan};
+use kotoba_graph::record::Locator;
+use kotoba_graph::schema::Lookup;
+use kotoba_graph::value::Value;
+
+use super::nodes::Scan;
+use super::{Cursor, Opened};
+use crate::changes::{Entity, damaged};
+use crate::datum::{Datum, Edge};
+use crate::error::Result;
+use crate::plan::{Column, Probe};
+use crate::run::Row;
+use crate::run::adjacency::limited;
+use crate::run::context::{Context, lock};
+use crate::run::join::{Boxed, join};
+
+/// Pages grow by a fixed rule, so that a lookup that is repeated finds them in the cache.
+const FIRST_PAGE: usize = 16;
+const LAST_PAGE: usize = 256;
+/// Further ranges are opened while fewer scans are.
+const SCANS_AT_ONCE: usize = 256;
+
+pub struct Found<'a> {
+    context: &'a Context,
+    column: Column,
+    row: Row,
+    /// None where the edges of this type are scanned.
+    lookup: Option<Lookup>,
+    label: String,
+    of_edges: bool,
+    scans: Vec<Read>,
+    page_keys: usize,
+    found: VecDeque<Entity>,
+}
+
+/// The test of a probe. An operand that no property can be compared with finds nothing.
+pub fn test(probe: Probe, operand: &Datum) -> Test {
+    match (probe, operand.to_value()) {
+        (Probe::In, _) => Test::In(operand.as_list().unwrap_or_default().iter().filter_map(Datum::to_value).collect()),
+        (Probe::Equal, value) => Test::Equal(value.unwrap_or(Value::Null)),
+        (Probe::AtMost, Some(value)) => Test::LessOrEqual(value),
+        (Probe::AtLeast, Some(value)) => Test::GreaterOrEqual(value),
+        (Probe::StartsWith, Some(Value::String(text))) => Test::StartsWith(text),
+        (Probe::StartsWith, _) => Test::In(Vec::new()),
+        (Probe::AtMost | Probe::AtLeast | Probe::Exists, _) => Test::Exists,
+    }
+}
+
+pub async fn open<'a>(context: &'a Context, column: Column, of_edges: bool, label: &str, filters: &[Filter], row: Row) -> Result<Opened<'a>> {
+    let mut found = Found {
+        context,
+        column,
+        row,
+        lookup: context.schema.lookup(of_edges, label, filters),
+        label: label.to_owned(),
+        of_edges,
+        scans: Vec::new(),
+        page_keys: FIRST_PAGE,
+        found: VecDeque::new(),
+    };
+    if let Some(marker) = found.lookup.as_ref().map(|lookup| lookup.marker.clone()) {
+        found.open_ranges().await;
+        let first = found.scans.iter().cloned().chain([Read::Get { key: marker.clone() }]);
+        join(first.map(|read| context.page(read))).await?;
+        if context.get(marker).await?.is_some() {
+            return Ok(Box::new(found));
+        }
+    }
+    if !of_edges {
+        return Ok(Box::new(Scan::new(context, column, Some(label), found.row)));
+    }
+    found.lookup = None;
+    found.scans = vec![Read::ScanSlots(SlotScan::everywhere(key::out_halves_everywhere(), FIRST_PAGE, true))];
+    found.found = lock(&context.changes).live_edges().cloned().map(Entity::Edge).collect();
+    context.work(found.found.len()).await;
+    Ok(Box::new(found))
+}
+
+impl Found<'_> {
+    async fn open_ranges(&mut self) {
+        while let Some(lookup) = self.lookup.as_mut().filter(|_| self.scans.len() < SCANS_AT_ONCE)
+            && let Some((range, _)) = lookup.ranges.last()
+        {
+            let before = self.found.len();
+            self.found.extend(lock(&self.context.changes).indexed(range));
+            self.scans.extend(lookup.next_scans(&self.context.schema, FIRST_PAGE).into_iter().flatten());
+            self.context.work(1 + self.found.len() - before).await;
+        }
+    }
+
+    async fn read(&mut self) -> Result<()> {
+        let (context, scans) = (self.context, std::mem::take(&mut self.scans));
+        self.page_keys = (4 * self.page_keys).min(LAST_PAGE);
+        for page in join(scans.into_iter().map(|scan| context.page(scan))).await? {
+            let (pairs, more) = page.parts()?;
+            self.scans.extend(more.iter().map(|scan| limited(scan, self.page_keys)));
+            context.work(pairs.len()).await;
+            for pair in pairs {
+                let entity = self.entity_of(pair)?;
+                self.found.extend(entity.filter(|entity| lock(&context.changes).record(entity).is_none()));
+            }
+        }
+        self.open_ranges().await;
+        Ok(())
+    }
+
+    fn entity_of(&self, (key, value): &Pair) -> Result<Option<Entity>> {
+        let (id, locator) = match (&self.lookup, self.of_edges) {
+            (Some(_), false) => return Ok(Some(Entity::Node(key::index::entity_of(key)?))),
+            (Some(_), true) => (key::index::entity_of(key)?, Locator::decode(value).map_err(damaged)?),
+            (None, _) => read::edge_of_half(key)?,
+        };
+        Ok((locator.edge_type == self.label).then(|| Entity::Edge(Arc::new(Edge { id, locator }))))
+    }
+}
+
+impl Cursor for Found<'_> {
+    fn page(&mut self, size: usize) -> Boxed<'_, Result<Vec<Row>>> {
+        Box::pin(async move {
+            if self.found.len() < size && !self.scans.is_empty() {
+                self.read().await?;
+            }
+            let entities = self.found.drain(..size.min(self.found.len()));
+            Ok(entities.map(|entity| self.row.with(self.column, entity.into_datum())).collect())
+        })
+    }
+
+    fn is_done(&self) -> bool {
+        self.scans.is_empty() && self.found.is_empty()
+    }
+}

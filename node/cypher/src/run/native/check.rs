@@ -1,0 +1,68 @@
+//! Compares the entries of each index with the records, at one snapshot. Each record's entry is looked for; what the index
+//! holds beyond those that are found is surplus.
+
+use kotoba_graph::id::Slot;
+use kotoba_graph::key;
+use kotoba_graph::read;
+use kotoba_graph::schema::Rule;
+
+use super::Rows;
+use crate::datum::Datum;
+use crate::error::Result;
+use crate::run::context::Context;
+use crate::run::join::join;
+
+const PAGE_KEYS: usize = 256;
+
+/// Of the indexes that are complete at the snapshot.
+pub async fn all(context: &Context) -> Result<Rows> {
+    let mut rows = Vec::new();
+    for rule in context.schema.rules.iter().filter(|rule| rule.is_searched()) {
+        if context.get(key::index::marker(Slot::FIRST, rule.id)).await?.is_some() {
+            let (stored, (found, missing)) = (count_entries(context, rule).await?, look_for_entries(context, rule).await?);
+            let counts = [stored, missing, stored - found].map(Datum::Integer);
+            rows.push([rule.name.as_str().into()].into_iter().chain(counts).collect());
+        }
+    }
+    Ok(rows)
+}
+
+async fn count_entries(context: &Context, rule: &Rule) -> Result<i64> {
+    let (mut count, mut scans) = (0, vec![rule.stored_entries(Slot::FIRST, Slot::LAST, 4 * PAGE_KEYS)]);
+    while let Some(scan) = scans.pop() {
+        let page = context.page(scan).await?;
+        let (pairs, more) = page.parts()?;
+        count += pairs.len() as i64;
+        scans.extend_from_slice(more);
+    }
+    Ok(count)
+}
+
+/// How many are found, and how many are missing.
+async fn look_for_entries(context: &Context, rule: &Rule) -> Result<(i64, i64)> {
+    let (mut found, mut missing, mut scans) = (0, 0, vec![rule.subjects(Slot::FIRST, Slot::LAST, PAGE_KEYS)]);
+    while let Some(scan) = scans.pop() {
+        let page = context.page(scan).await?;
+        let (mut pairs, more) = page.parts()?;
+        scans.extend_from_slice(more);
+        while let Some(batch) = pairs.split_off(..pairs.len().min(context.batch_rows())).filter(|batch| !batch.is_empty()) {
+            for is_found in join(batch.iter().map(|(subject, _)| has_entry(context, rule, subject))).await?.into_iter().flatten() {
+                *if is_found { &mut found } else { &mut missing } += 1;
+            }
+        }
+    }
+    Ok((found, missing))
+}
+
+/// None where it needs none.
+async fn has_entry(context: &Context, rule: &Rule, subject: &[u8]) -> Result<Option<bool>> {
+    let Some(key) = rule.record_key(subject)? else { return Ok(None) };
+    let missing = || read::Error::Missing { key: key::printable(&key) };
+    let record = context.get(key.clone()).await?.ok_or_else(missing)?;
+    let own = context.schema.entries(&key, &record)?.into_iter().find(|(own, _)| own.id == rule.id);
+    Ok(match own.map(|(_, entry)| entry) {
+        Some(Ok(Some(entry))) => Some(context.get(entry.key).await?.is_some()),
+        Some(Err(_)) => Some(false),
+        Some(Ok(None)) | None => None,
+    })
+}

@@ -1,0 +1,51 @@
+//! The bodies of the built-in procedures that Cypher cannot express.
+
+mod check;
+mod names;
+mod rules;
+
+use super::context::Context;
+use super::update;
+use crate::builtin::{BUILTINS, Builtin, Native};
+use crate::datum::{Datum, Kinds};
+use crate::error::{ErrorKind, Result};
+use crate::function::Function;
+
+type Rows = Vec<Vec<Datum>>;
+
+/// Adds nulls for the arguments that are missing.
+pub fn check(name: &str, arguments: &mut Vec<Datum>) -> Result<()> {
+    let inputs = Builtin::named(name).map_or(&[][..], |builtin| builtin.inputs);
+    arguments.resize(inputs.len(), Datum::Null);
+    match arguments.iter().zip(inputs).find(|(argument, (_, kinds))| !argument.kind().meets(*kinds)) {
+        Some((argument, (input, kinds))) => Err(argument.mismatch(&format!("{input} of {name}()"), *kinds)),
+        None => Ok(()),
+    }
+}
+
+pub async fn results(context: &Context, native: Native, arguments: &[Datum]) -> Result<Rows> {
+    Ok(match (native, arguments) {
+        (Native::Labels, _) => names::labels(context).await?,
+        (Native::EdgeTypes, _) => names::edge_types(context).await?,
+        (Native::Indexes, _) => rules::indexes(&context.schema),
+        (Native::Constraints, _) => rules::constraints(&context.schema),
+        (Native::CheckIndexes, _) => check::all(context).await?,
+        (Native::Procedures, _) => BUILTINS.iter().map(|builtin| vec![builtin.name.into(), signature(builtin).into()]).collect(),
+        (Native::Functions, _) => Function::all().map(|function| vec![function.name.into()]).collect(),
+        (Native::CreateEdge, [source, edge_type, properties, target]) => {
+            let name = edge_type.as_str().ok_or_else(|| edge_type.mismatch("a relationship's type", Kinds::STRING))?;
+            let properties = update::properties_of(context, properties).await?;
+            vec![vec![update::create_edge(context, name, [source, target], properties).await?]]
+        }
+        (Native::Validate, [Datum::Boolean(true), message, _]) => {
+            return Err(ErrorKind::ProcedureFailed.error(message.as_str().unwrap_or_default()));
+        }
+        (Native::Validate, _) => vec![Vec::new()],
+        (Native::Candidates | Native::CreateEdge, _) => unreachable!("candidates are a cursor, and arguments are complete"),
+    })
+}
+
+fn signature(builtin: &Builtin) -> String {
+    let inputs = Vec::from_iter(builtin.inputs.iter().map(|(name, _)| *name)).join(", ");
+    format!("{}({inputs}) :: ({})", builtin.name, Vec::from_iter(builtin.outputs()).join(", "))
+}

@@ -1,0 +1,80 @@
+//! What each operator of a PROFILE does. A read belongs to the innermost operator that is shown, and is being polled.
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::future::poll_fn;
+use std::pin::Pin;
+use std::sync::Mutex;
+use std::sync::atomic::Ordering::Relaxed;
+use std::sync::atomic::{AtomicBool, AtomicUsize};
+
+use kotoba_graph::id::Slot;
+use kotoba_graph::key;
+use kotoba_graph::read::Read;
+use kotoba_graph::schema::Schema;
+
+use super::context::lock;
+use crate::description::{RESULT, Work};
+use crate::plan::Plan;
+
+pub struct Profile {
+    work: Mutex<BTreeMap<usize, Work>>,
+    current: AtomicUsize,
+    /// Operators with the partitions that they ask in this round, by their first slots.
+    asked: Mutex<BTreeSet<(usize, Slot)>>,
+    /// Rows are made only to fill the cache, and do not count.
+    pub reads_ahead: AtomicBool,
+}
+
+impl Profile {
+    pub fn of(plan: &Plan) -> Self {
+        let mut work = BTreeMap::new();
+        plan.describe(&mut |operator| work.insert(operator, Work::default()));
+        Profile {
+            work: Mutex::new(work),
+            current: AtomicUsize::new(RESULT),
+            asked: Mutex::default(),
+            reads_ahead: AtomicBool::new(false),
+        }
+    }
+
+    pub fn work(&self, operator: usize) -> Work {
+        lock(&self.work).get(&operator).copied().unwrap_or_default()
+    }
+
+    pub fn note_rows(&self, operator: usize, rows: usize) {
+        if let Some(work) = lock(&self.work).get_mut(&operator).filter(|_| !self.reads_ahead.load(Relaxed)) {
+            work.rows += rows as u64;
+        }
+    }
+
+    pub fn note_read(&self, read: &Read, schema: &Schema) {
+        let (first, last) = match read {
+            Read::ScanSlots(scan) => (scan.first, scan.last),
+            Read::Get { key } | Read::Scan { from: key, .. } | Read::Ends { of: key, .. } => {
+                let slot = key::slot_of(key).unwrap_or(Slot::FIRST);
+                (slot, slot)
+            }
+        };
+        let (operator, mut asked, slots) = (self.current.load(Relaxed), lock(&self.asked), schema.first_slot(first)..=last);
+        let partitions = schema.first_slots().filter(|slot| slots.contains(slot));
+        let messages = partitions.filter(|slot| asked.insert((operator, *slot))).count() as u64;
+        if let Some(work) = lock(&self.work).get_mut(&operator) {
+            (work.reads, work.messages) = (work.reads + 1, work.messages + messages);
+        }
+    }
+
+    pub fn end_round(&self) {
+        lock(&self.asked).clear();
+    }
+}
+
+/// Polls the work of an operator.
+pub fn attributed<T>(profile: Option<&Profile>, operator: usize, mut work: Pin<&mut impl Future<Output = T>>) -> impl Future<Output = T> {
+    let profile = profile.filter(|profile| lock(&profile.work).contains_key(&operator));
+    poll_fn(move |context| {
+        let outer = profile.map(|profile| (profile, profile.current.swap(operator, Relaxed)));
+        let polled = work.as_mut().poll(context);
+        outer.into_iter().for_each(|(profile, outer)| profile.current.store(outer, Relaxed));
+        polled
+    })
+}

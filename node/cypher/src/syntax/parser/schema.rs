@@ -1,0 +1,122 @@
+//! CREATE and DROP of indexes and constraints, and the procedures that wait for them.
+
+use std::time::Duration;
+
+use kotoba_graph::schema::{Definition, Kind};
+use kotoba_graph::value::Value;
+
+use super::Parser;
+use crate::command::SchemaCommand;
+use crate::error::{Error, Result};
+use crate::syntax::tree::{ExprKind, Labels};
+
+const INDEXES: [(&str, Kind); 4] = [
+    ("CREATE INDEX", Kind::Range),
+    ("CREATE RANGE INDEX", Kind::Range),
+    ("CREATE TEXT INDEX", Kind::Text),
+    ("CREATE POINT INDEX", Kind::Point),
+];
+const OTHER_INDEXES: [&str; 3] = ["CREATE FULLTEXT INDEX", "CREATE VECTOR INDEX", "CREATE LOOKUP INDEX"];
+/// Neo4j's default.
+const AWAIT_SECONDS: i64 = 300;
+
+impl Parser<'_> {
+    pub(super) fn schema_command(&mut self) -> Result<Option<SchemaCommand>> {
+        // A path may have such a name.
+        if self.ahead(2).is("=") {
+            return Ok(None);
+        }
+        if let Some((_, kind)) = INDEXES.iter().find(|(words, _)| self.eat(words)) {
+            return self.create_rule(Some(*kind)).map(Some);
+        }
+        if OTHER_INDEXES.iter().any(|words| self.eat(words)) {
+            return Err(self.error("UnsupportedFeature", "there are no full-text and no vector indexes, and labels need none"));
+        }
+        Ok(Some(if self.eat("CREATE CONSTRAINT") {
+            self.create_rule(None)?
+        } else if self.eat("DROP") {
+            let is_constraint = self.eat("CONSTRAINT");
+            if !is_constraint {
+                self.expect("INDEX")?;
+            }
+            SchemaCommand::Drop {
+                name: self.name()?.text,
+                is_constraint,
+                if_exists: self.eat("IF EXISTS"),
+            }
+        } else if self.eat("CALL db . awaitIndexes") {
+            self.wait(false)?
+        } else if self.eat("CALL db . awaitIndex") {
+            self.wait(true)?
+        } else {
+            return Ok(None);
+        }))
+    }
+
+    /// An index of a kind, or a constraint.
+    fn create_rule(&mut self, index: Option<Kind>) -> Result<SchemaCommand> {
+        let is_unnamed = ["FOR", "ON"].iter().any(|word| self.peek().is(word)) || self.ahead(1).is("NOT");
+        let name = (!is_unnamed).then(|| self.name()).transpose()?.map(|name| name.text);
+        let if_not_exists = self.eat("IF NOT EXISTS");
+        self.expect("FOR")?;
+        let (variable, label, of_edges) = self.subject()?;
+        self.expect(if index.is_some() { "ON" } else { "REQUIRE" })?;
+        let property = |this: &mut Self| {
+            let subject = this.name()?;
+            if subject.text != variable {
+                return Err(Error::syntax(subject.at.0, "UndefinedVariable", "this is not the variable behind FOR"));
+            }
+            this.expect(".")?;
+            Ok(this.name()?.text)
+        };
+        let properties = if self.eat("(") { self.until(")", property)? } else { vec![property(self)?] };
+        let kind = index.map_or_else(|| self.requirement(), Ok)?;
+        // They choose among Neo4j's implementations.
+        self.behind("OPTIONS", Self::expression)?;
+        let definition = Definition { kind, of_edges, label, properties };
+        Ok(SchemaCommand::Create { name, definition, if_not_exists })
+    }
+
+    /// The variable, the label or type, and whether it is an edge's.
+    fn subject(&mut self) -> Result<(String, String, bool)> {
+        let (at, mut pattern) = (self.place(), self.pattern()?);
+        let (element, of_edges) = match pattern.hops.pop() {
+            None => (pattern.start, false),
+            Some((edge, _)) => (edge.element, true),
+        };
+        match (element.name, element.labels) {
+            (Some(name), Some(Labels::Name(label))) if pattern.hops.is_empty() && element.properties.is_none() && element.filter.is_none() => {
+                Ok((name.text, label, of_edges))
+            }
+            _ => Err(Error::syntax(at.0, "UnexpectedSyntax", "expected (n:Label) or ()-[r:TYPE]-()")),
+        }
+    }
+
+    fn requirement(&mut self) -> Result<Kind> {
+        self.expect("IS")?;
+        let _entity = self.eat("NODE") || self.eat("RELATIONSHIP") || self.eat("REL");
+        let kinds = [("UNIQUE", Kind::Unique), ("KEY", Kind::Key), ("NOT NULL", Kind::Exists)];
+        let found = kinds.into_iter().find(|(words, _)| self.eat(words));
+        found.map(|(_, kind)| kind).ok_or_else(|| self.expected("UNIQUE, NODE KEY or NOT NULL"))
+    }
+
+    fn wait(&mut self, is_named: bool) -> Result<SchemaCommand> {
+        let (at, arguments) = (self.place(), self.behind("(", |this| this.until(")", Self::expression))?);
+        let literals = arguments.iter().flatten().map(|argument| match &*argument.kind {
+            ExprKind::Literal(value) => value,
+            _ => &Value::Null,
+        });
+        let (name, seconds) = match (is_named, Vec::from_iter(literals).as_slice()) {
+            (false, []) => (None, AWAIT_SECONDS),
+            (false, [Value::Integer(seconds)]) => (None, *seconds),
+            (true, [Value::String(name)]) => (Some(name.clone()), AWAIT_SECONDS),
+            (true, [Value::String(name), Value::Integer(seconds)]) => (Some(name.clone()), *seconds),
+            _ => {
+                let message = "write db.awaitIndexes(300) or db.awaitIndex('name', 300), without parameters";
+                return Err(Error::syntax(at.0, "InvalidArgumentType", message));
+            }
+        };
+        let within = Duration::from_secs(seconds.unsigned_abs());
+        Ok(SchemaCommand::Await { name, within })
+    }
+}

@@ -1,0 +1,102 @@
+//! The keys of indexes, from format level 1 on. [`super::Key`] does not know them: none stands for a part of the graph.
+//!
+//! | kind | slot | fields | value |
+//! |---|---|---|---|
+//! | `P` entry | the first of its entity's partition | index, values, entity | empty; of an edge its locator |
+//! | `U` entry of a unique index | by the hash of its values | the same | the same |
+//! | `S` marker: the index is complete | the first of each partition | 0, index | empty |
+//! | `S` fence: no writer with an older schema commits here | the first of each partition | 1, version | empty |
+
+use super::{Error, ID_BYTES, SlotRange, end_of, take_id};
+use crate::id::{EntityId, Slot};
+use crate::value::Value;
+
+pub(super) const PROPERTY: u8 = b'P';
+pub(super) const UNIQUE: u8 = b'U';
+pub(super) const SCHEMA: u8 = b'S';
+
+/// The bytes of a longer value are cut here, and a hash of them all follows.
+const VALUE_BYTES: usize = 512;
+const HASH_BYTES: usize = 16;
+
+/// What some entries of one index begin with, behind their slot.
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub struct Prefix(Vec<u8>);
+
+impl Prefix {
+    /// Of all its entries.
+    pub fn of(index: u32, is_unique: bool) -> Self {
+        let kind = if is_unique { UNIQUE } else { PROPERTY };
+        Prefix([&[kind][..], &index.to_be_bytes()].concat())
+    }
+
+    /// Of those whose next property has this value.
+    pub fn and(mut self, value: &Value) -> Self {
+        let start = self.0.len();
+        value.put_ordered(&mut self.0);
+        if self.0.len() > start + VALUE_BYTES {
+            let hash = blake3::hash(&self.0[start..]);
+            self.0.truncate(start + VALUE_BYTES);
+            self.0.extend(&hash.as_bytes()[..HASH_BYTES]);
+        }
+        self
+    }
+
+    /// The entries whose next value begins with these ordered bytes; of long values some more.
+    pub fn range(&self, beginning: &[u8]) -> SlotRange {
+        let suffix_from = [&self.0, &beginning[..beginning.len().min(VALUE_BYTES)]].concat();
+        SlotRange {
+            suffix_to: end_of(&suffix_from),
+            suffix_from,
+        }
+    }
+
+    /// Where a unique entry with all these values lies.
+    pub fn hashed_slot(&self) -> Slot {
+        let [high, low, ..] = *blake3::hash(&self.0).as_bytes();
+        Slot::new(u16::from_be_bytes([high, low]) >> 4).expect("twelve bits are a slot")
+    }
+
+    pub fn entry(&self, slot: Slot, entity: EntityId) -> Vec<u8> {
+        [&slot.number().to_be_bytes()[..], &self.0, &entity.number().to_be_bytes()].concat()
+    }
+}
+
+pub fn entity_of(entry: &[u8]) -> Result<EntityId, Error> {
+    take_id(&mut entry.last_chunk::<ID_BYTES>().ok_or(Error::Malformed)?.as_slice())
+}
+
+/// What the entries with the same values in the same slot begin with.
+pub fn without_entity(entry: &[u8]) -> &[u8] {
+    &entry[..entry.len().saturating_sub(ID_BYTES)]
+}
+
+/// An entry as a [`SlotRange`] has it.
+pub fn without_slot(entry: &[u8]) -> &[u8] {
+    entry.get(2..).unwrap_or_default()
+}
+
+pub fn marker(slot: Slot, index: u32) -> Vec<u8> {
+    [&slot.number().to_be_bytes()[..], &[SCHEMA, 0], &index.to_be_bytes()].concat()
+}
+
+pub fn fence(slot: u16, version: u64) -> Vec<u8> {
+    [&slot.to_be_bytes()[..], &[SCHEMA, 1], &version.to_be_bytes()].concat()
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::key::printable;
+
+    #[test]
+    fn the_form_is_frozen() {
+        let (slot, prefix) = (Slot::new(256).unwrap(), Prefix::of(7, true).and(&"a".into()));
+        let long = Prefix::of(7, false).and(&Value::String("x".repeat(600)));
+        let keys = [prefix.entry(slot, EntityId::for_node_in(slot, 9)), marker(slot, 7), fence(256, 3), long.0[515..].to_vec()];
+        assert_eq!(
+            (keys.map(|key| printable(&key)).join(" ").as_str(), prefix.hashed_slot().number()),
+            ("FROZEN", 0)
+        );
+    }
+}

@@ -1,0 +1,125 @@
+//! Adds to a mutation what its records change in indexes, and checks the constraints. The typed API and Cypher both end here.
+//!
+//! A value of a unique index is claimed by reading the range of its entries, so of two transactions that claim it one conflicts.
+
+use std::collections::{BTreeMap, VecDeque};
+use std::mem;
+use std::sync::Arc;
+
+use bytes::Bytes;
+
+use super::{Error, Mutation, Step, Write};
+use crate::key::index::{entity_of, without_entity};
+use crate::read::{self, Answer, Read, match_up};
+use crate::schema::{Entry, Schema};
+
+const READS_PER_STEP: usize = 1_024;
+
+/// Records as they were before the transaction, by their keys.
+pub type Stored = BTreeMap<Vec<u8>, Bytes>;
+
+#[derive(Debug)]
+pub struct Indexing {
+    schema: Arc<Schema>,
+    mutation: Mutation,
+    stored: Stored,
+    has_entries: bool,
+    /// New entries of unique indexes, with the ids of their rules.
+    claims: Vec<(u32, Entry)>,
+    waiting: VecDeque<(Wanted, Read)>,
+    asked: Vec<(Wanted, Read)>,
+}
+
+#[derive(Clone, Copy, Debug)]
+enum Wanted {
+    Record,
+    /// Of the claim at this position.
+    Rivals(usize),
+}
+
+impl Indexing {
+    /// Records that are changed, and are not among the stored ones, are read.
+    pub fn new(schema: Arc<Schema>, mutation: Mutation, stored: Stored) -> Self {
+        let is_unread = |(key, write): &(&Vec<u8>, &Write)| {
+            !matches!(write, Write::Create(_)) && !stored.contains_key(*key) && schema.has_rules_for(key).is_some()
+        };
+        let unread = mutation.writes.iter().filter(is_unread);
+        Indexing {
+            waiting: unread.map(|(key, _)| (Wanted::Record, Read::Get { key: key.clone() })).collect(),
+            schema,
+            mutation,
+            stored,
+            has_entries: false,
+            claims: Vec::new(),
+            asked: Vec::new(),
+        }
+    }
+
+    /// As [`super::Batch::advance`].
+    pub fn advance(&mut self, answers: Vec<Answer>) -> Result<Step, Error> {
+        for ((wanted, read), answer) in match_up(mem::take(&mut self.asked), answers)? {
+            match (wanted, read, answer) {
+                (_, read, Answer::Deferred) => self.waiting.push_back((wanted, read)),
+                // An entity whose record is lost can still be deleted; its entries stay.
+                (Wanted::Record, _, Answer::Lost(_)) => {}
+                (Wanted::Record, read, answer) => self.stored.extend(read.single_key().cloned().zip(answer.into_value()?)),
+                (Wanted::Rivals(claim), _, answer) => self.check_rivals(claim, answer)?,
+            }
+        }
+        if self.waiting.is_empty() && !mem::replace(&mut self.has_entries, true) {
+            self.add_entries()?;
+        }
+        if self.waiting.is_empty() {
+            return Ok(Step::Done(mem::take(&mut self.mutation)));
+        }
+        self.asked = self.waiting.drain(..self.waiting.len().min(READS_PER_STEP)).collect();
+        Ok(Step::Read(self.asked.iter().map(|(_, read)| read.clone()).collect()))
+    }
+
+    fn add_entries(&mut self) -> Result<(), Error> {
+        let mut entries = BTreeMap::new();
+        for (key, write) in &self.mutation.writes {
+            let of = |record: Option<&[u8]>| record.map_or(Ok(Vec::new()), |record| self.schema.entries(key, record));
+            let before = of(self.stored.get(key).map(Bytes::as_ref))?.into_iter().filter_map(|(_, entry)| entry.ok().flatten());
+            let mut before = Vec::from_iter(before.map(|entry| entry.key));
+            for (rule, entry) in of(write.value().map(Vec::as_slice))? {
+                let Some(entry) = entry.or_else(|broken| if rule.is_enforced() { Err(broken) } else { Ok(None) })? else {
+                    continue;
+                };
+                if let Some(unchanged) = before.iter().position(|key| *key == entry.key) {
+                    before.swap_remove(unchanged);
+                    continue;
+                }
+                let put = if matches!(write, Write::Create(_)) { Write::Create } else { Write::Put };
+                entries.insert(entry.key.clone(), put(entry.value.clone()));
+                self.claims.extend((rule.is_enforced() && rule.definition.kind.is_unique()).then_some((rule.id, entry)));
+            }
+            entries.extend(before.into_iter().map(|key| (key, Write::Delete)));
+        }
+        self.mutation.writes.append(&mut entries);
+        let mut claimed = BTreeMap::new();
+        for (position, (_, entry)) in self.claims.iter().enumerate() {
+            if let Some(rival) = claimed.insert(without_entity(&entry.key), &entry.key) {
+                return Err(self.taken(position, rival));
+            }
+            self.waiting.push_back((Wanted::Rivals(position), entry.rivals()));
+        }
+        Ok(())
+    }
+
+    fn check_rivals(&mut self, claim: usize, answer: Answer) -> Result<(), Error> {
+        let (pairs, more) = answer.into_pairs()?;
+        self.waiting.extend(more.into_iter().map(|read| (Wanted::Rivals(claim), read)));
+        // An entry that is written here is deleted, or is the claim itself.
+        match pairs.iter().find(|(key, _)| !self.mutation.writes.contains_key(key.as_ref())) {
+            Some((rival, _)) => Err(self.taken(claim, rival)),
+            None => Ok(()),
+        }
+    }
+
+    fn taken(&self, claim: usize, rival: &[u8]) -> Error {
+        let (rule, entry) = &self.claims[claim];
+        let rule = self.schema.rule(*rule).expect("the claim was made for a rule of this schema");
+        entity_of(rival).map_or_else(|error| read::Error::from(error).into(), |holder| rule.is_taken(entry, holder).into())
+    }
+}

@@ -1,0 +1,117 @@
+//! Creating and dropping rules, and the steps by which they come and go.
+
+use std::collections::BTreeSet;
+
+use super::{Definition, Kind, Rule, Schema, State};
+use crate::key;
+use crate::limits::{MAX_NAME_BYTES, shortened};
+
+/// Every member reads all of them whenever the catalogue changes.
+const MAX_RULES: usize = 256;
+const MAX_PROPERTIES: usize = 16;
+
+/// Why the schema stays as it is.
+#[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
+pub enum Refusal {
+    #[error("an equivalent index or constraint already exists: {name:?}; IF NOT EXISTS passes over it")]
+    Equivalent { name: String },
+    #[error("the same already exists under the name {name:?}; IF NOT EXISTS passes over it")]
+    OtherName { name: String, is_constraint: bool },
+    #[error("another index or constraint is called {name:?} already")]
+    NameTaken { name: String, is_constraint: bool },
+    #[error("there is no {} called {name:?}; IF EXISTS passes over that", if *is_constraint { "constraint" } else { "index of its own" })]
+    Missing { name: String, is_constraint: bool },
+    #[error("an index or a constraint has 1 to {MAX_PROPERTIES} different properties, and names of 1 to {MAX_NAME_BYTES} bytes")]
+    Invalid,
+    #[error("a graph has at most {MAX_RULES} indexes and constraints: drop some")]
+    TooMany,
+}
+
+impl Schema {
+    /// Gives the id of the new rule.
+    pub fn create(&mut self, name: Option<&str>, definition: &Definition) -> Result<u32, Refusal> {
+        let name = name.map_or_else(|| definition.default_name(), str::to_owned);
+        let Definition { label, properties, .. } = definition;
+        let is_name = |text: &String| (1..=MAX_NAME_BYTES).contains(&text.len());
+        if !properties.iter().chain([&name, label]).all(is_name)
+            || !(1..=MAX_PROPERTIES).contains(&properties.len())
+            || BTreeSet::from_iter(properties).len() < properties.len()
+        {
+            return Err(Refusal::Invalid);
+        }
+        let listed = || self.rules.iter().filter(|rule| rule.is_listed());
+        if let Some(rule) = listed().find(|rule| rule.name == name).or_else(|| listed().find(|rule| rule.definition.serves_as(definition))) {
+            let (is_same_name, name, is_constraint) = (rule.name == name, rule.name.clone(), rule.definition.kind.is_constraint());
+            return Err(match (is_same_name, rule.definition == *definition) {
+                (true, true) => Refusal::Equivalent { name },
+                (true, false) => Refusal::NameTaken { name, is_constraint },
+                (false, _) => Refusal::OtherName { name, is_constraint },
+            });
+        }
+        if self.rules.len() >= MAX_RULES {
+            return Err(Refusal::TooMany);
+        }
+        (self.version, self.last_id) = (self.version + 1, self.last_id + 1);
+        self.rules.push(Rule {
+            id: self.last_id,
+            name,
+            definition: definition.clone(),
+            state: State::Building { next_slot: 0 },
+            since: self.version,
+        });
+        Ok(self.last_id)
+    }
+
+    pub fn drop(&mut self, name: &str, is_constraint: bool) -> Result<(), Refusal> {
+        let is_it = |rule: &&Rule| rule.is_listed() && rule.name == name && rule.definition.kind.is_constraint() == is_constraint;
+        let name = shortened(name);
+        let rule = self.rules.iter().find(is_it).ok_or(Refusal::Missing { name, is_constraint })?;
+        self.set_state(rule.id, State::Dropping);
+        Ok(())
+    }
+
+    /// Progress within a state is no new version.
+    pub fn set_state(&mut self, id: u32, state: State) {
+        for rule in self.rules.iter_mut().filter(|rule| rule.id == id) {
+            if std::mem::discriminant(&rule.state) != std::mem::discriminant(&state) {
+                self.version += 1;
+                rule.since = self.version;
+            }
+            rule.state = state.clone();
+        }
+    }
+
+    /// Its entries are gone.
+    pub fn forget(&mut self, id: u32) {
+        self.rules.retain(|rule| rule.id != id);
+    }
+
+    /// The fences and markers of the versions that are not fenced yet, each with whether it is put or deleted.
+    pub fn fence_writes(&self) -> Vec<(Vec<u8>, bool)> {
+        let mut writes = Vec::new();
+        for slot in self.first_slots() {
+            let versions = self.fenced + 1..=self.version;
+            writes.extend(versions.map(|version| (key::index::fence(slot.number(), version), true)));
+            for rule in self.rules.iter().filter(|rule| rule.since > self.fenced) {
+                if rule.is_searched() || rule.state == State::Dropping {
+                    writes.push((key::index::marker(slot, rule.id), rule.is_searched()));
+                }
+            }
+        }
+        writes
+    }
+}
+
+impl Definition {
+    /// A unique constraint has an index of its own.
+    fn serves_as(&self, wanted: &Definition) -> bool {
+        let does_the_same = self.kind == wanted.kind || (self.kind.is_unique() && wanted.kind == Kind::Range);
+        does_the_same && (self.of_edges, &self.label, &self.properties) == (wanted.of_edges, &wanted.label, &wanted.properties)
+    }
+
+    fn default_name(&self) -> String {
+        let hash = blake3::hash(&postcard::to_allocvec(self).expect("a vector takes every byte"));
+        let what = if self.kind.is_constraint() { "constraint" } else { "index" };
+        format!("{what}_{}", &hash.to_hex()[..8])
+    }
+}

@@ -1,0 +1,167 @@
+//! From a record to its entries, and to the constraints that it breaks.
+
+use super::{Rule, Schema};
+use crate::id::{EntityId, Slot};
+use crate::key::index::{Prefix, without_entity};
+use crate::key::{self, Key};
+use crate::limits::shortened;
+use crate::read::{self, Read, SlotScan};
+use crate::record::{Locator, RecordRef};
+use crate::value::{PropertiesRef, Value};
+
+/// Entries of one value that are read at once. Only a constraint that is being built has more than one.
+const RIVALS: usize = 8;
+
+#[derive(Clone, Debug, PartialEq)]
+pub struct Entry {
+    pub key: Vec<u8>,
+    /// Of an edge its locator.
+    pub value: Vec<u8>,
+    /// Of the indexed properties.
+    pub values: Vec<Value>,
+}
+
+/// The words are those that Neo4j's tools look for.
+#[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
+#[error("{0}")]
+pub struct Violation(pub String);
+
+/// A node or an edge with its record.
+struct Subject<'a> {
+    id: EntityId,
+    locator: Option<Locator>,
+    record: RecordRef<'a>,
+}
+
+/// A rule with the entry that an entity has in it; an error where the entity lacks a property that the rule requires.
+pub type Verdict<'a> = (&'a Rule, Result<Option<Entry>, Violation>);
+
+impl Schema {
+    /// What the rules that writers keep say of the record at a key. Keys of other kinds have no entries.
+    pub fn entries(&self, key: &[u8], record: &[u8]) -> Result<Vec<Verdict<'_>>, read::Error> {
+        let subject = match self.has_rules_for(key) {
+            None => return Ok(Vec::new()),
+            Some((id, None)) => Subject {
+                id,
+                record: read::node_in_place(id, record)?,
+                locator: None,
+            },
+            Some((id, Some(locator))) => Subject {
+                id,
+                record: read::edge_in_place(id, &locator, record)?,
+                locator: Some(locator),
+            },
+        };
+        let applies = |rule: &&Rule| match &subject.locator {
+            Some(locator) => rule.definition.of_edges && rule.definition.label == locator.edge_type,
+            None => !rule.definition.of_edges && subject.record.labels.contains(&rule.definition.label.as_str()),
+        };
+        let rules = self.rules.iter().filter(|rule| rule.is_maintained()).filter(applies);
+        Ok(rules.map(|rule| (rule, self.entry(rule, &subject))).collect())
+    }
+
+    /// The entity whose record a key holds, where a rule may apply to it.
+    pub fn has_rules_for(&self, key: &[u8]) -> Option<(EntityId, Option<Locator>)> {
+        let mut kept = self.rules.iter().filter(|rule| rule.is_maintained()).map(|rule| &rule.definition).peekable();
+        kept.peek()?;
+        match Key::decode(key).ok()? {
+            Key::Node(id) if kept.any(|rule| !rule.of_edges) => Some((id, None)),
+            Key::Out { source, edge_type, target, edge } if kept.any(|rule| rule.of_edges && rule.label == edge_type) => {
+                Some((edge, Some(Locator { edge_type, source, target })))
+            }
+            _ => None,
+        }
+    }
+
+    fn entry(&self, rule: &Rule, subject: &Subject) -> Result<Option<Entry>, Violation> {
+        let kind = rule.definition.kind;
+        let values = match rule.values(&subject.record.properties) {
+            Err(missing) if kind.requires_properties() => return Err(rule.lacks(subject.id, missing)),
+            Ok(values) if kind.has_entries() => values,
+            _ => return Ok(None),
+        };
+        let prefix = values.iter().fold(rule.prefix(), Prefix::and);
+        let slot = if kind.is_unique() { prefix.hashed_slot() } else { self.first_slot(subject.id.slot()) };
+        Ok(Some(Entry {
+            key: prefix.entry(slot, subject.id),
+            value: subject.locator.as_ref().map(Locator::encode).unwrap_or_default(),
+            values,
+        }))
+    }
+
+    /// The slot of the first unique entry of a new node. A node that lives there is created in one partition.
+    pub fn home_of(&self, has_label: impl Fn(&str) -> bool, properties: &PropertiesRef) -> Option<Slot> {
+        let is_unique = |rule: &&Rule| rule.is_enforced() && rule.definition.kind.is_unique() && !rule.definition.of_edges;
+        let mut rules = self.rules.iter().filter(is_unique).filter(|rule| has_label(&rule.definition.label));
+        rules.find_map(|rule| Some(rule.values(properties).ok()?.iter().fold(rule.prefix(), Prefix::and).hashed_slot()))
+    }
+}
+
+impl Rule {
+    pub(super) fn prefix(&self) -> Prefix {
+        Prefix::of(self.id, self.definition.kind.is_unique())
+    }
+
+    /// Or the first property that is missing.
+    fn values(&self, properties: &PropertiesRef) -> Result<Vec<Value>, &str> {
+        let names = self.definition.properties.iter();
+        names.map(|name| properties.get(name).map(Value::from).ok_or(name.as_str())).collect()
+    }
+
+    /// Finds the entities that it may apply to in some slots; see [`Rule::record_key`].
+    pub fn subjects(&self, first: Slot, last: Slot, limit: usize) -> Read {
+        let range = match self.definition.of_edges {
+            true => key::out_halves_everywhere(),
+            false => key::label_everywhere(&self.definition.label),
+        };
+        Read::ScanSlots(SlotScan { first, last, ..SlotScan::everywhere(range, limit, true) })
+    }
+
+    /// Of a key that was found so; none for an edge of another type.
+    pub fn record_key(&self, found: &[u8]) -> Result<Option<Vec<u8>>, read::Error> {
+        match Key::decode(found)? {
+            Key::Label { node, .. } => Ok(Some(key::node(node))),
+            Key::Out { edge_type, .. } => Ok((edge_type == self.definition.label).then(|| found.to_vec())),
+            _ => Err(read::Error::foreign(found)),
+        }
+    }
+
+    /// Finds its entries in some slots.
+    pub fn stored_entries(&self, first: Slot, last: Slot, limit: usize) -> Read {
+        Read::ScanSlots(SlotScan { first, last, ..SlotScan::everywhere(self.prefix().range(&[]), limit, true) })
+    }
+
+    fn subject(&self, id: EntityId) -> (String, String) {
+        let (what, has) = if self.definition.of_edges { ("Relationship", "type") } else { ("Node", "label") };
+        (format!("{what}({})", id.to_short()), format!("{has} `{}`", self.definition.label))
+    }
+
+    fn lacks(&self, id: EntityId, property: &str) -> Violation {
+        let (subject, label) = self.subject(id);
+        Violation(format!("{subject} with {label} must have the property `{property}` (constraint {:?})", self.name))
+    }
+
+    /// Another entity has the values of an entry.
+    pub fn is_taken(&self, entry: &Entry, holder: EntityId) -> Violation {
+        let pairs = self.definition.properties.iter().zip(&entry.values).map(|(name, value)| match value {
+            Value::String(text) => format!("`{name}` = {:?}", shortened(text)),
+            Value::Integer(integer) => format!("`{name}` = {integer}"),
+            _ => format!("`{name}` of the same value"),
+        });
+        let ((subject, label), pairs) = (self.subject(holder), Vec::from_iter(pairs).join(", "));
+        Violation(format!("{subject} already exists with {label} and property {pairs} (constraint {:?})", self.name))
+    }
+}
+
+impl Entry {
+    /// Finds the entries of a unique index that have its values, itself included.
+    pub fn rivals(&self) -> Read {
+        let from = without_entity(&self.key).to_vec();
+        Read::Scan {
+            to: key::end_of(&from),
+            from,
+            limit: Some(RIVALS),
+            keys_only: true,
+        }
+    }
+}

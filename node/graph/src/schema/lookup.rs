@@ -1,0 +1,150 @@
+//! Which index serves a search, and which of its entries are read. They are candidates: the caller tests every filter on their
+//! records. It also reads the index's marker at its snapshot, and scans where that is absent.
+
+use std::collections::BTreeSet;
+
+use super::{Rule, Schema};
+use crate::id::Slot;
+use crate::key::index::{Prefix, marker};
+use crate::key::SlotRange;
+use crate::query::{Filter, Test};
+use crate::read::{Read, SlotScan};
+use crate::value::Value;
+
+/// Lists of values multiply. Beyond so many ranges a property only has to exist.
+const MAX_RANGES: usize = 100_000;
+
+/// What a filter says of its property, the least first. Each implies that the property exists.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub enum Shape {
+    Present,
+    Range,
+    Equal,
+}
+
+/// Of two the greater is better.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub struct Choice {
+    /// One entity at most has each combination of values.
+    pub is_unique: bool,
+    /// Leading properties whose values are given.
+    pub equal: usize,
+    pub has_range: bool,
+    pub rule: u32,
+}
+
+#[derive(Clone, Debug)]
+pub struct Lookup {
+    /// They do not overlap. Each with the one slot that it lies in, where that is known.
+    pub ranges: Vec<(SlotRange, Option<Slot>)>,
+    pub marker: Vec<u8>,
+    is_hashed: bool,
+}
+
+impl Shape {
+    fn of(test: &Test) -> Option<Shape> {
+        match test {
+            Test::Equal(_) | Test::In(_) => Some(Shape::Equal),
+            Test::Less(_) | Test::LessOrEqual(_) | Test::Greater(_) | Test::GreaterOrEqual(_) | Test::StartsWith(_) => Some(Shape::Range),
+            Test::NotEqual(_) | Test::Exists => Some(Shape::Present),
+            Test::Missing => None,
+        }
+    }
+}
+
+impl Schema {
+    /// An entity without one of an index's properties has no entry, so there has to be a filter on each.
+    pub fn choose(&self, of_edges: bool, label: &str, filters: &[(&str, Shape)]) -> Option<Choice> {
+        let shape = |name: &String| filters.iter().filter(|(key, _)| key == name).map(|(_, shape)| *shape).max();
+        let choice = |rule: &Rule| {
+            let shapes = rule.definition.properties.iter().map(shape).collect::<Option<Vec<_>>>()?;
+            let equal = shapes.iter().take_while(|shape| **shape == Shape::Equal).count();
+            Some(Choice {
+                is_unique: rule.definition.kind.is_unique() && equal == shapes.len(),
+                equal,
+                has_range: shapes.get(equal) == Some(&Shape::Range),
+                rule: rule.id,
+            })
+        };
+        let fits = |rule: &&Rule| rule.is_searched() && rule.definition.of_edges == of_edges && rule.definition.label == label;
+        self.rules.iter().filter(fits).filter_map(choice).max()
+    }
+
+    pub fn lookup(&self, of_edges: bool, label: &str, filters: &[Filter]) -> Option<Lookup> {
+        let shapes = filters.iter().filter_map(|filter| Some((filter.key.as_str(), Shape::of(&filter.test)?)));
+        let rule = self.rule(self.choose(of_edges, label, &Vec::from_iter(shapes))?.rule)?;
+        let tests = |name: &String| Vec::from_iter(filters.iter().filter(|filter| filter.key == *name).map(|filter| &filter.test));
+        let (mut prefixes, mut open) = (BTreeSet::from([rule.prefix()]), None);
+        for name in &rule.definition.properties {
+            let given = tests(name).into_iter().filter_map(equal_values).min_by_key(|values| values.len());
+            let Some(values) = given.filter(|values| values.len().saturating_mul(prefixes.len()) <= MAX_RANGES) else {
+                open = Some(tests(name));
+                break;
+            };
+            prefixes = prefixes.iter().flat_map(|prefix| values.iter().map(|value| prefix.clone().and(value))).collect();
+        }
+        let is_hashed = rule.definition.kind.is_unique();
+        let range = |prefix: &Prefix| match &open {
+            Some(tests) => Some((bounded(prefix, tests)?, None)),
+            None => Some((prefix.range(&[]), is_hashed.then(|| prefix.hashed_slot()))),
+        };
+        let ranges = Vec::from_iter(prefixes.iter().filter_map(range));
+        // In a partition that is asked anyway.
+        let slot = self.first_slot(ranges.first().and_then(|(_, slot)| *slot).unwrap_or(Slot::FIRST));
+        Some(Lookup {
+            ranges,
+            marker: marker(slot, rule.id),
+            is_hashed,
+        })
+    }
+}
+
+impl Lookup {
+    /// The scans of the next range; none behind the last. The values of entries are read, too.
+    pub fn next_scans(&mut self, schema: &Schema, limit: usize) -> Option<Vec<Read>> {
+        let (range, slot) = self.ranges.pop()?;
+        let scan = |slot| {
+            let (from, to) = range.in_slot(slot);
+            Read::Scan { from, to, limit: Some(limit), keys_only: false }
+        };
+        Some(match slot {
+            Some(slot) => vec![scan(slot)],
+            None if self.is_hashed => vec![Read::ScanSlots(SlotScan::everywhere(range.clone(), limit, false))],
+            None => schema.first_slots().map(scan).collect(),
+        })
+    }
+}
+
+fn equal_values(test: &Test) -> Option<&[Value]> {
+    match test {
+        Test::Equal(value) => Some(std::slice::from_ref(value)),
+        Test::In(values) => Some(values),
+        _ => None,
+    }
+}
+
+/// Bounds are included, and hold only among values of their own type. None where no entry can be within all of them.
+fn bounded(prefix: &Prefix, tests: &[&Test]) -> Option<SlotRange> {
+    let around = |bound: &Value| {
+        let mut bytes = Vec::new();
+        bound.put_ordered(&mut bytes);
+        (prefix.range(&bytes), prefix.range(&bytes[..1]))
+    };
+    let SlotRange { mut suffix_from, mut suffix_to } = prefix.range(&[]);
+    for test in tests {
+        let (lower, upper) = match test {
+            Test::Greater(bound) | Test::GreaterOrEqual(bound) => around(bound),
+            Test::Less(bound) | Test::LessOrEqual(bound) => {
+                let (of_bound, of_type) = around(bound);
+                (of_type, of_bound)
+            }
+            Test::StartsWith(text) => {
+                let range = prefix.range(&Value::ordered_beginning(text));
+                (range.clone(), range)
+            }
+            _ => continue,
+        };
+        (suffix_from, suffix_to) = (suffix_from.max(lower.suffix_from), suffix_to.min(upper.suffix_to));
+    }
+    (suffix_from < suffix_to).then_some(SlotRange { suffix_from, suffix_to })
+}

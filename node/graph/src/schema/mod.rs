@@ -1,0 +1,174 @@
+//! Indexes and constraints: their definitions, their entries, and which entries a search has to read.
+//!
+//! Every change of the rules is a new version. A writer commits only where the fence of the next version is absent, so once
+//! a version's fences are written all later commits follow its rules.
+
+mod change;
+mod entry;
+mod lookup;
+
+pub use change::Refusal;
+pub use entry::{Entry, Violation};
+pub use lookup::{Choice, Lookup, Shape};
+use serde::{Deserialize, Serialize};
+
+use crate::id::Slot;
+use crate::record;
+
+const FORMAT: u8 = 1;
+
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Schema {
+    pub version: u64,
+    /// The fences and markers of all versions up to this one are written.
+    pub fenced: u64,
+    pub rules: Vec<Rule>,
+    last_id: u32,
+    /// Of the partitions behind the first, ascending.
+    #[serde(skip)]
+    later_slots: Vec<Slot>,
+}
+
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Rule {
+    /// Never used again.
+    pub id: u32,
+    pub name: String,
+    pub definition: Definition,
+    pub state: State,
+    /// The version that brought this state.
+    pub since: u64,
+}
+
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Definition {
+    pub kind: Kind,
+    pub of_edges: bool,
+    /// Or the type of the edges.
+    pub label: String,
+    pub properties: Vec<String>,
+}
+
+/// The three kinds of index differ in name alone.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub enum Kind {
+    Range,
+    Text,
+    Point,
+    Unique,
+    /// Unique, and the properties exist.
+    Key,
+    Exists,
+}
+
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub enum State {
+    /// Writers follow it; what was there before has its entries below this slot.
+    Building { next_slot: u16 },
+    Online,
+    /// What was there before breaks it, for this reason.
+    Failed(String),
+    /// Writers keep its entries until its markers are gone: a reader may still use them.
+    Dropping,
+    /// Its entries are deleted; below this slot they are gone.
+    Removing { next_slot: u16 },
+}
+
+impl Kind {
+    pub fn is_constraint(self) -> bool {
+        matches!(self, Kind::Unique | Kind::Key | Kind::Exists)
+    }
+
+    pub fn is_unique(self) -> bool {
+        matches!(self, Kind::Unique | Kind::Key)
+    }
+
+    pub fn has_entries(self) -> bool {
+        self != Kind::Exists
+    }
+
+    fn requires_properties(self) -> bool {
+        matches!(self, Kind::Key | Kind::Exists)
+    }
+}
+
+impl Rule {
+    /// Users do not see one that is dropped.
+    pub fn is_listed(&self) -> bool {
+        matches!(self.state, State::Building { .. } | State::Online | State::Failed(_))
+    }
+
+    pub fn is_enforced(&self) -> bool {
+        matches!(self.state, State::Building { .. } | State::Online)
+    }
+
+    pub fn is_maintained(&self) -> bool {
+        self.is_enforced() || self.state == State::Dropping
+    }
+
+    pub fn is_searched(&self) -> bool {
+        self.state == State::Online && self.definition.kind.has_entries()
+    }
+}
+
+impl Schema {
+    /// No bytes are the schema without rules. `first_slots` are those of all partitions.
+    pub fn decode(bytes: &[u8], first_slots: &[Slot]) -> Result<Self, record::Error> {
+        let schema = match bytes.split_first() {
+            None => Schema::default(),
+            Some((&FORMAT, body)) => postcard::from_bytes(body).map_err(record::Error::Malformed)?,
+            Some((format, _)) => return Err(record::Error::UnknownFormat(*format)),
+        };
+        let later_slots = first_slots.iter().copied().filter(|slot| *slot != Slot::FIRST).collect();
+        Ok(Schema { later_slots, ..schema })
+    }
+
+    pub fn encode(&self) -> Vec<u8> {
+        postcard::to_extend(self, vec![FORMAT]).expect("a vector takes every byte")
+    }
+
+    pub fn rule(&self, id: u32) -> Option<&Rule> {
+        self.rules.iter().find(|rule| rule.id == id)
+    }
+
+    /// Whether searches find its markers.
+    pub fn is_usable(&self, rule: &Rule) -> bool {
+        rule.state == State::Online && rule.since <= self.fenced
+    }
+
+    /// Of each partition.
+    pub fn first_slots(&self) -> impl Iterator<Item = Slot> + '_ {
+        std::iter::once(Slot::FIRST).chain(self.later_slots.iter().copied())
+    }
+
+    /// Of the partition that has a slot.
+    pub fn first_slot(&self, slot: Slot) -> Slot {
+        let behind = self.later_slots.partition_point(|first| *first <= slot);
+        self.later_slots[..behind].last().copied().unwrap_or(Slot::FIRST)
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn the_form_is_frozen() {
+        let bytes = [1, 4, 3, 1, 2, 1, b'n', 3, 0, 1, b'L', 1, 1, b'p', 0, 64, 4, 2];
+        let schema = Schema::decode(&bytes, &[]).unwrap();
+        let rule = Rule {
+            id: 2,
+            name: "n".to_owned(),
+            definition: Definition {
+                kind: Kind::Unique,
+                of_edges: false,
+                label: "L".to_owned(),
+                properties: vec!["p".to_owned()],
+            },
+            state: State::Building { next_slot: 64 },
+            since: 4,
+        };
+        assert_eq!((schema.version, schema.fenced, &schema.rules), (4, 3, &vec![rule]));
+        assert_eq!(schema.encode(), bytes);
+    }
+}

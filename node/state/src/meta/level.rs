@@ -1,0 +1,89 @@
+//! The format level: what all members can read, and so what any of them may write. It only rises.
+//!
+//! | level | adds |
+//! |---|---|
+//! | 0 | the first release, which does not know of levels |
+//! | 1 | the commands `RaiseLevel` and `SetSchema` with their rows; keys of indexes; cursors with a checksum |
+
+use std::collections::BTreeSet;
+
+use serde::{Deserialize, Serialize};
+
+use super::apply::Refusal;
+use super::catalogue::{Catalogue, MemberState};
+use super::command::Answer;
+use crate::ids::MemberId;
+
+/// This build reads all levels up to this one.
+pub const LEVEL: u32 = 1;
+pub const LEVEL_OF_INDEXES: u32 = 1;
+pub const LEVEL_OF_CHECKED_CURSORS: u32 = 1;
+
+/// The definitions of indexes and constraints, in the graph's own form.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub struct StoredSchema {
+    /// Counts its changes; 0 before the first.
+    pub revision: u64,
+    #[serde(with = "serde_bytes")]
+    pub bytes: Vec<u8>,
+}
+
+impl Catalogue {
+    /// Those that are not removed.
+    pub fn current_members(&self) -> impl Iterator<Item = MemberId> + '_ {
+        let current = self.members.values().filter(|member| member.state != MemberState::Removed);
+        current.map(|member| member.id)
+    }
+
+    pub(super) fn raise_level(&mut self, level: u32, fenced: &BTreeSet<MemberId>) -> Result<Answer, Refusal> {
+        let unfenced = self.current_members().find(|member| !fenced.contains(member));
+        match unfenced {
+            _ if level <= self.level => {}
+            Some(member) => return Err(format!("member {member} has not written the fence of level {level}")),
+            None => self.level = level,
+        }
+        Ok(Answer::Done)
+    }
+
+    pub(super) fn set_schema(&mut self, schema: &StoredSchema) -> Result<Answer, Refusal> {
+        if self.schema.revision + 1 != schema.revision && self.schema != *schema {
+            return Err("the schema was changed meanwhile".to_owned());
+        }
+        self.schema.clone_from(schema);
+        Ok(Answer::Done)
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::meta::Command;
+    use crate::meta::command::{Proposed, decode};
+
+    #[test]
+    fn the_bytes_of_level_1_are_frozen() {
+        let schema = StoredSchema {
+            revision: 3,
+            bytes: vec![7, 8],
+        };
+        assert_eq!(decode(&[1, 3, 2, 7, 8]), Ok(schema.clone()));
+        let (level, fenced) = (1, BTreeSet::from([MemberId(1), MemberId(4)]));
+        for (bytes, command) in [
+            (&[1, 22, 1, 2, 1, 4], Command::RaiseLevel { level, fenced }),
+            (&[1, 23, 3, 2, 7, 8], Command::SetSchema(schema)),
+        ] {
+            assert_eq!(Proposed::decode(bytes).unwrap().command, command);
+        }
+    }
+
+    #[test]
+    fn a_schema_is_set_once_for_each_revision() {
+        let schema = |revision, byte| StoredSchema {
+            revision,
+            bytes: vec![byte],
+        };
+        let mut catalogue = Catalogue::default();
+        let changes = [schema(1, 1), schema(1, 1), schema(1, 2), schema(3, 2), schema(2, 2)];
+        assert_eq!(changes.map(|schema| catalogue.set_schema(&schema).is_ok()), [true, true, false, false, true]);
+    }
+}

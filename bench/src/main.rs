@@ -5,6 +5,7 @@ mod cell;
 mod changes;
 mod contention;
 mod creates;
+mod cypher;
 mod delay;
 mod failover;
 mod goals;
@@ -58,6 +59,9 @@ struct Args {
     /// The folder of PostgreSQL's programs; without it KotobaDB walks alone
     #[arg(long)]
     postgres: Option<PathBuf>,
+    /// A folder with `redis-server` and `falkordb.so`; without it FalkorDB is left out
+    #[arg(long)]
+    falkordb: Option<PathBuf>,
     /// Where members keep their data meanwhile: a folder on the disk that is to be measured
     #[arg(long, default_value = "target/bench")]
     data_dir: PathBuf,
@@ -113,6 +117,7 @@ async fn run(args: Args) -> Result<()> {
             kotoba: args.kotoba,
             etcd: args.etcd,
             postgres: args.postgres,
+            falkordb: args.falkordb,
         },
         data_dir: args.data_dir,
         rounds: args.rounds,

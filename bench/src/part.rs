@@ -6,7 +6,7 @@ use clap::ValueEnum;
 use crate::report::Report;
 use crate::settings::Settings;
 use crate::{
-    bulk, changes, contention, creates, failover, growth, idle, load, neighbours, open, partitions, recovery, traversal,
+    bulk, changes, contention, creates, cypher, failover, growth, idle, load, neighbours, open, partitions, recovery, traversal,
 };
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, ValueEnum)]
@@ -17,6 +17,8 @@ pub enum Part {
     Contention,
     /// Walks of one to three hops
     Traversal,
+    /// Statements over Bolt, beside PostgreSQL and FalkorDB
+    Cypher,
     /// What a client sees when a leader is killed
     Failover,
     /// What clients feel when partitions move, a member is drained, all members are rolled
@@ -40,10 +42,11 @@ pub enum Part {
 }
 
 impl Part {
-    pub const ALL: [Part; 13] = [
+    pub const ALL: [Part; 14] = [
         Part::Creates,
         Part::Contention,
         Part::Traversal,
+        Part::Cypher,
         Part::Failover,
         Part::Changes,
         Part::Idle,
@@ -61,6 +64,7 @@ impl Part {
             Part::Creates => creates::measure(settings).await,
             Part::Contention => contention::measure(settings).await,
             Part::Traversal => traversal::measure(settings).await,
+            Part::Cypher => cypher::measure(settings).await,
             Part::Failover => failover::measure(settings).await,
             Part::Changes => changes::measure(settings).await,
             Part::Idle => idle::measure(settings).await,

@@ -14,6 +14,8 @@ pub struct Programs {
     pub etcd: Option<PathBuf>,
     /// A folder of several.
     pub postgres: Option<PathBuf>,
+    /// The folder of its server and its module.
+    pub falkordb: Option<PathBuf>,
 }
 
 #[derive(Clone, Debug)]

@@ -38,8 +38,8 @@ pub struct Images {
 /// Both images, named after what is in them; nothing is built yet.
 pub fn named(settings: &Settings) -> Result<Images> {
     Ok(Images {
-        node: name(settings, "kotoba")?,
-        operator: name(settings, "kotoba-operator")?,
+        node: name(settings, &settings.binaries(), "kotoba")?,
+        operator: name(settings, &settings.binaries(), "kotoba-operator")?,
     })
 }
 
@@ -47,18 +47,39 @@ pub fn named(settings: &Settings) -> Result<Images> {
 pub async fn provide(settings: &Settings, platform: &Platform) -> Result<Images> {
     let images = named(settings)?;
     for (target, image) in [("node", &images.node), ("operator", &images.operator)] {
-        let archive = archive(settings, image);
-        if !archive.is_file() {
-            build(settings, platform.image_builder, target, image, &archive).await?;
-        }
-        platform.load_image(settings, &archive, &image.name()).await?;
-        say(format!("{} is on all nodes", image.name()));
+        provide_one(settings, platform, target, &settings.binaries(), image).await?;
     }
     Ok(images)
 }
 
-fn name(settings: &Settings, binary: &str) -> Result<Image> {
-    let path = settings.binaries().join(binary);
+/// The node image of the first release; none where its binaries are not there, or do not run here.
+pub async fn provide_released(settings: &Settings, platform: &Platform) -> Result<Option<Image>> {
+    let archive = std::fs::File::open(settings.repository.join("../shared/released/f78aa4f-binaries.tar.zst"));
+    let Some(archive) = archive.ok().filter(|_| cfg!(target_arch = "x86_64")) else {
+        return Ok(None);
+    };
+    let (binaries, plain) = (settings.scratch.join("released"), ruzstd::decoding::StreamingDecoder::new(std::io::BufReader::new(archive))?);
+    tar::Archive::new(plain).unpack(&binaries).context("unpacking the released binaries")?;
+    let image = Image {
+        repository: "localhost/kotoba-released".to_owned(),
+        ..name(settings, &binaries, "kotoba")?
+    };
+    provide_one(settings, platform, "node", &binaries, &image).await?;
+    Ok(Some(image))
+}
+
+async fn provide_one(settings: &Settings, platform: &Platform, target: &str, binaries: &Path, image: &Image) -> Result<()> {
+    let archive = archive(settings, image);
+    if !archive.is_file() {
+        build(settings, platform.image_builder, target, binaries, image, &archive).await?;
+    }
+    platform.load_image(settings, &archive, &image.name()).await?;
+    say(format!("{} is on all nodes", image.name()));
+    Ok(())
+}
+
+fn name(settings: &Settings, binaries: &Path, binary: &str) -> Result<Image> {
+    let path = binaries.join(binary);
     ensure!(
         path.is_file(),
         "{} is missing: run scripts/build-release.sh bin",
@@ -82,14 +103,14 @@ fn archive(settings: &Settings, image: &Image) -> PathBuf {
     folder.join(format!("{name}-{}.tar", image.tag))
 }
 
-async fn build(settings: &Settings, builder: ImageBuilder, target: &str, image: &Image, archive: &Path) -> Result<()> {
+async fn build(settings: &Settings, builder: ImageBuilder, target: &str, binaries: &Path, image: &Image, archive: &Path) -> Result<()> {
     forget_older(archive)?;
     match builder {
-        ImageBuilder::Docker => build_with_docker(settings, target, image, archive).await,
+        ImageBuilder::Docker => build_with_docker(settings, target, binaries, image, archive).await,
         ImageBuilder::Buildah => {
             Program::new(settings.cluster_script("build-image.sh"))
                 .args([target, &image.name()])
-                .arg(settings.binaries())
+                .arg(binaries)
                 .arg(archive)
                 .run(BUILD_LIMIT)
                 .await?;
@@ -118,8 +139,8 @@ fn forget_older(archive: &Path) -> Result<()> {
     Ok(())
 }
 
-async fn build_with_docker(settings: &Settings, target: &str, image: &Image, archive: &Path) -> Result<()> {
-    let binaries = format!("build={}", settings.binaries().display());
+async fn build_with_docker(settings: &Settings, target: &str, binaries: &Path, image: &Image, archive: &Path) -> Result<()> {
+    let binaries = format!("build={}", binaries.display());
     Program::new("docker")
         .args(["build", "--target", target, "--tag", &image.name()])
         .args(["--build-context", &binaries])

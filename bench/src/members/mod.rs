@@ -50,6 +50,8 @@ pub struct Ports {
     peer: u16,
     client: u16,
     http: u16,
+    /// Only where it is needed, as the first release has no such flag. No delay is put before it.
+    bolt: Option<u16>,
     peer_listen: u16,
     client_listen: u16,
 }
@@ -62,6 +64,7 @@ impl Ports {
             peer: delayed(peer_listen, delay)?,
             client: delayed(client_listen, delay)?,
             http,
+            bolt: None,
             peer_listen,
             client_listen,
         })
@@ -83,6 +86,14 @@ impl Members {
     }
 
     pub async fn start_with(settings: &Settings, count: usize, partitions: u32, flags: Vec<String>) -> Result<Self> {
+        Self::start_all(settings, count, partitions, flags, false).await
+    }
+
+    pub async fn start_with_bolt(settings: &Settings, count: usize, partitions: u32) -> Result<Self> {
+        Self::start_all(settings, count, partitions, Vec::new(), true).await
+    }
+
+    async fn start_all(settings: &Settings, count: usize, partitions: u32, flags: Vec<String>, has_bolt: bool) -> Result<Self> {
         let folder = TempDir::new_in(&settings.data_dir).context("making a folder for the members")?;
         let mut members = Members {
             processes: Vec::new(),
@@ -93,7 +104,8 @@ impl Members {
             folder,
         };
         for _ in 0..count {
-            members.start_one(Ports::free(settings.delay)?, &[])?;
+            let bolt = has_bolt.then(free_ports).transpose()?.map(|[port]| port);
+            members.start_one(Ports { bolt, ..Ports::free(settings.delay)? }, &[])?;
         }
         members.found(partitions).await?;
         members.wait_until_well().await?;
@@ -168,6 +180,10 @@ impl Members {
         KotobaCluster::connect(&local(self.ports[number].client)).context("addressing a member")
     }
 
+    pub fn bolt_address(&self, number: usize) -> Result<String> {
+        self.ports[number % self.ports.len()].bolt.map(local).context("the member has no Bolt port")
+    }
+
     /// Of their client ports.
     pub fn addresses(&self) -> Vec<String> {
         self.ports.iter().map(|ports| local(ports.client)).collect()
@@ -236,7 +252,8 @@ fn start(program: &Path, own: &Path, ports: Ports, peers: &[Ports], flags: &[Str
     let args = args.iter().flatten().map(|arg| (*arg).to_owned());
     let peers: Vec<String> = peers.iter().map(|peer| local(peer.peer)).collect();
     let peers = (!peers.is_empty()).then(|| format!("--peers={}", peers.join(",")));
-    let args: Vec<String> = ["serve".to_owned()].into_iter().chain(args).chain(peers).collect();
+    let bolt = ports.bolt.map(|port| format!("--bolt-listen={}", local(port)));
+    let args: Vec<String> = ["serve".to_owned()].into_iter().chain(args).chain(peers).chain(bolt).collect();
     Process::start(program, &[&args, flags].concat(), own)
 }
 

@@ -1,7 +1,7 @@
 //! Walks through a graph of skewed degrees, in three members and in one: of one client, and of many at once.
 
-mod graph;
-mod postgres;
+pub mod graph;
+pub mod postgres;
 
 use std::path::Path;
 use std::slice;

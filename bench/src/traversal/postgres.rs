@@ -33,7 +33,7 @@ pub async fn load(server: &Server, graph: &Graph) -> Result<()> {
 }
 
 /// Counts from one of the nodes, drawn anew for each.
-pub struct Count {
+pub(super) struct Count {
     /// Of each client its own, with the prepared question.
     connections: Vec<(Client, Statement)>,
     pub reached: Reached,
@@ -54,7 +54,7 @@ impl Count {
     }
 }
 
-fn question(hops: u32) -> String {
+pub fn question(hops: u32) -> String {
     let join = |hop| format!(" JOIN knows k{hop} ON k{hop}.source = k{}.target", hop - 1);
     let joins: String = (2..=hops).map(join).collect();
     format!("SELECT count(DISTINCT k{hops}.target) FROM knows k1{joins} WHERE k1.source = $1")

@@ -30,7 +30,7 @@ enum Kind {
 }
 
 /// A Kubernetes that is up.
-#[derive(Debug)]
+#[derive(Clone, Debug)]
 pub struct Platform {
     kind: Kind,
     pub kubeconfig: PathBuf,

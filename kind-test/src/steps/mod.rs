@@ -16,6 +16,7 @@ mod reverse;
 mod roll;
 mod scale;
 mod suspension;
+mod upgrade;
 mod volumes;
 
 use std::time::Duration;
@@ -206,6 +207,7 @@ pub const ALL: &[Step] = &[
         25,
         reverse::config_in_the_middle
     ),
+    step!("upgrade", "the first release is rolled to this one, back, and on under a writer; then the upgrade is finished", 25, upgrade::upgrade),
     step!(
         "namespace-deleted",
         "a second cluster: refused by a quota, made again on its disk, gone with it and with its namespace",
@@ -235,6 +237,7 @@ pub const SOAK_ONLY: &[&str] = &[
     "operator-upgrade",
     "suspend",
     "config-in-the-middle",
+    "upgrade",
 ];
 
 /// All steps, or these with what any step needs.

@@ -8,8 +8,11 @@ pub const HANDSHAKE_BYTES: usize = 20;
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub struct Version(pub u8, pub u8);
 
-/// The newest first.
-const SPOKEN: [Version; 6] = [
+/// The newest first. No driver speaks 5.5.
+const SPOKEN: [Version; 9] = [
+    Version(5, 8),
+    Version(5, 7),
+    Version(5, 6),
     Version(5, 4),
     Version(5, 3),
     Version(5, 2),
@@ -24,6 +27,8 @@ pub struct Dialect {
     pub has_element_ids: bool,
     /// The seconds of a zoned time count from the epoch in UTC. A driver of 4.4 may ask for that.
     pub is_utc: bool,
+    /// A failure has a status of GQL beside its code.
+    pub has_gql_errors: bool,
 }
 
 impl Version {
@@ -46,10 +51,21 @@ impl Version {
         self >= Version(5, 1)
     }
 
+    /// A summary then tells the outcome as a status of GQL.
+    pub fn has_statuses(self) -> bool {
+        self >= Version(5, 6)
+    }
+
+    /// BEGIN, and RUN outside a transaction, then name the database.
+    pub fn names_database(self) -> bool {
+        self >= Version(5, 8)
+    }
+
     pub fn dialect(self) -> Dialect {
         Dialect {
             has_element_ids: self.0 >= 5,
             is_utc: self.0 >= 5,
+            has_gql_errors: self >= Version(5, 7),
         }
     }
 }

@@ -31,6 +31,17 @@ pub struct Packer {
     message: Vec<u8>,
 }
 
+/// The standard's class of a failure, by the last part of its code.
+fn gql_status(code: &str) -> (&'static str, &'static str) {
+    match code.rsplit('.').next() {
+        Some("SyntaxError") => ("42001", "error: syntax error or access rule violation - invalid syntax"),
+        Some("TypeError" | "ArgumentError" | "ArithmeticError" | "ConstraintValidationFailed") => ("22000", "error: data exception"),
+        Some("Outdated") => ("40000", "error: transaction rollback"),
+        Some("TransactionCommitFailed") => ("40003", "error: transaction rollback - statement completion unknown"),
+        _ => ("50N42", "error: general processing exception"),
+    }
+}
+
 impl Packer {
     pub fn new(dialect: Dialect) -> Self {
         let message = Vec::new();
@@ -43,6 +54,12 @@ impl Packer {
             Answer::Success(metadata) => self.structure(SUCCESS, 1).map(metadata, Self::value),
             Answer::Record(cells) => self.structure(RECORD, 1).list(cells, Self::cell),
             Answer::Ignored => self.structure(IGNORED, 0),
+            Answer::Failure { code, message } if self.dialect.has_gql_errors => {
+                let (status, description) = gql_status(code);
+                let entries = [("neo4j_code", code), ("message", message), ("gql_status", status), ("description", description)];
+                self.structure(FAILURE, 1).sized(0xa0, 0xd8, entries.len());
+                entries.into_iter().fold(&mut *self, |packer, (key, text)| packer.text(key).text(text))
+            }
             Answer::Failure { code, message } => self
                 .structure(FAILURE, 1)
                 .sized(0xa0, 0xd8, 2)

@@ -102,10 +102,10 @@ fn the_first_proposal_that_is_spoken_wins() {
     let negotiate = |proposals: &[[u8; 4]]| Version::negotiate(proposals.as_flattened());
     assert_eq!(
         negotiate(&[[0, 0, 1, 0xff], [0, 8, 8, 5], [0, 2, 4, 4]]),
-        Some(Version(5, 4))
+        Some(Version(5, 8))
     );
     assert_eq!(
-        negotiate(&[[0, 1, 8, 5], [0, 2, 4, 4], [0, 0, 0, 3]]),
+        negotiate(&[[0, 0, 5, 5], [0, 2, 4, 4], [0, 0, 0, 3]]),
         Some(Version(4, 4))
     );
     assert_eq!(negotiate(&[[0, 0, 3, 4], [0, 0, 0, 0]]), None);

@@ -93,6 +93,8 @@ enum ConsistencyArg {
 #[derive(Debug, Subcommand)]
 pub enum Command {
     Query(query::QueryArgs),
+    #[command(subcommand)]
+    Index(query::index::IndexCommand),
     Status(status::StatusArgs),
     Health(health::HealthArgs),
     #[command(subcommand)]
@@ -128,6 +130,7 @@ impl Command {
             Command::Bench(args) => bench::run(args, client, output).await,
             Command::Member(command) => member::run(command, client, output).await,
             Command::Rebalance(args) => rebalance::run(args, client, output).await,
+            Command::Index(command) => query::index::run(command, client, output).await,
             Command::Upgrade(command) => upgrade::run(command, client, output).await,
             Command::Events(args) => events::run(args, client, output).await,
             Command::WhoAmI(args) => who_am_i::run(args, client, output).await,

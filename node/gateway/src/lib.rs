@@ -11,6 +11,7 @@ mod long_writes;
 mod operations;
 mod queries;
 mod refusal;
+mod schema;
 mod snapshot;
 mod spread;
 
@@ -20,11 +21,14 @@ use std::time::Duration;
 use admission::Admission;
 pub use history::Subject;
 use key_queue::KeyQueue;
+use kotoba_cluster::catalogue::client::MetaClient;
+use kotoba_cluster::catalogue::local::LocalCatalogue;
 use kotoba_cluster::catalogue::sequences::Sequences;
 use kotoba_transaction::{ClosedSnapshots, Coordinator, Outcomes};
 pub use operations::{Numbered, OperationError, OperationRequest};
 pub use queries::{PARTS_IN_FLIGHT, Part, QueryError, QueryLimits, QueryRequest, RowBatch};
 pub use refusal::kind_of_refusal;
+use schema::Schemas;
 use snapshot::Snapshots;
 pub use snapshot::{Level, Reading};
 
@@ -33,6 +37,7 @@ pub struct Gateway {
     coordinator: Arc<Coordinator>,
     closed: Arc<ClosedSnapshots>,
     sequences: Sequences,
+    schemas: Schemas,
     key_queue: KeyQueue,
     /// The longest a request may take, all attempts included.
     request_timeout: Duration,
@@ -45,15 +50,17 @@ impl Gateway {
     pub fn new(
         coordinator: Coordinator,
         closed: Arc<ClosedSnapshots>,
-        sequences: Sequences,
+        meta: MetaClient,
+        catalogue: LocalCatalogue,
         request_timeout: Duration,
         query_limits: QueryLimits,
         admission: Arc<Admission>,
     ) -> Self {
         Gateway {
+            sequences: Sequences::new(meta.clone()),
+            schemas: Schemas::new(catalogue, meta, &coordinator),
             coordinator: Arc::new(coordinator),
             closed,
-            sequences,
             key_queue: KeyQueue::default(),
             request_timeout,
             query_limits,

@@ -217,15 +217,21 @@ impl Gateway {
     ) -> Result<Outcome, OperationError> {
         let mut sequences = ids.sequences.iter().copied();
         let mut next = || sequences.next().expect("a sequence was taken for every creation");
-        let mut batch = Batch::new(request.operations.to_vec(), ids.slot, &mut next)?;
+        let schema = self.schemas.get()?.for_writers;
+        let mut batch = Batch::new(request.operations.to_vec(), ids.slot, &mut next)?.under(&schema);
+        let commit = Commit {
+            slot: ids.slot,
+            place,
+            schema_version: schema.version,
+        };
         match batch.advance(Vec::new())? {
             Step::Read(reads) => {
                 self.wait_in_queue(&reads, standing).await?;
-                let work = self.read_and_commit(class, batch, reads, request, ids.slot, place);
+                let work = self.read_and_commit(class, batch, reads, request, commit);
                 at_front(&mut standing.front, work).await
             }
             Step::Done(mutation) => {
-                let (writes, conditions, results) = to_write(mutation, ids.slot, place);
+                let (writes, conditions, results) = to_write(mutation, commit);
                 let committed = self.coordinator.commit_shared(writes, request.durability).await;
                 let bookmark = committed.map_err(|error| explain(error, &conditions, place))?;
                 Ok(Outcome { results, bookmark })
@@ -258,8 +264,7 @@ impl Gateway {
         mut batch: Batch,
         mut reads: Vec<Read>,
         request: &OperationRequest,
-        slot: Option<Slot>,
-        place: Option<&Place>,
+        commit: Commit<'_>,
     ) -> Result<Outcome, OperationError> {
         let mut transaction = self.coordinator.begin_with(request.durability);
         let mut counted = Counted::default();
@@ -269,18 +274,26 @@ impl Gateway {
                 Step::Done(mutation) => break mutation,
             }
         };
-        let (writes, conditions, results) = to_write(mutation, slot, place);
+        let (writes, conditions, results) = to_write(mutation, commit);
         let committed = transaction.commit(writes).await;
-        let bookmark = committed.map_err(|error| explain(error, &conditions, place))?;
+        let bookmark = committed.map_err(|error| explain(error, &conditions, commit.place))?;
         Ok(Outcome { results, bookmark })
     }
+}
+
+/// What a commit needs beside the mutation.
+#[derive(Clone, Copy)]
+pub(super) struct Commit<'a> {
+    /// Of the new nodes, where they are together.
+    pub slot: Option<Slot>,
+    pub place: Option<&'a Place>,
+    pub schema_version: u64,
 }
 
 /// What a transaction writes, under which conditions, those in the words of the graph too, and what it answers.
 pub(super) fn to_write(
     mutation: Mutation,
-    slot: Option<Slot>,
-    place: Option<&Place>,
+    commit: Commit,
 ) -> (Writes, Vec<Condition>, Vec<OperationResult>) {
     let Mutation {
         writes,
@@ -290,9 +303,10 @@ pub(super) fn to_write(
     let mut writes = Writes {
         writes: writes.into_iter().map(|(key, write)| (key, on_key(write))).collect(),
         conditions: conditions.iter().map(on_keys).collect(),
+        schema_version: Some(commit.schema_version),
     };
-    if let Some(place) = place {
-        place.put(&mut writes, ReceiptOutcome::of(&place.operations, slot, &results));
+    if let Some(place) = commit.place {
+        place.put(&mut writes, ReceiptOutcome::of(&place.operations, commit.slot, &results));
     }
     (writes, conditions, results)
 }

@@ -4,6 +4,7 @@
 //! an earlier answer's last row, at that answer's snapshot, where it is given its cursor.
 
 mod class;
+mod indexed;
 mod optimistic;
 #[cfg(test)]
 mod tests;
@@ -13,9 +14,11 @@ use std::time::Duration;
 use std::vec;
 
 use kotoba_graph::key;
-use kotoba_graph::query::{Cursor, Error as GraphError, OrderBy, Plan, Position, Query, Row, Terms, row_bytes};
+use kotoba_graph::query::{Candidate, Cursor, Error as GraphError, OrderBy, Plan, Position, Query, Row, Terms, row_bytes};
 use kotoba_graph::read::{Answer, Read};
+use kotoba_graph::schema::Schema;
 use kotoba_state::ids::Timestamp;
+use kotoba_state::meta::LEVEL_OF_CHECKED_CURSORS;
 use kotoba_transaction::{LocalReads, ReadError, StepAnswers};
 use tokio::sync::mpsc;
 use tokio::time::timeout;
@@ -146,6 +149,9 @@ struct RunningQuery<'a, P> {
     snapshots: Snapshots<'a>,
     limits: &'a QueryLimits,
     admission: &'a Admission,
+    schema: Arc<Schema>,
+    /// Of the cluster's formats.
+    level: u32,
     class: Class,
     client: ClientId,
     /// Of a short query, until it has read all.
@@ -185,12 +191,22 @@ impl<P: Part> RunningQuery<'_, P> {
     /// Answers at a snapshot, or ends before anything was sent.
     async fn answer(&mut self, ask: &QueryRequest, execution: Execution) -> Result<Attempt, QueryError> {
         let snapshot = execution.snapshot;
-        let mut plan = ask.plan(execution.after, self.limits)?;
+        let (mut total, mut work, mut here) = (0, Work::default(), LocalReads::default());
+        let candidates = match ask.lookup(&self.schema) {
+            Some(lookup) => Box::pin(self.candidates(lookup, snapshot, &mut work, &mut here)).await,
+            None => Ok(None),
+        };
+        let candidates = candidates.map_err(|error| match error {
+            QueryError::Read(error) => too_old(error, ask),
+            other => other,
+        })?;
+        if ask.is_search() && candidates.is_none() && self.class == Class::Short {
+            return Err(QueryError::Long);
+        }
+        let mut plan = ask.plan(execution.after, candidates, self.limits)?;
         let mut read = execution.read;
         let mut step = plan.advance(Vec::new())?;
-        let (mut total, mut work) = (0, Work::default());
         let mut held = RowBuffer::of(snapshot);
-        let mut here = LocalReads::default();
         // What no copy can give: the other rows are sent all the same, and this is told behind them.
         let mut lost = Vec::new();
         loop {
@@ -214,8 +230,11 @@ impl<P: Part> RunningQuery<'_, P> {
                     self.send_rows(held.take(), snapshot, total, None).await?;
                     return Err(all_lost(&lost));
                 }
-                let cursor = cut.map(|cut| Cursor::new(snapshot.at.0, &ask.query, &ask.order, cut).encode());
-                let cursor = cursor.unwrap_or_default();
+                let cursor = match cut.map(|cut| Cursor::new(snapshot.at.0, &ask.query, &ask.order, cut)) {
+                    Some(cursor) if self.level >= LEVEL_OF_CHECKED_CURSORS => cursor.encode_checked(),
+                    Some(cursor) => cursor.encode(),
+                    None => Vec::new(),
+                };
                 let end = Some(End { total, cursor });
                 self.send_rows(held.take(), snapshot, total, end).await?;
                 return Ok(Attempt::Answered);
@@ -375,12 +394,13 @@ impl QueryRequest {
         Ok(Some(cursor.map_err(GraphError::from)?))
     }
 
-    fn plan(&self, after: Option<Position>, limits: &QueryLimits) -> Result<Plan, QueryError> {
+    fn plan(&self, after: Option<Position>, candidates: Option<Vec<Candidate>>, limits: &QueryLimits) -> Result<Plan, QueryError> {
         let terms = Terms {
             order: self.order.clone(),
             after,
             count_only: self.count_only,
             max_bytes: limits.memory_bytes / 2,
+            candidates,
         };
         Ok(Plan::with_terms(self.query.clone(), terms)?)
     }

@@ -8,7 +8,6 @@ use kotoba_cluster::catalogue::addresses::AddressBook;
 use kotoba_cluster::catalogue::client::MetaClient;
 use kotoba_cluster::catalogue::driver::{Driver, Observation};
 use kotoba_cluster::catalogue::local::LocalCatalogue;
-use kotoba_cluster::catalogue::sequences::Sequences;
 use kotoba_cluster::catalogue::short_members::ShortMembers;
 use kotoba_cluster::peers::clients::PeerClients;
 use kotoba_cluster::raft_partition::RaftPartition;
@@ -313,12 +312,15 @@ impl MemberRuntime {
         let gateway = Gateway::new(
             coordinator,
             ClosedSnapshots::new(self.timestamps.clone(), self.router.clone()),
-            Sequences::new(self.meta_client.clone()),
+            self.meta_client.clone(),
+            self.catalogue.clone(),
             process.config.timing.request_timeout,
             process.config.queries.clone(),
             process.admission.clone(),
         );
-        let _ = self.gateway.set(Arc::new(gateway));
+        let gateway = self.gateway.get_or_init(|| Arc::new(gateway)).clone();
+        let cancel = process.member_cancel.clone();
+        tokio::spawn(async move { cancel.run_until_cancelled(gateway.build_indexes()).await });
         info!(member = %self.me, incarnation, "serving clients");
     }
 

@@ -74,7 +74,7 @@ impl Answering {
             columns: std::mem::take(&mut self.columns),
             records: rows.iter().map(record).collect(),
             done: summary.is_some(),
-            row_count: summary.map_or(0, |_| self.rows),
+            row_count: summary.as_ref().map_or(0, |_| self.rows),
             summary: summary.map(|summary| Summary {
                 counters: summary
                     .counters
@@ -82,6 +82,7 @@ impl Answering {
                     .map(|(name, count)| (name.to_owned(), count))
                     .collect(),
                 bookmark: summary.bookmark.unwrap_or_default().0,
+                plan: summary.description.map(|description| description.table()).unwrap_or_default(),
             }),
             ..ExecuteQueryResponse::default()
         }

@@ -17,6 +17,11 @@ case $driver in
     install env PIP_ROOT_USER_ACTION=ignore python3 -m pip install --quiet --disable-pip-version-check --upgrade --target . "neo4j${driver#python}"
     PYTHONPATH=$cache exec timeout 100 python3 -u "$here/${PROGRAM:-check.py}" "$@"
     ;;
+  tools)
+    install env PIP_ROOT_USER_ACTION=ignore python3 -m pip install --quiet --disable-pip-version-check --upgrade --target . \
+      'neomodel==7.*' 'langchain-neo4j==0.11.*' 'neo4j-graphrag==1.21.*'
+    PYTHONPATH=$cache exec timeout 200 python3 -u "$here/tools.py" "$@"
+    ;;
   javascript)
     install npm install --silent --no-audit --no-fund --prefix . neo4j-driver@6
     NODE_PATH=$cache/node_modules exec timeout 100 node "$here/check.js" "$@"
@@ -33,5 +38,5 @@ case $driver in
     install mvn --quiet --batch-mode dependency:copy-dependencies -DoutputDirectory=lib
     exec timeout 100 java -XX:TieredStopAtLevel=1 -cp 'lib/*' "$here/Check.java" "$@"
     ;;
-  *) echo "usage: run.sh python==VERSION|javascript|go|java ADDRESS ADDRESS" >&2 && exit 2 ;;
+  *) echo "usage: run.sh python==VERSION|javascript|go|java|tools ADDRESS ADDRESS" >&2 && exit 2 ;;
 esac

@@ -42,7 +42,7 @@ const ARROWS: [(&str, &[&str]); 17] = [
     ),
     ("operator", &["proto"]),
     ("kubectl", &["operator", "proto"]),
-    ("bench", &["drive", "proto"]),
+    ("bench", &["bolt", "drive", "graph", "proto"]),
     ("kind-test", &["proto"]),
 ];
 

@@ -1,5 +1,7 @@
 //! The openCypher TCK, random statements and hostile texts over Bolt, on processes of the binary that `KOTOBA_BINARY` names: one that is not optimised takes too long.
 
+mod ldbc;
+
 use std::collections::BTreeMap;
 use std::io::{Read, Write};
 use std::net::{SocketAddr, TcpStream};
@@ -11,7 +13,7 @@ use kotoba_cypher::Procedures;
 use kotoba_graph::value::Value;
 
 use crate::bolt::Bolt;
-use crate::comparison::compare;
+use crate::comparison::{compare, cycle_indexes};
 use crate::member::{Member, Ports, found, kotoba, program};
 use crate::tck::{self, Database, Failure, Table};
 
@@ -28,7 +30,7 @@ impl Database for Bolt {
 }
 
 /// Runs a test with the first member of a new cluster, and its Bolt address.
-fn with_cluster(members: usize, partitions: &str, test: impl FnOnce(SocketAddr, &Member)) {
+pub fn with_cluster(members: usize, partitions: &str, test: impl FnOnce(SocketAddr, &Member)) {
     let binary = std::env::var_os("KOTOBA_BINARY").map_or(PathBuf::from(env!("CARGO_BIN_EXE_kotoba")), PathBuf::from);
     let data = tempfile::tempdir().unwrap();
     let bolt_address = |ports: Ports| SocketAddr::new(ports.client.ip(), 7687);
@@ -70,6 +72,13 @@ fn twenty_thousand_random_statements_are_right_while_partitions_move() {
                 compare(Bolt::connect(address), &pairs, || {
                     pairs.load(Ordering::Relaxed) >= 20_000
                 })
+            });
+            scope.spawn(|| {
+                let (mut bolt, mut seen) = (Bolt::connect(address), usize::MAX);
+                // It also ends where the client has failed.
+                while std::mem::replace(&mut seen, pairs.load(Ordering::Relaxed)) != seen {
+                    (0..10).for_each(|_| cycle_indexes(&mut bolt));
+                }
             });
             while !client.is_finished() {
                 for command in ["member drain 4", "member cancel-drain 4", "rebalance --wait"] {

@@ -44,6 +44,14 @@ impl Cluster {
         healthy(&self.client()).await;
     }
 
+    /// As [`Cluster::replace`] with a build that does not start on that disk; gives what it says.
+    pub async fn refused(&mut self, at: usize, build: &Path) -> String {
+        self.members[at].take().unwrap().stop().await;
+        let (status, log) = self.start(at, build).ended().await;
+        assert!(!status.success(), "{log}");
+        log
+    }
+
     pub fn member(&self, at: usize) -> &Member {
         self.members[at].as_ref().unwrap()
     }

@@ -14,10 +14,12 @@ use crate::cluster::{Cluster, MEMBERS};
 use crate::graph::{create_edge, create_node, find_edges, find_nodes, get_nodes, nodes, update_node};
 use crate::member::program;
 use crate::releases::this_build;
-use crate::wait::run;
+use crate::wait::{ensure, run, until};
+
+const INDEX: &str = "CREATE INDEX IF NOT EXISTS FOR (n:Row) ON (n.number)";
 
 #[test]
-fn members_of_the_released_build_are_rolled_to_this_one_and_back_under_a_writer() {
+fn members_of_the_released_build_are_rolled_to_this_one_and_back_and_finished_under_a_writer() {
     let Some(released) = released_program() else { return };
     run(async {
         let mut cluster = Cluster::of(&released.path).await;
@@ -27,10 +29,42 @@ fn members_of_the_released_build_are_rolled_to_this_one_and_back_under_a_writer(
                 cluster.replace(at, build).await;
             }
             all_run(&cluster, build).await;
+            if *build == this_build() {
+                let refusal = cypher(&cluster, INDEX).await.unwrap_err();
+                assert!(refusal.contains("kotoba upgrade status"), "{refusal}");
+                upgrade(&cluster, "status", "\"can_go_back\":true").await;
+            }
         }
+        for at in 0..MEMBERS {
+            cluster.replace(at, &this_build()).await;
+        }
+        upgrade(&cluster, "status", "\"state\":\"window\"").await;
+        upgrade(&cluster, "finish", "\"can_go_back\":false").await;
+        until("the index is taken", || cypher(&cluster, INDEX)).await;
+        cypher(&cluster, "CALL db.awaitIndexes()").await.unwrap();
         let written = clients.end().await;
         holds(&cluster.client(), &written).await;
+        let checked = program(&this_build()).args(["index", "check", "-o", "json", "--cluster", &cluster.addresses()]).output().unwrap();
+        let entries = format!("\"entries\":{},", written.rows.len());
+        assert!(checked.status.success() && String::from_utf8_lossy(&checked.stdout).contains(&entries), "{checked:?}");
+        let said = cluster.refused(0, &released.path).await;
+        assert!(said.contains("start a newer build"), "{said}");
     });
+}
+
+async fn cypher(cluster: &Cluster, text: &str) -> Result<(), String> {
+    let ran = cluster.client().run(text, Default::default()).await;
+    ran.map(drop).map_err(|error| error.to_string())
+}
+
+/// Until the command prints this.
+async fn upgrade(cluster: &Cluster, command: &str, wanted: &str) {
+    until(wanted, || async {
+        let arguments = ["upgrade", command, "-o", "json", "--cluster", &cluster.addresses()];
+        let output = program(&this_build()).args(arguments).output().unwrap();
+        ensure(String::from_utf8_lossy(&output.stdout).contains(wanted), || format!("{output:?}"))
+    })
+    .await;
 }
 
 /// Each member says by itself which version it is.

@@ -144,6 +144,11 @@ impl EdgeLayout {
 }
 
 impl End {
+    pub(super) fn id(&self, record: &StringRecord) -> Option<String> {
+        let id = external_id(record, &self.columns).ok()?;
+        Some(id.strip_prefix(&self.prefix).unwrap_or(&id).to_owned())
+    }
+
     fn node(&self, record: &StringRecord, ids: &Ids) -> Result<NodeRef, RowError> {
         let id = external_id(record, &self.columns)?;
         let space = || self.space.clone();

@@ -125,12 +125,12 @@ pub struct LoadArgs {
 pub(super) async fn run(args: LoadArgs, client: &ClientArgs, output: &mut Output<impl Write>) -> Result<(), CliError> {
     let plan = args.plan()?;
     if args.dry_run {
-        let existing = existing::find(&client.connect()?, &args.existing).await?;
+        let existing = existing::find(&client.connect()?, &args.existing, &plan.edges).await?;
         return load(&args, plan, DryRun::default(), (existing.into(), None), output).await;
     }
     // A load outlives the restart of a member: it waits for one as long as for any answer.
     let cluster = client.connect_with_patience(client.deadline())?;
-    let existing: Arc<[Known]> = existing::find(&cluster, &args.existing).await?.into();
+    let existing: Arc<[Known]> = existing::find(&cluster, &args.existing, &plan.edges).await?.into();
     let journal = match args.not_resumable {
         true => None,
         false => Some(Arc::new(args.journal(&plan, &cluster).await?)),

@@ -1,6 +1,7 @@
 //! `kotoba query`: Cypher from an argument, a file or standard input.
 
 mod cell;
+pub mod index;
 mod script;
 
 use std::io::Write;
@@ -9,7 +10,7 @@ use std::path::{Path, PathBuf};
 use clap::Args;
 use kotoba_proto::cluster::Records;
 use kotoba_proto::terminal::{printable_json, printable_lines};
-use kotoba_proto::v1::Summary;
+use kotoba_proto::v1::{Cell, Summary};
 
 use crate::output::{Format, Output, ROWS_PER_TABLE, note};
 use crate::property::{PROPERTY_HELP, PropertyArg, properties};
@@ -56,7 +57,7 @@ pub(super) async fn run(args: QueryArgs, client: &ClientArgs, output: &mut Outpu
     }
     let cluster = client.connect()?;
     for (done, (line, statement)) in statements.iter().enumerate() {
-        let ran = async { print(cluster.run(*statement, parameters.clone()).await?, args.csv, output).await };
+        let ran = async { print(cluster.run(*statement, parameters.clone()).await?, args.csv, output, |_| ()).await };
         ran.await.inspect_err(|_| {
             if statements.len() > 1 {
                 note(format!(
@@ -68,13 +69,14 @@ pub(super) async fn run(args: QueryArgs, client: &ClientArgs, output: &mut Outpu
     Ok(())
 }
 
-async fn print(mut records: Records, is_csv: bool, output: &mut Output<impl Write>) -> Result<(), CliError> {
+async fn print(mut records: Records, is_csv: bool, output: &mut Output<impl Write>, mut look: impl FnMut(&[Cell])) -> Result<(), CliError> {
     let columns = records.columns().to_vec();
     let mut table = Table::named(columns.clone());
     if is_csv && !columns.is_empty() {
         output.text(&csv_line(columns.iter().cloned()))?;
     }
     while let Some(row) = records.next().await? {
+        look(&row);
         match output.format {
             _ if is_csv => output.text(&csv_line(row.iter().map(cell::field)))?,
             Format::Json => {
@@ -89,6 +91,12 @@ async fn print(mut records: Records, is_csv: bool, output: &mut Output<impl Writ
     }
     if !is_csv && output.format == Format::Table && !columns.is_empty() {
         output.text(&table.render())?;
+    }
+    if let Some(plan) = records.summary().map(|summary| printable_lines(summary.plan.clone())) {
+        match !is_csv && output.format == Format::Table {
+            true => output.text(&plan)?,
+            false => eprint!("{plan}"),
+        }
     }
     output.flush()?;
     records.summary().and_then(changes).into_iter().for_each(note);

@@ -72,6 +72,10 @@ impl MetaClient {
         self.meta.leadership().leader.map(|(_, member)| member)
     }
 
+    pub fn is_leader(&self) -> bool {
+        self.leader() == Some(self.peers.me())
+    }
+
     /// The vote of the meta replica that is here.
     pub fn persisted_vote(&self) -> Option<PersistedVote> {
         self.meta.persisted_vote()

@@ -1,18 +1,19 @@
 //! Random statements on random graphs, against the naive evaluator.
 //!
-//! Half of the graphs are partly written by the statement's own transaction, so that stored and changed entities meet.
+//! Half of the graphs are partly written by the statement's own transaction, so that stored and changed entities meet. Two of three
+//! are given indexes on the way.
 
-use kotoba_cypher::{Changes, compile};
+use kotoba_cypher::Changes;
 use rand::SeedableRng;
 use rand::rngs::StdRng;
 use rand::seq::IndexedRandom;
 
 use crate::examples::rows_text;
 use crate::memory::{Memory, Parameters};
-use crate::naive::{Graph, random_pair};
+use crate::naive::{Graph, INDEXES, random_pair};
 
 const GRAPHS: u64 = 500;
-const STATEMENTS_OF_A_GRAPH: usize = 40;
+const STATEMENTS_OF_A_GRAPH: usize = 48;
 
 #[test]
 fn random_statements_give_what_nested_loops_give() {
@@ -23,10 +24,13 @@ fn random_statements_give_what_nested_loops_give() {
         let (mut changes, uncommitted) = (Changes::default(), *[0, 5].choose(&mut random).unwrap());
         let run = |memory: &mut Memory, text: &str, changes| {
             let outcome =
-                compile(text, &memory.procedures).and_then(|plan| memory.statement(plan, &Parameters::new(), changes));
+                memory.compile(text).and_then(|plan| memory.statement(plan, &Parameters::new(), changes));
             outcome.unwrap_or_else(|error| panic!("seed {seed}: {text}: {error}"))
         };
         for left in (0..14).rev() {
+            if seed % 3 > 0 && left == seed % 14 {
+                INDEXES.into_iter().for_each(|text| drop(memory.run(text).unwrap()));
+            }
             changes = run(&mut memory, &graph.change(&mut random), changes).1;
             if left >= uncommitted {
                 memory.commit(std::mem::take(&mut changes));

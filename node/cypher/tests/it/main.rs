@@ -5,6 +5,7 @@
 mod conformance;
 mod differential;
 mod examples;
+mod indexes;
 mod limits;
 mod memory;
 mod naive;

@@ -3,11 +3,12 @@
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
-use kotoba_cypher::{Cell, Changes, Counters, Environment, Error, Plan, Procedures, Run, Step, compile};
+use kotoba_cypher::{BatchOutcome, Cell, Changes, Counters, Description, Environment, Error, Plan, Procedures, Run, SchemaCommand, Step, compile_for};
 use kotoba_graph::id::Slot;
 use kotoba_graph::key;
-use kotoba_graph::operation::Write;
+use kotoba_graph::operation::{self, Write};
 use kotoba_graph::read::{Answer, Pair, Read};
+use kotoba_graph::schema::{Schema, State};
 use kotoba_graph::value::Value;
 
 pub type Parameters = BTreeMap<String, Value>;
@@ -16,6 +17,7 @@ pub type Parameters = BTreeMap<String, Value>;
 pub struct Memory {
     pub pairs: BTreeMap<Vec<u8>, Vec<u8>>,
     pub procedures: Procedures,
+    pub schema: Arc<Schema>,
     /// Most pairs of a page, and most gets of a step.
     pub page: usize,
     pub memory_bytes: usize,
@@ -32,6 +34,7 @@ pub struct Outcome {
     pub names: Vec<String>,
     pub rows: Vec<Vec<Cell>>,
     pub counters: Counters,
+    pub description: Option<Description>,
     pub rounds: usize,
     pub reads: usize,
     /// That scans have given.
@@ -44,6 +47,7 @@ impl Default for Memory {
         Memory {
             pairs: BTreeMap::new(),
             procedures: Procedures::default(),
+            schema: Arc::new(Schema::decode(&[], &[Slot::FIRST, Slot::new(2).unwrap()]).unwrap()),
             page: usize::MAX,
             memory_bytes: 64 << 20,
             max_pauses: usize::MAX,
@@ -57,7 +61,31 @@ impl Default for Memory {
 impl Memory {
     /// One statement as a transaction.
     pub fn run(&mut self, text: &str) -> Result<Outcome, Error> {
-        self.run_with(compile(text, &self.procedures)?, &Parameters::new())
+        let plan = self.compile(text)?;
+        if let Some(command) = &plan.command {
+            self.change_schema(command);
+            return Ok(Outcome::default());
+        }
+        self.run_with(plan, &Parameters::new())
+    }
+
+    pub fn compile(&self, text: &str) -> Result<Plan, Error> {
+        compile_for(text, &self.procedures, &self.schema)
+    }
+
+    /// An index is online at once.
+    fn change_schema(&mut self, command: &SchemaCommand) {
+        let SchemaCommand::Create { name, definition, .. } = command else {
+            panic!("only members run {command:?}");
+        };
+        let schema = Arc::make_mut(&mut self.schema);
+        let name = schema.create(name.as_deref(), definition).unwrap();
+        schema.set_state(schema.named(&name).unwrap().id, State::Online);
+        let verdicts = self.pairs.iter().flat_map(|(key, record)| schema.entries(key, record).unwrap());
+        let entries = Vec::from_iter(verdicts.filter_map(|(_, entry)| entry.unwrap()));
+        self.pairs.extend(entries.into_iter().map(|entry| (entry.key, entry.value)));
+        self.pairs.extend(schema.fence_writes().into_iter().map(|(key, _)| (key, Vec::new())));
+        schema.fenced = schema.version;
     }
 
     pub fn run_with(&mut self, plan: Plan, parameters: &Parameters) -> Result<Outcome, Error> {
@@ -71,8 +99,9 @@ impl Memory {
         &mut self,
         plan: Plan,
         parameters: &Parameters,
-        changes: Changes,
+        mut changes: Changes,
     ) -> Result<(Outcome, Changes), Error> {
+        changes.follow(&self.schema);
         self.transactions = (self.transactions + 1) % self.slots;
         let environment = Environment {
             statement_began: 1_700_000_000_123_456_789,
@@ -105,18 +134,31 @@ impl Memory {
                     self.next_sequence += count;
                     run.grant(self.next_sequence - count..self.next_sequence);
                 }
+                Step::Commit { changes, .. } => {
+                    self.commit(*changes);
+                    run.committed(BatchOutcome::Committed);
+                }
                 Step::Paused if pauses == self.max_pauses => {
                     outcome.is_given_up = true;
                     return Ok((outcome, Changes::default()));
                 }
                 Step::Paused => pauses += 1,
-                Step::Done(counters) => return Ok((Outcome { counters, ..outcome }, run.into_changes())),
+                Step::Done(counters) => {
+                    (outcome.counters, outcome.description) = (counters, run.description());
+                    return Ok((outcome, run.into_changes()));
+                }
             }
         }
     }
 
     pub fn commit(&mut self, changes: Changes) {
-        let mutation = changes.into_mutation().unwrap();
+        let (mut indexing, mut answers) = (changes.into_indexing(self.schema.clone()).unwrap(), Vec::new());
+        let mutation = loop {
+            match indexing.advance(answers).unwrap() {
+                operation::Step::Read(reads) => answers = reads.into_iter().enumerate().map(|(position, read)| self.answer(position, read)).collect(),
+                operation::Step::Done(mutation) => break mutation,
+            }
+        };
         assert!(
             mutation
                 .conditions
@@ -151,9 +193,14 @@ impl Memory {
             Read::Ends { .. } => panic!("no statement asks for ends"),
         };
         let limit = limit.expect("every scan has a limit").min(self.page);
+        let has_values = match &read {
+            Read::ScanSlots(scan) => !scan.keys_only,
+            other => matches!(other, Read::Scan { keys_only: false, .. }),
+        };
+        let value = |key: &Vec<u8>| if has_values { self.pairs[key].clone() } else { Vec::new() };
         let mut pairs: Vec<Pair> = found
             .take(limit + 1)
-            .map(|key| (key.clone().into(), Vec::new().into()))
+            .map(|key: &Vec<u8>| (key.clone().into(), value(key).into()))
             .collect();
         let has_more = pairs.len() > limit;
         pairs.truncate(limit);

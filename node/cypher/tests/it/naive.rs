@@ -8,6 +8,12 @@ use rand::seq::IndexedRandom;
 
 const VARIABLES: [&str; 4] = ["a", "b", "c", "d"];
 
+/// Of both kinds, on what statements search by.
+pub const INDEXES: [&str; 2] = [
+    "CREATE INDEX a IF NOT EXISTS FOR (n:A) ON (n.i)",
+    "CREATE CONSTRAINT b IF NOT EXISTS FOR (n:B) REQUIRE n.i IS UNIQUE",
+];
+
 /// A node's position is its property `i`.
 #[derive(Default)]
 pub struct Graph {
@@ -34,6 +40,8 @@ struct Pattern(Node, Vec<Hop>);
 
 enum Filter {
     Less(&'static str, &'static str),
+    /// The position is within these, as an index can find it.
+    Between(&'static str, usize, usize),
     Exists(bool, Pattern),
 }
 
@@ -100,6 +108,7 @@ impl Graph {
         rows.retain(|row| match &clause.filter {
             None => true,
             Some(Filter::Less(one, other)) => row[one].zip(row[other]).is_some_and(|(one, other)| one < other),
+            Some(Filter::Between(variable, min, max)) => row[variable].is_some_and(|position| (*min..=*max).contains(&position)),
             Some(Filter::Exists(wanted, pattern)) => {
                 self.matches(std::slice::from_ref(pattern), row).is_empty() != *wanted
             }
@@ -211,12 +220,16 @@ impl Match {
     fn random(random: &mut StdRng, known: &mut Vec<&'static str>) -> Self {
         let patterns = Vec::from_iter((0..*[1, 1, 2].choose(random).unwrap()).map(|_| Pattern::random(random)));
         known.extend(patterns.iter().flat_map(Pattern::variables));
-        let filter = match random.random_range(0..5) {
+        let filter = match random.random_range(0..7) {
             0 => Some(Filter::Less(
                 known.choose(random).unwrap(),
                 known.choose(random).unwrap(),
             )),
             1 => Some(Filter::Exists(random.random(), Pattern::random(random))),
+            2 | 3 => {
+                let min = random.random_range(0..3);
+                Some(Filter::Between(known.choose(random).unwrap(), min, min + random.random_range(0..3)))
+            }
             _ => None,
         };
         Match {
@@ -230,6 +243,11 @@ impl Match {
         let filter = match &self.filter {
             None => String::new(),
             Some(Filter::Less(one, other)) => format!("WHERE {one}.i < {other}.i"),
+            Some(Filter::Between(variable, min, max)) => match max - min {
+                0 => format!("WHERE {variable}.i = {min}"),
+                1 => format!("WHERE {variable}.i IN [{max}, {min}]"),
+                _ => format!("WHERE {min} <= {variable}.i < {max} + 1"),
+            },
             Some(Filter::Exists(wanted, pattern)) => format!(
                 "WHERE {}EXISTS {{ {} }}",
                 if *wanted { "" } else { "NOT " },

@@ -8,9 +8,9 @@ use std::mem;
 use std::sync::Arc;
 use std::time::{Duration, SystemTime};
 
-use kotoba_cypher::{Cell, Changes, Counters, Environment, Plan, Run, Step};
+use kotoba_cypher::{BatchOutcome, Cell, Changes, Counters, Description, Environment, Plan, Run, Step};
 use kotoba_graph::id::Slot;
-use kotoba_graph::operation::Write;
+use kotoba_graph::operation::{Mutation, Step as IndexingStep, Write};
 use kotoba_graph::read::{Answer, Read};
 use kotoba_graph::value::Value;
 use kotoba_proto::cluster::open_slot;
@@ -18,12 +18,12 @@ use kotoba_state::ids::Timestamp;
 use kotoba_state::kv::Key;
 use kotoba_transaction::completion::run_to_completion;
 use kotoba_transaction::{Durability, LocalReads};
-use tokio::time::{Instant, timeout};
+use tokio::time::{Instant, sleep, timeout};
 
 use super::read_set::ReadSet;
 use super::{Failure, Options, code};
 use crate::admission::{COPIES, ClientId, Grant, UNCOUNTED_BYTES, on_own_thread};
-use crate::operations::to_write;
+use crate::operations::{Commit, LAST_PAUSE, to_write};
 use crate::snapshot::Snapshot;
 use crate::{Gateway, Level, Reading};
 
@@ -36,6 +36,8 @@ const READ_PART: usize = 8;
 const MAX_QUEUED_KEYS: usize = 16;
 /// An older transaction is renewed before its commit, which takes one more round.
 const RENEW_AFTER: Duration = Duration::from_secs(5);
+/// For a statement that checks the whole graph.
+const CHECK_WITHIN: Duration = Duration::from_secs(600);
 
 /// A statement that is ready to run, more than once if need be.
 pub struct Prepared {
@@ -46,7 +48,9 @@ pub struct Prepared {
 
 pub enum Progress {
     Rows(Vec<Vec<Cell>>),
-    Done(Counters),
+    /// One transaction of `CALL { } IN TRANSACTIONS` has ended.
+    Batch,
+    Done(Counters, Option<Description>),
 }
 
 /// A commit has failed.
@@ -113,10 +117,20 @@ impl Attempt {
                 "the statement writes, and its transaction may only read",
             ));
         }
+        let time_left = match &statement.plan.command {
+            Some(_) if statement.plan.writes && !self.changes.is_empty() => {
+                let message = "a transaction that has written cannot change indexes or constraints: commit it first";
+                return Err(Failure::new(code::SCHEMA_BEHIND_WRITE, message));
+            }
+            // Each of its waits has a bound of its own.
+            Some(_) => Duration::MAX,
+            None if statement.plan.is_check => CHECK_WITHIN.max(self.gateway.request_timeout),
+            None => self.gateway.request_timeout,
+        };
         self.running = Some(Running {
             statement,
             run: None,
-            time_left: self.gateway.request_timeout,
+            time_left,
             long_grant: None,
             rows: 0,
         });
@@ -142,12 +156,20 @@ impl Attempt {
             false => over_time(),
         })??;
         if let Some(running) = &mut this.running {
-            running.time_left = of_statement.saturating_sub(began.elapsed());
+            running.time_left = match progress {
+                Progress::Batch => this.gateway.request_timeout,
+                _ => of_statement.saturating_sub(began.elapsed()),
+            };
         }
         Ok((this, progress))
     }
 
     async fn advance_anywhere(mut self: Box<Self>) -> Result<(Box<Self>, Progress), Failure> {
+        if let Some(command) = &self.running().statement.clone().plan.command {
+            let counters = Box::pin(self.gateway.run_command(command)).await?;
+            self.running = None;
+            return Ok((self, Progress::Done(counters, None)));
+        }
         if self.running().long_grant.is_none() {
             if self.running().statement.bytes <= SHORT_BYTES
                 && let Some(progress) = self.steps().await?
@@ -184,7 +206,7 @@ impl Attempt {
         let (gateway, is_long) = (self.gateway.clone(), self.running().long_grant.is_some());
         let (mut run, mut place) = (self.take_run()?, None);
         let progress = loop {
-            let _turn = if is_long {
+            let turn = if is_long {
                 gateway.admission.steps.acquire().await.ok()
             } else {
                 None
@@ -200,11 +222,21 @@ impl Attempt {
                     let sequences = gateway.sequences.take(count).await;
                     run.grant(sequences.map_err(|error| Failure::new(code::OUTDATED, error))?);
                 }
+                Step::Commit { changes, survives_failure } => {
+                    drop(turn);
+                    let outcome = Box::pin(self.commit_batch(*changes, survives_failure)).await?;
+                    let has_ended = outcome != BatchOutcome::Again;
+                    run.committed(outcome);
+                    if has_ended {
+                        break Some(Progress::Batch);
+                    }
+                }
                 Step::Paused => break None,
                 Step::Rows(rows) => break Some(self.counted(rows)?),
                 Step::Done(counters) => {
+                    let done = Progress::Done(counters, run.description());
                     (self.changes, self.running) = (run.into_changes(), None);
-                    return self.count_changes().map(|()| Some(Progress::Done(counters)));
+                    return self.count_changes().map(|()| Some(done));
                 }
             }
         };
@@ -224,6 +256,7 @@ impl Attempt {
             // Small transactions of one moment go to one partition, and share its log entries.
             home: Slot::new(open_slot(self.began, 0)).unwrap_or(Slot::FIRST),
         };
+        self.changes.follow(&self.gateway.schemas.get()?.newest);
         let (statement, changes) = (self.running().statement.clone(), mem::take(&mut self.changes));
         Ok(Run::new(
             statement.plan.clone(),
@@ -313,14 +346,51 @@ impl Attempt {
             .map_err(|error| Failure::new(code::UNKNOWN_OUTCOME, error))?
     }
 
+    /// The statement's grant covers the batch.
+    async fn commit_batch(&mut self, changes: Changes, survives_failure: bool) -> Result<BatchOutcome, Failure> {
+        let mut batch = Attempt::new(self.gateway.clone(), self.client, self.options);
+        batch.opened = mem::replace(&mut self.opened, Instant::now());
+        (batch.snapshot, batch.read_set, batch.changes) = (self.snapshot.take(), mem::take(&mut self.read_set), changes);
+        let written = run_to_completion(batch.write()).await;
+        match written.map_err(|error| Failure::new(code::UNKNOWN_OUTCOME, error))? {
+            Ok(bookmark) => {
+                self.options.reading.bookmark = bookmark;
+                Ok(BatchOutcome::Committed)
+            }
+            Err(Lost { failure, .. }) if failure.code == code::OUTDATED => {
+                self.gateway.outcomes().retried.inc();
+                sleep(LAST_PAUSE.mul_f64(rand::random::<f64>() / 4.0)).await;
+                Ok(BatchOutcome::Again)
+            }
+            Err(Lost { failure, .. }) if survives_failure && failure.code != code::UNKNOWN_OUTCOME => Ok(BatchOutcome::Failed(failure.message)),
+            Err(Lost { failure, .. }) => Err(failure),
+        }
+    }
+
+    /// With the entries of indexes, and the version of the schema that they follow.
+    async fn mutation(&mut self) -> Result<(Mutation, u64), Failure> {
+        let schema = self.gateway.schemas.get()?.for_writers;
+        let (mut indexing, mut answers) = (mem::take(&mut self.changes).into_indexing(schema.clone())?, Vec::new());
+        loop {
+            match indexing.advance(answers)? {
+                IndexingStep::Read(reads) => answers = self.read(reads, false).await?,
+                IndexingStep::Done(mutation) => return Ok((mutation, schema.version)),
+            }
+        }
+    }
+
     async fn write(mut self: Box<Self>) -> Result<Timestamp, Lost> {
-        let mutation = mem::take(&mut self.changes).into_mutation().map_err(Failure::from)?;
+        let (mutation, schema_version) = self.mutation().await?;
+        if mutation.writes.is_empty() && mutation.conditions.is_empty() {
+            return Ok(self.snapshot.map_or(self.options.reading.bookmark, |snapshot| snapshot.at));
+        }
         let changed = mutation
             .writes
             .iter()
             .filter(|(_, write)| !matches!(write, Write::Create(_)));
         let keys = changed.map(|(key, _)| key.clone()).take(MAX_QUEUED_KEYS).collect();
-        let (coordinator, (writes, ..)) = (&self.gateway.coordinator, to_write(mutation, None, None));
+        let commit = Commit { slot: None, place: None, schema_version };
+        let (coordinator, (writes, ..)) = (&self.gateway.coordinator, to_write(mutation, commit));
         let committed = match self.snapshot {
             Some(snapshot) => {
                 let mut transaction = coordinator.resume(snapshot.at, mem::take(&mut self.read_set).into_spans());
@@ -329,7 +399,6 @@ impl Attempt {
                 }
                 transaction.commit(writes).await
             }
-            None if writes.writes.is_empty() => Ok(self.options.reading.bookmark),
             None => coordinator.commit_shared(writes, Durability::Quorum).await,
         };
         committed.map_err(|error| Lost {

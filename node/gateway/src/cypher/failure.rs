@@ -2,6 +2,9 @@
 //!
 //! Drivers repeat a transaction after a `TransientError`, so that class is for failures that have certainly applied nothing.
 
+use kotoba_cypher::ErrorKind;
+use kotoba_graph::operation::Error as GraphError;
+use kotoba_graph::schema::Refusal;
 use kotoba_transaction::{CommitError, ReadError};
 
 use crate::QueryError;
@@ -22,6 +25,19 @@ pub mod code {
     pub const INVALID_BOOKMARK: &str = "Neo.ClientError.Transaction.InvalidBookmark";
     pub const ACCESS_MODE: &str = "Neo.ClientError.Statement.AccessMode";
     pub const INVALID_REQUEST: &str = "Neo.ClientError.Request.Invalid";
+    pub const IMPLICIT_ONLY: &str = "Neo.DatabaseError.Transaction.TransactionStartFailed";
+    pub const PARTLY_COMMITTED: &str = "Neo.DatabaseError.Statement.ExecutionFailed";
+    pub const SCHEMA_BEHIND_WRITE: &str = "Neo.ClientError.Transaction.ForbiddenDueToTransactionType";
+    pub const LEVEL_TOO_LOW: &str = "Neo.ClientError.Statement.UnsupportedOperationError";
+    pub const EQUIVALENT_RULE: &str = "Neo.ClientError.Schema.EquivalentSchemaRuleAlreadyExists";
+    pub const INDEX_EXISTS: &str = "Neo.ClientError.Schema.IndexAlreadyExists";
+    pub const CONSTRAINT_EXISTS: &str = "Neo.ClientError.Schema.ConstraintAlreadyExists";
+    pub const INDEX_NAME_TAKEN: &str = "Neo.ClientError.Schema.IndexWithNameAlreadyExists";
+    pub const CONSTRAINT_NAME_TAKEN: &str = "Neo.ClientError.Schema.ConstraintWithNameAlreadyExists";
+    pub const INDEX_NOT_FOUND: &str = "Neo.ClientError.Schema.IndexNotFound";
+    pub const INDEX_DROP_FAILED: &str = "Neo.DatabaseError.Schema.IndexDropFailed";
+    pub const CONSTRAINT_DROP_FAILED: &str = "Neo.DatabaseError.Schema.ConstraintDropFailed";
+    pub const CONSTRAINT_CREATION_FAILED: &str = "Neo.DatabaseError.Schema.ConstraintCreationFailed";
     pub const DATABASE_NOT_FOUND: &str = "Neo.ClientError.Database.DatabaseNotFound";
 }
 
@@ -42,6 +58,32 @@ impl Failure {
 impl From<kotoba_cypher::Error> for Failure {
     fn from(error: kotoba_cypher::Error) -> Self {
         Failure::new(error.kind().code(), error)
+    }
+}
+
+/// Of keeping indexes and constraints.
+impl From<GraphError> for Failure {
+    fn from(error: GraphError) -> Self {
+        match error {
+            GraphError::Constraint(violation) => Failure::new(ErrorKind::Constraint.code(), violation),
+            other => Failure::new(code::BROKEN, other),
+        }
+    }
+}
+
+impl From<Refusal> for Failure {
+    fn from(refusal: Refusal) -> Self {
+        let code = match refusal {
+            Refusal::Equivalent { .. } => code::EQUIVALENT_RULE,
+            Refusal::OtherName { is_constraint: true, .. } => code::CONSTRAINT_EXISTS,
+            Refusal::OtherName { .. } => code::INDEX_EXISTS,
+            Refusal::NameTaken { is_constraint: true, .. } => code::CONSTRAINT_NAME_TAKEN,
+            Refusal::NameTaken { .. } => code::INDEX_NAME_TAKEN,
+            Refusal::Missing { is_constraint: true, .. } => code::CONSTRAINT_DROP_FAILED,
+            Refusal::Missing { .. } => code::INDEX_DROP_FAILED,
+            Refusal::Invalid | Refusal::TooMany => ErrorKind::Argument.code(),
+        };
+        Failure::new(code, refusal)
     }
 }
 

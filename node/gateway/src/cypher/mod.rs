@@ -3,6 +3,7 @@
 //! Transactions are optimistic. They read one snapshot, keep their writes here, and are checked when they commit; so nothing is locked
 //! while a client thinks.
 
+mod command;
 mod execution;
 mod failure;
 mod read_set;
@@ -13,7 +14,7 @@ use std::collections::BTreeMap;
 use std::time::Duration;
 
 pub use failure::{Failure, code};
-use kotoba_cypher::{Cell, Counters};
+use kotoba_cypher::{Cell, Counters, Description};
 use kotoba_graph::value::Value;
 use kotoba_state::ids::Timestamp;
 pub use session::Session;
@@ -62,9 +63,13 @@ pub struct Page {
     pub summary: Option<Summary>,
 }
 
-#[derive(Clone, Copy, Debug)]
+#[derive(Clone, Debug)]
 pub struct Summary {
     pub counters: Counters,
+    /// Of EXPLAIN and PROFILE.
+    pub description: Option<Description>,
+    pub changes_schema: bool,
+    pub has_rows: bool,
     pub returns: bool,
     pub writes: bool,
     /// Of a statement that was its own transaction.

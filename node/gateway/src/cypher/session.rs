@@ -44,6 +44,7 @@ struct Held {
     rows: VecDeque<Vec<Cell>>,
     /// Of the rows that were added since there were none.
     bytes: usize,
+    has_had_rows: bool,
     grant: Option<Grant>,
     summary: Option<Summary>,
 }
@@ -111,7 +112,11 @@ impl Session {
     pub async fn run(&mut self, statement: Statement, options: Options) -> Result<(u64, Vec<String>), Failure> {
         let plan = self.gateway.plan(self.client, &statement.text).await?;
         plan.check(&statement.parameters)?;
-        if self.is_in_transaction() {
+        if self.is_in_transaction() && plan.has_batches {
+            let message = "a query with CALL { … } IN TRANSACTIONS can only be executed in an implicit transaction, \
+                but tried to execute in an explicit transaction: use session.run";
+            return Err(Failure::new(code::IMPLICIT_ONLY, message));
+        } else if self.is_in_transaction() {
             self.finish_statement(true).await?;
         } else {
             self.expect_idle()?;
@@ -157,7 +162,7 @@ impl Session {
         if !held.rows.is_empty() {
             return Ok(Page { rows, summary: None });
         }
-        let summary = held.summary;
+        let summary = held.summary.take();
         (held.bytes, held.grant) = (0, None);
         if summary.is_some() {
             self.results.remove(&number);
@@ -187,10 +192,10 @@ impl Session {
     async fn step(&mut self, keeps_rows: bool) -> Result<(), Failure> {
         let (attempt, progress) = self.attempt.take().ok_or_else(ended)?.advance().await?;
         self.attempt = Some(attempt);
-        let counters = match progress {
+        let (counters, description) = match progress {
             Progress::Rows(rows) if keeps_rows => return self.hold(rows).await,
-            Progress::Rows(_) => return Ok(()),
-            Progress::Done(counters) => counters,
+            Progress::Rows(_) | Progress::Batch => return Ok(()),
+            Progress::Done(counters, description) => (counters, description),
         };
         let bookmark = match !self.is_in_transaction() && self.options.is_read_only {
             true => Some(self.commit_attempt().await.map_err(|lost| lost.failure)?),
@@ -199,6 +204,9 @@ impl Session {
         let held = self.last()?;
         held.summary = Some(Summary {
             counters,
+            description,
+            changes_schema: held.statement.plan.command.is_some() && held.statement.plan.writes,
+            has_rows: held.has_had_rows,
             returns: !held.statement.plan.names.is_empty(),
             writes: held.statement.plan.writes,
             bookmark,
@@ -215,6 +223,7 @@ impl Session {
         let (held, limit) = (self.last()?, gateway.query_limits.memory_bytes);
         let has_rows = !held.rows.is_empty();
         held.bytes += rows.iter().flatten().map(Cell::bytes).sum::<usize>();
+        held.has_had_rows |= !rows.is_empty();
         held.rows.extend(rows);
         if has_rows && held.bytes > limit {
             let message = format!(
@@ -275,6 +284,9 @@ impl Session {
                 }
                 Err(lost) => lost,
             };
+            if statement.plan.has_batches {
+                return Err(partly_committed(failure));
+            }
             let jittered = pause.mul_f64(rand::rng().random_range(0.5..1.5));
             if failure.code != code::OUTDATED || Instant::now() + jittered >= deadline {
                 return Err(failure);
@@ -311,10 +323,17 @@ impl Held {
             statement,
             rows: VecDeque::new(),
             bytes: 0,
+            has_had_rows: false,
             grant: None,
             summary: None,
         }
     }
+}
+
+/// A driver must not repeat the statement.
+fn partly_committed(Failure { code, message }: Failure) -> Failure {
+    let code = if code.starts_with("Neo.TransientError.") { code::PARTLY_COMMITTED } else { code };
+    Failure::new(code, format!("{message} (the batches before this one are committed)"))
 }
 
 fn invalid(message: &str) -> Failure {

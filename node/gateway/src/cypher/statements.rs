@@ -3,7 +3,7 @@
 use std::collections::HashMap;
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 
-use kotoba_cypher::{Plan, Procedures, compile};
+use kotoba_cypher::{Plan, Procedures, compile_for};
 use tokio::sync::Semaphore;
 
 use super::Failure;
@@ -28,6 +28,8 @@ pub struct Statements {
 struct Cache {
     plans: HashMap<String, Arc<Plan>>,
     text_bytes: usize,
+    /// The plans use its indexes.
+    schema_version: u64,
     procedures: Arc<Procedures>,
 }
 
@@ -50,8 +52,12 @@ impl Gateway {
     }
 
     pub(super) async fn plan(&self, client: ClientId, text: &str) -> Result<Arc<Plan>, Failure> {
+        let schema = self.schemas.get()?.newest;
         let (cached, procedures) = {
-            let cache = self.cache();
+            let mut cache = self.cache();
+            if cache.schema_version < schema.version {
+                (cache.plans, cache.text_bytes, cache.schema_version) = (HashMap::new(), 0, schema.version);
+            }
             (cache.plans.get(text).cloned(), cache.procedures.clone())
         };
         if let Some(plan) = cached {
@@ -61,15 +67,17 @@ impl Gateway {
         if text.len() > SHORT_TEXT_BYTES {
             let bytes = (text.len() * BYTES_PER_BYTE).min(MAX_COMPILE_BYTES);
             let _grant = self.admission.long_queries.take_with_thread(client, bytes).await?;
-            return on_own_thread(async move { Ok(Arc::new(compile(&text, &procedures)?)) }).await;
+            return on_own_thread(async move { Ok(Arc::new(compile_for(&text, &procedures, &schema)?)) }).await;
         }
-        let (plan, mut cache) = (Arc::new(compile(&text, &procedures)?), self.cache());
+        let (plan, mut cache) = (Arc::new(compile_for(&text, &procedures, &schema)?), self.cache());
         // Compiling a short text takes microseconds, so a full cache simply begins anew.
         if cache.text_bytes + text.len() > CACHED_TEXT_BYTES {
             (cache.plans, cache.text_bytes) = (HashMap::new(), 0);
         }
-        cache.text_bytes += text.len();
-        cache.plans.insert(text, plan.clone());
+        if cache.schema_version == schema.version {
+            cache.text_bytes += text.len();
+            cache.plans.insert(text, plan.clone());
+        }
         Ok(plan)
     }
 

@@ -1,4 +1,4 @@
-//! Short and long queries. A query that begins at what it names is tried as a short one, on the runtime. If it reads too much it
+//! Short and long queries. A query that begins at what it names, or at an index, is tried as a short one, on the runtime. If it reads too much it
 //! is dropped before any row is sent, and begins anew as a long one, as scans do from the start.
 
 use std::sync::Arc;
@@ -12,6 +12,7 @@ use crate::admission::{ClientId, Grant, UNCOUNTED_BYTES, on_own_thread};
 
 /// What a short query may read: some milliseconds of work.
 const SHORT_READS: usize = 2_048;
+const SHORT_VALUES: usize = 64;
 pub(super) const SHORT_BYTES: usize = 1 << 20;
 
 #[derive(Clone, Copy, PartialEq, Eq)]
@@ -34,8 +35,9 @@ impl Gateway {
         ask: QueryRequest,
         parts: &Parts<impl Part>,
     ) -> Result<(), QueryError> {
-        if !matches!(ask.query, Query::FindNodes { .. } | Query::FindEdges { .. }) {
-            let mut running = self.running(Class::Short, client, parts);
+        let mut running = self.running(Class::Short, client, parts)?;
+        // A long list of values takes milliseconds to turn into ranges.
+        if !ask.is_search() || (ask.listed_values() <= SHORT_VALUES && ask.lookup(&running.schema).is_some()) {
             if !ask.is_of_one_node() {
                 running.short_grant = Some(self.admission.short_queries.take(client, 1).await?);
             }
@@ -44,6 +46,7 @@ impl Gateway {
                 ended => return ended,
             }
         }
+        drop(running);
         Box::pin(self.clone().run_long(client, ask, parts.clone())).await
     }
 
@@ -54,19 +57,21 @@ impl Gateway {
         parts: Parts<impl Part>,
     ) -> Result<(), QueryError> {
         // A query that cannot be right does not queue.
-        ask.plan(ask.cursor()?.map(|cursor| cursor.position), &self.query_limits)?;
+        ask.plan(ask.cursor()?.map(|cursor| cursor.position), None, &self.query_limits)?;
         let keeps_rows = !ask.order.is_empty() || matches!(ask.query, Query::Traverse(_) | Query::ShortestPath(_));
         let bytes = self.query_limits.memory_bytes / if keeps_rows { 1 } else { 2 };
         let grant = self.admission.long_queries.take_with_thread(client, bytes).await?;
         on_own_thread(async move {
             let _grant = grant;
-            self.running(Class::Long, client, &parts).run(&ask).await
+            self.running(Class::Long, client, &parts)?.run(&ask).await
         })
         .await
     }
 
-    fn running<'a, P>(&'a self, class: Class, client: ClientId, parts: &'a Parts<P>) -> RunningQuery<'a, P> {
-        RunningQuery {
+    fn running<'a, P>(&'a self, class: Class, client: ClientId, parts: &'a Parts<P>) -> Result<RunningQuery<'a, P>, QueryError> {
+        Ok(RunningQuery {
+            schema: self.schemas.get()?.newest,
+            level: self.schemas.level(),
             snapshots: self.snapshots(),
             limits: &self.query_limits,
             admission: &self.admission,
@@ -74,7 +79,7 @@ impl Gateway {
             client,
             short_grant: None,
             parts,
-        }
+        })
     }
 }
 

@@ -179,6 +179,8 @@ async fn answer_as_long(
         snapshots,
         limits,
         admission: &admission,
+        schema: Arc::default(),
+        level: 0,
         class: Class::Long,
         client: ClientId::default(),
         short_grant: None,

@@ -28,8 +28,8 @@ pub enum Refusal {
 }
 
 impl Schema {
-    /// Gives the id of the new rule.
-    pub fn create(&mut self, name: Option<&str>, definition: &Definition) -> Result<u32, Refusal> {
+    /// Gives the name of the new rule.
+    pub fn create(&mut self, name: Option<&str>, definition: &Definition) -> Result<String, Refusal> {
         let name = name.map_or_else(|| definition.default_name(), str::to_owned);
         let Definition { label, properties, .. } = definition;
         let is_name = |text: &String| (1..=MAX_NAME_BYTES).contains(&text.len());
@@ -54,12 +54,12 @@ impl Schema {
         (self.version, self.last_id) = (self.version + 1, self.last_id + 1);
         self.rules.push(Rule {
             id: self.last_id,
-            name,
+            name: name.clone(),
             definition: definition.clone(),
             state: State::Building { next_slot: 0 },
             since: self.version,
         });
-        Ok(self.last_id)
+        Ok(name)
     }
 
     pub fn drop(&mut self, name: &str, is_constraint: bool) -> Result<(), Refusal> {

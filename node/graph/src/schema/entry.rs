@@ -143,13 +143,23 @@ impl Rule {
 
     /// Another entity has the values of an entry.
     pub fn is_taken(&self, entry: &Entry, holder: EntityId) -> Violation {
+        let ((subject, label), pairs) = (self.subject(holder), self.pairs(entry));
+        Violation(format!("{subject} already exists with {label} and property {pairs} (constraint {:?})", self.name))
+    }
+
+    /// Two entities had them before there was this rule.
+    pub fn is_shared(&self, entry: &Entry, one: EntityId, other: EntityId) -> Violation {
+        let ((one, label), (other, _)) = (self.subject(one), self.subject(other));
+        Violation(format!("both {one} and {other} have the {label} and property {}", self.pairs(entry)))
+    }
+
+    fn pairs(&self, entry: &Entry) -> String {
         let pairs = self.definition.properties.iter().zip(&entry.values).map(|(name, value)| match value {
             Value::String(text) => format!("`{name}` = {:?}", shortened(text)),
             Value::Integer(integer) => format!("`{name}` = {integer}"),
             _ => format!("`{name}` of the same value"),
         });
-        let ((subject, label), pairs) = (self.subject(holder), Vec::from_iter(pairs).join(", "));
-        Violation(format!("{subject} already exists with {label} and property {pairs} (constraint {:?})", self.name))
+        Vec::from_iter(pairs).join(", ")
     }
 }
 

@@ -131,6 +131,22 @@ impl Schema {
         self.rules.iter().find(|rule| rule.id == id)
     }
 
+    /// Of those that are listed.
+    pub fn named(&self, name: &str) -> Option<&Rule> {
+        self.rules.iter().find(|rule| rule.is_listed() && rule.name == name)
+    }
+
+    /// The rules of the newest version that is fenced. A writer that kept a new index sooner could write an entry that a writer
+    /// of the version before then leaves behind.
+    pub fn for_writers(&self) -> Schema {
+        let is_new = |rule: &Rule| matches!(rule.state, State::Building { .. }) && rule.since > self.fenced;
+        Schema {
+            version: self.fenced,
+            rules: self.rules.iter().filter(|rule| !is_new(rule)).cloned().collect(),
+            ..self.clone()
+        }
+    }
+
     /// Whether searches find its markers.
     pub fn is_usable(&self, rule: &Rule) -> bool {
         rule.state == State::Online && rule.since <= self.fenced

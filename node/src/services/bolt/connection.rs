@@ -218,6 +218,7 @@ impl Peer {
             (State::Ready, Request::Begin(extra)) => {
                 self.database = metadata::database(&extra)?;
                 self.session()?.begin(metadata::options(&extra)?)?;
+                return Ok(self.named_database().into_iter().collect());
             }
             (
                 State::Ready,
@@ -345,7 +346,12 @@ impl Peer {
         let names = Value::List(names.into_iter().map(Value::String).collect());
         let mut answer = metadata::of([("fields", names), ("t_first", metadata::milliseconds(began.elapsed()))]);
         answer.extend(is_in_transaction.then(|| ("qid".to_owned(), Value::Integer(number.cast_signed()))));
+        answer.extend(self.named_database().filter(|_| !is_in_transaction));
         Ok(answer)
+    }
+
+    fn named_database(&self) -> Option<(String, Value)> {
+        self.version.names_database().then(|| ("db".to_owned(), self.database.into()))
     }
 
     async fn fetch(&mut self, result: Option<u64>, rows: Option<u64>, discards: bool) -> Result<Metadata, Failure> {
@@ -364,7 +370,7 @@ impl Peer {
                 }
             }
             if let Some(summary) = page.summary {
-                return Ok(metadata::summary(summary, self.database, began.elapsed()));
+                return Ok(metadata::summary(summary, self.version, self.database, began.elapsed()));
             }
         }
         Ok(metadata::of([("has_more", true.into())]))

@@ -2,7 +2,8 @@
 
 use std::time::Duration;
 
-use kotoba_bolt::Metadata;
+use kotoba_bolt::{Metadata, Version};
+use kotoba_cypher::Description;
 use kotoba_gateway::cypher::{Failure, Options, Summary, code};
 use kotoba_graph::limits::shortened;
 use kotoba_graph::value::Value;
@@ -91,8 +92,9 @@ pub fn milliseconds(time: Duration) -> Value {
     Value::Integer(time.as_millis() as i64)
 }
 
-pub fn summary(summary: Summary, database: &str, took: Duration) -> Metadata {
+pub fn summary(summary: Summary, version: Version, database: &str, took: Duration) -> Metadata {
     let kind = match (summary.returns, summary.writes) {
+        _ if summary.changes_schema => "s",
         (_, false) => "r",
         (true, true) => "rw",
         (false, true) => "w",
@@ -112,5 +114,39 @@ pub fn summary(summary: Summary, database: &str, took: Duration) -> Metadata {
         metadata.insert("stats".to_owned(), Value::Map(counters));
     }
     metadata.extend(summary.bookmark.map(|at| ("bookmark".to_owned(), bookmark(at))));
+    if let Some(description) = &summary.description {
+        let key = if description.work.is_some() { "profile" } else { "plan" };
+        let mut root = operator(description);
+        if let Some(Value::Map(arguments)) = root.get_mut("args") {
+            arguments.insert("string-representation".to_owned(), Value::String(description.table()));
+        }
+        metadata.insert(key.to_owned(), Value::Map(root));
+    }
+    if version.has_statuses() {
+        let (status, description) = match (summary.returns, summary.has_rows) {
+            (false, _) => ("00001", "note: successful completion - omitted result"),
+            (true, false) => ("02000", "note: no data"),
+            (true, true) => ("00000", "note: successful completion"),
+        };
+        let status = of([("gql_status", status.into()), ("status_description", description.into())]);
+        metadata.insert("statuses".to_owned(), Value::List(vec![Value::Map(status)]));
+    }
     metadata
+}
+
+fn operator(description: &Description) -> Metadata {
+    let children = description.children.iter().map(|child| Value::Map(operator(child)));
+    let mut arguments = of([("Details", description.details.as_str().into())]);
+    let mut operator = of([
+        ("operatorType", description.operator.into()),
+        ("identifiers", Value::List(Vec::new())),
+        ("children", Value::List(children.collect())),
+    ]);
+    if let Some(work) = description.work {
+        let [rows, reads, messages] = [work.rows, work.reads, work.messages].map(|count| Value::Integer(count.cast_signed()));
+        arguments.extend(of([("Rows", rows.clone()), ("DbHits", reads.clone()), ("Messages", messages)]));
+        operator.extend(of([("rows", rows), ("dbHits", reads)]));
+    }
+    operator.insert("args".to_owned(), Value::Map(arguments));
+    operator
 }

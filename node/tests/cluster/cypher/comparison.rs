@@ -9,18 +9,30 @@ use std::time::Instant;
 use rand::SeedableRng;
 use rand::rngs::StdRng;
 
-use self::naive::{Graph, random_pair};
+use self::naive::{Graph, INDEXES, random_pair};
 use super::bolt::Bolt;
 use crate::wait::PATIENCE;
 
 /// As a driver does, it repeats what has certainly applied nothing.
-fn query(bolt: &mut Bolt, text: &str) -> String {
+pub fn query(bolt: &mut Bolt, text: &str) -> String {
     let deadline = Instant::now() + PATIENCE;
     loop {
         let answer = bolt.query(text);
         if !["Outdated", "DatabaseUnavailable"].contains(&answer.as_str()) || Instant::now() > deadline {
             return answer;
         }
+    }
+}
+
+/// Creates the indexes, checks them, and drops them again.
+pub fn cycle_indexes(bolt: &mut Bolt) {
+    for text in INDEXES {
+        assert_eq!(query(bolt, text), "");
+    }
+    assert_eq!(query(bolt, "CALL db.awaitIndexes()"), "");
+    assert_eq!(query(bolt, "CALL kotoba.checkIndexes() YIELD missing, surplus"), "0, 0; 0, 0");
+    for text in ["DROP INDEX a", "DROP CONSTRAINT b"] {
+        assert_eq!(query(bolt, text), "");
     }
 }
 

@@ -7,7 +7,7 @@ use crate::cluster::Cluster;
 use crate::settings::Pace;
 
 /// The driver or its language cannot be had on this machine.
-const SKIPPED: i32 = 77;
+pub const SKIPPED: i32 = 77;
 
 /// In the middle of a transaction each program says "kill" and the address of the member that has it. That member is made the leader
 /// of all groups, and crashed.

@@ -6,7 +6,9 @@ mod comparison;
 mod conformance;
 mod differential;
 mod drivers;
+mod indexes;
 mod protocol;
 #[path = "../../../cypher/tests/it/tck/mod.rs"]
 mod tck;
+mod tools;
 mod transactions;

@@ -1,0 +1,94 @@
+//! A second cluster begins as the first release. It is rolled to this one and back, and on again; then the upgrade is finished, and
+//! an index is built. No request of the writer fails.
+
+use std::time::Duration;
+
+use anyhow::{Context, Result, ensure};
+use serde_json::json;
+
+use super::create::MEMBERS;
+use crate::images::{self, Image};
+use crate::kubernetes::namespaces;
+use crate::kubernetes::resource::State;
+use crate::kubectl::Kubectl;
+use crate::process::{Program, last_lines};
+use crate::say::say;
+use crate::settings::Installation;
+use crate::trial::Trial;
+use crate::wait::{until, when_none};
+use crate::writer::{LABEL, SERIAL};
+
+const NAME: &str = "older";
+const ROLL_LIMIT: Duration = Duration::from_secs(420);
+const COMMAND_LIMIT: Duration = Duration::from_secs(90);
+
+pub async fn upgrade(main: &mut Trial) -> Result<()> {
+    let Some(released) = images::provide_released(&main.settings, &main.platform).await? else {
+        say("SKIPPED: the binaries of the first release are not here");
+        return Ok(());
+    };
+    let namespace = main.installation.neighbour.context("no other namespace is watched")?;
+    let installation = Installation { namespace, cluster: NAME, ..main.installation };
+    let mut trial = Trial::new(main.settings.clone(), installation, main.platform.clone(), main.kube.clone());
+    story(&mut trial, &released, &main.images()?.node).await?;
+    main.figures.append(&mut trial.figures);
+    drop(trial);
+    namespaces::remove(&main.kube, namespace).await?;
+    namespaces::make_restricted(&main.kube, namespace).await?;
+    main.helm().install(main.images()?).await
+}
+
+async fn story(trial: &mut Trial, released: &Image, present: &Image) -> Result<()> {
+    let manifest = json!({
+        "apiVersion": "kotoba.dev/v1alpha1",
+        "kind": "KotobaCluster",
+        "metadata": {"name": NAME, "namespace": trial.installation.namespace},
+        "spec": {"replicas": MEMBERS, "partitions": 4, "image": released.name(), "storage": {"size": "1Gi"}},
+    });
+    trial.resource().apply(&manifest).await?;
+    trial.resource().wait_for("Ready", "True", ROLL_LIMIT).await?;
+    let (writer, index) = (trial.writer().await?, format!("CREATE INDEX FOR (n:{}) ON (n.{SERIAL})", *LABEL));
+    roll_to(trial, present).await?;
+    can_go_back(trial, true).await?;
+    let refused = kotoba(trial, &["query", &index]).await?.output(COMMAND_LIMIT).await?;
+    let said = last_lines(&refused);
+    ensure!(!refused.status.success() && said.contains("kotoba upgrade status"), "an index was not refused:{said}");
+    roll_to(trial, released).await?;
+    roll_to(trial, present).await?;
+    let finish = format!("exec {NAME}-0 -- /kotoba upgrade finish");
+    say(Kubectl::find(trial).await?.run(&finish).await?);
+    can_go_back(trial, false).await?;
+    for statement in [index.as_str(), "CALL db.awaitIndexes(60)"] {
+        kotoba(trial, &["query", statement]).await?.run(COMMAND_LIMIT).await?;
+    }
+    writer.wait_for_more(40).await?;
+    let checked = kotoba(trial, &["index", "check"]).await?.run(COMMAND_LIMIT).await?;
+    ensure!(checked.contains("index_"), "the index was not checked: {checked}");
+    trial.finish_unharmed(writer, "the upgrade").await?;
+    trial.verify_writes().await
+}
+
+async fn roll_to(trial: &mut Trial, image: &Image) -> Result<()> {
+    trial.resource().edit(&json!({"spec": {"image": image.name()}})).await?;
+    until("pods of the other image", ROLL_LIMIT, || async {
+        let pods = trial.pods().list().await?.into_values();
+        let images = pods.filter_map(|pod| pod.spec?.containers.into_iter().next()?.image);
+        let rolled = images.filter(|own| *own == image.name()).count();
+        Ok(when_none((rolled < MEMBERS).then(|| format!("{rolled} have it"))))
+    })
+    .await?;
+    trial.resource().wait_for("MembersUpToDate", "True", ROLL_LIMIT).await?;
+    trial.wait_until_whole(MEMBERS, ROLL_LIMIT).await.map(drop)
+}
+
+async fn can_go_back(trial: &Trial, expected: bool) -> Result<()> {
+    let other = |state: &State| Some(&state.status()["upgrade"]).filter(|upgrade| upgrade["canGoBack"] != expected).map(ToString::to_string);
+    let state = trial.resource().wait_until("status of the upgrade", COMMAND_LIMIT, other).await?;
+    say(state.status()["upgrade"]["message"].to_string());
+    Ok(())
+}
+
+async fn kotoba(trial: &mut Trial, arguments: &[&str]) -> Result<Program> {
+    let address = trial.address().await?;
+    Ok(Program::new(trial.settings.binaries().join("kotoba")).args(["--cluster", &address]).args(arguments))
+}

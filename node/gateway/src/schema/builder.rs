@@ -1,0 +1,112 @@
+//! Takes indexes and constraints from state to state, on the member that leads the meta group.
+//!
+//! Every step can be repeated, and its transactions conflict with the next version's fence. So a new leader goes on where the
+//! catalogue says, and a deposed one does no harm.
+
+use std::time::Duration;
+
+use kotoba_graph::id::Slot;
+use kotoba_graph::schema::{Rule, Schema, State, Violation};
+use kotoba_state::kv::Op;
+use kotoba_transaction::{CommitError, Writes};
+use tokio::time::{Instant, sleep};
+use tracing::{info, warn};
+
+use super::Decoded;
+use super::fill::Fill;
+use crate::Gateway;
+
+/// A member looks so often whether it has become the leader, and waits so long after a failure.
+const LOOK_EVERY: Duration = Duration::from_millis(500);
+/// After so long a rule's progress is stored, and the next rule has its turn.
+const TURN: Duration = Duration::from_millis(500);
+const SLOTS_AT_ONCE: u16 = 64;
+
+impl Gateway {
+    /// Never returns.
+    pub async fn build_indexes(&self) {
+        let mut said = String::new();
+        loop {
+            let stepped = async {
+                let Decoded { revision, newest, .. } = self.schemas.get()?;
+                if self.schemas.meta.is_leader() {
+                    self.step_schema(&newest).await?;
+                }
+                Ok::<_, CommitError>(revision)
+            };
+            match stepped.await {
+                Ok(revision) => drop(self.schemas.changed_since(revision, Instant::now() + LOOK_EVERY).await),
+                Err(error) => {
+                    if std::mem::replace(&mut said, error.to_string()) != said {
+                        warn!(%error, "the work on indexes waits");
+                    }
+                    sleep(LOOK_EVERY).await;
+                }
+            }
+        }
+    }
+
+    async fn step_schema(&self, schema: &Schema) -> Result<(), CommitError> {
+        if schema.fenced < schema.version {
+            return self.write_fences(schema).await;
+        }
+        for rule in &schema.rules {
+            let Some(next) = self.step_rule(schema, rule).await? else {
+                continue;
+            };
+            let is_as_it_was = |now: &Schema| now.rule(rule.id) == Some(rule);
+            let store = |now: &mut Schema| match &next {
+                _ if !is_as_it_was(now) => {}
+                Next::State(state) => now.set_state(rule.id, state.clone()),
+                Next::Forgotten => now.forget(rule.id),
+            };
+            self.schemas.change(store).await?;
+            if let Next::State(state @ (State::Online | State::Failed(_))) = &next {
+                info!(name = rule.name, is_online = *state == State::Online, "an index or a constraint is built");
+            }
+        }
+        Ok(())
+    }
+
+    async fn write_fences(&self, schema: &Schema) -> Result<(), CommitError> {
+        let op = |(key, is_put)| (key, if is_put { Op::Put(Vec::new()) } else { Op::Delete });
+        let writes = Writes {
+            writes: schema.fence_writes().into_iter().map(op).collect(),
+            conditions: Vec::new(),
+            schema_version: Some(schema.version),
+        };
+        let snapshot = self.coordinator.take_snapshot().await?;
+        self.coordinator.resume(snapshot, Vec::new()).commit(writes).await?;
+        Ok(self.schemas.change(|now| now.fenced = now.fenced.max(schema.version)).await?)
+    }
+
+    async fn step_rule(&self, schema: &Schema, rule: &Rule) -> Result<Option<Next>, CommitError> {
+        let (mut next_slot, removes) = match rule.state {
+            State::Online | State::Failed(_) => return Ok(None),
+            State::Dropping => return Ok(Some(Next::State(State::Removing { next_slot: 0 }))),
+            State::Building { next_slot } => (next_slot, false),
+            State::Removing { next_slot } => (next_slot, true),
+        };
+        let (coordinator, began) = (&*self.coordinator, Instant::now());
+        let fill = Fill { coordinator, schema, rule };
+        while let Some(first) = Slot::new(next_slot) {
+            if began.elapsed() > TURN {
+                let state = if removes { State::Removing { next_slot } } else { State::Building { next_slot } };
+                return Ok(Some(Next::State(state)));
+            }
+            next_slot += SLOTS_AT_ONCE;
+            let last = Slot::new(next_slot - 1).unwrap_or(Slot::LAST);
+            if removes {
+                fill.remove(first, last).await?;
+            } else if let Some(Violation(reason)) = fill.add(first, last).await? {
+                return Ok(Some(Next::State(State::Failed(reason))));
+            }
+        }
+        Ok(Some(if removes { Next::Forgotten } else { Next::State(State::Online) }))
+    }
+}
+
+enum Next {
+    State(State),
+    Forgotten,
+}

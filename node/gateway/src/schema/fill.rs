@@ -1,0 +1,140 @@
+//! Writes the entries of what was there before an index, and deletes those of a dropped one, a page in each transaction.
+//!
+//! A page needs no read set. A writer that changes an indexed value deletes the old entry, whether it is there or not, so the two
+//! conflict on that key; a writer that changes anything else is not in the way.
+
+use std::collections::BTreeMap;
+use std::fmt::Display;
+
+use kotoba_graph::id::Slot;
+use kotoba_graph::key::index::entity_of;
+use kotoba_graph::read::{Answer, Read};
+use kotoba_graph::schema::{Entry, Rule, Schema, Violation};
+use kotoba_state::ids::Timestamp;
+use kotoba_state::kv::{Key, Op};
+use kotoba_transaction::{CommitError, Coordinator, LocalReads, ReadFrom, StepAnswers, Writes};
+
+const PAGE_KEYS: usize = 512;
+const STEP_BYTES: usize = 2 << 20;
+/// At a page that conflicts. Each is likelier to pass than the one before: what it lost to has written its own entry.
+const ATTEMPTS: usize = 8;
+
+pub struct Fill<'a> {
+    pub coordinator: &'a Coordinator,
+    pub schema: &'a Schema,
+    pub rule: &'a Rule,
+}
+
+/// What became of some records.
+enum Added {
+    /// But for these, which were too much for one step.
+    Done(Vec<Read>),
+    Broken(Violation),
+}
+
+impl Fill<'_> {
+    /// Stops at the first entity that breaks the rule.
+    pub async fn add(&self, first: Slot, last: Slot) -> Result<Option<Violation>, CommitError> {
+        let mut scans = vec![self.rule.subjects(first, last, PAGE_KEYS)];
+        while let Some((_, found)) = self.next_page(&mut scans).await? {
+            let mut gets = Vec::new();
+            for key in found {
+                gets.extend(self.rule.record_key(&key).map_err(broken)?.map(|key| Read::Get { key }));
+            }
+            let mut attempts = 1;
+            while !gets.is_empty() {
+                match self.add_entries(&gets).await {
+                    Ok(Added::Done(rest)) => (gets, attempts) = (rest, 1),
+                    Ok(Added::Broken(violation)) => return Ok(Some(violation)),
+                    Err(CommitError::Conflict(_)) if attempts < ATTEMPTS => attempts += 1,
+                    Err(error) => return Err(error),
+                }
+            }
+        }
+        Ok(None)
+    }
+
+    pub async fn remove(&self, first: Slot, last: Slot) -> Result<(), CommitError> {
+        let mut scans = vec![self.rule.stored_entries(first, last, PAGE_KEYS)];
+        while let Some((snapshot, entries)) = self.next_page(&mut scans).await? {
+            self.commit(snapshot, entries.into_iter().map(|key| (key, Op::Delete)).collect()).await?;
+        }
+        Ok(())
+    }
+
+    async fn next_page(&self, scans: &mut Vec<Read>) -> Result<Option<(Timestamp, Vec<Key>)>, CommitError> {
+        let Some(scan) = scans.pop() else { return Ok(None) };
+        let (snapshot, mut keys) = (self.coordinator.take_snapshot().await?, Vec::new());
+        for answer in self.read(snapshot, vec![scan]).await?.answers {
+            let (pairs, more) = answer.into_pairs().map_err(broken)?;
+            keys.extend(pairs.iter().map(|(key, _)| key.to_vec()));
+            scans.extend(more);
+        }
+        Ok(Some((snapshot, keys)))
+    }
+
+    async fn add_entries(&self, gets: &[Read]) -> Result<Added, CommitError> {
+        let (snapshot, mut entries) = (self.coordinator.take_snapshot().await?, Vec::new());
+        let StepAnswers { answers, deferred } = self.read(snapshot, gets.to_vec()).await?;
+        for (key, answer) in gets.iter().filter_map(Read::single_key).zip(answers) {
+            let Answer::Value(Some(record)) = answer else { continue };
+            let verdicts = self.schema.entries(key, &record).map_err(broken)?;
+            match verdicts.into_iter().find(|(rule, _)| rule.id == self.rule.id) {
+                Some((_, Ok(entry))) => entries.extend(entry),
+                Some((_, Err(violation))) => return Ok(Added::Broken(violation)),
+                None => {}
+            }
+        }
+        let stored = self.read_whole(snapshot, &entries, |entry| Read::Get { key: entry.key.clone() }).await?;
+        let missing = entries.iter().zip(stored).filter(|(_, stored)| *stored == Answer::Value(None));
+        self.commit(snapshot, missing.map(|(entry, _)| (entry.key.clone(), Op::Put(entry.value.clone()))).collect()).await?;
+        Ok(self.duplicate(&entries).await?.map_or(Added::Done(deferred), Added::Broken))
+    }
+
+    /// Behind the commit, so that a writer's claim of the same value is either seen here or conflicts.
+    async fn duplicate(&self, entries: &[Entry]) -> Result<Option<Violation>, CommitError> {
+        if !self.rule.definition.kind.is_unique() {
+            return Ok(None);
+        }
+        let snapshot = self.coordinator.take_snapshot().await?;
+        for (entry, answer) in entries.iter().zip(self.read_whole(snapshot, entries, Entry::rivals).await?) {
+            if let [(one, _), (other, _), ..] = answer.into_pairs().map_err(broken)?.0.as_slice() {
+                let [one, other] = [entity_of(one).map_err(broken)?, entity_of(other).map_err(broken)?];
+                return Ok(Some(self.rule.is_shared(entry, one, other)));
+            }
+        }
+        Ok(None)
+    }
+
+    /// Keys of entries are short, so nothing is deferred.
+    async fn read_whole(&self, at: Timestamp, entries: &[Entry], read: fn(&Entry) -> Read) -> Result<Vec<Answer>, CommitError> {
+        let reads = entries.iter().map(read).collect();
+        Ok(self.coordinator.read_at(at, ReadFrom::Leaders, reads, kotoba_transaction::MAX_TRANSACTION_BYTES).await?)
+    }
+
+    async fn read(&self, at: Timestamp, reads: Vec<Read>) -> Result<StepAnswers, CommitError> {
+        let mut here = LocalReads::default();
+        let step = self.coordinator.read_step(at, ReadFrom::Leaders, reads, STEP_BYTES, &mut here).await?;
+        if let Some(lost) = here.take_lost().into_iter().next() {
+            return Err(CommitError::Broken(lost));
+        }
+        self.coordinator.settle(here).await?;
+        Ok(step)
+    }
+
+    async fn commit(&self, snapshot: Timestamp, writes: BTreeMap<Key, Op>) -> Result<(), CommitError> {
+        if !writes.is_empty() {
+            let writes = Writes {
+                writes,
+                conditions: Vec::new(),
+                schema_version: Some(self.schema.version),
+            };
+            self.coordinator.resume(snapshot, Vec::new()).commit(writes).await?;
+        }
+        Ok(())
+    }
+}
+
+fn broken(error: impl Display) -> CommitError {
+    CommitError::Broken(error.to_string())
+}

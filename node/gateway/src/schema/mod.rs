@@ -1,0 +1,103 @@
+//! Indexes and constraints: this member's copy of their definitions, and changing them in the catalogue.
+
+mod builder;
+mod fill;
+
+use std::sync::{Arc, Mutex, PoisonError};
+use std::time::Duration;
+
+use kotoba_cluster::catalogue::client::MetaClient;
+use kotoba_cluster::catalogue::local::LocalCatalogue;
+use kotoba_graph::id::Slot;
+use kotoba_graph::schema::Schema;
+use kotoba_state::meta::{Answer, Catalogue, Command, StoredSchema};
+use kotoba_transaction::{Coordinator, ReadError};
+use tokio::time::{Instant, timeout_at};
+
+const CHANGE_WITHIN: Duration = Duration::from_secs(10);
+
+pub struct Schemas {
+    catalogue: LocalCatalogue,
+    meta: MetaClient,
+    /// Of the partitions, which are fixed at the founding.
+    first_slots: Vec<Slot>,
+    decoded: Mutex<Decoded>,
+}
+
+/// One revision of the catalogue's schema.
+#[derive(Clone)]
+pub struct Decoded {
+    pub revision: u64,
+    pub newest: Arc<Schema>,
+    pub for_writers: Arc<Schema>,
+}
+
+impl Schemas {
+    pub fn new(catalogue: LocalCatalogue, meta: MetaClient, coordinator: &Coordinator) -> Self {
+        let partitions = coordinator.partitions();
+        let first_slots = partitions.all().into_iter().map(|partition| partitions.slots_of(partition).0);
+        let first_slots = Vec::from_iter(first_slots.filter_map(Slot::new));
+        let empty = Arc::new(Schema::decode(&[], &first_slots).unwrap_or_default());
+        Schemas {
+            catalogue,
+            meta,
+            first_slots,
+            decoded: Mutex::new(Decoded {
+                revision: 0,
+                newest: empty.clone(),
+                for_writers: empty,
+            }),
+        }
+    }
+
+    pub fn level(&self) -> u32 {
+        self.catalogue.get().level
+    }
+
+    /// It may lag behind the leader's: fences stop a writer that it misleads, and markers a reader.
+    pub fn get(&self) -> Result<Decoded, ReadError> {
+        let catalogue = self.catalogue.get();
+        let mut decoded = self.decoded.lock().unwrap_or_else(PoisonError::into_inner);
+        if decoded.revision < catalogue.schema.revision {
+            let newest = Schema::decode(&catalogue.schema.bytes, &self.first_slots)
+                .map_err(|error| ReadError::Broken(format!("the definitions of the indexes cannot be read: {error}")))?;
+            *decoded = Decoded {
+                revision: catalogue.schema.revision,
+                for_writers: Arc::new(newest.for_writers()),
+                newest: Arc::new(newest),
+            };
+        }
+        Ok(decoded.clone())
+    }
+
+    /// False where the deadline came first.
+    pub async fn changed_since(&self, revision: u64, deadline: Instant) -> bool {
+        let is_newer = |catalogue: &Arc<Catalogue>| catalogue.schema.revision > revision;
+        let mut catalogue = self.catalogue.watch();
+        matches!(timeout_at(deadline, catalogue.wait_for(is_newer)).await, Ok(Ok(_)))
+    }
+
+    /// By compare-and-set, so `change` may run more than once. What changes nothing is proposed, too: the leader then confirms that
+    /// the copy here was the newest. After an error the change may still be applied.
+    pub async fn change<T>(&self, mut change: impl FnMut(&mut Schema) -> T) -> Result<T, ReadError> {
+        let deadline = Instant::now() + CHANGE_WITHIN;
+        loop {
+            let Decoded { revision, newest, .. } = self.get()?;
+            let mut schema = Schema::clone(&newest);
+            let (outcome, is_changed) = (change(&mut schema), schema != *newest);
+            let stored = StoredSchema {
+                revision: revision + u64::from(is_changed),
+                bytes: if is_changed || revision > 0 { schema.encode() } else { Vec::new() },
+            };
+            let answer = self.meta.propose(&Command::SetSchema(stored), deadline - Instant::now()).await;
+            let is_applied = answer.map_err(|error| ReadError::Unavailable(error.to_string()))? == Answer::Done;
+            let is_here = (is_applied && !is_changed) || self.changed_since(revision, deadline).await;
+            if is_applied {
+                return Ok(outcome);
+            }
+            if !is_here {
+                return Err(ReadError::Unavailable("this member's copy of the catalogue lags".to_owned()));
+            }
+        }
+    }
+}

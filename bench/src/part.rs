@@ -6,7 +6,8 @@ use clap::ValueEnum;
 use crate::report::Report;
 use crate::settings::Settings;
 use crate::{
-    bulk, changes, contention, creates, cypher, failover, growth, idle, load, neighbours, open, partitions, recovery, traversal,
+    bulk, changes, contention, creates, cypher, failover, growth, idle, load, neighbours, open, partitions, recovery,
+    traversal,
 };
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, ValueEnum)]

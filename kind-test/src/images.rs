@@ -58,8 +58,13 @@ pub async fn provide_released(settings: &Settings, platform: &Platform) -> Resul
     let Some(archive) = archive.ok().filter(|_| cfg!(target_arch = "x86_64")) else {
         return Ok(None);
     };
-    let (binaries, plain) = (settings.scratch.join("released"), ruzstd::decoding::StreamingDecoder::new(std::io::BufReader::new(archive))?);
-    tar::Archive::new(plain).unpack(&binaries).context("unpacking the released binaries")?;
+    let (binaries, plain) = (
+        settings.scratch.join("released"),
+        ruzstd::decoding::StreamingDecoder::new(std::io::BufReader::new(archive))?,
+    );
+    tar::Archive::new(plain)
+        .unpack(&binaries)
+        .context("unpacking the released binaries")?;
     let image = Image {
         repository: "localhost/kotoba-released".to_owned(),
         ..name(settings, &binaries, "kotoba")?
@@ -68,7 +73,13 @@ pub async fn provide_released(settings: &Settings, platform: &Platform) -> Resul
     Ok(Some(image))
 }
 
-async fn provide_one(settings: &Settings, platform: &Platform, target: &str, binaries: &Path, image: &Image) -> Result<()> {
+async fn provide_one(
+    settings: &Settings,
+    platform: &Platform,
+    target: &str,
+    binaries: &Path,
+    image: &Image,
+) -> Result<()> {
     let archive = archive(settings, image);
     if !archive.is_file() {
         build(settings, platform.image_builder, target, binaries, image, &archive).await?;
@@ -103,7 +114,14 @@ fn archive(settings: &Settings, image: &Image) -> PathBuf {
     folder.join(format!("{name}-{}.tar", image.tag))
 }
 
-async fn build(settings: &Settings, builder: ImageBuilder, target: &str, binaries: &Path, image: &Image, archive: &Path) -> Result<()> {
+async fn build(
+    settings: &Settings,
+    builder: ImageBuilder,
+    target: &str,
+    binaries: &Path,
+    image: &Image,
+    archive: &Path,
+) -> Result<()> {
     forget_older(archive)?;
     match builder {
         ImageBuilder::Docker => build_with_docker(settings, target, binaries, image, archive).await,
@@ -139,7 +157,13 @@ fn forget_older(archive: &Path) -> Result<()> {
     Ok(())
 }
 
-async fn build_with_docker(settings: &Settings, target: &str, binaries: &Path, image: &Image, archive: &Path) -> Result<()> {
+async fn build_with_docker(
+    settings: &Settings,
+    target: &str,
+    binaries: &Path,
+    image: &Image,
+    archive: &Path,
+) -> Result<()> {
     let binaries = format!("build={}", binaries.display());
     Program::new("docker")
         .args(["build", "--target", target, "--tag", &image.name()])

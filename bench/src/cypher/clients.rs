@@ -46,22 +46,31 @@ impl Bolt {
     pub async fn connect(address: &str) -> Result<Self> {
         let version = Version(5, 0);
         let mut bolt = Bolt(dial(address).await?, Packer::new(version.dialect()));
-        bolt.0.write_all([MAGIC, version.to_bytes(), [0; 4], [0; 4], [0; 4]].as_flattened()).await?;
-        ensure!(bolt.0.read_u32().await?.to_be_bytes() == version.to_bytes(), "the member speaks another Bolt");
-        bolt.exchange(&[(Self::HELLO, vec![Value::Map(BTreeMap::new())])]).await?;
+        bolt.0
+            .write_all([MAGIC, version.to_bytes(), [0; 4], [0; 4], [0; 4]].as_flattened())
+            .await?;
+        ensure!(
+            bolt.0.read_u32().await?.to_be_bytes() == version.to_bytes(),
+            "the member speaks another Bolt"
+        );
+        bolt.exchange(&[(Self::HELLO, vec![Value::Map(BTreeMap::new())])])
+            .await?;
         Ok(bolt)
     }
 
     async fn statement(&mut self, text: &str, name: &str, parameter: Value) -> Result<Option<i64>> {
         let map = |key: &str, value| Value::Map([(key.to_owned(), value)].into());
         let run = vec![text.into(), map(name, parameter), Value::Map(BTreeMap::new())];
-        self.exchange(&[(Self::RUN, run), (Self::PULL, vec![map("n", Value::Integer(-1))])]).await
+        self.exchange(&[(Self::RUN, run), (Self::PULL, vec![map("n", Value::Integer(-1))])])
+            .await
     }
 
     /// Sends all at once, as drivers do.
     async fn exchange(&mut self, requests: &[(u8, Vec<Value>)]) -> Result<Option<i64>> {
         let (mut bytes, mut open, mut answer) = (Vec::new(), requests.len(), None);
-        requests.iter().for_each(|(tag, fields)| self.1.message(*tag, fields, &mut bytes));
+        requests
+            .iter()
+            .for_each(|(tag, fields)| self.1.message(*tag, fields, &mut bytes));
         self.0.write_all(&bytes).await?;
         while open > 0 {
             bytes.clear();
@@ -93,7 +102,9 @@ impl Client for Bolt {
 impl Cypher for Bolt {
     async fn run(&mut self, text: &str, rows: &[(usize, usize)]) -> Result<()> {
         let row = |(one, other): &(usize, usize)| Value::List(vec![(*one as i64).into(), (*other as i64).into()]);
-        self.statement(text, "rows", Value::List(rows.iter().map(row).collect())).await.map(drop)
+        self.statement(text, "rows", Value::List(rows.iter().map(row).collect()))
+            .await
+            .map(drop)
     }
 }
 
@@ -103,13 +114,32 @@ impl Falkor {
     /// Gives its port, too.
     pub async fn start(programs: &Path, settings: &Settings) -> Result<(Process, TempDir, u16)> {
         let (folder, [port]) = (TempDir::new_in(&settings.data_dir)?, free_ports()?);
-        let (dir, module) = (folder.path().display().to_string(), programs.join("falkordb.so").display().to_string());
+        let (dir, module) = (
+            folder.path().display().to_string(),
+            programs.join("falkordb.so").display().to_string(),
+        );
         let durable = ["--appendonly", "yes", "--appendfsync", "always", "--save", ""];
-        let place = ["--bind", "127.0.0.1", "--port", &port.to_string(), "--dir", &dir, "--loadmodule", &module].map(str::to_owned);
+        let place = [
+            "--bind",
+            "127.0.0.1",
+            "--port",
+            &port.to_string(),
+            "--dir",
+            &dir,
+            "--loadmodule",
+            &module,
+        ]
+        .map(str::to_owned);
         let args = [&durable.map(str::to_owned)[..], &place].concat();
-        let (process, began) = (Process::start(&programs.join("redis-server"), &args, folder.path())?, Instant::now());
+        let (process, began) = (
+            Process::start(&programs.join("redis-server"), &args, folder.path())?,
+            Instant::now(),
+        );
         while let Err(error) = async { Falkor::connect(port).await?.query("RETURN 1").await }.await {
-            ensure!(began.elapsed() < Duration::from_secs(30), "FalkorDB does not answer: {error}");
+            ensure!(
+                began.elapsed() < Duration::from_secs(30),
+                "FalkorDB does not answer: {error}"
+            );
             tokio::time::sleep(Duration::from_millis(100)).await;
         }
         Ok((process, folder, port))
@@ -128,7 +158,11 @@ impl Falkor {
             line.clear();
             self.0.read_line(&mut line).await?;
             open -= 1;
-            match line.trim_end().split_at_checked(1).context("FalkorDB has closed the connection")? {
+            match line
+                .trim_end()
+                .split_at_checked(1)
+                .context("FalkorDB has closed the connection")?
+            {
                 ("*", count) => open += count.parse::<usize>()?,
                 (":", integer) => answer = Some(integer.parse()?),
                 ("$", length) if length != "-1" => drop(self.0.read_line(&mut line).await?),
@@ -157,13 +191,18 @@ pub struct Sql(tokio_postgres::Client, Vec<Statement>);
 
 impl Sql {
     pub async fn load_people(server: &Server) -> Result<()> {
-        let people = format!("CREATE TABLE person (id int PRIMARY KEY, age bigint); INSERT INTO person SELECT id, id % 90 FROM generate_series(0, {NODES} - 1) id; ANALYZE person");
+        let people = format!(
+            "CREATE TABLE person (id int PRIMARY KEY, age bigint); INSERT INTO person SELECT id, id % 90 FROM generate_series(0, {NODES} - 1) id; ANALYZE person"
+        );
         Ok(server.connect().await?.batch_execute(&people).await?)
     }
 
     pub async fn connect(server: &Server) -> Result<Self> {
         let (client, mut statements) = (server.connect().await?, Vec::new());
-        let (read, create) = ("SELECT age FROM person WHERE id = $1", "INSERT INTO person VALUES ($1, $1 % 90) RETURNING age");
+        let (read, create) = (
+            "SELECT age FROM person WHERE id = $1",
+            "INSERT INTO person VALUES ($1, $1 % 90) RETURNING age",
+        );
         for text in [read, &question(1), &question(2), &question(3), create] {
             statements.push(client.prepare(text).await?);
         }
@@ -173,6 +212,10 @@ impl Sql {
 
 impl Client for Sql {
     async fn ask(&mut self, question: usize, id: i64) -> Result<Option<i64>> {
-        Ok(self.0.query_one(&self.1[question], &[&i32::try_from(id)?]).await?.get(0))
+        Ok(self
+            .0
+            .query_one(&self.1[question], &[&i32::try_from(id)?])
+            .await?
+            .get(0))
     }
 }

@@ -36,9 +36,18 @@ const ROWS_AT_ONCE: usize = 1_000;
 /// Each has one integer as its parameter, and one as its answer. A MATCH for each hop allows an edge twice, as a join does.
 const QUESTIONS: [(&str, &str); 5] = [
     ("0 hops", "MATCH (p:Person {id: $id}) RETURN p.age"),
-    ("1 hop", "MATCH (:Person {id: $id})-[:KNOWS]->(a) RETURN count(DISTINCT a)"),
-    ("2 hops", "MATCH (:Person {id: $id})-[:KNOWS]->(a) MATCH (a)-[:KNOWS]->(b) RETURN count(DISTINCT b)"),
-    ("3 hops", "MATCH (:Person {id: $id})-[:KNOWS]->(a) MATCH (a)-[:KNOWS]->(b) MATCH (b)-[:KNOWS]->(c) RETURN count(DISTINCT c)"),
+    (
+        "1 hop",
+        "MATCH (:Person {id: $id})-[:KNOWS]->(a) RETURN count(DISTINCT a)",
+    ),
+    (
+        "2 hops",
+        "MATCH (:Person {id: $id})-[:KNOWS]->(a) MATCH (a)-[:KNOWS]->(b) RETURN count(DISTINCT b)",
+    ),
+    (
+        "3 hops",
+        "MATCH (:Person {id: $id})-[:KNOWS]->(a) MATCH (a)-[:KNOWS]->(b) MATCH (b)-[:KNOWS]->(c) RETURN count(DISTINCT c)",
+    ),
     ("create", "CREATE (p:Person {id: $id, age: $id % 90}) RETURN p.age"),
 ];
 const CREATE: usize = 4;
@@ -61,36 +70,71 @@ pub async fn measure(settings: &Settings) -> Result<Report> {
         for (name, count) in [(ONE, 1), (THREE, 3)] {
             let members = Members::start_with_bolt(settings, count, PARTITIONS).await?;
             let connect = async |number| Bolt::connect(&members.bolt_address(number)?).await;
-            merged = Some(load(connect(0).await?, "CREATE CONSTRAINT FOR (p:Person) REQUIRE p.id IS UNIQUE", &graph).await?);
+            merged = Some(
+                load(
+                    connect(0).await?,
+                    "CREATE CONSTRAINT FOR (p:Person) REQUIRE p.id IS UNIQUE",
+                    &graph,
+                )
+                .await?,
+            );
             measured.ask(name, &members.processes, connect).await?;
         }
         if let Some(programs) = &settings.programs.postgres {
             let server = Server::start(programs, settings).await?;
             postgres::load(&server, &graph).await?;
             Sql::load_people(&server).await?;
-            measured.ask("PostgreSQL", slice::from_ref(&server.process), async |_| Sql::connect(&server).await).await?;
+            measured
+                .ask("PostgreSQL", slice::from_ref(&server.process), async |_| {
+                    Sql::connect(&server).await
+                })
+                .await?;
         }
         if let Some(programs) = &settings.programs.falkordb {
             let (process, _folder, port) = Falkor::start(programs, settings).await?;
-            load(Falkor::connect(port).await?, "CREATE INDEX FOR (p:Person) ON (p.id)", &graph).await?;
-            measured.ask(FALKOR, slice::from_ref(&process), async |_| Falkor::connect(port).await).await?;
+            load(
+                Falkor::connect(port).await?,
+                "CREATE INDEX FOR (p:Person) ON (p.id)",
+                &graph,
+            )
+            .await?;
+            measured
+                .ask(FALKOR, slice::from_ref(&process), async |_| Falkor::connect(port).await)
+                .await?;
         }
     }
     let about = "The graph of the walks, by a compiled client. 0 hops read a property of a node that is found by its unique `id`, and more count \
         the distinct nodes that far from it. KotobaDB is asked over Bolt, PostgreSQL by prepared statements, FalkorDB over RESP; all flush \
         each create. Every answer is checked.";
     let p50 = |question: &str, name: &str| measured.table.value(&format!("{question}, {name}"), 1, P50);
-    let ratio = p50("2 hops", ONE).zip(p50("2 hops", FALKOR)).map(|(own, other)| own / other);
+    let ratio = p50("2 hops", ONE)
+        .zip(p50("2 hops", FALKOR))
+        .map(|(own, other)| own / other);
     Ok(Report::new("Cypher", about)
         .table(&measured.table)
-        .goal("p50 of a read by an indexed property over Bolt, three members, in ms", AtMost(0.5), p50("0 hops", THREE))
-        .goal("p50 of 2 hops over Bolt, one member, against FalkorDB's", AtMost(1.0), ratio)
-        .goal("rows a second of UNWIND and MERGE, nodes and relationships, three members", AtLeast(5_000.0), merged))
+        .goal(
+            "p50 of a read by an indexed property over Bolt, three members, in ms",
+            AtMost(0.5),
+            p50("0 hops", THREE),
+        )
+        .goal(
+            "p50 of 2 hops over Bolt, one member, against FalkorDB's",
+            AtMost(1.0),
+            ratio,
+        )
+        .goal(
+            "rows a second of UNWIND and MERGE, nodes and relationships, three members",
+            AtLeast(5_000.0),
+            merged,
+        ))
 }
 
 fn answers(graph: &Graph) -> Vec<[i64; 4]> {
     let mut targets = vec![Vec::new(); NODES];
-    graph.edges.iter().for_each(|(source, target)| targets[*source].push(*target));
+    graph
+        .edges
+        .iter()
+        .for_each(|(source, target)| targets[*source].push(*target));
     let of_node = |node: usize| {
         let mut reached = BTreeSet::from([node]);
         let [one, two, three] = [(); 3].map(|()| {
@@ -109,7 +153,10 @@ async fn load(mut client: impl clients::Cypher, index: &str, graph: &Graph) -> R
     let nodes = Vec::from_iter((0..NODES).map(|node| (node, node % 90)));
     for (rows, text) in [
         (&nodes, "MERGE (p:Person {id: row[0]}) SET p.age = row[1]"),
-        (&graph.edges, "MATCH (a:Person {id: row[0]}), (b:Person {id: row[1]}) MERGE (a)-[:KNOWS]->(b)"),
+        (
+            &graph.edges,
+            "MATCH (a:Person {id: row[0]}), (b:Person {id: row[1]}) MERGE (a)-[:KNOWS]->(b)",
+        ),
     ] {
         for rows in rows.chunks(ROWS_AT_ONCE) {
             client.run(&format!("UNWIND $rows AS row {text}"), rows).await?;
@@ -119,7 +166,12 @@ async fn load(mut client: impl clients::Cypher, index: &str, graph: &Graph) -> R
 }
 
 impl Measured<'_> {
-    async fn ask<C: Client>(&mut self, name: &str, processes: &[Process], connect: impl AsyncFn(usize) -> Result<C>) -> Result<()> {
+    async fn ask<C: Client>(
+        &mut self,
+        name: &str,
+        processes: &[Process],
+        connect: impl AsyncFn(usize) -> Result<C>,
+    ) -> Result<()> {
         let (mut connections, next_id) = (Vec::new(), Arc::new(AtomicI64::new(NODES as i64)));
         for number in 0..MANY {
             connections.push(Mutex::new(connect(number.into()).await?));
@@ -134,8 +186,15 @@ impl Measured<'_> {
                     next_id: next_id.clone(),
                 });
                 let sample = sample(&asking, Drive::closed(clients), processes, self.settings).await?;
-                eprintln!("  {what}, {name}, {clients} clients: p50 {:.2} ms, {:.0}/s", sample.p50_ms, sample.per_s);
-                ensure!(sample.errors == 0, "{what}, {name}: {} answers failed or were wrong", sample.errors);
+                eprintln!(
+                    "  {what}, {name}, {clients} clients: p50 {:.2} ms, {:.0}/s",
+                    sample.p50_ms, sample.per_s
+                );
+                ensure!(
+                    sample.errors == 0,
+                    "{what}, {name}: {} answers failed or were wrong",
+                    sample.errors
+                );
                 let values = [sample.per_s, sample.p50_ms, sample.p99_ms, sample.cpu_us];
                 self.table.enter(&format!("{what}, {name}"), clients.into(), values);
             }
@@ -161,9 +220,9 @@ impl<C: Client> Work for Asking<C> {
         let node = rand::rng().random_range(0..NODES);
         let (id, expected) = match self.question {
             CREATE => {
- let id = self.next_id.fetch_add(1, Ordering::Relaxed);
- (id, id % 90)
- }
+                let id = self.next_id.fetch_add(1, Ordering::Relaxed);
+                (id, id % 90)
+            }
             question => (node as i64, self.expected[node][question]),
         };
         match self.connections[client].lock().await.ask(self.question, id).await {

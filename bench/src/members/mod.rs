@@ -93,7 +93,13 @@ impl Members {
         Self::start_all(settings, count, partitions, Vec::new(), true).await
     }
 
-    async fn start_all(settings: &Settings, count: usize, partitions: u32, flags: Vec<String>, has_bolt: bool) -> Result<Self> {
+    async fn start_all(
+        settings: &Settings,
+        count: usize,
+        partitions: u32,
+        flags: Vec<String>,
+        has_bolt: bool,
+    ) -> Result<Self> {
         let folder = TempDir::new_in(&settings.data_dir).context("making a folder for the members")?;
         let mut members = Members {
             processes: Vec::new(),
@@ -105,7 +111,13 @@ impl Members {
         };
         for _ in 0..count {
             let bolt = has_bolt.then(free_ports).transpose()?.map(|[port]| port);
-            members.start_one(Ports { bolt, ..Ports::free(settings.delay)? }, &[])?;
+            members.start_one(
+                Ports {
+                    bolt,
+                    ..Ports::free(settings.delay)?
+                },
+                &[],
+            )?;
         }
         members.found(partitions).await?;
         members.wait_until_well().await?;
@@ -181,7 +193,10 @@ impl Members {
     }
 
     pub fn bolt_address(&self, number: usize) -> Result<String> {
-        self.ports[number % self.ports.len()].bolt.map(local).context("the member has no Bolt port")
+        self.ports[number % self.ports.len()]
+            .bolt
+            .map(local)
+            .context("the member has no Bolt port")
     }
 
     /// Of their client ports.
@@ -253,7 +268,12 @@ fn start(program: &Path, own: &Path, ports: Ports, peers: &[Ports], flags: &[Str
     let peers: Vec<String> = peers.iter().map(|peer| local(peer.peer)).collect();
     let peers = (!peers.is_empty()).then(|| format!("--peers={}", peers.join(",")));
     let bolt = ports.bolt.map(|port| format!("--bolt-listen={}", local(port)));
-    let args: Vec<String> = ["serve".to_owned()].into_iter().chain(args).chain(peers).chain(bolt).collect();
+    let args: Vec<String> = ["serve".to_owned()]
+        .into_iter()
+        .chain(args)
+        .chain(peers)
+        .chain(bolt)
+        .collect();
     Process::start(program, &[&args, flags].concat(), own)
 }
 

@@ -207,7 +207,12 @@ pub const ALL: &[Step] = &[
         25,
         reverse::config_in_the_middle
     ),
-    step!("upgrade", "the first release is rolled to this one, back, and on under a writer; then the upgrade is finished", 25, upgrade::upgrade),
+    step!(
+        "upgrade",
+        "the first release is rolled to this one, back, and on under a writer; then the upgrade is finished",
+        25,
+        upgrade::upgrade
+    ),
     step!(
         "namespace-deleted",
         "a second cluster: refused by a quota, made again on its disk, gone with it and with its namespace",

@@ -8,9 +8,9 @@ use serde_json::json;
 
 use super::create::MEMBERS;
 use crate::images::{self, Image};
+use crate::kubectl::Kubectl;
 use crate::kubernetes::namespaces;
 use crate::kubernetes::resource::State;
-use crate::kubectl::Kubectl;
 use crate::process::{Program, last_lines};
 use crate::say::say;
 use crate::settings::Installation;
@@ -28,8 +28,17 @@ pub async fn upgrade(main: &mut Trial) -> Result<()> {
         return Ok(());
     };
     let namespace = main.installation.neighbour.context("no other namespace is watched")?;
-    let installation = Installation { namespace, cluster: NAME, ..main.installation };
-    let mut trial = Trial::new(main.settings.clone(), installation, main.platform.clone(), main.kube.clone());
+    let installation = Installation {
+        namespace,
+        cluster: NAME,
+        ..main.installation
+    };
+    let mut trial = Trial::new(
+        main.settings.clone(),
+        installation,
+        main.platform.clone(),
+        main.kube.clone(),
+    );
     story(&mut trial, &released, &main.images()?.node).await?;
     main.figures.append(&mut trial.figures);
     drop(trial);
@@ -47,12 +56,18 @@ async fn story(trial: &mut Trial, released: &Image, present: &Image) -> Result<(
     });
     trial.resource().apply(&manifest).await?;
     trial.resource().wait_for("Ready", "True", ROLL_LIMIT).await?;
-    let (writer, index) = (trial.writer().await?, format!("CREATE INDEX FOR (n:{}) ON (n.{SERIAL})", *LABEL));
+    let (writer, index) = (
+        trial.writer().await?,
+        format!("CREATE INDEX FOR (n:{}) ON (n.{SERIAL})", *LABEL),
+    );
     roll_to(trial, present).await?;
     can_go_back(trial, true).await?;
     let refused = kotoba(trial, &["query", &index]).await?.output(COMMAND_LIMIT).await?;
     let said = last_lines(&refused);
-    ensure!(!refused.status.success() && said.contains("kotoba upgrade status"), "an index was not refused:{said}");
+    ensure!(
+        !refused.status.success() && said.contains("kotoba upgrade status"),
+        "an index was not refused:{said}"
+    );
     roll_to(trial, released).await?;
     roll_to(trial, present).await?;
     let finish = format!("exec {NAME}-0 -- /kotoba upgrade finish");
@@ -82,13 +97,22 @@ async fn roll_to(trial: &mut Trial, image: &Image) -> Result<()> {
 }
 
 async fn can_go_back(trial: &Trial, expected: bool) -> Result<()> {
-    let other = |state: &State| Some(&state.status()["upgrade"]).filter(|upgrade| upgrade["canGoBack"] != expected).map(ToString::to_string);
-    let state = trial.resource().wait_until("status of the upgrade", COMMAND_LIMIT, other).await?;
+    let other = |state: &State| {
+        Some(&state.status()["upgrade"])
+            .filter(|upgrade| upgrade["canGoBack"] != expected)
+            .map(ToString::to_string)
+    };
+    let state = trial
+        .resource()
+        .wait_until("status of the upgrade", COMMAND_LIMIT, other)
+        .await?;
     say(state.status()["upgrade"]["message"].to_string());
     Ok(())
 }
 
 async fn kotoba(trial: &mut Trial, arguments: &[&str]) -> Result<Program> {
     let address = trial.address().await?;
-    Ok(Program::new(trial.settings.binaries().join("kotoba")).args(["--cluster", &address]).args(arguments))
+    Ok(Program::new(trial.settings.binaries().join("kotoba"))
+        .args(["--cluster", &address])
+        .args(arguments))
 }

@@ -35,7 +35,9 @@ pub struct Packer {
 fn gql_status(code: &str) -> (&'static str, &'static str) {
     match code.rsplit('.').next() {
         Some("SyntaxError") => ("42001", "error: syntax error or access rule violation - invalid syntax"),
-        Some("TypeError" | "ArgumentError" | "ArithmeticError" | "ConstraintValidationFailed") => ("22000", "error: data exception"),
+        Some("TypeError" | "ArgumentError" | "ArithmeticError" | "ConstraintValidationFailed") => {
+            ("22000", "error: data exception")
+        }
         Some("Outdated") => ("40000", "error: transaction rollback"),
         Some("TransactionCommitFailed") => ("40003", "error: transaction rollback - statement completion unknown"),
         _ => ("50N42", "error: general processing exception"),
@@ -56,9 +58,16 @@ impl Packer {
             Answer::Ignored => self.structure(IGNORED, 0),
             Answer::Failure { code, message } if self.dialect.has_gql_errors => {
                 let (status, description) = gql_status(code);
-                let entries = [("neo4j_code", code), ("message", message), ("gql_status", status), ("description", description)];
+                let entries = [
+                    ("neo4j_code", code),
+                    ("message", message),
+                    ("gql_status", status),
+                    ("description", description),
+                ];
                 self.structure(FAILURE, 1).sized(0xa0, 0xd8, entries.len());
-                entries.into_iter().fold(&mut *self, |packer, (key, text)| packer.text(key).text(text))
+                entries
+                    .into_iter()
+                    .fold(&mut *self, |packer, (key, text)| packer.text(key).text(text))
             }
             Answer::Failure { code, message } => self
                 .structure(FAILURE, 1)

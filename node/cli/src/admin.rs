@@ -5,8 +5,8 @@ use std::time::Duration;
 
 use kotoba_proto::v1::admin_service_client::AdminServiceClient;
 use kotoba_proto::v1::{
-    BootstrapRequest, BootstrapResponse, CancelDrainRequest, DrainRequest, FinishUpgradeRequest, MemberProgress, RebalanceRequest,
-    RebalanceResponse, RemoveMemberRequest, WhoAmIRequest, WhoAmIResponse,
+    BootstrapRequest, BootstrapResponse, CancelDrainRequest, DrainRequest, FinishUpgradeRequest, MemberProgress,
+    RebalanceRequest, RebalanceResponse, RemoveMemberRequest, WhoAmIRequest, WhoAmIResponse,
 };
 use kotoba_proto::{ClusterError, cluster};
 use tonic::transport::Channel;
@@ -45,7 +45,9 @@ impl Admin {
 
     pub(super) async fn finish_upgrade(&self) -> Result<(), ClusterError> {
         let mut client = self.client.clone();
-        self.within_deadline(client.finish_upgrade(FinishUpgradeRequest {})).await.map(drop)
+        self.within_deadline(client.finish_upgrade(FinishUpgradeRequest {}))
+            .await
+            .map(drop)
     }
 
     pub(super) async fn drain(&self, member_id: u64) -> Result<MemberProgress, ClusterError> {

@@ -87,7 +87,10 @@ fn summary(status: &GetStatusResponse) -> Vec<(&'static str, String)> {
         ("Balance", balance_line(status)),
         ("Disks", disks_line(status)),
     ];
-    let under_way = status.upgrade.iter().filter(|upgrade| upgrade.state() != State::Finished);
+    let under_way = status
+        .upgrade
+        .iter()
+        .filter(|upgrade| upgrade.state() != State::Finished);
     lines.extend(under_way.map(|_| ("Upgrade", "not finished: see `kotoba upgrade status`".to_owned())));
     lines
 }

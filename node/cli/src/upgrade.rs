@@ -34,7 +34,11 @@ pub enum UpgradeCommand {
     },
 }
 
-pub(super) async fn run(command: UpgradeCommand, client: &ClientArgs, output: &mut Output<impl Write>) -> Result<(), CliError> {
+pub(super) async fn run(
+    command: UpgradeCommand,
+    client: &ClientArgs,
+    output: &mut Output<impl Write>,
+) -> Result<(), CliError> {
     let cluster = client.connect()?;
     let mut status = cluster.get_status().await?;
     if let UpgradeCommand::Finish { peer } = command {
@@ -42,9 +46,16 @@ pub(super) async fn run(command: UpgradeCommand, client: &ClientArgs, output: &m
         let peer = peer.map_or_else(|| peer_to_ask(&status), Ok)?;
         Admin::new(&peer, client.deadline())?.finish_upgrade().await?;
         let deadline = Instant::now() + client.deadline();
-        while !status.upgrade.as_ref().is_some_and(|upgrade| upgrade.state() == State::Finished) {
+        while status
+            .upgrade
+            .as_ref()
+            .is_none_or(|upgrade| upgrade.state() != State::Finished)
+        {
             if Instant::now() > deadline {
-                return Err(CliError::Refused(format!("the upgrade is not finished yet: {}", upgrade_of(&status)?.message)));
+                return Err(CliError::Refused(format!(
+                    "the upgrade is not finished yet: {}",
+                    upgrade_of(&status)?.message
+                )));
             }
             sleep(ASK_EVERY).await;
             status = cluster.get_status().await?;
@@ -59,7 +70,10 @@ fn upgrade_of(status: &GetStatusResponse) -> Result<&UpgradeStatus, CliError> {
         true => "a member runs a release without format levels; going back is an ordinary roll",
         false => "the leader of the meta group does not answer; see `kotoba health`",
     };
-    status.upgrade.as_ref().ok_or_else(|| CliError::Refused(reason.to_owned()))
+    status
+        .upgrade
+        .as_ref()
+        .ok_or_else(|| CliError::Refused(reason.to_owned()))
 }
 
 fn to_json(upgrade: &UpgradeStatus) -> Value {

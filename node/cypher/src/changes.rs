@@ -160,8 +160,14 @@ impl Changes {
         if std::mem::replace(&mut self.schema, schema.clone()).version == schema.version {
             return;
         }
-        self.bytes -= std::mem::take(&mut self.entries).keys().map(|key| ENTRY_BYTES + key.len()).sum::<usize>();
-        let current = Vec::from_iter(self.all().filter_map(|(entity, change)| Some((entity, change.current.clone()?))));
+        self.bytes -= std::mem::take(&mut self.entries)
+            .keys()
+            .map(|key| ENTRY_BYTES + key.len())
+            .sum::<usize>();
+        let current = Vec::from_iter(
+            self.all()
+                .filter_map(|(entity, change)| Some((entity, change.current.clone()?))),
+        );
         for (entity, record) in current {
             self.note_entries(&entity, &record, true);
         }
@@ -173,7 +179,11 @@ impl Changes {
 
     fn all(&self) -> impl Iterator<Item = (Entity, &Change)> {
         let nodes = self.nodes.iter().map(|(id, change)| (Entity::Node(*id), change));
-        nodes.chain(self.edges.values().map(|(edge, change)| (Entity::Edge(edge.clone()), change)))
+        nodes.chain(
+            self.edges
+                .values()
+                .map(|(edge, change)| (Entity::Edge(edge.clone()), change)),
+        )
     }
 
     fn note_entries(&mut self, entity: &Entity, record: &[u8], adds: bool) {
@@ -201,7 +211,10 @@ impl Changes {
 
     /// Those that were created or changed, and are not deleted.
     pub(crate) fn live_edges(&self) -> impl Iterator<Item = &Arc<Edge>> {
-        self.edges.values().filter(|(_, change)| change.current.is_some()).map(|(edge, _)| edge)
+        self.edges
+            .values()
+            .filter(|(_, change)| change.current.is_some())
+            .map(|(edge, _)| edge)
     }
 
     /// None where the transaction has not touched the entity; else its record, or none where it is deleted.
@@ -275,7 +288,9 @@ impl Changes {
         self.bytes = self.bytes + length(&after) - length(&change.current);
         let replaced = std::mem::replace(&mut change.current, after.clone());
         for (record, adds) in [(replaced, false), (after, true)] {
-            record.into_iter().for_each(|record| self.note_entries(entity, &record, adds));
+            record
+                .into_iter()
+                .for_each(|record| self.note_entries(entity, &record, adds));
         }
         if let (Entity::Edge(edge), None) = (entity, before) {
             for end in BTreeSet::from([edge.locator.source, edge.locator.target]) {
@@ -286,7 +301,9 @@ impl Changes {
 
     /// The machine that gives what the commit writes, under the newest schema.
     pub fn into_indexing(self, schema: Arc<Schema>) -> Result<Indexing> {
-        let read = |(entity, change): (Entity, &Change)| Some((entity.key(), change.stored.clone().filter(|record| !record.is_empty())?));
+        let read = |(entity, change): (Entity, &Change)| {
+            Some((entity.key(), change.stored.clone().filter(|record| !record.is_empty())?))
+        };
         let stored = match schema.rules.is_empty() {
             true => Stored::new(),
             false => self.all().filter_map(read).collect(),

@@ -54,7 +54,10 @@ impl Plan {
     /// Without those of subqueries in expressions, which are not shown.
     pub(crate) fn operator_count(&self) -> usize {
         fn count(operators: &[Operator]) -> usize {
-            operators.iter().map(|operator| 1 + inner(operator).into_iter().map(count).sum::<usize>()).sum()
+            operators
+                .iter()
+                .map(|operator| 1 + inner(operator).into_iter().map(count).sum::<usize>())
+                .sum()
         }
         count(&self.operators)
     }
@@ -77,7 +80,10 @@ fn chain(operators: &[Operator], work: &mut dyn FnMut(usize) -> Option<Work>) ->
 fn inner(operator: &Operator) -> Vec<&[Operator]> {
     let update = match operator {
         Operator::Expand(Source::Apply { branches, .. }) => return branches.iter().map(Vec::as_slice).collect(),
-        Operator::Update { update: Update::Batches(batches), .. } => &batches.subquery,
+        Operator::Update {
+            update: Update::Batches(batches),
+            ..
+        } => &batches.subquery,
         Operator::Update { update, .. } => update,
         _ => return Vec::new(),
     };
@@ -118,28 +124,50 @@ fn source_words(source: &Source) -> (&'static str, String) {
         Source::Scan(_, None) => ("AllNodesScan", String::new()),
         Source::Scan(_, label) => ("NodeByLabelScan", labelled(label)),
         Source::ScanInOrder { label, .. } => ("NodeScanById", labelled(label)),
-        Source::Lookup(Lookup { of_edges, label, index, .. }) => (
-            if *of_edges { "RelationshipIndexSeek" } else { "NodeIndexSeek" },
+        Source::Lookup(Lookup {
+            of_edges, label, index, ..
+        }) => (
+            if *of_edges {
+                "RelationshipIndexSeek"
+            } else {
+                "NodeIndexSeek"
+            },
             format!(":{label} by {index}"),
         ),
         Source::Seek { finds_edges: true, .. } => ("RelationshipByIdSeek", String::new()),
         Source::Seek { .. } => ("NodeByIdSeek", String::new()),
         Source::Hop(hop) => {
-            let names = [["Expand(All)", "Expand(Into)"], ["VarLengthExpand(All)", "VarLengthExpand(Into)"]];
-            (names[usize::from(hop.length.is_some())][usize::from(hop.to.is_bound)], arrow(hop))
+            let names = [
+                ["Expand(All)", "Expand(Into)"],
+                ["VarLengthExpand(All)", "VarLengthExpand(Into)"],
+            ];
+            (
+                names[usize::from(hop.length.is_some())][usize::from(hop.to.is_bound)],
+                arrow(hop),
+            )
         }
         Source::Ends { pattern, .. } => ("ProjectEndpoints", arrow(pattern)),
         Source::Shortest { hop, .. } => ("ShortestPath", arrow(hop)),
         Source::Apply { is_optional: true, .. } => ("Optional", String::new()),
         Source::Apply { branches, .. } => (if branches.len() > 1 { "Union" } else { "Apply" }, String::new()),
-        Source::Call { procedure: Callee::Given(given), .. } => ("ProcedureCall", given.name.clone()),
-        Source::Call { procedure: Callee::Native(name, _), .. } => ("ProcedureCall", (*name).to_owned()),
+        Source::Call {
+            procedure: Callee::Given(given),
+            ..
+        } => ("ProcedureCall", given.name.clone()),
+        Source::Call {
+            procedure: Callee::Native(name, _),
+            ..
+        } => ("ProcedureCall", (*name).to_owned()),
     }
 }
 
 /// In the direction in which it is walked.
 fn arrow(hop: &Hop) -> String {
-    let types = if hop.types.is_empty() { String::new() } else { format!("[:{}]", hop.types.join("|")) };
+    let types = if hop.types.is_empty() {
+        String::new()
+    } else {
+        format!("[:{}]", hop.types.join("|"))
+    };
     match hop.direction {
         Direction::Out => format!("-{types}->"),
         Direction::In => format!("<-{types}-"),
@@ -154,11 +182,17 @@ impl Description {
         self.lines(0, &mut lines);
         let width = lines.iter().map(|(name, _)| name.chars().count()).max().unwrap_or(0);
         if self.work.is_some() {
-            let _ = writeln!(text, "{:width$}  {:>9}  {:>9}  {:>9}", "operator", "rows", "reads", "messages");
+            let _ = writeln!(
+                text,
+                "{:width$}  {:>9}  {:>9}  {:>9}",
+                "operator", "rows", "reads", "messages"
+            );
         }
         for (name, work) in lines {
             let _ = match work {
-                Some(Work { rows, reads, messages }) => writeln!(text, "{name:width$}  {rows:>9}  {reads:>9}  {messages:>9}"),
+                Some(Work { rows, reads, messages }) => {
+                    writeln!(text, "{name:width$}  {rows:>9}  {reads:>9}  {messages:>9}")
+                }
                 None => writeln!(text, "{name}"),
             };
         }

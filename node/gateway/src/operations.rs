@@ -291,10 +291,7 @@ pub(super) struct Commit<'a> {
 }
 
 /// What a transaction writes, under which conditions, those in the words of the graph too, and what it answers.
-pub(super) fn to_write(
-    mutation: Mutation,
-    commit: Commit,
-) -> (Writes, Vec<Condition>, Vec<OperationResult>) {
+pub(super) fn to_write(mutation: Mutation, commit: Commit) -> (Writes, Vec<Condition>, Vec<OperationResult>) {
     let Mutation {
         writes,
         conditions,
@@ -306,7 +303,10 @@ pub(super) fn to_write(
         schema_version: Some(commit.schema_version),
     };
     if let Some(place) = commit.place {
-        place.put(&mut writes, ReceiptOutcome::of(&place.operations, commit.slot, &results));
+        place.put(
+            &mut writes,
+            ReceiptOutcome::of(&place.operations, commit.slot, &results),
+        );
     }
     (writes, conditions, results)
 }

@@ -14,7 +14,9 @@ use std::time::Duration;
 use std::vec;
 
 use kotoba_graph::key;
-use kotoba_graph::query::{Candidate, Cursor, Error as GraphError, OrderBy, Plan, Position, Query, Row, Terms, row_bytes};
+use kotoba_graph::query::{
+    Candidate, Cursor, Error as GraphError, OrderBy, Plan, Position, Query, Row, Terms, row_bytes,
+};
 use kotoba_graph::read::{Answer, Read};
 use kotoba_graph::schema::Schema;
 use kotoba_state::ids::Timestamp;
@@ -394,7 +396,12 @@ impl QueryRequest {
         Ok(Some(cursor.map_err(GraphError::from)?))
     }
 
-    fn plan(&self, after: Option<Position>, candidates: Option<Vec<Candidate>>, limits: &QueryLimits) -> Result<Plan, QueryError> {
+    fn plan(
+        &self,
+        after: Option<Position>,
+        candidates: Option<Vec<Candidate>>,
+        limits: &QueryLimits,
+    ) -> Result<Plan, QueryError> {
         let terms = Terms {
             order: self.order.clone(),
             after,

@@ -14,6 +14,8 @@ pub fn kind_of_refusal(error: &GraphError) -> Kind {
         GraphError::NodeNotFound { .. } | GraphError::EdgeNotFound { .. } => Kind::NotFound,
         GraphError::OtherVersion { .. } => Kind::OtherVersion,
         // Damaged data is no better at another member.
-        GraphError::HasEdges { .. } | GraphError::TooManyEdges | GraphError::Constraint(_) | GraphError::Read(_) => Kind::Refused,
+        GraphError::HasEdges { .. } | GraphError::TooManyEdges | GraphError::Constraint(_) | GraphError::Read(_) => {
+            Kind::Refused
+        }
     }
 }

@@ -269,7 +269,10 @@ async fn try_finish(running: &MemberRuntime, founding: &Founding) -> Result<(), 
     if let (Command::Found { members, .. }, level @ 1..) = (&founding.command, founding.level) {
         // Where another member has joined meanwhile it is refused, and the driver raises the level.
         let fenced = (1..=members.len() as u64).map(MemberId).collect();
-        let raised = running.meta_client.propose(&Command::RaiseLevel { level, fenced }, ASSIGN_TIMEOUT).await;
+        let raised = running
+            .meta_client
+            .propose(&Command::RaiseLevel { level, fenced }, ASSIGN_TIMEOUT)
+            .await;
         raised.map_err(|error| error.to_string())?;
     }
     Ok(())

@@ -307,7 +307,10 @@ mod tests {
     #[test]
     fn a_fence_survives_a_restart_and_one_that_is_too_high_keeps_this_build_out() {
         let dir = tempfile::tempdir().unwrap();
-        let (open, path) = (|| Identity::open(dir.path(), || "disk-1".into()), dir.path().join(FILE_NAME));
+        let (open, path) = (
+            || Identity::open(dir.path(), || "disk-1".into()),
+            dir.path().join(FILE_NAME),
+        );
         for level in [LEVEL, 0] {
             open().unwrap().write_fence(level).unwrap();
             assert_eq!(open().unwrap().fence(), LEVEL);

@@ -149,7 +149,12 @@ impl Process {
     }
 
     /// Binds the disk to a member, durably, and starts it; saying it again does no harm.
-    pub async fn assign(self: &Arc<Self>, disk_id: &str, assignment: Assignment, fence: u32) -> Result<(), AssignError> {
+    pub async fn assign(
+        self: &Arc<Self>,
+        disk_id: &str,
+        assignment: Assignment,
+        fence: u32,
+    ) -> Result<(), AssignError> {
         self.identity().assign(disk_id, assignment, fence)?;
         let assignment = self.identity().assignment().cloned();
         match assignment {

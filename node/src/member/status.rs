@@ -46,7 +46,10 @@ pub fn from_leader(running: &MemberRuntime, observation: &Observation) -> GetSta
     let (meta, catalogue) = (observation.meta_view(), running.catalogue.get());
     let mut status = GetStatusResponse {
         linearizable: true,
-        upgrade: Some(super::upgrade::status(catalogue.level, upgrade(&catalogue, &observation.levels()))),
+        upgrade: Some(super::upgrade::status(
+            catalogue.level,
+            upgrade(&catalogue, &observation.levels()),
+        )),
         meta_membership_log_id: observation.meta.membership_log_id.clone(),
         ..build(running, &observation.partitions, Some(&meta), &leaders)
     };

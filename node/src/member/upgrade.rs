@@ -26,7 +26,12 @@ impl Process {
     }
 
     pub fn window_left(&self) -> Option<Duration> {
-        Some(self.config.membership.upgrade_window?.saturating_sub(self.started.elapsed()))
+        Some(
+            self.config
+                .membership
+                .upgrade_window?
+                .saturating_sub(self.started.elapsed()),
+        )
     }
 }
 
@@ -49,17 +54,29 @@ pub fn status(level: u32, upgrade: Upgrade) -> UpgradeStatus {
 }
 
 fn in_words(written: u32, upgrade: &Upgrade) -> String {
-    let named = |members: &[MemberId]| Vec::from_iter(members.iter().map(|member| format!("member {member}"))).join(", ");
+    let named =
+        |members: &[MemberId]| Vec::from_iter(members.iter().map(|member| format!("member {member}"))).join(", ");
     match upgrade {
         Upgrade::None => format!("format level {written}; {NO_WAY_BACK} that does not read it"),
-        Upgrade::Rolling { level, missing, is_fenced } => format!(
+        Upgrade::Rolling {
+            level,
+            missing,
+            is_fenced,
+        } => format!(
             "format level {written}; level {level} waits for {}, silent or on an older release; {}",
             named(missing),
-            if *is_fenced { NO_WAY_BACK } else { "going back is an ordinary roll" }
+            if *is_fenced {
+                NO_WAY_BACK
+            } else {
+                "going back is an ordinary roll"
+            }
         ),
         Upgrade::Window { level, left_ms } => format!(
             "format level {written}; going back is an ordinary roll. Level {level} begins {}with `kotoba upgrade finish`, and then {NO_WAY_BACK}",
-            left_ms.map_or_else(String::new, |left_ms| format!("within {} h, or ", left_ms.div_ceil(3_600_000)))
+            left_ms.map_or_else(String::new, |left_ms| format!(
+                "within {} h, or ",
+                left_ms.div_ceil(3_600_000)
+            ))
         ),
         Upgrade::Finishing { level, .. } => format!("format level {level} begins now; {NO_WAY_BACK}"),
     }

@@ -8,8 +8,8 @@ use kotoba_proto::v1::admin_service_server::AdminService;
 use kotoba_proto::v1::error_detail::Kind;
 use kotoba_proto::v1::{
     Assignment, BootstrapRequest, BootstrapResponse, CancelDrainRequest, CancelDrainResponse, DrainRequest,
-    DrainResponse, FinishUpgradeRequest, FinishUpgradeResponse, PlannedMove, RebalanceRequest, RebalanceResponse, RemoveMemberRequest, RemoveMemberResponse,
-    WhoAmIRequest, WhoAmIResponse,
+    DrainResponse, FinishUpgradeRequest, FinishUpgradeResponse, PlannedMove, RebalanceRequest, RebalanceResponse,
+    RemoveMemberRequest, RemoveMemberResponse, WhoAmIRequest, WhoAmIResponse,
 };
 use kotoba_state::ids::MemberId;
 use kotoba_state::meta::{Answer, Command, FirstMember, LEVEL};
@@ -85,7 +85,10 @@ impl AdminService for AdminEndpoint {
         }
     }
 
-    async fn finish_upgrade(&self, _: Request<FinishUpgradeRequest>) -> Result<Response<FinishUpgradeResponse>, Status> {
+    async fn finish_upgrade(
+        &self,
+        _: Request<FinishUpgradeRequest>,
+    ) -> Result<Response<FinishUpgradeResponse>, Status> {
         super::upgrade::finish(self.process.clone()).await?;
         Ok(Response::new(FinishUpgradeResponse {}))
     }

@@ -37,7 +37,7 @@ use crate::services::findings;
 
 /// A join is logged by then, or the joiner asks again.
 const JOIN_TIMEOUT: std::time::Duration = std::time::Duration::from_secs(10);
-const LEVEL_TIMEOUT: Duration = Duration::from_secs(1);
+const LEVEL_TIMEOUT: std::time::Duration = std::time::Duration::from_secs(1);
 
 /// Of each name and address of a member: every status repeats them.
 const MAX_MEMBER_TEXT_BYTES: usize = 512;

@@ -82,7 +82,10 @@ impl Answering {
                     .map(|(name, count)| (name.to_owned(), count))
                     .collect(),
                 bookmark: summary.bookmark.unwrap_or_default().0,
-                plan: summary.description.map(|description| description.table()).unwrap_or_default(),
+                plan: summary
+                    .description
+                    .map(|description| description.table())
+                    .unwrap_or_default(),
             }),
             ..ExecuteQueryResponse::default()
         }

@@ -16,7 +16,10 @@ pub async fn finish(process: Arc<Process>) -> Result<(), Status> {
     let running = process.running().ok_or_else(|| not_running(&process))?;
     let cluster = member::status::gather(&running).await;
     match cluster.upgrade {
-        None if cluster.linearizable => Err(status(Kind::Refused, "the leader of the meta group runs an older release: upgrade all members first")),
+        None if cluster.linearizable => Err(status(
+            Kind::Refused,
+            "the leader of the meta group runs an older release: upgrade all members first",
+        )),
         None => Err(status(Kind::NoLeader, "the leader of the meta group does not answer")),
         Some(upgrade) if upgrade.state() == State::Rolling => Err(status(Kind::Refused, upgrade.message)),
         Some(_) => write_fence(process, LEVEL).await,

@@ -11,6 +11,7 @@ use crate::settings::Pace;
 use crate::wait::run;
 
 const QUICK: MembershipConfig = MembershipConfig {
+    upgrade_window: None,
     heartbeat_interval: Duration::from_millis(200),
     failure_detection_interval: Duration::from_millis(50),
     max_missed_heartbeats: 3,

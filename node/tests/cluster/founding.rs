@@ -172,7 +172,7 @@ fn a_founder_that_crashed_after_writing_its_identity_finishes_the_founding_at_it
         }
         cluster.crash(1).await;
         let mut identity = Identity::open(&cluster.data_dir(1), || unreachable!("the record exists")).unwrap();
-        identity.assign(&disk_id, assignments[0].clone()).unwrap();
+        identity.assign(&disk_id, assignments[0].clone(), 0).unwrap();
         drop(identity);
         cluster.start(1).await;
         cluster.ready().await;
@@ -222,6 +222,7 @@ fn assignment(cluster: &Cluster, member: u64) -> Assignment {
     let mut members = request.members.clone();
     members.iter_mut().for_each(|first| first.meta_voter = true);
     let founding = Founding {
+        level: 0,
         meta_voters: (1..=3).map(|id| (ReplicaId(id), MemberId(id))).collect(),
         command: Command::Found {
             cluster_id: CLUSTER.to_owned(),

@@ -44,9 +44,15 @@ fn members_of_the_released_build_are_rolled_to_this_one_and_back_and_finished_un
         cypher(&cluster, "CALL db.awaitIndexes()").await.unwrap();
         let written = clients.end().await;
         holds(&cluster.client(), &written).await;
-        let checked = program(&this_build()).args(["index", "check", "-o", "json", "--cluster", &cluster.addresses()]).output().unwrap();
+        let checked = program(&this_build())
+            .args(["index", "check", "-o", "json", "--cluster", &cluster.addresses()])
+            .output()
+            .unwrap();
         let entries = format!("\"entries\":{},", written.rows.len());
-        assert!(checked.status.success() && String::from_utf8_lossy(&checked.stdout).contains(&entries), "{checked:?}");
+        assert!(
+            checked.status.success() && String::from_utf8_lossy(&checked.stdout).contains(&entries),
+            "{checked:?}"
+        );
         let said = cluster.refused(0, &released.path).await;
         assert!(said.contains("start a newer build"), "{said}");
     });
@@ -62,7 +68,9 @@ async fn upgrade(cluster: &Cluster, command: &str, wanted: &str) {
     until(wanted, || async {
         let arguments = ["upgrade", command, "-o", "json", "--cluster", &cluster.addresses()];
         let output = program(&this_build()).args(arguments).output().unwrap();
-        ensure(String::from_utf8_lossy(&output.stdout).contains(wanted), || format!("{output:?}"))
+        ensure(String::from_utf8_lossy(&output.stdout).contains(wanted), || {
+            format!("{output:?}")
+        })
     })
     .await;
 }

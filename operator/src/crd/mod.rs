@@ -11,8 +11,8 @@ mod status;
 pub use conditions::{ConditionStatus, ConditionType, set_conditions, truth_of};
 pub use config::{Config, LogFormat, Number};
 pub use spec::{
-    Finalize, KotobaCluster, KotobaClusterSpec, PullPolicy, Reclaim, ReclaimPolicy, Replacement, ReplacementMode, Resources,
-    Storage, Topology, Update, WhenUnsatisfiable,
+    Finalize, KotobaCluster, KotobaClusterSpec, PullPolicy, Reclaim, ReclaimPolicy, Replacement, ReplacementMode,
+    Resources, Storage, Topology, Update, WhenUnsatisfiable,
 };
 pub use status::{
     BlockedBy, Bootstrap, BootstrapState, Health, KotobaClusterStatus, MemberState, MemberSummary, Operation,

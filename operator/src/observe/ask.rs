@@ -5,7 +5,7 @@ use kotoba_proto::v1;
 
 use super::{Catalogue, Database, Identity, Member, Membership, Observed, Process, Rebalance, RemovedMember};
 use crate::admin::{Admin, Target};
-use crate::crd::{UpgradeSummary, Health, MemberState};
+use crate::crd::{Health, MemberState, UpgradeSummary};
 use crate::names::ClusterName;
 
 /// Processes of one cluster that are asked at the same time.

@@ -12,7 +12,7 @@ use std::collections::BTreeMap;
 
 use k8s_openapi::jiff::Timestamp;
 
-use crate::crd::{UpgradeSummary, Health, KotobaClusterStatus, MemberState};
+use crate::crd::{Health, KotobaClusterStatus, MemberState, UpgradeSummary};
 use crate::recipe::{Compute, Recipe};
 pub use ask::{ask_database, target};
 pub use owners::{owns_claims, takes_along};

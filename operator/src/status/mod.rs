@@ -115,7 +115,10 @@ pub fn derive(
         leader: leader(cluster, observed),
         default_image: default_image(cluster, observed),
         partitions: view.current().map(partitions),
-        upgrade: view.current().map_or(&before.upgrade, |catalogue| &catalogue.upgrade).clone(),
+        upgrade: view
+            .current()
+            .map_or(&before.upgrade, |catalogue| &catalogue.upgrade)
+            .clone(),
         leaving: leaving(&view),
         bootstrap: bootstrap(&view),
         operation: view.operation,

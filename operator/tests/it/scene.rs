@@ -322,6 +322,7 @@ fn database(words: &Words<'_>, rest: &str) -> Database {
         return Database::Silent(why.to_owned());
     }
     Database::Answered(Catalogue {
+        upgrade: None,
         answered_by: words.number("by", 0),
         cluster_id: UID.into(),
         linearizable: !words.has("no-quorum"),

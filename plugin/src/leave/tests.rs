@@ -78,6 +78,13 @@ impl AdminService for Member {
         Err(Status::unimplemented("not asked here"))
     }
 
+    async fn finish_upgrade(
+        &self,
+        _: tonic::Request<kotoba_proto::v1::FinishUpgradeRequest>,
+    ) -> Result<Response<kotoba_proto::v1::FinishUpgradeResponse>, Status> {
+        Err(Status::unimplemented("not asked here"))
+    }
+
     async fn bootstrap(&self, _: tonic::Request<BootstrapRequest>) -> Result<Response<BootstrapResponse>, Status> {
         Err(Status::unimplemented("not asked here"))
     }

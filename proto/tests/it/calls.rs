@@ -55,6 +55,10 @@ impl Drop for Hanging {
 
 #[tonic::async_trait]
 impl PeerService for Member {
+    async fn write_fence(&self, _: Request<WriteFenceRequest>) -> Result<Response<WriteFenceResponse>, Status> {
+        Err(Status::unimplemented("not asked here"))
+    }
+
     async fn partition(&self, request: Request<PartitionRequest>) -> Result<Response<PartitionResponse>, Status> {
         self.begun.fetch_add(1, Ordering::SeqCst);
         let token = request.metadata().get("token").cloned();

@@ -54,7 +54,11 @@ pub(super) struct Known {
 }
 
 /// Looks up the ids that the files name where there is an index, and else reads all nodes of the label once.
-pub(super) async fn find(cluster: &KotobaCluster, existing: &[Existing], edges: &[Source<EdgeLayout>]) -> Result<Vec<Known>, LoadError> {
+pub(super) async fn find(
+    cluster: &KotobaCluster,
+    existing: &[Existing],
+    edges: &[Source<EdgeLayout>],
+) -> Result<Vec<Known>, LoadError> {
     let mut known = Vec::new();
     for existing in existing {
         let Existing { label, property, space } = existing;
@@ -64,9 +68,17 @@ pub(super) async fn find(cluster: &KotobaCluster, existing: &[Existing], edges: 
         };
         let before = known.len();
         for ids in named.iter().flat_map(|ids| ids.chunks(IDS_AT_ONCE)) {
-            let forms = |id: &String| id.parse::<i64>().ok().map(Value::from).into_iter().chain([Value::from(id.as_str())]);
+            let forms = |id: &String| {
+                id.parse::<i64>()
+                    .ok()
+                    .map(Value::from)
+                    .into_iter()
+                    .chain([Value::from(id.as_str())])
+            };
             let values = ids.iter().flat_map(forms).collect();
-            existing.search(cluster, Test::In(ListValue { values }), &mut known).await?;
+            existing
+                .search(cluster, Test::In(ListValue { values }), &mut known)
+                .await?;
         }
         // Where no named id is there, the option itself may be wrong.
         if known.len() == before {
@@ -105,7 +117,11 @@ impl Existing {
             let Some(row::Kind::Node(node)) = row.kind else {
                 continue;
             };
-            let id = match node.properties.get(&self.property).and_then(|value| value.kind.as_ref()) {
+            let id = match node
+                .properties
+                .get(&self.property)
+                .and_then(|value| value.kind.as_ref())
+            {
                 Some(Kind::String(text)) => text.clone(),
                 Some(Kind::Integer(number)) => number.to_string(),
                 _ => continue,
@@ -128,7 +144,9 @@ fn named_ids(space: &str, edges: &[Source<EdgeLayout>]) -> Result<Option<Vec<Str
         // The header may turn out to be a row.
         record.clone_from(&table.header);
         loop {
-            let ends = [&layout.start, &layout.end].into_iter().filter(|end| end.space == space);
+            let ends = [&layout.start, &layout.end]
+                .into_iter()
+                .filter(|end| end.space == space);
             for id in ends.filter_map(|end| end.id(&record)) {
                 if ids.len() == MAX_LOOKED_UP || id.len() > MAX_ID_BYTES {
                     return Ok(None);
@@ -136,7 +154,10 @@ fn named_ids(space: &str, edges: &[Source<EdgeLayout>]) -> Result<Option<Vec<Str
                 ids.insert(id);
             }
             // The load itself reports what is wrong with a row.
-            if let Next::End = rows.next(&mut record).map_err(|source| table.input.unreadable(source))? {
+            if let Next::End = rows
+                .next(&mut record)
+                .map_err(|source| table.input.unreadable(source))?
+            {
                 break;
             }
         }

@@ -9,7 +9,8 @@ use super::{cell, print};
 use crate::output::Output;
 use crate::{CliError, ClientArgs};
 
-const LIST: &str = "SHOW INDEXES YIELD name, state, populationPercent, type, entityType, labelsOrTypes, properties, owningConstraint";
+const LIST: &str =
+    "SHOW INDEXES YIELD name, state, populationPercent, type, entityType, labelsOrTypes, properties, owningConstraint";
 /// Of a check that `--timeout-s` does not give longer; members allow as much.
 const CHECK_WITHIN_S: u64 = 600;
 
@@ -29,13 +30,25 @@ pub enum IndexCommand {
 
 pub async fn run(command: IndexCommand, client: &ClientArgs, output: &mut Output<impl Write>) -> Result<(), CliError> {
     if let IndexCommand::List = command {
-        return print(client.connect()?.run(LIST, Default::default()).await?, false, output, |_| ()).await;
+        return print(
+            client.connect()?.run(LIST, Default::default()).await?,
+            false,
+            output,
+            |_| (),
+        )
+        .await;
     }
     let patient = ClientArgs {
         timeout_s: client.timeout_s.max(CHECK_WITHIN_S),
         ..client.clone()
     };
-    let (records, mut wrong) = (patient.connect()?.run("CALL kotoba.checkIndexes()", Default::default()).await?, Vec::new());
+    let (records, mut wrong) = (
+        patient
+            .connect()?
+            .run("CALL kotoba.checkIndexes()", Default::default())
+            .await?,
+        Vec::new(),
+    );
     let look = |row: &[Cell]| {
         if let [name, _, missing, surplus] = row
             && [missing, surplus].into_iter().any(|count| cell::field(count) != "0")
@@ -46,6 +59,9 @@ pub async fn run(command: IndexCommand, client: &ClientArgs, output: &mut Output
     print(records, false, output, look).await?;
     match wrong.is_empty() {
         true => Ok(()),
-        false => Err(CliError::Refused(format!("entries and records differ in {}: drop and create again", wrong.join(", ")))),
+        false => Err(CliError::Refused(format!(
+            "entries and records differ in {}: drop and create again",
+            wrong.join(", ")
+        ))),
     }
 }

@@ -57,7 +57,15 @@ pub(super) async fn run(args: QueryArgs, client: &ClientArgs, output: &mut Outpu
     }
     let cluster = client.connect()?;
     for (done, (line, statement)) in statements.iter().enumerate() {
-        let ran = async { print(cluster.run(*statement, parameters.clone()).await?, args.csv, output, |_| ()).await };
+        let ran = async {
+            print(
+                cluster.run(*statement, parameters.clone()).await?,
+                args.csv,
+                output,
+                |_| (),
+            )
+            .await
+        };
         ran.await.inspect_err(|_| {
             if statements.len() > 1 {
                 note(format!(
@@ -69,7 +77,12 @@ pub(super) async fn run(args: QueryArgs, client: &ClientArgs, output: &mut Outpu
     Ok(())
 }
 
-async fn print(mut records: Records, is_csv: bool, output: &mut Output<impl Write>, mut look: impl FnMut(&[Cell])) -> Result<(), CliError> {
+async fn print(
+    mut records: Records,
+    is_csv: bool,
+    output: &mut Output<impl Write>,
+    mut look: impl FnMut(&[Cell]),
+) -> Result<(), CliError> {
     let columns = records.columns().to_vec();
     let mut table = Table::named(columns.clone());
     if is_csv && !columns.is_empty() {

@@ -11,7 +11,10 @@ use super::clients::lazy_channel;
 pub async fn readable_level(address: &str, within: Duration) -> Result<u32, String> {
     let channel = lazy_channel(address, within).map_err(|error| error.to_string())?;
     let answer = AdminServiceClient::new(channel).who_am_i(WhoAmIRequest {}).await;
-    Ok(answer.map_err(|status| status.message().to_owned())?.into_inner().readable_level)
+    Ok(answer
+        .map_err(|status| status.message().to_owned())?
+        .into_inner()
+        .readable_level)
 }
 
 /// Whether that process may join a cluster of this level.

@@ -12,7 +12,13 @@ const DEFAULT_ROWS: i64 = 1_000;
 
 impl<'a> Binder<'a> {
     /// Whether a query may end with it.
-    pub(super) fn in_batches(&mut self, call: &'a ClauseKind, batches: &'a tree::Batches, at: Place, operators: &mut Vec<Operator>) -> Result<bool> {
+    pub(super) fn in_batches(
+        &mut self,
+        call: &'a ClauseKind,
+        batches: &'a tree::Batches,
+        at: Place,
+        operators: &mut Vec<Operator>,
+    ) -> Result<bool> {
         let refuse = |message| Err(Error::syntax(at.0, "InvalidClauseComposition", message));
         if self.updates > self.batched_updates {
             return refuse("IN TRANSACTIONS cannot follow a clause that writes");
@@ -36,7 +42,11 @@ impl<'a> Binder<'a> {
             subquery,
             rows: rows.unwrap_or(Expr::Constant(Datum::Integer(DEFAULT_ROWS))),
             on_error: batches.on_error,
-            status: batches.status.as_ref().map(|name| self.declare(name, Type::of(Kinds::MAP))).transpose()?,
+            status: batches
+                .status
+                .as_ref()
+                .map(|name| self.declare(name, Type::of(Kinds::MAP)))
+                .transpose()?,
         };
         operators.push(Operator::Update {
             update: Update::Batches(Box::new(batches)),

@@ -54,10 +54,18 @@ impl<'a> Binder<'a> {
         let (procedure, at) = (self.procedure(&call.procedure)?, call.procedure.at.0);
         let is_void = procedure.outputs.is_empty();
         if call.arguments.is_none() {
-            return Err(Error::syntax(at, "InvalidArgumentPassingMode", "inside a query a call has brackets"));
+            return Err(Error::syntax(
+                at,
+                "InvalidArgumentPassingMode",
+                "inside a query a call has brackets",
+            ));
         }
         if !is_void && !matches!(call.yields, Yields::Named(_)) {
-            return Err(Error::syntax(at, "UndefinedVariable", "inside a query a call names its outputs with YIELD"));
+            return Err(Error::syntax(
+                at,
+                "UndefinedVariable",
+                "inside a query a call names its outputs with YIELD",
+            ));
         }
         operators.extend(self.called(call, procedure)?.0);
         Ok(is_void)
@@ -73,7 +81,11 @@ impl<'a> Binder<'a> {
         });
         let builtin = |builtin: &'static Builtin| Signature {
             name: builtin.name.to_owned(),
-            inputs: builtin.inputs.iter().map(|(name, kinds)| ((*name).to_owned(), *kinds)).collect(),
+            inputs: builtin
+                .inputs
+                .iter()
+                .map(|(name, kinds)| ((*name).to_owned(), *kinds))
+                .collect(),
             required: builtin.required,
             outputs: builtin.outputs().map(str::to_owned).collect(),
             origin: Origin::Builtin(builtin),
@@ -95,14 +107,18 @@ impl<'a> Binder<'a> {
                 for (output, alias) in named {
                     let message = || format!("the procedure has no output {}", quoted(&output.text));
                     let position = procedure.outputs.iter().position(|name| *name == output.text);
-                    let position = position.ok_or_else(|| Error::syntax(output.at.0, "UndefinedVariable", message()))?;
+                    let position =
+                        position.ok_or_else(|| Error::syntax(output.at.0, "UndefinedVariable", message()))?;
                     let name = alias.as_ref().unwrap_or(output);
                     outputs.push((position, self.declare(name, Type::ANY)?));
                     names.push(name.text.clone());
                 }
             }
         }
-        let yielded = names.into_iter().zip(outputs.iter().map(|(_, column)| *column)).collect();
+        let yielded = names
+            .into_iter()
+            .zip(outputs.iter().map(|(_, column)| *column))
+            .collect();
         let mut operators = self.invocation(procedure.origin, arguments, outputs, call.procedure.at)?;
         if let Some(filter) = &call.filter {
             operators.push(Operator::Filter(self.predicate(filter)?));
@@ -111,24 +127,50 @@ impl<'a> Binder<'a> {
     }
 
     /// `outputs` are the positions of those that are used, and their columns.
-    fn invocation(&mut self, origin: Origin, arguments: Vec<Expr>, outputs: Vec<(usize, Column)>, at: Place) -> Result<Vec<Operator>> {
+    fn invocation(
+        &mut self,
+        origin: Origin,
+        arguments: Vec<Expr>,
+        outputs: Vec<(usize, Column)>,
+        at: Place,
+    ) -> Result<Vec<Operator>> {
         let procedure = match origin {
             Origin::Given(given) => Callee::Given(given),
-            Origin::Builtin(Builtin { name, body: Body::Native(native), .. }) => Callee::Native(name, *native),
+            Origin::Builtin(Builtin {
+                name,
+                body: Body::Native(native),
+                ..
+            }) => Callee::Native(name, *native),
             Origin::Builtin(builtin) => return self.inline(builtin, arguments, &outputs, at),
         };
         self.is_check |= matches!(procedure, Callee::Native(_, Native::CheckIndexes));
         let writes = matches!(procedure, Callee::Native(_, Native::CreateEdge));
         self.updates += usize::from(writes);
-        let operators = vec![Operator::Expand(Source::Call { procedure, arguments, outputs })];
-        Ok(if writes { vec![update::subquery(operators, true)] } else { operators })
+        let operators = vec![Operator::Expand(Source::Call {
+            procedure,
+            arguments,
+            outputs,
+        })];
+        Ok(if writes {
+            vec![update::subquery(operators, true)]
+        } else {
+            operators
+        })
     }
 
     /// A procedure that is written in Cypher becomes a subquery.
-    fn inline(&mut self, builtin: &'static Builtin, arguments: Vec<Expr>, outputs: &[(usize, Column)], at: Place) -> Result<Vec<Operator>> {
+    fn inline(
+        &mut self,
+        builtin: &'static Builtin,
+        arguments: Vec<Expr>,
+        outputs: &[(usize, Column)],
+        at: Place,
+    ) -> Result<Vec<Operator>> {
         self.spend(1_000, at)?;
         let (updates, mut variables, mut values) = (self.updates, BTreeMap::new(), Vec::new());
-        let arguments = arguments.into_iter().chain(std::iter::repeat_with(|| Expr::Constant(Datum::Null)));
+        let arguments = arguments
+            .into_iter()
+            .chain(std::iter::repeat_with(|| Expr::Constant(Datum::Null)));
         for ((name, kinds), argument) in builtin.inputs.iter().zip(arguments) {
             let (column, known) = (self.column(), Type::of(*kinds));
             variables.insert(*name, Variable { column, known });
@@ -139,8 +181,14 @@ impl<'a> Binder<'a> {
             this.scope.keep_all();
             this.query(&BODIES[builtin.name], Purpose::Call)
         })?;
-        debug_assert!(builtin.outputs().eq(returned.iter().map(|(name, _)| *name)), "{}", builtin.name);
-        let copies = outputs.iter().map(|(position, column)| (*column, Expr::Column(returned[*position].1.column)));
+        debug_assert!(
+            builtin.outputs().eq(returned.iter().map(|(name, _)| *name)),
+            "{}",
+            builtin.name
+        );
+        let copies = outputs
+            .iter()
+            .map(|(position, column)| (*column, Expr::Column(returned[*position].1.column)));
         body.insert(0, Operator::Project(values));
         body.push(Operator::Project(copies.collect()));
         Ok(self.applied(vec![body], false, updates, !returned.is_empty()))
@@ -148,10 +196,25 @@ impl<'a> Binder<'a> {
 
     fn inputs(&mut self, call: &'a Call, procedure: &Signature) -> Result<Vec<Expr>> {
         let Some(arguments) = &call.arguments else {
-            return Ok(procedure.inputs[..procedure.required].iter().map(|(name, _)| self.parameter(name)).collect());
+            return Ok(procedure.inputs[..procedure.required]
+                .iter()
+                .map(|(name, _)| self.parameter(name))
+                .collect());
         };
-        let widened = |kinds: Kinds| if kinds.meets(Kinds::FLOAT) { kinds | Kinds::INTEGER } else { kinds };
+        let widened = |kinds: Kinds| {
+            if kinds.meets(Kinds::FLOAT) {
+                kinds | Kinds::INTEGER
+            } else {
+                kinds
+            }
+        };
         let takes: Vec<Kinds> = procedure.inputs.iter().map(|(_, kinds)| widened(*kinds)).collect();
-        self.arguments(&procedure.name, &takes, procedure.required, arguments, call.procedure.at)
+        self.arguments(
+            &procedure.name,
+            &takes,
+            procedure.required,
+            arguments,
+            call.procedure.at,
+        )
     }
 }

@@ -42,7 +42,11 @@ pub fn bind(statement: &Statement, procedures: &Procedures, schema: &Schema) -> 
     };
     let mut plan = of_query(query, mode, procedures, schema)?;
     if mode != Mode::Run && plan.operator_count() > MAX_OPERATORS {
-        return Err(Error::syntax(0, "StatementTooLong", format!("EXPLAIN and PROFILE show at most {MAX_OPERATORS} operators")));
+        return Err(Error::syntax(
+            0,
+            "StatementTooLong",
+            format!("EXPLAIN and PROFILE show at most {MAX_OPERATORS} operators"),
+        ));
     }
     if mode == Mode::Explain {
         (plan.writes, plan.has_batches, plan.parameters) = (false, false, Vec::new());
@@ -219,7 +223,11 @@ impl<'a> Binder<'a> {
             return Ok((branches.remove(0), outputs));
         }
         if purpose == Purpose::Statement && self.batched_updates > 0 {
-            return Err(Error::syntax(query.parts[0][0].at.0, "InvalidClauseComposition", "IN TRANSACTIONS cannot stand in a UNION"));
+            return Err(Error::syntax(
+                query.parts[0][0].at.0,
+                "InvalidClauseComposition",
+                "IN TRANSACTIONS cannot stand in a UNION",
+            ));
         }
         let mut operators = self.applied(branches, false, updates, true);
         if query.is_distinct {
@@ -259,9 +267,9 @@ impl<'a> Binder<'a> {
                     }
                     return Ok((operators, outputs));
                 }
-                ClauseKind::Subquery { batches: Some(batches), .. } if purpose == Purpose::Statement => {
-                    self.in_batches(kind, batches, *at, &mut operators)?
-                }
+                ClauseKind::Subquery {
+                    batches: Some(batches), ..
+                } if purpose == Purpose::Statement => self.in_batches(kind, batches, *at, &mut operators)?,
                 ClauseKind::Subquery { batches: Some(_), .. } => {
                     return misplaced("IN TRANSACTIONS cannot stand in a subquery");
                 }

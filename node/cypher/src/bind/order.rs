@@ -169,23 +169,43 @@ impl Search {
                 Probe::AtMost | Probe::AtLeast | Probe::StartsWith => Shape::Range,
                 Probe::Exists => Shape::Present,
             };
-            shapes.entry(narrowing.column).or_default().push((&narrowing.key, shape));
+            shapes
+                .entry(narrowing.column)
+                .or_default()
+                .push((&narrowing.key, shape));
         }
         if shapes.is_empty() {
             return false;
         }
         let nodes = BTreeSet::from_iter(self.starts.iter().map(|start| start.column));
-        let labels = self.conditions.iter().filter_map(label_of).filter(|(column, _)| nodes.contains(column));
+        let labels = self
+            .conditions
+            .iter()
+            .filter_map(label_of)
+            .filter(|(column, _)| nodes.contains(column));
         let nodes = labels.map(|(column, label)| (column, false, label));
-        let single = self.links.iter().filter(|link| link.length.is_none() && link.shortest.is_none() && link.types.len() == 1);
-        let choice = |(column, of_edges, label)| Some((schema.choose(of_edges, label, shapes.get(&column)?)?, column, label));
-        let choices = nodes.chain(single.map(|link| (link.column, true, link.types[0].as_str()))).filter_map(choice);
+        let single = self
+            .links
+            .iter()
+            .filter(|link| link.length.is_none() && link.shortest.is_none() && link.types.len() == 1);
+        let choice =
+            |(column, of_edges, label)| Some((schema.choose(of_edges, label, shapes.get(&column)?)?, column, label));
+        let choices = nodes
+            .chain(single.map(|link| (link.column, true, link.types[0].as_str())))
+            .filter_map(choice);
         let merit = |(choice, ..): &(Choice, Column, &str)| Choice { rule: 0, ..*choice };
-        let best = choices.filter(|(choice, ..)| choice.is_unique || !only_single).rev().max_by_key(merit);
-        let Some((rule, column, label)) = best.and_then(|(choice, column, label)| Some((schema.rule(choice.rule)?, column, label.to_owned()))) else {
+        let best = choices
+            .filter(|(choice, ..)| choice.is_unique || !only_single)
+            .rev()
+            .max_by_key(merit);
+        let Some((rule, column, label)) =
+            best.and_then(|(choice, column, label)| Some((schema.rule(choice.rule)?, column, label.to_owned())))
+        else {
             return false;
         };
-        let own = self.narrowings.extract_if(.., |it| it.column == column && is_ready(it) && rule.definition.properties.contains(&it.key));
+        let own = self.narrowings.extract_if(.., |it| {
+            it.column == column && is_ready(it) && rule.definition.properties.contains(&it.key)
+        });
         let lookup = Lookup {
             column,
             of_edges: rule.definition.of_edges,
@@ -267,7 +287,11 @@ impl Search {
             return false;
         };
         // The scan of a label is its test, wherever the statement names it.
-        let label_of = |condition: &Condition| label_of(condition).filter(|(own, _)| *own == column).map(|(_, label)| label.to_owned());
+        let label_of = |condition: &Condition| {
+            label_of(condition)
+                .filter(|(own, _)| *own == column)
+                .map(|(_, label)| label.to_owned())
+        };
         let position = self
             .conditions
             .iter()

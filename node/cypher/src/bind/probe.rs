@@ -45,9 +45,18 @@ impl<'a> Binder<'a> {
         Ok(())
     }
 
-    pub(super) fn note_probe(&mut self, column: Column, key: &str, probe: Probe, operand: Option<&'a tree::Expr>, search: &mut Search) -> Result<()> {
+    pub(super) fn note_probe(
+        &mut self,
+        column: Column,
+        key: &str,
+        probe: Probe,
+        operand: Option<&'a tree::Expr>,
+        search: &mut Search,
+    ) -> Result<()> {
         let mut indexes = self.schema.rules.iter().filter(|rule| rule.is_searched());
-        if !search.columns.contains(&column) || !indexes.any(|rule| rule.definition.properties.iter().any(|name| name == key)) {
+        if !search.columns.contains(&column)
+            || !indexes.any(|rule| rule.definition.properties.iter().any(|name| name == key))
+        {
             return Ok(());
         }
         let operand = match operand {
@@ -63,7 +72,12 @@ impl<'a> Binder<'a> {
             },
         };
         let key = key.to_owned();
-        search.narrowings.push(Narrowing { column, key, probe, operand });
+        search.narrowings.push(Narrowing {
+            column,
+            key,
+            probe,
+            operand,
+        });
         Ok(())
     }
 }

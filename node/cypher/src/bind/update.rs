@@ -173,7 +173,9 @@ impl<'a> Binder<'a> {
                 )
             }
             tree::Assignment::Labels { target, labels, adds } => {
-                let labels = labels.iter().map(|label| self.checked(label, "a label", Kinds::STRING | Kinds::LIST));
+                let labels = labels
+                    .iter()
+                    .map(|label| self.checked(label, "a label", Kinds::STRING | Kinds::LIST));
                 let (labels, adds) = (labels.collect::<Result<_>>()?, *adds);
                 (target, Kinds::NODE, Change::Labels { labels, adds })
             }

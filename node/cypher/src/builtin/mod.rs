@@ -39,44 +39,172 @@ const CONFIG: (&str, Kinds) = ("config", Kinds::MAP);
 
 pub const BUILTINS: &[Builtin] = &[
     native("db.labels", "label", Native::Labels),
-    cypher("db.relationshipTypes", "relationshipType", "CALL kotoba.relationshipCounts() YIELD type RETURN type AS relationshipType"),
-    cypher("db.propertyKeys", "propertyKey", "CALL apoc.meta.data() YIELD property, type WHERE type <> 'RELATIONSHIP' RETURN DISTINCT property AS propertyKey ORDER BY propertyKey"),
-    cypher("db.schema.nodeTypeProperties", "nodeType nodeLabels propertyName propertyTypes mandatory", include_str!("node_type_properties.cypher")),
-    cypher("db.schema.relTypeProperties", "relType propertyName propertyTypes mandatory", include_str!("rel_type_properties.cypher")),
-    native("db.indexes", "id name state populationPercent type entityType labelsOrTypes properties indexProvider owningConstraint lastRead readCount options failureMessage createStatement", Native::Indexes),
-    native("db.constraints", "id name type entityType labelsOrTypes properties ownedIndex propertyType options createStatement", Native::Constraints),
-    cypher("db.info", "id name creationDate", "RETURN null AS id, 'neo4j' AS name, null AS creationDate"),
+    cypher(
+        "db.relationshipTypes",
+        "relationshipType",
+        "CALL kotoba.relationshipCounts() YIELD type RETURN type AS relationshipType",
+    ),
+    cypher(
+        "db.propertyKeys",
+        "propertyKey",
+        "CALL apoc.meta.data() YIELD property, type WHERE type <> 'RELATIONSHIP' RETURN DISTINCT property AS propertyKey ORDER BY propertyKey",
+    ),
+    cypher(
+        "db.schema.nodeTypeProperties",
+        "nodeType nodeLabels propertyName propertyTypes mandatory",
+        include_str!("node_type_properties.cypher"),
+    ),
+    cypher(
+        "db.schema.relTypeProperties",
+        "relType propertyName propertyTypes mandatory",
+        include_str!("rel_type_properties.cypher"),
+    ),
+    native(
+        "db.indexes",
+        "id name state populationPercent type entityType labelsOrTypes properties indexProvider owningConstraint lastRead readCount options failureMessage createStatement",
+        Native::Indexes,
+    ),
+    native(
+        "db.constraints",
+        "id name type entityType labelsOrTypes properties ownedIndex propertyType options createStatement",
+        Native::Constraints,
+    ),
+    cypher(
+        "db.info",
+        "id name creationDate",
+        "RETURN null AS id, 'neo4j' AS name, null AS creationDate",
+    ),
     cypher("db.ping", "success", "RETURN true AS success"),
-    cypher("db.create.setNodeVectorProperty", "", "SET node[key] = [x IN vector | toFloat(x)]")
-        .taking(3, &[("node", Kinds::NODE), ("key", Kinds::STRING), ("vector", Kinds::LIST)]),
-    cypher("db.create.setRelationshipVectorProperty", "", "SET relationship[key] = [x IN vector | toFloat(x)]")
-        .taking(3, &[("relationship", Kinds::EDGE), ("key", Kinds::STRING), ("vector", Kinds::LIST)]),
+    cypher(
+        "db.create.setNodeVectorProperty",
+        "",
+        "SET node[key] = [x IN vector | toFloat(x)]",
+    )
+    .taking(
+        3,
+        &[("node", Kinds::NODE), ("key", Kinds::STRING), ("vector", Kinds::LIST)],
+    ),
+    cypher(
+        "db.create.setRelationshipVectorProperty",
+        "",
+        "SET relationship[key] = [x IN vector | toFloat(x)]",
+    )
+    .taking(
+        3,
+        &[
+            ("relationship", Kinds::EDGE),
+            ("key", Kinds::STRING),
+            ("vector", Kinds::LIST),
+        ],
+    ),
     // Tools choose their statements by this version.
-    cypher("dbms.components", "name versions edition", "RETURN 'Neo4j Kernel' AS name, ['5.26.0'] AS versions, 'community' AS edition"),
-    cypher("dbms.databases", "name type aliases access currentStatus default home", "RETURN 'neo4j' AS name, 'standard' AS type, ['kotoba'] AS aliases, 'read-write' AS access, 'online' AS currentStatus, true AS default, true AS home"),
+    cypher(
+        "dbms.components",
+        "name versions edition",
+        "RETURN 'Neo4j Kernel' AS name, ['5.26.0'] AS versions, 'community' AS edition",
+    ),
+    cypher(
+        "dbms.databases",
+        "name type aliases access currentStatus default home",
+        "RETURN 'neo4j' AS name, 'standard' AS type, ['kotoba'] AS aliases, 'read-write' AS access, 'online' AS currentStatus, true AS default, true AS home",
+    ),
     cypher("dbms.showCurrentUser", "user roles", "RETURN null AS user, [] AS roles"),
     native("dbms.procedures", "name signature", Native::Procedures),
     native("dbms.functions", "name", Native::Functions),
-    cypher("apoc.create.addLabels", "node", "UNWIND nodes AS node SET node:$(labels) RETURN node")
-        .taking(2, &[("nodes", Kinds::NODE.or(Kinds::LIST)), ("labels", Kinds::LIST)]),
-    cypher("apoc.create.node", "node", "CREATE (node) SET node:$(labels), node += props RETURN node")
-        .taking(2, &[("labels", Kinds::LIST), ("props", Kinds::MAP)]),
-    native("apoc.create.relationship", "rel", Native::CreateEdge)
-        .taking(4, &[("from", Kinds::NODE), ("relType", Kinds::STRING), ("props", Kinds::MAP), ("to", Kinds::NODE)]),
-    cypher("apoc.merge.node", "node", include_str!("merge_node.cypher"))
-        .taking(2, &[("labels", Kinds::LIST), ("identProps", Kinds::MAP), ("onCreateProps", Kinds::MAP), ("onMatchProps", Kinds::MAP)]),
-    cypher("apoc.merge.relationship", "rel", include_str!("merge_relationship.cypher"))
-        .taking(5, &[("startNode", Kinds::NODE), ("relType", Kinds::STRING), ("identProps", Kinds::MAP), ("onCreateProps", Kinds::MAP), ("endNode", Kinds::NODE), ("onMatchProps", Kinds::MAP)]),
-    cypher("apoc.refactor.mergeNodes", "node", include_str!("merge_nodes.cypher")).taking(1, &[("nodes", Kinds::LIST), CONFIG]),
-    cypher("apoc.meta.data", "label property count type other elementType", include_str!("meta_data.cypher")).taking(0, &[CONFIG]),
-    cypher("apoc.meta.graph", "nodes relationships", include_str!("meta_graph.cypher")).taking(0, &[CONFIG]),
-    cypher("apoc.schema.nodes", "name label properties status type size valuesSelectivity", include_str!("schema_nodes.cypher")).taking(0, &[CONFIG]),
-    cypher("apoc.schema.properties.distinct", "value", "CALL kotoba.candidates(label, {}) YIELD node RETURN collect(DISTINCT node[key]) AS value")
-        .taking(2, &[("label", Kinds::STRING), ("key", Kinds::STRING)]),
-    native("apoc.util.validate", "", Native::Validate).taking(2, &[("predicate", Kinds::BOOLEAN), ("message", Kinds::STRING), ("params", Kinds::LIST)]),
+    cypher(
+        "apoc.create.addLabels",
+        "node",
+        "UNWIND nodes AS node SET node:$(labels) RETURN node",
+    )
+    .taking(2, &[("nodes", Kinds::NODE.or(Kinds::LIST)), ("labels", Kinds::LIST)]),
+    cypher(
+        "apoc.create.node",
+        "node",
+        "CREATE (node) SET node:$(labels), node += props RETURN node",
+    )
+    .taking(2, &[("labels", Kinds::LIST), ("props", Kinds::MAP)]),
+    native("apoc.create.relationship", "rel", Native::CreateEdge).taking(
+        4,
+        &[
+            ("from", Kinds::NODE),
+            ("relType", Kinds::STRING),
+            ("props", Kinds::MAP),
+            ("to", Kinds::NODE),
+        ],
+    ),
+    cypher("apoc.merge.node", "node", include_str!("merge_node.cypher")).taking(
+        2,
+        &[
+            ("labels", Kinds::LIST),
+            ("identProps", Kinds::MAP),
+            ("onCreateProps", Kinds::MAP),
+            ("onMatchProps", Kinds::MAP),
+        ],
+    ),
+    cypher(
+        "apoc.merge.relationship",
+        "rel",
+        include_str!("merge_relationship.cypher"),
+    )
+    .taking(
+        5,
+        &[
+            ("startNode", Kinds::NODE),
+            ("relType", Kinds::STRING),
+            ("identProps", Kinds::MAP),
+            ("onCreateProps", Kinds::MAP),
+            ("endNode", Kinds::NODE),
+            ("onMatchProps", Kinds::MAP),
+        ],
+    ),
+    cypher("apoc.refactor.mergeNodes", "node", include_str!("merge_nodes.cypher"))
+        .taking(1, &[("nodes", Kinds::LIST), CONFIG]),
+    cypher(
+        "apoc.meta.data",
+        "label property count type other elementType",
+        include_str!("meta_data.cypher"),
+    )
+    .taking(0, &[CONFIG]),
+    cypher(
+        "apoc.meta.graph",
+        "nodes relationships",
+        include_str!("meta_graph.cypher"),
+    )
+    .taking(0, &[CONFIG]),
+    cypher(
+        "apoc.schema.nodes",
+        "name label properties status type size valuesSelectivity",
+        include_str!("schema_nodes.cypher"),
+    )
+    .taking(0, &[CONFIG]),
+    cypher(
+        "apoc.schema.properties.distinct",
+        "value",
+        "CALL kotoba.candidates(label, {}) YIELD node RETURN collect(DISTINCT node[key]) AS value",
+    )
+    .taking(2, &[("label", Kinds::STRING), ("key", Kinds::STRING)]),
+    native("apoc.util.validate", "", Native::Validate).taking(
+        2,
+        &[
+            ("predicate", Kinds::BOOLEAN),
+            ("message", Kinds::STRING),
+            ("params", Kinds::LIST),
+        ],
+    ),
     // The nodes with a label that may have these properties, by an index where there is one; the caller tests them.
-    native("kotoba.candidates", "node", Native::Candidates).taking(2, &[("label", Kinds::STRING), ("properties", Kinds::MAP), ("limit", Kinds::INTEGER)]),
-    native("kotoba.checkIndexes", "name entries missing surplus", Native::CheckIndexes),
+    native("kotoba.candidates", "node", Native::Candidates).taking(
+        2,
+        &[
+            ("label", Kinds::STRING),
+            ("properties", Kinds::MAP),
+            ("limit", Kinds::INTEGER),
+        ],
+    ),
+    native(
+        "kotoba.checkIndexes",
+        "name entries missing surplus",
+        Native::CheckIndexes,
+    ),
     native("kotoba.relationshipCounts", "type count", Native::EdgeTypes),
 ];
 
@@ -99,7 +227,11 @@ const fn native(name: &'static str, outputs: &'static str, native: Native) -> Bu
 
 impl Builtin {
     const fn taking(self, required: usize, inputs: &'static [(&'static str, Kinds)]) -> Self {
-        Builtin { inputs, required, ..self }
+        Builtin {
+            inputs,
+            required,
+            ..self
+        }
     }
 
     pub fn named(name: &str) -> Option<&'static Builtin> {

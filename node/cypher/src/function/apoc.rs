@@ -6,9 +6,14 @@ use super::Function;
 use crate::datum::{Datum, Kinds, Map};
 
 pub const FUNCTIONS: &[Function] = &[
-    Function::new("apoc.meta.cypher.type", &[Kinds::ANY], Kinds::STRING, |a| Ok(type_name(a.get(0)).into())).seeing_nulls(),
+    Function::new("apoc.meta.cypher.type", &[Kinds::ANY], Kinds::STRING, |a| {
+        Ok(type_name(a.get(0)).into())
+    })
+    .seeing_nulls(),
     Function::new("apoc.meta.cypher.types", &[Kinds::MAP], Kinds::MAP, |a| {
-        let Datum::Map(map) = a.get(0) else { return Ok(Datum::Null) };
+        let Datum::Map(map) = a.get(0) else {
+            return Ok(Datum::Null);
+        };
         Ok(Map::from_iter(map.iter().map(|(key, value)| (key.clone(), type_name(value).into()))).into())
     }),
 ];

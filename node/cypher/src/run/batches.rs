@@ -41,7 +41,9 @@ pub async fn run(context: &Context, batches: &Batches, rows: Vec<Row>) -> Result
         };
         let status = status(outcome.as_ref());
         is_broken |= batches.on_error == OnError::Break && matches!(outcome, Some(Err(_)));
-        let mut rows = outcome.and_then(|outcome| outcome.ok()).unwrap_or_else(|| batch.to_vec());
+        let mut rows = outcome
+            .and_then(|outcome| outcome.ok())
+            .unwrap_or_else(|| batch.to_vec());
         if let Some(column) = batches.status {
             rows.iter_mut().for_each(|row| row.set(column, status.clone()));
         }
@@ -95,7 +97,10 @@ fn status(outcome: Option<&Outcome>) -> Datum {
         ("started", Datum::Boolean(outcome.is_some())),
         ("committed", Datum::Boolean(matches!(outcome, Some(Ok(_))))),
         ("transactionId", Datum::Null),
-        ("errorMessage", message.map_or(Datum::Null, |message| message.as_str().into())),
+        (
+            "errorMessage",
+            message.map_or(Datum::Null, |message| message.as_str().into()),
+        ),
     ];
     Map::from(entries.map(|(key, value)| (key.to_owned(), value))).into()
 }

@@ -26,7 +26,10 @@ pub async fn produce(context: Arc<Context>, plan: Arc<Plan>) -> Result<()> {
     let mut pipeline = Pipeline::new(&context, &plan.operators, Row::default());
     while let Some(rows) = pipeline.next().await? {
         let mut rest = if plan.outputs.is_empty() { &[] } else { rows.as_slice() };
-        context.profile.iter().for_each(|profile| profile.note_rows(RESULT, rest.len()));
+        context
+            .profile
+            .iter()
+            .for_each(|profile| profile.note_rows(RESULT, rest.len()));
         while !rest.is_empty() {
             let (count, entities) = next_part(&context, &plan.outputs, rest).await;
             let mut records = Records::read(&context, entities).await?;

@@ -86,7 +86,9 @@ impl<'a> Pipeline<'a> {
                     None => self.argument.take().map(|row| vec![row]),
                     Some(stage) => {
                         let rows = attributed(profile, stage.identity, pin!(stage.give(context))).await?;
-                        profile.iter().for_each(|profile| profile.note_rows(stage.identity, rows.len()));
+                        profile
+                            .iter()
+                            .for_each(|profile| profile.note_rows(stage.identity, rows.len()));
                         if rows.is_empty() && !stage.has_ended {
                             level -= 1;
                             continue;
@@ -96,7 +98,9 @@ impl<'a> Pipeline<'a> {
                 };
                 match (self.stages.get_mut(level), rows) {
                     (None, rows) => return Ok(rows),
-                    (Some(stage), Some(rows)) => attributed(profile, stage.identity, pin!(stage.take(context, rows))).await?,
+                    (Some(stage), Some(rows)) => {
+                        attributed(profile, stage.identity, pin!(stage.take(context, rows))).await?
+                    }
                     (Some(stage), None) => attributed(profile, stage.identity, pin!(stage.end(context))).await?,
                 }
                 level += 1;

@@ -42,7 +42,10 @@ impl Profile {
     }
 
     pub fn note_rows(&self, operator: usize, rows: usize) {
-        if let Some(work) = lock(&self.work).get_mut(&operator).filter(|_| !self.reads_ahead.load(Relaxed)) {
+        if let Some(work) = lock(&self.work)
+            .get_mut(&operator)
+            .filter(|_| !self.reads_ahead.load(Relaxed))
+        {
             work.rows += rows as u64;
         }
     }
@@ -55,7 +58,11 @@ impl Profile {
                 (slot, slot)
             }
         };
-        let (operator, mut asked, slots) = (self.current.load(Relaxed), lock(&self.asked), schema.first_slot(first)..=last);
+        let (operator, mut asked, slots) = (
+            self.current.load(Relaxed),
+            lock(&self.asked),
+            schema.first_slot(first)..=last,
+        );
         let partitions = schema.first_slots().filter(|slot| slots.contains(slot));
         let messages = partitions.filter(|slot| asked.insert((operator, *slot))).count() as u64;
         if let Some(work) = lock(&self.work).get_mut(&operator) {
@@ -69,12 +76,18 @@ impl Profile {
 }
 
 /// Polls the work of an operator.
-pub fn attributed<T>(profile: Option<&Profile>, operator: usize, mut work: Pin<&mut impl Future<Output = T>>) -> impl Future<Output = T> {
+pub fn attributed<T>(
+    profile: Option<&Profile>,
+    operator: usize,
+    mut work: Pin<&mut impl Future<Output = T>>,
+) -> impl Future<Output = T> {
     let profile = profile.filter(|profile| lock(&profile.work).contains_key(&operator));
     poll_fn(move |context| {
         let outer = profile.map(|profile| (profile, profile.current.swap(operator, Relaxed)));
         let polled = work.as_mut().poll(context);
-        outer.into_iter().for_each(|(profile, outer)| profile.current.store(outer, Relaxed));
+        outer
+            .into_iter()
+            .for_each(|(profile, outer)| profile.current.store(outer, Relaxed));
         polled
     })
 }

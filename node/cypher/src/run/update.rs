@@ -105,7 +105,12 @@ async fn search_ahead(context: &Context, search: &[Operator], rows: &[Row]) -> R
             let mut pipeline = Pipeline::new(context, search, row.clone());
             async move { Ok(pipeline.next().await.is_ok()) }
         };
-        let mark = |reads_ahead| context.profile.iter().for_each(|profile| profile.reads_ahead.store(reads_ahead, Relaxed));
+        let mark = |reads_ahead| {
+            context
+                .profile
+                .iter()
+                .for_each(|profile| profile.reads_ahead.store(reads_ahead, Relaxed))
+        };
         mark(true);
         join(rows.iter().map(search)).await?;
         mark(false);
@@ -144,7 +149,12 @@ async fn create(context: &Context, creations: &[Creation], row: &mut Row, merges
     Ok(())
 }
 
-pub async fn create_edge(context: &Context, edge_type: &str, [source, target]: [&Datum; 2], mut properties: Properties) -> Result<Datum> {
+pub async fn create_edge(
+    context: &Context,
+    edge_type: &str,
+    [source, target]: [&Datum; 2],
+    mut properties: Properties,
+) -> Result<Datum> {
     let locator = Locator {
         edge_type: edge_type.to_owned(),
         source: end_of_new_edge(context, source)?,
@@ -255,15 +265,30 @@ async fn assigned_values(context: &Context, change: &Change, row: &mut Row) -> R
         // As the keys of a map.
         Change::Labels { labels, .. } => {
             let values = evaluate_all(context, labels, row).await?;
-            let names = values.iter().flat_map(|value| value.as_list().unwrap_or(std::slice::from_ref(value)));
-            let named = |name: &Datum| Ok((name.as_str().ok_or_else(|| name.mismatch("a label", Kinds::STRING))?.to_owned(), Value::Null));
+            let names = values
+                .iter()
+                .flat_map(|value| value.as_list().unwrap_or(std::slice::from_ref(value)));
+            let named = |name: &Datum| {
+                Ok((
+                    name.as_str()
+                        .ok_or_else(|| name.mismatch("a label", Kinds::STRING))?
+                        .to_owned(),
+                    Value::Null,
+                ))
+            };
             names.map(named).collect()
         }
     }
 }
 
 /// The record behind a change, which is counted.
-fn changed(context: &Context, entity: &Entity, before: &[u8], change: &Change, mut values: Properties) -> Result<Bytes> {
+fn changed(
+    context: &Context,
+    entity: &Entity,
+    before: &[u8],
+    change: &Change,
+    mut values: Properties,
+) -> Result<Bytes> {
     let (before, mut counters) = (entity.decode(before)?, lock(&context.counters));
     let mut labels: BTreeSet<String> = before.labels.iter().map(|label| (*label).to_owned()).collect();
     let mut properties: Properties = before
@@ -273,10 +298,16 @@ fn changed(context: &Context, entity: &Entity, before: &[u8], change: &Change, m
         .collect();
     match change {
         Change::Labels { adds: true, .. } => {
-            counters.labels_added += mem::take(&mut values).keys().filter(|label| labels.insert((*label).clone())).count() as u64;
+            counters.labels_added += mem::take(&mut values)
+                .keys()
+                .filter(|label| labels.insert((*label).clone()))
+                .count() as u64;
         }
         Change::Labels { adds: false, .. } => {
-            counters.labels_removed += mem::take(&mut values).keys().filter(|label| labels.remove(*label)).count() as u64;
+            counters.labels_removed += mem::take(&mut values)
+                .keys()
+                .filter(|label| labels.remove(*label))
+                .count() as u64;
         }
         Change::Properties { replaces: true, .. } => {
             counters.properties_set += properties.keys().filter(|key| !values.contains_key(*key)).count() as u64;

@@ -23,8 +23,9 @@ fn random_statements_give_what_nested_loops_give() {
         (memory.page, memory.slots) = (*[1, 3, usize::MAX].choose(&mut random).unwrap(), 3);
         let (mut changes, uncommitted) = (Changes::default(), *[0, 5].choose(&mut random).unwrap());
         let run = |memory: &mut Memory, text: &str, changes| {
-            let outcome =
-                memory.compile(text).and_then(|plan| memory.statement(plan, &Parameters::new(), changes));
+            let outcome = memory
+                .compile(text)
+                .and_then(|plan| memory.statement(plan, &Parameters::new(), changes));
             outcome.unwrap_or_else(|error| panic!("seed {seed}: {text}: {error}"))
         };
         for left in (0..14).rev() {

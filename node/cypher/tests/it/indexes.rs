@@ -10,9 +10,30 @@ use crate::memory::{Memory, Parameters};
 
 const LONG: &str = "reduce(text = '', i IN range(1, 300) | text + 'ab')";
 const VALUES: [&str; 24] = [
-    "null", "0", "-0.0", "1", "1.0", "1.5", "-3", "9007199254740993", "9007199254740992.0", "0.0 / 0.0", "''", "'a'", "'ab'", "'a\\u0000'",
-    "LONG", "LONG + 'a'", "LONG + 'b'", "true", "[1, 2]", "[1.0]", "date('2020-02-29')", "datetime('2020-01-01T01:00+01:00')",
-    "duration('P1D')", "point({x: 1, y: 2})",
+    "null",
+    "0",
+    "-0.0",
+    "1",
+    "1.0",
+    "1.5",
+    "-3",
+    "9007199254740993",
+    "9007199254740992.0",
+    "0.0 / 0.0",
+    "''",
+    "'a'",
+    "'ab'",
+    "'a\\u0000'",
+    "LONG",
+    "LONG + 'a'",
+    "LONG + 'b'",
+    "true",
+    "[1, 2]",
+    "[1.0]",
+    "date('2020-02-29')",
+    "datetime('2020-01-01T01:00+01:00')",
+    "duration('P1D')",
+    "point({x: 1, y: 2})",
 ];
 
 fn value(random: &mut StdRng) -> String {
@@ -23,21 +44,30 @@ fn change(random: &mut StdRng, number: usize) -> String {
     let (x, y, old) = (value(random), value(random), random.random_range(0..=number));
     match random.random_range(0..8) {
         0 => format!("MATCH (n {{i: {old}}}) DETACH DELETE n"),
-        1 => format!("MATCH (n {{i: {old}}}) {} n:A", ["SET", "REMOVE"].choose(random).unwrap()),
+        1 => format!(
+            "MATCH (n {{i: {old}}}) {} n:A",
+            ["SET", "REMOVE"].choose(random).unwrap()
+        ),
         2 | 3 => format!("MATCH (n {{i: {old}}})-[r]->() SET n.x = {x}, r.x = {y}"),
         _ => format!("CREATE (n:A {{i: {number}, x: {x}, y: {y}}})-[:T {{i: {number}, x: {x}, y: {y}}}]->(n)"),
     }
 }
 
 fn search(random: &mut StdRng) -> String {
-    let mut test = |key: &str| match *["=", "=", "<", "<=", ">", ">=", "<>", "IN", "STARTS WITH", "IS NOT NULL"].choose(random).unwrap() {
+    let mut test = |key: &str| match *["=", "=", "<", "<=", ">", ">=", "<>", "IN", "STARTS WITH", "IS NOT NULL"]
+        .choose(random)
+        .unwrap()
+    {
         "IN" => format!("e.{key} IN [{}, {}, {}]", value(random), value(random), value(random)),
         "IS NOT NULL" => format!("e.{key} IS NOT NULL"),
         operator => format!("e.{key} {operator} {}", value(random)),
     };
     let tests = [test("x"), test("y"), test("x")];
     let pattern = ["(e:A)", "()-[e:T]->()", "()-[e:T]-()"].choose(random).unwrap();
-    format!("MATCH {pattern} WHERE {} RETURN e.i ORDER BY e.i", tests[..random.random_range(1..=3)].join(" AND "))
+    format!(
+        "MATCH {pattern} WHERE {} RETURN e.i ORDER BY e.i",
+        tests[..random.random_range(1..=3)].join(" AND ")
+    )
 }
 
 #[test]
@@ -49,13 +79,22 @@ fn values_of_every_type_are_found_with_an_index_as_without() {
         (both[1].0.page, both[1].0.slots) = (*[2, usize::MAX].choose(&mut random).unwrap(), 4);
         for number in 0..60 {
             if number == 10 {
-                for place in ["(e:A) ON (e.x)", "(e:A) ON (e.x, e.y)", "()-[e:T]-() ON (e.x)", "()-[e:T]-() ON (e.y, e.x)"] {
+                for place in [
+                    "(e:A) ON (e.x)",
+                    "(e:A) ON (e.x, e.y)",
+                    "()-[e:T]-() ON (e.x)",
+                    "()-[e:T]-() ON (e.y, e.x)",
+                ] {
                     both[1].0.run(&format!("CREATE INDEX FOR {place}")).unwrap();
                 }
             }
             for text in [change(&mut random, number), search(&mut random), search(&mut random)] {
                 let [plain, indexed] = both.each_mut().map(|(memory, changes)| {
-                    let ran = memory.statement(memory.compile(&text).unwrap(), &Parameters::new(), std::mem::take(changes));
+                    let ran = memory.statement(
+                        memory.compile(&text).unwrap(),
+                        &Parameters::new(),
+                        std::mem::take(changes),
+                    );
                     let outcome;
                     (outcome, *changes) = ran.unwrap_or_else(|error| panic!("seed {seed}: {text}: {error}"));
                     rows_text(&outcome)
@@ -64,10 +103,13 @@ fn values_of_every_type_are_found_with_an_index_as_without() {
                 with_rows += usize::from(!plain.is_empty());
             }
             if number % 4 == 3 {
-                both.iter_mut().for_each(|(memory, changes)| memory.commit(std::mem::take(changes)));
+                both.iter_mut()
+                    .for_each(|(memory, changes)| memory.commit(std::mem::take(changes)));
             }
         }
-        let checked = both[1].0.run("CALL kotoba.checkIndexes() YIELD missing, surplus RETURN count(*), sum(missing), sum(surplus)");
+        let checked = both[1]
+            .0
+            .run("CALL kotoba.checkIndexes() YIELD missing, surplus RETURN count(*), sum(missing), sum(surplus)");
         assert_eq!(rows_text(&checked.unwrap()), "4, 0, 0", "seed {seed}");
     }
     assert!(with_rows > 600, "{with_rows}");
@@ -76,8 +118,14 @@ fn values_of_every_type_are_found_with_an_index_as_without() {
 #[test]
 fn a_search_by_an_index_reads_a_few_keys() {
     let mut memory = Memory::default();
-    memory.run("UNWIND range(1, 2000) AS i CREATE (:A {i: i, u: i})-[:T {i: i}]->(:B)").unwrap();
-    for rule in ["INDEX FOR (n:A) ON (n.i)", "CONSTRAINT FOR (n:A) REQUIRE n.u IS UNIQUE", "INDEX FOR ()-[r:T]-() ON (r.i)"] {
+    memory
+        .run("UNWIND range(1, 2000) AS i CREATE (:A {i: i, u: i})-[:T {i: i}]->(:B)")
+        .unwrap();
+    for rule in [
+        "INDEX FOR (n:A) ON (n.i)",
+        "CONSTRAINT FOR (n:A) REQUIRE n.u IS UNIQUE",
+        "INDEX FOR ()-[r:T]-() ON (r.i)",
+    ] {
         memory.run(&format!("CREATE {rule}")).unwrap();
     }
     for text in [
@@ -89,11 +137,26 @@ fn a_search_by_an_index_reads_a_few_keys() {
         "CALL apoc.merge.node(['A'], {u: 7}, {}, {}) YIELD node RETURN node.i",
     ] {
         let outcome = memory.run(text).unwrap();
-        assert!(rows_text(&outcome) == "7" && outcome.reads + outcome.keys < 20, "{text}: {outcome:?}");
+        assert!(
+            rows_text(&outcome) == "7" && outcome.reads + outcome.keys < 20,
+            "{text}: {outcome:?}"
+        );
     }
-    let profile = memory.run("PROFILE MATCH (n:A {u: 7}) RETURN n").unwrap().description.unwrap().table();
-    let seek = profile.lines().find(|line| line.starts_with("NodeIndexSeek")).expect(&profile);
-    assert_eq!(Vec::from_iter(seek.split_whitespace().rev().take(3)), ["1", "2", "1"], "{profile}");
+    let profile = memory
+        .run("PROFILE MATCH (n:A {u: 7}) RETURN n")
+        .unwrap()
+        .description
+        .unwrap()
+        .table();
+    let seek = profile
+        .lines()
+        .find(|line| line.starts_with("NodeIndexSeek"))
+        .expect(&profile);
+    assert_eq!(
+        Vec::from_iter(seek.split_whitespace().rev().take(3)),
+        ["1", "2", "1"],
+        "{profile}"
+    );
 }
 
 #[test]

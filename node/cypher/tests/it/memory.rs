@@ -3,7 +3,10 @@
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
-use kotoba_cypher::{BatchOutcome, Cell, Changes, Counters, Description, Environment, Error, Plan, Procedures, Run, SchemaCommand, Step, compile_for};
+use kotoba_cypher::{
+    BatchOutcome, Cell, Changes, Counters, Description, Environment, Error, Plan, Procedures, Run, SchemaCommand, Step,
+    compile_for,
+};
 use kotoba_graph::id::Slot;
 use kotoba_graph::key;
 use kotoba_graph::operation::{self, Write};
@@ -81,10 +84,15 @@ impl Memory {
         let schema = Arc::make_mut(&mut self.schema);
         let name = schema.create(name.as_deref(), definition).unwrap();
         schema.set_state(schema.named(&name).unwrap().id, State::Online);
-        let verdicts = self.pairs.iter().flat_map(|(key, record)| schema.entries(key, record).unwrap());
+        let verdicts = self
+            .pairs
+            .iter()
+            .flat_map(|(key, record)| schema.entries(key, record).unwrap());
         let entries = Vec::from_iter(verdicts.filter_map(|(_, entry)| entry.unwrap()));
-        self.pairs.extend(entries.into_iter().map(|entry| (entry.key, entry.value)));
-        self.pairs.extend(schema.fence_writes().into_iter().map(|(key, _)| (key, Vec::new())));
+        self.pairs
+            .extend(entries.into_iter().map(|entry| (entry.key, entry.value)));
+        self.pairs
+            .extend(schema.fence_writes().into_iter().map(|(key, _)| (key, Vec::new())));
         schema.fenced = schema.version;
     }
 
@@ -155,7 +163,13 @@ impl Memory {
         let (mut indexing, mut answers) = (changes.into_indexing(self.schema.clone()).unwrap(), Vec::new());
         let mutation = loop {
             match indexing.advance(answers).unwrap() {
-                operation::Step::Read(reads) => answers = reads.into_iter().enumerate().map(|(position, read)| self.answer(position, read)).collect(),
+                operation::Step::Read(reads) => {
+                    answers = reads
+                        .into_iter()
+                        .enumerate()
+                        .map(|(position, read)| self.answer(position, read))
+                        .collect()
+                }
                 operation::Step::Done(mutation) => break mutation,
             }
         };
@@ -197,7 +211,13 @@ impl Memory {
             Read::ScanSlots(scan) => !scan.keys_only,
             other => matches!(other, Read::Scan { keys_only: false, .. }),
         };
-        let value = |key: &Vec<u8>| if has_values { self.pairs[key].clone() } else { Vec::new() };
+        let value = |key: &Vec<u8>| {
+            if has_values {
+                self.pairs[key].clone()
+            } else {
+                Vec::new()
+            }
+        };
         let mut pairs: Vec<Pair> = found
             .take(limit + 1)
             .map(|key: &Vec<u8>| (key.clone().into(), value(key).into()))

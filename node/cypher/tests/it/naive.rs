@@ -108,7 +108,9 @@ impl Graph {
         rows.retain(|row| match &clause.filter {
             None => true,
             Some(Filter::Less(one, other)) => row[one].zip(row[other]).is_some_and(|(one, other)| one < other),
-            Some(Filter::Between(variable, min, max)) => row[variable].is_some_and(|position| (*min..=*max).contains(&position)),
+            Some(Filter::Between(variable, min, max)) => {
+                row[variable].is_some_and(|position| (*min..=*max).contains(&position))
+            }
             Some(Filter::Exists(wanted, pattern)) => {
                 self.matches(std::slice::from_ref(pattern), row).is_empty() != *wanted
             }
@@ -228,7 +230,11 @@ impl Match {
             1 => Some(Filter::Exists(random.random(), Pattern::random(random))),
             2 | 3 => {
                 let min = random.random_range(0..3);
-                Some(Filter::Between(known.choose(random).unwrap(), min, min + random.random_range(0..3)))
+                Some(Filter::Between(
+                    known.choose(random).unwrap(),
+                    min,
+                    min + random.random_range(0..3),
+                ))
             }
             _ => None,
         };

@@ -19,14 +19,22 @@ impl Gateway {
     pub(super) async fn run_command(&self, command: &SchemaCommand) -> Result<Counters, Failure> {
         let mut counters = Counters::default();
         match command {
-            SchemaCommand::Create { name, definition, if_not_exists } => {
+            SchemaCommand::Create {
+                name,
+                definition,
+                if_not_exists,
+            } => {
                 let count = u64::from(self.create_rule(name.as_deref(), definition, *if_not_exists).await?);
                 match definition.kind.is_constraint() {
                     true => counters.constraints_added = count,
                     false => counters.indexes_added = count,
                 }
             }
-            SchemaCommand::Drop { name, is_constraint, if_exists } => {
+            SchemaCommand::Drop {
+                name,
+                is_constraint,
+                if_exists,
+            } => {
                 match self.change_schema(|schema| schema.drop(name, *is_constraint)).await? {
                     Ok(()) if *is_constraint => counters.constraints_removed = 1,
                     Ok(()) => counters.indexes_removed = 1,
@@ -35,7 +43,8 @@ impl Gateway {
                 }
                 // Behind the fence no member enforces it any more.
                 let version = self.schemas.get()?.newest.version;
-                self.wait_for_schema(self.request_timeout, |schema| (schema.fenced >= version).then_some(())).await?;
+                self.wait_for_schema(self.request_timeout, |schema| (schema.fenced >= version).then_some(()))
+                    .await?;
             }
             SchemaCommand::Await { name, within } => self.await_indexes(name.as_deref(), *within).await?,
         }
@@ -43,12 +52,20 @@ impl Gateway {
     }
 
     /// False where it was there already.
-    async fn create_rule(&self, name: Option<&str>, definition: &Definition, if_not_exists: bool) -> Result<bool, Failure> {
-        let (name, is_new) = match self.change_schema(|schema| schema.create(name, definition)).await? {
-            Ok(name) => (name, true),
-            Err(Refusal::Equivalent { name } | Refusal::OtherName { name, .. } | Refusal::NameTaken { name, .. }) if if_not_exists => (name, false),
-            Err(refusal) => return Err(refusal.into()),
-        };
+    async fn create_rule(
+        &self,
+        name: Option<&str>,
+        definition: &Definition,
+        if_not_exists: bool,
+    ) -> Result<bool, Failure> {
+        let (name, is_new) =
+            match self.change_schema(|schema| schema.create(name, definition)).await? {
+                Ok(name) => (name, true),
+                Err(
+                    Refusal::Equivalent { name } | Refusal::OtherName { name, .. } | Refusal::NameTaken { name, .. },
+                ) if if_not_exists => (name, false),
+                Err(refusal) => return Err(refusal.into()),
+            };
         let is_constraint = definition.kind.is_constraint();
         let settled = |schema: &Schema| match schema.named(&name) {
             Some(rule) if is_pending(schema, rule) => None,
@@ -61,9 +78,15 @@ impl Gateway {
             Some(Some(State::Failed(reason))) => {
                 // Another client that has waited for it may have been first.
                 let _ = self.change_schema(|schema| schema.drop(&name, true)).await?;
-                Err(Failure::new(code::CONSTRAINT_CREATION_FAILED, format!("the constraint is not created: {reason}")))
+                Err(Failure::new(
+                    code::CONSTRAINT_CREATION_FAILED,
+                    format!("the constraint is not created: {reason}"),
+                ))
             }
-            Some(_) => Err(Failure::new(code::CONSTRAINT_CREATION_FAILED, "the constraint has failed or was dropped meanwhile")),
+            Some(_) => Err(Failure::new(
+                code::CONSTRAINT_CREATION_FAILED,
+                "the constraint has failed or was dropped meanwhile",
+            )),
             None => Err(still_building()),
         }
     }
@@ -75,10 +98,16 @@ impl Gateway {
         if let Some(name) = name
             && self.schemas.get()?.newest.named(name).is_none()
         {
-            return Err(Failure::new(code::INDEX_NOT_FOUND, format!("there is no index called {:?}", shortened(name))));
+            return Err(Failure::new(
+                code::INDEX_NOT_FOUND,
+                format!("there is no index called {:?}", shortened(name)),
+            ));
         }
         let settled = |schema: &Schema| {
-            let mut awaited = schema.rules.iter().filter(|rule| name.is_none_or(|name| rule.name == name));
+            let mut awaited = schema
+                .rules
+                .iter()
+                .filter(|rule| name.is_none_or(|name| rule.name == name));
             let failed = awaited.clone().find_map(|rule| match &rule.state {
                 State::Failed(reason) => Some(format!("{:?} has failed, and is to be dropped: {reason}", rule.name)),
                 _ => None,
@@ -99,12 +128,21 @@ impl Gateway {
                 "indexes and constraints need the upgrade to be finished, as the release before cannot read them: see `kotoba upgrade status`",
             ));
         }
-        let unknown = |error| Failure::new(code::UNKNOWN_OUTCOME, format!("{error}; SHOW INDEXES tells whether the schema was changed"));
+        let unknown = |error| {
+            Failure::new(
+                code::UNKNOWN_OUTCOME,
+                format!("{error}; SHOW INDEXES tells whether the schema was changed"),
+            )
+        };
         self.schemas.change(change).await.map_err(unknown)
     }
 
     /// None where the time is over.
-    async fn wait_for_schema<T>(&self, within: Duration, settled: impl Fn(&Schema) -> Option<T>) -> Result<Option<T>, Failure> {
+    async fn wait_for_schema<T>(
+        &self,
+        within: Duration,
+        settled: impl Fn(&Schema) -> Option<T>,
+    ) -> Result<Option<T>, Failure> {
         let deadline = Instant::now() + within;
         loop {
             let decoded = self.schemas.get()?;
@@ -122,5 +160,8 @@ fn is_pending(schema: &Schema, rule: &Rule) -> bool {
 }
 
 fn still_building() -> Failure {
-    Failure::new(code::TIMED_OUT, "it is still being built: SHOW INDEXES tells how far it is")
+    Failure::new(
+        code::TIMED_OUT,
+        "it is still being built: SHOW INDEXES tells how far it is",
+    )
 }

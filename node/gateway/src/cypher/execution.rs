@@ -222,7 +222,10 @@ impl Attempt {
                     let sequences = gateway.sequences.take(count).await;
                     run.grant(sequences.map_err(|error| Failure::new(code::OUTDATED, error))?);
                 }
-                Step::Commit { changes, survives_failure } => {
+                Step::Commit {
+                    changes,
+                    survives_failure,
+                } => {
                     drop(turn);
                     let outcome = Box::pin(self.commit_batch(*changes, survives_failure)).await?;
                     let has_ended = outcome != BatchOutcome::Again;
@@ -350,7 +353,8 @@ impl Attempt {
     async fn commit_batch(&mut self, changes: Changes, survives_failure: bool) -> Result<BatchOutcome, Failure> {
         let mut batch = Attempt::new(self.gateway.clone(), self.client, self.options);
         batch.opened = mem::replace(&mut self.opened, Instant::now());
-        (batch.snapshot, batch.read_set, batch.changes) = (self.snapshot.take(), mem::take(&mut self.read_set), changes);
+        (batch.snapshot, batch.read_set, batch.changes) =
+            (self.snapshot.take(), mem::take(&mut self.read_set), changes);
         let written = run_to_completion(batch.write()).await;
         match written.map_err(|error| Failure::new(code::UNKNOWN_OUTCOME, error))? {
             Ok(bookmark) => {
@@ -362,7 +366,9 @@ impl Attempt {
                 sleep(LAST_PAUSE.mul_f64(rand::random::<f64>() / 4.0)).await;
                 Ok(BatchOutcome::Again)
             }
-            Err(Lost { failure, .. }) if survives_failure && failure.code != code::UNKNOWN_OUTCOME => Ok(BatchOutcome::Failed(failure.message)),
+            Err(Lost { failure, .. }) if survives_failure && failure.code != code::UNKNOWN_OUTCOME => {
+                Ok(BatchOutcome::Failed(failure.message))
+            }
             Err(Lost { failure, .. }) => Err(failure),
         }
     }
@@ -382,14 +388,20 @@ impl Attempt {
     async fn write(mut self: Box<Self>) -> Result<Timestamp, Lost> {
         let (mutation, schema_version) = self.mutation().await?;
         if mutation.writes.is_empty() && mutation.conditions.is_empty() {
-            return Ok(self.snapshot.map_or(self.options.reading.bookmark, |snapshot| snapshot.at));
+            return Ok(self
+                .snapshot
+                .map_or(self.options.reading.bookmark, |snapshot| snapshot.at));
         }
         let changed = mutation
             .writes
             .iter()
             .filter(|(_, write)| !matches!(write, Write::Create(_)));
         let keys = changed.map(|(key, _)| key.clone()).take(MAX_QUEUED_KEYS).collect();
-        let commit = Commit { slot: None, place: None, schema_version };
+        let commit = Commit {
+            slot: None,
+            place: None,
+            schema_version,
+        };
         let (coordinator, (writes, ..)) = (&self.gateway.coordinator, to_write(mutation, commit));
         let committed = match self.snapshot {
             Some(snapshot) => {

@@ -75,11 +75,17 @@ impl From<Refusal> for Failure {
     fn from(refusal: Refusal) -> Self {
         let code = match refusal {
             Refusal::Equivalent { .. } => code::EQUIVALENT_RULE,
-            Refusal::OtherName { is_constraint: true, .. } => code::CONSTRAINT_EXISTS,
+            Refusal::OtherName {
+                is_constraint: true, ..
+            } => code::CONSTRAINT_EXISTS,
             Refusal::OtherName { .. } => code::INDEX_EXISTS,
-            Refusal::NameTaken { is_constraint: true, .. } => code::CONSTRAINT_NAME_TAKEN,
+            Refusal::NameTaken {
+                is_constraint: true, ..
+            } => code::CONSTRAINT_NAME_TAKEN,
             Refusal::NameTaken { .. } => code::INDEX_NAME_TAKEN,
-            Refusal::Missing { is_constraint: true, .. } => code::CONSTRAINT_DROP_FAILED,
+            Refusal::Missing {
+                is_constraint: true, ..
+            } => code::CONSTRAINT_DROP_FAILED,
             Refusal::Missing { .. } => code::INDEX_DROP_FAILED,
             Refusal::Invalid | Refusal::TooMany => ErrorKind::Argument.code(),
         };

@@ -332,7 +332,11 @@ impl Held {
 
 /// A driver must not repeat the statement.
 fn partly_committed(Failure { code, message }: Failure) -> Failure {
-    let code = if code.starts_with("Neo.TransientError.") { code::PARTLY_COMMITTED } else { code };
+    let code = if code.starts_with("Neo.TransientError.") {
+        code::PARTLY_COMMITTED
+    } else {
+        code
+    };
     Failure::new(code, format!("{message} (the batches before this one are committed)"))
 }
 

@@ -68,7 +68,12 @@ impl Gateway {
         .await
     }
 
-    fn running<'a, P>(&'a self, class: Class, client: ClientId, parts: &'a Parts<P>) -> Result<RunningQuery<'a, P>, QueryError> {
+    fn running<'a, P>(
+        &'a self,
+        class: Class,
+        client: ClientId,
+        parts: &'a Parts<P>,
+    ) -> Result<RunningQuery<'a, P>, QueryError> {
         Ok(RunningQuery {
             schema: self.schemas.get()?.newest,
             level: self.schemas.level(),

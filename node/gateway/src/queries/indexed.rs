@@ -26,7 +26,13 @@ impl QueryRequest {
         let (Query::FindNodes { filters, .. } | Query::FindEdges { filters, .. }) = &self.query else {
             return 0;
         };
-        let values = |filter: &Filter| if let Test::In(values) = &filter.test { values.len().max(1) } else { 1 };
+        let values = |filter: &Filter| {
+            if let Test::In(values) = &filter.test {
+                values.len().max(1)
+            } else {
+                1
+            }
+        };
         filters.iter().map(values).fold(1, usize::saturating_mul)
     }
 
@@ -48,7 +54,12 @@ impl<P: Part> RunningQuery<'_, P> {
         work: &mut Work,
         here: &mut LocalReads,
     ) -> Result<Option<Vec<Candidate>>, QueryError> {
-        let (mut reads, mut found) = (vec![Read::Get { key: lookup.marker.clone() }], Vec::new());
+        let (mut reads, mut found) = (
+            vec![Read::Get {
+                key: lookup.marker.clone(),
+            }],
+            Vec::new(),
+        );
         while found.len() <= MAX_CANDIDATES {
             while reads.len() < SCANS_AT_ONCE
                 && let Some(scans) = lookup.next_scans(&self.schema, PAGE_KEYS)
@@ -78,7 +89,11 @@ impl<P: Part> RunningQuery<'_, P> {
 }
 
 fn candidate((key, value): &Pair) -> Result<Candidate, ReadError> {
-    let broken = |error: &dyn std::error::Error| ReadError::Broken(format!("an entry of an index cannot be read: {error}"));
+    let broken =
+        |error: &dyn std::error::Error| ReadError::Broken(format!("an entry of an index cannot be read: {error}"));
     let locator = (!value.is_empty()).then(|| Locator::decode(value)).transpose();
-    Ok((entity_of(key).map_err(|error| broken(&error))?, locator.map_err(|error| broken(&error))?))
+    Ok((
+        entity_of(key).map_err(|error| broken(&error))?,
+        locator.map_err(|error| broken(&error))?,
+    ))
 }

@@ -62,7 +62,11 @@ impl Gateway {
             };
             self.schemas.change(store).await?;
             if let Next::State(state @ (State::Online | State::Failed(_))) = &next {
-                info!(name = rule.name, is_online = *state == State::Online, "an index or a constraint is built");
+                info!(
+                    name = rule.name,
+                    is_online = *state == State::Online,
+                    "an index or a constraint is built"
+                );
             }
         }
         Ok(())
@@ -77,7 +81,10 @@ impl Gateway {
         };
         let snapshot = self.coordinator.take_snapshot().await?;
         self.coordinator.resume(snapshot, Vec::new()).commit(writes).await?;
-        Ok(self.schemas.change(|now| now.fenced = now.fenced.max(schema.version)).await?)
+        Ok(self
+            .schemas
+            .change(|now| now.fenced = now.fenced.max(schema.version))
+            .await?)
     }
 
     async fn step_rule(&self, schema: &Schema, rule: &Rule) -> Result<Option<Next>, CommitError> {
@@ -88,10 +95,18 @@ impl Gateway {
             State::Removing { next_slot } => (next_slot, true),
         };
         let (coordinator, began) = (&*self.coordinator, Instant::now());
-        let fill = Fill { coordinator, schema, rule };
+        let fill = Fill {
+            coordinator,
+            schema,
+            rule,
+        };
         while let Some(first) = Slot::new(next_slot) {
             if began.elapsed() > TURN {
-                let state = if removes { State::Removing { next_slot } } else { State::Building { next_slot } };
+                let state = if removes {
+                    State::Removing { next_slot }
+                } else {
+                    State::Building { next_slot }
+                };
                 return Ok(Some(Next::State(state)));
             }
             next_slot += SLOTS_AT_ONCE;
@@ -102,7 +117,11 @@ impl Gateway {
                 return Ok(Some(Next::State(State::Failed(reason))));
             }
         }
-        Ok(Some(if removes { Next::Forgotten } else { Next::State(State::Online) }))
+        Ok(Some(if removes {
+            Next::Forgotten
+        } else {
+            Next::State(State::Online)
+        }))
     }
 }
 

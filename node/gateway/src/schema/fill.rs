@@ -57,7 +57,8 @@ impl Fill<'_> {
     pub async fn remove(&self, first: Slot, last: Slot) -> Result<(), CommitError> {
         let mut scans = vec![self.rule.stored_entries(first, last, PAGE_KEYS)];
         while let Some((snapshot, entries)) = self.next_page(&mut scans).await? {
-            self.commit(snapshot, entries.into_iter().map(|key| (key, Op::Delete)).collect()).await?;
+            self.commit(snapshot, entries.into_iter().map(|key| (key, Op::Delete)).collect())
+                .await?;
         }
         Ok(())
     }
@@ -85,10 +86,24 @@ impl Fill<'_> {
                 None => {}
             }
         }
-        let stored = self.read_whole(snapshot, &entries, |entry| Read::Get { key: entry.key.clone() }).await?;
-        let missing = entries.iter().zip(stored).filter(|(_, stored)| *stored == Answer::Value(None));
-        self.commit(snapshot, missing.map(|(entry, _)| (entry.key.clone(), Op::Put(entry.value.clone()))).collect()).await?;
-        Ok(self.duplicate(&entries).await?.map_or(Added::Done(deferred), Added::Broken))
+        let stored = self
+            .read_whole(snapshot, &entries, |entry| Read::Get { key: entry.key.clone() })
+            .await?;
+        let missing = entries
+            .iter()
+            .zip(stored)
+            .filter(|(_, stored)| *stored == Answer::Value(None));
+        self.commit(
+            snapshot,
+            missing
+                .map(|(entry, _)| (entry.key.clone(), Op::Put(entry.value.clone())))
+                .collect(),
+        )
+        .await?;
+        Ok(self
+            .duplicate(&entries)
+            .await?
+            .map_or(Added::Done(deferred), Added::Broken))
     }
 
     /// Behind the commit, so that a writer's claim of the same value is either seen here or conflicts.
@@ -97,7 +112,10 @@ impl Fill<'_> {
             return Ok(None);
         }
         let snapshot = self.coordinator.take_snapshot().await?;
-        for (entry, answer) in entries.iter().zip(self.read_whole(snapshot, entries, Entry::rivals).await?) {
+        for (entry, answer) in entries
+            .iter()
+            .zip(self.read_whole(snapshot, entries, Entry::rivals).await?)
+        {
             if let [(one, _), (other, _), ..] = answer.into_pairs().map_err(broken)?.0.as_slice() {
                 let [one, other] = [entity_of(one).map_err(broken)?, entity_of(other).map_err(broken)?];
                 return Ok(Some(self.rule.is_shared(entry, one, other)));
@@ -107,14 +125,25 @@ impl Fill<'_> {
     }
 
     /// Keys of entries are short, so nothing is deferred.
-    async fn read_whole(&self, at: Timestamp, entries: &[Entry], read: fn(&Entry) -> Read) -> Result<Vec<Answer>, CommitError> {
+    async fn read_whole(
+        &self,
+        at: Timestamp,
+        entries: &[Entry],
+        read: fn(&Entry) -> Read,
+    ) -> Result<Vec<Answer>, CommitError> {
         let reads = entries.iter().map(read).collect();
-        Ok(self.coordinator.read_at(at, ReadFrom::Leaders, reads, kotoba_transaction::MAX_TRANSACTION_BYTES).await?)
+        Ok(self
+            .coordinator
+            .read_at(at, ReadFrom::Leaders, reads, kotoba_transaction::MAX_TRANSACTION_BYTES)
+            .await?)
     }
 
     async fn read(&self, at: Timestamp, reads: Vec<Read>) -> Result<StepAnswers, CommitError> {
         let mut here = LocalReads::default();
-        let step = self.coordinator.read_step(at, ReadFrom::Leaders, reads, STEP_BYTES, &mut here).await?;
+        let step = self
+            .coordinator
+            .read_step(at, ReadFrom::Leaders, reads, STEP_BYTES, &mut here)
+            .await?;
         if let Some(lost) = here.take_lost().into_iter().next() {
             return Err(CommitError::Broken(lost));
         }

@@ -35,7 +35,10 @@ pub struct Decoded {
 impl Schemas {
     pub fn new(catalogue: LocalCatalogue, meta: MetaClient, coordinator: &Coordinator) -> Self {
         let partitions = coordinator.partitions();
-        let first_slots = partitions.all().into_iter().map(|partition| partitions.slots_of(partition).0);
+        let first_slots = partitions
+            .all()
+            .into_iter()
+            .map(|partition| partitions.slots_of(partition).0);
         let first_slots = Vec::from_iter(first_slots.filter_map(Slot::new));
         let empty = Arc::new(Schema::decode(&[], &first_slots).unwrap_or_default());
         Schemas {
@@ -59,8 +62,9 @@ impl Schemas {
         let catalogue = self.catalogue.get();
         let mut decoded = self.decoded.lock().unwrap_or_else(PoisonError::into_inner);
         if decoded.revision < catalogue.schema.revision {
-            let newest = Schema::decode(&catalogue.schema.bytes, &self.first_slots)
-                .map_err(|error| ReadError::Broken(format!("the definitions of the indexes cannot be read: {error}")))?;
+            let newest = Schema::decode(&catalogue.schema.bytes, &self.first_slots).map_err(|error| {
+                ReadError::Broken(format!("the definitions of the indexes cannot be read: {error}"))
+            })?;
             *decoded = Decoded {
                 revision: catalogue.schema.revision,
                 for_writers: Arc::new(newest.for_writers()),
@@ -87,16 +91,25 @@ impl Schemas {
             let (outcome, is_changed) = (change(&mut schema), schema != *newest);
             let stored = StoredSchema {
                 revision: revision + u64::from(is_changed),
-                bytes: if is_changed || revision > 0 { schema.encode() } else { Vec::new() },
+                bytes: if is_changed || revision > 0 {
+                    schema.encode()
+                } else {
+                    Vec::new()
+                },
             };
-            let answer = self.meta.propose(&Command::SetSchema(stored), deadline - Instant::now()).await;
+            let answer = self
+                .meta
+                .propose(&Command::SetSchema(stored), deadline - Instant::now())
+                .await;
             let is_applied = answer.map_err(|error| ReadError::Unavailable(error.to_string()))? == Answer::Done;
             let is_here = (is_applied && !is_changed) || self.changed_since(revision, deadline).await;
             if is_applied {
                 return Ok(outcome);
             }
             if !is_here {
-                return Err(ReadError::Unavailable("this member's copy of the catalogue lags".to_owned()));
+                return Err(ReadError::Unavailable(
+                    "this member's copy of the catalogue lags".to_owned(),
+                ));
             }
         }
     }

@@ -58,7 +58,12 @@ impl Prefix {
     }
 
     pub fn entry(&self, slot: Slot, entity: EntityId) -> Vec<u8> {
-        [&slot.number().to_be_bytes()[..], &self.0, &entity.number().to_be_bytes()].concat()
+        [
+            &slot.number().to_be_bytes()[..],
+            &self.0,
+            &entity.number().to_be_bytes(),
+        ]
+        .concat()
     }
 }
 
@@ -93,9 +98,17 @@ mod tests {
     fn the_form_is_frozen() {
         let (slot, prefix) = (Slot::new(256).unwrap(), Prefix::of(7, true).and(&"a".into()));
         let long = Prefix::of(7, false).and(&Value::String("x".repeat(600)));
-        let keys = [prefix.entry(slot, EntityId::for_node_in(slot, 9)), marker(slot, 7), fence(256, 3), long.0[515..].to_vec()];
+        let keys = [
+            prefix.entry(slot, EntityId::for_node_in(slot, 9)),
+            marker(slot, 7),
+            fence(256, 3),
+            long.0[515..].to_vec(),
+        ];
         assert_eq!(
-            (keys.map(|key| printable(&key)).join(" ").as_str(), prefix.hashed_slot().number()),
+            (
+                keys.map(|key| printable(&key)).join(" ").as_str(),
+                prefix.hashed_slot().number()
+            ),
             ("FROZEN", 0)
         );
     }

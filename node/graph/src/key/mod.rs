@@ -21,8 +21,8 @@ mod tests;
 use std::fmt::Write as _;
 
 pub use range::{
-    Range, SlotRange, end_of, in_halves, in_halves_begin, label_everywhere, labels_everywhere, labels_in, nodes_everywhere, out_halves,
-    out_halves_begin, out_halves_everywhere, successor,
+    Range, SlotRange, end_of, in_halves, in_halves_begin, label_everywhere, labels_everywhere, labels_in,
+    nodes_everywhere, out_halves, out_halves_begin, out_halves_everywhere, successor,
 };
 
 use crate::id::{EntityId, Slot};

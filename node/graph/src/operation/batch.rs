@@ -102,7 +102,10 @@ impl Batch {
         if wanted.is_empty() {
             let mutation = self.finish()?;
             return match self.indexed.take() {
-                Some(Indexed { schema, stored, .. }) => self.indexing.insert(Indexing::new(schema, mutation, stored)).advance(Vec::new()),
+                Some(Indexed { schema, stored, .. }) => self
+                    .indexing
+                    .insert(Indexing::new(schema, mutation, stored))
+                    .advance(Vec::new()),
                 None => Ok(Step::Done(mutation)),
             };
         }

@@ -61,7 +61,11 @@ impl Error {
             | Error::EdgeNotFound { operation, .. }
             | Error::OtherVersion { operation, .. }
             | Error::HasEdges { operation, .. } => Some(*operation),
-            Error::OperationCount(_) | Error::TooManyEdges | Error::TooLarge(_) | Error::Constraint(_) | Error::Read(_) => None,
+            Error::OperationCount(_)
+            | Error::TooManyEdges
+            | Error::TooLarge(_)
+            | Error::Constraint(_)
+            | Error::Read(_) => None,
         }
     }
 }

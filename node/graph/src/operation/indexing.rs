@@ -45,7 +45,9 @@ impl Indexing {
         };
         let unread = mutation.writes.iter().filter(is_unread);
         Indexing {
-            waiting: unread.map(|(key, _)| (Wanted::Record, Read::Get { key: key.clone() })).collect(),
+            waiting: unread
+                .map(|(key, _)| (Wanted::Record, Read::Get { key: key.clone() }))
+                .collect(),
             schema,
             mutation,
             stored,
@@ -62,7 +64,9 @@ impl Indexing {
                 (_, read, Answer::Deferred) => self.waiting.push_back((wanted, read)),
                 // An entity whose record is lost can still be deleted; its entries stay.
                 (Wanted::Record, _, Answer::Lost(_)) => {}
-                (Wanted::Record, read, answer) => self.stored.extend(read.single_key().cloned().zip(answer.into_value()?)),
+                (Wanted::Record, read, answer) => {
+                    self.stored.extend(read.single_key().cloned().zip(answer.into_value()?))
+                }
                 (Wanted::Rivals(claim), _, answer) => self.check_rivals(claim, answer)?,
             }
         }
@@ -80,19 +84,27 @@ impl Indexing {
         let mut entries = BTreeMap::new();
         for (key, write) in &self.mutation.writes {
             let of = |record: Option<&[u8]>| record.map_or(Ok(Vec::new()), |record| self.schema.entries(key, record));
-            let before = of(self.stored.get(key).map(Bytes::as_ref))?.into_iter().filter_map(|(_, entry)| entry.ok().flatten());
+            let before = of(self.stored.get(key).map(Bytes::as_ref))?
+                .into_iter()
+                .filter_map(|(_, entry)| entry.ok().flatten());
             let mut before = Vec::from_iter(before.map(|entry| entry.key));
             for (rule, entry) in of(write.value().map(Vec::as_slice))? {
-                let Some(entry) = entry.or_else(|broken| if rule.is_enforced() { Err(broken) } else { Ok(None) })? else {
+                let Some(entry) = entry.or_else(|broken| if rule.is_enforced() { Err(broken) } else { Ok(None) })?
+                else {
                     continue;
                 };
                 if let Some(unchanged) = before.iter().position(|key| *key == entry.key) {
                     before.swap_remove(unchanged);
                     continue;
                 }
-                let put = if matches!(write, Write::Create(_)) { Write::Create } else { Write::Put };
+                let put = if matches!(write, Write::Create(_)) {
+                    Write::Create
+                } else {
+                    Write::Put
+                };
                 entries.insert(entry.key.clone(), put(entry.value.clone()));
-                self.claims.extend((rule.is_enforced() && rule.definition.kind.is_unique()).then_some((rule.id, entry)));
+                self.claims
+                    .extend((rule.is_enforced() && rule.definition.kind.is_unique()).then_some((rule.id, entry)));
             }
             entries.extend(before.into_iter().map(|key| (key, Write::Delete)));
         }
@@ -109,9 +121,13 @@ impl Indexing {
 
     fn check_rivals(&mut self, claim: usize, answer: Answer) -> Result<(), Error> {
         let (pairs, more) = answer.into_pairs()?;
-        self.waiting.extend(more.into_iter().map(|read| (Wanted::Rivals(claim), read)));
+        self.waiting
+            .extend(more.into_iter().map(|read| (Wanted::Rivals(claim), read)));
         // An entry that is written here is deleted, or is the claim itself.
-        match pairs.iter().find(|(key, _)| !self.mutation.writes.contains_key(key.as_ref())) {
+        match pairs
+            .iter()
+            .find(|(key, _)| !self.mutation.writes.contains_key(key.as_ref()))
+        {
             Some((rival, _)) => Err(self.taken(claim, rival)),
             None => Ok(()),
         }
@@ -119,7 +135,13 @@ impl Indexing {
 
     fn taken(&self, claim: usize, rival: &[u8]) -> Error {
         let (rule, entry) = &self.claims[claim];
-        let rule = self.schema.rule(*rule).expect("the claim was made for a rule of this schema");
-        entity_of(rival).map_or_else(|error| read::Error::from(error).into(), |holder| rule.is_taken(entry, holder).into())
+        let rule = self
+            .schema
+            .rule(*rule)
+            .expect("the claim was made for a rule of this schema");
+        entity_of(rival).map_or_else(
+            |error| read::Error::from(error).into(),
+            |holder| rule.is_taken(entry, holder).into(),
+        )
     }
 }

@@ -157,8 +157,12 @@ impl Machine {
         match query {
             Query::GetNodes { ids } => Machine::Gather(Gather::nodes(ids)),
             Query::GetEdges { ids } => Machine::Gather(Gather::edges(ids)),
-            Query::FindNodes { label, filters, .. } => Machine::Gather(Gather::find_nodes(label.as_deref(), filters).among(label.as_deref(), candidates)),
-            Query::FindEdges { edge_type, filters, .. } => Machine::Gather(Gather::find_edges(edge_type, filters).among(None, candidates)),
+            Query::FindNodes { label, filters, .. } => {
+                Machine::Gather(Gather::find_nodes(label.as_deref(), filters).among(label.as_deref(), candidates))
+            }
+            Query::FindEdges { edge_type, filters, .. } => {
+                Machine::Gather(Gather::find_edges(edge_type, filters).among(None, candidates))
+            }
             Query::EdgesOf {
                 node,
                 direction,

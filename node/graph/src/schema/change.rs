@@ -21,7 +21,9 @@ pub enum Refusal {
     NameTaken { name: String, is_constraint: bool },
     #[error("there is no {} called {name:?}; IF EXISTS passes over that", if *is_constraint { "constraint" } else { "index of its own" })]
     Missing { name: String, is_constraint: bool },
-    #[error("an index or a constraint has 1 to {MAX_PROPERTIES} different properties, and names of 1 to {MAX_NAME_BYTES} bytes")]
+    #[error(
+        "an index or a constraint has 1 to {MAX_PROPERTIES} different properties, and names of 1 to {MAX_NAME_BYTES} bytes"
+    )]
     Invalid,
     #[error("a graph has at most {MAX_RULES} indexes and constraints: drop some")]
     TooMany,
@@ -40,8 +42,15 @@ impl Schema {
             return Err(Refusal::Invalid);
         }
         let listed = || self.rules.iter().filter(|rule| rule.is_listed());
-        if let Some(rule) = listed().find(|rule| rule.name == name).or_else(|| listed().find(|rule| rule.definition.serves_as(definition))) {
-            let (is_same_name, name, is_constraint) = (rule.name == name, rule.name.clone(), rule.definition.kind.is_constraint());
+        if let Some(rule) = listed()
+            .find(|rule| rule.name == name)
+            .or_else(|| listed().find(|rule| rule.definition.serves_as(definition)))
+        {
+            let (is_same_name, name, is_constraint) = (
+                rule.name == name,
+                rule.name.clone(),
+                rule.definition.kind.is_constraint(),
+            );
             return Err(match (is_same_name, rule.definition == *definition) {
                 (true, true) => Refusal::Equivalent { name },
                 (true, false) => Refusal::NameTaken { name, is_constraint },
@@ -63,9 +72,15 @@ impl Schema {
     }
 
     pub fn drop(&mut self, name: &str, is_constraint: bool) -> Result<(), Refusal> {
-        let is_it = |rule: &&Rule| rule.is_listed() && rule.name == name && rule.definition.kind.is_constraint() == is_constraint;
+        let is_it = |rule: &&Rule| {
+            rule.is_listed() && rule.name == name && rule.definition.kind.is_constraint() == is_constraint
+        };
         let name = shortened(name);
-        let rule = self.rules.iter().find(is_it).ok_or(Refusal::Missing { name, is_constraint })?;
+        let rule = self
+            .rules
+            .iter()
+            .find(is_it)
+            .ok_or(Refusal::Missing { name, is_constraint })?;
         self.set_state(rule.id, State::Dropping);
         Ok(())
     }
@@ -106,12 +121,17 @@ impl Definition {
     /// A unique constraint has an index of its own.
     fn serves_as(&self, wanted: &Definition) -> bool {
         let does_the_same = self.kind == wanted.kind || (self.kind.is_unique() && wanted.kind == Kind::Range);
-        does_the_same && (self.of_edges, &self.label, &self.properties) == (wanted.of_edges, &wanted.label, &wanted.properties)
+        does_the_same
+            && (self.of_edges, &self.label, &self.properties) == (wanted.of_edges, &wanted.label, &wanted.properties)
     }
 
     fn default_name(&self) -> String {
         let hash = blake3::hash(&postcard::to_allocvec(self).expect("a vector takes every byte"));
-        let what = if self.kind.is_constraint() { "constraint" } else { "index" };
+        let what = if self.kind.is_constraint() {
+            "constraint"
+        } else {
+            "index"
+        };
         format!("{what}_{}", &hash.to_hex()[..8])
     }
 }

@@ -62,13 +62,28 @@ impl Schema {
 
     /// The entity whose record a key holds, where a rule may apply to it.
     pub fn has_rules_for(&self, key: &[u8]) -> Option<(EntityId, Option<Locator>)> {
-        let mut kept = self.rules.iter().filter(|rule| rule.is_maintained()).map(|rule| &rule.definition).peekable();
+        let mut kept = self
+            .rules
+            .iter()
+            .filter(|rule| rule.is_maintained())
+            .map(|rule| &rule.definition)
+            .peekable();
         kept.peek()?;
         match Key::decode(key).ok()? {
             Key::Node(id) if kept.any(|rule| !rule.of_edges) => Some((id, None)),
-            Key::Out { source, edge_type, target, edge } if kept.any(|rule| rule.of_edges && rule.label == edge_type) => {
-                Some((edge, Some(Locator { edge_type, source, target })))
-            }
+            Key::Out {
+                source,
+                edge_type,
+                target,
+                edge,
+            } if kept.any(|rule| rule.of_edges && rule.label == edge_type) => Some((
+                edge,
+                Some(Locator {
+                    edge_type,
+                    source,
+                    target,
+                }),
+            )),
             _ => None,
         }
     }
@@ -81,7 +96,11 @@ impl Schema {
             _ => return Ok(None),
         };
         let prefix = values.iter().fold(rule.prefix(), Prefix::and);
-        let slot = if kind.is_unique() { prefix.hashed_slot() } else { self.first_slot(subject.id.slot()) };
+        let slot = if kind.is_unique() {
+            prefix.hashed_slot()
+        } else {
+            self.first_slot(subject.id.slot())
+        };
         Ok(Some(Entry {
             key: prefix.entry(slot, subject.id),
             value: subject.locator.as_ref().map(Locator::encode).unwrap_or_default(),
@@ -91,9 +110,22 @@ impl Schema {
 
     /// The slot of the first unique entry of a new node. A node that lives there is created in one partition.
     pub fn home_of(&self, has_label: impl Fn(&str) -> bool, properties: &PropertiesRef) -> Option<Slot> {
-        let is_unique = |rule: &&Rule| rule.is_enforced() && rule.definition.kind.is_unique() && !rule.definition.of_edges;
-        let mut rules = self.rules.iter().filter(is_unique).filter(|rule| has_label(&rule.definition.label));
-        rules.find_map(|rule| Some(rule.values(properties).ok()?.iter().fold(rule.prefix(), Prefix::and).hashed_slot()))
+        let is_unique =
+            |rule: &&Rule| rule.is_enforced() && rule.definition.kind.is_unique() && !rule.definition.of_edges;
+        let mut rules = self
+            .rules
+            .iter()
+            .filter(is_unique)
+            .filter(|rule| has_label(&rule.definition.label));
+        rules.find_map(|rule| {
+            Some(
+                rule.values(properties)
+                    .ok()?
+                    .iter()
+                    .fold(rule.prefix(), Prefix::and)
+                    .hashed_slot(),
+            )
+        })
     }
 }
 
@@ -105,7 +137,9 @@ impl Rule {
     /// Or the first property that is missing.
     fn values(&self, properties: &PropertiesRef) -> Result<Vec<Value>, &str> {
         let names = self.definition.properties.iter();
-        names.map(|name| properties.get(name).map(Value::from).ok_or(name.as_str())).collect()
+        names
+            .map(|name| properties.get(name).map(Value::from).ok_or(name.as_str()))
+            .collect()
     }
 
     /// Finds the entities that it may apply to in some slots; see [`Rule::record_key`].
@@ -114,7 +148,11 @@ impl Rule {
             true => key::out_halves_everywhere(),
             false => key::label_everywhere(&self.definition.label),
         };
-        Read::ScanSlots(SlotScan { first, last, ..SlotScan::everywhere(range, limit, true) })
+        Read::ScanSlots(SlotScan {
+            first,
+            last,
+            ..SlotScan::everywhere(range, limit, true)
+        })
     }
 
     /// Of a key that was found so; none for an edge of another type.
@@ -128,37 +166,62 @@ impl Rule {
 
     /// Finds its entries in some slots.
     pub fn stored_entries(&self, first: Slot, last: Slot, limit: usize) -> Read {
-        Read::ScanSlots(SlotScan { first, last, ..SlotScan::everywhere(self.prefix().range(&[]), limit, true) })
+        Read::ScanSlots(SlotScan {
+            first,
+            last,
+            ..SlotScan::everywhere(self.prefix().range(&[]), limit, true)
+        })
     }
 
     fn subject(&self, id: EntityId) -> (String, String) {
-        let (what, has) = if self.definition.of_edges { ("Relationship", "type") } else { ("Node", "label") };
-        (format!("{what}({})", id.to_short()), format!("{has} `{}`", self.definition.label))
+        let (what, has) = if self.definition.of_edges {
+            ("Relationship", "type")
+        } else {
+            ("Node", "label")
+        };
+        (
+            format!("{what}({})", id.to_short()),
+            format!("{has} `{}`", self.definition.label),
+        )
     }
 
     fn lacks(&self, id: EntityId, property: &str) -> Violation {
         let (subject, label) = self.subject(id);
-        Violation(format!("{subject} with {label} must have the property `{property}` (constraint {:?})", self.name))
+        Violation(format!(
+            "{subject} with {label} must have the property `{property}` (constraint {:?})",
+            self.name
+        ))
     }
 
     /// Another entity has the values of an entry.
     pub fn is_taken(&self, entry: &Entry, holder: EntityId) -> Violation {
         let ((subject, label), pairs) = (self.subject(holder), self.pairs(entry));
-        Violation(format!("{subject} already exists with {label} and property {pairs} (constraint {:?})", self.name))
+        Violation(format!(
+            "{subject} already exists with {label} and property {pairs} (constraint {:?})",
+            self.name
+        ))
     }
 
     /// Two entities had them before there was this rule.
     pub fn is_shared(&self, entry: &Entry, one: EntityId, other: EntityId) -> Violation {
         let ((one, label), (other, _)) = (self.subject(one), self.subject(other));
-        Violation(format!("both {one} and {other} have the {label} and property {}", self.pairs(entry)))
+        Violation(format!(
+            "both {one} and {other} have the {label} and property {}",
+            self.pairs(entry)
+        ))
     }
 
     fn pairs(&self, entry: &Entry) -> String {
-        let pairs = self.definition.properties.iter().zip(&entry.values).map(|(name, value)| match value {
-            Value::String(text) => format!("`{name}` = {:?}", shortened(text)),
-            Value::Integer(integer) => format!("`{name}` = {integer}"),
-            _ => format!("`{name}` of the same value"),
-        });
+        let pairs = self
+            .definition
+            .properties
+            .iter()
+            .zip(&entry.values)
+            .map(|(name, value)| match value {
+                Value::String(text) => format!("`{name}` = {:?}", shortened(text)),
+                Value::Integer(integer) => format!("`{name}` = {integer}"),
+                _ => format!("`{name}` of the same value"),
+            });
         Vec::from_iter(pairs).join(", ")
     }
 }

@@ -5,8 +5,8 @@ use std::collections::BTreeSet;
 
 use super::{Rule, Schema};
 use crate::id::Slot;
-use crate::key::index::{Prefix, marker};
 use crate::key::SlotRange;
+use crate::key::index::{Prefix, marker};
 use crate::query::{Filter, Test};
 use crate::read::{Read, SlotScan};
 use crate::value::Value;
@@ -45,7 +45,9 @@ impl Shape {
     fn of(test: &Test) -> Option<Shape> {
         match test {
             Test::Equal(_) | Test::In(_) => Some(Shape::Equal),
-            Test::Less(_) | Test::LessOrEqual(_) | Test::Greater(_) | Test::GreaterOrEqual(_) | Test::StartsWith(_) => Some(Shape::Range),
+            Test::Less(_) | Test::LessOrEqual(_) | Test::Greater(_) | Test::GreaterOrEqual(_) | Test::StartsWith(_) => {
+                Some(Shape::Range)
+            }
             Test::NotEqual(_) | Test::Exists => Some(Shape::Present),
             Test::Missing => None,
         }
@@ -55,9 +57,20 @@ impl Shape {
 impl Schema {
     /// An entity without one of an index's properties has no entry, so there has to be a filter on each.
     pub fn choose(&self, of_edges: bool, label: &str, filters: &[(&str, Shape)]) -> Option<Choice> {
-        let shape = |name: &String| filters.iter().filter(|(key, _)| key == name).map(|(_, shape)| *shape).max();
+        let shape = |name: &String| {
+            filters
+                .iter()
+                .filter(|(key, _)| key == name)
+                .map(|(_, shape)| *shape)
+                .max()
+        };
         let choice = |rule: &Rule| {
-            let shapes = rule.definition.properties.iter().map(shape).collect::<Option<Vec<_>>>()?;
+            let shapes = rule
+                .definition
+                .properties
+                .iter()
+                .map(shape)
+                .collect::<Option<Vec<_>>>()?;
             let equal = shapes.iter().take_while(|shape| **shape == Shape::Equal).count();
             Some(Choice {
                 is_unique: rule.definition.kind.is_unique() && equal == shapes.len(),
@@ -66,22 +79,38 @@ impl Schema {
                 rule: rule.id,
             })
         };
-        let fits = |rule: &&Rule| rule.is_searched() && rule.definition.of_edges == of_edges && rule.definition.label == label;
+        let fits =
+            |rule: &&Rule| rule.is_searched() && rule.definition.of_edges == of_edges && rule.definition.label == label;
         self.rules.iter().filter(fits).filter_map(choice).max()
     }
 
     pub fn lookup(&self, of_edges: bool, label: &str, filters: &[Filter]) -> Option<Lookup> {
-        let shapes = filters.iter().filter_map(|filter| Some((filter.key.as_str(), Shape::of(&filter.test)?)));
+        let shapes = filters
+            .iter()
+            .filter_map(|filter| Some((filter.key.as_str(), Shape::of(&filter.test)?)));
         let rule = self.rule(self.choose(of_edges, label, &Vec::from_iter(shapes))?.rule)?;
-        let tests = |name: &String| Vec::from_iter(filters.iter().filter(|filter| filter.key == *name).map(|filter| &filter.test));
+        let tests = |name: &String| {
+            Vec::from_iter(
+                filters
+                    .iter()
+                    .filter(|filter| filter.key == *name)
+                    .map(|filter| &filter.test),
+            )
+        };
         let (mut prefixes, mut open) = (BTreeSet::from([rule.prefix()]), None);
         for name in &rule.definition.properties {
-            let given = tests(name).into_iter().filter_map(equal_values).min_by_key(|values| values.len());
+            let given = tests(name)
+                .into_iter()
+                .filter_map(equal_values)
+                .min_by_key(|values| values.len());
             let Some(values) = given.filter(|values| values.len().saturating_mul(prefixes.len()) <= MAX_RANGES) else {
                 open = Some(tests(name));
                 break;
             };
-            prefixes = prefixes.iter().flat_map(|prefix| values.iter().map(|value| prefix.clone().and(value))).collect();
+            prefixes = prefixes
+                .iter()
+                .flat_map(|prefix| values.iter().map(|value| prefix.clone().and(value)))
+                .collect();
         }
         let is_hashed = rule.definition.kind.is_unique();
         let range = |prefix: &Prefix| match &open {
@@ -105,7 +134,12 @@ impl Lookup {
         let (range, slot) = self.ranges.pop()?;
         let scan = |slot| {
             let (from, to) = range.in_slot(slot);
-            Read::Scan { from, to, limit: Some(limit), keys_only: false }
+            Read::Scan {
+                from,
+                to,
+                limit: Some(limit),
+                keys_only: false,
+            }
         };
         Some(match slot {
             Some(slot) => vec![scan(slot)],
@@ -130,7 +164,10 @@ fn bounded(prefix: &Prefix, tests: &[&Test]) -> Option<SlotRange> {
         bound.put_ordered(&mut bytes);
         (prefix.range(&bytes), prefix.range(&bytes[..1]))
     };
-    let SlotRange { mut suffix_from, mut suffix_to } = prefix.range(&[]);
+    let SlotRange {
+        mut suffix_from,
+        mut suffix_to,
+    } = prefix.range(&[]);
     for test in tests {
         let (lower, upper) = match test {
             Test::Greater(bound) | Test::GreaterOrEqual(bound) => around(bound),

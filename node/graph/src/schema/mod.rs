@@ -64,14 +64,18 @@ pub enum Kind {
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub enum State {
     /// Writers follow it; what was there before has its entries below this slot.
-    Building { next_slot: u16 },
+    Building {
+        next_slot: u16,
+    },
     Online,
     /// What was there before breaks it, for this reason.
     Failed(String),
     /// Writers keep its entries until its markers are gone: a reader may still use them.
     Dropping,
     /// Its entries are deleted; below this slot they are gone.
-    Removing { next_slot: u16 },
+    Removing {
+        next_slot: u16,
+    },
 }
 
 impl Kind {
@@ -119,7 +123,11 @@ impl Schema {
             Some((&FORMAT, body)) => postcard::from_bytes(body).map_err(record::Error::Malformed)?,
             Some((format, _)) => return Err(record::Error::UnknownFormat(*format)),
         };
-        let later_slots = first_slots.iter().copied().filter(|slot| *slot != Slot::FIRST).collect();
+        let later_slots = first_slots
+            .iter()
+            .copied()
+            .filter(|slot| *slot != Slot::FIRST)
+            .collect();
         Ok(Schema { later_slots, ..schema })
     }
 

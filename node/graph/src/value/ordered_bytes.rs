@@ -42,7 +42,11 @@ impl Value {
                 let (seconds, nanoseconds, months, days) = length_of(duration);
                 bytes.extend((seconds ^ i128::MIN).to_be_bytes());
                 bytes.extend(nanoseconds.to_be_bytes());
-                bytes.extend([months, days].map(|count| (count ^ i64::MIN).to_be_bytes()).as_flattened());
+                bytes.extend(
+                    [months, days]
+                        .map(|count| (count ^ i64::MIN).to_be_bytes())
+                        .as_flattened(),
+                );
             }
             Value::Date(_) | Value::LocalTime(_) | Value::Time(_) | Value::LocalDateTime(_) | Value::DateTime(_) => {
                 let key = temporal_key(self).expect("dates and times have an order");
@@ -66,7 +70,11 @@ impl Value {
 /// The largest float that is not above it, then the rest: integers beyond 2^53 stay apart.
 fn put_integer(bytes: &mut Vec<u8>, integer: i64) {
     let (exact, nearest) = (i128::from(integer), integer as f64);
-    let floor = if nearest as i128 > exact { nearest.next_down() } else { nearest };
+    let floor = if nearest as i128 > exact {
+        nearest.next_down()
+    } else {
+        nearest
+    };
     put_float(bytes, floor);
     bytes.extend(((exact - floor as i128) as u16).to_be_bytes());
 }

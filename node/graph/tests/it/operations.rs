@@ -75,6 +75,7 @@ fn refusal_of(error: &Error) -> Option<Refusal> {
         | Error::OtherVersion { .. }
         | Error::Reference { .. }
         | Error::TooManyEdges
+        | Error::Constraint(_)
         | Error::TooLarge(_)
         | Error::Read(_) => None,
     }

@@ -351,7 +351,9 @@ impl Peer {
     }
 
     fn named_database(&self) -> Option<(String, Value)> {
-        self.version.names_database().then(|| ("db".to_owned(), self.database.into()))
+        self.version
+            .names_database()
+            .then(|| ("db".to_owned(), self.database.into()))
     }
 
     async fn fetch(&mut self, result: Option<u64>, rows: Option<u64>, discards: bool) -> Result<Metadata, Failure> {

@@ -128,7 +128,10 @@ pub fn summary(summary: Summary, version: Version, database: &str, took: Duratio
             (true, false) => ("02000", "note: no data"),
             (true, true) => ("00000", "note: successful completion"),
         };
-        let status = of([("gql_status", status.into()), ("status_description", description.into())]);
+        let status = of([
+            ("gql_status", status.into()),
+            ("status_description", description.into()),
+        ]);
         metadata.insert("statuses".to_owned(), Value::List(vec![Value::Map(status)]));
     }
     metadata
@@ -143,8 +146,13 @@ fn operator(description: &Description) -> Metadata {
         ("children", Value::List(children.collect())),
     ]);
     if let Some(work) = description.work {
-        let [rows, reads, messages] = [work.rows, work.reads, work.messages].map(|count| Value::Integer(count.cast_signed()));
-        arguments.extend(of([("Rows", rows.clone()), ("DbHits", reads.clone()), ("Messages", messages)]));
+        let [rows, reads, messages] =
+            [work.rows, work.reads, work.messages].map(|count| Value::Integer(count.cast_signed()));
+        arguments.extend(of([
+            ("Rows", rows.clone()),
+            ("DbHits", reads.clone()),
+            ("Messages", messages),
+        ]));
         operator.extend(of([("rows", rows), ("dbHits", reads)]));
     }
     operator.insert("args".to_owned(), Value::Map(arguments));

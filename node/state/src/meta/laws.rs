@@ -290,6 +290,8 @@ fn gives_something(command: &Command) -> bool {
         | Command::ForgetReplica { .. }
         | Command::ReportDiverged { .. }
         | Command::ReportRebuilt { .. }
+        | Command::RaiseLevel { .. }
+        | Command::SetSchema(_)
         | Command::NoteLeaders { .. } => false,
     }
 }

@@ -31,7 +31,10 @@ pub struct StoredSchema {
 impl Catalogue {
     /// Those that are not removed.
     pub fn current_members(&self) -> impl Iterator<Item = MemberId> + '_ {
-        let current = self.members.values().filter(|member| member.state != MemberState::Removed);
+        let current = self
+            .members
+            .values()
+            .filter(|member| member.state != MemberState::Removed);
         current.map(|member| member.id)
     }
 
@@ -84,6 +87,9 @@ mod tests {
         };
         let mut catalogue = Catalogue::default();
         let changes = [schema(1, 1), schema(1, 1), schema(1, 2), schema(3, 2), schema(2, 2)];
-        assert_eq!(changes.map(|schema| catalogue.set_schema(&schema).is_ok()), [true, true, false, false, true]);
+        assert_eq!(
+            changes.map(|schema| catalogue.set_schema(&schema).is_ok()),
+            [true, true, false, false, true]
+        );
     }
 }

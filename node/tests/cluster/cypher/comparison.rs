@@ -30,7 +30,10 @@ pub fn cycle_indexes(bolt: &mut Bolt) {
         assert_eq!(query(bolt, text), "");
     }
     assert_eq!(query(bolt, "CALL db.awaitIndexes()"), "");
-    assert_eq!(query(bolt, "CALL kotoba.checkIndexes() YIELD missing, surplus"), "0, 0; 0, 0");
+    assert_eq!(
+        query(bolt, "CALL kotoba.checkIndexes() YIELD missing, surplus"),
+        "0, 0; 0, 0"
+    );
     for text in ["DROP INDEX a", "DROP CONSTRAINT b"] {
         assert_eq!(query(bolt, text), "");
     }

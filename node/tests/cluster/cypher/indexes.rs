@@ -5,13 +5,13 @@ use std::sync::atomic::{AtomicBool, Ordering};
 use std::thread;
 
 use kotoba_proto::v1::property_filter::Test;
-use kotoba_proto::v1::{FindNodes, PropertyFilter};
+use kotoba_proto::v1::{DeleteNode, FindEdges, FindNodes, PropertyFilter};
 
 use super::bolt::{Bolt, COMMIT, last_word};
 use super::comparison::query;
 use crate::cluster::Cluster;
 use crate::command::{ended, kotoba, stderr};
-use crate::graph::{create_node, find_nodes, nodes, update_node};
+use crate::graph::{create_edge, create_node, find_nodes, nodes, update_node};
 use crate::wait::run;
 
 const CHECK: &str = "CALL kotoba.checkIndexes() YIELD missing, surplus RETURN count(*), sum(missing), sum(surplus)";
@@ -23,11 +23,20 @@ fn rules_are_created_refused_and_dropped_in_the_words_of_neo4j() {
         let mut members = [1, 2, 3].map(|member| Bolt::connect(cluster.bolt(member)));
         let story = [
             ("CREATE (:A {id: 1})-[:T {id: 1}]->(:A {id: 1.0})", ""),
-            ("CREATE CONSTRAINT id FOR (n:A) REQUIRE n.id IS UNIQUE", "ConstraintCreationFailed"),
-            ("CREATE CONSTRAINT FOR (n:A) REQUIRE n.name IS NOT NULL", "ConstraintCreationFailed"),
+            (
+                "CREATE CONSTRAINT id FOR (n:A) REQUIRE n.id IS UNIQUE",
+                "ConstraintCreationFailed",
+            ),
+            (
+                "CREATE CONSTRAINT FOR (n:A) REQUIRE n.name IS NOT NULL",
+                "ConstraintCreationFailed",
+            ),
             ("MATCH ()-->(n) SET n.id = 2", ""),
             ("CREATE CONSTRAINT id FOR (n:A) REQUIRE n.id IS UNIQUE", ""),
-            ("CREATE CONSTRAINT id FOR (n:A) REQUIRE n.id IS UNIQUE", "EquivalentSchemaRuleAlreadyExists"),
+            (
+                "CREATE CONSTRAINT id FOR (n:A) REQUIRE n.id IS UNIQUE",
+                "EquivalentSchemaRuleAlreadyExists",
+            ),
             ("CREATE CONSTRAINT IF NOT EXISTS FOR (n:A) REQUIRE n.id IS UNIQUE", ""),
             ("CREATE INDEX FOR (n:A) ON (n.id)", "ConstraintAlreadyExists"),
             ("CREATE INDEX id FOR (n:B) ON (n.id)", "ConstraintWithNameAlreadyExists"),
@@ -42,7 +51,10 @@ fn rules_are_created_refused_and_dropped_in_the_words_of_neo4j() {
             ("DROP INDEX id", "IndexDropFailed"),
             ("DROP CONSTRAINT id", ""),
             ("DROP CONSTRAINT id IF EXISTS", ""),
-            ("CREATE (:A {id: 2}) WITH 1 AS one MATCH (n:A {id: 2}) RETURN count(n)", "2"),
+            (
+                "CREATE (:A {id: 2}) WITH 1 AS one MATCH (n:A {id: 2}) RETURN count(n)",
+                "2",
+            ),
             ("SHOW CONSTRAINTS YIELD name", "'key'"),
             ("CALL db.awaitIndex('id')", "IndexNotFound"),
         ];
@@ -61,7 +73,12 @@ fn an_index_that_is_built_beside_writers_and_across_a_crash_of_its_builder_is_co
         bolt.query("UNWIND range(0, 2999) AS i CALL (i) { CREATE (n:A {i: i, u: i})-[:T {i: i}]->(n) } IN TRANSACTIONS OF 100 ROWS");
         let ids = bolt.query("MATCH (n:A) RETURN id(n) ORDER BY n.i LIMIT 300");
         let write = |mut bolt: Bolt, first: usize| {
-            let unended = ids.split("; ").skip(first).step_by(2).cycle().take_while(|_| !has_ended.load(Ordering::Relaxed));
+            let unended = ids
+                .split("; ")
+                .skip(first)
+                .step_by(2)
+                .cycle()
+                .take_while(|_| !has_ended.load(Ordering::Relaxed));
             for (turn, id) in unended.enumerate() {
                 let change = match turn % 7 {
                     0 => "REMOVE n:A",
@@ -79,13 +96,23 @@ fn an_index_that_is_built_beside_writers_and_across_a_crash_of_its_builder_is_co
             for (first, bolt) in writers.into_iter().enumerate() {
                 scope.spawn(move || write(bolt, first));
             }
-            let rules = ["INDEX FOR (n:A) ON (n.i)", "INDEX FOR ()-[r:T]-() ON (r.i)", "CONSTRAINT FOR (n:A) REQUIRE n.u IS UNIQUE"];
-            let creators = others.iter_mut().zip(rules).map(|(bolt, rule)| scope.spawn(move || bolt.query(&format!("CREATE {rule}"))));
-            let (creators, control) = (Vec::from_iter(creators), scope.spawn(|| {
-                while bolt.query("SHOW INDEXES YIELD name RETURN count(*)") != "3" {}
-                runtime.block_on(cluster.crash(3));
-                query(&mut bolt, "CALL db.awaitIndexes(60)")
-            }));
+            let rules = [
+                "INDEX FOR (n:A) ON (n.i)",
+                "INDEX FOR ()-[r:T]-() ON (r.i)",
+                "CONSTRAINT FOR (n:A) REQUIRE n.u IS UNIQUE",
+            ];
+            let creators = others
+                .iter_mut()
+                .zip(rules)
+                .map(|(bolt, rule)| scope.spawn(move || bolt.query(&format!("CREATE {rule}"))));
+            let (creators, control) = (
+                Vec::from_iter(creators),
+                scope.spawn(|| {
+                    while bolt.query("SHOW INDEXES YIELD name RETURN count(*)") != "3" {}
+                    runtime.block_on(cluster.crash(3));
+                    query(&mut bolt, "CALL db.awaitIndexes(60)")
+                }),
+            );
             let ended = Vec::from_iter(creators.into_iter().chain([control]).map(|thread| thread.join().ok()));
             has_ended.store(true, Ordering::Relaxed);
             assert_eq!(ended, vec![Some(String::new()); 4]);
@@ -110,14 +137,26 @@ fn of_clients_that_claim_one_value_at_once_one_has_it() {
             for bolt in &mut members {
                 scope.spawn(|| {
                     for id in 0..30 {
-                        assert_eq!(query(bolt, &format!("MERGE (n:A {{id: {id}}}) SET n.merges = coalesce(n.merges, 0) + 1")), "");
+                        assert_eq!(
+                            query(
+                                bolt,
+                                &format!("MERGE (n:A {{id: {id}}}) SET n.merges = coalesce(n.merges, 0) + 1")
+                            ),
+                            ""
+                        );
                         let created = query(bolt, &format!("CREATE (:A {{id: '{id}'}})"));
-                        assert!(["", "ConstraintValidationFailed"].contains(&created.as_str()), "{created}");
+                        assert!(
+                            ["", "ConstraintValidationFailed"].contains(&created.as_str()),
+                            "{created}"
+                        );
                     }
                 });
             }
         });
-        assert_eq!(members[0].query("MATCH (n:A) RETURN count(n), count(DISTINCT n.id), sum(n.merges)"), "61, 61, 90");
+        assert_eq!(
+            members[0].query("MATCH (n:A) RETURN count(n), count(DISTINCT n.id), sum(n.merges)"),
+            "61, 61, 90"
+        );
     });
 }
 
@@ -127,7 +166,12 @@ fn typed_requests_and_loads_keep_indexes_and_search_by_them() {
         let (cluster, folder) = (Cluster::of(1).await, tempfile::tempdir().unwrap());
         let (client, mut bolt) = (cluster.client(), Bolt::connect(cluster.bolt(1)));
         bolt.query("UNWIND range(1, 40) AS i CREATE (:A {id: i, odd: i % 2})");
-        let odd = || FindNodes { label: "A".to_owned(), filters: vec![PropertyFilter::new("odd", Test::Equal(1.into()))], limit: 7, ..FindNodes::default() };
+        let odd = || FindNodes {
+            label: "A".to_owned(),
+            filters: vec![PropertyFilter::new("odd", Test::Equal(1.into()))],
+            limit: 7,
+            ..FindNodes::default()
+        };
         let in_pages = async || {
             let (mut rows, mut found) = (client.execute_query_in_pages(odd()), Vec::new());
             while let Some(row) = rows.next().await.unwrap() {
@@ -140,11 +184,28 @@ fn typed_requests_and_loads_keep_indexes_and_search_by_them() {
         bolt.query("CREATE INDEX FOR (n:A) ON (n.odd)");
         bolt.query("CALL db.awaitIndexes()");
         assert_eq!((scanned.len(), in_pages().await), (20, scanned));
-        let refusal = client.execute_operation(create_node("A", [("id", 7.into())])).await.unwrap_err();
-        assert!(refusal.to_string().contains("already exists with label `A` and property `id` = 7"), "{refusal}");
-        let id = client.execute_operation(create_node("A", [("id", 41.into())])).await.unwrap().id;
-        client.execute_operation(update_node(id, [("id", "x".into())])).await.unwrap();
-        let found = async |value| Vec::from_iter(nodes(client.fetch_rows(find_nodes("A", [("id", value)])).await.unwrap()).into_keys());
+        let refusal = client
+            .execute_operation(create_node("A", [("id", 7.into())]))
+            .await
+            .unwrap_err();
+        assert!(
+            refusal
+                .to_string()
+                .contains("already exists with label `A` and property `id` = 7"),
+            "{refusal}"
+        );
+        let id = client
+            .execute_operation(create_node("A", [("id", 41.into())]))
+            .await
+            .unwrap()
+            .id;
+        client
+            .execute_operation(update_node(id, [("id", "x".into())]))
+            .await
+            .unwrap();
+        let found = async |value| {
+            Vec::from_iter(nodes(client.fetch_rows(find_nodes("A", [("id", value)])).await.unwrap()).into_keys())
+        };
         assert_eq!((found(41.into()).await, found("x".into()).await), (vec![], vec![id]));
 
         std::fs::write(folder.path().join("e.csv"), ":START_ID,:END_ID\n1,x\n2,3\n").unwrap();
@@ -152,7 +213,32 @@ fn typed_requests_and_loads_keep_indexes_and_search_by_them() {
             let output = ended(kotoba(&cluster, folder.path(), arguments.split(' '))).await;
             assert!(output.status.success(), "{}", stderr(&output));
         }
-        assert_eq!(bolt.query("MATCH (a)-->(b) RETURN a.id, b.id ORDER BY a.id"), "1, 'x'; 2, 3");
+        assert_eq!(
+            bolt.query("MATCH (a)-->(b) RETURN a.id, b.id ORDER BY a.id"),
+            "1, 'x'; 2, 3"
+        );
+        bolt.query("MATCH ()-[r]->() SET r.w = 1");
+        bolt.query("CREATE CONSTRAINT FOR ()-[r:T]-() REQUIRE r.w IS NOT NULL");
+        bolt.query("CREATE INDEX FOR ()-[r:T]-() ON (r.w)");
+        bolt.query("CALL db.awaitIndexes()");
+        assert!(client.execute_operation(create_edge("T", id, id)).await.is_err());
+        client
+            .execute_operation(DeleteNode {
+                id,
+                detach: true,
+                ..DeleteNode::default()
+            })
+            .await
+            .unwrap();
+        let edges = FindEdges {
+            r#type: "T".to_owned(),
+            filters: vec![PropertyFilter::new("w", Test::Less(2.into()))],
+            ..FindEdges::default()
+        };
+        assert_eq!(
+            (client.count(edges).await.unwrap(), bolt.query(CHECK).as_str()),
+            (1, "3, 0, 0")
+        );
     });
 }
 
@@ -167,9 +253,18 @@ fn batches_commit_one_by_one_and_only_outside_a_transaction() {
         bolt.begin();
         assert_eq!(bolt.query(text), "TransactionStartFailed");
         let failure = bolt.table(text, &BTreeMap::new()).unwrap_err();
-        assert!(failure.message.contains("the batches before this one are committed"), "{}", failure.message);
+        assert!(
+            failure.message.contains("the batches before this one are committed"),
+            "{}",
+            failure.message
+        );
         assert_eq!(bolt.query(ids), "1; 2");
-        assert_eq!(bolt.query(&format!("{text} ON ERROR CONTINUE REPORT STATUS AS s RETURN count(s.errorMessage)")), "4");
+        assert_eq!(
+            bolt.query(&format!(
+                "{text} ON ERROR CONTINUE REPORT STATUS AS s RETURN count(s.errorMessage)"
+            )),
+            "4"
+        );
         assert_eq!(bolt.query(ids), "1; 2; 4");
     });
 }

@@ -11,7 +11,13 @@ fn neomodel_langchain_and_graphrag_find_what_they_look_for() {
     run(async {
         let cluster = Cluster::of(1).await;
         let mut program = Command::new(concat!(env!("CARGO_MANIFEST_DIR"), "/tests/drivers/run.sh"));
-        match program.arg("tools").arg(cluster.bolt(1).to_string()).status().unwrap().code() {
+        match program
+            .arg("tools")
+            .arg(cluster.bolt(1).to_string())
+            .status()
+            .unwrap()
+            .code()
+        {
             Some(SKIPPED) => eprintln!("SKIPPED: the tools cannot be installed here"),
             code => assert_eq!(code, Some(0)),
         }

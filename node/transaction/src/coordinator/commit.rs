@@ -6,7 +6,9 @@ use std::time::Duration;
 
 use kotoba_graph::key;
 use kotoba_state::ids::{PartitionId, Timestamp};
-use kotoba_state::kv::{Condition, ConditionKind, Key, Op, Prepare, PrepareAnswer, Push, Refusal, Span, TxnHead, TxnStatus, slot_of};
+use kotoba_state::kv::{
+    Condition, ConditionKind, Key, Op, Prepare, PrepareAnswer, Push, Refusal, Span, TxnHead, TxnStatus, slot_of,
+};
 use kotoba_state::machine::MAX_PROPOSAL_BYTES;
 use tokio::time::{Instant, sleep};
 

@@ -270,6 +270,7 @@ mod tests {
 
     fn writes(written: usize, required: &[usize]) -> Writes {
         Writes {
+            schema_version: None,
             writes: [(key(written), Op::Put(vec![0; 10]))].into(),
             conditions: required.iter().map(|name| condition(*name, true)).collect(),
         }

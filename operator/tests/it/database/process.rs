@@ -31,6 +31,13 @@ impl Process {
 
 #[tonic::async_trait]
 impl AdminService for Process {
+    async fn finish_upgrade(
+        &self,
+        _: Request<v1::FinishUpgradeRequest>,
+    ) -> Result<Response<v1::FinishUpgradeResponse>, Status> {
+        Err(Status::unimplemented("the operator has no business here"))
+    }
+
     async fn who_am_i(&self, _: Request<v1::WhoAmIRequest>) -> Result<Response<v1::WhoAmIResponse>, Status> {
         let state = self.database.state();
         let disk = state

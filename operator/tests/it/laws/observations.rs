@@ -178,6 +178,7 @@ fn database(joined: u32) -> BoxedStrategy<Database> {
             disk_id: member.disk_id,
         });
         Database::Answered(Catalogue {
+            upgrade: None,
             cluster_id: UID.into(),
             linearizable,
             members,

@@ -62,7 +62,10 @@ impl Observation {
             fence: answer.fence,
             window_left_ms: answer.window_left_ms,
         };
-        self.members.iter().map(|(member, answer)| (*member, levels(answer))).collect()
+        self.members
+            .iter()
+            .map(|(member, answer)| (*member, levels(answer)))
+            .collect()
     }
 
     /// Members whose disks are full, as they said.

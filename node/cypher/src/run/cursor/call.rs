@@ -14,7 +14,13 @@ use crate::run::evaluate::entries;
 use crate::run::join::Boxed;
 use crate::run::{Row, native};
 
-pub async fn open<'a>(context: &'a Context, procedure: &Callee, mut arguments: Vec<Datum>, outputs: &'a [(usize, Column)], row: Row) -> Result<Opened<'a>> {
+pub async fn open<'a>(
+    context: &'a Context,
+    procedure: &Callee,
+    mut arguments: Vec<Datum>,
+    outputs: &'a [(usize, Column)],
+    row: Row,
+) -> Result<Opened<'a>> {
     let results = match procedure {
         Callee::Given(given) => results_of(given, &arguments)?,
         Callee::Native(name, native) => {
@@ -43,10 +49,19 @@ fn results_of(procedure: &Procedure, arguments: &[Datum]) -> Result<Vec<Vec<Datu
         };
         value.ok_or_else(|| argument.mismatch(&format!("{name} of {}()", procedure.name), *kinds))
     };
-    let results = (procedure.body)(&arguments.iter().zip(&procedure.inputs).map(input).collect::<Result<Vec<_>>>()?);
+    let results = (procedure.body)(
+        &arguments
+            .iter()
+            .zip(&procedure.inputs)
+            .map(input)
+            .collect::<Result<Vec<_>>>()?,
+    );
     Ok(match procedure.outputs.is_empty() {
         true => vec![Vec::new()],
-        false => results.into_iter().map(|result| result.into_iter().map(Datum::from).collect()).collect(),
+        false => results
+            .into_iter()
+            .map(|result| result.into_iter().map(Datum::from).collect())
+            .collect(),
     })
 }
 
@@ -55,7 +70,10 @@ async fn candidates<'a>(context: &'a Context, arguments: &[Datum], column: Colum
     let mut filters = Vec::new();
     for (key, value) in entries(context, &arguments[1]).await?.iter() {
         if value.is_null() {
-            return Err(ErrorKind::Semantic.error(format!("no node can be found or merged by property {}, which is null", quoted(key))));
+            return Err(ErrorKind::Semantic.error(format!(
+                "no node can be found or merged by property {}, which is null",
+                quoted(key)
+            )));
         }
         filters.push(Filter::new(key, Test::Equal(value.to_value().unwrap_or(Value::Null))));
     }
@@ -63,7 +81,10 @@ async fn candidates<'a>(context: &'a Context, arguments: &[Datum], column: Colum
         Some(label) => lookup::open(context, column, false, label, &filters, row).await?,
         None => Box::new(nodes::Scan::new(context, column, None, row)),
     };
-    let left = arguments[2].as_integer().and_then(|limit| limit.try_into().ok()).unwrap_or(usize::MAX);
+    let left = arguments[2]
+        .as_integer()
+        .and_then(|limit| limit.try_into().ok())
+        .unwrap_or(usize::MAX);
     Ok(Box::new(Limited { rows: nodes, left }))
 }
 
@@ -86,4 +107,3 @@ impl Cursor for Limited<'_> {
         self.left == 0 || self.rows.is_done()
     }
 }
-

@@ -45,7 +45,14 @@ pub struct Found<'a> {
 /// The test of a probe. An operand that no property can be compared with finds nothing.
 pub fn test(probe: Probe, operand: &Datum) -> Test {
     match (probe, operand.to_value()) {
-        (Probe::In, _) => Test::In(operand.as_list().unwrap_or_default().iter().filter_map(Datum::to_value).collect()),
+        (Probe::In, _) => Test::In(
+            operand
+                .as_list()
+                .unwrap_or_default()
+                .iter()
+                .filter_map(Datum::to_value)
+                .collect(),
+        ),
         (Probe::Equal, value) => Test::Equal(value.unwrap_or(Value::Null)),
         (Probe::AtMost, Some(value)) => Test::LessOrEqual(value),
         (Probe::AtLeast, Some(value)) => Test::GreaterOrEqual(value),
@@ -55,7 +62,14 @@ pub fn test(probe: Probe, operand: &Datum) -> Test {
     }
 }
 
-pub async fn open<'a>(context: &'a Context, column: Column, of_edges: bool, label: &str, filters: &[Filter], row: Row) -> Result<Opened<'a>> {
+pub async fn open<'a>(
+    context: &'a Context,
+    column: Column,
+    of_edges: bool,
+    label: &str,
+    filters: &[Filter],
+    row: Row,
+) -> Result<Opened<'a>> {
     let mut found = Found {
         context,
         column,
@@ -79,7 +93,11 @@ pub async fn open<'a>(context: &'a Context, column: Column, of_edges: bool, labe
         return Ok(Box::new(Scan::new(context, column, Some(label), found.row)));
     }
     found.lookup = None;
-    found.scans = vec![Read::ScanSlots(SlotScan::everywhere(key::out_halves_everywhere(), FIRST_PAGE, true))];
+    found.scans = vec![Read::ScanSlots(SlotScan::everywhere(
+        key::out_halves_everywhere(),
+        FIRST_PAGE,
+        true,
+    ))];
     found.found = lock(&context.changes).live_edges().cloned().map(Entity::Edge).collect();
     context.work(found.found.len()).await;
     Ok(Box::new(found))
@@ -92,7 +110,12 @@ impl Found<'_> {
         {
             let before = self.found.len();
             self.found.extend(lock(&self.context.changes).indexed(range));
-            self.scans.extend(lookup.next_scans(&self.context.schema, FIRST_PAGE).into_iter().flatten());
+            self.scans.extend(
+                lookup
+                    .next_scans(&self.context.schema, FIRST_PAGE)
+                    .into_iter()
+                    .flatten(),
+            );
             self.context.work(1 + self.found.len() - before).await;
         }
     }
@@ -106,7 +129,8 @@ impl Found<'_> {
             context.work(pairs.len()).await;
             for pair in pairs {
                 let entity = self.entity_of(pair)?;
-                self.found.extend(entity.filter(|entity| lock(&context.changes).record(entity).is_none()));
+                self.found
+                    .extend(entity.filter(|entity| lock(&context.changes).record(entity).is_none()));
             }
         }
         self.open_ranges().await;
@@ -130,7 +154,9 @@ impl Cursor for Found<'_> {
                 self.read().await?;
             }
             let entities = self.found.drain(..size.min(self.found.len()));
-            Ok(entities.map(|entity| self.row.with(self.column, entity.into_datum())).collect())
+            Ok(entities
+                .map(|entity| self.row.with(self.column, entity.into_datum()))
+                .collect())
         })
     }
 

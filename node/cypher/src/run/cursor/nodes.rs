@@ -61,13 +61,15 @@ impl<'a> Scan<'a> {
             let changes = lock(&context.changes);
             for (key, _) in pairs {
                 let node = node_of(key)?;
-                self.found.extend((!changes.hides(node, self.label.as_deref())).then_some(node));
+                self.found
+                    .extend((!changes.hides(node, self.label.as_deref())).then_some(node));
             }
         }
         if rest.is_empty() {
             let changed = lock(&context.changes).changed_nodes();
             context.work(changed).await;
-            self.found.extend(lock(&context.changes).added_nodes(self.label.as_deref()));
+            self.found
+                .extend(lock(&context.changes).added_nodes(self.label.as_deref()));
         } else {
             self.scans = Some(rest);
         }

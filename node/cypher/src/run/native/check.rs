@@ -19,7 +19,10 @@ pub async fn all(context: &Context) -> Result<Rows> {
     let mut rows = Vec::new();
     for rule in context.schema.rules.iter().filter(|rule| rule.is_searched()) {
         if context.get(key::index::marker(Slot::FIRST, rule.id)).await?.is_some() {
-            let (stored, (found, missing)) = (count_entries(context, rule).await?, look_for_entries(context, rule).await?);
+            let (stored, (found, missing)) = (
+                count_entries(context, rule).await?,
+                look_for_entries(context, rule).await?,
+            );
             let counts = [stored, missing, stored - found].map(Datum::Integer);
             rows.push([rule.name.as_str().into()].into_iter().chain(counts).collect());
         }
@@ -45,8 +48,15 @@ async fn look_for_entries(context: &Context, rule: &Rule) -> Result<(i64, i64)> 
         let page = context.page(scan).await?;
         let (mut pairs, more) = page.parts()?;
         scans.extend_from_slice(more);
-        while let Some(batch) = pairs.split_off(..pairs.len().min(context.batch_rows())).filter(|batch| !batch.is_empty()) {
-            for is_found in join(batch.iter().map(|(subject, _)| has_entry(context, rule, subject))).await?.into_iter().flatten() {
+        while let Some(batch) = pairs
+            .split_off(..pairs.len().min(context.batch_rows()))
+            .filter(|batch| !batch.is_empty())
+        {
+            for is_found in join(batch.iter().map(|(subject, _)| has_entry(context, rule, subject)))
+                .await?
+                .into_iter()
+                .flatten()
+            {
                 *if is_found { &mut found } else { &mut missing } += 1;
             }
         }
@@ -56,10 +66,18 @@ async fn look_for_entries(context: &Context, rule: &Rule) -> Result<(i64, i64)> 
 
 /// None where it needs none.
 async fn has_entry(context: &Context, rule: &Rule, subject: &[u8]) -> Result<Option<bool>> {
-    let Some(key) = rule.record_key(subject)? else { return Ok(None) };
-    let missing = || read::Error::Missing { key: key::printable(&key) };
+    let Some(key) = rule.record_key(subject)? else {
+        return Ok(None);
+    };
+    let missing = || read::Error::Missing {
+        key: key::printable(&key),
+    };
     let record = context.get(key.clone()).await?.ok_or_else(missing)?;
-    let own = context.schema.entries(&key, &record)?.into_iter().find(|(own, _)| own.id == rule.id);
+    let own = context
+        .schema
+        .entries(&key, &record)?
+        .into_iter()
+        .find(|(own, _)| own.id == rule.id);
     Ok(match own.map(|(_, entry)| entry) {
         Some(Ok(Some(entry))) => Some(context.get(entry.key).await?.is_some()),
         Some(Err(_)) => Some(false),

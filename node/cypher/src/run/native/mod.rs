@@ -17,7 +17,11 @@ type Rows = Vec<Vec<Datum>>;
 pub fn check(name: &str, arguments: &mut Vec<Datum>) -> Result<()> {
     let inputs = Builtin::named(name).map_or(&[][..], |builtin| builtin.inputs);
     arguments.resize(inputs.len(), Datum::Null);
-    match arguments.iter().zip(inputs).find(|(argument, (_, kinds))| !argument.kind().meets(*kinds)) {
+    match arguments
+        .iter()
+        .zip(inputs)
+        .find(|(argument, (_, kinds))| !argument.kind().meets(*kinds))
+    {
         Some((argument, (input, kinds))) => Err(argument.mismatch(&format!("{input} of {name}()"), *kinds)),
         None => Ok(()),
     }
@@ -30,22 +34,35 @@ pub async fn results(context: &Context, native: Native, arguments: &[Datum]) -> 
         (Native::Indexes, _) => rules::indexes(&context.schema),
         (Native::Constraints, _) => rules::constraints(&context.schema),
         (Native::CheckIndexes, _) => check::all(context).await?,
-        (Native::Procedures, _) => BUILTINS.iter().map(|builtin| vec![builtin.name.into(), signature(builtin).into()]).collect(),
+        (Native::Procedures, _) => BUILTINS
+            .iter()
+            .map(|builtin| vec![builtin.name.into(), signature(builtin).into()])
+            .collect(),
         (Native::Functions, _) => Function::all().map(|function| vec![function.name.into()]).collect(),
         (Native::CreateEdge, [source, edge_type, properties, target]) => {
-            let name = edge_type.as_str().ok_or_else(|| edge_type.mismatch("a relationship's type", Kinds::STRING))?;
+            let name = edge_type
+                .as_str()
+                .ok_or_else(|| edge_type.mismatch("a relationship's type", Kinds::STRING))?;
             let properties = update::properties_of(context, properties).await?;
-            vec![vec![update::create_edge(context, name, [source, target], properties).await?]]
+            vec![vec![
+                update::create_edge(context, name, [source, target], properties).await?,
+            ]]
         }
         (Native::Validate, [Datum::Boolean(true), message, _]) => {
             return Err(ErrorKind::ProcedureFailed.error(message.as_str().unwrap_or_default()));
         }
         (Native::Validate, _) => vec![Vec::new()],
-        (Native::Candidates | Native::CreateEdge, _) => unreachable!("candidates are a cursor, and arguments are complete"),
+        (Native::Candidates | Native::CreateEdge, _) => {
+            unreachable!("candidates are a cursor, and arguments are complete")
+        }
     })
 }
 
 fn signature(builtin: &Builtin) -> String {
     let inputs = Vec::from_iter(builtin.inputs.iter().map(|(name, _)| *name)).join(", ");
-    format!("{}({inputs}) :: ({})", builtin.name, Vec::from_iter(builtin.outputs()).join(", "))
+    format!(
+        "{}({inputs}) :: ({})",
+        builtin.name,
+        Vec::from_iter(builtin.outputs()).join(", ")
+    )
 }

@@ -46,7 +46,11 @@ async fn any_label(context: &Context, range: &SlotRange) -> Result<Option<String
 /// With their counts. The keys of all edges are read.
 pub async fn edge_types(context: &Context) -> Result<Rows> {
     let mut counts = BTreeMap::<String, i64>::new();
-    let mut scans = vec![Read::ScanSlots(SlotScan::everywhere(key::out_halves_everywhere(), PAGE_KEYS, true))];
+    let mut scans = vec![Read::ScanSlots(SlotScan::everywhere(
+        key::out_halves_everywhere(),
+        PAGE_KEYS,
+        true,
+    ))];
     while !scans.is_empty() {
         for page in join(std::mem::take(&mut scans).into_iter().map(|scan| context.page(scan))).await? {
             let (pairs, more) = page.parts()?;
@@ -57,5 +61,8 @@ pub async fn edge_types(context: &Context) -> Result<Rows> {
             }
         }
     }
-    Ok(counts.into_iter().map(|(name, count)| vec![name.into(), Datum::Integer(count)]).collect())
+    Ok(counts
+        .into_iter()
+        .map(|(name, count)| vec![name.into(), Datum::Integer(count)])
+        .collect())
 }

@@ -14,14 +14,34 @@ pub fn indexes(schema: &Schema) -> Rows {
             _ if schema.is_usable(rule) => ("ONLINE", 100.0, ""),
             _ => ("POPULATING", 100.0, ""),
         };
-        let owner = if rule.definition.kind.is_constraint() { rule.name.as_str().into() } else { Datum::Null };
-        let mut row = vec![Datum::Integer(rule.id.into()), rule.name.as_str().into(), state.into(), Datum::Float(percent)];
+        let owner = if rule.definition.kind.is_constraint() {
+            rule.name.as_str().into()
+        } else {
+            Datum::Null
+        };
+        let mut row = vec![
+            Datum::Integer(rule.id.into()),
+            rule.name.as_str().into(),
+            state.into(),
+            Datum::Float(percent),
+        ];
         row.push(index_type(rule.definition.kind).into());
         row.extend(subject(&rule.definition));
-        row.extend(["range-1.0".into(), owner, Datum::Null, Datum::Null, Map::new().into(), failure.into(), statement(rule).into()]);
+        row.extend([
+            "range-1.0".into(),
+            owner,
+            Datum::Null,
+            Datum::Null,
+            Map::new().into(),
+            failure.into(),
+            statement(rule).into(),
+        ]);
         row
     };
-    listed(schema).filter(|rule| rule.definition.kind.has_entries()).map(row).collect()
+    listed(schema)
+        .filter(|rule| rule.definition.kind.has_entries())
+        .map(row)
+        .collect()
 }
 
 pub fn constraints(schema: &Schema) -> Rows {
@@ -35,13 +55,20 @@ pub fn constraints(schema: &Schema) -> Rows {
             (_, false) => "UNIQUENESS",
             (_, true) => "RELATIONSHIP_UNIQUENESS",
         };
-        let index = if kind.has_entries() { rule.name.as_str().into() } else { Datum::Null };
+        let index = if kind.has_entries() {
+            rule.name.as_str().into()
+        } else {
+            Datum::Null
+        };
         let mut row = vec![Datum::Integer(rule.id.into()), rule.name.as_str().into(), name.into()];
         row.extend(subject(&rule.definition));
         row.extend([index, Datum::Null, Map::new().into(), statement(rule).into()]);
         row
     };
-    listed(schema).filter(|rule| rule.definition.kind.is_constraint()).map(row).collect()
+    listed(schema)
+        .filter(|rule| rule.definition.kind.is_constraint())
+        .map(row)
+        .collect()
 }
 
 /// By name.
@@ -62,20 +89,33 @@ fn index_type(kind: Kind) -> &'static str {
 fn subject(definition: &Definition) -> [Datum; 3] {
     let list = |names: &[String]| names.iter().map(|name| Datum::from(name.as_str())).collect();
     let entity = if definition.of_edges { "RELATIONSHIP" } else { "NODE" };
-    [entity.into(), list(std::slice::from_ref(&definition.label)), list(&definition.properties)]
+    [
+        entity.into(),
+        list(std::slice::from_ref(&definition.label)),
+        list(&definition.properties),
+    ]
 }
 
 /// What creates it again.
 fn statement(Rule { name, definition, .. }: &Rule) -> String {
     let escaped = |name: &String| format!("`{}`", name.replace('`', "``"));
     let (name, label) = (escaped(name), escaped(&definition.label));
-    let subject = if definition.of_edges { format!("()-[x:{label}]-()") } else { format!("(x:{label})") };
+    let subject = if definition.of_edges {
+        format!("()-[x:{label}]-()")
+    } else {
+        format!("(x:{label})")
+    };
     let properties = Vec::from_iter(definition.properties.iter().map(|key| format!("x.{}", escaped(key)))).join(", ");
     let requirement = match definition.kind {
         Kind::Unique => "UNIQUE",
         Kind::Key => "KEY",
         Kind::Exists => "NOT NULL",
-        index => return format!("CREATE {} INDEX {name} FOR {subject} ON ({properties})", index_type(index)),
+        index => {
+            return format!(
+                "CREATE {} INDEX {name} FOR {subject} ON ({properties})",
+                index_type(index)
+            );
+        }
     };
     format!("CREATE CONSTRAINT {name} FOR {subject} REQUIRE ({properties}) IS {requirement}")
 }

@@ -251,7 +251,11 @@ impl Parser<'_> {
                     self.expect("ROWS")?;
                 }
             } else if self.eat("ON ERROR") {
-                let choices = [("FAIL", OnError::Fail), ("CONTINUE", OnError::Continue), ("BREAK", OnError::Break)];
+                let choices = [
+                    ("FAIL", OnError::Fail),
+                    ("CONTINUE", OnError::Continue),
+                    ("BREAK", OnError::Break),
+                ];
                 let chosen = choices.into_iter().find(|(word, _)| self.eat(word));
                 on_error = chosen.ok_or_else(|| self.expected("FAIL, CONTINUE or BREAK"))?.1;
             } else if self.eat("REPORT STATUS AS") {

@@ -50,7 +50,13 @@ impl<'a> Parser<'a> {
         };
         self.options();
         let statement = match self.schema_command()? {
-            Some(_) if mode != Mode::Run => return Err(Error::syntax(0, "UnsupportedFeature", "a change of the schema has no plan")),
+            Some(_) if mode != Mode::Run => {
+                return Err(Error::syntax(
+                    0,
+                    "UnsupportedFeature",
+                    "a change of the schema has no plan",
+                ));
+            }
             Some(command) => Statement::Command(command),
             None if self.eat("SHOW") => Statement::Query(mode, self.show()?),
             None => Statement::Query(mode, self.query()?),

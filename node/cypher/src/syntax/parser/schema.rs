@@ -30,7 +30,10 @@ impl Parser<'_> {
             return self.create_rule(Some(*kind)).map(Some);
         }
         if OTHER_INDEXES.iter().any(|words| self.eat(words)) {
-            return Err(self.error("UnsupportedFeature", "there are no full-text and no vector indexes, and labels need none"));
+            return Err(self.error(
+                "UnsupportedFeature",
+                "there are no full-text and no vector indexes, and labels need none",
+            ));
         }
         Ok(Some(if self.eat("CREATE CONSTRAINT") {
             self.create_rule(None)?
@@ -64,17 +67,34 @@ impl Parser<'_> {
         let property = |this: &mut Self| {
             let subject = this.name()?;
             if subject.text != variable {
-                return Err(Error::syntax(subject.at.0, "UndefinedVariable", "this is not the variable behind FOR"));
+                return Err(Error::syntax(
+                    subject.at.0,
+                    "UndefinedVariable",
+                    "this is not the variable behind FOR",
+                ));
             }
             this.expect(".")?;
             Ok(this.name()?.text)
         };
-        let properties = if self.eat("(") { self.until(")", property)? } else { vec![property(self)?] };
+        let properties = if self.eat("(") {
+            self.until(")", property)?
+        } else {
+            vec![property(self)?]
+        };
         let kind = index.map_or_else(|| self.requirement(), Ok)?;
         // They choose among Neo4j's implementations.
         self.behind("OPTIONS", Self::expression)?;
-        let definition = Definition { kind, of_edges, label, properties };
-        Ok(SchemaCommand::Create { name, definition, if_not_exists })
+        let definition = Definition {
+            kind,
+            of_edges,
+            label,
+            properties,
+        };
+        Ok(SchemaCommand::Create {
+            name,
+            definition,
+            if_not_exists,
+        })
     }
 
     /// The variable, the label or type, and whether it is an edge's.
@@ -85,10 +105,16 @@ impl Parser<'_> {
             Some((edge, _)) => (edge.element, true),
         };
         match (element.name, element.labels) {
-            (Some(name), Some(Labels::Name(label))) if pattern.hops.is_empty() && element.properties.is_none() && element.filter.is_none() => {
+            (Some(name), Some(Labels::Name(label)))
+                if pattern.hops.is_empty() && element.properties.is_none() && element.filter.is_none() =>
+            {
                 Ok((name.text, label, of_edges))
             }
-            _ => Err(Error::syntax(at.0, "UnexpectedSyntax", "expected (n:Label) or ()-[r:TYPE]-()")),
+            _ => Err(Error::syntax(
+                at.0,
+                "UnexpectedSyntax",
+                "expected (n:Label) or ()-[r:TYPE]-()",
+            )),
         }
     }
 
@@ -97,11 +123,16 @@ impl Parser<'_> {
         let _entity = self.eat("NODE") || self.eat("RELATIONSHIP") || self.eat("REL");
         let kinds = [("UNIQUE", Kind::Unique), ("KEY", Kind::Key), ("NOT NULL", Kind::Exists)];
         let found = kinds.into_iter().find(|(words, _)| self.eat(words));
-        found.map(|(_, kind)| kind).ok_or_else(|| self.expected("UNIQUE, NODE KEY or NOT NULL"))
+        found
+            .map(|(_, kind)| kind)
+            .ok_or_else(|| self.expected("UNIQUE, NODE KEY or NOT NULL"))
     }
 
     fn wait(&mut self, is_named: bool) -> Result<SchemaCommand> {
-        let (at, arguments) = (self.place(), self.behind("(", |this| this.until(")", Self::expression))?);
+        let (at, arguments) = (
+            self.place(),
+            self.behind("(", |this| this.until(")", Self::expression))?,
+        );
         let literals = arguments.iter().flatten().map(|argument| match &*argument.kind {
             ExprKind::Literal(value) => value,
             _ => &Value::Null,

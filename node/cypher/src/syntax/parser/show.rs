@@ -5,7 +5,9 @@ use kotoba_graph::value::Value;
 use super::Parser;
 use crate::builtin::Builtin;
 use crate::error::Result;
-use crate::syntax::tree::{Call, Clause, ClauseKind, Expr, ExprKind, Item, Logic, Name, Place, Projection, Query, Test, Yields};
+use crate::syntax::tree::{
+    Call, Clause, ClauseKind, Expr, ExprKind, Item, Logic, Name, Place, Projection, Query, Test, Yields,
+};
 
 const SHOWN: [(&[&str], &str); 6] = [
     (&["INDEXES", "INDEX"], "db.indexes"),
@@ -45,8 +47,12 @@ impl Parser<'_> {
         let filters = Vec::from_iter(FILTERS.iter().filter(|(word, _)| self.eat(word)).map(contains));
         let shown = SHOWN.iter().find(|(words, _)| words.iter().any(|word| self.eat(word)));
         let builtin = shown.and_then(|(_, procedure)| Builtin::named(procedure));
-        let builtin = builtin.ok_or_else(|| self.expected("INDEXES, CONSTRAINTS, DATABASES, PROCEDURES, FUNCTIONS or CURRENT USER"))?;
-        let name = |text: &str| Name { text: text.to_owned(), at };
+        let builtin = builtin
+            .ok_or_else(|| self.expected("INDEXES, CONSTRAINTS, DATABASES, PROCEDURES, FUNCTIONS or CURRENT USER"))?;
+        let name = |text: &str| Name {
+            text: text.to_owned(),
+            at,
+        };
         let call = Call {
             is_optional: false,
             procedure: name(builtin.name),
@@ -54,12 +60,21 @@ impl Parser<'_> {
             yields: Yields::Named(builtin.outputs().map(|output| (name(output), None)).collect()),
             filter: (!filters.is_empty()).then(|| ExprKind::Logic(Logic::And, filters).at(at)),
         };
-        let mut yielded = self.behind("YIELD", Self::projection)?.unwrap_or_else(|| columns(builtin.outputs(), at));
+        let mut yielded = self
+            .behind("YIELD", Self::projection)?
+            .unwrap_or_else(|| columns(builtin.outputs(), at));
         yielded.filter = self.filter()?;
-        let all = builtin.outputs().map(|output| -> &str { output }).filter(|_| yielded.has_star);
+        let all = builtin
+            .outputs()
+            .map(|output| -> &str { output })
+            .filter(|_| yielded.has_star);
         let all = columns(all.chain(yielded.items.iter().map(|item| item.name.as_str())), at);
         let returned = self.behind("RETURN", Self::projection)?.unwrap_or(all);
-        let clauses = [ClauseKind::Call(Box::new(call)), ClauseKind::With(yielded), ClauseKind::Return(returned)];
+        let clauses = [
+            ClauseKind::Call(Box::new(call)),
+            ClauseKind::With(yielded),
+            ClauseKind::Return(returned),
+        ];
         Ok(Query {
             parts: vec![clauses.map(|kind| Clause { kind, at }).into()],
             is_distinct: false,

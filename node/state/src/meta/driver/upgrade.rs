@@ -45,9 +45,15 @@ pub fn upgrade(catalogue: &Catalogue, told: &BTreeMap<MemberId, Levels>) -> Upgr
     };
     let (missing, unfenced) = (lacking(|levels| levels.readable), lacking(|levels| levels.fence));
     let is_fenced = told.values().any(|levels| levels.fence > catalogue.level);
-    let left_ms = told.values().try_fold(0, |longest, levels| Some(levels.window_left_ms?.max(longest)));
+    let left_ms = told
+        .values()
+        .try_fold(0, |longest, levels| Some(levels.window_left_ms?.max(longest)));
     if !missing.is_empty() {
-        Upgrade::Rolling { level, missing, is_fenced }
+        Upgrade::Rolling {
+            level,
+            missing,
+            is_fenced,
+        }
     } else if is_fenced || left_ms == Some(0) {
         Upgrade::Finishing { level, unfenced }
     } else {
@@ -84,22 +90,48 @@ mod tests {
     #[test]
     fn the_level_rises_only_when_all_read_it_and_their_windows_are_over_or_one_is_fenced() {
         let (catalogue, level, second) = (founded(), 1, vec![MemberId(2)]);
-        let new = |fence, window_left_ms| Levels { readable: 1, fence, window_left_ms };
+        let new = |fence, window_left_ms| Levels {
+            readable: 1,
+            fence,
+            window_left_ms,
+        };
         let of = |told: &[Levels]| upgrade(&catalogue, &(1..).map(MemberId).zip(told.iter().copied()).collect());
-        let rolling = |is_fenced| Upgrade::Rolling { level, missing: second.clone(), is_fenced };
+        let rolling = |is_fenced| Upgrade::Rolling {
+            level,
+            missing: second.clone(),
+            is_fenced,
+        };
         assert_eq!(of(&[Levels::default(); 2]), Upgrade::None);
         assert_eq!(of(&[new(0, Some(0)), Levels::default()]), rolling(false));
         assert_eq!(of(&[new(1, Some(0))]), rolling(true));
-        assert_eq!(of(&[new(0, Some(0)), new(0, Some(5))]), Upgrade::Window { level, left_ms: Some(5) });
-        assert_eq!(of(&[new(0, Some(0)), new(0, None)]), Upgrade::Window { level, left_ms: None });
-        assert_eq!(of(&[new(1, None), new(0, None)]), Upgrade::Finishing { level, unfenced: second.clone() });
+        assert_eq!(
+            of(&[new(0, Some(0)), new(0, Some(5))]),
+            Upgrade::Window {
+                level,
+                left_ms: Some(5)
+            }
+        );
+        assert_eq!(
+            of(&[new(0, Some(0)), new(0, None)]),
+            Upgrade::Window { level, left_ms: None }
+        );
+        assert_eq!(
+            of(&[new(1, None), new(0, None)]),
+            Upgrade::Finishing {
+                level,
+                unfenced: second.clone()
+            }
+        );
         assert!(matches!(of(&[new(0, Some(0)); 2]), Upgrade::Finishing { .. }));
     }
 
     #[test]
     fn a_member_that_has_joined_since_the_fences_were_counted_keeps_the_level_down() {
         let mut catalogue = founded();
-        let raise = |fenced: &[u64]| Command::RaiseLevel { level: 1, fenced: fenced.iter().copied().map(MemberId).collect() };
+        let raise = |fenced: &[u64]| Command::RaiseLevel {
+            level: 1,
+            fenced: fenced.iter().copied().map(MemberId).collect(),
+        };
         assert!(catalogue.apply(&raise(&[1])).is_err() && catalogue.level == 0);
         assert!(catalogue.apply(&raise(&[1, 2])).is_ok() && catalogue.level == 1);
     }

@@ -364,6 +364,7 @@ pub fn delete(key: &Key) -> (Key, Op) {
 /// Writes without conditions.
 pub fn only(writes: impl IntoIterator<Item = (Key, Op)>) -> Writes {
     Writes {
+        schema_version: None,
         writes: writes.into_iter().collect(),
         conditions: Vec::new(),
     }

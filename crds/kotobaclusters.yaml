@@ -354,10 +354,20 @@ spec:
                 type: object
               update:
                 default:
+                  finalize: Auto
                   minReadySeconds: 10
                   paused: false
                 description: How pods are made anew when image, resources or settings change.
                 properties:
+                  finalize:
+                    default: Auto
+                    description: |-
+                      When a new release begins to write its own formats, which closes the way back. Auto: when all pods have run it for
+                      24 hours. Manual: at `kotoba upgrade finish`. Changing it makes the pods anew. Default Auto.
+                    enum:
+                    - Auto
+                    - Manual
+                    type: string
                   minReadySeconds:
                     default: 10
                     description: Seconds for which a pod must have been ready before the next is stopped. Default 10.
@@ -687,6 +697,25 @@ spec:
                 description: Label selector of the pods, for autoscalers.
                 nullable: true
                 type: string
+              upgrade:
+                description: Whether spec.image can still be taken back to the release before.
+                nullable: true
+                properties:
+                  canGoBack:
+                    description: 'False once the upgrade is finished: a pod of an older image does not start then.'
+                    type: boolean
+                  level:
+                    description: The format level that the members write.
+                    format: int64
+                    type: integer
+                  message:
+                    description: What the upgrade waits for, and what finishes it.
+                    type: string
+                required:
+                - canGoBack
+                - level
+                - message
+                type: object
             type: object
         required:
         - spec

@@ -76,7 +76,7 @@ fn an_identity_of_a_later_format_is_refused() {
         cluster.stop(1).await;
         let record = cluster.data_dir(1).join("identity.json");
         let text = std::fs::read_to_string(&record).unwrap();
-        std::fs::write(&record, text.replace("\"format\": 1", "\"format\": 2")).unwrap();
+        std::fs::write(&record, text.replace("\"format\": 2", "\"format\": 3")).unwrap();
         let error = cluster.try_start(1).await.unwrap_err();
         assert!(told(&error).contains("start a newer build"), "{error:#}");
     });

@@ -35,7 +35,7 @@ def neomodel():
     for _ in range(2):
         m.db.install_labels(Person)
     same([len(m.db.list_constraints()), len(m.db.list_indexes())], [1, 3])
-    ada, bob = Person(name="Ada", age=36).save(), Person.get_or_create({"name": "Bob", "age": 20})[0]
+    ada, bob = Person(name="Ada", age=36).save(), Person.nodes.bulk_get_or_create({"name": "Bob", "age": 20})[0]
     ada.knows.connect(bob, {"year": 1833})
     try:
         Person(name="Ada").save()
@@ -43,7 +43,7 @@ def neomodel():
     except UniqueProperty:
         pass
     with m.db.transaction:
-        Person.create_or_update({"name": "Bob", "age": 21})
+        Person.nodes.bulk_create_or_update({"name": "Bob", "age": 21})
     same([person.name for person in Person.nodes.filter(age__gt=20).order_by("-age")], ["Ada", "Bob"])
     same([Person.nodes.get(name="Ada").knows.relationship(bob).year, len(Person.nodes)], [1833, 2])
     m.db.clear_neo4j_database(clear_constraints=True, clear_indexes=True)
@@ -71,9 +71,9 @@ def langchain():
 
 
 def graphrag():
-    from neo4j_graphrag.experimental.components.kg_writer import Neo4jWriter
-    from neo4j_graphrag.experimental.components.resolver import SinglePropertyExactMatchResolver
-    from neo4j_graphrag.experimental.components.types import Neo4jGraph, Neo4jNode, Neo4jRelationship
+    from neo4j_graphrag.components.kg_writer import Neo4jWriter
+    from neo4j_graphrag.components.resolver import SinglePropertyExactMatchResolver
+    from neo4j_graphrag.components.types import Neo4jGraph, Neo4jNode, Neo4jRelationship
     from neo4j_graphrag.schema import get_schema
 
     names = ["Ada", "Ada", "Bob"]

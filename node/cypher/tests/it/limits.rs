@@ -200,7 +200,14 @@ fn no_damage_to_a_statement_makes_it_panic() {
             2 => words[at] = odd.choose(&mut random).unwrap(),
             _ => words.insert(at, odd.choose(&mut random).unwrap()),
         }
-        ran += usize::from(memory.clone().run(&words.concat()).is_ok());
+        // Only members run the commands of the schema.
+        if let Some(plan) = memory
+            .compile(&words.concat())
+            .ok()
+            .filter(|plan| plan.command.is_none())
+        {
+            ran += usize::from(memory.clone().run_with(plan, &Default::default()).is_ok());
+        }
     }
     assert!(ran > 500, "{ran}");
 }

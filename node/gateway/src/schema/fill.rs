@@ -16,7 +16,7 @@ use kotoba_transaction::{CommitError, Coordinator, LocalReads, ReadFrom, StepAns
 
 const PAGE_KEYS: usize = 512;
 const STEP_BYTES: usize = 2 << 20;
-/// At a page that conflicts. Each is likelier to pass than the one before: what it lost to has written its own entry.
+/// At one record. A page that conflicts is halved first: a writer that goes from record to record would beat each attempt at it.
 const ATTEMPTS: usize = 8;
 
 pub struct Fill<'a> {
@@ -41,14 +41,19 @@ impl Fill<'_> {
             for key in found {
                 gets.extend(self.rule.record_key(&key).map_err(broken)?.map(|key| Read::Get { key }));
             }
-            let mut attempts = 1;
-            while !gets.is_empty() {
+            let (mut parts, mut attempts) = (vec![gets], 1);
+            while let Some(mut gets) = parts.pop() {
+                if gets.is_empty() {
+                    continue;
+                }
                 match self.add_entries(&gets).await {
                     Ok(Added::Done(rest)) => (gets, attempts) = (rest, 1),
                     Ok(Added::Broken(violation)) => return Ok(Some(violation)),
+                    Err(CommitError::Conflict(_)) if gets.len() > 1 => parts.push(gets.split_off(gets.len() / 2)),
                     Err(CommitError::Conflict(_)) if attempts < ATTEMPTS => attempts += 1,
                     Err(error) => return Err(error),
                 }
+                parts.push(gets);
             }
         }
         Ok(None)

@@ -109,7 +109,10 @@ mod tests {
                 keys.map(|key| printable(&key)).join(" ").as_str(),
                 prefix.hashed_slot().number()
             ),
-            ("FROZEN", 0)
+            (
+                "010055000000070a6100010800000000000009 0100530000000007 010053010000000000000003 7878ea785e4c0d1e98bab12c09d30fe17918",
+                3363
+            )
         );
     }
 }

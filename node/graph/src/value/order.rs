@@ -271,7 +271,7 @@ mod tests {
             assert_eq!(crate::key::printable(&bytes(&value)), expected);
         }
         let all = blake3::hash(&ascending().iter().flat_map(bytes).collect::<Vec<_>>());
-        assert_eq!(&all.to_hex()[..16], "FROZEN");
+        assert_eq!(&all.to_hex()[..16], "771e30caa6bdcdb2");
     }
 
     fn any_value() -> impl Strategy<Value = Value> {

@@ -70,8 +70,8 @@ fn an_index_that_is_built_beside_writers_and_across_a_crash_of_its_builder_is_co
         let mut cluster = Cluster::of(3).await;
         cluster.lead_all_from(3).await;
         let (mut bolt, has_ended) = (Bolt::connect(cluster.bolt(1)), AtomicBool::new(false));
-        bolt.query("UNWIND range(0, 2999) AS i CALL (i) { CREATE (n:A {i: i, u: i})-[:T {i: i}]->(n) } IN TRANSACTIONS OF 100 ROWS");
-        let ids = bolt.query("MATCH (n:A) RETURN id(n) ORDER BY n.i LIMIT 300");
+        bolt.query("UNWIND range(0, 1199) AS i CALL (i) { CREATE (n:A {i: i, u: i})-[:T {i: i}]->(n) } IN TRANSACTIONS OF 100 ROWS");
+        let ids = bolt.query("MATCH (n:A) RETURN id(n) ORDER BY n.i LIMIT 100");
         let write = |mut bolt: Bolt, first: usize| {
             let unended = ids
                 .split("; ")

@@ -354,13 +354,11 @@ spec:
                 type: object
               update:
                 default:
-                  finalize: Auto
                   minReadySeconds: 10
                   paused: false
                 description: How pods are made anew when image, resources or settings change.
                 properties:
                   finalize:
-                    default: Auto
                     description: |-
                       When a new release begins to write its own formats, which closes the way back. Auto: when all pods have run it for
                       24 hours. Manual: at `kotoba upgrade finish`. Changing it makes the pods anew. Default Auto.

@@ -29,12 +29,8 @@ pub struct Recipe {
     pub config: Config,
     pub compute: Compute,
     /// Left out at its default, so that the text on older pods stays what it would be now.
-    #[serde(skip_serializing_if = "is_auto")]
+    #[serde(skip_serializing_if = "Finalize::is_auto")]
     pub finalize: Finalize,
-}
-
-fn is_auto(finalize: &Finalize) -> bool {
-    *finalize == Finalize::Auto
 }
 
 /// CPU, memory and what else is counted, as Kubernetes quantities.

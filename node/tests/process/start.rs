@@ -145,7 +145,7 @@ fn damages(other: PathBuf) -> Vec<Damage> {
             Box::new(|dir| {
                 let path = dir.join("identity.json");
                 let text = fs::read_to_string(&path).unwrap();
-                fs::write(&path, text.replace("\"format\": 1", "\"format\": 99")).unwrap();
+                fs::write(&path, text.replace("\"format\": 2", "\"format\": 99")).unwrap();
             }),
             &["has format 99", "start a newer build"],
         ),

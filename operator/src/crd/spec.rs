@@ -156,7 +156,7 @@ pub struct Update {
 
     /// When a new release begins to write its own formats, which closes the way back. Auto: when all pods have run it for
     /// 24 hours. Manual: at `kotoba upgrade finish`. Changing it makes the pods anew. Default Auto.
-    #[serde(default)]
+    #[serde(default, skip_serializing_if = "Finalize::is_auto")]
     pub finalize: Finalize,
 }
 
@@ -166,6 +166,12 @@ pub enum Finalize {
     #[default]
     Auto,
     Manual,
+}
+
+impl Finalize {
+    pub fn is_auto(&self) -> bool {
+        *self == Finalize::Auto
+    }
 }
 
 impl Default for Update {

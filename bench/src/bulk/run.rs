@@ -29,6 +29,8 @@ const LOOK_EVERY: Duration = Duration::from_secs(1);
 /// State files that have not changed their size for so long are at rest.
 const REST: Duration = Duration::from_secs(20);
 const REST_LIMIT: Duration = Duration::from_secs(600);
+/// No index knows the hub, so it is found among all nodes.
+const SCAN_S: u64 = 100;
 /// Other clients use neither.
 const LABEL: &str = "Loaded";
 const TYPE: &str = "LINKS";
@@ -43,7 +45,10 @@ pub struct Run<'a> {
 
 impl<'a> Run<'a> {
     pub(super) async fn start(settings: &Settings, graph: Graph, tables: &'a mut Tables) -> Result<Self> {
-        let flags = vec![format!("--history-retention-s={RETENTION_S}")];
+        let flags = vec![
+            format!("--history-retention-s={RETENTION_S}"),
+            format!("--request-timeout-ms={SCAN_S}000"),
+        ];
         let members = Members::start_with(settings, MEMBERS, PARTITIONS, flags).await?;
         let (client, mut shared) = (members.cluster(0, Options::default())?, Vec::new());
         for sequence in 0..SHARED as u64 {
@@ -72,7 +77,18 @@ impl<'a> Run<'a> {
         self.expect(graph.nodes, graph.relationships).await?;
         let hub = self
             .members
-            .kotoba(&["node", "find", "-l", LABEL, "-w", HUB, "--limit=1", "-o", "json"])
+            .kotoba(&[
+                "node",
+                "find",
+                "-l",
+                LABEL,
+                "-w",
+                HUB,
+                "--limit=1",
+                "-o",
+                "json",
+                &format!("--timeout-s={SCAN_S}"),
+            ])
             .await?;
         let hub = serde_json::from_str::<serde_json::Value>(&hub)?["id"].to_string();
         self.step(

@@ -2,7 +2,9 @@
 
 use std::fmt::Write as _;
 
-use crate::plan::{Callee, Hop, Lookup, Operator, Plan, Source, Update};
+use kotoba_graph::count::Counted;
+
+use crate::plan::{Callee, Count, Hop, Lookup, Operator, Plan, Source, Update};
 use crate::syntax::tree::Direction;
 
 /// A description is as deep as its plan is long, and drivers read it recursively.
@@ -133,6 +135,13 @@ fn source_words(source: &Source) -> (&'static str, String) {
                 "NodeIndexSeek"
             },
             format!(":{label} by {index}"),
+        ),
+        Source::Count(Count { counted, names, .. }) => (
+            match counted {
+                Counted::EdgeTypes => "RelationshipCountFromCountStore",
+                Counted::Nodes | Counted::Labels => "NodeCountFromCountStore",
+            },
+            Vec::from_iter(names.iter().map(|name| format!(":{name}"))).join("|"),
         ),
         Source::Seek { finds_edges: true, .. } => ("RelationshipByIdSeek", String::new()),
         Source::Seek { .. } => ("NodeByIdSeek", String::new()),

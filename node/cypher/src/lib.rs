@@ -33,6 +33,7 @@ pub use command::SchemaCommand;
 pub use datum::Kinds;
 pub use description::{Description, Work};
 pub use error::{Error, ErrorKind};
+use kotoba_graph::count::Counts;
 use kotoba_graph::schema::Schema;
 pub use plan::Plan;
 pub use procedure::{Procedure, Procedures};
@@ -42,11 +43,11 @@ pub use temporal::{offset_in_zone, offset_of_local_time, temporal_text};
 
 /// Parses a statement, checks its names and types, and plans it for a graph without indexes.
 pub fn compile(text: &str, procedures: &Procedures) -> Result<Plan, Error> {
-    compile_for(text, procedures, &Schema::default())
+    compile_for(text, procedures, &Schema::default(), &Counts::default())
 }
 
-/// The same with the indexes of a schema. The plan stays right when the schema changes.
-pub fn compile_for(text: &str, procedures: &Procedures, schema: &Schema) -> Result<Plan, Error> {
-    let planned = syntax::parse(text).and_then(|statement| bind::bind(&statement, procedures, schema));
+/// The same with the indexes of a schema, and the sizes of labels. The plan stays right when they change.
+pub fn compile_for(text: &str, procedures: &Procedures, schema: &Schema, labels: &Counts) -> Result<Plan, Error> {
+    let planned = syntax::parse(text).and_then(|statement| bind::bind(&statement, procedures, schema, labels));
     planned.map_err(|error| error.located_in(text))
 }

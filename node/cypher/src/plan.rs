@@ -1,6 +1,9 @@
 //! What a statement does, with no name left to resolve and no choice left to make.
 
+use std::collections::BTreeSet;
 use std::sync::Arc;
+
+use kotoba_graph::count::Counted;
 
 use crate::builtin::Native;
 use crate::command::SchemaCommand;
@@ -31,6 +34,8 @@ pub struct Plan {
     pub has_batches: bool,
     /// It reads all of the graph on purpose, and may take as long as its snapshot lives.
     pub is_check: bool,
+    /// With other sizes of labels it might begin elsewhere.
+    pub weighs_labels: bool,
 }
 
 /// Each takes the rows of the one before it. The first takes one row: an empty one, or that of a subquery's caller.
@@ -84,6 +89,7 @@ pub enum Source {
         least: Option<Expr>,
     },
     Lookup(Lookup),
+    Count(Count),
     /// The nodes, or the edges, with an id of a list.
     Seek {
         column: Column,
@@ -131,6 +137,17 @@ pub struct Lookup {
     pub probes: Vec<(String, Probe, Expr)>,
     /// The name of the index that was chosen for it.
     pub index: String,
+}
+
+/// One row, with a kept count.
+#[derive(Debug)]
+pub struct Count {
+    pub counted: Counted,
+    /// Labels or types; empty for all.
+    pub names: BTreeSet<String>,
+    pub columns: Vec<Column>,
+    /// The same row by a scan: for a transaction that has written, and while members may keep no counts.
+    pub otherwise: Vec<Operator>,
 }
 
 /// A test that an index can narrow down.

@@ -77,7 +77,7 @@ pub enum QueryError {
     Refused(#[from] GraphError),
     #[error(transparent)]
     Read(#[from] ReadError),
-    #[error("the query took longer than a request may: narrow it, or give it a limit")]
+    #[error("the query took longer than a request may: narrow it, give it a limit, or create an index")]
     Timeout,
     #[error("timestamp {0} was never given by this cluster: use a bookmark that it gave")]
     Bookmark(u64),

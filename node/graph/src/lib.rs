@@ -21,6 +21,7 @@
 
 pub mod block;
 pub mod cid;
+pub mod count;
 pub mod id;
 pub mod key;
 pub mod limits;

@@ -40,6 +40,8 @@ pub enum Read {
         of: Vec<u8>,
         limit: usize,
     },
+    /// The keys of a [`crate::count::Counted`], counted. Answered by [`Answer::Pairs`] of names and counts. From level 1 on.
+    Count(SlotScan),
 }
 
 /// A range of key suffixes in each slot of a span of slots.
@@ -108,7 +110,7 @@ impl Read {
     pub fn single_key(&self) -> Option<&Vec<u8>> {
         match self {
             Read::Get { key } => Some(key),
-            Read::Scan { .. } | Read::ScanSlots(_) | Read::Ends { .. } => None,
+            Read::Scan { .. } | Read::ScanSlots(_) | Read::Ends { .. } | Read::Count(_) => None,
         }
     }
 
@@ -121,7 +123,7 @@ impl Read {
                 limit: Some(limit),
                 keys_only: true,
             },
-            Read::Get { .. } | Read::Scan { .. } | Read::ScanSlots(_) => self,
+            Read::Get { .. } | Read::Scan { .. } | Read::ScanSlots(_) | Read::Count(_) => self,
         }
     }
 }

@@ -4,6 +4,7 @@
 
 mod batches;
 mod call;
+mod counting;
 mod expression;
 mod function;
 mod order;
@@ -17,6 +18,7 @@ mod update;
 use std::collections::BTreeMap;
 use std::mem;
 
+use kotoba_graph::count::Counts;
 use kotoba_graph::schema::Schema;
 
 use self::projection::Grouped;
@@ -35,12 +37,12 @@ const MAX_EFFORT: usize = 2_000_000;
 /// What a query returns.
 type Outputs<'a> = Vec<(&'a str, Variable)>;
 
-pub fn bind(statement: &Statement, procedures: &Procedures, schema: &Schema) -> Result<Plan> {
+pub fn bind(statement: &Statement, procedures: &Procedures, schema: &Schema, labels: &Counts) -> Result<Plan> {
     let (mode, query) = match statement {
         Statement::Query(mode, query) => (*mode, query),
         Statement::Command(command) => return Ok(of_command(command)),
     };
-    let mut plan = of_query(query, mode, procedures, schema)?;
+    let mut plan = of_query(query, mode, procedures, schema, labels)?;
     if mode != Mode::Run && plan.operator_count() > MAX_OPERATORS {
         return Err(Error::syntax(
             0,
@@ -66,13 +68,16 @@ fn of_command(command: &SchemaCommand) -> Plan {
         command: Some(command.clone()),
         has_batches: false,
         is_check: false,
+        weighs_labels: false,
     }
 }
 
-fn of_query(query: &Query, mode: Mode, procedures: &Procedures, schema: &Schema) -> Result<Plan> {
+fn of_query(query: &Query, mode: Mode, procedures: &Procedures, schema: &Schema, labels: &Counts) -> Result<Plan> {
     let mut binder = Binder {
         procedures,
         schema,
+        labels,
+        weighs_labels: false,
         batched_updates: 0,
         is_check: false,
         scope: Scope::default(),
@@ -118,12 +123,15 @@ fn of_query(query: &Query, mode: Mode, procedures: &Procedures, schema: &Schema)
         command: None,
         has_batches: binder.batched_updates > 0,
         is_check: binder.is_check,
+        weighs_labels: binder.weighs_labels,
     })
 }
 
 struct Binder<'a> {
     procedures: &'a Procedures,
     schema: &'a Schema,
+    labels: &'a Counts,
+    weighs_labels: bool,
     scope: Scope<'a>,
     columns: usize,
     /// With their positions in the plan.

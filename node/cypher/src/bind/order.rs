@@ -4,10 +4,14 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::ops::Range;
 
+use kotoba_graph::count::Counts;
 use kotoba_graph::schema::{Choice, Schema, Shape};
 
 use crate::plan::{Column, End, Expr, Hop, Lookup, Operator, Probe, Source};
 use crate::syntax::tree::{Direction, Labels, Length, Shortest};
+
+/// A test of a node is taken to leave one of so many.
+const SELECTIVITY: u64 = 10;
 
 /// What is left to be found.
 pub struct Search {
@@ -21,6 +25,8 @@ pub struct Search {
     pub narrowings: Vec<Narrowing>,
     /// Each with its first node and its edges.
     pub paths: Vec<(Column, Column, Vec<Column>)>,
+    /// A scan was chosen by the sizes of labels.
+    pub weighs_labels: bool,
     filled: BTreeSet<Column>,
     /// The edges of the links that were walked.
     walked: Vec<Column>,
@@ -30,7 +36,6 @@ pub struct Search {
 /// A node of a pattern.
 pub struct Start {
     pub column: Column,
-    pub label: Option<String>,
     pub is_filtered: bool,
 }
 
@@ -71,6 +76,7 @@ impl Search {
             seeks: Vec::new(),
             narrowings: Vec::new(),
             paths: Vec::new(),
+            weighs_labels: false,
             filled: BTreeSet::new(),
             walked: Vec::new(),
             steps: Vec::new(),
@@ -82,17 +88,17 @@ impl Search {
         self.starts.len() * (self.starts.len() + self.conditions.len() + self.seeks.len() + self.narrowings.len())
     }
 
-    pub fn into_steps(mut self, schema: &Schema) -> Vec<Operator> {
+    pub fn steps(&mut self, schema: &Schema, labels: &Counts) -> Vec<Operator> {
         loop {
             self.add_ready();
             let has_step = self.seek()
                 || self.look_up(schema, true)
                 || self.follow()
                 || self.look_up(schema, false)
-                || self.scan()
+                || self.scan(labels)
                 || self.follow_shortest();
             if !has_step {
-                return self.steps;
+                return std::mem::take(&mut self.steps);
             }
         }
     }
@@ -267,7 +273,7 @@ impl Search {
         }
     }
 
-    fn scan(&mut self) -> bool {
+    fn scan(&mut self, labels: &Counts) -> bool {
         let alone = |condition: &Condition| condition.needs.first().copied().filter(|_| condition.needs.len() == 1);
         let is_label = |condition: &&Condition| matches!(condition.expr, Expr::HasLabels(..));
         let filtered: BTreeSet<Column> = self
@@ -276,27 +282,35 @@ impl Search {
             .filter(|it| !is_label(it))
             .filter_map(alone)
             .collect();
-        let merit = |start: &&Start| {
-            (
-                start.is_filtered || filtered.contains(&start.column),
-                start.label.is_some(),
-            )
+        // Of each node its smallest label, wherever the statement names it, with the position of that condition.
+        let (mut smallest, mut choices) = (BTreeMap::<Column, (u64, usize)>::new(), 0);
+        for (position, condition) in self.conditions.iter().enumerate() {
+            if let Some((column, label)) = label_of(condition).filter(|(column, _)| !self.has(*column)) {
+                let own = (labels.of(label), position);
+                smallest
+                    .entry(column)
+                    .and_modify(|least| *least = own.min(*least))
+                    .or_insert(own);
+                choices += 1;
+            }
+        }
+        let all = labels.total();
+        let cost = |start: &&Start| {
+            let nodes = smallest.get(&start.column).map(|(nodes, _)| *nodes);
+            let is_filtered = start.is_filtered || filtered.contains(&start.column);
+            let rows = (1 + nodes.unwrap_or(all)) * if is_filtered { 1 } else { SELECTIVITY };
+            (rows, nodes.is_none())
         };
-        let open = self.starts.iter().filter(|start| !self.has(start.column));
-        let Some(column) = open.rev().max_by_key(merit).map(|start| start.column) else {
+        let open = Vec::from_iter(self.starts.iter().filter(|start| !self.has(start.column)));
+        let Some(column) = open.iter().copied().min_by_key(cost).map(|start| start.column) else {
             return false;
         };
-        // The scan of a label is its test, wherever the statement names it.
-        let label_of = |condition: &Condition| {
-            label_of(condition)
-                .filter(|(own, _)| *own == column)
-                .map(|(_, label)| label.to_owned())
-        };
-        let position = self
-            .conditions
-            .iter()
-            .position(|condition| label_of(condition).is_some());
-        let label = position.and_then(|position| label_of(&self.conditions.remove(position)));
+        self.weighs_labels |= choices > 1 || (choices == 1 && open.len() > 1);
+        // The scan of a label is its test.
+        let condition = smallest
+            .get(&column)
+            .map(|(_, position)| self.conditions.remove(*position));
+        let label = condition.as_ref().and_then(label_of).map(|(_, label)| label.to_owned());
         self.filled.insert(column);
         self.steps.push(Operator::Expand(Source::Scan(column, label)));
         true

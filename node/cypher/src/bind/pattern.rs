@@ -57,7 +57,9 @@ impl<'a> Binder<'a> {
         }
         filter.map(|filter| self.conjuncts(filter, &mut search)).transpose()?;
         self.spend(search.effort(), at)?;
-        Ok((search.into_steps(self.schema), placed))
+        let steps = search.steps(self.schema, self.labels);
+        self.weighs_labels |= search.weighs_labels;
+        Ok((steps, placed))
     }
 
     fn place(&mut self, pattern: &'a Pattern, used_edges: &mut BTreeSet<Column>) -> Result<Placed> {
@@ -137,9 +139,8 @@ impl<'a> Binder<'a> {
     }
 
     fn node_conditions(&mut self, node: &'a Element, column: Column, search: &mut Search) -> Result<()> {
-        let mut start = Start {
+        let start = Start {
             column,
-            label: None,
             is_filtered: node.properties.is_some() || node.filter.is_some(),
         };
         if !search.columns.contains(&column) {
@@ -148,7 +149,6 @@ impl<'a> Binder<'a> {
                 .push(self.condition_of(search, None, |_| Ok(Expr::IsNode(column)))?);
         }
         for labels in node.labels.iter().flat_map(Labels::conjuncts) {
-            start.label = start.label.or_else(|| labels.name());
             let has_labels = Expr::HasLabels(Box::new(Expr::Column(column)), labels.clone());
             search
                 .conditions

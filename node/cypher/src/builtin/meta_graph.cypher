@@ -1,7 +1,5 @@
 CALL () {
-  CALL db.labels() YIELD label
-  CALL kotoba.candidates(label, {}) YIELD node
-  WITH label, count(*) AS count
+  CALL kotoba.labelCounts() YIELD label, count
   RETURN collect({name: label, count: count}) AS nodes
 }
 CALL () {

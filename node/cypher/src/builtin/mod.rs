@@ -2,6 +2,8 @@
 //!
 //! Most are written in Cypher, and are bound in the place of their call. Their inputs are variables.
 
+use kotoba_graph::count::Counted;
+
 use crate::datum::Kinds;
 
 #[derive(Debug)]
@@ -26,11 +28,10 @@ pub enum Native {
     Candidates,
     CheckIndexes,
     Constraints,
+    Counts(Counted),
     CreateEdge,
-    EdgeTypes,
     Functions,
     Indexes,
-    Labels,
     Procedures,
     Validate,
 }
@@ -38,7 +39,11 @@ pub enum Native {
 const CONFIG: (&str, Kinds) = ("config", Kinds::MAP);
 
 pub const BUILTINS: &[Builtin] = &[
-    native("db.labels", "label", Native::Labels),
+    cypher(
+        "db.labels",
+        "label",
+        "CALL kotoba.labelCounts() YIELD label RETURN label",
+    ),
     cypher(
         "db.relationshipTypes",
         "relationshipType",
@@ -205,7 +210,12 @@ pub const BUILTINS: &[Builtin] = &[
         "name entries missing surplus",
         Native::CheckIndexes,
     ),
-    native("kotoba.relationshipCounts", "type count", Native::EdgeTypes),
+    native(
+        "kotoba.relationshipCounts",
+        "type count",
+        Native::Counts(Counted::EdgeTypes),
+    ),
+    native("kotoba.labelCounts", "label count", Native::Counts(Counted::Labels)),
 ];
 
 const fn cypher(name: &'static str, outputs: &'static str, text: &'static str) -> Builtin {

@@ -45,6 +45,7 @@ pub struct Context {
     pub reads: Mutex<Reads>,
     pub changes: Mutex<Changes>,
     pub schema: Arc<Schema>,
+    pub keeps_counts: bool,
     pub counters: Mutex<Counters>,
     pub batch: Mutex<Exchange>,
     pub profile: Option<Profile>,
@@ -114,6 +115,7 @@ impl Context {
             fuel: AtomicIsize::new(FUEL),
             largest_record: AtomicUsize::new(1),
             home: environment.home,
+            keeps_counts: environment.keeps_counts,
             meter,
         })
     }

@@ -7,6 +7,7 @@
 mod adjacency;
 mod batches;
 mod context;
+mod counts;
 mod cursor;
 mod evaluate;
 mod expand;
@@ -61,6 +62,8 @@ pub struct Environment {
     pub memory_bytes: usize,
     /// Where the first nodes go that the transaction creates; a small one then commits in one partition.
     pub home: Slot,
+    /// Whether all members answer [`Read::Count`].
+    pub keeps_counts: bool,
 }
 
 /// What a statement wants next.

@@ -52,7 +52,7 @@ impl Profile {
 
     pub fn note_read(&self, read: &Read, schema: &Schema) {
         let (first, last) = match read {
-            Read::ScanSlots(scan) => (scan.first, scan.last),
+            Read::ScanSlots(scan) | Read::Count(scan) => (scan.first, scan.last),
             Read::Get { key } | Read::Scan { from: key, .. } | Read::Ends { of: key, .. } => {
                 let slot = key::slot_of(key).unwrap_or(Slot::FIRST);
                 (slot, slot)

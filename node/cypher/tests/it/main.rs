@@ -3,6 +3,7 @@
 #![allow(clippy::unwrap_used, reason = "a test fails where it unwraps")]
 
 mod conformance;
+mod counts;
 mod differential;
 mod examples;
 mod indexes;

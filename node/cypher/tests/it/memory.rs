@@ -7,8 +7,10 @@ use kotoba_cypher::{
     BatchOutcome, Cell, Changes, Counters, Description, Environment, Error, Plan, Procedures, Run, SchemaCommand, Step,
     compile_for,
 };
+use kotoba_graph::count::Counts;
 use kotoba_graph::id::Slot;
 use kotoba_graph::key;
+use kotoba_graph::key::Key;
 use kotoba_graph::operation::{self, Write};
 use kotoba_graph::read::{Answer, Pair, Read};
 use kotoba_graph::schema::{Schema, State};
@@ -28,6 +30,7 @@ pub struct Memory {
     pub max_pauses: usize,
     /// New nodes of each transaction go to the next of so many slots.
     pub slots: u16,
+    pub keeps_counts: bool,
     transactions: u16,
     next_sequence: u64,
 }
@@ -55,6 +58,7 @@ impl Default for Memory {
             memory_bytes: 64 << 20,
             max_pauses: usize::MAX,
             slots: 1,
+            keeps_counts: true,
             transactions: 0,
             next_sequence: 1,
         }
@@ -73,7 +77,12 @@ impl Memory {
     }
 
     pub fn compile(&self, text: &str) -> Result<Plan, Error> {
-        compile_for(text, &self.procedures, &self.schema)
+        let labels = self
+            .pairs
+            .keys()
+            .filter(|key| matches!(Key::decode(key), Ok(Key::Label { .. })));
+        let labels = Vec::from_iter(labels.map(|key| (key.clone().into(), Vec::new().into())));
+        compile_for(text, &self.procedures, &self.schema, &Counts::of_keys(&labels).unwrap())
     }
 
     /// An index is online at once.
@@ -117,6 +126,7 @@ impl Memory {
             seed: self.next_sequence,
             memory_bytes: self.memory_bytes,
             home: Slot::new(self.transactions).unwrap(),
+            keeps_counts: self.keeps_counts,
         };
         let mut outcome = Outcome {
             names: plan.names.clone(),
@@ -203,6 +213,17 @@ impl Memory {
                     &scan.limit,
                     Box::new(keys.filter(move |key| suffixes.contains(&&key[2..]))),
                 )
+            }
+            Read::Count(scan) => {
+                let (keys, more) = self
+                    .answer(position, Read::ScanSlots(scan.clone()))
+                    .into_pairs()
+                    .unwrap();
+                let rest = keys.last().filter(|_| !more.is_empty());
+                return Answer::Pairs {
+                    more: Vec::from_iter(rest.map(|(last, _)| Read::Count(scan.continued_after(last).unwrap()))),
+                    pairs: Counts::of_keys(&keys).unwrap().into_answer(),
+                };
             }
             Read::Ends { .. } => panic!("no statement asks for ends"),
         };

@@ -258,6 +258,7 @@ impl Attempt {
             memory_bytes: self.gateway.query_limits.memory_bytes,
             // Small transactions of one moment go to one partition, and share its log entries.
             home: Slot::new(open_slot(self.began, 0)).unwrap_or(Slot::FIRST),
+            keeps_counts: self.gateway.keeps_counts(),
         };
         self.changes.follow(&self.gateway.schemas.get()?.newest);
         let (statement, changes) = (self.running().statement.clone(), mem::take(&mut self.changes));

@@ -9,6 +9,7 @@ mod failure;
 mod read_set;
 mod session;
 mod statements;
+mod statistics;
 
 use std::collections::BTreeMap;
 use std::time::Duration;

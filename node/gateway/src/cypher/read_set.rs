@@ -26,7 +26,7 @@ impl ReadSet {
             Read::Get { key } => self.spans.insert((key.clone(), None)),
             Read::Scan { from, to, .. } => self.spans.insert((from.clone(), Some(to.clone()))),
             Read::Ends { of, .. } => self.spans.insert((of.clone(), Some(key::end_of(of)))),
-            Read::ScanSlots(scan) => self.scans.insert(scan.range.clone()),
+            Read::ScanSlots(scan) | Read::Count(scan) => self.scans.insert(scan.range.clone()),
         };
         if self.spans.len() > MAX_SPANS {
             self.join();

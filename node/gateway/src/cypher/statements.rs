@@ -4,9 +4,12 @@ use std::collections::HashMap;
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 
 use kotoba_cypher::{Plan, Procedures, compile_for};
+use kotoba_graph::count::Counts;
+use kotoba_state::meta::LEVEL_OF_INDEXES;
 use tokio::sync::Semaphore;
 
 use super::Failure;
+use super::statistics::Statistics;
 use crate::Gateway;
 use crate::admission::{ClientId, on_own_thread};
 
@@ -21,6 +24,7 @@ const MAX_COMPILE_BYTES: usize = 64 << 20;
 
 pub struct Statements {
     cache: Mutex<Cache>,
+    statistics: Arc<Statistics>,
     pub(super) transactions: Arc<Semaphore>,
 }
 
@@ -30,6 +34,8 @@ struct Cache {
     text_bytes: usize,
     /// The plans use its indexes.
     schema_version: u64,
+    /// And these sizes.
+    labels: Arc<Counts>,
     procedures: Arc<Procedures>,
 }
 
@@ -37,6 +43,7 @@ impl Default for Statements {
     fn default() -> Self {
         Statements {
             cache: Mutex::default(),
+            statistics: Arc::default(),
             transactions: Arc::new(Semaphore::new(MAX_OPEN_TRANSACTIONS)),
         }
     }
@@ -51,12 +58,28 @@ impl Gateway {
         };
     }
 
+    pub(super) fn keeps_counts(&self) -> bool {
+        self.schemas.level() >= LEVEL_OF_INDEXES
+    }
+
     pub(super) async fn plan(&self, client: ClientId, text: &str) -> Result<Arc<Plan>, Failure> {
-        let schema = self.schemas.get()?.newest;
+        let plan = self.cached_or_compiled(client, text).await?;
+        if plan.weighs_labels && self.keeps_counts() {
+            self.statements.statistics.renew_if_due(&self.coordinator);
+        }
+        Ok(plan)
+    }
+
+    async fn cached_or_compiled(&self, client: ClientId, text: &str) -> Result<Arc<Plan>, Failure> {
+        let (schema, labels) = (self.schemas.get()?.newest, self.statements.statistics.labels());
         let (cached, procedures) = {
             let mut cache = self.cache();
             if cache.schema_version < schema.version {
                 (cache.plans, cache.text_bytes, cache.schema_version) = (HashMap::new(), 0, schema.version);
+            }
+            if !Arc::ptr_eq(&cache.labels, &labels) {
+                cache.plans.retain(|_, plan| !plan.weighs_labels);
+                (cache.text_bytes, cache.labels) = (cache.plans.keys().map(String::len).sum(), labels.clone());
             }
             (cache.plans.get(text).cloned(), cache.procedures.clone())
         };
@@ -67,9 +90,13 @@ impl Gateway {
         if text.len() > SHORT_TEXT_BYTES {
             let bytes = (text.len() * BYTES_PER_BYTE).min(MAX_COMPILE_BYTES);
             let _grant = self.admission.long_queries.take_with_thread(client, bytes).await?;
-            return on_own_thread(async move { Ok(Arc::new(compile_for(&text, &procedures, &schema)?)) }).await;
+            return on_own_thread(async move { Ok(Arc::new(compile_for(&text, &procedures, &schema, &labels)?)) })
+                .await;
         }
-        let (plan, mut cache) = (Arc::new(compile_for(&text, &procedures, &schema)?), self.cache());
+        let (plan, mut cache) = (
+            Arc::new(compile_for(&text, &procedures, &schema, &labels)?),
+            self.cache(),
+        );
         // Compiling a short text takes microseconds, so a full cache simply begins anew.
         if cache.text_bytes + text.len() > CACHED_TEXT_BYTES {
             (cache.plans, cache.text_bytes) = (HashMap::new(), 0);

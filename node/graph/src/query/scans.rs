@@ -72,7 +72,7 @@ pub fn ask_ends(
 /// A scan without its values.
 pub fn keys_only(read: Read) -> Read {
     match read {
-        Read::Get { .. } | Read::Ends { .. } => read,
+        Read::Get { .. } | Read::Ends { .. } | Read::Count(_) => read,
         Read::Scan { from, to, limit, .. } => Read::Scan {
             from,
             to,
@@ -91,7 +91,7 @@ pub fn first_key(read: &Read) -> Vec<u8> {
     match read {
         Read::Get { key } => key.clone(),
         Read::Scan { from, .. } | Read::Ends { of: from, .. } => from.clone(),
-        Read::ScanSlots(scan) => match &scan.after {
+        Read::ScanSlots(scan) | Read::Count(scan) => match &scan.after {
             Some(after) => key::successor(after),
             None => scan.range.in_slot(scan.first).0,
         },
@@ -104,7 +104,7 @@ pub fn covers(read: &Read, place: &[u8]) -> bool {
         Read::Get { key } => key == place,
         Read::Ends { of, .. } => place.starts_with(of),
         Read::Scan { from, to, .. } => from.as_slice() <= place && place < to.as_slice(),
-        Read::ScanSlots(scan) => key::slot_of(place).is_ok_and(|slot| {
+        Read::ScanSlots(scan) | Read::Count(scan) => key::slot_of(place).is_ok_and(|slot| {
             let (from, to) = scan.range.in_slot(slot);
             (scan.first..=scan.last).contains(&slot) && from.as_slice() <= place && place < to.as_slice()
         }),
@@ -117,7 +117,7 @@ pub fn rest_of(read: Read, place: &[u8]) -> Result<Option<Read>, CursorError> {
         return Ok(Some(read));
     }
     Ok(match read.for_others() {
-        Read::Get { .. } | Read::Ends { .. } => None,
+        Read::Get { .. } | Read::Ends { .. } | Read::Count(_) => None,
         Read::Scan {
             to, limit, keys_only, ..
         } => {

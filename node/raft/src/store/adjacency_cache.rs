@@ -2,7 +2,7 @@
 //! It stands above all layers: a hit reads nothing else.
 //!
 //! Which keys were written is known by their heads ([`head_of`]), and of these by their hashes: where two share one, what is
-//! kept of the one is taken out anew when the other is written. An extract was made at a step, and is good for readers at
+//! kept of the one is taken out anew when the other is written. A prefix of [`GROUP_BYTES`] has a table of its own. An extract was made at a step, and is good for readers at
 //! another one, earlier or later, where nothing has been written since the earlier of the two.
 
 use std::hash::BuildHasher;
@@ -20,6 +20,8 @@ use crate::lock::lock;
 
 /// Heads that are told apart, about.
 const HEADS: usize = 4_096;
+/// In the graph the slot and the kind, whose keys are counted together.
+const GROUP_BYTES: usize = 3;
 /// What an extract takes besides its bytes and its key: places in the map and in the heap; an estimate.
 const OVERHEAD_BYTES: usize = 160;
 /// The part of the room that one may take: it would drive out as many others.
@@ -30,6 +32,8 @@ pub struct AdjacencyCache {
     hasher: RandomState,
     /// The last step that wrote a key with such a head.
     written: Box<[AtomicU64]>,
+    /// The same for groups.
+    groups_written: Box<[AtomicU64]>,
     /// By the beginning of all keys that they are of, each with the step at which it was made.
     known: Mutex<TwoGenerationCache<(Extract, Step)>>,
     max_bytes: usize,
@@ -41,6 +45,7 @@ impl AdjacencyCache {
         AdjacencyCache {
             hasher: RandomState::default(),
             written: repeat_with(AtomicU64::default).take(HEADS).collect(),
+            groups_written: repeat_with(AtomicU64::default).take(HEADS).collect(),
             known: Mutex::new(TwoGenerationCache::new(bytes)),
             max_bytes: bytes / LARGEST_PART,
         }
@@ -49,27 +54,34 @@ impl AdjacencyCache {
     /// Notes that a step is about to write a key; it is not published yet.
     pub fn note_written(&self, place: &[u8], step: Step) {
         if let Some(head) = head_of(place) {
-            self.written_with(&head).store(step, Ordering::Release);
+            for written in [&head[..], &head[..GROUP_BYTES]].map(|prefix| self.written_with(prefix)) {
+                written.inspect(|written| written.store(step, Ordering::Release));
+            }
         }
     }
 
     pub fn get(&self, prefix: &[u8], step: Step) -> Option<Extract> {
-        let head = prefix.first_chunk()?;
+        let written = self.written_with(prefix)?;
         let (extract, made) = lock(&self.known).read(prefix, Clone::clone)?;
-        (self.written_with(head).load(Ordering::Acquire) <= made.min(step)).then_some(extract)
+        (written.load(Ordering::Acquire) <= made.min(step)).then_some(extract)
     }
 
     /// Keeps what was made of the state as of a step.
     pub fn put(&self, prefix: &[u8], extract: Extract, made: Step) {
         let bytes = OVERHEAD_BYTES + prefix.len() + extract.bytes.len();
-        let is_new = |head| self.written_with(head).load(Ordering::Acquire) <= made;
-        if bytes <= self.max_bytes && prefix.first_chunk().is_some_and(is_new) {
+        let is_new = |written: &AtomicU64| written.load(Ordering::Acquire) <= made;
+        if bytes <= self.max_bytes && self.written_with(prefix).is_some_and(is_new) {
             lock(&self.known).put(prefix, (extract, made), bytes);
         }
     }
 
-    fn written_with(&self, head: &[u8; HEAD_BYTES]) -> &AtomicU64 {
-        &self.written[self.hasher.hash_one(head) as usize % HEADS]
+    /// None of a prefix that is neither a group nor has a head.
+    fn written_with(&self, prefix: &[u8]) -> Option<&AtomicU64> {
+        let (table, name) = match prefix.len() {
+            GROUP_BYTES => (&self.groups_written, prefix),
+            _ => (&self.written, prefix.get(..HEAD_BYTES)?),
+        };
+        Some(&table[self.hasher.hash_one(name) as usize % HEADS])
     }
 }
 
@@ -114,6 +126,15 @@ mod tests {
         assert_eq!(known(9), None, "made before what was written");
         adjacency.put(&prefix(1), extract(2), 10);
         assert_eq!([9, 10].map(known), [None, Some(2)]);
+    }
+
+    #[test]
+    fn an_extract_of_a_group_ends_with_any_write_in_the_group() {
+        let (adjacency, group) = (AdjacencyCache::new(1 << 20), [1; GROUP_BYTES]);
+        adjacency.put(&group, extract(1), 5);
+        assert_eq!(adjacency.get(&group, 9), Some(extract(1)));
+        adjacency.note_written(&[&[3], &group[..], &[7; HEAD_BYTES]].concat(), 10);
+        assert_eq!(adjacency.get(&group, 10), None);
     }
 
     #[test]

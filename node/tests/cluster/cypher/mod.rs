@@ -4,6 +4,7 @@ mod bolt;
 mod command;
 mod comparison;
 mod conformance;
+mod counts;
 mod differential;
 mod drivers;
 mod indexes;

@@ -315,12 +315,15 @@ impl Coordinator {
             Read::Scan { ref from, .. } | Read::Ends { of: ref from, .. } => {
                 put(self.partitions.partition_of(slot_of(from)), read);
             }
-            Read::ScanSlots(scan) => {
+            Read::ScanSlots(ref scan) | Read::Count(ref scan) => {
                 for partition in self.partitions.all() {
                     let (first, last) = self.partitions.slots_of(partition);
                     let slots = Slot::new(first).zip(Slot::new(last));
                     if let Some(part) = slots.and_then(|(first, last)| scan.within(first, last)) {
-                        put(partition, Read::ScanSlots(part));
+                        match read {
+                            Read::Count(_) => put(partition, Read::Count(part)),
+                            _ => put(partition, Read::ScanSlots(part)),
+                        }
                     }
                 }
             }

@@ -1,6 +1,7 @@
 //! Evaluating the reads of one request in one view. Pure: a view in, answers or what is in the way out.
 
 use bytes::Bytes;
+use kotoba_graph::count::{Counts, KEYS_AT_ONCE};
 use kotoba_graph::key;
 use kotoba_graph::query::PAGE_PAIRS;
 use kotoba_graph::read::{Answer, Pair, Read, SlotScan};
@@ -20,6 +21,8 @@ const MAX_ANSWER_BYTES: usize = 4 << 20;
 const DEFAULT_PAIRS: usize = 1_024;
 /// Far ends of one node that are taken out and kept as one piece, in pages; of more, each page is read anew.
 const PAGES_OF_ENDS: usize = 16;
+/// Likewise, keys of one slot whose count is kept.
+const KEYS_OF_A_COUNT: usize = 32_768;
 
 /// What came of evaluating a request.
 pub enum Evaluated<T> {
@@ -147,6 +150,7 @@ impl<'a> Reader<'a> {
             } => self.scan(from, to, *limit, *keys_only),
             Read::ScanSlots(scan) => self.scan_slots(scan),
             Read::Ends { of, limit } => self.ends(of, *limit),
+            Read::Count(scan) => self.count(scan),
         }
     }
 
@@ -232,6 +236,58 @@ impl<'a> Reader<'a> {
         scan_at(self.view, from, to, Timestamp(u64::MAX), limits, true, &Known::new())
     }
 
+    /// Slot after slot, until enough keys were read, or the names fill the answer.
+    fn count(&mut self, scan: &SlotScan) -> Result<Answer, StoreError> {
+        let (mut counts, mut keys, mut more) = (Counts::default(), 0, Vec::new());
+        for (position, (from, to)) in scan.ranges().enumerate() {
+            let next = if position > 0 && (keys >= KEYS_AT_ONCE || self.bytes_left == 0) {
+                Some(from)
+            } else {
+                let is_whole = position > 0 || scan.after.is_none();
+                let (own, page) = self.count_slot(&from, &to, is_whole)?;
+                let new_names = own.0.keys().filter(|name| counts.of(name) == 0);
+                self.spend(new_names.map(|name| name.len() + size_of::<u64>()).sum());
+                counts.add(own);
+                keys += page.as_ref().map_or(0, |page| page.pairs.len());
+                page.and_then(|page| page.resume)
+            };
+            if let Some(next) = next {
+                more.push(Read::Count(rest_of(scan, &next)?));
+                break;
+            }
+        }
+        let pairs = counts.into_answer();
+        Ok(Answer::Pairs { pairs, more })
+    }
+
+    /// With the page that was read for it, unless it was kept.
+    fn count_slot(&mut self, from: &[u8], to: &[u8], is_whole: bool) -> Result<(Counts, Option<ScanPage>), StoreError> {
+        if let Some(Extract { bytes, since }) = self.view.extract(from).filter(|_| is_whole)
+            && since <= self.snapshot
+            && let Some(counts) = Counts::decode(&bytes)
+        {
+            self.since = self.since.max(since);
+            return Ok((counts, None));
+        }
+        let limits = ScanLimits {
+            pairs: KEYS_OF_A_COUNT,
+            bytes: MAX_ANSWER_BYTES,
+        };
+        let mut page = scan_at(self.view, from, to, Timestamp(u64::MAX), limits, true, &Known::new())?;
+        let is_newest = page.blocked.is_empty() && page.since <= self.snapshot;
+        if !is_newest {
+            page = scan_at(self.view, from, to, self.snapshot, limits, true, self.known)?;
+            self.blocked.append(&mut page.blocked);
+        }
+        self.since = self.since.max(page.since);
+        let counts = Counts::of_keys(&page.pairs).map_err(StoreError::new)?;
+        if is_newest && is_whole && page.resume.is_none() {
+            let (bytes, since) = (counts.encode().into(), page.since);
+            self.view.keep_extract(from, Extract { bytes, since });
+        }
+        Ok((counts, Some(page)))
+    }
+
     /// The same range slot after slot, until the page is full.
     fn scan_slots(&mut self, scan: &SlotScan) -> Result<Answer, StoreError> {
         let limit = scan.limit.unwrap_or(DEFAULT_PAIRS);
@@ -252,21 +308,10 @@ impl<'a> Reader<'a> {
         })
     }
 
-    /// A full page, and the read that goes on at `next`: from its slot on, above the key before it.
+    /// A full page, and the read that goes on at `next`.
     fn continued(&self, scan: &SlotScan, pairs: Vec<Pair>, next: &[u8]) -> Result<Answer, StoreError> {
-        let slot = key::slot_of(next).map_err(StoreError::new)?;
-        let (start, _) = scan.range.in_slot(slot);
-        // Pages resume right above a key that was visited, which is that key with a zero byte behind it.
-        let after = (next != start.as_slice()).then(|| next.strip_suffix(&[0]).unwrap_or(next).to_vec());
-        let rest = SlotScan {
-            first: slot,
-            after,
-            ..scan.clone()
-        };
-        Ok(Answer::Pairs {
-            pairs,
-            more: vec![Read::ScanSlots(rest)],
-        })
+        let more = vec![Read::ScanSlots(rest_of(scan, next)?)];
+        Ok(Answer::Pairs { pairs, more })
     }
 
     fn page(
@@ -291,4 +336,17 @@ impl<'a> Reader<'a> {
     fn spend(&mut self, bytes: usize) {
         self.bytes_left = self.bytes_left.saturating_sub(bytes);
     }
+}
+
+/// From the slot of `next` on, above the key before it.
+fn rest_of(scan: &SlotScan, next: &[u8]) -> Result<SlotScan, StoreError> {
+    let slot = key::slot_of(next).map_err(StoreError::new)?;
+    let (start, _) = scan.range.in_slot(slot);
+    // Pages resume right above a key that was visited, which is that key with a zero byte behind it.
+    let after = (next != start.as_slice()).then(|| next.strip_suffix(&[0]).unwrap_or(next).to_vec());
+    Ok(SlotScan {
+        first: slot,
+        after,
+        ..scan.clone()
+    })
 }

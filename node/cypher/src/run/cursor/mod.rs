@@ -11,7 +11,8 @@ mod trails;
 use kotoba_graph::query::Filter;
 
 use super::Row;
-use super::context::Context;
+use super::context::{Context, lock};
+use super::counts::counts;
 use super::evaluate::{evaluate, evaluate_all};
 use super::join::Boxed;
 use super::pipeline::Pipeline;
@@ -40,6 +41,24 @@ pub async fn open<'a>(context: &'a Context, source: &'a Source, mut row: Row) ->
             Box::new(in_order::ScanInOrder::open(context, *column, label.as_deref(), &least, row).await)
         }
         Source::Lookup(lookup) => Box::pin(look_up(context, lookup, row)).await?,
+        Source::Count(count) if context.keeps_counts && lock(&context.changes).is_empty() => {
+            let counts = Box::pin(counts(context, count.counted)).await?;
+            let sum = match count.names.is_empty() {
+                true => counts.total(),
+                false => count.names.iter().map(|name| counts.of(name)).sum(),
+            };
+            for column in &count.columns {
+                row.set(*column, Datum::Integer(sum.cast_signed()));
+            }
+            given([row])
+        }
+        Source::Count(count) => Box::new(Apply {
+            context,
+            branches: std::slice::from_ref(&count.otherwise),
+            running: None,
+            is_wanting: false,
+            row,
+        }),
         Source::Seek {
             column,
             ids,

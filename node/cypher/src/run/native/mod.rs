@@ -1,10 +1,12 @@
 //! The bodies of the built-in procedures that Cypher cannot express.
 
 mod check;
-mod names;
 mod rules;
 
+use kotoba_graph::count::Counted;
+
 use super::context::Context;
+use super::counts::counts;
 use super::update;
 use crate::builtin::{BUILTINS, Builtin, Native};
 use crate::datum::{Datum, Kinds};
@@ -29,8 +31,7 @@ pub fn check(name: &str, arguments: &mut Vec<Datum>) -> Result<()> {
 
 pub async fn results(context: &Context, native: Native, arguments: &[Datum]) -> Result<Rows> {
     Ok(match (native, arguments) {
-        (Native::Labels, _) => names::labels(context).await?,
-        (Native::EdgeTypes, _) => names::edge_types(context).await?,
+        (Native::Counts(counted), _) => counts_by_name(context, counted).await?,
         (Native::Indexes, _) => rules::indexes(&context.schema),
         (Native::Constraints, _) => rules::constraints(&context.schema),
         (Native::CheckIndexes, _) => check::all(context).await?,
@@ -56,6 +57,11 @@ pub async fn results(context: &Context, native: Native, arguments: &[Datum]) -> 
             unreachable!("candidates are a cursor, and arguments are complete")
         }
     })
+}
+
+async fn counts_by_name(context: &Context, counted: Counted) -> Result<Rows> {
+    let row = |(name, count): (String, u64)| vec![name.into(), Datum::Integer(count.cast_signed())];
+    Ok(counts(context, counted).await?.0.into_iter().map(row).collect())
 }
 
 fn signature(builtin: &Builtin) -> String {

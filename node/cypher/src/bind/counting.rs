@@ -1,0 +1,55 @@
+//! A count of all nodes, of those with a label, or of the edges of some types is asked of the partitions, which keep it.
+
+use std::collections::BTreeSet;
+use std::mem;
+
+use kotoba_graph::count::Counted;
+
+use crate::function::Aggregation;
+use crate::plan::{Aggregate, Column, Count, Expr, Operator, Source};
+use crate::syntax::tree::Direction;
+
+/// Replaces operators that do nothing but count.
+pub fn use_kept_counts(operators: &mut Vec<Operator>) {
+    let [sources @ .., Operator::Aggregate(grouping)] = operators.as_slice() else {
+        return;
+    };
+    // Each row has another entity in `own`, and some node in the `others`.
+    let (counted, names, own, others): (_, BTreeSet<String>, _, Vec<Column>) = match sources {
+        [Operator::Expand(Source::Scan(node, None))] => (Counted::Nodes, BTreeSet::new(), *node, Vec::new()),
+        [Operator::Expand(Source::Scan(node, Some(label)))] => {
+            (Counted::Labels, BTreeSet::from([label.clone()]), *node, Vec::new())
+        }
+        [
+            Operator::Expand(Source::Scan(node, None)),
+            Operator::Expand(Source::Hop(hop)),
+        ] if hop.from == *node
+            && !hop.to.is_bound
+            && hop.length.is_none()
+            && hop.each.is_none()
+            && hop.unlike.is_empty()
+            && hop.direction != Direction::Both =>
+        {
+            let types = hop.types.iter().cloned().collect();
+            (Counted::EdgeTypes, types, hop.edge, vec![*node, hop.to.column])
+        }
+        _ => return,
+    };
+    let counts_rows = |aggregate: &Aggregate| {
+        aggregate.aggregation == Aggregation::Count
+            && match aggregate.arguments.as_slice() {
+                [] => true,
+                [Expr::Column(column)] => *column == own || (others.contains(column) && !aggregate.is_distinct),
+                _ => false,
+            }
+    };
+    if grouping.keys.is_empty() && grouping.aggregates.iter().all(counts_rows) {
+        let count = Count {
+            counted,
+            names,
+            columns: grouping.aggregates.iter().map(|aggregate| aggregate.column).collect(),
+            otherwise: mem::take(operators),
+        };
+        operators.push(Operator::Expand(Source::Count(count)));
+    }
+}

@@ -1,0 +1,38 @@
+//! The counts of the graph at the snapshot. The transaction's own writes are not among them.
+
+use std::mem;
+
+use kotoba_graph::count::{Counted, Counts};
+use kotoba_graph::read::{Read, SlotScan};
+
+use super::context::Context;
+use super::join::join;
+use crate::error::Result;
+
+const PAGE_KEYS: usize = 1_024;
+/// What an entry of [`Counts`] takes beside its name.
+const NAME_BYTES: usize = 64;
+
+/// Where members may keep no counts, all keys are read.
+pub async fn counts(context: &Context, counted: Counted) -> Result<Counts> {
+    let mut reads = vec![match context.keeps_counts {
+        true => counted.read(),
+        false => Read::ScanSlots(SlotScan::everywhere(counted.range(), PAGE_KEYS, true)),
+    }];
+    let (mut counts, mut charge) = (Counts::default(), context.meter.open());
+    while !reads.is_empty() {
+        for page in join(mem::take(&mut reads).into_iter().map(|read| context.page(read))).await? {
+            let (pairs, more) = page.parts()?;
+            reads.extend_from_slice(more);
+            context.work(2 * pairs.len()).await;
+            let own = match context.keeps_counts {
+                true => Counts::of_answer(pairs)?,
+                false => Counts::of_keys(pairs)?,
+            };
+            let new_names = own.0.keys().filter(|name| counts.of(name) == 0);
+            charge.add(new_names.map(|name| NAME_BYTES + name.len()).sum())?;
+            counts.add(own);
+        }
+    }
+    Ok(counts)
+}

@@ -1,0 +1,96 @@
+//! How many nodes a graph has, how many with each label, and how many edges of each type.
+//!
+//! No transaction writes a count, so counts make no writers conflict. A partition counts the keys of a slot when it is asked, and
+//! keeps the result until a key of that kind is written in that slot.
+
+use std::collections::BTreeMap;
+
+use bytes::Bytes;
+
+use crate::key::{self, Key, SlotRange};
+use crate::read::{Error, Pair, Read, SlotScan};
+
+/// A partition answers with the slots that it has reached once it has read so many keys; kept counts cost none.
+pub const KEYS_AT_ONCE: usize = 4_096;
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Counted {
+    /// Under the empty name.
+    Nodes,
+    Labels,
+    EdgeTypes,
+}
+
+impl Counted {
+    pub fn range(self) -> SlotRange {
+        match self {
+            Counted::Nodes => key::nodes_everywhere(),
+            Counted::Labels => key::labels_everywhere(),
+            Counted::EdgeTypes => key::out_halves_everywhere(),
+        }
+    }
+
+    pub fn read(self) -> Read {
+        Read::Count(SlotScan::everywhere(self.range(), KEYS_AT_ONCE, true))
+    }
+}
+
+/// By label or type; none is 0.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub struct Counts(pub BTreeMap<String, u64>);
+
+impl Counts {
+    pub fn of_keys(pairs: &[Pair]) -> Result<Self, Error> {
+        let mut counts = Counts::default();
+        for (key, _) in pairs {
+            let name = match Key::decode(key)? {
+                Key::Node(_) => String::new(),
+                Key::Label { label, .. } => label,
+                Key::Out { edge_type, .. } => edge_type,
+                _ => return Err(Error::foreign(key)),
+            };
+            *counts.0.entry(name).or_default() += 1;
+        }
+        Ok(counts)
+    }
+
+    /// Of an answer to [`Read::Count`], in which a name comes once for each partition.
+    pub fn of_answer(pairs: &[Pair]) -> Result<Self, Error> {
+        let mut counts = Counts::default();
+        for (name, count) in pairs {
+            let (Ok(name), Ok(count)) = (str::from_utf8(name), count[..].try_into()) else {
+                return Err(Error::foreign(name));
+            };
+            *counts.0.entry(name.to_owned()).or_default() += u64::from_be_bytes(count);
+        }
+        Ok(counts)
+    }
+
+    pub fn into_answer(self) -> Vec<Pair> {
+        let pair = |(name, count): (String, u64)| (name.into(), Bytes::copy_from_slice(&count.to_be_bytes()));
+        self.0.into_iter().map(pair).collect()
+    }
+
+    /// The form in which a partition keeps them in memory.
+    pub fn encode(&self) -> Vec<u8> {
+        postcard::to_allocvec(&self.0).expect("a map of texts and numbers can be encoded")
+    }
+
+    pub fn decode(bytes: &[u8]) -> Option<Self> {
+        postcard::from_bytes(bytes).ok().map(Counts)
+    }
+
+    pub fn add(&mut self, other: Counts) {
+        for (name, count) in other.0 {
+            *self.0.entry(name).or_default() += count;
+        }
+    }
+
+    pub fn of(&self, name: &str) -> u64 {
+        self.0.get(name).copied().unwrap_or(0)
+    }
+
+    pub fn total(&self) -> u64 {
+        self.0.values().sum()
+    }
+}

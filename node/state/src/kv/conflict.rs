@@ -5,6 +5,7 @@
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
+use super::HEAD_BYTES;
 use super::command::{Condition, ConditionKind, Key, Op, Refusal, TxnHead, TxnId};
 use super::floors::version_floor;
 use super::intents::{self, Intent};
@@ -138,7 +139,9 @@ fn newest_and_foreign(
     key: &[u8],
     txn: TxnId,
 ) -> Result<(Option<Newest>, Option<Intent>), StoreError> {
-    if let Some(Extract { since, .. }) = store.extract(key) {
+    // The store takes a shorter key for the beginning of others.
+    let has_head = key.len() >= HEAD_BYTES;
+    if has_head && let Some(Extract { since, .. }) = store.extract(key) {
         let newest = Newest {
             commit_ts: since,
             exists: true,
@@ -152,6 +155,7 @@ fn newest_and_foreign(
         value: Some(_),
     }) = &stored
         && intent.is_none()
+        && has_head
     {
         let exists = Extract {
             bytes: Arc::default(),

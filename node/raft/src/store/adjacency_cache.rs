@@ -2,7 +2,8 @@
 //! It stands above all layers: a hit reads nothing else.
 //!
 //! Which keys were written is known by their heads ([`head_of`]), and of these by their hashes: where two share one, what is
-//! kept of the one is taken out anew when the other is written. A prefix of [`GROUP_BYTES`] has a table of its own. An extract was made at a step, and is good for readers at
+//! kept of the one is taken out anew when the other is written. A prefix of [`GROUP_BYTES`] has a table of its own.
+//! An extract was made at a step, and is good for readers at
 //! another one, earlier or later, where nothing has been written since the earlier of the two.
 
 use std::hash::BuildHasher;

@@ -1,7 +1,7 @@
 # What a person types. `make help` lists it; each target is one line here and a script where it needs more.
 
 .DEFAULT_GOAL := help
-.PHONY: help dev test soak check fix bench up down generate clean
+.PHONY: help dev test soak check fix bench up down generate console clean
 
 help: ## List the targets
 	@sed -n 's/^\([a-z-]*\):.*## /  \1\t/p' $(MAKEFILE_LIST) | expand -t 12
@@ -9,7 +9,7 @@ help: ## List the targets
 dev: bin/kotoba ## A three-member database on this machine, without Kubernetes (ctrl-c ends it)
 	bin/kotoba dev
 
-test: ## Checks, the tests of all crates, then the end-to-end tests on a real Kubernetes
+test: ## Checks, the tests of all crates, the console in a browser, then the end-to-end tests on a real Kubernetes
 	scripts/test.sh
 
 soak: ## What is too long for `make test`: the TCK over Bolt, all steps on Kubernetes, a large graph, greedy clients
@@ -27,6 +27,9 @@ bench: ## Measure against the goals, side by side with etcd, and write bench/RES
 
 generate: ## Write crds/, the chart's copy of it and docs/settings.md from the code
 	scripts/generate.sh
+
+console: ## Write console/dist from its sources; needs Node.js
+	scripts/console.sh build
 
 up: ## A real three-node Kubernetes with the operator and a sample cluster, left running
 	KOTOBA_PROFILE=quick scripts/build-release.sh bin

@@ -10,6 +10,9 @@ trap 'rm -f "$log"' EXIT
 
 step "format"
 cargo fmt --all --check
+step "console"
+# 77: there is no Node.js, and the script has said so.
+scripts/console.sh check || [[ $? == 77 ]]
 step "lints"
 cargo clippy --workspace --all-targets --locked -- -D warnings
 step "tests"

@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Everything, on a fresh machine too: the checks, the static binaries, and the end-to-end tests on a real Kubernetes.
+# Everything, on a fresh machine too: the checks, the static binaries, the console in a browser, and the end-to-end tests on a real Kubernetes.
 #
 # Where a Kubernetes can be had neither by Docker and kind nor by root, that part alone is skipped, and said so at the end.
 # KOTOBA_KEEP=1 leaves the Kubernetes running. What `make up` has left is used, and left as it was.
@@ -28,7 +28,7 @@ phase() {
 result() {
   case $1 in
     0) echo ok ;;
-    "$skip_code") echo "SKIPPED: no Kubernetes on this machine" ;;
+    "$skip_code") echo "SKIPPED: this machine cannot have what it needs" ;;
     *) echo "FAILED ($1)" ;;
   esac
 }
@@ -48,6 +48,7 @@ trap 'report; [[ -z ${forgets:-} ]] || forget || true' EXIT
 
 phase "checks" scripts/check.sh
 phase "build" scripts/build-release.sh bin
+phase "console" scripts/console.sh test || [[ $? == "$skip_code" ]]
 kubernetes=0
 phase "kubernetes" cargo run --quiet --locked --bin kind-test -- run --short || kubernetes=$?
 if [[ $kubernetes == "$skip_code" ]]; then

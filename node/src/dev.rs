@@ -9,9 +9,7 @@ use anyhow::Context;
 use kotoba_state::meta::FirstMember;
 use tokio::time::sleep;
 
-use crate::config::{
-    AdvertiseSettings, Config, DEFAULT_CLIENT_PORT, DEFAULT_HTTP_PORT, DEFAULT_PEER_PORT, ListenSettings, Settings,
-};
+use crate::config::{BoltSettings, DEFAULT_BOLT_PORT, DEFAULT_PEER_PORT, ListenSettings, Settings};
 use crate::listen::raise_open_files;
 use crate::member::{FoundError, FoundingRequest};
 use crate::run::{Member, ended_by_signal};
@@ -22,12 +20,26 @@ const LOOK_AGAIN_AFTER: Duration = Duration::from_millis(20);
 const ZONES: [&str; 3] = ["zone-a", "zone-b", "zone-c"];
 
 /// Runs a cluster of `count` members until a signal; the data goes with it unless a directory is named.
-pub async fn run(count: u8, kept: Option<PathBuf>) -> anyhow::Result<()> {
+pub async fn run(
+    count: u8,
+    first: SocketAddr,
+    allowed_origins: Vec<String>,
+    kept: Option<PathBuf>,
+) -> anyhow::Result<()> {
     raise_open_files();
     let temporary = TemporaryDirectory::unless(kept.is_some())?;
     let data_dir = kept.unwrap_or_else(|| temporary.path.clone());
     let begun = Instant::now();
-    let members = start(count, &data_dir).await?;
+    let mut members = Vec::new();
+    for number in 0..count {
+        let settings = Settings {
+            bolt: BoltSettings {
+                allowed_origins: Some(allowed_origins.clone()),
+            },
+            ..settings(number, count, first, &data_dir)
+        };
+        members.push(Member::start(settings.into_config()?).await?);
+    }
     found(&members).await?;
     wait_until_ready(&members).await?;
     print_welcome(&members, &data_dir, begun.elapsed())?;
@@ -38,32 +50,21 @@ pub async fn run(count: u8, kept: Option<PathBuf>) -> anyhow::Result<()> {
     Ok(())
 }
 
-async fn start(count: u8, data_dir: &Path) -> anyhow::Result<Vec<Member>> {
-    let mut members = Vec::new();
-    for number in 0..count {
-        members.push(Member::start(config(number, count, data_dir)?).await?);
-    }
-    Ok(members)
-}
-
-fn config(number: u8, count: u8, data_dir: &Path) -> anyhow::Result<Config> {
-    let local = |port: u16| Some(SocketAddr::from(([127, 0, 0, 1], port + u16::from(number))).to_string());
-    let settings = Settings {
+fn settings(number: u8, count: u8, first: SocketAddr, data_dir: &Path) -> Settings {
+    let distance = if first.port() == 0 { 0 } else { number.into() };
+    let address = SocketAddr::new(first.ip(), first.port().saturating_add(distance));
+    // Beside a usual client port, which the probes of an eighth member need; else any port that is free.
+    let is_usual = first.port() == DEFAULT_PEER_PORT && count <= 7;
+    Settings {
         data_dir: Some(data_dir.join(format!("member-{}", number + 1))),
         zone: Some(ZONES[usize::from(number) % ZONES.len()].to_owned()),
         node_id: Some(format!("dev-{}", number + 1)),
         listen: ListenSettings {
-            peer: local(DEFAULT_PEER_PORT),
-            client: local(DEFAULT_CLIENT_PORT),
-            http: local(DEFAULT_HTTP_PORT),
-            // Beside the client port; the probes of an eighth member need the first of those ports.
-            bolt: (count > 7).then(|| "127.0.0.1:0".to_owned()),
-            max_connections: None,
+            bolt: (!is_usual).then(|| SocketAddr::new(first.ip(), 0).to_string()),
+            ..ListenSettings::around(address)
         },
-        advertise: AdvertiseSettings::default(),
         ..Settings::default()
-    };
-    Ok(settings.into_config()?)
+    }
 }
 
 /// Of each cluster its own, so that no client takes a new one for the one before.
@@ -141,11 +142,25 @@ fn print_welcome(members: &[Member], data_dir: &Path, took: Duration) -> std::io
             config.name, config.client_advertise, config.http_listen, config.zone
         )?;
     }
-    writeln!(out, "\nTry, in another terminal:")?;
-    writeln!(out, "  kotoba query \"CREATE (p:Person {{name: 'Ada'}}) RETURN p\"")?;
-    writeln!(out, "  kotoba node find --label Person")?;
-    writeln!(out, "  kotoba status")?;
-    writeln!(out, "\nctrl-c ends it.")?;
+    let (first, config) = (&members[0], &members[0].process.config);
+    let (cluster, bolt) = match (
+        config.peer_listen == SocketAddr::from(([127, 0, 0, 1], DEFAULT_PEER_PORT)),
+        first.bolt,
+    ) {
+        (true, bolt) if bolt.is_none_or(|bolt| bolt.port() == DEFAULT_BOLT_PORT) => Default::default(),
+        (_, bolt) => (
+            format!(" -c {}", config.client_advertise),
+            bolt.map(|address| format!(" --bolt {address}")).unwrap_or_default(),
+        ),
+    };
+    writeln!(out, "\nTry, in another terminal (ctrl-c ends it here):")?;
+    writeln!(out, "  kotoba shell{bolt}")?;
+    writeln!(
+        out,
+        "  kotoba query{cluster} \"CREATE (p:Person {{name: 'Ada'}}) RETURN p\""
+    )?;
+    writeln!(out, "  kotoba status{cluster}")?;
+    writeln!(out, "\nOpen in a browser: http://{}", config.http_listen)?;
     out.flush()
 }
 

@@ -14,7 +14,7 @@ use crate::discovery;
 use crate::listen::{Ports, open_bolt, raise_open_files, serve_http};
 use crate::member::Process;
 use crate::metrics::Metrics;
-use crate::services::{serve_bolt, serve_clients, serve_peers};
+use crate::services::{Web, serve_clients, serve_peers};
 
 /// Leaders get this long to hand over; those that have not by then are missed for an election's time.
 const HAND_OVER_WITHIN: Duration = Duration::from_secs(2);
@@ -79,15 +79,9 @@ impl Member {
             metrics.clone(),
             process.clients_cancel.clone(),
         ));
-        if let Some(port) = bolt_port {
-            for_clients.spawn(serve_bolt(
-                port,
-                process.clone(),
-                metrics.clone(),
-                process.clients_cancel.clone(),
-            ));
-        }
-        for_others.spawn(serve_http(ports.http, metrics, cancel.clone()));
+        let (web, drivers) = Web::new(process.clone(), metrics.clone(), bolt_port)?;
+        for_clients.spawn(drivers);
+        for_others.spawn(serve_http(ports.http, metrics, web.routes(), cancel.clone()));
         process.start_if_assigned().await?;
         if !process.config.peers.is_empty() || process.config.founding.alone {
             tokio::spawn(cancel.run_until_cancelled_owned(discovery::find_cluster(process.clone())));

@@ -77,7 +77,7 @@ impl Bolt {
             while let length @ 1.. = self.0.read_u16().await? {
                 (&mut self.0).take(length.into()).read_to_end(&mut bytes).await?;
             }
-            match unpack_message(&bytes, |_, _| None)? {
+            match unpack_message(&bytes)? {
                 (Self::SUCCESS, _) => open -= 1,
                 (Self::RECORD, fields) => {
                     if let [Value::List(cells)] = fields.as_slice()

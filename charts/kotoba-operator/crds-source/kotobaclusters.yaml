@@ -57,6 +57,14 @@ spec:
                 default: {}
                 description: Settings of the database. A change makes the pods anew, one at a time.
                 properties:
+                  allowedOrigins:
+                    description: Web pages beside the console that may use Bolt over WebSocket and the Query API, for example https://app.example.com.
+                    items:
+                      maxLength: 300
+                      pattern: ^https?://[\]\[a-zA-Z0-9._:-]+/?$
+                      type: string
+                    maxItems: 64
+                    type: array
                   failureTimeoutMs:
                     description: 'Silent for so long: failed, in milliseconds. Default 15000.'
                     format: int64
@@ -78,6 +86,12 @@ spec:
                     minimum: 0.0
                     nullable: true
                     type: integer
+                  httpOpenToAll:
+                    description: |-
+                      The HTTP port serves the console, Bolt over WebSocket and the Query API to all that reach it. Default false: only
+                      to port-forwards.
+                    nullable: true
+                    type: boolean
                   logCacheMib:
                     description: Memory for the newest entries of the log, so that followers in step are not fed from the disk, in MiB. Default 64.
                     format: int64

@@ -5,6 +5,7 @@
 mod chunk;
 mod handshake;
 mod pack;
+mod reply;
 mod request;
 #[cfg(test)]
 mod tests;
@@ -13,6 +14,7 @@ mod unpack;
 pub use chunk::{Dechunker, Piece};
 pub use handshake::{Dialect, HANDSHAKE_BYTES, MAGIC, Version};
 pub use pack::{Answer, Packer};
+pub use reply::Reply;
 pub use request::{Metadata, Request, is_reset};
 pub use unpack::{Malformed, footprint, unpack_message};
 

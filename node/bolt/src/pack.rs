@@ -11,10 +11,10 @@ use crate::handshake::Dialect;
 use crate::request::Metadata;
 use crate::tag;
 
-const SUCCESS: u8 = 0x70;
-const RECORD: u8 = 0x71;
-const IGNORED: u8 = 0x7e;
-const FAILURE: u8 = 0x7f;
+pub(crate) const SUCCESS: u8 = 0x70;
+pub(crate) const RECORD: u8 = 0x71;
+pub(crate) const IGNORED: u8 = 0x7e;
+pub(crate) const FAILURE: u8 = 0x7f;
 /// The buffer of a larger message is not kept for the next.
 const KEPT_BYTES: usize = 16 << 10;
 

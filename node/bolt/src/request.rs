@@ -45,7 +45,7 @@ pub enum Request {
 impl Request {
     pub fn decode(message: &[u8]) -> Result<Self, Malformed> {
         use Value::Map;
-        let (tag, mut fields) = unpack_message(message, |_, _| None)?;
+        let (tag, mut fields) = unpack_message(message)?;
         Ok(match (tag, fields.as_mut_slice()) {
             (0x01, [Map(extra)]) => Request::Hello(take(extra)),
             (0x6a, [Map(token)]) => Request::Logon(take(token)),

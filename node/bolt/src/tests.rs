@@ -63,7 +63,7 @@ proptest! {
         let stream = [&[0, 0][..], &packed(&value, Version(major, 4))].concat().repeat(2);
         let messages = messages(&stream, piece);
         prop_assert_eq!(messages.len(), 2);
-        prop_assert_eq!(unpack_message(&messages[1], |_, _| None), Ok((1, vec![value])));
+        prop_assert_eq!(unpack_message(&messages[1]), Ok((1, vec![value])));
     }
 
     #[test]

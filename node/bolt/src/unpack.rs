@@ -33,7 +33,7 @@ pub enum Malformed {
 }
 
 /// What a value begins with.
-enum Head<'a> {
+pub(crate) enum Head<'a> {
     Scalar(Value),
     Text(&'a [u8]),
     Bytes(&'a [u8]),
@@ -42,18 +42,16 @@ enum Head<'a> {
     Structure(u8, usize),
 }
 
-/// What to make of a structure that is no value of a property.
-type Other = fn(u8, Vec<Value>) -> Option<Value>;
-
-struct Unpacker<'a> {
-    rest: &'a [u8],
-    other: Other,
+#[derive(Clone, Copy)]
+pub(crate) struct Unpacker<'a> {
+    pub rest: &'a [u8],
+    pub max_depth: usize,
 }
 
 /// About how much memory a message will take once it is decoded. It is counted on the raw bytes, and takes none.
 pub fn footprint(message: &[u8]) -> Result<usize, Malformed> {
-    let (rest, other) = (message, |_, _| None);
-    let (mut unpacker, mut bytes) = (Unpacker { rest, other }, message.len() * COPIES_OF_TEXT);
+    let (rest, max_depth) = (message, MAX_DEPTH);
+    let (mut unpacker, mut bytes) = (Unpacker { rest, max_depth }, message.len() * COPIES_OF_TEXT);
     while !unpacker.rest.is_empty() {
         bytes += if matches!(unpacker.head()?, Head::Map(_)) {
             MAP_BYTES
@@ -65,8 +63,11 @@ pub fn footprint(message: &[u8]) -> Result<usize, Malformed> {
 }
 
 /// The tag of a message, and its fields.
-pub fn unpack_message(message: &[u8], other: Other) -> Result<(u8, Vec<Value>), Malformed> {
-    let mut unpacker = Unpacker { rest: message, other };
+pub fn unpack_message(message: &[u8]) -> Result<(u8, Vec<Value>), Malformed> {
+    let mut unpacker = Unpacker {
+        rest: message,
+        max_depth: MAX_DEPTH,
+    };
     let Head::Structure(tag, count) = unpacker.head()? else {
         return Err(Malformed::Marker(message[0]));
     };
@@ -91,7 +92,7 @@ impl<'a> Unpacker<'a> {
             .fold(0, |number, byte| number << 8 | u64::from(*byte)))
     }
 
-    fn head(&mut self) -> Result<Head<'a>, Malformed> {
+    pub fn head(&mut self) -> Result<Head<'a>, Malformed> {
         let marker = self.take(1)?[0];
         let size = match marker {
             0xcc..=0xce | 0xd0..=0xd2 | 0xd4..=0xd6 | 0xd8..=0xda => self.unsigned(marker & 3)? as usize,
@@ -117,14 +118,14 @@ impl<'a> Unpacker<'a> {
         })
     }
 
-    fn values(&mut self, count: usize, depth: usize) -> Result<Vec<Value>, Malformed> {
+    pub fn values(&mut self, count: usize, depth: usize) -> Result<Vec<Value>, Malformed> {
         let mut values: Vec<Value> = (0..count).map(|_| self.value(depth)).collect::<Result<_, _>>()?;
         values.shrink_to_fit();
         Ok(values)
     }
 
-    fn value(&mut self, depth: usize) -> Result<Value, Malformed> {
-        if depth > MAX_DEPTH {
+    pub fn value(&mut self, depth: usize) -> Result<Value, Malformed> {
+        if depth > self.max_depth {
             return Err(Malformed::Depth);
         }
         Ok(match self.head()? {
@@ -144,9 +145,7 @@ impl<'a> Unpacker<'a> {
             }
             Head::Structure(tag, count) => {
                 let fields = self.values(count, depth + 1)?;
-                structure(tag, &fields)
-                    .or_else(|| (self.other)(tag, fields))
-                    .ok_or(Malformed::Structure(tag))?
+                structure(tag, &fields).ok_or(Malformed::Structure(tag))?
             }
         })
     }

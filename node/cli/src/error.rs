@@ -23,6 +23,8 @@ pub enum CliError {
     NotFound { what: String },
     #[error("{0}")]
     Refused(String),
+    #[error("no member answers Bolt at {addresses}: {reason}")]
+    NoBolt { addresses: String, reason: String },
     /// Details were printed already.
     #[error("the cluster is not healthy")]
     Unhealthy,
@@ -51,6 +53,7 @@ impl CliError {
         match self {
             CliError::Cluster(error)
             | CliError::Load(LoadError::Send { source: error, .. } | LoadError::Cluster(error)) => exit_code_of(error),
+            CliError::NoBolt { .. } => UNREACHABLE,
             CliError::Usage(_)
             | CliError::Load(LoadError::Open { .. } | LoadError::Layout { .. } | LoadError::Mapping { .. }) => USAGE,
             CliError::NotFound { .. }
@@ -70,6 +73,9 @@ impl CliError {
             }) => None,
             CliError::Cluster(error)
             | CliError::Load(LoadError::Send { source: error, .. } | LoadError::Cluster(error)) => advice_for(error),
+            CliError::NoBolt { .. } => {
+                Some("name a member's Bolt port with --bolt HOST:PORT; `kotoba dev` starts a cluster here")
+            }
             CliError::Load(LoadError::InDoubt { .. }) => Some(
                 "look for one of each in the graph; delete those that are there, then go on with --resend-in-doubt: \
                  all of them are created again",
@@ -110,7 +116,9 @@ fn advice_for(error: &ClusterError) -> Option<&'static str> {
         ClusterError::NetworkError { .. } => Some(
             "is a member running there? Name others with --cluster HOST:PORT,HOST:PORT; `kotoba dev` starts a cluster here",
         ),
-        ClusterError::Timeout { .. } => Some("the member is there but slow; allow more with --timeout-s"),
+        ClusterError::Timeout { .. } => {
+            Some("the member is there but slow; allow more with --timeout-s, up to the member's request_timeout_ms")
+        }
         ClusterError::NoLeader(_) | ClusterError::NotLeader { .. } => {
             Some("a majority of the members must be up; see `kotoba health`")
         }

@@ -30,6 +30,7 @@ mod reader;
 mod rebalance;
 mod sample;
 mod search;
+mod shell;
 mod status;
 mod table;
 pub mod text_file;
@@ -92,6 +93,7 @@ enum ConsistencyArg {
 
 #[derive(Debug, Subcommand)]
 pub enum Command {
+    Shell(shell::ShellArgs),
     Query(query::QueryArgs),
     #[command(subcommand)]
     Index(query::index::IndexCommand),
@@ -119,6 +121,7 @@ impl Command {
     /// Calls the cluster and prints its answer.
     pub async fn run(self, client: &ClientArgs, output: &mut Output<impl Write>) -> Result<(), CliError> {
         match self {
+            Command::Shell(args) => shell::run(args, client, output).await,
             Command::Query(args) => query::run(args, client, output).await,
             Command::Status(args) => status::run(args, client, output).await,
             Command::Health(args) => health::run(args, client, output).await,

@@ -39,7 +39,9 @@ pub use plan::Plan;
 pub use procedure::{Procedure, Procedures};
 pub use run::{BatchOutcome, Environment, Run, Step};
 pub use syntax::MAX_TEXT_BYTES;
-pub use temporal::{offset_in_zone, offset_of_local_time, temporal_text};
+pub use temporal::{
+    Form as TemporalForm, offset_in_zone, offset_of_local_time, parse as parse_temporal, parse_duration, temporal_text,
+};
 
 /// Parses a statement, checks its names and types, and plans it for a graph without indexes.
 pub fn compile(text: &str, procedures: &Procedures) -> Result<Plan, Error> {

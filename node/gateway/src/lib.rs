@@ -19,11 +19,13 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use admission::Admission;
+use futures::future::BoxFuture;
 pub use history::Subject;
 use key_queue::KeyQueue;
 use kotoba_cluster::catalogue::client::MetaClient;
 use kotoba_cluster::catalogue::local::LocalCatalogue;
 use kotoba_cluster::catalogue::sequences::Sequences;
+use kotoba_graph::value::Properties;
 use kotoba_transaction::{ClosedSnapshots, Coordinator, Outcomes};
 pub use operations::{Numbered, OperationError, OperationRequest};
 pub use queries::{PARTS_IN_FLIGHT, Part, QueryError, QueryLimits, QueryRequest, RowBatch};
@@ -44,6 +46,7 @@ pub struct Gateway {
     query_limits: QueryLimits,
     admission: Arc<Admission>,
     statements: cypher::Statements,
+    status: Box<dyn Fn() -> BoxFuture<'static, Properties> + Send + Sync>,
 }
 
 impl Gateway {
@@ -66,7 +69,14 @@ impl Gateway {
             query_limits,
             admission,
             statements: cypher::Statements::default(),
+            status: Box::new(|| Box::pin(async { Properties::new() })),
         }
+    }
+
+    /// Says where `kotoba.status()` gets its outputs.
+    pub fn with_status(self, status: impl Fn() -> BoxFuture<'static, Properties> + Send + Sync + 'static) -> Self {
+        let status = Box::new(status);
+        Gateway { status, ..self }
     }
 
     /// How the transactions of this member's clients ended.

@@ -1,5 +1,6 @@
 //! `kotoba dev`: a whole cluster in one process, to try things.
 
+use std::net::SocketAddr;
 use std::path::{Path, PathBuf};
 
 use clap::Args;
@@ -20,6 +21,12 @@ pub struct DevArgs {
     /// Number of members, 1 to 9
     #[arg(long, default_value_t = 3, value_parser = clap::value_parser!(u8).range(1..=MAX_MEMBERS))]
     pub members: u8,
+    /// The peer address of the first member, as for `kotoba serve`; each next member has the next port
+    #[arg(long, value_name = "IP:PORT", default_value = "127.0.0.1:7600")]
+    pub address: SocketAddr,
+    /// Web pages of your own that may use the database, for example http://localhost:3000
+    #[arg(long, value_name = "ORIGIN", env = "KOTOBA_ALLOWED_ORIGINS", value_delimiter = ',')]
+    pub allowed_origins: Vec<String>,
     /// Keep the data here
     #[arg(long, value_name = "DIR")]
     pub data_dir: Option<PathBuf>,
@@ -49,7 +56,7 @@ impl DevArgs {
 pub(super) async fn run(args: DevArgs) -> Result<(), CliError> {
     let home = |name| std::env::var_os(name).map(PathBuf::from);
     let kept = args.kept_data_dir(home("XDG_DATA_HOME").as_deref(), home("HOME").as_deref())?;
-    crate::dev::run(args.members, kept)
+    crate::dev::run(args.members, args.address, args.allowed_origins, kept)
         .await
         .map_err(|error| CliError::Refused(format!("{error:#}")))
 }
@@ -61,6 +68,8 @@ mod tests {
     fn args(keep: bool) -> DevArgs {
         DevArgs {
             members: 3,
+            address: ([127, 0, 0, 1], 7600).into(),
+            allowed_origins: Vec::new(),
             data_dir: None,
             keep,
         }

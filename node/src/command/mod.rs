@@ -25,6 +25,7 @@ pub struct Cli {
 const EXAMPLES: &str = "\
 Examples:
   kotoba dev                                           a cluster of three on this machine
+  kotoba shell                                         Cypher, with history and completion
   kotoba status                                        is it fine?
   kotoba node create --label Person --property name=Ada --property born:int=1815
   kotoba node find --label Person --where name=Ada -o json

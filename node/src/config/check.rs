@@ -104,6 +104,8 @@ impl Settings {
             client_listen,
             http_listen,
             bolt_listen,
+            http_open_to_all: self.listen.http_open_to_all.unwrap_or_default(),
+            allowed_origins: origins(self.bolt.allowed_origins)?,
             max_connections: max_connections.map_or(DEFAULT_MAX_CONNECTIONS, |most| {
                 usize::try_from(most).unwrap_or(usize::MAX)
             }),
@@ -286,6 +288,21 @@ fn peers(typed: Option<Vec<String>>) -> Result<Vec<String>, Impossible> {
         Some(peer) => Err(not_an_address("peers", peer, "10.0.0.2:7600")),
         None => Ok(peers),
     }
+}
+
+fn origins(typed: Option<Vec<String>>) -> Result<Vec<String>, Impossible> {
+    let origin = |typed: &String| {
+        let problem = || {
+            format!("has {typed:?}, which is no origin: write it as https://app.example.com or http://localhost:3000")
+        };
+        super::origin::canonical(typed).ok_or_else(|| Impossible::new("bolt.allowed_origins", problem()))
+    };
+    typed
+        .iter()
+        .flatten()
+        .filter(|typed| !typed.is_empty())
+        .map(origin)
+        .collect()
 }
 
 fn listen(key: &'static str, typed: Option<String>, port: u16) -> Result<SocketAddr, Impossible> {

@@ -38,6 +38,8 @@ pub struct Settings {
     #[command(flatten)]
     pub advertise: AdvertiseSettings,
     #[command(flatten)]
+    pub bolt: BoltSettings,
+    #[command(flatten)]
     pub membership: MembershipSettings,
     #[command(flatten)]
     pub storage: StorageSettings,
@@ -75,7 +77,7 @@ pub struct ListenSettings {
         env = "KOTOBA_BOLT_LISTEN"
     )]
     pub bolt: Option<String>,
-    /// Probes and metrics
+    /// Probes and metrics; for loopback also the console, Bolt over WebSocket and the Query API
     #[arg(
         id = "listen.http",
         long = "http-listen",
@@ -83,6 +85,14 @@ pub struct ListenSettings {
         env = "KOTOBA_HTTP_LISTEN"
     )]
     pub http: Option<String>,
+    /// The HTTP port serves the console, WebSocket and the Query API to every address, not to loopback alone
+    #[arg(
+        id = "listen.http_open_to_all",
+        long = "http-open-to-all",
+        value_name = "BOOL",
+        env = "KOTOBA_HTTP_OPEN_TO_ALL"
+    )]
+    pub http_open_to_all: Option<bool>,
     /// Connections of clients that are taken at a time; more are told so and closed
     #[arg(
         id = "listen.max_connections",
@@ -108,8 +118,7 @@ impl ListenSettings {
             peer: above(0),
             client: above(DEFAULT_CLIENT_PORT - DEFAULT_PEER_PORT),
             http: above(DEFAULT_HTTP_PORT - DEFAULT_PEER_PORT),
-            bolt: None,
-            max_connections: None,
+            ..ListenSettings::default()
         }
     }
 }
@@ -134,6 +143,21 @@ pub struct AdvertiseSettings {
         env = "KOTOBA_CLIENT_ADVERTISE"
     )]
     pub client: Option<String>,
+}
+
+#[derive(Clone, Debug, Default, PartialEq, Args, Deserialize, Serialize)]
+#[command(next_help_heading = "Addresses")]
+#[serde(deny_unknown_fields, default)]
+pub struct BoltSettings {
+    /// Web pages beside the console that may use WebSocket and the Query API, by their origins, for example https://app.example.com
+    #[arg(
+        id = "bolt.allowed_origins",
+        long = "allowed-origins",
+        value_name = "ORIGIN",
+        env = "KOTOBA_ALLOWED_ORIGINS",
+        value_delimiter = ','
+    )]
+    pub allowed_origins: Option<Vec<String>>,
 }
 
 #[derive(Clone, Debug, Default, PartialEq, Args, Deserialize, Serialize)]

@@ -6,6 +6,7 @@
 mod check;
 mod file;
 mod memory;
+mod origin;
 mod place;
 pub mod table;
 
@@ -16,8 +17,8 @@ use std::time::Duration;
 
 pub use check::Impossible;
 pub use file::{
-    AdvertiseSettings, ListenSettings, LogFormat, LogSettings, MembershipSettings, QuerySettings, Settings,
-    StorageSettings,
+    AdvertiseSettings, BoltSettings, ListenSettings, LogFormat, LogSettings, MembershipSettings, QuerySettings,
+    Settings, StorageSettings,
 };
 pub use kotoba_cluster::catalogue::membership::MembershipConfig;
 use kotoba_gateway::QueryLimits;
@@ -49,6 +50,10 @@ pub struct Config {
     pub client_listen: SocketAddr,
     pub http_listen: SocketAddr,
     pub bolt_listen: BoltListen,
+    /// Else the HTTP port serves the graph to loopback alone.
+    pub http_open_to_all: bool,
+    /// As browsers write them: in lower case, and without a default port.
+    pub allowed_origins: Vec<String>,
     /// Connections of clients; more are refused.
     pub max_connections: usize,
     /// host:port that other members reach; kept in the catalogue, so a name is better than an IP.
@@ -110,6 +115,20 @@ impl Config {
         }
     }
 
+    /// The catalogue has no HTTP addresses. Where this member's lies at the usual distance from its client port, the others' do too.
+    pub fn http_address_of(&self, client_address: &str) -> Option<String> {
+        let beside = |address: &str| {
+            let (host, port) = address.rsplit_once(':')?;
+            let port = port.parse::<u16>().ok()?;
+            Some((
+                host.to_owned(),
+                port.checked_sub(DEFAULT_CLIENT_PORT - DEFAULT_HTTP_PORT)?,
+            ))
+        };
+        let ((host, port), (_, own)) = (beside(client_address)?, beside(&self.client_advertise)?);
+        (own == self.http_listen.port()).then(|| format!("{host}:{port}"))
+    }
+
     /// As it would be typed; what only tests set is left out.
     fn into_settings(self) -> Settings {
         let millis = |duration: Duration| u64::try_from(duration.as_millis()).ok();
@@ -129,11 +148,15 @@ impl Config {
                 client: Some(self.client_listen.to_string()),
                 http: Some(self.http_listen.to_string()),
                 bolt: Some(bolt),
+                http_open_to_all: Some(self.http_open_to_all),
                 max_connections: u64::try_from(self.max_connections).ok(),
             },
             advertise: AdvertiseSettings {
                 peer: Some(self.peer_advertise),
                 client: Some(self.client_advertise),
+            },
+            bolt: BoltSettings {
+                allowed_origins: Some(self.allowed_origins),
             },
             membership: MembershipSettings {
                 heartbeat_interval_ms: millis(self.membership.heartbeat_interval),

@@ -1,6 +1,7 @@
 //! The connections of one port: bounded in number, accepted whatever the system says, and let go where they say nothing.
 
 use std::io;
+use std::net::SocketAddr;
 use std::pin::Pin;
 use std::sync::atomic::{AtomicU64, Ordering};
 use std::sync::{Arc, Weak};
@@ -54,6 +55,20 @@ impl Connections {
         self.max - self.free.available_permits()
     }
 
+    /// Takes over a connection of the probes' port that turns out to be a client's; false where there is no room for it.
+    pub fn adopt(&self, connection: &ConnectionHandle) -> bool {
+        if connection.is_kept() {
+            return true;
+        }
+        let Ok(permit) = self.free.clone().try_acquire_owned() else {
+            self.refused.fetch_add(1, Ordering::Relaxed);
+            return false;
+        };
+        connection.keep();
+        connection.count_by(Some(permit));
+        true
+    }
+
     /// Since the start.
     pub fn refused(&self) -> u64 {
         self.refused.load(Ordering::Relaxed)
@@ -104,19 +119,19 @@ struct Acceptor {
 impl Acceptor {
     async fn next(&mut self) -> Connection {
         loop {
-            let stream = self.accepted().await;
+            let (stream, remote) = self.accepted().await;
             let Some(permit) = self.permit().await else {
                 self.refuse(&stream);
                 continue;
             };
             self.is_full = false;
             self.accepted += 1;
-            let handle = Arc::new(ConnectionHandle::new(self.accepted));
+            let handle = Arc::new(ConnectionHandle::new(self.accepted, remote.ip().to_canonical(), permit));
             if self.hello.evicts_idle {
                 self.evictable.retain(|handle| handle.strong_count() > 0);
                 self.evictable.push(Arc::downgrade(&handle));
             }
-            return Connection::new(stream, handle, self.hello, permit);
+            return Connection::new(stream, handle, self.hello);
         }
     }
 
@@ -136,10 +151,10 @@ impl Acceptor {
     }
 
     /// The next connection of the system's queue. No error of one connection, and no want of descriptors, closes the port.
-    async fn accepted(&self) -> TcpStream {
+    async fn accepted(&self) -> (TcpStream, SocketAddr) {
         loop {
             match self.listener.accept().await {
-                Ok((stream, _)) => return stream,
+                Ok(accepted) => return accepted,
                 Err(error) if is_of_one_connection(&error) => {}
                 Err(error) => {
                     warn!(port = self.connections.purpose, %error, "no connection can be accepted at the moment");
@@ -179,19 +194,29 @@ pub struct Connection {
     handle: Arc<ConnectionHandle>,
     /// What it still has to say, and until when; none once it has.
     hello: Option<(usize, Pin<Box<Sleep>>)>,
-    _permit: OwnedSemaphorePermit,
+}
+
+impl Drop for Connection {
+    fn drop(&mut self) {
+        self.handle.count_by(None);
+    }
 }
 
 impl Connection {
-    fn new(stream: TcpStream, handle: Arc<ConnectionHandle>, hello: Hello, permit: OwnedSemaphorePermit) -> Self {
+    fn new(stream: TcpStream, handle: Arc<ConnectionHandle>, hello: Hello) -> Self {
         // Answers are small and a client waits for each. A connection that is gone already is found out by its reader.
         let _ = stream.set_nodelay(true);
         Connection {
             stream,
             handle,
             hello: Some((hello.bytes, Box::pin(sleep(hello.within)))),
-            _permit: permit,
         }
+    }
+
+    /// Waits for the first byte, and leaves it to the reader.
+    pub async fn peek(&self) -> io::Result<u8> {
+        let mut first = [0];
+        self.stream.peek(&mut first).await.map(|_| first[0])
     }
 
     fn ensure_open(&self, context: &Context<'_>) -> io::Result<()> {
@@ -303,8 +328,6 @@ fn bounded(asked: usize, files: u64) -> usize {
 
 #[cfg(test)]
 mod tests {
-    use std::net::SocketAddr;
-
     use futures::StreamExt;
     use tokio::io::{AsyncReadExt, AsyncWriteExt};
 

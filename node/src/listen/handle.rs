@@ -1,16 +1,22 @@
 //! A connection as its port and its services see it.
 
+use std::net::IpAddr;
 use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
+use std::sync::{Mutex, PoisonError};
 use std::task::Waker;
 use std::time::{Duration, Instant};
 
 use futures::task::AtomicWaker;
+use tokio::sync::OwnedSemaphorePermit;
 
-/// In the extensions of every gRPC request, in an `Arc`.
+/// In the extensions of every gRPC and HTTP request, in an `Arc`.
 #[derive(Debug)]
 pub struct ConnectionHandle {
     /// Unique on its port.
     pub id: u64,
+    pub remote: IpAddr,
+    /// Counts it while it is open.
+    permit: Mutex<Option<OwnedSemaphorePermit>>,
     opened: Instant,
     /// From then until bytes last came in.
     active_us: AtomicU64,
@@ -20,9 +26,11 @@ pub struct ConnectionHandle {
 }
 
 impl ConnectionHandle {
-    pub(super) fn new(id: u64) -> Self {
+    pub(super) fn new(id: u64, remote: IpAddr, permit: OwnedSemaphorePermit) -> Self {
         ConnectionHandle {
             id,
+            remote,
+            permit: Mutex::new(Some(permit)),
             opened: Instant::now(),
             active_us: AtomicU64::new(0),
             is_kept: AtomicBool::new(false),
@@ -34,6 +42,15 @@ impl ConnectionHandle {
     /// From now on it makes way for no other connection.
     pub fn keep(&self) {
         self.is_kept.store(true, Ordering::Relaxed);
+    }
+
+    pub(super) fn is_kept(&self) -> bool {
+        self.is_kept.load(Ordering::Relaxed)
+    }
+
+    /// Gives the one before back.
+    pub(super) fn count_by(&self, permit: Option<OwnedSemaphorePermit>) {
+        *self.permit.lock().unwrap_or_else(PoisonError::into_inner) = permit;
     }
 
     /// Fails its reads and writes.
@@ -55,7 +72,7 @@ impl ConnectionHandle {
 
     /// None of a connection that is kept, or closed already.
     pub(super) fn idle_since(&self) -> Option<Instant> {
-        let may_close = !self.is_kept.load(Ordering::Relaxed) && !self.is_closed.load(Ordering::SeqCst);
+        let may_close = !self.is_kept() && !self.is_closed.load(Ordering::SeqCst);
         may_close.then(|| self.opened + Duration::from_micros(self.active_us.load(Ordering::Relaxed)))
     }
 }

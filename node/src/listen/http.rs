@@ -1,4 +1,4 @@
-//! Probes and metrics, on a port of their own: `/livez`, `/readyz`, `/metrics`.
+//! HTTP/1 connections, and the routes of probes and metrics: `/livez`, `/readyz`, `/metrics`.
 //!
 //! `/livez` says the process runs its event loop; it never depends on a quorum, or a lost majority would restart
 //! the members that are left. `/readyz` says this member serves clients, or which part is missing.
@@ -9,25 +9,28 @@ use std::time::Duration;
 
 use axum::Router;
 use axum::extract::State;
-use axum::http::{HeaderMap, StatusCode, header};
+use axum::http::{HeaderMap, Request, StatusCode, header};
 use axum::response::{IntoResponse, Response};
 use axum::routing::get;
 use futures::{Stream, StreamExt};
+use hyper::body::Incoming;
 use hyper::server::conn::http1;
+use hyper::service::{Service, service_fn};
 use hyper_util::rt::{TokioIo, TokioTimer};
 use hyper_util::service::TowerToHyperService;
+use tokio::time::timeout;
 use tokio_util::sync::CancellationToken;
 use tokio_util::task::TaskTracker;
+use tonic::transport::server::Connected;
 
 use crate::listen::Connection;
 
 /// A probe sends its few lines at once; also between two requests of one connection no client is waited for longer.
 pub(crate) const HEADER_TIMEOUT: Duration = Duration::from_secs(30);
-/// Of a request's first line and headers, and with it of everything that is read before an answer: no route reads a body,
-/// and a connection whose request has one is closed with the answer.
+/// Of a request's first line and headers. Where a route reads no body, a connection whose request has one is closed with the answer.
 const MAX_HEADER_BYTES: usize = 16 << 10;
 const MAX_HEADERS: usize = 64;
-/// A scraper that reads its answer by the byte is let go, too; others connect again.
+/// It then takes no more requests. A client that reads its last answer by the byte is let go after twice that.
 const MAX_CONNECTION_AGE: Duration = Duration::from_secs(10 * 60);
 
 /// What the routes ask of the member.
@@ -69,13 +72,15 @@ impl MetricsFormat {
 pub async fn serve(
     connections: impl Stream<Item = io::Result<Connection>>,
     probes: Arc<dyn Probes>,
+    others: Router,
     cancel: CancellationToken,
 ) {
     let routes = Router::new()
         .route("/livez", get(|| async { "ok\n" }))
         .route("/readyz", get(ready))
         .route("/metrics", get(metrics))
-        .with_state(probes);
+        .with_state(probes)
+        .merge(others);
     let tasks = TaskTracker::new();
     let mut connections = std::pin::pin!(connections);
     while let Some(Some(Ok(connection))) = cancel.run_until_cancelled(connections.next()).await {
@@ -85,23 +90,26 @@ pub async fn serve(
     tasks.wait().await;
 }
 
-/// Ends with the connection, at the latest at its age; what goes wrong on one is its client's affair.
-async fn serve_connection(connection: Connection, routes: Router, cancel: CancellationToken) {
+/// Ends with the connection or its upgrade; what goes wrong on one is its client's affair.
+pub async fn serve_connection(connection: Connection, routes: Router, cancel: CancellationToken) {
+    let (handle, routes) = (connection.connect_info(), TowerToHyperService::new(routes));
+    let service = service_fn(move |mut request: Request<Incoming>| {
+        request.extensions_mut().insert(handle.clone());
+        routes.call(request)
+    });
     let served = http1::Builder::new()
         .timer(TokioTimer::new())
         .header_read_timeout(HEADER_TIMEOUT)
         .max_buf_size(MAX_HEADER_BYTES)
         .max_headers(MAX_HEADERS)
-        .serve_connection(TokioIo::new(connection), TowerToHyperService::new(routes));
+        .serve_connection(TokioIo::new(connection), service)
+        .with_upgrades();
     let mut served = std::pin::pin!(served);
     tokio::select! {
-        _ = served.as_mut() => {}
-        () = tokio::time::sleep(MAX_CONNECTION_AGE) => {}
-        () = cancel.cancelled() => {
-            served.as_mut().graceful_shutdown();
-            let _ = served.await;
-        }
+        _ = served.as_mut() => return,
+        _ = timeout(MAX_CONNECTION_AGE, cancel.cancelled()) => served.as_mut().graceful_shutdown(),
     }
+    let _ = timeout(MAX_CONNECTION_AGE, served).await;
 }
 
 async fn ready(State(probes): State<Arc<dyn Probes>>) -> Response {

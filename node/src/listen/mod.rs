@@ -7,7 +7,7 @@
 //! | first bytes of a connection | the preface of HTTP/2 within 30 s | as clients | a byte in 30 s, the head in 30 s |
 //! | idle connections | a ping each 10 s, answered within 10 s | as clients | the next head within 30 s, closed after 10 min |
 //! | header list, decoded | 16 KiB | 16 KiB | 16 KiB, 64 headers |
-//! | message | 16 MiB in and out | 16 MiB; frames of Raft less | no body is read |
+//! | message | 16 MiB in and out | 16 MiB; frames of Raft less | 16 MiB for the Query API; else no body is read |
 //! | frame | 16 KiB | 16 KiB | - |
 //! | calls at once on a connection | 1,024 | 1,024 | 1 |
 //! | calls at once on a stream that they share; parts of an answer that are ahead of their reader | 2,048; 4 | 2,048; 4 | - |
@@ -15,7 +15,8 @@
 //! | flow control: bytes under way on a call or a stream that calls share, on a connection | 512 KiB, 1 MiB | 4 MiB, 16 MiB | - |
 //! | time until a call is answered (streams: begins to be) | 60 s; the request itself gives up before | 16 min: the answer to a snapshot comes at its end | at once |
 //!
-//! There is no compression, so nothing grows by decoding. HTTP/1 is spoken on the port of the probes only. Empty frames,
+//! There is no compression, so nothing grows by decoding. HTTP/1 is spoken on the port of the probes, where a connection
+//! that asks the graph counts among those of clients from then on, and on the Bolt port for a WebSocket. Empty frames,
 //! CONTINUATION and SETTINGS floods are bounded by h2 itself (RUSTSEC-2024-0332, RUSTSEC-2026-0258), which is new enough.
 //! A connection has no greatest age on the other ports: subscriptions and lanes live as long as their members.
 
@@ -127,10 +128,11 @@ fn open(address: SocketAddr) -> std::io::Result<TcpListener> {
     socket.listen(BACKLOG)
 }
 
-/// Serves probes and metrics until cancelled.
+/// Serves probes, metrics and other routes until cancelled.
 pub async fn serve_http(
     listener: TcpListener,
     probes: Arc<impl http::Probes>,
+    others: axum::Router,
     cancel: CancellationToken,
 ) -> anyhow::Result<()> {
     let hello = Hello {
@@ -144,7 +146,7 @@ pub async fn serve_http(
         Arc::new(Connections::new("probes", MAX_PROBE_CONNECTIONS)),
         hello,
     );
-    http::serve(connections, probes, cancel).await;
+    http::serve(connections, probes, others, cancel).await;
     Ok(())
 }
 

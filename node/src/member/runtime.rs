@@ -300,7 +300,7 @@ impl MemberRuntime {
         }
     }
 
-    fn open_gateway(&self, incarnation: u64, process: &Process) {
+    fn open_gateway(&self, incarnation: u64, process: &Arc<Process>) {
         let coordinator = Coordinator::new(
             self.me,
             incarnation,
@@ -318,6 +318,8 @@ impl MemberRuntime {
             process.config.queries.clone(),
             process.admission.clone(),
         );
+        let owner = Arc::downgrade(process);
+        let gateway = gateway.with_status(move || Box::pin(super::report::of(owner.clone())));
         let gateway = self.gateway.get_or_init(|| Arc::new(gateway)).clone();
         let cancel = process.member_cancel.clone();
         tokio::spawn(async move { cancel.run_until_cancelled(gateway.build_indexes()).await });

@@ -164,6 +164,8 @@ fn partition_status(
         role: role(replica.role).into(),
         diverged: catalogue.diverged.contains_key(id),
         rebuilding: catalogue.diverged.get(id).is_some_and(|row| row.to_rebuild),
+        lag_entries: view.and_then(|view| view.lag(*id)),
+        out_of_sync: view.is_some_and(|view| !view.is_in_sync(*id)),
     });
     PartitionStatus {
         id: partition.id.0,

@@ -31,9 +31,9 @@ use tonic::{Code, Request, Response, Status};
 
 use super::admitted::{busy, client_of};
 use super::{convert, cypher, events, home_slots, leaving};
+use crate::member::findings;
 use crate::member::runtime::MemberRuntime;
 use crate::member::{NO_MAJORITY, Process, status as cluster_status};
-use crate::services::findings;
 
 /// A join is logged by then, or the joiner asks again.
 const JOIN_TIMEOUT: std::time::Duration = std::time::Duration::from_secs(10);
@@ -158,12 +158,7 @@ impl ClusterService for ClientEndpoint {
     async fn check_health(&self, _: Request<CheckHealthRequest>) -> Answer<CheckHealthResponse> {
         let running = self.member()?;
         let status = cluster_status::gather(&running).await;
-        let refused = findings::ask_silent(&status).await;
-        let mut health = findings::judge(&status, &refused);
-        health
-            .findings
-            .extend(findings::of_admission(running.me, &self.process.admission));
-        Ok(Response::new(health))
+        Ok(Response::new(findings::check(&status, &self.process.admission).await))
     }
 
     async fn subscribe_events(&self, request: Request<SubscribeEventsRequest>) -> Answer<Self::SubscribeEventsStream> {

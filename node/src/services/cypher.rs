@@ -68,7 +68,7 @@ impl Answering {
     fn message(&mut self, Page { rows, summary }: Page) -> ExecuteQueryResponse {
         self.rows += rows.len() as u64;
         let record = |row: &Vec<_>| Record {
-            cells: row.iter().map(super::convert::cell).collect(),
+            cells: row.iter().map(kotoba_wire::cell_message).collect(),
         };
         ExecuteQueryResponse {
             columns: std::mem::take(&mut self.columns),

@@ -8,7 +8,6 @@ mod convert;
 mod cypher;
 mod events;
 mod failures;
-mod findings;
 mod footprint;
 mod health;
 mod home_slots;
@@ -18,6 +17,7 @@ mod peer;
 mod peer_port;
 mod raft;
 mod upgrade;
+mod web;
 
 use std::sync::Arc;
 use std::time::Duration;
@@ -37,11 +37,11 @@ use tonic_reflection::server::v1::ServerReflectionServer;
 use tower::layer::layer_fn;
 
 use self::admitted::Admitted;
-pub use self::bolt::serve_bolt;
 use self::failures::Explained;
 use self::health::HealthEndpoint;
 use self::peer_port::PeerPort;
 use self::raft::LateRaftService;
+pub use self::web::Web;
 use crate::listen::{self, CLIENT_CALL_TIMEOUT, PEER_CALL_TIMEOUT};
 use crate::member::Process;
 use crate::metrics::Metrics;

@@ -15,7 +15,7 @@ const ARROWS: [(&str, &[&str]); 17] = [
     ("drive", &[]),
     ("cypher", &["graph"]),
     ("bolt", &["cypher", "graph"]),
-    ("wire", &["graph", "proto"]),
+    ("wire", &["cypher", "graph", "proto"]),
     ("raft", &["proto", "state"]),
     ("transaction", &["graph", "state"]),
     ("cluster", &["graph", "proto", "raft", "state", "transaction"]),
@@ -23,7 +23,7 @@ const ARROWS: [(&str, &[&str]); 17] = [
         "gateway",
         &["cluster", "cypher", "graph", "proto", "state", "transaction"],
     ),
-    ("cli", &["drive", "graph", "proto", "state", "wire"]),
+    ("cli", &["bolt", "cypher", "drive", "graph", "proto", "state", "wire"]),
     (
         "node",
         &[

@@ -1,8 +1,10 @@
 //! The graph's values and rows, from and to their protobuf messages. The member and the command line share it.
 
+mod cell;
 mod row;
 mod value;
 
+pub use cell::cell_message;
 pub use row::{row, row_message};
 pub use value::{list_from, properties_from, value_from, value_message};
 

@@ -30,6 +30,19 @@ pub struct Config {
     #[schemars(range(min = 1, max = 1000000))]
     pub max_connections: Option<i64>,
 
+    /// The HTTP port serves the console, Bolt over WebSocket and the Query API to all that reach it. Default false: only
+    /// to port-forwards.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub http_open_to_all: Option<bool>,
+
+    /// Web pages beside the console that may use Bolt over WebSocket and the Query API, for example https://app.example.com.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    #[schemars(
+        length(max = 64),
+        inner(length(max = 300), pattern(r"^https?://[\]\[a-zA-Z0-9._:-]+/?$"))
+    )]
+    pub allowed_origins: Vec<String>,
+
     /// What counts as one heartbeat when silence is judged, in milliseconds. Default 1000.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     #[schemars(range(min = 10, max = 60000))]
@@ -226,6 +239,16 @@ impl Config {
             };
             ("KOTOBA_LOG_FORMAT", format.to_owned())
         });
-        numbers.chain(filter).chain(format).collect()
+        let is_open = self
+            .http_open_to_all
+            .map(|is_open| ("KOTOBA_HTTP_OPEN_TO_ALL", is_open.to_string()));
+        let origins =
+            (!self.allowed_origins.is_empty()).then(|| ("KOTOBA_ALLOWED_ORIGINS", self.allowed_origins.join(",")));
+        numbers
+            .chain(filter)
+            .chain(format)
+            .chain(is_open)
+            .chain(origins)
+            .collect()
     }
 }

@@ -164,6 +164,8 @@ fn every_setting_of_the_spec_is_one_that_the_database_knows() {
     let config = kotoba_operator::crd::Config {
         log_filter: Some("info".into()),
         log_format: Some(kotoba_operator::crd::LogFormat::Json),
+        http_open_to_all: Some(true),
+        allowed_origins: vec!["https://app.example".into()],
         ..kotoba_operator::crd::Config::default()
     };
     let numbers = config.numbers().map(|number| number.variable);

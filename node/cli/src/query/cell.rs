@@ -6,12 +6,13 @@ use kotoba_proto::value::{Properties, to_json};
 use serde_json::{Value, json};
 
 use crate::entity::{edge_record, node_record};
+use crate::output::Record;
 
 /// Nodes and edges are objects as other commands print them.
 pub fn json(cell: &Cell) -> Value {
     let (node, edge) = (
-        |node: &Node| node_record(node.clone()).to_json(),
-        |edge: &Edge| edge_record(edge.clone()).to_json(),
+        |node: &Node| entity(node_record(node.clone()), &node.cid),
+        |edge: &Edge| entity(edge_record(edge.clone()), &edge.cid),
     );
     match &cell.kind {
         None => Value::Null,
@@ -24,6 +25,15 @@ pub fn json(cell: &Cell) -> Value {
             json!({"nodes": Vec::from_iter(path.nodes.iter().map(node)), "edges": Vec::from_iter(path.edges.iter().map(edge))})
         }
     }
+}
+
+/// Bolt tells no content id, and a deleted entity has none.
+fn entity(record: Record, cid: &[u8]) -> Value {
+    let mut json = record.to_json();
+    if cid.is_empty() {
+        json["cid"] = Value::Null;
+    }
+    json
 }
 
 /// Null is empty, and what has parts is JSON.
@@ -43,7 +53,8 @@ pub fn text(cell: &Cell) -> String {
     }
 }
 
-fn literal(cell: &Cell) -> String {
+/// As Cypher would have it.
+pub fn literal(cell: &Cell) -> String {
     match &cell.kind {
         None | Some(Kind::Value(_)) => json(cell).to_string(),
         Some(Kind::List(list)) => format!("[{}]", Vec::from_iter(list.cells.iter().map(literal)).join(", ")),

@@ -1,8 +1,8 @@
 //! `kotoba query`: Cypher from an argument, a file or standard input.
 
-mod cell;
+pub mod cell;
 pub mod index;
-mod script;
+pub mod script;
 
 use std::io::Write;
 use std::path::{Path, PathBuf};

@@ -2,31 +2,58 @@
 
 /// Each with the line where it begins, and without the comments before it.
 pub fn statements(script: &str) -> Vec<(usize, &str)> {
-    let (mut statements, mut start, mut at, mut line) = (Vec::new(), None, 0, 1);
-    while let Some(first) = script[at..].chars().next() {
+    let (mut statements, mut rest, mut line) = (Vec::new(), script, 1);
+    while let Some(start) = start_of_code(rest) {
+        let length = statement_length(&rest[start..]).unwrap_or(rest.len() - start);
+        let (before, statement) = (&rest[..start], &rest[start..start + length]);
+        line += before.matches('\n').count();
+        statements.push((line, statement));
+        line += statement.matches('\n').count();
+        rest = &rest[start + length..];
+    }
+    statements
+}
+
+/// Behind blanks, comments and empty statements.
+pub fn start_of_code(script: &str) -> Option<usize> {
+    tokens(script).find_map(|(at, token)| (token == Token::Code).then_some(at))
+}
+
+/// Up to its `;`, if it has one.
+pub fn statement_length(script: &str) -> Option<usize> {
+    tokens(script).find_map(|(at, token)| (token == Token::End).then_some(at))
+}
+
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum Token {
+    Code,
+    Blank,
+    End,
+}
+
+/// A comment without its end is code, so that the member says what is wrong.
+fn tokens(script: &str) -> impl Iterator<Item = (usize, Token)> {
+    let mut at = 0;
+    std::iter::from_fn(move || {
         let rest = &script[at..];
         let through = |end: &str, from: usize| {
             rest[from..]
                 .find(end)
                 .map_or(rest.len(), |found| from + found + end.len())
         };
-        let (length, is_code) = match first {
-            '/' if rest.starts_with("//") => (through("\n", 2), false),
-            '/' if rest.starts_with("/*") => (through("*/", 2), !rest[2..].contains("*/")),
-            '`' => (through("`", 1), true),
-            '\'' | '"' => (string_length(rest), true),
-            _ => (first.len_utf8(), first != ';' && !first.is_whitespace()),
+        let (length, token) = match rest.chars().next()? {
+            '/' if rest.starts_with("//") => (through("\n", 2), Token::Blank),
+            '/' if rest.starts_with("/*") && rest[2..].contains("*/") => (through("*/", 2), Token::Blank),
+            '/' if rest.starts_with("/*") => (rest.len(), Token::Code),
+            '`' => (through("`", 1), Token::Code),
+            '\'' | '"' => (string_length(rest), Token::Code),
+            ';' => (1, Token::End),
+            blank if blank.is_whitespace() => (blank.len_utf8(), Token::Blank),
+            other => (other.len_utf8(), Token::Code),
         };
-        if is_code {
-            start.get_or_insert((line, at));
-        }
-        if first == ';' {
-            statements.extend(start.take().map(|(line, start)| (line, &script[start..at])));
-        }
-        (at, line) = (at + length, line + rest[..length].matches('\n').count());
-    }
-    statements.extend(start.map(|(line, start)| (line, &script[start..])));
-    statements
+        at += length;
+        Some((at - length, token))
+    })
 }
 
 fn string_length(rest: &str) -> usize {

@@ -33,9 +33,11 @@ pub enum Native {
     Functions,
     Indexes,
     Procedures,
+    Status,
     Validate,
 }
 
+pub const STATUS_OUTPUTS: &str = "clusterId memberId leaderId isHealthy findings members partitions moves";
 const CONFIG: (&str, Kinds) = ("config", Kinds::MAP);
 
 pub const BUILTINS: &[Builtin] = &[
@@ -216,6 +218,7 @@ pub const BUILTINS: &[Builtin] = &[
         Native::Counts(Counted::EdgeTypes),
     ),
     native("kotoba.labelCounts", "label count", Native::Counts(Counted::Labels)),
+    native("kotoba.status", STATUS_OUTPUTS, Native::Status),
 ];
 
 const fn cypher(name: &'static str, outputs: &'static str, text: &'static str) -> Builtin {

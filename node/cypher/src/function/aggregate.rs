@@ -22,21 +22,24 @@ pub enum Aggregation {
     DiscretePercentile,
 }
 
+pub const NAMED: [(&str, Aggregation); 10] = [
+    ("count", Aggregation::Count),
+    ("sum", Aggregation::Sum),
+    ("avg", Aggregation::Average),
+    ("min", Aggregation::Min),
+    ("max", Aggregation::Max),
+    ("collect", Aggregation::Collect),
+    ("stDev", Aggregation::SampleDeviation),
+    ("stDevP", Aggregation::PopulationDeviation),
+    ("percentileCont", Aggregation::ContinuousPercentile),
+    ("percentileDisc", Aggregation::DiscretePercentile),
+];
+
 impl Aggregation {
     pub fn named(name: &str) -> Option<Self> {
-        Some(match name {
-            "count" => Aggregation::Count,
-            "sum" => Aggregation::Sum,
-            "avg" => Aggregation::Average,
-            "min" => Aggregation::Min,
-            "max" => Aggregation::Max,
-            "collect" => Aggregation::Collect,
-            "stdev" => Aggregation::SampleDeviation,
-            "stdevp" => Aggregation::PopulationDeviation,
-            "percentilecont" => Aggregation::ContinuousPercentile,
-            "percentiledisc" => Aggregation::DiscretePercentile,
-            _ => return None,
-        })
+        NAMED
+            .into_iter()
+            .find_map(|(own, found)| own.eq_ignore_ascii_case(name).then_some(found))
     }
 
     /// What it takes, and what it gives.

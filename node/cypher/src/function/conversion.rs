@@ -10,32 +10,32 @@ const ANY: &[Kinds] = &[Kinds::ANY];
 const LIST: &[Kinds] = &[Kinds::LIST];
 
 pub const FUNCTIONS: &[Function] = &[
-    Function::new("toboolean", ANY, Kinds::BOOLEAN, |a| {
+    Function::new("toBoolean", ANY, Kinds::BOOLEAN, |a| {
         strictly("toBoolean", a.get(0), boolean)
     }),
-    Function::new("tointeger", ANY, Kinds::INTEGER, |a| {
+    Function::new("toInteger", ANY, Kinds::INTEGER, |a| {
         strictly("toInteger", a.get(0), integer)
     }),
-    Function::new("tofloat", ANY, Kinds::FLOAT, |a| strictly("toFloat", a.get(0), float)),
-    Function::new("tostring", ANY, Kinds::STRING, |a| {
+    Function::new("toFloat", ANY, Kinds::FLOAT, |a| strictly("toFloat", a.get(0), float)),
+    Function::new("toString", ANY, Kinds::STRING, |a| {
         strictly("toString", a.get(0), string)
     }),
-    Function::new("tobooleanornull", ANY, Kinds::BOOLEAN, |a| {
+    Function::new("toBooleanOrNull", ANY, Kinds::BOOLEAN, |a| {
         Ok(boolean(a.get(0)).unwrap_or_default())
     }),
-    Function::new("tointegerornull", ANY, Kinds::INTEGER, |a| {
+    Function::new("toIntegerOrNull", ANY, Kinds::INTEGER, |a| {
         Ok(integer(a.get(0)).unwrap_or_default())
     }),
-    Function::new("tofloatornull", ANY, Kinds::FLOAT, |a| {
+    Function::new("toFloatOrNull", ANY, Kinds::FLOAT, |a| {
         Ok(float(a.get(0)).unwrap_or_default())
     }),
-    Function::new("tostringornull", ANY, Kinds::STRING, |a| {
+    Function::new("toStringOrNull", ANY, Kinds::STRING, |a| {
         Ok(string(a.get(0)).unwrap_or_default())
     }),
-    Function::new("tobooleanlist", LIST, Kinds::LIST, |a| each(a.list(0), boolean)),
-    Function::new("tointegerlist", LIST, Kinds::LIST, |a| each(a.list(0), integer)),
-    Function::new("tofloatlist", LIST, Kinds::LIST, |a| each(a.list(0), float)),
-    Function::new("tostringlist", LIST, Kinds::LIST, |a| each(a.list(0), string))
+    Function::new("toBooleanList", LIST, Kinds::LIST, |a| each(a.list(0), boolean)),
+    Function::new("toIntegerList", LIST, Kinds::LIST, |a| each(a.list(0), integer)),
+    Function::new("toFloatList", LIST, Kinds::LIST, |a| each(a.list(0), float)),
+    Function::new("toStringList", LIST, Kinds::LIST, |a| each(a.list(0), string))
         .giving_bytes(|a| a.list(0).len() * 128),
 ];
 

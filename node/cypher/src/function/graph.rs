@@ -14,16 +14,16 @@ pub const FUNCTIONS: &[Function] = &[
     Function::new("id", ENTITY, Kinds::INTEGER, |a| {
         Ok(short_id(a).map_or(Datum::Null, Datum::Integer))
     }),
-    Function::new("elementid", ENTITY, Kinds::STRING, |a| {
+    Function::new("elementId", ENTITY, Kinds::STRING, |a| {
         Ok(short_id(a).map_or(Datum::Null, |id| id.to_string().into()))
     }),
     Function::new("type", EDGE, Kinds::STRING, |a| {
         of_edge(a, |edge| edge.locator.edge_type.as_str().into())
     }),
-    Function::new("startnode", EDGE, Kinds::NODE, |a| {
+    Function::new("startNode", EDGE, Kinds::NODE, |a| {
         of_edge(a, |edge| Datum::Node(edge.locator.source))
     }),
-    Function::new("endnode", EDGE, Kinds::NODE, |a| {
+    Function::new("endNode", EDGE, Kinds::NODE, |a| {
         of_edge(a, |edge| Datum::Node(edge.locator.target))
     }),
     Function::new("length", PATH, Kinds::INTEGER, |a| {
@@ -46,15 +46,18 @@ pub enum RecordPart {
     Cid,
 }
 
+pub const RECORD_PARTS: [(&str, RecordPart); 4] = [
+    ("labels", RecordPart::Labels),
+    ("keys", RecordPart::Keys),
+    ("properties", RecordPart::Properties),
+    ("cid", RecordPart::Cid),
+];
+
 impl RecordPart {
     pub fn named(name: &str) -> Option<Self> {
-        Some(match name {
-            "labels" => RecordPart::Labels,
-            "keys" => RecordPart::Keys,
-            "properties" => RecordPart::Properties,
-            "cid" => RecordPart::Cid,
-            _ => return None,
-        })
+        RECORD_PARTS
+            .into_iter()
+            .find_map(|(own, found)| own.eq_ignore_ascii_case(name).then_some(found))
     }
 
     /// What it takes, and what it gives.

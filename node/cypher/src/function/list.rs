@@ -9,7 +9,7 @@ const SEQUENCE: Kinds = Kinds::LIST.or(Kinds::STRING);
 
 pub const FUNCTIONS: &[Function] = &[
     Function::new("size", &[SEQUENCE], Kinds::INTEGER, |a| length(size(a.get(0)))),
-    Function::new("isempty", &[SEQUENCE.or(Kinds::MAP)], Kinds::BOOLEAN, |a| {
+    Function::new("isEmpty", &[SEQUENCE.or(Kinds::MAP)], Kinds::BOOLEAN, |a| {
         Ok(Datum::Boolean(size(a.get(0)) == 0))
     }),
     Function::new("head", LIST, Kinds::ANY, |a| {
@@ -27,7 +27,7 @@ pub const FUNCTIONS: &[Function] = &[
     })
     .requiring(2)
     .giving_bytes(|a| Range::of(a.values).map_or(0, |range| range.left.saturating_mul(size_of::<Datum>()))),
-    Function::new("nullif", &[Kinds::ANY; 2], Kinds::ANY, null_if).seeing_nulls(),
+    Function::new("nullIf", &[Kinds::ANY; 2], Kinds::ANY, null_if).seeing_nulls(),
 ];
 
 fn size(value: &Datum) -> usize {

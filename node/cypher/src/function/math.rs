@@ -39,7 +39,7 @@ pub const FUNCTIONS: &[Function] = &[
     }),
     Function::new("pi", &[], Kinds::FLOAT, |_| Ok(Datum::Float(PI))),
     Function::new("e", &[], Kinds::FLOAT, |_| Ok(Datum::Float(E))),
-    Function::new("isnan", ONE, Kinds::BOOLEAN, |a| {
+    Function::new("isNaN", ONE, Kinds::BOOLEAN, |a| {
         Ok(Datum::Boolean(a.float(0).is_nan()))
     }),
     Function::new("abs", ONE, Kinds::NUMBER, abs),

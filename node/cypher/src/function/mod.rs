@@ -22,9 +22,22 @@ use crate::error::{ErrorKind, Result};
 
 type Body = fn(&Arguments) -> Result<Datum>;
 
+/// Of all that a statement can call, aggregations and what the binder knows itself included.
+pub fn names() -> impl Iterator<Item = &'static str> {
+    let of_binder = ["apoc.any.property", "coalesce", "exists"];
+    let others = aggregate::NAMED
+        .map(|(name, _)| name)
+        .into_iter()
+        .chain(graph::RECORD_PARTS.map(|(name, _)| name));
+    Function::all()
+        .map(|function| function.name)
+        .chain(others)
+        .chain(of_binder)
+}
+
 #[derive(Debug)]
 pub struct Function {
-    /// In lower case.
+    /// As Neo4j spells it; a statement may use any case.
     pub name: &'static str,
     pub takes: &'static [Kinds],
     /// Of the arguments; the others are optional.
@@ -81,10 +94,10 @@ impl Function {
     }
 
     pub fn named(name: &str) -> Option<&'static Function> {
-        Function::all().find(|function| function.name == name)
+        Function::all().find(|function| function.name.eq_ignore_ascii_case(name))
     }
 
-    pub fn all() -> impl Iterator<Item = &'static Function> {
+    fn all() -> impl Iterator<Item = &'static Function> {
         let tables = [
             apoc::FUNCTIONS,
             conversion::FUNCTIONS,
@@ -99,7 +112,7 @@ impl Function {
     }
 
     pub fn is_random(&self) -> bool {
-        matches!(self.name, "rand" | "randomuuid")
+        matches!(self.name, "rand" | "randomUUID")
     }
 
     pub fn check(&self, arguments: &Arguments) -> Result<()> {

@@ -20,7 +20,7 @@ pub const FUNCTIONS: &[Function] = &[
     Function::new("point", &[Kinds::MAP], Kinds::POINT, point),
     Function::new("point.distance", &[Kinds::POINT; 2], Kinds::FLOAT, distance),
     Function::new("distance", &[Kinds::POINT; 2], Kinds::FLOAT, distance),
-    Function::new("point.withinbbox", &[Kinds::POINT; 3], Kinds::BOOLEAN, is_within),
+    Function::new("point.withinBBox", &[Kinds::POINT; 3], Kinds::BOOLEAN, is_within),
 ];
 
 fn is_geographic(point: &Point) -> bool {

@@ -10,9 +10,9 @@ const WITH_COUNT: &[Kinds] = &[TEXT, Kinds::INTEGER];
 const PIECE_BYTES: usize = 128;
 
 pub const FUNCTIONS: &[Function] = &[
-    Function::new("toupper", &[TEXT], TEXT, |a| Ok(a.text(0).to_uppercase().into())),
+    Function::new("toUpper", &[TEXT], TEXT, |a| Ok(a.text(0).to_uppercase().into())),
     Function::new("upper", &[TEXT], TEXT, |a| Ok(a.text(0).to_uppercase().into())),
-    Function::new("tolower", &[TEXT], TEXT, |a| Ok(a.text(0).to_lowercase().into())),
+    Function::new("toLower", &[TEXT], TEXT, |a| Ok(a.text(0).to_lowercase().into())),
     Function::new("lower", &[TEXT], TEXT, |a| Ok(a.text(0).to_lowercase().into())),
     Function::new("trim", &[TEXT], TEXT, |a| Ok(a.text(0).trim().into())),
     Function::new("btrim", &[TEXT; 2], TEXT, |a| {
@@ -42,7 +42,7 @@ pub const FUNCTIONS: &[Function] = &[
     Function::new("character_length", &[TEXT], Kinds::INTEGER, |a| {
         length(a.text(0).chars().count())
     }),
-    Function::new("randomuuid", &[], TEXT, random_uuid),
+    Function::new("randomUUID", &[], TEXT, random_uuid),
 ];
 
 /// The characters of the second argument, else blanks.

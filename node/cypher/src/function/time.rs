@@ -33,14 +33,14 @@ macro_rules! functions {
 
 pub const FUNCTIONS: &[Function] = functions![
     "date" Date, "localtime" LocalTime, "time" Time, "localdatetime" LocalDateTime, "datetime" DateTime;
-    Function::new("datetime.fromepoch", &[Kinds::INTEGER; 2], INSTANT, |a| from_epoch(a, 1_000_000_000)),
-    Function::new("datetime.fromepochmillis", &[Kinds::INTEGER], INSTANT, |a| from_epoch(a, 1_000_000)),
+    Function::new("datetime.fromEpoch", &[Kinds::INTEGER; 2], INSTANT, |a| from_epoch(a, 1_000_000_000)),
+    Function::new("datetime.fromEpochMillis", &[Kinds::INTEGER], INSTANT, |a| from_epoch(a, 1_000_000)),
     Function::new("timestamp", &[], Kinds::INTEGER, |a| Ok(Datum::Integer((a.ambient.statement_began / 1_000_000) as i64))),
     Function::new("duration", &[SOURCE.or(Kinds::DURATION)], Kinds::DURATION, duration),
     Function::new("duration.between", &[INSTANT; 2], Kinds::DURATION, |a| between(a, Measure::All)),
-    Function::new("duration.inmonths", &[INSTANT; 2], Kinds::DURATION, |a| between(a, Measure::Months)),
-    Function::new("duration.indays", &[INSTANT; 2], Kinds::DURATION, |a| between(a, Measure::Days)),
-    Function::new("duration.inseconds", &[INSTANT; 2], Kinds::DURATION, |a| between(a, Measure::Seconds)),
+    Function::new("duration.inMonths", &[INSTANT; 2], Kinds::DURATION, |a| between(a, Measure::Months)),
+    Function::new("duration.inDays", &[INSTANT; 2], Kinds::DURATION, |a| between(a, Measure::Days)),
+    Function::new("duration.inSeconds", &[INSTANT; 2], Kinds::DURATION, |a| between(a, Measure::Seconds)),
 ];
 
 fn fields(map: &Datum) -> Result<Fields> {

@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 use std::ops::Range;
 use std::sync::atomic::Ordering::Relaxed;
 use std::sync::atomic::{AtomicIsize, AtomicU64, AtomicUsize};
-use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
+use std::sync::{Arc, Mutex, MutexGuard, OnceLock, PoisonError};
 
 use bytes::Bytes;
 use kotoba_graph::id::{EntityId, Slot};
@@ -50,6 +50,8 @@ pub struct Context {
     pub batch: Mutex<Exchange>,
     pub profile: Option<Profile>,
     pub sequences: Mutex<Sequences>,
+    pub wants_status: Mutex<bool>,
+    pub status: OnceLock<Properties>,
     /// Rows of the result that were not taken yet.
     pub output: Mutex<Option<Vec<Vec<Cell>>>>,
     /// Nodes that were deleted without their edges, which have to be gone too when the statement ends.
@@ -107,6 +109,8 @@ impl Context {
             profile: None,
             counters: Mutex::default(),
             sequences: Mutex::default(),
+            wants_status: Mutex::default(),
+            status: OnceLock::new(),
             output: Mutex::default(),
             deleted_alone: Mutex::default(),
             regexes: Mutex::default(),

@@ -75,6 +75,8 @@ pub enum Step {
     Read(Vec<Read>),
     /// Give [`Run::grant`] so many sequences that were never given before.
     Sequences(u64),
+    /// Give [`Run::report`] the status of the cluster.
+    Status,
     /// Commit these changes with what was read, and read at a new snapshot from now on; then tell [`Run::committed`].
     Commit {
         changes: Box<Changes>,
@@ -120,6 +122,8 @@ impl Run {
             Step::Paused
         } else if let Some(count) = lock(&context.sequences).wanted.take() {
             Step::Sequences(count)
+        } else if std::mem::take(&mut *lock(&context.wants_status)) {
+            Step::Status
         } else {
             context.profile.iter().for_each(Profile::end_round);
             Step::Read(lock(&context.reads).hand_out())
@@ -132,6 +136,11 @@ impl Run {
 
     pub fn grant(&mut self, sequences: Range<u64>) {
         lock(&self.context.sequences).granted = sequences;
+    }
+
+    /// By the names of the outputs of `kotoba.status()`.
+    pub fn report(&mut self, status: BTreeMap<String, Value>) {
+        self.context.status.get_or_init(|| status);
     }
 
     pub fn committed(&mut self, outcome: BatchOutcome) {

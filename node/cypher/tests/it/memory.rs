@@ -152,6 +152,7 @@ impl Memory {
                     self.next_sequence += count;
                     run.grant(self.next_sequence - count..self.next_sequence);
                 }
+                Step::Status => run.report(Default::default()),
                 Step::Commit { changes, .. } => {
                     self.commit(*changes);
                     run.committed(BatchOutcome::Committed);

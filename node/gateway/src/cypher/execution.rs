@@ -222,6 +222,10 @@ impl Attempt {
                     let sequences = gateway.sequences.take(count).await;
                     run.grant(sequences.map_err(|error| Failure::new(code::OUTDATED, error))?);
                 }
+                Step::Status => {
+                    drop(turn);
+                    run.report((gateway.status)().await);
+                }
                 Step::Commit {
                     changes,
                     survives_failure,

@@ -15,18 +15,16 @@ use kotoba_bolt::{Answer, HANDSHAKE_BYTES, MAGIC, Metadata, Packer, Request, Ver
 use kotoba_gateway::admission::{ClientId, Grant, on_own_thread};
 use kotoba_gateway::cypher::{Failure, Session, Statement, code};
 use kotoba_graph::value::Value;
-use tokio::io::{AsyncReadExt, AsyncWriteExt, WriteHalf};
-use tokio::time::{Instant, timeout_at};
+use tokio::io::{AsyncRead, AsyncReadExt, AsyncWrite, AsyncWriteExt, WriteHalf};
+use tokio::time::{Instant, timeout, timeout_at};
 use tokio_util::sync::CancellationToken;
-use tonic::transport::server::Connected;
 
 use super::inbox::{Inbox, Message, Received};
 use super::{metadata, route};
-use crate::listen::Connection;
-use crate::member::{NO_MAJORITY, Process};
+use crate::member::Process;
 use crate::metrics::Requests;
 
-const LOGIN_WITHIN: Duration = Duration::from_secs(30);
+pub const LOGIN_WITHIN: Duration = Duration::from_secs(30);
 /// For the next request while a transaction or a result is open, and for room to write in.
 const PATIENCE: Duration = Duration::from_secs(60);
 /// Drivers keep a connection for an hour. One that is silent for longer has lost its client.
@@ -37,8 +35,8 @@ const COUNTED_FROM: usize = 64 << 10;
 const MAX_FOOTPRINT: usize = 512 << 20;
 /// A longer message is counted and decoded on a thread of its own.
 const IN_PLACE_BYTES: usize = 64 << 10;
-/// The connections of each port are numbered by themselves.
-const BOLT_CLIENTS: u64 = 1 << 63;
+/// For the last frame of a WebSocket.
+const CLOSE_WITHIN: Duration = Duration::from_secs(1);
 const NOT_BOLT: &[u8] = b"HTTP/1.1 400 Bad Request\r\nconnection: close\r\n\r\nThis port speaks Bolt, without TLS: connect with bolt:// or neo4j://\n";
 
 #[derive(Clone, Copy, PartialEq, Eq)]
@@ -70,7 +68,7 @@ struct Peer {
 }
 
 struct Outbox {
-    stream: WriteHalf<Connection>,
+    stream: WriteHalf<Box<dyn Transport>>,
     packer: Packer,
     bytes: Vec<u8>,
     /// Of those; a write may be interrupted.
@@ -78,17 +76,20 @@ struct Outbox {
     has_failed: bool,
 }
 
+/// A TCP connection, or a WebSocket.
+pub trait Transport: AsyncRead + AsyncWrite + Send + Unpin {}
+
+impl<T: AsyncRead + AsyncWrite + Send + Unpin> Transport for T {}
+
 pub async fn serve(
-    mut stream: Connection,
+    mut stream: Box<dyn Transport>,
+    client: ClientId,
     port: u16,
     process: Arc<Process>,
     requests: Requests,
     cancel: CancellationToken,
 ) -> io::Result<()> {
-    let (client, login_by) = (
-        ClientId(BOLT_CLIENTS | stream.connect_info().id),
-        Instant::now() + LOGIN_WITHIN,
-    );
+    let login_by = Instant::now() + LOGIN_WITHIN;
     let Some(version) = cancel
         .run_until_cancelled(timeout_at(login_by, handshake(&mut stream)))
         .await
@@ -132,10 +133,11 @@ pub async fn serve(
             peer.out.flush().await?;
         }
     }
-    Ok(())
+    peer.reset(State::Closed);
+    timeout(CLOSE_WITHIN, peer.out.stream.shutdown()).await?
 }
 
-async fn handshake(stream: &mut Connection) -> io::Result<Version> {
+async fn handshake(stream: &mut Box<dyn Transport>) -> io::Result<Version> {
     let mut bytes = [0; HANDSHAKE_BYTES];
     let (magic, proposals) = bytes.split_at_mut(MAGIC.len());
     stream.read_exact(magic).await?;
@@ -146,6 +148,7 @@ async fn handshake(stream: &mut Connection) -> io::Result<Version> {
     stream.read_exact(proposals).await?;
     let version = Version::negotiate(proposals);
     stream.write_all(&version.map_or([0; 4], Version::to_bytes)).await?;
+    stream.flush().await?;
     version.ok_or_else(|| io::Error::other("the client speaks neither Bolt 4.4 nor 5"))
 }
 
@@ -283,7 +286,7 @@ impl Peer {
     }
 
     fn hello(&mut self, extra: &Metadata) -> Result<Metadata, Failure> {
-        let id = format!("bolt-{}", self.client.0 & !BOLT_CLIENTS);
+        let id = format!("bolt-{}", self.client.0 & !super::BOLT_CLIENTS);
         let mut answer = metadata::of([
             ("server", metadata::SERVER.into()),
             ("connection_id", Value::String(id)),
@@ -302,18 +305,7 @@ impl Peer {
     fn session(&mut self) -> Result<&mut Session, Failure> {
         let session = match self.session.take() {
             Some(session) => session,
-            None => {
-                let running = self
-                    .process
-                    .running()
-                    .ok_or_else(|| Failure::new(code::UNAVAILABLE, self.process.why_not_running()))?;
-                Session::new(
-                    running
-                        .gateway()
-                        .ok_or_else(|| Failure::new(code::UNAVAILABLE, NO_MAJORITY))?,
-                    self.client,
-                )
-            }
+            None => super::open_session(&self.process, self.client)?,
         };
         Ok(self.session.insert(session))
     }
@@ -418,11 +410,12 @@ impl Outbox {
     /// Nothing is lost or sent twice where it is dropped. Once it has failed it fails at once.
     async fn flush(&mut self) -> io::Result<()> {
         while self.written < self.bytes.len() && !self.has_failed {
-            match tokio::time::timeout(PATIENCE, self.stream.write(&self.bytes[self.written..])).await {
+            match timeout(PATIENCE, self.stream.write(&self.bytes[self.written..])).await {
                 Ok(Ok(length @ 1..)) => self.written += length,
                 _ => self.has_failed = true,
             }
         }
+        self.has_failed = self.has_failed || !matches!(timeout(PATIENCE, self.stream.flush()).await, Ok(Ok(())));
         self.written = 0;
         self.bytes.clear();
         self.bytes.shrink_to(FLUSH_BYTES / 4);

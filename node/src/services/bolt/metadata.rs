@@ -92,15 +92,18 @@ pub fn milliseconds(time: Duration) -> Value {
     Value::Integer(time.as_millis() as i64)
 }
 
-pub fn summary(summary: Summary, version: Version, database: &str, took: Duration) -> Metadata {
-    let kind = match (summary.returns, summary.writes) {
+pub fn query_type(summary: &Summary) -> &'static str {
+    match (summary.returns, summary.writes) {
         _ if summary.changes_schema => "s",
         (_, false) => "r",
         (true, true) => "rw",
         (false, true) => "w",
-    };
+    }
+}
+
+pub fn summary(summary: Summary, version: Version, database: &str, took: Duration) -> Metadata {
     let mut metadata = of([
-        ("type", kind.into()),
+        ("type", query_type(&summary).into()),
         ("db", database.into()),
         ("t_last", milliseconds(took)),
     ]);

@@ -1,42 +1,122 @@
-//! The Bolt port: each connection is a task that turns messages into calls of one session.
+//! Bolt: each connection is a task that turns messages into calls of one session. It comes over TCP on the Bolt port, or over a
+//! WebSocket on that port or the HTTP port.
 
 mod connection;
 mod inbox;
-mod metadata;
+pub(super) mod metadata;
 mod route;
+mod websocket;
 
+use std::io;
 use std::sync::Arc;
 
+use axum::Router;
 use futures::StreamExt;
+use futures::future::BoxFuture;
+use kotoba_gateway::admission::ClientId;
+use kotoba_gateway::cypher::{Failure, Session, code};
 use tokio::net::TcpListener;
+use tokio::sync::mpsc;
 use tokio::task::JoinSet;
-use tokio_util::sync::CancellationToken;
+use tokio::time::timeout;
+use tonic::transport::server::Connected;
 use tracing::debug;
 
-use crate::listen;
-use crate::member::Process;
+use self::connection::{LOGIN_WITHIN, Transport};
+pub use self::websocket::Upgrade;
+use crate::listen::{self, Connection};
+use crate::member::{NO_MAJORITY, Process};
 use crate::metrics::Metrics;
 
-/// Serves drivers until cancelled; each connection then ends behind the request that it is answering.
-pub async fn serve_bolt(
-    listener: TcpListener,
-    process: Arc<Process>,
-    metrics: Arc<Metrics>,
-    cancel: CancellationToken,
-) -> anyhow::Result<()> {
-    let port = listener.local_addr()?.port();
-    let incoming = listen::for_bolt(listener, metrics.client_connections.clone());
-    let mut incoming = std::pin::pin!(incoming.take_until(cancel.cancelled()));
-    let mut connections = JoinSet::new();
-    while let Some(stream) = incoming.next().await {
-        let served = connection::serve(stream?, port, process.clone(), metrics.requests.clone(), cancel.clone());
-        connections.spawn(async {
-            served
-                .await
-                .unwrap_or_else(|error| debug!(%error, "a Bolt connection has ended"))
-        });
-        while connections.try_join_next().is_some() {}
+/// The connections of each port are numbered by themselves.
+pub(super) const BOLT_CLIENTS: u64 = 1 << 63;
+
+/// What all Bolt connections of a process share.
+#[derive(Clone)]
+pub struct Bolt {
+    pub process: Arc<Process>,
+    pub metrics: Arc<Metrics>,
+}
+
+impl Bolt {
+    /// Serves drivers until clients are no longer served; each connection then ends behind the request that it is answering.
+    /// `routes` answer HTTP on the Bolt port.
+    pub async fn serve(
+        self,
+        port: Option<(TcpListener, Router)>,
+        mut upgrades: mpsc::Receiver<Upgrade>,
+    ) -> anyhow::Result<()> {
+        let mut accepted = match port {
+            Some((listener, routes)) => {
+                let (this, port) = (self.clone(), listener.local_addr()?.port());
+                let incoming = listen::for_bolt(listener, self.metrics.client_connections.clone());
+                incoming
+                    .map(move |stream| this.clone().serve_socket(stream, port, routes.clone()))
+                    .boxed()
+            }
+            None => futures::stream::pending().boxed(),
+        };
+        let mut connections = JoinSet::new();
+        loop {
+            let served = tokio::select! {
+                () = self.process.clients_cancel.cancelled() => break,
+                Some(served) = accepted.next() => served,
+                Some(upgrade) = upgrades.recv() => self.clone().serve_websocket(upgrade),
+            };
+            connections.spawn(async {
+                served
+                    .await
+                    .unwrap_or_else(|error| debug!(%error, "a Bolt connection has ended"))
+            });
+            while connections.try_join_next().is_some() {}
+        }
+        drop((accepted, upgrades));
+        while connections.join_next().await.is_some() {}
+        Ok(())
     }
-    while connections.join_next().await.is_some() {}
-    Ok(())
+
+    fn serve_socket(
+        self,
+        stream: io::Result<Connection>,
+        port: u16,
+        routes: Router,
+    ) -> BoxFuture<'static, io::Result<()>> {
+        Box::pin(async move {
+            let (stream, cancel) = (stream?, self.process.clients_cancel.clone());
+            let Some(first) = cancel.run_until_cancelled(timeout(LOGIN_WITHIN, stream.peek())).await else {
+                return Ok(());
+            };
+            // A WebSocket begins with GET.
+            if first?? == b'G' {
+                listen::http::serve_connection(stream, routes, cancel).await;
+                return Ok(());
+            }
+            let client = ClientId(BOLT_CLIENTS | stream.connect_info().id);
+            self.serve_transport(Box::new(stream), client, port).await
+        })
+    }
+
+    fn serve_websocket(self, upgrade: Upgrade) -> BoxFuture<'static, io::Result<()>> {
+        Box::pin(async move {
+            let socket = timeout(LOGIN_WITHIN, websocket::open(upgrade.connection)).await??;
+            self.serve_transport(Box::new(socket), upgrade.client, upgrade.port)
+                .await
+        })
+    }
+
+    async fn serve_transport(self, stream: Box<dyn Transport>, client: ClientId, port: u16) -> io::Result<()> {
+        let (requests, cancel) = (self.metrics.requests.clone(), self.process.clients_cancel.clone());
+        connection::serve(stream, client, port, self.process, requests, cancel).await
+    }
+}
+
+/// Fails while the member starts.
+pub(super) fn open_session(process: &Process, client: ClientId) -> Result<Session, Failure> {
+    let running = process
+        .running()
+        .ok_or_else(|| Failure::new(code::UNAVAILABLE, process.why_not_running()))?;
+    let gateway = running
+        .gateway()
+        .ok_or_else(|| Failure::new(code::UNAVAILABLE, NO_MAJORITY))?;
+    Ok(Session::new(gateway, client))
 }

@@ -3,11 +3,9 @@
 use std::collections::{BTreeMap, VecDeque};
 use std::io::{Read, Write};
 use std::net::{SocketAddr, TcpStream};
-use std::sync::Arc;
 
-use kotoba_bolt::{Dechunker, MAGIC, Metadata, Packer, Piece, Version, unpack_message};
-use kotoba_cypher::{Cell, EdgeCell, NodeCell, PathCell};
-use kotoba_graph::id::EntityId;
+use kotoba_bolt::{Dechunker, MAGIC, Metadata, Packer, Piece, Reply, Version};
+use kotoba_cypher::Cell;
 use kotoba_graph::value::Value;
 
 use super::tck::notation::Written;
@@ -23,8 +21,6 @@ pub const ROLLBACK: u8 = 0x13;
 pub const DISCARD: u8 = 0x2f;
 pub const PULL: u8 = 0x3f;
 pub const LOGON: u8 = 0x6a;
-/// The key under which a node, an edge or a path is decoded, with its tag and its fields.
-const STRUCTURE: &str = "\0structure";
 
 pub struct Bolt {
     pub stream: TcpStream,
@@ -88,21 +84,11 @@ impl Bolt {
         let mut rows = Vec::new();
         loop {
             let message = self.receive().ok_or_else(|| failure("CLOSED", ""))?;
-            let keep = |tag: u8, fields| {
-                Some(map([(
-                    STRUCTURE,
-                    Value::List(vec![i64::from(tag).into(), Value::List(fields)]),
-                )]))
-            };
-            let (tag, mut fields) = unpack_message(&message, keep).unwrap();
-            match (tag, fields.pop()) {
-                (0x71, Some(Value::List(row))) => rows.push(row.iter().map(cell).collect()),
-                (0x70, Some(Value::Map(metadata))) => return Ok((rows, metadata)),
-                (0x7e, None) => return Err(failure("IGNORED", "")),
-                (0x7f, Some(Value::Map(metadata))) => {
-                    return Err(failure(text(&metadata["code"]), text(&metadata["message"])));
-                }
-                other => panic!("{other:?}"),
+            match Reply::decode(&message).unwrap() {
+                Reply::Record(row) => rows.push(row),
+                Reply::Success(metadata) => return Ok((rows, metadata)),
+                Reply::Ignored => return Err(failure("IGNORED", "")),
+                Reply::Failure { code, message } => return Err(failure(&code, &message)),
             }
         }
     }
@@ -180,87 +166,4 @@ fn text(value: &Value) -> &str {
 fn list(value: &Value) -> &[Value] {
     let Value::List(list) = value else { panic!("{value:?}") };
     list
-}
-
-fn integer(value: &Value) -> i64 {
-    let Value::Integer(integer) = value else {
-        panic!("{value:?}")
-    };
-    *integer
-}
-
-fn id(value: &Value) -> EntityId {
-    EntityId::from_short(integer(value).cast_unsigned()).unwrap()
-}
-
-fn entries(value: &Value) -> &BTreeMap<String, Value> {
-    let Value::Map(entries) = value else {
-        panic!("{value:?}")
-    };
-    entries
-}
-
-fn fields(structure: &Value) -> &[Value] {
-    list(&list(&entries(structure)[STRUCTURE])[1])
-}
-
-fn cell(value: &Value) -> Cell {
-    match value {
-        Value::List(values) => Cell::List(values.iter().map(cell).collect()),
-        Value::Map(map) => match map.get(STRUCTURE).map(|structure| integer(&list(structure)[0]) as u8) {
-            None => Cell::Map(map.iter().map(|(key, value)| (key.clone(), cell(value))).collect()),
-            Some(b'N') => Cell::Node(node(value)),
-            Some(b'R') => Cell::Edge(edge(
-                &fields(value)[0],
-                [1, 2].map(|at| id(&fields(value)[at])),
-                &fields(value)[3..],
-            )),
-            Some(_) => Cell::Path(path(fields(value))),
-        },
-        scalar => Cell::Value(scalar.clone()),
-    }
-}
-
-fn node(structure: &Value) -> Arc<NodeCell> {
-    let [own, labels, properties, element_id] = fields(structure) else {
-        panic!("{structure:?}")
-    };
-    assert_eq!(text(element_id), integer(own).to_string());
-    Arc::new(NodeCell {
-        id: id(own),
-        labels: list(labels).iter().map(|label| text(label).to_owned()).collect(),
-        properties: entries(properties).clone(),
-        cid: None,
-    })
-}
-
-fn edge(own: &Value, [source, target]: [EntityId; 2], rest: &[Value]) -> Arc<EdgeCell> {
-    Arc::new(EdgeCell {
-        id: id(own),
-        edge_type: text(&rest[0]).to_owned(),
-        source,
-        target,
-        properties: entries(&rest[1]).clone(),
-        cid: None,
-    })
-}
-
-fn path(parts: &[Value]) -> PathCell {
-    let (nodes, mut hops) = (Vec::from_iter(list(&parts[0]).iter().map(node)), Vec::new());
-    let mut from = nodes[0].id;
-    for [number, position] in list(&parts[2]).as_chunks().0 {
-        let (to, over) = (
-            &nodes[integer(position) as usize],
-            fields(&list(&parts[1])[integer(number).unsigned_abs() as usize - 1]),
-        );
-        let ends = if integer(number) > 0 {
-            [from, to.id]
-        } else {
-            [to.id, from]
-        };
-        hops.push((edge(&over[0], ends, &over[1..]), to.clone()));
-        from = to.id;
-    }
-    let start = nodes[0].clone();
-    PathCell { start, hops }
 }

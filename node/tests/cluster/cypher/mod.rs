@@ -7,8 +7,11 @@ mod conformance;
 mod counts;
 mod differential;
 mod drivers;
+mod http;
 mod indexes;
 mod protocol;
+mod shell;
+mod status;
 #[path = "../../../cypher/tests/it/tck/mod.rs"]
 mod tck;
 mod tools;

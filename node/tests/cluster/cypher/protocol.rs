@@ -138,7 +138,7 @@ fn garbage_and_floods_end_their_connection_or_their_request_and_nothing_else() {
         let cluster = Cluster::of(1).await;
         let (mut browser, mut answer) = (TcpStream::connect(cluster.bolt(1)).unwrap(), [0; 12]);
         browser
-            .write_all(b"GET ")
+            .write_all(b"GET / HTTP/1.1\r\nhost: a\r\n\r\n")
             .and_then(|()| browser.read_exact(&mut answer))
             .unwrap();
         assert_eq!(&answer, b"HTTP/1.1 400");

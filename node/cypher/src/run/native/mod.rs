@@ -5,13 +5,14 @@ mod rules;
 
 use kotoba_graph::count::Counted;
 
-use super::context::Context;
+use super::context::{Context, lock};
 use super::counts::counts;
+use super::join::until;
 use super::update;
-use crate::builtin::{BUILTINS, Builtin, Native};
+use crate::builtin::{BUILTINS, Builtin, Native, STATUS_OUTPUTS};
 use crate::datum::{Datum, Kinds};
 use crate::error::{ErrorKind, Result};
-use crate::function::Function;
+use crate::function;
 
 type Rows = Vec<Vec<Datum>>;
 
@@ -32,6 +33,7 @@ pub fn check(name: &str, arguments: &mut Vec<Datum>) -> Result<()> {
 pub async fn results(context: &Context, native: Native, arguments: &[Datum]) -> Result<Rows> {
     Ok(match (native, arguments) {
         (Native::Counts(counted), _) => counts_by_name(context, counted).await?,
+        (Native::Status, _) => vec![status(context).await],
         (Native::Indexes, _) => rules::indexes(&context.schema),
         (Native::Constraints, _) => rules::constraints(&context.schema),
         (Native::CheckIndexes, _) => check::all(context).await?,
@@ -39,7 +41,7 @@ pub async fn results(context: &Context, native: Native, arguments: &[Datum]) -> 
             .iter()
             .map(|builtin| vec![builtin.name.into(), signature(builtin).into()])
             .collect(),
-        (Native::Functions, _) => Function::all().map(|function| vec![function.name.into()]).collect(),
+        (Native::Functions, _) => function::names().map(|name| vec![name.into()]).collect(),
         (Native::CreateEdge, [source, edge_type, properties, target]) => {
             let name = edge_type
                 .as_str()
@@ -62,6 +64,14 @@ pub async fn results(context: &Context, native: Native, arguments: &[Datum]) -> 
 async fn counts_by_name(context: &Context, counted: Counted) -> Result<Rows> {
     let row = |(name, count): (String, u64)| vec![name.into(), Datum::Integer(count.cast_signed())];
     Ok(counts(context, counted).await?.0.into_iter().map(row).collect())
+}
+
+/// A statement asks once, however often it calls.
+async fn status(context: &Context) -> Vec<Datum> {
+    *lock(&context.wants_status) = context.status.get().is_none();
+    let status = until(|| context.status.get()).await;
+    let output = |name| status.get(name).cloned().map(Datum::from).unwrap_or_default();
+    STATUS_OUTPUTS.split(' ').map(output).collect()
 }
 
 fn signature(builtin: &Builtin) -> String {

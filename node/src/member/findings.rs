@@ -18,10 +18,19 @@ use crate::disk_space::Mib;
 const REASON_WITHIN: Duration = Duration::from_secs(1);
 
 /// Why silent members take no part, by their ids, where their processes say so.
-pub type Refused = BTreeMap<u64, String>;
+type Refused = BTreeMap<u64, String>;
+
+/// Of the cluster, and of the member that gave its status.
+pub async fn check(status: &GetStatusResponse, admission: &Admission) -> CheckHealthResponse {
+    let mut health = judge(status, &ask_silent(status).await);
+    health
+        .findings
+        .extend(of_admission(MemberId(status.member_id), admission));
+    health
+}
 
 /// Asks the processes of silent members why they are.
-pub async fn ask_silent(status: &GetStatusResponse) -> Refused {
+async fn ask_silent(status: &GetStatusResponse) -> Refused {
     let silent = status.members.iter().filter(|member| is_silent(member));
     let asked = silent.map(|member| async move {
         let channel = lazy_channel(&member.peer_address, REASON_WITHIN).ok()?;
@@ -35,7 +44,7 @@ pub async fn ask_silent(status: &GetStatusResponse) -> Refused {
 }
 
 /// What follows from the status.
-pub fn judge(status: &GetStatusResponse, refused: &Refused) -> CheckHealthResponse {
+fn judge(status: &GetStatusResponse, refused: &Refused) -> CheckHealthResponse {
     let replication = status.replication.clone().unwrap_or_default();
     let mut findings = Vec::new();
     if !status.linearizable {
@@ -59,7 +68,7 @@ pub fn judge(status: &GetStatusResponse, refused: &Refused) -> CheckHealthRespon
 }
 
 /// What this member has refused in the last minute. The cluster is healthy all the same: its clients ask too much.
-pub fn of_admission(me: MemberId, admission: &Admission) -> impl Iterator<Item = String> {
+fn of_admission(me: MemberId, admission: &Admission) -> impl Iterator<Item = String> {
     admission.budgets().into_iter().filter_map(move |budget| {
         let is_recent = budget.usage().last_refusal?.elapsed() < Duration::from_secs(60);
         let refusal = budget.terms.refusal;

@@ -5,16 +5,20 @@ use kotoba_graph::cid::VersionCid;
 use kotoba_graph::value::Properties;
 use kotoba_proto::v1;
 use kotoba_proto::v1::cell::Kind;
-use kotoba_wire::value_message;
 
-pub fn cell(value: &Cell) -> v1::Cell {
+use crate::value_message;
+
+pub fn cell_message(value: &Cell) -> v1::Cell {
     let kind = match value {
         Cell::Value(value) => Kind::Value(value_message(value)),
         Cell::List(cells) => Kind::List(v1::Record {
-            cells: cells.iter().map(cell).collect(),
+            cells: cells.iter().map(cell_message).collect(),
         }),
         Cell::Map(entries) => Kind::Map(v1::CellMap {
-            cells: entries.iter().map(|(key, value)| (key.clone(), cell(value))).collect(),
+            cells: entries
+                .iter()
+                .map(|(key, value)| (key.clone(), cell_message(value)))
+                .collect(),
         }),
         Cell::Node(own) => Kind::Node(node(own)),
         Cell::Edge(own) => Kind::Edge(edge(own)),

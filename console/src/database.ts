@@ -1,0 +1,134 @@
+// Statements over Bolt, at the member that gave the page or, when that goes away, at another.
+
+import { signal } from "@preact/signals";
+import neo4j, { type Driver, type ResultSummary } from "neo4j-driver-lite";
+import { messageOf } from "./text";
+import type { Rows } from "./values";
+
+const PING_WITHIN_MS = 8_000;
+/** Each member is tried once. Behind a port-forward each try leads to another one. */
+const LEAST_TRIES = 3;
+
+export const link = signal({ address: location.host, isUp: false });
+/** Tells of a member that has gone away. */
+export const notice = signal("");
+
+export interface Result {
+  columns: string[];
+  rows: Rows;
+  /** None where the rows were cut off. */
+  summary?: ResultSummary<bigint>;
+}
+
+interface Limits {
+  maxRows?: number;
+  timeoutMs?: number;
+  cancel?: AbortSignal;
+}
+
+/** The first is in use. */
+let addresses = [location.host];
+let driver = open();
+let checking: Promise<void> | undefined;
+let gone: string | undefined;
+
+function open(): Driver {
+  const isSecure = location.protocol === "https:";
+  const port = /:\d+$/.test(addresses[0]) ? "" : isSecure ? ":443" : ":80";
+  const options = { useBigInt: true, connectionTimeout: 3_000, fetchSize: 2_000, telemetryDisabled: true };
+  return neo4j.driver(
+    `${isSecure ? "bolt+s" : "bolt"}://${addresses[0]}${port}`,
+    { scheme: "none", credentials: "" },
+    options,
+  );
+}
+
+/** A page that is not at a member's own address came through a proxy or a port-forward, and keeps to it. */
+export function learnMembers(members: string[]) {
+  const plain = (address: string) => address.replace(/^localhost:/, "127.0.0.1:");
+  if (!members.includes(plain(location.host))) return;
+  addresses.push(...members.filter((member) => !addresses.map(plain).includes(member)));
+}
+
+/** Makes sure that a member answers. A statement is never sent twice, so this comes before it. */
+export function connect(): Promise<void> {
+  return (checking ??= findMember().finally(() => (checking = undefined)));
+}
+
+async function findMember() {
+  let reason = "";
+  for (let tries = Math.max(addresses.length, LEAST_TRIES); tries > 0; tries--) {
+    const address = addresses[0];
+    try {
+      await run("RETURN 1", {}, { cancel: AbortSignal.timeout(PING_WITHIN_MS) });
+      if (gone)
+        notice.value =
+          gone === address
+            ? `The connection to ${gone} was lost, and is back.`
+            : `The member at ${gone} does not answer. This page now asks ${address}.`;
+      if (!link.value.isUp) link.value = { address, isUp: true };
+      gone = undefined;
+      return;
+    } catch (error) {
+      if (codeOf(error).startsWith("Neo.")) reason = ` One has said: ${messageOf(error)}.`;
+      gone ??= address;
+      driver.close().catch(() => {});
+      addresses = [...addresses.slice(1), address];
+      link.value = { address: addresses[0], isUp: false };
+      driver = open();
+    }
+  }
+  notice.value = `No member answers at ${addresses.join(", ")}. This page keeps trying.${reason}`;
+  throw new Error("No member answers, and nothing was sent.");
+}
+
+/** Closing the session sends a RESET, which ends the statement at the member. */
+export function run(
+  text: string,
+  parameters: object = {},
+  { maxRows = Infinity, timeoutMs, cancel }: Limits = {},
+): Promise<Result> {
+  const [session, result] = [driver.session(), { columns: [], rows: [] } as Result];
+  let onCancel = () => {};
+  const ran = new Promise<Result>((resolve, reject) => {
+    cancel?.throwIfAborted();
+    onCancel = () => reject(cancel?.reason);
+    cancel?.addEventListener("abort", onCancel);
+    session.run(text, parameters, { timeout: timeoutMs }).subscribe({
+      onKeys: (keys) => (result.columns = keys),
+      onNext: (record) =>
+        result.rows.length < maxRows ? result.rows.push([...record.values()]) : resolve({ ...result }),
+      onCompleted: (summary) => resolve({ ...result, summary: summary as unknown as ResultSummary<bigint> }),
+      onError: reject,
+    });
+  });
+  return ran.finally(() => {
+    cancel?.removeEventListener("abort", onCancel);
+    session.close().catch(() => {});
+  });
+}
+
+/** Those that a member gave begin with `Neo.`. */
+export function codeOf(error: unknown): string {
+  return String((error as { code?: unknown }).code ?? "");
+}
+
+/** For the console's own statements: an object for each row. */
+export async function records<T>(text: string, parameters: object = {}, timeoutMs = 10_000): Promise<T[]> {
+  await connect();
+  const { columns, rows } = await run(text, parameters, { timeoutMs, cancel: AbortSignal.timeout(2 * timeoutMs) });
+  return rows.map((row) => Object.fromEntries(columns.map((name, at) => [name, row[at]])) as T);
+}
+
+/** Repeats work while the page is visible, until the function that it returns is called. */
+export function poll(work: () => Promise<unknown>, everyMs: number): () => void {
+  let isOver = false;
+  const turn = async () => {
+    if (isOver) return;
+    // The header tells of a member that does not answer.
+    if (!document.hidden) await work().catch(() => {});
+    setTimeout(turn, everyMs);
+  };
+  turn();
+  return () => (isOver = true);
+}

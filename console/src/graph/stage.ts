@@ -1,0 +1,219 @@
+// A graph on a canvas, with its layout, the mouse and the keyboard.
+
+import { effect, signal } from "@preact/signals";
+import { drag } from "d3-drag";
+import { pointer, select } from "d3-selection";
+import { zoom, zoomIdentity } from "d3-zoom";
+import { isDark, styles } from "../preferences";
+import type { Progress, Request } from "./layout";
+import type { Graph, GraphNode } from "./model";
+import { middleOf, paint, RADIUS, type Selection } from "./paint";
+
+const DIRECTIONS: Record<string, [number, number]> = {
+  ArrowLeft: [-1, 0],
+  ArrowRight: [1, 0],
+  ArrowUp: [0, -1],
+  ArrowDown: [0, 1],
+};
+/** How far beside a small thing a click still hits it, in pixels. */
+const TOLERANCE = 7;
+
+declare const trustedTypes:
+  { createPolicy(name: string, rules: object): { createScriptURL(url: string): string } } | undefined;
+const layoutUrl = { createScriptURL: () => "/console/layout.js" };
+const LAYOUT = (
+  typeof trustedTypes === "undefined" ? layoutUrl : trustedTypes.createPolicy("layout", layoutUrl)
+).createScriptURL("");
+
+export class Stage {
+  readonly selected = signal<Selection>(undefined);
+  private readonly worker = new Worker(LAYOUT);
+  private readonly zoom = zoom<HTMLCanvasElement, unknown>().scaleExtent([0.01, 4]);
+  private readonly resizes = new ResizeObserver(() => this.resize());
+  private readonly effects: (() => void)[];
+  private view = zoomIdentity;
+  /** The view keeps all nodes in sight, until the user moves it. */
+  private follows = true;
+  private frame = 0;
+  private width = 1;
+  private height = 1;
+
+  constructor(
+    private readonly canvas: HTMLCanvasElement,
+    private readonly graph: Graph,
+    private readonly open: (node: GraphNode) => void,
+  ) {
+    this.worker.onmessage = ({ data }) => this.place(data);
+    this.zoom.on("zoom", ({ transform, sourceEvent }) => {
+      this.view = transform;
+      this.follows &&= !sourceEvent;
+      this.repaint();
+    });
+    select(canvas)
+      .call(this.dragging())
+      .call(this.zoom)
+      .on("dblclick.zoom", null)
+      .on("click", (event) => (this.selected.value = this.nodeAt(event) ?? this.edgeAt(event)))
+      .on("dblclick", (event) => this.openNode(this.nodeAt(event)))
+      .on(
+        "keydown",
+        (event: KeyboardEvent) =>
+          !event.ctrlKey && !event.metaKey && !event.altKey && this.press(event.key) && event.preventDefault(),
+      );
+    this.resizes.observe(canvas);
+    this.effects = [
+      effect(() => this.lay(graph.version.value === 0 ? 1 : 0.5)),
+      effect(() => this.repaint(isDark.value, styles.value, this.selected.value)),
+    ];
+  }
+
+  close() {
+    this.effects.forEach((end) => end());
+    this.worker.terminate();
+    this.resizes.disconnect();
+    cancelAnimationFrame(this.frame);
+    select(this.canvas).on(".drag .zoom click dblclick keydown", null);
+  }
+
+  fit() {
+    const [xs, ys] = [this.graph.nodes.map(({ x }) => x), this.graph.nodes.map(({ y }) => y)];
+    const [left, right, top, bottom] = [Math.min(...xs), Math.max(...xs), Math.min(...ys), Math.max(...ys)];
+    // Captions, the legend and the buttons need a margin.
+    const scale = Math.min(
+      1.4,
+      Math.max(40, this.width - 130) / (right - left + 1),
+      Math.max(40, this.height - 150) / (bottom - top + 1),
+    );
+    const view = zoomIdentity
+      .translate(this.width / 2, this.height / 2)
+      .scale(scale)
+      .translate(-(left + right) / 2, -(top + bottom) / 2);
+    this.follows = true;
+    select(this.canvas).call(this.zoom.transform, view);
+  }
+
+  scale(factor: number) {
+    this.follows = false;
+    select(this.canvas).call(this.zoom.scaleBy, factor);
+  }
+
+  private ask(request: Request) {
+    this.canvas.ariaBusy = "true";
+    this.worker.postMessage(request);
+  }
+
+  private lay(heat: number) {
+    const nodes = this.graph.nodes.map(({ x, y, isPinned }) => ({ x, y, isPinned }));
+    const distinct = this.graph.edges.filter(({ source, target, rank }) => source !== target && rank === 0);
+    // Few nodes have room for long words on their edges.
+    this.ask({
+      nodes,
+      edges: distinct.map(({ source, target }) => [source.index, target.index]),
+      heat,
+      length: nodes.length <= 50 ? 105 : 60,
+    });
+  }
+
+  private place({ places, isSettled }: Progress) {
+    for (const node of this.graph.nodes.slice(0, places.length / 2)) {
+      if (!node.isPinned) [node.x, node.y] = [places[2 * node.index], places[2 * node.index + 1]];
+    }
+    this.canvas.ariaBusy = String(!isSettled);
+    if (this.follows) this.fit();
+    this.repaint();
+  }
+
+  private resize() {
+    // A view that is hidden has no size.
+    if (this.canvas.clientWidth === 0 || this.canvas.clientHeight === 0) return;
+    [this.width, this.height] = [this.canvas.clientWidth, this.canvas.clientHeight];
+    [this.canvas.width, this.canvas.height] = [this.width * devicePixelRatio, this.height * devicePixelRatio];
+    if (this.follows) this.fit();
+    this.repaint();
+  }
+
+  /** The arguments are what an effect watches. */
+  private repaint(..._causes: unknown[]) {
+    this.frame ||= requestAnimationFrame(() => {
+      const { graph, view, width, height } = this;
+      this.frame = 0;
+      paint(this.canvas.getContext("2d")!, {
+        graph,
+        view,
+        width,
+        height,
+        isDark: isDark.value,
+        selected: this.selected.value,
+      });
+    });
+  }
+
+  private dragging() {
+    return drag<HTMLCanvasElement, unknown>()
+      .container(this.canvas)
+      .clickDistance(3)
+      .subject(({ x, y }) => {
+        const node = this.nearest(this.graph.nodes, [x, y], (node) => [node.x, node.y], RADIUS * this.view.k);
+        return node && { node, x: this.view.applyX(node.x), y: this.view.applyY(node.y) };
+      })
+      .on("start", ({ subject }) => (this.selected.value = subject.node))
+      .on("drag", ({ subject: { node }, x, y }) => {
+        [node.x, node.y] = this.view.invert([x, y]);
+        [node.isPinned, this.follows] = [true, false];
+        this.ask({ pin: node.index, x: node.x, y: node.y });
+        this.repaint();
+      });
+  }
+
+  private nodeAt(event: Event) {
+    return this.nearest(this.graph.nodes, pointer(event, this.canvas), ({ x, y }) => [x, y], RADIUS * this.view.k);
+  }
+
+  private edgeAt(event: Event) {
+    return this.nearest(this.graph.edges, pointer(event, this.canvas), middleOf, 3 * TOLERANCE);
+  }
+
+  /** The point and the reach are in pixels. */
+  private nearest<T>(
+    things: T[],
+    point: [number, number],
+    placeOf: (thing: T) => number[],
+    reach: number,
+  ): T | undefined {
+    const [x, y] = this.view.invert(point);
+    let [best, least] = [undefined as T | undefined, Math.max(reach, TOLERANCE) / this.view.k];
+    for (const thing of things) {
+      const [ownX, ownY] = placeOf(thing);
+      const distance = Math.hypot(ownX - x, ownY - y);
+      if (distance < least) [best, least] = [thing, distance];
+    }
+    return best;
+  }
+
+  private openNode(node: Selection) {
+    if (node && "index" in node) this.open(node);
+  }
+
+  private press(key: string): boolean {
+    if (key in DIRECTIONS) this.step(DIRECTIONS[key]);
+    else if (key === "Enter") this.openNode(this.selected.value);
+    else if (key === "+" || key === "=") this.scale(1.4);
+    else if (key === "-") this.scale(1 / 1.4);
+    else if (key === "0") this.fit();
+    else if (key === "Escape") this.selected.value = undefined;
+    else return false;
+    return true;
+  }
+
+  /** Selects the nearest node in a direction, and brings it to the middle. */
+  private step([dx, dy]: [number, number]) {
+    const from = this.selected.value && "index" in this.selected.value ? this.selected.value : undefined;
+    const isAhead = ({ x, y }: GraphNode) =>
+      !from || (x - from.x) * dx + (y - from.y) * dy > Math.abs((x - from.x) * dy + (y - from.y) * dx) / 2;
+    const origin = from ? this.view.apply([from.x, from.y]) : ([this.width / 2, this.height / 2] as [number, number]);
+    const next = this.nearest(this.graph.nodes.filter(isAhead), origin, ({ x, y }) => [x, y], Infinity);
+    if (!next) return;
+    [this.selected.value, this.follows] = [next, false];
+    select(this.canvas).call(this.zoom.translateTo, next.x, next.y);
+  }
+}

@@ -1,0 +1,61 @@
+// Labels and types, each with a statement that shows it; saved queries; the history.
+
+import { colourOf } from "../graph/style";
+import { history, saved } from "../preferences";
+import { labels, types } from "../schema/names";
+import { grouped, quoted, shortened } from "../text";
+import { editor, show } from "./runner";
+
+const SHOWN_NAMES = 200;
+
+/** It may write, so it waits to be run. */
+function recall(text: string) {
+  editor.text = text;
+  editor.view.focus();
+}
+
+export function Sidebar() {
+  return (
+    <aside>
+      <h2>Labels</h2>
+      <div class="chips">
+        {labels.value.slice(0, SHOWN_NAMES).map(({ name, count }) => (
+          <button onClick={() => show(`MATCH (n:${quoted(name)}) RETURN n LIMIT 100`)}>
+            <i class="dot" style={{ color: colourOf(name) }} /> <bdi>{shortened(name, 40)}</bdi>{" "}
+            <small>{grouped(count)}</small>
+          </button>
+        ))}
+      </div>
+      <h2>Types</h2>
+      <div class="chips">
+        {types.value.slice(0, SHOWN_NAMES).map(({ name, count }) => (
+          <button onClick={() => show(`MATCH p = ()-[:${quoted(name)}]->() RETURN p LIMIT 100`)}>
+            <bdi>{shortened(name, 40)}</bdi> <small>{grouped(count)}</small>
+          </button>
+        ))}
+      </div>
+      <h2>Saved</h2>
+      <ul aria-label="Saved">
+        {saved.value.map((query) => (
+          <li>
+            <button onClick={() => recall(query.text)}>{shortened(query.name, 80)}</button>
+            <button
+              aria-label={`Delete ${shortened(query.name, 80)}`}
+              onClick={() => (saved.value = saved.value.filter((other) => other !== query))}
+            >
+              ✕
+            </button>
+          </li>
+        ))}
+      </ul>
+      <h2>History {history.value.length > 0 && <button onClick={() => (history.value = [])}>Clear</button>}</h2>
+      <ul aria-label="History" class="code">
+        {history.value.slice(0, 30).map((text) => (
+          <li>
+            <button onClick={() => recall(text)}>{shortened(text, 80)}</button>
+          </li>
+        ))}
+      </ul>
+    </aside>
+  );
+}

@@ -1,0 +1,30 @@
+// Stored text on the page and in statements: it must not reorder a line, hide in it, or end a name.
+
+/** Control characters but tabs and line breaks; marks of direction; spaces without width. */
+const CONTROLS = /[\0-\x08\x0b-\x1f\x7f-\x9f\u061c\u200b\u200e\u200f\u2028-\u202e\u2060-\u206f\ufeff]/g;
+
+/** Spells them out as JSON and Cypher do. */
+export function printable(text: string): string {
+  return text.replace(CONTROLS, (control) => `\\u${control.charCodeAt(0).toString(16).padStart(4, "0")}`);
+}
+
+export function shortened(text: string, length: number): string {
+  return printable(text.length > length ? `${text.slice(0, length - 1).replace(/[\ud800-\udbff]$/, "")}…` : text);
+}
+
+/** A label, a type or a property as a statement names it. */
+export function quoted(name: string): string {
+  return /^[\p{L}_][\p{L}\d_]*$/u.test(name) ? name : `\`${name.replaceAll("`", "``")}\``;
+}
+
+export function grouped(count: number | bigint): string {
+  return count.toLocaleString("en");
+}
+
+export function counted(count: number | bigint, one: string, many = `${one}s`): string {
+  return `${grouped(count)} ${count == 1 ? one : many}`;
+}
+
+export function messageOf(error: unknown): string {
+  return printable(error instanceof Error ? error.message : String(error));
+}

@@ -1,0 +1,49 @@
+// The console on members that are processes of their own: one joins, and one is killed.
+
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import { host, kill, kotoba, member, open, picture, query, run, shows, until } from "./rig.mjs";
+
+const peers = [0, 1, 2].map((number) => `${host}:${7600 + number}`);
+const members = [0, 1, 2].map((number) => member(number, "--peers", peers.join()));
+const region = (page, name) => page.getByRole("region", { name });
+await until(() => query("MERGE (:Kept {name: 'still here'})"));
+
+test("an index that is being built shows its progress", async (t) => {
+  await query("UNWIND range(1, 60000) AS i CALL (i) { CREATE (:Row {i: i}) } IN TRANSACTIONS OF 5000 ROWS");
+  const page = await open(t, `http://${host}:7680/#schema`);
+  await shows(region(page, "Indexes"), /None/);
+  const created = query("CREATE INDEX by_i FOR (r:Row) ON (r.i)");
+  await shows(region(page, "Indexes"), /by_i[^]*\d+ % built/);
+  await picture(page, "index");
+  await shows(region(page, "Indexes"), /by_i[^]*online/);
+  await created;
+});
+
+test("a member that joins appears, and partitions are seen to move to it", async (t) => {
+  const page = await open(t, `http://${host}:7680/#cluster`);
+  await shows(region(page, "Health"), /^Healthy[^]*3 members/);
+  member(3, "--peers", peers.join());
+  await shows(region(page, "Members"), /m4/);
+  await until(
+    async () => (
+      kotoba("rebalance"),
+      assert.match(await region(page, "Moves").innerText(), /Partition \d+ from m\d to m4/)
+    ),
+  );
+  await picture(page, "moves");
+  await shows(region(page, "Moves"), /No partition is moving/);
+});
+
+test("when its member is killed the page says so, and goes on by another", async (t) => {
+  const page = await open(t, `http://${host}:7680/#cluster`);
+  await shows(region(page, "Health"), /^Healthy/);
+  await kill(members[0]);
+  await shows(page.locator(".notice"), new RegExp(`${host}:7680 does not answer. This page now asks ${host}:768[123]`));
+  await shows(region(page, "Health"), /Not healthy[^]*is its process running/);
+  await shows(region(page, "Partitions").getByRole("row", { name: /^m1/ }), /▲/);
+  await picture(page, "cluster");
+  await page.getByRole("link", { name: "Query" }).click();
+  await run(page, "MATCH (k:Kept) SET k.seen = true RETURN k.name");
+  await shows(region(page, "Result"), /1 property set[^]*still here/);
+});

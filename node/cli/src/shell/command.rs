@@ -1,0 +1,192 @@
+//! Runs what was typed: statements, and the shell's own commands.
+
+use std::io::Write;
+use std::path::Path;
+
+use kotoba_bolt::Metadata;
+use kotoba_cypher::Cell;
+use kotoba_graph::value::Value;
+use kotoba_proto::terminal::printable;
+use kotoba_wire::cell_message;
+
+use super::connection::map;
+use super::input::pieces;
+use super::printer::Printer;
+use super::session::{Session, Transaction};
+use crate::output::{Output, note};
+use crate::query::cell::literal;
+use crate::{CliError, text_file};
+
+pub const COMMANDS: [&str; 9] = [
+    ":begin",
+    ":commit",
+    ":exit",
+    ":help",
+    ":param",
+    ":params",
+    ":rollback",
+    ":schema",
+    ":source",
+];
+const HELP: &str = "\
+A statement ends with ; and may have several lines.
+
+  :begin                 open a transaction
+  :commit, :rollback     end it
+  :param NAME => VALUE   set $NAME to any expression; also :param {a: 1, b: 2}
+  :params [clear]        list the parameters, or forget them
+  :schema                labels, types and indexes
+  :source FILE           run a file, up to its first error
+  :exit                  leave; Ctrl-D does the same
+
+  Tab completes. Up and Down go through the history, and Ctrl-R searches it.
+  Ctrl-C ends the statement that runs, or drops what is typed.
+";
+const SCHEMA: &str = "CALL kotoba.labelCounts() YIELD label, count RETURN label, count AS nodes;
+CALL kotoba.relationshipCounts() YIELD type, count RETURN type, count AS relationships;
+SHOW INDEXES YIELD name, state, labelsOrTypes, properties, owningConstraint";
+/// Files that `:source` each other.
+const MAX_NESTING: usize = 8;
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Flow {
+    Continue,
+    Exit,
+}
+
+pub struct Shell<'a, W> {
+    pub session: Session,
+    pub parameters: Metadata,
+    /// Since the names for completion were read.
+    pub has_written: bool,
+    output: &'a mut Output<W>,
+    nesting: usize,
+}
+
+impl<'a, W: Write> Shell<'a, W> {
+    pub fn new(session: Session, parameters: Metadata, output: &'a mut Output<W>) -> Self {
+        Shell {
+            session,
+            parameters,
+            has_written: true,
+            output,
+            nesting: 0,
+        }
+    }
+
+    /// Stops at the first error, and then names its line if the text is from a file: its name, and its first line.
+    pub async fn run_text(&mut self, text: &str, origin: Option<(&str, usize)>) -> Result<Flow, CliError> {
+        for piece in pieces(text) {
+            let ran = match piece.text.starts_with(':') {
+                true => self.command(piece.text.trim_end_matches(';')).await,
+                false => self.statement(piece.text).await.map(|()| Flow::Continue),
+            };
+            self.output.flush()?;
+            if let (Err(error), Some((name, first))) = (&ran, origin)
+                && !matches!(error, CliError::Write(_))
+            {
+                note(format!(
+                    "stopped at line {} of {name}",
+                    first + text[..piece.start].matches('\n').count()
+                ));
+            }
+            if ran? == Flow::Exit {
+                return Ok(Flow::Exit);
+            }
+        }
+        Ok(Flow::Continue)
+    }
+
+    pub fn finish(self) -> Result<(), CliError> {
+        match self.session.transaction {
+            Transaction::Open => Err(CliError::Refused(
+                "the transaction had no :commit, and is rolled back".to_owned(),
+            )),
+            Transaction::None | Transaction::Failed => Ok(()),
+        }
+    }
+
+    async fn statement(&mut self, text: &str) -> Result<(), CliError> {
+        let mut printer = Printer::new(self.output);
+        let ran = self.session.run(text, &self.parameters, map([]), &mut printer).await;
+        printer.finish(ran.as_ref().ok())?;
+        self.has_written |= ran?.contains_key("stats");
+        Ok(())
+    }
+
+    async fn command(&mut self, line: &str) -> Result<Flow, CliError> {
+        let (name, argument) = line.split_once(char::is_whitespace).unwrap_or((line, ""));
+        match (name.to_lowercase().as_str(), argument.trim()) {
+            (":exit" | ":quit" | ":q", "") => return Ok(Flow::Exit),
+            (":help" | ":?", _) => self.output.text(HELP)?,
+            (":begin", "") => self.session.begin().await?,
+            (":commit", "") => self.session.commit().await?,
+            (":rollback", "") => self.session.rollback()?,
+            (":param" | ":params", "") => self.list_parameters()?,
+            (":param" | ":params", "clear") => self.parameters.clear(),
+            (":param" | ":params", assignment) => self.assign(assignment).await?,
+            (":schema", "") => return Box::pin(self.run_text(SCHEMA, None)).await,
+            (":source", path) if !path.is_empty() => return self.source(path.trim_matches(['\'', '"'])).await,
+            _ => return Err(CliError::Usage(format!("{line:?} is no command: :help lists them"))),
+        }
+        Ok(Flow::Continue)
+    }
+
+    async fn source(&mut self, path: &str) -> Result<Flow, CliError> {
+        if self.nesting == MAX_NESTING {
+            return Err(CliError::Usage(format!(
+                ":source nests deeper than {MAX_NESTING} files"
+            )));
+        }
+        let text = text_file::read(Path::new(path))
+            .map_err(|error| CliError::Usage(format!("cannot read {path}: {error}")))?;
+        self.nesting += 1;
+        let ran = Box::pin(self.run_text(&text, Some((path, 1)))).await;
+        self.nesting -= 1;
+        ran
+    }
+
+    /// The member computes the value.
+    async fn assign(&mut self, assignment: &str) -> Result<(), CliError> {
+        let usage = || {
+            CliError::Usage(
+                "write :param NAME => VALUE, or :param {NAME: VALUE}; nodes and relationships are no values".to_owned(),
+            )
+        };
+        let (name, expression) = match assignment.split_once("=>").or(assignment.split_once(':')) {
+            _ if assignment.starts_with('{') => (None, assignment),
+            Some((name, expression)) => (Some(name.trim().trim_start_matches('$').trim_matches('`')), expression),
+            None => return Err(usage()),
+        };
+        let (statement, mut rows) = (format!("RETURN {}", expression.trim()), Vec::new());
+        self.session
+            .run(&statement, &self.parameters, map([]), &mut rows)
+            .await?;
+        match (name, rows.pop().and_then(|mut row| value(row.pop()?))) {
+            (Some(name), Some(value)) => drop(self.parameters.insert(name.to_owned(), value)),
+            (None, Some(Value::Map(values))) => self.parameters.extend(values),
+            _ => return Err(usage()),
+        }
+        Ok(())
+    }
+
+    fn list_parameters(&mut self) -> std::io::Result<()> {
+        self.parameters.iter().try_for_each(|(name, value)| {
+            let line = format!(":param {name} => {}", literal(&cell_message(&value.clone().into())));
+            self.output.text(&(printable(&line) + "\n"))
+        })
+    }
+}
+
+fn value(cell: Cell) -> Option<Value> {
+    match cell {
+        Cell::Value(value) => Some(value),
+        Cell::List(cells) => cells.into_iter().map(value).collect::<Option<_>>().map(Value::List),
+        Cell::Map(entries) => entries
+            .into_iter()
+            .map(|(key, cell)| Some((key, value(cell)?)))
+            .collect::<Option<_>>()
+            .map(Value::Map),
+        Cell::Node(_) | Cell::Edge(_) | Cell::Path(_) => None,
+    }
+}

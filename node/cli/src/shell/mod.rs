@@ -1,0 +1,130 @@
+//! `kotoba shell`: Cypher at a prompt, or from a pipe. It speaks Bolt, which has transactions that span statements.
+
+mod command;
+mod completion;
+mod connection;
+mod grid;
+mod input;
+mod printer;
+mod prompt;
+mod session;
+
+use std::io::{BufRead, IsTerminal, Read, Write};
+
+use clap::Args;
+use kotoba_cypher::MAX_TEXT_BYTES;
+
+use self::command::{Flow, Shell};
+use self::session::Session;
+use crate::output::Output;
+use crate::property::{PROPERTY_HELP, PropertyArg, properties};
+use crate::{CliError, ClientArgs, text_file};
+
+/// From a member's Bolt port to its client port, unless the member was told otherwise.
+const BOLT_BELOW_CLIENT: u16 = 13;
+
+/// Ask in Cypher, with history, completion and transactions
+#[derive(Debug, Args)]
+#[command(after_help = "Examples:
+  kotoba shell
+  kotoba shell --bolt localhost:7687 --param name=Ada
+
+Without a terminal it reads statements from standard input, writes rows divided by tabs, and stops at the first error.")]
+pub struct ShellArgs {
+    /// Bolt address of a member, or several; by default 13 ports below those of --cluster
+    #[arg(long, value_name = "HOST:PORT", env = "KOTOBA_BOLT", value_delimiter = ',')]
+    bolt: Vec<String>,
+    /// The value of $KEY: KEY=VALUE or KEY:TYPE=VALUE, repeatable
+    #[arg(short, long = "param", value_name = "KEY=VALUE", long_help = PROPERTY_HELP)]
+    parameters: Vec<PropertyArg>,
+}
+
+pub(super) async fn run(args: ShellArgs, client: &ClientArgs, output: &mut Output<impl Write>) -> Result<(), CliError> {
+    if client.as_of.is_some() {
+        return Err(CliError::Usage(
+            "the shell reads the present: for --as-of use `kotoba query`".to_owned(),
+        ));
+    }
+    let parameters = kotoba_wire::properties_from(properties(args.parameters)?);
+    let parameters = parameters.map_err(|invalid| CliError::Usage(invalid.to_string()))?;
+    let session = Session::connect(addresses(args.bolt, &client.cluster)?).await?;
+    let mut shell = Shell::new(session, parameters, output);
+    match is_interactive() {
+        true => prompt::converse(&mut shell).await?,
+        false => read_all(&mut shell).await?,
+    }
+    shell.finish()
+}
+
+fn is_interactive() -> bool {
+    std::io::stdin().is_terminal() && std::io::stdout().is_terminal()
+}
+
+fn addresses(typed: Vec<String>, cluster: &str) -> Result<Vec<String>, CliError> {
+    let bare = |address: &str| {
+        address
+            .trim()
+            .rsplit("://")
+            .next()
+            .unwrap_or_default()
+            .trim_end_matches('/')
+            .to_owned()
+    };
+    let beside = |client: &str| {
+        let client = bare(client);
+        let (host, port) = client.rsplit_once(':')?;
+        Some(format!(
+            "{host}:{}",
+            port.parse::<u16>().ok()?.checked_sub(BOLT_BELOW_CLIENT)?
+        ))
+    };
+    match typed.is_empty() {
+        true => cluster.split(',').map(beside).collect::<Option<_>>(),
+        false => Some(typed.iter().map(|address| bare(address)).collect()),
+    }
+    .ok_or_else(|| CliError::Usage("name the Bolt port with --bolt HOST:PORT".to_owned()))
+}
+
+/// Each statement runs as soon as it has come, so a program may wait for its rows.
+async fn read_all(shell: &mut Shell<'_, impl Write>) -> Result<(), CliError> {
+    let unreadable = |error| CliError::Usage(format!("cannot read standard input: {error}"));
+    let (mut stdin, mut pending, mut line) = (std::io::stdin().lock(), String::new(), 1);
+    if stdin
+        .fill_buf()
+        .map_err(unreadable)?
+        .first()
+        .is_some_and(|first| *first >= 0xef)
+    {
+        // A byte order mark: a saved file, maybe in UTF-16.
+        let text = text_file::read_from(stdin).map_err(unreadable)?;
+        return shell.run_text(&text, Some(("standard input", 1))).await.map(drop);
+    }
+    loop {
+        let (before, room) = (pending.len(), (MAX_TEXT_BYTES + 1).saturating_sub(pending.len()));
+        let has_ended = stdin
+            .by_ref()
+            .take(room as u64)
+            .read_line(&mut pending)
+            .map_err(unreadable)?
+            == 0;
+        if pending.len() > MAX_TEXT_BYTES {
+            return Err(CliError::Usage(format!(
+                "the statement in line {line} has more than {MAX_TEXT_BYTES} bytes: use parameters"
+            )));
+        }
+        let length = match has_ended {
+            true => pending.len(),
+            false if before == 0 || pending[before..].contains([';', '*']) => input::complete_length(&pending),
+            false => 0,
+        };
+        if shell
+            .run_text(&pending[..length], Some(("standard input", line)))
+            .await?
+            == Flow::Exit
+            || has_ended
+        {
+            return Ok(());
+        }
+        line += pending.drain(..length).filter(|character| *character == '\n').count();
+    }
+}

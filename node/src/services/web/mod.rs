@@ -1,0 +1,206 @@
+//! The graph over HTTP: the console's files, WebSockets for Bolt, and the Query API. `guard` says which requests are served.
+
+mod console;
+mod guard;
+mod query;
+
+use std::io;
+use std::sync::Arc;
+
+use axum::Router;
+use axum::extract::{Request, State};
+use axum::http::{HeaderName, StatusCode, header};
+use axum::middleware::{Next, from_fn_with_state};
+use axum::response::{IntoResponse, Response};
+use axum::routing::get;
+use kotoba_gateway::admission::ClientId;
+use kotoba_state::meta::MemberState;
+use tokio::net::TcpListener;
+use tokio::sync::mpsc;
+use tokio_tungstenite::tungstenite::handshake::derive_accept_key;
+use tokio_util::task::TaskTracker;
+
+use self::guard::Guard;
+use self::query::Transactions;
+use super::bolt::{BOLT_CLIENTS, Bolt, Upgrade};
+use crate::listen::ConnectionHandle;
+use crate::member::Process;
+use crate::metrics::Metrics;
+
+const HTTP_CLIENTS: u64 = 1 << 62;
+/// Granted upgrades that Bolt has not taken yet; more wait.
+const WAITING_UPGRADES: usize = 64;
+
+/// What the routes of one port share.
+#[derive(Clone)]
+pub struct Web {
+    process: Arc<Process>,
+    metrics: Arc<Metrics>,
+    transactions: Arc<Transactions>,
+    /// Of the Query API, for which a member that stops waits.
+    requests: TaskTracker,
+    upgrades: mpsc::Sender<Upgrade>,
+    port: u16,
+    /// Added to the number of a connection.
+    clients: u64,
+}
+
+impl Web {
+    /// For the HTTP port; and the task that serves Bolt, and ends transactions that their clients have left.
+    pub fn new(
+        process: Arc<Process>,
+        metrics: Arc<Metrics>,
+        bolt_port: Option<TcpListener>,
+    ) -> io::Result<(Self, impl Future<Output = anyhow::Result<()>>)> {
+        let (upgrades, granted) = mpsc::channel(WAITING_UPGRADES);
+        let web = Web {
+            port: process.config.http_listen.port(),
+            clients: HTTP_CLIENTS,
+            transactions: Arc::default(),
+            requests: TaskTracker::new(),
+            process: process.clone(),
+            metrics: metrics.clone(),
+            upgrades,
+        };
+        let bolt_port = bolt_port.map(|listener| web.bolt_routes(&listener).map(|routes| (listener, routes)));
+        let (bolt_port, transactions, requests) =
+            (bolt_port.transpose()?, web.transactions.clone(), web.requests.clone());
+        Ok((web, async move {
+            tokio::select! {
+                served = Bolt { process, metrics }.serve(bolt_port, granted) => served?,
+                never = transactions.expire() => match never {},
+            }
+            requests.close();
+            requests.wait().await;
+            Ok(())
+        }))
+    }
+
+    pub fn routes(self) -> Router {
+        let root = async |State(web): State<Web>, request: Request| match wants_websocket(&request) {
+            true => web.upgrade(request).await,
+            false => console::page(&web),
+        };
+        let routes = Router::new()
+            .route("/", get(root))
+            .merge(console::routes())
+            .merge(query::routes());
+        routes
+            .route_layer(from_fn_with_state(self.clone(), admit))
+            .with_state(self)
+    }
+
+    fn bolt_routes(&self, listener: &TcpListener) -> io::Result<Router> {
+        let any = async |State(web): State<Web>, request: Request| match web.guard().check_origin(request.headers()) {
+            _ if !wants_websocket(&request) => refusal(
+                StatusCode::BAD_REQUEST,
+                "This port speaks Bolt, without TLS: connect with bolt:// or neo4j://. The console is on the HTTP port",
+            ),
+            Ok(()) => web.upgrade(request).await,
+            Err(reason) => refusal(StatusCode::FORBIDDEN, &reason),
+        };
+        Ok(Router::new().fallback(any).with_state(Web {
+            port: listener.local_addr()?.port(),
+            clients: BOLT_CLIENTS,
+            ..self.clone()
+        }))
+    }
+
+    async fn upgrade(&self, mut request: Request) -> Response {
+        let headers = request.headers();
+        let key = headers.get(header::SEC_WEBSOCKET_KEY);
+        let Some(key) = key.filter(|_| text(&request, header::SEC_WEBSOCKET_VERSION) == "13") else {
+            return refusal(StatusCode::BAD_REQUEST, "a WebSocket needs a key, and version 13");
+        };
+        let accept = derive_accept_key(key.as_bytes());
+        let Some(client) = self.client(&request) else {
+            return refusal(StatusCode::SERVICE_UNAVAILABLE, TOO_MANY);
+        };
+        let (connection, port) = (hyper::upgrade::on(&mut request), self.port);
+        if self
+            .upgrades
+            .send(Upgrade {
+                connection,
+                client,
+                port,
+            })
+            .await
+            .is_err()
+        {
+            return refusal(StatusCode::SERVICE_UNAVAILABLE, "this member is stopping");
+        }
+        let headers = [
+            (header::CONNECTION, "upgrade"),
+            (header::UPGRADE, "websocket"),
+            (header::SEC_WEBSOCKET_ACCEPT, &accept),
+        ];
+        (StatusCode::SWITCHING_PROTOCOLS, headers).into_response()
+    }
+
+    /// Counts the connection among those of clients; none where there are too many.
+    fn client(&self, request: &Request) -> Option<ClientId> {
+        let connection = connection(request);
+        let is_counted = self.clients == BOLT_CLIENTS || self.metrics.client_connections.adopt(connection);
+        is_counted.then_some(ClientId(self.clients | connection.id))
+    }
+
+    fn guard(&self) -> Guard<'_> {
+        Guard {
+            config: &self.process.config,
+            members: self.members(),
+        }
+    }
+
+    /// Their HTTP addresses, as far as they are known.
+    fn members(&self) -> Vec<String> {
+        let catalogue = self.process.running().map(|running| running.catalogue.get());
+        let members = catalogue.iter().flat_map(|catalogue| catalogue.members.values());
+        members
+            .filter(|member| member.state != MemberState::Removed)
+            .filter_map(|member| self.process.config.http_address_of(&member.client_address))
+            .collect()
+    }
+}
+
+const TOO_MANY: &str = "too many connections: listen.max_connections";
+
+/// Stands before every route of the HTTP port but probes and metrics.
+async fn admit(State(web): State<Web>, request: Request, next: Next) -> Response {
+    let guard = web.guard();
+    let allowed = guard.check_remote(connection(&request).remote);
+    if let Err(reason) = allowed.and_then(|()| guard.check_origin(request.headers())) {
+        return refusal(StatusCode::FORBIDDEN, &reason);
+    }
+    let origin = request.headers().get(header::ORIGIN).cloned();
+    let mut response = next.run(request).await;
+    let headers = response.headers_mut();
+    headers.extend(origin.map(|origin| (header::ACCESS_CONTROL_ALLOW_ORIGIN, origin)));
+    headers.insert(header::VARY, header::ORIGIN.into());
+    headers.insert(header::X_CONTENT_TYPE_OPTIONS, NO_SNIFFING);
+    response
+}
+
+const NO_SNIFFING: header::HeaderValue = header::HeaderValue::from_static("nosniff");
+
+fn connection(request: &Request) -> &ConnectionHandle {
+    let handle = request.extensions().get::<Arc<ConnectionHandle>>();
+    handle.expect("the port adds it to every request")
+}
+
+fn text(request: &Request, name: HeaderName) -> &str {
+    let value = request.headers().get(name);
+    value.and_then(|value| value.to_str().ok()).unwrap_or_default()
+}
+
+fn wants_websocket(request: &Request) -> bool {
+    text(request, header::UPGRADE).eq_ignore_ascii_case("websocket")
+}
+
+fn refusal(status: StatusCode, reason: &str) -> Response {
+    (
+        status,
+        [(header::X_CONTENT_TYPE_OPTIONS, NO_SNIFFING)],
+        format!("{reason}\n"),
+    )
+        .into_response()
+}

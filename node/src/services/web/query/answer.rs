@@ -1,0 +1,165 @@
+//! The JSON of an answer, written as its rows come. It counts against the budget of buffers until it is sent.
+
+use std::sync::Arc;
+
+use axum::http::{StatusCode, header};
+use axum::response::{IntoResponse, Response};
+use bytes::Bytes;
+use kotoba_cypher::{Cell, Counters, Description};
+use kotoba_gateway::admission::{Budget, ClientId, Grant, UNCOUNTED_BYTES};
+use kotoba_gateway::cypher::{Failure, Summary, code};
+use kotoba_proto::MAX_MESSAGE_BYTES;
+use kotoba_state::ids::Timestamp;
+use serde_json::{Value, json};
+
+use super::json::Format;
+use super::transactions::NOT_FOUND;
+use crate::services::bolt::metadata;
+
+pub struct Answer {
+    format: Format,
+    /// An object that is not closed yet.
+    text: Vec<u8>,
+    client: ClientId,
+    buffers: Arc<Budget>,
+    grant: Option<Grant>,
+}
+
+impl Answer {
+    pub fn new(format: Format, client: ClientId, buffers: Arc<Budget>) -> Self {
+        Answer {
+            format,
+            text: b"{".into(),
+            client,
+            buffers,
+            grant: None,
+        }
+    }
+
+    pub fn fields(&mut self, names: &[String]) {
+        self.text
+            .extend(format!(r#""data":{{"fields":{},"values":["#, json!(names)).bytes());
+    }
+
+    /// Its failures are not transient: a statement that writes has committed before its first row.
+    pub fn rows(&mut self, rows: &[Vec<Cell>]) -> Result<(), Failure> {
+        let too_large = |what: &str| {
+            let advice =
+                "return less, or use a driver; if the statement wrote outside a transaction, that is committed";
+            Failure::new(code::TOO_LARGE, format!("the answer {what}: {advice}"))
+        };
+        for row in rows {
+            let row = Value::from_iter(row.iter().map(|cell| self.format.json(cell)));
+            self.element(&row.to_string());
+            if self.text.len() > MAX_MESSAGE_BYTES {
+                return Err(too_large(&format!("has more than {} MiB", MAX_MESSAGE_BYTES >> 20)));
+            }
+        }
+        if self.text.len() > UNCOUNTED_BYTES {
+            self.grant = None;
+            let grant = self.buffers.try_take(self.client, self.text.capacity());
+            self.grant = Some(grant.ok_or_else(|| too_large("does not fit the memory that is free now"))?);
+        }
+        Ok(())
+    }
+
+    /// Ends the rows.
+    pub fn summary(&mut self, summary: Summary, wants_counters: bool) {
+        self.text.extend(b"]}");
+        self.add("queryType", metadata::query_type(&summary).into());
+        if wants_counters {
+            self.add("counters", counters(&summary.counters));
+        }
+        if let Some(description) = &summary.description {
+            let mut root = operator(description);
+            root["arguments"]["string-representation"] = description.table().into();
+            self.add(
+                if description.work.is_some() {
+                    "profiledQueryPlan"
+                } else {
+                    "queryPlan"
+                },
+                root,
+            );
+        }
+        summary.bookmark.into_iter().for_each(|at| self.bookmark(at));
+    }
+
+    pub fn bookmark(&mut self, at: Timestamp) {
+        self.add("bookmarks", json!([Format::Plain.json(&metadata::bookmark(at).into())]));
+    }
+
+    pub fn add(&mut self, key: &'static str, value: Value) {
+        self.element(&format!(r#""{key}":{value}"#));
+    }
+
+    fn element(&mut self, json: &str) {
+        if !matches!(self.text.last(), Some(b'{' | b'[')) {
+            self.text.push(b',');
+        }
+        self.text.extend(json.bytes());
+    }
+}
+
+impl AsRef<[u8]> for Answer {
+    fn as_ref(&self) -> &[u8] {
+        &self.text
+    }
+}
+
+impl IntoResponse for Answer {
+    fn into_response(mut self) -> Response {
+        self.text.push(b'}');
+        let headers = [(header::CONTENT_TYPE, self.format.media_type())];
+        (StatusCode::ACCEPTED, headers, Bytes::from_owner(self)).into_response()
+    }
+}
+
+pub fn of_failure(Failure { code, message }: &Failure) -> Response {
+    let status = match *code {
+        code::DATABASE_NOT_FOUND | NOT_FOUND => StatusCode::NOT_FOUND,
+        code if code.starts_with("Neo.ClientError.") => StatusCode::BAD_REQUEST,
+        code if code.starts_with("Neo.TransientError.") => StatusCode::SERVICE_UNAVAILABLE,
+        _ => StatusCode::INTERNAL_SERVER_ERROR,
+    };
+    let body = json!({"errors": [{"code": code, "message": message}]});
+    (
+        status,
+        [(header::CONTENT_TYPE, Format::Plain.media_type())],
+        body.to_string(),
+    )
+        .into_response()
+}
+
+fn counters(counters: &Counters) -> Value {
+    json!({
+        "containsUpdates": counters.named().next().is_some(),
+        "nodesCreated": counters.nodes_created,
+        "nodesDeleted": counters.nodes_deleted,
+        "relationshipsCreated": counters.relationships_created,
+        "relationshipsDeleted": counters.relationships_deleted,
+        "propertiesSet": counters.properties_set,
+        "labelsAdded": counters.labels_added,
+        "labelsRemoved": counters.labels_removed,
+        "indexesAdded": counters.indexes_added,
+        "indexesRemoved": counters.indexes_removed,
+        "constraintsAdded": counters.constraints_added,
+        "constraintsRemoved": counters.constraints_removed,
+        "containsSystemUpdates": false,
+        "systemUpdates": 0,
+    })
+}
+
+fn operator(description: &Description) -> Value {
+    let mut own = json!({
+        "operatorType": description.operator,
+        "arguments": {"Details": description.details},
+        "identifiers": [],
+    });
+    own["children"] = description.children.iter().map(operator).collect();
+    if let Some(work) = description.work {
+        (own["records"], own["dbHits"]) = (work.rows.into(), work.reads.into());
+        own["arguments"]["Messages"] = work.messages.into();
+    }
+    own
+}

@@ -1,0 +1,140 @@
+//! The body of a request. Its memory is counted before it is taken, as that of a Bolt message.
+
+use std::collections::BTreeMap;
+use std::time::Duration;
+
+use axum::body::Body;
+use axum::extract::Request;
+use axum::http::header;
+use http_body_util::BodyExt;
+use kotoba_gateway::admission::{Admission, ClientId, Grant, UNCOUNTED_BYTES, on_own_thread};
+use kotoba_gateway::cypher::{Failure, Options, Statement, code};
+use kotoba_graph::limits::shortened;
+use kotoba_graph::value::Value;
+use kotoba_proto::MAX_MESSAGE_BYTES;
+use serde::Deserialize;
+
+use super::json::Format;
+use crate::services::bolt::metadata;
+use crate::services::web::text;
+
+const BODY_WITHIN: Duration = Duration::from_secs(30);
+/// A longer body is decoded on a thread of its own.
+const IN_PLACE_BYTES: usize = 64 << 10;
+const MAX_FOOTPRINT: usize = 512 << 20;
+
+/// Unknown keys are ignored, as Neo4j has more.
+#[derive(Default, Deserialize)]
+#[serde(default, rename_all = "camelCase")]
+struct Fields {
+    statement: Option<String>,
+    parameters: Option<BTreeMap<String, serde_json::Value>>,
+    bookmarks: Option<Vec<String>>,
+    access_mode: Option<String>,
+    /// In seconds.
+    max_execution_time: Option<u32>,
+    include_counters: Option<bool>,
+}
+
+pub struct Asked {
+    /// Its text may be empty.
+    pub statement: Statement,
+    pub options: Options,
+    pub wants_counters: bool,
+    _grant: Option<Grant>,
+}
+
+pub async fn read(request: Request, client: ClientId, admission: &Admission) -> Result<Asked, Failure> {
+    let kind = text(&request, header::CONTENT_TYPE).to_ascii_lowercase();
+    let format = Format::of(&kind);
+    let received = tokio::time::timeout(BODY_WITHIN, receive(request.into_body(), client, admission)).await;
+    let (body, _buffer) = received.map_err(|_| invalid(format!("the body took longer than {BODY_WITHIN:?}")))??;
+    // An HTML form can send any other type, without the browser's preflight.
+    if !body.is_empty() && format == Format::Plain && !kind.starts_with("application/json") {
+        return Err(invalid(
+            "the body is JSON: send the header Content-Type: application/json",
+        ));
+    }
+    let grant = match footprint(&body) {
+        ..UNCOUNTED_BYTES => None,
+        bytes @ ..=MAX_FOOTPRINT => Some(admission.requests.take(client, bytes).await?),
+        _ => return Err(invalid("the body has too many values: split it")),
+    };
+    match body.len() <= IN_PLACE_BYTES {
+        true => decode(&body, format, grant),
+        false => on_own_thread(async move { decode(&body, format, grant) }).await,
+    }
+}
+
+async fn receive(mut body: Body, client: ClientId, admission: &Admission) -> Result<(Vec<u8>, Option<Grant>), Failure> {
+    let (mut bytes, mut grant, buffers) = (Vec::new(), None, &admission.buffers);
+    while let Some(frame) = body.frame().await {
+        let data = frame.map_err(invalid)?.into_data().unwrap_or_default();
+        let length = bytes.len() + data.len();
+        if length > MAX_MESSAGE_BYTES {
+            return Err(invalid(format!(
+                "a body has at most {MAX_MESSAGE_BYTES} bytes: split it"
+            )));
+        }
+        if length > bytes.capacity().max(UNCOUNTED_BYTES) {
+            let capacity = length.next_power_of_two();
+            drop(grant.take());
+            grant = Some(buffers.try_take(client, capacity).ok_or_else(|| buffers.refuse())?);
+            bytes.reserve_exact(capacity - bytes.len());
+        }
+        bytes.extend(data);
+    }
+    Ok((bytes, grant))
+}
+
+/// As JSON, as values, and again in the statement. Punctuation in strings only makes it larger.
+fn footprint(body: &[u8]) -> usize {
+    let cost = |byte: &u8| match byte {
+        b'{' => 1_800,
+        b'[' | b',' => 128,
+        _ => 4,
+    };
+    body.iter().map(cost).sum()
+}
+
+fn decode(body: &[u8], format: Format, grant: Option<Grant>) -> Result<Asked, Failure> {
+    // Windows' tools begin a file with a byte order mark.
+    let fields = match body.strip_prefix("\u{feff}".as_bytes()).unwrap_or(body).trim_ascii() {
+        [] => Fields::default(),
+        json => serde_json::from_slice(json).map_err(|error| invalid(format!("the body cannot be read: {error}")))?,
+    };
+    let mode = match fields.access_mode.map(|mode| mode.to_uppercase()).as_deref() {
+        Some("READ") => "r",
+        Some("WRITE") | None => "w",
+        Some(_) => return Err(invalid("accessMode is READ or WRITE")),
+    };
+    let bookmarks = fields.bookmarks.into_iter().flatten().map(Value::String);
+    let timeout_ms = 1_000 * i64::from(fields.max_execution_time.unwrap_or_default());
+    let parameter = |(name, json): (String, _)| match format.value(json) {
+        Ok(value) => Ok((name, value)),
+        Err(fault) => Err(invalid(format!("parameter {:?}: {fault}", shortened(&name)))),
+    };
+    Ok(Asked {
+        statement: Statement {
+            text: fields.statement.unwrap_or_default(),
+            parameters: fields
+                .parameters
+                .into_iter()
+                .flatten()
+                .map(parameter)
+                .collect::<Result<_, _>>()?,
+            bytes: body.len(),
+        },
+        options: metadata::options(&metadata::of([
+            ("mode", mode.into()),
+            ("bookmarks", Value::List(bookmarks.collect())),
+            ("tx_timeout", timeout_ms.into()),
+        ]))?,
+        wants_counters: fields.include_counters.unwrap_or_default(),
+        _grant: grant,
+    })
+}
+
+fn invalid(message: impl ToString) -> Failure {
+    Failure::new(code::INVALID_REQUEST, message)
+}

@@ -1,0 +1,48 @@
+//! The transactions that wait for their next request. The gateway bounds how many are open.
+
+use std::collections::HashMap;
+use std::convert::Infallible;
+use std::sync::{Mutex, MutexGuard, PoisonError};
+use std::time::Duration;
+
+use kotoba_gateway::cypher::{Failure, Session};
+use serde_json::json;
+use tokio::time::{Instant, sleep};
+
+const IDLE_WITHIN: Duration = Duration::from_secs(60);
+const LOOK_EVERY: Duration = Duration::from_secs(5);
+pub const NOT_FOUND: &str = "Neo.ClientError.Transaction.TransactionNotFound";
+
+#[derive(Default)]
+pub struct Transactions(Mutex<HashMap<String, (Session, Instant)>>);
+
+impl Transactions {
+    /// A request has its transaction to itself.
+    pub(super) fn take(&self, id: &str) -> Result<Session, Failure> {
+        let message =
+            "this member has no such transaction: it has ended, has expired, is in use, or was begun at another member";
+        let waiting = self.waiting().remove(id);
+        waiting
+            .map(|(session, _)| session)
+            .ok_or_else(|| Failure::new(NOT_FOUND, message))
+    }
+
+    /// Gives what the client is told of it.
+    pub(super) fn keep(&self, id: Option<String>, session: Session) -> serde_json::Value {
+        let id = id.unwrap_or_else(|| uuid::Uuid::new_v4().simple().to_string());
+        self.waiting()
+            .insert(id.clone(), (session, Instant::now() + IDLE_WITHIN));
+        json!({"id": id, "expires": format!("{:.0}", jiff::Timestamp::now() + IDLE_WITHIN)})
+    }
+
+    pub async fn expire(&self) -> Infallible {
+        loop {
+            sleep(LOOK_EVERY).await;
+            self.waiting().retain(|_, (_, expires)| Instant::now() < *expires);
+        }
+    }
+
+    fn waiting(&self) -> MutexGuard<'_, HashMap<String, (Session, Instant)>> {
+        self.0.lock().unwrap_or_else(PoisonError::into_inner)
+    }
+}

@@ -1,0 +1,48 @@
+#!/usr/bin/env bash
+# The console: `build` formats its sources and writes console/dist; `check` fails where that would change a file; `test` tries
+# bin/kotoba (or KOTOBA_BINARY) in headless Chromium, and passes further arguments to Node.js.
+# Ends with 77 where Node.js or Chromium cannot be had.
+set -euo pipefail
+cd "$(dirname "$0")/../console"
+
+skip() { echo "SKIPPED: $*" >&2 && exit 77; }
+
+command -v npm >/dev/null || skip "the console needs Node.js 20 or later"
+cache=${KOTOBA_CACHE:-$HOME/.cache/kotoba}/console/$(cksum <package-lock.json | cut -d' ' -f1)
+if [[ ! -e $cache/installed ]]; then
+  mkdir -p "$cache"
+  cp package.json package-lock.json .npmrc "$cache"
+  (cd "$cache" && npm ci --no-audit --no-fund --loglevel=error && touch installed)
+fi
+[[ -d node_modules && ! -L node_modules ]] || ln -sfn "$cache/node_modules" node_modules
+PATH=$PWD/node_modules/.bin:$PATH
+
+# Debian's packages, where this user may install them.
+install() {
+  [[ $EUID == 0 ]] && command -v apt-get >/dev/null || return 1
+  local apt=(env DEBIAN_FRONTEND=noninteractive apt-get -qq -o DPkg::Lock::Timeout=300)
+  "${apt[@]}" update >&2 && "${apt[@]}" install -y --no-install-recommends "$@" >/dev/null
+}
+
+case ${1:-} in
+  build)
+    prettier --log-level warn --write src tests build.mjs
+    tsc
+    node build.mjs dist
+    ;;
+  check)
+    prettier --log-level warn --check src tests build.mjs
+    tsc
+    built=$(mktemp -d)
+    trap 'rm -rf "$built"' EXIT
+    node build.mjs "$built"
+    diff -rq "$built" dist || { echo "console/dist is stale: run make console" >&2 && exit 1; }
+    ;;
+  test)
+    browser() { command -v "${KOTOBA_CHROMIUM:-chromium}" || command -v chromium-browser || command -v google-chrome; }
+    browser >/dev/null || install chromium fonts-dejavu-core || skip "no Chromium: name one in KOTOBA_CHROMIUM"
+    KOTOBA_CHROMIUM=$(browser) KOTOBA_BINARY=${KOTOBA_BINARY:-$PWD/../bin/kotoba} \
+      node --test --test-concurrency=1 --test-reporter=spec "${@:2}" tests/*.test.mjs
+    ;;
+  *) echo "usage: console.sh build|check|test" >&2 && exit 2 ;;
+esac

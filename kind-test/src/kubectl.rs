@@ -66,14 +66,16 @@ impl Kubectl {
         Ok(())
     }
 
-    /// Arguments are separated by blanks, and none has a blank in it.
     async fn output(&self, typed: &str) -> Result<Output> {
+        let output = self.program(typed).output(LIMIT).await;
+        output.with_context(|| format!("running `{typed}`"))
+    }
+
+    /// Arguments are separated by blanks, and none has a blank in it.
+    pub fn program(&self, typed: &str) -> Program {
         Program::new(&self.program)
             .args(["--namespace", self.namespace])
             .args(typed.split_whitespace())
             .env("KUBECONFIG", &self.kubeconfig)
-            .output(LIMIT)
-            .await
-            .with_context(|| format!("running `{typed}`"))
     }
 }

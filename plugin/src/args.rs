@@ -49,6 +49,8 @@ pub enum Command {
     Restart(ClusterArgs),
     /// Say in sentences what the cluster waits for, and what to do
     Explain(ClusterArgs),
+    /// Open the console in a browser, through a port on this machine; each connection goes to a member that is well
+    Console(ConsoleArgs),
     /// Print the completion script of a shell
     #[command(after_help = "Examples:
   kubectl kotoba completion bash     to be sourced: source <(...), in .bashrc for good
@@ -69,4 +71,16 @@ pub struct MemberArgs {
     pub cluster: String,
     /// The member: its pod's name, or its id
     pub member: String,
+}
+
+#[derive(Debug, clap::Args)]
+pub struct ConsoleArgs {
+    /// Name of the KotobaCluster
+    pub cluster: String,
+    /// The port on this machine; 0 is any. Default: 7680, or any if that is taken
+    #[arg(long)]
+    pub port: Option<u16>,
+    /// Only print the address
+    #[arg(long)]
+    pub no_browser: bool,
 }

@@ -40,6 +40,18 @@ pub enum Error {
         #[source]
         source: Box<kube::Error>,
     },
+    #[error("listen on port {port} of this machine: choose another with --port")]
+    Listen {
+        port: u16,
+        #[source]
+        source: io::Error,
+    },
+    #[error("list the pods of kotobacluster {name}")]
+    Pods {
+        name: String,
+        #[source]
+        source: Box<kube::Error>,
+    },
     #[error("speak to the member in pod {pod}")]
     Connect {
         pod: String,
@@ -67,7 +79,7 @@ impl Error {
     }
 
     /// Errors of kube repeat their causes in their own text; here each is told once.
-    fn with_causes(&self) -> String {
+    pub(crate) fn with_causes(&self) -> String {
         let chain = std::iter::successors(Some(self as &dyn std::error::Error), |error| error.source());
         chain.map(ToString::to_string).fold(String::new(), |text, cause| {
             match (text.is_empty(), text.contains(&cause)) {

@@ -12,7 +12,7 @@ use crate::error::Error;
 use crate::explain::{Finding, explain};
 use crate::leave::{self, Request};
 use crate::resource::{Kubernetes, connect};
-use crate::{output, show, table};
+use crate::{console, output, show, table};
 
 pub async fn run(args: Args, out: &mut impl Write) -> Result<(), Error> {
     if let Command::Completion { shell } = args.command {
@@ -44,6 +44,7 @@ pub async fn run(args: Args, out: &mut impl Write) -> Result<(), Error> {
             let cluster = kubernetes.cluster(&typed.cluster).await?;
             findings(out, format, &explain(&cluster, &kubernetes.told(&typed.cluster).await))
         }
+        Command::Console(typed) => console::serve(kubernetes, typed, out).await,
         Command::Completion { shell } => Ok(out.write_all(&completion(shell))?),
     }
 }

@@ -120,13 +120,13 @@ pub async fn open_forward(
     Ok(reach)
 }
 
-async fn answers(address: &str) -> bool {
+pub async fn answers(address: &str) -> bool {
     let connected = tokio::time::timeout(ROUTED_LIMIT, TcpStream::connect(address)).await;
     matches!(connected, Ok(Ok(_)))
 }
 
 /// Given up again at once, so another program may take it; the tests' machine has no such neighbour.
-fn free_port() -> Result<u16> {
+pub fn free_port() -> Result<u16> {
     let listener = TcpListener::bind("127.0.0.1:0").context("looking for a free port")?;
     Ok(listener.local_addr().context("reading a port")?.port())
 }

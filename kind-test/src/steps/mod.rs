@@ -1,6 +1,7 @@
 //! The steps of a run, in order. Each stands on what the ones before have left.
 
 mod absence;
+mod console;
 mod create;
 mod cypher;
 mod faults;
@@ -79,6 +80,12 @@ pub const ALL: &[Step] = &[
         load::verify
     ),
     step!("cypher", "counts in Cypher; Bolt through the service", 3, cypher::ask),
+    step!(
+        "console",
+        "kubectl kotoba console outlives a pod; the pod network is refused",
+        8,
+        console::open
+    ),
     step!(
         "delete-pod-0",
         "the pod of slot 0, under a writer",

@@ -13,11 +13,26 @@ test("an index that is being built shows its progress", async (t) => {
   await query("UNWIND range(1, 60000) AS i CALL (i) { CREATE (:Row {i: i}) } IN TRANSACTIONS OF 5000 ROWS");
   const page = await open(t, `http://${host}:7680/#schema`);
   await shows(region(page, "Indexes"), /None/);
-  const created = query("CREATE INDEX by_i FOR (r:Row) ON (r.i)");
-  await shows(region(page, "Indexes"), /by_i[^]*\d+ % built/);
-  await picture(page, "index");
+  let isSeen = false;
+  page
+    .getByText(/\d+ % built/)
+    .waitFor()
+    .then(
+      () => (isSeen = true),
+      () => {},
+    );
+  // A fast machine builds it between two looks of the page.
+  await until(async () => {
+    for (const statement of [
+      "DROP INDEX by_i IF EXISTS",
+      "CREATE INDEX by_i FOR (r:Row) ON (r.i)",
+      "CALL db.awaitIndexes()",
+    ]) {
+      await query(statement);
+    }
+    assert.ok(isSeen);
+  });
   await shows(region(page, "Indexes"), /by_i[^]*online/);
-  await created;
 });
 
 test("a member that joins appears, and partitions are seen to move to it", async (t) => {

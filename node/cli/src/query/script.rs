@@ -6,9 +6,9 @@ pub fn statements(script: &str) -> Vec<(usize, &str)> {
     while let Some(start) = start_of_code(rest) {
         let length = statement_length(&rest[start..]).unwrap_or(rest.len() - start);
         let (before, statement) = (&rest[..start], &rest[start..start + length]);
-        line += before.matches('\n').count();
+        line += line_breaks(before);
         statements.push((line, statement));
-        line += statement.matches('\n').count();
+        line += line_breaks(statement);
         rest = &rest[start + length..];
     }
     statements
@@ -22,6 +22,15 @@ pub fn start_of_code(script: &str) -> Option<usize> {
 /// Up to its `;`, if it has one.
 pub fn statement_length(script: &str) -> Option<usize> {
     tokens(script).find_map(|(at, token)| (token == Token::End).then_some(at))
+}
+
+/// A carriage return alone ends a line too, as it does for the member.
+pub fn line_length(text: &str) -> usize {
+    text.find(['\n', '\r']).unwrap_or(text.len())
+}
+
+pub fn line_breaks(text: &str) -> usize {
+    text.matches(['\n', '\r']).count() - text.matches("\r\n").count()
 }
 
 #[derive(Clone, Copy, PartialEq, Eq)]
@@ -42,7 +51,7 @@ fn tokens(script: &str) -> impl Iterator<Item = (usize, Token)> {
                 .map_or(rest.len(), |found| from + found + end.len())
         };
         let (length, token) = match rest.chars().next()? {
-            '/' if rest.starts_with("//") => (through("\n", 2), Token::Blank),
+            '/' if rest.starts_with("//") => (line_length(rest), Token::Blank),
             '/' if rest.starts_with("/*") && rest[2..].contains("*/") => (through("*/", 2), Token::Blank),
             '/' if rest.starts_with("/*") => (rest.len(), Token::Code),
             '`' => (through("`", 1), Token::Code),
@@ -77,5 +86,13 @@ mod tests {
         );
         assert_eq!(statements("RETURN 'open; \\"), [(1, "RETURN 'open; \\")]);
         assert_eq!(statements(" ; // nothing"), []);
+    }
+
+    #[test]
+    fn a_comment_ends_with_any_line_break() {
+        for end in ["\n", "\r\n", "\r"] {
+            let script = ["// one", "RETURN 1; // two", "RETURN 2"].join(end);
+            assert_eq!(statements(&script), [(2, "RETURN 1"), (3, "RETURN 2")], "{end:?}");
+        }
     }
 }

@@ -15,6 +15,7 @@ use super::printer::Printer;
 use super::session::{Session, Transaction};
 use crate::output::{Output, note};
 use crate::query::cell::literal;
+use crate::query::script::line_breaks;
 use crate::{CliError, text_file};
 
 pub const COMMANDS: [&str; 9] = [
@@ -87,7 +88,7 @@ impl<'a, W: Write> Shell<'a, W> {
             {
                 note(format!(
                     "stopped at line {} of {name}",
-                    first + text[..piece.start].matches('\n').count()
+                    first + line_breaks(&text[..piece.start])
                 ));
             }
             if ran? == Flow::Exit {

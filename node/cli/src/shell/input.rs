@@ -1,6 +1,6 @@
 //! What is typed: statements, which end with `;`, and commands, which begin with `:` and end with their line.
 
-use crate::query::script::{start_of_code, statement_length};
+use crate::query::script::{line_length, start_of_code, statement_length};
 
 #[derive(Debug, PartialEq, Eq)]
 pub struct Piece<'a> {
@@ -16,7 +16,7 @@ pub fn pieces(all: &str) -> impl Iterator<Item = Piece<'_>> {
         let start = at + start_of_code(&all[at..])?;
         let rest = &all[start..];
         let length = match rest.starts_with(':') {
-            true => Some(rest.find('\n').unwrap_or(rest.len())),
+            true => Some(line_length(rest)),
             false => statement_length(rest),
         };
         at = start + length.unwrap_or(rest.len());
@@ -47,6 +47,7 @@ mod tests {
             [":begin", "MATCH (n\n:A) RETURN ';'", ":param a => ';'", "RETURN"]
         );
         assert_eq!(&typed[complete_length(typed)..], "RETURN");
+        assert_eq!(pieces(":begin\r// note\r:commit").count(), 2);
         assert_eq!(complete_length("/* open;\n"), 0);
     }
 }

@@ -18,6 +18,7 @@ use self::command::{Flow, Shell};
 use self::session::Session;
 use crate::output::Output;
 use crate::property::{PROPERTY_HELP, PropertyArg, properties};
+use crate::query::script::line_breaks;
 use crate::{CliError, ClientArgs, text_file};
 
 /// From a member's Bolt port to its client port, unless the member was told otherwise.
@@ -125,6 +126,6 @@ async fn read_all(shell: &mut Shell<'_, impl Write>) -> Result<(), CliError> {
         {
             return Ok(());
         }
-        line += pending.drain(..length).filter(|character| *character == '\n').count();
+        line += line_breaks(pending.drain(..length).as_str());
     }
 }

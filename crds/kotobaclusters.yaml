@@ -188,6 +188,73 @@ spec:
                 x-kubernetes-validations:
                 - message: config.failureTimeoutMs (default 15000) must be at least heartbeatIntervalMs (default 1000) times maxMissedHeartbeats (default 3)
                   rule: '(has(self.failureTimeoutMs) ? self.failureTimeoutMs : 15000) >= (has(self.heartbeatIntervalMs) ? self.heartbeatIntervalMs : 1000) * (has(self.maxMissedHeartbeats) ? self.maxMissedHeartbeats : 3)'
+              disruptionBudget:
+                default:
+                  enabled: true
+                description: The budget that lets only one member be evicted at a time.
+                properties:
+                  enabled:
+                    default: true
+                    description: 'False leaves it out: then draining Kubernetes nodes may stop a majority at once. Default true.'
+                    type: boolean
+                type: object
+              expose:
+                description: 'A second service, for clients outside Kubernetes. Default: none.'
+                nullable: true
+                properties:
+                  host:
+                    description: 'The name or IP that status.connection.external gives clients. Default: that of the load balancer, or of a Kubernetes node.'
+                    maxLength: 253
+                    nullable: true
+                    pattern: ^[a-zA-Z0-9:._-]+$
+                    type: string
+                  keepClientAddress:
+                    default: false
+                    description: |-
+                      Sends connections only to members on the Kubernetes node that took them, which keeps the client's address for network
+                      policies (externalTrafficPolicy: Local). Default false.
+                    type: boolean
+                  metadata:
+                    description: Labels and annotations of the service, for example those that choose an internal load balancer.
+                    properties:
+                      annotations:
+                        additionalProperties:
+                          type: string
+                        description: Added to the annotations of the object.
+                        maxProperties: 64
+                        type: object
+                      labels:
+                        additionalProperties:
+                          type: string
+                        description: Added to the labels of the object.
+                        maxProperties: 64
+                        type: object
+                    type: object
+                  openToAll:
+                    default: false
+                    description: 'Needed without sourceRanges: every client that reaches the address can read, change and delete all data. Default false.'
+                    type: boolean
+                  sourceRanges:
+                    description: The networks from which a load balancer takes connections, for example 203.0.113.0/24.
+                    items:
+                      maxLength: 49
+                      pattern: ^[0-9a-fA-F:.]+/(0|[1-9][0-9]{0,2})$
+                      type: string
+                    maxItems: 64
+                    type: array
+                  type:
+                    default: LoadBalancer
+                    description: LoadBalancer or NodePort. Default LoadBalancer.
+                    enum:
+                    - LoadBalancer
+                    - NodePort
+                    type: string
+                type: object
+                x-kubernetes-validations:
+                - message: 'the database lets any login in: name the networks of your clients in expose.sourceRanges, or set expose.openToAll to true'
+                  rule: self.openToAll || (has(self.sourceRanges) && size(self.sourceRanges) > 0 && self.sourceRanges.all(range, !range.endsWith('/0')))
+                - message: 'Kubernetes does not limit a NodePort to expose.sourceRanges: use the type LoadBalancer, or a firewall and expose.openToAll'
+                  rule: self.type != 'NodePort' || !has(self.sourceRanges) || size(self.sourceRanges) == 0
               image:
                 description: 'Container image of the database. Default: the image that the operator was installed with.'
                 maxLength: 500
@@ -202,6 +269,107 @@ spec:
                 - IfNotPresent
                 - Never
                 type: string
+              networkPolicy:
+                default:
+                  enabled: true
+                description: Which clients may dial the members.
+                properties:
+                  clients:
+                    description: |-
+                      The pods, namespaces and addresses that may dial the ports for clients and metrics, as in `from` of a NetworkPolicy. Default:
+                      all. An empty list admits none, so that other policies decide.
+                    items:
+                      description: NetworkPolicyPeer describes a peer to allow traffic to/from. Only certain combinations of fields are allowed
+                      properties:
+                        ipBlock:
+                          description: ipBlock defines policy on a particular IPBlock. If this field is set then neither of the other fields can be.
+                          properties:
+                            cidr:
+                              description: cidr is a string representing the IPBlock Valid examples are "192.168.1.0/24" or "2001:db8::/64"
+                              type: string
+                            except:
+                              description: except is a slice of CIDRs that should not be included within an IPBlock Valid examples are "192.168.1.0/24" or "2001:db8::/64" Except values will be rejected if they are outside the cidr range
+                              items:
+                                type: string
+                              type: array
+                          required:
+                          - cidr
+                          type: object
+                        namespaceSelector:
+                          description: |-
+                            namespaceSelector selects namespaces using cluster-scoped labels. This field follows standard label selector semantics; if present but empty, it selects all namespaces.
+
+                            If podSelector is also set, then the NetworkPolicyPeer as a whole selects the pods matching podSelector in the namespaces selected by namespaceSelector. Otherwise it selects all pods in the namespaces selected by namespaceSelector.
+                          properties:
+                            matchExpressions:
+                              description: matchExpressions is a list of label selector requirements. The requirements are ANDed.
+                              items:
+                                description: A label selector requirement is a selector that contains values, a key, and an operator that relates the key and values.
+                                properties:
+                                  key:
+                                    description: key is the label key that the selector applies to.
+                                    type: string
+                                  operator:
+                                    description: operator represents a key's relationship to a set of values. Valid operators are In, NotIn, Exists and DoesNotExist.
+                                    type: string
+                                  values:
+                                    description: values is an array of string values. If the operator is In or NotIn, the values array must be non-empty. If the operator is Exists or DoesNotExist, the values array must be empty. This array is replaced during a strategic merge patch.
+                                    items:
+                                      type: string
+                                    type: array
+                                required:
+                                - key
+                                - operator
+                                type: object
+                              type: array
+                            matchLabels:
+                              additionalProperties:
+                                type: string
+                              description: matchLabels is a map of {key,value} pairs. A single {key,value} in the matchLabels map is equivalent to an element of matchExpressions, whose key field is "key", the operator is "In", and the values array contains only "value". The requirements are ANDed.
+                              type: object
+                          type: object
+                        podSelector:
+                          description: |-
+                            podSelector is a label selector which selects pods. This field follows standard label selector semantics; if present but empty, it selects all pods.
+
+                            If namespaceSelector is also set, then the NetworkPolicyPeer as a whole selects the pods matching podSelector in the Namespaces selected by NamespaceSelector. Otherwise it selects the pods matching podSelector in the policy's own namespace.
+                          properties:
+                            matchExpressions:
+                              description: matchExpressions is a list of label selector requirements. The requirements are ANDed.
+                              items:
+                                description: A label selector requirement is a selector that contains values, a key, and an operator that relates the key and values.
+                                properties:
+                                  key:
+                                    description: key is the label key that the selector applies to.
+                                    type: string
+                                  operator:
+                                    description: operator represents a key's relationship to a set of values. Valid operators are In, NotIn, Exists and DoesNotExist.
+                                    type: string
+                                  values:
+                                    description: values is an array of string values. If the operator is In or NotIn, the values array must be non-empty. If the operator is Exists or DoesNotExist, the values array must be empty. This array is replaced during a strategic merge patch.
+                                    items:
+                                      type: string
+                                    type: array
+                                required:
+                                - key
+                                - operator
+                                type: object
+                              type: array
+                            matchLabels:
+                              additionalProperties:
+                                type: string
+                              description: matchLabels is a map of {key,value} pairs. A single {key,value} in the matchLabels map is equivalent to an element of matchExpressions, whose key field is "key", the operator is "In", and the values array contains only "value". The requirements are ANDed.
+                              type: object
+                          type: object
+                      type: object
+                    maxItems: 64
+                    nullable: true
+                    type: array
+                  enabled:
+                    default: true
+                    description: 'False leaves it out: then policies of your own must keep clients from port 7600. Default true.'
+                    type: boolean
+                type: object
               partitions:
                 description: |-
                   Partitions the graph is divided into. Default 16, or 64 for a cluster that starts with nine members
@@ -211,6 +379,12 @@ spec:
                 minimum: 1.0
                 nullable: true
                 type: integer
+              podTemplate:
+                description: |-
+                  Laid over the pod of each member: `metadata` and `spec` as in a Deployment's template; the member's container is named
+                  kotoba. What the operator needs wins. A change makes the pods anew, one at a time, if the API server accepts such a pod.
+                type: object
+                x-kubernetes-preserve-unknown-fields: true
               replacement:
                 default:
                   afterSeconds: 1800
@@ -280,13 +454,64 @@ spec:
                     default: {}
                     description: |-
                       What the scheduler keeps free for a member. What is neither named here nor limited has its default, cpu 100m and memory
-                      256Mi; of what is only limited, as much is requested.
+                      for the caches and 192Mi more, which makes 768Mi; of what is only limited, as much is requested.
                     maxProperties: 10
                     type: object
                 type: object
                 x-kubernetes-validations:
                 - message: 'resources.requests cannot be above resources.limits: lower the request, raise the limit, or name the limit alone, and as much is requested'
                   rule: '!has(self.requests) || !has(self.limits) || [''cpu'', ''memory''].all(name, !(name in self.requests) || !(name in self.limits) || string(self.requests[name]) in [''100m'', ''256Mi''] || quantity(string(self.requests[name])).compareTo(quantity(string(self.limits[name]))) <= 0)'
+              service:
+                default: {}
+                description: The service that clients inside Kubernetes dial.
+                properties:
+                  ipFamilyPolicy:
+                    description: SingleStack, PreferDualStack or RequireDualStack; also for the service of spec.expose. Default SingleStack.
+                    enum:
+                    - SingleStack
+                    - PreferDualStack
+                    - RequireDualStack
+                    - null
+                    nullable: true
+                    type: string
+                  metadata:
+                    description: Its labels and annotations.
+                    properties:
+                      annotations:
+                        additionalProperties:
+                          type: string
+                        description: Added to the annotations of the object.
+                        maxProperties: 64
+                        type: object
+                      labels:
+                        additionalProperties:
+                          type: string
+                        description: Added to the labels of the object.
+                        maxProperties: 64
+                        type: object
+                    type: object
+                type: object
+              serviceAccount:
+                default: {}
+                description: The ServiceAccount of the members.
+                properties:
+                  metadata:
+                    description: Its labels and annotations, for example of a cloud identity.
+                    properties:
+                      annotations:
+                        additionalProperties:
+                          type: string
+                        description: Added to the annotations of the object.
+                        maxProperties: 64
+                        type: object
+                      labels:
+                        additionalProperties:
+                          type: string
+                        description: Added to the labels of the object.
+                        maxProperties: 64
+                        type: object
+                    type: object
+                type: object
               storage:
                 default:
                   reclaim:
@@ -295,6 +520,33 @@ spec:
                   size: 10Gi
                 description: The disk of each member.
                 properties:
+                  claimTemplate:
+                    description: Labels, annotations and attributes class of the volume claims. Cannot be changed later.
+                    nullable: true
+                    properties:
+                      metadata:
+                        description: Its labels and annotations.
+                        properties:
+                          annotations:
+                            additionalProperties:
+                              type: string
+                            description: Added to the annotations of the object.
+                            maxProperties: 64
+                            type: object
+                          labels:
+                            additionalProperties:
+                              type: string
+                            description: Added to the labels of the object.
+                            maxProperties: 64
+                            type: object
+                        type: object
+                      volumeAttributesClassName:
+                        description: Its VolumeAttributesClass (Kubernetes 1.34 or newer).
+                        maxLength: 253
+                        minLength: 1
+                        nullable: true
+                        type: string
+                    type: object
                   reclaim:
                     default:
                       onClusterDelete: Retain
@@ -340,6 +592,8 @@ spec:
                   rule: '!isQuantity(self.size) || !isQuantity(oldSelf.size) || quantity(self.size).compareTo(quantity(oldSelf.size)) >= 0'
                 - message: storage.storageClassName is fixed when the cluster is made
                   rule: has(self.storageClassName) == has(oldSelf.storageClassName) && (!has(self.storageClassName) || self.storageClassName == oldSelf.storageClassName)
+                - message: 'storage.claimTemplate is fixed when the cluster is made: edit the claims themselves'
+                  rule: has(self.claimTemplate) == has(oldSelf.claimTemplate) && (!has(self.claimTemplate) || self.claimTemplate == oldSelf.claimTemplate)
               suspend:
                 default: false
                 description: Stops all pods and keeps their disks; false starts them again. Default false.
@@ -401,6 +655,8 @@ spec:
             - message: partitions is fixed when the cluster is made
               rule: has(self.partitions) == has(oldSelf.partitions) && (!has(self.partitions) || self.partitions == oldSelf.partitions)
           status:
+            default:
+              observedGeneration: -1
             description: The observed state of a cluster.
             nullable: true
             properties:
@@ -467,6 +723,45 @@ spec:
                 x-kubernetes-list-map-keys:
                 - type
                 x-kubernetes-list-type: map
+              connection:
+                description: How applications connect.
+                nullable: true
+                properties:
+                  bolt:
+                    description: The URI for Neo4j's drivers inside Kubernetes.
+                    type: string
+                  configMap:
+                    description: The ConfigMap that holds these addresses as variables, for `envFrom`. Absent where another object has its name.
+                    nullable: true
+                    type: string
+                  external:
+                    description: The addresses outside Kubernetes, once the service of spec.expose has them.
+                    nullable: true
+                    properties:
+                      bolt:
+                        description: The URI for Neo4j's drivers.
+                        type: string
+                      grpc:
+                        description: HOST:PORT for gRPC clients and the command line.
+                        type: string
+                    required:
+                    - bolt
+                    - grpc
+                    type: object
+                  grpc:
+                    description: HOST:PORT for gRPC clients and the command line inside Kubernetes.
+                    type: string
+                  members:
+                    default: []
+                    description: The gRPC address of each member. A client that is given all of them asks the leaders directly.
+                    items:
+                      type: string
+                    maxItems: 200
+                    type: array
+                required:
+                - bolt
+                - grpc
+                type: object
               defaultImage:
                 description: |-
                   Image of the pods while spec.image is empty: the operator's own default when it first saw the cluster. It is kept, so
@@ -738,8 +1033,8 @@ spec:
           rule: size(self.metadata.name) <= 40
         - message: 'the name must start with a letter and have only lower-case letters, digits and ''-'': services are named after it'
           rule: self.metadata.name.matches('^[a-z]([-a-z0-9]*[a-z0-9])?$')
-        - message: replicas cannot change before the cluster is initialized; wait for the condition Initialized
-          rule: self.spec.replicas == oldSelf.spec.replicas || (has(self.status) && has(self.status.clusterId))
+        - message: replicas cannot change while the database is being founded; wait for the condition Initialized
+          rule: self.spec.replicas == oldSelf.spec.replicas || !has(self.status) || !has(self.status.bootstrap) || has(self.status.clusterId)
         - message: status.clusterId is written once and never changes
           rule: '!has(oldSelf.status) || !has(oldSelf.status.clusterId) || (has(self.status) && has(self.status.clusterId) && self.status.clusterId == oldSelf.status.clusterId)'
     served: true

@@ -24,8 +24,12 @@ variants() {
   echo "--include-crds"
   echo "--set watchNamespaces={a,b},monitoring.labels.release=prometheus --set $monitoring"
   echo "--set replicaCount=1,crds.enabled=false,guard.enabled=false,networkPolicy.enabled=false,metrics.service.enabled=false"
+  echo "--set rbac.clusterWide=false,serviceAccount.create=false,fullnameOverride=graphs,image.digest=$digest" \
+    "--set extraEnv[0].name=A,extraEnv[0].value=b,dnsConfig.searches={example.com}" \
+    "--set-json topologySpreadConstraints=[{\"maxSkew\":1,\"topologyKey\":\"zone\",\"whenUnsatisfiable\":\"ScheduleAnyway\"}]"
 }
-monitoring=monitoring.podMonitor.enabled=true,monitoring.rules.enabled=true,monitoring.dashboard.enabled=true
+digest=sha256:$(printf '%064d' 0)
+monitoring=monitoring.podMonitor.enabled=true,monitoring.serviceMonitor.enabled=true,monitoring.rules.enabled=true,monitoring.dashboard.enabled=true
 
 check_chart() {
   local rendered monitored kind
@@ -34,10 +38,29 @@ check_chart() {
   renders Deployment "$rendered"
   renders ValidatingAdmissionPolicy "$rendered"
   monitored=$(render --set "$monitoring")
-  for kind in PodMonitor PrometheusRule ConfigMap; do
+  for kind in PodMonitor ServiceMonitor PrometheusRule ConfigMap; do
     renders "$kind" "$monitored"
     ! grep -q "^kind: $kind\$" <<<"$rendered" || { echo "the chart renders a $kind that nobody asked for" >&2; exit 1; }
   done
+  has 'runAsUser: 65532'
+  lacks 'runAsUser|runAsGroup' --api-versions security.openshift.io/v1
+  has KOTOBA_ASSIGNED_USERS --set openShift=true
+  lacks KOTOBA_ASSIGNED_USERS --api-versions security.openshift.io/v1 --set openShift=false
+  lacks '^kind: (Cluster|CustomResource|Validating)' --set rbac.clusterWide=false
+  lacks '^kind: ServiceAccount' --set serviceAccount.create=false
+  has "image: \"kotoba-operator:.*@$digest\"" --set image.digest="$digest"
+}
+
+# has PATTERN ARGUMENTS_OF_HELM..., and its opposite.
+has() {
+  local rendered
+  rendered=$(render "${@:2}")
+  grep -qE "$1" <<<"$rendered" || { echo "the chart rendered with '${*:2}' lacks $1" >&2; exit 1; }
+}
+lacks() {
+  local rendered
+  rendered=$(render "${@:2}")
+  ! grep -E "$1" <<<"$rendered" >&2 || { echo "the chart rendered with '${*:2}' has that" >&2; exit 1; }
 }
 
 # each_variant COMMAND...: gives it every rendering in turn.

@@ -1,3 +1,9 @@
+# Not read by this chart: it is for `condition: kotoba-operator.enabled` in a chart that depends on it.
+enabled: true
+
+# Name of the operator's objects. Default: made from the name of the release.
+fullnameOverride: ""
+
 # Processes of the operator. One works, the others wait to take over, which takes them 15 s where it cannot say goodbye.
 replicaCount: 2
 
@@ -6,6 +12,8 @@ image:
   repository: kotoba-operator
   # Default: the chart's appVersion.
   tag: ""
+  # sha256:…, which then counts instead of the tag. The chart of a release has that of its image.
+  digest: ""
   pullPolicy: IfNotPresent
 
 # Names of secrets with which the operator's image is pulled.
@@ -17,6 +25,16 @@ clusterImage: ""
 # Namespaces the operator works in; it then has rights in these only, and each has to exist when the chart is installed or
 # upgraded, for its rights are made there. Empty: all.
 watchNamespaces: []
+
+rbac:
+  # False installs nothing outside namespaces: no ClusterRoles, CRD or guard rails. The operator then works in watchNamespaces, by
+  # default in its own namespace, and reads no Kubernetes nodes.
+  clusterWide: true
+  # Users with Kubernetes' roles view, edit and admin may read, or change, KotobaClusters.
+  userRoles: true
+
+# Where it is true, pods of the operator and of members name no user and group, and the platform assigns them. auto: on OpenShift.
+openShift: auto
 
 crds:
   # Install and upgrade the CRD with the chart. It is kept when the chart is removed, and with it every cluster.
@@ -43,6 +61,8 @@ guard:
     - system:kube-controller-manager
 
 serviceAccount:
+  # False uses one that exists.
+  create: true
   # Default: the name of the release's operator.
   name: ""
   annotations: {}
@@ -61,14 +81,18 @@ metrics:
 
 # The members themselves answer /metrics on their port 7680, without any of this.
 monitoring:
-  # Labels of the PodMonitor and the rules, where your Prometheus selects by them, for example release: prometheus.
+  # Labels of the monitors and the rules, where your Prometheus selects by them, for example release: prometheus.
   labels: {}
   podMonitor:
     # Scrapes the members of all clusters. Needs the CRDs of Prometheus' operator, as the rules do.
     enabled: false
     interval: 30s
+  serviceMonitor:
+    # Scrapes the operator.
+    enabled: false
+    interval: 30s
   rules:
-    # Alerts: members that fail, quorums at risk, missing leaders, lag, stuck moves, full or slow disks.
+    # Alerts: members that fail, quorums at risk, missing leaders, lag, stuck moves, full or slow disks; an operator whose passes fail.
     enabled: false
   dashboard:
     # A ConfigMap with a dashboard, which Grafana's sidecar finds by its labels.
@@ -102,3 +126,20 @@ nodeSelector: {}
 tolerations: []
 # Default: on different Kubernetes nodes where that is possible.
 affinity: {}
+topologySpreadConstraints: []
+dnsConfig: {}
+# More variables of the operator, as in a container's `env`.
+extraEnv: []
+
+# Pod Security "restricted", and besides a file system that cannot be written.
+podSecurityContext:
+  runAsNonRoot: true
+  runAsUser: 65532
+  runAsGroup: 65532
+  seccompProfile:
+    type: RuntimeDefault
+securityContext:
+  allowPrivilegeEscalation: false
+  readOnlyRootFilesystem: true
+  capabilities:
+    drop: [ALL]

@@ -17,7 +17,7 @@ main() {
     helm) version=$HELM_VERSION ;;
     kubeconform) version=$KUBECONFORM_VERSION ;;
     kube-score) version=$KUBE_SCORE_VERSION ;;
-    schemas) version=$KUBERNETES_VERSION+$PROMETHEUS_OPERATOR_VERSION folder=schemas path=$SCHEMAS ;;
+    schemas) version=$KUBERNETES_VERSION+$PROMETHEUS_OPERATOR_VERSION+$(cksum <"$HERE/install/schemas.sh") folder=schemas path=$SCHEMAS ;;
     promtool) version=$PROMETHEUS_MODULE_VERSION ;;
     *) echo "usage: build-tool.sh checkov|etcd|helm|kubeconform|kube-score|promtool|schemas" >&2 && exit 2 ;;
   esac

@@ -53,14 +53,18 @@ pub async fn run(
 fn settings(number: u8, count: u8, first: SocketAddr, data_dir: &Path) -> Settings {
     let distance = if first.port() == 0 { 0 } else { number.into() };
     let address = SocketAddr::new(first.ip(), first.port().saturating_add(distance));
-    // Beside a usual client port, which the probes of an eighth member need; else any port that is free.
-    let is_usual = first.port() == DEFAULT_PEER_PORT && count <= 7;
+    let bolt_port = match first.port() {
+        // The probes of an eighth member have the first one's usual Bolt port: any that is free, then.
+        port if port == 0 || count > 7 => Some(0),
+        DEFAULT_PEER_PORT => None,
+        _ => Some(address.port().saturating_add(DEFAULT_BOLT_PORT - DEFAULT_PEER_PORT)),
+    };
     Settings {
         data_dir: Some(data_dir.join(format!("member-{}", number + 1))),
         zone: Some(ZONES[usize::from(number) % ZONES.len()].to_owned()),
         node_id: Some(format!("dev-{}", number + 1)),
         listen: ListenSettings {
-            bolt: (!is_usual).then(|| SocketAddr::new(first.ip(), 0).to_string()),
+            bolt: bolt_port.map(|port| SocketAddr::new(first.ip(), port).to_string()),
             ..ListenSettings::around(address)
         },
         ..Settings::default()
@@ -186,5 +190,23 @@ impl Drop for TemporaryDirectory {
             // What cannot be removed is the system's temporary folder's to clean.
             let _ = std::fs::remove_dir_all(&self.path);
         }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn all_ports_follow_the_chosen_address() {
+        let first = SocketAddr::from(([127, 0, 0, 1], 8600));
+        let second = settings(1, 3, first, Path::new("data")).into_config().unwrap();
+        let all = [
+            second.peer_listen,
+            second.http_listen,
+            second.bolt_address().unwrap(),
+            second.client_listen,
+        ];
+        assert_eq!(all.map(|address| address.port()), [8601, 8681, 8688, 8701]);
     }
 }

@@ -113,7 +113,10 @@ async fn ask(address: &str) -> Result<WhoAmIResponse, String> {
     let answer = AdminServiceClient::new(channel).who_am_i(WhoAmIRequest {}).await;
     answer
         .map(tonic::Response::into_inner)
-        .map_err(|status| reason(&status))
+        .map_err(|status| match status.code() {
+            tonic::Code::Unimplemented => "it is a port for clients: --peers names the ports for members".to_owned(),
+            _ => reason(&status),
+        })
 }
 
 async fn join(member: &WhoAmIResponse, me: &WhoAmIResponse) -> Result<(), String> {

@@ -4,6 +4,8 @@ use std::net::SocketAddr;
 
 use clap::{Parser, Subcommand, ValueEnum};
 
+use crate::platform::Platform;
+
 /// The Kubernetes operator of KotobaDB.
 #[derive(Debug, Parser)]
 #[command(name = "kotoba-operator", version)]
@@ -61,7 +63,15 @@ pub struct RunArgs {
     #[arg(long, env = "KOTOBA_LEASE_NAME", default_value = "kotoba-operator")]
     pub lease_name: String,
 
-    /// Where /livez, /readyz and /metrics are served.
+    /// Give pods no user and group: the platform assigns them, as OpenShift does.
+    #[arg(long, env = "KOTOBA_ASSIGNED_USERS")]
+    pub assigned_users: bool,
+
+    /// Read no Kubernetes nodes, which takes a cluster-wide right. Zones are then known only from the labels of pods.
+    #[arg(long, env = "KOTOBA_WITHOUT_NODES")]
+    pub without_nodes: bool,
+
+    /// Where /livez, /readyz and /metrics are served; 0.0.0.0 takes IPv6 too, where the machine has it.
     #[arg(long, env = "KOTOBA_LISTEN", default_value = "0.0.0.0:8080")]
     pub listen: SocketAddr,
 
@@ -86,8 +96,7 @@ pub struct Config {
     pub cluster_image: Option<String>,
     /// Empty: all.
     pub watch_namespaces: Vec<String>,
-    /// None: not told, which means not in a pod.
-    pub namespace: Option<String>,
+    pub platform: Platform,
     pub identity: String,
     pub lease_name: String,
     pub listen: SocketAddr,
@@ -101,7 +110,11 @@ impl From<RunArgs> for Config {
         Config {
             cluster_image: typed.cluster_image.filter(filled),
             watch_namespaces: typed.watch_namespaces.into_iter().filter(filled).collect(),
-            namespace: typed.namespace.filter(filled),
+            platform: Platform {
+                namespace: typed.namespace.filter(filled),
+                assigns_users: typed.assigned_users,
+                hides_nodes: typed.without_nodes,
+            },
             identity: typed.identity.filter(filled).or_else(host).unwrap_or_else(pid),
             lease_name: typed.lease_name,
             listen: typed.listen,

@@ -1,7 +1,7 @@
 //! Probes and metrics of the operator itself.
 
 use std::future::Future;
-use std::net::SocketAddr;
+use std::net::{Ipv4Addr, Ipv6Addr, SocketAddr};
 use std::sync::Arc;
 
 use axum::Router;
@@ -30,6 +30,12 @@ pub enum Error {
 
 /// Opens the port, so that a wrong address is found before anything else starts.
 pub async fn listen(address: SocketAddr) -> Result<TcpListener, Error> {
+    // The kubelet probes the pod's first address, of whichever family.
+    if address.ip() == Ipv4Addr::UNSPECIFIED
+        && let Ok(both) = TcpListener::bind((Ipv6Addr::UNSPECIFIED, address.port())).await
+    {
+        return Ok(both);
+    }
     TcpListener::bind(address)
         .await
         .map_err(|source| Error::Listen { address, source })

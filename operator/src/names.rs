@@ -18,12 +18,14 @@ pub const CLUSTER_LABEL: &str = "kotoba.dev/cluster";
 pub const RESTART_ANNOTATION: &str = "kotoba.dev/restart";
 /// On the pod template and so on every pod: what its author decided of it, as text (see `recipe`).
 pub const RECIPE_ANNOTATION: &str = "kotoba.dev/recipe";
-/// The one container of a pod.
+/// The container of a pod that runs the member.
 pub const CONTAINER: &str = "kotoba";
 /// Value of app.kubernetes.io/managed-by, and the field manager of what the operator applies.
 pub const OPERATOR: &str = "kotoba-operator";
 /// The volume claim template; claims are called `data-<pod>`.
 pub const DATA_VOLUME: &str = "data";
+/// Where that volume is mounted.
+pub const DATA_DIRECTORY: &str = "/var/lib/kotoba";
 /// On a claim: the id that the disk behind it gives itself. It outlives the pod, which alone could be asked.
 pub const DISK_ANNOTATION: &str = "kotoba.dev/disk-id";
 /// On a claim, for the person who reads it: the member on that disk.
@@ -53,6 +55,25 @@ impl ClusterName {
     /// The headless service that gives each pod a DNS name.
     pub fn peer_service(&self) -> String {
         format!("{}-peers", self.name)
+    }
+
+    /// The service for clients outside Kubernetes.
+    pub fn external_service(&self) -> String {
+        format!("{}-external", self.name)
+    }
+
+    /// The ConfigMap that tells applications how to connect.
+    pub fn connection_map(&self) -> String {
+        format!("{}-connection", self.name)
+    }
+
+    /// A port of the service for clients, from any namespace.
+    pub fn service_address(&self, port: i32) -> String {
+        format!("{}.{}.svc:{port}", self.name, self.namespace)
+    }
+
+    pub fn bolt_uri(&self) -> String {
+        format!("neo4j://{}", self.service_address(BOLT_PORT))
     }
 
     /// What a member is dialled by. A DNS name, because a pod's IP changes when it is made anew.

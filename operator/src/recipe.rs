@@ -7,6 +7,7 @@
 use std::collections::BTreeMap;
 
 use serde::{Deserialize, Serialize};
+use serde_json::{Map, Value};
 
 use crate::crd::{Config, Finalize, PullPolicy, Topology};
 use crate::validate::{ValidatedCluster, quantity};
@@ -31,6 +32,8 @@ pub struct Recipe {
     /// Left out at its default, so that the text on older pods stays what it would be now.
     #[serde(skip_serializing_if = "Finalize::is_auto")]
     pub finalize: Finalize,
+    #[serde(skip_serializing_if = "Map::is_empty")]
+    pub overlay: Map<String, Value>,
 }
 
 /// CPU, memory and what else is counted, as Kubernetes quantities.
@@ -42,8 +45,8 @@ pub struct Compute {
 }
 
 impl Recipe {
-    /// The recipe of a cluster's pods; `image` is the one that they get, which the spec need not name.
-    pub fn of(cluster: &ValidatedCluster, image: &str) -> Self {
+    /// The recipe of a cluster's pods; `image` and `compute` are what they get, which the spec need not name.
+    pub fn of(cluster: &ValidatedCluster, image: &str, compute: Compute) -> Self {
         Recipe {
             template: TEMPLATE,
             image: image.to_owned(),
@@ -51,8 +54,9 @@ impl Recipe {
             topology: cluster.topology.clone(),
             restart: cluster.restart.clone(),
             config: cluster.config.clone(),
-            compute: cluster.compute.clone(),
+            compute,
             finalize: cluster.update.finalize,
+            overlay: cluster.overlay.fields().clone(),
         }
     }
 

@@ -23,6 +23,7 @@ use crate::metrics::{Metrics, PassResult};
 use crate::names::ClusterName;
 use crate::observe::{self, Observed, ask_database, read_kubernetes};
 use crate::plan::{Plan, plan};
+use crate::platform::Platform;
 use crate::refusal::is_namespace_ending;
 use crate::status::{self, Notice, Severity, notices};
 use crate::validate::{self, Invalid, ValidatedCluster, validate};
@@ -50,8 +51,7 @@ pub struct Context {
     pub ending: Ending,
     /// Image of clusters that name none.
     pub cluster_image: Option<String>,
-    /// The operator's own namespace, where it runs in one.
-    pub namespace: Option<String>,
+    pub platform: Platform,
 }
 
 /// Clusters whose namespace is being deleted, by uid. That is never taken back, so nothing is done for them any more.
@@ -268,7 +268,7 @@ async fn read(name: &ClusterName, context: &Context) -> Result<Option<KotobaClus
 
 async fn observe(cluster: &KotobaCluster, valid: &ValidatedCluster, context: &Context) -> Result<Observed, Error> {
     let recorded = cluster.status.clone().unwrap_or_default();
-    let observed = read_kubernetes(&context.client, valid, recorded).await?;
+    let observed = read_kubernetes(&context.client, valid, &context.platform, recorded).await?;
     Ok(ask_database(&context.admin, &valid.name, observed).await)
 }
 
@@ -288,10 +288,10 @@ async fn apply(
         refusals.note(disown_claims(client, &valid.name, &valid.uid).await)?;
     }
     if !plan.hold_objects {
-        let objects = build(valid, observed, plan, context.namespace.as_deref());
+        let objects = build(valid, observed, plan, &context.platform);
         mark_claims(client, &valid.name, &plan.marks, &mut refusals).await?;
         growth_refusals = grow_claims(client, &valid.name, &plan.growth).await;
-        set_is_unseen = apply_objects(client, &objects, &mut refusals).await?;
+        set_is_unseen = apply_objects(client, &valid.name, &objects, &observed.optional, &mut refusals).await?;
     }
     still_leading(context)?;
     let step = plan.step.as_ref().filter(|step| refusals.allow(step, observed));

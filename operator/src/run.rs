@@ -54,7 +54,11 @@ pub async fn run(config: Config) -> Result<(), Error> {
     let listener = http::listen(config.listen).await?;
     let serving = tokio::spawn(http::serve(listener, metrics.clone(), stopped(stop.clone())));
 
-    let lease_namespace = config.namespace.as_deref().unwrap_or(client.default_namespace());
+    let lease_namespace = config
+        .platform
+        .namespace
+        .as_deref()
+        .unwrap_or(client.default_namespace());
     let mut lease = Lease::new(client.clone(), lease_namespace, &config.lease_name, &config.identity);
     let worked = work_while_leading(&mut lease, client.clone(), &config, &metrics, stop).await;
 
@@ -87,7 +91,7 @@ async fn work_while_leading(
         leadership,
         ending: Ending::default(),
         cluster_image: config.cluster_image.clone(),
-        namespace: config.namespace.clone(),
+        platform: config.platform.clone(),
         client,
     });
     tokio::select! {

@@ -4,6 +4,7 @@
 //! through the API server. `explain`, `show` and `table` hold no client: they turn what was read into text.
 
 pub mod args;
+pub mod complete;
 mod console;
 pub mod error;
 pub mod explain;

@@ -5,10 +5,11 @@ use k8s_openapi::jiff::Timestamp;
 use kotoba_operator::crd::KotobaCluster;
 use kotoba_operator::names::RESTART_ANNOTATION;
 use kube::api::{Api, ListParams, Patch, PatchParams};
-use kube::config::KubeConfigOptions;
+use kube::config::{KubeConfigOptions, Kubeconfig};
 use kube::{Client, Config};
 use serde_json::json;
 
+use crate::args::Access;
 use crate::error::Error;
 use crate::explain::Told;
 
@@ -22,22 +23,28 @@ pub struct Kubernetes {
 }
 
 /// By the kubeconfig as kubectl reads it, or by the account of the pod this runs in.
-pub async fn connect(context: Option<String>, namespace: Option<String>) -> Result<Kubernetes, Error> {
-    let config = match context {
-        Some(_) => {
-            let options = KubeConfigOptions {
-                context,
-                ..KubeConfigOptions::default()
-            };
-            let read = Config::from_kubeconfig(&options).await;
-            read.map_err(|source| Error::Kubeconfig(Box::new(source)))?
+pub async fn connect(access: Access) -> Result<Kubernetes, Error> {
+    let unread = |source| Error::Kubeconfig(Box::new(source));
+    let options = KubeConfigOptions {
+        context: access.context,
+        ..KubeConfigOptions::default()
+    };
+    let mut config = match (access.kubeconfig, &options.context) {
+        (Some(file), _) => {
+            let read = Kubeconfig::read_from(file).map_err(unread)?;
+            Config::from_custom_kubeconfig(read, &options).await.map_err(unread)?
         }
-        None => {
+        (None, Some(_)) => Config::from_kubeconfig(&options).await.map_err(unread)?,
+        (None, None) => {
             let inferred = Config::infer().await;
             inferred.map_err(|source| Error::Client(Box::new(kube::Error::InferConfig(source))))?
         }
     };
-    let namespace = namespace.unwrap_or_else(|| config.default_namespace.clone());
+    if access.as_user.is_some() {
+        config.auth_info.impersonate = access.as_user;
+        config.auth_info.impersonate_groups = Some(access.as_group);
+    }
+    let namespace = access.namespace.unwrap_or_else(|| config.default_namespace.clone());
     let client = Client::try_from(config).map_err(|source| Error::Client(Box::new(source)))?;
     Ok(Kubernetes { client, namespace })
 }

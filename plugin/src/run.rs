@@ -18,7 +18,7 @@ pub async fn run(args: Args, out: &mut impl Write) -> Result<(), Error> {
     if let Command::Completion { shell } = args.command {
         return Ok(out.write_all(&completion(shell))?);
     }
-    let kubernetes = connect(args.context, args.namespace).await?;
+    let kubernetes = connect(args.access).await?;
     let format = args.output;
     match args.command {
         Command::Status(typed) => status(out, format, &kubernetes.cluster(&typed.cluster).await?),

@@ -23,6 +23,10 @@ pub fn summary(cluster: &KotobaCluster) -> Record {
             "members",
             format!("{} of {} serve", status.ready_replicas, cluster.spec.replicas),
         )
+        .field(
+            "bolt",
+            status.connection.as_ref().map(|connection| connection.bolt.clone()),
+        )
         .field("leader", status.leader.clone())
         .field("partitions", partitions)
         .field("operation", operation(&status))

@@ -15,18 +15,22 @@
   resources: [statefulsets]
   verbs: [get, list, watch, create, patch, delete]
 - apiGroups: [""]
-  resources: [services, configmaps, serviceaccounts]
+  resources: [configmaps, serviceaccounts]
   verbs: [get, list, watch, create, patch]
+# The service of spec.expose, the budget and the policy are deleted when the spec no longer wants them.
+- apiGroups: [""]
+  resources: [services]
+  verbs: [get, list, watch, create, patch, delete]
 - apiGroups: [policy]
   resources: [poddisruptionbudgets]
-  verbs: [get, list, watch, create, patch]
+  verbs: [get, list, watch, create, patch, delete]
 - apiGroups: [networking.k8s.io]
   resources: [networkpolicies]
-  verbs: [get, list, watch, create, patch]
-# Deleted to be made anew from a newer template, one at a time.
+  verbs: [get, list, watch, create, patch, delete]
+# Deleted to be made anew from a newer template, one at a time. Created only as a dry run, to have spec.podTemplate judged.
 - apiGroups: [""]
   resources: [pods]
-  verbs: [get, list, watch, delete]
+  verbs: [get, list, watch, create, delete]
 # Given other CPU and memory where they run. Nothing else of a pod is ever changed.
 - apiGroups: [""]
   resources: [pods/resize]

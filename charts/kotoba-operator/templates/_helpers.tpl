@@ -1,6 +1,8 @@
 {{/* Name of the operator's objects: the release's, unless it says "kotoba-operator" already. */}}
 {{- define "kotoba-operator.fullname" -}}
-{{- if contains .Chart.Name .Release.Name -}}
+{{- if .Values.fullnameOverride -}}
+{{- .Values.fullnameOverride -}}
+{{- else if contains .Chart.Name .Release.Name -}}
 {{- .Release.Name | trunc 50 | trimSuffix "-" -}}
 {{- else -}}
 {{- printf "%s-%s" .Release.Name .Chart.Name | trunc 50 | trimSuffix "-" -}}
@@ -19,7 +21,7 @@ app.kubernetes.io/version: {{ .Chart.AppVersion | quote }}
 app.kubernetes.io/component: operator
 app.kubernetes.io/part-of: kotoba
 app.kubernetes.io/managed-by: {{ .Release.Service }}
-helm.sh/chart: {{ printf "%s-%s" .Chart.Name .Chart.Version }}
+helm.sh/chart: {{ printf "%s-%s" .Chart.Name .Chart.Version | replace "+" "_" | trunc 63 | trimAll "-_." }}
 {{- end -}}
 
 {{- define "kotoba-operator.serviceAccount" -}}
@@ -27,7 +29,21 @@ helm.sh/chart: {{ printf "%s-%s" .Chart.Name .Chart.Version }}
 {{- end -}}
 
 {{- define "kotoba-operator.image" -}}
-{{ printf "%s:%s" .Values.image.repository (.Values.image.tag | default .Chart.AppVersion) | quote }}
+{{- $tagged := printf "%s:%s" .Values.image.repository (.Values.image.tag | default .Chart.AppVersion) -}}
+{{ list $tagged .Values.image.digest | compact | join "@" | quote }}
+{{- end -}}
+
+{{/* The namespaces that the operator works in, as JSON; empty for all. Without cluster-wide rights the default is its own. */}}
+{{- define "kotoba-operator.watched" -}}
+{{- .Values.watchNamespaces | default (ternary list (list .Release.Namespace) .Values.rbac.clusterWide) | toJson -}}
+{{- end -}}
+
+{{/* Not empty where the platform gives pods their user and group. */}}
+{{- define "kotoba-operator.assignedUsers" -}}
+{{- $chosen := toString .Values.openShift -}}
+{{- if or (eq $chosen "true") (and (eq $chosen "auto") (.Capabilities.APIVersions.Has "security.openshift.io/v1")) -}}
+true
+{{- end -}}
 {{- end -}}
 
 {{/* What the operator and its check must agree on: where the lease is, and which namespaces are watched. */}}
@@ -37,23 +53,15 @@ helm.sh/chart: {{ printf "%s-%s" .Chart.Name .Chart.Version }}
     fieldRef:
       fieldPath: metadata.namespace
 - name: KOTOBA_WATCH_NAMESPACES
-  value: {{ join "," .Values.watchNamespaces | quote }}
+  value: {{ include "kotoba-operator.watched" . | fromJsonArray | join "," | quote }}
 - name: KOTOBA_LEASE_NAME
   value: {{ include "kotoba-operator.fullname" . }}
 {{- end -}}
 
-{{/* Pod Security "restricted", and besides a file system that cannot be written. */}}
 {{- define "kotoba-operator.podSecurity" -}}
-runAsNonRoot: true
-runAsUser: 65532
-runAsGroup: 65532
-seccompProfile:
-  type: RuntimeDefault
+{{- if include "kotoba-operator.assignedUsers" . -}}
+{{- omit .Values.podSecurityContext "runAsUser" "runAsGroup" | toYaml -}}
+{{- else -}}
+{{- toYaml .Values.podSecurityContext -}}
 {{- end -}}
-
-{{- define "kotoba-operator.containerSecurity" -}}
-allowPrivilegeEscalation: false
-readOnlyRootFilesystem: true
-capabilities:
-  drop: [ALL]
 {{- end -}}

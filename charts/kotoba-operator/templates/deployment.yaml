@@ -47,6 +47,17 @@ spec:
               value: {{ .Values.log.filter | quote }}
             - name: KOTOBA_LOG_FORMAT
               value: {{ .Values.log.format | quote }}
+            {{- if include "kotoba-operator.assignedUsers" . }}
+            - name: KOTOBA_ASSIGNED_USERS
+              value: "true"
+            {{- end }}
+            {{- if not .Values.rbac.clusterWide }}
+            - name: KOTOBA_WITHOUT_NODES
+              value: "true"
+            {{- end }}
+            {{- with .Values.extraEnv }}
+            {{- toYaml . | nindent 12 }}
+            {{- end }}
           ports:
             - name: http
               containerPort: 8080
@@ -64,12 +75,18 @@ spec:
           {{- with .Values.resources }}
           resources: {{- toYaml . | nindent 12 }}
           {{- end }}
-          securityContext: {{- include "kotoba-operator.containerSecurity" . | nindent 12 }}
+          securityContext: {{- toYaml .Values.securityContext | nindent 12 }}
       {{- with .Values.nodeSelector }}
       nodeSelector: {{- toYaml . | nindent 8 }}
       {{- end }}
       {{- with .Values.tolerations }}
       tolerations: {{- toYaml . | nindent 8 }}
+      {{- end }}
+      {{- with .Values.topologySpreadConstraints }}
+      topologySpreadConstraints: {{- toYaml . | nindent 8 }}
+      {{- end }}
+      {{- with .Values.dnsConfig }}
+      dnsConfig: {{- toYaml . | nindent 8 }}
       {{- end }}
       affinity:
         {{- if .Values.affinity }}

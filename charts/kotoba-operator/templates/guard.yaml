@@ -2,7 +2,7 @@
 Guard rails: what an API server refuses although RBAC allows it. The rules are the files of guard/; here is who is who.
 ValidatingAdmissionPolicies are part of Kubernetes from 1.30 on, and need no webhook that could be down.
 */ -}}
-{{- if and .Values.guard.enabled (semverCompare ">=1.30-0" .Capabilities.KubeVersion.Version) }}
+{{- if and .Values.guard.enabled .Values.rbac.clusterWide (semverCompare ">=1.30-0" .Capabilities.KubeVersion.Version) }}
 {{- $name := printf "%s-%s" (include "kotoba-operator.fullname" .) .Release.Namespace }}
 {{- $labels := include "kotoba-operator.labels" . }}
 {{- $operator := printf "system:serviceaccount:%s:%s" .Release.Namespace (include "kotoba-operator.serviceAccount" .) }}

@@ -21,8 +21,8 @@ spec:
       app.kubernetes.io/name: kotoba
       app.kubernetes.io/component: database
   namespaceSelector:
-    {{- if .Values.watchNamespaces }}
-    matchNames: {{- toYaml .Values.watchNamespaces | nindent 6 }}
+    {{- with include "kotoba-operator.watched" . | fromJsonArray }}
+    matchNames: {{- toYaml . | nindent 6 }}
     {{- else }}
     any: true
     {{- end }}
@@ -33,6 +33,25 @@ spec:
       relabelings:
         - sourceLabels: [__meta_kubernetes_pod_label_kotoba_dev_cluster]
           targetLabel: cluster
+{{- end }}
+{{- if .Values.monitoring.serviceMonitor.enabled }}
+{{- if not .Values.metrics.service.enabled }}{{ fail "monitoring.serviceMonitor needs metrics.service.enabled" }}{{ end }}
+---
+apiVersion: monitoring.coreos.com/v1
+kind: ServiceMonitor
+metadata:
+  name: {{ $name }}
+  namespace: {{ .Release.Namespace }}
+  labels: {{- include "kotoba-operator.monitoringLabels" . | nindent 4 }}
+spec:
+  selector:
+    matchLabels: {{- include "kotoba-operator.selector" . | nindent 6 }}
+  endpoints:
+    - port: http
+      path: /metrics
+      interval: {{ .Values.monitoring.serviceMonitor.interval }}
+      # In the metrics of a cluster, `namespace` is that of the cluster.
+      honorLabels: true
 {{- end }}
 {{- if .Values.monitoring.rules.enabled }}
 ---

@@ -1,7 +1,9 @@
 {{- $name := include "kotoba-operator.fullname" . }}
 {{- $account := include "kotoba-operator.serviceAccount" . }}
 {{- $labels := include "kotoba-operator.labels" . }}
+{{- $watched := include "kotoba-operator.watched" . | fromJsonArray }}
 {{- /* The rules themselves are the files of rbac/. In namespace mode only Kubernetes nodes are read outside of these. */}}
+{{- if .Values.rbac.clusterWide }}
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRole
 metadata:
@@ -9,7 +11,7 @@ metadata:
   labels: {{- $labels | nindent 4 }}
 rules:
   {{- .Files.Get "rbac/nodes.yaml" | nindent 2 }}
-  {{- if not .Values.watchNamespaces }}
+  {{- if not $watched }}
   {{- .Files.Get "rbac/clusters.yaml" | nindent 2 }}
   {{- end }}
 ---
@@ -26,6 +28,7 @@ subjects:
   - kind: ServiceAccount
     name: {{ $account }}
     namespace: {{ .Release.Namespace }}
+{{- end }}
 ---
 apiVersion: rbac.authorization.k8s.io/v1
 kind: Role
@@ -50,7 +53,7 @@ subjects:
   - kind: ServiceAccount
     name: {{ $account }}
     namespace: {{ .Release.Namespace }}
-{{- range .Values.watchNamespaces }}
+{{- range $watched }}
 ---
 apiVersion: rbac.authorization.k8s.io/v1
 kind: Role

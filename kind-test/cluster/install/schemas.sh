@@ -11,7 +11,7 @@ build_schemas() {
   jq -r "$(schemas_filter)" "$module/api/openapi-spec/swagger.json" |
     while IFS=$'\t' read -r file schema; do printf '%s\n' "$schema" >"$1/$file"; done
   module=$(go mod download -json "github.com/prometheus-operator/prometheus-operator@v$PROMETHEUS_OPERATOR_VERSION" | jq -r .Dir)
-  for kind in podmonitor prometheusrule; do
+  for kind in podmonitor servicemonitor prometheusrule; do
     jq "$(definition_filter)" "$module/jsonnet/prometheus-operator/${kind}s-crd.json" >"$1/$kind-monitoring-v1.json"
   done
 }

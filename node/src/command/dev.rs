@@ -6,6 +6,9 @@ use std::path::{Path, PathBuf};
 use clap::Args;
 use kotoba_cli::CliError;
 
+use crate::config::ListenSettings;
+use crate::listen::ListenError;
+
 /// Enough to see zones, moves and failures; more members in one process only share its CPU.
 const MAX_MEMBERS: i64 = 9;
 
@@ -15,6 +18,7 @@ const MAX_MEMBERS: i64 = 9;
   kotoba dev
   kotoba dev --members 1 --keep
   kotoba dev --data-dir ./play
+  kotoba dev --address 127.0.0.1:8600     beside another one: console 8680, Bolt 8687, clients 8700
 
 Without --keep or --data-dir all data is gone when it ends.")]
 pub struct DevArgs {
@@ -54,10 +58,16 @@ impl DevArgs {
 }
 
 pub(super) async fn run(args: DevArgs) -> Result<(), CliError> {
+    ListenSettings::check_room(args.address, args.members)
+        .map_err(|problem| CliError::Usage(format!("--address {problem}")))?;
     let home = |name| std::env::var_os(name).map(PathBuf::from);
     let kept = args.kept_data_dir(home("XDG_DATA_HOME").as_deref(), home("HOME").as_deref())?;
     crate::dev::run(args.members, args.address, args.allowed_origins, kept)
         .await
+        .map_err(|error| match error.downcast::<ListenError>() {
+            Ok(taken) => taken.chosen_by("address").into(),
+            Err(other) => other,
+        })
         .map_err(|error| CliError::Refused(format!("{error:#}")))
 }
 

@@ -15,7 +15,8 @@ use crate::config::{self, Config, ListenSettings, Settings, SettingsError};
 /// Run one member of a cluster
 #[derive(Clone, Debug, Default, Args)]
 #[command(after_help = "Examples:
-  kotoba serve                                         one member on loopback, data in ./kotoba-data
+  kotoba serve                                         one member on loopback, data in ./kotoba-data;
+  kotoba bootstrap 127.0.0.1:7600                      this, once, makes it a database
   kotoba serve --config /etc/kotoba/kotoba.toml
   kotoba serve --node-id node1 --address 127.0.0.1:7601 --data-dir d1 --peers 127.0.0.1:7602,127.0.0.1:7603
 
@@ -32,6 +33,9 @@ pub struct ServeArgs {
 }
 
 pub(super) async fn run(args: ServeArgs) -> Result<(), CliError> {
+    if let Some(address) = args.address {
+        ListenSettings::check_room(address, 1).map_err(|problem| CliError::Usage(format!("--address {problem}")))?;
+    }
     let config = args
         .into_config()
         .map_err(|error| CliError::Usage(error_chain(&error)))?;

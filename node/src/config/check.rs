@@ -1,6 +1,6 @@
 //! From settings as typed to settings as used: fills in the defaults and refuses what cannot be.
 
-use std::net::SocketAddr;
+use std::net::{Ipv4Addr, Ipv6Addr, SocketAddr, TcpListener};
 use std::ops::RangeInclusive;
 use std::path::PathBuf;
 use std::sync::Arc;
@@ -57,6 +57,13 @@ impl Settings {
     }
 
     fn into_config_in(self, default_memory: usize) -> Result<Config, Impossible> {
+        let dual_stack = self.listen.dual_stack.unwrap_or_default() && has_ipv6();
+        let listen = |key, typed, port| match listen(key, typed, port)? {
+            address if dual_stack && address.ip() == Ipv4Addr::UNSPECIFIED => {
+                Ok(SocketAddr::from((Ipv6Addr::UNSPECIFIED, address.port())))
+            }
+            address => Ok::<_, Impossible>(address),
+        };
         let peer_listen = listen("listen.peer", self.listen.peer, DEFAULT_PEER_PORT)?;
         let client_listen = listen("listen.client", self.listen.client, DEFAULT_CLIENT_PORT)?;
         let http_listen = listen("listen.http", self.listen.http, DEFAULT_HTTP_PORT)?;
@@ -72,6 +79,7 @@ impl Settings {
             self.advertise.client,
             client_listen,
         )?;
+        let peers = peers(self.peers, &client_advertise)?;
         let max_connections = in_range("listen.max_connections", self.listen.max_connections, 1..=1_000_000)?;
         let reserve = mebibytes("storage.reserve_mib", self.storage.reserve_mib, 0..=MOST_MIB)?;
         let membership = self.membership.into_config()?;
@@ -113,7 +121,7 @@ impl Settings {
             client_advertise,
             zone: self.zone.unwrap_or_default(),
             name: self.node_id.unwrap_or_default(),
-            peers: peers(self.peers)?,
+            peers,
             founding: Founding::default(),
             membership,
             timing: Timing {
@@ -282,12 +290,21 @@ fn mebibytes(key: &'static str, typed: Option<u64>, allowed: RangeInclusive<u64>
     Ok(in_range(key, typed, allowed)?.map(|mebibytes| mebibytes << 20))
 }
 
-fn peers(typed: Option<Vec<String>>) -> Result<Vec<String>, Impossible> {
-    let peers = typed.unwrap_or_default();
-    match peers.iter().find(|peer| !is_host_and_port(peer)) {
-        Some(peer) => Err(not_an_address("peers", peer, "10.0.0.2:7600")),
-        None => Ok(peers),
+fn peers(typed: Option<Vec<String>>, own_client_address: &str) -> Result<Vec<String>, Impossible> {
+    let peers: Vec<String> = typed.iter().flatten().map(|peer| peer.trim().to_owned()).collect();
+    if let Some(peer) = peers.iter().find(|peer| !is_host_and_port(peer)) {
+        return Err(not_an_address("peers", peer, "10.0.0.2:7600,10.0.0.3:7600"));
     }
+    if peers.iter().any(|peer| peer == own_client_address) {
+        let problem =
+            format!("has {own_client_address}, this member's port for clients: name the ports for members (--address)");
+        return Err(Impossible::new("peers", problem));
+    }
+    Ok(peers)
+}
+
+fn has_ipv6() -> bool {
+    TcpListener::bind((Ipv6Addr::UNSPECIFIED, 0)).is_ok()
 }
 
 fn origins(typed: Option<Vec<String>>) -> Result<Vec<String>, Impossible> {
@@ -340,7 +357,7 @@ fn not_an_address(key: &'static str, value: &str, example: &str) -> Impossible {
 fn is_host_and_port(value: &str) -> bool {
     value
         .rsplit_once(':')
-        .is_some_and(|(host, port)| !host.is_empty() && port.parse::<u16>().is_ok())
+        .is_some_and(|(host, port)| !host.is_empty() && !host.contains([' ', '\t', ';']) && port.parse::<u16>().is_ok())
 }
 
 #[cfg(test)]
@@ -363,6 +380,17 @@ mod tests {
     fn listening_everywhere_needs_an_advertised_name() {
         let error = parsed("[listen]\npeer = \"0.0.0.0:7600\"").unwrap_err();
         assert_eq!(error.key, "advertise.peer");
+    }
+
+    #[test]
+    fn dual_stack_widens_only_the_address_of_all_interfaces() {
+        let text = "advertise.client = \"a:7700\"\n[listen]\nclient = \"0.0.0.0:7700\"\n";
+        assert_eq!(parsed(text).unwrap().client_listen.to_string(), "0.0.0.0:7700");
+        let config = parsed(&format!("{text}dual_stack = true")).unwrap();
+        let all = if has_ipv6() { "[::]" } else { "0.0.0.0" };
+        assert_eq!(config.client_listen.to_string(), format!("{all}:7700"));
+        assert_eq!(config.bolt_address().unwrap().to_string(), format!("{all}:7687"));
+        assert_eq!(config.peer_listen.to_string(), "127.0.0.1:7600");
     }
 
     #[test]
@@ -414,6 +442,8 @@ mod tests {
     fn impossible_values_are_refused_by_their_keys() {
         let refused = [
             ("peers = [\"here\"]", "peers"),
+            ("peers = [\"a:1 b:2\"]", "peers"),
+            ("peers = [\"127.0.0.1:7700\"]", "peers"),
             ("request_timeout_ms = 1", "request_timeout_ms"),
             ("listen.client = \"7700\"", "listen.client"),
             ("advertise.client = \"graph\"", "advertise.client"),

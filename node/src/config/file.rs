@@ -85,6 +85,14 @@ pub struct ListenSettings {
         env = "KOTOBA_HTTP_LISTEN"
     )]
     pub http: Option<String>,
+    /// A port on 0.0.0.0 takes IPv6 too, where the machine has it
+    #[arg(
+        id = "listen.dual_stack",
+        long = "dual-stack",
+        value_name = "BOOL",
+        env = "KOTOBA_DUAL_STACK"
+    )]
+    pub dual_stack: Option<bool>,
     /// The HTTP port serves the console, WebSocket and the Query API to every address, not to loopback alone
     #[arg(
         id = "listen.http_open_to_all",
@@ -104,6 +112,17 @@ pub struct ListenSettings {
 }
 
 impl ListenSettings {
+    /// Refuses an address that leaves no room above it for the ports of so many members.
+    pub(crate) fn check_room(address: SocketAddr, members: u8) -> Result<(), String> {
+        let highest = u16::MAX - (DEFAULT_CLIENT_PORT - DEFAULT_PEER_PORT) - u16::from(members.saturating_sub(1));
+        match address.port() <= highest {
+            true => Ok(()),
+            false => Err(format!(
+                "{address} is too high: the port for clients lies 100 above it; choose a port up to {highest}"
+            )),
+        }
+    }
+
     /// All ports by one address: members at its port, probes and clients as far above it as the default ports lie apart.
     pub fn around(address: SocketAddr) -> Self {
         let above = |offset: u16| {

@@ -148,6 +148,8 @@ impl Config {
                 client: Some(self.client_listen.to_string()),
                 http: Some(self.http_listen.to_string()),
                 bolt: Some(bolt),
+                // The addresses above say it.
+                dual_stack: Some(false),
                 http_open_to_all: Some(self.http_open_to_all),
                 max_connections: u64::try_from(self.max_connections).ok(),
             },

@@ -91,6 +91,13 @@ pub struct ListenError {
     source: std::io::Error,
 }
 
+impl ListenError {
+    /// The same for a command that chooses all its ports by one flag.
+    pub fn chosen_by(self, flag: &'static str) -> Self {
+        ListenError { flag, ..self }
+    }
+}
+
 /// The open ports, before anything answers on them.
 pub struct Ports {
     pub peer: TcpListener,
@@ -120,7 +127,12 @@ fn listen(address: SocketAddr, purpose: &'static str, flag: &'static str) -> Res
 fn open(address: SocketAddr) -> std::io::Result<TcpListener> {
     let socket = match address {
         SocketAddr::V4(_) => TcpSocket::new_v4()?,
-        SocketAddr::V6(_) => TcpSocket::new_v6()?,
+        SocketAddr::V6(_) => {
+            let socket = TcpSocket::new_v6()?;
+            // [::] takes both families, whatever net.ipv6.bindv6only says.
+            socket2::SockRef::from(&socket).set_only_v6(false)?;
+            socket
+        }
     };
     // A restarted member takes its port again, though connections of its last life linger.
     socket.set_reuseaddr(true)?;

@@ -6,8 +6,8 @@ use std::net::{SocketAddr, TcpListener};
 use std::path::{Path, PathBuf};
 
 use crate::graph::{create_node, find_nodes};
-use crate::member::{Member, Ports};
-use crate::wait::run;
+use crate::member::{Member, Ports, kotoba};
+use crate::wait::{PATIENCE, becomes, run};
 
 /// The only segment of a small log.
 const LOG: &str = "log/000000000001.segment";
@@ -303,4 +303,47 @@ fn damaged_states_are_made_anew_out_of_the_log_and_told() {
         assert_eq!(member.client().count(find_nodes("Kept", [])).await.unwrap(), 1);
         member.stop().await;
     });
+}
+
+#[test]
+fn a_member_alone_says_how_it_gets_a_cluster_and_one_with_a_client_port_as_peer_says_so() {
+    run(async {
+        let directory = tempfile::tempdir().unwrap();
+        let alone = Member::start(Ports::free(), &directory.path().join("alone"), "");
+        let misled = Member::start_with_peers(Ports::free(), &directory.path().join("misled"), &[alone.ports.client]);
+        for (member, words) in [
+            (&alone, format!("`kotoba bootstrap {}`", alone.ports.peer)),
+            (&misled, "it is a port for clients".to_owned()),
+        ] {
+            assert!(
+                becomes(|| member.log().contains(&words), PATIENCE).await,
+                "{}",
+                member.log()
+            );
+        }
+        assert!(alone.probe("/readyz").await.contains("503"), "it has founded a cluster");
+    });
+}
+
+#[test]
+fn an_address_without_room_for_the_other_ports_is_refused() {
+    for (command, port) in [("serve", 65_436), ("dev", 65_434)] {
+        let address = format!("127.0.0.1:{port}");
+        let output = kotoba().args([command, "--address", &address]).output().unwrap();
+        let said = String::from_utf8_lossy(&output.stderr);
+        let advice = format!("choose a port up to {}", port - 1);
+        assert!(!output.status.success() && said.contains(&advice), "{said}");
+    }
+}
+
+#[test]
+fn dev_names_its_own_flag_for_a_port_in_use() {
+    let ports = Ports::free();
+    let _holder = TcpListener::bind(ports.peer).unwrap();
+    let output = kotoba()
+        .args(["dev", "--address", &ports.peer.to_string()])
+        .output()
+        .unwrap();
+    let said = String::from_utf8_lossy(&output.stderr);
+    assert!(said.contains("choose another with --address"), "{said}");
 }

@@ -2,7 +2,8 @@
 
 use k8s_openapi::NamespaceResourceScope;
 use k8s_openapi::api::apps::v1::StatefulSet;
-use kube::api::{Api, Patch, PatchParams};
+use k8s_openapi::api::core::v1::Pod;
+use kube::api::{Api, DeleteParams, Patch, PatchParams, PostParams, Preconditions};
 use kube::{Client, Resource, ResourceExt};
 use serde::Serialize;
 use serde::de::DeserializeOwned;
@@ -10,29 +11,110 @@ use std::fmt::Debug;
 
 use super::{Error, Refusals};
 use crate::build::Objects;
-use crate::names::OPERATOR;
+use crate::names::{ClusterName, OPERATOR};
+use crate::observe::OptionalObjects;
+
+/// In the refusal of a pod that would be one too many. A pod that replaces another is not.
+const OVER_QUOTA: &str = "exceeded quota";
 
 /// Applies all objects in order, and notes what Kubernetes refuses; the first that fails otherwise ends it.
 ///
 /// Gives whether the controller of the StatefulSet has yet to see a change. While something is refused that pods start with, the
 /// StatefulSet is left as it is: a pod would have the recipe of settings that it did not get.
-pub async fn apply_objects(client: &Client, objects: &Objects, refusals: &mut Refusals) -> Result<bool, Error> {
+pub async fn apply_objects(
+    client: &Client,
+    name: &ClusterName,
+    objects: &Objects,
+    present: &OptionalObjects,
+    refusals: &mut Refusals,
+) -> Result<bool, Error> {
     let account = refusals.note(apply(client, &objects.service_account).await)?;
     let settings = refusals.note(apply(client, &objects.config_map).await)?;
     let peers = refusals.note(apply(client, &objects.peer_service).await)?;
     refusals.note(apply(client, &objects.client_service).await)?;
-    refusals.note(apply(client, &objects.network_policy).await)?;
-    refusals.note(apply(client, &objects.disruption_budget).await)?;
-    let set = match (account, settings, peers) {
-        (Some(_), Some(_), Some(_)) => refusals.note(apply(client, &objects.stateful_set).await)?,
-        _ => None,
-    };
+    if let Some(map) = &objects.connection_map {
+        refusals.note(apply(client, map).await)?;
+    }
+    let (namespace, external) = (name.namespace.as_str(), name.external_service());
+    let policy = (namespace, name.name.as_str(), present.network_policy.as_ref());
+    refusals.note(apply_or_delete(client, objects.network_policy.as_ref(), policy).await)?;
+    let budget = (namespace, name.name.as_str(), present.disruption_budget.as_ref());
+    refusals.note(apply_or_delete(client, objects.disruption_budget.as_ref(), budget).await)?;
+    let service = (
+        namespace,
+        external.as_str(),
+        present.external_service.as_ref().map(|service| &service.uid),
+    );
+    refusals.note(apply_or_delete(client, objects.external_service.as_ref(), service).await)?;
+    let mut set = None;
+    if account.is_some()
+        && settings.is_some()
+        && peers.is_some()
+        && refusals
+            .note(dry_run(client, namespace, objects.dry_run.as_ref()).await)?
+            .is_some()
+    {
+        set = refusals.note(apply(client, &objects.stateful_set).await)?;
+    }
     refusals.of_pods = set.is_none();
     let is_unseen = |set: StatefulSet| {
         let seen = set.status.as_ref().and_then(|status| status.observed_generation);
         seen < set.metadata.generation
     };
     Ok(set.is_none_or(is_unseen))
+}
+
+async fn dry_run(client: &Client, namespace: &str, pod: Option<&Pod>) -> Result<(), Error> {
+    let Some(pod) = pod else { return Ok(()) };
+    let params = PostParams {
+        dry_run: true,
+        field_manager: Some(OPERATOR.to_owned()),
+    };
+    match Api::<Pod>::namespaced(client.clone(), namespace)
+        .create(&params, pod)
+        .await
+    {
+        Ok(_) => Ok(()),
+        // The quota is asked last, so all else has passed.
+        Err(kube::Error::Api(status)) if status.message.contains(OVER_QUOTA) => Ok(()),
+        Err(source) => Err(Error::Object {
+            kind: "Pod".to_owned(),
+            name: "from spec.podTemplate".to_owned(),
+            source,
+        }),
+    }
+}
+
+/// An object that is not wanted is deleted, if the cluster has one: the very one that was seen.
+async fn apply_or_delete<K>(
+    client: &Client,
+    wanted: Option<&K>,
+    (namespace, name, uid): (&str, &str, Option<&String>),
+) -> Result<(), Error>
+where
+    K: Resource<Scope = NamespaceResourceScope, DynamicType = ()> + Clone + Debug + Serialize + DeserializeOwned,
+{
+    let uid = match (wanted, uid) {
+        (Some(object), _) => return apply(client, object).await.map(drop),
+        (None, None) => return Ok(()),
+        (None, Some(uid)) => uid,
+    };
+    let params = DeleteParams::default().preconditions(Preconditions {
+        uid: Some(uid.clone()),
+        resource_version: None,
+    });
+    match Api::<K>::namespaced(client.clone(), namespace)
+        .delete(name, &params)
+        .await
+    {
+        Ok(_) => Ok(()),
+        Err(kube::Error::Api(status)) if status.is_not_found() => Ok(()),
+        Err(source) => Err(Error::Object {
+            kind: K::kind(&()).into_owned(),
+            name: name.to_owned(),
+            source,
+        }),
+    }
 }
 
 /// Forced: every field in these objects is the operator's, and an edit of one by hand is taken back.

@@ -1,29 +1,55 @@
-//! The service that clients dial: any ready member answers.
+//! The services that clients dial: any ready member answers.
 
 use k8s_openapi::api::core::v1::{Service, ServicePort, ServiceSpec};
 
-use super::metadata;
 use super::peer_service::port;
+use super::{metadata, with};
+use crate::crd::Expose;
 use crate::names::{BOLT_PORT, CLIENT_PORT, HTTP_PORT};
 use crate::validate::ValidatedCluster;
 
 pub(super) fn build(cluster: &ValidatedCluster) -> Service {
-    let client = ServicePort {
-        app_protocol: Some("grpc".to_owned()),
-        ..port("client", CLIENT_PORT)
-    };
     let http = ServicePort {
         app_protocol: Some("http".to_owned()),
         ..port("http", HTTP_PORT)
     };
+    Service {
+        metadata: with(metadata(cluster, &cluster.name.name), &cluster.service.metadata),
+        spec: Some(spec(cluster, vec![grpc(), http, port("bolt", BOLT_PORT)])),
+        ..Service::default()
+    }
+}
+
+/// Without the port of metrics and console.
+pub(super) fn external(cluster: &ValidatedCluster, expose: &Expose) -> Service {
     let spec = ServiceSpec {
-        selector: Some(cluster.name.selector()),
-        ports: Some(vec![client, http, port("bolt", BOLT_PORT)]),
-        ..ServiceSpec::default()
+        type_: Some(expose.type_.as_str().to_owned()),
+        load_balancer_source_ranges: Some(expose.source_ranges.clone()).filter(|ranges| !ranges.is_empty()),
+        external_traffic_policy: Some(if expose.keep_client_address { "Local" } else { "Cluster" }.to_owned()),
+        ..spec(cluster, vec![grpc(), port("bolt", BOLT_PORT)])
     };
     Service {
-        metadata: metadata(cluster, &cluster.name.name),
+        metadata: with(metadata(cluster, &cluster.name.external_service()), &expose.metadata),
         spec: Some(spec),
         ..Service::default()
+    }
+}
+
+fn spec(cluster: &ValidatedCluster, ports: Vec<ServicePort>) -> ServiceSpec {
+    ServiceSpec {
+        selector: Some(cluster.name.selector()),
+        ports: Some(ports),
+        ip_family_policy: cluster
+            .service
+            .ip_family_policy
+            .map(|policy| policy.as_str().to_owned()),
+        ..ServiceSpec::default()
+    }
+}
+
+fn grpc() -> ServicePort {
+    ServicePort {
+        app_protocol: Some("grpc".to_owned()),
+        ..port("client", CLIENT_PORT)
     }
 }

@@ -5,8 +5,7 @@ use std::collections::BTreeMap;
 use k8s_openapi::api::core::v1::ConfigMap;
 
 use super::metadata;
-use super::pod::DATA_DIRECTORY;
-use crate::names::{CLIENT_PORT, HTTP_PORT, PEER_PORT};
+use crate::names::{CLIENT_PORT, DATA_DIRECTORY, HTTP_PORT, PEER_PORT};
 use crate::validate::ValidatedCluster;
 
 /// The file's name in the map and in the pod.

@@ -2,7 +2,9 @@
 
 mod client_service;
 mod config_map;
+mod connection_map;
 mod disruption_budget;
+mod dry_run;
 mod network_policy;
 mod peer_service;
 mod pod;
@@ -10,43 +12,69 @@ mod service_account;
 mod stateful_set;
 
 use k8s_openapi::api::apps::v1::StatefulSet;
-use k8s_openapi::api::core::v1::{ConfigMap, Service, ServiceAccount};
+use k8s_openapi::api::core::v1::{ConfigMap, Pod, Service, ServiceAccount};
 use k8s_openapi::api::networking::v1::NetworkPolicy;
 use k8s_openapi::api::policy::v1::PodDisruptionBudget;
 use k8s_openapi::apimachinery::pkg::apis::meta::v1::{LabelSelector, ObjectMeta};
 
+use crate::crd::Metadata;
 use crate::observe::Observed;
 use crate::plan::Plan;
+use crate::platform::Platform;
 use crate::validate::ValidatedCluster;
 
-/// Everything that a cluster consists of. None of these is deleted: what is here is all that ever is.
+/// Everything that a cluster consists of.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Objects {
     pub service_account: ServiceAccount,
     pub config_map: ConfigMap,
     pub peer_service: Service,
     pub client_service: Service,
-    pub network_policy: NetworkPolicy,
-    pub disruption_budget: PodDisruptionBudget,
+    /// None where another object has its name.
+    pub connection_map: Option<ConfigMap>,
+    /// These three are none where the spec does not want them; then they are deleted.
+    pub external_service: Option<Service>,
+    pub network_policy: Option<NetworkPolicy>,
+    pub disruption_budget: Option<PodDisruptionBudget>,
     pub stateful_set: StatefulSet,
+    /// The API server has to accept it before the StatefulSet is changed.
+    pub dry_run: Option<Pod>,
 }
 
-/// Builds all objects. `operator_namespace` is whence the operator may call the members' peer port.
-pub fn build(
-    cluster: &ValidatedCluster,
-    observed: &Observed,
-    plan: &Plan,
-    operator_namespace: Option<&str>,
-) -> Objects {
+/// Builds all objects.
+pub fn build(cluster: &ValidatedCluster, observed: &Observed, plan: &Plan, platform: &Platform) -> Objects {
+    let stateful_set = stateful_set::build(cluster, observed, plan.replicas, platform);
+    let policy = || network_policy::build(cluster, platform.namespace.as_deref());
+    let budget = || disruption_budget::build(cluster, plan.min_available);
+    let external = |expose| client_service::external(cluster, expose);
     Objects {
         service_account: service_account::build(cluster),
         config_map: config_map::build(cluster),
         peer_service: peer_service::build(cluster),
         client_service: client_service::build(cluster),
-        network_policy: network_policy::build(cluster, operator_namespace),
-        disruption_budget: disruption_budget::build(cluster, plan.min_available),
-        stateful_set: stateful_set::build(cluster, observed, plan.replicas),
+        connection_map: (!observed.optional.connection_map_is_taken)
+            .then(|| connection_map::build(cluster, plan.slots)),
+        external_service: cluster.expose.as_ref().map(external),
+        network_policy: cluster.network_policy.enabled.then(policy),
+        disruption_budget: cluster.has_disruption_budget.then(budget),
+        dry_run: dry_run::build(cluster, observed, &stateful_set),
+        stateful_set,
     }
+}
+
+/// Adds the labels and annotations of the spec, where the operator has none of that key.
+fn with(mut own: ObjectMeta, added: &Metadata) -> ObjectMeta {
+    for (own, added) in [
+        (&mut own.labels, &added.labels),
+        (&mut own.annotations, &added.annotations),
+    ] {
+        for (key, value) in added {
+            own.get_or_insert_default()
+                .entry(key.clone())
+                .or_insert_with(|| value.clone());
+        }
+    }
+    own
 }
 
 /// Name, labels and owner, so that everything but the disks goes when the resource goes.

@@ -1,4 +1,4 @@
-//! Access by port: the peer port is for the cluster's own pods and the operator, the others for every client.
+//! Access by port: the peer port is for the cluster's own pods and the operator, the others for the clients that the spec admits.
 //!
 //! The peer port trusts its callers (it founds clusters and carries Raft), so it must not be open to all.
 
@@ -17,20 +17,26 @@ pub(super) fn build(cluster: &ValidatedCluster, operator_namespace: Option<&str>
         pod_selector: Some(selector(cluster)),
         ..NetworkPolicyPeer::default()
     };
-    let for_members = NetworkPolicyIngressRule {
+    let clients = cluster.network_policy.clients.clone();
+    // The operator asks for the status on the port for clients.
+    let own_ports = [PEER_PORT].into_iter().chain(clients.is_some().then_some(CLIENT_PORT));
+    let mut ingress = vec![NetworkPolicyIngressRule {
         from: Some([own_pods].into_iter().chain(operator_namespace.map(operator)).collect()),
-        ports: Some(vec![port(PEER_PORT)]),
-    };
-    let for_all = NetworkPolicyIngressRule {
-        from: None,
-        ports: Some(vec![port(CLIENT_PORT), port(HTTP_PORT), port(BOLT_PORT)]),
-    };
+        ports: Some(own_ports.map(port).collect()),
+    }];
+    // A rule with an empty list would admit all.
+    if clients.as_ref().is_none_or(|clients| !clients.is_empty()) {
+        ingress.push(NetworkPolicyIngressRule {
+            from: clients,
+            ports: Some(vec![port(CLIENT_PORT), port(HTTP_PORT), port(BOLT_PORT)]),
+        });
+    }
     NetworkPolicy {
         metadata: metadata(cluster, &cluster.name.name),
         spec: Some(NetworkPolicySpec {
             pod_selector: Some(selector(cluster)),
             policy_types: Some(vec!["Ingress".to_owned()]),
-            ingress: Some(vec![for_members, for_all]),
+            ingress: Some(ingress),
             ..NetworkPolicySpec::default()
         }),
     }

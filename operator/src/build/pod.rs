@@ -1,4 +1,4 @@
-//! The pod template: one container that runs a member, with no rights on its Kubernetes node and none in Kubernetes.
+//! The pod template, under `spec.podTemplate`: one container that runs a member, with no rights on its Kubernetes node and none in Kubernetes.
 //!
 //! Pods are made anew when their recipe changes, and for nothing else: what changes here reaches a pod when it is made
 //! anew for another reason. So whatever of a spec is built in here belongs into the recipe.
@@ -7,9 +7,9 @@ use std::collections::BTreeMap;
 
 use k8s_openapi::api::core::v1::{
     Affinity, Capabilities, ConfigMapVolumeSource, Container, ContainerPort, EnvVar, EnvVarSource, HTTPGetAction,
-    ObjectFieldSelector, PodAffinityTerm, PodAntiAffinity, PodSecurityContext, PodSpec, PodTemplateSpec, Probe,
-    ResourceRequirements, SeccompProfile, SecurityContext, TopologySpreadConstraint, Volume, VolumeMount,
-    WeightedPodAffinityTerm,
+    Lifecycle, LifecycleHandler, ObjectFieldSelector, PodAffinityTerm, PodAntiAffinity, PodSecurityContext, PodSpec,
+    PodTemplateSpec, Probe, ResourceRequirements, SeccompProfile, SecurityContext, SleepAction,
+    TopologySpreadConstraint, Volume, VolumeMount, WeightedPodAffinityTerm,
 };
 use k8s_openapi::apimachinery::pkg::api::resource::Quantity;
 use k8s_openapi::apimachinery::pkg::apis::meta::v1::ObjectMeta;
@@ -18,44 +18,47 @@ use k8s_openapi::apimachinery::pkg::util::intstr::IntOrString;
 use super::{config_map, selector};
 use crate::crd::Finalize;
 use crate::names::{
-    BOLT_PORT, CLIENT_PORT, CONTAINER, DATA_VOLUME, HTTP_PORT, PEER_PORT, RECIPE_ANNOTATION, RESTART_ANNOTATION,
+    BOLT_PORT, CLIENT_PORT, CONTAINER, DATA_DIRECTORY, DATA_VOLUME, HTTP_PORT, PEER_PORT, RECIPE_ANNOTATION,
+    RESTART_ANNOTATION,
 };
-use crate::recipe::Recipe;
+use crate::platform::Platform;
+use crate::recipe::{Compute, Recipe};
 use crate::validate::ValidatedCluster;
 
-pub(super) const DATA_DIRECTORY: &str = "/var/lib/kotoba";
 const CONFIG_DIRECTORY: &str = "/etc/kotoba";
 const CONFIG_VOLUME: &str = "config";
 /// The user of the image; the same number owns the files on the disk.
 const USER: i64 = 65532;
 /// Time to hand leaders over and close the stores before the kubelet kills the process.
 const TERMINATION_GRACE_S: i64 = 60;
+/// Kubernetes takes a pod out of its services while it stops it, not before: the member serves this much longer.
+const PRE_STOP_S: i64 = 2;
 
-pub(super) fn template(cluster: &ValidatedCluster, image: &str) -> PodTemplateSpec {
+pub(super) fn template(cluster: &ValidatedCluster, recipe: &Recipe, platform: &Platform) -> PodTemplateSpec {
     let spec = PodSpec {
         service_account_name: Some(cluster.name.name.clone()),
         automount_service_account_token: Some(false),
         enable_service_links: Some(false),
         termination_grace_period_seconds: Some(TERMINATION_GRACE_S),
-        security_context: Some(pod_security()),
+        security_context: Some(pod_security(platform)),
         topology_spread_constraints: Some(vec![spread_over_zones(cluster)]),
         affinity: Some(apart_on_hosts(cluster)),
-        containers: vec![container(cluster, image)],
+        containers: vec![container(cluster, recipe)],
         volumes: Some(vec![config_volume(cluster)]),
         ..PodSpec::default()
     };
-    PodTemplateSpec {
+    cluster.overlay.lay_over(PodTemplateSpec {
         metadata: Some(ObjectMeta {
             labels: Some(cluster.name.labels()),
-            annotations: Some(annotations(cluster, image)),
+            annotations: Some(annotations(cluster, recipe)),
             ..ObjectMeta::default()
         }),
         spec: Some(spec),
-    }
+    })
 }
 
-fn annotations(cluster: &ValidatedCluster, image: &str) -> BTreeMap<String, String> {
-    let recipe = (RECIPE_ANNOTATION.to_owned(), Recipe::of(cluster, image).to_text());
+fn annotations(cluster: &ValidatedCluster, recipe: &Recipe) -> BTreeMap<String, String> {
+    let recipe = (RECIPE_ANNOTATION.to_owned(), recipe.to_text());
     let restart = cluster
         .restart
         .iter()
@@ -63,11 +66,11 @@ fn annotations(cluster: &ValidatedCluster, image: &str) -> BTreeMap<String, Stri
     restart.chain([recipe]).collect()
 }
 
-fn container(cluster: &ValidatedCluster, image: &str) -> Container {
+fn container(cluster: &ValidatedCluster, recipe: &Recipe) -> Container {
     let config_file = format!("{CONFIG_DIRECTORY}/{}", config_map::FILE_NAME);
     Container {
         name: CONTAINER.to_owned(),
-        image: Some(image.to_owned()),
+        image: Some(recipe.image.clone()),
         image_pull_policy: Some(cluster.image_pull_policy.as_str().to_owned()),
         args: Some(vec!["serve".to_owned(), "--config".to_owned(), config_file]),
         env: Some(environment(cluster)),
@@ -77,7 +80,14 @@ fn container(cluster: &ValidatedCluster, image: &str) -> Container {
             port("http", HTTP_PORT),
             port("bolt", BOLT_PORT),
         ]),
-        resources: Some(resources(cluster)),
+        resources: Some(resources(&recipe.compute)),
+        lifecycle: Some(Lifecycle {
+            pre_stop: Some(LifecycleHandler {
+                sleep: Some(SleepAction { seconds: PRE_STOP_S }),
+                ..LifecycleHandler::default()
+            }),
+            ..Lifecycle::default()
+        }),
         security_context: Some(container_security()),
         // Ten minutes: a member with much state recovers it before it serves /livez.
         startup_probe: Some(probe("/livez", 5, 120)),
@@ -122,6 +132,10 @@ fn environment(cluster: &ValidatedCluster) -> Vec<EnvVar> {
         value("KOTOBA_NODE_ID", "$(POD_NAME)".to_owned()),
         value("KOTOBA_PEER_ADVERTISE", format!("{host}:{PEER_PORT}")),
         value("KOTOBA_CLIENT_ADVERTISE", format!("{host}:{CLIENT_PORT}")),
+        // As in the settings file; here it also wins over a variable from `spec.podTemplate`.
+        value("KOTOBA_DATA_DIR", DATA_DIRECTORY.to_owned()),
+        // Not in the file: an image of the first release refuses a key that it does not know.
+        value("KOTOBA_DUAL_STACK", "true".to_owned()),
     ];
     variables.extend(settings.map(|(variable, setting)| value(variable, as_typed(&setting))));
     if cluster.update.finalize == Finalize::Manual {
@@ -135,24 +149,25 @@ fn as_typed(setting: &str) -> String {
     setting.replace('$', "$$")
 }
 
-fn resources(cluster: &ValidatedCluster) -> ResourceRequirements {
+fn resources(compute: &Compute) -> ResourceRequirements {
     let quantities = |from: &BTreeMap<String, String>| {
         let pairs = from.iter().map(|(name, value)| (name.clone(), Quantity(value.clone())));
         (!from.is_empty()).then(|| pairs.collect())
     };
     ResourceRequirements {
-        requests: quantities(&cluster.compute.requests),
-        limits: quantities(&cluster.compute.limits),
+        requests: quantities(&compute.requests),
+        limits: quantities(&compute.limits),
         ..ResourceRequirements::default()
     }
 }
 
-fn pod_security() -> PodSecurityContext {
+fn pod_security(platform: &Platform) -> PodSecurityContext {
+    let user = (!platform.assigns_users).then_some(USER);
     PodSecurityContext {
         run_as_non_root: Some(true),
-        run_as_user: Some(USER),
-        run_as_group: Some(USER),
-        fs_group: Some(USER),
+        run_as_user: user,
+        run_as_group: user,
+        fs_group: user,
         // A large disk is not walked file by file on every start.
         fs_group_change_policy: Some("OnRootMismatch".to_owned()),
         seccomp_profile: Some(SeccompProfile {

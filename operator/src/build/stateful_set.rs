@@ -13,12 +13,19 @@ use k8s_openapi::api::core::v1::{PersistentVolumeClaim, PersistentVolumeClaimSpe
 use k8s_openapi::apimachinery::pkg::api::resource::Quantity;
 use k8s_openapi::apimachinery::pkg::apis::meta::v1::ObjectMeta;
 
-use super::{metadata, pod, selector};
+use super::{metadata, pod, selector, with};
 use crate::names::DATA_VOLUME;
 use crate::observe::Observed;
-use crate::validate::ValidatedCluster;
+use crate::platform::Platform;
+use crate::recipe::{Compute, Recipe};
+use crate::validate::{FIRST_DEFAULT_MEMORY, ValidatedCluster};
 
-pub(super) fn build(cluster: &ValidatedCluster, observed: &Observed, replicas: u32) -> StatefulSet {
+pub(super) fn build(
+    cluster: &ValidatedCluster,
+    observed: &Observed,
+    replicas: u32,
+    platform: &Platform,
+) -> StatefulSet {
     let spec = StatefulSetSpec {
         replicas: Some(i32::try_from(replicas).expect("the spec allows at most 100 members")),
         service_name: Some(cluster.name.peer_service()),
@@ -32,7 +39,7 @@ pub(super) fn build(cluster: &ValidatedCluster, observed: &Observed, replicas: u
             when_deleted: Some("Retain".to_owned()),
             when_scaled: Some("Retain".to_owned()),
         }),
-        template: pod::template(cluster, image(cluster, observed)),
+        template: pod::template(cluster, &recipe(cluster, observed), platform),
         volume_claim_templates: Some(vec![claim_template(cluster, observed)]),
         ..StatefulSetSpec::default()
     };
@@ -49,6 +56,30 @@ pub(super) fn build(cluster: &ValidatedCluster, observed: &Observed, replicas: u
     }
 }
 
+pub(super) fn recipe(cluster: &ValidatedCluster, observed: &Observed) -> Recipe {
+    Recipe::of(cluster, image(cluster, observed), compute(cluster, observed))
+}
+
+/// A cluster that runs with the memory of the first release keeps it until its spec names some: more might not fit its
+/// Kubernetes nodes, and a newer operator changes no pod.
+fn compute(cluster: &ValidatedCluster, observed: &Observed) -> Compute {
+    let of_set = observed.stateful_set.as_ref().and_then(|set| set.recipe.as_ref());
+    let of_pod = || {
+        observed
+            .slots
+            .values()
+            .find_map(|slot| slot.pod.as_ref()?.recipe.as_ref())
+    };
+    let running = of_set
+        .or_else(of_pod)
+        .and_then(|recipe| recipe.compute.requests.get("memory"));
+    let mut compute = cluster.compute.clone();
+    if let Some(kept) = running.filter(|memory| cluster.memory_is_default && *memory == FIRST_DEFAULT_MEMORY) {
+        compute.requests.insert("memory".to_owned(), kept.clone());
+    }
+    compute
+}
+
 /// The image that is named, else the one that was noted when the operator first saw the cluster: an operator that is
 /// installed anew with another default restarts no pod. Not simply the one that runs: the spec may have named that, and
 /// taken it back.
@@ -63,15 +94,17 @@ fn image<'a>(cluster: &'a ValidatedCluster, observed: &'a Observed) -> &'a str {
 fn claim_template(cluster: &ValidatedCluster, observed: &Observed) -> PersistentVolumeClaim {
     let existing = observed.stateful_set.as_ref().and_then(|set| set.claim_size.clone());
     let size = existing.unwrap_or_else(|| cluster.storage_size.clone());
+    let own = ObjectMeta {
+        name: Some(DATA_VOLUME.to_owned()),
+        labels: Some(cluster.name.selector()),
+        ..ObjectMeta::default()
+    };
     PersistentVolumeClaim {
-        metadata: ObjectMeta {
-            name: Some(DATA_VOLUME.to_owned()),
-            labels: Some(cluster.name.selector()),
-            ..ObjectMeta::default()
-        },
+        metadata: with(own, &cluster.claim_template.metadata),
         spec: Some(PersistentVolumeClaimSpec {
             access_modes: Some(vec!["ReadWriteOnce".to_owned()]),
             storage_class_name: cluster.storage_class.clone(),
+            volume_attributes_class_name: cluster.claim_template.volume_attributes_class_name.clone(),
             resources: Some(VolumeResourceRequirements {
                 requests: Some([("storage".to_owned(), Quantity(size))].into()),
                 ..VolumeResourceRequirements::default()

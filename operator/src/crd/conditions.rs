@@ -15,11 +15,13 @@ pub enum ConditionType {
     MembersUpToDate,
     VolumesHealthy,
     ClusterIdConsistent,
+    Stalled,
+    Exposed,
 }
 
 impl ConditionType {
     /// All of them, in the order they are shown in.
-    pub const ALL: [ConditionType; 10] = [
+    pub const ALL: [ConditionType; 12] = [
         ConditionType::Ready,
         ConditionType::Available,
         ConditionType::Progressing,
@@ -30,6 +32,8 @@ impl ConditionType {
         ConditionType::MembersUpToDate,
         ConditionType::VolumesHealthy,
         ConditionType::ClusterIdConsistent,
+        ConditionType::Stalled,
+        ConditionType::Exposed,
     ];
 
     pub fn as_str(self) -> &'static str {
@@ -44,6 +48,8 @@ impl ConditionType {
             ConditionType::MembersUpToDate => "MembersUpToDate",
             ConditionType::VolumesHealthy => "VolumesHealthy",
             ConditionType::ClusterIdConsistent => "ClusterIdConsistent",
+            ConditionType::Stalled => "Stalled",
+            ConditionType::Exposed => "Exposed",
         }
     }
 }

@@ -5,16 +5,20 @@
 
 mod conditions;
 mod config;
+mod network;
 mod spec;
 mod status;
+mod templates;
 
 pub use conditions::{ConditionStatus, ConditionType, set_conditions, truth_of};
 pub use config::{Config, LogFormat, Number};
+pub use network::{Expose, ExposeType, IpFamilyPolicy, NetworkPolicyOptions, ServiceOptions, limits_sources};
 pub use spec::{
     Finalize, KotobaCluster, KotobaClusterSpec, PullPolicy, Reclaim, ReclaimPolicy, Replacement, ReplacementMode,
     Resources, Storage, Topology, Update, WhenUnsatisfiable,
 };
 pub use status::{
-    BlockedBy, Bootstrap, BootstrapState, Health, KotobaClusterStatus, MemberState, MemberSummary, Operation,
-    OperationType, PartitionSummary, Progress, UpgradeSummary,
+    BlockedBy, Bootstrap, BootstrapState, Connection, ExternalConnection, Health, KotobaClusterStatus, MemberState,
+    MemberSummary, NOT_OBSERVED, Operation, OperationType, PartitionSummary, Progress, UpgradeSummary,
 };
+pub use templates::{ClaimTemplate, DisruptionBudgetOptions, Metadata, ServiceAccountOptions};

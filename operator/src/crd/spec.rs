@@ -6,9 +6,13 @@ use k8s_openapi::apimachinery::pkg::util::intstr::IntOrString;
 use kube::{CustomResource, KubeSchema};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
-use serde_json::{Value, json};
+use serde_json::{Map, Value, json};
 
-use super::{Config, KotobaClusterStatus};
+use super::templates::free_object;
+use super::{
+    ClaimTemplate, Config, DisruptionBudgetOptions, Expose, KotobaClusterStatus, NetworkPolicyOptions,
+    ServiceAccountOptions, ServiceOptions,
+};
 
 /// The schema of an amount: what Kubernetes reads as a quantity, and is not below zero.
 fn quantity_schema() -> Value {
@@ -68,8 +72,8 @@ fn quantity_schema() -> Value {
         .message("the name must have at most 40 characters: names of pods and volumes are made from it"),
     validation = Rule::new("self.metadata.name.matches('^[a-z]([-a-z0-9]*[a-z0-9])?$')")
         .message("the name must start with a letter and have only lower-case letters, digits and '-': services are named after it"),
-    validation = Rule::new("self.spec.replicas == oldSelf.spec.replicas || (has(self.status) && has(self.status.clusterId))")
-        .message("replicas cannot change before the cluster is initialized; wait for the condition Initialized"),
+    validation = Rule::new("self.spec.replicas == oldSelf.spec.replicas || !has(self.status) || !has(self.status.bootstrap) || has(self.status.clusterId)")
+        .message("replicas cannot change while the database is being founded; wait for the condition Initialized"),
     validation = Rule::new("!has(oldSelf.status) || !has(oldSelf.status.clusterId) || (has(self.status) && has(self.status.clusterId) && self.status.clusterId == oldSelf.status.clusterId)")
         .message("status.clusterId is written once and never changes")
 )]
@@ -139,6 +143,32 @@ pub struct KotobaClusterSpec {
     /// Stops all pods and keeps their disks; false starts them again. Default false.
     #[serde(default)]
     pub suspend: bool,
+
+    /// Laid over the pod of each member: `metadata` and `spec` as in a Deployment's template; the member's container is named
+    /// kotoba. What the operator needs wins. A change makes the pods anew, one at a time, if the API server accepts such a pod.
+    #[serde(default, skip_serializing_if = "Map::is_empty")]
+    #[schemars(schema_with = "free_object")]
+    pub pod_template: Map<String, Value>,
+
+    /// The service that clients inside Kubernetes dial.
+    #[serde(default)]
+    pub service: ServiceOptions,
+
+    /// A second service, for clients outside Kubernetes. Default: none.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub expose: Option<Expose>,
+
+    /// Which clients may dial the members.
+    #[serde(default)]
+    pub network_policy: NetworkPolicyOptions,
+
+    /// The budget that lets only one member be evicted at a time.
+    #[serde(default)]
+    pub disruption_budget: DisruptionBudgetOptions,
+
+    /// The ServiceAccount of the members.
+    #[serde(default)]
+    pub service_account: ServiceAccountOptions,
 }
 
 /// How pods are made anew: one at a time, each when all others serve and every partition has all its copies.
@@ -244,7 +274,9 @@ impl PullPolicy {
     validation = Rule::new("!isQuantity(self.size) || !isQuantity(oldSelf.size) || quantity(self.size).compareTo(quantity(oldSelf.size)) >= 0")
         .message("storage.size cannot shrink: a disk cannot be made smaller; make another cluster with smaller disks and load the data there"),
     validation = Rule::new("has(self.storageClassName) == has(oldSelf.storageClassName) && (!has(self.storageClassName) || self.storageClassName == oldSelf.storageClassName)")
-        .message("storage.storageClassName is fixed when the cluster is made")
+        .message("storage.storageClassName is fixed when the cluster is made"),
+    validation = Rule::new("has(self.claimTemplate) == has(oldSelf.claimTemplate) && (!has(self.claimTemplate) || self.claimTemplate == oldSelf.claimTemplate)")
+        .message("storage.claimTemplate is fixed when the cluster is made: edit the claims themselves")
 )]
 pub struct Storage {
     /// Size of the disk, as a Kubernetes quantity. Default 10Gi.
@@ -257,6 +289,10 @@ pub struct Storage {
     #[schemars(length(min = 1, max = 253))]
     pub storage_class_name: Option<String>,
 
+    /// Labels, annotations and attributes class of the volume claims. Cannot be changed later.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub claim_template: Option<ClaimTemplate>,
+
     /// What becomes of disks that are no longer used.
     #[serde(default)]
     pub reclaim: Reclaim,
@@ -267,6 +303,7 @@ impl Default for Storage {
         Storage {
             size: default_storage_size(),
             storage_class_name: None,
+            claim_template: None,
             reclaim: Reclaim::default(),
         }
     }
@@ -314,7 +351,7 @@ impl ReclaimPolicy {
 )]
 pub struct Resources {
     /// What the scheduler keeps free for a member. What is neither named here nor limited has its default, cpu 100m and memory
-    /// 256Mi; of what is only limited, as much is requested.
+    /// for the caches and 192Mi more, which makes 768Mi; of what is only limited, as much is requested.
     #[serde(default)]
     #[schemars(extend("maxProperties" = 10, "additionalProperties" = quantity_schema()))]
     pub requests: BTreeMap<String, IntOrString>,
@@ -364,6 +401,10 @@ impl WhenUnsatisfiable {
             WhenUnsatisfiable::ScheduleAnyway => "ScheduleAnyway",
         }
     }
+}
+
+pub(super) fn yes() -> bool {
+    true
 }
 
 fn default_replicas() -> i32 {

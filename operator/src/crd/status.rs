@@ -5,6 +5,9 @@ use kube::KubeSchema;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
+/// The `observedGeneration` that the API server gives a resource without a status, so that Flux and Argo CD wait for an operator.
+pub const NOT_OBSERVED: i64 = -1;
+
 /// The observed state of a cluster.
 #[derive(KubeSchema, Clone, Debug, Default, PartialEq, Deserialize, Serialize)]
 #[serde(rename_all = "camelCase")]
@@ -21,6 +24,10 @@ pub struct KotobaClusterStatus {
     #[serde(default, skip_serializing_if = "Option::is_none")]
     #[schemars(length(max = 64))]
     pub cluster_id: Option<String>,
+
+    /// How applications connect.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub connection: Option<Connection>,
 
     /// Pods that exist.
     #[serde(default)]
@@ -77,6 +84,39 @@ pub struct KotobaClusterStatus {
     #[schemars(length(max = 30))]
     #[x_kube(merge_strategy = ListMerge::Map(vec!["type".into()]))]
     pub conditions: Vec<Condition>,
+}
+
+/// How applications connect.
+#[derive(KubeSchema, Clone, Debug, Default, PartialEq, Eq, Deserialize, Serialize)]
+#[serde(rename_all = "camelCase")]
+pub struct Connection {
+    /// The URI for Neo4j's drivers inside Kubernetes.
+    pub bolt: String,
+
+    /// HOST:PORT for gRPC clients and the command line inside Kubernetes.
+    pub grpc: String,
+
+    /// The gRPC address of each member. A client that is given all of them asks the leaders directly.
+    #[serde(default)]
+    #[schemars(length(max = 200))]
+    pub members: Vec<String>,
+
+    /// The ConfigMap that holds these addresses as variables, for `envFrom`. Absent where another object has its name.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub config_map: Option<String>,
+
+    /// The addresses outside Kubernetes, once the service of spec.expose has them.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub external: Option<ExternalConnection>,
+}
+
+/// The addresses outside Kubernetes.
+#[derive(KubeSchema, Clone, Debug, Default, PartialEq, Eq, Deserialize, Serialize)]
+pub struct ExternalConnection {
+    /// The URI for Neo4j's drivers.
+    pub bolt: String,
+    /// HOST:PORT for gRPC clients and the command line.
+    pub grpc: String,
 }
 
 /// One slot: a pod, its disk, and the member on that disk.

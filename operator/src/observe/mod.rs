@@ -3,6 +3,7 @@
 //! The types here are plain data; the reading is in `read` (Kubernetes) and `ask` (the database).
 
 mod ask;
+mod objects;
 mod owners;
 mod pod;
 mod read;
@@ -12,7 +13,7 @@ use std::collections::BTreeMap;
 
 use k8s_openapi::jiff::Timestamp;
 
-use crate::crd::{Health, KotobaClusterStatus, MemberState, UpgradeSummary};
+use crate::crd::{ExposeType, Health, KotobaClusterStatus, MemberState, UpgradeSummary};
 use crate::recipe::{Compute, Recipe};
 pub use ask::{ask_database, target};
 pub use owners::{owns_claims, takes_along};
@@ -28,6 +29,7 @@ pub struct Observed {
     pub slots: BTreeMap<u32, Slot>,
     /// Objects that bear a name this cluster needs and belong to something else, as `Kind name`.
     pub taken_names: Vec<String>,
+    pub optional: OptionalObjects,
     /// What Kubernetes said where it did not make a pod, by slot.
     pub refused_pods: BTreeMap<u32, String>,
     pub database: Database,
@@ -71,6 +73,31 @@ impl Observed {
     }
 }
 
+/// The cluster's own objects that it can do without.
+#[derive(Clone, Debug, Default, PartialEq)]
+pub struct OptionalObjects {
+    /// Its uid.
+    pub network_policy: Option<String>,
+    /// Its uid.
+    pub disruption_budget: Option<String>,
+    pub external_service: Option<ExternalService>,
+    /// A ConfigMap of the user has the name. That holds nothing up: it may be older than this operator.
+    pub connection_map_is_taken: bool,
+}
+
+/// The service for clients outside Kubernetes, as it is.
+#[derive(Clone, Debug, PartialEq)]
+pub struct ExternalService {
+    pub uid: String,
+    pub type_: ExposeType,
+    pub source_ranges: Vec<String>,
+    /// Of its load balancer, once it has one.
+    pub host: Option<String>,
+    /// As clients outside dial them.
+    pub bolt_port: Option<i32>,
+    pub client_port: Option<i32>,
+}
+
 #[derive(Clone, Debug, Default, PartialEq)]
 pub struct StatefulSet {
     pub uid: String,
@@ -106,6 +133,8 @@ pub struct Slot {
 pub struct Pod {
     pub uid: String,
     pub ip: Option<String>,
+    /// Of its Kubernetes node.
+    pub host_ip: Option<String>,
     /// Passes its readiness probe.
     pub ready: bool,
     pub deleting: bool,
@@ -174,6 +203,8 @@ pub struct Claim {
     pub capacity: Option<String>,
     /// What Kubernetes says of an enlargement that is not done.
     pub resizing: Option<String>,
+    /// Since when its volume is enlarged and its file system is not.
+    pub file_system_waits_since: Option<Timestamp>,
     /// The Kubernetes node that its volume is for, if that node is gone.
     pub lost_host: Option<String>,
     /// What is noted on it of the disk behind it.

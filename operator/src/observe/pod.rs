@@ -22,7 +22,8 @@ pub(super) fn of_pod(pod: &KubePod, hosts: &BTreeMap<String, Host>) -> Pod {
     let ready = ready_condition.is_some();
     let mut containers = status
         .into_iter()
-        .flat_map(|status| status.container_statuses.iter().flatten());
+        .flat_map(|status| status.container_statuses.iter().flatten())
+        .filter(|container| container.name == CONTAINER);
     let host = spec.and_then(|spec| hosts.get(spec.node_name.as_ref()?).cloned());
     let deleting = pod.metadata.deletion_timestamp.is_some();
     Pod {
@@ -30,6 +31,7 @@ pub(super) fn of_pod(pod: &KubePod, hosts: &BTreeMap<String, Host>) -> Pod {
         ip: status
             .and_then(|status| status.pod_ip.clone())
             .filter(|ip| !ip.is_empty()),
+        host_ip: status.and_then(|status| status.host_ip.clone()),
         ready: ready && !deleting,
         deleting,
         recipe: recipe(pod.annotations()),
@@ -94,12 +96,17 @@ fn resize_state(conditions: &[PodCondition]) -> Option<ResizeState> {
     }
 }
 
-/// Why a pod does not run: not scheduled, or its container cannot start.
+/// Why a pod does not run: not scheduled, or one of its containers cannot start.
 fn trouble(pod: &KubePod) -> Option<String> {
     let status = pod.status.as_ref()?;
-    let waiting = status.container_statuses.iter().flatten().find_map(|container| {
+    let containers = [&status.init_container_statuses, &status.container_statuses];
+    let waiting = containers.into_iter().flatten().flatten().find_map(|container| {
         let waiting = container.state.as_ref()?.waiting.as_ref()?;
         let reason = waiting.reason.clone().unwrap_or_else(|| "Waiting".to_owned());
+        let reason = match container.name.as_str() {
+            CONTAINER => reason,
+            other => format!("container {other}: {reason}"),
+        };
         Some(
             waiting
                 .message

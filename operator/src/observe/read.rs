@@ -6,20 +6,20 @@ use std::collections::{BTreeMap, BTreeSet};
 use futures::{StreamExt, TryStreamExt};
 use k8s_openapi::NamespaceResourceScope;
 use k8s_openapi::api::apps::v1::StatefulSet as KubeStatefulSet;
-use k8s_openapi::api::core::v1::{ConfigMap, Node, PersistentVolumeClaim, Pod as KubePod, Service, ServiceAccount};
-use k8s_openapi::api::networking::v1::NetworkPolicy;
-use k8s_openapi::api::policy::v1::PodDisruptionBudget;
+use k8s_openapi::api::core::v1::{Node, PersistentVolumeClaim, Pod as KubePod};
 use k8s_openapi::jiff::Timestamp;
 use kube::api::{Api, ListParams};
 use kube::{Client, Resource, ResourceExt};
 use serde::de::DeserializeOwned;
 
+use super::objects;
 use super::owners::{owns_claims, takes_along};
 use super::pod::{of_pod, recipe};
 use super::refused::refused_pods;
 use super::{Claim, Host, HostState, NotedDisk, Observed, Slot, StatefulSet};
 use crate::crd::KotobaClusterStatus;
 use crate::names::{ClusterName, DATA_VOLUME, DISK_ANNOTATION, MEMBER_ANNOTATION};
+use crate::platform::Platform;
 use crate::refusal::refusal;
 use crate::validate::ValidatedCluster;
 
@@ -75,16 +75,20 @@ impl Error {
 pub async fn read_kubernetes(
     client: &Client,
     cluster: &ValidatedCluster,
+    platform: &Platform,
     recorded: KotobaClusterStatus,
 ) -> Result<Observed, Error> {
     let name = &cluster.name;
-    let (stateful_set, taken_names, pods, claims) = futures::try_join!(
+    let (stateful_set, (taken_names, optional), pods, claims) = futures::try_join!(
         get::<KubeStatefulSet>(client, &name.namespace, &name.name),
-        taken_names(client, name, &cluster.uid),
+        objects::read(client, cluster),
         list::<KubePod>(client, name),
         list::<PersistentVolumeClaim>(client, name),
     )?;
-    let hosts = hosts(client, &pods, &claims, &cluster.topology.zone_key).await?;
+    let hosts = match platform.hides_nodes {
+        true => hosts_by_pods(&pods, &cluster.topology.zone_key),
+        false => hosts(client, &pods, &claims, &cluster.topology.zone_key).await?,
+    };
     let stateful_set = stateful_set.as_ref().map(of_stateful_set);
     let slots = slots(cluster, &pods, &claims, &hosts);
     let refused_pods = refused_pods(client, name, &recorded, (stateful_set.as_ref(), &slots)).await;
@@ -95,6 +99,7 @@ pub async fn read_kubernetes(
         slots,
         now: Timestamp::now(),
         taken_names,
+        optional,
         refused_pods,
         ..Observed::default()
     })
@@ -116,36 +121,7 @@ async fn resizes_pods(client: &Client) -> Result<bool, Error> {
     Ok(known.resources.iter().any(|resource| resource.name == "pods/resize"))
 }
 
-/// Objects that have a name which this cluster needs, and are not its own.
-async fn taken_names(client: &Client, name: &ClusterName, uid: &str) -> Result<Vec<String>, Error> {
-    let (own, peers) = (name.name.as_str(), name.peer_service());
-    let taken = futures::try_join!(
-        taken::<ServiceAccount>(client, &name.namespace, own, uid),
-        taken::<ConfigMap>(client, &name.namespace, own, uid),
-        taken::<Service>(client, &name.namespace, own, uid),
-        taken::<Service>(client, &name.namespace, &peers, uid),
-        taken::<NetworkPolicy>(client, &name.namespace, own, uid),
-        taken::<PodDisruptionBudget>(client, &name.namespace, own, uid),
-        taken::<KubeStatefulSet>(client, &name.namespace, own, uid),
-    )?;
-    let (a, b, c, d, e, f, g) = taken;
-    Ok([a, b, c, d, e, f, g].into_iter().flatten().collect())
-}
-
-async fn taken<K>(client: &Client, namespace: &str, name: &str, uid: &str) -> Result<Option<String>, Error>
-where
-    K: Resource<Scope = NamespaceResourceScope, DynamicType = ()> + Clone + std::fmt::Debug + DeserializeOwned,
-{
-    let api: Api<K> = Api::namespaced(client.clone(), namespace);
-    let found = api
-        .get_metadata_opt(name)
-        .await
-        .map_err(|source| get_error::<K>(name, source))?;
-    let foreign = found.filter(|object| !object.owner_references().iter().any(|owner| owner.uid == uid));
-    Ok(foreign.map(|_| format!("{} {name}", K::kind(&()))))
-}
-
-async fn get<K>(client: &Client, namespace: &str, name: &str) -> Result<Option<K>, Error>
+pub(super) async fn get<K>(client: &Client, namespace: &str, name: &str) -> Result<Option<K>, Error>
 where
     K: Resource<Scope = NamespaceResourceScope, DynamicType = ()> + Clone + std::fmt::Debug + DeserializeOwned,
 {
@@ -167,7 +143,7 @@ where
     Ok(found.items)
 }
 
-fn get_error<K: Resource<DynamicType = ()>>(name: &str, source: kube::Error) -> Error {
+pub(super) fn get_error<K: Resource<DynamicType = ()>>(name: &str, source: kube::Error) -> Error {
     Error::Get {
         kind: K::kind(&()).into_owned(),
         name: name.to_owned(),
@@ -199,6 +175,22 @@ async fn hosts(
         Ok::<_, Error>((name, host))
     });
     read.buffer_unordered(NODES_AT_ONCE).try_collect().await
+}
+
+/// Without the right to read Kubernetes nodes each counts as ready, and its zone is known only where Kubernetes copies that label
+/// to the pods.
+fn hosts_by_pods(pods: &[KubePod], zone_key: &str) -> BTreeMap<String, Host> {
+    let host = |pod: &KubePod| {
+        Some(Host {
+            name: pod.spec.as_ref()?.node_name.clone()?,
+            zone: pod.labels().get(zone_key).cloned().unwrap_or_default(),
+            state: HostState::Ready,
+        })
+    };
+    pods.iter()
+        .filter_map(host)
+        .map(|host| (host.name.clone(), host))
+        .collect()
 }
 
 fn of_node(name: &str, node: Option<&Node>, zone_key: &str) -> Host {
@@ -292,6 +284,7 @@ fn of_claim(claim: &PersistentVolumeClaim, cluster: &ValidatedCluster, hosts: &B
         size: size(claim).unwrap_or_default(),
         capacity: status.and_then(|status| Some(status.capacity.as_ref()?.get("storage")?.0.clone())),
         resizing: resizing(claim),
+        file_system_waits_since: file_system_waits_since(claim),
         lost_host: selected
             .filter(|host| host.state == HostState::Gone)
             .map(|host| host.name.clone()),
@@ -325,6 +318,12 @@ fn resizing(claim: &PersistentVolumeClaim) -> Option<String> {
         .find(|condition| told.contains(&condition.type_.as_str()) && condition.status == "True")?;
     let message = condition.message.clone().unwrap_or_default();
     Some(format!("{} {message}", condition.type_).trim_end().to_owned())
+}
+
+fn file_system_waits_since(claim: &PersistentVolumeClaim) -> Option<Timestamp> {
+    let mut conditions = claim.status.as_ref()?.conditions.as_ref()?.iter();
+    let pending = conditions.find(|one| one.type_ == "FileSystemResizePending" && one.status == "True")?;
+    Some(pending.last_transition_time.as_ref()?.0)
 }
 
 fn noted_disk(claim: &PersistentVolumeClaim) -> Option<NotedDisk> {

@@ -1,8 +1,13 @@
 //! How a pod differs from one that would be made now: not at all, in what it can be given where it runs, or in what only
 //! another pod has.
 
+use k8s_openapi::jiff::SignedDuration;
+
 use crate::observe::{Observed, Pod, ResizeState};
 use crate::recipe::Recipe;
+
+/// A kubelet that can grow a mounted file system has done so by then.
+const FILE_SYSTEM_PATIENCE: SignedDuration = SignedDuration::from_mins(5);
 
 /// What keeps a pod from being as it is wanted.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -21,7 +26,22 @@ pub enum Drift {
 pub fn drift(observed: &Observed, slot: u32) -> Option<Drift> {
     let wanted = observed.stateful_set.as_ref()?.present_recipe()?;
     let pod = observed.pod(slot).filter(|pod| !pod.deleting)?;
-    Some(of(observed, pod, wanted))
+    Some(match needs_a_new_mount(observed, slot, pod) {
+        true => Drift::Template,
+        false => of(observed, pod, wanted),
+    })
+}
+
+/// Some volume drivers grow a file system only when a pod mounts it. A pod that is younger than the wait has not helped, and
+/// another would not.
+fn needs_a_new_mount(observed: &Observed, slot: u32, pod: &Pod) -> bool {
+    let claim = observed.slots.get(&slot).and_then(|seen| seen.claim.as_ref());
+    claim
+        .and_then(|claim| claim.file_system_waits_since)
+        .is_some_and(|since| {
+            pod.created.is_some_and(|created| created < since)
+                && observed.now.duration_since(since) >= FILE_SYSTEM_PATIENCE
+        })
 }
 
 fn of(observed: &Observed, pod: &Pod, wanted: &Recipe) -> Drift {

@@ -46,6 +46,18 @@ pub(super) fn kept_slots(observed: &Observed) -> u32 {
     last.map_or(0, |(slot, _)| slot + 1)
 }
 
+/// No founding was asked for and no disk is known to hold a member: pods may go, for example those that found no place.
+pub(super) fn has_not_begun(observed: &Observed) -> bool {
+    let mut noted = observed
+        .slots
+        .values()
+        .filter_map(|seen| seen.claim.as_ref()?.disk.as_ref());
+    observed.recorded.cluster_id.is_none()
+        && observed.recorded.bootstrap.is_none()
+        && observed.clusters_on_disks().is_empty()
+        && noted.all(|disk| disk.member_id.is_none())
+}
+
 /// The members have started by themselves. Whose they are is written down for good, so every disk has its say first; only of a
 /// founding that this resource began it is known already.
 fn open(cluster: &ValidatedCluster, observed: &Observed, cluster_id: &str, slots: u32) -> Next {

@@ -43,7 +43,7 @@ pub struct Plan {
     /// Pods with a disk that there shall be.
     ///
     /// Invariant: never below what a member needs that is known and not removed; and, while the database does not
-    /// answer with a majority behind it, never below what the StatefulSet has.
+    /// answer with a majority behind it, never below what the StatefulSet has, unless there is no database yet.
     pub slots: u32,
     /// Replicas of the StatefulSet: as many as slots, or none while the cluster is suspended.
     pub replicas: u32,
@@ -290,6 +290,7 @@ fn slots(cluster: &ValidatedCluster, observed: &Observed) -> u32 {
     let needed = cluster.replicas.max(known).max(founding::kept_slots(observed));
     match sure_catalogue(cluster, observed) {
         Some(catalogue) => needed.max(held(observed, catalogue)),
+        None if founding::has_not_begun(observed) => needed,
         None => needed.max(existing),
     }
 }

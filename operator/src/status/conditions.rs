@@ -5,7 +5,7 @@ use k8s_openapi::apimachinery::pkg::apis::meta::v1::Condition;
 use super::verdict::Verdict;
 use super::volumes;
 use super::{REFUSED, View};
-use super::{hosts, operation, progress};
+use super::{connection, hosts, operation, progress};
 use crate::apply::{Done, StepOutcome};
 use crate::crd::{ConditionStatus, ConditionType, Health, MemberState, MemberSummary};
 use crate::observe::Catalogue;
@@ -28,6 +28,8 @@ pub(super) fn all(view: &View<'_>) -> Vec<Condition> {
         ConditionType::MembersUpToDate => members_up_to_date(view),
         ConditionType::VolumesHealthy => volumes::healthy(view),
         ConditionType::ClusterIdConsistent => cluster_id_consistent(view),
+        ConditionType::Stalled => stalled(view),
+        ConditionType::Exposed => connection::exposed(view),
     };
     ConditionType::ALL
         .into_iter()
@@ -181,6 +183,23 @@ fn progressing(view: &View<'_>) -> Verdict {
         Activity::Replacing => Verdict::yes("Replacing", message),
         Activity::Rolling => Verdict::yes("RollingUpdate", message),
         Activity::ResizingVolumes => Verdict::yes("ResizingVolumes", message),
+    }
+}
+
+/// Waiting does not help, so that Flux and others that follow kstatus stop waiting. A pause and a suspension are wanted.
+fn stalled(view: &View<'_>) -> Verdict {
+    let progressing = progressing(view);
+    let waits_for = view.plan.waits.as_ref().map(|wait| wait.predicate);
+    let reason = match waits_for {
+        Some(Predicate::Paused | Predicate::Suspended) => None,
+        _ if view.refusal().is_some() => Some(REFUSED),
+        Some(rule) if rule.needs_person() => Some(rule.as_str()),
+        _ if progressing.reason == "Stalled" => Some("NoProgress"),
+        _ => None,
+    };
+    match reason {
+        Some(reason) => Verdict::yes(reason, progressing.message),
+        None => Verdict::no("NotStalled", "nothing is stuck"),
     }
 }
 

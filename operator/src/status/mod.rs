@@ -1,6 +1,7 @@
 //! The status: pure, and told from what was observed and applied, never from what was planned to come true.
 
 mod conditions;
+mod connection;
 mod hosts;
 mod members;
 mod notices;
@@ -111,6 +112,7 @@ pub fn derive(
                 .values()
                 .filter(|slot| slot.pod.as_ref().is_some_and(|pod| pod.ready)),
         ),
+        connection: connection::of(&view),
         selector: Some(cluster.name.selector_text()),
         leader: leader(cluster, observed),
         default_image: default_image(cluster, observed),
@@ -169,9 +171,13 @@ fn stopped(
     now: &Time,
 ) -> KotobaClusterStatus {
     let mut conditions: Vec<Condition> = before.conditions.clone();
-    for type_ in [ConditionType::Ready, ConditionType::Progressing] {
+    for (type_, truth) in [
+        (ConditionType::Ready, ConditionStatus::False),
+        (ConditionType::Progressing, ConditionStatus::False),
+        (ConditionType::Stalled, ConditionStatus::True),
+    ] {
         conditions.retain(|condition| condition.type_ != type_.as_str());
-        let verdict = verdict::Verdict::new(ConditionStatus::False, reason, message.clone());
+        let verdict = verdict::Verdict::new(truth, reason, message.clone());
         conditions.push(verdict.into_condition(type_, generation));
     }
     KotobaClusterStatus {

@@ -62,10 +62,11 @@ const fn coming(from: From, transition: Transition) -> Transition {
     Transition { from, ..transition }
 }
 
-const TRANSITIONS: [Transition; 20] = {
+const TRANSITIONS: [Transition; 21] = {
     use ConditionStatus::{False, True};
     use ConditionType::{
-        Available, Balanced, ClusterIdConsistent, Degraded, Initialized, Progressing, QuorumAtRisk, VolumesHealthy,
+        Available, Balanced, ClusterIdConsistent, Degraded, Exposed, Initialized, Progressing, QuorumAtRisk,
+        VolumesHealthy,
     };
     use Severity::{Normal, Warning};
     [
@@ -99,6 +100,7 @@ const TRANSITIONS: [Transition; 20] = {
         ),
         transition((Degraded, True, None), Warning, "Degraded"),
         transition((QuorumAtRisk, True, None), Warning, "QuorumAtRisk"),
+        transition((Exposed, True, Some("OpenToAll")), Warning, "OpenToAll"),
     ]
 };
 

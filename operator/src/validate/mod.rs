@@ -9,16 +9,24 @@ use k8s_openapi::jiff::Timestamp;
 use kube::{Resource, ResourceExt};
 use std::collections::{BTreeMap, BTreeSet};
 
-use crate::crd::{Config, KotobaCluster, PullPolicy, Reclaim, Replacement, Resources, Topology, Update};
+use crate::crd::{
+    ClaimTemplate, Config, Expose, ExposeType, KotobaCluster, Metadata, NetworkPolicyOptions, PullPolicy, Reclaim,
+    Replacement, Resources, ServiceOptions, Topology, Update, limits_sources,
+};
 use crate::names::{ClusterName, PAUSED_ANNOTATION, REPLACE_ANNOTATION, RESTART_ANNOTATION};
+use crate::overlay::{Overlay, Unfit};
 use crate::recipe::Compute;
 
 /// Names of pods, claims and label values are made from the cluster's name; with suffixes they must stay below 63.
 const MAX_NAME_LENGTH: usize = 40;
 /// The status lists every member, and one object holds at most about a megabyte.
 const MAX_REPLICAS: u32 = 100;
-/// What a member asks for that neither asks nor is limited.
-const DEFAULT_REQUESTS: [(&str, &str); 2] = [("cpu", "100m"), ("memory", "256Mi")];
+/// The processor time that a member asks for where the spec neither asks nor limits.
+const DEFAULT_CPU: &str = "100m";
+/// The memory that it asks for beside its caches, in MiB.
+const BESIDE_CACHES_MIB: i64 = 192;
+/// The default of the first release, whose CRD also wrote it into resources.
+pub const FIRST_DEFAULT_MEMORY: &str = "256Mi";
 /// The wire's `0` stands for "the database's default".
 const DATABASE_DEFAULT: u32 = 0;
 
@@ -46,8 +54,17 @@ pub struct ValidatedCluster {
     pub partition_count: u32,
     pub storage_size: String,
     pub storage_class: Option<String>,
+    pub claim_template: ClaimTemplate,
     /// CPU and memory of each pod.
     pub compute: Compute,
+    /// The spec neither requests memory nor limits it.
+    pub memory_is_default: bool,
+    pub overlay: Overlay,
+    pub service: ServiceOptions,
+    pub expose: Option<Expose>,
+    pub network_policy: NetworkPolicyOptions,
+    pub has_disruption_budget: bool,
+    pub service_account: Metadata,
     /// Settings of the database.
     pub config: Config,
     pub topology: Topology,
@@ -108,6 +125,12 @@ pub enum Invalid {
         "spec.image is empty and the operator has no default image: set spec.image, or start the operator with --cluster-image"
     )]
     NoImage,
+    #[error(transparent)]
+    Overlay(#[from] Unfit),
+    #[error(
+        "spec.expose would let every address read, change and delete all data: give a LoadBalancer spec.expose.sourceRanges, or set spec.expose.openToAll to true"
+    )]
+    OpenToAll,
 }
 
 /// Checks a resource and fills in what its author left out.
@@ -131,8 +154,17 @@ pub fn validate(cluster: &KotobaCluster, default_image: Option<&str>) -> Result<
         partition_count: at_least_one("partitions", spec.partitions)?,
         storage_size: spec.storage.size.clone(),
         storage_class: spec.storage.storage_class_name.clone(),
-        compute: compute_of(&spec.resources)?,
+        claim_template: spec.storage.claim_template.clone().unwrap_or_default(),
         config: config_of(&spec.config)?,
+        compute: compute_of(&spec.resources, &spec.config)?,
+        memory_is_default: !spec.resources.requests.contains_key("memory")
+            && !spec.resources.limits.contains_key("memory"),
+        overlay: Overlay::check(&spec.pod_template)?,
+        service: spec.service.clone(),
+        expose: spec.expose.as_ref().map(expose_of).transpose()?,
+        network_policy: spec.network_policy.clone(),
+        has_disruption_budget: spec.disruption_budget.enabled,
+        service_account: spec.service_account.metadata.clone(),
         topology: spec.topology.clone(),
         restart: cluster.annotations().get(RESTART_ANNOTATION).cloned(),
         reclaim: spec.storage.reclaim.clone(),
@@ -159,20 +191,24 @@ pub fn name_of(cluster: &KotobaCluster) -> Result<ClusterName, Invalid> {
 }
 
 /// What is asked for, and the default of what is not named at all: a limit alone is what Kubernetes asks for, too.
-fn compute_of(resources: &Resources) -> Result<Compute, Invalid> {
+fn compute_of(resources: &Resources, config: &Config) -> Result<Compute, Invalid> {
     let limits = quantities("limits", &resources.limits)?;
     let mut requests = quantities("requests", &resources.requests)?;
-    for (name, default) in DEFAULT_REQUESTS {
+    let defaults = [
+        ("cpu", DEFAULT_CPU, DEFAULT_CPU.to_owned()),
+        ("memory", FIRST_DEFAULT_MEMORY, default_memory(config)),
+    ];
+    for (name, first_default, default) in defaults {
         let limit = limits.get(name);
         // An earlier CRD wrote the default into the resource, whatever was limited.
         if requests
             .get(name)
-            .is_some_and(|request| request == default && is_above(request, limit))
+            .is_some_and(|request| request == first_default && is_above(request, limit))
         {
             requests.remove(name);
         }
         if limit.is_none() {
-            requests.entry(name.to_owned()).or_insert_with(|| default.to_owned());
+            requests.entry(name.to_owned()).or_insert(default);
         }
     }
     match requests
@@ -186,6 +222,21 @@ fn compute_of(resources: &Resources) -> Result<Compute, Invalid> {
         }),
         None => Ok(Compute { requests, limits }),
     }
+}
+
+/// Enough for full caches, whose sizes are as in docs/settings.md: the kubelet evicts first the pods that use more than they request.
+fn default_memory(config: &Config) -> String {
+    let memory = config.memory_mib.unwrap_or(2048);
+    let state = config.state_cache_mib.unwrap_or((memory / 4).min(512));
+    let log = config.log_cache_mib.unwrap_or((memory / 32).min(64));
+    format!("{}Mi", state + log + BESIDE_CACHES_MIB)
+}
+
+fn expose_of(typed: &Expose) -> Result<Expose, Invalid> {
+    let is_limited = typed.type_ == ExposeType::LoadBalancer && limits_sources(&typed.source_ranges);
+    (is_limited || typed.open_to_all)
+        .then(|| typed.clone())
+        .ok_or(Invalid::OpenToAll)
 }
 
 fn is_above(request: &str, limit: Option<&String>) -> bool {
@@ -339,7 +390,7 @@ mod tests {
             let text = |(name, value): (String, String)| format!("{name}={value}");
             requests.into_iter().map(text).collect::<Vec<_>>().join(" ")
         };
-        assert_eq!(asked(&[("cpu", "2")], &[]), "cpu=2 memory=256Mi");
+        assert_eq!(asked(&[("cpu", "2")], &[]), "cpu=2 memory=768Mi");
         assert_eq!(asked(&[("cpu", "2")], &[("memory", "128Mi")]), "cpu=2");
         assert_eq!(asked(&[], &[("memory", "4Gi")]), "cpu=100m");
         // As an earlier CRD wrote it into the resource.
@@ -350,6 +401,24 @@ mod tests {
             asked(&[("memory", "1Gi"), ("hugepages-2Mi", "4Mi")], &[]),
             "cpu=100m hugepages-2Mi=4Mi memory=1Gi"
         );
+    }
+
+    #[test]
+    fn the_memory_that_is_requested_follows_the_caches() {
+        let requested = |config: Config| {
+            let mut typed = cluster("g");
+            typed.spec.config = config;
+            validate(&typed, Some("i")).unwrap().compute.requests["memory"].clone()
+        };
+        let large = Config {
+            state_cache_mib: Some(4096),
+            ..Config::default()
+        };
+        let small = Config {
+            memory_mib: Some(512),
+            ..Config::default()
+        };
+        assert_eq!([large, small].map(requested), ["4352Mi", "336Mi"]);
     }
 
     #[test]

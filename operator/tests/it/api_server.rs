@@ -43,6 +43,8 @@ pub struct Kubernetes {
     pub refuses: Option<(&'static str, &'static str)>,
     /// The namespace is being deleted.
     pub is_ending: bool,
+    /// The objects that it was asked about and did not make.
+    pub dry_runs: Vec<Value>,
 }
 
 /// A request's path, taken apart.
@@ -105,6 +107,8 @@ impl ApiServer {
             failure(StatusCode::FORBIDDEN, "Forbidden", &what)
         } else if head.method == Method::GET {
             self.read(&path, query)
+        } else if query.contains("dryRun=All") {
+            self.dry_run(&path, body)
         } else {
             self.write(&head.method, path, body)
         };
@@ -133,7 +137,16 @@ impl ApiServer {
         }
     }
 
+    fn dry_run(&self, path: &Path, body: Value) -> (StatusCode, Value) {
+        self.kubernetes.lock().unwrap().dry_runs.push(body.clone());
+        self.refusal(path, None).unwrap_or((StatusCode::CREATED, body))
+    }
+
     fn write(&self, method: &Method, mut path: Path, body: Value) -> (StatusCode, Value) {
+        assert!(
+            method != Method::POST || path.key.0 != "pods",
+            "the operator makes a pod"
+        );
         if path.key.2.is_empty() {
             path.key.2 = body["metadata"]["name"].as_str().unwrap().to_owned();
         }
@@ -253,6 +266,8 @@ impl Store {
                 assert_eq!(policy, "Orphan", "a StatefulSet is deleted with its pods");
                 self.delete(&key.0, &key.2);
             }
+            "networkpolicies" | "poddisruptionbudgets" => self.delete(&key.0, &key.2),
+            "services" if key.2.ends_with("-external") => self.delete(&key.0, &key.2),
             other => panic!("{other} is never deleted"),
         }
     }

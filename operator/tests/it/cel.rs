@@ -109,6 +109,11 @@ fn what_is_fixed_at_the_start_cannot_be_edited_added_or_removed() {
         (json!({}), json!({ "replicationFactor": 3 })),
         (json!({ "partitions": 16 }), json!({ "partitions": 32 })),
         (json!({ "partitions": 16 }), json!({})),
+        (json!({ "storage": {} }), json!({ "storage": { "claimTemplate": {} } })),
+        (
+            json!({ "storage": { "claimTemplate": { "metadata": { "labels": { "team": "a" } } } } }),
+            json!({ "storage": { "claimTemplate": { "metadata": { "labels": { "team": "b" } } } } }),
+        ),
         (
             json!({ "storage": {} }),
             json!({ "storage": { "storageClassName": "fast" } }),
@@ -137,11 +142,36 @@ fn storage_grows_and_does_not_shrink() {
 }
 
 #[test]
-fn replicas_wait_for_the_cluster_to_be_initialized() {
+fn replicas_wait_only_while_the_database_is_being_founded() {
     let (three, five) = (json!({ "replicas": 3 }), json!({ "replicas": 5 }));
-    let message = refusal(edited(&cluster(three.clone()), &cluster(five.clone())));
-    assert!(message.contains("before the cluster is initialized"), "{message}");
+    let with = |spec: &Value, status: Value| {
+        let mut object = cluster(spec.clone());
+        object["status"] = status;
+        object
+    };
+    edited(&cluster(five.clone()), &cluster(three.clone())).unwrap();
+    let waiting = json!({ "observedGeneration": 1 });
+    edited(&with(&five, waiting.clone()), &with(&three, waiting)).unwrap();
+    let founding = json!({ "bootstrap": { "state": "Started", "seedPodUid": "pod", "clusterId": "uid-g" } });
+    let message = refusal(edited(&with(&five, founding.clone()), &with(&three, founding)));
+    assert!(message.contains("while the database is being founded"), "{message}");
     edited(&running(three), &running(five)).unwrap();
+}
+
+#[test]
+fn a_way_in_from_outside_needs_source_ranges_or_an_explicit_word() {
+    let exposed = |type_: &str, ranges: Value, open_to_all: bool| {
+        created(&cluster(
+            json!({ "expose": { "type": type_, "sourceRanges": ranges, "openToAll": open_to_all } }),
+        ))
+    };
+    exposed("LoadBalancer", json!(["203.0.113.0/24"]), false).unwrap();
+    exposed("LoadBalancer", json!([]), true).unwrap();
+    exposed("NodePort", json!([]), true).unwrap();
+    for ranges in [json!([]), json!(["0.0.0.0/0"]), json!(["203.0.113.0/24", "::/0"])] {
+        assert!(refusal(exposed("LoadBalancer", ranges, false)).contains("expose.openToAll"));
+    }
+    assert!(refusal(exposed("NodePort", json!(["203.0.113.0/24"]), false)).contains("does not limit a NodePort"));
 }
 
 /// Whatever is under way: what cannot be taken back any more is told by the operator, and refused by the database.

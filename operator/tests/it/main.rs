@@ -7,6 +7,7 @@
 mod api_server;
 mod cel;
 mod check;
+mod connection;
 mod convergence;
 mod crashes;
 mod database;
@@ -23,7 +24,9 @@ mod lists;
 mod memory;
 mod objects;
 mod operations;
+mod overlay;
 mod plans;
+mod platforms;
 mod recipes;
 mod refusals;
 mod released;

@@ -7,6 +7,7 @@ use kotoba_operator::plan::plan;
 use serde::Serialize;
 
 use crate::scene;
+use crate::world::platform;
 
 const RUNNING: &str = "\
 spec replicas=3 size=20Gi
@@ -29,7 +30,7 @@ fn objects(text: &str) -> Objects {
     scene.cluster.storage_class = Some("fast".into());
     scene.cluster.topology.when_unsatisfiable = WhenUnsatisfiable::DoNotSchedule;
     let plan = plan(&scene.cluster, &scene.observed);
-    build(&scene.cluster, &scene.observed, &plan, Some("kotoba-system"))
+    build(&scene.cluster, &scene.observed, &plan, &platform())
 }
 
 fn check(name: &str, object: &impl Serialize) {
@@ -43,6 +44,7 @@ fn the_objects_of_a_new_cluster() {
     check("config_map", &objects.config_map);
     check("peer_service", &objects.peer_service);
     check("client_service", &objects.client_service);
+    check("connection_map", &objects.connection_map);
     check("network_policy", &objects.network_policy);
     check("disruption_budget", &objects.disruption_budget);
     check("stateful_set", &objects.stateful_set);
@@ -59,7 +61,7 @@ fn the_claim_template_stays_as_it_was_made() {
 
 #[test]
 fn the_disruption_budget_of_a_single_member_lets_it_be_evicted() {
-    let budget = objects("spec replicas=1").disruption_budget.spec.unwrap();
+    let budget = objects("spec replicas=1").disruption_budget.unwrap().spec.unwrap();
     assert_eq!(budget.min_available, Some(IntOrString::Int(0)));
 }
 
@@ -70,7 +72,7 @@ fn the_stateful_set_never_takes_volumes_along() {
     for policy in [ReclaimPolicy::Retain, ReclaimPolicy::Delete] {
         scene.cluster.reclaim.on_cluster_delete = policy;
         let plan = plan(&scene.cluster, &scene.observed);
-        let set = build(&scene.cluster, &scene.observed, &plan, None).stateful_set;
+        let set = build(&scene.cluster, &scene.observed, &plan, &platform()).stateful_set;
         let retention = set.spec.unwrap().persistent_volume_claim_retention_policy.unwrap();
         assert_eq!(retention.when_deleted.as_deref(), Some("Retain"));
         assert_eq!(retention.when_scaled.as_deref(), Some("Retain"));
@@ -86,8 +88,9 @@ fn everything_belongs_to_the_resource_and_so_goes_with_it() {
         objects.config_map.metadata,
         objects.peer_service.metadata,
         objects.client_service.metadata,
-        objects.network_policy.metadata,
-        objects.disruption_budget.metadata,
+        objects.connection_map.unwrap().metadata,
+        objects.network_policy.unwrap().metadata,
+        objects.disruption_budget.unwrap().metadata,
         objects.stateful_set.metadata,
     ];
     for metadata in owners {
@@ -107,7 +110,7 @@ fn a_restart_that_is_asked_for_changes_the_pod_template_and_nothing_else() {
         let mut scene = scene::read(RUNNING);
         scene.cluster.restart = restart.map(str::to_owned);
         let plan = plan(&scene.cluster, &scene.observed);
-        let objects = build(&scene.cluster, &scene.observed, &plan, None);
+        let objects = build(&scene.cluster, &scene.observed, &plan, &platform());
         serde_json::to_value(objects.stateful_set.spec.unwrap()).unwrap()
     };
     let (mut before, mut after) = (template(None), template(Some("2026-01-02T03:04:05Z")));
@@ -126,13 +129,17 @@ fn whatever_of_a_spec_changes_the_pod_changes_its_recipe() {
         let mut scene = scene::read("spec replicas=3");
         change(&mut scene.cluster);
         let plan = plan(&scene.cluster, &scene.observed);
-        let set = build(&scene.cluster, &scene.observed, &plan, None).stateful_set;
+        let set = build(&scene.cluster, &scene.observed, &plan, &platform()).stateful_set;
         let mut template = serde_json::to_value(set.spec.unwrap().template).unwrap();
         let recipe = template["metadata"]["annotations"].take()["kotoba.dev/recipe"].clone();
         (template, recipe)
     };
     let (pod, recipe) = template(|_| {});
-    let changes: [fn(&mut kotoba_operator::validate::ValidatedCluster); 8] = [
+    let changes: [fn(&mut kotoba_operator::validate::ValidatedCluster); 9] = [
+        |cluster| {
+            let typed = serde_json::json!({ "spec": { "priorityClassName": "high" } });
+            cluster.overlay = kotoba_operator::overlay::Overlay::check(typed.as_object().unwrap()).unwrap();
+        },
         |cluster| cluster.image = "kotoba:2".into(),
         |cluster| cluster.image_pull_policy = kotoba_operator::crd::PullPolicy::Always,
         |cluster| cluster.compute.requests = [("cpu".to_owned(), "2".to_owned())].into(),

@@ -148,7 +148,17 @@ async fn nothing_is_granted_that_is_not_used() {
     let mut world = World::new(json!({ "replicas": 3 }));
     world.run_until_ready().await;
     world.scale(4);
+    world.edit_spec(|spec| spec["expose"] = json!({ "openToAll": true }));
     world.run_until_ready().await;
+    world.edit_spec(|spec| {
+        *spec = json!({
+            "replicas": 4,
+            "networkPolicy": { "enabled": false },
+            "disruptionBudget": { "enabled": false },
+            "podTemplate": { "spec": { "priorityClassName": "high" } },
+        });
+    });
+    world.pass().await.unwrap();
     let mut used = world.api.calls();
     used.extend(calls_of_the_lease().await);
     used.extend(unseen());

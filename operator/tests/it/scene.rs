@@ -76,7 +76,15 @@ pub fn cluster(replicas: u32) -> ValidatedCluster {
         partition_count: 0,
         storage_size: "10Gi".into(),
         storage_class: None,
+        claim_template: Default::default(),
         compute: Compute::default(),
+        memory_is_default: false,
+        overlay: Default::default(),
+        service: Default::default(),
+        expose: None,
+        network_policy: Default::default(),
+        has_disruption_budget: true,
+        service_account: Default::default(),
         config: Config::default(),
         topology: Topology::default(),
         restart: None,
@@ -191,6 +199,7 @@ fn slot(observed: &mut Observed, words: &Words<'_>) {
     let pod = Pod {
         uid: words.text("pod", &format!("pod-{number}")),
         ip: Some(format!("10.0.0.{number}")),
+        host_ip: None,
         ready: (process.identity().is_some_and(|identity| identity.ready) || words.has("kubelet-ready"))
             && !words.has("unready"),
         deleting: words.has("stopping"),
@@ -215,6 +224,8 @@ fn slot(observed: &mut Observed, words: &Words<'_>) {
         size: words.text("size", "10Gi"),
         capacity: Some(words.text("capacity", &words.text("size", "10Gi"))),
         resizing: words.pairs.get("resizing").map(|told| told.replace('_', " ")),
+        file_system_waits_since: (words.pairs.get("waits-for"))
+            .map(|seconds| now() - SignedDuration::from_secs(seconds.parse().unwrap())),
         lost_host: words.pairs.get("lost-host").map(|host| (*host).to_owned()),
         disk: noted(&process, words),
         began_empty: words.has("began-empty"),

@@ -9,6 +9,7 @@ use kotoba_operator::crd::{ConditionStatus, ConditionType, KotobaCluster, Kotoba
 use kotoba_operator::lease::Leadership;
 use kotoba_operator::metrics::Metrics;
 use kotoba_operator::names::{CLUSTER_LABEL, ClusterName};
+use kotoba_operator::platform::Platform;
 use kotoba_operator::reclaim::reclaim_disks;
 use kotoba_operator::reconcile::{Context, Ending, Error, reconcile};
 use kube::runtime::events::Recorder;
@@ -106,6 +107,17 @@ impl World {
         let mut context = Arc::into_inner(context).unwrap();
         context.cluster_image = Some(image.into());
         self.context = Arc::new(context);
+    }
+
+    /// An operator that was installed for another kind of Kubernetes.
+    pub fn install_for(&mut self, platform: Platform) {
+        let context = Arc::into_inner(context(&self.api, &self.ports)).unwrap();
+        self.context = Arc::new(Context { platform, ..context });
+    }
+
+    /// An object as it is stored; null where there is none.
+    pub fn object(&self, plural: &str, name: &str) -> Value {
+        self.api.store().get(plural, name).cloned().unwrap_or_default()
     }
 
     /// Images of the pods, by their names.
@@ -386,6 +398,7 @@ impl World {
             },
             "spec": { "nodeName": format!("node-{}", slot % 3), "containers": [container] },
             "status": {
+                "hostIP": format!("192.0.2.{}", slot % 3),
                 "podIP": format!("10.0.0.{}", self.pods_made),
                 "containerStatuses": [{
                     "name": "kotoba", "image": image, "imageID": "", "ready": false, "restartCount": 0, "state": state,
@@ -453,7 +466,8 @@ impl World {
 }
 
 /// What a cluster consists of, but for pods and claims.
-const OBJECTS: [(&str, &str); 7] = [
+const OBJECTS: [(&str, &str); 8] = [
+    ("configmaps", "g-connection"),
     ("statefulsets", "g"),
     ("services", "g"),
     ("services", "g-peers"),
@@ -490,6 +504,21 @@ pub fn reason(status: &KotobaClusterStatus, type_: ConditionType) -> String {
     found.map(|condition| condition.reason.clone()).unwrap_or_default()
 }
 
+/// An operator in its usual namespace, with all its rights.
+pub fn platform() -> Platform {
+    Platform {
+        namespace: Some("kotoba-system".into()),
+        ..Platform::default()
+    }
+}
+
+/// Message of a condition.
+pub fn message(status: &KotobaClusterStatus, type_: ConditionType) -> String {
+    let mut conditions = status.conditions.iter();
+    let found = conditions.find(|condition| condition.type_ == type_.as_str());
+    found.map(|condition| condition.message.clone()).unwrap_or_default()
+}
+
 fn context(api: &ApiServer, ports: &Arc<Mutex<BTreeMap<String, u16>>>) -> Arc<Context> {
     let ports = ports.clone();
     let route: Route = Arc::new(move |target, _| {
@@ -504,7 +533,7 @@ fn context(api: &ApiServer, ports: &Arc<Mutex<BTreeMap<String, u16>>>) -> Arc<Co
         leadership: leading(),
         ending: Ending::default(),
         cluster_image: Some("kotoba:1".into()),
-        namespace: Some("kotoba-system".into()),
+        platform: platform(),
     })
 }
 

@@ -4,7 +4,7 @@ use kotoba_operator::crd::{ConditionStatus, ConditionType};
 use kotoba_operator::plan::Predicate;
 
 pub(super) const OPERATOR: &str = "see that an operator works for this namespace: `helm test` of its release, or \
-    `kubectl get pods -A -l app.kubernetes.io/name=kotoba-operator`";
+    `kubectl get pods -A -l app.kubernetes.io/name=kotoba-operator`; `kubectl kotoba --help` says how to install one";
 pub(super) const STEP_FAILED: &str =
     "if it stays: the message names the pod that refused or was silent; look at its log";
 pub(super) const REFUSED: &str =
@@ -128,6 +128,8 @@ pub(super) fn on_condition(type_: ConditionType) -> OnCondition {
             ConditionStatus::True,
             "change nothing before you know how the foreign disk came here",
         ),
+        ConditionType::Stalled => ("stuck", ConditionStatus::False, WAIT),
+        ConditionType::Exposed => ("reachable from outside Kubernetes", ConditionStatus::False, WAIT),
     };
     OnCondition { question, good, to_do }
 }

@@ -4,7 +4,9 @@ mod advice;
 
 use std::collections::BTreeSet;
 
-use kotoba_operator::crd::{BlockedBy, ConditionStatus, ConditionType, KotobaCluster, KotobaClusterStatus, truth_of};
+use kotoba_operator::crd::{
+    BlockedBy, ConditionStatus, ConditionType, KotobaCluster, KotobaClusterStatus, NOT_OBSERVED, truth_of,
+};
 use kotoba_operator::plan::Predicate;
 use kotoba_operator::reclaim::wants_deletion;
 use kotoba_operator::status::REFUSED;
@@ -53,8 +55,8 @@ pub fn explain(cluster: &KotobaCluster, told: &[Told]) -> Vec<Finding> {
         findings.push(deleting(cluster));
     }
     match &cluster.status {
-        None => findings.push(nobody_looked()),
-        Some(status) => findings.extend(of_status(cluster, status)),
+        Some(status) if status.observed_generation != Some(NOT_OBSERVED) => findings.extend(of_status(cluster, status)),
+        Some(_) | None => findings.push(nobody_looked()),
     }
     findings.extend(warnings(told));
     if findings.is_empty() {
@@ -80,7 +82,11 @@ fn of_status(cluster: &KotobaCluster, status: &KotobaClusterStatus) -> Vec<Findi
         findings.push(Finding::new(says, advice::OPERATOR));
     }
     findings.extend(operation(status));
-    findings.extend(ConditionType::ALL.iter().filter_map(|type_| condition(status, *type_)));
+    // Stalled is for programs, and repeats what the others say.
+    let types = ConditionType::ALL
+        .into_iter()
+        .filter(|type_| *type_ != ConditionType::Stalled);
+    findings.extend(types.filter_map(|type_| condition(status, type_)));
     findings.extend(unknown(status));
     findings.extend(partitions(status));
     findings

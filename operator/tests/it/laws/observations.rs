@@ -233,6 +233,7 @@ pub fn observed() -> impl Strategy<Value = Observed> {
             // Before the latch no member is asked.
             database,
             taken_names: Vec::new(),
+            optional: Default::default(),
             now: scene::now(),
         },
     )

@@ -29,6 +29,20 @@ fn places(catalogue: &Catalogue, observed: &Observed) -> Vec<(u32, u64)> {
         .collect()
 }
 
+/// A founding was begun, or a process or a claim tells of a member.
+fn may_hold_data(observed: &Observed) -> bool {
+    let mut notes = observed
+        .slots
+        .values()
+        .filter_map(|slot| slot.claim.as_ref()?.disk.as_ref());
+    observed.recorded.cluster_id.is_some()
+        || observed.recorded.bootstrap.is_some()
+        || identities(observed)
+            .iter()
+            .any(|identity| identity.membership.is_some())
+        || notes.any(|disk| disk.member_id.is_some())
+}
+
 fn check_slots(plan: &Plan, wanted: u32, observed: &Observed) {
     let existing = observed.stateful_set.as_ref().map_or(0, |set| set.replicas);
     assert!(plan.slots >= wanted, "a wanted slot would go");
@@ -39,6 +53,7 @@ fn check_slots(plan: &Plan, wanted: u32, observed: &Observed) {
         .then(|| observed.database.catalogue())
         .flatten();
     match sure.filter(|catalogue| catalogue.linearizable) {
+        None if !may_hold_data(observed) => {}
         None => assert!(plan.slots >= existing, "a slot would go without the database's word"),
         Some(catalogue) => {
             let places = places(catalogue, observed);

@@ -1,0 +1,124 @@
+//! How clients reach a cluster: its service, its network policy, and a way in from outside Kubernetes.
+
+use k8s_openapi::api::networking::v1::NetworkPolicyPeer;
+use kube::KubeSchema;
+use schemars::JsonSchema;
+use serde::{Deserialize, Serialize};
+
+use super::Metadata;
+
+/// The service that clients inside Kubernetes dial.
+#[derive(KubeSchema, Clone, Debug, Default, PartialEq, Deserialize, Serialize)]
+#[serde(rename_all = "camelCase")]
+pub struct ServiceOptions {
+    /// Its labels and annotations.
+    #[serde(default, skip_serializing_if = "Metadata::is_empty")]
+    pub metadata: Metadata,
+
+    /// SingleStack, PreferDualStack or RequireDualStack; also for the service of spec.expose. Default SingleStack.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub ip_family_policy: Option<IpFamilyPolicy>,
+}
+
+#[derive(JsonSchema, Clone, Copy, Debug, PartialEq, Eq, Deserialize, Serialize)]
+pub enum IpFamilyPolicy {
+    SingleStack,
+    PreferDualStack,
+    RequireDualStack,
+}
+
+impl IpFamilyPolicy {
+    pub fn as_str(self) -> &'static str {
+        match self {
+            IpFamilyPolicy::SingleStack => "SingleStack",
+            IpFamilyPolicy::PreferDualStack => "PreferDualStack",
+            IpFamilyPolicy::RequireDualStack => "RequireDualStack",
+        }
+    }
+}
+
+/// The NetworkPolicy of the members.
+#[derive(KubeSchema, Clone, Debug, PartialEq, Deserialize, Serialize)]
+#[serde(rename_all = "camelCase")]
+pub struct NetworkPolicyOptions {
+    /// False leaves it out: then policies of your own must keep clients from port 7600. Default true.
+    #[serde(default = "super::spec::yes")]
+    pub enabled: bool,
+
+    /// The pods, namespaces and addresses that may dial the ports for clients and metrics, as in `from` of a NetworkPolicy. Default:
+    /// all. An empty list admits none, so that other policies decide.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[schemars(length(max = 64))]
+    pub clients: Option<Vec<NetworkPolicyPeer>>,
+}
+
+impl Default for NetworkPolicyOptions {
+    fn default() -> Self {
+        NetworkPolicyOptions {
+            enabled: true,
+            clients: None,
+        }
+    }
+}
+
+/// A service for clients outside Kubernetes, with the ports for Bolt and gRPC.
+#[derive(KubeSchema, Clone, Debug, Default, PartialEq, Deserialize, Serialize)]
+#[serde(rename_all = "camelCase")]
+#[x_kube(
+    validation = Rule::new("self.openToAll || (has(self.sourceRanges) && size(self.sourceRanges) > 0 && self.sourceRanges.all(range, !range.endsWith('/0')))")
+        .message("the database lets any login in: name the networks of your clients in expose.sourceRanges, or set expose.openToAll to true"),
+    validation = Rule::new("self.type != 'NodePort' || !has(self.sourceRanges) || size(self.sourceRanges) == 0")
+        .message("Kubernetes does not limit a NodePort to expose.sourceRanges: use the type LoadBalancer, or a firewall and expose.openToAll")
+)]
+pub struct Expose {
+    /// LoadBalancer or NodePort. Default LoadBalancer.
+    #[serde(default, rename = "type")]
+    pub type_: ExposeType,
+
+    /// The networks from which a load balancer takes connections, for example 203.0.113.0/24.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    #[schemars(
+        length(max = 64),
+        inner(length(max = 49), pattern(r"^[0-9a-fA-F:.]+/(0|[1-9][0-9]{0,2})$"))
+    )]
+    pub source_ranges: Vec<String>,
+
+    /// Needed without sourceRanges: every client that reaches the address can read, change and delete all data. Default false.
+    #[serde(default)]
+    pub open_to_all: bool,
+
+    /// The name or IP that status.connection.external gives clients. Default: that of the load balancer, or of a Kubernetes node.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[schemars(length(max = 253), pattern(r"^[a-zA-Z0-9:._-]+$"))]
+    pub host: Option<String>,
+
+    /// Sends connections only to members on the Kubernetes node that took them, which keeps the client's address for network
+    /// policies (externalTrafficPolicy: Local). Default false.
+    #[serde(default)]
+    pub keep_client_address: bool,
+
+    /// Labels and annotations of the service, for example those that choose an internal load balancer.
+    #[serde(default, skip_serializing_if = "Metadata::is_empty")]
+    pub metadata: Metadata,
+}
+
+#[derive(JsonSchema, Clone, Copy, Debug, Default, PartialEq, Eq, Deserialize, Serialize)]
+pub enum ExposeType {
+    #[default]
+    LoadBalancer,
+    NodePort,
+}
+
+impl ExposeType {
+    pub fn as_str(self) -> &'static str {
+        match self {
+            ExposeType::LoadBalancer => "LoadBalancer",
+            ExposeType::NodePort => "NodePort",
+        }
+    }
+}
+
+/// Whether source ranges keep any address out.
+pub fn limits_sources(ranges: &[String]) -> bool {
+    !ranges.is_empty() && ranges.iter().all(|range| !range.ends_with("/0"))
+}

@@ -1,0 +1,68 @@
+//! What the author of a cluster adds to the objects that the operator makes.
+
+use std::collections::BTreeMap;
+
+use kube::KubeSchema;
+use schemars::{Schema, SchemaGenerator, json_schema};
+use serde::{Deserialize, Serialize};
+
+/// Labels and annotations; those of the operator win.
+#[derive(KubeSchema, Clone, Debug, Default, PartialEq, Eq, Deserialize, Serialize)]
+pub struct Metadata {
+    /// Added to the labels of the object.
+    #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
+    #[schemars(extend("maxProperties" = 64))]
+    pub labels: BTreeMap<String, String>,
+
+    /// Added to the annotations of the object.
+    #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
+    #[schemars(extend("maxProperties" = 64))]
+    pub annotations: BTreeMap<String, String>,
+}
+
+impl Metadata {
+    pub fn is_empty(&self) -> bool {
+        self.labels.is_empty() && self.annotations.is_empty()
+    }
+}
+
+/// The ServiceAccount of the members.
+#[derive(KubeSchema, Clone, Debug, Default, PartialEq, Deserialize, Serialize)]
+pub struct ServiceAccountOptions {
+    /// Its labels and annotations, for example of a cloud identity.
+    #[serde(default, skip_serializing_if = "Metadata::is_empty")]
+    pub metadata: Metadata,
+}
+
+/// What the volume claim of each member is made with.
+#[derive(KubeSchema, Clone, Debug, Default, PartialEq, Deserialize, Serialize)]
+#[serde(rename_all = "camelCase")]
+pub struct ClaimTemplate {
+    /// Its labels and annotations.
+    #[serde(default, skip_serializing_if = "Metadata::is_empty")]
+    pub metadata: Metadata,
+
+    /// Its VolumeAttributesClass (Kubernetes 1.34 or newer).
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[schemars(length(min = 1, max = 253))]
+    pub volume_attributes_class_name: Option<String>,
+}
+
+/// The PodDisruptionBudget of the members.
+#[derive(KubeSchema, Clone, Debug, PartialEq, Deserialize, Serialize)]
+pub struct DisruptionBudgetOptions {
+    /// False leaves it out: then draining Kubernetes nodes may stop a majority at once. Default true.
+    #[serde(default = "super::spec::yes")]
+    pub enabled: bool,
+}
+
+impl Default for DisruptionBudgetOptions {
+    fn default() -> Self {
+        DisruptionBudgetOptions { enabled: true }
+    }
+}
+
+/// The schema of a pod is larger than `kubectl apply` can take in a CRD.
+pub(super) fn free_object(_: &mut SchemaGenerator) -> Schema {
+    json_schema!({ "type": "object", "x-kubernetes-preserve-unknown-fields": true })
+}

@@ -1,0 +1,125 @@
+//! The objects around the pods: which of their names are taken, and which of those that a spec may leave out are there.
+
+use k8s_openapi::NamespaceResourceScope;
+use k8s_openapi::api::apps::v1::StatefulSet;
+use k8s_openapi::api::core::v1::{ConfigMap, Service, ServiceAccount};
+use k8s_openapi::api::networking::v1::NetworkPolicy;
+use k8s_openapi::api::policy::v1::PodDisruptionBudget;
+use kube::api::Api;
+use kube::{Client, Resource, ResourceExt};
+use serde::de::DeserializeOwned;
+
+use super::read::{Error, get, get_error};
+use super::{ExternalService, OptionalObjects};
+use crate::crd::ExposeType;
+use crate::validate::ValidatedCluster;
+
+/// What bears a name.
+enum Bearer {
+    Nothing,
+    /// An object of this cluster, by its uid.
+    Own(String),
+    /// Another object, as `Kind name`.
+    Other(String),
+}
+
+impl Bearer {
+    fn of<K: Resource<DynamicType = ()>>(found: Option<&impl ResourceExt>, cluster: &ValidatedCluster) -> Self {
+        match found {
+            None => Bearer::Nothing,
+            Some(object) if object.owner_references().iter().any(|owner| owner.uid == cluster.uid) => {
+                Bearer::Own(object.uid().unwrap_or_default())
+            }
+            Some(object) => Bearer::Other(format!("{} {}", K::kind(&()), object.name_any())),
+        }
+    }
+
+    fn own(&self) -> Option<String> {
+        match self {
+            Bearer::Own(uid) => Some(uid.clone()),
+            Bearer::Nothing | Bearer::Other(_) => None,
+        }
+    }
+
+    fn other(&self) -> Option<String> {
+        match self {
+            Bearer::Other(object) => Some(object.clone()),
+            Bearer::Nothing | Bearer::Own(_) => None,
+        }
+    }
+}
+
+/// Gives the objects that have a name which this cluster needs and are not its own; and its own optional ones.
+pub(super) async fn read(client: &Client, cluster: &ValidatedCluster) -> Result<(Vec<String>, OptionalObjects), Error> {
+    let name = &cluster.name;
+    let (peers, connection, external) = (name.peer_service(), name.connection_map(), name.external_service());
+    let (account, settings, clients, peers, policy, budget, set, connection, service) = futures::try_join!(
+        bearer::<ServiceAccount>(client, cluster, &name.name),
+        bearer::<ConfigMap>(client, cluster, &name.name),
+        bearer::<Service>(client, cluster, &name.name),
+        bearer::<Service>(client, cluster, &peers),
+        bearer::<NetworkPolicy>(client, cluster, &name.name),
+        bearer::<PodDisruptionBudget>(client, cluster, &name.name),
+        bearer::<StatefulSet>(client, cluster, &name.name),
+        bearer::<ConfigMap>(client, cluster, &connection),
+        get::<Service>(client, &name.namespace, &external),
+    )?;
+    let external = Bearer::of::<Service>(service.as_ref(), cluster);
+    let needed = [
+        (&account, true),
+        (&settings, true),
+        (&clients, true),
+        (&peers, true),
+        (&policy, cluster.network_policy.enabled),
+        (&budget, cluster.has_disruption_budget),
+        (&set, true),
+        (&external, cluster.expose.is_some()),
+    ];
+    let taken = needed.into_iter().filter(|(_, is_needed)| *is_needed);
+    let optional = OptionalObjects {
+        network_policy: policy.own(),
+        disruption_budget: budget.own(),
+        external_service: external
+            .own()
+            .zip(service)
+            .map(|(uid, service)| of_service(uid, service)),
+        connection_map_is_taken: connection.other().is_some(),
+    };
+    Ok((taken.filter_map(|(bearer, _)| bearer.other()).collect(), optional))
+}
+
+async fn bearer<K>(client: &Client, cluster: &ValidatedCluster, name: &str) -> Result<Bearer, Error>
+where
+    K: Resource<Scope = NamespaceResourceScope, DynamicType = ()> + Clone + std::fmt::Debug + DeserializeOwned,
+{
+    let api: Api<K> = Api::namespaced(client.clone(), &cluster.name.namespace);
+    let found = api.get_metadata_opt(name).await;
+    let found = found.map_err(|source| get_error::<K>(name, source))?;
+    Ok(Bearer::of::<K>(found.as_ref(), cluster))
+}
+
+fn of_service(uid: String, service: Service) -> ExternalService {
+    let spec = service.spec.unwrap_or_default();
+    let is_balanced = spec.type_.as_deref() == Some(ExposeType::LoadBalancer.as_str());
+    let port = |name: &str| {
+        let port = spec
+            .ports
+            .iter()
+            .flatten()
+            .find(|port| port.name.as_deref() == Some(name))?;
+        if is_balanced { Some(port.port) } else { port.node_port }
+    };
+    let ingress = service.status.and_then(|status| status.load_balancer?.ingress);
+    ExternalService {
+        uid,
+        type_: if is_balanced {
+            ExposeType::LoadBalancer
+        } else {
+            ExposeType::NodePort
+        },
+        bolt_port: port("bolt"),
+        client_port: port("client"),
+        host: ingress.into_iter().flatten().find_map(|way| way.hostname.or(way.ip)),
+        source_ranges: spec.load_balancer_source_ranges.unwrap_or_default(),
+    }
+}

@@ -1,7 +1,7 @@
 # What a person types. `make help` lists it; each target is one line here and a script where it needs more.
 
 .DEFAULT_GOAL := help
-.PHONY: help dev test soak check fix bench up down generate console clean
+.PHONY: help dev test soak check fix bench release up down generate console clean
 
 help: ## List the targets
 	@sed -n 's/^\([a-z-]*\):.*## /  \1\t/p' $(MAKEFILE_LIST) | expand -t 12
@@ -25,6 +25,9 @@ fix: generate ## Format, apply lint suggestions, write generated files
 bench: ## Measure against the goals, side by side with etcd, and write bench/RESULTS.md; for example ARGS='--delay-ms 1'
 	scripts/bench.sh $(ARGS)
 
+release: ## Write what people install into dist/: binaries, image archives, the chart, checksums
+	scripts/release.sh
+
 generate: ## Write crds/, the chart's copy of it and docs/settings.md from the code
 	scripts/generate.sh
 
@@ -44,4 +47,4 @@ bin/kotoba:
 
 clean:
 	cargo clean
-	rm -rf bin
+	rm -rf bin dist

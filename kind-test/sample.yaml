@@ -11,5 +11,5 @@ spec:
   storage:
     size: 1Gi
   topology:
-    # No two of the three members in one zone, even if a member then has to wait for a node.
+    # Evenly over the zones that there are, even if a member then has to wait for a node: with three zones, no two in one.
     whenUnsatisfiable: DoNotSchedule

@@ -4,7 +4,7 @@
 # kubeconfig; everything else goes to stderr. Usage: up.sh [NAME] (the name of the cluster in the kubeconfig)
 set -euo pipefail
 HERE=$(cd "$(dirname "${BASH_SOURCE[0]}")" && pwd)
-CLUSTER=${1:-kotoba}
+CLUSTER=${1:-kotoba${KOTOBA_OLDEST:+-oldest}${KOTOBA_IPV6:+-ipv6}}
 for part in settings say processes up/certificates up/network up/control-plane up/router up/node up/addons up/smoke; do
   # shellcheck source=/dev/null
   . "$HERE/$part.sh"

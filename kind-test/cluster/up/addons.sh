@@ -13,7 +13,7 @@ start_coredns() {
 .:53 {
   bind $HOST_IP
   errors
-  ready $HOST_IP:$DNS_READY_PORT
+  ready $HOST:$DNS_READY_PORT
   kubernetes cluster.local in-addr.arpa ip6.arpa {
     kubeconfig $CERTS/coredns.kubeconfig
     pods insecure
@@ -39,7 +39,8 @@ local_path_config() {
     jq -Rn '{nodePathMap: [inputs | split(" ") | {node: .[0], paths: [.[1:] | join(" ")]}]}'
 }
 
-# Replaces the three settings that the manifests name.
+# Replaces the settings that the manifests name.
 fill_in() {
-  sed -e "s|@DNS_SERVICE_IP@|$DNS_SERVICE_IP|" -e "s|@HOST_IP@|$HOST_IP|" -e "s|@HELPER_IMAGE@|$HELPER_IMAGE|" "$1"
+  sed -e "s|@DNS_SERVICE_IP@|$DNS_SERVICE_IP|" -e "s|@HOST_IP@|$HOST_IP|" -e "s|@FAMILY@|$FAMILY|" \
+    -e "s|@HELPER_IMAGE@|$HELPER_IMAGE|" "$1"
 }

@@ -52,7 +52,7 @@ apiVersion: v1
 kind: Config
 clusters:
 - name: $CLUSTER
-  cluster: {server: "https://$HOST_IP:$API_PORT", certificate-authority-data: $(encoded ca.crt)}
+  cluster: {server: "https://$HOST:$API_PORT", certificate-authority-data: $(encoded ca.crt)}
 users:
 - name: $1
   user: {client-certificate-data: $(encoded "$1.crt"), client-key-data: $(encoded "$1.key")}

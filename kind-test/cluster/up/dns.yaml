@@ -11,7 +11,7 @@ spec:
 apiVersion: discovery.k8s.io/v1
 kind: EndpointSlice
 metadata: {name: kube-dns, namespace: kube-system, labels: {kubernetes.io/service-name: kube-dns}}
-addressType: IPv4
+addressType: IPv@FAMILY@
 endpoints: [{addresses: ["@HOST_IP@"], conditions: {ready: true}}]
 ports:
   - {name: dns, port: 53, protocol: UDP}

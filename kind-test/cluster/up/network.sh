@@ -7,7 +7,8 @@ make_network() {
   local i
   addresses_are_free
   ip link add "$BRIDGE" type bridge
-  ip addr add "$HOST_IP/24" dev "$BRIDGE"
+  [ "$FAMILY" = 4 ] || sysctl -qw "net.ipv6.conf.$BRIDGE.accept_dad=0"
+  ip addr add "$HOST_IP/$NODE_BITS" dev "$BRIDGE"
   ip link set "$BRIDGE" up
   make_namespace "$ROUTER" "$ROUTER_IP"
   for i in "${!NODES[@]}"; do make_namespace "${NODES[i]}" "$(node_ip "$i")"; done
@@ -18,23 +19,26 @@ make_network() {
 addresses_are_free() {
   local range
   for range in "$NODE_CIDR" "$POD_CIDR" "$SERVICE_CIDR"; do
-    [ -z "$(ip route show root "$range")" ] || die "this machine uses addresses of $range; change them in settings.sh"
+    [ -z "$(ip "-$FAMILY" route show root "$range")" ] || die "this machine uses addresses of $range; change them in settings.sh"
   done
 }
 
-node_ip() { printf '%s.%d\n' "$NODE_NET" $((11 + $1)); }
-pod_cidr() { printf '%s.%d.0/24\n' "$POD_NET" $((1 + $1)); }
+node_ip() { printf '%s%d\n' "$NODE_NET" $((11 + $1)); }
+pod_cidr() { printf '%s%d%s\n' "$POD_NET" $((1 + $1)) "$POD_RANGE"; }
 
 # make_namespace NAME ADDRESS : the host's end of its cable is called veth-NAME.
 make_namespace() {
+  local settings=(net.ipv4.ip_forward=1)
+  # An IPv6 address cannot be used while the kernel looks for a duplicate of it.
+  [ "$FAMILY" = 4 ] || settings=(net.ipv6.conf.{all,default}.{forwarding=1,accept_dad=0})
   ip netns add "$1"
+  nsenter --net="/run/netns/$1" sysctl -qw "${settings[@]}"
   ip link add "veth-$1" type veth peer name eth0 netns "$1"
   ip link set "veth-$1" master "$BRIDGE" up
   ip -n "$1" link set lo up
-  ip -n "$1" addr add "$2/24" dev eth0
+  ip -n "$1" addr add "$2/$NODE_BITS" dev eth0
   ip -n "$1" link set eth0 up
   ip -n "$1" route add default via "$HOST_IP"
-  nsenter --net="/run/netns/$1" sysctl -qw net.ipv4.ip_forward=1
 }
 
 # Every node's pods, from the host, the router and the other nodes.

@@ -50,7 +50,7 @@ write_cni_config() {
   cat >"$2/cni/10-pods.conflist" <<JSON
 {"cniVersion": "0.4.0", "name": "$1", "plugins": [
   {"type": "ptp", "ipMasq": false, "ipam": {"type": "host-local", "dataDir": "$2/cni-addresses",
-    "ranges": [[{"subnet": "$3"}]], "routes": [{"dst": "0.0.0.0/0"}]}}
+    "ranges": [[{"subnet": "$3"}]], "routes": [{"dst": "$ANYWHERE"}]}}
 ]}
 JSON
 }

@@ -83,7 +83,10 @@ pub async fn open(
     namespace: &str,
     service: &ClientService,
 ) -> Result<Reach> {
-    let direct = format!("{}:{}", service.address, service.port);
+    let direct = match service.address.contains(':') {
+        true => format!("[{}]:{}", service.address, service.port),
+        false => format!("{}:{}", service.address, service.port),
+    };
     if answers(&direct).await {
         say(format!("clients use the service address {direct}"));
         return Ok(Reach {

@@ -1,15 +1,18 @@
 //! The steps of a run, in order. Each stands on what the ones before have left.
 
 mod absence;
+mod connect;
 mod console;
 mod create;
 mod cypher;
+mod dependency;
 mod faults;
 mod install;
 mod load;
 mod neighbour;
 mod node_loss;
 mod operator;
+mod placed;
 mod plugin;
 mod refusals;
 pub mod removal;
@@ -72,6 +75,12 @@ pub const ALL: &[Step] = &[
         install::helm_test
     ),
     step!("create", "a KotobaCluster of three becomes Ready", 6, create::create),
+    step!(
+        "connect",
+        "an application connects by what the status says, from inside and from outside",
+        6,
+        connect::connect
+    ),
     step!("load", "the data set through the client service", 10, load::load),
     step!(
         "verify-load",
@@ -221,6 +230,18 @@ pub const ALL: &[Step] = &[
         upgrade::upgrade
     ),
     step!(
+        "placed",
+        "a second cluster: too large at first, placed by podTemplate, spared an overlay that is refused",
+        15,
+        placed::placed
+    ),
+    step!(
+        "dependency",
+        "the packaged chart inside another, installed by the admin of one namespace",
+        10,
+        dependency::install
+    ),
+    step!(
         "namespace-deleted",
         "a second cluster: refused by a quota, made again on its disk, gone with it and with its namespace",
         20,
@@ -250,6 +271,8 @@ pub const SOAK_ONLY: &[&str] = &[
     "suspend",
     "config-in-the-middle",
     "upgrade",
+    "placed",
+    "dependency",
 ];
 
 /// All steps, or these with what any step needs.

@@ -124,7 +124,8 @@ pub async fn reconcile(cluster: Arc<KotobaCluster>, context: Arc<Context>) -> Re
     };
     let started = Timestamp::now();
     context.metrics.pass_started(&name, started.as_second());
-    let outcome = tokio::time::timeout(PASS_DEADLINE, pass(&name, &context))
+    // On the heap: a pass holds all objects of a cluster, and each caller would copy it on its stack.
+    let outcome = tokio::time::timeout(PASS_DEADLINE, Box::pin(pass(&name, &context)))
         .await
         .unwrap_or(Err(Error::Deadline));
     let seconds = Timestamp::now().duration_since(started).as_secs_f64();

@@ -42,7 +42,7 @@ impl IpFamilyPolicy {
 #[serde(rename_all = "camelCase")]
 pub struct NetworkPolicyOptions {
     /// False leaves it out: then policies of your own must keep clients from port 7600. Default true.
-    #[serde(default = "super::spec::yes")]
+    #[serde(default = "super::templates::yes")]
     pub enabled: bool,
 
     /// The pods, namespaces and addresses that may dial the ports for clients and metrics, as in `from` of a NetworkPolicy. Default:

@@ -403,10 +403,6 @@ impl WhenUnsatisfiable {
     }
 }
 
-pub(super) fn yes() -> bool {
-    true
-}
-
 fn default_replicas() -> i32 {
     3
 }

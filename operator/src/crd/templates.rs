@@ -52,7 +52,7 @@ pub struct ClaimTemplate {
 #[derive(KubeSchema, Clone, Debug, PartialEq, Deserialize, Serialize)]
 pub struct DisruptionBudgetOptions {
     /// False leaves it out: then draining Kubernetes nodes may stop a majority at once. Default true.
-    #[serde(default = "super::spec::yes")]
+    #[serde(default = "yes")]
     pub enabled: bool,
 }
 
@@ -65,4 +65,8 @@ impl Default for DisruptionBudgetOptions {
 /// The schema of a pod is larger than `kubectl apply` can take in a CRD.
 pub(super) fn free_object(_: &mut SchemaGenerator) -> Schema {
     json_schema!({ "type": "object", "x-kubernetes-preserve-unknown-fields": true })
+}
+
+pub(super) fn yes() -> bool {
+    true
 }

@@ -2,6 +2,7 @@
 //!
 //! The types here are plain data; the reading is in `read` (Kubernetes) and `ask` (the database).
 
+mod api;
 mod ask;
 mod objects;
 mod owners;
@@ -15,9 +16,10 @@ use k8s_openapi::jiff::Timestamp;
 
 use crate::crd::{ExposeType, Health, KotobaClusterStatus, MemberState, UpgradeSummary};
 use crate::recipe::{Compute, Recipe};
+pub use api::Error;
 pub use ask::{ask_database, target};
 pub use owners::{owns_claims, takes_along};
-pub use read::{Error, read_kubernetes};
+pub use read::read_kubernetes;
 
 /// What is there now.
 #[derive(Clone, Debug, Default)]

@@ -9,7 +9,7 @@ use kube::api::Api;
 use kube::{Client, Resource, ResourceExt};
 use serde::de::DeserializeOwned;
 
-use super::read::{Error, get, get_error};
+use super::api::{Error, get, get_error};
 use super::{ExternalService, OptionalObjects};
 use crate::crd::ExposeType;
 use crate::validate::ValidatedCluster;

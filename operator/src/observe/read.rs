@@ -4,23 +4,21 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use futures::{StreamExt, TryStreamExt};
-use k8s_openapi::NamespaceResourceScope;
 use k8s_openapi::api::apps::v1::StatefulSet as KubeStatefulSet;
 use k8s_openapi::api::core::v1::{Node, PersistentVolumeClaim, Pod as KubePod};
 use k8s_openapi::jiff::Timestamp;
-use kube::api::{Api, ListParams};
-use kube::{Client, Resource, ResourceExt};
-use serde::de::DeserializeOwned;
+use kube::api::Api;
+use kube::{Client, ResourceExt};
 
+use super::api::{Error, get, get_error, list};
 use super::objects;
 use super::owners::{owns_claims, takes_along};
 use super::pod::{of_pod, recipe};
 use super::refused::refused_pods;
 use super::{Claim, Host, HostState, NotedDisk, Observed, Slot, StatefulSet};
 use crate::crd::KotobaClusterStatus;
-use crate::names::{ClusterName, DATA_VOLUME, DISK_ANNOTATION, MEMBER_ANNOTATION};
+use crate::names::{DATA_VOLUME, DISK_ANNOTATION, MEMBER_ANNOTATION};
 use crate::platform::Platform;
-use crate::refusal::refusal;
 use crate::validate::ValidatedCluster;
 
 /// On a claim: the Kubernetes node that its volume was made for, where volumes belong to one.
@@ -33,43 +31,6 @@ const PROVISIONER: [&str; 2] = [
 ];
 /// Kubernetes nodes that are read at the same time.
 const NODES_AT_ONCE: usize = 8;
-/// More pods than a cluster may have members, so one page always holds them all.
-const LIST_LIMIT: u32 = 500;
-
-/// Which read failed.
-#[derive(Debug, thiserror::Error)]
-pub enum Error {
-    #[error("read {kind} {name}")]
-    Get {
-        kind: String,
-        name: String,
-        #[source]
-        source: kube::Error,
-    },
-    #[error("ask what this Kubernetes can do")]
-    Discover {
-        #[source]
-        source: kube::Error,
-    },
-    #[error("list the {kind} objects of cluster {name}")]
-    List {
-        kind: String,
-        name: String,
-        #[source]
-        source: kube::Error,
-    },
-}
-
-impl Error {
-    /// What the API server said to a read that it does not allow.
-    pub fn refusal(&self) -> Option<String> {
-        match self {
-            Error::Get { source, .. } | Error::Discover { source } | Error::List { source, .. } => {
-                refusal(source).map(|told| format!("{self}: {told}"))
-            }
-        }
-    }
-}
 
 /// Reads everything but what only the database knows.
 pub async fn read_kubernetes(
@@ -81,7 +42,7 @@ pub async fn read_kubernetes(
     let name = &cluster.name;
     let (stateful_set, (taken_names, optional), pods, claims) = futures::try_join!(
         get::<KubeStatefulSet>(client, &name.namespace, &name.name),
-        objects::read(client, cluster),
+        Box::pin(objects::read(client, cluster)),
         list::<KubePod>(client, name),
         list::<PersistentVolumeClaim>(client, name),
     )?;
@@ -119,36 +80,6 @@ async fn resizes_pods(client: &Client) -> Result<bool, Error> {
     let known = client.list_core_api_resources("v1").await;
     let known = known.map_err(|source| Error::Discover { source })?;
     Ok(known.resources.iter().any(|resource| resource.name == "pods/resize"))
-}
-
-pub(super) async fn get<K>(client: &Client, namespace: &str, name: &str) -> Result<Option<K>, Error>
-where
-    K: Resource<Scope = NamespaceResourceScope, DynamicType = ()> + Clone + std::fmt::Debug + DeserializeOwned,
-{
-    let api: Api<K> = Api::namespaced(client.clone(), namespace);
-    api.get_opt(name).await.map_err(|source| get_error::<K>(name, source))
-}
-
-async fn list<K>(client: &Client, name: &ClusterName) -> Result<Vec<K>, Error>
-where
-    K: Resource<Scope = NamespaceResourceScope, DynamicType = ()> + Clone + std::fmt::Debug + DeserializeOwned,
-{
-    let api: Api<K> = Api::namespaced(client.clone(), &name.namespace);
-    let wanted = ListParams::default().labels(&name.selector_text()).limit(LIST_LIMIT);
-    let found = api.list(&wanted).await.map_err(|source| Error::List {
-        kind: K::kind(&()).into_owned(),
-        name: name.name.clone(),
-        source,
-    })?;
-    Ok(found.items)
-}
-
-pub(super) fn get_error<K: Resource<DynamicType = ()>>(name: &str, source: kube::Error) -> Error {
-    Error::Get {
-        kind: K::kind(&()).into_owned(),
-        name: name.to_owned(),
-        source,
-    }
 }
 
 /// Every Kubernetes node that runs one of the pods, or has one of the volumes.

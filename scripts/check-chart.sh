@@ -26,8 +26,9 @@ variants() {
   echo "--set replicaCount=1,crds.enabled=false,guard.enabled=false,networkPolicy.enabled=false,metrics.service.enabled=false"
   echo "--set rbac.clusterWide=false,serviceAccount.create=false,fullnameOverride=graphs,image.digest=$digest" \
     "--set extraEnv[0].name=A,extraEnv[0].value=b,dnsConfig.searches={example.com}" \
-    "--set-json topologySpreadConstraints=[{\"maxSkew\":1,\"topologyKey\":\"zone\",\"whenUnsatisfiable\":\"ScheduleAnyway\"}]"
+    "--set-json topologySpreadConstraints=[$spread]"
 }
+spread='{"maxSkew":1,"topologyKey":"zone","whenUnsatisfiable":"ScheduleAnyway","labelSelector":{"matchLabels":{"a":"b"}}}'
 digest=sha256:$(printf '%064d' 0)
 monitoring=monitoring.podMonitor.enabled=true,monitoring.serviceMonitor.enabled=true,monitoring.rules.enabled=true,monitoring.dashboard.enabled=true
 
@@ -42,6 +43,8 @@ check_chart() {
     renders "$kind" "$monitored"
     ! grep -q "^kind: $kind\$" <<<"$rendered" || { echo "the chart renders a $kind that nobody asked for" >&2; exit 1; }
   done
+  has 'alert: KotobaMemberFailed' --set "$monitoring"
+  has 'alert: KotobaOperatorPassesFail' --set "$monitoring"
   has 'runAsUser: 65532'
   lacks 'runAsUser|runAsGroup' --api-versions security.openshift.io/v1
   has KOTOBA_ASSIGNED_USERS --set openShift=true
@@ -134,8 +137,8 @@ check_security() {
 }
 
 check_monitoring() {
-  "$promtool" check rules "$chart/monitoring/rules.yaml" >/dev/null
-  (cd "$chart/monitoring" && "$promtool" test rules rules.test.yaml) >/dev/null
+  "$promtool" check rules "$chart"/monitoring/{rules,operator-rules}.yaml >/dev/null
+  (cd "$chart/monitoring" && "$promtool" test rules {rules,operator-rules}.test.yaml) >/dev/null
   KOTOBA_PROMTOOL=$promtool cargo test --quiet --locked --workspace --test cluster metrics -- --test-threads=1
 }
 

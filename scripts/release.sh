@@ -36,19 +36,19 @@ pack_programs() {
   tar -C "$work/programs" --owner=0 --group=0 -czf "dist/$programs" kotoba kubectl-kotoba kubectl_complete-kotoba LICENSE
 }
 
-# pack_image TARGET NAME: with a registry, the digest is then in $work/NAME.
+# pack_image TARGET NAME: with a registry, the digest is then in $work/NAME.digest.
 pack_image() {
   local image=${registry:-localhost}/$2:$version archive=dist/$2-image-$architecture.tar
   archive_image "$image" Dockerfile . "$archive" --build-context "build=$PWD/bin" --target "$1"
   [[ $registry ]] || return 0
   local buildah=(buildah --storage-driver vfs --root "$work/root" --runroot "$work/runroot") id
   id=$("${buildah[@]}" pull --quiet "docker-archive:$archive")
-  "${buildah[@]}" push --quiet --digestfile "$work/$2" "$id" "docker://$image"
+  "${buildah[@]}" push --quiet --digestfile "$work/$2.digest" "$id" "docker://$image"
 }
 
 pack_chart() {
   local chart=$work/kotoba-operator prefix=${registry:-localhost} node_digest='' digest=''
-  [[ -z $registry ]] || node_digest=@$(<"$work/kotoba") digest=$(<"$work/kotoba-operator")
+  [[ -z $registry ]] || node_digest=@$(<"$work/kotoba.digest") digest=$(<"$work/kotoba-operator.digest")
   cp -r charts/kotoba-operator "$chart"
   sed -i -e "s|^  repository: .*|  repository: $prefix/kotoba-operator|" -e "s|^  digest: .*|  digest: \"$digest\"|" \
     -e "s|^clusterImage: .*|clusterImage: $prefix/kotoba:$version$node_digest|" "$chart/values.yaml"

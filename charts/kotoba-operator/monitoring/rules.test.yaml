@@ -213,36 +213,3 @@ tests:
             exp_annotations:
               summary: "members of c run 2 versions"
               description: "An upgrade has stopped halfway: `kubectl get kotobaclusters` says what it waits for."
-  - name: an operator that fails, then loses its lease
-    interval: 1m
-    input_series:
-      - {series: 'kotoba_operator_passes_total{namespace="o", result="Done"}', values: '0+2x60'}
-      - {series: 'kotoba_operator_passes_total{namespace="o", result="Error"}', values: '0 1x19 2+6x40'}
-      - {series: 'kotoba_operator_leading{namespace="o", pod="a"}', values: '1x50 0x10'}
-      - {series: 'kotoba_operator_leading{namespace="o", pod="b"}', values: '0x60'}
-      - {series: 'kotoba_cluster_condition{namespace="n", name="c", condition="Stalled"}', values: '0x20 1x40'}
-    alert_rule_test:
-      - {eval_time: 19m, alertname: KotobaOperatorPassesFail, exp_alerts: []}
-      - {eval_time: 19m, alertname: KotobaClusterStalled, exp_alerts: []}
-      - {eval_time: 45m, alertname: KotobaOperatorNotLeading, exp_alerts: []}
-      - eval_time: 45m
-        alertname: KotobaOperatorPassesFail
-        exp_alerts:
-          - exp_labels: {severity: warning, namespace: o}
-            exp_annotations:
-              summary: "passes of the operator in o keep failing"
-              description: "Its log names the cluster and the cause; `kubectl get kotobaclusters -A` shows which is not ready."
-      - eval_time: 45m
-        alertname: KotobaClusterStalled
-        exp_alerts:
-          - exp_labels: {severity: warning, namespace: n, name: c}
-            exp_annotations:
-              summary: "the operator cannot go on with c"
-              description: "`kubectl kotoba explain` says what it waits for and what to do."
-      - eval_time: 59m
-        alertname: KotobaOperatorNotLeading
-        exp_alerts:
-          - exp_labels: {severity: warning, namespace: o}
-            exp_annotations:
-              summary: "no operator in o holds the lease"
-              description: "Clusters serve on, but are neither scaled nor healed. The operator's log says why it does not get the lease."

@@ -61,7 +61,11 @@ metadata:
   name: {{ $name }}
   namespace: {{ .Release.Namespace }}
   labels: {{- include "kotoba-operator.monitoringLabels" . | nindent 4 }}
-spec: {{- .Files.Get "monitoring/rules.yaml" | nindent 2 }}
+spec:
+  groups:
+    {{- range $file := list "rules.yaml" "operator-rules.yaml" }}
+    {{- ($.Files.Get (printf "monitoring/%s" $file) | fromYaml).groups | toYaml | nindent 4 }}
+    {{- end }}
 {{- end }}
 {{- if .Values.monitoring.dashboard.enabled }}
 ---

@@ -7,6 +7,7 @@ use k8s_openapi::api::core::v1::{Pod, Service};
 use kube::api::{Api, DeleteParams, LogParams, Patch, PatchParams, PostParams};
 use serde_json::{Value, json};
 
+use super::create::MEMBERS;
 use crate::kubernetes::reach;
 use crate::kubernetes::resource::State;
 use crate::process::{Program, last_lines};
@@ -15,6 +16,8 @@ use crate::trial::Trial;
 use crate::wait::{Seen, until, when_none};
 
 const LIMIT: Duration = Duration::from_secs(90);
+const POD_LIMIT: Duration = Duration::from_secs(240);
+const DIAL_EVERY: Duration = Duration::from_millis(5);
 /// With its installation.
 const DRIVER_LIMIT: Duration = Duration::from_secs(240);
 const NO_DRIVER: i32 = 77;
@@ -28,6 +31,33 @@ pub async fn connect(trial: &mut Trial) -> Result<()> {
     from_inside(trial, &connection).await?;
     by_node_ports(trial).await?;
     by_a_load_balancer(trial).await
+}
+
+/// A client that does not try again dials the service all the time, while a pod stops and its successor starts.
+pub async fn while_a_pod_stops(trial: &mut Trial) -> Result<()> {
+    let address = trial.address().await?;
+    if address.starts_with("127.") {
+        say("SKIPPED: the service's address is not routed to this machine");
+        return Ok(());
+    }
+    let (pods, name) = (trial.pods(), format!("{}-1", trial.installation.cluster));
+    let replaced = async {
+        let uid = pods.delete(&name, None).await?;
+        pods.wait_for_successors(&[(name.clone(), uid)].into(), POD_LIMIT).await
+    };
+    let (mut dialled, mut pace) = (0, tokio::time::interval(DIAL_EVERY));
+    let refused = async {
+        while reach::answers(&address).await {
+            dialled += 1;
+            pace.tick().await;
+        }
+    };
+    tokio::select! {
+        replaced = replaced => replaced?,
+        () = refused => bail!("a connection to the service failed"),
+    }
+    say(format!("all {dialled} connections were taken"));
+    trial.wait_until_whole(MEMBERS, POD_LIMIT).await.map(drop)
 }
 
 /// Its containers are the command line, by the service and by the members' own names.

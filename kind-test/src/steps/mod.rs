@@ -81,6 +81,12 @@ pub const ALL: &[Step] = &[
         6,
         connect::connect
     ),
+    step!(
+        "pre-stop",
+        "the service refuses no connection while a pod stops",
+        8,
+        connect::while_a_pod_stops
+    ),
     step!("load", "the data set through the client service", 10, load::load),
     step!(
         "verify-load",
@@ -258,6 +264,7 @@ pub const ALL: &[Step] = &[
 
 /// What a short run leaves to `make soak`.
 pub const SOAK_ONLY: &[&str] = &[
+    "pre-stop",
     "delete-pod-1",
     "delete-pod-2",
     "verify-scaled",

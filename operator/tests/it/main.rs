@@ -4,6 +4,7 @@
 // Clippy knows the test functions but not their helpers, which may unwrap as well.
 #![allow(clippy::unwrap_used)]
 
+mod alerts;
 mod api_server;
 mod cel;
 mod check;

@@ -1,0 +1,30 @@
+//! The chart's alerts ask for series that the operator has; promtool tests what they make of them.
+
+use kotoba_operator::crd::KotobaClusterStatus;
+use kotoba_operator::metrics::{Metrics, PassResult};
+use kotoba_operator::names::ClusterName;
+
+const RULES: &str = include_str!("../../../charts/kotoba-operator/monitoring/operator-rules.yaml");
+
+#[test]
+fn alerts_name_only_metrics_and_label_values_that_the_operator_has() {
+    let metrics = Metrics::default();
+    let name = ClusterName {
+        namespace: "graphs".into(),
+        name: "g".into(),
+    };
+    metrics.pass_ended(&name, PassResult::Error, 0.2);
+    metrics.pass_ended(&name, PassResult::StepFailed, 0.2);
+    metrics.set_status(&name, &KotobaClusterStatus::default());
+    let served = metrics.encode().unwrap();
+    let expressions = RULES.lines().filter_map(|line| line.trim().strip_prefix("expr: "));
+    let words = expressions.flat_map(|line| line.split(|letter: char| !letter.is_alphanumeric() && letter != '_'));
+    let asked: Vec<&str> = words
+        .filter(|word| word.starts_with("kotoba_") || word.starts_with(char::is_uppercase))
+        .collect();
+    assert!(asked.len() >= 6, "{asked:?}");
+    for word in asked {
+        let forms = [format!("\n{word} "), format!("\n{word}{{"), format!("=\"{word}\"")];
+        assert!(forms.iter().any(|form| served.contains(form)), "no {word} in {served}");
+    }
+}

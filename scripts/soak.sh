@@ -7,7 +7,10 @@ set -euo pipefail
 cd "$(dirname "$0")/.."
 
 scripts/build-release.sh bin
-KOTOBA_BINARY=$PWD/bin/kotoba cargo test --workspace --locked --tests -- --ignored --nocapture conformance::
+conformance() { KOTOBA_BINARY=$PWD/bin/kotoba cargo test --workspace --locked --tests -- --ignored --nocapture "$@"; }
+# This one is timed, so no other runs beside it.
+conformance conformance::bombs
+conformance conformance:: --skip conformance::bombs
 # 77: this machine can have no Kubernetes, and the run has said so.
 cargo run --quiet --locked --bin kind-test -- run || [[ $? == 77 ]]
 # Both ends at once: the oldest Kubernetes that is supported, without IPv4.

@@ -9,10 +9,11 @@ use std::path::PathBuf;
 use std::sync::atomic::{AtomicUsize, Ordering};
 use std::time::{Duration, Instant};
 
+use kotoba_bolt::{Packer, Version};
 use kotoba_cypher::Procedures;
 use kotoba_graph::value::Value;
 
-use crate::bolt::Bolt;
+use crate::bolt::{Bolt, RESET, RUN, last_word, map};
 use crate::comparison::{compare, cycle_indexes};
 use crate::member::{Member, Ports, found, kotoba, program};
 use crate::tck::{self, Database, Failure, Table};
@@ -122,7 +123,14 @@ fn bombs_and_garbage_end_within_100_ms() {
             ("a long pattern", format!("MATCH (){} RETURN 1", "--()".repeat(50_000))),
             ("15 MB of text", " ".repeat(15_000_000)),
         ] {
-            ends_soon(what, &mut || assert_eq!(bolt.query(&text), "SyntaxError", "{what}"));
+            // Packed before the clock runs: the copies of this client are not the member's time.
+            let mut message = Vec::new();
+            Packer::new(Version(5, 4).dialect()).message(RUN, &[text.as_str().into(), map([]), map([])], &mut message);
+            ends_soon(what, &mut || {
+                bolt.stream.write_all(&message).unwrap();
+                assert_eq!(last_word(&bolt.answer().unwrap_err()), "SyntaxError", "{what}");
+                bolt.ask(RESET, &[]).unwrap();
+            });
         }
         ends_soon("garbage", &mut || {
             let mut stream = TcpStream::connect(address).unwrap();

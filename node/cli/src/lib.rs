@@ -12,6 +12,7 @@ mod entity;
 mod error;
 mod events;
 mod expected;
+mod export;
 mod filter;
 mod health;
 mod hint;
@@ -106,6 +107,7 @@ pub enum Command {
     Traverse(traverse::TraverseArgs),
     Path(path::PathArgs),
     Load(load::LoadArgs),
+    Export(export::ExportArgs),
     Bench(bench::BenchArgs),
     #[command(subcommand)]
     Member(member::MemberCommand),
@@ -130,6 +132,7 @@ impl Command {
             Command::Traverse(args) => traverse::run(args, client, output).await,
             Command::Path(args) => path::run(args, client, output).await,
             Command::Load(args) => load::run(args, client, output).await,
+            Command::Export(args) => export::run(args, client, output).await,
             Command::Bench(args) => bench::run(args, client, output).await,
             Command::Member(command) => member::run(command, client, output).await,
             Command::Rebalance(args) => rebalance::run(args, client, output).await,

@@ -19,6 +19,10 @@ impl Bar {
         }
     }
 
+    pub(super) fn is_shown(&self) -> bool {
+        self.bar.is_some()
+    }
+
     pub(super) fn advance(&self, position: u64, message: impl FnOnce() -> String) {
         if let Some(bar) = &self.bar {
             bar.set_position(position);

@@ -33,6 +33,7 @@ Examples:
   kotoba traverse 1125899906848398 --type KNOWS --max-depth 3
   kotoba path 1125899906848398 1125899906851935
   kotoba load --mapping ldbc-mini.toml data/
+  kotoba export graph/
   kotoba bench mixed --clients 16 --duration-s 10
 
 Exit codes: 0 done, 1 refused or not found, 2 usage, 3 unreachable.";

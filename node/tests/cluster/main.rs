@@ -26,6 +26,7 @@ mod events;
 mod eventual_writes;
 mod exactly_once;
 mod examples;
+mod export;
 mod founding;
 mod full_disk;
 mod graph;

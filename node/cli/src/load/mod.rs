@@ -20,6 +20,7 @@ mod mapping;
 mod pipeline;
 mod plan;
 mod progress;
+pub(super) mod read_back;
 mod reader;
 mod rows;
 mod sender;

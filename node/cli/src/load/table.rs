@@ -140,7 +140,7 @@ fn read_header(input: &Input, rows: &mut FileRows) -> Result<Header, LoadError> 
 }
 
 /// Options are divided by commas, and often not quoted: `id:ID{label:Person, id-type:int}` is one column.
-fn join_options(header: &Header) -> Header {
+pub(super) fn join_options(header: &Header) -> Header {
     let mut columns: Vec<String> = Vec::new();
     let mut is_open = false;
     for field in header {

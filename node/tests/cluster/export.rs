@@ -1,0 +1,211 @@
+//! `kotoba export`: its files hold one snapshot, whatever happens meanwhile, and load again as the same graph.
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::path::Path;
+
+use kotoba_proto::v1::value::Kind;
+use kotoba_proto::v1::{CreateEdge, CreateNode, NodeRef, Operation, Value};
+use kotoba_proto::value::{ValueType, from_json};
+use kotoba_proto::{KotobaCluster, Options};
+use rustix::process::{Pid, Signal, kill_process};
+use serde_json::json;
+
+use crate::cluster::Cluster;
+use crate::command::{end_of, ended, kotoba, stderr};
+use crate::graph::{Properties, create_node, edges, find_edges, find_nodes, nodes};
+use crate::wait::{PATIENCE, becomes, run};
+use crate::writer::Writer;
+
+/// All nodes, and all edges with their ends, without ids.
+async fn content(client: &KotobaCluster) -> Vec<String> {
+    let nodes = nodes(client.fetch_rows(find_nodes("", [])).await.unwrap());
+    let nodes: BTreeMap<u64, String> = (nodes.into_iter())
+        .map(|(id, node)| (id, format!("{:?} {:?}", node.labels, node.properties)))
+        .collect();
+    let edges = edges(client.fetch_rows(find_edges("")).await.unwrap()).into_values();
+    let edges = edges.map(|edge| {
+        format!(
+            "{} -{:?} {:?}-> {}",
+            nodes[&edge.source], edge.r#type, edge.properties, nodes[&edge.target]
+        )
+    });
+    let mut all: Vec<String> = edges.chain(nodes.values().cloned()).collect();
+    all.sort();
+    all
+}
+
+fn awkward_values() -> Vec<Value> {
+    let json = json!([
+        "plain", " blanks ", "a,b;c|d\te", "\"quoted\"", "one\ntwo\r\nthree\rfour", "NULL", "\u{feff}言葉", "a\u{0}b", "back\\", "",
+        i64::MIN, 1250, 1.125, 1e300, 1234567.0, true, ["a", " b"], ["a;b"], [], [""], [1, 2], [1.5, 2.0], [1, "a"], [[1]], {"a": {"b": 1}},
+    ]);
+    let typed = [
+        ("bytes", "00ff"),
+        ("date", "-0044-03-15"),
+        ("date[]", "2024-02-29;2024-01-02"),
+        ("localtime", "13:45:09.000000001"),
+        ("time", "13:45:09-02:30"),
+        ("localdatetime", "2024-02-29T13:45:09"),
+        ("datetime", "2024-10-27T02:30:00+01:00[Europe/Paris]"),
+        ("duration", "P1Y2M-3DT4H5M6.5S"),
+        ("point", "{latitude:55.6, longitude:13, height:2}"),
+        ("point[]", "{x:1,y:2};{x:3,y:4}"),
+        ("float", "-inf"),
+    ];
+    let typed = typed.map(|(name, text)| name.parse::<ValueType>().unwrap().parse(text, ';').unwrap());
+    [from_json(json).as_list().unwrap(), &typed].concat()
+}
+
+fn node(labels: &[&str], properties: Properties) -> Operation {
+    let labels = labels.iter().map(|label| (*label).to_owned()).collect();
+    CreateNode { labels, properties }.into()
+}
+
+async fn export(cluster: &Cluster, folder: &Path, more: &[&str]) -> (serde_json::Value, String) {
+    let output = ended(kotoba(
+        cluster,
+        folder,
+        [&["export", "out", "-o", "json"], more].concat(),
+    ))
+    .await;
+    assert!(output.status.success(), "{}", stderr(&output));
+    (serde_json::from_slice(&output.stdout).unwrap(), stderr(&output))
+}
+
+#[test]
+fn what_is_exported_beside_a_writer_loads_as_the_graph_of_its_snapshot() {
+    run(async {
+        let (source, folder) = (Cluster::of(3).await, tempfile::tempdir().unwrap());
+        let client = source.client();
+        let bare = client.execute_operation(node(&[], Properties::new())).await.unwrap().id;
+        for value in awkward_values() {
+            let properties = Properties::from([("v".to_owned(), value.clone()), ("a, b:c (d);".to_owned(), value)]);
+            let made = client
+                .execute_operation(node(&["../Odd one", "Second"], properties.clone()))
+                .await;
+            let edge = CreateEdge {
+                r#type: " IS, \"ODD\"".to_owned(),
+                source: Some(NodeRef::id(made.unwrap().id)),
+                target: Some(NodeRef::id(bare)),
+                properties,
+            };
+            client.execute_operation(edge).await.unwrap();
+        }
+        // More files than are open at a time.
+        let labelled = (0..130).map(|number| create_node(&format!("Label{number}"), []));
+        client.execute_operations(labelled.collect()).await.unwrap();
+        let writer = Writer::start(source.client(), "writer");
+        writer.progress(20).await;
+        let (summary, said) = export(&source, folder.path(), &[]).await;
+        writer.progress(5).await;
+        writer.finish().await;
+        assert!(
+            said.contains("neo4j-admin does not") && !said.contains("load back with texts"),
+            "{said}"
+        );
+
+        let target = Cluster::of(1).await;
+        let loaded = ended(kotoba(&target, folder.path(), ["load", "out"])).await;
+        assert!(loaded.status.success(), "{}", stderr(&loaded));
+        let then = client.with_options(Options {
+            as_of: summary["snapshot"].as_u64(),
+            ..Options::default()
+        });
+        let (expected, found) = (content(&then).await, content(&target.client()).await);
+        for (expected, found) in expected.iter().zip(&found) {
+            assert_eq!(found, expected);
+        }
+        let counted = summary["nodes"].as_u64().unwrap() + summary["relationships"].as_u64().unwrap();
+        assert_eq!((found.len(), counted as usize), (expected.len(), expected.len()));
+    });
+}
+
+#[test]
+fn what_csv_cannot_hold_is_told_and_no_file_is_left_or_overwritten() {
+    run(async {
+        let (cluster, folder) = (Cluster::of(1).await, tempfile::tempdir().unwrap());
+        let (client, out) = (cluster.client(), folder.path().join("out"));
+        let refusal = async || {
+            let output = ended(kotoba(&cluster, folder.path(), ["export", "out"])).await;
+            assert!(!output.status.success());
+            stderr(&output)
+        };
+        for (odd, words) in [
+            (create_node("A;B", []), "the label \"A;B\""),
+            (create_node("A", [(" key", 1.into())]), "the property \" key\""),
+            (create_node("A", [("a:b{c", 1.into())]), "the property \"a:b{c\""),
+            (create_node("A", [("x:END_ID", 1.into())]), "the property \"x:END_ID\""),
+        ] {
+            let id = client.execute_operation(odd).await.unwrap().id;
+            let said = refusal().await;
+            assert!(said.contains(words) && said.contains("--format jsonl"), "{said}");
+            assert_eq!(std::fs::read_dir(&out).unwrap().count(), 0);
+            client
+                .execute_operation(crate::graph::delete_node(id, false))
+                .await
+                .unwrap();
+        }
+        let dated = Value::map([("on".to_owned(), Kind::Date(0).into())]);
+        client
+            .execute_operation(create_node("A", [("n", 1.into()), ("when", dated)]))
+            .await
+            .unwrap();
+        let (_, said) = export(&cluster, folder.path(), &[]).await;
+        assert!(said.contains("or the like: 1, such as the property \"when\""), "{said}");
+        let written = std::fs::read_to_string(out.join("nodes-1-A.csv")).unwrap();
+        assert!(written.starts_with(":ID,:LABEL,n:long,when:json\n"), "{written}");
+        assert!(refusal().await.contains("has nodes-1-A.csv in it"));
+    });
+}
+
+/// The first page is larger than a connection holds, so it is under way when the members crash.
+#[test]
+fn an_export_outlives_the_member_that_answers_it_and_has_each_node_once() {
+    run(async {
+        let (mut cluster, folder) = (Cluster::of(1).await, tempfile::tempdir().unwrap());
+        let client = cluster.client();
+        let mut ids = BTreeSet::new();
+        for _ in 0..11 {
+            let batch = (0..1_000).map(|_| create_node("N", [("text", "x".repeat(1_000).into())]));
+            ids.extend(
+                client
+                    .execute_operations(batch.collect())
+                    .await
+                    .unwrap()
+                    .iter()
+                    .map(|made| made.id),
+            );
+        }
+        let out = folder.path().join("out");
+        let mut child = kotoba(&cluster, folder.path(), ["export", "out", "--format", "jsonl"])
+            .spawn()
+            .unwrap();
+        let has_begun = || {
+            let mut hidden = std::fs::read_dir(&out).into_iter().flatten().flatten();
+            hidden.any(|hidden| {
+                hidden
+                    .path()
+                    .join("nodes.jsonl")
+                    .metadata()
+                    .is_ok_and(|file| file.len() > 0)
+            })
+        };
+        assert!(becomes(has_begun, PATIENCE).await);
+        kill_process(Pid::from_child(&child), Signal::STOP).unwrap();
+        assert!(
+            !out.join("nodes.jsonl").exists() && child.try_wait().unwrap().is_none(),
+            "it has ended"
+        );
+        client.execute_operation(create_node("Late", [])).await.unwrap();
+        cluster.crash(1).await;
+        cluster.start(1).await;
+        kill_process(Pid::from_child(&child), Signal::CONT).unwrap();
+        let output = end_of(child).await;
+        assert!(output.status.success(), "{}", stderr(&output));
+        let text = std::fs::read_to_string(out.join("nodes.jsonl")).unwrap();
+        let lines: Vec<serde_json::Value> = text.lines().map(|line| serde_json::from_str(line).unwrap()).collect();
+        let distinct: BTreeSet<u64> = lines.iter().map(|line| line["id"].as_u64().unwrap()).collect();
+        assert_eq!((lines.len(), distinct.len()), (ids.len(), ids.len()));
+        assert!(lines.iter().all(|line| line["labels"] == json!(["N"])));
+    });
+}

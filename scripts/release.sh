@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Writes what people install into dist/: static binaries, image archives, the chart, the CRD, a manifest for krew, and checksums.
+# Writes what people install into dist/: static binaries, image archives, the chart, the CRD, a sample, a manifest for krew, and checksums.
 # The names have no version, so that the address of the latest release stays the same.
 #
 # KOTOBA_REGISTRY=HOST/PATH also pushes the images there, and the chart then names them by their digests. Needs buildah.
@@ -85,6 +85,6 @@ pack_programs
 pack_image node kotoba
 pack_image operator kotoba-operator
 pack_chart
-cp crds/kotobaclusters.yaml dist
+cp crds/kotobaclusters.yaml kind-test/sample.yaml dist
 krew_manifest >dist/krew.yaml
 (cd dist && sha256sum -- * >"$work/SHA256SUMS" && mv "$work/SHA256SUMS" . && ls -l)

@@ -30,8 +30,21 @@ pub enum CliError {
     Unhealthy,
     #[error("load: {0}")]
     Load(#[from] LoadError),
+    /// Of a backup or a restore that can go on.
+    #[error("{0}")]
+    Interrupted(Box<CliError>),
     #[error("cannot write the output: {0}")]
     Write(#[from] io::Error),
+}
+
+impl From<kotoba_backup::Error> for CliError {
+    fn from(error: kotoba_backup::Error) -> Self {
+        match error {
+            kotoba_backup::Error::Cluster(error) => CliError::Cluster(error),
+            kotoba_backup::Error::Usage(text) => CliError::Usage(text),
+            other => CliError::Refused(other.to_string()),
+        }
+    }
 }
 
 impl CliError {
@@ -53,6 +66,7 @@ impl CliError {
         match self {
             CliError::Cluster(error)
             | CliError::Load(LoadError::Send { source: error, .. } | LoadError::Cluster(error)) => exit_code_of(error),
+            CliError::Interrupted(cause) => cause.exit_code(),
             CliError::NoBolt { .. } => UNREACHABLE,
             CliError::Usage(_)
             | CliError::Load(LoadError::Open { .. } | LoadError::Layout { .. } | LoadError::Mapping { .. }) => USAGE,
@@ -73,6 +87,7 @@ impl CliError {
             }) => None,
             CliError::Cluster(error)
             | CliError::Load(LoadError::Send { source: error, .. } | LoadError::Cluster(error)) => advice_for(error),
+            CliError::Interrupted(_) => Some("once that is mended, run the command again: it goes on where it stopped"),
             CliError::NoBolt { .. } => {
                 Some("name a member's Bolt port with --bolt HOST:PORT; `kotoba dev` starts a cluster here")
             }
@@ -116,12 +131,12 @@ fn advice_for(error: &ClusterError) -> Option<&'static str> {
         ClusterError::NetworkError { .. } => Some(
             "is a member running there? Name others with --cluster HOST:PORT,HOST:PORT; `kotoba dev` starts a cluster here",
         ),
-        ClusterError::Timeout { .. } => {
-            Some("the member is there but slow; allow more with --timeout-s, up to the member's request_timeout_ms")
-        }
-        ClusterError::NoLeader(_) | ClusterError::NotLeader { .. } => {
-            Some("a majority of the members must be up; see `kotoba health`")
-        }
+        ClusterError::Timeout { .. } => Some(
+            "the member is there but slow, or has no majority: see `kotoba health`; allow more with --timeout-s, up to the member's request_timeout_ms",
+        ),
+        ClusterError::NoLeader(_) | ClusterError::NotLeader { .. } => Some(
+            "a majority of the members must be up; see `kotoba health`. If it is lost for good: `kotoba backup create --from-disk`",
+        ),
         ClusterError::Transient(_) => Some("try again; if it stays, see `kotoba health`"),
         ClusterError::UnknownOutcome(_) | ClusterError::ReceiptExpired(_) => {
             Some("it may or may not have been applied: read before you write again")

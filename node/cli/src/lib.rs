@@ -4,6 +4,7 @@
 //! it knows nothing of the member's insides. Exit codes: 0 done, 1 refused or not found, 2 usage, 3 unreachable.
 
 mod admin;
+pub mod backup;
 mod bench;
 mod bootstrap;
 pub mod delete;
@@ -108,6 +109,9 @@ pub enum Command {
     Path(path::PathArgs),
     Load(load::LoadArgs),
     Export(export::ExportArgs),
+    #[command(subcommand)]
+    Backup(backup::BackupCommand),
+    Restore(backup::RestoreArgs),
     Bench(bench::BenchArgs),
     #[command(subcommand)]
     Member(member::MemberCommand),
@@ -121,7 +125,12 @@ pub enum Command {
 
 impl Command {
     /// Calls the cluster and prints its answer.
-    pub async fn run(self, client: &ClientArgs, output: &mut Output<impl Write>) -> Result<(), CliError> {
+    pub async fn run(
+        self,
+        client: &ClientArgs,
+        host: &dyn backup::Host,
+        output: &mut Output<impl Write>,
+    ) -> Result<(), CliError> {
         match self {
             Command::Shell(args) => shell::run(args, client, output).await,
             Command::Query(args) => query::run(args, client, output).await,
@@ -133,6 +142,8 @@ impl Command {
             Command::Path(args) => path::run(args, client, output).await,
             Command::Load(args) => load::run(args, client, output).await,
             Command::Export(args) => export::run(args, client, output).await,
+            Command::Backup(command) => backup::run(command, client, host, output).await,
+            Command::Restore(args) => backup::run_restore(args, client, output).await,
             Command::Bench(args) => bench::run(args, client, output).await,
             Command::Member(command) => member::run(command, client, output).await,
             Command::Rebalance(args) => rebalance::run(args, client, output).await,

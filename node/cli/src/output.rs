@@ -20,6 +20,8 @@ pub enum Format {
 #[derive(Clone, Debug, Default, PartialEq)]
 pub(super) struct Record {
     fields: Vec<Field>,
+    /// For programs alone.
+    more: Vec<(&'static str, Value)>,
 }
 
 #[derive(Clone, Debug, PartialEq)]
@@ -66,9 +68,16 @@ impl Record {
         self
     }
 
+    /// A field that no table has room for.
+    pub(super) fn json_only(mut self, name: &'static str, json: impl Into<Value>) -> Self {
+        self.more.push((name, json.into()));
+        self
+    }
+
     /// The fields of both, these first.
     pub(super) fn and(mut self, other: Record) -> Self {
         self.fields.extend(other.fields);
+        self.more.extend(other.more);
         self
     }
 
@@ -83,7 +92,8 @@ impl Record {
             .fields
             .iter()
             .map(|field| (field.name.to_owned(), field.json.clone()));
-        Value::Object(pairs.collect())
+        let more = self.more.iter().map(|(name, json)| ((*name).to_owned(), json.clone()));
+        Value::Object(pairs.chain(more).collect())
     }
 
     fn names(&self) -> impl Iterator<Item = &'static str> {

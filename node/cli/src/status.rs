@@ -92,6 +92,12 @@ fn summary(status: &GetStatusResponse) -> Vec<(&'static str, String)> {
         .iter()
         .filter(|upgrade| upgrade.state() != State::Finished);
     lines.extend(under_way.map(|_| ("Upgrade", "not finished: see `kotoba upgrade status`".to_owned())));
+    lines.extend(
+        status
+            .restore
+            .iter()
+            .map(|restore| ("Restore", restore.message.clone())),
+    );
     lines
 }
 
@@ -221,6 +227,14 @@ fn to_json(status: &GetStatusResponse) -> Value {
         "linearizable": status.linearizable,
         "version": status.version,
         "meta_membership_log_id": status.meta_membership_log_id,
+        "restore": status.restore.as_ref().map(|restore| json!({
+            "state": restore.state().as_str_name().trim_start_matches("STATE_").to_lowercase(),
+            "backup_id": restore.backup_id,
+            "cluster_id": restore.cluster_id,
+            "objects": restore.objects,
+            "objects_loaded": restore.objects_loaded,
+            "broken_constraints": restore.broken_constraints,
+        })),
         "membership": {
             "total_nodes": stats.total_nodes,
             "active_nodes": stats.active_nodes,

@@ -32,7 +32,9 @@ pub use group::{
     BarrierError, Group, GroupObservation, LeaderSearch, Leadership, MembershipError, PersistedVote, ProposeError,
     Proposed, ReplicaProgress, WaitError,
 };
-pub use groups::{DiskUsage, Groups, GroupsConfig, OpenError, RebuildError, RetireError, StartError};
+pub use groups::{
+    DiskUsage, Groups, GroupsConfig, OpenError, RebuildError, RetireError, StartError, StoppedDisk, StoppedReplica,
+};
 pub use seconds::Seconds;
 pub use settings::{GroupSettings, MAX_PROPOSAL_BYTES, Settings};
 pub use store::StateView;

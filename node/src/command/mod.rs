@@ -3,6 +3,7 @@
 mod completion;
 mod config;
 mod dev;
+mod host;
 mod logging;
 mod serve;
 
@@ -34,6 +35,7 @@ Examples:
   kotoba path 1125899906848398 1125899906851935
   kotoba load --mapping ldbc-mini.toml data/
   kotoba export graph/
+  kotoba backup create backups/
   kotoba bench mixed --clients 16 --duration-s 10
 
 Exit codes: 0 done, 1 refused or not found, 2 usage, 3 unreachable.";
@@ -63,7 +65,7 @@ impl Command {
         match self {
             Command::Serve(args) => serve::run(*args).await,
             Command::Dev(args) => dev::run(args).await,
-            Command::Client(command) => command.run(client, output).await,
+            Command::Client(command) => command.run(client, &host::ThisProgram, output).await,
             Command::Config(args) => config::run(args, output),
             Command::Completion(args) => completion::run(args),
         }

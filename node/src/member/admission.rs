@@ -10,8 +10,9 @@ use std::time::Duration;
 use kotoba_cluster::catalogue::local::LocalCatalogue;
 use kotoba_cluster::catalogue::short_members::ShortMembers;
 use kotoba_raft::{Group, GroupObservation};
-use kotoba_state::ids::{MemberId, PartitionId, ReplicaId};
+use kotoba_state::ids::{MemberId, PartitionId, ReplicaId, Timestamp};
 use kotoba_state::meta::ReplicaRole;
+use kotoba_transaction::clock::WallClock;
 use kotoba_transaction::{Admission, Failure};
 use tokio_util::sync::CancellationToken;
 use tracing::info;
@@ -26,6 +27,7 @@ pub struct DiskAdmission {
     pub space: Arc<Space>,
     pub short: Arc<ShortMembers>,
     pub catalogue: LocalCatalogue,
+    pub clock: Arc<dyn WallClock>,
 }
 
 impl Admission for DiskAdmission {
@@ -43,6 +45,15 @@ impl Admission for DiskAdmission {
             ))),
             Verdict::Full(full) => Err(Failure::DiskFull(told(&full, self.me, mine))),
         }
+    }
+
+    /// A backup fails before old versions keep a disk full.
+    fn oldest_hold(&self) -> Option<Timestamp> {
+        let has_room = self.short.with(self.me, self.space.reading().is_short()).is_empty();
+        self.catalogue
+            .get()
+            .oldest_hold(self.clock.now_ms())
+            .filter(|_| has_room)
     }
 }
 

@@ -7,6 +7,7 @@ use futures::future::join_all;
 use kotoba_cluster::peers::clients::lazy_channel;
 use kotoba_gateway::admission::Admission;
 use kotoba_proto::v1::admin_service_client::AdminServiceClient;
+use kotoba_proto::v1::restore_status::State;
 use kotoba_proto::v1::{
     CheckHealthResponse, GetStatusResponse, MemberHealth, MemberState, MemberStatus, PartitionStatus, WhoAmIRequest,
 };
@@ -48,8 +49,14 @@ fn judge(status: &GetStatusResponse, refused: &Refused) -> CheckHealthResponse {
     let replication = status.replication.clone().unwrap_or_default();
     let mut findings = Vec::new();
     if !status.linearizable {
-        findings.push("no leader of the meta group answers: are a majority of the members running?".to_owned());
+        findings.push(
+            "no leader of the meta group answers: are a majority of the members running? If their disks are lost for good, \
+             `kotoba backup create --from-disk` saves what the others hold"
+                .to_owned(),
+        );
     }
+    let open_restore = status.restore.iter().filter(|restore| restore.state() != State::Done);
+    findings.extend(open_restore.map(|restore| restore.message.clone()));
     let members = status.members.iter();
     findings.extend(members.flat_map(|member| of_member(status, member, refused)));
     findings.extend(status.partitions.iter().flat_map(of_partition));

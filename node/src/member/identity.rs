@@ -116,13 +116,19 @@ pub struct Identity {
 impl Identity {
     /// Reads the record, or makes one with a fresh disk id in an empty directory.
     pub fn open(directory: &Path, fresh_disk_id: impl FnOnce() -> String) -> Result<Self, IdentityError> {
+        match Self::read(directory) {
+            Err(IdentityError::Read { path, source }) if source.kind() == io::ErrorKind::NotFound => {
+                Self::create(directory, path, fresh_disk_id())
+            }
+            read => read,
+        }
+    }
+
+    /// Makes none where it is missing.
+    pub fn read(directory: &Path) -> Result<Self, IdentityError> {
         let path = directory.join(FILE_NAME);
         match std::fs::read(&path) {
-            Ok(bytes) => Ok(Identity {
-                record: decode(&path, &bytes)?,
-                path,
-            }),
-            Err(error) if error.kind() == io::ErrorKind::NotFound => Self::create(directory, path, fresh_disk_id()),
+            Ok(bytes) => decode(&path, &bytes).map(|record| Identity { path, record }),
             Err(source) => Err(IdentityError::Read { path, source }),
         }
     }

@@ -12,6 +12,7 @@ mod ready;
 mod removed;
 pub mod replicas;
 mod report;
+mod restore;
 pub mod runtime;
 mod scrub;
 pub mod status;

@@ -10,7 +10,7 @@ use super::runtime::MemberRuntime;
 
 const ENDING: &str = "this member is ending: ask another one";
 /// What a member waits for that has not found a leader of the meta group since its start.
-pub const NO_MAJORITY: &str = "this member has not reached a majority of the members since its start: try another member, or start those that are missing";
+pub const NO_MAJORITY: &str = "this member has not reached a majority of the members since its start: try another member, or start those that are missing; if their disks are lost for good, `kotoba backup create --from-disk` saves what the others hold";
 
 impl Process {
     /// `Ok` when clients are served; else what is missing, in one line.

@@ -30,7 +30,7 @@ use super::copies::{self, Gate};
 use super::identity::Assignment;
 use super::replicas::{ReplicaReconciler, ServePartition};
 use super::scrub::Scrubber;
-use super::{Process, damage, founding, removed};
+use super::{Process, damage, founding, removed, restore};
 use crate::config::Config;
 use crate::disk_space::Space;
 use crate::member::status;
@@ -220,6 +220,8 @@ impl MemberRuntime {
             config.timing.driver_interval,
             process.member_cancel.clone(),
         ));
+        let cancel = process.member_cancel.clone();
+        tokio::spawn(cancel.run_until_cancelled_owned(restore::finish(self.clone())));
         tokio::spawn(removed::watch(self.clone(), process.clone()));
     }
 
@@ -230,6 +232,7 @@ impl MemberRuntime {
             space: self.space.clone(),
             short: self.short.clone(),
             catalogue: self.catalogue.clone(),
+            clock: self.clock.clone(),
         });
         Box::new(move |partition: &Partition, group: Group| {
             PartitionLeader::start(

@@ -50,22 +50,25 @@ pub struct ClientEndpoint {
     pub process: Arc<Process>,
 }
 
-type Answer<T> = Result<Response<T>, Status>;
+pub(super) type Answer<T> = Result<Response<T>, Status>;
 type Streamed<T> = Pin<Box<dyn Stream<Item = Result<T, Status>> + Send>>;
 
 impl ClientEndpoint {
-    fn member(&self) -> Result<Arc<MemberRuntime>, Status> {
+    pub(super) fn member(&self) -> Result<Arc<MemberRuntime>, Status> {
         self.process.running().ok_or_else(|| not_running(&self.process))
     }
 
     fn gateway(&self) -> Result<Arc<Gateway>, Status> {
-        self.member()?
-            .gateway()
-            .ok_or_else(|| status(Kind::NoLeader, NO_MAJORITY))
+        let gateway = self.member()?.gateway();
+        let gateway = gateway.ok_or_else(|| status(Kind::NoLeader, NO_MAJORITY))?;
+        match gateway.closed_because() {
+            Some(reason) => Err(status(Kind::Refused, reason)),
+            None => Ok(gateway),
+        }
     }
 
     /// What to tell a client that says which slot it asks about and could have asked the leader of it.
-    fn route(&self, asked: &MetadataMap) -> Option<MetadataValue<Ascii>> {
+    pub(super) fn route(&self, asked: &MetadataMap) -> Option<MetadataValue<Ascii>> {
         let slot = asked.get(SLOT_KEY)?.to_str().ok()?.parse().ok()?;
         self.process.running()?.router.route(slot)?.parse().ok()
     }
@@ -304,7 +307,7 @@ fn check_lengths(join: &JoinClusterRequest) -> Result<(), Status> {
     }
 }
 
-fn with_route<T>(route: Option<MetadataValue<Ascii>>, answer: T) -> Response<T> {
+pub(super) fn with_route<T>(route: Option<MetadataValue<Ascii>>, answer: T) -> Response<T> {
     let mut answer = Response::new(answer);
     if let Some(route) = route {
         answer.metadata_mut().insert(ROUTE_KEY, route);

@@ -2,6 +2,7 @@
 
 pub mod admin;
 mod admitted;
+mod backup;
 mod bolt;
 pub mod client;
 mod convert;
@@ -27,6 +28,7 @@ use kotoba_proto::FILE_DESCRIPTORS;
 use kotoba_proto::calls::{CallServer, Calls};
 use kotoba_proto::encoded::cluster_service_server::ClusterServiceServer;
 use kotoba_proto::v1::admin_service_server::AdminServiceServer;
+use kotoba_proto::v1::backup_service_server::BackupServiceServer;
 use kotoba_proto::v1::call_service_server::CallServiceServer;
 use kotoba_proto::v1::peer_service_server::PeerServiceServer;
 use tokio::net::TcpListener;
@@ -94,6 +96,10 @@ pub async fn serve_clients(
     let endpoint = ClientEndpoint {
         process: process.clone(),
     };
+    let backups = Admitted {
+        service: BackupServiceServer::new(endpoint.clone()),
+        admission: process.admission.clone(),
+    };
     let service = ClusterServiceServer::new(Metered::new(endpoint, metrics.requests.clone()))
         .max_decoding_message_size(kotoba_proto::MAX_MESSAGE_BYTES)
         .max_encoding_message_size(kotoba_proto::MAX_MESSAGE_BYTES);
@@ -103,7 +109,7 @@ pub async fn serve_clients(
     };
     let shared = Explained::new(service.clone(), CLIENT_CALL_TIMEOUT);
     let calls = calls(shared, CLIENT_CALL_TIMEOUT, &cancel).max_decoding_message_size(MAX_CALL_FRAME_BYTES);
-    let services = vec![name_of(&service), name_of(&calls)];
+    let services = vec![name_of(&service), name_of(&calls), name_of(&backups)];
     let health = HealthServer::new(HealthEndpoint {
         process,
         services: services.clone(),
@@ -114,6 +120,7 @@ pub async fn serve_clients(
         .layer(layer_fn(|services| Explained::new(services, CLIENT_CALL_TIMEOUT)))
         .add_service(calls)
         .add_service(service)
+        .add_service(backups)
         .add_service(health)
         .add_service(reflection)
         .serve_with_incoming_shutdown(incoming, cancel.cancelled_owned())

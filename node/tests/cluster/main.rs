@@ -5,6 +5,7 @@
 
 mod abandoned;
 mod asked_together;
+mod backup;
 mod bad_input;
 mod bench;
 mod clocks;

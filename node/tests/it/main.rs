@@ -8,7 +8,7 @@ use std::process::Command;
 use serde::Deserialize;
 
 /// Each crate, without `kotoba-`, and those of ours that it uses. docs/architecture.md draws the same.
-const ARROWS: [(&str, &[&str]); 17] = [
+const ARROWS: [(&str, &[&str]); 18] = [
     ("proto", &[]),
     ("graph", &[]),
     ("state", &[]),
@@ -23,10 +23,15 @@ const ARROWS: [(&str, &[&str]); 17] = [
         "gateway",
         &["cluster", "cypher", "graph", "proto", "state", "transaction"],
     ),
-    ("cli", &["bolt", "cypher", "drive", "graph", "proto", "state", "wire"]),
+    ("backup", &["graph", "proto", "state"]),
+    (
+        "cli",
+        &["backup", "bolt", "cypher", "drive", "graph", "proto", "state", "wire"],
+    ),
     (
         "node",
         &[
+            "backup",
             "bolt",
             "cli",
             "cluster",
@@ -47,7 +52,8 @@ const ARROWS: [(&str, &[&str]); 17] = [
 ];
 
 /// Libraries, and the only crates that may use them.
-const CONFINED: [(&str, &[&str]); 4] = [
+const CONFINED: [(&str, &[&str]); 5] = [
+    ("object_store", &["backup"]),
     ("openraft", &["raft"]),
     ("redb", &["raft"]),
     ("kube", &["operator", "kubectl", "kind-test"]),

@@ -9,9 +9,10 @@ use tempfile::TempDir;
 use crate::answers::answers;
 use crate::archive::unpack;
 use crate::cluster::healthy;
-use crate::graph::{get_nodes, nodes};
+use crate::graph::{edges, find_edges, find_nodes, get_nodes, nodes};
 use crate::lists::releases;
 use crate::making::MEMBERS;
+use crate::member::{Member, program};
 use crate::releases::{folder, text, this_build};
 use crate::stored::{Addresses, client, replayed, start};
 use crate::story::{Pair, Story};
@@ -52,6 +53,47 @@ fn the_data_of_released_builds_is_answered_as_those_did() {
             same(&answers(&client, &story).await, &text(&release, "answers.txt"));
             for pair in &story.pairs {
                 is_whole(&client, pair).await;
+            }
+            drop(running);
+        }
+    });
+}
+
+#[test]
+fn the_disks_of_released_builds_are_backed_up_and_restored_as_the_graph_that_their_members_serve() {
+    let _addresses = Addresses::hold();
+    run(async {
+        for release in releases(&folder()) {
+            let (data, work) = (members(&release), tempfile::tempdir().unwrap());
+            let disks = std::fs::read_dir(data.path())
+                .unwrap()
+                .map(|entry| entry.unwrap().path());
+            let mut backup = program(&this_build());
+            backup
+                .current_dir(&work)
+                .args(["backup", "create", "b", "--from-disk"])
+                .args(disks);
+            let made = backup.output().unwrap();
+            assert!(made.status.success(), "{made:?}");
+            let restored = Member::founded(&work.path().join("restored"), "").await;
+            restored.ask(&["restore", work.path().join("b").to_str().unwrap()]);
+
+            let running = MEMBERS.map(|number| start(&this_build(), data.path(), number, ""));
+            let client = client(MEMBERS);
+            healthy(&client).await;
+            let story: Story = serde_json::from_str(&text(&release, "story.json")).unwrap();
+            let (ours, theirs) = (restored.client(), &client);
+            let all_edges = async |client: &KotobaCluster| edges(client.fetch_rows(find_edges("")).await.unwrap());
+            assert!(all_edges(&ours).await == all_edges(theirs).await);
+            // A transaction that was open may end either way.
+            let settled = async |client: &KotobaCluster| {
+                let mut all = nodes(client.fetch_rows(find_nodes("", [])).await.unwrap());
+                all.retain(|id, _| story.pairs.iter().all(|pair| ![pair.left, pair.right].contains(id)));
+                all
+            };
+            assert!(settled(&ours).await == settled(theirs).await);
+            for pair in &story.pairs {
+                is_whole(&ours, pair).await;
             }
             drop(running);
         }

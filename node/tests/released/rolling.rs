@@ -33,6 +33,12 @@ fn members_of_the_released_build_are_rolled_to_this_one_and_back_and_finished_un
                 let refusal = cypher(&cluster, INDEX).await.unwrap_err();
                 assert!(refusal.contains("kotoba upgrade status"), "{refusal}");
                 upgrade(&cluster, "status", "\"can_go_back\":true").await;
+                // It leaves nothing behind that the released build would stumble over.
+                let store = tempfile::tempdir().unwrap();
+                let arguments = ["backup", "create", "--verify", "--cluster", &cluster.addresses()];
+                let made = program(build).args(arguments).arg(store.path()).output().unwrap();
+                let said = String::from_utf8_lossy(&made.stderr);
+                assert!(made.status.success() && said.contains("holds no snapshot"), "{made:?}");
             }
         }
         for at in 0..MEMBERS {

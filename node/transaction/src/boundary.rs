@@ -77,6 +77,10 @@ pub trait Timestamps: Send + Sync + 'static {
 pub trait Admission: Send + Sync + 'static {
     /// Asked before a client's write gets into the log; an error says that nothing was done.
     fn admit(&self, partition: PartitionId) -> Result<(), Failure>;
+    /// The oldest snapshot whose versions are to stay for a backup, while there is room for them.
+    fn oldest_hold(&self) -> Option<Timestamp> {
+        None
+    }
 }
 
 /// Disks without an end.

@@ -75,6 +75,22 @@ pub enum Request {
         committed: Vec<(TxnId, Timestamp)>,
         prepare: Prepare,
     },
+    /// One page of the graph's live pairs, up to the end of the partition. Members of format 0 do not know this and the next two.
+    ReadLive {
+        snapshot: Timestamp,
+        #[serde(with = "serde_bytes")]
+        from: Key,
+        max_bytes: usize,
+    },
+    /// Live pairs of a backup at this snapshot.
+    Ingest {
+        snapshot: Timestamp,
+        pairs: Bytes,
+    },
+    /// Ends the ingestion.
+    Seal {
+        snapshot: Timestamp,
+    },
 }
 
 /// Whether what was read still holds at a later timestamp.
@@ -149,6 +165,16 @@ pub enum Reply {
     /// A transaction that may have ended is in the way, or what is newest was collected: read at a timestamp taken now.
     Undecided,
     ReadLeaseGivenUp,
+    Live {
+        pairs: Bytes,
+        /// None at the end of the partition.
+        resume: Option<Key>,
+    },
+    Ingested,
+    /// Nothing was ingested: the pairs are no sound ones of this partition and snapshot, for this reason.
+    NotIngested(String),
+    /// With the digest of what was ingested.
+    Sealed([u8; 32]),
 }
 
 /// What was read is now.

@@ -17,10 +17,10 @@ use tonic::{Code, Request, Response, Status};
 use tonic_prost::ProstCodec;
 
 use super::routes::{Routed, Routes};
+use crate::ClusterError;
 use crate::calls::CallChannel;
 use crate::pulse::{Asked, Pulse};
 use crate::v1::cluster_service_client::ClusterServiceClient;
-use crate::{ClusterError, MAX_MESSAGE_BYTES};
 
 /// May stand before an address.
 const SCHEME: &str = "http://";
@@ -82,17 +82,13 @@ impl Member {
     }
 
     /// Must be called inside a tokio runtime: the first call spawns the connection's task.
-    fn client(&self, slot: Option<u16>, routes: &Arc<Routes>) -> Client {
+    fn connection(&self, slot: Option<u16>, routes: &Arc<Routes>) -> Routed {
         let connect = || CallChannel::new(self.endpoint.connect_lazy(), None);
-        let channel = self.channel.get_or_init(connect);
-        let routed = Routed {
-            channel: channel.clone(),
+        Routed {
+            channel: self.channel.get_or_init(connect).clone(),
             slot,
             routes: Arc::clone(routes),
-        };
-        ClusterServiceClient::new(routed)
-            .max_decoding_message_size(MAX_MESSAGE_BYTES)
-            .max_encoding_message_size(MAX_MESSAGE_BYTES)
+        }
     }
 
     /// Notes that no connection could be made: calls ask other addresses until a member listens at this one. Must be called
@@ -188,9 +184,9 @@ impl Addresses {
         (!leader.is_passed_over()).then(|| Arc::clone(leader))
     }
 
-    /// A client of a member, for a request about a slot.
-    pub(crate) fn client(&self, member: &Member, slot: Option<u16>) -> Client {
-        member.client(slot, &self.routes)
+    /// The connection to a member, for a request about a slot.
+    pub(crate) fn connection(&self, member: &Member, slot: Option<u16>) -> Routed {
+        member.connection(slot, &self.routes)
     }
 
     /// Notes that a member did not answer: what it led is looked for again.

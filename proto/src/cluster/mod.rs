@@ -3,6 +3,7 @@
 //! Any member answers any call, so the addresses are asked in turn; connections are made when needed and made again when lost.
 
 mod addresses;
+mod backup;
 mod events;
 mod records;
 mod retry;
@@ -19,6 +20,7 @@ use prost::Message;
 use tonic::{Request, Status};
 
 pub use addresses::endpoint;
+pub use backup::BackupCalls;
 pub use events::{AFTER_POSITION_KEY, Events};
 pub use records::Records;
 pub use rows::{Rows, Snapshot};
@@ -388,6 +390,12 @@ impl KotobaCluster {
         F: Fn(Client, Attempt) -> Fut,
         Fut: Future<Output = Result<T, Status>>,
     {
+        let attempt = |connection, this| {
+            let client = Client::new(connection)
+                .max_decoding_message_size(MAX_MESSAGE_BYTES)
+                .max_encoding_message_size(MAX_MESSAGE_BYTES);
+            attempt(client, this)
+        };
         retry::call(&self.addresses, &self.options, repeat, slot, attempt).await
     }
 

@@ -10,7 +10,8 @@ use std::time::{Duration, Instant};
 use tonic::Status;
 
 use super::Options;
-use super::addresses::{Addresses, Client, Member};
+use super::addresses::{Addresses, Member};
+use super::routes::Routed;
 use crate::ClusterError;
 use crate::error::Failure;
 
@@ -53,7 +54,7 @@ pub(crate) async fn call<T, F, Fut>(
     attempt: F,
 ) -> Result<T, ClusterError>
 where
-    F: Fn(Client, Attempt) -> Fut,
+    F: Fn(Routed, Attempt) -> Fut,
     Fut: Future<Output = Result<T, Status>>,
 {
     let mut retry = Retry::new(options, repeat, Instant::now());
@@ -61,7 +62,7 @@ where
     loop {
         let member = leader.take().unwrap_or_else(|| retry.choose(addresses));
         let this = retry.attempt(Instant::now());
-        let answer = attempt(addresses.client(&member, slot), this);
+        let answer = attempt(addresses.connection(&member, slot), this);
         let answer = tokio::time::timeout(this.left, unless_silent(addresses, &member, answer)).await;
         let failure = match answer {
             Ok(Ok(value)) => return Ok(value),

@@ -324,6 +324,9 @@ fn may_be_done_twice(request: &Request) -> bool {
         | Request::Close { .. }
         | Request::ReadReplica { .. }
         | Request::ReadNewest { .. }
+        | Request::ReadLive { .. }
+        | Request::Ingest { .. }
+        | Request::Seal { .. }
         | Request::GiveUpReadLease => true,
         Request::OnePhase(_) | Request::OnePhaseEventual(_) => false,
     }

@@ -80,6 +80,11 @@ impl Oracle {
         answered.await.unwrap_or(Err(OracleError::NotLeader))
     }
 
+    /// Gives up what is left of a window below a timestamp. The catalogue's counter has to be there already: a restore moves it.
+    pub fn skip_to(&self, first: Timestamp) {
+        self.logged.skip_to(first.0);
+    }
+
     /// Whether a lease covers what readers take.
     pub fn gives_at_once(&self) -> bool {
         self.meta.is_covered_by_lease()
@@ -122,6 +127,12 @@ impl Logged {
         let next = first.checked_add(total).filter(|next| *next <= window.end)?;
         window.next = next;
         Some(first)
+    }
+
+    fn skip_to(&self, first: u64) {
+        if let Some(window) = self.0.lock().unwrap_or_else(PoisonError::into_inner).as_mut() {
+            window.next = window.next.max(first);
+        }
     }
 
     fn replace(&self, window: Option<Window>) {

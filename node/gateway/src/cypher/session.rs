@@ -110,6 +110,9 @@ impl Session {
     /// Gives the number of the result, and the names of its columns. Nothing runs before its rows are asked for. The options are
     /// those of a statement that is its own transaction.
     pub async fn run(&mut self, statement: Statement, options: Options) -> Result<(u64, Vec<String>), Failure> {
+        if let Some(reason) = self.gateway.closed_because() {
+            return Err(Failure::new(code::UNAVAILABLE, reason));
+        }
         let plan = self.gateway.plan(self.client, &statement.text).await?;
         plan.check(&statement.parameters)?;
         if self.is_in_transaction() && plan.has_batches {

@@ -53,6 +53,10 @@ impl Schemas {
         }
     }
 
+    pub fn catalogue(&self) -> Arc<Catalogue> {
+        self.catalogue.get()
+    }
+
     pub fn level(&self) -> u32 {
         self.catalogue.get().level
     }

@@ -170,6 +170,21 @@ pub fn slot_of(key: &[u8]) -> Result<Slot, Error> {
     Slot::new(number).ok_or(Error::Slot(number))
 }
 
+/// Whether a key stands for a part of the graph. The others are derived from those, or last for minutes: no backup holds them.
+pub fn is_of_graph(key: &[u8]) -> bool {
+    let kind = key.get(2).copied().unwrap_or_default();
+    ![Kind::Receipt.byte(), index::PROPERTY, index::UNIQUE, index::SCHEMA].contains(&kind)
+}
+
+pub fn is_node(key: &[u8]) -> bool {
+    key.get(2) == Some(&Kind::Node.byte())
+}
+
+/// Every edge has one.
+pub fn is_locator(key: &[u8]) -> bool {
+    key.get(2) == Some(&Kind::Locator.byte())
+}
+
 /// Of a half: its near end, and the shortest type.
 const BEFORE_FAR_END: usize = PREFIX_BYTES + ID_BYTES + 2;
 

@@ -71,6 +71,23 @@ impl Schema {
         Ok(name)
     }
 
+    /// The rules that are in force, for a graph that has none of their entries.
+    pub fn unbuilt(&self) -> Result<Schema, Refusal> {
+        let mut schema = Schema::default();
+        for rule in self.rules.iter().filter(|rule| rule.is_enforced()) {
+            (schema.version, schema.last_id) = (schema.version + 1, schema.last_id + 1);
+            schema.rules.push(Rule {
+                id: schema.last_id,
+                state: State::Building { next_slot: 0 },
+                since: schema.version,
+                ..rule.clone()
+            });
+        }
+        (schema.rules.len() <= MAX_RULES)
+            .then_some(schema)
+            .ok_or(Refusal::TooMany)
+    }
+
     pub fn drop(&mut self, name: &str, is_constraint: bool) -> Result<(), Refusal> {
         let is_it = |rule: &&Rule| {
             rule.is_listed() && rule.name == name && rule.definition.kind.is_constraint() == is_constraint

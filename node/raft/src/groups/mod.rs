@@ -6,6 +6,7 @@ mod compaction;
 mod error;
 mod rebuild;
 mod slots;
+mod stopped;
 
 use std::collections::BTreeMap;
 use std::fs;
@@ -18,6 +19,7 @@ pub use error::{OpenError, RebuildError, RetireError, StartError};
 use kotoba_proto::v1::raft_service_server::RaftServiceServer;
 use kotoba_state::ids::{GroupId, MemberId, ReplicaId};
 use kotoba_state::machine::StateMachine;
+pub use stopped::{StoppedDisk, StoppedReplica};
 use tokio::sync::{Semaphore, mpsc};
 use tokio::time::Instant;
 use tokio_util::sync::CancellationToken;
@@ -411,7 +413,7 @@ async fn open_log(
     let data_dir = config.data_dir.clone();
     let cache_bytes = config.settings.log_cache_bytes;
     let byte_budget = config.disk_space.clone();
-    let owner = format!("member {} of cluster {}", config.member_id, config.cluster_id);
+    let owner = log_owner(&config.cluster_id, config.member_id);
     let open = move || -> Result<LogStore, OpenError> {
         let replicas = data_dir.join(REPLICAS);
         let failed = |source| OpenError::Directory {
@@ -429,6 +431,10 @@ async fn open_log(
         .await
         .map_err(|panic| OpenError::Panic(panic.to_string()))?;
     Ok(Arc::new(log?))
+}
+
+fn log_owner(cluster_id: &str, member: MemberId) -> String {
+    format!("member {member} of cluster {cluster_id}")
 }
 
 /// Deletes what a crash left of replicas that were being retired.

@@ -9,10 +9,11 @@ use std::sync::{Arc, Mutex};
 
 use kotoba_state::ids::GroupId;
 use redb::{
-    Builder, Database, DatabaseError, Durability, ReadOnlyTable, ReadableDatabase, ReadableTable, Table,
-    TableDefinition, WriteTransaction,
+    Builder, Database, DatabaseError, Durability, ReadOnlyTable, ReadableDatabase, ReadableTable, StorageBackend,
+    Table, TableDefinition, WriteTransaction,
 };
 
+use super::copy_on_write::CopyOnWrite;
 use super::error::StateError;
 use super::memtable::{Memtable, Step};
 use super::sorted::{Content, write_sorted};
@@ -142,14 +143,34 @@ impl StateFile {
         Ok(file)
     }
 
+    /// Opens a file that must stay as it is, and compares all of it with its checksums.
+    pub fn open_unchanged(path: &Path, key: ReplicaKey, cache_bytes: usize) -> Result<Self, StateError> {
+        let backend = File::open(path).and_then(CopyOnWrite::new);
+        let backend = backend.map_err(StateError::file(path, "opened"))?;
+        let file = Self::on_backend(backend, path, cache_bytes, Patience::default(), true);
+        let file = file.map_err(StateError::database(path, "opened"))?;
+        file.check(key)?;
+        Ok(file)
+    }
+
     /// Where it is checked all of it is read, and compared with its checksums.
     fn new(file: File, path: &Path, settings: &FileSettings, is_checked: bool) -> Result<Self, DatabaseError> {
-        let range_cache_bytes = settings.cache_bytes / PART_OF_RANGES;
-        let extract_cache_bytes = settings.cache_bytes / PART_OF_EXTRACTS;
         let patience = Patience::default();
         let backend = FileRetryingNoSpace::new(file, settings.disk_space.clone(), patience.clone());
+        Self::on_backend(backend, path, settings.cache_bytes, patience, is_checked)
+    }
+
+    fn on_backend(
+        backend: impl StorageBackend,
+        path: &Path,
+        cache_bytes: usize,
+        patience: Patience,
+        is_checked: bool,
+    ) -> Result<Self, DatabaseError> {
+        let range_cache_bytes = cache_bytes / PART_OF_RANGES;
+        let extract_cache_bytes = cache_bytes / PART_OF_EXTRACTS;
         let database = Builder::new()
-            .set_cache_size(settings.cache_bytes - range_cache_bytes - extract_cache_bytes)
+            .set_cache_size(cache_bytes - range_cache_bytes - extract_cache_bytes)
             .set_check_integrity_on_open(is_checked)
             .create_with_backend(backend)?;
         Ok(StateFile {

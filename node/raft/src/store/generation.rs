@@ -66,7 +66,7 @@ impl ReplicaDirectory {
             settings,
             next: AtomicU64::new(1),
         };
-        let current = directory.current()?;
+        let current = Self::current(path)?;
         if current.is_none() && !may_begin {
             return Err(StateError::Damaged {
                 path: path.join(CURRENT),
@@ -142,8 +142,14 @@ impl ReplicaDirectory {
         self.path.join(format!("{generation}.{STATE_EXTENSION}"))
     }
 
-    fn current(&self) -> Result<Option<u64>, StateError> {
-        let path = self.path.join(CURRENT);
+    /// The file in use of a directory that is not touched.
+    pub fn current_file(directory: &Path) -> Result<Option<PathBuf>, StateError> {
+        let current = Self::current(directory)?;
+        Ok(current.map(|generation| directory.join(format!("{generation}.{STATE_EXTENSION}"))))
+    }
+
+    fn current(directory: &Path) -> Result<Option<u64>, StateError> {
+        let path = directory.join(CURRENT);
         let text = match fs::read_to_string(&path) {
             Ok(text) => text,
             Err(error) if error.kind() == io::ErrorKind::NotFound => return Ok(None),

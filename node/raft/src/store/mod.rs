@@ -4,6 +4,7 @@
 mod adjacency_cache;
 #[cfg(test)]
 mod adjacency_cache_tests;
+mod copy_on_write;
 mod error;
 mod file;
 mod generation;
@@ -17,6 +18,7 @@ mod partition_tests;
 mod pins;
 mod policy;
 mod range_cache;
+mod replay;
 mod replica;
 mod rewrite;
 #[cfg(test)]
@@ -34,5 +36,6 @@ pub use file::{Applied, FileSettings, StateFile};
 pub use generation::ReplicaDirectory;
 pub use machine::ReplicaStore;
 pub use policy::{CheckpointPolicy, SLOWDOWN_BYTES};
+pub use replay::Replay;
 pub use replica::ReplicaState;
 pub use view::StateView;

@@ -8,7 +8,7 @@ use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
 use std::sync::{Arc, Mutex, OnceLock};
 use std::time::{Duration, Instant};
 
-use kotoba_state::machine::{EntryPosition, StateMachine};
+use kotoba_state::machine::StateMachine;
 use tokio::sync::watch;
 
 use super::error::StateError;
@@ -17,6 +17,7 @@ use super::generation::ReplicaDirectory;
 use super::layers::{Base, Layers};
 use super::memtable::{Memtable, Step};
 use super::policy::{CheckpointPolicy, STOP_BYTES, write_delay};
+use super::replay::apply_each;
 use super::rewrite::Rewriting;
 use super::transaction::Transaction;
 use super::view::StateView;
@@ -24,7 +25,7 @@ use crate::counters::{Counters, count};
 use crate::lock::lock;
 use crate::log::ReplicaLogHandle;
 use crate::store::snapshot::{LoadedFile, Loader, SnapshotData};
-use crate::types::{Answer, Entry, Payload, ReplicaKey, SnapshotMeta, StoredMembership};
+use crate::types::{Answer, Entry, Payload, ReplicaKey, SnapshotMeta};
 
 /// One replica's state.
 ///
@@ -188,41 +189,8 @@ impl ReplicaState {
         before.forget_unseen();
         let mut applied = Applied::clone(&applied);
         let mut transaction = Transaction::after(&before);
-        let answers = self.apply_each(&mut transaction, entries, &mut applied)?;
+        let answers = apply_each(self.key, &*self.machine, &mut transaction, entries, &mut applied)?;
         self.publish(transaction.step(), applied);
-        Ok(answers)
-    }
-
-    fn apply_each(
-        &self,
-        store: &mut Transaction,
-        entries: &[Entry],
-        applied: &mut Applied,
-    ) -> Result<Vec<Answer>, StateError> {
-        let mut answers = Vec::with_capacity(entries.len());
-        for Entry { log_id, payload } in entries {
-            let answer = match payload {
-                Payload::Blank => Vec::new(),
-                Payload::Normal(command) => {
-                    let at = EntryPosition {
-                        term: log_id.committed_leader_id().term,
-                        index: log_id.index(),
-                    };
-                    let failed = |source| StateError::Apply {
-                        key: self.key,
-                        index: at.index,
-                        source,
-                    };
-                    self.machine.apply(store, at, &command.bytes).map_err(failed)?
-                }
-                Payload::Membership(membership) => {
-                    applied.membership = StoredMembership::new(Some(*log_id), membership.clone());
-                    Vec::new()
-                }
-            };
-            applied.log_id = Some(*log_id);
-            answers.push(Answer(answer));
-        }
         Ok(answers)
     }
 

@@ -4,6 +4,7 @@ use super::check_txn::check_txn;
 use super::command::{Answer, Command, Decided};
 use super::digest::{DigestOfCopy, note_digest};
 use super::floors::{close_ts, raise_record_floor, raise_version_floor};
+use super::ingest::{ingest, seal};
 use super::intents;
 use super::one_phase::commit_one_phase;
 use super::prepare::prepare;
@@ -47,6 +48,8 @@ impl PartitionMachine {
                 prepare(store, command).map(Answer::Prepare)
             }
             Command::NoteDigest => note_digest(store, at.index).map(|()| Answer::DigestNoted),
+            Command::Ingest(pairs) => ingest(store, &pairs).map(|()| Answer::Ingested),
+            Command::Seal { snapshot } => seal(store, snapshot).map(Answer::Sealed),
         }
     }
 }

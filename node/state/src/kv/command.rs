@@ -197,6 +197,12 @@ pub enum Command {
         committed: Vec<(TxnId, Timestamp)>,
         prepare: Prepare,
     },
+    /// Live pairs of a backup, which the proposer has checked. From format level 1 on.
+    Ingest(#[serde(with = "serde_bytes")] Vec<u8>),
+    /// Nothing is ingested behind it, and snapshots below that of the backup are refused. From format level 1 on.
+    Seal {
+        snapshot: Timestamp,
+    },
 }
 
 /// Why a transaction was refused; nothing was written.
@@ -268,6 +274,9 @@ pub enum Answer {
         more: bool,
     },
     DigestNoted,
+    Ingested,
+    /// With the digest of what was ingested.
+    Sealed([u8; 32]),
 }
 
 /// Bytes that are no command or answer of this build's format.

@@ -6,6 +6,7 @@ use bytes::Bytes;
 
 use super::command::Key;
 use super::keys::{self, Scalar};
+use super::live::LivePair;
 use super::versions::Version;
 use crate::machine::CopyCheck;
 use crate::store::{Read, StoreError, Write};
@@ -136,11 +137,17 @@ impl StateDigest {
     }
 
     pub(super) fn add(&mut self, key: &[u8], version: &Version) {
-        let Some(hash) = hash(key, version) else {
-            return;
-        };
+        self.add_sum(hash(key, version).unwrap_or_default());
+    }
+
+    pub fn add_pair(&mut self, pair: &LivePair) {
+        self.add_sum(hash_of_pair(pair));
+    }
+
+    /// The digest of two disjoint sets of pairs is the sum of theirs, however the pairs are divided.
+    pub fn add_sum(&mut self, other: StateDigest) {
         let mut carry = false;
-        for (limb, other) in self.0.iter_mut().zip(hash.0) {
+        for (limb, other) in self.0.iter_mut().zip(other.0) {
             let (sum, over) = limb.overflowing_add(other);
             let (sum, over_carry) = sum.overflowing_add(u64::from(carry));
             *limb = sum;
@@ -161,7 +168,7 @@ impl StateDigest {
         }
     }
 
-    fn bytes(&self) -> [u8; 32] {
+    pub fn bytes(&self) -> [u8; 32] {
         let mut bytes = [0; 32];
         for (chunk, limb) in bytes.chunks_exact_mut(8).zip(self.0) {
             chunk.copy_from_slice(&limb.to_le_bytes());
@@ -169,7 +176,7 @@ impl StateDigest {
         bytes
     }
 
-    fn from_bytes(bytes: [u8; 32]) -> Self {
+    pub fn from_bytes(bytes: [u8; 32]) -> Self {
         let mut limbs = [0; LIMBS];
         for (limb, chunk) in limbs.iter_mut().zip(bytes.chunks_exact(8)) {
             *limb = u64::from_le_bytes(chunk.try_into().expect("chunks of eight"));
@@ -180,12 +187,16 @@ impl StateDigest {
 
 /// The hash of a live entry; none for a deletion.
 fn hash(key: &[u8], version: &Version) -> Option<StateDigest> {
-    let value = version.op.value()?;
+    let (commit_ts, value) = (version.commit_ts, version.op.value()?.as_slice());
+    Some(hash_of_pair(&LivePair { key, commit_ts, value }))
+}
+
+fn hash_of_pair(pair: &LivePair) -> StateDigest {
     let mut hasher = blake3::Hasher::new();
     // The length keeps (key, value) pairs apart that are equal when joined.
-    hasher.update(&(key.len() as u64).to_le_bytes());
-    hasher.update(key);
-    hasher.update(&version.commit_ts.0.to_le_bytes());
-    hasher.update(value);
-    Some(StateDigest::from_bytes(*hasher.finalize().as_bytes()))
+    hasher.update(&(pair.key.len() as u64).to_le_bytes());
+    hasher.update(pair.key);
+    hasher.update(&pair.commit_ts.0.to_le_bytes());
+    hasher.update(pair.value);
+    StateDigest::from_bytes(*hasher.finalize().as_bytes())
 }

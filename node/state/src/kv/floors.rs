@@ -113,7 +113,7 @@ pub(super) fn raise_version_floor(
     Ok(Answer::VersionFloor { floor, more })
 }
 
-fn raise(store: &mut dyn Write, which: Scalar, to: Timestamp) -> Result<Timestamp, StoreError> {
+pub(super) fn raise(store: &mut dyn Write, which: Scalar, to: Timestamp) -> Result<Timestamp, StoreError> {
     let before = load(store, which)?;
     if to <= before {
         return Ok(before);

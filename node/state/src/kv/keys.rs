@@ -29,6 +29,7 @@ pub(super) enum Scalar {
     VersionFloor = 3,
     Digest = 4,
     NotedDigest = 5,
+    Sealed = 6,
 }
 
 /// Bounds of a scan, `from` inclusive and `to` exclusive.

@@ -13,8 +13,10 @@ mod conflict;
 mod digest;
 mod floors;
 mod history;
+mod ingest;
 mod intents;
 mod keys;
+mod live;
 mod merged;
 mod newest;
 mod one_phase;
@@ -40,6 +42,7 @@ pub use floors::{Droppable, Floors, closed_ts, droppable, record_floor, version_
 pub use history::{HistoryAt, KeptVersions, history_at};
 pub use intents::{Intent, MetIntent, expired_intents, has_intents, intent_of};
 pub use keys::{HEAD_BYTES, head_of};
+pub use live::{LivePage, LivePair, live_at};
 pub use newest::NewestVersions;
 pub use one_phase::would_commit;
 pub use read::{Known, ReadAt, Settled, read_at};

@@ -143,13 +143,13 @@ impl ScanPage {
     }
 }
 
-enum Decision {
+pub(super) enum Decision {
     /// With when it was committed.
     Value(Option<Bytes>, Timestamp),
     Ask(Intent),
 }
 
-fn decide(found: Found, snapshot: Timestamp, known: &Known) -> Decision {
+pub(super) fn decide(found: Found, snapshot: Timestamp, known: &Known) -> Decision {
     let committed = |version: Option<Stored>| match version {
         Some(version) => Decision::Value(version.value, version.commit_ts),
         None => Decision::Value(None, Timestamp(0)),

@@ -231,7 +231,7 @@ pub(super) fn drop_temporary(store: &mut dyn Write, key: &[u8], version: &Versio
     store.delete(&keys::version(key, version.commit_ts))
 }
 
-fn write_one(
+pub(super) fn write_one(
     store: &mut dyn Write,
     digest: &mut StateDigest,
     key: &[u8],

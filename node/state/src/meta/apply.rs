@@ -104,6 +104,14 @@ impl Catalogue {
             Command::NoteLeaders { leaders } => Ok(self.note_leaders(leaders)),
             Command::RaiseLevel { level, fenced } => self.raise_level(*level, fenced),
             Command::SetSchema(schema) => self.set_schema(schema),
+            Command::Hold { backup, hold, now_ms } => self.hold(backup, *hold, *now_ms),
+            Command::Release { backup } => {
+                self.holds.remove(backup);
+                Ok(Answer::Done)
+            }
+            Command::BeginRestore(backup) => self.begin_restore(backup),
+            Command::NoteLoaded { objects } => self.note_loaded(*objects),
+            Command::AdvanceRestore(to) => self.advance_restore(to),
         }
     }
 

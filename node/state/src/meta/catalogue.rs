@@ -5,7 +5,9 @@ use std::collections::{BTreeMap, BTreeSet};
 use serde::{Deserialize, Serialize};
 
 use super::diverged::Diverged;
+use super::holds::Hold;
 use super::level::StoredSchema;
+use super::restore::Restore;
 use super::rows;
 use crate::ids::{GroupId, MemberId, PartitionId, ReplicaId, Timestamp};
 use crate::placement::{self, Candidate, Placement, Replacement};
@@ -214,6 +216,10 @@ pub struct Catalogue {
     /// Writers use no format of a higher one.
     pub level: u32,
     pub schema: StoredSchema,
+    /// By the ids of their backups.
+    pub holds: BTreeMap<String, Hold>,
+    /// It stays when it is done: it says where the data came from.
+    pub restore: Option<Restore>,
 }
 
 impl Catalogue {

@@ -7,7 +7,9 @@ use serde::{Deserialize, Serialize};
 
 use super::catalogue::{Health, MemberState, MoveStep};
 use super::diverged::Evidence;
+use super::holds::Hold;
 use super::level::StoredSchema;
+use super::restore::{RestorePhase, RestoredBackup};
 use crate::ids::{GroupId, MemberId, PartitionId, ReplicaId, Timestamp};
 
 /// Of commands, answers and rows; a build that changes the shape of one writes another number.
@@ -146,6 +148,22 @@ pub enum Command {
     },
     /// Compare-and-set: its revision is the next one.
     SetSchema(StoredSchema),
+    /// Makes or renews the hold of a backup, and drops those that have ended.
+    Hold {
+        backup: String,
+        hold: Hold,
+        now_ms: u64,
+    },
+    Release {
+        backup: String,
+    },
+    /// Refused where the cluster was ever written. The same backup again changes nothing.
+    BeginRestore(RestoredBackup),
+    /// The first so many objects of the backup are ingested.
+    NoteLoaded {
+        objects: u32,
+    },
+    AdvanceRestore(RestorePhase),
 }
 
 /// The leader of a group, as its own members tell.

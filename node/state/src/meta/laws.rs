@@ -292,6 +292,11 @@ fn gives_something(command: &Command) -> bool {
         | Command::ReportRebuilt { .. }
         | Command::RaiseLevel { .. }
         | Command::SetSchema(_)
+        | Command::Hold { .. }
+        | Command::Release { .. }
+        | Command::BeginRestore(_)
+        | Command::NoteLoaded { .. }
+        | Command::AdvanceRestore(_)
         | Command::NoteLeaders { .. } => false,
     }
 }

@@ -19,6 +19,7 @@ impl Catalogue {
     }
 
     pub(super) fn lease_sequences(&mut self, count: u64) -> Result<Answer, Refusal> {
+        self.refuse_while_loading()?;
         let from = self.counters.next_sequence;
         let to = take(from, count)?;
         if to > SEQUENCES {

@@ -3,7 +3,7 @@
 //! | level | adds |
 //! |---|---|
 //! | 0 | the first release, which does not know of levels |
-//! | 1 | the commands `RaiseLevel` and `SetSchema` with their rows; keys of indexes; cursors with a checksum |
+//! | 1 | the commands `RaiseLevel` and `SetSchema` with their rows; keys of indexes; cursors with a checksum; holds and restores |
 
 use std::collections::BTreeSet;
 
@@ -16,6 +16,7 @@ use crate::ids::MemberId;
 
 /// This build reads all levels up to this one.
 pub const LEVEL: u32 = 1;
+pub const LEVEL_OF_BACKUPS: u32 = 1;
 pub const LEVEL_OF_INDEXES: u32 = 1;
 pub const LEVEL_OF_CHECKED_CURSORS: u32 = 1;
 
@@ -49,6 +50,7 @@ impl Catalogue {
     }
 
     pub(super) fn set_schema(&mut self, schema: &StoredSchema) -> Result<Answer, Refusal> {
+        self.refuse_while_loading()?;
         if self.schema.revision + 1 != schema.revision && self.schema != *schema {
             return Err("the schema was changed meanwhile".to_owned());
         }

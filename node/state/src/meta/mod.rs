@@ -10,12 +10,14 @@ mod departures;
 mod diverged;
 pub mod driver;
 pub mod events;
+mod holds;
 #[cfg(test)]
 mod laws;
 mod leases;
 mod leaving;
 mod level;
 mod moves;
+mod restore;
 mod rows;
 #[cfg(test)]
 mod tests;
@@ -27,4 +29,6 @@ pub use catalogue::{
 };
 pub use command::{Answer, Command, ElectedLeader, FirstMember, FormatError, PlannedMove};
 pub use diverged::{Diverged, Evidence};
-pub use level::{LEVEL, LEVEL_OF_CHECKED_CURSORS, LEVEL_OF_INDEXES, StoredSchema};
+pub use holds::Hold;
+pub use level::{LEVEL, LEVEL_OF_BACKUPS, LEVEL_OF_CHECKED_CURSORS, LEVEL_OF_INDEXES, StoredSchema};
+pub use restore::{Restore, RestorePhase, RestoredBackup};

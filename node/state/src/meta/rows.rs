@@ -17,6 +17,8 @@ const REBALANCE: &[u8] = b"r";
 const LEADERS: &[u8] = b"l";
 const LEVEL: &[u8] = b"f";
 const SCHEMA: &[u8] = b"i";
+const HOLDS: &[u8] = b"h";
+const RESTORE: &[u8] = b"b";
 const MEMBERS: u8 = b'm';
 const PARTITIONS: u8 = b'p';
 const MOVES: u8 = b'v';
@@ -30,6 +32,8 @@ pub(super) fn load(view: &dyn Read) -> Result<Catalogue, StoreError> {
         leaders: single(view, LEADERS)?.unwrap_or_default(),
         level: single(view, LEVEL)?.unwrap_or_default(),
         schema: single(view, SCHEMA)?.unwrap_or_default(),
+        holds: single(view, HOLDS)?.unwrap_or_default(),
+        restore: single(view, RESTORE)?,
         members: all(view, MEMBERS)?,
         partitions: all(view, PARTITIONS)?,
         moves: all(view, MOVES)?,
@@ -53,6 +57,10 @@ pub(super) fn save(store: &mut dyn Write, before: &Catalogue, after: &Catalogue)
     if before.schema != after.schema {
         store.put(SCHEMA, &encode(&after.schema))?;
     }
+    if before.holds != after.holds {
+        store.put(HOLDS, &encode(&after.holds))?;
+    }
+    save_single(store, RESTORE, &before.restore, &after.restore)?;
     save_all(store, MEMBERS, &before.members, &after.members, |id| id.0)?;
     save_all(store, PARTITIONS, &before.partitions, &after.partitions, |id| {
         u64::from(id.0)

@@ -165,9 +165,14 @@ impl GarbageCollector {
     /// coming to rest.
     async fn raise_floors(&mut self) -> Result<(), Failure> {
         let settings = &self.leader.settings;
+        let retained = self.issued_before(settings.history_retention);
         let floors = Floors {
             records: self.issued_before(settings.record_retention),
-            versions: self.issued_before(settings.history_retention),
+            versions: self
+                .leader
+                .admission
+                .oldest_hold()
+                .map_or(retained, |held| held.min(retained)),
         };
         let view = self.leader.group.view().map_err(failure)?;
         let droppable = blocking(move || state::droppable(view.as_ref(), floors, MAX_DROPPED)).await?;

@@ -3,6 +3,7 @@
 //! A read waits at latches, proves leadership, then opens one view and answers everything from it; whatever it learns of
 //! undecided transactions, it reads again. Nothing that holds a latch can be cancelled by a client that goes away.
 
+mod backup;
 mod commit;
 mod eventual;
 mod liveness;
@@ -78,7 +79,7 @@ pub struct PartitionLeader {
     pub(super) group: Arc<dyn PartitionGroup>,
     pub(super) timestamps: Arc<dyn Timestamps>,
     pub(super) partitions: Arc<dyn Partitions>,
-    admission: Arc<dyn Admission>,
+    pub(super) admission: Arc<dyn Admission>,
     pub(super) settings: LeaderSettings,
     pub(super) latches: Arc<Latches>,
     proposal_gate: ProposalGate,
@@ -189,6 +190,13 @@ impl PartitionLeader {
                 max_bytes,
             } => self.read_replica(snapshot, reads, max_bytes).await,
             Request::GiveUpReadLease => Ok(Reply::ReadLeaseGivenUp),
+            Request::ReadLive {
+                snapshot,
+                from,
+                max_bytes,
+            } => Box::pin(self.read_live(snapshot, from, max_bytes)).await,
+            Request::Ingest { snapshot, pairs } => Box::pin(self.ingest(snapshot, pairs)).await,
+            Request::Seal { snapshot } => self.seal(snapshot).await,
         }
     }
 

@@ -79,7 +79,7 @@ impl PartitionLeader {
     }
 
     /// Looks at one view after latches and barrier, and again until nothing undecided is in the way.
-    async fn look<T: Send + 'static>(
+    pub(super) async fn look<T: Send + 'static>(
         &self,
         snapshot: Timestamp,
         spans: &[Span],

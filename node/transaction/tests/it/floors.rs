@@ -1,10 +1,11 @@
 //! Floors rise where something is dropped, soon and in full, and a partition at rest proposes nothing.
 
-use std::sync::Arc;
+use std::sync::{Arc, Mutex};
 use std::time::Duration;
 
+use kotoba_state::ids::{PartitionId, Timestamp};
 use kotoba_state::kv::{Command, Droppable, Floors, droppable};
-use kotoba_transaction::{LeaderSettings, ReadError};
+use kotoba_transaction::{Admission, Failure, LeaderSettings, ReadError};
 
 use crate::harness::{Cluster, ReadValue, put};
 
@@ -112,4 +113,37 @@ async fn more_than_one_round_drops_goes_though_nothing_is_written_any_more() {
     let floors_until_then = floors(&cluster, 0);
     minutes(20).await;
     assert_eq!(floors(&cluster, 0), floors_until_then);
+}
+
+#[derive(Default)]
+struct Held(Mutex<Option<Timestamp>>);
+
+impl Admission for Held {
+    fn admit(&self, _: PartitionId) -> Result<(), Failure> {
+        Ok(())
+    }
+
+    fn oldest_hold(&self) -> Option<Timestamp> {
+        *self.0.lock().expect("no test panics with it")
+    }
+}
+
+#[tokio::test(start_paused = true)]
+async fn a_held_snapshot_outlasts_the_retention_and_goes_with_its_hold() {
+    let held = Arc::new(Held::default());
+    let cluster = Cluster::with_admission(1, &LeaderSettings::default(), &(held.clone() as _));
+    let key = cluster.key(0, "k");
+    cluster.wrote([put(&key, "1")]).await;
+    let snapshot = cluster.oracle.issue();
+    *held.0.lock().unwrap() = Some(snapshot);
+    cluster.wrote([put(&key, "2")]).await;
+    cluster.oracle.issue();
+    minutes(30).await;
+    assert_eq!(cluster.read(&key, snapshot).await.as_deref(), Some("1"));
+    *held.0.lock().unwrap() = None;
+    minutes(1).await;
+    assert_eq!(
+        cluster.coordinator().read_value(&key, snapshot).await,
+        Err(ReadError::TooOld)
+    );
 }

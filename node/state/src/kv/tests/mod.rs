@@ -10,6 +10,7 @@ mod outcomes;
 mod prepare;
 mod reading;
 mod refreshing;
+mod restoring;
 
 use std::collections::{BTreeMap, BTreeSet};
 

@@ -80,6 +80,7 @@ impl Model {
                 Answer::Prepare(self.prepare(prepare))
             }
             Command::NoteDigest => Answer::DigestNoted,
+            Command::Ingest(_) | Command::Seal { .. } => unreachable!("a restore is no part of the protocol"),
         }
     }
 

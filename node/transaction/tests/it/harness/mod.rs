@@ -90,6 +90,14 @@ impl Cluster {
     }
 
     pub fn with_settings(partitions: usize, settings: &LeaderSettings) -> Arc<Self> {
+        Self::with_admission(partitions, settings, &(Arc::new(()) as _))
+    }
+
+    pub fn with_admission(
+        partitions: usize,
+        settings: &LeaderSettings,
+        admission: &Arc<dyn kotoba_transaction::Admission>,
+    ) -> Arc<Self> {
         let router = Arc::new(Router::default());
         let oracle = Arc::new(Oracle::default());
         let served = (0..partitions).map(|number| {
@@ -100,7 +108,7 @@ impl Cluster {
                     group.replica(replica),
                     oracle.clone(),
                     Route::new(router.clone(), FOR_EVER),
-                    Arc::new(()),
+                    admission.clone(),
                     settings.clone(),
                 )
             };

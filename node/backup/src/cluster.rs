@@ -1,0 +1,169 @@
+//! The backup of a running cluster: a snapshot is held while its pages are read.
+
+use std::convert::Infallible;
+use std::time::Duration;
+
+use bytes::Bytes;
+use jiff::Timestamp;
+use kotoba_proto::cluster::BackupCalls;
+use kotoba_proto::v1::{BackupSnapshot, ReadBackupRequest};
+use kotoba_proto::{ClusterError, KotobaCluster};
+use kotoba_state::kv::{Key, slot_of};
+use kotoba_state::placement::MAX_PARTITIONS;
+use tokio::time::{sleep, timeout};
+
+use crate::create::{Source, Writer};
+use crate::throttle::{PULSE, Throttle};
+use crate::{Error, Head, Listed, Progress, State, Store, list};
+
+/// A backup that was last written to longer ago is not what a user means by a new one; its hold has ended, too.
+const RESUMED_WITHIN: Duration = Duration::from_secs(60 * 60);
+/// A hold that is not released ends by itself.
+const RELEASED_WITHIN: Duration = Duration::from_secs(5);
+
+#[derive(Clone, Debug)]
+pub struct CreateOptions {
+    /// Partitions that are read at once.
+    pub parallel: usize,
+    /// None: as fast as the cluster's clients bear.
+    pub bytes_per_s: Option<u64>,
+    pub tag: String,
+    /// No unfinished backup is taken up.
+    pub anew: bool,
+}
+
+struct Held<'a> {
+    calls: &'a BackupCalls,
+    snapshot: BackupSnapshot,
+    throttle: Throttle,
+}
+
+/// Goes on with the newest backup of this cluster and tag where that is unfinished; else begins one.
+pub async fn back_up_cluster(
+    cluster: &KotobaCluster,
+    store: &Store,
+    options: &CreateOptions,
+    progress: &dyn Progress,
+) -> Result<Listed, Error> {
+    let calls = BackupCalls(cluster.clone());
+    let cluster_id = cluster.get_status().await?.cluster_id;
+    if !options.anew
+        && let Some(head) = unfinished(store, &cluster_id, &options.tag).await?
+    {
+        progress.remark(&format!(
+            "going on with the backup {}, which has the graph of {}; --anew begins another",
+            head.id,
+            head.time()
+        ));
+        let snapshot = head.to_snapshot();
+        match write(&calls, snapshot, Writer::resume(store, head, progress).await?, options).await {
+            Err(Error::SnapshotGone) => progress.remark("the cluster no longer has its snapshot: a new backup begins"),
+            done => return done,
+        }
+    }
+    let head = open(&calls, &options.tag, progress).await?;
+    let snapshot = head.to_snapshot();
+    match Writer::begin(store, head, progress).await {
+        Ok(writer) => write(&calls, snapshot, writer, options).await,
+        Err(error) => {
+            release(&calls, &snapshot).await;
+            Err(error)
+        }
+    }
+}
+
+async fn unfinished(store: &Store, cluster_id: &str, tag: &str) -> Result<Option<Head>, Error> {
+    for backup in list(store, Some(cluster_id)).await?.into_iter().rev() {
+        match &backup.state {
+            State::Complete(manifest) if manifest.head.tag == tag => break,
+            State::Unfinished(Some(head)) if head.tag == tag => {
+                let is_recent = crate::prune::rest_of(store, &backup).await? < RESUMED_WITHIN;
+                return Ok(is_recent.then(|| head.clone()));
+            }
+            State::Complete(_) | State::Unfinished(_) | State::Damaged | State::OfLaterRelease => {}
+        }
+    }
+    Ok(None)
+}
+
+async fn open(calls: &BackupCalls, tag: &str, progress: &dyn Progress) -> Result<Head, Error> {
+    let now = Timestamp::now();
+    let opened = calls.open(Head::new_id(now)).await?;
+    let snapshot = opened
+        .snapshot
+        .filter(|_| (1..=MAX_PARTITIONS).contains(&opened.partition_count));
+    let snapshot =
+        snapshot.ok_or_else(|| ClusterError::Protocol("a backup without a snapshot or partitions".to_owned()))?;
+    if !opened.is_held {
+        progress.remark(
+            "until its upgrade is finished the cluster holds no snapshot: this backup has to end within storage.history_retention_s",
+        );
+    }
+    Ok(Head {
+        id: snapshot.backup_id,
+        cluster_id: snapshot.cluster_id,
+        tag: tag.to_owned(),
+        time_ms: now.as_millisecond(),
+        snapshot: snapshot.timestamp,
+        partition_count: opened.partition_count,
+        next_sequence: opened.next_sequence,
+        schema: opened.schema.into(),
+    })
+}
+
+/// After a failure the hold stays, for the command that goes on.
+async fn write(
+    calls: &BackupCalls,
+    snapshot: BackupSnapshot,
+    writer: Writer<'_>,
+    options: &CreateOptions,
+) -> Result<Listed, Error> {
+    let held = Held {
+        calls,
+        snapshot,
+        throttle: Throttle::new(options.bytes_per_s),
+    };
+    let written = tokio::select! {
+        written = writer.write_objects(&held, options.parallel) => written,
+        never = held.keep() => match never {},
+    };
+    let finished = async { writer.finish(written?).await }.await;
+    if matches!(finished, Ok(_) | Err(Error::SnapshotGone)) {
+        release(calls, &held.snapshot).await;
+    }
+    finished
+}
+
+async fn release(calls: &BackupCalls, snapshot: &BackupSnapshot) {
+    let _ = timeout(RELEASED_WITHIN, calls.close(snapshot)).await;
+}
+
+impl Held<'_> {
+    /// A failure shows in the reads.
+    async fn keep(&self) -> Infallible {
+        loop {
+            if let Ok(timestamp) = self.calls.keep(&self.snapshot).await {
+                self.throttle.note_timestamp(timestamp);
+            }
+            sleep(PULSE).await;
+        }
+    }
+}
+
+impl Source for Held<'_> {
+    async fn page(&self, from: &[u8]) -> Result<(Bytes, Option<Key>), Error> {
+        let read = async |max_bytes| {
+            let request = ReadBackupRequest {
+                snapshot: Some(self.snapshot.clone()),
+                from: Bytes::copy_from_slice(from),
+                max_bytes,
+            };
+            self.calls.read(slot_of(from), request).await
+        };
+        match self.throttle.page(read).await {
+            Ok(page) => Ok((page.pairs, Some(page.next.to_vec()).filter(|next| !next.is_empty()))),
+            Err(ClusterError::NotFound(_)) => Err(Error::SnapshotGone),
+            Err(error) => Err(error.into()),
+        }
+    }
+}

@@ -1,0 +1,49 @@
+//! Backups: all live pairs of the graph as of one snapshot, in a folder or a bucket. docs/design/backups.md has the format.
+//!
+//! Everything here is a client. It holds the credentials of the store, which members never see.
+
+mod cluster;
+mod create;
+mod disks;
+mod error;
+mod listing;
+mod manifest;
+mod object;
+mod prune;
+mod restore;
+mod store;
+#[cfg(test)]
+mod tests;
+mod throttle;
+mod verify;
+
+pub use cluster::{CreateOptions, back_up_cluster};
+pub use disks::{Disks, StoredReplica, back_up_disks};
+pub use error::Error;
+pub use listing::{Choice, Listed, State, choose, list};
+pub use manifest::{Head, Manifest, Totals};
+pub use prune::{Retention, Series, prune};
+pub use restore::restore;
+pub use store::{Store, StoreOptions};
+pub use verify::verify;
+
+/// Hears how long work goes.
+pub trait Progress: Sync {
+    /// `bytes` counts pairs before their compression.
+    fn advance(&self, doing: &'static str, done: u64, total: u64, bytes: u64);
+    /// What the user should know, although the work goes on.
+    fn remark(&self, text: &str);
+}
+
+impl Progress for () {
+    fn advance(&self, _: &'static str, _: u64, _: u64, _: u64) {}
+    fn remark(&self, _: &str) {}
+}
+
+/// Runs what takes a processor for milliseconds.
+async fn blocking<T: Send + 'static>(work: impl FnOnce() -> T + Send + 'static) -> T {
+    match tokio::task::spawn_blocking(work).await {
+        Ok(done) => done,
+        Err(error) => std::panic::resume_unwind(error.into_panic()),
+    }
+}

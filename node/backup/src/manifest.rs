@@ -1,0 +1,211 @@
+//! What a backup says of itself: `begun.json` is written first and `manifest.json` last. Only the second makes it complete.
+//!
+//! Both are `{"checksum":"…","content":…}`, where the checksum is the blake3 of the content's bytes.
+
+use data_encoding::{BASE64, HEXLOWER};
+use jiff::Timestamp;
+use kotoba_graph::key;
+use kotoba_proto::v1::BackupSnapshot;
+use kotoba_state::kv::{LivePair, StateDigest};
+use kotoba_state::meta::LEVEL;
+use serde::de::{DeserializeOwned, Error as _};
+use serde::{Deserialize, Deserializer, Serialize, Serializer};
+
+pub const MANIFEST: &str = "manifest.json";
+pub const BEGUN: &str = "begun.json";
+const FORMAT: u32 = 1;
+const BEFORE_CHECKSUM: &str = r#"{"checksum":""#;
+const BEFORE_CONTENT: &str = r#"","content":"#;
+const END: &str = "}\n";
+const TIME_IN_ID: &str = "%Y%m%dT%H%M%SZ";
+
+/// What is known when a backup begins.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Head {
+    pub id: String,
+    pub cluster_id: String,
+    /// Only a command with the same tag goes on with this backup.
+    pub tag: String,
+    /// When the snapshot was taken, by the client's clock; milliseconds since the epoch.
+    pub time_ms: i64,
+    pub snapshot: u64,
+    pub partition_count: u32,
+    pub next_sequence: u64,
+    /// The definitions of indexes and constraints.
+    #[serde(serialize_with = "to_base64", deserialize_with = "from_base64")]
+    pub schema: Vec<u8>,
+}
+
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Manifest {
+    #[serde(flatten)]
+    pub head: Head,
+    /// What may be missing, where it was read from disks.
+    pub remarks: Vec<String>,
+    pub totals: Totals,
+    /// In the order of a restore: the first of every partition, then the second of each.
+    pub objects: Vec<ObjectEntry>,
+}
+
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct ObjectEntry {
+    pub name: String,
+    pub bytes: u64,
+    /// Of its footer, which has those of its blocks.
+    pub checksum: Hash,
+}
+
+/// Of a set of pairs. Those of disjoint sets add up.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Totals {
+    pub nodes: u64,
+    pub relationships: u64,
+    /// Before compression.
+    pub bytes: u64,
+    pub newest_commit: u64,
+    pub digest: Hash,
+}
+
+/// Written as hex.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(into = "String", try_from = "String")]
+pub struct Hash(pub [u8; 32]);
+
+#[derive(Serialize, Deserialize)]
+struct Versioned<T> {
+    format: u32,
+    /// Of the pairs.
+    level: u32,
+    #[serde(flatten)]
+    content: T,
+}
+
+impl Head {
+    /// Ids sort by time, and two clients never make the same.
+    pub fn new_id(now: Timestamp) -> String {
+        format!("{}-{:06x}", now.strftime(TIME_IN_ID), rand::random::<u32>() >> 8)
+    }
+
+    pub fn is_id(name: &str) -> bool {
+        let parts = name.split_once('-');
+        parts.is_some_and(|(time, random)| {
+            random.len() == 6 && jiff::civil::DateTime::strptime(TIME_IN_ID, time).is_ok()
+        })
+    }
+
+    pub fn time(&self) -> Timestamp {
+        Timestamp::from_second(self.time_ms / 1_000).unwrap_or_default()
+    }
+
+    pub(crate) fn to_snapshot(&self) -> BackupSnapshot {
+        BackupSnapshot {
+            backup_id: self.id.clone(),
+            cluster_id: self.cluster_id.clone(),
+            timestamp: self.snapshot,
+        }
+    }
+}
+
+impl Manifest {
+    pub fn stored_bytes(&self) -> u64 {
+        self.objects.iter().map(|object| object.bytes).sum()
+    }
+}
+
+impl Totals {
+    pub(crate) fn of(pairs: &[u8]) -> Result<Self, String> {
+        let (mut totals, mut digest) = (Totals::default(), StateDigest::default());
+        for pair in LivePair::all_in(pairs) {
+            let pair = pair.map_err(|_| "its pairs are cut short")?;
+            digest.add_pair(&pair);
+            totals.nodes += u64::from(key::is_node(pair.key));
+            totals.relationships += u64::from(key::is_locator(pair.key));
+            totals.newest_commit = totals.newest_commit.max(pair.commit_ts.0);
+        }
+        Ok(Totals {
+            bytes: pairs.len() as u64,
+            digest: Hash(digest.bytes()),
+            ..totals
+        })
+    }
+
+    pub(crate) fn add(&mut self, other: &Totals) {
+        let mut digest = StateDigest::from_bytes(self.digest.0);
+        digest.add_sum(StateDigest::from_bytes(other.digest.0));
+        *self = Totals {
+            nodes: self.nodes + other.nodes,
+            relationships: self.relationships + other.relationships,
+            bytes: self.bytes + other.bytes,
+            newest_commit: self.newest_commit.max(other.newest_commit),
+            digest: Hash(digest.bytes()),
+        };
+    }
+}
+
+impl Hash {
+    pub(crate) fn of(bytes: &[u8]) -> Self {
+        Hash(*blake3::hash(bytes).as_bytes())
+    }
+}
+
+impl From<Hash> for String {
+    fn from(hash: Hash) -> String {
+        HEXLOWER.encode(&hash.0)
+    }
+}
+
+impl TryFrom<String> for Hash {
+    type Error = &'static str;
+
+    fn try_from(text: String) -> Result<Self, Self::Error> {
+        let bytes = HEXLOWER
+            .decode(text.as_bytes())
+            .ok()
+            .and_then(|bytes| bytes.try_into().ok());
+        bytes.map(Hash).ok_or("a hash has 64 hex digits")
+    }
+}
+
+fn to_base64<S: Serializer>(bytes: &[u8], serializer: S) -> Result<S::Ok, S::Error> {
+    serializer.serialize_str(&BASE64.encode(bytes))
+}
+
+fn from_base64<'de, D: Deserializer<'de>>(deserializer: D) -> Result<Vec<u8>, D::Error> {
+    let text = String::deserialize(deserializer)?;
+    BASE64.decode(text.as_bytes()).map_err(D::Error::custom)
+}
+
+pub fn encode(content: &impl Serialize) -> Vec<u8> {
+    let (format, level) = (FORMAT, LEVEL);
+    let content = serde_json::to_string(&Versioned { format, level, content }).expect("every field has a JSON form");
+    let checksum = String::from(Hash::of(content.as_bytes()));
+    [BEFORE_CHECKSUM, &checksum, BEFORE_CONTENT, &content, END]
+        .concat()
+        .into_bytes()
+}
+
+/// Why a manifest is not read.
+#[derive(Debug, PartialEq, Eq)]
+pub enum Unreadable {
+    Damaged,
+    OfLaterRelease,
+}
+
+pub fn decode<T: DeserializeOwned>(bytes: &[u8]) -> Result<T, Unreadable> {
+    #[derive(Deserialize)]
+    struct Anything {}
+    let checked = || {
+        let inner = str::from_utf8(bytes)
+            .ok()?
+            .strip_prefix(BEFORE_CHECKSUM)?
+            .strip_suffix(END)?;
+        let (checksum, content) = inner.split_once(BEFORE_CONTENT)?;
+        (checksum == String::from(Hash::of(content.as_bytes()))).then_some(content)
+    };
+    let content = checked().ok_or(Unreadable::Damaged)?;
+    let versions: Versioned<Anything> = serde_json::from_str(content).map_err(|_| Unreadable::OfLaterRelease)?;
+    if versions.format > FORMAT || versions.level > LEVEL {
+        return Err(Unreadable::OfLaterRelease);
+    }
+    serde_json::from_str(content).map_err(|_| Unreadable::Damaged)
+}

@@ -1,0 +1,132 @@
+//! Deletes old backups, each cluster's by themselves, and only behind a newer one that was read whole.
+
+use std::collections::BTreeMap;
+use std::time::Duration;
+
+use futures::{StreamExt, TryStreamExt, stream};
+use jiff::Timestamp;
+
+use crate::create::OBJECT_SUFFIX;
+use crate::manifest::{BEGUN, MANIFEST};
+use crate::{Error, Listed, Progress, State, Store, list, verify};
+
+const DAY: Duration = Duration::from_secs(24 * 60 * 60);
+const DELETIONS_AT_ONCE: usize = 8;
+
+/// A backup stays while either keeps it; the newest always does.
+#[derive(Clone, Copy, Debug)]
+pub struct Retention {
+    pub count: u32,
+    pub days: u32,
+    /// Only says what would go.
+    pub is_dry_run: bool,
+}
+
+/// Which backups are counted and deleted; none means all.
+#[derive(Clone, Copy, Debug, Default)]
+pub struct Series<'a> {
+    pub cluster_id: Option<&'a str>,
+    pub tag: Option<&'a str>,
+    /// The id of a backup that was verified a moment ago.
+    pub verified: Option<&'a str>,
+}
+
+/// Gives what it has deleted. An unfinished backup goes after a day of rest; one whose manifest cannot be read never does.
+pub async fn prune(
+    store: &Store,
+    series: Series<'_>,
+    retention: Retention,
+    progress: &dyn Progress,
+) -> Result<Vec<Listed>, Error> {
+    let mut clusters: BTreeMap<String, Vec<Listed>> = BTreeMap::new();
+    let is_in_series = |backup: &Listed| {
+        series.tag.is_none() || backup.head().is_none_or(|head| Some(head.tag.as_str()) == series.tag)
+    };
+    for backup in list(store, series.cluster_id)
+        .await?
+        .into_iter()
+        .rev()
+        .filter(is_in_series)
+    {
+        clusters.entry(backup.cluster_id.clone()).or_default().push(backup);
+    }
+    let mut deleted = Vec::new();
+    for backups in clusters.values() {
+        let old = old_ones(store, backups, retention, progress).await?;
+        if !retention.is_dry_run {
+            let is_complete = |backup: &&Listed| matches!(backup.state, State::Complete(_));
+            let newest = backups
+                .iter()
+                .find(is_complete)
+                .filter(|newest| Some(newest.id.as_str()) != series.verified);
+            if let Some(newest) = newest.filter(|_| old.iter().any(|old| is_complete(&old))) {
+                verify(store, newest, progress).await?;
+            }
+            for (done, backup) in (1..).zip(old.iter().rev()) {
+                delete(store, backup).await?;
+                progress.advance("deleting", done, old.len() as u64, 0);
+            }
+        }
+        deleted.extend(old.into_iter().rev());
+    }
+    Ok(deleted)
+}
+
+async fn old_ones(
+    store: &Store,
+    newest_first: &[Listed],
+    retention: Retention,
+    progress: &dyn Progress,
+) -> Result<Vec<Listed>, Error> {
+    let (mut old, mut newer) = (Vec::new(), 0);
+    for backup in newest_first {
+        let is_old = match &backup.state {
+            State::Complete(manifest) => {
+                newer += 1;
+                newer > retention.count.max(1) && age(manifest.head.time_ms) >= DAY * retention.days
+            }
+            State::Unfinished(_) => rest_of(store, backup).await? >= DAY,
+            State::Damaged | State::OfLaterRelease => {
+                let place = store.place(&backup.folder);
+                progress.remark(&format!(
+                    "{place} stays, and does not count: its manifest cannot be read"
+                ));
+                false
+            }
+        };
+        old.extend(is_old.then(|| backup.clone()));
+    }
+    Ok(old)
+}
+
+/// For how long nothing of a backup was written.
+pub async fn rest_of(store: &Store, backup: &Listed) -> Result<Duration, Error> {
+    let objects = store.list(&backup.folder).await?.objects;
+    let newest = objects
+        .iter()
+        .map(|object| object.last_modified.timestamp_millis())
+        .max();
+    Ok(newest.map_or(Duration::MAX, age))
+}
+
+fn age(time_ms: i64) -> Duration {
+    Duration::from_millis(
+        Timestamp::now()
+            .as_millisecond()
+            .saturating_sub(time_ms)
+            .try_into()
+            .unwrap_or(0),
+    )
+}
+
+/// The manifest goes first, so that a deletion that stops leaves no backup that looks complete. Files of others stay.
+async fn delete(store: &Store, backup: &Listed) -> Result<(), Error> {
+    store.delete(&backup.path_of(MANIFEST)).await?;
+    store.delete(&backup.path_of(BEGUN)).await?;
+    let objects = store.list(&backup.folder).await?.objects;
+    let own = objects
+        .iter()
+        .filter(|object| object.location.as_ref().ends_with(OBJECT_SUFFIX));
+    let deletions = stream::iter(own).map(|object| store.delete(&object.location));
+    deletions.buffer_unordered(DELETIONS_AT_ONCE).try_collect().await
+}

@@ -1,0 +1,172 @@
+//! Sends a backup to a cluster that was never written, whatever its partitions, and waits until that opens.
+//!
+//! The cluster knows how many objects it has, and takes a pair twice without harm. So any process can go on with a restore.
+
+use std::time::Duration;
+
+use bytes::Bytes;
+use futures::{StreamExt, TryStreamExt, stream};
+use kotoba_proto::cluster::BackupCalls;
+use kotoba_proto::v1::restore_status::State;
+use kotoba_proto::v1::{BeginRestoreRequest, IngestRequest, NoteLoadedRequest, RestoreStatus};
+use kotoba_proto::{ClusterError, KotobaCluster};
+use kotoba_state::kv::{LivePair, slot_of};
+use kotoba_state::placement::{MAX_PARTITIONS, SLOTS, partition_of_slot};
+use tokio::time::{Instant, sleep};
+
+use crate::manifest::ObjectEntry;
+use crate::verify::{OBJECTS_AT_ONCE, blocks_of};
+use crate::{Choice, Error, Listed, Progress, Store, blocking, choose};
+
+const LOOK_EVERY: Duration = Duration::from_millis(200);
+
+/// Gives the backup that the cluster now holds. Where none is named, that is the one which the cluster has begun with.
+pub async fn restore(
+    cluster: &KotobaCluster,
+    store: &Store,
+    choice: &Choice,
+    progress: &dyn Progress,
+) -> Result<Listed, Error> {
+    let begun = cluster.get_status().await?.restore;
+    let choice = match begun.as_ref().filter(|_| choice.backup.is_none()) {
+        Some(begun) => &Choice {
+            backup: Some(begun.backup_id.clone()),
+            cluster_id: choice.cluster_id.clone(),
+        },
+        None => choice,
+    };
+    if let Some(done) = begun.as_ref().filter(|begun| begun.state() == State::Done) {
+        progress.remark(&format!(
+            "this cluster was {} before, and nothing is changed",
+            done.message
+        ));
+    }
+    let backup = choose(store, choice).await?;
+    let manifest = backup.manifest(store)?;
+    manifest.remarks.iter().for_each(|remark| progress.remark(remark));
+    let calls = BackupCalls(cluster.clone());
+    let request = BeginRestoreRequest {
+        snapshot: Some(manifest.head.to_snapshot()),
+        digest: Bytes::copy_from_slice(&manifest.totals.digest.0),
+        objects: manifest.objects.len() as u32,
+        next_sequence: manifest.head.next_sequence,
+        schema: manifest.head.schema.clone().into(),
+    };
+    let partition_count = calls.begin_restore(request).await?.partition_count;
+    if !(1..=MAX_PARTITIONS).contains(&partition_count) {
+        return Err(ClusterError::Protocol(format!("a cluster of {partition_count} partitions")).into());
+    }
+    let sender = Sender {
+        calls,
+        store,
+        backup: &backup,
+        partition_count,
+    };
+    sender
+        .send_all(begun.map_or(0, |begun| begun.objects_loaded), progress)
+        .await?;
+    for broken in opened(cluster, manifest.totals.bytes, progress)
+        .await?
+        .broken_constraints
+    {
+        progress.remark(&format!(
+            "a constraint is not in force, since the data break it: {broken}"
+        ));
+    }
+    Ok(backup)
+}
+
+struct Sender<'a> {
+    calls: BackupCalls,
+    store: &'a Store,
+    backup: &'a Listed,
+    partition_count: u32,
+}
+
+impl Sender<'_> {
+    async fn send_all(&self, mut loaded: u32, progress: &dyn Progress) -> Result<(), Error> {
+        let manifest = self.backup.manifest(self.store)?;
+        let (before, rest) = manifest.objects.split_at(manifest.objects.len().min(loaded as usize));
+        if !before.is_empty() && !rest.is_empty() {
+            progress.remark(&format!(
+                "going on behind {loaded} of {} objects",
+                manifest.objects.len()
+            ));
+        }
+        let (mut stored, all_stored): (u64, _) =
+            (before.iter().map(|entry| entry.bytes).sum(), manifest.stored_bytes());
+        let mut sent = stream::iter(rest)
+            .map(|entry| self.send(entry))
+            .buffered(OBJECTS_AT_ONCE);
+        let mut bytes = 0;
+        while let Some((entry, of_object)) = sent.try_next().await? {
+            (loaded, stored, bytes) = (loaded + 1, stored + entry.bytes, bytes + of_object);
+            let request = NoteLoadedRequest {
+                backup_id: self.backup.id.clone(),
+                objects: loaded,
+            };
+            self.calls.note_loaded(request).await?;
+            progress.advance("restoring", stored, all_stored, bytes);
+        }
+        Ok(())
+    }
+
+    /// Also gives the bytes of its pairs.
+    async fn send<'e>(&self, entry: &'e ObjectEntry) -> Result<(&'e ObjectEntry, u64), Error> {
+        let (partition_count, mut bytes) = (self.partition_count, 0);
+        for block in blocks_of(self.store, self.backup, entry).await? {
+            let pieces = blocking(move || by_partition(&block.pairs()?, partition_count)).await;
+            for (slot, pairs) in pieces.map_err(|what| self.store.damaged(&self.backup.path_of(&entry.name), what))? {
+                bytes += pairs.len() as u64;
+                let (backup_id, pairs) = (self.backup.id.clone(), pairs.into());
+                self.calls.ingest(slot, IngestRequest { backup_id, pairs }).await?;
+            }
+        }
+        Ok((entry, bytes))
+    }
+}
+
+/// Each piece with a slot of its partition.
+fn by_partition(pairs: &[u8], partition_count: u32) -> Result<Vec<(u16, Vec<u8>)>, String> {
+    let partition = |slot| partition_of_slot(slot, partition_count);
+    let mut pieces: Vec<(u16, Vec<u8>)> = Vec::new();
+    for pair in LivePair::all_in(pairs) {
+        let pair = pair
+            .ok()
+            .filter(|pair| slot_of(pair.key) < SLOTS)
+            .ok_or("a pair cannot be read")?;
+        let slot = slot_of(pair.key);
+        let mut piece = pieces
+            .pop_if(|(first, _)| partition(*first) == partition(slot))
+            .unwrap_or((slot, Vec::new()));
+        pair.put(&mut piece.1);
+        pieces.push(piece);
+    }
+    Ok(pieces)
+}
+
+/// Indexes take as long as they take; only a cluster without a leader is not waited for.
+async fn opened(cluster: &KotobaCluster, bytes: u64, progress: &dyn Progress) -> Result<RestoreStatus, Error> {
+    let mut led = Instant::now();
+    loop {
+        let status = cluster.get_status().await?;
+        let restore = status.restore.unwrap_or_default();
+        match restore.state() {
+            State::Done => return Ok(restore),
+            State::Failed => return Err(Error::Refused(restore.message)),
+            State::Indexing => progress.advance("building indexes", 1, 1, bytes),
+            State::Loading | State::Unspecified => progress.advance("comparing digests", 1, 1, bytes),
+        }
+        if status.linearizable
+            && status
+                .partitions
+                .iter()
+                .all(|partition| partition.leader_member_id != 0)
+        {
+            led = Instant::now();
+        } else if led.elapsed() > cluster.options().deadline {
+            return Err(ClusterError::NoLeader(restore.message).into());
+        }
+        sleep(LOOK_EVERY).await;
+    }
+}

@@ -1,0 +1,191 @@
+//! Where backups lie: a folder, or a prefix in an S3 bucket. Each has the folder `CLUSTER_ID/BACKUP_ID` there.
+
+use std::ops::Range;
+use std::path::PathBuf;
+use std::sync::Arc;
+use std::time::Duration;
+
+use bytes::Bytes;
+use kotoba_proto::error::error_chain;
+use object_store::aws::{AmazonS3Builder, AmazonS3ConfigKey};
+use object_store::local::LocalFileSystem;
+use object_store::path::Path;
+use object_store::prefix::PrefixStore;
+use object_store::{Certificate, ClientOptions, ListResult, ObjectStore, ObjectStoreExt, RetryConfig};
+
+use crate::Error;
+
+/// One object, up to 16 MiB, may take so many times the patience.
+const PATIENCE_OF_AN_OBJECT: u32 = 4;
+const NO_KEYS: &str =
+    "AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY are not set, so the identity of the machine or pod was used";
+
+#[derive(Clone, Debug)]
+pub struct StoreOptions {
+    /// Of a server other than Amazon's.
+    pub endpoint: Option<String>,
+    /// PEM; trusted beside the usual authorities.
+    pub ca_file: Option<PathBuf>,
+    /// For so long a request that fails is sent again.
+    pub patience: Duration,
+    /// A folder that is missing is made.
+    pub may_create: bool,
+}
+
+#[derive(Clone)]
+pub struct Store {
+    objects: Arc<dyn ObjectStore>,
+    url: String,
+    has_no_keys: bool,
+}
+
+impl Store {
+    /// `s3://BUCKET/PREFIX`, or a folder. Keys and region come from the environment, as with Amazon's tools.
+    pub fn open(url: &str, options: &StoreOptions) -> Result<Self, Error> {
+        let (objects, has_no_keys) = match url.split_once("://") {
+            Some(("s3", place)) => bucket(place, options)?,
+            Some(("file", path)) => (folder(path, options)?, false),
+            None => (folder(url, options)?, false),
+            Some((scheme, _)) => {
+                return Err(Error::Usage(format!(
+                    "a store is a folder or s3://BUCKET/PREFIX, not {scheme}://; name an S3 server with --endpoint"
+                )));
+            }
+        };
+        Ok(Store {
+            objects,
+            url: url.trim_end_matches('/').to_owned(),
+            has_no_keys,
+        })
+    }
+
+    pub fn url(&self) -> &str {
+        &self.url
+    }
+
+    pub(crate) fn place(&self, path: &Path) -> String {
+        format!("{}/{path}", self.url)
+    }
+
+    /// It is there whole or not at all, also when the power fails.
+    pub(crate) async fn put(&self, path: &Path, bytes: Vec<u8>) -> Result<(), Error> {
+        let put = self.objects.put(path, bytes.into()).await;
+        put.map(drop).map_err(self.failed("write", path))
+    }
+
+    pub(crate) async fn get(&self, path: &Path) -> Result<Option<Bytes>, Error> {
+        match async { self.objects.get(path).await?.bytes().await }.await {
+            Err(object_store::Error::NotFound { .. }) => Ok(None),
+            read => read.map(Some).map_err(self.failed("read", path)),
+        }
+    }
+
+    pub(crate) async fn get_range(&self, path: &Path, range: Range<u64>) -> Result<Bytes, Error> {
+        self.objects
+            .get_range(path, range)
+            .await
+            .map_err(self.failed("read", path))
+    }
+
+    /// What is directly in a folder, from all pages of the list.
+    pub(crate) async fn list(&self, folder: &Path) -> Result<ListResult, Error> {
+        let listed = self.objects.list_with_delimiter(Some(folder)).await;
+        listed.map_err(self.failed("list", folder))
+    }
+
+    pub(crate) async fn delete(&self, path: &Path) -> Result<(), Error> {
+        match self.objects.delete(path).await {
+            Err(object_store::Error::NotFound { .. }) => Ok(()),
+            deleted => deleted.map_err(self.failed("delete", path)),
+        }
+    }
+
+    pub(crate) fn damaged(&self, path: &Path, what: impl Into<String>) -> Error {
+        Error::Damaged {
+            place: self.place(path),
+            what: what.into(),
+        }
+    }
+
+    fn failed(&self, action: &'static str, path: &Path) -> impl FnOnce(object_store::Error) -> Error {
+        let (place, has_no_keys) = (self.place(path), self.has_no_keys);
+        move |error| {
+            // The library's messages repeat their causes, but for the last.
+            let (mut cause, chain) = (error.to_string(), error_chain(&error));
+            if let Some(root) = chain.rsplit(": ").next().filter(|root| !cause.contains(root)) {
+                cause = format!("{cause}: {root}");
+            }
+            if has_no_keys {
+                cause = format!("{cause} ({NO_KEYS})");
+            }
+            Error::Store { action, place, cause }
+        }
+    }
+}
+
+fn folder(path: &str, options: &StoreOptions) -> Result<Arc<dyn ObjectStore>, Error> {
+    let failed = |cause: &dyn std::fmt::Display| Error::Usage(format!("cannot use the folder {path}: {cause}"));
+    if options.may_create {
+        std::fs::create_dir_all(path).map_err(|error| failed(&error))?;
+    }
+    std::fs::read_dir(path).map_err(|error| failed(&error))?;
+    let folder = LocalFileSystem::new_with_prefix(path).map_err(|error| failed(&error))?;
+    Ok(Arc::new(folder.with_fsync(true).with_automatic_cleanup(true)))
+}
+
+/// Also whether no keys were given.
+fn bucket(place: &str, options: &StoreOptions) -> Result<(Arc<dyn ObjectStore>, bool), Error> {
+    let wrong = |cause: &dyn std::fmt::Display| Error::Usage(format!("cannot use s3://{place}: {cause}"));
+    let (bucket, prefix) = place.split_once('/').unwrap_or((place, ""));
+    if bucket.is_empty() || !bucket.chars().all(|c| c.is_ascii_alphanumeric() || "-._".contains(c)) {
+        return Err(wrong(&"write s3://BUCKET/PREFIX, and name a server with --endpoint"));
+    }
+    // Fails where the program has installed one already.
+    #[allow(
+        deprecated,
+        reason = "ring has no post-quantum key exchange, but is the one provider of the workspace"
+    )]
+    let _ = rustls::crypto::ring::default_provider().install_default();
+    let mut client = ClientOptions::new()
+        // Only an endpoint that says http:// is asked without TLS.
+        .with_allow_http(true)
+        .with_timeout(options.patience * PATIENCE_OF_AN_OBJECT);
+    for authority in authorities(options).map_err(|cause| wrong(&cause))? {
+        client = client.with_root_certificate(authority);
+    }
+    let retry = RetryConfig {
+        retry_timeout: options.patience,
+        max_retries: 100,
+        ..RetryConfig::default()
+    };
+    let mut builder = AmazonS3Builder::from_env()
+        .with_bucket_name(bucket)
+        .with_client_options(client)
+        .with_retry(retry)
+        // Not every server has the call for many at once.
+        .with_disable_bulk_delete(true);
+    if let Some(endpoint) = &options.endpoint {
+        let is_url = reqwest::Url::parse(endpoint).is_ok_and(|url| matches!(url.scheme(), "http" | "https"));
+        if !is_url || endpoint.contains(char::is_whitespace) {
+            return Err(wrong(&format!(
+                "the endpoint {endpoint:?} is no URL such as https://s3.example:9000"
+            )));
+        }
+        builder = builder.with_config(AmazonS3ConfigKey::S3Endpoint, endpoint);
+    }
+    let has_no_keys = builder.get_config_value(&AmazonS3ConfigKey::AccessKeyId).is_none();
+    let prefix = Path::parse(prefix).map_err(|error| wrong(&error))?;
+    let bucket = builder.build().map_err(|error| wrong(&error))?;
+    Ok((Arc::new(PrefixStore::new(bucket, prefix)), has_no_keys))
+}
+
+fn authorities(options: &StoreOptions) -> Result<Vec<Certificate>, String> {
+    let usual = webpki_root_certs::TLS_SERVER_ROOT_CERTS.iter();
+    let mut all = Vec::from_iter(usual.filter_map(|root| Certificate::from_der(root).ok()));
+    if let Some(file) = &options.ca_file {
+        let pem = std::fs::read(file).map_err(|error| format!("cannot read {}: {error}", file.display()))?;
+        let own = Certificate::from_pem_bundle(&pem).ok().filter(|own| !own.is_empty());
+        all.extend(own.ok_or_else(|| format!("{} holds no certificate in PEM", file.display()))?);
+    }
+    Ok(all)
+}

@@ -1,0 +1,292 @@
+//! `kotoba backup` and `kotoba restore`.
+
+mod args;
+mod progress;
+
+use std::io::Write;
+use std::path::{Path, PathBuf};
+use std::time::Instant;
+
+pub use args::{BackupCommand, RestoreArgs};
+use args::{CreateArgs, DrillArgs, StoreArgs};
+use futures::future::LocalBoxFuture;
+use indicatif::HumanBytes;
+use kotoba_backup::{
+    self as backup, Choice, CreateOptions, Disks, Error, Listed, Manifest, Progress, Retention, Series, State, Store,
+    StoreOptions,
+};
+use kotoba_proto::{KotobaCluster, Options};
+use progress::Shown;
+use tempfile::TempDir;
+use tokio::signal::unix::{SignalKind, signal};
+
+use crate::output::{Output, Record};
+use crate::{CliError, ClientArgs};
+
+/// What these commands need of the program around them, which knows how a member stores its data.
+pub trait Host {
+    /// Reads the data directories of stopped members; `scratch` is an empty folder.
+    fn read_disks<'a>(
+        &self,
+        directories: &'a [PathBuf],
+        scratch: &'a Path,
+    ) -> LocalBoxFuture<'a, Result<Disks, String>>;
+    /// Starts a cluster of one member in this process, and gives what stops it.
+    fn start_cluster<'a>(&self, directory: &'a Path, options: Options) -> LocalBoxFuture<'a, Result<Started, String>>;
+}
+
+pub type Started = (KotobaCluster, LocalBoxFuture<'static, ()>);
+
+pub(super) async fn run(
+    command: BackupCommand,
+    client: &ClientArgs,
+    host: &dyn Host,
+    output: &mut Output<impl Write>,
+) -> Result<(), CliError> {
+    let shown = Shown::new(output.format);
+    let records = match &command {
+        BackupCommand::Create(args) => vec![reported(&args.store, create(args, client, host, &shown)).await?],
+        BackupCommand::Drill(args) => vec![reported(&args.store, drill(args, client, host, &shown)).await?],
+        BackupCommand::List(args) => {
+            let backups = backup::list(&open(&args.store, client, false)?, args.of_cluster.as_deref()).await?;
+            if backups.is_empty() {
+                shown.remark(&format!("{} has no backup", args.store.store));
+            }
+            backups.iter().map(record).collect()
+        }
+        BackupCommand::Verify(args) => {
+            let verified = async {
+                let store = open(&args.store, client, false)?;
+                let chosen = backup::choose(&store, &args.choice.to_choice()).await?;
+                backup::verify(&store, &chosen, &shown).await?;
+                shown.remark("every checksum and the digest are right");
+                Ok(chosen)
+            };
+            vec![reported(&args.store, verified).await?]
+        }
+        BackupCommand::Prune(args) => {
+            let retention = args.keep.to_retention(args.dry_run);
+            let retention =
+                retention.ok_or_else(|| CliError::Usage("say what stays: --keep or --keep-days".to_owned()))?;
+            let store = open(&args.store, client, false)?;
+            let series = Series {
+                cluster_id: args.of_cluster.as_deref(),
+                tag: args.tag.as_deref(),
+                verified: None,
+            };
+            let deleted = backup::prune(&store, series, retention, &shown).await?;
+            shown.remark(&deleted_text(deleted.len(), retention));
+            deleted.iter().map(record).collect()
+        }
+    };
+    drop(shown);
+    Ok(output.records(records)?)
+}
+
+pub(super) async fn run_restore(
+    args: RestoreArgs,
+    client: &ClientArgs,
+    output: &mut Output<impl Write>,
+) -> Result<(), CliError> {
+    let shown = Shown::new(output.format);
+    let restored = async {
+        let (store, cluster) = (open(&args.store, client, false)?, connect(client, &args.store).await?);
+        let restored = backup::restore(&cluster, &store, &args.choice.to_choice(), &shown).await;
+        restored.map_err(resumable)
+    };
+    let record = reported(&args.store, restored).await?;
+    drop(shown);
+    Ok(output.record(record)?)
+}
+
+async fn create(args: &CreateArgs, client: &ClientArgs, host: &dyn Host, shown: &Shown) -> Result<Listed, CliError> {
+    if client.as_of.is_some() {
+        return Err(CliError::Usage(
+            "a backup has the present graph: leave out --as-of".to_owned(),
+        ));
+    }
+    let options = CreateOptions {
+        parallel: args.parallel.into(),
+        bytes_per_s: args.mib_per_s.map(|rate| u64::from(rate) << 20),
+        tag: args.tag.clone(),
+        anew: args.anew,
+    };
+    let (store, made) = if args.from_disk.is_empty() {
+        let (cluster, store) = (connect(client, &args.store).await?, open(&args.store, client, true)?);
+        let made = backup::back_up_cluster(&cluster, &store, &options, shown).await;
+        (store, made.map_err(resumable)?)
+    } else {
+        let scratch = scratch(None)?;
+        shown.remark("reading the disks and their checksums; nothing on them is changed");
+        let disks = host.read_disks(&args.from_disk, scratch.path()).await;
+        let (disks, store) = (disks.map_err(CliError::Refused)?, open(&args.store, client, true)?);
+        let made = backup::back_up_disks(disks, args.partial, &store, &options, shown).await?;
+        (store, made)
+    };
+    if args.verify {
+        backup::verify(&store, &made, shown).await?;
+    }
+    if let Some(retention) = args.keep.to_retention(false) {
+        let series = Series {
+            cluster_id: Some(&made.cluster_id),
+            tag: Some(&args.tag),
+            verified: args.verify.then_some(&made.id),
+        };
+        let deleted = backup::prune(&store, series, retention, shown).await;
+        let failed = |error| {
+            CliError::Refused(format!(
+                "the backup {} is made, but older ones are not deleted: {error}",
+                made.id
+            ))
+        };
+        shown.remark(&deleted_text(deleted.map_err(failed)?.len(), retention));
+    }
+    Ok(made)
+}
+
+/// A backup whose constraints cannot be built does not pass.
+async fn drill(args: &DrillArgs, client: &ClientArgs, host: &dyn Host, shown: &Shown) -> Result<Listed, CliError> {
+    let store = open(&args.store, client, false)?;
+    let chosen = backup::choose(&store, &args.choice.to_choice()).await?;
+    let choice = Choice {
+        backup: Some(chosen.manifest(&store)?.head.id.clone()),
+        ..args.choice.to_choice()
+    };
+    let scratch = scratch(args.dir.as_deref())?;
+    let options = Options {
+        deadline: client.deadline(),
+        ..Options::default()
+    };
+    let (cluster, stop) = host
+        .start_cluster(scratch.path(), options)
+        .await
+        .map_err(CliError::Refused)?;
+    let restored = async {
+        backup::restore(&cluster, &store, &choice, shown).await?;
+        Ok::<_, Error>(
+            cluster
+                .get_status()
+                .await?
+                .restore
+                .unwrap_or_default()
+                .broken_constraints,
+        )
+    };
+    let restored = restored.await;
+    stop.await;
+    match restored?.as_slice() {
+        [] => {
+            shown.remark("the scratch cluster had the same digest, built the indexes and opened");
+            Ok(chosen)
+        }
+        broken => Err(CliError::Refused(format!(
+            "the backup {} restores, but its data break constraints: {}",
+            chosen.id,
+            broken.join("; ")
+        ))),
+    }
+}
+
+/// A person hears soon that no member listens; a new pod may have to wait for its network. The work outlives a restart of members.
+async fn connect(client: &ClientArgs, args: &StoreArgs) -> Result<KotobaCluster, CliError> {
+    if args.report.is_none() {
+        client.connect()?.get_cluster_config().await?;
+    }
+    Ok(client.connect_with_patience(client.deadline())?)
+}
+
+fn open(args: &StoreArgs, client: &ClientArgs, may_create: bool) -> Result<Store, Error> {
+    let options = StoreOptions {
+        endpoint: args.endpoint.clone().filter(|endpoint| !endpoint.is_empty()),
+        ca_file: args.store_ca.clone(),
+        patience: client.deadline(),
+        may_create,
+    };
+    Store::open(&args.store, &options)
+}
+
+fn scratch(within: Option<&Path>) -> Result<TempDir, CliError> {
+    let within = within.map_or_else(std::env::temp_dir, Path::to_owned);
+    tempfile::Builder::new()
+        .prefix("kotoba-")
+        .tempdir_in(&within)
+        .map_err(|error| {
+            CliError::Refused(format!(
+                "cannot make a scratch folder in {}: {error}; TMPDIR names another place",
+                within.display()
+            ))
+        })
+}
+
+fn resumable(error: Error) -> CliError {
+    match error.is_resumable() {
+        true => CliError::Interrupted(Box::new(error.into())),
+        false => error.into(),
+    }
+}
+
+/// Times the work, and writes its result or its error where --report says. A signal ends it in order, with its scratch folder.
+async fn reported(args: &StoreArgs, work: impl Future<Output = Result<Listed, CliError>>) -> Result<Record, CliError> {
+    let (began, mut terminated) = (Instant::now(), signal(SignalKind::terminate())?);
+    let stopped = || Err(CliError::Refused("stopped by a signal".to_owned()));
+    let done = tokio::select! {
+        done = Box::pin(work) => done,
+        _ = tokio::signal::ctrl_c() => stopped(),
+        _ = terminated.recv() => stopped(),
+    };
+    let seconds = (began.elapsed().as_secs_f64() * 100.0).round() / 100.0;
+    let done = done.map(|backup| record(&backup).field("seconds", seconds));
+    if let Some(file) = &args.report {
+        let text = done
+            .as_ref()
+            .map_or_else(ToString::to_string, |record| record.to_json().to_string());
+        if let Err(error) = std::fs::write(file, text + "\n") {
+            return done.and(Err(CliError::Refused(format!(
+                "cannot write {}: {error}",
+                file.display()
+            ))));
+        }
+    }
+    done
+}
+
+fn record(backup: &Listed) -> Record {
+    let (state, head, manifest): (_, _, Option<&Manifest>) = match &backup.state {
+        State::Complete(manifest) => ("complete", Some(&manifest.head), Some(manifest)),
+        State::Unfinished(head) => ("unfinished", head.as_ref(), None),
+        State::Damaged => ("damaged", None, None),
+        State::OfLaterRelease => ("of a later release", None, None),
+    };
+    let (totals, stored) = (
+        manifest.map(|manifest| manifest.totals),
+        manifest.map(Manifest::stored_bytes),
+    );
+    let record = Record::new()
+        .field("id", backup.id.as_str())
+        .field(
+            "cluster_id",
+            head.map_or(&backup.cluster_id, |head| &head.cluster_id).as_str(),
+        )
+        .field("state", state)
+        .field("nodes", totals.map(|totals| totals.nodes))
+        .field("relationships", totals.map(|totals| totals.relationships))
+        .field_as(
+            "bytes",
+            stored,
+            stored.map(|bytes| HumanBytes(bytes).to_string()).unwrap_or_default(),
+        );
+    record
+        .json_only("time", head.map(|head| head.time().to_string()))
+        .json_only("tag", head.map(|head| head.tag.as_str()))
+        .json_only("snapshot", head.map(|head| head.snapshot))
+        .json_only("uncompressed_bytes", totals.map(|totals| totals.bytes))
+        .json_only("digest", totals.map(|totals| String::from(totals.digest)))
+}
+
+fn deleted_text(count: usize, retention: Retention) -> String {
+    let backups = if count == 1 { "backup" } else { "backups" };
+    match retention.is_dry_run {
+        true => format!("{count} {backups} would be deleted"),
+        false => format!("{count} {backups} deleted"),
+    }
+}

@@ -1,0 +1,30 @@
+//! A cluster that is restored refuses its clients, and tells them how far it is.
+
+use kotoba_state::meta::{Restore, RestorePhase};
+
+use crate::Gateway;
+
+impl Gateway {
+    /// Why no operation, query or statement is taken; none while the cluster is open.
+    pub fn closed_because(&self) -> Option<String> {
+        self.schemas.catalogue().open_restore().map(describe_restore)
+    }
+}
+
+/// For people, with what to do.
+pub fn describe_restore(restore: &Restore) -> String {
+    let (id, objects, loaded) = (&restore.backup.id, restore.backup.objects, restore.objects_loaded);
+    let closed = format!("the cluster is closed while the backup {id} is restored");
+    match &restore.phase {
+        RestorePhase::Loading if loaded < objects => format!(
+            "{closed}: {loaded} of {objects} objects are loaded; if `kotoba restore` has stopped, run it again, and it goes on"
+        ),
+        RestorePhase::Loading => format!("{closed}: the digests are compared"),
+        RestorePhase::Indexing => format!("{closed}: indexes and constraints are built"),
+        RestorePhase::Failed => format!(
+            "what was restored has not the digest of the backup {id}, so this cluster stays closed: check the backup with \
+             `kotoba backup verify`, and restore into a new cluster"
+        ),
+        RestorePhase::Done(_) => format!("restored from the backup {id} of cluster {}", restore.backup.of_cluster),
+    }
+}

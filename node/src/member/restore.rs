@@ -1,0 +1,104 @@
+//! The end of a restore, on the member that leads the meta group: it compares the digests, waits for the indexes, and opens the
+//! cluster. Every step can be repeated, so a new leader goes on where the catalogue says.
+
+use std::sync::Arc;
+use std::time::Duration;
+
+use anyhow::{Context, bail};
+use kotoba_gateway::describe_restore;
+use kotoba_graph::schema::{Schema, State};
+use kotoba_proto::v1::{RestoreStatus, restore_status};
+use kotoba_state::kv::StateDigest;
+use kotoba_state::meta::{Catalogue, Command, Restore, RestorePhase, RestoredBackup};
+use kotoba_transaction::{Partitions, Reply, Request, Timestamps};
+use tracing::{info, warn};
+
+use super::runtime::MemberRuntime;
+
+const LOOK_EVERY: Duration = Duration::from_millis(100);
+const PROPOSE_WITHIN: Duration = Duration::from_secs(10);
+
+/// Ends when the member does.
+pub(super) async fn finish(running: Arc<MemberRuntime>) {
+    let (mut catalogue, mut said) = (running.catalogue.watch(), String::new());
+    let has_work = |catalogue: &Arc<Catalogue>| {
+        catalogue.open_restore().is_some_and(|restore| {
+            restore.phase != RestorePhase::Failed && restore.objects_loaded == restore.backup.objects
+        })
+    };
+    while catalogue.wait_for(has_work).await.is_ok() {
+        if running.meta_client.is_leader()
+            && let Err(error) = step(&running).await
+            && std::mem::replace(&mut said, error.to_string()) != said
+        {
+            warn!(%error, "the restore waits");
+        }
+        tokio::time::sleep(LOOK_EVERY).await;
+    }
+}
+
+async fn step(running: &MemberRuntime) -> anyhow::Result<()> {
+    let catalogue = running.catalogue.get();
+    let restore = catalogue.restore.as_ref().context("no restore was begun")?;
+    let next = match restore.phase {
+        RestorePhase::Loading => Some(seal(running, &restore.backup).await?),
+        RestorePhase::Indexing => built(&Schema::decode(&catalogue.schema.bytes, &[])?),
+        RestorePhase::Done(_) | RestorePhase::Failed => None,
+    };
+    if let Some(phase) = next {
+        info!(backup = restore.backup.id, ?phase, "the restore goes on");
+        let command = Command::AdvanceRestore(phase);
+        running.meta_client.propose(&command, PROPOSE_WITHIN).await?;
+    }
+    Ok(())
+}
+
+async fn seal(running: &MemberRuntime, backup: &RestoredBackup) -> anyhow::Result<RestorePhase> {
+    // No commit may get a timestamp below those of the restored versions.
+    running.oracle.skip_to(backup.first_timestamp);
+    if running.timestamps.take().await? < backup.first_timestamp {
+        bail!("the timestamps have not passed those of the backup yet");
+    }
+    let (snapshot, mut sum) = (backup.snapshot, StateDigest::default());
+    for partition in running.router.all() {
+        match running.router.call(partition, Request::Seal { snapshot }).await? {
+            Reply::Sealed(digest) => sum.add_sum(StateDigest::from_bytes(digest)),
+            other => bail!("{other:?} is no answer to a seal"),
+        }
+    }
+    Ok(match sum.bytes() == backup.digest {
+        true => RestorePhase::Indexing,
+        false => RestorePhase::Failed,
+    })
+}
+
+/// A constraint that the data break does not keep the data from their users.
+fn built(schema: &Schema) -> Option<RestorePhase> {
+    let mut broken = Vec::new();
+    for rule in &schema.rules {
+        match &rule.state {
+            State::Building { .. } => return None,
+            State::Failed(reason) => broken.push(format!("{}: {reason}", rule.name)),
+            State::Online | State::Dropping | State::Removing { .. } => {}
+        }
+    }
+    (schema.fenced == schema.version).then_some(RestorePhase::Done(broken))
+}
+
+pub(super) fn status(restore: &Restore) -> RestoreStatus {
+    let (state, broken_constraints) = match &restore.phase {
+        RestorePhase::Loading => (restore_status::State::Loading, Vec::new()),
+        RestorePhase::Indexing => (restore_status::State::Indexing, Vec::new()),
+        RestorePhase::Failed => (restore_status::State::Failed, Vec::new()),
+        RestorePhase::Done(broken) => (restore_status::State::Done, broken.clone()),
+    };
+    RestoreStatus {
+        state: state.into(),
+        backup_id: restore.backup.id.clone(),
+        cluster_id: restore.backup.of_cluster.clone(),
+        objects: restore.backup.objects,
+        objects_loaded: restore.objects_loaded,
+        broken_constraints,
+        message: describe_restore(restore),
+    }
+}

@@ -1,0 +1,284 @@
+//! Backups and restores, on the client port. The client has the store; a member only reads and ingests pairs.
+
+use std::sync::Arc;
+use std::time::Duration;
+
+use kotoba_graph::schema::Schema;
+use kotoba_graph::short_id::USABLE_SEQUENCES;
+use kotoba_proto::error::status;
+use kotoba_proto::v1::backup_service_server::BackupService;
+use kotoba_proto::v1::error_detail::Kind;
+use kotoba_proto::v1::{
+    BackupSnapshot, BeginRestoreRequest, BeginRestoreResponse, CloseBackupRequest, CloseBackupResponse, IngestRequest,
+    IngestResponse, KeepBackupRequest, KeepBackupResponse, NoteLoadedRequest, NoteLoadedResponse, OpenBackupRequest,
+    OpenBackupResponse, ReadBackupRequest, ReadBackupResponse,
+};
+use kotoba_state::ids::Timestamp;
+use kotoba_state::kv::{LivePair, slot_of};
+use kotoba_state::meta::{self, Catalogue, Command, Hold, LEVEL_OF_BACKUPS, RestoredBackup};
+use kotoba_state::placement::SLOTS;
+use kotoba_transaction::{CallError, Failure, Partitions, Reply, Timestamps};
+use tonic::{Request, Response, Status};
+
+use super::client::{Answer, ClientEndpoint, with_route};
+use crate::member::NO_MAJORITY;
+use crate::member::runtime::MemberRuntime;
+
+const PROPOSE_WITHIN: Duration = Duration::from_secs(10);
+const HOLD_MS: u64 = 60 * 60 * 1_000;
+/// A hold is logged anew when so much of its time is over.
+const RENEW_AFTER_MS: u64 = 60 * 1_000;
+/// The cluster that was backed up went on giving timestamps and sequences. Behind this gap no new entity has the id of a lost one,
+/// and bookmarks that clients have kept lie in the past.
+const GAP: u64 = 1 << 30;
+/// Every status repeats the ids of a restore, and every change of the catalogue reads its schema.
+const MAX_ID_BYTES: usize = 256;
+const MAX_SCHEMA_BYTES: usize = 2 << 20;
+
+#[tonic::async_trait]
+impl BackupService for ClientEndpoint {
+    async fn open_backup(&self, request: Request<OpenBackupRequest>) -> Answer<OpenBackupResponse> {
+        let (running, backup_id) = (self.serving()?, request.into_inner().backup_id);
+        check_id(&backup_id)?;
+        let snapshot = running.timestamps.take().await.map_err(of_call)?;
+        let catalogue = newest_catalogue(&running).await?;
+        check_readable(&catalogue)?;
+        hold(&running, &backup_id, snapshot).await?;
+        Ok(Response::new(OpenBackupResponse {
+            snapshot: Some(BackupSnapshot {
+                backup_id,
+                cluster_id: running.cluster_id.clone(),
+                timestamp: snapshot.0,
+            }),
+            is_held: catalogue.level >= LEVEL_OF_BACKUPS,
+            partition_count: partition_count(&catalogue),
+            next_sequence: catalogue.counters.next_sequence,
+            schema: catalogue.schema.bytes.clone().into(),
+        }))
+    }
+
+    async fn keep_backup(&self, request: Request<KeepBackupRequest>) -> Answer<KeepBackupResponse> {
+        let running = self.serving()?;
+        let timestamp = running.timestamps.take().await.map_err(of_call)?.0;
+        let (backup, snapshot) = own_snapshot(&running, request.into_inner().snapshot).await?;
+        hold(&running, &backup, snapshot).await?;
+        Ok(Response::new(KeepBackupResponse { timestamp }))
+    }
+
+    async fn read_backup(&self, request: Request<ReadBackupRequest>) -> Answer<ReadBackupResponse> {
+        let (running, route, request) = (self.serving()?, self.route(request.metadata()), request.into_inner());
+        check_readable(&running.catalogue.get())?;
+        let read = kotoba_transaction::Request::ReadLive {
+            snapshot: own_snapshot(&running, request.snapshot).await?.1,
+            from: request.from.to_vec(),
+            max_bytes: request.max_bytes as usize,
+        };
+        match call(&running, &request.from, read).await? {
+            Reply::Live { pairs, resume } => {
+                let next = resume.unwrap_or_default().into();
+                Ok(with_route(route, ReadBackupResponse { pairs, next }))
+            }
+            _ => Err(Status::internal("the partition has answered another question")),
+        }
+    }
+
+    async fn close_backup(&self, request: Request<CloseBackupRequest>) -> Answer<CloseBackupResponse> {
+        let running = self.serving()?;
+        let (backup, _) = own_snapshot(&running, request.into_inner().snapshot).await?;
+        if running.catalogue.get().level >= LEVEL_OF_BACKUPS {
+            propose(&running, Command::Release { backup }).await?;
+        }
+        Ok(Response::new(CloseBackupResponse {}))
+    }
+
+    async fn begin_restore(&self, request: Request<BeginRestoreRequest>) -> Answer<BeginRestoreResponse> {
+        let running = self.serving()?;
+        let backup = restored_backup(request.into_inner())?;
+        let catalogue = running.catalogue.get();
+        if catalogue.level < LEVEL_OF_BACKUPS {
+            let text = "this cluster still writes the format of an earlier release: restore into a new one, or see `kotoba upgrade status`";
+            // A new cluster gets its level a moment after its founding.
+            return Err(status(Kind::Transient, text));
+        }
+        propose(&running, Command::BeginRestore(backup)).await?;
+        let partition_count = partition_count(&catalogue);
+        Ok(Response::new(BeginRestoreResponse { partition_count }))
+    }
+
+    async fn ingest(&self, request: Request<IngestRequest>) -> Answer<IngestResponse> {
+        let (running, route) = (self.serving()?, self.route(request.metadata()));
+        let IngestRequest { backup_id, pairs } = request.into_inner();
+        let snapshot = begun_restore(&running, &backup_id).await?;
+        let first = LivePair::all_in(&pairs).next().and_then(Result::ok);
+        let first = first.ok_or_else(|| status(Kind::Invalid, "the request has no pairs"))?;
+        let ingest = kotoba_transaction::Request::Ingest {
+            snapshot,
+            pairs: pairs.clone(),
+        };
+        match call(&running, first.key, ingest).await? {
+            Reply::Ingested => Ok(with_route(route, IngestResponse {})),
+            Reply::NotIngested(reason) => Err(status(Kind::Invalid, reason)),
+            _ => Err(Status::internal("the partition has answered another question")),
+        }
+    }
+
+    async fn note_loaded(&self, request: Request<NoteLoadedRequest>) -> Answer<NoteLoadedResponse> {
+        let (running, NoteLoadedRequest { backup_id, objects }) = (self.serving()?, request.into_inner());
+        begun_restore(&running, &backup_id).await?;
+        propose(&running, Command::NoteLoaded { objects }).await?;
+        Ok(Response::new(NoteLoadedResponse {}))
+    }
+}
+
+impl ClientEndpoint {
+    /// Also while a restore keeps other clients out.
+    fn serving(&self) -> Result<Arc<MemberRuntime>, Status> {
+        let running = self.member()?;
+        running.gateway().ok_or_else(|| status(Kind::NoLeader, NO_MAJORITY))?;
+        Ok(running)
+    }
+}
+
+fn partition_count(catalogue: &Catalogue) -> u32 {
+    let settings = catalogue.settings.as_ref();
+    settings.map_or(0, |settings| settings.partition_count)
+}
+
+fn check_id(id: &str) -> Result<(), Status> {
+    match (1..=MAX_ID_BYTES).contains(&id.len()) {
+        true => Ok(()),
+        false => Err(status(Kind::Invalid, format!("an id has 1 to {MAX_ID_BYTES} bytes"))),
+    }
+}
+
+/// A backup stores nothing new, so it needs no level: only that no member of the first release is asked.
+fn check_readable(catalogue: &Catalogue) -> Result<(), Status> {
+    if let Some(restore) = catalogue.open_restore() {
+        return Err(status(Kind::Refused, kotoba_gateway::describe_restore(restore)));
+    }
+    let mut members = catalogue.current_members().filter_map(|id| catalogue.members.get(&id));
+    match members.find(|member| catalogue.level < LEVEL_OF_BACKUPS && member.version != env!("CARGO_PKG_VERSION")) {
+        Some(other) => Err(status(
+            Kind::Transient,
+            format!(
+                "member {} runs another release: back up when all members run this one",
+                other.id
+            ),
+        )),
+        None => Ok(()),
+    }
+}
+
+/// A commit could still come below a timestamp that was not issued.
+async fn own_snapshot(
+    running: &MemberRuntime,
+    snapshot: Option<BackupSnapshot>,
+) -> Result<(String, Timestamp), Status> {
+    let snapshot = snapshot.unwrap_or_default();
+    check_id(&snapshot.backup_id)?;
+    if snapshot.cluster_id != running.cluster_id {
+        let text = format!("this is cluster {}, and the snapshot is of another", running.cluster_id);
+        return Err(status(Kind::Refused, text));
+    }
+    let at = Timestamp(snapshot.timestamp);
+    if running.timestamps.recent() < Some(at) && running.timestamps.take().await.map_err(of_call)? < at {
+        return Err(status(Kind::Invalid, format!("timestamp {at} was never issued")));
+    }
+    Ok((snapshot.backup_id, at))
+}
+
+async fn hold(running: &MemberRuntime, backup: &str, snapshot: Timestamp) -> Result<(), Status> {
+    let (catalogue, now_ms) = (running.catalogue.get(), running.clock.now_ms());
+    let until_ms = now_ms + HOLD_MS;
+    let is_fresh = |hold: &Hold| hold.snapshot <= snapshot && hold.until_ms + RENEW_AFTER_MS > until_ms;
+    if catalogue.level < LEVEL_OF_BACKUPS || catalogue.holds.get(backup).is_some_and(is_fresh) {
+        return Ok(());
+    }
+    let (backup, hold) = (backup.to_owned(), Hold { snapshot, until_ms });
+    propose(running, Command::Hold { backup, hold, now_ms }).await
+}
+
+fn restored_backup(request: BeginRestoreRequest) -> Result<RestoredBackup, Status> {
+    let invalid = |text: &str| status(Kind::Invalid, text);
+    let snapshot = request.snapshot.unwrap_or_default();
+    check_id(&snapshot.backup_id)?;
+    check_id(&snapshot.cluster_id)?;
+    if snapshot.timestamp.max(request.next_sequence) >= USABLE_SEQUENCES - 2 * GAP {
+        return Err(invalid("the counters of the backup leave no room for new entities"));
+    }
+    let schema = Some(request.schema).filter(|bytes| bytes.len() <= MAX_SCHEMA_BYTES);
+    let schema = schema.and_then(|bytes| Schema::decode(&bytes, &[]).ok()?.unbuilt().ok());
+    let schema =
+        schema.ok_or_else(|| invalid("the indexes of the backup cannot be read: is it of a later release?"))?;
+    let digest = request.digest.as_ref().try_into();
+    Ok(RestoredBackup {
+        id: snapshot.backup_id,
+        of_cluster: snapshot.cluster_id,
+        snapshot: Timestamp(snapshot.timestamp),
+        digest: digest.map_err(|_| invalid("a digest has 32 bytes"))?,
+        objects: request.objects,
+        first_timestamp: Timestamp(snapshot.timestamp + GAP),
+        first_sequence: request.next_sequence + GAP,
+        schema: if schema.rules.is_empty() {
+            Vec::new()
+        } else {
+            schema.encode()
+        },
+    })
+}
+
+/// The snapshot of the backup that this cluster restores. Another member may have begun the restore a moment ago.
+async fn begun_restore(running: &MemberRuntime, backup_id: &str) -> Result<Timestamp, Status> {
+    let catalogue = match running.catalogue.get() {
+        catalogue if catalogue.restore.is_some() => catalogue,
+        _ => Arc::new(newest_catalogue(running).await?),
+    };
+    match &catalogue.restore {
+        Some(restore) if restore.backup.id == backup_id => Ok(restore.backup.snapshot),
+        Some(_) | None => Err(status(
+            Kind::Refused,
+            "no restore of this backup was begun in this cluster",
+        )),
+    }
+}
+
+/// With all that was committed before the call: it is read behind a command that changes nothing, and that every level knows.
+async fn newest_catalogue(running: &MemberRuntime) -> Result<Catalogue, Status> {
+    propose(running, Command::NoteLeaders { leaders: Vec::new() }).await?;
+    let meta = running.meta.clone();
+    let loaded = tokio::task::spawn_blocking(move || Catalogue::load(&meta.view().ok()?).ok()).await;
+    let unreadable = || status(Kind::Transient, "the catalogue of this member cannot be read");
+    loaded.ok().flatten().ok_or_else(unreadable)
+}
+
+async fn propose(running: &MemberRuntime, command: Command) -> Result<(), Status> {
+    match running.meta_client.propose(&command, PROPOSE_WITHIN).await {
+        Ok(meta::Answer::Refused(reason)) => Err(status(Kind::Refused, reason)),
+        Ok(_) => Ok(()),
+        Err(error) => Err(status(Kind::NoLeader, error.to_string())),
+    }
+}
+
+/// Asks the leader of the partition that holds a key.
+async fn call(running: &MemberRuntime, key: &[u8], request: kotoba_transaction::Request) -> Result<Reply, Status> {
+    if slot_of(key) >= SLOTS {
+        return Err(status(Kind::Invalid, format!("a key begins with a slot below {SLOTS}")));
+    }
+    let partition = running.router.partition_of(slot_of(key));
+    running.router.call(partition, request).await.map_err(of_call)
+}
+
+fn of_call(error: CallError) -> Status {
+    let kind = match &error {
+        CallError::Unavailable(_) => Kind::NoLeader,
+        CallError::Failed(Failure::TooOld) => Kind::NotFound,
+        CallError::Failed(Failure::TooLarge(_)) => Kind::Invalid,
+        CallError::Failed(Failure::DiskFull(_)) => Kind::DiskFull,
+        // A damaged replica was reported, and another one will lead.
+        CallError::Unknown(_)
+        | CallError::Failed(Failure::Broken(_) | Failure::Busy(_) | Failure::NotLeader { .. } | Failure::Unknown) => {
+            Kind::Transient
+        }
+    };
+    status(kind, error.to_string())
+}

@@ -1,0 +1,116 @@
+//! `--from-disk`: the way back when a majority is lost.
+
+use std::collections::BTreeMap;
+use std::fs;
+use std::path::{Path, PathBuf};
+
+use kotoba_state::ids::{GroupId, PartitionId};
+
+use super::{command, done, fill, graph, refused};
+use crate::cluster::Cluster;
+use crate::command::ended;
+use crate::disks::state_file;
+use crate::wait::run;
+use crate::writer::Writer;
+
+fn content(directory: &Path) -> BTreeMap<PathBuf, blake3::Hash> {
+    let entries = fs::read_dir(directory).unwrap().map(|entry| entry.unwrap().path());
+    let hashed = entries.flat_map(|path| match path.is_dir() {
+        true => content(&path),
+        false => BTreeMap::from([(path.clone(), blake3::hash(&fs::read(path).unwrap()))]),
+    });
+    hashed.collect()
+}
+
+fn from_disks(cluster: &Cluster, members: &[u64]) -> String {
+    let directories = members
+        .iter()
+        .map(|member| cluster.data_dir(*member).display().to_string());
+    format!(
+        "backup create b --verify --from-disk {}",
+        Vec::from_iter(directories).join(" ")
+    )
+}
+
+#[test]
+fn the_last_of_three_disks_gives_a_sound_graph_and_is_not_changed() {
+    run(async {
+        let (mut source, folder) = (Cluster::of(3).await, tempfile::tempdir().unwrap());
+        let folder = folder.path();
+        fill(&source.client(), 5).await;
+        source.agree().await;
+        let settled = graph(&source.client(), None).await;
+        refused(
+            command(&source, folder, &from_disks(&source, &[1])),
+            &["a member runs on"],
+        )
+        .await;
+        refused(
+            command(&source, folder, "backup create b --from-disk ."),
+            &["data directory of a member"],
+        )
+        .await;
+        let writer = Writer::start(source.client(), "W");
+        writer.progress(80).await;
+        source.crash_all(&[2, 3]).await;
+        let health = ended(command(&source, folder, "health")).await;
+        assert!(
+            String::from_utf8_lossy(&health.stdout).contains("backup create --from-disk"),
+            "{health:?}"
+        );
+        source.crash(1).await;
+
+        let before = content(&source.data_dir(1));
+        let (made, said) = done(command(&source, folder, &from_disks(&source, &[1]))).await;
+        assert!(said.contains("no majority of the replicas of any partition"), "{said}");
+        assert!(content(&source.data_dir(1)) == before);
+        let target = Cluster::of(1).await;
+        let (_, said) = done(command(&target, folder, "restore b")).await;
+        assert!(said.contains("no majority"), "{said}");
+        let (nodes, edges) = graph(&target.client(), None).await;
+        assert_eq!(
+            (&made["nodes"], &made["relationships"]),
+            (&nodes.len().into(), &edges.len().into())
+        );
+        assert!(settled.0.iter().all(|(id, node)| nodes.get(id) == Some(node)) && nodes.len() > settled.0.len() + 10);
+        assert!(settled.1.iter().all(|(id, edge)| edges.get(id) == Some(edge)) && edges.len() > settled.1.len() + 10);
+    });
+}
+
+#[test]
+fn a_majority_of_the_disks_has_every_acknowledged_write_also_where_one_is_behind_and_damaged() {
+    run(async {
+        let (mut source, folder) = (Cluster::of(3).await, tempfile::tempdir().unwrap());
+        let writer = Writer::start(source.client(), "W");
+        writer.progress(40).await;
+        source.crash(1).await;
+        writer.progress(40).await;
+        let ledger = writer.finish().await;
+        source.crash_all(&[2, 3]).await;
+        let (_, said) = done(command(&source, folder.path(), &from_disks(&source, &[1, 2]))).await;
+        assert!(said.contains("all that was acknowledged"), "{said}");
+
+        let cut = state_file(&source.data_dir(1), GroupId::Partition(PartitionId(0)));
+        fs::File::options().write(true).open(cut).unwrap().set_len(100).unwrap();
+        fs::remove_dir_all(source.data_dir(3).join("log")).unwrap();
+        let (_, said) = done(command(&source, folder.path(), &from_disks(&source, &[3, 2, 1]))).await;
+        assert!(said.contains("the log of") && said.contains("is not read"), "{said}");
+        let target = Cluster::of(1).await;
+        done(command(&target, folder.path(), "restore b")).await;
+        let (nodes, edges) = graph(&target.client(), None).await;
+        let is_certain = |id: &u64| !ledger.uncertain.contains(id);
+        for (id, cid) in ledger.nodes.iter().filter(|(id, _)| is_certain(id)) {
+            assert_eq!(crate::graph::cid(&nodes[id].cid), *cid);
+        }
+        for (id, edge) in ledger.edges.iter().filter(|(id, _)| is_certain(id)) {
+            assert_eq!(crate::graph::cid(&edges[id].cid), edge.cid);
+        }
+        assert!(
+            ledger
+                .deleted
+                .iter()
+                .filter(|id| is_certain(id))
+                .all(|id| !nodes.contains_key(id))
+        );
+    });
+}

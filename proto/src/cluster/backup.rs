@@ -1,0 +1,95 @@
+//! The calls of backups and restores. Each may be repeated, so each is sent again until the deadline.
+
+use tonic::{Request, Response, Status};
+
+use super::retry::{self, Repeat};
+use super::routes::Routed;
+use super::{HEADER_GRACE, KotobaCluster};
+use crate::calls::ordinary;
+use crate::v1::backup_service_client::BackupServiceClient;
+use crate::v1::{
+    BackupSnapshot, BeginRestoreRequest, BeginRestoreResponse, CloseBackupRequest, IngestRequest, KeepBackupRequest,
+    NoteLoadedRequest, OpenBackupRequest, OpenBackupResponse, ReadBackupRequest, ReadBackupResponse,
+};
+use crate::{ClusterError, MAX_MESSAGE_BYTES};
+
+/// `BackupService` of backup.proto, which describes the calls.
+#[derive(Clone)]
+pub struct BackupCalls(pub KotobaCluster);
+
+impl BackupCalls {
+    pub async fn open(&self, backup_id: String) -> Result<OpenBackupResponse, ClusterError> {
+        let request = OpenBackupRequest { backup_id };
+        self.call(None, request, |mut client, request| async move {
+            client.open_backup(request).await
+        })
+        .await
+    }
+
+    /// Gives a timestamp that was taken now.
+    pub async fn keep(&self, snapshot: &BackupSnapshot) -> Result<u64, ClusterError> {
+        let request = KeepBackupRequest {
+            snapshot: Some(snapshot.clone()),
+        };
+        let kept = self.call(None, request, |mut client, request| async move {
+            client.keep_backup(request).await
+        });
+        Ok(kept.await?.timestamp)
+    }
+
+    pub async fn read(&self, slot: u16, request: ReadBackupRequest) -> Result<ReadBackupResponse, ClusterError> {
+        self.call(Some(slot), request, |mut client, request| async move {
+            client.read_backup(request).await
+        })
+        .await
+    }
+
+    pub async fn close(&self, snapshot: &BackupSnapshot) -> Result<(), ClusterError> {
+        let request = CloseBackupRequest {
+            snapshot: Some(snapshot.clone()),
+        };
+        let closed = self.call(None, request, |mut client, request| async move {
+            client.close_backup(request).await
+        });
+        closed.await.map(drop)
+    }
+
+    pub async fn begin_restore(&self, request: BeginRestoreRequest) -> Result<BeginRestoreResponse, ClusterError> {
+        self.call(None, request, |mut client, request| async move {
+            client.begin_restore(request).await
+        })
+        .await
+    }
+
+    pub async fn ingest(&self, slot: u16, request: IngestRequest) -> Result<(), ClusterError> {
+        let sent = self.call(Some(slot), request, |mut client, request| async move {
+            client.ingest(request).await
+        });
+        sent.await.map(drop)
+    }
+
+    pub async fn note_loaded(&self, request: NoteLoadedRequest) -> Result<(), ClusterError> {
+        let noted = self.call(None, request, |mut client, request| async move {
+            client.note_loaded(request).await
+        });
+        noted.await.map(drop)
+    }
+
+    /// Not on the shared stream: that carries the calls of `ClusterService` alone.
+    async fn call<M: Clone, T, Answer: Future<Output = Result<Response<T>, Status>>>(
+        &self,
+        slot: Option<u16>,
+        message: M,
+        send: impl Fn(BackupServiceClient<Routed>, Request<M>) -> Answer,
+    ) -> Result<T, ClusterError> {
+        let KotobaCluster { addresses, options, .. } = &self.0;
+        retry::call(addresses, options, Repeat::Always, slot, |connection, attempt| {
+            let mut request = ordinary(message.clone());
+            request.set_timeout(attempt.left + HEADER_GRACE);
+            let client = BackupServiceClient::new(connection).max_decoding_message_size(MAX_MESSAGE_BYTES);
+            let answer = send(client, request);
+            async move { answer.await.map(Response::into_inner) }
+        })
+        .await
+    }
+}

@@ -1,9 +1,9 @@
 #!/usr/bin/env bash
-# Writes the generated files (the CRD, the table of settings), or with --check says which differ from what the code gives.
+# Writes the generated files (the CRDs, the table of settings), or with --check says which differ from what the code gives.
 set -euo pipefail
 cd "$(dirname "$0")/.."
 
-crd=crds/kotobaclusters.yaml
+crds=(kotobaclusters kotobabackups kotobabackupschedules)
 settings=docs/settings.md
 fresh=$(mktemp -d)
 trap 'rm -rf "$fresh"' EXIT
@@ -15,19 +15,23 @@ run() {
     *) "$KOTOBA_BUILT/$1" "${@:2}" ;;
   esac
 }
-run kotoba-operator crd > "$fresh/crd"
+for crd in "${crds[@]}"; do run kotoba-operator crd "$crd" > "$fresh/$crd"; done
 run kotoba config --table > "$fresh/settings"
 
 # same FILE FRESH
 same() { diff -u "$1" "$fresh/$2" || { echo "$1 is not what the code gives: run 'make fix'" >&2; exit 1; }; }
 
 if [[ "${1:-}" == --check ]]; then
-  same "$crd" crd
-  same charts/kotoba-operator/crds-source/kotobaclusters.yaml crd
+  for crd in "${crds[@]}"; do
+    same "crds/$crd.yaml" "$crd"
+    same "charts/kotoba-operator/crds-source/$crd.yaml" "$crd"
+  done
   same "$settings" settings
 else
   mkdir -p charts/kotoba-operator/crds-source
-  cp "$fresh/crd" "$crd"
-  cp "$fresh/crd" charts/kotoba-operator/crds-source/kotobaclusters.yaml
+  for crd in "${crds[@]}"; do
+    cp "$fresh/$crd" "crds/$crd.yaml"
+    cp "$fresh/$crd" "charts/kotoba-operator/crds-source/$crd.yaml"
+  done
   cp "$fresh/settings" "$settings"
 fi

@@ -85,6 +85,6 @@ pack_programs
 pack_image node kotoba
 pack_image operator kotoba-operator
 pack_chart
-cp crds/kotobaclusters.yaml kind-test/sample.yaml dist
+cp crds/*.yaml kind-test/sample.yaml dist
 krew_manifest >dist/krew.yaml
 (cd dist && sha256sum -- * >"$work/SHA256SUMS" && mv "$work/SHA256SUMS" . && ls -l)

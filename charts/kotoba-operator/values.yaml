@@ -27,7 +27,7 @@ clusterImage: ""
 watchNamespaces: []
 
 rbac:
-  # False installs nothing outside namespaces: no ClusterRoles, CRD or guard rails. The operator then works in watchNamespaces, by
+  # False installs nothing outside namespaces: no ClusterRoles, CRDs or guard rails. The operator then works in watchNamespaces, by
   # default in its own namespace, and reads no Kubernetes nodes.
   clusterWide: true
   # Users with Kubernetes' roles view, edit and admin may read, or change, KotobaClusters.
@@ -37,7 +37,7 @@ rbac:
 openShift: auto
 
 crds:
-  # Install and upgrade the CRD with the chart. It is kept when the chart is removed, and with it every cluster.
+  # Install and upgrade the CRDs with the chart. They are kept when the chart is removed, and with them every cluster.
   enabled: true
 
 # What the API server refuses, whatever rights somebody has: to change, scale or delete the operator's StatefulSets; to delete

@@ -19,7 +19,11 @@ pub enum Command {
     /// Say whether an installation works: clusters can be read, and an operator renews its lease.
     Check(CheckArgs),
     /// Print the CustomResourceDefinition of KotobaCluster as YAML.
-    Crd,
+    Crd {
+        /// Of which resource
+        #[arg(value_enum, default_value = "kotobaclusters")]
+        kind: crate::crdgen::Kind,
+    },
     /// Run the operator until it is told to stop.
     Run(RunArgs),
 }

@@ -7,7 +7,7 @@ use kotoba_operator::args::{Args, Command};
 async fn main() -> anyhow::Result<()> {
     match Args::parse().command {
         Command::Check(check) => println!("{}", kotoba_operator::check::run(check).await?),
-        Command::Crd => print!("{}", kotoba_operator::crdgen::yaml()?),
+        Command::Crd { kind } => print!("{}", kotoba_operator::crdgen::yaml(kind)?),
         Command::Run(run) => {
             kotoba_operator::log::start(&run)?;
             kotoba_operator::run::run(run.into()).await?;

@@ -9,7 +9,7 @@ use prometheus_client::metrics::gauge::Gauge;
 use prometheus_client::metrics::histogram::Histogram;
 use prometheus_client::registry::Registry;
 
-use crate::crd::{ConditionStatus, ConditionType, KotobaClusterStatus, truth_of};
+use crate::crd::{BackupSummary, ConditionStatus, ConditionType, KotobaClusterStatus, truth_of};
 use crate::names::ClusterName;
 
 /// Seconds of a pass: some reads of the API at best, a call that runs into its deadline at worst.
@@ -42,6 +42,39 @@ struct ConditionLabels {
     condition: &'static str,
 }
 
+/// Name, help and value of each gauge of a cluster's backups. One without a value has no series.
+type BackupGauge = (&'static str, &'static str, fn(&BackupSummary) -> Option<i64>);
+const BACKUP_GAUGES: [BackupGauge; 6] = [
+    (
+        "kotoba_backup_last_success_seconds",
+        "When the snapshot of the newest backup was taken",
+        |of| Some(of.last.as_ref()?.time.0.as_second()),
+    ),
+    (
+        "kotoba_backup_last_bytes",
+        "What the newest backup takes in its store",
+        |of| Some(of.last.as_ref()?.bytes),
+    ),
+    (
+        "kotoba_backup_last_duration_seconds",
+        "How long the newest backup took",
+        |of| Some(of.last.as_ref()?.seconds),
+    ),
+    (
+        "kotoba_backup_due_seconds",
+        "From when on a scheduled backup is overdue",
+        |of| Some(of.due.as_ref()?.0.as_second()),
+    ),
+    (
+        "kotoba_drill_last_success_seconds",
+        "When the newest drill passed",
+        |of| Some(of.last_drill.as_ref()?.finished_at.0.as_second()),
+    ),
+    ("kotoba_drill_due_seconds", "From when on a drill is overdue", |of| {
+        Some(of.drill_due.as_ref()?.0.as_second())
+    }),
+];
+
 /// The operator's metrics. Cheap to update; encoded when they are asked for.
 pub struct Metrics {
     registry: Mutex<Registry>,
@@ -51,6 +84,7 @@ pub struct Metrics {
     pass_started: Family<ClusterLabels, Gauge>,
     last_observed: Family<ClusterLabels, Gauge>,
     conditions: Family<ConditionLabels, Gauge>,
+    backups: [Family<ClusterLabels, Gauge>; BACKUP_GAUGES.len()],
 }
 
 impl Default for Metrics {
@@ -63,6 +97,7 @@ impl Default for Metrics {
             pass_started: Family::default(),
             last_observed: Family::default(),
             conditions: Family::default(),
+            backups: Default::default(),
         };
         metrics.register();
         metrics
@@ -102,6 +137,9 @@ impl Metrics {
             "A condition of a cluster: 1 True, 0 False, -1 Unknown",
             self.conditions.clone(),
         );
+        for ((name, help, _), gauge) in BACKUP_GAUGES.into_iter().zip(&self.backups) {
+            registry.register(name, help, gauge.clone());
+        }
     }
 
     /// All metrics in the OpenMetrics text format.
@@ -129,6 +167,7 @@ impl Metrics {
     pub fn set_status(&self, name: &ClusterName, status: &KotobaClusterStatus) {
         let observed = status.last_observed_time.as_ref().map_or(0, |time| time.0.as_second());
         self.last_observed.get_or_create(&labels(name)).set(observed);
+        self.set_backups(name, status.backups.as_ref());
         for type_ in ConditionType::ALL {
             let value = match truth_of(&status.conditions, type_) {
                 ConditionStatus::True => 1,
@@ -139,8 +178,19 @@ impl Metrics {
         }
     }
 
+    fn set_backups(&self, name: &ClusterName, summary: Option<&BackupSummary>) {
+        for ((_, _, value), gauge) in BACKUP_GAUGES.into_iter().zip(&self.backups) {
+            if let Some(value) = summary.and_then(value) {
+                gauge.get_or_create(&labels(name)).set(value);
+            } else {
+                gauge.remove(&labels(name));
+            }
+        }
+    }
+
     /// Drops what was measured of a cluster that is gone.
     pub fn forget(&self, name: &ClusterName) {
+        self.set_backups(name, None);
         self.pass_started.remove(&labels(name));
         self.last_observed.remove(&labels(name));
         for type_ in ConditionType::ALL {

@@ -13,6 +13,16 @@ pub const BOLT_PORT: i32 = 7687;
 
 /// The label that all objects of a cluster carry, and the only one in selectors: selectors cannot change later.
 pub const CLUSTER_LABEL: &str = "kotoba.dev/cluster";
+/// On the pods of backups, drills and restores: their cluster. With the label above, services would send clients to them.
+pub const JOB_OF_LABEL: &str = "kotoba.dev/job-of";
+/// On jobs and their pods: the uid of the resource that they work for.
+pub const OWNER_LABEL: &str = "kotoba.dev/owner-uid";
+/// On jobs and their pods: backup, drill or restore.
+pub const TASK_LABEL: &str = "kotoba.dev/task";
+/// On the jobs of a schedule: its name.
+pub const SCHEDULE_LABEL: &str = "kotoba.dev/schedule";
+/// On a job: the generation of the resource that it was made from.
+pub const GENERATION_ANNOTATION: &str = "kotoba.dev/generation";
 /// On a cluster, any text that changes (`kubectl kotoba restart` writes the time): it is put into the pod template, and so all
 /// pods are made anew, one at a time.
 pub const RESTART_ANNOTATION: &str = "kotoba.dev/restart";
@@ -65,6 +75,10 @@ impl ClusterName {
     /// The ConfigMap that tells applications how to connect.
     pub fn connection_map(&self) -> String {
         format!("{}-connection", self.name)
+    }
+
+    pub fn restore_job(&self) -> String {
+        format!("{}-restore", self.name)
     }
 
     /// A port of the service for clients, from any namespace.

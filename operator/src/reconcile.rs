@@ -22,14 +22,14 @@ use crate::lease::{self, Leadership};
 use crate::metrics::{Metrics, PassResult};
 use crate::names::ClusterName;
 use crate::observe::{self, Observed, ask_database, read_kubernetes};
-use crate::plan::{Plan, plan};
+use crate::plan::{Plan, RestoreJob, plan};
 use crate::platform::Platform;
 use crate::refusal::is_namespace_ending;
 use crate::status::{self, Notice, Severity, notices};
 use crate::validate::{self, Invalid, ValidatedCluster, validate};
 
 /// A pass that takes longer is given up: a call that hangs must not keep a cluster from being looked at.
-const PASS_DEADLINE: Duration = Duration::from_secs(60);
+pub(crate) const PASS_DEADLINE: Duration = Duration::from_secs(60);
 /// After a pass that failed. The cause is mostly an API server that is busy.
 const RETRY_AFTER_ERROR: Duration = Duration::from_secs(10);
 /// After another writer wrote first, or a step failed: the next look may already see it done.
@@ -139,8 +139,8 @@ pub async fn reconcile(cluster: Arc<KotobaCluster>, context: Arc<Context>) -> Re
 }
 
 /// When a failed pass is tried again; the one place where its error is logged.
-pub fn error_policy(cluster: Arc<KotobaCluster>, error: &Error, _context: Arc<Context>) -> Action {
-    let (namespace, name) = (cluster.namespace().unwrap_or_default(), cluster.name_any());
+pub fn error_policy<K: Resource>(resource: Arc<K>, error: &Error, _context: Arc<Context>) -> Action {
+    let (namespace, name) = (resource.namespace().unwrap_or_default(), resource.name_any());
     if is_conflict(error) {
         tracing::debug!(namespace, name, "somebody else wrote first; looking again");
         return Action::requeue(RETRY_SOON);
@@ -293,6 +293,13 @@ async fn apply(
         mark_claims(client, &valid.name, &plan.marks, &mut refusals).await?;
         growth_refusals = grow_claims(client, &valid.name, &plan.growth).await;
         set_is_unseen = apply_objects(client, &valid.name, &objects, &observed.optional, &mut refusals).await?;
+        if let Some(job) = observed
+            .restore_job
+            .as_ref()
+            .filter(|_| plan.restore_job == RestoreJob::Delete)
+        {
+            refusals.note(apply::delete_job(client, &valid.name.namespace, job).await)?;
+        }
     }
     still_leading(context)?;
     let step = plan.step.as_ref().filter(|step| refusals.allow(step, observed));
@@ -307,7 +314,7 @@ async fn apply(
     Ok((applied, version))
 }
 
-fn still_leading(context: &Context) -> Result<(), Error> {
+pub(crate) fn still_leading(context: &Context) -> Result<(), Error> {
     lease::held(&context.leadership).then_some(()).ok_or(Error::NotLeading)
 }
 
@@ -377,7 +384,7 @@ fn passed(plan: &Plan, applied: &Applied) -> Passed {
 }
 
 /// Whole seconds, as the API server keeps times: else a status read back would differ from the one written.
-fn now() -> Time {
+pub(crate) fn now() -> Time {
     let now = Timestamp::now();
     Time(Timestamp::from_second(now.as_second()).unwrap_or(now))
 }

@@ -5,6 +5,7 @@ use std::sync::Arc;
 use futures::StreamExt;
 use k8s_openapi::NamespaceResourceScope;
 use k8s_openapi::api::apps::v1::StatefulSet;
+use k8s_openapi::api::batch::v1::Job;
 use k8s_openapi::api::core::v1::{ConfigMap, PersistentVolumeClaim, Pod, Service, ServiceAccount};
 use k8s_openapi::api::networking::v1::NetworkPolicy;
 use k8s_openapi::api::policy::v1::PodDisruptionBudget;
@@ -20,13 +21,14 @@ use tokio::sync::watch;
 
 use crate::admin::{Admin, by_pod_ip};
 use crate::args::Config;
-use crate::crd::KotobaCluster;
+use crate::backups::{reconcile_backup, reconcile_schedule};
+use crate::crd::{KotobaBackup, KotobaBackupSchedule, KotobaCluster};
 use crate::http;
 use crate::lease::{Lease, Lost};
 use crate::metrics::Metrics;
-use crate::names::{CLUSTER_LABEL, ClusterName, OPERATOR};
+use crate::names::{CLUSTER_LABEL, ClusterName, OPERATOR, OWNER_LABEL, SCHEDULE_LABEL};
 use crate::reclaim::reclaim_disks;
-use crate::reconcile::{Context, Ending, error_policy, reconcile};
+use crate::reconcile::{self, Context, Ending, error_policy, reconcile};
 
 /// Passes that run at the same time, each over another cluster.
 const CONCURRENCY: u16 = 16;
@@ -109,13 +111,46 @@ fn reporter(config: &Config) -> Reporter {
 
 /// One controller for all namespaces, or one for each that is named.
 async fn control(context: Arc<Context>, namespaces: &[String], stop: watch::Receiver<bool>) {
-    if namespaces.is_empty() {
-        return controller(context, None, stop).await;
-    }
-    let each = namespaces
-        .iter()
-        .map(|namespace| controller(context.clone(), Some(namespace), stop.clone()));
+    let named = Vec::from_iter(namespaces.iter().map(|namespace| Some(namespace.as_str())));
+    let each = if named.is_empty() { vec![None] } else { named }
+        .into_iter()
+        .map(|namespace| {
+            let clusters = controller(context.clone(), namespace, stop.clone());
+            Box::pin(futures::future::join(
+                clusters,
+                backup_controllers(context.clone(), namespace, stop.clone()),
+            ))
+        });
     futures::future::join_all(each).await;
+}
+
+/// Apart from that of clusters, which goes on where their CRDs are missing.
+async fn backup_controllers(context: Arc<Context>, namespace: Option<&str>, stop: watch::Receiver<bool>) {
+    let (all, labelled) = (watcher::Config::default, || {
+        watcher::Config::default().labels(OWNER_LABEL)
+    });
+    let config = || controller::Config::default().concurrency(CONCURRENCY);
+    let backups = Controller::new(scope::<KotobaBackup>(&context, namespace), all())
+        .with_config(config())
+        .graceful_shutdown_on(stopped(stop.clone()))
+        .run(reconcile_backup, error_policy, context.clone());
+    let schedule_of = |job: Job| Some(ObjectRef::new(job.labels().get(SCHEDULE_LABEL)?).within(&job.namespace()?));
+    let schedules = Controller::new(scope::<KotobaBackupSchedule>(&context, namespace), all())
+        .with_config(config())
+        .watches(scope::<Job>(&context, namespace), labelled(), schedule_of)
+        .graceful_shutdown_on(stopped(stop))
+        .run(reconcile_schedule, error_policy, context);
+    futures::join!(
+        backups.for_each(log_watch_failure),
+        schedules.for_each(log_watch_failure)
+    );
+}
+
+/// Errors of a pass are logged by the policy; the rest are watches, which are opened again by themselves.
+async fn log_watch_failure<T>(outcome: Result<T, controller::Error<reconcile::Error, watcher::Error>>) {
+    if let Err(error @ controller::Error::QueueError(_)) = outcome {
+        tracing::warn!(%error, "a watch failed; it is opened again");
+    }
 }
 
 /// Starts a pass when a cluster's spec, one of its objects, pods or claims changes, and when a pass asked for another.
@@ -150,13 +185,7 @@ async fn controller(context: Arc<Context>, namespace: Option<&str>, stop: watch:
         )
         .graceful_shutdown_on(stopped(stop))
         .run(reconcile, error_policy, context)
-        // Errors of a pass are logged by the policy; the rest are watches, which are opened again by themselves.
-        .for_each(|outcome| {
-            if let Err(error @ controller::Error::QueueError(_)) = outcome {
-                tracing::warn!(%error, "a watch failed; it is opened again");
-            }
-            futures::future::ready(())
-        })
+        .for_each(log_watch_failure)
         .await;
 }
 

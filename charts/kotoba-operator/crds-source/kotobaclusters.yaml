@@ -53,6 +53,146 @@ spec:
           spec:
             description: 'A KotobaDB cluster: a distributed property-graph database of `replicas` members.'
             properties:
+              bootstrap:
+                description: 'Where the data of a new cluster come from. Default: it begins empty, or with what its disks hold.'
+                nullable: true
+                properties:
+                  recovery:
+                    description: |-
+                      The cluster begins with the graph of a backup, and serves no client before. It cannot be added later, and changes nothing
+                      once it is done.
+                    nullable: true
+                    properties:
+                      backup:
+                        description: 'The id of the backup. Default: latest.'
+                        maxLength: 64
+                        minLength: 1
+                        nullable: true
+                        type: string
+                      clusterId:
+                        description: The id of the cluster that was backed up, where the store has backups of several.
+                        maxLength: 256
+                        minLength: 1
+                        nullable: true
+                        type: string
+                      job:
+                        default: {}
+                        description: The pod that restores.
+                        properties:
+                          deadlineHours:
+                            description: After so many hours a run is ended as failed. Default 24.
+                            format: int32
+                            maximum: 720.0
+                            minimum: 1.0
+                            nullable: true
+                            type: integer
+                          metadata:
+                            description: Its labels and annotations.
+                            properties:
+                              annotations:
+                                additionalProperties:
+                                  type: string
+                                description: Added to the annotations of the object.
+                                maxProperties: 64
+                                type: object
+                              labels:
+                                additionalProperties:
+                                  type: string
+                                description: Added to the labels of the object.
+                                maxProperties: 64
+                                type: object
+                            type: object
+                          resources:
+                            description: 'Its CPU and memory. Default: requests of 100m and 256Mi; for a drill, as a member.'
+                            nullable: true
+                            properties:
+                              claims:
+                                description: |-
+                                  Claims lists the names of resources, defined in spec.resourceClaims, that are used by this container.
+
+                                  This field depends on the DynamicResourceAllocation feature gate.
+
+                                  This field is immutable. It can only be set for containers.
+                                items:
+                                  description: ResourceClaim references one entry in PodSpec.ResourceClaims.
+                                  properties:
+                                    name:
+                                      description: Name must match the name of one entry in pod.spec.resourceClaims of the Pod where this field is used. It makes that resource available inside a container.
+                                      type: string
+                                    request:
+                                      description: Request is the name chosen for a request in the referenced claim. If empty, everything from the claim is made available, otherwise only the result of this request.
+                                      type: string
+                                  required:
+                                  - name
+                                  type: object
+                                type: array
+                              limits:
+                                additionalProperties:
+                                  description: "Quantity is a fixed-point representation of a number. It provides convenient marshaling/unmarshaling in JSON and YAML, in addition to String() and AsInt64() accessors.\n\nThe serialization format is:\n\n``` <quantity>        ::= <signedNumber><suffix>\n\n\t(Note that <suffix> may be empty, from the \"\" case in <decimalSI>.)\n\n<digit>           ::= 0 | 1 | ... | 9 <digits>          ::= <digit> | <digit><digits> <number>          ::= <digits> | <digits>.<digits> | <digits>. | .<digits> <sign>            ::= \"+\" | \"-\" <signedNumber>    ::= <number> | <sign><number> <suffix>          ::= <binarySI> | <decimalExponent> | <decimalSI> <binarySI>        ::= Ki | Mi | Gi | Ti | Pi | Ei\n\n\t(International System of units; See: http://physics.nist.gov/cuu/Units/binary.html)\n\n<decimalSI>       ::= m | \"\" | k | M | G | T | P | E\n\n\t(Note that 1024 = 1Ki but 1000 = 1k; I didn't choose the capitalization.)\n\n<decimalExponent> ::= \"e\" <signedNumber> | \"E\" <signedNumber> ```\n\nNo matter which of the three exponent forms is used, no quantity may represent a number greater than 2^63-1 in magnitude, nor may it have more than 3 decimal places. Numbers larger or more precise will be capped or rounded up. (E.g.: 0.1m will rounded up to 1m.) This may be extended in the future if we require larger or smaller quantities.\n\nWhen a Quantity is parsed from a string, it will remember the type of suffix it had, and will use the same type again when it is serialized.\n\nBefore serializing, Quantity will be put in \"canonical form\". This means that Exponent/suffix will be adjusted up or down (with a corresponding increase or decrease in Mantissa) such that:\n\n- No precision is lost - No fractional digits will be emitted - The exponent (or suffix) is as large as possible.\n\nThe sign will be omitted unless the number is negative.\n\nExamples:\n\n- 1.5 will be serialized as \"1500m\" - 1.5Gi will be serialized as \"1536Mi\"\n\nNote that the quantity will NEVER be internally represented by a floating point number. That is the whole point of this exercise.\n\nNon-canonical values will still parse as long as they are well formed, but will be re-emitted in their canonical form. (So always use canonical form, or don't diff.)\n\nThis format is intended to make it difficult to use these numbers without writing some sort of special handling code in the hopes that that will cause implementors to also use a fixed point implementation."
+                                  x-kubernetes-int-or-string: true
+                                description: 'Limits describes the maximum amount of compute resources allowed. More info: https://kubernetes.io/docs/concepts/configuration/manage-resources-containers/'
+                                type: object
+                              requests:
+                                additionalProperties:
+                                  description: "Quantity is a fixed-point representation of a number. It provides convenient marshaling/unmarshaling in JSON and YAML, in addition to String() and AsInt64() accessors.\n\nThe serialization format is:\n\n``` <quantity>        ::= <signedNumber><suffix>\n\n\t(Note that <suffix> may be empty, from the \"\" case in <decimalSI>.)\n\n<digit>           ::= 0 | 1 | ... | 9 <digits>          ::= <digit> | <digit><digits> <number>          ::= <digits> | <digits>.<digits> | <digits>. | .<digits> <sign>            ::= \"+\" | \"-\" <signedNumber>    ::= <number> | <sign><number> <suffix>          ::= <binarySI> | <decimalExponent> | <decimalSI> <binarySI>        ::= Ki | Mi | Gi | Ti | Pi | Ei\n\n\t(International System of units; See: http://physics.nist.gov/cuu/Units/binary.html)\n\n<decimalSI>       ::= m | \"\" | k | M | G | T | P | E\n\n\t(Note that 1024 = 1Ki but 1000 = 1k; I didn't choose the capitalization.)\n\n<decimalExponent> ::= \"e\" <signedNumber> | \"E\" <signedNumber> ```\n\nNo matter which of the three exponent forms is used, no quantity may represent a number greater than 2^63-1 in magnitude, nor may it have more than 3 decimal places. Numbers larger or more precise will be capped or rounded up. (E.g.: 0.1m will rounded up to 1m.) This may be extended in the future if we require larger or smaller quantities.\n\nWhen a Quantity is parsed from a string, it will remember the type of suffix it had, and will use the same type again when it is serialized.\n\nBefore serializing, Quantity will be put in \"canonical form\". This means that Exponent/suffix will be adjusted up or down (with a corresponding increase or decrease in Mantissa) such that:\n\n- No precision is lost - No fractional digits will be emitted - The exponent (or suffix) is as large as possible.\n\nThe sign will be omitted unless the number is negative.\n\nExamples:\n\n- 1.5 will be serialized as \"1500m\" - 1.5Gi will be serialized as \"1536Mi\"\n\nNote that the quantity will NEVER be internally represented by a floating point number. That is the whole point of this exercise.\n\nNon-canonical values will still parse as long as they are well formed, but will be re-emitted in their canonical form. (So always use canonical form, or don't diff.)\n\nThis format is intended to make it difficult to use these numbers without writing some sort of special handling code in the hopes that that will cause implementors to also use a fixed point implementation."
+                                  x-kubernetes-int-or-string: true
+                                description: 'Requests describes the minimum amount of compute resources required. If Requests is omitted for a container, it defaults to Limits if that is explicitly specified, otherwise to an implementation-defined value. Requests cannot exceed Limits. More info: https://kubernetes.io/docs/concepts/configuration/manage-resources-containers/'
+                                type: object
+                            type: object
+                          serviceAccountName:
+                            description: 'For a cloud identity. Default: the account of the members, which has no rights.'
+                            maxLength: 253
+                            minLength: 1
+                            nullable: true
+                            type: string
+                        type: object
+                      store:
+                        description: Where the backup lies.
+                        properties:
+                          caConfigMap:
+                            description: A ConfigMap whose key ca.crt has one more certificate authority to trust for the endpoint.
+                            maxLength: 253
+                            minLength: 1
+                            nullable: true
+                            type: string
+                          claimName:
+                            description: A PersistentVolumeClaim, in place of a bucket.
+                            maxLength: 253
+                            minLength: 1
+                            nullable: true
+                            type: string
+                          endpoint:
+                            description: The S3 server, where it is not Amazon's; for example https://s3.example:9000.
+                            maxLength: 1000
+                            nullable: true
+                            pattern: ^https?://[^ ]+$
+                            type: string
+                          region:
+                            description: The region of the bucket. Default us-east-1.
+                            maxLength: 100
+                            minLength: 1
+                            nullable: true
+                            type: string
+                          secret:
+                            description: 'A Secret with the keys AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY. Default: the identity of job.serviceAccountName.'
+                            maxLength: 253
+                            minLength: 1
+                            nullable: true
+                            type: string
+                          url:
+                            description: s3://BUCKET/PREFIX. Several clusters may share it.
+                            maxLength: 1000
+                            nullable: true
+                            pattern: ^s3://[A-Za-z0-9._-]+(/.*)?$
+                            type: string
+                        type: object
+                        x-kubernetes-validations:
+                        - message: a store has either url or claimName
+                          rule: has(self.url) != has(self.claimName)
+                    required:
+                    - store
+                    type: object
+                type: object
               config:
                 default: {}
                 description: Settings of the database. A change makes the pods anew, one at a time.
@@ -654,12 +794,117 @@ spec:
               rule: has(self.replicationFactor) == has(oldSelf.replicationFactor) && (!has(self.replicationFactor) || self.replicationFactor == oldSelf.replicationFactor)
             - message: partitions is fixed when the cluster is made
               rule: has(self.partitions) == has(oldSelf.partitions) && (!has(self.partitions) || self.partitions == oldSelf.partitions)
+            - message: 'bootstrap.recovery cannot be added later: a backup is restored into a new cluster'
+              rule: '!has(self.bootstrap) || !has(self.bootstrap.recovery) || (has(oldSelf.bootstrap) && has(oldSelf.bootstrap.recovery))'
           status:
             default:
               observedGeneration: -1
             description: The observed state of a cluster.
             nullable: true
             properties:
+              backups:
+                description: The newest backup and drill.
+                nullable: true
+                properties:
+                  drillDue:
+                    description: From when on a drill is overdue.
+                    format: date-time
+                    nullable: true
+                    type: string
+                  due:
+                    description: From when on a scheduled backup is overdue.
+                    format: date-time
+                    nullable: true
+                    type: string
+                  last:
+                    description: The newest backup.
+                    nullable: true
+                    properties:
+                      bytes:
+                        description: What the backup takes in its store.
+                        format: int64
+                        type: integer
+                      clusterId:
+                        description: The id of the cluster that was backed up.
+                        type: string
+                      finishedAt:
+                        description: When the run ended.
+                        format: date-time
+                        type: string
+                      id:
+                        description: The id of the backup in its store.
+                        type: string
+                      nodes:
+                        description: Nodes of the graph.
+                        format: int64
+                        type: integer
+                      relationships:
+                        description: Relationships of the graph.
+                        format: int64
+                        type: integer
+                      seconds:
+                        description: How long the run took.
+                        format: int64
+                        type: integer
+                      time:
+                        description: When its snapshot was taken.
+                        format: date-time
+                        type: string
+                    required:
+                    - bytes
+                    - clusterId
+                    - finishedAt
+                    - id
+                    - nodes
+                    - relationships
+                    - seconds
+                    - time
+                    type: object
+                  lastDrill:
+                    description: The newest drill that passed.
+                    nullable: true
+                    properties:
+                      bytes:
+                        description: What the backup takes in its store.
+                        format: int64
+                        type: integer
+                      clusterId:
+                        description: The id of the cluster that was backed up.
+                        type: string
+                      finishedAt:
+                        description: When the run ended.
+                        format: date-time
+                        type: string
+                      id:
+                        description: The id of the backup in its store.
+                        type: string
+                      nodes:
+                        description: Nodes of the graph.
+                        format: int64
+                        type: integer
+                      relationships:
+                        description: Relationships of the graph.
+                        format: int64
+                        type: integer
+                      seconds:
+                        description: How long the run took.
+                        format: int64
+                        type: integer
+                      time:
+                        description: When its snapshot was taken.
+                        format: date-time
+                        type: string
+                    required:
+                    - bytes
+                    - clusterId
+                    - finishedAt
+                    - id
+                    - nodes
+                    - relationships
+                    - seconds
+                    - time
+                    type: object
+                type: object
               bootstrap:
                 description: How far the founding of the database is.
                 nullable: true
@@ -995,6 +1240,35 @@ spec:
                 description: Pods that serve clients.
                 format: int32
                 type: integer
+              recovery:
+                description: How far the restore of a backup is, where the cluster began with one.
+                nullable: true
+                properties:
+                  backup:
+                    description: The id of the backup, once it is chosen.
+                    nullable: true
+                    type: string
+                  message:
+                    description: All of this in words.
+                    type: string
+                  objectsLeft:
+                    default: 0
+                    description: Objects of the backup that are not loaded yet.
+                    format: int32
+                    type: integer
+                  state:
+                    description: Pending, Loading, Indexing, Failed (the digests differ) or Done.
+                    enum:
+                    - Pending
+                    - Loading
+                    - Indexing
+                    - Failed
+                    - Done
+                    type: string
+                required:
+                - message
+                - state
+                type: object
               replicas:
                 default: 0
                 description: Pods that exist.

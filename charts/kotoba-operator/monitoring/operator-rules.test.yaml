@@ -35,3 +35,25 @@ tests:
             exp_annotations:
               summary: "no operator in o holds the lease"
               description: "Clusters serve on, but are neither scaled nor healed. The operator's log says why it does not get the lease."
+  - name: a backup that comes in time once, and a drill that never does
+    interval: 1m
+    input_series:
+      - {series: 'kotoba_backup_due_seconds{namespace="n", name="c"}', values: '1200x15 3000x44'}
+      - {series: 'kotoba_drill_due_seconds{namespace="n", name="c"}', values: '1200x60'}
+    alert_rule_test:
+      - {eval_time: 19m, alertname: KotobaDrillOverdue, exp_alerts: []}
+      - {eval_time: 49m, alertname: KotobaBackupOverdue, exp_alerts: []}
+      - eval_time: 58m
+        alertname: KotobaBackupOverdue
+        exp_alerts:
+          - exp_labels: {severity: critical, namespace: n, name: c}
+            exp_annotations:
+              summary: "c has no recent backup"
+              description: "Its condition BackupFresh says when the last one was made, and why no other was."
+      - eval_time: 30m
+        alertname: KotobaDrillOverdue
+        exp_alerts:
+          - exp_labels: {severity: warning, namespace: n, name: c}
+            exp_annotations:
+              summary: "no backup of c was restored of late"
+              description: "Its condition Restorable says when the last drill passed, and why no other did."

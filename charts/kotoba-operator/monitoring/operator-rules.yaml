@@ -23,3 +23,17 @@ groups:
         annotations:
           summary: "the operator cannot go on with {{ $labels.name }}"
           description: "`kubectl kotoba explain` says what it waits for and what to do."
+      - alert: KotobaBackupOverdue
+        expr: time() > max by (namespace, name) (kotoba_backup_due_seconds)
+        for: 5m
+        labels: {severity: critical}
+        annotations:
+          summary: "{{ $labels.name }} has no recent backup"
+          description: "Its condition BackupFresh says when the last one was made, and why no other was."
+      - alert: KotobaDrillOverdue
+        expr: time() > max by (namespace, name) (kotoba_drill_due_seconds)
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "no backup of {{ $labels.name }} was restored of late"
+          description: "Its condition Restorable says when the last drill passed, and why no other did."

@@ -1,14 +1,14 @@
 # What the operator may do where clusters are: in every namespace, or in those it is told to watch. The operator's tests run it
 # with these rights and no others, and find those that it never uses (operator/tests/it/rights.rs).
 - apiGroups: [kotoba.dev]
-  resources: [kotobaclusters]
+  resources: [kotobaclusters, kotobabackups, kotobabackupschedules]
   verbs: [get, list, watch]
 - apiGroups: [kotoba.dev]
-  resources: [kotobaclusters/status]
+  resources: [kotobaclusters/status, kotobabackups/status, kotobabackupschedules/status]
   verbs: [patch]
 # Owner references that block deletion may only be set by who may update the owner's finalizers.
 - apiGroups: [kotoba.dev]
-  resources: [kotobaclusters/finalizers]
+  resources: [kotobaclusters/finalizers, kotobabackups/finalizers, kotobabackupschedules/finalizers]
   verbs: [update]
 # Deleted only to be made anew with another claim template, and its pods left alone meanwhile.
 - apiGroups: [apps]
@@ -39,6 +39,13 @@
 - apiGroups: [""]
   resources: [persistentvolumeclaims]
   verbs: [get, list, watch, patch, delete]
+# Backups, drills and restores. Their pods get the Secret of a store; the operator never reads it.
+- apiGroups: [batch]
+  resources: [jobs]
+  verbs: [list, watch, create, delete]
+- apiGroups: [batch]
+  resources: [cronjobs]
+  verbs: [get, create, patch, delete]
 # Where a pod is refused, by a quota or a policy, only an event of its StatefulSet says why.
 - apiGroups: [""]
   resources: [events]

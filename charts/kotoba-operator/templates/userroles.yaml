@@ -12,11 +12,11 @@ metadata:
 rules:
   {{- if eq $role "view" }}
   - apiGroups: [kotoba.dev]
-    resources: [kotobaclusters, kotobaclusters/status, kotobaclusters/scale]
+    resources: [kotobaclusters, kotobaclusters/status, kotobaclusters/scale, kotobabackups, kotobabackupschedules]
     verbs: [get, list, watch]
   {{- else if eq $role "edit" }}
   - apiGroups: [kotoba.dev]
-    resources: [kotobaclusters]
+    resources: [kotobaclusters, kotobabackups, kotobabackupschedules]
     verbs: [create, update, patch, delete, deletecollection]
   - apiGroups: [kotoba.dev]
     resources: [kotobaclusters/scale]
@@ -24,7 +24,8 @@ rules:
   {{- else }}
   # An admin can grant only rights that it has: with these it can install an operator for its own namespace.
   - apiGroups: [kotoba.dev]
-    resources: [kotobaclusters/status, kotobaclusters/finalizers]
+    resources:
+      [kotobaclusters/status, kotobaclusters/finalizers, kotobabackups/status, kotobabackups/finalizers, kotobabackupschedules/status, kotobabackupschedules/finalizers]
     verbs: [update, patch]
   - apiGroups: [""]
     resources: [pods/resize]

@@ -13,11 +13,11 @@ mod status;
 mod step;
 
 pub use claims::{grow_claims, mark_claims};
-pub use objects::apply_objects;
+pub use objects::{apply_objects, apply_or_delete, create_job, delete_job};
 pub use outcome::{Applied, Done, StepOutcome};
 pub use owners::disown_claims;
 pub use refusals::Refusals;
-pub use status::write_status;
+pub use status::{write_status, write_status_of};
 pub use step::perform;
 
 use crate::refusal::{is_namespace_ending, refusal};
@@ -32,7 +32,7 @@ pub enum Error {
         #[source]
         source: kube::Error,
     },
-    #[error("write the status of cluster {name}")]
+    #[error("write the status of {name}")]
     Status {
         name: String,
         #[source]

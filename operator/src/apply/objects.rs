@@ -2,6 +2,7 @@
 
 use k8s_openapi::NamespaceResourceScope;
 use k8s_openapi::api::apps::v1::StatefulSet;
+use k8s_openapi::api::batch::v1::Job;
 use k8s_openapi::api::core::v1::Pod;
 use kube::api::{Api, DeleteParams, Patch, PatchParams, PostParams, Preconditions};
 use kube::{Client, Resource, ResourceExt};
@@ -12,7 +13,7 @@ use std::fmt::Debug;
 use super::{Error, Refusals};
 use crate::build::Objects;
 use crate::names::{ClusterName, OPERATOR};
-use crate::observe::OptionalObjects;
+use crate::observe::{OptionalObjects, SeenJob};
 
 /// In the refusal of a pod that would be one too many. A pod that replaces another is not.
 const OVER_QUOTA: &str = "exceeded quota";
@@ -46,6 +47,9 @@ pub async fn apply_objects(
         present.external_service.as_ref().map(|service| &service.uid),
     );
     refusals.note(apply_or_delete(client, objects.external_service.as_ref(), service).await)?;
+    if let Some(job) = &objects.restore_job {
+        refusals.note(create_job(client, job).await)?;
+    }
     let mut set = None;
     if account.is_some()
         && settings.is_some()
@@ -62,6 +66,21 @@ pub async fn apply_objects(
         seen < set.metadata.generation
     };
     Ok(set.is_none_or(is_unseen))
+}
+
+/// Creates and never applies: the pod of a job cannot be changed, and a job of another owner is not taken over.
+pub async fn create_job(client: &Client, job: &Job) -> Result<(), Error> {
+    let api: Api<Job> = Api::namespaced(client.clone(), &job.namespace().unwrap_or_default());
+    let created = api.create(&PostParams::default(), job).await;
+    created.map(drop).map_err(|source| Error::Object {
+        kind: "Job".to_owned(),
+        name: job.name_any(),
+        source,
+    })
+}
+
+pub async fn delete_job(client: &Client, namespace: &str, job: &SeenJob) -> Result<(), Error> {
+    apply_or_delete::<Job>(client, None, (namespace, &job.name, Some(&job.uid))).await
 }
 
 async fn dry_run(client: &Client, namespace: &str, pod: Option<&Pod>) -> Result<(), Error> {
@@ -86,7 +105,7 @@ async fn dry_run(client: &Client, namespace: &str, pod: Option<&Pod>) -> Result<
 }
 
 /// An object that is not wanted is deleted, if the cluster has one: the very one that was seen.
-async fn apply_or_delete<K>(
+pub async fn apply_or_delete<K>(
     client: &Client,
     wanted: Option<&K>,
     (namespace, name, uid): (&str, &str, Option<&String>),
@@ -99,7 +118,8 @@ where
         (None, None) => return Ok(()),
         (None, Some(uid)) => uid,
     };
-    let params = DeleteParams::default().preconditions(Preconditions {
+    // In the background, or the pods of a job would stay.
+    let params = DeleteParams::background().preconditions(Preconditions {
         uid: Some(uid.clone()),
         resource_version: None,
     });

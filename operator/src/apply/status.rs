@@ -1,7 +1,10 @@
 //! Writes the status, on the condition that no other client wrote the resource since it was read.
 
+use k8s_openapi::NamespaceResourceScope;
 use kube::api::{Api, Patch, PatchParams};
 use kube::{Client, Resource, ResourceExt};
+use serde::Serialize;
+use serde::de::DeserializeOwned;
 use serde_json::json;
 
 use super::Error;
@@ -21,17 +24,30 @@ pub async fn write_status(
     version: &str,
     status: &KotobaClusterStatus,
 ) -> Result<String, Error> {
-    let api: Api<KotobaCluster> = Api::namespaced(client.clone(), &name.namespace);
+    write_status_of::<KotobaCluster>(client, (&name.namespace, &name.name), version, status).await
+}
+
+/// The same of any of the custom resources.
+pub async fn write_status_of<K>(
+    client: &Client,
+    (namespace, name): (&str, &str),
+    version: &str,
+    status: &impl Serialize,
+) -> Result<String, Error>
+where
+    K: Resource<Scope = NamespaceResourceScope, DynamicType = ()> + DeserializeOwned,
+{
+    let api: Api<K> = Api::namespaced(client.clone(), namespace);
     let patch = json!({
-        "apiVersion": KotobaCluster::api_version(&()),
-        "kind": KotobaCluster::kind(&()),
-        "metadata": { "name": name.name, "resourceVersion": version },
+        "apiVersion": K::api_version(&()),
+        "kind": K::kind(&()),
+        "metadata": { "name": name, "resourceVersion": version },
         "status": status,
     });
     let params = PatchParams::apply(STATUS_MANAGER).force();
-    let written = api.patch_status(&name.name, &params, &Patch::Apply(patch)).await;
+    let written = api.patch_status(name, &params, &Patch::Apply(patch)).await;
     let written = written.map_err(|source| Error::Status {
-        name: name.name.clone(),
+        name: name.to_owned(),
         source,
     })?;
     Ok(written.resource_version().unwrap_or_default())

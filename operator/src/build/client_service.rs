@@ -8,25 +8,25 @@ use crate::crd::Expose;
 use crate::names::{BOLT_PORT, CLIENT_PORT, HTTP_PORT};
 use crate::validate::ValidatedCluster;
 
-pub(super) fn build(cluster: &ValidatedCluster) -> Service {
+pub(super) fn build(cluster: &ValidatedCluster, is_closed: bool) -> Service {
     let http = ServicePort {
         app_protocol: Some("http".to_owned()),
         ..port("http", HTTP_PORT)
     };
     Service {
         metadata: with(metadata(cluster, &cluster.name.name), &cluster.service.metadata),
-        spec: Some(spec(cluster, vec![grpc(), http, port("bolt", BOLT_PORT)])),
+        spec: Some(spec(cluster, is_closed, vec![grpc(), http, port("bolt", BOLT_PORT)])),
         ..Service::default()
     }
 }
 
 /// Without the port of metrics and console.
-pub(super) fn external(cluster: &ValidatedCluster, expose: &Expose) -> Service {
+pub(super) fn external(cluster: &ValidatedCluster, expose: &Expose, is_closed: bool) -> Service {
     let spec = ServiceSpec {
         type_: Some(expose.type_.as_str().to_owned()),
         load_balancer_source_ranges: Some(expose.source_ranges.clone()).filter(|ranges| !ranges.is_empty()),
         external_traffic_policy: Some(if expose.keep_client_address { "Local" } else { "Cluster" }.to_owned()),
-        ..spec(cluster, vec![grpc(), port("bolt", BOLT_PORT)])
+        ..spec(cluster, is_closed, vec![grpc(), port("bolt", BOLT_PORT)])
     };
     Service {
         metadata: with(metadata(cluster, &cluster.name.external_service()), &expose.metadata),
@@ -35,9 +35,12 @@ pub(super) fn external(cluster: &ValidatedCluster, expose: &Expose) -> Service {
     }
 }
 
-fn spec(cluster: &ValidatedCluster, ports: Vec<ServicePort>) -> ServiceSpec {
+/// A cluster that waits for its backup has no endpoints: one write of a client would keep the backup out for ever.
+fn spec(cluster: &ValidatedCluster, is_closed: bool, ports: Vec<ServicePort>) -> ServiceSpec {
+    let mut selector = cluster.name.selector();
+    selector.extend(is_closed.then(|| ("kotoba.dev/closed".to_owned(), "until-restored".to_owned())));
     ServiceSpec {
-        selector: Some(cluster.name.selector()),
+        selector: Some(selector),
         ports: Some(ports),
         ip_family_policy: cluster
             .service

@@ -5,6 +5,7 @@ mod config_map;
 mod connection_map;
 mod disruption_budget;
 mod dry_run;
+pub mod job;
 mod network_policy;
 mod peer_service;
 mod pod;
@@ -12,6 +13,7 @@ mod service_account;
 mod stateful_set;
 
 use k8s_openapi::api::apps::v1::StatefulSet;
+use k8s_openapi::api::batch::v1::Job;
 use k8s_openapi::api::core::v1::{ConfigMap, Pod, Service, ServiceAccount};
 use k8s_openapi::api::networking::v1::NetworkPolicy;
 use k8s_openapi::api::policy::v1::PodDisruptionBudget;
@@ -19,7 +21,7 @@ use k8s_openapi::apimachinery::pkg::apis::meta::v1::{LabelSelector, ObjectMeta};
 
 use crate::crd::Metadata;
 use crate::observe::Observed;
-use crate::plan::Plan;
+use crate::plan::{Plan, RestoreJob};
 use crate::platform::Platform;
 use crate::validate::ValidatedCluster;
 
@@ -39,6 +41,8 @@ pub struct Objects {
     pub stateful_set: StatefulSet,
     /// The API server has to accept it before the StatefulSet is changed.
     pub dry_run: Option<Pod>,
+    /// Where the plan wants one to be made.
+    pub restore_job: Option<Job>,
 }
 
 /// Builds all objects.
@@ -46,18 +50,31 @@ pub fn build(cluster: &ValidatedCluster, observed: &Observed, plan: &Plan, platf
     let stateful_set = stateful_set::build(cluster, observed, plan.replicas, platform);
     let policy = || network_policy::build(cluster, platform.namespace.as_deref());
     let budget = || disruption_budget::build(cluster, plan.min_available);
-    let external = |expose| client_service::external(cluster, expose);
+    let external = |expose| client_service::external(cluster, expose, plan.is_closed);
+    let image = stateful_set::image(cluster, observed);
+    let recovery = cluster
+        .recovery
+        .as_ref()
+        .filter(|_| plan.restore_job == RestoreJob::Create);
     Objects {
         service_account: service_account::build(cluster),
         config_map: config_map::build(cluster),
         peer_service: peer_service::build(cluster),
-        client_service: client_service::build(cluster),
+        client_service: client_service::build(cluster, plan.is_closed),
         connection_map: (!observed.optional.connection_map_is_taken)
             .then(|| connection_map::build(cluster, plan.slots)),
         external_service: cluster.expose.as_ref().map(external),
         network_policy: cluster.network_policy.enabled.then(policy),
         disruption_budget: cluster.has_disruption_budget.then(budget),
         dry_run: dry_run::build(cluster, observed, &stateful_set),
+        restore_job: recovery.map(|recovery| {
+            job::Jobs {
+                cluster,
+                image,
+                platform,
+            }
+            .restore(recovery)
+        }),
         stateful_set,
     }
 }

@@ -9,7 +9,7 @@ use k8s_openapi::apimachinery::pkg::apis::meta::v1::LabelSelector;
 use k8s_openapi::apimachinery::pkg::util::intstr::IntOrString;
 
 use super::{metadata, selector};
-use crate::names::{BOLT_PORT, CLIENT_PORT, HTTP_PORT, OPERATOR, PEER_PORT};
+use crate::names::{BOLT_PORT, CLIENT_PORT, HTTP_PORT, JOB_OF_LABEL, OPERATOR, PEER_PORT};
 use crate::validate::ValidatedCluster;
 
 pub(super) fn build(cluster: &ValidatedCluster, operator_namespace: Option<&str>) -> NetworkPolicy {
@@ -24,6 +24,16 @@ pub(super) fn build(cluster: &ValidatedCluster, operator_namespace: Option<&str>
         from: Some([own_pods].into_iter().chain(operator_namespace.map(operator)).collect()),
         ports: Some(own_ports.map(port).collect()),
     }];
+    if clients.is_some() {
+        let jobs = NetworkPolicyPeer {
+            pod_selector: Some(matching(JOB_OF_LABEL, &cluster.name.name)),
+            ..NetworkPolicyPeer::default()
+        };
+        ingress.push(NetworkPolicyIngressRule {
+            from: Some(vec![jobs]),
+            ports: Some(vec![port(CLIENT_PORT)]),
+        });
+    }
     // A rule with an empty list would admit all.
     if clients.as_ref().is_none_or(|clients| !clients.is_empty()) {
         ingress.push(NetworkPolicyIngressRule {

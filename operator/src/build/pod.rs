@@ -145,11 +145,11 @@ fn environment(cluster: &ValidatedCluster) -> Vec<EnvVar> {
 }
 
 /// The kubelet puts other variables in where it finds `$(NAME)`, and a single `$` where there are two.
-fn as_typed(setting: &str) -> String {
+pub(super) fn as_typed(setting: &str) -> String {
     setting.replace('$', "$$")
 }
 
-fn resources(compute: &Compute) -> ResourceRequirements {
+pub(super) fn resources(compute: &Compute) -> ResourceRequirements {
     let quantities = |from: &BTreeMap<String, String>| {
         let pairs = from.iter().map(|(name, value)| (name.clone(), Quantity(value.clone())));
         (!from.is_empty()).then(|| pairs.collect())
@@ -161,7 +161,7 @@ fn resources(compute: &Compute) -> ResourceRequirements {
     }
 }
 
-fn pod_security(platform: &Platform) -> PodSecurityContext {
+pub(super) fn pod_security(platform: &Platform) -> PodSecurityContext {
     let user = (!platform.assigns_users).then_some(USER);
     PodSecurityContext {
         run_as_non_root: Some(true),
@@ -178,7 +178,7 @@ fn pod_security(platform: &Platform) -> PodSecurityContext {
     }
 }
 
-fn container_security() -> SecurityContext {
+pub(super) fn container_security() -> SecurityContext {
     SecurityContext {
         allow_privilege_escalation: Some(false),
         read_only_root_filesystem: Some(true),
@@ -242,7 +242,7 @@ fn port(name: &str, number: i32) -> ContainerPort {
     }
 }
 
-fn mount(volume: &str, path: &str, read_only: bool) -> VolumeMount {
+pub(super) fn mount(volume: &str, path: &str, read_only: bool) -> VolumeMount {
     VolumeMount {
         name: volume.to_owned(),
         mount_path: path.to_owned(),

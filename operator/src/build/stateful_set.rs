@@ -83,7 +83,7 @@ fn compute(cluster: &ValidatedCluster, observed: &Observed) -> Compute {
 /// The image that is named, else the one that was noted when the operator first saw the cluster: an operator that is
 /// installed anew with another default restarts no pod. Not simply the one that runs: the spec may have named that, and
 /// taken it back.
-fn image<'a>(cluster: &'a ValidatedCluster, observed: &'a Observed) -> &'a str {
+pub(super) fn image<'a>(cluster: &'a ValidatedCluster, observed: &'a Observed) -> &'a str {
     let running = || observed.stateful_set.as_ref()?.image.as_deref();
     let noted = observed.recorded.default_image.as_deref();
     let unnamed = noted.or_else(running).filter(|_| !cluster.image_is_named);

@@ -17,11 +17,13 @@ pub enum ConditionType {
     ClusterIdConsistent,
     Stalled,
     Exposed,
+    BackupFresh,
+    Restorable,
 }
 
 impl ConditionType {
     /// All of them, in the order they are shown in.
-    pub const ALL: [ConditionType; 12] = [
+    pub const ALL: [ConditionType; 14] = [
         ConditionType::Ready,
         ConditionType::Available,
         ConditionType::Progressing,
@@ -34,6 +36,8 @@ impl ConditionType {
         ConditionType::ClusterIdConsistent,
         ConditionType::Stalled,
         ConditionType::Exposed,
+        ConditionType::BackupFresh,
+        ConditionType::Restorable,
     ];
 
     pub fn as_str(self) -> &'static str {
@@ -50,6 +54,8 @@ impl ConditionType {
             ConditionType::ClusterIdConsistent => "ClusterIdConsistent",
             ConditionType::Stalled => "Stalled",
             ConditionType::Exposed => "Exposed",
+            ConditionType::BackupFresh => "BackupFresh",
+            ConditionType::Restorable => "Restorable",
         }
     }
 }

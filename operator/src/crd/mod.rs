@@ -1,15 +1,21 @@
-//! The custom resource `KotobaCluster`: what a person writes (spec) and what they read back (status).
+//! The custom resources, `KotobaCluster` first: what a person writes (spec) and what they read back (status).
 //!
 //! Field docs are the user's manual: they become the CRD's descriptions. Rules that need no cluster state
 //! are CEL rules on the types, so that the API server refuses a bad edit at once and no webhook is needed.
 
+mod backup;
 mod conditions;
 mod config;
 mod network;
 mod spec;
 mod status;
+mod store;
 mod templates;
 
+pub use backup::{
+    Drill, Keep, KotobaBackup, KotobaBackupSchedule, KotobaBackupScheduleSpec, KotobaBackupScheduleStatus,
+    KotobaBackupSpec, KotobaBackupStatus,
+};
 pub use conditions::{ConditionStatus, ConditionType, set_conditions, truth_of};
 pub use config::{Config, LogFormat, Number};
 pub use network::{Expose, ExposeType, IpFamilyPolicy, NetworkPolicyOptions, ServiceOptions, limits_sources};
@@ -20,5 +26,8 @@ pub use spec::{
 pub use status::{
     BlockedBy, Bootstrap, BootstrapState, Connection, ExternalConnection, Health, KotobaClusterStatus, MemberState,
     MemberSummary, NOT_OBSERVED, Operation, OperationType, PartitionSummary, Progress, UpgradeSummary,
+};
+pub use store::{
+    BackupReport, BackupSummary, BootstrapOptions, JobOptions, Recovery, RecoveryState, RecoveryStatus, Store,
 };
 pub use templates::{ClaimTemplate, DisruptionBudgetOptions, Metadata, ServiceAccountOptions};

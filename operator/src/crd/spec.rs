@@ -10,8 +10,8 @@ use serde_json::{Map, Value, json};
 
 use super::templates::free_object;
 use super::{
-    ClaimTemplate, Config, DisruptionBudgetOptions, Expose, KotobaClusterStatus, NetworkPolicyOptions,
-    ServiceAccountOptions, ServiceOptions,
+    BootstrapOptions, ClaimTemplate, Config, DisruptionBudgetOptions, Expose, KotobaClusterStatus,
+    NetworkPolicyOptions, ServiceAccountOptions, ServiceOptions,
 };
 
 /// The schema of an amount: what Kubernetes reads as a quantity, and is not below zero.
@@ -84,7 +84,9 @@ fn quantity_schema() -> Value {
     validation = Rule::new("has(self.replicationFactor) == has(oldSelf.replicationFactor) && (!has(self.replicationFactor) || self.replicationFactor == oldSelf.replicationFactor)")
         .message("replicationFactor is fixed when the cluster is made"),
     validation = Rule::new("has(self.partitions) == has(oldSelf.partitions) && (!has(self.partitions) || self.partitions == oldSelf.partitions)")
-        .message("partitions is fixed when the cluster is made")
+        .message("partitions is fixed when the cluster is made"),
+    validation = Rule::new("!has(self.bootstrap) || !has(self.bootstrap.recovery) || (has(oldSelf.bootstrap) && has(oldSelf.bootstrap.recovery))")
+        .message("bootstrap.recovery cannot be added later: a backup is restored into a new cluster")
 )]
 pub struct KotobaClusterSpec {
     /// Number of members (database processes, each with a disk of its own). Default 3. Raising it adds
@@ -169,6 +171,10 @@ pub struct KotobaClusterSpec {
     /// The ServiceAccount of the members.
     #[serde(default)]
     pub service_account: ServiceAccountOptions,
+
+    /// Where the data of a new cluster come from. Default: it begins empty, or with what its disks hold.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub bootstrap: Option<BootstrapOptions>,
 }
 
 /// How pods are made anew: one at a time, each when all others serve and every partition has all its copies.

@@ -5,6 +5,8 @@ use kube::KubeSchema;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
+use super::{BackupSummary, RecoveryStatus};
+
 /// The `observedGeneration` that the API server gives a resource without a status, so that Flux and Argo CD wait for an operator.
 pub const NOT_OBSERVED: i64 = -1;
 
@@ -78,6 +80,14 @@ pub struct KotobaClusterStatus {
     /// How far the founding of the database is.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub bootstrap: Option<Bootstrap>,
+
+    /// How far the restore of a backup is, where the cluster began with one.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub recovery: Option<RecoveryStatus>,
+
+    /// The newest backup and drill.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub backups: Option<BackupSummary>,
 
     /// Answers to "is it fine?", one per question.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]

@@ -26,7 +26,7 @@ pub enum Error {
         #[source]
         source: kube::Error,
     },
-    #[error("list the {kind} objects of cluster {name}")]
+    #[error("list the {kind} objects with the label {name}")]
     List {
         kind: String,
         name: String,
@@ -46,7 +46,7 @@ impl Error {
     }
 }
 
-pub(super) async fn get<K>(client: &Client, namespace: &str, name: &str) -> Result<Option<K>, Error>
+pub async fn get<K>(client: &Client, namespace: &str, name: &str) -> Result<Option<K>, Error>
 where
     K: Resource<Scope = NamespaceResourceScope, DynamicType = ()> + Clone + std::fmt::Debug + DeserializeOwned,
 {
@@ -58,11 +58,18 @@ pub(super) async fn list<K>(client: &Client, name: &ClusterName) -> Result<Vec<K
 where
     K: Resource<Scope = NamespaceResourceScope, DynamicType = ()> + Clone + std::fmt::Debug + DeserializeOwned,
 {
-    let api: Api<K> = Api::namespaced(client.clone(), &name.namespace);
-    let wanted = ListParams::default().labels(&name.selector_text()).limit(LIST_LIMIT);
+    list_labelled(client, &name.namespace, &name.selector_text()).await
+}
+
+pub(super) async fn list_labelled<K>(client: &Client, namespace: &str, selector: &str) -> Result<Vec<K>, Error>
+where
+    K: Resource<Scope = NamespaceResourceScope, DynamicType = ()> + Clone + std::fmt::Debug + DeserializeOwned,
+{
+    let api: Api<K> = Api::namespaced(client.clone(), namespace);
+    let wanted = ListParams::default().labels(selector).limit(LIST_LIMIT);
     let found = api.list(&wanted).await.map_err(|source| Error::List {
         kind: K::kind(&()).into_owned(),
-        name: name.name.clone(),
+        name: selector.to_owned(),
         source,
     })?;
     Ok(found.items)

@@ -5,7 +5,7 @@ use kotoba_proto::v1;
 
 use super::{Catalogue, Database, Identity, Member, Membership, Observed, Process, Rebalance, RemovedMember};
 use crate::admin::{Admin, Target};
-use crate::crd::{Health, MemberState, UpgradeSummary};
+use crate::crd::{Health, MemberState, RecoveryState, RecoveryStatus, UpgradeSummary};
 use crate::names::ClusterName;
 
 /// Processes of one cluster that are asked at the same time.
@@ -140,6 +140,7 @@ fn catalogue(slot: u32, answer: v1::GetStatusResponse) -> Catalogue {
         under_replicated: replication.under_replicated_partitions,
         leaderless: replication.leaderless_partitions,
         quorum_critical: replication.quorum_critical_partitions,
+        restore: answer.restore.map(restore),
         upgrade: answer.upgrade.map(|upgrade| UpgradeSummary {
             level: upgrade.level.into(),
             can_go_back: upgrade.can_go_back,
@@ -185,4 +186,23 @@ fn member(listed: v1::MemberStatus) -> Option<Member> {
         data_bytes: listed.data_bytes,
         room_bytes: listed.disk_available_bytes,
     })
+}
+
+fn restore(answer: v1::RestoreStatus) -> RecoveryStatus {
+    use v1::restore_status::State;
+    let broken = answer
+        .broken_constraints
+        .iter()
+        .map(|broken| format!("; a constraint is not in force: {broken}"));
+    RecoveryStatus {
+        state: match answer.state() {
+            State::Unspecified | State::Loading => RecoveryState::Loading,
+            State::Indexing => RecoveryState::Indexing,
+            State::Failed => RecoveryState::Failed,
+            State::Done => RecoveryState::Done,
+        },
+        objects_left: i32::try_from(answer.objects.saturating_sub(answer.objects_loaded)).unwrap_or(i32::MAX),
+        message: answer.message.clone() + &String::from_iter(broken.take(3)),
+        backup: Some(answer.backup_id),
+    }
 }

@@ -4,6 +4,7 @@
 
 mod api;
 mod ask;
+mod jobs;
 mod objects;
 mod owners;
 mod pod;
@@ -14,10 +15,11 @@ use std::collections::BTreeMap;
 
 use k8s_openapi::jiff::Timestamp;
 
-use crate::crd::{ExposeType, Health, KotobaClusterStatus, MemberState, UpgradeSummary};
+use crate::crd::{ExposeType, Health, KotobaClusterStatus, MemberState, RecoveryStatus, UpgradeSummary};
 use crate::recipe::{Compute, Recipe};
-pub use api::Error;
+pub use api::{Error, get};
 pub use ask::{ask_database, target};
+pub use jobs::{Backups, Run, SeenJob, read_jobs};
 pub use owners::{owns_claims, takes_along};
 pub use read::read_kubernetes;
 
@@ -35,6 +37,9 @@ pub struct Observed {
     /// What Kubernetes said where it did not make a pod, by slot.
     pub refused_pods: BTreeMap<u32, String>,
     pub database: Database,
+    pub backups: Backups,
+    /// Only looked for until a recovery is done.
+    pub restore_job: Option<SeenJob>,
     /// Kubernetes can give a running pod other CPU and memory. Only asked for where a pod could use it.
     pub resizes_pods: bool,
     /// When all this was read.
@@ -277,6 +282,7 @@ pub struct Membership {
 
 /// What the database says of itself.
 #[derive(Clone, Debug, Default, PartialEq)]
+#[expect(clippy::large_enum_variant, reason = "a pass has one")]
 pub enum Database {
     /// No member could be asked, because no process has joined.
     #[default]
@@ -317,6 +323,8 @@ pub struct Catalogue {
     pub rebalance: Rebalance,
     /// None from a release without format levels.
     pub upgrade: Option<UpgradeSummary>,
+    /// None where no backup was ever restored into it.
+    pub restore: Option<RecoveryStatus>,
 }
 
 impl Catalogue {

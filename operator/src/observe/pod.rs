@@ -97,7 +97,7 @@ fn resize_state(conditions: &[PodCondition]) -> Option<ResizeState> {
 }
 
 /// Why a pod does not run: not scheduled, or one of its containers cannot start.
-fn trouble(pod: &KubePod) -> Option<String> {
+pub(super) fn trouble(pod: &KubePod) -> Option<String> {
     let status = pod.status.as_ref()?;
     let containers = [&status.init_container_statuses, &status.container_statuses];
     let waiting = containers.into_iter().flatten().flatten().find_map(|container| {

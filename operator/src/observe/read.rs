@@ -11,12 +11,13 @@ use kube::api::Api;
 use kube::{Client, ResourceExt};
 
 use super::api::{Error, get, get_error, list};
+use super::jobs::{read_backups, read_jobs};
 use super::objects;
 use super::owners::{owns_claims, takes_along};
 use super::pod::{of_pod, recipe};
 use super::refused::refused_pods;
 use super::{Claim, Host, HostState, NotedDisk, Observed, Slot, StatefulSet};
-use crate::crd::KotobaClusterStatus;
+use crate::crd::{KotobaClusterStatus, RecoveryState};
 use crate::names::{DATA_VOLUME, DISK_ANNOTATION, MEMBER_ANNOTATION};
 use crate::platform::Platform;
 use crate::validate::ValidatedCluster;
@@ -53,7 +54,17 @@ pub async fn read_kubernetes(
     let stateful_set = stateful_set.as_ref().map(of_stateful_set);
     let slots = slots(cluster, &pods, &claims, &hosts);
     let refused_pods = refused_pods(client, name, &recorded, (stateful_set.as_ref(), &slots)).await;
+    let was_recovering = recorded
+        .recovery
+        .as_ref()
+        .map(|recovery| recovery.state != RecoveryState::Done);
+    let restore_job = match was_recovering.unwrap_or(cluster.recovery.is_some()) {
+        true => Box::pin(read_jobs(client, &name.namespace, &cluster.uid)).await?.pop(),
+        false => None,
+    };
     Ok(Observed {
+        backups: Box::pin(read_backups(client, name)).await,
+        restore_job,
         resizes_pods: could_resize(stateful_set.as_ref(), &slots) && resizes_pods(client).await?,
         recorded,
         stateful_set,

@@ -84,7 +84,7 @@ fn open(cluster: &ValidatedCluster, observed: &Observed, cluster_id: &str, slots
     Next::wait(Activity::Bootstrapping, Predicate::PodsStarting, message)
 }
 
-fn founding_began(cluster: &ValidatedCluster, observed: &Observed) -> bool {
+pub(super) fn founding_began(cluster: &ValidatedCluster, observed: &Observed) -> bool {
     let record = observed.recorded.bootstrap.as_ref();
     record.is_some_and(|record| record.cluster_id == cluster.uid)
 }

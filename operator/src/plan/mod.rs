@@ -10,6 +10,7 @@ mod growth;
 mod marks;
 mod occupant;
 mod places;
+mod recovery;
 mod replacement;
 mod roll;
 mod volumes;
@@ -21,6 +22,7 @@ use std::time::Duration;
 pub use drift::{Drift, drift};
 pub use occupant::{Occupant, occupant};
 pub use places::{Places, seen_in};
+pub use recovery::{RestoreJob, recovery_status};
 pub use volumes::ClaimGrowth;
 pub use wait::{Predicate, Wait};
 
@@ -45,7 +47,7 @@ pub struct Plan {
     /// Invariant: never below what a member needs that is known and not removed; and, while the database does not
     /// answer with a majority behind it, never below what the StatefulSet has, unless there is no database yet.
     pub slots: u32,
-    /// Replicas of the StatefulSet: as many as slots, or none while the cluster is suspended.
+    /// Replicas of the StatefulSet: as many as slots, or none while the cluster is suspended or its disks are in the way of a backup.
     pub replicas: u32,
     /// Of the disruption budget.
     pub min_available: u32,
@@ -57,6 +59,9 @@ pub struct Plan {
     pub disown_claims: bool,
     /// The Kubernetes objects are left as they are, because some of them have another owner.
     pub hold_objects: bool,
+    /// The services for clients have no endpoints.
+    pub is_closed: bool,
+    pub restore_job: RestoreJob,
     pub activity: Activity,
     pub step: Option<Step>,
     pub waits: Option<Wait>,
@@ -245,7 +250,12 @@ pub fn plan(cluster: &ValidatedCluster, observed: &Observed) -> Plan {
         marks: marks::missing(observed),
         growth,
         disown_claims: observed.has_owned_claims(),
-        replicas: if cluster.suspend { 0 } else { slots },
+        replicas: match cluster.suspend || recovery::disks_in_the_way(cluster, observed).is_some() {
+            true => 0,
+            false => slots,
+        },
+        is_closed: recovery::is_closed(cluster, observed),
+        restore_job: recovery::job(cluster, observed),
         hold_objects: cluster.paused || !observed.taken_names.is_empty(),
         recheck_after: recheck_after(&next, observed, slots),
         activity: next.activity,
@@ -271,12 +281,16 @@ fn next(cluster: &ValidatedCluster, observed: &Observed, slots: u32) -> Next {
         let message = "the pods are stopped and their disks kept; set spec.suspend to false to start them".to_owned();
         return Next::wait(Activity::AtRest, Predicate::Suspended, message);
     }
-    if let Some(next) = roll::broken(cluster, observed, slots) {
+    if let Some(next) = recovery::disks_in_the_way(cluster, observed).or_else(|| roll::broken(cluster, observed, slots))
+    {
         return next;
     }
     match &observed.recorded.cluster_id {
         None => founding::next(cluster, observed, slots),
-        Some(cluster_id) => growth::next(cluster, observed, cluster_id, slots),
+        Some(cluster_id) => match growth::next(cluster, observed, cluster_id, slots) {
+            next if next.is_rest() => recovery::next(cluster, observed).unwrap_or(next),
+            next => next,
+        },
     }
 }
 

@@ -42,11 +42,15 @@ pub enum Predicate {
     /// A slot has the disk of a removed member.
     RemovedDisk,
     ScaleInRefused,
+    /// A backup is to be restored, and the disks hold data.
+    DisksNotEmpty,
+    Restoring,
+    RestoreFailed,
 }
 
 impl Predicate {
     /// All of them, so that a name leads to the rule.
-    pub const ALL: [Predicate; 24] = [
+    pub const ALL: [Predicate; 27] = [
         Predicate::NameTaken,
         Predicate::PodsStarting,
         Predicate::ForeignData,
@@ -71,6 +75,9 @@ impl Predicate {
         Predicate::Suspended,
         Predicate::RemovedDisk,
         Predicate::ScaleInRefused,
+        Predicate::DisksNotEmpty,
+        Predicate::Restoring,
+        Predicate::RestoreFailed,
     ];
 
     pub fn as_str(self) -> &'static str {
@@ -99,6 +106,9 @@ impl Predicate {
             Predicate::Paused => "Paused",
             Predicate::Suspended => "Suspended",
             Predicate::ScaleInRefused => "ScaleInRefused",
+            Predicate::DisksNotEmpty => "DisksNotEmpty",
+            Predicate::Restoring => "Restoring",
+            Predicate::RestoreFailed => "RestoreFailed",
         }
     }
 
@@ -115,6 +125,8 @@ impl Predicate {
             | Predicate::RemovedDisk
             | Predicate::Paused
             | Predicate::Suspended
+            | Predicate::DisksNotEmpty
+            | Predicate::RestoreFailed
             | Predicate::ScaleInRefused => true,
             Predicate::PodsStarting
             | Predicate::DatabaseSilent
@@ -128,6 +140,7 @@ impl Predicate {
             | Predicate::NotInSync
             | Predicate::MinReadySeconds
             | Predicate::ResizePending
+            | Predicate::Restoring
             | Predicate::PodsStopping => false,
         }
     }

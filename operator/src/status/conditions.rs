@@ -7,9 +7,9 @@ use super::volumes;
 use super::{REFUSED, View};
 use super::{connection, hosts, operation, progress};
 use crate::apply::{Done, StepOutcome};
-use crate::crd::{ConditionStatus, ConditionType, Health, MemberState, MemberSummary};
+use crate::crd::{ConditionStatus, ConditionType, Health, MemberState, MemberSummary, RecoveryState};
 use crate::observe::Catalogue;
-use crate::plan::{Activity, Predicate};
+use crate::plan::{Activity, Predicate, recovery_status};
 
 const UNSEEN: &str = "Kubernetes has not seen the last change of the pod template yet";
 /// How many names a message lists before it only counts them; a message is read on one line of `kubectl get`.
@@ -30,6 +30,8 @@ pub(super) fn all(view: &View<'_>) -> Vec<Condition> {
         ConditionType::ClusterIdConsistent => cluster_id_consistent(view),
         ConditionType::Stalled => stalled(view),
         ConditionType::Exposed => connection::exposed(view),
+        ConditionType::BackupFresh => view.protection().fresh(),
+        ConditionType::Restorable => view.protection().restorable(),
     };
     ConditionType::ALL
         .into_iter()
@@ -40,7 +42,12 @@ pub(super) fn all(view: &View<'_>) -> Vec<Condition> {
 /// The summary: what is asked for is there, serves, and nothing is left to do.
 fn ready(view: &View<'_>) -> Verdict {
     let (available, progressing, degraded) = (available(view), progressing(view), degraded(view));
-    for still in [Predicate::Paused, Predicate::Suspended] {
+    for still in [
+        Predicate::Paused,
+        Predicate::Suspended,
+        Predicate::DisksNotEmpty,
+        Predicate::RestoreFailed,
+    ] {
         if let Some(message) = view.waits_for(still) {
             return Verdict::no(still.as_str(), message);
         }
@@ -48,6 +55,9 @@ fn ready(view: &View<'_>) -> Verdict {
     // Before what comes of it.
     if let Some(refusal) = view.refusal() {
         return Verdict::no(REFUSED, refusal);
+    }
+    if let Some(message) = view.waits_for(Predicate::Restoring) {
+        return Verdict::no(Predicate::Restoring.as_str(), message);
     }
     let refused = view.plan.waits.as_ref().filter(|wait| wait.predicate.needs_person());
     if available.status == ConditionStatus::False {
@@ -81,6 +91,10 @@ fn available(view: &View<'_>) -> Verdict {
     if view.cluster_id.is_none() {
         return Verdict::no("Bootstrapping", "the database is not initialized yet");
     }
+    let recovery = recovery_status(view.cluster, view.observed);
+    if let Some(recovery) = recovery.filter(|recovery| recovery.state != RecoveryState::Done) {
+        return Verdict::no(Predicate::Restoring.as_str(), recovery.message);
+    }
     match view.observed.database.catalogue() {
         Some(catalogue) => served_by(catalogue),
         None => unserved(view),
@@ -89,7 +103,10 @@ fn available(view: &View<'_>) -> Verdict {
 
 fn served_by(catalogue: &Catalogue) -> Verdict {
     if !catalogue.linearizable {
-        return Verdict::no("NoQuorum", "the meta group has no leader that a majority follows");
+        return Verdict::no(
+            "NoQuorum",
+            "the meta group has no leader that a majority follows; if the disks of a majority are lost for good, `kotoba backup create --from-disk` saves what the others hold",
+        );
     }
     if catalogue.leaderless > 0 {
         let message = format!(
@@ -159,6 +176,9 @@ fn progressing(view: &View<'_>) -> Verdict {
             | Predicate::NotInSync
             | Predicate::MinReadySeconds
             | Predicate::ResizePending
+            | Predicate::DisksNotEmpty
+            | Predicate::Restoring
+            | Predicate::RestoreFailed
             | Predicate::RemovedDisk => "Blocked",
         };
         return Verdict::no(reason, message);

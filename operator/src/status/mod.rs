@@ -1,5 +1,6 @@
 //! The status: pure, and told from what was observed and applied, never from what was planned to come true.
 
+mod backups;
 mod conditions;
 mod connection;
 mod hosts;
@@ -12,17 +13,19 @@ mod volumes;
 
 use std::collections::BTreeSet;
 
+pub use backups::{NOT_CONFIGURED, Protection};
 use k8s_openapi::apimachinery::pkg::apis::meta::v1::{Condition, Time};
 use k8s_openapi::jiff::SignedDuration;
 pub use notices::{Notice, Severity, notices};
+pub use verdict::Verdict;
 
 use crate::apply::{Applied, Refusals, StepOutcome};
 use crate::crd::{
-    Bootstrap, BootstrapState, ConditionStatus, ConditionType, Health, KotobaClusterStatus, MemberState, MemberSummary,
-    Operation, PartitionSummary, set_conditions,
+    BackupSummary, Bootstrap, BootstrapState, ConditionStatus, ConditionType, Health, KotobaClusterStatus, MemberState,
+    MemberSummary, Operation, PartitionSummary, set_conditions,
 };
 use crate::observe::{Catalogue, Observed};
-use crate::plan::{Plan, Predicate, Step};
+use crate::plan::{Plan, Predicate, Step, recovery_status};
 use crate::validate::{Invalid, ValidatedCluster};
 
 /// How often a status is written in which only the time of observation is new. Every write goes to every watcher.
@@ -52,6 +55,14 @@ impl<'a> View<'a> {
             .database
             .catalogue()
             .filter(|catalogue| catalogue.linearizable)
+    }
+
+    fn protection(&self) -> Protection<'a> {
+        Protection {
+            backups: &self.observed.backups,
+            cluster_id: self.cluster_id,
+            now: self.observed.now,
+        }
     }
 
     fn waits_for(&self, predicate: Predicate) -> Option<&'a str> {
@@ -123,6 +134,11 @@ pub fn derive(
             .clone(),
         leaving: leaving(&view),
         bootstrap: bootstrap(&view),
+        recovery: recovery_status(cluster, observed),
+        backups: match observed.backups.unreadable {
+            Some(_) => before.backups.clone(),
+            None => Some(view.protection().summary()).filter(|summary| *summary != BackupSummary::default()),
+        },
         operation: view.operation,
         conditions: set_conditions(&before.conditions, conditions, now),
         cluster_id,
@@ -177,7 +193,7 @@ fn stopped(
         (ConditionType::Stalled, ConditionStatus::True),
     ] {
         conditions.retain(|condition| condition.type_ != type_.as_str());
-        let verdict = verdict::Verdict::new(truth, reason, message.clone());
+        let verdict = Verdict::new(truth, reason, message.clone());
         conditions.push(verdict.into_condition(type_, generation));
     }
     KotobaClusterStatus {

@@ -62,11 +62,11 @@ const fn coming(from: From, transition: Transition) -> Transition {
     Transition { from, ..transition }
 }
 
-const TRANSITIONS: [Transition; 21] = {
+const TRANSITIONS: [Transition; 25] = {
     use ConditionStatus::{False, True};
     use ConditionType::{
-        Available, Balanced, ClusterIdConsistent, Degraded, Exposed, Initialized, Progressing, QuorumAtRisk,
-        VolumesHealthy,
+        Available, BackupFresh, Balanced, ClusterIdConsistent, Degraded, Exposed, Initialized, Progressing,
+        QuorumAtRisk, Restorable, VolumesHealthy,
     };
     use Severity::{Normal, Warning};
     [
@@ -101,6 +101,10 @@ const TRANSITIONS: [Transition; 21] = {
         transition((Degraded, True, None), Warning, "Degraded"),
         transition((QuorumAtRisk, True, None), Warning, "QuorumAtRisk"),
         transition((Exposed, True, Some("OpenToAll")), Warning, "OpenToAll"),
+        transition((BackupFresh, True, Some("Failing")), Warning, "BackupFailing"),
+        transition((BackupFresh, False, Some("Failing")), Warning, "BackupFailing"),
+        transition((BackupFresh, False, Some("Stale")), Warning, "BackupStale"),
+        transition((Restorable, False, None), Warning, "NotRestorable"),
     ]
 };
 

@@ -73,6 +73,7 @@ fn phase_of_wait(predicate: Predicate) -> &'static str {
         Predicate::PodsStopping => "StopPod",
         Predicate::ResizePending => "ResizePod",
         Predicate::ScaleInRefused => "Refused",
+        Predicate::Restoring => "RestoreBackup",
         Predicate::NameTaken
         | Predicate::ForeignData
         | Predicate::ClusterIdMismatch
@@ -82,6 +83,8 @@ fn phase_of_wait(predicate: Predicate) -> &'static str {
         | Predicate::DrainedByHand
         | Predicate::Paused
         | Predicate::Suspended
+        | Predicate::DisksNotEmpty
+        | Predicate::RestoreFailed
         | Predicate::RemovedDisk => "Blocked",
         Predicate::DatabaseSilent
         | Predicate::NoQuorum

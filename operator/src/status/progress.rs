@@ -21,8 +21,18 @@ pub(super) fn left(view: &View<'_>) -> Option<i32> {
     let set = view.observed.stateful_set.as_ref();
     match view.plan.activity {
         Activity::AtRest => Some(0),
-        // Each pod that has to answer, and the founding.
-        Activity::Bootstrapping => Some(count(view, |state| state == MemberState::Pending).saturating_add(1)),
+        // Each pod that has to answer, the founding, and each object of a backup.
+        Activity::Bootstrapping => {
+            let objects = view
+                .current()
+                .and_then(|catalogue| catalogue.restore.as_ref())
+                .map_or(0, |restore| restore.objects_left);
+            Some(
+                count(view, |state| state == MemberState::Pending)
+                    .saturating_add(1)
+                    .saturating_add(objects),
+            )
+        }
         Activity::ResizingVolumes => Some(growing(view)),
         Activity::Rolling => set
             .and_then(|set| set.present_recipe())

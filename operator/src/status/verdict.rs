@@ -7,14 +7,14 @@ use crate::crd::{ConditionStatus, ConditionType};
 
 /// One answer, before it becomes a condition.
 #[derive(Clone, Debug, PartialEq)]
-pub(super) struct Verdict {
-    pub(super) status: ConditionStatus,
-    pub(super) reason: &'static str,
-    pub(super) message: String,
+pub struct Verdict {
+    pub status: ConditionStatus,
+    pub reason: &'static str,
+    pub message: String,
 }
 
 impl Verdict {
-    pub(super) fn new(status: ConditionStatus, reason: &'static str, message: impl Into<String>) -> Self {
+    pub fn new(status: ConditionStatus, reason: &'static str, message: impl Into<String>) -> Self {
         Verdict {
             status,
             reason,
@@ -22,11 +22,11 @@ impl Verdict {
         }
     }
 
-    pub(super) fn yes(reason: &'static str, message: impl Into<String>) -> Self {
+    pub fn yes(reason: &'static str, message: impl Into<String>) -> Self {
         Self::new(ConditionStatus::True, reason, message)
     }
 
-    pub(super) fn no(reason: &'static str, message: impl Into<String>) -> Self {
+    pub fn no(reason: &'static str, message: impl Into<String>) -> Self {
         Self::new(ConditionStatus::False, reason, message)
     }
 
@@ -42,9 +42,13 @@ impl Verdict {
         Self::unknown("Unreachable", "the database did not answer")
     }
 
-    pub(super) fn into_condition(self, type_: ConditionType, generation: i64) -> Condition {
+    pub fn into_condition(self, type_: ConditionType, generation: i64) -> Condition {
+        self.into_condition_named(type_.as_str(), generation)
+    }
+
+    pub fn into_condition_named(self, type_: &str, generation: i64) -> Condition {
         Condition {
-            type_: type_.as_str().to_owned(),
+            type_: type_.to_owned(),
             status: self.status.as_str().to_owned(),
             reason: self.reason.to_owned(),
             message: self.message,

@@ -11,7 +11,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use crate::crd::{
     ClaimTemplate, Config, Expose, ExposeType, KotobaCluster, Metadata, NetworkPolicyOptions, PullPolicy, Reclaim,
-    Replacement, Resources, ServiceOptions, Topology, Update, limits_sources,
+    Recovery, Replacement, Resources, ServiceOptions, Topology, Update, limits_sources,
 };
 use crate::names::{ClusterName, PAUSED_ANNOTATION, REPLACE_ANNOTATION, RESTART_ANNOTATION};
 use crate::overlay::{Overlay, Unfit};
@@ -76,6 +76,7 @@ pub struct ValidatedCluster {
     pub replacement: Replacement,
     /// Members that another may follow, because a person says that their disk is lost for good.
     pub replace: BTreeSet<u64>,
+    pub recovery: Option<Recovery>,
     pub suspend: bool,
     /// The operator only looks on.
     pub paused: bool,
@@ -171,6 +172,7 @@ pub fn validate(cluster: &KotobaCluster, default_image: Option<&str>) -> Result<
         update: spec.update.clone(),
         replacement: spec.replacement.clone(),
         replace: replace_of(cluster)?,
+        recovery: spec.bootstrap.clone().and_then(|bootstrap| bootstrap.recovery),
         suspend: spec.suspend,
         paused: annotation(cluster, PAUSED_ANNOTATION) == Some("true"),
     })

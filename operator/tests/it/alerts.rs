@@ -15,7 +15,9 @@ fn alerts_name_only_metrics_and_label_values_that_the_operator_has() {
     };
     metrics.pass_ended(&name, PassResult::Error, 0.2);
     metrics.pass_ended(&name, PassResult::StepFailed, 0.2);
-    metrics.set_status(&name, &KotobaClusterStatus::default());
+    let backups =
+        serde_json::json!({ "backups": { "due": "2026-01-01T00:00:00Z", "drillDue": "2026-01-01T00:00:00Z" } });
+    metrics.set_status(&name, &serde_json::from_value::<KotobaClusterStatus>(backups).unwrap());
     let served = metrics.encode().unwrap();
     let expressions = RULES.lines().filter_map(|line| line.trim().strip_prefix("expr: "));
     let words = expressions.flat_map(|line| line.split(|letter: char| !letter.is_alphanumeric() && letter != '_'));

@@ -266,7 +266,12 @@ impl Store {
                 assert_eq!(policy, "Orphan", "a StatefulSet is deleted with its pods");
                 self.delete(&key.0, &key.2);
             }
-            "networkpolicies" | "poddisruptionbudgets" => self.delete(&key.0, &key.2),
+            "networkpolicies" | "poddisruptionbudgets" | "cronjobs" => self.delete(&key.0, &key.2),
+            "jobs" => {
+                assert_eq!(policy, "Background", "the pods of a job would stay");
+                self.delete(&key.0, &key.2);
+                self.delete("pods", &format!("{}-pod", key.2));
+            }
             "services" if key.2.ends_with("-external") => self.delete(&key.0, &key.2),
             other => panic!("{other} is never deleted"),
         }
@@ -411,6 +416,10 @@ fn merged(before: Option<&Value>, path: &Path, mut body: Value) -> Value {
         return object;
     }
     let spec = object["spec"].clone();
+    // Its one manager applies the whole selector, so what is left out goes.
+    if path.key.0 == "services" && before.is_some() {
+        object["spec"]["selector"] = json!({});
+    }
     body.as_object_mut().unwrap().remove("status");
     merge(&mut object, body);
     if before.is_some() && object["spec"] != spec {

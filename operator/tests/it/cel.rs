@@ -219,3 +219,20 @@ fn settings_that_do_not_go_together_are_refused() {
         assert!(message.contains("failureTimeoutMs"), "{message}");
     }
 }
+
+#[test]
+fn a_recovery_has_one_store_and_can_be_mended_or_removed_but_not_added() {
+    let with = |store: Value| cluster(json!({ "replicas": 3, "bootstrap": { "recovery": { "store": store } } }));
+    let (bucket, volume, plain) = (
+        with(json!({ "url": "s3://b" })),
+        with(json!({ "claimName": "c" })),
+        cluster(json!({ "replicas": 3 })),
+    );
+    created(&bucket).unwrap();
+    edited(&bucket, &volume).unwrap();
+    edited(&bucket, &plain).unwrap();
+    assert!(refusal(edited(&plain, &bucket)).contains("cannot be added later"));
+    for store in [json!({}), json!({ "url": "s3://b", "claimName": "c" })] {
+        assert!(refusal(created(&with(store))).contains("either url or claimName"));
+    }
+}

@@ -1,25 +1,31 @@
-//! The committed CRD is what the code gives.
+//! The committed CRDs are what the code gives.
 
 use std::path::Path;
 
+use clap::ValueEnum;
+use kotoba_operator::crdgen::{Kind, yaml};
+
 #[test]
-fn the_committed_crd_and_the_charts_copy_are_what_the_code_gives() {
-    let fresh = kotoba_operator::crdgen::yaml().unwrap();
+fn the_committed_crds_and_the_charts_copies_are_what_the_code_gives() {
     let root = Path::new(env!("CARGO_MANIFEST_DIR")).join("..");
-    for file in [
-        "crds/kotobaclusters.yaml",
-        "charts/kotoba-operator/crds-source/kotobaclusters.yaml",
-    ] {
-        let committed = std::fs::read_to_string(root.join(file)).unwrap();
-        assert!(
-            committed == fresh,
-            "{file} is not what the code gives: run `make generate`"
-        );
+    for kind in Kind::value_variants() {
+        for folder in ["crds", "charts/kotoba-operator/crds-source"] {
+            let file = format!("{folder}/{}.yaml", kind.to_possible_value().unwrap().get_name());
+            let committed = std::fs::read_to_string(root.join(&file)).unwrap();
+            assert!(
+                committed == yaml(*kind).unwrap(),
+                "{file} is not what the code gives: run `make generate`"
+            );
+        }
     }
 }
 
 /// kubectl apply keeps a whole copy of an object in an annotation, which may have 256 KiB.
 #[test]
-fn the_crd_is_small_enough_for_kubectl_apply() {
-    assert!(kotoba_operator::crdgen::yaml().unwrap().len() < 200 * 1024);
+fn the_crds_are_small_enough_for_kubectl_apply() {
+    assert!(
+        Kind::value_variants()
+            .iter()
+            .all(|kind| yaml(*kind).unwrap().len() < 200 * 1024)
+    );
 }

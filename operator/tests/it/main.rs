@@ -6,6 +6,7 @@
 
 mod alerts;
 mod api_server;
+mod backups;
 mod cel;
 mod check;
 mod connection;
@@ -18,6 +19,7 @@ mod edits;
 mod facts;
 mod generated;
 mod guard;
+mod jobs;
 mod laws;
 mod lease;
 #[path = "../../../node/tests/released/lists.rs"]
@@ -29,6 +31,7 @@ mod overlay;
 mod plans;
 mod platforms;
 mod recipes;
+mod recovery;
 mod refusals;
 mod released;
 mod rights;

@@ -76,7 +76,9 @@ async fn a_cluster_that_runs_with_the_first_default_of_memory_keeps_it() {
 
 #[test]
 fn a_resource_that_no_operator_has_seen_is_behind_its_generation() {
-    let crd: Value = serde_yaml_ng::from_str(&kotoba_operator::crdgen::yaml().unwrap()).unwrap();
+    let crd: Value =
+        serde_yaml_ng::from_str(&kotoba_operator::crdgen::yaml(kotoba_operator::crdgen::Kind::Cluster).unwrap())
+            .unwrap();
     let status = &crd["spec"]["versions"][0]["schema"]["openAPIV3Schema"]["properties"]["status"];
     assert_eq!(status["default"], json!({ "observedGeneration": -1 }));
 }

@@ -48,7 +48,7 @@ fn every_metric_of_released_operators_is_still_there() {
 
 #[test]
 fn every_field_of_released_resources_is_still_there_with_its_type_and_default() {
-    let resource = yaml(&kotoba_operator::crdgen::yaml().unwrap());
+    let resource = yaml(&kotoba_operator::crdgen::yaml(kotoba_operator::crdgen::Kind::Cluster).unwrap());
     let mut facts = BTreeSet::new();
     let spec = &resource["spec"];
     leaves("names", &spec["names"], &mut facts);

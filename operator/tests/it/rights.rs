@@ -107,8 +107,11 @@ fn known(verb: &str) -> &'static str {
 }
 
 /// What the controller in run.rs watches; there are no watches in memory.
-const WATCHED: [&str; 9] = [
+const WATCHED: [&str; 12] = [
     "kotobaclusters.kotoba.dev",
+    "kotobabackups.kotoba.dev",
+    "kotobabackupschedules.kotoba.dev",
+    "jobs.batch",
     "statefulsets.apps",
     "services",
     "configmaps",
@@ -127,6 +130,8 @@ fn unseen() -> BTreeSet<Call> {
     let others = [
         // Checked by an admission plugin, not asked for.
         Call::new("update", "kotobaclusters.kotoba.dev/finalizers"),
+        Call::new("update", "kotobabackups.kotoba.dev/finalizers"),
+        Call::new("update", "kotobabackupschedules.kotoba.dev/finalizers"),
         // Asked where a pod is missing, and obeyed there.
         Call::new("list", "events"),
         // An event that comes again is counted up in place.
@@ -161,6 +166,7 @@ async fn nothing_is_granted_that_is_not_used() {
     world.pass().await.unwrap();
     let mut used = world.api.calls();
     used.extend(calls_of_the_lease().await);
+    used.extend(crate::backups::calls_of_backups().await);
     used.extend(unseen());
     let superfluous: Vec<_> = GRANTED.difference(&used).collect();
     assert!(superfluous.is_empty(), "{superfluous:?}");

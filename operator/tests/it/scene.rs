@@ -92,6 +92,7 @@ pub fn cluster(replicas: u32) -> ValidatedCluster {
         update: Update::default(),
         replacement: Replacement::default(),
         replace: BTreeSet::new(),
+        recovery: None,
         suspend: false,
         paused: false,
     }
@@ -334,6 +335,7 @@ fn database(words: &Words<'_>, rest: &str) -> Database {
     }
     Database::Answered(Catalogue {
         upgrade: None,
+        restore: None,
         answered_by: words.number("by", 0),
         cluster_id: UID.into(),
         linearizable: !words.has("no-quorum"),

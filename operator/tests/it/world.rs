@@ -31,7 +31,7 @@ pub struct World {
     name: ClusterName,
     /// Where the process of each pod really listens.
     ports: Arc<Mutex<BTreeMap<String, u16>>>,
-    context: Arc<Context>,
+    pub context: Arc<Context>,
     disks_made: u64,
     pods_made: u64,
 }
@@ -314,8 +314,7 @@ impl World {
         let pods = self.api.store().all("pods");
         for pod in pods {
             let pod = pod["metadata"]["name"].as_str().unwrap();
-            let slot = self.name.slot_of(pod).unwrap();
-            if u64::from(slot) >= replicas {
+            if self.name.slot_of(pod).is_some_and(|slot| u64::from(slot) >= replicas) {
                 self.api.store().edit("pods", pod, |pod| {
                     pod["metadata"]["deletionTimestamp"] = json!("2026-01-01T00:00:00Z");
                 });
@@ -333,7 +332,10 @@ impl World {
             _ => json!([]),
         };
         let pods = self.api.store().all("pods");
-        for pod in pods {
+        for pod in pods
+            .iter()
+            .filter(|pod| !pod["metadata"]["labels"][CLUSTER_LABEL].is_null())
+        {
             let claim = format!("data-{}", pod["metadata"]["name"].as_str().unwrap());
             self.api.store().edit("persistentvolumeclaims", &claim, |claim| {
                 if is_owned(claim) || policy == "Delete" {

@@ -16,6 +16,8 @@ pub(super) const STALLED: &str = "look at what it waits for above, and at the lo
 pub(super) const WAIT: &str = "";
 const LOOK_AT_PODS: &str = "`kubectl kotoba members` shows which; `kubectl describe pod` says why it does not run";
 
+const LOOK_AT_BACKUPS: &str = "`kubectl get kotobabackupschedules,kotobabackups,jobs` shows the runs";
+
 /// Why something waits.
 pub(super) struct OnPredicate {
     /// Goes on from "it waits, because".
@@ -54,7 +56,8 @@ pub(super) fn on_predicate(predicate: Predicate) -> OnPredicate {
         Predicate::DatabaseSilent => ("no member answers", LOOK_AT_PODS),
         Predicate::NoQuorum => (
             "the members that decide are not in the majority",
-            "bring back the pods that are not ready; nothing is lost as long as their disks are there",
+            "bring back the pods that are not ready; nothing is lost as long as their disks are there. If those are lost for good, \
+             `kotoba backup create --from-disk` saves what the others hold (docs/recovery.md)",
         ),
         Predicate::MemberJoining => ("one member is being taken in, and only one at a time is", WAIT),
         Predicate::MembersDown => (
@@ -90,6 +93,15 @@ pub(super) fn on_predicate(predicate: Predicate) -> OnPredicate {
         Predicate::ScaleInRefused => (
             "fewer members are wanted than there are, and that is not possible now",
             "set spec.replicas back, or mend what the message names",
+        ),
+        Predicate::DisksNotEmpty => (
+            "it is to begin with a backup, and its disks hold data",
+            "choose one of the two, as the message says",
+        ),
+        Predicate::Restoring => ("its backup is being restored", WAIT),
+        Predicate::RestoreFailed => (
+            "its backup was not restored",
+            "do what the message says; what was loaded is not loaded again",
         ),
     };
     OnPredicate { because, to_do }
@@ -130,6 +142,8 @@ pub(super) fn on_condition(type_: ConditionType) -> OnCondition {
         ),
         ConditionType::Stalled => ("stuck", ConditionStatus::False, WAIT),
         ConditionType::Exposed => ("reachable from outside Kubernetes", ConditionStatus::False, WAIT),
+        ConditionType::BackupFresh => ("backed up of late", ConditionStatus::True, LOOK_AT_BACKUPS),
+        ConditionType::Restorable => ("proven to be restorable", ConditionStatus::True, LOOK_AT_BACKUPS),
     };
     OnCondition { question, good, to_do }
 }

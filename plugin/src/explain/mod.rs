@@ -9,7 +9,7 @@ use kotoba_operator::crd::{
 };
 use kotoba_operator::plan::Predicate;
 use kotoba_operator::reclaim::wants_deletion;
-use kotoba_operator::status::REFUSED;
+use kotoba_operator::status::{NOT_CONFIGURED, REFUSED};
 
 use crate::output::word;
 
@@ -21,6 +21,9 @@ const STEP_FAILED: &str = "StepFailed";
 const STALLED: &str = "Stalled";
 /// And as that of Available before there is a database.
 const BOOTSTRAPPING: &str = "Bootstrapping";
+
+/// And as that of BackupFresh where a run fails, although the last backup may still be fresh.
+const FAILING: &str = "Failing";
 
 /// An event of the cluster.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -165,7 +168,8 @@ fn condition(status: &KotobaClusterStatus, type_: ConditionType) -> Option<Findi
         (_, Some(rule)) => advice::on_predicate(rule).to_do,
         (_, None) => known.to_do,
     };
-    (truth != known.good && !told).then(|| Finding::new(says, to_do))
+    let is_bad = truth != known.good || written.reason == FAILING;
+    (is_bad && !told && written.reason != NOT_CONFIGURED).then(|| Finding::new(says, to_do))
 }
 
 /// The questions that no member could answer, one sentence for all that have the same cause.
@@ -173,7 +177,9 @@ fn unknown(status: &KotobaClusterStatus) -> Vec<Finding> {
     let mut causes: Vec<(&str, Vec<&str>)> = Vec::new();
     for type_ in ConditionType::ALL {
         let written = status.conditions.iter().find(|one| one.type_ == type_.as_str());
-        let Some(written) = written.filter(|_| truth_of(&status.conditions, type_) == ConditionStatus::Unknown) else {
+        let Some(written) = written.filter(|written| {
+            written.reason != NOT_CONFIGURED && truth_of(&status.conditions, type_) == ConditionStatus::Unknown
+        }) else {
             continue;
         };
         let question = advice::on_condition(type_).question;

@@ -85,6 +85,7 @@ impl State {
                 moves_finished: self.moves_finished,
                 ..v1::RebalanceStatus::default()
             }),
+            restore: self.restore.clone(),
             ..v1::GetStatusResponse::default()
         }
     }

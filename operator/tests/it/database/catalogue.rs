@@ -54,6 +54,7 @@ pub struct State {
     pub mute: bool,
     /// Does what it is told, and its answers are lost on the way.
     pub loses_answers: bool,
+    pub restore: Option<v1::RestoreStatus>,
     /// Takes no member in.
     pub refuses_joins: bool,
     /// Says no to every drain.

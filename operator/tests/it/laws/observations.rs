@@ -215,6 +215,8 @@ pub fn observed() -> impl Strategy<Value = Observed> {
     let given_up = (prop_oneof![3 => Just(0), 1 => 1..=2_u32], prop::bool::weighted(0.1));
     (seen, leaving, given_up, any::<bool>()).prop_map(
         |((slots, latched, seen, database), leaving, (given_up, small), resizes_pods)| Observed {
+            backups: Default::default(),
+            restore_job: None,
             refused_pods: BTreeMap::new(),
             resizes_pods,
             recorded: KotobaClusterStatus {

@@ -1,0 +1,166 @@
+//! A `KotobaBackupSchedule`: a CronJob for its backups and one for its drills.
+
+use std::sync::Arc;
+
+use k8s_openapi::api::batch::v1::CronJob;
+use kube::ResourceExt;
+use kube::runtime::controller::Action;
+
+use super::{RECHECK_AT_REST, RECHECK_WHILE_RUNNING, Source, in_time};
+use crate::apply::{Refusals, apply_or_delete, delete_job, write_status_of};
+use crate::build::job::{BACKUP, DRILL};
+use crate::crd::{
+    BackupReport, ConditionStatus, ConditionType, KotobaBackupSchedule, KotobaBackupScheduleStatus, set_conditions,
+};
+use crate::observe::{Backups, Run, SeenJob, get, read_jobs};
+use crate::reconcile::{Context, Error, now, still_leading};
+use crate::status::{Protection, REFUSED, Verdict};
+
+pub async fn reconcile_schedule(schedule: Arc<KotobaBackupSchedule>, context: Arc<Context>) -> Result<Action, Error> {
+    in_time(pass(
+        &schedule.namespace().unwrap_or_default(),
+        &schedule.name_any(),
+        &context,
+    ))
+    .await
+}
+
+async fn pass(namespace: &str, name: &str, context: &Context) -> Result<Action, Error> {
+    let schedule = get::<KotobaBackupSchedule>(&context.client, namespace, name).await?;
+    let Some(schedule) = schedule.filter(|schedule| schedule.metadata.deletion_timestamp.is_none()) else {
+        return Ok(Action::await_change());
+    };
+    let (before, generation) = (
+        schedule.status.clone().unwrap_or_default(),
+        schedule.metadata.generation.unwrap_or_default(),
+    );
+    let jobs = read_jobs(&context.client, namespace, &schedule.uid().unwrap_or_default()).await?;
+    let mut status = before.clone();
+    // A failure that was no job's is judged anew.
+    status
+        .backup_failure
+        .take_if(|failure| before.conditions.iter().any(|condition| condition.message == *failure));
+    for job in &jobs {
+        match job.task.as_str() {
+            BACKUP => note(&job.run, &mut status.last_backup, &mut status.backup_failure),
+            _ => note(&job.run, &mut status.last_drill, &mut status.drill_failure),
+        }
+    }
+    status.drill_failure.take_if(|_| schedule.spec.drill.is_none());
+
+    let source = Source::read(context, namespace, &schedule.spec.cluster).await?;
+    let ready = match &source {
+        Ok(source) => write_cron_jobs(&schedule, source, status.last_backup.as_ref(), context).await?,
+        Err(missing) => Verdict::no("WaitingForCluster", missing),
+    };
+    if ready.status == ConditionStatus::False && ready.reason != "Suspended" {
+        status.backup_failure = Some(ready.message.clone());
+    }
+    let status = with_conditions(&schedule, status, ready, source.as_ref().ok());
+    if status != before {
+        let version = schedule.resource_version().unwrap_or_default();
+        write_status_of::<KotobaBackupSchedule>(&context.client, (namespace, name), &version, &status).await?;
+    }
+    // Behind the status, which alone remembers them. A drill's volume goes with its job.
+    let is_over = |job: &&SeenJob| match job.run.has_ended() {
+        true => job.task == DRILL,
+        false => job.is_superseded(generation),
+    };
+    for job in jobs.iter().filter(is_over) {
+        delete_job(&context.client, namespace, job).await?;
+    }
+    let is_at_rest = source.is_ok() && jobs.iter().all(|job| job.run.has_ended());
+    Ok(Action::requeue(if is_at_rest {
+        RECHECK_AT_REST
+    } else {
+        RECHECK_WHILE_RUNNING
+    }))
+}
+
+/// A run that has only begun says nothing yet.
+fn note(run: &Run, last: &mut Option<BackupReport>, failure: &mut Option<String>) {
+    if let Run::Succeeded(Some(report)) = run
+        && last.as_ref().is_none_or(|last| last.finished_at <= report.finished_at)
+    {
+        *last = Some(report.clone());
+    }
+    if *run != Run::Running(None) {
+        *failure = run.failure().map(str::to_owned);
+    }
+}
+
+async fn write_cron_jobs(
+    schedule: &KotobaBackupSchedule,
+    source: &Source,
+    last: Option<&BackupReport>,
+    context: &Context,
+) -> Result<Verdict, Error> {
+    let (jobs, namespace) = (source.jobs(context), &source.cluster.name.namespace);
+    let has_backup = last.is_some_and(|last| last.cluster_id == source.cluster_id);
+    let drills = schedule
+        .spec
+        .drill
+        .as_ref()
+        .map(|drill| jobs.drills(schedule, drill, &source.cluster_id, has_backup));
+    let mut refusals = Refusals::default();
+    for (task, wanted) in [(BACKUP, Some(jobs.scheduled_backups(schedule))), (DRILL, drills)] {
+        let name = format!("{}-{task}", schedule.name_any());
+        let present = get::<CronJob>(&context.client, namespace, &name).await?;
+        let is_own = |cron_job: &CronJob| {
+            cron_job
+                .owner_references()
+                .iter()
+                .any(|owner| Some(&owner.uid) == schedule.metadata.uid.as_ref())
+        };
+        if present.as_ref().is_none_or(is_own) {
+            still_leading(context)?;
+            let uid = present.and_then(|present| present.uid());
+            refusals.note(apply_or_delete(&context.client, wanted.as_ref(), (namespace, &name, uid.as_ref())).await)?;
+        } else if wanted.is_some() {
+            refusals.told.push(format!(
+                "CronJob {name} belongs to something else: give the schedule another name"
+            ));
+        }
+    }
+    Ok(match refusals.told.is_empty() {
+        false => Verdict::no(REFUSED, refusals.told.join("; ")),
+        true if schedule.spec.suspend => Verdict::no("Suspended", "no run begins while spec.suspend is true"),
+        true => Verdict::yes("Scheduled", format!("backups are made at {}", schedule.spec.schedule)),
+    })
+}
+
+fn with_conditions(
+    schedule: &KotobaBackupSchedule,
+    status: KotobaBackupScheduleStatus,
+    ready: Verdict,
+    source: Option<&Source>,
+) -> KotobaBackupScheduleStatus {
+    let (now, generation) = (now(), schedule.metadata.generation.unwrap_or_default());
+    let alone = Backups {
+        schedules: vec![KotobaBackupSchedule {
+            status: Some(status.clone()),
+            ..schedule.clone()
+        }],
+        ..Backups::default()
+    };
+    // The backups of a cluster that is gone are still there.
+    let cluster_id = source
+        .map(|source| &source.cluster_id)
+        .or(status.last_backup.as_ref().map(|last| &last.cluster_id));
+    let protection = Protection {
+        backups: &alone,
+        cluster_id: cluster_id.map(String::as_str),
+        now: now.0,
+    };
+    let conditions = [
+        (ConditionType::Ready, ready),
+        (ConditionType::BackupFresh, protection.fresh()),
+        (ConditionType::Restorable, protection.restorable()),
+    ];
+    let conditions = conditions.map(|(type_, verdict)| verdict.into_condition(type_, generation));
+    KotobaBackupScheduleStatus {
+        observed_generation: Some(generation),
+        conditions: set_conditions(&status.conditions, conditions.into(), &now),
+        ..status
+    }
+}

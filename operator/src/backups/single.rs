@@ -1,0 +1,102 @@
+//! A `KotobaBackup`: one job, once.
+
+use std::sync::Arc;
+
+use kube::ResourceExt;
+use kube::runtime::controller::Action;
+
+use super::{RECHECK_WHILE_RUNNING, Source, in_time};
+use crate::apply::{create_job, write_status_of};
+use crate::crd::{BackupReport, ConditionStatus, KotobaBackup, KotobaBackupStatus, set_conditions};
+use crate::observe::{Run, get, read_jobs};
+use crate::reconcile::{Context, Error, now, still_leading};
+use crate::refusal::words;
+use crate::status::{REFUSED, Verdict};
+
+const FAILED: &str = "Failed";
+
+pub async fn reconcile_backup(backup: Arc<KotobaBackup>, context: Arc<Context>) -> Result<Action, Error> {
+    in_time(pass(
+        &backup.namespace().unwrap_or_default(),
+        &backup.name_any(),
+        &context,
+    ))
+    .await
+}
+
+async fn pass(namespace: &str, name: &str, context: &Context) -> Result<Action, Error> {
+    let backup = get::<KotobaBackup>(&context.client, namespace, name).await?;
+    let Some(backup) = backup.filter(|backup| backup.metadata.deletion_timestamp.is_none() && !has_ended(backup))
+    else {
+        return Ok(Action::await_change());
+    };
+    let (complete, report) = match read_jobs(&context.client, namespace, &backup.uid().unwrap_or_default())
+        .await?
+        .pop()
+    {
+        Some(job) => of_run(job.run, &job.name),
+        None => (begin(&backup, namespace, context).await?, None),
+    };
+    let failed = match complete.reason {
+        FAILED => Verdict::yes(FAILED, complete.message.clone()),
+        _ => Verdict::no("NotFailed", "it has not failed"),
+    };
+    let (before, generation) = (
+        backup.status.clone().unwrap_or_default(),
+        backup.metadata.generation.unwrap_or_default(),
+    );
+    let conditions = vec![
+        complete.into_condition_named("Complete", generation),
+        failed.into_condition_named(FAILED, generation),
+    ];
+    let status = KotobaBackupStatus {
+        observed_generation: Some(generation),
+        backup: report,
+        conditions: set_conditions(&before.conditions, conditions, &now()),
+    };
+    if status != before {
+        let version = backup.resource_version().unwrap_or_default();
+        write_status_of::<KotobaBackup>(&context.client, (namespace, name), &version, &status).await?;
+    }
+    Ok(Action::requeue(RECHECK_WHILE_RUNNING))
+}
+
+/// Its job may be deleted then, and is not made again.
+fn has_ended(backup: &KotobaBackup) -> bool {
+    let mut conditions = backup.status.iter().flat_map(|status| &status.conditions);
+    conditions.any(|condition| condition.status == ConditionStatus::True.as_str())
+}
+
+async fn begin(backup: &KotobaBackup, namespace: &str, context: &Context) -> Result<Verdict, Error> {
+    let source = match Source::read(context, namespace, &backup.spec.cluster).await? {
+        Ok(source) => source,
+        Err(missing) => return Ok(Verdict::no("WaitingForCluster", missing)),
+    };
+    still_leading(context)?;
+    let job = source.jobs(context).backup(backup);
+    match create_job(&context.client, &job).await {
+        Ok(()) => Ok(of_run(Run::Running(None), &job.name_any()).0),
+        Err(crate::apply::Error::Object {
+            source: refusal @ kube::Error::Api(_),
+            ..
+        }) => Ok(Verdict::no(REFUSED, words(&refusal))),
+        Err(error) => Err(error.into()),
+    }
+}
+
+fn of_run(run: Run, job: &str) -> (Verdict, Option<BackupReport>) {
+    let verdict = match &run {
+        Run::Running(None) => Verdict::no("Running", format!("`kubectl logs job/{job}` shows how far it is")),
+        Run::Running(Some(cause)) | Run::Stuck(cause) => Verdict::no("Failing", format!("it is tried again: {cause}")),
+        Run::Failed(cause) => Verdict::no(FAILED, cause),
+        Run::Succeeded(None) => Verdict::yes("Verified", "its pod is gone: `kotoba backup list` shows the backup"),
+        Run::Succeeded(Some(report)) => Verdict::yes(
+            "Verified",
+            format!(
+                "{}: {} nodes, {} relationships",
+                report.id, report.nodes, report.relationships
+            ),
+        ),
+    };
+    (verdict, if let Run::Succeeded(report) = run { report } else { None })
+}

@@ -1,0 +1,347 @@
+//! Jobs that run `kotoba backup` and `kotoba restore` from the cluster's own image. They alone get the credentials of a store.
+
+use std::collections::BTreeMap;
+
+use k8s_openapi::api::batch::v1::{CronJob, CronJobSpec, Job, JobSpec, JobTemplateSpec};
+use k8s_openapi::api::core::v1::{Container, EnvVar, PodSpec, PodTemplateSpec, ResourceRequirements};
+use k8s_openapi::apimachinery::pkg::apis::meta::v1::{ObjectMeta, OwnerReference};
+use kube::{Resource, ResourceExt};
+use serde::de::DeserializeOwned;
+use serde_json::{Value, json};
+
+use super::pod::{as_typed, container_security, mount, pod_security, resources};
+use super::with;
+use crate::crd::{Drill, JobOptions, KotobaBackup, KotobaBackupSchedule, Recovery, Store};
+use crate::names::{
+    CLIENT_PORT, CONTAINER, GENERATION_ANNOTATION, JOB_OF_LABEL, OPERATOR, OWNER_LABEL, SCHEDULE_LABEL, TASK_LABEL,
+};
+use crate::platform::Platform;
+use crate::validate::{ValidatedCluster, quantity};
+
+pub const BACKUP: &str = "backup";
+pub const DRILL: &str = "drill";
+const RESTORE: &str = "restore";
+const STORE_DIRECTORY: &str = "/backups";
+const SCRATCH_DIRECTORY: &str = "/scratch";
+const CA_DIRECTORY: &str = "/etc/kotoba/store";
+const DEFAULT_DEADLINE_HOURS: i32 = 24;
+/// Each attempt goes on where the one before it stopped; together they outlast ten minutes of trouble.
+const RETRIES: i32 = 6;
+/// A run that could not begin in its time is made up for, unless that is longer ago.
+const LATE_START_S: i64 = 6 * 60 * 60;
+
+/// The cluster that jobs work for.
+pub struct Jobs<'a> {
+    pub cluster: &'a ValidatedCluster,
+    pub image: &'a str,
+    pub platform: &'a Platform,
+}
+
+/// What a job is made from.
+struct Task<'a> {
+    name: &'static str,
+    owner: OwnerReference,
+    generation: i64,
+    store: &'a Store,
+    options: &'a JobOptions,
+    arguments: Vec<String>,
+}
+
+impl Jobs<'_> {
+    /// The services have no endpoints yet, so it asks the members by their own names.
+    pub fn restore(&self, recovery: &Recovery) -> Job {
+        let name = &self.cluster.name;
+        let members = Vec::from_iter((0..self.cluster.replicas).map(|slot| name.client_address(slot)));
+        let mut arguments = vec![RESTORE.to_owned(), format!("--cluster={}", members.join(","))];
+        arguments.extend(recovery.backup.iter().map(|id| format!("--backup={id}")));
+        arguments.extend(recovery.cluster_id.iter().map(|id| format!("--of-cluster={id}")));
+        let task = Task {
+            name: RESTORE,
+            owner: self.cluster.owner.clone(),
+            generation: self.cluster.generation,
+            store: &recovery.store,
+            options: &recovery.job,
+            arguments,
+        };
+        self.job(name.restore_job(), &task)
+    }
+
+    pub fn backup(&self, backup: &KotobaBackup) -> Job {
+        let tag = format!("backup/{}/{}", backup.name_any(), backup.uid().unwrap_or_default());
+        let task = Task::of(
+            BACKUP,
+            backup,
+            (&backup.spec.store, &backup.spec.job),
+            self.create(&tag),
+        );
+        self.job(format!("{}-{BACKUP}", backup.name_any()), &task)
+    }
+
+    /// Its tag keeps it from deleting the backups of others in the same store.
+    pub fn scheduled_backups(&self, schedule: &KotobaBackupSchedule) -> CronJob {
+        let (spec, mut arguments) = (
+            &schedule.spec,
+            self.create(&format!("schedule/{}", schedule.name_any())),
+        );
+        arguments.extend(spec.keep.count.map(|count| format!("--keep={count}")));
+        arguments.extend(spec.keep.days.map(|days| format!("--keep-days={days}")));
+        let task = Task::of(BACKUP, schedule, (&spec.store, &spec.job), arguments);
+        self.cron_job(
+            schedule,
+            &task,
+            self.job_spec(&task, self.pod(&task)),
+            &spec.schedule,
+            spec.suspend,
+        )
+    }
+
+    pub fn drills(
+        &self,
+        schedule: &KotobaBackupSchedule,
+        drill: &Drill,
+        cluster_id: &str,
+        has_backup: bool,
+    ) -> CronJob {
+        let spec = &schedule.spec;
+        let arguments = [
+            BACKUP.to_owned(),
+            DRILL.to_owned(),
+            format!("--of-cluster={cluster_id}"),
+            format!("--dir={SCRATCH_DIRECTORY}"),
+        ];
+        let task = Task::of(DRILL, schedule, (&spec.store, &spec.job), arguments.into());
+        let claim = json!({
+            "accessModes": ["ReadWriteOnce"],
+            "storageClassName": self.cluster.storage_class,
+            "resources": { "requests": { "storage": drill.storage_size.clone().unwrap_or_else(|| self.size_of_one_copy()) } },
+        });
+        let mut pod = self.pod(&task);
+        let volume = json!({ "ephemeral": { "volumeClaimTemplate": { "spec": claim } } });
+        add_volume(&mut pod, "scratch", volume, SCRATCH_DIRECTORY, false);
+        pod.containers[0].resources = Some(
+            spec.job
+                .resources
+                .clone()
+                .unwrap_or_else(|| resources(&self.cluster.compute)),
+        );
+        let job = JobSpec {
+            // Each attempt takes another volume.
+            backoff_limit: Some(1),
+            ..self.job_spec(&task, pod)
+        };
+        self.cron_job(schedule, &task, job, &drill.schedule, spec.suspend || !has_backup)
+    }
+
+    fn size_of_one_copy(&self) -> String {
+        let ValidatedCluster {
+            replicas,
+            replication_factor,
+            ..
+        } = *self.cluster;
+        let copies = if replication_factor == 0 { 3 } else { replication_factor }.min(replicas);
+        let bytes = quantity(&self.cluster.storage_size).unwrap_or_default() * f64::from(replicas) / f64::from(copies);
+        format!("{}Mi", (bytes / f64::from(1 << 20)).ceil())
+    }
+
+    fn create(&self, tag: &str) -> Vec<String> {
+        let cluster = format!("--cluster={}", self.cluster.name.service_address(CLIENT_PORT));
+        [BACKUP, "create", &cluster, "--verify", &format!("--tag={tag}")]
+            .map(str::to_owned)
+            .into()
+    }
+
+    fn job(&self, name: String, task: &Task) -> Job {
+        Job {
+            metadata: self.owned(name, task),
+            spec: Some(self.job_spec(task, self.pod(task))),
+            status: None,
+        }
+    }
+
+    fn cron_job(
+        &self,
+        schedule: &KotobaBackupSchedule,
+        task: &Task,
+        job: JobSpec,
+        times: &str,
+        is_suspended: bool,
+    ) -> CronJob {
+        let mut of_jobs = self.metadata(task);
+        of_jobs
+            .labels
+            .get_or_insert_default()
+            .insert(SCHEDULE_LABEL.to_owned(), schedule.name_any());
+        CronJob {
+            metadata: self.owned(format!("{}-{}", schedule.name_any(), task.name), task),
+            spec: CronJobSpec {
+                schedule: times.to_owned(),
+                time_zone: schedule.spec.time_zone.clone(),
+                suspend: Some(is_suspended),
+                concurrency_policy: Some("Forbid".to_owned()),
+                starting_deadline_seconds: Some(LATE_START_S),
+                successful_jobs_history_limit: Some(1),
+                failed_jobs_history_limit: Some(1),
+                job_template: JobTemplateSpec {
+                    metadata: Some(of_jobs),
+                    spec: Some(job),
+                },
+            }
+            .into(),
+            status: None,
+        }
+    }
+
+    fn job_spec(&self, task: &Task, pod: PodSpec) -> JobSpec {
+        JobSpec {
+            backoff_limit: Some(RETRIES),
+            active_deadline_seconds: Some(
+                i64::from(task.options.deadline_hours.unwrap_or(DEFAULT_DEADLINE_HOURS)) * 3_600,
+            ),
+            template: PodTemplateSpec {
+                metadata: Some(with(self.metadata(task), &task.options.metadata)),
+                spec: Some(pod),
+            },
+            ..JobSpec::default()
+        }
+    }
+
+    fn owned(&self, name: String, task: &Task) -> ObjectMeta {
+        ObjectMeta {
+            name: Some(name),
+            namespace: Some(self.cluster.name.namespace.clone()),
+            owner_references: Some(vec![task.owner.clone()]),
+            ..self.metadata(task)
+        }
+    }
+
+    fn metadata(&self, task: &Task) -> ObjectMeta {
+        let labels = [
+            ("app.kubernetes.io/name", "kotoba"),
+            ("app.kubernetes.io/component", task.name),
+            ("app.kubernetes.io/managed-by", OPERATOR),
+            (JOB_OF_LABEL, &self.cluster.name.name),
+            (OWNER_LABEL, &task.owner.uid),
+            (TASK_LABEL, task.name),
+        ];
+        ObjectMeta {
+            labels: Some(labels.map(|(key, value)| (key.to_owned(), value.to_owned())).into()),
+            annotations: Some(BTreeMap::from([(
+                GENERATION_ANNOTATION.to_owned(),
+                task.generation.to_string(),
+            )])),
+            ..ObjectMeta::default()
+        }
+    }
+
+    fn pod(&self, task: &Task) -> PodSpec {
+        let members = self.cluster.overlay.lay_over(PodTemplateSpec {
+            metadata: Some(ObjectMeta::default()),
+            spec: Some(PodSpec {
+                security_context: Some(pod_security(self.platform)),
+                ..PodSpec::default()
+            }),
+        });
+        let (members, account) = (
+            members.spec.unwrap_or_default(),
+            task.options.service_account_name.as_ref(),
+        );
+        let mut pod = PodSpec {
+            restart_policy: Some("Never".to_owned()),
+            service_account_name: Some(account.unwrap_or(&self.cluster.name.name).clone()),
+            automount_service_account_token: Some(false),
+            enable_service_links: Some(false),
+            security_context: members.security_context,
+            image_pull_secrets: members.image_pull_secrets,
+            node_selector: members.node_selector,
+            tolerations: members.tolerations,
+            containers: vec![self.container(task)],
+            ..PodSpec::default()
+        };
+        if let Some(claim) = &task.store.claim_name {
+            let volume = json!({ "persistentVolumeClaim": { "claimName": claim } });
+            add_volume(&mut pod, "store", volume, STORE_DIRECTORY, task.name != BACKUP);
+        }
+        if let Some(map) = &task.store.ca_config_map {
+            add_volume(
+                &mut pod,
+                "store-ca",
+                json!({ "configMap": { "name": map } }),
+                CA_DIRECTORY,
+                true,
+            );
+        }
+        pod
+    }
+
+    fn container(&self, task: &Task) -> Container {
+        let store = task.store;
+        let last = [
+            "--report=/dev/termination-log",
+            "--",
+            store.url.as_deref().unwrap_or(STORE_DIRECTORY),
+        ];
+        let arguments = task.arguments.iter().map(String::as_str).chain(last);
+        let variables = [
+            ("AWS_ENDPOINT_URL", store.endpoint.clone()),
+            ("AWS_REGION", store.region.clone()),
+            (
+                "AWS_CA_BUNDLE",
+                store.ca_config_map.as_ref().map(|_| format!("{CA_DIRECTORY}/ca.crt")),
+            ),
+        ];
+        let variable = |(name, value): (&str, Option<String>)| {
+            Some(EnvVar {
+                name: name.to_owned(),
+                value: Some(as_typed(&value?)),
+                value_from: None,
+            })
+        };
+        let usual = || -> ResourceRequirements { typed(json!({ "requests": { "cpu": "100m", "memory": "256Mi" } })) };
+        Container {
+            name: CONTAINER.to_owned(),
+            image: Some(self.image.to_owned()),
+            image_pull_policy: Some(self.cluster.image_pull_policy.as_str().to_owned()),
+            args: Some(arguments.map(as_typed).collect()),
+            env: Some(variables.into_iter().filter_map(variable).collect()),
+            env_from: store
+                .secret
+                .as_ref()
+                .map(|name| typed(json!([{ "secretRef": { "name": name } }]))),
+            resources: Some(task.options.resources.clone().unwrap_or_else(usual)),
+            security_context: Some(container_security()),
+            termination_message_policy: Some("FallbackToLogsOnError".to_owned()),
+            ..Container::default()
+        }
+    }
+}
+
+impl<'a> Task<'a> {
+    fn of(
+        name: &'static str,
+        owner: &impl Resource<DynamicType = ()>,
+        (store, options): (&'a Store, &'a JobOptions),
+        arguments: Vec<String>,
+    ) -> Self {
+        Task {
+            name,
+            owner: owner.controller_owner_ref(&()).unwrap_or_default(),
+            generation: owner.meta().generation.unwrap_or_default(),
+            store,
+            options,
+            arguments,
+        }
+    }
+}
+
+fn add_volume(pod: &mut PodSpec, name: &str, mut source: Value, path: &str, is_read_only: bool) {
+    source["name"] = name.into();
+    pod.volumes.get_or_insert_default().push(typed(source));
+    pod.containers[0]
+        .volume_mounts
+        .get_or_insert_default()
+        .push(mount(name, path, is_read_only));
+}
+
+fn typed<T: DeserializeOwned>(value: Value) -> T {
+    serde_json::from_value(value).expect("it is written as Kubernetes reads it")
+}

@@ -1,0 +1,198 @@
+//! What has come of the jobs of one resource, and what is known of a cluster's backups.
+
+use k8s_openapi::api::batch::v1::Job;
+use k8s_openapi::api::core::v1::Pod;
+use k8s_openapi::apimachinery::pkg::apis::meta::v1::Time;
+use k8s_openapi::jiff::{SignedDuration, Timestamp};
+use kube::api::{Api, ListParams};
+use kube::{Client, ResourceExt};
+use serde::Deserialize;
+
+use super::api::{Error, list_labelled};
+use super::pod::trouble;
+use crate::crd::{BackupReport, KotobaBackup, KotobaBackupSchedule};
+use crate::names::{ClusterName, GENERATION_ANNOTATION, OWNER_LABEL, TASK_LABEL};
+use crate::refusal::words;
+
+/// A pod may wait so long for a volume or an image before that is trouble.
+const START_WITHIN: SignedDuration = SignedDuration::from_mins(2);
+/// What the kubelet says of a Secret that is missing; waiting does not help.
+const MISCONFIGURED: &str = "CreateContainerConfigError";
+const MAX_MESSAGE_LENGTH: usize = 1_000;
+
+#[derive(Clone, Debug, PartialEq)]
+pub struct SeenJob {
+    pub name: String,
+    pub uid: String,
+    pub task: String,
+    /// Of the resource that it was made from.
+    pub generation: i64,
+    pub run: Run,
+}
+
+#[derive(Clone, Debug, PartialEq)]
+pub enum Run {
+    /// With the error of the attempt before, if there was one.
+    Running(Option<String>),
+    /// Its pod does not start, for this reason.
+    Stuck(String),
+    /// The report is lost where the pod was deleted first.
+    Succeeded(Option<BackupReport>),
+    Failed(String),
+}
+
+/// The resources that back a cluster up.
+#[derive(Clone, Debug, Default, PartialEq)]
+pub struct Backups {
+    pub single: Vec<KotobaBackup>,
+    pub schedules: Vec<KotobaBackupSchedule>,
+    /// Why they cannot be listed.
+    pub unreadable: Option<String>,
+}
+
+/// What `kotoba --report` writes.
+#[derive(Deserialize)]
+struct Report {
+    id: String,
+    cluster_id: String,
+    time: Time,
+    seconds: f64,
+    bytes: i64,
+    nodes: i64,
+    relationships: i64,
+}
+
+impl Run {
+    pub fn failure(&self) -> Option<&str> {
+        match self {
+            Run::Running(None) | Run::Succeeded(_) => None,
+            Run::Running(Some(cause)) | Run::Stuck(cause) | Run::Failed(cause) => Some(cause),
+        }
+    }
+
+    pub fn has_ended(&self) -> bool {
+        matches!(self, Run::Succeeded(_) | Run::Failed(_))
+    }
+}
+
+impl SeenJob {
+    /// It fails, and its resource was edited since: a new one may do better.
+    pub fn is_superseded(&self, generation: i64) -> bool {
+        self.run.failure().is_some() && self.generation != generation
+    }
+}
+
+/// The oldest first.
+pub async fn read_jobs(client: &Client, namespace: &str, owner_uid: &str) -> Result<Vec<SeenJob>, Error> {
+    let selector = format!("{OWNER_LABEL}={owner_uid}");
+    // Pods second, so that those of a job that has ended are seen with their last words.
+    let mut jobs: Vec<Job> = list_labelled(client, namespace, &selector).await?;
+    let mut pods: Vec<Pod> = list_labelled(client, namespace, &selector).await?;
+    jobs.retain(|job| job.metadata.deletion_timestamp.is_none());
+    jobs.sort_by_key(ResourceExt::creation_timestamp);
+    pods.sort_by_key(ResourceExt::creation_timestamp);
+    let seen = |job: &Job| {
+        let uid = job.uid().unwrap_or_default();
+        let own = pods
+            .iter()
+            .filter(|pod| pod.owner_references().iter().any(|owner| owner.uid == uid));
+        SeenJob {
+            run: run_of(job, &Vec::from_iter(own.rev()), Timestamp::now()),
+            name: job.name_any(),
+            task: job.labels().get(TASK_LABEL).cloned().unwrap_or_default(),
+            generation: job
+                .annotations()
+                .get(GENERATION_ANNOTATION)
+                .and_then(|text| text.parse().ok())
+                .unwrap_or_default(),
+            uid,
+        }
+    };
+    Ok(jobs.iter().map(seen).collect())
+}
+
+fn run_of(job: &Job, newest_first: &[&Pod], now: Timestamp) -> Run {
+    let conditions = job.status.iter().flat_map(|status| status.conditions.iter().flatten());
+    let ended = |type_: &str| {
+        conditions
+            .clone()
+            .find(|condition| condition.type_ == type_ && condition.status == "True")
+    };
+    let ends = newest_first.iter().filter_map(|pod| {
+        pod.status
+            .as_ref()?
+            .container_statuses
+            .as_ref()?
+            .iter()
+            .find(|container| container.name == crate::names::CONTAINER)?
+            .state
+            .as_ref()?
+            .terminated
+            .as_ref()
+    });
+    let error = ends.clone().find(|end| end.exit_code != 0).map(|end| {
+        let said = end
+            .message
+            .as_ref()
+            .or(end.reason.as_ref())
+            .map_or("it has failed", |text| text.trim());
+        said.chars().take(MAX_MESSAGE_LENGTH).collect::<String>()
+    });
+    if ended("Complete").is_some() {
+        let mut successes = ends.filter(|end| end.exit_code == 0);
+        return Run::Succeeded(successes.find_map(|end| report(end.message.as_ref()?, end.finished_at.clone()?)));
+    }
+    if let Some(failed) = ended("Failed") {
+        return Run::Failed(error.or(failed.message.clone()).unwrap_or_default());
+    }
+    let is_late = |created: Option<Time>| created.is_some_and(|created| now.duration_since(created.0) >= START_WITHIN);
+    let waits = match newest_first.first() {
+        Some(pod) => trouble(pod).filter(|why| why.starts_with(MISCONFIGURED) || is_late(pod.creation_timestamp())),
+        None => {
+            is_late(job.creation_timestamp()).then(|| format!("`kubectl describe job {}` says why", job.name_any()))
+        }
+    };
+    waits.map_or(Run::Running(error), |why| {
+        Run::Stuck(format!("its pod does not start: {why}"))
+    })
+}
+
+fn report(text: &str, finished_at: Time) -> Option<BackupReport> {
+    let report: Report = serde_json::from_str(text).ok()?;
+    Some(BackupReport {
+        id: report.id,
+        cluster_id: report.cluster_id,
+        time: report.time,
+        finished_at,
+        seconds: report.seconds.ceil() as i64,
+        bytes: report.bytes,
+        nodes: report.nodes,
+        relationships: report.relationships,
+    })
+}
+
+/// Never fails: a cluster does not depend on its backups, whose CRDs may not be installed.
+pub(super) async fn read_backups(client: &Client, name: &ClusterName) -> Backups {
+    let (single, schedules) = (
+        Api::<KotobaBackup>::namespaced(client.clone(), &name.namespace),
+        Api::<KotobaBackupSchedule>::namespaced(client.clone(), &name.namespace),
+    );
+    let all = ListParams::default();
+    match futures::try_join!(single.list(&all), schedules.list(&all)) {
+        Ok((single, schedules)) => Backups {
+            single: single
+                .into_iter()
+                .filter(|backup| backup.spec.cluster == name.name)
+                .collect(),
+            schedules: schedules
+                .into_iter()
+                .filter(|schedule| schedule.spec.cluster == name.name)
+                .collect(),
+            unreadable: None,
+        },
+        Err(error) => Backups {
+            unreadable: Some(words(&error)),
+            ..Backups::default()
+        },
+    }
+}

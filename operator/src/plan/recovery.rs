@@ -1,0 +1,108 @@
+//! A new cluster that begins with a backup: it is founded empty and closed to clients, and a job restores the backup.
+
+use super::{Activity, Next, Predicate, founding};
+use crate::crd::{RecoveryState, RecoveryStatus};
+use crate::observe::{Observed, Run};
+use crate::validate::ValidatedCluster;
+
+/// What becomes of the job that restores.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum RestoreJob {
+    Leave,
+    Create,
+    Delete,
+}
+
+/// How far the restore is, by the database's word or the last status; none where the cluster has none.
+pub fn recovery_status(cluster: &ValidatedCluster, observed: &Observed) -> Option<RecoveryStatus> {
+    let recorded = observed.recorded.recovery.clone();
+    if recorded
+        .as_ref()
+        .is_some_and(|recorded| recorded.state == RecoveryState::Done)
+    {
+        return recorded;
+    }
+    let told = observed
+        .database
+        .catalogue()
+        .and_then(|catalogue| catalogue.restore.clone());
+    // Where the spec has dropped it before it began, it is remembered until its job is gone.
+    let is_wanted = cluster.recovery.is_some() || observed.restore_job.is_some();
+    let pending = RecoveryStatus {
+        message: "the cluster is closed until its backup is restored".to_owned(),
+        ..RecoveryStatus::default()
+    };
+    let begun = recorded.filter(|recorded| recorded.state != RecoveryState::Pending);
+    told.or(begun).or(is_wanted.then_some(pending))
+}
+
+/// The recovery of the spec, unless it is done.
+fn unfinished(cluster: &ValidatedCluster, observed: &Observed) -> Option<RecoveryStatus> {
+    recovery_status(cluster, observed)
+        .filter(|status| cluster.recovery.is_some() && status.state != RecoveryState::Done)
+}
+
+pub(super) fn is_closed(cluster: &ValidatedCluster, observed: &Observed) -> bool {
+    unfinished(cluster, observed).is_some()
+}
+
+/// Disks with data beside a backup: either may be the wanted one, so no pod runs until a person has chosen.
+pub(super) fn disks_in_the_way(cluster: &ValidatedCluster, observed: &Observed) -> Option<Next> {
+    if cluster.recovery.is_none()
+        || observed.recorded.cluster_id.is_some()
+        || founding::founding_began(cluster, observed)
+    {
+        return None;
+    }
+    let used = observed.slots.iter().filter(|(_, slot)| {
+        let noted = slot.claim.as_ref().and_then(|claim| claim.disk.as_ref()?.member_id);
+        noted.is_some()
+            || slot
+                .process
+                .identity()
+                .is_some_and(|identity| identity.membership.is_some())
+    });
+    let claims = Vec::from_iter(used.map(|(slot, _)| cluster.name.claim(*slot)));
+    let message = format!(
+        "spec.bootstrap.recovery names a backup, and the disks {} hold data; neither is opened. To open the disks, remove \
+         spec.bootstrap. To restore the backup, annotate these claims kotoba.dev/deletion-allowed=true and delete them, or make \
+         the cluster under another name",
+        claims.join(", ")
+    );
+    (!claims.is_empty()).then(|| Next::wait(Activity::Bootstrapping, Predicate::DisksNotEmpty, message))
+}
+
+/// What a founded cluster waits for until it opens.
+pub(super) fn next(cluster: &ValidatedCluster, observed: &Observed) -> Option<Next> {
+    let (status, job) = (unfinished(cluster, observed)?, cluster.name.restore_job());
+    let needs_job = status.state == RecoveryState::Pending || status.objects_left > 0;
+    let (predicate, message) = match observed.restore_job.as_ref().map(|job| &job.run).filter(|_| needs_job) {
+        _ if status.state == RecoveryState::Failed => (Predicate::RestoreFailed, status.message),
+        Some(Run::Failed(cause)) => (
+            Predicate::RestoreFailed,
+            format!(
+                "the restore has failed: {cause}. Mend spec.bootstrap.recovery; or mend the store and delete the job {job}"
+            ),
+        ),
+        Some(Run::Stuck(cause) | Run::Running(Some(cause))) => {
+            (Predicate::Restoring, format!("the job {job} is tried again: {cause}"))
+        }
+        Some(Run::Running(None) | Run::Succeeded(_)) | None => (Predicate::Restoring, status.message),
+    };
+    Some(Next::wait(Activity::Bootstrapping, predicate, message))
+}
+
+pub(super) fn job(cluster: &ValidatedCluster, observed: &Observed) -> RestoreJob {
+    let serves = observed.recorded.cluster_id.is_some()
+        && observed
+            .database
+            .catalogue()
+            .is_some_and(|catalogue| catalogue.linearizable);
+    match (&observed.restore_job, unfinished(cluster, observed)) {
+        (Some(job), _) if cluster.recovery.is_none() || job.is_superseded(cluster.generation) => RestoreJob::Delete,
+        (None, Some(status)) if serves && !cluster.suspend && status.state != RecoveryState::Failed => {
+            RestoreJob::Create
+        }
+        (Some(_) | None, _) => RestoreJob::Leave,
+    }
+}

@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # What is too long for `make test`, on a release build: the openCypher TCK over Bolt; all steps on Kubernetes, and some on
-# its oldest version with IPv6 alone; a large graph that is loaded, and a tenth of it deleted; greedy clients.
+# its oldest version with IPv6 alone; a backup and its restore; a large graph that is loaded, and a tenth of it deleted; greedy clients.
 # Fails where a count is wrong, a request fails, a leader changes, a member exceeds its memory or the space does not come back.
 # The figures are in target/soak/RESULTS.md. Arguments go to the generator.
 set -euo pipefail
@@ -17,4 +17,4 @@ cargo run --quiet --locked --bin kind-test -- run || [[ $? == 77 ]]
 KOTOBA_OLDEST=1 KOTOBA_IPV6=1 cargo run --quiet --locked --bin kind-test -- run \
   --only install,helm-test,create,connect,refused,placed,dependency,uninstall || [[ $? == 77 ]]
 exec cargo run --quiet --locked --release -p kotoba-bench -- \
-  --only bulk,neighbours --rounds 1 --results target/soak --plots target/soak "$@"
+  --only backups,bulk,neighbours --rounds 1 --results target/soak --plots target/soak "$@"

@@ -6,8 +6,8 @@ use clap::ValueEnum;
 use crate::report::Report;
 use crate::settings::Settings;
 use crate::{
-    bulk, changes, contention, creates, cypher, failover, growth, idle, load, neighbours, open, partitions, recovery,
-    traversal,
+    backups, bulk, changes, contention, creates, cypher, failover, growth, idle, load, neighbours, open, partitions,
+    recovery, traversal,
 };
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, ValueEnum)]
@@ -40,10 +40,12 @@ pub enum Part {
     Bulk,
     /// A modest client beside greedy ones
     Neighbours,
+    /// A backup alone and beside a writer, and its restore into a larger cluster
+    Backups,
 }
 
 impl Part {
-    pub const ALL: [Part; 14] = [
+    pub const ALL: [Part; 15] = [
         Part::Creates,
         Part::Contention,
         Part::Traversal,
@@ -58,6 +60,7 @@ impl Part {
         Part::Load,
         Part::Bulk,
         Part::Neighbours,
+        Part::Backups,
     ];
 
     pub async fn measure(self, settings: &Settings) -> Result<Report> {
@@ -75,6 +78,7 @@ impl Part {
             Part::Growth => growth::measure(settings).await,
             Part::Bulk => bulk::measure(settings).await,
             Part::Neighbours => neighbours::measure(settings).await,
+            Part::Backups => backups::measure(settings).await,
             Part::Load => load::measure(settings).await,
         }
     }

@@ -15,6 +15,7 @@ mod kubernetes;
 mod platform;
 mod process;
 mod runner;
+mod s3;
 mod sample;
 mod say;
 mod settings;

@@ -178,14 +178,19 @@ impl Trial {
 
     /// Everything that must be in the database is there: the loaded graph, and every acknowledged write.
     pub async fn verify(&mut self) -> Result<()> {
-        let data = self.data()?;
         let database = self.database().await?;
+        self.verify_in(&database).await
+    }
+
+    /// The same of a copy of the database.
+    pub async fn verify_in(&mut self, database: &Member) -> Result<()> {
+        let data = self.data()?;
         let walk = Walk {
             space: "Person".to_owned(),
             kind: friendship(&data.graph)?,
         };
-        compare(&database, &data.graph, &walk).await?;
-        writer::check::check(&database, &self.ledger).await
+        compare(database, &data.graph, &walk).await?;
+        writer::check::check(database, &self.ledger).await
     }
 
     /// Every acknowledged write is there. After a step that moves no data: reading the whole graph takes longer than most.

@@ -61,7 +61,7 @@ pub async fn find_service(client: &Client, namespace: &str) -> Result<ClientServ
         .with_context(|| format!("no service with a port named {CLIENT_PORT_NAME} in {namespace}"))
 }
 
-fn client_service(service: &Service) -> Option<ClientService> {
+pub fn client_service(service: &Service) -> Option<ClientService> {
     let spec = service.spec.as_ref()?;
     let address = spec.cluster_ip.clone().filter(|ip| ip != "None")?;
     let port = spec

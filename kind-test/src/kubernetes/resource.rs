@@ -35,7 +35,11 @@ pub struct Condition {
 
 impl Resource {
     pub fn new(client: &Client, namespace: &str, name: &str) -> Self {
-        let kind = GroupVersionKind::gvk("kotoba.dev", "v1alpha1", "KotobaCluster");
+        Self::of_kind(client, "KotobaCluster", namespace, name)
+    }
+
+    pub fn of_kind(client: &Client, kind: &str, namespace: &str, name: &str) -> Self {
+        let kind = GroupVersionKind::gvk("kotoba.dev", "v1alpha1", kind);
         let resource = ApiResource::from_gvk(&kind);
         Resource {
             api: Api::namespaced_with(client.clone(), namespace, &resource),
@@ -50,14 +54,14 @@ impl Resource {
             .patch(&self.name, &how, &Patch::Apply(manifest))
             .await
             .map(drop)
-            .with_context(|| format!("applying the KotobaCluster {}", self.name))
+            .with_context(|| format!("applying the resource {}", self.name))
     }
 
     pub async fn state(&self) -> Result<State> {
         let object = self.api.get(&self.name).await;
         object
             .map(State)
-            .with_context(|| format!("reading the KotobaCluster {}", self.name))
+            .with_context(|| format!("reading the resource {}", self.name))
     }
 
     /// Sets the number of members as `kubectl scale` does.
@@ -118,7 +122,7 @@ impl Resource {
         self.api
             .delete(&self.name, &DeleteParams::foreground())
             .await
-            .with_context(|| format!("deleting the KotobaCluster {}", self.name))?;
+            .with_context(|| format!("deleting the resource {}", self.name))?;
         until("end of the KotobaCluster", limit, || async {
             Ok(match self.api.get_opt(&self.name).await? {
                 None => Seen::Done(()),

@@ -1,6 +1,7 @@
 //! The steps of a run, in order. Each stands on what the ones before have left.
 
 mod absence;
+mod backup;
 mod connect;
 mod console;
 mod create;
@@ -95,6 +96,12 @@ pub const ALL: &[Step] = &[
         load::verify
     ),
     step!("cypher", "counts in Cypher; Bolt through the service", 3, cypher::ask),
+    step!(
+        "backup",
+        "a scheduled backup under a writer, a drill, a recovery into five members, a Secret that is deleted",
+        20,
+        backup::backup
+    ),
     step!(
         "console",
         "kubectl kotoba console outlives a pod; the pod network is refused",
@@ -265,6 +272,7 @@ pub const ALL: &[Step] = &[
 /// What a short run leaves to `make soak`.
 pub const SOAK_ONLY: &[&str] = &[
     "pre-stop",
+    "backup",
     "delete-pod-1",
     "delete-pod-2",
     "verify-scaled",

@@ -1,0 +1,85 @@
+//! A real S3 server, SeaweedFS, on the host's end of the self-made Kubernetes' bridge, where its pods reach it.
+
+use std::net::{IpAddr, SocketAddr};
+use std::time::Duration;
+
+use anyhow::{Context, Result};
+use kube::config::Kubeconfig;
+use serde_json::json;
+use tokio::process::Child;
+
+use crate::kubernetes::reach::{answers, free_port};
+use crate::process::Program;
+use crate::say::say;
+use crate::trial::Trial;
+use crate::wait::{until, when_none};
+
+pub const KEY: &str = "key";
+pub const SECRET: &str = "secret-of-the-test";
+const INSTALL_LIMIT: Duration = Duration::from_secs(900);
+const START_LIMIT: Duration = Duration::from_secs(60);
+
+/// Ends when it is dropped.
+pub struct S3 {
+    pub endpoint: String,
+    _server: Child,
+}
+
+/// None where SeaweedFS cannot be had, or the pods cannot reach this machine.
+pub async fn start(trial: &Trial) -> Result<Option<S3>> {
+    let script = Program::new(trial.settings.repository.join("scripts/seaweedfs.sh"));
+    let found = script.output(INSTALL_LIMIT).await?;
+    let Some(host) = host_address(trial)?.filter(|host| found.status.success() && !host.is_loopback()) else {
+        say("SKIPPED: no S3 server can be had for these pods; the backups go to a volume");
+        return Ok(None);
+    };
+    let folder = trial.settings.scratch.join("s3");
+    let _ = std::fs::remove_dir_all(&folder);
+    std::fs::create_dir_all(&folder)?;
+    let identity =
+        json!({"name": "test", "credentials": [{"accessKey": KEY, "secretKey": SECRET}], "actions": ["Admin"]});
+    std::fs::write(folder.join("s3.json"), json!({"identities": [identity]}).to_string())?;
+    let (address, folder) = (SocketAddr::new(host, free_port()?), folder.display());
+    let mut flags = vec![
+        format!("-s3.port={}", address.port()),
+        format!("-s3.port.grpc={}", free_port()?),
+    ];
+    for part in ["filer", "master", "volume"] {
+        flags.extend([
+            format!("-{part}.port={}", free_port()?),
+            format!("-{part}.port.grpc={}", free_port()?),
+        ]);
+    }
+    let server = tokio::process::Command::new(String::from_utf8(found.stdout)?.trim())
+        .args("server -ip=127.0.0.1 -s3 -s3.port.iceberg=0 -master.peers=none -master.telemetry=false".split(' '))
+        .args("-master.volumeSizeLimitMB=256 -volume.max=32 -volume.minFreeSpace=0".split(' '))
+        .args([
+            format!("-dir={folder}"),
+            format!("-s3.config={folder}/s3.json"),
+            format!("-s3.ip.bind={host}"),
+        ])
+        .args(flags)
+        .stdout(std::process::Stdio::null())
+        .stderr(std::fs::File::create(format!("{folder}/log"))?)
+        .kill_on_drop(true)
+        .spawn()
+        .context("starting SeaweedFS")?;
+    until("the S3 server", START_LIMIT, || async {
+        Ok(when_none(
+            (!answers(&address.to_string()).await).then(|| "nothing listens yet".to_owned()),
+        ))
+    })
+    .await?;
+    Ok(Some(S3 {
+        endpoint: format!("http://{address}"),
+        _server: server,
+    }))
+}
+
+/// The API server of the self-made Kubernetes runs on the host.
+fn host_address(trial: &Trial) -> Result<Option<IpAddr>> {
+    let clusters = Kubeconfig::read_from(&trial.platform.kubeconfig)?.clusters;
+    let server = clusters.into_iter().find_map(|named| named.cluster?.server);
+    let address = server.and_then(|url| url.strip_prefix("https://")?.parse::<SocketAddr>().ok());
+    Ok(address.filter(|_| trial.platform.is_ours()).map(|address| address.ip()))
+}

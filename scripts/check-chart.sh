@@ -78,7 +78,7 @@ each_variant() {
 # What the operator makes of a cluster, as its tests pin it.
 objects() {
   local snapshot
-  for snapshot in operator/tests/it/snapshots/*.snap; do
+  for snapshot in operator/tests/it/snapshots/it__"${1:-}"*.snap; do
     awk 'heads >= 2; /^---$/ { heads++ }' "$snapshot"
     echo ---
   done
@@ -123,7 +123,7 @@ secure() {
   folder=$(mktemp -d)
   cat >"$folder/rendered.yaml"
   said=$("$checkov" --framework kubernetes --compact --quiet --skip-download --directory "$folder" \
-    --skip-check CKV_K8S_11,CKV_K8S_15,CKV_K8S_43,CKV_K8S_38,CKV_K8S_8,CKV_K8S_9,CKV2_K8S_6) || {
+    --skip-check CKV_K8S_11,CKV_K8S_15,CKV_K8S_43,CKV_K8S_38,CKV_K8S_8,CKV_K8S_9,CKV2_K8S_6"${1:+,$1}") || {
     echo "$said" >&2
     rm -rf "$folder"
     return 1
@@ -133,7 +133,9 @@ secure() {
 
 check_security() {
   render | secure || { echo "checkov refuses the chart as it is installed" >&2; exit 1; }
-  objects | secure || { echo "checkov refuses the objects of a cluster" >&2; exit 1; }
+  objects objects | secure || { echo "checkov refuses the objects of a cluster" >&2; exit 1; }
+  # Clients of S3 take their keys from variables; and the memory limit of a job is in the person's hand.
+  objects backups | secure CKV_K8S_35,CKV_K8S_13 || { echo "checkov refuses the jobs of a schedule" >&2; exit 1; }
 }
 
 check_monitoring() {

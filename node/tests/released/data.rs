@@ -89,9 +89,10 @@ fn the_disks_of_released_builds_are_backed_up_and_restored_as_the_graph_that_the
             let settled = async |client: &KotobaCluster| {
                 let mut all = nodes(client.fetch_rows(find_nodes("", [])).await.unwrap());
                 all.retain(|id, _| story.pairs.iter().all(|pair| ![pair.left, pair.right].contains(id)));
-                all
+                // As text, since a NaN equals nothing.
+                format!("{all:#?}")
             };
-            assert!(settled(&ours).await == settled(theirs).await);
+            same(&settled(&ours).await, &settled(theirs).await);
             for pair in &story.pairs {
                 is_whole(&ours, pair).await;
             }

@@ -78,8 +78,13 @@ async fn the_jobs_of_a_schedule_are_placed_as_members_and_are_no_endpoints() {
         json!({ "spec": { "nodeSelector": { "pool": "graphs" }, "imagePullSecrets": [{ "name": "registry" }] } });
     let world = scheduled(json!({ "replicas": 5, "podTemplate": placed })).await;
     let cron_jobs = world.api.store().all("cronjobs");
-    let specs = Vec::from_iter(cron_jobs.iter().map(|cron_job| cron_job["spec"].clone()));
-    let text = serde_yaml_ng::to_string(&specs).unwrap();
+    let manifest = |cron_job: &Value| {
+        let metadata = json!({ "name": cron_job["metadata"]["name"], "namespace": cron_job["metadata"]["namespace"] });
+        let object =
+            json!({ "apiVersion": "batch/v1", "kind": "CronJob", "metadata": metadata, "spec": cron_job["spec"] });
+        serde_yaml_ng::to_string(&object).unwrap()
+    };
+    let text = Vec::from_iter(cron_jobs.iter().map(manifest)).join("---\n");
     let text = text.replace(
         world.object(SCHEDULES, "nightly")["metadata"]["uid"].as_str().unwrap(),
         "UID",

@@ -2,6 +2,7 @@
 # Prints the path of SeaweedFS, the S3 server of the tests: the one on the PATH, else conda-forge's, installed into the cache.
 # Ends with 77 where it cannot be had, and says so.
 set -euo pipefail
+command -v openssl >/dev/null || { echo "SKIPPED: the certificate of SeaweedFS needs openssl" >&2; exit 77; }
 command -v weed && exit
 cache=${KOTOBA_CACHE:-$HOME/.cache/kotoba}
 folder=$cache/seaweedfs-4

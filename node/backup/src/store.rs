@@ -13,10 +13,11 @@ use object_store::path::Path;
 use object_store::prefix::PrefixStore;
 use object_store::{Certificate, ClientOptions, ListResult, ObjectStore, ObjectStoreExt, RetryConfig};
 
-use crate::Error;
+use crate::{Error, Progress};
 
 /// One object, up to 16 MiB, may take so many times the patience.
 const PATIENCE_OF_AN_OBJECT: u32 = 4;
+const PROBE_WITHIN: Duration = Duration::from_secs(3);
 const NO_KEYS: &str =
     "AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY are not set, so the identity of the machine or pod was used";
 
@@ -35,6 +36,8 @@ pub struct StoreOptions {
 #[derive(Clone)]
 pub struct Store {
     objects: Arc<dyn ObjectStore>,
+    /// Of a bucket: the same, but no request is sent again.
+    without_retries: Option<Arc<dyn ObjectStore>>,
     url: String,
     has_no_keys: bool,
 }
@@ -42,21 +45,53 @@ pub struct Store {
 impl Store {
     /// `s3://BUCKET/PREFIX`, or a folder. Keys and region come from the environment, as with Amazon's tools.
     pub fn open(url: &str, options: &StoreOptions) -> Result<Self, Error> {
-        let (objects, has_no_keys) = match url.split_once("://") {
+        let store = match url.split_once("://") {
             Some(("s3", place)) => bucket(place, options)?,
-            Some(("file", path)) => (folder(path, options)?, false),
-            None => (folder(url, options)?, false),
+            Some(("file", path)) => folder(path, options)?,
+            None => folder(url, options)?,
             Some((scheme, _)) => {
                 return Err(Error::Usage(format!(
                     "a store is a folder or s3://BUCKET/PREFIX, not {scheme}://; name an S3 server with --endpoint"
                 )));
             }
         };
-        Ok(Store {
-            objects,
-            url: url.trim_end_matches('/').to_owned(),
-            has_no_keys,
-        })
+        let url = url.trim_end_matches('/').to_owned();
+        Ok(Store { url, ..store })
+    }
+
+    fn of(objects: impl ObjectStore) -> Self {
+        Store {
+            objects: Arc::new(objects),
+            without_retries: None,
+            url: String::new(),
+            has_no_keys: false,
+        }
+    }
+
+    /// Says at once what the first request would say only behind all its retries. Waiting mends no certificate.
+    pub async fn probe(&self, progress: &dyn Progress) -> Result<(), Error> {
+        let Some(objects) = &self.without_retries else {
+            return Ok(());
+        };
+        let answer = tokio::time::timeout(PROBE_WITHIN, objects.head(&Path::from("probe"))).await;
+        let Ok(Err(error @ object_store::Error::Generic { .. })) = answer else {
+            return Ok(());
+        };
+        match error_chain(&error).rsplit_once("invalid peer certificate: ") {
+            Some((_, fault)) => Err(Error::Usage(format!(
+                "the certificate of the server of {} is not trusted: {fault}; name its authority with --store-ca, or \
+                 store.caConfigMap in a resource",
+                self.url
+            ))),
+            None => {
+                progress.remark(&format!(
+                    "{} fails, and is asked again: {}",
+                    self.url,
+                    self.cause(&error)
+                ));
+                Ok(())
+            }
+        }
     }
 
     pub fn url(&self) -> &str {
@@ -108,33 +143,48 @@ impl Store {
     }
 
     fn failed(&self, action: &'static str, path: &Path) -> impl FnOnce(object_store::Error) -> Error {
-        let (place, has_no_keys) = (self.place(path), self.has_no_keys);
-        move |error| {
-            // The library's messages repeat their causes, but for the last.
-            let (mut cause, chain) = (error.to_string(), error_chain(&error));
-            if let Some(root) = chain.rsplit(": ").next().filter(|root| !cause.contains(root)) {
-                cause = format!("{cause}: {root}");
-            }
-            if has_no_keys {
-                cause = format!("{cause} ({NO_KEYS})");
-            }
-            Error::Store { action, place, cause }
+        move |error| Error::Store {
+            action,
+            place: self.place(path),
+            cause: self.cause(&error),
         }
+    }
+
+    fn cause(&self, error: &object_store::Error) -> String {
+        // The library's messages repeat their causes, but for the last.
+        let (mut cause, chain) = (error.to_string(), error_chain(error));
+        if let Some(root) = chain.rsplit(": ").next().filter(|root| !cause.contains(root)) {
+            cause = format!("{cause}: {root}");
+        }
+        cause = without_xml(&cause).unwrap_or(cause);
+        if self.has_no_keys {
+            cause = format!("{cause} ({NO_KEYS})");
+        }
+        cause
     }
 }
 
-fn folder(path: &str, options: &StoreOptions) -> Result<Arc<dyn ObjectStore>, Error> {
+/// Of the document with which an S3 server refuses a request, the code and the message stay.
+fn without_xml(cause: &str) -> Option<String> {
+    let (before, document) = cause.split_at(cause.find('<')?);
+    let element = |name: &str| Some(document.split_once(&format!("<{name}>"))?.1.split_once('<')?.0);
+    let code = element("Code")?;
+    Some(element("Message").map_or(format!("{before}{code}"), |message| {
+        format!("{before}{code}: {message}")
+    }))
+}
+
+fn folder(path: &str, options: &StoreOptions) -> Result<Store, Error> {
     let failed = |cause: &dyn std::fmt::Display| Error::Usage(format!("cannot use the folder {path}: {cause}"));
     if options.may_create {
         std::fs::create_dir_all(path).map_err(|error| failed(&error))?;
     }
     std::fs::read_dir(path).map_err(|error| failed(&error))?;
     let folder = LocalFileSystem::new_with_prefix(path).map_err(|error| failed(&error))?;
-    Ok(Arc::new(folder.with_fsync(true).with_automatic_cleanup(true)))
+    Ok(Store::of(folder.with_fsync(true).with_automatic_cleanup(true)))
 }
 
-/// Also whether no keys were given.
-fn bucket(place: &str, options: &StoreOptions) -> Result<(Arc<dyn ObjectStore>, bool), Error> {
+fn bucket(place: &str, options: &StoreOptions) -> Result<Store, Error> {
     let wrong = |cause: &dyn std::fmt::Display| Error::Usage(format!("cannot use s3://{place}: {cause}"));
     let (bucket, prefix) = place.split_once('/').unwrap_or((place, ""));
     if bucket.is_empty() || !bucket.chars().all(|c| c.is_ascii_alphanumeric() || "-._".contains(c)) {
@@ -153,15 +203,9 @@ fn bucket(place: &str, options: &StoreOptions) -> Result<(Arc<dyn ObjectStore>, 
     for authority in authorities(options).map_err(|cause| wrong(&cause))? {
         client = client.with_root_certificate(authority);
     }
-    let retry = RetryConfig {
-        retry_timeout: options.patience,
-        max_retries: 100,
-        ..RetryConfig::default()
-    };
     let mut builder = AmazonS3Builder::from_env()
         .with_bucket_name(bucket)
         .with_client_options(client)
-        .with_retry(retry)
         // Not every server has the call for many at once.
         .with_disable_bulk_delete(true);
     if let Some(endpoint) = &options.endpoint {
@@ -175,8 +219,24 @@ fn bucket(place: &str, options: &StoreOptions) -> Result<(Arc<dyn ObjectStore>, 
     }
     let has_no_keys = builder.get_config_value(&AmazonS3ConfigKey::AccessKeyId).is_none();
     let prefix = Path::parse(prefix).map_err(|error| wrong(&error))?;
-    let bucket = builder.build().map_err(|error| wrong(&error))?;
-    Ok((Arc::new(PrefixStore::new(bucket, prefix)), has_no_keys))
+    let with_retries = |max_retries| {
+        let retry = RetryConfig {
+            retry_timeout: options.patience,
+            max_retries,
+            ..RetryConfig::default()
+        };
+        let bucket = builder
+            .clone()
+            .with_retry(retry)
+            .build()
+            .map_err(|error| wrong(&error))?;
+        Ok::<_, Error>(PrefixStore::new(bucket, prefix.clone()))
+    };
+    Ok(Store {
+        without_retries: Some(Arc::new(with_retries(0)?)),
+        has_no_keys,
+        ..Store::of(with_retries(100)?)
+    })
 }
 
 fn authorities(options: &StoreOptions) -> Result<Vec<Certificate>, String> {

@@ -48,7 +48,11 @@ pub(super) async fn run(
         BackupCommand::Create(args) => vec![reported(&args.store, create(args, client, host, &shown)).await?],
         BackupCommand::Drill(args) => vec![reported(&args.store, drill(args, client, host, &shown)).await?],
         BackupCommand::List(args) => {
-            let backups = backup::list(&open(&args.store, client, false)?, args.of_cluster.as_deref()).await?;
+            let backups = backup::list(
+                &open(&args.store, client, false, &shown).await?,
+                args.of_cluster.as_deref(),
+            )
+            .await?;
             if backups.is_empty() {
                 shown.remark(&format!("{} has no backup", args.store.store));
             }
@@ -56,7 +60,7 @@ pub(super) async fn run(
         }
         BackupCommand::Verify(args) => {
             let verified = async {
-                let store = open(&args.store, client, false)?;
+                let store = open(&args.store, client, false, &shown).await?;
                 let chosen = backup::choose(&store, &args.choice.to_choice()).await?;
                 backup::verify(&store, &chosen, &shown).await?;
                 shown.remark("every checksum and the digest are right");
@@ -68,7 +72,7 @@ pub(super) async fn run(
             let retention = args.keep.to_retention(args.dry_run);
             let retention =
                 retention.ok_or_else(|| CliError::Usage("say what stays: --keep or --keep-days".to_owned()))?;
-            let store = open(&args.store, client, false)?;
+            let store = open(&args.store, client, false, &shown).await?;
             let series = Series {
                 cluster_id: args.of_cluster.as_deref(),
                 tag: args.tag.as_deref(),
@@ -90,7 +94,10 @@ pub(super) async fn run_restore(
 ) -> Result<(), CliError> {
     let shown = Shown::new(output.format);
     let restored = async {
-        let (store, cluster) = (open(&args.store, client, false)?, connect(client, &args.store).await?);
+        let (store, cluster) = (
+            open(&args.store, client, false, &shown).await?,
+            connect(client, &args.store).await?,
+        );
         let restored = backup::restore(&cluster, &store, &args.choice.to_choice(), &shown).await;
         restored.map_err(resumable)
     };
@@ -112,14 +119,20 @@ async fn create(args: &CreateArgs, client: &ClientArgs, host: &dyn Host, shown: 
         anew: args.anew,
     };
     let (store, made) = if args.from_disk.is_empty() {
-        let (cluster, store) = (connect(client, &args.store).await?, open(&args.store, client, true)?);
+        let (cluster, store) = (
+            connect(client, &args.store).await?,
+            open(&args.store, client, true, shown).await?,
+        );
         let made = backup::back_up_cluster(&cluster, &store, &options, shown).await;
         (store, made.map_err(resumable)?)
     } else {
         let scratch = scratch(None)?;
         shown.remark("reading the disks and their checksums; nothing on them is changed");
         let disks = host.read_disks(&args.from_disk, scratch.path()).await;
-        let (disks, store) = (disks.map_err(CliError::Refused)?, open(&args.store, client, true)?);
+        let (disks, store) = (
+            disks.map_err(CliError::Refused)?,
+            open(&args.store, client, true, shown).await?,
+        );
         let made = backup::back_up_disks(disks, args.partial, &store, &options, shown).await?;
         (store, made)
     };
@@ -146,7 +159,7 @@ async fn create(args: &CreateArgs, client: &ClientArgs, host: &dyn Host, shown: 
 
 /// A backup whose constraints cannot be built does not pass.
 async fn drill(args: &DrillArgs, client: &ClientArgs, host: &dyn Host, shown: &Shown) -> Result<Listed, CliError> {
-    let store = open(&args.store, client, false)?;
+    let store = open(&args.store, client, false, shown).await?;
     let chosen = backup::choose(&store, &args.choice.to_choice()).await?;
     let choice = Choice {
         backup: Some(chosen.manifest(&store)?.head.id.clone()),
@@ -195,14 +208,16 @@ async fn connect(client: &ClientArgs, args: &StoreArgs) -> Result<KotobaCluster,
     Ok(client.connect_with_patience(client.deadline())?)
 }
 
-fn open(args: &StoreArgs, client: &ClientArgs, may_create: bool) -> Result<Store, Error> {
+async fn open(args: &StoreArgs, client: &ClientArgs, may_create: bool, shown: &Shown) -> Result<Store, Error> {
     let options = StoreOptions {
         endpoint: args.endpoint.clone().filter(|endpoint| !endpoint.is_empty()),
         ca_file: args.store_ca.clone(),
         patience: client.deadline(),
         may_create,
     };
-    Store::open(&args.store, &options)
+    let store = Store::open(&args.store, &options)?;
+    store.probe(shown).await?;
+    Ok(store)
 }
 
 fn scratch(within: Option<&Path>) -> Result<TempDir, CliError> {

@@ -35,7 +35,7 @@ fn a_bucket_that_is_full_fails_or_is_slow_costs_no_backup() {
         wrong.env("AWS_SECRET_ACCESS_KEY", format!("not-the-{SECRET}"));
         let said = stderr(&ended(wrong).await);
         assert!(
-            said.contains("SignatureDoesNotMatch") && !said.contains(SECRET),
+            said.contains("SignatureDoesNotMatch: ") && !said.contains(SECRET) && !said.contains('<'),
             "{said}"
         );
 
@@ -62,6 +62,15 @@ fn a_bucket_that_is_full_fails_or_is_slow_costs_no_backup() {
         let (restored, _) = done(at(&target, "restore")).await;
         assert_eq!(restored["id"], second["id"]);
         assert!(graph(&target.client(), None).await == graph(&source.client(), None).await);
+
+        let over_tls = || {
+            let line = format!("backup verify {STORE} --timeout-s 600 --endpoint {}", s3.tls_endpoint);
+            command(&source, folder.path(), &line)
+        };
+        refused(over_tls(), &["is not trusted: UnknownIssuer;", "--store-ca"]).await;
+        let mut trusting = over_tls();
+        trusting.arg("--store-ca").arg(&s3.authority);
+        assert_eq!(done(trusting).await.0["id"], second["id"]);
     });
 }
 

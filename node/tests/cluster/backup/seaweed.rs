@@ -35,6 +35,9 @@ pub struct Seaweed {
     filer: u16,
     grpc_ports: Vec<u16>,
     pub endpoint: String,
+    /// Past the relay; `authority` has signed its certificate.
+    pub tls_endpoint: String,
+    pub authority: PathBuf,
     fault: Arc<Mutex<Fault>>,
     /// Requests for a page behind the first.
     pub later_pages: Arc<AtomicUsize>,
@@ -62,9 +65,12 @@ impl Seaweed {
             "name": "test", "credentials": [{ "accessKey": KEY, "secretKey": SECRET }], "actions": ["Admin"],
         }] });
         std::fs::write(folder.path().join("s3.json"), identity.to_string()).unwrap();
+        make_certificate(folder.path());
+        let tls = std::net::TcpListener::bind((Ipv4Addr::LOCALHOST, 0)).unwrap();
         let parts = ["s3", "filer", "master", "volume"];
         let held = parts.map(|_| [(); 2].map(|()| std::net::TcpListener::bind((Ipv4Addr::LOCALHOST, 0)).unwrap()));
         let ports = held.map(|pair| pair.map(|listener| listener.local_addr().unwrap().port()));
+        let tls_port = { tls }.local_addr().unwrap().port();
         let flags = parts
             .iter()
             .zip(ports)
@@ -76,6 +82,11 @@ impl Seaweed {
                 "-master.telemetry=false -master.volumeSizeLimitMB=64 -volume.max=32 -volume.minFreeSpace=0".split(' '),
             )
             .args(["-filer.localSocket=filer.sock", "-s3.localSocket=s3.sock"])
+            .args([
+                "-s3.cert.file=s3.crt",
+                "-s3.key.file=s3.key",
+                &format!("-s3.port.https={tls_port}"),
+            ])
             .args(flags)
             .stdout(Stdio::null())
             .stderr(Stdio::null())
@@ -90,6 +101,8 @@ impl Seaweed {
             filer: ports[1][0],
             grpc_ports: ports.map(|[_, grpc]| grpc).into(),
             endpoint: format!("http://{}", front.local_addr().unwrap()),
+            tls_endpoint: format!("https://127.0.0.1:{tls_port}"),
+            authority: folder.path().join("ca.crt"),
             fault: Arc::new(Mutex::new(Fault::None)),
             later_pages: Arc::default(),
             _folder: folder,
@@ -125,6 +138,23 @@ impl Seaweed {
         let _ = filer.read_exact(&mut answer).await;
         let answer = String::from_utf8_lossy(&answer);
         ensure(answer.contains(" 201 "), || answer.to_string())
+    }
+}
+
+fn make_certificate(folder: &Path) {
+    let signed = "-CA ca.crt -CAkey ca.key -addext subjectAltName=IP:127.0.0.1 -addext basicConstraints=CA:FALSE";
+    for (name, more) in [("ca", ""), ("s3", signed)] {
+        let line = format!(
+            "req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -subj /CN={name} -keyout {name}.key -out {name}.crt {more}"
+        );
+        let made = Command::new("openssl")
+            .current_dir(folder)
+            .args(line.split_whitespace())
+            .output();
+        assert!(
+            made.as_ref().is_ok_and(|made| made.status.success()),
+            "openssl: {made:?}"
+        );
     }
 }
 

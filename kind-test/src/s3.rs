@@ -3,9 +3,11 @@
 use std::net::{IpAddr, SocketAddr};
 use std::time::Duration;
 
-use anyhow::{Context, Result};
+use anyhow::{Context, Result, ensure};
 use kube::config::Kubeconfig;
 use serde_json::json;
+use tokio::io::{AsyncReadExt, AsyncWriteExt};
+use tokio::net::TcpStream;
 use tokio::process::Child;
 
 use crate::kubernetes::reach::{answers, free_port};
@@ -19,7 +21,7 @@ pub const SECRET: &str = "secret-of-the-test";
 const INSTALL_LIMIT: Duration = Duration::from_secs(900);
 const START_LIMIT: Duration = Duration::from_secs(60);
 
-/// Ends when it is dropped.
+/// Has the bucket `backups`, and ends when it is dropped.
 pub struct S3 {
     pub endpoint: String,
     _server: Child,
@@ -44,9 +46,10 @@ pub async fn start(trial: &Trial) -> Result<Option<S3>> {
         format!("-s3.port={}", address.port()),
         format!("-s3.port.grpc={}", free_port()?),
     ];
-    for part in ["filer", "master", "volume"] {
+    let filer = free_port()?;
+    for (part, port) in [("filer", filer), ("master", free_port()?), ("volume", free_port()?)] {
         flags.extend([
-            format!("-{part}.port={}", free_port()?),
+            format!("-{part}.port={port}"),
             format!("-{part}.port.grpc={}", free_port()?),
         ]);
     }
@@ -70,10 +73,23 @@ pub async fn start(trial: &Trial) -> Result<Option<S3>> {
         ))
     })
     .await?;
+    make_bucket(filer).await?;
     Ok(Some(S3 {
         endpoint: format!("http://{address}"),
         _server: server,
     }))
+}
+
+/// By a first file, through the server's own interface, which asks for no keys.
+async fn make_bucket(filer: u16) -> Result<()> {
+    let (mut server, mut answer) = (TcpStream::connect(("127.0.0.1", filer)).await?, [0; 16]);
+    server
+        .write_all(b"PUT /buckets/backups/notes.txt HTTP/1.0\r\nContent-Length: 0\r\n\r\n")
+        .await?;
+    tokio::time::timeout(START_LIMIT, server.read_exact(&mut answer)).await??;
+    let answer = String::from_utf8_lossy(&answer);
+    ensure!(answer.contains(" 201 "), "no bucket was made: {answer}");
+    Ok(())
 }
 
 /// The API server of the self-made Kubernetes runs on the host.

@@ -6,7 +6,6 @@ mod cluster;
 mod create;
 mod disks;
 mod error;
-mod folder;
 mod listing;
 mod manifest;
 mod object;
@@ -41,7 +40,7 @@ impl Progress for () {
     fn remark(&self, _: &str) {}
 }
 
-/// Runs what takes a processor or a disk for milliseconds.
+/// Runs what takes a processor for milliseconds.
 async fn blocking<T: Send + 'static>(work: impl FnOnce() -> T + Send + 'static) -> T {
     match tokio::task::spawn_blocking(work).await {
         Ok(done) => done,

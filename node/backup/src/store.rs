@@ -13,8 +13,7 @@ use object_store::path::Path;
 use object_store::prefix::PrefixStore;
 use object_store::{Certificate, ClientOptions, ListResult, ObjectStore, ObjectStoreExt, RetryConfig};
 
-use crate::folder::FolderWriter;
-use crate::{Error, Progress, blocking};
+use crate::{Error, Progress};
 
 /// One object, up to 16 MiB, may take so many times the patience.
 const PATIENCE_OF_AN_OBJECT: u32 = 4;
@@ -39,7 +38,6 @@ pub struct Store {
     objects: Arc<dyn ObjectStore>,
     /// Of a bucket: the same, but no request is sent again.
     without_retries: Option<Arc<dyn ObjectStore>>,
-    folder: Option<(LocalFileSystem, Arc<FolderWriter>)>,
     url: String,
     has_no_keys: bool,
 }
@@ -65,7 +63,6 @@ impl Store {
         Store {
             objects: Arc::new(objects),
             without_retries: None,
-            folder: None,
             url: String::new(),
             has_no_keys: false,
         }
@@ -107,17 +104,8 @@ impl Store {
 
     /// It is there whole or not at all, also when the power fails.
     pub(crate) async fn put(&self, path: &Path, bytes: Vec<u8>) -> Result<(), Error> {
-        let Some((folder, writer)) = self.folder.clone() else {
-            let put = self.objects.put(path, bytes.into()).await;
-            return put.map(drop).map_err(self.failed("write", path));
-        };
-        let file = folder.path_to_filesystem(path).map_err(self.failed("write", path))?;
-        let put = blocking(move || writer.put(&file, &bytes)).await;
-        put.map_err(|error| Error::Store {
-            action: "write",
-            place: self.place(path),
-            cause: error.to_string(),
-        })
+        let put = self.objects.put(path, bytes.into()).await;
+        put.map(drop).map_err(self.failed("write", path))
     }
 
     pub(crate) async fn get(&self, path: &Path) -> Result<Option<Bytes>, Error> {
@@ -193,10 +181,7 @@ fn folder(path: &str, options: &StoreOptions) -> Result<Store, Error> {
     }
     std::fs::read_dir(path).map_err(|error| failed(&error))?;
     let folder = LocalFileSystem::new_with_prefix(path).map_err(|error| failed(&error))?;
-    Ok(Store {
-        folder: Some((folder.clone(), Arc::default())),
-        ..Store::of(folder.with_fsync(true).with_automatic_cleanup(true))
-    })
+    Ok(Store::of(folder.with_fsync(true).with_automatic_cleanup(true)))
 }
 
 fn bucket(place: &str, options: &StoreOptions) -> Result<Store, Error> {

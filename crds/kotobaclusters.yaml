@@ -34,6 +34,9 @@ spec:
     - jsonPath: .status.operation.type
       name: Operation
       type: string
+    - jsonPath: .status.conditions[?(@.type=="AccessControlled")].reason
+      name: Access
+      type: string
     - jsonPath: .status.conditions[?(@.type=="Balanced")].status
       name: Balanced
       priority: 1
@@ -53,6 +56,65 @@ spec:
           spec:
             description: 'A KotobaDB cluster: a distributed property-graph database of `replicas` members.'
             properties:
+              access:
+                description: |-
+                  Switches logins on: `access: {}` leaves only the user admin. Default: every client is admin. Taking it out again changes
+                  nothing; `anonymous: Admin` opens the cluster.
+                nullable: true
+                properties:
+                  anonymous:
+                    default: None
+                    description: 'The role of clients that do not log in: None, Reader, Writer, Backup, or Admin, which opens the cluster to all. Default None.'
+                    enum:
+                    - None
+                    - Reader
+                    - Writer
+                    - Admin
+                    - Backup
+                    type: string
+                  users:
+                    description: Beside admin, whose password is in the Secret NAME-admin. Users that were made with `kotoba user` are left alone.
+                    items:
+                      properties:
+                        certificateSecret:
+                          description: 'The Secret into which the operator writes a certificate for this user: tls.crt, tls.key, ca.crt.'
+                          maxLength: 253
+                          minLength: 1
+                          nullable: true
+                          type: string
+                        name:
+                          description: Letters, digits and -_.@
+                          maxLength: 63
+                          pattern: ^[A-Za-z0-9][-A-Za-z0-9_.@]*$
+                          type: string
+                        passwordSecret:
+                          description: The Secret whose key `password` has the password, of 8 to 256 characters. For a new user the operator makes it if it is missing.
+                          maxLength: 253
+                          minLength: 1
+                          nullable: true
+                          type: string
+                        role:
+                          description: Reader, Writer, Admin or Backup; None locks the user out.
+                          enum:
+                          - None
+                          - Reader
+                          - Writer
+                          - Admin
+                          - Backup
+                          type: string
+                      required:
+                      - name
+                      - role
+                      type: object
+                      x-kubernetes-validations:
+                      - message: a user needs passwordSecret or certificateSecret
+                        rule: has(self.passwordSecret) || has(self.certificateSecret)
+                    maxItems: 64
+                    type: array
+                    x-kubernetes-list-map-keys:
+                    - name
+                    x-kubernetes-list-type: map
+                type: object
               bootstrap:
                 description: 'Where the data of a new cluster come from. Default: it begins empty, or with what its disks hold.'
                 nullable: true
@@ -372,7 +434,7 @@ spec:
                     type: object
                   openToAll:
                     default: false
-                    description: 'Needed without sourceRanges: every client that reaches the address can read, change and delete all data. Default false.'
+                    description: 'Needed without sourceRanges and spec.access: every client that reaches the address can read, change and delete all data. Default false.'
                     type: boolean
                   sourceRanges:
                     description: The networks from which a load balancer takes connections, for example 203.0.113.0/24.
@@ -391,8 +453,6 @@ spec:
                     type: string
                 type: object
                 x-kubernetes-validations:
-                - message: 'the database lets any login in: name the networks of your clients in expose.sourceRanges, or set expose.openToAll to true'
-                  rule: self.openToAll || (has(self.sourceRanges) && size(self.sourceRanges) > 0 && self.sourceRanges.all(range, !range.endsWith('/0')))
                 - message: 'Kubernetes does not limit a NodePort to expose.sourceRanges: use the type LoadBalancer, or a firewall and expose.openToAll'
                   rule: self.type != 'NodePort' || !has(self.sourceRanges) || size(self.sourceRanges) == 0
               image:
@@ -738,6 +798,43 @@ spec:
                 default: false
                 description: Stops all pods and keeps their disks; false starts them again. Default false.
                 type: boolean
+              tls:
+                description: TLS for clients. Every port offers it without this.
+                nullable: true
+                properties:
+                  clients:
+                    default: {}
+                    description: The certificate that clients see, and whether they have to use TLS.
+                    properties:
+                      mode:
+                        description: |-
+                          Offered: only passwords need TLS. Required: every request does. Insecure: nothing does, for a mesh that encrypts by
+                          itself. A port-forward never needs it. Default Offered.
+                        enum:
+                        - Offered
+                        - Required
+                        - Insecure
+                        - null
+                        nullable: true
+                        type: string
+                      names:
+                        description: Host names and IP addresses for the operator's certificate, beside those of the services and pods.
+                        items:
+                          maxLength: 253
+                          minLength: 1
+                          type: string
+                        maxItems: 32
+                        type: array
+                      secretName:
+                        description: |-
+                          A Secret of your own with tls.crt and tls.key, as cert-manager writes it. Default: the operator issues the certificate,
+                          and renews it yearly.
+                        maxLength: 253
+                        minLength: 1
+                        nullable: true
+                        type: string
+                    type: object
+                type: object
               topology:
                 default:
                   whenUnsatisfiable: ScheduleAnyway
@@ -794,6 +891,8 @@ spec:
               rule: has(self.replicationFactor) == has(oldSelf.replicationFactor) && (!has(self.replicationFactor) || self.replicationFactor == oldSelf.replicationFactor)
             - message: partitions is fixed when the cluster is made
               rule: has(self.partitions) == has(oldSelf.partitions) && (!has(self.partitions) || self.partitions == oldSelf.partitions)
+            - message: 'the database would let any login in: set spec.access, name the networks of your clients in expose.sourceRanges, or set expose.openToAll to true'
+              rule: '!has(self.expose) || self.expose.openToAll || (has(self.access) && self.access.anonymous == ''None'') || (has(self.expose.sourceRanges) && size(self.expose.sourceRanges) > 0 && self.expose.sourceRanges.all(range, !range.endsWith(''/0'')))'
             - message: 'bootstrap.recovery cannot be added later: a backup is restored into a new cluster'
               rule: '!has(self.bootstrap) || !has(self.bootstrap.recovery) || (has(oldSelf.bootstrap) && has(oldSelf.bootstrap.recovery))'
           status:
@@ -1274,6 +1373,41 @@ spec:
                 description: Pods that exist.
                 format: int32
                 type: integer
+              security:
+                description: TLS and access.
+                nullable: true
+                properties:
+                  anonymous:
+                    description: The role of clients that do not log in.
+                    enum:
+                    - None
+                    - Reader
+                    - Writer
+                    - Admin
+                    - Backup
+                    - null
+                    nullable: true
+                    type: string
+                  caConfigMap:
+                    description: The ConfigMap whose ca.crt clients trust.
+                    nullable: true
+                    type: string
+                  certificateExpires:
+                    description: When the certificate that clients see expires.
+                    format: date-time
+                    nullable: true
+                    type: string
+                  memberTls:
+                    default: Offered
+                    description: |-
+                      Required: members speak only TLS with each other. Offered: not before all have certificates and the upgrade is finished.
+                      Pending: a new cluster, which will require it.
+                    enum:
+                    - Pending
+                    - Offered
+                    - Required
+                    type: string
+                type: object
               selector:
                 description: Label selector of the pods, for autoscalers.
                 nullable: true

@@ -8,6 +8,8 @@ metadata:
 spec:
   # Members: one process with a disk of its own each. Raise it and watch partitions move (kubectl scale works too).
   replicas: 3
+  # Clients log in. The password of the user admin is in the Secret sample-admin; `users` names more.
+  access: {}
   storage:
     size: 1Gi
   topology:

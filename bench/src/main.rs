@@ -31,6 +31,7 @@ mod results;
 mod settings;
 mod steady;
 mod table;
+mod tls;
 mod traversal;
 
 use std::path::PathBuf;
@@ -126,6 +127,7 @@ async fn run(args: Args) -> Result<()> {
         delay: Duration::from_millis(args.delay_ms.unwrap_or(0)),
         clients: args.clients,
         operations: args.operations,
+        certificates: None,
         sizes: args.sizes.sizes(),
     };
     std::fs::create_dir_all(&settings.data_dir).context("making the data folder")?;

@@ -7,7 +7,7 @@ use crate::report::Report;
 use crate::settings::Settings;
 use crate::{
     backups, bulk, changes, contention, creates, cypher, failover, growth, idle, load, neighbours, open, partitions,
-    recovery, traversal,
+    recovery, tls, traversal,
 };
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, ValueEnum)]
@@ -42,10 +42,12 @@ pub enum Part {
     Neighbours,
     /// A backup alone and beside a writer, and its restore into a larger cluster
     Backups,
+    /// Creates and reads with TLS and without, beside etcd
+    Tls,
 }
 
 impl Part {
-    pub const ALL: [Part; 15] = [
+    pub const ALL: [Part; 16] = [
         Part::Creates,
         Part::Contention,
         Part::Traversal,
@@ -61,6 +63,7 @@ impl Part {
         Part::Bulk,
         Part::Neighbours,
         Part::Backups,
+        Part::Tls,
     ];
 
     pub async fn measure(self, settings: &Settings) -> Result<Report> {
@@ -79,6 +82,7 @@ impl Part {
             Part::Bulk => bulk::measure(settings).await,
             Part::Neighbours => neighbours::measure(settings).await,
             Part::Backups => backups::measure(settings).await,
+            Part::Tls => tls::measure(settings).await,
             Part::Load => load::measure(settings).await,
         }
     }

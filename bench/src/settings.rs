@@ -31,6 +31,8 @@ pub struct Settings {
     pub clients: Vec<u16>,
     pub operations: Vec<Operation>,
     pub sizes: Sizes,
+    /// With them members and clients speak TLS.
+    pub certificates: Option<crate::tls::Certificates>,
 }
 
 /// How large what takes its time is.

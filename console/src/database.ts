@@ -1,7 +1,7 @@
 // Statements over Bolt, at the member that gave the page or, when that goes away, at another.
 
 import { signal } from "@preact/signals";
-import neo4j, { type Driver, type ResultSummary } from "neo4j-driver-lite";
+import neo4j, { type AuthToken, type Driver, type ResultSummary } from "neo4j-driver-lite";
 import { messageOf } from "./text";
 import type { Rows } from "./values";
 
@@ -12,6 +12,10 @@ const LEAST_TRIES = 3;
 export const link = signal({ address: location.host, isUp: false });
 /** Tells of a member that has gone away. */
 export const notice = signal("");
+
+/** Set while the cluster asks for a login; the text says why the last one was refused. */
+export const asksForLogin = signal<{ refusal: string } | undefined>(undefined);
+export const user = signal("");
 
 export interface Result {
   columns: string[];
@@ -28,6 +32,8 @@ interface Limits {
 
 /** The first is in use. */
 let addresses = [location.host];
+/** Kept in this page alone: a reload asks again. */
+let token: AuthToken = { scheme: "none", credentials: "" };
 let driver = open();
 let checking: Promise<void> | undefined;
 let gone: string | undefined;
@@ -36,11 +42,16 @@ function open(): Driver {
   const isSecure = location.protocol === "https:";
   const port = /:\d+$/.test(addresses[0]) ? "" : isSecure ? ":443" : ":80";
   const options = { useBigInt: true, connectionTimeout: 3_000, fetchSize: 2_000, telemetryDisabled: true };
-  return neo4j.driver(
-    `${isSecure ? "bolt+s" : "bolt"}://${addresses[0]}${port}`,
-    { scheme: "none", credentials: "" },
-    options,
-  );
+  return neo4j.driver(`${isSecure ? "bolt+s" : "bolt"}://${addresses[0]}${port}`, token, options);
+}
+
+export async function logIn(name: string, password: string) {
+  await checking?.catch(() => {});
+  driver.close().catch(() => {});
+  token = { scheme: "basic", principal: name, credentials: password };
+  driver = open();
+  await (checking = findMember().finally(() => (checking = undefined)));
+  user.value = name;
 }
 
 /** A page that is not at a member's own address came through a proxy or a port-forward, and keeps to it. */
@@ -52,6 +63,7 @@ export function learnMembers(members: string[]) {
 
 /** Makes sure that a member answers. A statement is never sent twice, so this comes before it. */
 export function connect(): Promise<void> {
+  if (asksForLogin.value) return Promise.reject(new Error("Log in first."));
   return (checking ??= findMember().finally(() => (checking = undefined)));
 }
 
@@ -67,9 +79,13 @@ async function findMember() {
             ? `The connection to ${gone} was lost, and is back.`
             : `The member at ${gone} does not answer. This page now asks ${address}.`;
       if (!link.value.isUp) link.value = { address, isUp: true };
-      gone = undefined;
+      asksForLogin.value = gone = undefined;
       return;
     } catch (error) {
+      if (codeOf(error).startsWith("Neo.ClientError.Security.")) {
+        asksForLogin.value = { refusal: token.scheme === "none" ? "" : messageOf(error) };
+        throw error;
+      }
       if (codeOf(error).startsWith("Neo.")) reason = ` One has said: ${messageOf(error)}.`;
       gone ??= address;
       driver.close().catch(() => {});

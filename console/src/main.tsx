@@ -4,7 +4,8 @@ import { signal } from "@preact/signals";
 import { render } from "preact";
 import { ClusterView } from "./cluster/view";
 import { status, watchStatus } from "./cluster/status";
-import { link, notice } from "./database";
+import { asksForLogin, link, notice, user } from "./database";
+import { LoginForm } from "./login";
 import { isDark, theme } from "./preferences";
 import { QueryView } from "./query/view";
 import { SchemaView } from "./schema/view";
@@ -25,6 +26,16 @@ function Link() {
   );
 }
 
+function Views() {
+  return (
+    <>
+      <QueryView isHidden={view.value !== "Query"} />
+      {view.value === "Schema" && <SchemaView />}
+      {view.value === "Cluster" && <ClusterView />}
+    </>
+  );
+}
+
 function Page() {
   return (
     <>
@@ -40,6 +51,7 @@ function Page() {
           ))}
         </nav>
         <Link />
+        {user.value && <button onClick={() => location.reload()}>Log out {user.value}</button>}
         <button onClick={() => (theme.value = isDark.value ? "light" : "dark")}>
           {isDark.value ? "Light" : "Dark"}
         </button>
@@ -49,9 +61,7 @@ function Page() {
           {notice.value} <button onClick={() => (notice.value = "")}>Dismiss</button>
         </p>
       )}
-      <QueryView isHidden={view.value !== "Query"} />
-      {view.value === "Schema" && <SchemaView />}
-      {view.value === "Cluster" && <ClusterView />}
+      {asksForLogin.value ? <LoginForm /> : <Views />}
     </>
   );
 }

@@ -32,8 +32,7 @@ pub async fn up(settings: &Settings) -> Result<ExitCode> {
     let manifest = read_manifest(&settings.repository.join("kind-test/sample.yaml"))?;
     trial.resource().apply(&manifest).await?;
     trial.resource().wait_for("Ready", "True", READY_LIMIT).await?;
-    let address = trial.address().await?;
-    print_hints(&trial.platform.kubeconfig, &address);
+    print_hints(&trial.platform.kubeconfig);
     Ok(ExitCode::SUCCESS)
 }
 
@@ -42,13 +41,20 @@ fn read_manifest(path: &Path) -> Result<Value> {
     serde_yaml_ng::from_str(&text).with_context(|| format!("understanding {}", path.display()))
 }
 
-fn print_hints(kubeconfig: &Path, address: &str) {
+fn print_hints(kubeconfig: &Path) {
     let namespace = SAMPLE.namespace;
     println!();
     println!("export KUBECONFIG={}", kubeconfig.display());
     println!();
     println!("  kubectl get kotobaclusters --namespace {namespace}    # is it fine?");
-    println!("  bin/kotoba status --cluster {address}    # members, partitions, leaders");
+    println!(
+        "  kubectl exec {}-0 --namespace {namespace} -- /kotoba status    # members, partitions, leaders",
+        SAMPLE.cluster
+    );
+    println!(
+        "  kubectl get secret {}-admin --namespace {namespace} -o jsonpath='{{.data.password}}' | base64 -d    # of admin",
+        SAMPLE.cluster
+    );
     println!(
         "  kubectl scale kotobacluster {} --namespace {namespace} --replicas 5",
         SAMPLE.cluster

@@ -4,6 +4,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use anyhow::{Context, Result, anyhow, ensure};
+use kotoba_proto::Credentials;
 use kotoba_proto::v1::GetStatusResponse;
 use kube::Client;
 
@@ -45,6 +46,8 @@ pub struct Trial {
     pub ledger: Ledger,
     /// Lines of the summary.
     pub figures: Vec<String>,
+    /// Of connections that are made from now on.
+    pub credentials: Credentials,
     reach: Option<Reach>,
     data: Option<Arc<DataSet>>,
 }
@@ -59,6 +62,7 @@ impl Trial {
             images: None,
             ledger: Ledger::default(),
             figures: Vec::new(),
+            credentials: Credentials::default(),
             reach: None,
             data: None,
         }
@@ -100,7 +104,7 @@ impl Trial {
 
     /// A new connection, which may reach another member than the last one.
     pub async fn database(&mut self) -> Result<Member> {
-        Member::connect(&self.address().await?)
+        Member::connect_as(&self.address().await?, self.credentials.clone())
     }
 
     pub async fn status(&mut self) -> Result<GetStatusResponse> {
@@ -138,7 +142,7 @@ impl Trial {
     /// Starts the writer on connections of its own.
     pub async fn writer(&mut self) -> Result<Writer> {
         let address = self.address().await?;
-        Writer::start(&self.ledger, || Member::connect(&address)).await
+        Writer::start(&self.ledger, || Member::connect_as(&address, self.credentials.clone())).await
     }
 
     /// Ends the writer and keeps its figures.
@@ -165,7 +169,7 @@ impl Trial {
         let resource = self.resource();
         let address = self.address().await?;
         let status = until("whole cluster", limit, || async {
-            let status = Member::connect(&address)?.status().await?;
+            let status = Member::connect_as(&address, self.credentials.clone())?.status().await?;
             Ok(match status::not_whole(&status, members) {
                 None => wait::Seen::Done(status),
                 Some(reason) => wait::Seen::Waiting(reason),

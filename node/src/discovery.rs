@@ -46,7 +46,10 @@ pub async fn check_cluster(process: &Process) -> Result<(), OtherCluster> {
         return Ok(());
     };
     let asked = process.config.peers.iter().map(|peer| async move {
-        let answer = tokio::time::timeout(CHECK_TIMEOUT, ask(peer)).await.ok()?.ok()?;
+        let answer = tokio::time::timeout(CHECK_TIMEOUT, ask(process, peer))
+            .await
+            .ok()?
+            .ok()?;
         let is_other_process = answer.disk_id != who_am_i(process).disk_id;
         let is_member = is_other_process && answer.assignment() == Assignment::Assigned;
         is_member.then_some((peer, answer.cluster_id))
@@ -86,7 +89,7 @@ async fn step(process: &Arc<Process>) -> Result<(), String> {
     known.insert(me.disk_id.clone(), me.clone());
     let mut silent = Vec::new();
     for address in &process.config.peers {
-        match ask(address).await {
+        match ask(process, address).await {
             Ok(answer) => {
                 known.insert(answer.disk_id.clone(), answer);
             }
@@ -97,7 +100,7 @@ async fn step(process: &Arc<Process>) -> Result<(), String> {
         .values()
         .find(|answer| answer.assignment() == Assignment::Assigned)
     {
-        return join(member, &me).await;
+        return join(process, member, &me).await;
     }
     if let Some(reason) = silent.first() {
         return Err(format!("{reason}; all peers must be up for the first start"));
@@ -108,8 +111,8 @@ async fn step(process: &Arc<Process>) -> Result<(), String> {
     found(process, known).await
 }
 
-async fn ask(address: &str) -> Result<WhoAmIResponse, String> {
-    let channel = lazy_channel(address, ASK_TIMEOUT).map_err(|error| error.to_string())?;
+async fn ask(process: &Process, address: &str) -> Result<WhoAmIResponse, String> {
+    let channel = lazy_channel(&process.connector, address, ASK_TIMEOUT).map_err(|error| error.to_string())?;
     let answer = AdminServiceClient::new(channel).who_am_i(WhoAmIRequest {}).await;
     answer
         .map(tonic::Response::into_inner)
@@ -119,8 +122,9 @@ async fn ask(address: &str) -> Result<WhoAmIResponse, String> {
         })
 }
 
-async fn join(member: &WhoAmIResponse, me: &WhoAmIResponse) -> Result<(), String> {
-    let channel = lazy_channel(&member.client_address, ASK_TIMEOUT).map_err(|error| error.to_string())?;
+async fn join(process: &Process, member: &WhoAmIResponse, me: &WhoAmIResponse) -> Result<(), String> {
+    let channel =
+        lazy_channel(&process.connector, &member.client_address, ASK_TIMEOUT).map_err(|error| error.to_string())?;
     let request = JoinClusterRequest {
         peer_address: me.peer_address.clone(),
         client_address: me.client_address.clone(),

@@ -3,6 +3,7 @@
 //! `run` is a process from its start to its end; `command` is the command line of the binary; `embedded` is a member inside another
 //! program. Only what this page exports is a stable interface; the modules are public for the tests.
 
+pub mod access;
 pub mod command;
 pub mod config;
 pub mod dev;

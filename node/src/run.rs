@@ -4,11 +4,13 @@ use std::net::SocketAddr;
 use std::sync::Arc;
 use std::time::Duration;
 
+use futures::FutureExt;
 use tokio::net::TcpListener;
 use tokio::signal::unix::{SignalKind, signal};
 use tokio::task::JoinSet;
 use tracing::{error, info};
 
+use crate::access::Authorizer;
 use crate::config::{BoltListen, Config};
 use crate::discovery;
 use crate::listen::{Ports, open_bolt, raise_open_files, serve_http};
@@ -77,18 +79,31 @@ impl Member {
         let metrics = Arc::new(Metrics::new(process.clone()));
         let cancel = process.cancel.clone();
         let (mut for_clients, mut for_others) = (Servers::new(), Servers::new());
-        for_others.spawn(serve_peers(ports.peer, process.clone(), cancel.clone()));
+        let (authorizer, audit_writer) = Authorizer::new(process.clone())?;
+        for_others.spawn(audit_writer.map(Ok));
+        if process.config.security.tls_dir.is_some() {
+            let reloads = cancel
+                .clone()
+                .run_until_cancelled_owned(process.clone().reload_certificates());
+            for_others.spawn(reloads.map(|_| Ok(())));
+        }
+        for_others.spawn(serve_peers(ports.peer, authorizer.clone(), cancel.clone()));
         // A member that starts at the same time has to be able to ask this one.
         discovery::check_cluster(&process).await?;
         for_clients.spawn(serve_clients(
             ports.client,
-            process.clone(),
+            authorizer.clone(),
             metrics.clone(),
             process.clients_cancel.clone(),
         ));
-        let (web, drivers) = Web::new(process.clone(), metrics.clone(), bolt_port)?;
+        let (web, drivers) = Web::new(authorizer, metrics, bolt_port)?;
         for_clients.spawn(drivers);
-        for_others.spawn(serve_http(ports.http, metrics, web.routes(), cancel.clone()));
+        for_others.spawn(serve_http(
+            ports.http,
+            process.certificates.clone(),
+            web.routes(),
+            cancel.clone(),
+        ));
         process.start_if_assigned().await?;
         if !process.config.peers.is_empty() || process.config.founding.alone {
             tokio::spawn(cancel.run_until_cancelled_owned(discovery::find_cluster(process.clone())));

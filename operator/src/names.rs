@@ -45,6 +45,19 @@ pub const REPLACE_ANNOTATION: &str = "kotoba.dev/replace-member";
 /// On the resource: `true` keeps the operator from changing anything.
 pub const PAUSED_ANNOTATION: &str = "kotoba.dev/paused";
 
+/// On the resource, any text that changes: the cluster gets a new CA. On the CA's Secret: the text that it was made for.
+pub const ROTATE_ANNOTATION: &str = "kotoba.dev/rotate-ca";
+/// Where members and jobs find their certificates.
+pub const TLS_DIRECTORY: &str = "/var/run/kotoba/tls";
+pub const TLS_VOLUME: &str = "kotoba-tls";
+/// Keys of Secrets, beside those of `kotoba_tls::files`: a certificate and its key.
+pub const AUTHORITY_KEYS: [&str; 2] = ["ca.crt", "ca.key"];
+pub const OPERATOR_KEYS: [&str; 2] = ["operator.crt", "operator.key"];
+pub const BACKUP_KEYS: [&str; 2] = ["backup.crt", "backup.key"];
+pub const PASSWORD_KEY: &str = "password";
+/// The user that `spec.access` always has.
+pub const ADMIN: &str = "admin";
+
 /// A cluster's name in its namespace, from which all others follow.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub struct ClusterName {
@@ -77,6 +90,24 @@ impl ClusterName {
         format!("{}-connection", self.name)
     }
 
+    /// The Secret with the CA's key, which no pod mounts.
+    pub fn authority_secret(&self) -> String {
+        format!("{}-authority", self.name)
+    }
+
+    pub fn certificates_secret(&self) -> String {
+        format!("{}-certificates", self.name)
+    }
+
+    pub fn admin_secret(&self) -> String {
+        format!("{}-{ADMIN}", self.name)
+    }
+
+    /// The ConfigMap with what clients trust.
+    pub fn ca_map(&self) -> String {
+        format!("{}-ca", self.name)
+    }
+
     pub fn restore_job(&self) -> String {
         format!("{}-restore", self.name)
     }
@@ -84,10 +115,6 @@ impl ClusterName {
     /// A port of the service for clients, from any namespace.
     pub fn service_address(&self, port: i32) -> String {
         format!("{}.{}.svc:{port}", self.name, self.namespace)
-    }
-
-    pub fn bolt_uri(&self) -> String {
-        format!("neo4j://{}", self.service_address(BOLT_PORT))
     }
 
     /// What a member is dialled by. A DNS name, because a pod's IP changes when it is made anew.

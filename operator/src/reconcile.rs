@@ -14,9 +14,10 @@ use kube::{Client, Resource, ResourceExt};
 
 use crate::admin::Admin;
 use crate::apply::{
-    self, Applied, Refusals, StepOutcome, apply_objects, disown_claims, grow_claims, mark_claims, perform, write_status,
+    self, Applied, Refusals, StepOutcome, apply_objects, apply_secrets, change_access, disown_claims, grow_claims,
+    mark_claims, perform, write_status,
 };
-use crate::build::build;
+use crate::build::{build, secrets};
 use crate::crd::{KotobaCluster, KotobaClusterStatus};
 use crate::lease::{self, Leadership};
 use crate::metrics::{Metrics, PassResult};
@@ -98,6 +99,8 @@ pub enum Error {
     Observe(Box<observe::Error>),
     #[error(transparent)]
     Apply(Box<apply::Error>),
+    #[error("make the certificates")]
+    Certificates(#[from] kotoba_tls::Error),
     #[error("this process does not hold the lease any more")]
     NotLeading,
     #[error("the pass took longer than {} s", PASS_DEADLINE.as_secs())]
@@ -203,7 +206,7 @@ fn refusal(error: &Error) -> Option<String> {
     match error {
         Error::Observe(error) => error.refusal(),
         Error::Apply(error) => error.refusal(),
-        Error::ReadCluster { .. } | Error::NotLeading | Error::Deadline => None,
+        Error::ReadCluster { .. } | Error::Certificates(_) | Error::NotLeading | Error::Deadline => None,
     }
 }
 
@@ -270,7 +273,7 @@ async fn read(name: &ClusterName, context: &Context) -> Result<Option<KotobaClus
 async fn observe(cluster: &KotobaCluster, valid: &ValidatedCluster, context: &Context) -> Result<Observed, Error> {
     let recorded = cluster.status.clone().unwrap_or_default();
     let observed = read_kubernetes(&context.client, valid, &context.platform, recorded).await?;
-    Ok(ask_database(&context.admin, &valid.name, observed).await)
+    Ok(ask_database(&context.admin, valid, observed).await)
 }
 
 async fn apply(
@@ -283,13 +286,15 @@ async fn apply(
     let client = &context.client;
     let mut refusals = Refusals::default();
     let mut growth_refusals = Vec::new();
-    let mut set_is_unseen = false;
+    let (mut set_is_unseen, mut access_failure) = (false, None);
     still_leading(context)?;
     if plan.disown_claims {
         refusals.note(disown_claims(client, &valid.name, &valid.uid).await)?;
     }
     if !plan.hold_objects {
         let objects = build(valid, observed, plan, &context.platform);
+        apply_secrets(client, &secrets::build(valid, observed, plan)?, &mut refusals).await?;
+        access_failure = change_access(&context.admin, &valid.name, observed, &plan.access.changes).await;
         mark_claims(client, &valid.name, &plan.marks, &mut refusals).await?;
         growth_refusals = grow_claims(client, &valid.name, &plan.growth).await;
         set_is_unseen = apply_objects(client, &valid.name, &objects, &observed.optional, &mut refusals).await?;
@@ -309,6 +314,7 @@ async fn apply(
         refusals,
         growth_refusals,
         set_is_unseen,
+        access_failure,
         ..applied
     };
     Ok((applied, version))
@@ -370,6 +376,7 @@ fn passed(plan: &Plan, applied: &Applied) -> Passed {
     let is_withheld = plan.step.is_some() && applied.step == StepOutcome::None;
     let (after, result) = match applied.step {
         StepOutcome::None if is_withheld => (RECHECK_REFUSED, PassResult::StepFailed),
+        StepOutcome::None if applied.access_failure.is_some() => (RETRY_AFTER_ERROR, PassResult::StepFailed),
         StepOutcome::None | StepOutcome::Done(_) => (plan.recheck_after, PassResult::Done),
         StepOutcome::Refused(_) => (RECHECK_REFUSED, PassResult::StepFailed),
         StepOutcome::Failed(_) => (RETRY_SOON, PassResult::StepFailed),

@@ -34,6 +34,12 @@ pub enum Error {
     },
     #[error("no pod of kotobacluster {0} is known to run a member that could be asked")]
     NobodyToAsk(String),
+    #[error("read the password of admin from the Secret {name}")]
+    Password {
+        name: String,
+        #[source]
+        source: Box<kube::Error>,
+    },
     #[error("forward a port to pod {pod}")]
     Forward {
         pod: String,

@@ -3,9 +3,10 @@
 use std::time::Duration;
 
 use hyper_util::rt::TokioIo;
-use k8s_openapi::api::core::v1::Pod;
-use kotoba_operator::crd::{KotobaCluster, MemberSummary};
-use kotoba_operator::names::PEER_PORT;
+use k8s_openapi::api::core::v1::{Pod, Secret};
+use kotoba_operator::crd::{KotobaCluster, MemberSummary, Role};
+use kotoba_operator::names::{ADMIN, ClusterName, PASSWORD_KEY, PEER_PORT};
+use kotoba_proto::Credentials;
 use kotoba_proto::v1::admin_service_client::AdminServiceClient;
 use kotoba_proto::v1::{CancelDrainRequest, DrainRequest, MemberProgress};
 use kube::ResourceExt;
@@ -36,12 +37,35 @@ pub async fn ask(
     let member_id = member_id(cluster, member)?;
     let pod = pod_to_ask(cluster)?;
     let deadline = || Error::Deadline { pod: pod.clone() };
-    let answer = async { send(connect(kubernetes, &pod).await?, member_id, request).await };
+    let answer = async {
+        let login = login(kubernetes, cluster).await?;
+        send(connect(kubernetes, &pod).await?, login, member_id, request).await
+    };
     tokio::time::timeout(DEADLINE, answer).await.map_err(|_| deadline())?
 }
 
-async fn send(channel: Channel, member_id: u64, request: Request) -> Result<MemberProgress, Error> {
-    let mut client = AdminServiceClient::new(channel);
+/// That of admin, where the cluster asks for one. A forwarded port is loopback to the member, so it needs no TLS.
+async fn login(kubernetes: &Kubernetes, cluster: &KotobaCluster) -> Result<Credentials, Error> {
+    let anonymous = cluster
+        .status
+        .as_ref()
+        .and_then(|status| status.security.as_ref()?.anonymous);
+    if anonymous.is_none_or(|role| role == Role::Admin) {
+        return Ok(Credentials::default());
+    }
+    let (namespace, name) = (kubernetes.namespace.clone(), cluster.name_any());
+    let api: Api<Secret> = Api::namespaced(kubernetes.client.clone(), &namespace);
+    let name = ClusterName { namespace, name }.admin_secret();
+    let secret = api.get(&name).await.map_err(|source| Error::Password {
+        name,
+        source: Box::new(source),
+    })?;
+    let password = secret.data.unwrap_or_default().remove(PASSWORD_KEY).unwrap_or_default();
+    Ok(Credentials::default().with_password(ADMIN, String::from_utf8_lossy(&password.0)))
+}
+
+async fn send(channel: Channel, login: Credentials, member_id: u64, request: Request) -> Result<MemberProgress, Error> {
+    let mut client = AdminServiceClient::new(login.over(channel));
     let progress = match request {
         Request::Drain => client
             .drain(DrainRequest { member_id })

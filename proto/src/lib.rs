@@ -5,6 +5,7 @@
 pub mod calls;
 pub mod cid;
 pub mod cluster;
+mod credentials;
 pub mod encoded;
 pub mod error;
 pub mod pulse;
@@ -14,12 +15,21 @@ pub mod value;
 
 pub use cid::ContentId;
 pub use cluster::{KotobaCluster, Options, RequestNumber};
+pub use credentials::Credentials;
 pub use error::ClusterError;
+pub use kotoba_tls as tls;
 
 /// Messages, clients and servers of the package `kotoba.v1`.
 #[allow(clippy::all, missing_docs)]
 pub mod v1 {
     tonic::include_proto!("kotoba.v1");
+}
+
+impl std::fmt::Debug for v1::SetUserRequest {
+    fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+        let mut fields = f.debug_struct("SetUserRequest");
+        fields.field("name", &self.name).finish_non_exhaustive()
+    }
 }
 
 /// The encoded file descriptors, for server reflection.

@@ -10,8 +10,9 @@ use std::process::Stdio;
 use std::time::Instant;
 
 use anyhow::{Context, Result, bail, ensure};
-use kotoba_proto::v1::GetStatusResponse;
-use kotoba_proto::{KotobaCluster, Options};
+use kotoba_proto::cluster::AccessCalls;
+use kotoba_proto::v1::{GetStatusResponse, Role, SetPolicyRequest, SetUserRequest};
+use kotoba_proto::{Credentials, KotobaCluster, Options};
 use tempfile::TempDir;
 use tokio::io::{AsyncReadExt, AsyncWriteExt};
 use tokio::net::TcpStream;
@@ -22,6 +23,7 @@ use crate::delay::delayed;
 use crate::machine::disk_bytes;
 use crate::process::{Process, free_ports};
 use crate::settings::Settings;
+use crate::tls::{Certificates, PASSWORD, USER};
 
 const READY_LIMIT: Duration = Duration::from_secs(120);
 const ASK_EVERY: Duration = Duration::from_millis(20);
@@ -39,6 +41,7 @@ pub struct Members {
     program: PathBuf,
     /// Of `kotoba serve`, besides its addresses.
     flags: Vec<String>,
+    credentials: Credentials,
     /// Members that ever were.
     started: usize,
     folder: TempDir,
@@ -97,11 +100,17 @@ impl Members {
         settings: &Settings,
         count: usize,
         partitions: u32,
-        flags: Vec<String>,
+        mut flags: Vec<String>,
         has_bolt: bool,
     ) -> Result<Self> {
         let folder = TempDir::new_in(&settings.data_dir).context("making a folder for the members")?;
+        let certificates = settings.certificates.as_ref();
+        flags.extend(certificates.map(|certificates| format!("--tls-dir={}", certificates.folder.display())));
         let mut members = Members {
+            credentials: certificates
+                .map(Certificates::credentials)
+                .transpose()?
+                .unwrap_or_default(),
             processes: Vec::new(),
             ports: Vec::new(),
             program: settings.programs.kotoba.clone(),
@@ -121,7 +130,26 @@ impl Members {
         }
         members.found(partitions).await?;
         members.wait_until_well().await?;
+        if certificates.is_some() {
+            members.ask_for_logins().await?;
+        }
         Ok(members)
+    }
+
+    async fn ask_for_logins(&self) -> Result<()> {
+        let calls = AccessCalls(self.cluster(0, Options::default())?);
+        let user = SetUserRequest {
+            name: USER.to_owned(),
+            role: Role::Admin.into(),
+            password: Some(PASSWORD.to_owned()),
+            source: String::new(),
+        };
+        calls.set_user(user).await?;
+        let policy = SetPolicyRequest {
+            anonymous: Role::None.into(),
+            ..SetPolicyRequest::default()
+        };
+        Ok(calls.set_policy(policy).await?)
     }
 
     fn start_one(&mut self, ports: Ports, peers: &[Ports]) -> Result<()> {
@@ -184,7 +212,8 @@ impl Members {
         let mut addresses = self.addresses();
         let members = addresses.len();
         addresses.rotate_left(number % members);
-        KotobaCluster::connect_with(&addresses.join(","), options).context("addressing the members")
+        KotobaCluster::connect_as(&addresses.join(","), options, self.credentials.clone())
+            .context("addressing the members")
     }
 
     /// A client that knows only one member.

@@ -213,3 +213,17 @@ tests:
             exp_annotations:
               summary: "members of c run 2 versions"
               description: "An upgrade has stopped halfway: `kubectl get kotobaclusters` says what it waits for."
+  - name: a certificate ends
+    interval: 1m
+    input_series:
+      - {series: 'kotoba_certificate_expiry_timestamp_seconds{namespace="n", cluster="c", pod="c-0"}', values: '86400x30'}
+      - {series: 'kotoba_certificate_expiry_timestamp_seconds{namespace="n", cluster="new", pod="new-0"}', values: '8640000x30'}
+      - {series: 'kotoba_certificate_expiry_timestamp_seconds{namespace="n", cluster="plain", pod="plain-0"}', values: '0x30'}
+    alert_rule_test:
+      - eval_time: 20m
+        alertname: KotobaCertificateExpiring
+        exp_alerts:
+          - exp_labels: {severity: warning, namespace: n, cluster: c}
+            exp_annotations:
+              summary: "the certificate that clients of c see expires within two weeks, or has expired"
+              description: "The operator renews its own four months before, unless the cluster is paused; one of spec.tls.clients.secretName is renewed by its owner. Members reach each other all the same."

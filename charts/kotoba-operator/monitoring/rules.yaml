@@ -121,3 +121,10 @@ groups:
         annotations:
           summary: "members of {{ $labels.cluster }} run {{ $value }} versions"
           description: "An upgrade has stopped halfway: `kubectl get kotobaclusters` says what it waits for."
+      - alert: KotobaCertificateExpiring
+        expr: min by (namespace, cluster) (kotoba_certificate_expiry_timestamp_seconds > 0) - time() < 14 * 86400
+        for: 15m
+        labels: {severity: warning}
+        annotations:
+          summary: "the certificate that clients of {{ $labels.cluster }} see expires within two weeks, or has expired"
+          description: "The operator renews its own four months before, unless the cluster is paused; one of spec.tls.clients.secretName is renewed by its owner. Members reach each other all the same."

@@ -17,6 +17,10 @@
 - apiGroups: [""]
   resources: [configmaps, serviceaccounts]
   verbs: [get, list, watch, create, patch]
+# Certificates and passwords of clusters, each by its name. None is listed, watched or deleted.
+- apiGroups: [""]
+  resources: [secrets]
+  verbs: [get, create, patch]
 # The service of spec.expose, the budget and the policy are deleted when the spec no longer wants them.
 - apiGroups: [""]
   resources: [services]

@@ -5,7 +5,7 @@ use std::time::Duration;
 use anyhow::{Context, Result};
 use kotoba_proto::cluster::OperationOutcome;
 use kotoba_proto::v1::{Consistency, GetStatusResponse, Operation, query};
-use kotoba_proto::{ClusterError, KotobaCluster, Options};
+use kotoba_proto::{ClusterError, Credentials, KotobaCluster, Options};
 
 use super::{Answer, Database, Failure, Read, query as query_of};
 
@@ -18,13 +18,17 @@ pub struct Member(KotobaCluster);
 
 impl Member {
     pub fn connect(address: &str) -> Result<Self> {
+        Self::connect_as(address, Credentials::default())
+    }
+
+    pub fn connect_as(address: &str, credentials: Credentials) -> Result<Self> {
         let options = Options {
             deadline: DEADLINE,
             unreachable_after: DEADLINE,
             consistency: Consistency::Strong,
             ..Options::default()
         };
-        KotobaCluster::connect_with(address, options)
+        KotobaCluster::connect_as(address, options, credentials)
             .map(Member)
             .with_context(|| format!("using the address {address}"))
     }

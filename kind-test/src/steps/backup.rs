@@ -21,7 +21,7 @@ use crate::wait::{until, when_none};
 const SCHEDULE: &str = "KotobaBackupSchedule";
 const EVERY_MINUTE: &str = "* * * * *";
 const SECRET: &str = "s3-keys";
-const VOLUME: &str = "backups";
+pub(super) const VOLUME: &str = "backups";
 const RECOVERED: &str = "recovered";
 const MEMBERS: usize = 5;
 const PARTITIONS: usize = 64;
@@ -33,11 +33,7 @@ pub async fn backup(trial: &mut Trial) -> Result<()> {
     let namespace = trial.installation.namespace;
     let (kubectl, server) = (Kubectl::find(trial).await?, s3::start(trial).await?);
     let claims_before = volume_claims(&trial.kube, namespace).await?;
-    let spec = json!({"accessModes": ["ReadWriteOnce"], "resources": {"requests": {"storage": "1Gi"}}});
-    let claim = serde_json::from_value(json!({"metadata": {"name": VOLUME}, "spec": spec}))?;
-    Api::<PersistentVolumeClaim>::namespaced(trial.kube.clone(), namespace)
-        .create(&PostParams::default(), &claim)
-        .await?;
+    make_volume(trial).await?;
     let keys = format!(
         "--from-literal=AWS_ACCESS_KEY_ID={} --from-literal=AWS_SECRET_ACCESS_KEY={}",
         s3::KEY,
@@ -82,6 +78,15 @@ pub async fn backup(trial: &mut Trial) -> Result<()> {
     .await
 }
 
+pub(super) async fn make_volume(trial: &Trial) -> Result<()> {
+    let spec = json!({"accessModes": ["ReadWriteOnce"], "resources": {"requests": {"storage": "1Gi"}}});
+    let claim = serde_json::from_value(json!({"metadata": {"name": VOLUME}, "spec": spec}))?;
+    Api::<PersistentVolumeClaim>::namespaced(trial.kube.clone(), trial.installation.namespace)
+        .create(&PostParams::default(), &claim)
+        .await?;
+    Ok(())
+}
+
 async fn apply(trial: &Trial, kind: &str, name: &str, spec: Value) -> Result<Resource> {
     let resource = Resource::of_kind(&trial.kube, kind, trial.installation.namespace, name);
     let manifest = json!({"apiVersion": "kotoba.dev/v1alpha1", "kind": kind, "metadata": {"name": name}, "spec": spec});
@@ -115,7 +120,7 @@ async fn scheduled_under_a_writer(trial: &mut Trial, store: &Value) -> Result<Re
 }
 
 /// Gives the id of the backup.
-async fn once(trial: &Trial, name: &str, store: &Value) -> Result<Value> {
+pub(super) async fn once(trial: &Trial, name: &str, store: &Value) -> Result<Value> {
     let backup = apply(
         trial,
         "KotobaBackup",

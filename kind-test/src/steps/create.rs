@@ -50,6 +50,7 @@ pub async fn create(trial: &mut Trial) -> Result<()> {
     );
     let zones: BTreeSet<&String> = status::active(&answered).map(|member| &member.zone).collect();
     ensure!(zones.len() == MEMBERS, "the members are in the zones {zones:?}");
+    resource.wait_for("TLSReady", "True", READY_LIMIT).await?;
     let again = resource.state().await?;
     ensure!(
         again.cluster_id() == Some(id),

@@ -20,6 +20,7 @@ pub mod removal;
 mod reverse;
 mod roll;
 mod scale;
+mod secure;
 mod suspension;
 mod upgrade;
 mod volumes;
@@ -238,8 +239,8 @@ pub const ALL: &[Step] = &[
     ),
     step!(
         "upgrade",
-        "the first release is rolled to this one, back, and on under a writer; then the upgrade is finished",
-        25,
+        "the first release is rolled to this one, back, and on under a writer; the upgrade is finished, access switched on, the CA replaced",
+        40,
         upgrade::upgrade
     ),
     step!(

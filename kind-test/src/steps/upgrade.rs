@@ -1,5 +1,5 @@
 //! A second cluster begins as the first release. It is rolled to this one and back, and on again; then the upgrade is finished, and
-//! an index is built. No request of the writer fails.
+//! an index is built, and the cluster is secured. No request of the writer fails.
 
 use std::time::Duration;
 
@@ -79,8 +79,14 @@ async fn story(trial: &mut Trial, released: &Image, present: &Image) -> Result<(
     writer.wait_for_more(40).await?;
     let checked = kotoba(trial, &["index", "check"]).await?.run(COMMAND_LIMIT).await?;
     ensure!(checked.contains("index_"), "the index was not checked: {checked}");
-    trial.finish_unharmed(writer, "the upgrade").await?;
-    trial.verify_writes().await
+    say(trial
+        .resource()
+        .wait_for_reason(("TLSReady", "True", "Valid"), ROLL_LIMIT)
+        .await?);
+    writer.wait_for_more(40).await?;
+    trial.finish_unharmed(writer, "the upgrade into TLS").await?;
+    trial.verify_writes().await?;
+    super::secure::secure(trial).await
 }
 
 async fn roll_to(trial: &mut Trial, image: &Image) -> Result<()> {

@@ -3,28 +3,30 @@
 use std::future::Future;
 use std::time::Duration;
 
+use kotoba_proto::ClusterError;
+use kotoba_proto::calls::CallChannel;
 use kotoba_proto::v1::admin_service_client::AdminServiceClient;
 use kotoba_proto::v1::{
     BootstrapRequest, BootstrapResponse, CancelDrainRequest, DrainRequest, FinishUpgradeRequest, MemberProgress,
     RebalanceRequest, RebalanceResponse, RemoveMemberRequest, WhoAmIRequest, WhoAmIResponse,
 };
-use kotoba_proto::{ClusterError, cluster};
-use tonic::transport::Channel;
 use tonic::{Response, Status};
+
+use crate::ClientArgs;
 
 /// The admin side of one member. Each call is tried once: a person is watching, and can call again.
 pub(super) struct Admin {
     address: String,
     deadline: Duration,
-    client: AdminServiceClient<Channel>,
+    client: AdminServiceClient<CallChannel>,
 }
 
 impl Admin {
-    pub(super) fn new(peer_address: &str, deadline: Duration) -> Result<Self, ClusterError> {
+    pub(super) fn new(peer_address: &str, client: &ClientArgs) -> Result<Self, ClusterError> {
         Ok(Admin {
             address: peer_address.to_owned(),
-            deadline,
-            client: AdminServiceClient::new(cluster::endpoint(peer_address)?.connect_lazy()),
+            deadline: client.deadline(),
+            client: AdminServiceClient::new(client.credentials.channel(peer_address)?),
         })
     }
 

@@ -39,7 +39,7 @@ pub(super) async fn run(
 ) -> Result<(), CliError> {
     let mut members = Vec::new();
     for address in &args.addresses {
-        let answer = Admin::new(address, client.deadline())?.who_am_i().await?;
+        let answer = Admin::new(address, client)?.who_am_i().await?;
         members.push((address.as_str(), answer));
     }
     let cluster_id = args.cluster_id.unwrap_or_else(|| Uuid::new_v4().to_string());
@@ -49,9 +49,7 @@ pub(super) async fn run(
         replication_factor: args.replication_factor,
         partition_count: args.partitions,
     };
-    let answer = Admin::new(&args.addresses[0], client.deadline())?
-        .bootstrap(request)
-        .await?;
+    let answer = Admin::new(&args.addresses[0], client)?.bootstrap(request).await?;
     let record = Record::new()
         .field("cluster_id", answer.cluster_id)
         .field("member_id", answer.member_id);

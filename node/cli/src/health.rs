@@ -5,7 +5,6 @@ use std::time::Duration;
 
 use clap::Args;
 use futures::future::join_all;
-use kotoba_proto::cluster::endpoint;
 use kotoba_proto::v1::cluster_service_client::ClusterServiceClient;
 use kotoba_proto::v1::{CheckHealthRequest, CheckHealthResponse, MemberState, MemberStatus};
 use serde_json::json;
@@ -30,9 +29,13 @@ pub(super) async fn run(
     if health.is_healthy {
         let members = cluster.get_status().await?.members;
         let others = members.iter().filter(|member| member.state() != MemberState::Removed);
-        health
-            .findings
-            .extend(join_all(others.map(warnings_of)).await.into_iter().flatten().flatten());
+        health.findings.extend(
+            join_all(others.map(|member| warnings_of(member, client)))
+                .await
+                .into_iter()
+                .flatten()
+                .flatten(),
+        );
         health.findings.sort();
         health.findings.dedup();
     }
@@ -40,8 +43,8 @@ pub(super) async fn run(
 }
 
 /// Only a member itself knows that it refuses requests. Behind a forwarded port the others cannot be asked.
-async fn warnings_of(member: &MemberStatus) -> Option<Vec<String>> {
-    let mut client = ClusterServiceClient::new(endpoint(&member.client_address).ok()?.connect_lazy());
+async fn warnings_of(member: &MemberStatus, client: &ClientArgs) -> Option<Vec<String>> {
+    let mut client = ClusterServiceClient::new(client.credentials.channel(&member.client_address).ok()?);
     let answer = tokio::time::timeout(Duration::from_secs(1), client.check_health(CheckHealthRequest {})).await;
     let health = answer.ok()?.ok()?.into_inner();
     health.is_healthy.then_some(health.findings)

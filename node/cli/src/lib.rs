@@ -3,10 +3,12 @@
 //! One file per command. A command parses its arguments into messages, calls the cluster as any client would, and prints;
 //! it knows nothing of the member's insides. Exit codes: 0 done, 1 refused or not found, 2 usage, 3 unreachable.
 
+mod access;
 mod admin;
 pub mod backup;
 mod bench;
 mod bootstrap;
+mod cert;
 pub mod delete;
 mod edge;
 mod entity;
@@ -20,6 +22,7 @@ mod hint;
 mod history;
 mod id;
 mod load;
+mod login;
 mod member;
 mod node;
 mod output;
@@ -46,7 +49,7 @@ use std::time::Duration;
 use clap::{Args, Subcommand, ValueEnum};
 pub use error::CliError;
 use kotoba_proto::v1::Consistency;
-use kotoba_proto::{ClusterError, KotobaCluster, Options};
+use kotoba_proto::{ClusterError, Credentials, KotobaCluster, Options};
 pub use output::{Format, Output};
 
 /// A person at a terminal wants to hear soon that no member listens there.
@@ -55,7 +58,7 @@ const UNREACHABLE_AFTER: Duration = Duration::from_secs(2);
 /// How to reach a cluster and how to print; every client command takes them.
 #[derive(Clone, Debug, Args)]
 pub struct ClientArgs {
-    /// Address of a member's client port, or several: HOST:PORT,HOST:PORT
+    /// Address of a member's client port, or several: HOST:PORT,HOST:PORT; https://HOST:PORT for TLS
     #[arg(
         short,
         long,
@@ -81,6 +84,11 @@ pub struct ClientArgs {
     /// Read the graph as it was at this timestamp, which a write printed as its bookmark
     #[arg(long, global = true, value_name = "TIMESTAMP", help_heading = "Client")]
     as_of: Option<u64>,
+    #[command(flatten)]
+    login: login::LoginArgs,
+    /// Read once, when the command begins.
+    #[arg(skip)]
+    credentials: Credentials,
 }
 
 #[derive(Clone, Copy, Debug, ValueEnum)]
@@ -118,6 +126,11 @@ pub enum Command {
     Rebalance(rebalance::RebalanceArgs),
     #[command(subcommand)]
     Upgrade(upgrade::UpgradeCommand),
+    #[command(subcommand)]
+    User(access::UserCommand),
+    Access(access::AccessArgs),
+    #[command(subcommand)]
+    Cert(cert::CertCommand),
     Events(events::EventsArgs),
     WhoAmI(who_am_i::WhoAmIArgs),
     Bootstrap(bootstrap::BootstrapArgs),
@@ -131,7 +144,18 @@ impl Command {
         host: &dyn backup::Host,
         output: &mut Output<impl Write>,
     ) -> Result<(), CliError> {
+        let credentials = match self {
+            Command::Cert(_) => Credentials::default(),
+            _ => client.login.credentials()?.like(&client.cluster),
+        };
+        let client = &ClientArgs {
+            credentials,
+            ..client.clone()
+        };
         match self {
+            Command::User(command) => access::run_user(command, client, output).await,
+            Command::Access(args) => access::run_access(args, client, output).await,
+            Command::Cert(command) => cert::run(command, output),
             Command::Shell(args) => shell::run(args, client, output).await,
             Command::Query(args) => query::run(args, client, output).await,
             Command::Status(args) => status::run(args, client, output).await,
@@ -171,7 +195,7 @@ impl ClientArgs {
             as_of: self.as_of,
             ..Options::default()
         };
-        let cluster = KotobaCluster::connect_with(&self.cluster, options)?;
+        let cluster = KotobaCluster::connect_as(&self.cluster, options, self.credentials.clone())?;
         cluster.advance_bookmark(self.bookmark.unwrap_or_default());
         Ok(cluster)
     }

@@ -48,7 +48,7 @@ pub(super) async fn run(
                 None => peer_to_ask(&client.connect()?.get_status().await?)?,
             };
             let request = RebalanceRequest { dry_run: args.dry_run };
-            Admin::new(&peer, client.deadline())?.rebalance(request).await?.moves
+            Admin::new(&peer, client)?.rebalance(request).await?.moves
         }
     };
     if moves.is_empty() {
@@ -104,7 +104,7 @@ async fn until_balanced(
             Next::Plan => {
                 let peer = args.peer.clone().map_or_else(|| peer_to_ask(&status), Ok)?;
                 let request = RebalanceRequest { dry_run: false };
-                match Admin::new(&peer, client.deadline())?.rebalance(request).await {
+                match Admin::new(&peer, client)?.rebalance(request).await {
                     Ok(plan) => moves.extend(plan.moves),
                     Err(ClusterError::NoLeader(_) | ClusterError::Transient(_)) => {}
                     Err(error) => return Err(error.into()),

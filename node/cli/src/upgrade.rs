@@ -44,7 +44,7 @@ pub(super) async fn run(
     if let UpgradeCommand::Finish { peer } = command {
         upgrade_of(&status)?;
         let peer = peer.map_or_else(|| peer_to_ask(&status), Ok)?;
-        Admin::new(&peer, client.deadline())?.finish_upgrade().await?;
+        Admin::new(&peer, client)?.finish_upgrade().await?;
         let deadline = Instant::now() + client.deadline();
         while status
             .upgrade

@@ -14,7 +14,7 @@ use tracing_subscriber::EnvFilter;
 use super::file::{LogSettings, MembershipSettings, QuerySettings, Settings, StorageSettings};
 use super::{
     BoltListen, Config, DEFAULT_BOLT_PORT, DEFAULT_CLIENT_PORT, DEFAULT_HTTP_PORT, DEFAULT_MAX_CONNECTIONS,
-    DEFAULT_PEER_PORT, Founding, IntegrityConfig, LogConfig, MARK_EVERY, Timing, memory,
+    DEFAULT_PEER_PORT, Founding, IntegrityConfig, LogConfig, MARK_EVERY, SecurityConfig, Timing, memory,
 };
 use crate::disk_space::{DEFAULT_RESERVE_BYTES, FileSystem};
 
@@ -122,6 +122,7 @@ impl Settings {
             zone: self.zone.unwrap_or_default(),
             name: self.node_id.unwrap_or_default(),
             peers,
+            security: SecurityConfig::of(self.tls, self.access)?,
             founding: Founding::default(),
             membership,
             timing: Timing {

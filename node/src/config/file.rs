@@ -9,7 +9,7 @@ use std::path::PathBuf;
 use clap::Args;
 use serde::{Deserialize, Serialize};
 
-use super::{DEFAULT_CLIENT_PORT, DEFAULT_HTTP_PORT, DEFAULT_PEER_PORT};
+use super::{AccessSettings, DEFAULT_CLIENT_PORT, DEFAULT_HTTP_PORT, DEFAULT_PEER_PORT, TlsSettings};
 
 /// All settings of a member; what is absent has its default.
 #[derive(Clone, Debug, Default, PartialEq, Args, Deserialize, Serialize)]
@@ -39,6 +39,10 @@ pub struct Settings {
     pub advertise: AdvertiseSettings,
     #[command(flatten)]
     pub bolt: BoltSettings,
+    #[command(flatten)]
+    pub tls: TlsSettings,
+    #[command(flatten)]
+    pub access: AccessSettings,
     #[command(flatten)]
     pub membership: MembershipSettings,
     #[command(flatten)]

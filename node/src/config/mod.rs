@@ -8,6 +8,7 @@ mod file;
 mod memory;
 mod origin;
 mod place;
+mod security;
 pub mod table;
 
 use std::net::SocketAddr;
@@ -24,6 +25,7 @@ pub use kotoba_cluster::catalogue::membership::MembershipConfig;
 use kotoba_gateway::QueryLimits;
 use kotoba_transaction::clock::WallClock;
 pub use place::{Place, SettingsError, into_config};
+pub use security::{AccessSettings, AnonymousRole, Audited, SecurityConfig, TlsSettings};
 
 use crate::disk_space::Volume;
 use crate::listen::Ports;
@@ -65,6 +67,7 @@ pub struct Config {
     pub name: String,
     /// Peer addresses of a hand-made cluster (this member's own may be among them); empty under an operator.
     pub peers: Vec<String>,
+    pub security: SecurityConfig,
     pub founding: Founding,
     pub membership: MembershipConfig,
     pub timing: Timing,
@@ -136,7 +139,10 @@ impl Config {
         let bolt = self
             .bolt_address()
             .map_or("off".to_owned(), |address| address.to_string());
+        let (tls, access) = self.security.into_settings();
         Settings {
+            tls,
+            access,
             data_dir: Some(self.data_dir),
             zone: Some(self.zone),
             node_id: Some(self.name),

@@ -2,22 +2,19 @@
 
 use std::io;
 use std::net::SocketAddr;
-use std::pin::Pin;
 use std::sync::atomic::{AtomicU64, Ordering};
 use std::sync::{Arc, Weak};
-use std::task::{Context, Poll};
 use std::time::Duration;
 
 use futures::Stream;
+use kotoba_tls::Protocol;
 use rustix::process::{Resource, Rlimit, getrlimit, setrlimit};
-use tokio::io::{AsyncRead, AsyncWrite, ReadBuf};
 use tokio::net::{TcpListener, TcpStream};
 use tokio::sync::{OwnedSemaphorePermit, Semaphore};
-use tokio::time::{Sleep, sleep, timeout};
-use tonic::transport::server::Connected;
+use tokio::time::{sleep, timeout};
 use tracing::{info, warn};
 
-use super::ConnectionHandle;
+use super::{Certificates, Connection, ConnectionHandle};
 
 /// After an accept that failed for want of descriptors or memory: the connection waits in the system's queue meanwhile.
 const ACCEPT_AGAIN_AFTER: Duration = Duration::from_millis(100);
@@ -85,6 +82,7 @@ pub struct Hello {
     pub refusal: &'static [u8],
     /// On a full port the longest idle connection that is not kept makes way for a new one.
     pub evicts_idle: bool,
+    pub protocol: Protocol,
 }
 
 /// Accepts for ever.
@@ -92,11 +90,13 @@ pub fn accept(
     listener: TcpListener,
     connections: Arc<Connections>,
     hello: Hello,
+    tls: Arc<Certificates>,
 ) -> impl Stream<Item = io::Result<Connection>> + Send {
     let acceptor = Acceptor {
         listener,
         connections,
         hello,
+        tls,
         is_full: false,
         accepted: 0,
         evictable: Vec::new(),
@@ -110,6 +110,7 @@ struct Acceptor {
     listener: TcpListener,
     connections: Arc<Connections>,
     hello: Hello,
+    tls: Arc<Certificates>,
     /// Said once, not for every connection.
     is_full: bool,
     accepted: u64,
@@ -131,7 +132,7 @@ impl Acceptor {
                 self.evictable.retain(|handle| handle.strong_count() > 0);
                 self.evictable.push(Arc::downgrade(&handle));
             }
-            return Connection::new(stream, handle, self.hello);
+            return Connection::new(stream, handle, self.hello, self.tls.clone());
         }
     }
 
@@ -188,106 +189,6 @@ fn is_of_one_connection(error: &io::Error) -> bool {
     )
 }
 
-/// A connection that counts until it is dropped.
-pub struct Connection {
-    stream: TcpStream,
-    handle: Arc<ConnectionHandle>,
-    /// What it still has to say, and until when; none once it has.
-    hello: Option<(usize, Pin<Box<Sleep>>)>,
-}
-
-impl Drop for Connection {
-    fn drop(&mut self) {
-        self.handle.count_by(None);
-    }
-}
-
-impl Connection {
-    fn new(stream: TcpStream, handle: Arc<ConnectionHandle>, hello: Hello) -> Self {
-        // Answers are small and a client waits for each. A connection that is gone already is found out by its reader.
-        let _ = stream.set_nodelay(true);
-        Connection {
-            stream,
-            handle,
-            hello: Some((hello.bytes, Box::pin(sleep(hello.within)))),
-        }
-    }
-
-    /// Waits for the first byte, and leaves it to the reader.
-    pub async fn peek(&self) -> io::Result<u8> {
-        let mut first = [0];
-        self.stream.peek(&mut first).await.map(|_| first[0])
-    }
-
-    fn ensure_open(&self, context: &Context<'_>) -> io::Result<()> {
-        match self.handle.is_closed(context.waker()) {
-            true => Err(io::ErrorKind::ConnectionAborted.into()),
-            false => Ok(()),
-        }
-    }
-}
-
-impl Connected for Connection {
-    type ConnectInfo = Arc<ConnectionHandle>;
-
-    fn connect_info(&self) -> Self::ConnectInfo {
-        self.handle.clone()
-    }
-}
-
-impl AsyncRead for Connection {
-    fn poll_read(
-        mut self: Pin<&mut Self>,
-        context: &mut Context<'_>,
-        buffer: &mut ReadBuf<'_>,
-    ) -> Poll<io::Result<()>> {
-        self.ensure_open(context)?;
-        let before = buffer.filled().len();
-        let read = Pin::new(&mut self.stream).poll_read(context, buffer);
-        if read.is_ready() {
-            self.handle.note_activity();
-        }
-        let Some((missing, deadline)) = &mut self.hello else {
-            return read;
-        };
-        *missing = missing.saturating_sub(buffer.filled().len() - before);
-        if *missing == 0 {
-            self.hello = None;
-        } else if deadline.as_mut().poll(context).is_ready() {
-            return Poll::Ready(Err(io::ErrorKind::TimedOut.into()));
-        }
-        read
-    }
-}
-
-impl AsyncWrite for Connection {
-    fn poll_write(mut self: Pin<&mut Self>, context: &mut Context<'_>, buffer: &[u8]) -> Poll<io::Result<usize>> {
-        self.ensure_open(context)?;
-        Pin::new(&mut self.stream).poll_write(context, buffer)
-    }
-
-    fn poll_flush(mut self: Pin<&mut Self>, context: &mut Context<'_>) -> Poll<io::Result<()>> {
-        Pin::new(&mut self.stream).poll_flush(context)
-    }
-
-    fn poll_shutdown(mut self: Pin<&mut Self>, context: &mut Context<'_>) -> Poll<io::Result<()>> {
-        Pin::new(&mut self.stream).poll_shutdown(context)
-    }
-
-    fn poll_write_vectored(
-        mut self: Pin<&mut Self>,
-        context: &mut Context<'_>,
-        buffers: &[io::IoSlice<'_>],
-    ) -> Poll<io::Result<usize>> {
-        self.ensure_open(context)?;
-        Pin::new(&mut self.stream).poll_write_vectored(context, buffers)
-    }
-
-    fn is_write_vectored(&self) -> bool {
-        self.stream.is_write_vectored()
-    }
-}
-
 /// Raises the number of descriptors this process may open to what the system allows it; for processes that are members only.
 pub fn raise_open_files() {
     let limit = getrlimit(Resource::Nofile);
@@ -338,13 +239,18 @@ mod tests {
         within: Duration::from_millis(50),
         refusal: b"too many",
         evicts_idle: false,
+        protocol: Protocol::Grpc,
     };
 
     async fn acceptor(max: usize) -> (SocketAddr, impl Stream<Item = io::Result<Connection>>, Arc<Connections>) {
         let listener = TcpListener::bind("127.0.0.1:0").await.unwrap();
         let address = listener.local_addr().unwrap();
         let connections = Arc::new(Connections::new("test", max));
-        (address, accept(listener, connections.clone(), HELLO), connections)
+        (
+            address,
+            accept(listener, connections.clone(), HELLO, Arc::default()),
+            connections,
+        )
     }
 
     #[tokio::test]

@@ -2,11 +2,12 @@
 
 use std::net::IpAddr;
 use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
-use std::sync::{Mutex, PoisonError};
+use std::sync::{Mutex, OnceLock, PoisonError};
 use std::task::Waker;
 use std::time::{Duration, Instant};
 
 use futures::task::AtomicWaker;
+use kotoba_tls::Chain;
 use tokio::sync::OwnedSemaphorePermit;
 
 /// In the extensions of every gRPC and HTTP request, in an `Arc`.
@@ -15,6 +16,10 @@ pub struct ConnectionHandle {
     /// Unique on its port.
     pub id: u64,
     pub remote: IpAddr,
+    /// Set where it has TLS, before its first request is read.
+    tls: OnceLock<Option<Chain>>,
+    /// A digest of the last login that has succeeded on it.
+    login: Mutex<Option<blake3::Hash>>,
     /// Counts it while it is open.
     permit: Mutex<Option<OwnedSemaphorePermit>>,
     opened: Instant,
@@ -30,6 +35,8 @@ impl ConnectionHandle {
         ConnectionHandle {
             id,
             remote,
+            tls: OnceLock::new(),
+            login: Mutex::default(),
             permit: Mutex::new(Some(permit)),
             opened: Instant::now(),
             active_us: AtomicU64::new(0),
@@ -39,9 +46,31 @@ impl ConnectionHandle {
         }
     }
 
-    /// From now on it makes way for no other connection.
-    pub fn keep(&self) {
-        self.is_kept.store(true, Ordering::Relaxed);
+    pub(super) fn note_tls(&self, chain: Option<Chain>) -> &Option<Chain> {
+        self.tls.get_or_init(|| chain)
+    }
+
+    /// The client's certificate.
+    pub fn chain(&self) -> Option<&Chain> {
+        self.tls.get()?.as_ref()
+    }
+
+    /// No other machine can read it.
+    pub fn is_private(&self) -> bool {
+        self.tls.get().is_some() || self.remote.is_loopback()
+    }
+
+    pub fn has_login(&self, digest: blake3::Hash) -> bool {
+        *self.login.lock().unwrap_or_else(PoisonError::into_inner) == Some(digest)
+    }
+
+    pub fn note_login(&self, digest: blake3::Hash) {
+        *self.login.lock().unwrap_or_else(PoisonError::into_inner) = Some(digest);
+    }
+
+    /// From now on it makes way for no other connection. True the first time.
+    pub fn keep(&self) -> bool {
+        !self.is_kept() && !self.is_kept.swap(true, Ordering::Relaxed)
     }
 
     pub(super) fn is_kept(&self) -> bool {

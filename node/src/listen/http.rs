@@ -68,19 +68,16 @@ impl MetricsFormat {
     }
 }
 
-/// Serves until cancelled.
-pub async fn serve(
-    connections: impl Stream<Item = io::Result<Connection>>,
-    probes: Arc<dyn Probes>,
-    others: Router,
-    cancel: CancellationToken,
-) {
-    let routes = Router::new()
+pub fn probe_routes(probes: Arc<dyn Probes>) -> Router {
+    Router::new()
         .route("/livez", get(|| async { "ok\n" }))
         .route("/readyz", get(ready))
         .route("/metrics", get(metrics))
         .with_state(probes)
-        .merge(others);
+}
+
+/// Serves until cancelled.
+pub async fn serve(connections: impl Stream<Item = io::Result<Connection>>, routes: Router, cancel: CancellationToken) {
     let tasks = TaskTracker::new();
     let mut connections = std::pin::pin!(connections);
     while let Some(Some(Ok(connection))) = cancel.run_until_cancelled(connections.next()).await {

@@ -15,11 +15,15 @@
 //! | flow control: bytes under way on a call or a stream that calls share, on a connection | 512 KiB, 1 MiB | 4 MiB, 16 MiB | - |
 //! | time until a call is answered (streams: begins to be) | 60 s; the request itself gives up before | 16 min: the answer to a snapshot comes at its end | at once |
 //!
+//! Every port takes TLS too, where there are certificates; its handshake counts among the first bytes.
+//!
 //! There is no compression, so nothing grows by decoding. HTTP/1 is spoken on the port of the probes, where a connection
 //! that asks the graph counts among those of clients from then on, and on the Bolt port for a WebSocket. Empty frames,
 //! CONTINUATION and SETTINGS floods are bounded by h2 itself (RUSTSEC-2024-0332, RUSTSEC-2026-0258), which is new enough.
 //! A connection has no greatest age on the other ports: subscriptions and lanes live as long as their members.
 
+mod certificates;
+mod connection;
 mod connections;
 mod handle;
 pub mod http;
@@ -28,11 +32,14 @@ use std::net::SocketAddr;
 use std::sync::Arc;
 use std::time::Duration;
 
-pub use connections::{Connection, Connections, raise_open_files};
+pub use certificates::Certificates;
+pub use connection::Connection;
+pub use connections::{Connections, raise_open_files};
 use connections::{Hello, accept, bounded_by_open_files};
 use futures::Stream;
 pub use handle::ConnectionHandle;
 use kotoba_proto::calls::{CONNECTION_WINDOW_BYTES, STREAM_WINDOW_BYTES};
+use kotoba_tls::Protocol;
 use tokio::net::{TcpListener, TcpSocket};
 use tokio_util::sync::CancellationToken;
 use tonic::transport::Server;
@@ -75,6 +82,7 @@ const GRPC_HELLO: Hello = Hello {
     within: HELLO_WITHIN,
     refusal: GO_AWAY,
     evicts_idle: false,
+    protocol: Protocol::Grpc,
 };
 /// To a probe.
 const BUSY: &[u8] =
@@ -140,11 +148,11 @@ fn open(address: SocketAddr) -> std::io::Result<TcpListener> {
     socket.listen(BACKLOG)
 }
 
-/// Serves probes, metrics and other routes until cancelled.
+/// Serves the HTTP port until cancelled.
 pub async fn serve_http(
     listener: TcpListener,
-    probes: Arc<impl http::Probes>,
-    others: axum::Router,
+    tls: Arc<Certificates>,
+    routes: axum::Router,
     cancel: CancellationToken,
 ) -> anyhow::Result<()> {
     let hello = Hello {
@@ -152,18 +160,23 @@ pub async fn serve_http(
         within: http::HEADER_TIMEOUT,
         refusal: BUSY,
         evicts_idle: true,
+        protocol: Protocol::Http1,
     };
     let connections = accept(
         listener,
         Arc::new(Connections::new("probes", MAX_PROBE_CONNECTIONS)),
         hello,
+        tls,
     );
-    http::serve(connections, probes, others, cancel).await;
+    http::serve(connections, routes, cancel).await;
     Ok(())
 }
 
 /// The server of the peer port, and its connections.
-pub fn for_peers(listener: TcpListener) -> (Server, impl Stream<Item = std::io::Result<Connection>>) {
+pub fn for_peers(
+    listener: TcpListener,
+    tls: Arc<Certificates>,
+) -> (Server, impl Stream<Item = std::io::Result<Connection>>) {
     let server = builder()
         .timeout(PEER_CALL_TIMEOUT)
         .initial_stream_window_size(PEER_STREAM_WINDOW)
@@ -173,19 +186,20 @@ pub fn for_peers(listener: TcpListener) -> (Server, impl Stream<Item = std::io::
         evicts_idle: true,
         ..GRPC_HELLO
     };
-    (server, accept(listener, connections, hello))
+    (server, accept(listener, connections, hello, tls))
 }
 
 /// The server of the client port, and its connections.
 pub fn for_clients(
     listener: TcpListener,
     connections: Arc<Connections>,
+    tls: Arc<Certificates>,
 ) -> (Server, impl Stream<Item = std::io::Result<Connection>>) {
     let server = builder()
         .timeout(CLIENT_CALL_TIMEOUT)
         .initial_stream_window_size(STREAM_WINDOW_BYTES)
         .initial_connection_window_size(CONNECTION_WINDOW_BYTES);
-    (server, accept(listener, connections, GRPC_HELLO))
+    (server, accept(listener, connections, GRPC_HELLO, tls))
 }
 
 /// The Bolt port. Where it was not asked for, a member that cannot open it serves without it.
@@ -203,14 +217,16 @@ pub fn open_bolt(address: SocketAddr, is_required: bool) -> Result<Option<TcpLis
 pub fn for_bolt(
     listener: TcpListener,
     connections: Arc<Connections>,
+    tls: Arc<Certificates>,
 ) -> impl Stream<Item = std::io::Result<Connection>> {
     let hello = Hello {
         bytes: 1,
         // The protocol has no word for it.
         refusal: b"",
+        protocol: Protocol::Http1,
         ..GRPC_HELLO
     };
-    accept(listener, connections, hello)
+    accept(listener, connections, hello, tls)
 }
 
 fn builder() -> Server {

@@ -275,7 +275,7 @@ impl Watcher {
             count: own.count,
             numbers: own.numbers.clone(),
         };
-        let Ok(mut client) = client_at(address, ANSWER_WITHIN) else {
+        let Ok(mut client) = client_at(&self.process.connector, address, ANSWER_WITHIN) else {
             return Reply::Silent;
         };
         match timeout(ANSWER_WITHIN, client.tell_mark(request)).await {
@@ -329,7 +329,7 @@ impl Watcher {
         if before == *here {
             return None;
         }
-        let channel = lazy_channel(&before, ANSWER_WITHIN).ok()?;
+        let channel = lazy_channel(&self.process.connector, &before, ANSWER_WITHIN).ok()?;
         let mut client = AdminServiceClient::new(channel);
         let answer = timeout(ANSWER_WITHIN, client.who_am_i(WhoAmIRequest {}))
             .await

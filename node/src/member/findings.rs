@@ -13,6 +13,7 @@ use kotoba_proto::v1::{
 };
 use kotoba_state::ids::MemberId;
 
+use super::Process;
 use crate::disk_space::Mib;
 
 /// A process that takes no part in its cluster, but says why, does so by then.
@@ -22,19 +23,20 @@ const REASON_WITHIN: Duration = Duration::from_secs(1);
 type Refused = BTreeMap<u64, String>;
 
 /// Of the cluster, and of the member that gave its status.
-pub async fn check(status: &GetStatusResponse, admission: &Admission) -> CheckHealthResponse {
-    let mut health = judge(status, &ask_silent(status).await);
+pub async fn check(status: &GetStatusResponse, process: &Process) -> CheckHealthResponse {
+    let mut health = judge(status, &ask_silent(status, process).await);
     health
         .findings
-        .extend(of_admission(MemberId(status.member_id), admission));
+        .extend(of_admission(MemberId(status.member_id), &process.admission));
+    health.findings.extend(process.certificate_findings());
     health
 }
 
 /// Asks the processes of silent members why they are.
-async fn ask_silent(status: &GetStatusResponse) -> Refused {
+async fn ask_silent(status: &GetStatusResponse, process: &Process) -> Refused {
     let silent = status.members.iter().filter(|member| is_silent(member));
     let asked = silent.map(|member| async move {
-        let channel = lazy_channel(&member.peer_address, REASON_WITHIN).ok()?;
+        let channel = lazy_channel(&process.connector, &member.peer_address, REASON_WITHIN).ok()?;
         let mut process = AdminServiceClient::new(channel);
         let answer = tokio::time::timeout(REASON_WITHIN, process.who_am_i(WhoAmIRequest {})).await;
         let answer = answer.ok()?.ok()?.into_inner();

@@ -14,6 +14,7 @@ use kotoba_proto::v1::AssignRequest;
 use kotoba_state::ids::{MemberId, ReplicaId};
 use kotoba_state::meta::{Answer, Command, FirstMember, LEVEL};
 use kotoba_state::placement::{Candidate, choose_voters};
+use kotoba_tls::Connector;
 use tokio::time::{Instant, sleep};
 use tracing::{info, warn};
 
@@ -75,11 +76,16 @@ impl Process {
             return Ok(assignment.member);
         }
         let mut plan = plan(&self.disk_id(), request)?;
-        let levels = try_join_all(plan.others.iter().map(|(address, _)| level_of_other(address))).await?;
+        let levels = try_join_all(
+            plan.others
+                .iter()
+                .map(|(address, _)| level_of_other(&self.connector, address)),
+        )
+        .await?;
         let level = levels.into_iter().fold(LEVEL, u32::min);
         plan.others.iter_mut().for_each(|(_, request)| request.fence = level);
         plan.own.founding.iter_mut().for_each(|founding| founding.level = level);
-        try_join_all(plan.others.iter().map(assign_other)).await?;
+        try_join_all(plan.others.iter().map(|other| assign_other(&self.connector, other))).await?;
         let member = plan.own.member;
         self.assign(&self.disk_id(), plan.own, level).await?;
         self.wait_until_founded().await?;
@@ -209,18 +215,18 @@ fn wire_address(peer: &PeerAddress) -> kotoba_proto::v1::PeerAddress {
     }
 }
 
-async fn level_of_other(address: &str) -> Result<u32, FoundError> {
-    let level = readable_level(address, ASSIGN_TIMEOUT).await;
+async fn level_of_other(connector: &Connector, address: &str) -> Result<u32, FoundError> {
+    let level = readable_level(connector, address, ASSIGN_TIMEOUT).await;
     let address = address.to_owned();
     level.map_err(|reason| FoundError::Assign { address, reason })
 }
 
-async fn assign_other((address, request): &(String, AssignRequest)) -> Result<(), FoundError> {
+async fn assign_other(connector: &Connector, (address, request): &(String, AssignRequest)) -> Result<(), FoundError> {
     let failed = |reason: String| FoundError::Assign {
         address: address.clone(),
         reason,
     };
-    let mut client = client_at(address, ASSIGN_TIMEOUT).map_err(|error| failed(error.to_string()))?;
+    let mut client = client_at(connector, address, ASSIGN_TIMEOUT).map_err(|error| failed(error.to_string()))?;
     client
         .assign(request.clone())
         .await

@@ -15,6 +15,7 @@ mod report;
 mod restore;
 pub mod runtime;
 mod scrub;
+mod security;
 pub mod status;
 mod upgrade;
 
@@ -25,13 +26,16 @@ use std::time::Instant;
 pub use founding::{FoundError, FoundingRequest};
 use kotoba_gateway::admission::Admission;
 use kotoba_state::ids::MemberId;
+use kotoba_tls::Connector;
 pub use ready::NO_MAJORITY;
+pub use security::role_message;
 use tokio::sync::{Notify, OnceCell};
 use tokio_util::sync::CancellationToken;
 use tracing::{error, info, warn};
 
 use crate::config::Config;
 use crate::disk_space::Space;
+use crate::listen::Certificates;
 use crate::member::copies::Gate;
 use crate::member::copies::marks::{History, Mark, Marks, MarksError};
 use crate::member::directory::{Directory, DirectoryError};
@@ -62,6 +66,8 @@ pub enum OpenError {
     Identity(#[from] IdentityError),
     #[error(transparent)]
     Marks(#[from] MarksError),
+    #[error("load the certificates of tls.dir")]
+    Certificates(#[from] kotoba_tls::Error),
     #[error("learn the free space of the data directory {path}")]
     FreeSpace {
         path: PathBuf,
@@ -76,6 +82,9 @@ pub struct Process {
     /// The space on the disk of the data directory.
     pub space: Arc<Space>,
     pub admission: Arc<Admission>,
+    pub certificates: Arc<Certificates>,
+    /// Dials other members.
+    pub connector: Connector,
     /// Ends everything that runs.
     pub cancel: CancellationToken,
     /// Ends the service of clients, which comes first where there is time.
@@ -100,6 +109,7 @@ pub struct Process {
 impl Process {
     /// Locks the data directory and reads the identity; nothing runs yet.
     pub fn open(config: Config) -> Result<Arc<Self>, OpenError> {
+        let certificates = security::load_certificates(&config)?;
         let directory = Directory::open(&config.data_dir)?;
         let identity = Identity::open(directory.path(), || uuid::Uuid::new_v4().to_string())?;
         let marks = Marks::open(directory.path())?;
@@ -116,6 +126,8 @@ impl Process {
                 config.processors,
                 config.timing.request_timeout,
             )),
+            connector: certificates.connector(),
+            certificates,
             gate: Arc::new(Gate::new(config.link_filter.clone())),
             config,
             member_cancel: cancel.child_token(),

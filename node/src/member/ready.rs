@@ -8,6 +8,7 @@ use kotoba_state::meta::MemberState;
 use super::Process;
 use super::runtime::MemberRuntime;
 
+const NO_CERTIFICATE: &str = "members of this cluster speak only TLS, and this one has no certificate: set tls.dir to a folder from `kotoba cert member`";
 const ENDING: &str = "this member is ending: ask another one";
 /// What a member waits for that has not found a leader of the meta group since its start.
 pub const NO_MAJORITY: &str = "this member has not reached a majority of the members since its start: try another member, or start those that are missing; if their disks are lost for good, `kotoba backup create --from-disk` saves what the others hold";
@@ -17,6 +18,9 @@ impl Process {
     pub fn ready(&self) -> Result<(), String> {
         if self.clients_cancel.is_cancelled() {
             return Err(ENDING.to_owned());
+        }
+        if self.members_require_tls() && self.certificates.loaded().is_none() {
+            return Err(NO_CERTIFICATE.to_owned());
         }
         let running = self.running().ok_or_else(|| self.why_not_running())?;
         running.ready()

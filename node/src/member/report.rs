@@ -17,7 +17,7 @@ pub async fn of(process: Weak<Process>) -> Properties {
         return Properties::new();
     };
     let status = status::gather(&running).await;
-    let health = findings::check(&status, &process.admission).await;
+    let health = findings::check(&status, &process).await;
     let members = status.members.iter().filter(|one| one.state() != MemberState::Removed);
     map([
         ("clusterId", Value::String(status.cluster_id.clone())),

@@ -18,7 +18,7 @@ use kotoba_gateway::Gateway;
 use kotoba_proto::v1::GetStatusResponse;
 use kotoba_raft::{Group, Groups, GroupsConfig};
 use kotoba_state::ids::{GroupId, MemberId};
-use kotoba_state::meta::{Answer, Command, MetaMachine, Partition};
+use kotoba_state::meta::{Answer, Command, MetaMachine, Partition, Role};
 use kotoba_transaction::clock::WallClock;
 use kotoba_transaction::{ClosedSnapshots, Coordinator, LeaderSettings, PartitionLeader};
 use tokio::sync::{Semaphore, watch};
@@ -88,6 +88,8 @@ pub struct MemberRuntime {
     pub space: Arc<Space>,
     /// The members that are short of disk space.
     pub short: Arc<ShortMembers>,
+    /// Holds until the catalogue has one.
+    pub anonymous: Role,
     gateway: OnceLock<Arc<Gateway>>,
 }
 
@@ -100,6 +102,9 @@ impl MemberRuntime {
         let catalogue = LocalCatalogue::follow(meta.clone(), process.member_cancel.clone())
             .await
             .map_err(StartError::ReadCatalogue)?;
+        if catalogue.get().access.members_require_tls {
+            process.certificates.require_tls_of_members();
+        }
         addresses.follow(catalogue.clone());
         let (observed_sender, observed) = watch::channel(None);
         let running = Arc::new(Self::assemble(
@@ -135,6 +140,7 @@ impl MemberRuntime {
             assignment.member,
             Arc::new(addresses),
             Some(process.gate.clone()),
+            process.connector.clone(),
             process.config.timing.peer_call_timeout,
         ));
         let partitions = LocalPartitions::default();
@@ -171,6 +177,7 @@ impl MemberRuntime {
             clock: process.config.clock.clone(),
             space: process.space.clone(),
             short: Arc::default(),
+            anonymous: process.config.security.anonymous.into(),
             gateway: OnceLock::new(),
         }
     }
@@ -329,6 +336,10 @@ impl MemberRuntime {
         info!(member = %self.me, incarnation, "serving clients");
     }
 
+    pub fn has_gateway(&self) -> bool {
+        self.gateway.get().is_some()
+    }
+
     /// What answers operations and queries; none before the member has come up.
     pub fn gateway(&self) -> Option<Arc<Gateway>> {
         self.gateway.get().cloned()
@@ -387,6 +398,7 @@ async fn open_groups(
         settings: process.config.raft.clone(),
         disk_space: process.space.clone(),
         link_filter: Some(process.gate.clone()),
+        connector: process.connector.clone(),
     };
     let (reason, cancel) = (process.fatal.clone(), process.cancel.clone());
     let fatal = Box::new(move |fatal: kotoba_raft::Fatal| {

@@ -117,6 +117,7 @@ fn build(
         version: env!("CARGO_PKG_VERSION").to_owned(),
         meta_membership_log_id: String::new(),
         upgrade: None,
+        security: Some(super::security::status(&catalogue.access, running.anonymous)),
         restore: catalogue.restore.as_ref().map(super::restore::status),
     }
 }

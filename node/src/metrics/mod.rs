@@ -55,6 +55,7 @@ impl Metrics {
         let capacity = self.process.space.reading();
         disk::register(&mut registry, capacity);
         connections::register(&mut registry, &self.client_connections);
+        connections::register_certificate(&mut registry, &self.process.certificates);
         admission::register(&mut registry, &self.process.admission);
         self.requests.register(&mut registry);
         if let Some(running) = self.process.running() {

@@ -151,6 +151,11 @@ pub fn who_am_i(process: &Process) -> WhoAmIResponse {
         name: config.name.clone(),
         ready: process.ready().is_ok(),
         readable_level: LEVEL,
+        certificates: process
+            .certificates
+            .loaded()
+            .map(|loaded| loaded.digest.clone())
+            .unwrap_or_default(),
         refused: process.refused().unwrap_or_default(),
     }
 }

@@ -30,6 +30,7 @@ use tonic::metadata::{Ascii, MetadataMap, MetadataValue};
 use tonic::{Code, Request, Response, Status};
 
 use super::admitted::{busy, client_of};
+use super::authorized::caller_of;
 use super::{convert, cypher, events, home_slots, leaving};
 use crate::member::findings;
 use crate::member::runtime::MemberRuntime;
@@ -38,6 +39,9 @@ use crate::member::{NO_MAJORITY, Process, status as cluster_status};
 /// A join is logged by then, or the joiner asks again.
 const JOIN_TIMEOUT: std::time::Duration = std::time::Duration::from_secs(10);
 const LEVEL_TIMEOUT: std::time::Duration = std::time::Duration::from_secs(1);
+
+/// A subscriber that has lost its role is let go within this time.
+const JUDGED_EVERY: std::time::Duration = std::time::Duration::from_secs(10);
 
 /// Of each name and address of a member: every status repeats them.
 const MAX_MEMBER_TEXT_BYTES: usize = 512;
@@ -161,17 +165,19 @@ impl ClusterService for ClientEndpoint {
     async fn check_health(&self, _: Request<CheckHealthRequest>) -> Answer<CheckHealthResponse> {
         let running = self.member()?;
         let status = cluster_status::gather(&running).await;
-        Ok(Response::new(findings::check(&status, &self.process.admission).await))
+        Ok(Response::new(findings::check(&status, &self.process).await))
     }
 
     async fn subscribe_events(&self, request: Request<SubscribeEventsRequest>) -> Answer<Self::SubscribeEventsStream> {
         let running = self.member()?;
         let newest = running.catalogue.watch_events();
+        let (caller, call) = caller_of(request.extensions())?.clone();
         let after = request.into_inner().after_position.unwrap_or(*newest.borrow());
         let (sender, sent) = mpsc::channel(events::EVENTS_IN_FLIGHT);
         tokio::spawn(events::send(running.meta.clone(), newest, after, sender));
         // The subscriber goes elsewhere then.
         let sent = ReceiverStream::new(sent).take_until(self.process.closing());
+        let sent = sent.take_until(caller.revoked(call, JUDGED_EVERY));
         let mut answer: Response<Self::SubscribeEventsStream> = Response::new(Box::pin(sent));
         answer.metadata_mut().insert(AFTER_POSITION_KEY, after.into());
         Ok(answer)
@@ -188,10 +194,19 @@ impl ClusterService for ClientEndpoint {
         }
         check_lengths(&request)?;
         // A process that does not answer now is asked by the driver, before it is given its identity.
-        if let level @ 1.. = running.catalogue.get().level
-            && let Ok(readable) = readable_level(&request.peer_address, LEVEL_TIMEOUT).await
-        {
-            check_level(&request.peer_address, readable, level).map_err(|reason| status(Kind::Refused, reason))?;
+        if let level @ 1.. = running.catalogue.get().level {
+            match readable_level(&self.process.connector, &request.peer_address, LEVEL_TIMEOUT).await {
+                Ok(readable) => {
+                    check_level(&request.peer_address, readable, level)
+                        .map_err(|reason| status(Kind::Refused, reason))?;
+                }
+                // Without a certificate of this cluster it would be joining for ever.
+                Err(reason) if self.process.members_require_tls() => {
+                    let message = format!("{} is not reached over TLS: {reason}", request.peer_address);
+                    return Err(status(Kind::Transient, message));
+                }
+                Err(_) => {}
+            }
         }
         let command = Command::Join {
             disk_id: request.disk_id,

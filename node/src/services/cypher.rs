@@ -14,6 +14,7 @@ use tonic::Status;
 use tonic::codegen::http::Extensions;
 
 use super::admitted::client_of;
+use super::authorized::{caller_of, may_write, refused};
 
 /// With records of the largest size a message stays below its limit.
 const ROWS_PER_MESSAGE: usize = 256;
@@ -44,7 +45,11 @@ pub async fn execute(
         reading,
         ..Options::default()
     };
-    let (_, columns) = session.run(statement, options).await.map_err(failure_status)?;
+    let (caller, _) = caller_of(&admitted)?;
+    let (_, columns) = session
+        .run(statement, options, || may_write(caller))
+        .await
+        .map_err(failure_status)?;
     let answering = Answering {
         session,
         columns,
@@ -94,6 +99,7 @@ impl Answering {
 
 fn failure_status(failure: Failure) -> Status {
     let kind = match failure.code {
+        code::FORBIDDEN => return refused(tonic::Code::PermissionDenied, failure.message),
         code::DISK_FULL => Kind::DiskFull,
         code::UNKNOWN_OUTCOME => Kind::UnknownOutcome,
         transient if transient.starts_with("Neo.TransientError.") => Kind::Transient,

@@ -16,7 +16,7 @@ use crate::member::status as cluster_status;
 /// The request is logged by then, or it is asked again.
 const LOG_TIMEOUT: Duration = Duration::from_secs(10);
 
-/// Logs a command about a member that exists.
+/// Logs a command that is answered `Done`.
 pub async fn propose(running: &MemberRuntime, command: &Command) -> Result<(), Status> {
     match running.meta_client.propose(command, LOG_TIMEOUT).await {
         Ok(Answer::Done) => Ok(()),

@@ -1,7 +1,9 @@
 //! The services of a process: each turns a message into a call of the member or the gateway, and its result into a message.
 
+mod access;
 pub mod admin;
 mod admitted;
+mod authorized;
 mod backup;
 mod bolt;
 pub mod client;
@@ -27,6 +29,7 @@ use kotoba_cluster::peers::clients::MAX_MESSAGE_BYTES;
 use kotoba_proto::FILE_DESCRIPTORS;
 use kotoba_proto::calls::{CallServer, Calls};
 use kotoba_proto::encoded::cluster_service_server::ClusterServiceServer;
+use kotoba_proto::v1::access_service_server::AccessServiceServer;
 use kotoba_proto::v1::admin_service_server::AdminServiceServer;
 use kotoba_proto::v1::backup_service_server::BackupServiceServer;
 use kotoba_proto::v1::call_service_server::CallServiceServer;
@@ -39,13 +42,14 @@ use tonic_reflection::server::v1::ServerReflectionServer;
 use tower::layer::layer_fn;
 
 use self::admitted::Admitted;
+use self::authorized::Authorized;
 use self::failures::Explained;
 use self::health::HealthEndpoint;
 use self::peer_port::PeerPort;
 use self::raft::LateRaftService;
 pub use self::web::Web;
+use crate::access::Authorizer;
 use crate::listen::{self, CLIENT_CALL_TIMEOUT, PEER_CALL_TIMEOUT};
-use crate::member::Process;
 use crate::metrics::Metrics;
 use crate::services::admin::AdminEndpoint;
 use crate::services::client::ClientEndpoint;
@@ -54,13 +58,15 @@ use crate::services::peer::PeerEndpoint;
 
 /// A frame of a shared stream is decoded before its calls are admitted. Those of the client library stay below 400 KiB.
 const MAX_CALL_FRAME_BYTES: usize = 512 << 10;
+const MAX_ACCESS_MESSAGE_BYTES: usize = 16 << 10;
 
 /// Serves members until cancelled.
 pub async fn serve_peers(
     listener: TcpListener,
-    process: Arc<Process>,
+    authorizer: Arc<Authorizer>,
     cancel: CancellationToken,
 ) -> anyhow::Result<()> {
+    let process = authorizer.process.clone();
     let endpoint = PeerEndpoint {
         process: process.clone(),
     };
@@ -70,17 +76,18 @@ pub async fn serve_peers(
     let admin = AdminServiceServer::new(AdminEndpoint {
         process: process.clone(),
     });
-    let raft = LateRaftService::new(process);
+    let raft = LateRaftService::new(process.clone());
+    let peer = authorized(&authorizer, peer);
     let calls = calls(PeerPort(peer.clone()), PEER_CALL_TIMEOUT, &cancel);
     let reflection = reflection(&[name_of(&raft), name_of(&calls), name_of(&peer), name_of(&admin)])?;
-    let (server, incoming) = listen::for_peers(listener);
+    let (server, incoming) = listen::for_peers(listener, process.certificates.clone());
     server
         .layer(layer_fn(PeerPort))
-        .add_service(raft)
-        .add_service(calls)
+        .add_service(authorized(&authorizer, raft))
+        .add_service(authorized(&authorizer, calls))
         .add_service(peer)
-        .add_service(admin)
-        .add_service(reflection)
+        .add_service(authorized(&authorizer, admin))
+        .add_service(authorized(&authorizer, reflection))
         .serve_with_incoming_shutdown(incoming, cancel.cancelled_owned())
         .await?;
     Ok(())
@@ -89,10 +96,11 @@ pub async fn serve_peers(
 /// Serves clients until cancelled.
 pub async fn serve_clients(
     listener: TcpListener,
-    process: Arc<Process>,
+    authorizer: Arc<Authorizer>,
     metrics: Arc<Metrics>,
     cancel: CancellationToken,
 ) -> anyhow::Result<()> {
+    let process = authorizer.process.clone();
     let endpoint = ClientEndpoint {
         process: process.clone(),
     };
@@ -100,6 +108,7 @@ pub async fn serve_clients(
         service: BackupServiceServer::new(endpoint.clone()),
         admission: process.admission.clone(),
     };
+    let access = AccessServiceServer::new(endpoint.clone()).max_decoding_message_size(MAX_ACCESS_MESSAGE_BYTES);
     let service = ClusterServiceServer::new(Metered::new(endpoint, metrics.requests.clone()))
         .max_decoding_message_size(kotoba_proto::MAX_MESSAGE_BYTES)
         .max_encoding_message_size(kotoba_proto::MAX_MESSAGE_BYTES);
@@ -107,25 +116,36 @@ pub async fn serve_clients(
         service,
         admission: process.admission.clone(),
     };
+    let service = authorized(&authorizer, service);
     let shared = Explained::new(service.clone(), CLIENT_CALL_TIMEOUT);
     let calls = calls(shared, CLIENT_CALL_TIMEOUT, &cancel).max_decoding_message_size(MAX_CALL_FRAME_BYTES);
-    let services = vec![name_of(&service), name_of(&calls), name_of(&backups)];
+    let services = vec![name_of(&service), name_of(&calls), name_of(&backups), name_of(&access)];
     let health = HealthServer::new(HealthEndpoint {
-        process,
+        process: process.clone(),
         services: services.clone(),
     });
     let reflection = reflection(&[services, vec![name_of(&health)]].concat())?;
-    let (server, incoming) = listen::for_clients(listener, metrics.client_connections.clone());
+    let (server, incoming) = listen::for_clients(
+        listener,
+        metrics.client_connections.clone(),
+        process.certificates.clone(),
+    );
     server
         .layer(layer_fn(|services| Explained::new(services, CLIENT_CALL_TIMEOUT)))
-        .add_service(calls)
+        .add_service(authorized(&authorizer, calls))
         .add_service(service)
-        .add_service(backups)
-        .add_service(health)
-        .add_service(reflection)
+        .add_service(authorized(&authorizer, access))
+        .add_service(authorized(&authorizer, backups))
+        .add_service(authorized(&authorizer, health))
+        .add_service(authorized(&authorizer, reflection))
         .serve_with_incoming_shutdown(incoming, cancel.cancelled_owned())
         .await?;
     Ok(())
+}
+
+fn authorized<S>(authorizer: &Arc<Authorizer>, service: S) -> Authorized<S> {
+    let authorizer = authorizer.clone();
+    Authorized { service, authorizer }
 }
 
 /// The calls of a service that come together.

@@ -289,6 +289,7 @@ impl PeerService for PeerEndpoint {
             now_ms: self.process.config.clock.now_ms(),
             readable_level: LEVEL,
             fence: self.process.fence(),
+            has_certificate: self.process.certificates.loaded().is_some(),
             window_left_ms: self.process.window_left().map(|left| left.as_millis() as u64),
         }))
     }

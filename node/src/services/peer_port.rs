@@ -1,4 +1,4 @@
-//! Tells members from strays on the peer port by what they call: a member's connection is kept, a client is told and let go.
+//! A client that has strayed to the peer port is told so, and let go.
 
 use std::sync::Arc;
 use std::task::{Context, Poll};
@@ -6,7 +6,7 @@ use std::time::Duration;
 
 use futures::future::{Either, Ready, ok};
 use kotoba_proto::error::detailed;
-use kotoba_proto::v1::{cluster_service_server, peer_service_server, raft_service_server};
+use kotoba_proto::v1::cluster_service_server;
 use tonic::Status;
 use tonic::body::Body;
 use tonic::codegen::{Service, http};
@@ -31,19 +31,14 @@ impl<S: Service<http::Request<B>, Response = http::Response<Body>>, B> Service<h
 
     fn call(&mut self, request: http::Request<B>) -> Self::Future {
         let service = request.uri().path().split('/').nth(1);
-        match service.zip(request.extensions().get::<Arc<ConnectionHandle>>()) {
-            Some((peer_service_server::SERVICE_NAME | raft_service_server::SERVICE_NAME, connection)) => {
-                connection.keep()
-            }
-            Some((cluster_service_server::SERVICE_NAME, connection)) => {
-                let connection = connection.clone();
-                tokio::spawn(async move {
-                    tokio::time::sleep(CLOSE_AFTER).await;
-                    connection.close();
-                });
-                return Either::Right(ok(detailed(Status::unimplemented(WRONG_PORT)).into_http()));
-            }
-            _ => {}
+        let connection = request.extensions().get::<Arc<ConnectionHandle>>();
+        if let Some((cluster_service_server::SERVICE_NAME, connection)) = service.zip(connection) {
+            let connection = connection.clone();
+            tokio::spawn(async move {
+                tokio::time::sleep(CLOSE_AFTER).await;
+                connection.close();
+            });
+            return Either::Right(ok(detailed(Status::unimplemented(WRONG_PORT)).into_http()));
         }
         Either::Left(self.0.call(request))
     }

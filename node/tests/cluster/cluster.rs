@@ -239,7 +239,7 @@ impl Cluster {
 
     pub fn admin(&self, number: u64) -> AdminServiceClient<Channel> {
         let address = self.places[&number].addresses.peer.to_string();
-        AdminServiceClient::new(lazy_channel(&address, PATIENCE).unwrap())
+        AdminServiceClient::new(lazy_channel(&kotoba_tls::Connector::default(), &address, PATIENCE).unwrap())
     }
 
     /// Waits until every member that runs serves clients, and every partition has a leader.

@@ -48,6 +48,7 @@ mod raw;
 mod recovery;
 mod replacement;
 mod routes;
+mod security;
 mod settings;
 mod short_ids;
 mod standard_services;

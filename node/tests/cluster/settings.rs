@@ -5,7 +5,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use kotoba_cluster::catalogue::membership::MembershipConfig;
-use kotoba_node::config::{Config, IntegrityConfig, MARK_EVERY, Settings, Timing};
+use kotoba_node::config::{Config, IntegrityConfig, MARK_EVERY, SecurityConfig, Settings, Timing};
 use kotoba_raft::{GroupSettings, Settings as RaftSettings};
 
 use crate::links::Links;
@@ -21,6 +21,8 @@ pub struct Pace {
     pub mark_every: Duration,
     /// Only with these do members tell drivers of each other.
     pub has_usual_ports: bool,
+    /// Each member has a folder of its name in that of the certificates.
+    pub security: SecurityConfig,
 }
 
 impl Default for Pace {
@@ -32,6 +34,7 @@ impl Default for Pace {
             integrity: IntegrityConfig::default(),
             mark_every: MARK_EVERY,
             has_usual_ports: false,
+            security: SecurityConfig::default(),
         }
     }
 }
@@ -73,6 +76,10 @@ impl Pace {
                 driver_interval: Duration::from_millis(50),
                 request_timeout: Duration::from_secs(20),
                 peer_call_timeout: Duration::from_secs(3),
+            },
+            security: SecurityConfig {
+                tls_dir: self.security.tls_dir.as_ref().map(|all| all.join(name)),
+                ..self.security.clone()
             },
             raft: self.raft(),
             link_filter: Some(links.clone()),

@@ -8,17 +8,18 @@ use std::process::Command;
 use serde::Deserialize;
 
 /// Each crate, without `kotoba-`, and those of ours that it uses. docs/architecture.md draws the same.
-const ARROWS: [(&str, &[&str]); 18] = [
-    ("proto", &[]),
+const ARROWS: [(&str, &[&str]); 19] = [
+    ("tls", &[]),
+    ("proto", &["tls"]),
     ("graph", &[]),
     ("state", &[]),
     ("drive", &[]),
     ("cypher", &["graph"]),
     ("bolt", &["cypher", "graph"]),
     ("wire", &["cypher", "graph", "proto"]),
-    ("raft", &["proto", "state"]),
+    ("raft", &["proto", "state", "tls"]),
     ("transaction", &["graph", "state"]),
-    ("cluster", &["graph", "proto", "raft", "state", "transaction"]),
+    ("cluster", &["graph", "proto", "raft", "state", "tls", "transaction"]),
     (
         "gateway",
         &["cluster", "cypher", "graph", "proto", "state", "transaction"],
@@ -26,7 +27,9 @@ const ARROWS: [(&str, &[&str]); 18] = [
     ("backup", &["graph", "proto", "state"]),
     (
         "cli",
-        &["backup", "bolt", "cypher", "drive", "graph", "proto", "state", "wire"],
+        &[
+            "backup", "bolt", "cypher", "drive", "graph", "proto", "state", "tls", "wire",
+        ],
     ),
     (
         "node",
@@ -41,11 +44,12 @@ const ARROWS: [(&str, &[&str]); 18] = [
             "proto",
             "raft",
             "state",
+            "tls",
             "transaction",
             "wire",
         ],
     ),
-    ("operator", &["proto"]),
+    ("operator", &["proto", "tls"]),
     ("kubectl", &["operator", "proto"]),
     ("bench", &["bolt", "drive", "graph", "proto"]),
     ("kind-test", &["proto"]),

@@ -2,6 +2,7 @@
 
 use std::time::Duration;
 
+use kotoba_tls::Connector;
 use tonic::transport::{Channel, Endpoint};
 use tonic::{Code, Response, Status};
 
@@ -17,7 +18,7 @@ const CALL_TIMEOUT: Duration = Duration::from_secs(5);
 pub enum CallError {
     #[error("{pod} is not dialled: {address:?} is no address")]
     Address { pod: String, address: String },
-    #[error("{pod} does not accept connections on its {port:?} port")]
+    #[error("{pod} does not accept connections on its {port:?} port{}", fault_of_tls(.source))]
     Connect {
         pod: String,
         port: Port,
@@ -28,6 +29,16 @@ pub enum CallError {
     Timeout { pod: String },
     #[error("{pod} refused: {}", .status.message())]
     Refused { pod: String, status: Box<Status> },
+}
+
+/// Other causes are those of a pod that starts or ends, and would only make the status change.
+fn fault_of_tls(error: &tonic::transport::Error) -> String {
+    let causes = std::iter::successors(std::error::Error::source(error), |cause| cause.source());
+    let mut faults = causes.filter_map(|cause| cause.downcast_ref::<std::io::Error>());
+    let fault = faults.find(|fault| fault.kind() == std::io::ErrorKind::PermissionDenied);
+    fault.map_or_else(String::new, |_| {
+        ": it has not loaded the certificates of the present CA yet".to_owned()
+    })
 }
 
 impl CallError {
@@ -72,10 +83,13 @@ async fn connect(admin: &Admin, target: &Target, port: Port) -> Result<Channel, 
         pod: target.pod.clone(),
         address,
     })?;
-    let endpoint = endpoint.connect_timeout(CONNECT_TIMEOUT);
-    endpoint.connect().await.map_err(|source| CallError::Connect {
-        pod: target.pod.clone(),
-        port,
-        source,
-    })
+    let connector = Connector::new(target.tls.clone(), port == Port::Users).within(CONNECT_TIMEOUT);
+    endpoint
+        .connect_with_connector(connector)
+        .await
+        .map_err(|source| CallError::Connect {
+            pod: target.pod.clone(),
+            port,
+            source,
+        })
 }

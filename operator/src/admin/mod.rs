@@ -9,8 +9,10 @@ use std::sync::Arc;
 pub use call::CallError;
 use call::call;
 use kotoba_proto::v1;
+use kotoba_proto::v1::access_service_client::AccessServiceClient;
 pub use route::{Port, Route, Target, by_pod_ip};
 use tokio::sync::Semaphore;
+use tonic::transport::Channel;
 
 /// Calls that run at the same time, of all clusters together. A hundred clusters must not open a thousand sockets.
 const MAX_CALLS: usize = 32;
@@ -70,6 +72,31 @@ impl Admin {
             client.join_cluster(request).await
         })
         .await
+    }
+
+    pub async fn list_users(&self, target: &Target) -> Result<v1::ListUsersResponse, CallError> {
+        call(self, target, Port::Users, async |channel| {
+            AccessServiceClient::new(channel)
+                .list_users(v1::ListUsersRequest {})
+                .await
+        })
+        .await
+    }
+
+    pub async fn set_user(&self, target: &Target, request: v1::SetUserRequest) -> Result<(), CallError> {
+        let set = async |channel| AccessServiceClient::<Channel>::new(channel).set_user(request).await;
+        call(self, target, Port::Users, set).await.map(drop)
+    }
+
+    pub async fn remove_user(&self, target: &Target, name: String) -> Result<(), CallError> {
+        let request = v1::RemoveUserRequest { name };
+        let remove = async |channel| AccessServiceClient::<Channel>::new(channel).remove_user(request).await;
+        call(self, target, Port::Users, remove).await.map(drop)
+    }
+
+    pub async fn set_policy(&self, target: &Target, request: v1::SetPolicyRequest) -> Result<(), CallError> {
+        let set = async |channel| AccessServiceClient::<Channel>::new(channel).set_policy(request).await;
+        call(self, target, Port::Users, set).await.map(drop)
     }
 
     pub async fn rebalance(&self, target: &Target) -> Result<v1::RebalanceResponse, CallError> {

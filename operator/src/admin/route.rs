@@ -9,11 +9,13 @@ use std::sync::Arc;
 use crate::names::{CLIENT_PORT, PEER_PORT};
 
 /// A pod that is to be called.
-#[derive(Clone, Debug, PartialEq, Eq)]
+#[derive(Clone, Debug)]
 pub struct Target {
     pub namespace: String,
     pub pod: String,
     pub ip: String,
+    /// With the operator's certificate for its cluster.
+    pub tls: Option<kotoba_tls::Client>,
 }
 
 /// Which of its ports.
@@ -21,6 +23,8 @@ pub struct Target {
 pub enum Port {
     Peer,
     Client,
+    /// The same, and never without TLS.
+    Users,
 }
 
 /// Turns a target into `host:port`.
@@ -31,7 +35,7 @@ pub fn by_pod_ip() -> Route {
     Arc::new(|target, port| {
         let number = match port {
             Port::Peer => PEER_PORT,
-            Port::Client => CLIENT_PORT,
+            Port::Client | Port::Users => CLIENT_PORT,
         };
         match target.ip.parse() {
             Ok(IpAddr::V6(ip)) => format!("[{ip}]:{number}"),
@@ -50,6 +54,7 @@ mod tests {
             namespace: "graphs".into(),
             pod: "g-0".into(),
             ip: ip.into(),
+            tls: None,
         };
         let route = by_pod_ip();
         assert_eq!(route(&target("10.0.0.7"), Port::Peer), "10.0.0.7:7600");

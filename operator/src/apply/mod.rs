@@ -9,6 +9,7 @@ mod outcome;
 mod owners;
 mod refusals;
 mod resize;
+mod security;
 mod status;
 mod step;
 
@@ -17,6 +18,7 @@ pub use objects::{apply_objects, apply_or_delete, create_job, delete_job};
 pub use outcome::{Applied, Done, StepOutcome};
 pub use owners::disown_claims;
 pub use refusals::Refusals;
+pub use security::{apply_secrets, change_access};
 pub use status::{write_status, write_status_of};
 pub use step::perform;
 

@@ -138,7 +138,7 @@ where
 }
 
 /// Forced: every field in these objects is the operator's, and an edit of one by hand is taken back.
-async fn apply<K>(client: &Client, object: &K) -> Result<K, Error>
+pub(super) async fn apply<K>(client: &Client, object: &K) -> Result<K, Error>
 where
     K: Resource<Scope = NamespaceResourceScope, DynamicType = ()> + Clone + Debug + Serialize + DeserializeOwned,
 {

@@ -14,6 +14,8 @@ pub struct Applied {
     pub refusals: Refusals,
     /// What Kubernetes said where it did not enlarge a volume.
     pub growth_refusals: Vec<String>,
+    /// Why a user or the policy was not changed.
+    pub access_failure: Option<String>,
 }
 
 /// How the one step of the plan went.

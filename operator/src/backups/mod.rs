@@ -11,7 +11,7 @@ pub use schedule::reconcile_schedule;
 pub use single::reconcile_backup;
 
 use crate::build::job::Jobs;
-use crate::crd::{KotobaCluster, RecoveryState};
+use crate::crd::{KotobaCluster, MemberTls, RecoveryState};
 use crate::observe::get;
 use crate::reconcile::{Context, Error, PASS_DEADLINE};
 use crate::validate::{ValidatedCluster, validate};
@@ -26,6 +26,7 @@ struct Source {
     cluster: ValidatedCluster,
     cluster_id: String,
     image: String,
+    has_certificate: bool,
 }
 
 impl Source {
@@ -53,6 +54,9 @@ impl Source {
             cluster,
             cluster_id,
             image,
+            has_certificate: status
+                .security
+                .is_some_and(|security| security.member_tls != MemberTls::Offered),
         }))
     }
 
@@ -61,6 +65,7 @@ impl Source {
             cluster: &self.cluster,
             image: &self.image,
             platform: &context.platform,
+            has_certificate: self.has_certificate,
         }
     }
 }

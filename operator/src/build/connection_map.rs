@@ -10,7 +10,7 @@ pub(super) fn build(cluster: &ValidatedCluster, slots: u32) -> ConfigMap {
     let name = &cluster.name;
     let members: Vec<String> = (0..slots).map(|slot| name.client_address(slot)).collect();
     let variables = [
-        ("NEO4J_URI", name.bolt_uri()),
+        ("NEO4J_URI", cluster.bolt_uri()),
         // The command line and the shell read these two.
         ("KOTOBA_CLUSTER", name.service_address(CLIENT_PORT)),
         ("KOTOBA_BOLT", name.service_address(BOLT_PORT)),

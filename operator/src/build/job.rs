@@ -5,15 +5,17 @@ use std::collections::BTreeMap;
 use k8s_openapi::api::batch::v1::{CronJob, CronJobSpec, Job, JobSpec, JobTemplateSpec};
 use k8s_openapi::api::core::v1::{Container, EnvVar, PodSpec, PodTemplateSpec, ResourceRequirements};
 use k8s_openapi::apimachinery::pkg::apis::meta::v1::{ObjectMeta, OwnerReference};
+use kotoba_tls::files::CA;
 use kube::{Resource, ResourceExt};
 use serde::de::DeserializeOwned;
 use serde_json::{Value, json};
 
-use super::pod::{as_typed, container_security, mount, pod_security, resources};
+use super::pod::{as_typed, container_security, mount, pod_security, resources, tls_volume};
 use super::with;
 use crate::crd::{Drill, JobOptions, KotobaBackup, KotobaBackupSchedule, Recovery, Store};
 use crate::names::{
-    CLIENT_PORT, CONTAINER, GENERATION_ANNOTATION, JOB_OF_LABEL, OPERATOR, OWNER_LABEL, SCHEDULE_LABEL, TASK_LABEL,
+    BACKUP_KEYS, CLIENT_PORT, CONTAINER, GENERATION_ANNOTATION, JOB_OF_LABEL, OPERATOR, OWNER_LABEL, SCHEDULE_LABEL,
+    TASK_LABEL, TLS_DIRECTORY, TLS_VOLUME,
 };
 use crate::platform::Platform;
 use crate::validate::{ValidatedCluster, quantity};
@@ -35,6 +37,8 @@ pub struct Jobs<'a> {
     pub cluster: &'a ValidatedCluster,
     pub image: &'a str,
     pub platform: &'a Platform,
+    /// All members speak TLS, so a job logs in with the certificate for backups.
+    pub has_certificate: bool,
 }
 
 /// What a job is made from.
@@ -257,6 +261,10 @@ impl Jobs<'_> {
             containers: vec![self.container(task)],
             ..PodSpec::default()
         };
+        // A drill asks the store alone.
+        if self.has_certificate && task.name != DRILL {
+            self.add_certificate(&mut pod);
+        }
         if let Some(claim) = &task.store.claim_name {
             let volume = json!({ "persistentVolumeClaim": { "claimName": claim } });
             add_volume(&mut pod, "store", volume, STORE_DIRECTORY, task.name != BACKUP);
@@ -271,6 +279,25 @@ impl Jobs<'_> {
             );
         }
         pod
+    }
+
+    fn add_certificate(&self, pod: &mut PodSpec) {
+        pod.volumes
+            .get_or_insert_default()
+            .push(tls_volume(self.cluster, &[BACKUP_KEYS], false));
+        let container = &mut pod.containers[0];
+        container
+            .volume_mounts
+            .get_or_insert_default()
+            .push(mount(TLS_VOLUME, TLS_DIRECTORY, true));
+        let files = [
+            ("KOTOBA_CA", CA),
+            ("KOTOBA_CERT", BACKUP_KEYS[0]),
+            ("KOTOBA_KEY", BACKUP_KEYS[1]),
+        ];
+        let variables =
+            files.map(|(name, file)| typed(json!({ "name": name, "value": format!("{TLS_DIRECTORY}/{file}") })));
+        container.env.get_or_insert_default().extend::<[EnvVar; 3]>(variables);
     }
 
     fn container(&self, task: &Task) -> Container {

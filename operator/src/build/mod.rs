@@ -9,6 +9,7 @@ pub mod job;
 mod network_policy;
 mod peer_service;
 mod pod;
+pub mod secrets;
 mod service_account;
 mod stateful_set;
 
@@ -19,7 +20,7 @@ use k8s_openapi::api::networking::v1::NetworkPolicy;
 use k8s_openapi::api::policy::v1::PodDisruptionBudget;
 use k8s_openapi::apimachinery::pkg::apis::meta::v1::{LabelSelector, ObjectMeta};
 
-use crate::crd::Metadata;
+use crate::crd::{Expose, MemberTls, Metadata, Role};
 use crate::observe::Observed;
 use crate::plan::{Plan, RestoreJob};
 use crate::platform::Platform;
@@ -47,10 +48,21 @@ pub struct Objects {
 
 /// Builds all objects.
 pub fn build(cluster: &ValidatedCluster, observed: &Observed, plan: &Plan, platform: &Platform) -> Objects {
-    let stateful_set = stateful_set::build(cluster, observed, plan.replicas, platform);
+    let stateful_set = stateful_set::build(cluster, observed, plan, platform);
     let policy = || network_policy::build(cluster, platform.namespace.as_deref());
     let budget = || disruption_budget::build(cluster, plan.min_available);
-    let external = |expose| client_service::external(cluster, expose, plan.is_closed);
+    let is_locked =
+        observed.recorded.security.as_ref().is_some_and(|security| {
+            security.anonymous == Some(Role::None) && security.member_tls == MemberTls::Required
+        });
+    // A service that only the login protects has no endpoints before the database asks for one.
+    let external = |expose: &Expose| {
+        client_service::external(
+            cluster,
+            expose,
+            plan.is_closed || !(expose.needs_no_login() || is_locked),
+        )
+    };
     let image = stateful_set::image(cluster, observed);
     let recovery = cluster
         .recovery
@@ -72,6 +84,7 @@ pub fn build(cluster: &ValidatedCluster, observed: &Observed, plan: &Plan, platf
                 cluster,
                 image,
                 platform,
+                has_certificate: plan.member_tls != MemberTls::Offered,
             }
             .restore(recovery)
         }),

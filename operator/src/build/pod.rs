@@ -7,19 +7,20 @@ use std::collections::BTreeMap;
 
 use k8s_openapi::api::core::v1::{
     Affinity, Capabilities, ConfigMapVolumeSource, Container, ContainerPort, EnvVar, EnvVarSource, HTTPGetAction,
-    Lifecycle, LifecycleHandler, ObjectFieldSelector, PodAffinityTerm, PodAntiAffinity, PodSecurityContext, PodSpec,
-    PodTemplateSpec, Probe, ResourceRequirements, SeccompProfile, SecurityContext, SleepAction,
-    TopologySpreadConstraint, Volume, VolumeMount, WeightedPodAffinityTerm,
+    KeyToPath, Lifecycle, LifecycleHandler, ObjectFieldSelector, PodAffinityTerm, PodAntiAffinity, PodSecurityContext,
+    PodSpec, PodTemplateSpec, Probe, ResourceRequirements, SeccompProfile, SecretVolumeSource, SecurityContext,
+    SleepAction, TopologySpreadConstraint, Volume, VolumeMount, WeightedPodAffinityTerm,
 };
 use k8s_openapi::apimachinery::pkg::api::resource::Quantity;
 use k8s_openapi::apimachinery::pkg::apis::meta::v1::ObjectMeta;
 use k8s_openapi::apimachinery::pkg::util::intstr::IntOrString;
+use kotoba_tls::files::{CA, CLIENTS, MEMBER};
 
 use super::{config_map, selector};
 use crate::crd::Finalize;
 use crate::names::{
     BOLT_PORT, CLIENT_PORT, CONTAINER, DATA_DIRECTORY, DATA_VOLUME, HTTP_PORT, PEER_PORT, RECIPE_ANNOTATION,
-    RESTART_ANNOTATION,
+    RESTART_ANNOTATION, TLS_DIRECTORY, TLS_VOLUME,
 };
 use crate::platform::Platform;
 use crate::recipe::{Compute, Recipe};
@@ -34,7 +35,17 @@ const TERMINATION_GRACE_S: i64 = 60;
 /// Kubernetes takes a pod out of its services while it stops it, not before: the member serves this much longer.
 const PRE_STOP_S: i64 = 2;
 
-pub(super) fn template(cluster: &ValidatedCluster, recipe: &Recipe, platform: &Platform) -> PodTemplateSpec {
+pub(super) fn template(
+    cluster: &ValidatedCluster,
+    recipe: &Recipe,
+    platform: &Platform,
+    security: Vec<(&'static str, String)>,
+) -> PodTemplateSpec {
+    let mut member = container(cluster, recipe);
+    member
+        .env
+        .get_or_insert_default()
+        .extend(security.into_iter().map(|(name, text)| value(name, text)));
     let spec = PodSpec {
         service_account_name: Some(cluster.name.name.clone()),
         automount_service_account_token: Some(false),
@@ -43,8 +54,11 @@ pub(super) fn template(cluster: &ValidatedCluster, recipe: &Recipe, platform: &P
         security_context: Some(pod_security(platform)),
         topology_spread_constraints: Some(vec![spread_over_zones(cluster)]),
         affinity: Some(apart_on_hosts(cluster)),
-        containers: vec![container(cluster, recipe)],
-        volumes: Some(vec![config_volume(cluster)]),
+        containers: vec![member],
+        volumes: Some(vec![
+            config_volume(cluster),
+            tls_volume(cluster, &[MEMBER, CLIENTS], true),
+        ]),
         ..PodSpec::default()
     };
     cluster.overlay.lay_over(PodTemplateSpec {
@@ -96,6 +110,7 @@ fn container(cluster: &ValidatedCluster, recipe: &Recipe) -> Container {
         volume_mounts: Some(vec![
             mount(DATA_VOLUME, DATA_DIRECTORY, false),
             mount(CONFIG_VOLUME, CONFIG_DIRECTORY, true),
+            mount(TLS_VOLUME, TLS_DIRECTORY, true),
         ]),
         ..Container::default()
     }
@@ -117,11 +132,6 @@ fn environment(cluster: &ValidatedCluster) -> Vec<EnvVar> {
         cluster.name.peer_service(),
         cluster.name.namespace
     );
-    let value = |name: &str, value: String| EnvVar {
-        name: name.to_owned(),
-        value: Some(value),
-        ..EnvVar::default()
-    };
     let settings = cluster.config.variables().into_iter();
     let mut variables = vec![
         EnvVar {
@@ -142,6 +152,14 @@ fn environment(cluster: &ValidatedCluster) -> Vec<EnvVar> {
         variables.push(value("KOTOBA_UPGRADE_WINDOW_S", "0".to_owned()));
     }
     variables
+}
+
+fn value(name: &str, value: String) -> EnvVar {
+    EnvVar {
+        name: name.to_owned(),
+        value: Some(value),
+        ..EnvVar::default()
+    }
 }
 
 /// The kubelet puts other variables in where it finds `$(NAME)`, and a single `$` where there are two.
@@ -257,6 +275,25 @@ fn config_volume(cluster: &ValidatedCluster) -> Volume {
         config_map: Some(ConfigMapVolumeSource {
             name: cluster.name.name.clone(),
             ..ConfigMapVolumeSource::default()
+        }),
+        ..Volume::default()
+    }
+}
+
+/// The CA's bundle and these pairs, of the Secret that has all of them.
+pub(super) fn tls_volume(cluster: &ValidatedCluster, pairs: &[[&str; 2]], is_optional: bool) -> Volume {
+    let item = |key: &&str| KeyToPath {
+        key: (*key).to_owned(),
+        path: (*key).to_owned(),
+        mode: None,
+    };
+    Volume {
+        name: TLS_VOLUME.to_owned(),
+        secret: Some(SecretVolumeSource {
+            secret_name: Some(cluster.name.certificates_secret()),
+            items: Some([CA].iter().chain(pairs.as_flattened()).map(item).collect()),
+            optional: Some(is_optional),
+            default_mode: None,
         }),
         ..Volume::default()
     }

@@ -14,20 +14,17 @@ use k8s_openapi::apimachinery::pkg::api::resource::Quantity;
 use k8s_openapi::apimachinery::pkg::apis::meta::v1::ObjectMeta;
 
 use super::{metadata, pod, selector, with};
-use crate::names::DATA_VOLUME;
+use crate::crd::{MemberTls, Role};
+use crate::names::{DATA_VOLUME, TLS_DIRECTORY};
 use crate::observe::Observed;
+use crate::plan::Plan;
 use crate::platform::Platform;
 use crate::recipe::{Compute, Recipe};
 use crate::validate::{FIRST_DEFAULT_MEMORY, ValidatedCluster};
 
-pub(super) fn build(
-    cluster: &ValidatedCluster,
-    observed: &Observed,
-    replicas: u32,
-    platform: &Platform,
-) -> StatefulSet {
+pub(super) fn build(cluster: &ValidatedCluster, observed: &Observed, plan: &Plan, platform: &Platform) -> StatefulSet {
     let spec = StatefulSetSpec {
-        replicas: Some(i32::try_from(replicas).expect("the spec allows at most 100 members")),
+        replicas: Some(i32::try_from(plan.replicas).expect("the spec allows at most 100 members")),
         service_name: Some(cluster.name.peer_service()),
         selector: selector(cluster),
         pod_management_policy: Some("Parallel".to_owned()),
@@ -39,7 +36,12 @@ pub(super) fn build(
             when_deleted: Some("Retain".to_owned()),
             when_scaled: Some("Retain".to_owned()),
         }),
-        template: pod::template(cluster, &recipe(cluster, observed), platform),
+        template: pod::template(
+            cluster,
+            &recipe(cluster, observed),
+            platform,
+            security(cluster, observed, plan),
+        ),
         volume_claim_templates: Some(vec![claim_template(cluster, observed)]),
         ..StatefulSetSpec::default()
     };
@@ -54,6 +56,39 @@ pub(super) fn build(
         spec: Some(spec),
         ..StatefulSet::default()
     }
+}
+
+/// What a member goes by until it has the catalogue, which holds these things from then on: so they are not in the recipe.
+fn security(cluster: &ValidatedCluster, observed: &Observed, plan: &Plan) -> Vec<(&'static str, String)> {
+    let is_required = plan.member_tls != MemberTls::Offered;
+    // A cluster that cannot have users yet would refuse all its clients.
+    let anonymous = cluster
+        .security
+        .anonymous()
+        .filter(|_| is_required || observed.recorded.cluster_id.is_none());
+    let is_in_force = |role: &Role| {
+        let recorded = observed
+            .recorded
+            .security
+            .as_ref()
+            .and_then(|security| security.anonymous);
+        recorded.is_none_or(|recorded| recorded == *role)
+    };
+    let anonymous = anonymous.filter(is_in_force).map(|role| match role {
+        Role::None => "none",
+        Role::Reader | Role::Backup => "reader",
+        Role::Writer => "writer",
+        Role::Admin => "admin",
+    });
+    let variables = [
+        ("KOTOBA_TLS_DIR", Some(TLS_DIRECTORY)),
+        ("KOTOBA_REQUIRE_MEMBER_TLS", is_required.then_some("true")),
+        ("KOTOBA_ANONYMOUS_ROLE", anonymous),
+    ];
+    variables
+        .into_iter()
+        .filter_map(|(name, value)| Some((name, value?.to_owned())))
+        .collect()
 }
 
 pub(super) fn recipe(cluster: &ValidatedCluster, observed: &Observed) -> Recipe {

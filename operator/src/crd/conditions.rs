@@ -19,11 +19,13 @@ pub enum ConditionType {
     Exposed,
     BackupFresh,
     Restorable,
+    TlsReady,
+    AccessControlled,
 }
 
 impl ConditionType {
     /// All of them, in the order they are shown in.
-    pub const ALL: [ConditionType; 14] = [
+    pub const ALL: [ConditionType; 16] = [
         ConditionType::Ready,
         ConditionType::Available,
         ConditionType::Progressing,
@@ -38,6 +40,8 @@ impl ConditionType {
         ConditionType::Exposed,
         ConditionType::BackupFresh,
         ConditionType::Restorable,
+        ConditionType::TlsReady,
+        ConditionType::AccessControlled,
     ];
 
     pub fn as_str(self) -> &'static str {
@@ -56,6 +60,8 @@ impl ConditionType {
             ConditionType::Exposed => "Exposed",
             ConditionType::BackupFresh => "BackupFresh",
             ConditionType::Restorable => "Restorable",
+            ConditionType::TlsReady => "TLSReady",
+            ConditionType::AccessControlled => "AccessControlled",
         }
     }
 }

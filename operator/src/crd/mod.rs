@@ -7,6 +7,7 @@ mod backup;
 mod conditions;
 mod config;
 mod network;
+mod security;
 mod spec;
 mod status;
 mod store;
@@ -19,6 +20,7 @@ pub use backup::{
 pub use conditions::{ConditionStatus, ConditionType, set_conditions, truth_of};
 pub use config::{Config, LogFormat, Number};
 pub use network::{Expose, ExposeType, IpFamilyPolicy, NetworkPolicyOptions, ServiceOptions, limits_sources};
+pub use security::{Access, ClientTlsMode, ClientsTls, MemberTls, Role, SecuritySummary, Tls, User};
 pub use spec::{
     Finalize, KotobaCluster, KotobaClusterSpec, PullPolicy, Reclaim, ReclaimPolicy, Replacement, ReplacementMode,
     Resources, Storage, Topology, Update, WhenUnsatisfiable,

@@ -65,8 +65,6 @@ impl Default for NetworkPolicyOptions {
 #[derive(KubeSchema, Clone, Debug, Default, PartialEq, Deserialize, Serialize)]
 #[serde(rename_all = "camelCase")]
 #[x_kube(
-    validation = Rule::new("self.openToAll || (has(self.sourceRanges) && size(self.sourceRanges) > 0 && self.sourceRanges.all(range, !range.endsWith('/0')))")
-        .message("the database lets any login in: name the networks of your clients in expose.sourceRanges, or set expose.openToAll to true"),
     validation = Rule::new("self.type != 'NodePort' || !has(self.sourceRanges) || size(self.sourceRanges) == 0")
         .message("Kubernetes does not limit a NodePort to expose.sourceRanges: use the type LoadBalancer, or a firewall and expose.openToAll")
 )]
@@ -83,7 +81,7 @@ pub struct Expose {
     )]
     pub source_ranges: Vec<String>,
 
-    /// Needed without sourceRanges: every client that reaches the address can read, change and delete all data. Default false.
+    /// Needed without sourceRanges and spec.access: every client that reaches the address can read, change and delete all data. Default false.
     #[serde(default)]
     pub open_to_all: bool,
 
@@ -100,6 +98,13 @@ pub struct Expose {
     /// Labels and annotations of the service, for example those that choose an internal load balancer.
     #[serde(default, skip_serializing_if = "Metadata::is_empty")]
     pub metadata: Metadata,
+}
+
+impl Expose {
+    /// Its author has accepted that every client which reaches it is admin.
+    pub fn needs_no_login(&self) -> bool {
+        self.open_to_all || (self.type_ == ExposeType::LoadBalancer && limits_sources(&self.source_ranges))
+    }
 }
 
 #[derive(JsonSchema, Clone, Copy, Debug, Default, PartialEq, Eq, Deserialize, Serialize)]

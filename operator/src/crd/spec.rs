@@ -10,8 +10,8 @@ use serde_json::{Map, Value, json};
 
 use super::templates::free_object;
 use super::{
-    BootstrapOptions, ClaimTemplate, Config, DisruptionBudgetOptions, Expose, KotobaClusterStatus,
-    NetworkPolicyOptions, ServiceAccountOptions, ServiceOptions,
+    Access, BootstrapOptions, ClaimTemplate, Config, DisruptionBudgetOptions, Expose, KotobaClusterStatus,
+    NetworkPolicyOptions, ServiceAccountOptions, ServiceOptions, Tls,
 };
 
 /// The schema of an amount: what Kubernetes reads as a quantity, and is not below zero.
@@ -56,6 +56,11 @@ fn quantity_schema() -> Value {
     printcolumn(name = "Leader", type_ = "string", json_path = ".status.leader"),
     printcolumn(name = "Operation", type_ = "string", json_path = ".status.operation.type"),
     printcolumn(
+        name = "Access",
+        type_ = "string",
+        json_path = r#".status.conditions[?(@.type=="AccessControlled")].reason"#
+    ),
+    printcolumn(
         name = "Balanced",
         type_ = "string",
         json_path = r#".status.conditions[?(@.type=="Balanced")].status"#,
@@ -85,6 +90,8 @@ fn quantity_schema() -> Value {
         .message("replicationFactor is fixed when the cluster is made"),
     validation = Rule::new("has(self.partitions) == has(oldSelf.partitions) && (!has(self.partitions) || self.partitions == oldSelf.partitions)")
         .message("partitions is fixed when the cluster is made"),
+    validation = Rule::new("!has(self.expose) || self.expose.openToAll || (has(self.access) && self.access.anonymous == 'None') || (has(self.expose.sourceRanges) && size(self.expose.sourceRanges) > 0 && self.expose.sourceRanges.all(range, !range.endsWith('/0')))")
+        .message("the database would let any login in: set spec.access, name the networks of your clients in expose.sourceRanges, or set expose.openToAll to true"),
     validation = Rule::new("!has(self.bootstrap) || !has(self.bootstrap.recovery) || (has(oldSelf.bootstrap) && has(oldSelf.bootstrap.recovery))")
         .message("bootstrap.recovery cannot be added later: a backup is restored into a new cluster")
 )]
@@ -163,6 +170,15 @@ pub struct KotobaClusterSpec {
     /// Which clients may dial the members.
     #[serde(default)]
     pub network_policy: NetworkPolicyOptions,
+
+    /// Switches logins on: `access: {}` leaves only the user admin. Default: every client is admin. Taking it out again changes
+    /// nothing; `anonymous: Admin` opens the cluster.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub access: Option<Access>,
+
+    /// TLS for clients. Every port offers it without this.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub tls: Option<Tls>,
 
     /// The budget that lets only one member be evicted at a time.
     #[serde(default)]

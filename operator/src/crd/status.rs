@@ -5,7 +5,7 @@ use kube::KubeSchema;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
-use super::{BackupSummary, RecoveryStatus};
+use super::{BackupSummary, RecoveryStatus, SecuritySummary};
 
 /// The `observedGeneration` that the API server gives a resource without a status, so that Flux and Argo CD wait for an operator.
 pub const NOT_OBSERVED: i64 = -1;
@@ -30,6 +30,10 @@ pub struct KotobaClusterStatus {
     /// How applications connect.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub connection: Option<Connection>,
+
+    /// TLS and access.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub security: Option<SecuritySummary>,
 
     /// Pods that exist.
     #[serde(default)]

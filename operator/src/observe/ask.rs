@@ -1,12 +1,17 @@
 //! Asks the processes for their identities and one member how the database is, and turns the wire's answers into ours.
 
+use std::collections::BTreeMap;
+
 use futures::StreamExt;
 use kotoba_proto::v1;
 
-use super::{Catalogue, Database, Identity, Member, Membership, Observed, Process, Rebalance, RemovedMember};
+use super::{
+    Catalogue, Database, Identity, Member, Membership, Observed, Policy, Process, Rebalance, RemovedMember, StoredUser,
+};
 use crate::admin::{Admin, Target};
-use crate::crd::{Health, MemberState, RecoveryState, RecoveryStatus, UpgradeSummary};
+use crate::crd::{ClientTlsMode, Health, MemberState, RecoveryState, RecoveryStatus, Role, UpgradeSummary};
 use crate::names::ClusterName;
+use crate::validate::ValidatedCluster;
 
 /// Processes of one cluster that are asked at the same time.
 const ASKED_AT_ONCE: usize = 8;
@@ -15,13 +20,56 @@ const ASKED_AT_ONCE: usize = 8;
 const MAX_STATUS_TRIES: usize = 3;
 
 /// Fills in what the processes and the database say.
-pub async fn ask_database(admin: &Admin, name: &ClusterName, mut observed: Observed) -> Observed {
+pub async fn ask_database(admin: &Admin, cluster: &ValidatedCluster, mut observed: Observed) -> Observed {
+    let name = &cluster.name;
     ask_processes(admin, name, &mut observed).await;
     observed.database = match observed.recorded.cluster_id.clone() {
         None => Database::NotAsked,
         Some(cluster_id) => ask_status(admin, name, &observed, &cluster_id).await,
     };
+    if cluster.security.access.is_some() {
+        observed.users = ask_users(admin, name, &observed).await;
+    }
     observed
+}
+
+async fn ask_users(admin: &Admin, name: &ClusterName, observed: &Observed) -> Option<BTreeMap<String, StoredUser>> {
+    let catalogue = observed
+        .database
+        .catalogue()
+        .filter(|catalogue| catalogue.linearizable)?;
+    catalogue.policy.filter(|policy| policy.members_require_tls)?;
+    let users = admin
+        .list_users(&target(name, observed, catalogue.answered_by).ok()?)
+        .await;
+    let stored = |user: v1::User| {
+        let (role, source) = (role(user.role()), user.source);
+        (user.name, StoredUser { role, source })
+    };
+    Some(users.ok()?.users.into_iter().map(stored).collect())
+}
+
+fn role(role: v1::Role) -> Role {
+    match role {
+        v1::Role::Unspecified | v1::Role::None => Role::None,
+        v1::Role::Reader => Role::Reader,
+        v1::Role::Writer => Role::Writer,
+        v1::Role::Admin => Role::Admin,
+        v1::Role::Backup => Role::Backup,
+    }
+}
+
+fn policy(security: v1::SecurityStatus) -> Policy {
+    Policy {
+        anonymous: role(security.anonymous()),
+        is_anonymous_set: security.is_anonymous_set,
+        members_require_tls: security.members_require_tls,
+        client_tls: match security.client_tls() {
+            v1::ClientTls::Unspecified | v1::ClientTls::Offered => ClientTlsMode::Offered,
+            v1::ClientTls::Required => ClientTlsMode::Required,
+            v1::ClientTls::Insecure => ClientTlsMode::Insecure,
+        },
+    }
 }
 
 async fn ask_processes(admin: &Admin, name: &ClusterName, observed: &mut Observed) {
@@ -29,7 +77,7 @@ async fn ask_processes(admin: &Admin, name: &ClusterName, observed: &mut Observe
     let seen: &Observed = observed;
     let asking = slots.into_iter().map(|slot| async move {
         let process = match target(name, seen, slot) {
-            Err(process) => process,
+            Err(process) => *process,
             Ok(target) => match admin.who_am_i(&target).await {
                 Ok(answer) => process(name, slot, answer),
                 Err(error) => Process::Silent(error.to_string()),
@@ -49,18 +97,19 @@ async fn ask_processes(admin: &Admin, name: &ClusterName, observed: &mut Observe
 }
 
 /// Where the process in a slot is called; or what is to be said of it without a call.
-pub fn target(name: &ClusterName, observed: &Observed, slot: u32) -> Result<Target, Process> {
+pub fn target(name: &ClusterName, observed: &Observed, slot: u32) -> Result<Target, Box<Process>> {
     let Some(pod) = observed.pod(slot) else {
-        return Err(Process::NoPod);
+        return Err(Box::new(Process::NoPod));
     };
     let Some(ip) = &pod.ip else {
         let why = pod.trouble.clone().unwrap_or_else(|| "has no address yet".to_owned());
-        return Err(Process::Silent(why));
+        return Err(Box::new(Process::Silent(why)));
     };
     Ok(Target {
         namespace: name.namespace.clone(),
         pod: name.pod(slot),
         ip: ip.clone(),
+        tls: observed.secrets.client.clone(),
     })
 }
 
@@ -85,6 +134,7 @@ fn process(name: &ClusterName, slot: u32, answer: v1::WhoAmIResponse) -> Process
         membership,
         ready: answer.ready,
         version: answer.version,
+        certificates: Some(answer.certificates).filter(|digest| !digest.is_empty()),
         refused: Some(answer.refused).filter(|reason| !reason.is_empty()),
     })
 }
@@ -140,6 +190,7 @@ fn catalogue(slot: u32, answer: v1::GetStatusResponse) -> Catalogue {
         under_replicated: replication.under_replicated_partitions,
         leaderless: replication.leaderless_partitions,
         quorum_critical: replication.quorum_critical_partitions,
+        policy: answer.security.map(policy),
         restore: answer.restore.map(restore),
         upgrade: answer.upgrade.map(|upgrade| UpgradeSummary {
             level: upgrade.level.into(),

@@ -10,18 +10,22 @@ mod owners;
 mod pod;
 mod read;
 mod refused;
+mod secrets;
 
 use std::collections::BTreeMap;
 
 use k8s_openapi::jiff::Timestamp;
 
-use crate::crd::{ExposeType, Health, KotobaClusterStatus, MemberState, RecoveryStatus, UpgradeSummary};
+use crate::crd::{
+    ClientTlsMode, ExposeType, Health, KotobaClusterStatus, MemberState, RecoveryStatus, Role, UpgradeSummary,
+};
 use crate::recipe::{Compute, Recipe};
 pub use api::{Error, get};
 pub use ask::{ask_database, target};
 pub use jobs::{Backups, Run, SeenJob, read_jobs};
 pub use owners::{owns_claims, takes_along};
 pub use read::read_kubernetes;
+pub use secrets::{Secrets, SeenSecret};
 
 /// What is there now.
 #[derive(Clone, Debug, Default)]
@@ -37,6 +41,9 @@ pub struct Observed {
     /// What Kubernetes said where it did not make a pod, by slot.
     pub refused_pods: BTreeMap<u32, String>,
     pub database: Database,
+    pub secrets: Secrets,
+    /// By name. Only asked for where the spec has users, and members require TLS.
+    pub users: Option<BTreeMap<String, StoredUser>>,
     pub backups: Backups,
     /// Only looked for until a recovery is done.
     pub restore_job: Option<SeenJob>,
@@ -258,6 +265,8 @@ pub struct Identity {
     pub version: String,
     /// Why it takes no part in its cluster, and what to do, in its own words.
     pub refused: Option<String>,
+    /// The digest of those that it has loaded.
+    pub certificates: Option<String>,
 }
 
 impl Identity {
@@ -325,6 +334,24 @@ pub struct Catalogue {
     pub upgrade: Option<UpgradeSummary>,
     /// None where no backup was ever restored into it.
     pub restore: Option<RecoveryStatus>,
+    /// None from a release without users.
+    pub policy: Option<Policy>,
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct Policy {
+    pub anonymous: Role,
+    /// Else the role is that of the leader's settings.
+    pub is_anonymous_set: bool,
+    pub client_tls: ClientTlsMode,
+    pub members_require_tls: bool,
+}
+
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct StoredUser {
+    pub role: Role,
+    /// Empty where the operator has not made it.
+    pub source: String,
 }
 
 impl Catalogue {

@@ -63,6 +63,7 @@ pub async fn read_kubernetes(
         false => None,
     };
     Ok(Observed {
+        secrets: Box::pin(super::secrets::read(client, cluster)).await?,
         backups: Box::pin(read_backups(client, name)).await,
         restore_job,
         resizes_pods: could_resize(stateful_set.as_ref(), &slots) && resizes_pods(client).await?,

@@ -3,6 +3,8 @@
 //! It is made from observation alone, never from what an earlier plan wanted, so an edit at any moment simply gives
 //! another plan. It holds at most one step that changes the database, and says why it waits.
 
+mod access;
+mod certificates;
 mod departure;
 mod drift;
 mod founding;
@@ -19,6 +21,8 @@ mod wait;
 use std::collections::BTreeSet;
 use std::time::Duration;
 
+pub use access::{AccessChange, AccessPlan, Password};
+pub use certificates::{CertificateStep, hosts, is_due, users_certificate};
 pub use drift::{Drift, drift};
 pub use occupant::{Occupant, occupant};
 pub use places::{Places, seen_in};
@@ -26,7 +30,7 @@ pub use recovery::{RestoreJob, recovery_status};
 pub use volumes::ClaimGrowth;
 pub use wait::{Predicate, Wait};
 
-use crate::crd::MemberState;
+use crate::crd::{MemberState, MemberTls};
 use crate::names::PAUSED_ANNOTATION;
 use crate::observe::{Catalogue, Claim, NotedDisk, Observed};
 use crate::recipe::Compute;
@@ -62,6 +66,9 @@ pub struct Plan {
     /// The services for clients have no endpoints.
     pub is_closed: bool,
     pub restore_job: RestoreJob,
+    pub certificates: CertificateStep,
+    pub member_tls: MemberTls,
+    pub access: AccessPlan,
     pub activity: Activity,
     pub step: Option<Step>,
     pub waits: Option<Wait>,
@@ -244,8 +251,23 @@ pub fn plan(cluster: &ValidatedCluster, observed: &Observed) -> Plan {
     if next.is_rest() && !growth.is_empty() {
         next.activity = Activity::ResizingVolumes;
     }
+    let (certificates, access) = (
+        certificates::next(cluster, observed, slots),
+        access::plan(cluster, observed),
+    );
+    let hold_objects = cluster.paused || !observed.taken_names.is_empty();
+    let for_security = match &certificates {
+        _ if hold_objects || cluster.suspend => RECHECK_AT_REST,
+        _ if !access.changes.is_empty() || !access.new_passwords.is_empty() => RECHECK_AFTER_STEP,
+        CertificateStep::None if !access.is_pending => RECHECK_AT_REST,
+        CertificateStep::Impossible(..) => RECHECK_AT_REST,
+        _ => RECHECK_WHILE_MOVING,
+    };
     Plan {
         slots,
+        member_tls: certificates::member_tls(observed, &certificates),
+        certificates,
+        access,
         min_available: min_available(cluster, observed, slots, next.step.as_ref()),
         marks: marks::missing(observed),
         growth,
@@ -256,8 +278,8 @@ pub fn plan(cluster: &ValidatedCluster, observed: &Observed) -> Plan {
         },
         is_closed: recovery::is_closed(cluster, observed),
         restore_job: recovery::job(cluster, observed),
-        hold_objects: cluster.paused || !observed.taken_names.is_empty(),
-        recheck_after: recheck_after(&next, observed, slots),
+        hold_objects,
+        recheck_after: recheck_after(&next, observed, slots).min(for_security),
         activity: next.activity,
         step: next.step,
         waits: next.waits,

@@ -5,7 +5,7 @@ use k8s_openapi::apimachinery::pkg::apis::meta::v1::Condition;
 use super::verdict::Verdict;
 use super::volumes;
 use super::{REFUSED, View};
-use super::{connection, hosts, operation, progress};
+use super::{connection, hosts, operation, progress, security};
 use crate::apply::{Done, StepOutcome};
 use crate::crd::{ConditionStatus, ConditionType, Health, MemberState, MemberSummary, RecoveryState};
 use crate::observe::Catalogue;
@@ -32,6 +32,8 @@ pub(super) fn all(view: &View<'_>) -> Vec<Condition> {
         ConditionType::Exposed => connection::exposed(view),
         ConditionType::BackupFresh => view.protection().fresh(),
         ConditionType::Restorable => view.protection().restorable(),
+        ConditionType::TlsReady => security::tls_ready(view),
+        ConditionType::AccessControlled => security::access_controlled(view),
     };
     ConditionType::ALL
         .into_iter()
@@ -79,6 +81,9 @@ fn ready(view: &View<'_>) -> Verdict {
         if part.status == ConditionStatus::Unknown {
             return Verdict::unknown(part.reason, part.message);
         }
+    }
+    if let Some(pending) = security::pending(view) {
+        return Verdict::no("AccessPending", pending);
     }
     let wanted = view.cluster.replicas;
     Verdict::yes("AllGood", format!("{wanted} of {wanted} members serve"))

@@ -3,14 +3,14 @@
 use super::View;
 use super::conditions::listing;
 use super::verdict::Verdict;
-use crate::crd::{Connection, ExposeType, ExternalConnection, limits_sources};
+use crate::crd::{Connection, ExposeType, ExternalConnection, Role, limits_sources};
 use crate::names::CLIENT_PORT;
 
 /// None while the services may be another owner's.
 pub(super) fn of(view: &View<'_>) -> Option<Connection> {
     let name = &view.cluster.name;
     view.observed.taken_names.is_empty().then(|| Connection {
-        bolt: name.bolt_uri(),
+        bolt: view.cluster.bolt_uri(),
         grpc: name.service_address(CLIENT_PORT),
         members: (0..view.plan.slots).map(|slot| name.client_address(slot)).collect(),
         config_map: (!view.observed.optional.connection_map_is_taken).then(|| name.connection_map()),
@@ -31,7 +31,11 @@ fn external(view: &View<'_>) -> Option<ExternalConnection> {
         host => host.clone(),
     };
     Some(ExternalConnection {
-        bolt: format!("neo4j://{host}:{}", service.bolt_port?),
+        bolt: format!(
+            "{}://{host}:{}",
+            view.cluster.security.bolt_scheme(),
+            service.bolt_port?
+        ),
         grpc: format!("{host}:{}", service.client_port?),
     })
 }
@@ -49,6 +53,21 @@ pub(super) fn exposed(view: &View<'_>) -> Verdict {
         Some(external) => format!("at {}", external.bolt),
         None => format!("by the service {name}, which has no address yet (`kubectl describe service {name}` says why)"),
     };
+    let needs_login = view
+        .cluster
+        .expose
+        .as_ref()
+        .is_some_and(|expose| !expose.needs_no_login());
+    match super::security::anonymous(view) {
+        Some(Role::None) => return Verdict::yes("LoginRequired", format!("users log in {at}")),
+        _ if needs_login => {
+            return Verdict::no(
+                "Pending",
+                format!("the service {name} has no endpoints until clients have to log in"),
+            );
+        }
+        _ => {}
+    }
     if service.type_ == ExposeType::LoadBalancer && limits_sources(&service.source_ranges) {
         let ranges = listing(service.source_ranges.clone());
         return Verdict::yes("SourceRanges", format!("any login from {ranges} is let in {at}"));

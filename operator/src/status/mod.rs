@@ -8,6 +8,7 @@ mod members;
 mod notices;
 mod operation;
 mod progress;
+mod security;
 mod verdict;
 mod volumes;
 
@@ -124,6 +125,7 @@ pub fn derive(
                 .filter(|slot| slot.pod.as_ref().is_some_and(|pod| pod.ready)),
         ),
         connection: connection::of(&view),
+        security: Some(security::summary(&view)),
         selector: Some(cluster.name.selector_text()),
         leader: leader(cluster, observed),
         default_image: default_image(cluster, observed),

@@ -3,17 +3,20 @@
 //! The API server has checked most of this by the CRD's rules. It is checked again because an older CRD may
 //! still be installed; a wrong value must become a condition here, never a half-made cluster.
 
+mod security;
+
 use k8s_openapi::apimachinery::pkg::apis::meta::v1::OwnerReference;
 use k8s_openapi::apimachinery::pkg::util::intstr::IntOrString;
 use k8s_openapi::jiff::Timestamp;
 use kube::{Resource, ResourceExt};
 use std::collections::{BTreeMap, BTreeSet};
 
+pub use self::security::Security;
 use crate::crd::{
-    ClaimTemplate, Config, Expose, ExposeType, KotobaCluster, Metadata, NetworkPolicyOptions, PullPolicy, Reclaim,
-    Recovery, Replacement, Resources, ServiceOptions, Topology, Update, limits_sources,
+    Access, ClaimTemplate, Config, Expose, KotobaCluster, Metadata, NetworkPolicyOptions, PullPolicy, Reclaim,
+    Recovery, Replacement, Resources, Role, ServiceOptions, Topology, Update,
 };
-use crate::names::{ClusterName, PAUSED_ANNOTATION, REPLACE_ANNOTATION, RESTART_ANNOTATION};
+use crate::names::{BOLT_PORT, ClusterName, PAUSED_ANNOTATION, REPLACE_ANNOTATION, RESTART_ANNOTATION};
 use crate::overlay::{Overlay, Unfit};
 use crate::recipe::Compute;
 
@@ -63,6 +66,7 @@ pub struct ValidatedCluster {
     pub service: ServiceOptions,
     pub expose: Option<Expose>,
     pub network_policy: NetworkPolicyOptions,
+    pub security: Security,
     pub has_disruption_budget: bool,
     pub service_account: Metadata,
     /// Settings of the database.
@@ -129,9 +133,21 @@ pub enum Invalid {
     #[error(transparent)]
     Overlay(#[from] Unfit),
     #[error(
-        "spec.expose would let every address read, change and delete all data: give a LoadBalancer spec.expose.sourceRanges, or set spec.expose.openToAll to true"
+        "spec.expose would let every address read, change and delete all data: set spec.access, give a LoadBalancer spec.expose.sourceRanges, or set spec.expose.openToAll to true"
     )]
     OpenToAll,
+    #[error("spec.{0}")]
+    Security(String),
+}
+
+impl ValidatedCluster {
+    pub fn bolt_uri(&self) -> String {
+        format!(
+            "{}://{}",
+            self.security.bolt_scheme(),
+            self.name.service_address(BOLT_PORT)
+        )
+    }
 }
 
 /// Checks a resource and fills in what its author left out.
@@ -162,8 +178,13 @@ pub fn validate(cluster: &KotobaCluster, default_image: Option<&str>) -> Result<
             && !spec.resources.limits.contains_key("memory"),
         overlay: Overlay::check(&spec.pod_template)?,
         service: spec.service.clone(),
-        expose: spec.expose.as_ref().map(expose_of).transpose()?,
+        expose: spec
+            .expose
+            .as_ref()
+            .map(|expose| expose_of(expose, spec.access.as_ref()))
+            .transpose()?,
         network_policy: spec.network_policy.clone(),
+        security: Security::of(cluster, &name_of(cluster)?)?,
         has_disruption_budget: spec.disruption_budget.enabled,
         service_account: spec.service_account.metadata.clone(),
         topology: spec.topology.clone(),
@@ -234,9 +255,8 @@ fn default_memory(config: &Config) -> String {
     format!("{}Mi", state + log + BESIDE_CACHES_MIB)
 }
 
-fn expose_of(typed: &Expose) -> Result<Expose, Invalid> {
-    let is_limited = typed.type_ == ExposeType::LoadBalancer && limits_sources(&typed.source_ranges);
-    (is_limited || typed.open_to_all)
+fn expose_of(typed: &Expose, access: Option<&Access>) -> Result<Expose, Invalid> {
+    (typed.needs_no_login() || access.is_some_and(|access| access.anonymous == Role::None))
         .then(|| typed.clone())
         .ok_or(Invalid::OpenToAll)
 }

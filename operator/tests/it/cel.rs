@@ -172,6 +172,14 @@ fn a_way_in_from_outside_needs_source_ranges_or_an_explicit_word() {
         assert!(refusal(exposed("LoadBalancer", ranges, false)).contains("expose.openToAll"));
     }
     assert!(refusal(exposed("NodePort", json!(["203.0.113.0/24"]), false)).contains("does not limit a NodePort"));
+    let with_access = |anonymous| {
+        let expose = json!({ "type": "NodePort", "openToAll": false });
+        created(&cluster(
+            json!({ "expose": expose, "access": { "anonymous": anonymous } }),
+        ))
+    };
+    with_access("None").unwrap();
+    assert!(refusal(with_access("Reader")).contains("set spec.access"));
 }
 
 /// Whatever is under way: what cannot be taken back any more is told by the operator, and refused by the database.

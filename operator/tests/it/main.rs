@@ -36,5 +36,6 @@ mod refusals;
 mod released;
 mod rights;
 mod scene;
+mod security;
 mod tripwire;
 mod world;

@@ -58,8 +58,11 @@ async fn placement_sidecars_volumes_and_times_reach_the_pod() {
     assert_eq!(pod["metadata"]["annotations"]["mesh"], "on");
     assert_eq!(names(&spec["containers"]), ["kotoba", "proxy"]);
     assert_eq!(spec["containers"][1]["resources"]["limits"]["cpu"], "0.5");
-    assert_eq!(names(&spec["volumes"]), ["config", "scratch"]);
-    assert_eq!(names(&member["volumeMounts"]), ["data", "config", "scratch"]);
+    assert_eq!(names(&spec["volumes"]), ["config", "kotoba-tls", "scratch"]);
+    assert_eq!(
+        names(&member["volumeMounts"]),
+        ["data", "config", "kotoba-tls", "scratch"]
+    );
     assert_eq!(names(&member["env"]).last(), Some(&"KOTOBA_RESERVE_MIB"));
     assert_eq!(member["startupProbe"]["failureThreshold"], 720);
     assert_eq!(member["startupProbe"]["httpGet"]["path"], "/livez");
@@ -175,7 +178,7 @@ async fn no_member_is_stopped_for_a_pod_that_the_api_server_would_refuse() {
     let asked = world.api.kubernetes.lock().unwrap().dry_runs[0]["spec"].clone();
     assert_eq!(
         (&asked["priorityClassName"], names(&asked["volumes"])),
-        (&json!("high"), vec!["config", "data"])
+        (&json!("high"), vec!["config", "kotoba-tls", "data"])
     );
 
     // A quota that the members fill has room for the pod that replaces one.

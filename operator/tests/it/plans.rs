@@ -38,7 +38,8 @@ fn every_scene_gives_the_plan_and_the_status_that_are_written_below_it() {
 
 /// Plan and status of a scene, with a step that succeeds.
 fn outcome(given: &str) -> String {
-    let scene = scene::read(given);
+    let mut scene = scene::read(given);
+    scene.observed.secrets = crate::security::current_secrets(&scene.cluster, &scene.observed);
     let plan = plan(&scene.cluster, &scene.observed);
     let applied = Applied {
         step: match &plan.step {

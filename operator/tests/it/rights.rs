@@ -153,6 +153,7 @@ async fn nothing_is_granted_that_is_not_used() {
     let mut world = World::new(json!({ "replicas": 3 }));
     world.run_until_ready().await;
     world.scale(4);
+    world.annotate("kotoba.dev/rotate-ca", "now");
     world.edit_spec(|spec| spec["expose"] = json!({ "openToAll": true }));
     world.run_until_ready().await;
     world.edit_spec(|spec| {
@@ -196,9 +197,11 @@ async fn what_is_not_granted_is_refused() {
 
 /// The least that must never come back unnoticed.
 #[test]
-fn secrets_roles_and_whole_collections_are_out_of_reach() {
+fn lists_of_secrets_roles_and_whole_collections_are_out_of_reach() {
     for call in [
-        Call::new("get", "secrets"),
+        Call::new("list", "secrets"),
+        Call::new("watch", "secrets"),
+        Call::new("delete", "secrets"),
         Call::new("create", "rolebindings.rbac.authorization.k8s.io"),
         Call::new("deletecollection", "persistentvolumeclaims"),
         Call::new("delete", "kotobaclusters.kotoba.dev"),

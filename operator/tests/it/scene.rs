@@ -52,6 +52,7 @@ impl<'a> Words<'a> {
 
 pub fn cluster(replicas: u32) -> ValidatedCluster {
     ValidatedCluster {
+        security: Default::default(),
         name: ClusterName {
             namespace: "graphs".into(),
             name: "g".into(),
@@ -321,6 +322,7 @@ fn process(number: u32, words: &Words<'_>) -> Process {
         "what does the process in slot {number} say?"
     );
     Process::Answered(Identity {
+        certificates: None,
         disk_id: words.text("disk", &format!("disk-{number}")),
         ready: membership.is_some() && !words.has("recovering") && !words.pairs.contains_key("refused"),
         membership,
@@ -334,6 +336,7 @@ fn database(words: &Words<'_>, rest: &str) -> Database {
         return Database::Silent(why.to_owned());
     }
     Database::Answered(Catalogue {
+        policy: None,
         upgrade: None,
         restore: None,
         answered_by: words.number("by", 0),

@@ -4,6 +4,7 @@ use std::collections::BTreeMap;
 use std::sync::{Arc, Mutex};
 use std::time::Duration;
 
+use k8s_openapi::api::core::v1::Secret;
 use kotoba_operator::admin::{Admin, Route};
 use kotoba_operator::crd::{ConditionStatus, ConditionType, KotobaCluster, KotobaClusterStatus, truth_of};
 use kotoba_operator::lease::Leadership;
@@ -12,6 +13,8 @@ use kotoba_operator::names::{CLUSTER_LABEL, ClusterName};
 use kotoba_operator::platform::Platform;
 use kotoba_operator::reclaim::reclaim_disks;
 use kotoba_operator::reconcile::{Context, Ending, Error, reconcile};
+use kotoba_tls::files::{CA, CLIENTS, MEMBER};
+use kotoba_tls::{Files, Pair};
 use kube::runtime::events::Recorder;
 use serde_json::{Value, json};
 use tokio::sync::watch;
@@ -442,8 +445,30 @@ impl World {
                     member_id: disk["member_id"].as_u64().unwrap(),
                 };
                 self.database.state().disks.insert(pod.into(), disk);
+                self.load_certificates(pod);
             }
         }
+    }
+
+    /// As when the kubelet has brought the Secret; without one the process keeps what it has.
+    pub fn load_certificates(&self, pod: &str) {
+        let secret = self.secret("g-certificates");
+        let pair = |[certificate, key]: [&str; 2]| Pair {
+            certificate: secret[certificate].clone(),
+            key: secret[key].clone(),
+        };
+        if let Some(security) = self.database.state().security.as_mut().filter(|_| !secret.is_empty()) {
+            let (ca, member, clients) = (secret[CA].clone(), pair(MEMBER), pair(CLIENTS));
+            security.loaded.insert(pod.to_owned(), Files { ca, member, clients });
+        }
+    }
+
+    /// Its data; none where it is missing.
+    pub fn secret(&self, name: &str) -> BTreeMap<String, String> {
+        let secret: Option<Secret> = serde_json::from_value(self.object("secrets", name)).unwrap();
+        let data = secret.and_then(|secret| secret.data).into_iter().flatten();
+        data.map(|(key, value)| (key, String::from_utf8(value.0).unwrap()))
+            .collect()
     }
 
     fn report_readiness(&self, pod: &str) {
@@ -468,7 +493,11 @@ impl World {
 }
 
 /// What a cluster consists of, but for pods and claims.
-const OBJECTS: [(&str, &str); 8] = [
+const OBJECTS: [(&str, &str); 12] = [
+    ("secrets", "g-authority"),
+    ("secrets", "g-certificates"),
+    ("secrets", "g-admin"),
+    ("configmaps", "g-ca"),
     ("configmaps", "g-connection"),
     ("statefulsets", "g"),
     ("services", "g"),

@@ -144,6 +144,12 @@ pub(super) fn on_condition(type_: ConditionType) -> OnCondition {
         ConditionType::Exposed => ("reachable from outside Kubernetes", ConditionStatus::False, WAIT),
         ConditionType::BackupFresh => ("backed up of late", ConditionStatus::True, LOOK_AT_BACKUPS),
         ConditionType::Restorable => ("proven to be restorable", ConditionStatus::True, LOOK_AT_BACKUPS),
+        ConditionType::TlsReady => ("encrypted as it should be", ConditionStatus::True, ""),
+        ConditionType::AccessControlled => (
+            "closed to strangers",
+            ConditionStatus::True,
+            "`kubectl explain kotobacluster.spec.access` says how users are named",
+        ),
     };
     OnCondition { question, good, to_do }
 }

@@ -6,11 +6,14 @@ use std::task::{Context, Poll};
 use std::time::{Duration, Instant};
 
 use bytes::Bytes;
+use http::HeaderValue;
+use http::header::AUTHORIZATION;
 use http_body_util::{BodyExt, Full};
 use tokio::sync::Semaphore;
 use tonic::body::Body;
+use tonic::metadata::MetadataMap;
 use tonic::transport::Channel;
-use tonic::{Code, Streaming};
+use tonic::{Code, Request, Streaming};
 use tower_service::Service;
 
 use super::frames::frames;
@@ -35,6 +38,8 @@ pub struct CallChannel {
     stream: Arc<Mutex<Stream>>,
     /// The longest that an answer may take to begin.
     within: Option<Duration>,
+    /// Goes with the stream, and with each ordinary call.
+    authorization: Option<HeaderValue>,
 }
 
 /// The stream of a channel.
@@ -56,7 +61,18 @@ impl CallChannel {
             channel,
             stream: Arc::new(Mutex::new(Stream::None { until: None })),
             within,
+            authorization: None,
         }
+    }
+
+    pub(crate) fn with_authorization(self, authorization: Option<HeaderValue>) -> Self {
+        CallChannel { authorization, ..self }
+    }
+
+    /// For services that a stream does not carry.
+    pub(crate) fn without_stream(self) -> Self {
+        let stream = Arc::new(Mutex::new(Stream::Unsupported));
+        CallChannel { stream, ..self }
     }
 
     /// The stream, if it is open; else one is opened for later calls.
@@ -70,8 +86,9 @@ impl CallChannel {
         }
         *stream = Stream::Opening;
         let (channel, stream) = (self.channel.clone(), Arc::downgrade(&self.stream));
+        let authorization = self.authorization.clone();
         tokio::spawn(async move {
-            let (opened, answers) = match open(channel).await {
+            let (opened, answers) = match open(channel, authorization).await {
                 Ok((session, answers)) => (Stream::Open(session), Some(answers)),
                 Err(none) => (none, None),
             };
@@ -91,12 +108,17 @@ impl CallChannel {
 }
 
 /// Opens a stream; else says how it stands with it.
-async fn open(channel: Channel) -> Result<(Arc<Session>, Streaming<CallFrame>), Stream> {
+async fn open(
+    channel: Channel,
+    authorization: Option<HeaderValue>,
+) -> Result<(Arc<Session>, Streaming<CallFrame>), Stream> {
     let call_permits = Arc::new(Semaphore::new(MAX_CALLS));
     let taken = call_permits.clone();
     let (parts, frames) = frames(move || taken.available_permits() + 1 < MAX_CALLS);
     let mut client = CallServiceClient::new(channel).max_decoding_message_size(MAX_FRAME_BYTES);
-    match client.calls(frames).await {
+    let headers = http::HeaderMap::from_iter(authorization.map(|value| (AUTHORIZATION, value)));
+    let request = Request::from_parts(MetadataMap::from_headers(headers), http::Extensions::new(), frames);
+    match client.calls(request).await {
         Ok(answers) => Ok((Session::new(parts, call_permits), answers.into_inner())),
         Err(status) if status.code() == Code::Unimplemented => Err(Stream::Unsupported),
         Err(_) => Err(Stream::None {
@@ -121,17 +143,17 @@ impl Service<http::Request<Body>> for CallChannel {
             None => self.session(),
         };
         let call_permits = session.and_then(|session| Some((session.try_permit()?, session)));
-        let (channel, within) = (self.channel.clone(), self.within);
+        let (channel, within, authorization) = (self.channel.clone(), self.within, self.authorization.clone());
         Box::pin(async move {
             let Some((call_permits, session)) = call_permits else {
-                return ordinary(channel, request).await;
+                return ordinary(channel, request, authorization).await;
             };
             let (head, body) = request.into_parts();
             // The message is there already.
             let data: Bytes = body.collect().await?.to_bytes();
             if data.len() > MAX_REQUEST_BYTES {
                 let request = http::Request::from_parts(head, Body::new(Full::new(data)));
-                return ordinary(channel, request).await;
+                return ordinary(channel, request, authorization).await;
             }
             let asked = headers::timeout_of(&head.headers);
             let within = [asked, within].into_iter().flatten().min();
@@ -147,7 +169,14 @@ impl Service<http::Request<Body>> for CallChannel {
     }
 }
 
-async fn ordinary(mut channel: Channel, request: http::Request<Body>) -> Result<http::Response<Body>, CallError> {
+async fn ordinary(
+    mut channel: Channel,
+    mut request: http::Request<Body>,
+    authorization: Option<HeaderValue>,
+) -> Result<http::Response<Body>, CallError> {
+    request
+        .headers_mut()
+        .extend(authorization.map(|value| (AUTHORIZATION, value)));
     std::future::poll_fn(|context| channel.poll_ready(context)).await?;
     Ok(channel.call(request).await?)
 }

@@ -17,15 +17,13 @@ use tonic::{Code, Request, Response, Status};
 use tonic_prost::ProstCodec;
 
 use super::routes::{Routed, Routes};
-use crate::ClusterError;
 use crate::calls::CallChannel;
 use crate::pulse::{Asked, Pulse};
 use crate::v1::cluster_service_client::ClusterServiceClient;
+use crate::{ClusterError, Credentials};
 
-/// May stand before an address.
-const SCHEME: &str = "http://";
 /// Longer than any healthy network needs for a TCP handshake, short against the default deadline.
-const CONNECT_TIMEOUT: Duration = Duration::from_secs(3);
+pub(crate) const CONNECT_TIMEOUT: Duration = Duration::from_secs(3);
 /// A peer that died without a word is noticed after two of these: interval, then no answer to the ping.
 const KEEPALIVE: Duration = Duration::from_secs(5);
 /// Before the first look whether a member listens again at an address that refused a connection: a member that is restarted is
@@ -38,17 +36,22 @@ const MAX_REDIRECTS: usize = 64;
 /// The client of one member's `ClusterService`.
 pub(crate) type Client = ClusterServiceClient<Routed>;
 
-/// Connection settings for one `HOST:PORT`, the same for every client of ours.
+/// Connection settings for one `HOST:PORT`, the same for every client of ours. It has no TLS: see [`Credentials::channel`].
 pub fn endpoint(address: &str) -> Result<Endpoint, ClusterError> {
-    let wrong = || ClusterError::Address {
-        address: address.to_owned(),
-    };
+    match address.starts_with("https://") {
+        true => Err(no_address(address)),
+        false => endpoint_behind_scheme(address),
+    }
+}
+
+pub(crate) fn endpoint_behind_scheme(address: &str) -> Result<Endpoint, ClusterError> {
+    let wrong = || no_address(address);
     let bare = host_and_port(address);
     let (host, port) = bare.rsplit_once(':').ok_or_else(wrong)?;
     if host.is_empty() || port.parse::<u16>().is_err() {
         return Err(wrong());
     }
-    let endpoint = Endpoint::from_shared(format!("{SCHEME}{bare}")).map_err(|_| wrong())?;
+    let endpoint = Endpoint::from_shared(format!("http://{bare}")).map_err(|_| wrong())?;
     Ok(endpoint
         .connect_timeout(CONNECT_TIMEOUT)
         .http2_keep_alive_interval(KEEPALIVE)
@@ -56,14 +59,20 @@ pub fn endpoint(address: &str) -> Result<Endpoint, ClusterError> {
         .keep_alive_while_idle(true))
 }
 
-fn host_and_port(address: &str) -> &str {
-    address.strip_prefix(SCHEME).unwrap_or(address)
+fn no_address(address: &str) -> ClusterError {
+    let address = address.to_owned();
+    ClusterError::Address { address }
+}
+
+pub(crate) fn host_and_port(address: &str) -> &str {
+    let bare = address.strip_prefix("http://");
+    bare.or(address.strip_prefix("https://")).unwrap_or(address)
 }
 
 /// One address and the connection to it.
 pub(crate) struct Member {
     pub address: String,
-    endpoint: Endpoint,
+    credentials: Credentials,
     channel: OnceLock<CallChannel>,
     /// No member listened there when it was last looked; while this is set, a task looks again.
     is_passed_over: AtomicBool,
@@ -71,10 +80,11 @@ pub(crate) struct Member {
 }
 
 impl Member {
-    fn new(address: &str) -> Result<Self, ClusterError> {
+    fn new(address: &str, credentials: &Credentials) -> Result<Self, ClusterError> {
+        endpoint_behind_scheme(address)?;
         Ok(Member {
             address: address.to_owned(),
-            endpoint: endpoint(address)?,
+            credentials: credentials.clone(),
             channel: OnceLock::new(),
             is_passed_over: AtomicBool::new(false),
             pulse: Arc::default(),
@@ -83,7 +93,11 @@ impl Member {
 
     /// Must be called inside a tokio runtime: the first call spawns the connection's task.
     fn connection(&self, slot: Option<u16>, routes: &Arc<Routes>) -> Routed {
-        let connect = || CallChannel::new(self.endpoint.connect_lazy(), None);
+        let connect = || {
+            self.credentials
+                .shared_channel(&self.address)
+                .expect("the address was checked")
+        };
         Routed {
             channel: self.channel.get_or_init(connect).clone(),
             slot,
@@ -155,14 +169,16 @@ pub(crate) struct Addresses {
     turn: AtomicUsize,
     redirects: Mutex<BTreeMap<String, Arc<Member>>>,
     routes: Arc<Routes>,
+    credentials: Credentials,
 }
 
 impl Addresses {
     /// Parses `host:port,host2:port`.
-    pub(crate) fn parse(list: &str) -> Result<Self, ClusterError> {
+    pub(crate) fn parse(list: &str, credentials: Credentials) -> Result<Self, ClusterError> {
+        let credentials = credentials.like(list);
         let addresses = list.split(',').map(str::trim).filter(|part| !part.is_empty());
         let members = addresses
-            .map(|address| Member::new(address).map(Arc::new))
+            .map(|address| Member::new(address, &credentials).map(Arc::new))
             .collect::<Result<Vec<_>, _>>()?;
         if members.is_empty() {
             return Err(ClusterError::Address {
@@ -174,13 +190,17 @@ impl Addresses {
             turn: AtomicUsize::new(0),
             redirects: Mutex::default(),
             routes: Arc::default(),
+            credentials,
         })
     }
 
     /// The member that leads a slot, where that is known and it is one of those that the user named: others may be out of reach.
     pub(crate) fn leader(&self, slot: u16) -> Option<Arc<Member>> {
         let address = self.routes.of(slot)?;
-        let leader = self.members.iter().find(|member| member.address == address)?;
+        let leader = self
+            .members
+            .iter()
+            .find(|member| host_and_port(&member.address) == address)?;
         (!leader.is_passed_over()).then(|| Arc::clone(leader))
     }
 
@@ -191,7 +211,7 @@ impl Addresses {
 
     /// Notes that a member did not answer: what it led is looked for again.
     pub(crate) fn silent(&self, member: &Member) {
-        self.routes.forget(&member.address);
+        self.routes.forget(host_and_port(&member.address));
     }
 
     pub(crate) fn len(&self) -> usize {
@@ -214,7 +234,11 @@ impl Addresses {
 
     /// The member at the address that a redirect named; `None` if that is no address.
     pub(crate) fn redirect(&self, address: &str) -> Option<Arc<Member>> {
-        if let Some(known) = self.members.iter().find(|member| member.address == address) {
+        if let Some(known) = self
+            .members
+            .iter()
+            .find(|member| host_and_port(&member.address) == address)
+        {
             return Some(Arc::clone(known));
         }
         let mut redirects = self.redirects.lock().unwrap_or_else(PoisonError::into_inner);
@@ -224,7 +248,7 @@ impl Addresses {
         if redirects.len() >= MAX_REDIRECTS {
             redirects.clear();
         }
-        let member = Arc::new(Member::new(address).ok()?);
+        let member = Arc::new(Member::new(address, &self.credentials).ok()?);
         redirects.insert(address.to_owned(), Arc::clone(&member));
         Some(member)
     }
@@ -240,6 +264,10 @@ mod tests {
 
     use super::*;
 
+    fn parse(list: &str) -> Result<Addresses, ClusterError> {
+        Addresses::parse(list, Credentials::default())
+    }
+
     /// The addresses that are chosen, one after the other.
     fn chosen(addresses: &Addresses, asked: &[&str], times: usize) -> Vec<String> {
         let asked: Vec<String> = asked.iter().map(|address| (*address).to_owned()).collect();
@@ -248,13 +276,13 @@ mod tests {
 
     #[test]
     fn addresses_are_asked_in_turn() {
-        let addresses = Addresses::parse("a:1, b:2 ,c:3,").unwrap();
+        let addresses = parse("a:1, b:2 ,c:3,").unwrap();
         assert_eq!(chosen(&addresses, &[], 4), ["a:1", "b:2", "c:3", "a:1"]);
     }
 
     #[test]
     fn an_address_that_was_asked_already_comes_last() {
-        let addresses = Addresses::parse("a:1,b:2,c:3").unwrap();
+        let addresses = parse("a:1,b:2,c:3").unwrap();
         assert_eq!(chosen(&addresses, &["a:1", "c:3"], 3), ["b:2", "b:2", "b:2"]);
         assert!(addresses.others_than(&["a:1".to_owned()]));
         let all = ["a:1", "b:2", "c:3"];
@@ -268,7 +296,7 @@ mod tests {
         let socket = tokio::net::TcpSocket::new_v4().unwrap();
         socket.bind("127.0.0.1:0".parse().unwrap()).unwrap();
         let address = socket.local_addr().unwrap().to_string();
-        let addresses = Addresses::parse(&format!("{address},b:2")).unwrap();
+        let addresses = parse(&format!("{address},b:2")).unwrap();
         addresses.members[0].refused_connection();
         assert_eq!(chosen(&addresses, &[], 3), ["b:2", "b:2", "b:2"]);
         assert!(!addresses.others_than(&["b:2".to_owned()]));
@@ -286,7 +314,7 @@ mod tests {
 
     #[tokio::test]
     async fn nobody_looks_for_the_members_of_a_client_that_is_gone() {
-        let member = Arc::new(Member::new("127.0.0.1:1").unwrap());
+        let member = Arc::new(Member::new("127.0.0.1:1", &Credentials::default()).unwrap());
         let looking = tokio::spawn(look_until_a_member_listens(Arc::downgrade(&member)));
         drop(member);
         timeout(Duration::from_secs(20), looking).await.unwrap().unwrap();
@@ -294,7 +322,7 @@ mod tests {
 
     #[tokio::test]
     async fn a_lone_address_is_asked_even_if_it_refused() {
-        let addresses = Addresses::parse("[::1]:7700").unwrap();
+        let addresses = parse("[::1]:7700").unwrap();
         addresses.members[0].refused_connection();
         assert_eq!(chosen(&addresses, &[], 1), ["[::1]:7700"]);
     }
@@ -302,13 +330,13 @@ mod tests {
     #[test]
     fn what_is_no_address_is_refused_by_name() {
         for wrong in ["", ",", "localhost", "localhost:", ":7700", "a:70000", "a b:1"] {
-            assert!(Addresses::parse(wrong).is_err(), "{wrong:?}");
+            assert!(parse(wrong).is_err(), "{wrong:?}");
         }
     }
 
     #[test]
     fn redirects_are_remembered_up_to_a_bound() {
-        let addresses = Addresses::parse("a:1").unwrap();
+        let addresses = parse("a:1").unwrap();
         assert!(Arc::ptr_eq(&addresses.redirect("a:1").unwrap(), &addresses.members[0]));
         let first = addresses.redirect("b:1").unwrap();
         assert!(Arc::ptr_eq(&first, &addresses.redirect("b:1").unwrap()));

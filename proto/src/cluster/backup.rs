@@ -2,10 +2,8 @@
 
 use tonic::{Request, Response, Status};
 
-use super::retry::{self, Repeat};
+use super::KotobaCluster;
 use super::routes::Routed;
-use super::{HEADER_GRACE, KotobaCluster};
-use crate::calls::ordinary;
 use crate::v1::backup_service_client::BackupServiceClient;
 use crate::v1::{
     BackupSnapshot, BeginRestoreRequest, BeginRestoreResponse, CloseBackupRequest, IngestRequest, KeepBackupRequest,
@@ -75,21 +73,14 @@ impl BackupCalls {
         noted.await.map(drop)
     }
 
-    /// Not on the shared stream: that carries the calls of `ClusterService` alone.
     async fn call<M: Clone, T, Answer: Future<Output = Result<Response<T>, Status>>>(
         &self,
         slot: Option<u16>,
         message: M,
         send: impl Fn(BackupServiceClient<Routed>, Request<M>) -> Answer,
     ) -> Result<T, ClusterError> {
-        let KotobaCluster { addresses, options, .. } = &self.0;
-        retry::call(addresses, options, Repeat::Always, slot, |connection, attempt| {
-            let mut request = ordinary(message.clone());
-            request.set_timeout(attempt.left + HEADER_GRACE);
-            let client = BackupServiceClient::new(connection).max_decoding_message_size(MAX_MESSAGE_BYTES);
-            let answer = send(client, request);
-            async move { answer.await.map(Response::into_inner) }
-        })
-        .await
+        let client = |connection| BackupServiceClient::new(connection).max_decoding_message_size(MAX_MESSAGE_BYTES);
+        let send = |connection, request| send(client(connection), request);
+        self.0.call_alone(slot, message, send).await
     }
 }

@@ -2,6 +2,7 @@
 //!
 //! Any member answers any call, so the addresses are asked in turn; connections are made when needed and made again when lost.
 
+mod access;
 mod addresses;
 mod backup;
 mod events;
@@ -17,26 +18,29 @@ use std::sync::atomic::{AtomicU64, Ordering};
 use std::time::Duration;
 
 use prost::Message;
-use tonic::{Request, Status};
+use tonic::{Request, Response, Status};
 
+pub use access::AccessCalls;
 pub use addresses::endpoint;
+pub(crate) use addresses::{CONNECT_TIMEOUT, endpoint_behind_scheme, host_and_port};
 pub use backup::BackupCalls;
 pub use events::{AFTER_POSITION_KEY, Events};
 pub use records::Records;
 pub use rows::{Rows, Snapshot};
 pub use search::{Cursor, Pages, ParseCursorError, Search};
 
+use crate::calls::ordinary;
 use crate::v1::{
     CheckHealthRequest, CheckHealthResponse, Consistency, ExecuteOperationRequest, ExecuteOperationResponse,
     ExecuteQueryRequest, GetClusterConfigRequest, GetClusterConfigResponse, GetHistoryRequest, GetHistoryResponse,
     GetStatusRequest, GetStatusResponse, JoinClusterRequest, JoinClusterResponse, LeaveClusterRequest, Operation, Row,
     get_history_request,
 };
-use crate::{ClusterError, ContentId, MAX_MESSAGE_BYTES};
+use crate::{ClusterError, ContentId, Credentials, MAX_MESSAGE_BYTES};
 use addresses::{Addresses, Client};
 use retry::{Attempt, Repeat};
 pub use routes::{OPEN_FOR, ROUTE_KEY, SLOT_KEY, SLOTS, open_slot, route, slot_of_entity, slot_of_request};
-use routes::{joins_slots, slot_of_query, slot_of_write};
+use routes::{Routed, joins_slots, slot_of_query, slot_of_write};
 use session::Session;
 
 /// Most operations in one transaction; the members refuse more.
@@ -121,8 +125,16 @@ impl KotobaCluster {
     /// # Errors
     /// As [`Self::connect`].
     pub fn connect_with(addresses: &str, options: Options) -> Result<Self, ClusterError> {
+        Self::connect_as(addresses, options, Credentials::default())
+    }
+
+    /// As [`Self::connect_with`], with a password or certificates. A login that fails is `Refused`, at the first call.
+    ///
+    /// # Errors
+    /// As [`Self::connect`].
+    pub fn connect_as(addresses: &str, options: Options, credentials: Credentials) -> Result<Self, ClusterError> {
         Ok(KotobaCluster {
-            addresses: Arc::new(Addresses::parse(addresses)?),
+            addresses: Arc::new(Addresses::parse(addresses, credentials)?),
             options,
             bookmark: Arc::default(),
             session: Arc::new(Session::begin()),
@@ -216,7 +228,7 @@ impl KotobaCluster {
                     ..request.clone()
                 };
                 let request = with_deadline(request, attempt.left);
-                async move { client.execute_operation(request).await.map(tonic::Response::into_inner) }
+                async move { client.execute_operation(request).await.map(Response::into_inner) }
             })
             .await?;
         self.advance_bookmark(response.bookmark);
@@ -303,7 +315,7 @@ impl KotobaCluster {
         };
         self.call(Repeat::Always, None, move |mut client, attempt| {
             let request = with_deadline(request, attempt.left);
-            async move { client.get_history(request).await.map(tonic::Response::into_inner) }
+            async move { client.get_history(request).await.map(Response::into_inner) }
         })
         .await
     }
@@ -316,7 +328,7 @@ impl KotobaCluster {
     pub async fn get_status(&self) -> Result<GetStatusResponse, ClusterError> {
         self.call(Repeat::Always, None, |mut client, attempt| async move {
             let request = with_deadline(GetStatusRequest {}, attempt.left);
-            client.get_status(request).await.map(tonic::Response::into_inner)
+            client.get_status(request).await.map(Response::into_inner)
         })
         .await
     }
@@ -328,7 +340,7 @@ impl KotobaCluster {
     pub async fn check_health(&self) -> Result<CheckHealthResponse, ClusterError> {
         self.call(Repeat::Always, None, |mut client, attempt| async move {
             let request = with_deadline(CheckHealthRequest {}, attempt.left);
-            client.check_health(request).await.map(tonic::Response::into_inner)
+            client.check_health(request).await.map(Response::into_inner)
         })
         .await
     }
@@ -340,10 +352,7 @@ impl KotobaCluster {
     pub async fn get_cluster_config(&self) -> Result<GetClusterConfigResponse, ClusterError> {
         self.call(Repeat::Always, None, |mut client, attempt| async move {
             let request = with_deadline(GetClusterConfigRequest {}, attempt.left);
-            client
-                .get_cluster_config(request)
-                .await
-                .map(tonic::Response::into_inner)
+            client.get_cluster_config(request).await.map(Response::into_inner)
         })
         .await
     }
@@ -368,7 +377,7 @@ impl KotobaCluster {
     pub async fn join_cluster(&self, request: JoinClusterRequest) -> Result<JoinClusterResponse, ClusterError> {
         self.call(Repeat::Always, None, move |mut client, attempt| {
             let request = with_deadline(request.clone(), attempt.left);
-            async move { client.join_cluster(request).await.map(tonic::Response::into_inner) }
+            async move { client.join_cluster(request).await.map(Response::into_inner) }
         })
         .await
     }
@@ -397,6 +406,28 @@ impl KotobaCluster {
             attempt(client, this)
         };
         retry::call(&self.addresses, &self.options, repeat, slot, attempt).await
+    }
+
+    /// A call that may be repeated, and not on the shared stream: that carries the calls of `ClusterService` alone.
+    async fn call_alone<M: Clone, T, Answer: Future<Output = Result<Response<T>, Status>>>(
+        &self,
+        slot: Option<u16>,
+        message: M,
+        send: impl Fn(Routed, Request<M>) -> Answer,
+    ) -> Result<T, ClusterError> {
+        retry::call(
+            &self.addresses,
+            &self.options,
+            Repeat::Always,
+            slot,
+            |connection, attempt| {
+                let mut request = ordinary(message.clone());
+                request.set_timeout(attempt.left + HEADER_GRACE);
+                let answer = send(connection, request);
+                async move { answer.await.map(Response::into_inner) }
+            },
+        )
+        .await
     }
 
     /// Where leaders answer; any replica answers the others.

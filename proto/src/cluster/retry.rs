@@ -315,7 +315,7 @@ mod tests {
     fn call_with(options: &Options, addresses: &str, repeat: Repeat, now: Instant) -> Call {
         Call {
             retry: Retry::new(options, repeat, now),
-            addresses: Addresses::parse(addresses).unwrap(),
+            addresses: Addresses::parse(addresses, crate::Credentials::default()).unwrap(),
         }
     }
 

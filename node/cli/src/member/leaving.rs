@@ -96,7 +96,7 @@ impl Request {
 /// Asked anew each time: the leader may be the one that goes.
 async fn admin(cluster: &KotobaCluster, client: &ClientArgs) -> Result<Admin, CliError> {
     let peer = peer_to_ask(&cluster.get_status().await?)?;
-    Ok(Admin::new(&peer, client.deadline())?)
+    Ok(Admin::new(&peer, client)?)
 }
 
 fn is_final(error: &CliError) -> bool {

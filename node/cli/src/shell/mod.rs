@@ -48,7 +48,11 @@ pub(super) async fn run(args: ShellArgs, client: &ClientArgs, output: &mut Outpu
     }
     let parameters = kotoba_wire::properties_from(properties(args.parameters)?);
     let parameters = parameters.map_err(|invalid| CliError::Usage(invalid.to_string()))?;
-    let session = Session::connect(addresses(args.bolt, &client.cluster)?).await?;
+    let credentials = match args.bolt.iter().any(|address| address.contains("+s://")) {
+        true => client.credentials.clone().like("https://"),
+        false => client.credentials.clone(),
+    };
+    let session = Session::connect(addresses(args.bolt, &client.cluster)?, credentials).await?;
     let mut shell = Shell::new(session, parameters, output);
     match is_interactive() {
         true => prompt::converse(&mut shell).await?,

@@ -6,6 +6,7 @@ use kotoba_bolt::{Metadata, Reply};
 use kotoba_cypher::Cell;
 use kotoba_graph::value::Value;
 use kotoba_proto::ClusterError;
+use kotoba_proto::Credentials;
 use tokio::signal::unix::{Signal, SignalKind, signal};
 
 use super::connection::{BEGIN, COMMIT, Connection, PULL, RESET, ROUTE, RUN, map};
@@ -38,15 +39,17 @@ impl Rows for Vec<Vec<Cell>> {
 
 pub struct Session {
     addresses: Vec<String>,
+    credentials: Credentials,
     connection: Option<Connection>,
     pub transaction: Transaction,
 }
 
 impl Session {
     /// Learns of the other members, too.
-    pub async fn connect(addresses: Vec<String>) -> Result<Self, CliError> {
+    pub async fn connect(addresses: Vec<String>, credentials: Credentials) -> Result<Self, CliError> {
         let mut session = Session {
             addresses,
+            credentials,
             connection: None,
             transaction: Transaction::None,
         };
@@ -141,7 +144,8 @@ impl Session {
     }
 
     async fn take_connection(&mut self) -> Result<Connection, CliError> {
-        match self.connection.take().filter(|connection| !connection.is_closed()) {
+        self.connection.take_if(Connection::is_closed);
+        match self.connection.take() {
             Some(connection) => return Ok(connection),
             None if self.transaction == Transaction::Open => {
                 return Err(CliError::Refused(
@@ -152,10 +156,13 @@ impl Session {
         }
         let mut reasons = Vec::new();
         for position in 0..self.addresses.len() {
-            match Connection::open(&self.addresses[position]).await {
+            match Connection::open(&self.addresses[position], &self.credentials).await {
                 Ok(connection) => {
                     self.addresses.rotate_left(position);
                     return Ok(connection);
+                }
+                Err(refusal) if refusal.kind() == io::ErrorKind::PermissionDenied => {
+                    return Err(CliError::Refused(format!("{}: {refusal}", self.addresses[position])));
                 }
                 Err(error) => reasons.push(error.to_string()),
             }

@@ -12,6 +12,7 @@ use kotoba_proto::v1::Envelope;
 use kotoba_proto::v1::peer_service_client::PeerServiceClient;
 use kotoba_raft::{LinkFilter, PeerAddresses};
 use kotoba_state::ids::MemberId;
+use kotoba_tls::Connector;
 use tonic::body::Body;
 use tonic::client::GrpcService;
 use tonic::codegen::StdError;
@@ -44,6 +45,7 @@ pub struct PeerClients {
     addresses: Arc<dyn PeerAddresses>,
     /// Cuts links on purpose; the same that cuts Raft's.
     filter: Option<Arc<dyn LinkFilter>>,
+    connector: Connector,
     channels: Mutex<BTreeMap<String, CallChannel>>,
     pulses: Mutex<BTreeMap<MemberId, Arc<Pulse>>>,
     call_timeout: Duration,
@@ -55,6 +57,7 @@ impl PeerClients {
         me: MemberId,
         addresses: Arc<dyn PeerAddresses>,
         filter: Option<Arc<dyn LinkFilter>>,
+        connector: Connector,
         call_timeout: Duration,
     ) -> Self {
         PeerClients {
@@ -62,6 +65,7 @@ impl PeerClients {
             me,
             addresses,
             filter,
+            connector,
             channels: Mutex::default(),
             pulses: Mutex::default(),
             call_timeout,
@@ -70,6 +74,10 @@ impl PeerClients {
 
     pub fn me(&self) -> MemberId {
         self.me
+    }
+
+    pub fn connector(&self) -> &Connector {
+        &self.connector
     }
 
     /// How long one call may take.
@@ -116,7 +124,7 @@ impl PeerClients {
         if let Some(channel) = channels.get(&address) {
             return Ok(with_limits(channel.clone()));
         }
-        let channel = lazy_channel(&address, self.call_timeout)?;
+        let channel = lazy_channel(&self.connector, &address, self.call_timeout)?;
         let channel = CallChannel::new(channel, Some(self.call_timeout));
         channels.insert(address, channel.clone());
         Ok(with_limits(channel))
@@ -124,21 +132,24 @@ impl PeerClients {
 }
 
 /// A client of a process that has no member id yet, by its address.
-pub fn client_at(address: &str, call_timeout: Duration) -> Result<PeerServiceClient<Channel>, DialError> {
-    lazy_channel(address, call_timeout).map(with_limits)
+pub fn client_at(
+    connector: &Connector,
+    address: &str,
+    call_timeout: Duration,
+) -> Result<PeerServiceClient<Channel>, DialError> {
+    lazy_channel(connector, address, call_timeout).map(with_limits)
 }
 
 /// A channel that connects at its first call and again after each break, resolving the name anew.
-pub fn lazy_channel(address: &str, call_timeout: Duration) -> Result<Channel, DialError> {
+pub fn lazy_channel(connector: &Connector, address: &str, call_timeout: Duration) -> Result<Channel, DialError> {
     let endpoint =
         Endpoint::from_shared(format!("http://{address}")).map_err(|_| DialError::Address(address.to_owned()))?;
     Ok(endpoint
-        .connect_timeout(CONNECT_TIMEOUT)
         .timeout(call_timeout)
         .http2_keep_alive_interval(KEEPALIVE_INTERVAL)
         .keep_alive_timeout(KEEPALIVE_TIMEOUT)
         .keep_alive_while_idle(true)
-        .connect_lazy())
+        .connect_with_connector_lazy(connector.clone().within(CONNECT_TIMEOUT)))
 }
 
 fn with_limits<T>(channel: T) -> PeerServiceClient<T>

@@ -4,15 +4,16 @@ use std::time::Duration;
 
 use kotoba_proto::v1::WhoAmIRequest;
 use kotoba_proto::v1::admin_service_client::AdminServiceClient;
+use kotoba_tls::Connector;
 
 use super::clients::lazy_channel;
 
 /// The highest level that the process at a peer address reads.
-pub async fn readable_level(address: &str, within: Duration) -> Result<u32, String> {
-    let channel = lazy_channel(address, within).map_err(|error| error.to_string())?;
+pub async fn readable_level(connector: &Connector, address: &str, within: Duration) -> Result<u32, String> {
+    let channel = lazy_channel(connector, address, within).map_err(|error| error.to_string())?;
     let answer = AdminServiceClient::new(channel).who_am_i(WhoAmIRequest {}).await;
     Ok(answer
-        .map_err(|status| status.message().to_owned())?
+        .map_err(|status| kotoba_proto::error::reason(&status))?
         .into_inner()
         .readable_level)
 }

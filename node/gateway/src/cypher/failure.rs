@@ -38,6 +38,9 @@ pub mod code {
     pub const INDEX_DROP_FAILED: &str = "Neo.DatabaseError.Schema.IndexDropFailed";
     pub const CONSTRAINT_DROP_FAILED: &str = "Neo.DatabaseError.Schema.ConstraintDropFailed";
     pub const CONSTRAINT_CREATION_FAILED: &str = "Neo.DatabaseError.Schema.ConstraintCreationFailed";
+    pub const UNAUTHORIZED: &str = "Neo.ClientError.Security.Unauthorized";
+    pub const FORBIDDEN: &str = "Neo.ClientError.Security.Forbidden";
+    pub const RATE_LIMIT: &str = "Neo.ClientError.Security.AuthenticationRateLimit";
     pub const DATABASE_NOT_FOUND: &str = "Neo.ClientError.Database.DatabaseNotFound";
 }
 

@@ -108,12 +108,20 @@ impl Session {
     }
 
     /// Gives the number of the result, and the names of its columns. Nothing runs before its rows are asked for. The options are
-    /// those of a statement that is its own transaction.
-    pub async fn run(&mut self, statement: Statement, options: Options) -> Result<(u64, Vec<String>), Failure> {
+    /// those of a statement that is its own transaction. `may_write` is asked where the plan writes.
+    pub async fn run(
+        &mut self,
+        statement: Statement,
+        options: Options,
+        may_write: impl FnOnce() -> Result<(), Failure>,
+    ) -> Result<(u64, Vec<String>), Failure> {
         if let Some(reason) = self.gateway.closed_because() {
             return Err(Failure::new(code::UNAVAILABLE, reason));
         }
         let plan = self.gateway.plan(self.client, &statement.text).await?;
+        if plan.writes {
+            may_write()?;
+        }
         plan.check(&statement.parameters)?;
         if self.is_in_transaction() && plan.has_batches {
             let message = "a query with CALL { … } IN TRANSACTIONS can only be executed in an implicit transaction, \

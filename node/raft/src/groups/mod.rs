@@ -52,6 +52,7 @@ pub struct GroupsConfig {
     pub disk_space: Arc<dyn DiskSpace>,
     /// Cuts links on purpose.
     pub link_filter: Option<Arc<dyn LinkFilter>>,
+    pub connector: kotoba_tls::Connector,
 }
 
 /// All replicas of this member; cheap to clone.
@@ -108,6 +109,7 @@ impl Groups {
             member: config.member_id,
             addresses: peers,
             filter: config.link_filter,
+            connector: config.connector,
             counters: counters.clone(),
             lease_margin: config.settings.lease_margin(),
             snapshot_bytes_per_s: config.settings.snapshot_bytes_per_s,

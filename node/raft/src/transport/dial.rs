@@ -6,6 +6,7 @@ use std::time::Duration;
 use kotoba_proto::v1::Envelope;
 use kotoba_proto::v1::raft_service_client::RaftServiceClient;
 use kotoba_state::ids::MemberId;
+use kotoba_tls::Connector;
 use tonic::transport::{Channel, Endpoint};
 
 use super::{MAX_FRAME_BYTES, envelope};
@@ -66,6 +67,7 @@ pub struct Dialer {
     pub to: MemberId,
     pub addresses: Arc<dyn PeerAddresses>,
     pub filter: Option<Arc<dyn LinkFilter>>,
+    pub connector: Connector,
 }
 
 impl Dialer {
@@ -90,11 +92,15 @@ impl Dialer {
             .address(self.to)
             .ok_or(DialError::UnknownMember(self.to))?;
         let endpoint = endpoint(&address)?;
-        let channel = endpoint.connect().await.map_err(|source| DialError::Connect {
-            member: self.to,
-            address,
-            source,
-        })?;
+        let connector = self.connector.clone().within(CONNECT_TIMEOUT);
+        let channel = endpoint
+            .connect_with_connector(connector)
+            .await
+            .map_err(|source| DialError::Connect {
+                member: self.to,
+                address,
+                source,
+            })?;
         Ok(RaftServiceClient::new(channel)
             .max_decoding_message_size(MAX_FRAME_BYTES)
             .max_encoding_message_size(MAX_FRAME_BYTES))
@@ -105,8 +111,6 @@ fn endpoint(address: &str) -> Result<Endpoint, DialError> {
     let endpoint =
         Endpoint::from_shared(format!("http://{address}")).map_err(|_| DialError::Address(address.to_owned()))?;
     Ok(endpoint
-        .connect_timeout(CONNECT_TIMEOUT)
-        .tcp_nodelay(true)
         .initial_stream_window_size(STREAM_WINDOW_BYTES)
         .initial_connection_window_size(CONNECTION_WINDOW_BYTES)
         .http2_keep_alive_interval(KEEPALIVE_INTERVAL)

@@ -25,6 +25,7 @@ pub struct TransportConfig {
     pub member: MemberId,
     pub addresses: Arc<dyn PeerAddresses>,
     pub filter: Option<Arc<dyn LinkFilter>>,
+    pub connector: kotoba_tls::Connector,
     pub counters: Arc<Counters>,
     /// By how much the word of a follower may be dated too late.
     pub lease_margin: Duration,
@@ -127,6 +128,7 @@ impl Transport {
             to: member,
             addresses: self.config.addresses.clone(),
             filter: self.config.filter.clone(),
+            connector: self.config.connector.clone(),
         }
     }
 

@@ -281,6 +281,7 @@ impl Cluster {
 pub async fn start_member(path: &Path, id: MemberId, settings: Settings, net: &Arc<Net>) -> Member {
     std::fs::create_dir_all(path).unwrap();
     let config = GroupsConfig {
+        connector: kotoba_tls::Connector::default(),
         data_dir: path.to_owned(),
         cluster_id: CLUSTER.to_owned(),
         member_id: id,

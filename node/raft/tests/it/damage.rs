@@ -25,6 +25,7 @@ async fn stopped_member() -> (Cluster, PathBuf) {
 
 async fn open(cluster: &Cluster) -> Result<Groups, OpenError> {
     let config = GroupsConfig {
+        connector: kotoba_tls::Connector::default(),
         data_dir: cluster.path(MEMBER),
         cluster_id: CLUSTER.to_owned(),
         member_id: MEMBER,

@@ -17,12 +17,15 @@ use kotoba_gateway::cypher::{Failure, Session, Statement, code};
 use kotoba_graph::value::Value;
 use tokio::io::{AsyncRead, AsyncReadExt, AsyncWrite, AsyncWriteExt, WriteHalf};
 use tokio::time::{Instant, timeout, timeout_at};
-use tokio_util::sync::CancellationToken;
 
 use super::inbox::{Inbox, Message, Received};
-use super::{metadata, route};
+use super::{Bolt, metadata, route};
+use crate::access::table::{BOLT, Call, STATEMENT};
+use crate::access::{Authorizer, Caller, Login, Refusal};
+use crate::listen::ConnectionHandle;
 use crate::member::Process;
 use crate::metrics::Requests;
+use crate::services::authorized::{may_write, refusal_failure};
 
 pub const LOGIN_WITHIN: Duration = Duration::from_secs(30);
 /// For the next request while a transaction or a result is open, and for room to write in.
@@ -37,7 +40,8 @@ const MAX_FOOTPRINT: usize = 512 << 20;
 const IN_PLACE_BYTES: usize = 64 << 10;
 /// For the last frame of a WebSocket.
 const CLOSE_WITHIN: Duration = Duration::from_secs(1);
-const NOT_BOLT: &[u8] = b"HTTP/1.1 400 Bad Request\r\nconnection: close\r\n\r\nThis port speaks Bolt, without TLS: connect with bolt:// or neo4j://\n";
+const NOT_BOLT: &[u8] =
+    b"HTTP/1.1 400 Bad Request\r\nconnection: close\r\n\r\nThis port speaks Bolt: connect with bolt:// or neo4j://\n";
 
 #[derive(Clone, Copy, PartialEq, Eq)]
 enum State {
@@ -54,6 +58,10 @@ enum State {
 
 struct Peer {
     process: Arc<Process>,
+    authorizer: Arc<Authorizer>,
+    handle: Arc<ConnectionHandle>,
+    /// Judged again for every statement: a user may be changed meanwhile.
+    login: Login,
     requests: Requests,
     client: ClientId,
     port: u16,
@@ -81,14 +89,19 @@ pub trait Transport: AsyncRead + AsyncWrite + Send + Unpin {}
 
 impl<T: AsyncRead + AsyncWrite + Send + Unpin> Transport for T {}
 
+/// Where a connection came in.
+pub struct Accepted {
+    pub handle: Arc<ConnectionHandle>,
+    pub client: ClientId,
+    pub port: u16,
+}
+
 pub async fn serve(
     mut stream: Box<dyn Transport>,
-    client: ClientId,
-    port: u16,
-    process: Arc<Process>,
-    requests: Requests,
-    cancel: CancellationToken,
+    Accepted { handle, client, port }: Accepted,
+    bolt: Bolt,
 ) -> io::Result<()> {
+    let (process, cancel) = (bolt.process.clone(), bolt.process.clients_cancel.clone());
     let login_by = Instant::now() + LOGIN_WITHIN;
     let Some(version) = cancel
         .run_until_cancelled(timeout_at(login_by, handshake(&mut stream)))
@@ -100,7 +113,10 @@ pub async fn serve(
     let mut inbox = Inbox::new(reader, client, process.admission.buffers.clone());
     let mut peer = Peer {
         process,
-        requests,
+        authorizer: bolt.authorizer,
+        handle,
+        login: Login::None,
+        requests: bolt.metrics.requests.clone(),
         client,
         port,
         version,
@@ -202,10 +218,8 @@ impl Peer {
         let _timer = self.requests.begin("Bolt");
         match (self.state, self.decode(message).await?) {
             (_, Request::Goodbye) => self.state = State::Closed,
-            (State::Connected, Request::Hello(extra)) => return self.hello(&extra),
-            (State::Greeted, Request::Logon(token)) => {
-                self.state = metadata::authenticate(&token).map(|()| State::Ready)?
-            }
+            (State::Connected, Request::Hello(extra)) => return self.hello(&extra).await,
+            (State::Greeted, Request::Logon(token)) => self.log_in(&token).await?,
             (State::Expired, _) => {
                 let message = format!(
                     "the transaction was rolled back: its client sent nothing for {} s",
@@ -217,8 +231,9 @@ impl Peer {
                 self.state = State::Greeted
             }
             (State::Ready, Request::Telemetry) => {}
-            (State::Ready, Request::Route { context, extra }) => return self.route(&context, &extra),
+            (State::Ready, Request::Route { context, extra }) => return self.route(&context, &extra).await,
             (State::Ready, Request::Begin(extra)) => {
+                self.admit(BOLT).await?;
                 self.database = metadata::database(&extra)?;
                 self.session()?.begin(metadata::options(&extra)?)?;
                 return Ok(self.named_database().into_iter().collect());
@@ -246,6 +261,7 @@ impl Peer {
                 return self.fetch(result, rows, discards).await;
             }
             (State::Ready, Request::Commit) => {
+                self.admit(BOLT).await?;
                 return Ok(metadata::of([(
                     "bookmark",
                     metadata::bookmark(self.session()?.commit().await?),
@@ -285,7 +301,29 @@ impl Peer {
             .map_err(malformed)
     }
 
-    fn hello(&mut self, extra: &Metadata) -> Result<Metadata, Failure> {
+    /// A member that cannot tell yet lets the client in: its first statement is judged like any other.
+    async fn log_in(&mut self, token: &Metadata) -> Result<(), Failure> {
+        self.login = metadata::login(token);
+        match self
+            .authorizer
+            .admit(self.handle.clone(), self.login.clone(), BOLT)
+            .await
+        {
+            Ok(_) | Err(Refusal::Starting) => self.state = State::Ready,
+            Err(refusal) => return Err(refusal_failure(&self.process, &refusal)),
+        }
+        Ok(())
+    }
+
+    async fn admit(&mut self, call: Call) -> Result<Caller, Failure> {
+        let admitted = self
+            .authorizer
+            .admit(self.handle.clone(), self.login.clone(), call)
+            .await;
+        admitted.map_err(|refusal| refusal_failure(&self.process, &refusal))
+    }
+
+    async fn hello(&mut self, extra: &Metadata) -> Result<Metadata, Failure> {
         let id = format!("bolt-{}", self.client.0 & !super::BOLT_CLIENTS);
         let mut answer = metadata::of([
             ("server", metadata::SERVER.into()),
@@ -295,10 +333,10 @@ impl Peer {
             self.out.packer.dialect.is_utc = true;
             answer.insert("patch_bolt".to_owned(), Value::List(vec!["utc".into()]));
         }
-        self.state = match self.version.has_logon() {
-            true => State::Greeted,
-            false => metadata::authenticate(extra).map(|()| State::Ready)?,
-        };
+        match self.version.has_logon() {
+            true => self.state = State::Greeted,
+            false => self.log_in(extra).await?,
+        }
         Ok(answer)
     }
 
@@ -310,7 +348,8 @@ impl Peer {
         Ok(self.session.insert(session))
     }
 
-    fn route(&self, context: &Metadata, extra: &Metadata) -> Result<Metadata, Failure> {
+    async fn route(&mut self, context: &Metadata, extra: &Metadata) -> Result<Metadata, Failure> {
+        self.admit(BOLT).await?;
         let catalogue = self.process.running().map(|running| running.catalogue.get());
         let well = catalogue
             .iter()
@@ -330,11 +369,15 @@ impl Peer {
     }
 
     async fn run(&mut self, statement: Statement, extra: &Metadata) -> Result<Metadata, Failure> {
+        let caller = self.admit(STATEMENT).await?;
         let (began, is_in_transaction) = (Instant::now(), self.session()?.is_in_transaction());
         if !is_in_transaction {
             self.database = metadata::database(extra)?;
         }
-        let (number, names) = self.session()?.run(statement, metadata::options(extra)?).await?;
+        let (number, names) = self
+            .session()?
+            .run(statement, metadata::options(extra)?, || may_write(&caller))
+            .await?;
         let names = Value::List(names.into_iter().map(Value::String).collect());
         let mut answer = metadata::of([("fields", names), ("t_first", metadata::milliseconds(began.elapsed()))]);
         answer.extend(is_in_transaction.then(|| ("qid".to_owned(), Value::Integer(number.cast_signed()))));

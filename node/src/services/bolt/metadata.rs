@@ -9,6 +9,8 @@ use kotoba_graph::limits::shortened;
 use kotoba_graph::value::Value;
 use kotoba_state::ids::Timestamp;
 
+use crate::access::Login;
+
 /// Older drivers want the beginning, and JavaScript's has a pattern for the rest.
 pub const SERVER: &str = concat!("Neo4j/5.26.0+kotoba-", env!("CARGO_PKG_VERSION"));
 /// All name the one database of a cluster; the first is the default of most tools.
@@ -36,9 +38,17 @@ pub fn list<'a>(metadata: &'a Metadata, key: &str) -> &'a [Value] {
     }
 }
 
-/// Decides whether a login is let in, for HELLO and LOGON alike. There are no users yet, so every login is.
-pub fn authenticate(_token: &Metadata) -> Result<(), Failure> {
-    Ok(())
+/// Of HELLO and LOGON alike.
+pub fn login(token: &Metadata) -> Login {
+    match (
+        text(token, "scheme"),
+        text(token, "principal"),
+        text(token, "credentials"),
+    ) {
+        (None | Some("none"), ..) => Login::None,
+        (Some("basic"), Some(user), Some(password)) => Login::password(user, password),
+        _ => Login::Unreadable,
+    }
 }
 
 /// The name that the client has used for the database.

@@ -22,8 +22,10 @@ use tokio::time::timeout;
 use tonic::transport::server::Connected;
 use tracing::debug;
 
-use self::connection::{LOGIN_WITHIN, Transport};
+pub use self::connection::Accepted;
+use self::connection::LOGIN_WITHIN;
 pub use self::websocket::Upgrade;
+use crate::access::Authorizer;
 use crate::listen::{self, Connection};
 use crate::member::{NO_MAJORITY, Process};
 use crate::metrics::Metrics;
@@ -35,6 +37,7 @@ pub(super) const BOLT_CLIENTS: u64 = 1 << 63;
 #[derive(Clone)]
 pub struct Bolt {
     pub process: Arc<Process>,
+    pub authorizer: Arc<Authorizer>,
     pub metrics: Arc<Metrics>,
 }
 
@@ -49,7 +52,11 @@ impl Bolt {
         let mut accepted = match port {
             Some((listener, routes)) => {
                 let (this, port) = (self.clone(), listener.local_addr()?.port());
-                let incoming = listen::for_bolt(listener, self.metrics.client_connections.clone());
+                let incoming = listen::for_bolt(
+                    listener,
+                    self.metrics.client_connections.clone(),
+                    self.process.certificates.clone(),
+                );
                 incoming
                     .map(move |stream| this.clone().serve_socket(stream, port, routes.clone()))
                     .boxed()
@@ -82,7 +89,7 @@ impl Bolt {
         routes: Router,
     ) -> BoxFuture<'static, io::Result<()>> {
         Box::pin(async move {
-            let (stream, cancel) = (stream?, self.process.clients_cancel.clone());
+            let (mut stream, cancel) = (stream?, self.process.clients_cancel.clone());
             let Some(first) = cancel.run_until_cancelled(timeout(LOGIN_WITHIN, stream.peek())).await else {
                 return Ok(());
             };
@@ -91,22 +98,17 @@ impl Bolt {
                 listen::http::serve_connection(stream, routes, cancel).await;
                 return Ok(());
             }
-            let client = ClientId(BOLT_CLIENTS | stream.connect_info().id);
-            self.serve_transport(Box::new(stream), client, port).await
+            let handle = stream.connect_info();
+            let client = ClientId(BOLT_CLIENTS | handle.id);
+            connection::serve(Box::new(stream), Accepted { handle, client, port }, self).await
         })
     }
 
     fn serve_websocket(self, upgrade: Upgrade) -> BoxFuture<'static, io::Result<()>> {
         Box::pin(async move {
             let socket = timeout(LOGIN_WITHIN, websocket::open(upgrade.connection)).await??;
-            self.serve_transport(Box::new(socket), upgrade.client, upgrade.port)
-                .await
+            connection::serve(Box::new(socket), upgrade.accepted, self).await
         })
-    }
-
-    async fn serve_transport(self, stream: Box<dyn Transport>, client: ClientId, port: u16) -> io::Result<()> {
-        let (requests, cancel) = (self.metrics.requests.clone(), self.process.clients_cancel.clone());
-        connection::serve(stream, client, port, self.process, requests, cancel).await
     }
 }
 

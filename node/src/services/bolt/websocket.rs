@@ -8,7 +8,6 @@ use bytes::Bytes;
 use futures::{SinkExt, StreamExt};
 use hyper::upgrade::{OnUpgrade, Upgraded};
 use hyper_util::rt::TokioIo;
-use kotoba_gateway::admission::ClientId;
 use tokio::io::{AsyncRead, AsyncWrite, ReadBuf};
 use tokio_tungstenite::WebSocketStream;
 use tokio_tungstenite::tungstenite::Message;
@@ -22,9 +21,7 @@ const WRITE_BYTES: usize = 64 << 10;
 /// A connection whose request for a WebSocket was granted.
 pub struct Upgrade {
     pub connection: OnUpgrade,
-    pub client: ClientId,
-    /// That it came to.
-    pub port: u16,
+    pub accepted: super::Accepted,
 }
 
 pub struct WebSocket {

@@ -39,7 +39,9 @@ pub fn page(web: &Web) -> Response {
     let nonce = uuid::Uuid::new_v4().simple().to_string();
     let is_plain = |address: &String| address.chars().all(|c| c.is_ascii_alphanumeric() || "-.:".contains(c));
     let members = web.members().into_iter().filter(is_plain);
-    let members: String = members.map(|address| format!(" ws://{address}")).collect();
+    let members: String = members
+        .map(|address| format!(" ws://{address} wss://{address}"))
+        .collect();
     let policy = format!(
         "default-src 'none'; script-src 'self'; style-src 'self' 'nonce-{nonce}'; img-src 'self'; connect-src 'self'{members}; \
          base-uri 'none'; form-action 'none'; frame-ancestors 'none'; require-trusted-types-for 'script'; trusted-types layout"

@@ -8,8 +8,8 @@ use std::io;
 use std::sync::Arc;
 
 use axum::Router;
-use axum::extract::{Request, State};
-use axum::http::{HeaderName, StatusCode, header};
+use axum::extract::{MatchedPath, Request, State};
+use axum::http::{HeaderName, Method, StatusCode, header};
 use axum::middleware::{Next, from_fn_with_state};
 use axum::response::{IntoResponse, Response};
 use axum::routing::get;
@@ -22,8 +22,12 @@ use tokio_util::task::TaskTracker;
 
 use self::guard::Guard;
 use self::query::Transactions;
-use super::bolt::{BOLT_CLIENTS, Bolt, Upgrade};
+use super::authorized::refusal_failure;
+use super::bolt::{Accepted, BOLT_CLIENTS, Bolt, Upgrade};
+use crate::access::table::{self, Need};
+use crate::access::{Authorizer, Login};
 use crate::listen::ConnectionHandle;
+use crate::listen::http::probe_routes;
 use crate::member::Process;
 use crate::metrics::Metrics;
 
@@ -35,6 +39,7 @@ const WAITING_UPGRADES: usize = 64;
 #[derive(Clone)]
 pub struct Web {
     process: Arc<Process>,
+    authorizer: Arc<Authorizer>,
     metrics: Arc<Metrics>,
     transactions: Arc<Transactions>,
     /// Of the Query API, for which a member that stops waits.
@@ -48,10 +53,11 @@ pub struct Web {
 impl Web {
     /// For the HTTP port; and the task that serves Bolt, and ends transactions that their clients have left.
     pub fn new(
-        process: Arc<Process>,
+        authorizer: Arc<Authorizer>,
         metrics: Arc<Metrics>,
         bolt_port: Option<TcpListener>,
     ) -> io::Result<(Self, impl Future<Output = anyhow::Result<()>>)> {
+        let process = authorizer.process.clone();
         let (upgrades, granted) = mpsc::channel(WAITING_UPGRADES);
         let web = Web {
             port: process.config.http_listen.port(),
@@ -59,6 +65,7 @@ impl Web {
             transactions: Arc::default(),
             requests: TaskTracker::new(),
             process: process.clone(),
+            authorizer: authorizer.clone(),
             metrics: metrics.clone(),
             upgrades,
         };
@@ -67,7 +74,7 @@ impl Web {
             (bolt_port.transpose()?, web.transactions.clone(), web.requests.clone());
         Ok((web, async move {
             tokio::select! {
-                served = Bolt { process, metrics }.serve(bolt_port, granted) => served?,
+                served = Bolt { process, authorizer, metrics }.serve(bolt_port, granted) => served?,
                 never = transactions.expire() => match never {},
             }
             requests.close();
@@ -85,16 +92,19 @@ impl Web {
             .route("/", get(root))
             .merge(console::routes())
             .merge(query::routes());
-        routes
-            .route_layer(from_fn_with_state(self.clone(), admit))
-            .with_state(self)
+        let authorize = from_fn_with_state(self.clone(), authorize);
+        let probes = probe_routes(self.metrics.clone()).route_layer(authorize.clone());
+        let routes = routes
+            .route_layer(authorize)
+            .route_layer(from_fn_with_state(self.clone(), admit));
+        routes.with_state(self).merge(probes)
     }
 
     fn bolt_routes(&self, listener: &TcpListener) -> io::Result<Router> {
         let any = async |State(web): State<Web>, request: Request| match web.guard().check_origin(request.headers()) {
             _ if !wants_websocket(&request) => refusal(
                 StatusCode::BAD_REQUEST,
-                "This port speaks Bolt, without TLS: connect with bolt:// or neo4j://. The console is on the HTTP port",
+                "This port speaks Bolt: connect with bolt:// or neo4j://. The console is on the HTTP port",
             ),
             Ok(()) => web.upgrade(request).await,
             Err(reason) => refusal(StatusCode::FORBIDDEN, &reason),
@@ -116,17 +126,9 @@ impl Web {
         let Some(client) = self.client(&request) else {
             return refusal(StatusCode::SERVICE_UNAVAILABLE, TOO_MANY);
         };
-        let (connection, port) = (hyper::upgrade::on(&mut request), self.port);
-        if self
-            .upgrades
-            .send(Upgrade {
-                connection,
-                client,
-                port,
-            })
-            .await
-            .is_err()
-        {
+        let (handle, port) = (connection(&request).clone(), self.port);
+        let (connection, accepted) = (hyper::upgrade::on(&mut request), Accepted { handle, client, port });
+        if self.upgrades.send(Upgrade { connection, accepted }).await.is_err() {
             return refusal(StatusCode::SERVICE_UNAVAILABLE, "this member is stopping");
         }
         let headers = [
@@ -180,9 +182,27 @@ async fn admit(State(web): State<Web>, request: Request, next: Next) -> Response
     response
 }
 
+/// Stands before every route of the HTTP port. A browser asks with OPTIONS, and without a login, whether it may send one.
+async fn authorize(State(web): State<Web>, route: MatchedPath, mut request: Request, next: Next) -> Response {
+    let Some(call) = table::find(&table::HTTP, route.as_str()) else {
+        return refusal(StatusCode::FORBIDDEN, "no role may use this path");
+    };
+    if call.need != Need::Nothing && request.method() != Method::OPTIONS {
+        match web
+            .authorizer
+            .admit(connection(&request).clone(), Login::of(request.headers()), call)
+            .await
+        {
+            Ok(caller) => drop(request.extensions_mut().insert(caller)),
+            Err(refusal) => return query::failed(&web, &refusal_failure(&web.process, &refusal)),
+        }
+    }
+    next.run(request).await
+}
+
 const NO_SNIFFING: header::HeaderValue = header::HeaderValue::from_static("nosniff");
 
-fn connection(request: &Request) -> &ConnectionHandle {
+fn connection(request: &Request) -> &Arc<ConnectionHandle> {
     let handle = request.extensions().get::<Arc<ConnectionHandle>>();
     handle.expect("the port adds it to every request")
 }

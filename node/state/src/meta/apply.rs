@@ -112,6 +112,7 @@ impl Catalogue {
             Command::BeginRestore(backup) => self.begin_restore(backup),
             Command::NoteLoaded { objects } => self.note_loaded(*objects),
             Command::AdvanceRestore(to) => self.advance_restore(to),
+            Command::ChangeAccess(change) => self.access.change(change),
         }
     }
 

@@ -4,6 +4,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use serde::{Deserialize, Serialize};
 
+use super::access::Access;
 use super::diverged::Diverged;
 use super::holds::Hold;
 use super::level::StoredSchema;
@@ -220,6 +221,7 @@ pub struct Catalogue {
     pub holds: BTreeMap<String, Hold>,
     /// It stays when it is done: it says where the data came from.
     pub restore: Option<Restore>,
+    pub access: Access,
 }
 
 impl Catalogue {

@@ -5,6 +5,7 @@ use std::collections::BTreeSet;
 use serde::de::DeserializeOwned;
 use serde::{Deserialize, Serialize};
 
+use super::access::AccessChange;
 use super::catalogue::{Health, MemberState, MoveStep};
 use super::diverged::Evidence;
 use super::holds::Hold;
@@ -164,6 +165,7 @@ pub enum Command {
         objects: u32,
     },
     AdvanceRestore(RestorePhase),
+    ChangeAccess(AccessChange),
 }
 
 /// The leader of a group, as its own members tell.

@@ -297,6 +297,7 @@ fn gives_something(command: &Command) -> bool {
         | Command::BeginRestore(_)
         | Command::NoteLoaded { .. }
         | Command::AdvanceRestore(_)
+        | Command::ChangeAccess(_)
         | Command::NoteLeaders { .. } => false,
     }
 }

@@ -3,7 +3,7 @@
 //! | level | adds |
 //! |---|---|
 //! | 0 | the first release, which does not know of levels |
-//! | 1 | the commands `RaiseLevel` and `SetSchema` with their rows; keys of indexes; cursors with a checksum; holds and restores |
+//! | 1 | the commands `RaiseLevel` and `SetSchema` with their rows; keys of indexes; cursors with a checksum; holds and restores; users |
 
 use std::collections::BTreeSet;
 
@@ -16,6 +16,7 @@ use crate::ids::MemberId;
 
 /// This build reads all levels up to this one.
 pub const LEVEL: u32 = 1;
+pub const LEVEL_OF_ACCESS: u32 = 1;
 pub const LEVEL_OF_BACKUPS: u32 = 1;
 pub const LEVEL_OF_INDEXES: u32 = 1;
 pub const LEVEL_OF_CHECKED_CURSORS: u32 = 1;

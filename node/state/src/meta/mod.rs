@@ -3,6 +3,7 @@
 //! Every command is idempotent or compare-and-set, so that a retry, or a late command of a deposed leader, does no
 //! harm. Ids come from counters in here and are never given twice.
 
+mod access;
 mod apply;
 mod catalogue;
 mod command;
@@ -22,6 +23,7 @@ mod rows;
 #[cfg(test)]
 mod tests;
 
+pub use access::{Access, AccessChange, ClientTls, PasswordHash, Role, User, check_user_name};
 pub use apply::{MetaMachine, check_founding};
 pub use catalogue::{
     Catalogue, Counters, Drain, Founding, Health, Leader, Member, MemberState, Move, MoveReason, MoveStep, Partition,
@@ -30,5 +32,5 @@ pub use catalogue::{
 pub use command::{Answer, Command, ElectedLeader, FirstMember, FormatError, PlannedMove};
 pub use diverged::{Diverged, Evidence};
 pub use holds::Hold;
-pub use level::{LEVEL, LEVEL_OF_BACKUPS, LEVEL_OF_CHECKED_CURSORS, LEVEL_OF_INDEXES, StoredSchema};
+pub use level::{LEVEL, LEVEL_OF_ACCESS, LEVEL_OF_BACKUPS, LEVEL_OF_CHECKED_CURSORS, LEVEL_OF_INDEXES, StoredSchema};
 pub use restore::{Restore, RestorePhase, RestoredBackup};

@@ -19,6 +19,7 @@ const LEVEL: &[u8] = b"f";
 const SCHEMA: &[u8] = b"i";
 const HOLDS: &[u8] = b"h";
 const RESTORE: &[u8] = b"b";
+const ACCESS: &[u8] = b"a";
 const MEMBERS: u8 = b'm';
 const PARTITIONS: u8 = b'p';
 const MOVES: u8 = b'v';
@@ -34,6 +35,7 @@ pub(super) fn load(view: &dyn Read) -> Result<Catalogue, StoreError> {
         schema: single(view, SCHEMA)?.unwrap_or_default(),
         holds: single(view, HOLDS)?.unwrap_or_default(),
         restore: single(view, RESTORE)?,
+        access: single(view, ACCESS)?.unwrap_or_default(),
         members: all(view, MEMBERS)?,
         partitions: all(view, PARTITIONS)?,
         moves: all(view, MOVES)?,
@@ -59,6 +61,9 @@ pub(super) fn save(store: &mut dyn Write, before: &Catalogue, after: &Catalogue)
     }
     if before.holds != after.holds {
         store.put(HOLDS, &encode(&after.holds))?;
+    }
+    if before.access != after.access {
+        store.put(ACCESS, &encode(&after.access))?;
     }
     save_single(store, RESTORE, &before.restore, &after.restore)?;
     save_all(store, MEMBERS, &before.members, &after.members, |id| id.0)?;

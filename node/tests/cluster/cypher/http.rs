@@ -14,10 +14,10 @@ use crate::wait::{PATIENCE, run};
 const QUERY: &str = "POST /db/neo4j/query/v2";
 const JSON: &str = "content-type: application/json\r\n";
 
-struct Answer {
-    status: u16,
-    head: String,
-    body: Value,
+pub struct Answer {
+    pub status: u16,
+    pub head: String,
+    pub body: Value,
 }
 
 fn connect(address: SocketAddr) -> TcpStream {
@@ -26,7 +26,7 @@ fn connect(address: SocketAddr) -> TcpStream {
     stream
 }
 
-fn send(address: SocketAddr, line: &str, headers: &str, body: &str) -> Answer {
+pub fn send(address: SocketAddr, line: &str, headers: &str, body: &str) -> Answer {
     let (mut stream, mut answer, length) = (connect(address), Vec::new(), body.len());
     let host = if headers.contains("host:") {
         String::new()

@@ -1,18 +1,18 @@
 //! Cypher on real members: over Bolt, over gRPC, and from the command line.
 
-mod bolt;
+pub mod bolt;
 mod command;
 mod comparison;
 mod conformance;
 mod counts;
 mod differential;
-mod drivers;
-mod http;
+pub mod drivers;
+pub mod http;
 mod indexes;
 mod protocol;
 mod shell;
 mod status;
 #[path = "../../../cypher/tests/it/tck/mod.rs"]
-mod tck;
+pub mod tck;
 mod tools;
 mod transactions;

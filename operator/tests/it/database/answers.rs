@@ -86,6 +86,11 @@ impl State {
                 ..v1::RebalanceStatus::default()
             }),
             restore: self.restore.clone(),
+            security: self.security.as_ref().map(super::Security::status),
+            upgrade: self.security.as_ref().map(|security| v1::UpgradeStatus {
+                can_go_back: security.can_go_back,
+                ..v1::UpgradeStatus::default()
+            }),
             ..v1::GetStatusResponse::default()
         }
     }

@@ -55,6 +55,8 @@ pub struct State {
     /// Does what it is told, and its answers are lost on the way.
     pub loses_answers: bool,
     pub restore: Option<v1::RestoreStatus>,
+    /// None: its release has neither TLS nor users.
+    pub security: Option<super::Security>,
     /// Takes no member in.
     pub refuses_joins: bool,
     /// Says no to every drain.

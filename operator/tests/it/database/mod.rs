@@ -4,15 +4,19 @@
 mod answers;
 mod catalogue;
 mod process;
+mod security;
 
 use std::net::SocketAddr;
 use std::sync::{Arc, Mutex, MutexGuard};
 
 use catalogue::State;
 pub use catalogue::{Disk, Standing};
+use futures::StreamExt;
+use kotoba_proto::v1::access_service_server::AccessServiceServer;
 use kotoba_proto::v1::admin_service_server::AdminServiceServer;
 use kotoba_proto::v1::cluster_service_server::ClusterServiceServer;
 use process::Process;
+use security::Security;
 use tokio::net::TcpListener;
 use tokio_stream::wrappers::TcpListenerStream;
 use tonic::Status;
@@ -48,8 +52,11 @@ impl Database {
         };
         let server = tonic::transport::Server::builder()
             .add_service(AdminServiceServer::new(process.clone()))
-            .add_service(ClusterServiceServer::new(process))
-            .serve_with_incoming(TcpListenerStream::new(listener));
+            .add_service(ClusterServiceServer::new(process.clone()))
+            .add_service(AccessServiceServer::new(process.clone()))
+            .serve_with_incoming(
+                TcpListenerStream::new(listener).then(move |stream| process.clone().open(stream.unwrap())),
+            );
         tokio::spawn(server);
         address
     }

@@ -59,6 +59,10 @@ impl AdminService for Process {
             name: self.pod.clone(),
             ready: state.is_ready(&self.pod),
             refused: state.copies.get(&self.pod).cloned().unwrap_or_default(),
+            certificates: state
+                .files_of(&self.pod)
+                .map(kotoba_tls::Files::digest)
+                .unwrap_or_default(),
             ..v1::WhoAmIResponse::default()
         }))
     }

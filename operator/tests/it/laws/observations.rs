@@ -30,6 +30,7 @@ fn membership() -> impl Strategy<Value = Option<Membership>> {
 
 fn answered(disk: u64, membership: Option<Membership>, is_copy: bool) -> Process {
     Process::Answered(Identity {
+        certificates: None,
         disk_id: format!("disk-{disk}"),
         ready: membership.is_some() && !is_copy,
         membership,
@@ -215,6 +216,8 @@ pub fn observed() -> impl Strategy<Value = Observed> {
     let given_up = (prop_oneof![3 => Just(0), 1 => 1..=2_u32], prop::bool::weighted(0.1));
     (seen, leaving, given_up, any::<bool>()).prop_map(
         |((slots, latched, seen, database), leaving, (given_up, small), resizes_pods)| Observed {
+            secrets: Default::default(),
+            users: None,
             backups: Default::default(),
             restore_job: None,
             refused_pods: BTreeMap::new(),

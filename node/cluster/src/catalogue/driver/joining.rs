@@ -4,6 +4,7 @@ use std::time::Duration;
 
 use kotoba_proto::v1::{AssignRequest, PeerAddress};
 use kotoba_state::meta::{Catalogue, Member, MemberState};
+use kotoba_tls::Connector;
 use tracing::{info, warn};
 
 use super::Driver;
@@ -21,7 +22,7 @@ impl Driver {
             .values()
             .filter(|member| member.state == MemberState::Joining)
         {
-            match assign(catalogue, member).await {
+            match assign(self.peers.connector(), catalogue, member).await {
                 Ok(()) => info!(member = %member.id, address = member.peer_address, "joining member has its identity"),
                 Err(reason) => {
                     warn!(member = %member.id, address = member.peer_address, reason, "joining member cannot be told its identity")
@@ -31,11 +32,11 @@ impl Driver {
     }
 }
 
-async fn assign(catalogue: &Catalogue, member: &Member) -> Result<(), String> {
+async fn assign(connector: &Connector, catalogue: &Catalogue, member: &Member) -> Result<(), String> {
     let settings = catalogue.settings.as_ref().ok_or("the cluster is not founded")?;
     // The first release would ignore the fence, and then the catalogue's rows that it does not know.
     if catalogue.level > 0 {
-        let readable = readable_level(&member.peer_address, ASSIGN_TIMEOUT).await?;
+        let readable = readable_level(connector, &member.peer_address, ASSIGN_TIMEOUT).await?;
         check_level(&member.peer_address, readable, catalogue.level)?;
     }
     let request = AssignRequest {
@@ -46,7 +47,7 @@ async fn assign(catalogue: &Catalogue, member: &Member) -> Result<(), String> {
         meta_replica_id: member.meta_replica.0,
         peers: addresses(catalogue),
     };
-    let mut client = client_at(&member.peer_address, ASSIGN_TIMEOUT).map_err(|error| error.to_string())?;
+    let mut client = client_at(connector, &member.peer_address, ASSIGN_TIMEOUT).map_err(|error| error.to_string())?;
     client
         .assign(request)
         .await

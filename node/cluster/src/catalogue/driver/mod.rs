@@ -7,6 +7,7 @@ mod execute;
 mod health;
 mod joining;
 mod observe;
+mod tls;
 mod upgrade;
 
 use std::collections::BTreeMap;
@@ -98,6 +99,7 @@ impl Driver {
         self.note_leaders(&catalogue, &observation).await;
         self.assign_joiners(&catalogue).await;
         self.drive_upgrade(&catalogue, &observation).await;
+        self.require_tls(&catalogue, &observation).await;
         self.drive_meta(&catalogue, &observation).await;
         let (policy, observed) = (self.policy(&observation), &observation.partitions);
         let steps = next_member_steps(&catalogue, observed, &policy).into_iter();

@@ -118,13 +118,19 @@ impl IntoResponse for Answer {
 pub fn of_failure(Failure { code, message }: &Failure) -> Response {
     let status = match *code {
         code::DATABASE_NOT_FOUND | NOT_FOUND => StatusCode::NOT_FOUND,
+        code::UNAUTHORIZED => StatusCode::UNAUTHORIZED,
+        code::FORBIDDEN => StatusCode::FORBIDDEN,
+        code::RATE_LIMIT => StatusCode::TOO_MANY_REQUESTS,
         code if code.starts_with("Neo.ClientError.") => StatusCode::BAD_REQUEST,
         code if code.starts_with("Neo.TransientError.") => StatusCode::SERVICE_UNAVAILABLE,
         _ => StatusCode::INTERNAL_SERVER_ERROR,
     };
     let body = json!({"errors": [{"code": code, "message": message}]});
+    let challenge = (status == StatusCode::UNAUTHORIZED)
+        .then_some([(header::WWW_AUTHENTICATE, r#"Basic realm="KotobaDB", charset="UTF-8""#)]);
     (
         status,
+        challenge,
         [(header::CONTENT_TYPE, Format::Plain.media_type())],
         body.to_string(),
     )

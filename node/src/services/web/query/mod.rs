@@ -20,6 +20,8 @@ use self::json::Format;
 use self::request::Asked;
 pub use self::transactions::Transactions;
 use super::{TOO_MANY, Web, text};
+use crate::access::Caller;
+use crate::services::authorized::may_write;
 use crate::services::bolt::{metadata, open_session};
 
 /// The label of its metrics.
@@ -71,22 +73,26 @@ async fn respond(web: Web, action: Action, named: Named, request: Request) -> Re
     let _under_way = (web.metrics.requests.begin(METHOD), web.requests.token());
     match perform(&web, action, named, request).await {
         Ok(answer) => answer.into_response(),
-        Err(failure) => {
-            web.metrics.requests.failed_with(METHOD, failure.code.to_owned());
-            answer::of_failure(&failure)
-        }
+        Err(failure) => failed(&web, &failure),
     }
+}
+
+pub fn failed(web: &Web, failure: &Failure) -> Response {
+    web.metrics.requests.failed_with(METHOD, failure.code.to_owned());
+    answer::of_failure(failure)
 }
 
 /// A failure drops the session, and so rolls its transaction back.
 async fn perform(web: &Web, action: Action, named: Named, request: Request) -> Result<Answer, Failure> {
+    let caller = request.extensions().get::<Caller>().cloned();
+    let caller = caller.ok_or_else(|| Failure::new(code::BROKEN, "the request has not been authorised"))?;
     let client = web.client(&request).ok_or_else(|| Failure::new(code::BUSY, TOO_MANY))?;
     if web.process.clients_cancel.is_cancelled() {
         return Err(Failure::new(code::UNAVAILABLE, "this member is stopping"));
     }
     metadata::database(&metadata::of([("db", named.database.as_str().into())]))?;
     let mut session = match &named.transaction {
-        Some(id) => web.transactions.take(id)?,
+        Some(id) => web.transactions.take(caller.name(), id)?,
         None => open_session(&web.process, client)?,
     };
     let admission = &web.process.admission;
@@ -108,20 +114,29 @@ async fn perform(web: &Web, action: Action, named: Named, request: Request) -> R
             r#"the body has no statement: send {"statement": "RETURN 1"}"#,
         ));
     } else if !asked.statement.text.trim().is_empty() {
-        run(web, &mut session, asked, &mut answer).await?;
+        run(web, &caller, &mut session, asked, &mut answer).await?;
     }
     match action {
         Action::Run | Action::Rollback => {}
         Action::Commit => answer.bookmark(session.commit().await?),
-        Action::Begin | Action::Continue => {
-            answer.add("transaction", web.transactions.keep(named.transaction, session))
-        }
+        Action::Begin | Action::Continue => answer.add(
+            "transaction",
+            web.transactions.keep(caller.name(), named.transaction, session),
+        ),
     }
     Ok(answer)
 }
 
-async fn run(web: &Web, session: &mut Session, asked: Asked, answer: &mut Answer) -> Result<(), Failure> {
-    let (_, names) = session.run(asked.statement, asked.options).await?;
+async fn run(
+    web: &Web,
+    caller: &Caller,
+    session: &mut Session,
+    asked: Asked,
+    answer: &mut Answer,
+) -> Result<(), Failure> {
+    let (_, names) = session
+        .run(asked.statement, asked.options, || may_write(caller))
+        .await?;
     answer.fields(&names);
     loop {
         let page = session.pull(None, PAGE_ROWS).await?;

@@ -13,25 +13,27 @@ const IDLE_WITHIN: Duration = Duration::from_secs(60);
 const LOOK_EVERY: Duration = Duration::from_secs(5);
 pub const NOT_FOUND: &str = "Neo.ClientError.Transaction.TransactionNotFound";
 
+/// By user and id.
+type Waiting = HashMap<(String, String), (Session, Instant)>;
+
 #[derive(Default)]
-pub struct Transactions(Mutex<HashMap<String, (Session, Instant)>>);
+pub struct Transactions(Mutex<Waiting>);
 
 impl Transactions {
     /// A request has its transaction to itself.
-    pub(super) fn take(&self, id: &str) -> Result<Session, Failure> {
-        let message =
-            "this member has no such transaction: it has ended, has expired, is in use, or was begun at another member";
-        let waiting = self.waiting().remove(id);
+    pub(super) fn take(&self, user: &str, id: &str) -> Result<Session, Failure> {
+        let message = "this member has no such transaction: it has ended, has expired, is in use, or was begun at another member or by another user";
+        let waiting = self.waiting().remove(&(user.to_owned(), id.to_owned()));
         waiting
             .map(|(session, _)| session)
             .ok_or_else(|| Failure::new(NOT_FOUND, message))
     }
 
     /// Gives what the client is told of it.
-    pub(super) fn keep(&self, id: Option<String>, session: Session) -> serde_json::Value {
+    pub(super) fn keep(&self, user: &str, id: Option<String>, session: Session) -> serde_json::Value {
         let id = id.unwrap_or_else(|| uuid::Uuid::new_v4().simple().to_string());
         self.waiting()
-            .insert(id.clone(), (session, Instant::now() + IDLE_WITHIN));
+            .insert((user.to_owned(), id.clone()), (session, Instant::now() + IDLE_WITHIN));
         json!({"id": id, "expires": format!("{:.0}", jiff::Timestamp::now() + IDLE_WITHIN)})
     }
 
@@ -42,7 +44,7 @@ impl Transactions {
         }
     }
 
-    fn waiting(&self) -> MutexGuard<'_, HashMap<String, (Session, Instant)>> {
+    fn waiting(&self) -> MutexGuard<'_, Waiting> {
         self.0.lock().unwrap_or_else(PoisonError::into_inner)
     }
 }

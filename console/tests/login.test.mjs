@@ -1,0 +1,36 @@
+// A cluster that asks for a login.
+
+import { execFileSync } from "node:child_process";
+import { test } from "node:test";
+import { button, dev, host, kotoba, open, picture, run, shows } from "./rig.mjs";
+
+const address = await dev("--members", "1");
+for (const [name, role] of [
+  ["ada", "admin"],
+  ["bob", "reader"],
+]) {
+  const words = ["--cluster", `${host}:7700`, "user", "set", name, "--role", role, "--new-password"];
+  execFileSync(process.env.KOTOBA_BINARY, words, { input: `password of ${name}` });
+}
+kotoba("access", "--anonymous", "none");
+
+async function logIn(page, name, password) {
+  await page.getByLabel("User").fill(name);
+  await page.getByLabel("Password").fill(password);
+  await button(page, "Log in").click();
+}
+
+test("a user logs in, has the rights of the role, and logs out", async (test) => {
+  const page = await open(test, address);
+  await logIn(page, "bob", "a guess");
+  await shows(page.getByRole("alert"), /user or the password is wrong/);
+  await picture(page, "login");
+  await logIn(page, "bob", "password of bob");
+  await run(page, "CREATE (:Person)");
+  await shows(page.locator(".result"), /needs the role writer/);
+  await run(page, "RETURN 6 * 7 AS answer");
+  await shows(page.locator(".result"), /42/);
+  await picture(page, "logged-in");
+  await button(page, "Log out bob").click();
+  await button(page, "Log in").waitFor();
+});

@@ -1,0 +1,191 @@
+//! `kotoba user` and `kotoba access`: users with their roles, and what clients without a login may do.
+
+use std::io::Write;
+
+use clap::{Args, Subcommand, ValueEnum};
+use kotoba_proto::cluster::AccessCalls;
+use kotoba_proto::v1::{ClientTls, Role, SecurityStatus, SetPolicyRequest, SetUserRequest, User};
+
+use crate::output::{Output, Record};
+use crate::{CliError, ClientArgs, login};
+
+/// List, make, change and remove users
+#[derive(Debug, Subcommand)]
+pub enum UserCommand {
+    /// List the users with their roles
+    List,
+    /// Make a user, or change one
+    #[command(after_help = "Examples:
+  kotoba user set ada --role admin --new-password
+  kotoba user set etl --role reader                    logs in by certificate: see `kotoba cert user`
+
+Users count once `kotoba access --anonymous none` has closed the cluster.")]
+    Set {
+        name: String,
+        /// A new user needs one
+        #[arg(long, value_enum)]
+        role: Option<RoleArg>,
+        /// Ask for a password, or read it from a pipe; 8 to 256 characters
+        #[arg(long)]
+        new_password: bool,
+        /// Remove the password
+        #[arg(long, conflicts_with = "new_password")]
+        no_password: bool,
+    },
+    /// Remove a user; open connections lose their rights too
+    Remove { name: String },
+}
+
+/// Show or change what clients may do without a login, and without TLS
+#[derive(Debug, Args)]
+#[command(after_help = "Examples:
+  kotoba access
+  kotoba access --anonymous none --client-tls required")]
+pub struct AccessArgs {
+    /// The role of clients that do not log in; as admin every login is let in
+    #[arg(long, value_enum, value_name = "ROLE")]
+    anonymous: Option<RoleArg>,
+    /// For clients on other machines
+    #[arg(long, value_enum, value_name = "MODE")]
+    client_tls: Option<TlsArg>,
+}
+
+#[derive(Clone, Copy, Debug, ValueEnum)]
+pub enum RoleArg {
+    /// Nothing
+    None,
+    /// Reads the graph and the status
+    Reader,
+    /// Also writes, and makes indexes and constraints
+    Writer,
+    /// Everything, also users and members
+    Admin,
+    /// Reads, makes backups, and restores into an empty cluster
+    Backup,
+}
+
+#[derive(Clone, Copy, Debug, ValueEnum)]
+enum TlsArg {
+    /// Only passwords need TLS
+    Offered,
+    /// Every request needs it
+    Required,
+    /// Nothing needs it: for a network that encrypts by itself
+    Insecure,
+}
+
+pub(super) async fn run_user(
+    command: UserCommand,
+    client: &ClientArgs,
+    output: &mut Output<impl Write>,
+) -> Result<(), CliError> {
+    let calls = AccessCalls(client.connect()?);
+    let users = calls.list_users().await?;
+    let find = |name: &str| users.iter().find(|user| user.name == name);
+    match command {
+        UserCommand::List => Ok(output.records(users.iter().map(record))?),
+        UserCommand::Set {
+            name,
+            role,
+            new_password,
+            no_password,
+        } => {
+            let password = new_password.then(|| login::new_password(&name)).transpose()?;
+            let password = password.or(no_password.then(String::new));
+            let has_password = find(&name).is_some_and(|user| user.has_password);
+            let user = User {
+                role: role.map_or(find(&name).map_or(0, |user| user.role), number),
+                has_password: password.as_ref().map_or(has_password, |password| !password.is_empty()),
+                source: String::new(),
+                name: name.clone(),
+            };
+            let (role, source) = (role.map_or(0, number), String::new());
+            calls
+                .set_user(SetUserRequest {
+                    name,
+                    role,
+                    password,
+                    source,
+                })
+                .await?;
+            Ok(output.record(record(&user))?)
+        }
+        UserCommand::Remove { name } => {
+            let user = find(&name).ok_or_else(|| CliError::NotFound {
+                what: format!("user {name}"),
+            })?;
+            calls.remove_user(name).await?;
+            Ok(output.record(record(user))?)
+        }
+    }
+}
+
+pub(super) async fn run_access(
+    args: AccessArgs,
+    client: &ClientArgs,
+    output: &mut Output<impl Write>,
+) -> Result<(), CliError> {
+    let cluster = client.connect()?;
+    let old = || CliError::Refused("the leader runs a release without users: upgrade the members".to_owned());
+    // Before the change: behind it this client may have no right to ask.
+    let mut security = cluster.get_status().await?.security.ok_or_else(old)?;
+    let request = SetPolicyRequest {
+        anonymous: args.anonymous.map_or(0, number),
+        client_tls: args.client_tls.map_or(0, |mode| ClientTls::from(mode).into()),
+    };
+    if request != SetPolicyRequest::default() {
+        AccessCalls(cluster).set_policy(request).await?;
+        security.anonymous = args.anonymous.map_or(security.anonymous, |_| request.anonymous);
+        security.client_tls = args.client_tls.map_or(security.client_tls, |_| request.client_tls);
+    }
+    if security.anonymous() != Role::Admin && !security.members_require_tls {
+        eprintln!(
+            "kotoba: the peer port still gives all data to any program: give every member certificates (`kotoba cert`, tls.dir)"
+        );
+    }
+    Ok(output.record(policy(&security))?)
+}
+
+fn policy(security: &SecurityStatus) -> Record {
+    let members = if security.members_require_tls {
+        "required"
+    } else {
+        "not required"
+    };
+    Record::new()
+        .field("anonymous", word(security.anonymous().as_str_name()))
+        .field("client_tls", word(security.client_tls().as_str_name()))
+        .field_as("member_tls", security.members_require_tls, members)
+}
+
+fn record(user: &User) -> Record {
+    Record::new()
+        .field("name", user.name.as_str())
+        .field("role", word(user.role().as_str_name()))
+        .field("has_password", user.has_password)
+        .field("managed", !user.source.is_empty())
+}
+
+fn word(constant: &str) -> String {
+    constant.rsplit('_').next().unwrap_or_default().to_lowercase()
+}
+
+fn number(role: RoleArg) -> i32 {
+    i32::from(match role {
+        RoleArg::None => Role::None,
+        RoleArg::Reader => Role::Reader,
+        RoleArg::Writer => Role::Writer,
+        RoleArg::Admin => Role::Admin,
+        RoleArg::Backup => Role::Backup,
+    })
+}
+
+impl From<TlsArg> for ClientTls {
+    fn from(mode: TlsArg) -> Self {
+        match mode {
+            TlsArg::Offered => ClientTls::Offered,
+            TlsArg::Required => ClientTls::Required,
+            TlsArg::Insecure => ClientTls::Insecure,
+        }
+    }
+}

@@ -1,0 +1,159 @@
+//! `kotoba cert`: the certificates of a cluster without Kubernetes, as files. It asks no cluster.
+
+use std::fs::{self, File, Permissions};
+use std::io::{self, Write};
+use std::os::unix::fs::PermissionsExt;
+use std::path::{Path, PathBuf};
+use std::time::SystemTime;
+
+use clap::Subcommand;
+use kotoba_proto::error::error_chain;
+use kotoba_state::meta::check_user_name;
+use kotoba_tls::files::{self, CA, CLIENTS, MEMBER};
+use kotoba_tls::{Authority, Identity, Pair, certificates_in};
+
+use crate::CliError;
+use crate::output::{Output, Record};
+
+/// The key, and behind it the CA's certificates.
+const CA_KEY: &str = "ca.key";
+const LOOPBACK: [&str; 3] = ["localhost", "127.0.0.1", "::1"];
+const PUBLIC: u32 = 0o644;
+const PRIVATE: u32 = 0o600;
+
+/// Make certificates for a cluster without Kubernetes
+#[derive(Debug, Subcommand)]
+pub enum CertCommand {
+    /// Make the CA of one cluster. Keep its folder off the members: its key opens everything
+    #[command(after_help = "Examples:
+  kotoba cert ca authority/
+  kotoba cert ca second/ --follows authority/")]
+    Ca {
+        #[arg(value_name = "CA_DIR")]
+        folder: PathBuf,
+        /// The CA that it replaces: clients that trust only that one go on trusting the members
+        #[arg(long, value_name = "CA_DIR")]
+        follows: Option<PathBuf>,
+    },
+    /// Write the folder for a member's --tls-dir. Run it again each year, for the certificate that clients see
+    #[command(after_help = "Examples:
+  kotoba cert member authority/ tls/ db1.example 10.0.0.7")]
+    Member {
+        #[arg(value_name = "CA_DIR")]
+        authority: PathBuf,
+        #[arg(value_name = "DIR")]
+        folder: PathBuf,
+        /// The names and addresses that clients dial, beside those of loopback
+        #[arg(value_name = "HOST")]
+        hosts: Vec<String>,
+    },
+    /// Write NAME.crt and NAME.key, with which a user logs in for a year
+    #[command(after_help = "Examples:
+  kotoba cert user authority/ etl/ etl
+  kotoba status --ca etl/ca.crt --cert etl/etl.crt --key etl/etl.key")]
+    User {
+        #[arg(value_name = "CA_DIR")]
+        authority: PathBuf,
+        #[arg(value_name = "DIR")]
+        folder: PathBuf,
+        /// As in `kotoba user set`
+        name: String,
+    },
+}
+
+/// Name, content and mode of each file.
+type Written = Vec<(String, String, u32)>;
+
+pub(super) fn run(command: CertCommand, output: &mut Output<impl Write>) -> Result<(), CliError> {
+    let (folder, written) = match command {
+        CertCommand::Ca { folder, follows } => (folder.clone(), of_authority(&folder, follows.as_deref())?),
+        CertCommand::Member {
+            authority,
+            folder,
+            mut hosts,
+        } => {
+            let (authority, now) = (open(&authority)?, SystemTime::now());
+            hosts.extend(LOOPBACK.map(str::to_owned));
+            let member = pair(MEMBER, authority.issue(&Identity::Member, now).map_err(usage)?);
+            let clients = pair(CLIENTS, authority.issue_for_hosts(&hosts, now).map_err(usage)?);
+            (folder.clone(), [bundle(&folder, &authority), clients, member].concat())
+        }
+        CertCommand::User {
+            authority,
+            folder,
+            name,
+        } => {
+            check_user_name(&name).map_err(CliError::Usage)?;
+            if ["ca", "member", "tls"].contains(&name.to_lowercase().as_str()) {
+                return Err(CliError::Usage(format!(
+                    "{name}.crt is a file of members: choose another name"
+                )));
+            }
+            let (authority, names) = (open(&authority)?, [format!("{name}.crt"), format!("{name}.key")]);
+            let own = authority
+                .issue(&Identity::User(name), SystemTime::now())
+                .map_err(usage)?;
+            (
+                folder.clone(),
+                [bundle(&folder, &authority), pair([&names[0], &names[1]], own)].concat(),
+            )
+        }
+    };
+    for (name, text, mode) in &written {
+        let failed = |error| CliError::Refused(format!("cannot write {}: {error}", folder.join(name).display()));
+        write(&folder, name, text, *mode).map_err(failed)?;
+    }
+    let files = written.iter().map(|(name, ..)| folder.join(name).display().to_string());
+    Ok(output.records(files.map(|file| Record::new().field("file", file)))?)
+}
+
+fn of_authority(folder: &Path, follows: Option<&Path>) -> Result<Written, CliError> {
+    if let Some(taken) = [CA_KEY, CA].into_iter().find(|name| folder.join(name).exists()) {
+        let taken = folder.join(taken);
+        return Err(CliError::Refused(format!(
+            "{} exists: a new CA needs a folder of its own",
+            taken.display()
+        )));
+    }
+    let authority = Authority::generate(follows.map(open).transpose()?.as_ref()).map_err(usage)?;
+    let Pair { certificate, key } = authority.to_pair();
+    Ok(vec![
+        (CA_KEY.to_owned(), key + &certificate, PRIVATE),
+        (CA.to_owned(), authority.certificate().to_owned(), PUBLIC),
+    ])
+}
+
+fn open(folder: &Path) -> Result<Authority, CliError> {
+    let file = folder.join(CA_KEY);
+    let opened = Pair::read(&file, &file).and_then(|pair| Authority::from_pair(&pair));
+    opened.map_err(|error| CliError::Usage(format!("{}; `kotoba cert ca` makes a CA", error_chain(&error))))
+}
+
+/// Authorities that are trusted there stay: other members may still have their certificates.
+fn bundle(folder: &Path, authority: &Authority) -> Written {
+    let mut trusted = certificates_in(&files::read(&folder.join(CA)).unwrap_or_default());
+    trusted.retain(|certificate| certificate != authority.certificate());
+    vec![(CA.to_owned(), trusted.concat() + authority.certificate(), PUBLIC)]
+}
+
+fn pair([certificate, key]: [&str; 2], pair: Pair) -> Written {
+    vec![
+        (key.to_owned(), pair.key, PRIVATE),
+        (certificate.to_owned(), pair.certificate, PUBLIC),
+    ]
+}
+
+/// A member that reloads meanwhile reads no half of a file.
+fn write(folder: &Path, name: &str, text: &str, mode: u32) -> io::Result<()> {
+    fs::create_dir_all(folder)?;
+    let mut file = tempfile::NamedTempFile::new_in(folder)?;
+    file.write_all(text.as_bytes())?;
+    file.as_file().set_permissions(Permissions::from_mode(mode))?;
+    file.as_file().sync_all()?;
+    file.persist(folder.join(name))?;
+    File::open(folder)?.sync_all()
+}
+
+fn usage(error: kotoba_tls::Error) -> CliError {
+    CliError::Usage(error_chain(&error))
+}

@@ -1,0 +1,140 @@
+//! The flags with which a command logs in. A password never stands among them, where other users of the machine could read it.
+
+use std::io::{self, BufRead, IsTerminal, Read, Write};
+use std::path::{Path, PathBuf};
+
+use clap::Args;
+use kotoba_proto::Credentials;
+use kotoba_proto::error::error_chain;
+use kotoba_tls::{Files, Pair, files};
+use rustix::termios::{LocalModes, OptionalActions, tcgetattr, tcsetattr};
+
+use crate::{CliError, text_file};
+
+const PASSWORD: &str = "KOTOBA_PASSWORD";
+/// A member's setting: beside a member, as in its pod, a command needs no flags.
+const TLS_DIR: &str = "KOTOBA_TLS_DIR";
+const MAX_LINE_BYTES: u64 = 4_096;
+
+#[derive(Clone, Debug, Args)]
+pub struct LoginArgs {
+    /// Log in as this user, with the password in KOTOBA_PASSWORD or --password-file; else it is asked for
+    #[arg(
+        id = "login.user",
+        long = "user",
+        global = true,
+        value_name = "NAME",
+        env = "KOTOBA_USER",
+        help_heading = "Login"
+    )]
+    user: Option<String>,
+    /// A file that holds the password
+    #[arg(
+        id = "login.password_file",
+        long = "password-file",
+        global = true,
+        value_name = "FILE",
+        env = "KOTOBA_PASSWORD_FILE",
+        help_heading = "Login"
+    )]
+    password_file: Option<PathBuf>,
+    /// Use TLS, and trust this CA instead of the public ones
+    #[arg(
+        id = "login.ca",
+        long = "ca",
+        global = true,
+        value_name = "FILE",
+        env = "KOTOBA_CA",
+        help_heading = "Login"
+    )]
+    ca: Option<PathBuf>,
+    /// Log in with this certificate
+    #[arg(
+        id = "login.cert",
+        long = "cert",
+        global = true,
+        value_name = "FILE",
+        env = "KOTOBA_CERT",
+        help_heading = "Login"
+    )]
+    cert: Option<PathBuf>,
+    /// The key of that certificate, unless its file has it too
+    #[arg(
+        id = "login.key",
+        long = "key",
+        global = true,
+        value_name = "FILE",
+        env = "KOTOBA_KEY",
+        help_heading = "Login"
+    )]
+    key: Option<PathBuf>,
+}
+
+impl LoginArgs {
+    pub(crate) fn credentials(&self) -> Result<Credentials, CliError> {
+        let credentials = self
+            .certificates()
+            .map_err(|error| CliError::Usage(error_chain(&error)))?;
+        let Some(user) = self.user.as_ref().filter(|user| !user.is_empty()) else {
+            return Ok(credentials);
+        };
+        let password = match (&self.password_file, std::env::var(PASSWORD)) {
+            (Some(file), _) => text_file::read(file)
+                .map_err(|error| CliError::Usage(format!("cannot read {}: {error}", file.display())))?,
+            (None, Ok(password)) => password,
+            (None, Err(_)) if io::stdin().is_terminal() => ask(&format!("Password of {user}: "))?,
+            (None, Err(_)) => return Err(CliError::Usage(format!("--user needs {PASSWORD} or --password-file"))),
+        };
+        Ok(credentials.with_password(user, password))
+    }
+
+    fn certificates(&self) -> Result<Credentials, kotoba_tls::Error> {
+        let ca = self.ca.as_deref().map(files::read).transpose()?;
+        let own = |cert: &Path| Pair::read(cert, self.key.as_deref().unwrap_or(cert));
+        let own = self.cert.as_deref().or(self.key.as_deref()).map(own).transpose()?;
+        if ca.is_some() || own.is_some() {
+            return Credentials::default().with_tls(ca.as_deref(), own.as_ref());
+        }
+        let folder = std::env::var_os(TLS_DIR).filter(|folder| !folder.is_empty());
+        match folder.map(|folder| Files::read(folder.as_ref())).transpose()?.flatten() {
+            Some(files) => Credentials::default().with_tls(Some(&files.ca), Some(&files.member)),
+            None => Ok(Credentials::default()),
+        }
+    }
+}
+
+/// From a terminal twice, or from a pipe.
+pub(crate) fn new_password(user: &str) -> Result<String, CliError> {
+    let password = match io::stdin().is_terminal() {
+        true => ask(&format!("New password of {user}: "))?,
+        false => text_file::read_from(io::stdin().lock().take(MAX_LINE_BYTES)).map_err(unreadable)?,
+    };
+    if io::stdin().is_terminal() && ask("Once more: ")? != password {
+        return Err(CliError::Usage("the two passwords differ".to_owned()));
+    }
+    match password.trim_end_matches(['\r', '\n']) {
+        "" => Err(CliError::Usage(
+            "the new password is empty; --no-password removes one".to_owned(),
+        )),
+        password => Ok(password.to_owned()),
+    }
+}
+
+fn ask(prompt: &str) -> Result<String, CliError> {
+    let hidden = || -> io::Result<String> {
+        let (stdin, mut line) = (io::stdin(), String::new());
+        let before = tcgetattr(&stdin)?;
+        let mut silent = before.clone();
+        silent.local_modes = (silent.local_modes - LocalModes::ECHO) | LocalModes::ECHONL;
+        tcsetattr(&stdin, OptionalActions::Now, &silent)?;
+        let read =
+            write!(io::stderr(), "{prompt}").and_then(|()| stdin.lock().take(MAX_LINE_BYTES).read_line(&mut line));
+        tcsetattr(&stdin, OptionalActions::Now, &before)?;
+        read.map(|_| line)
+    };
+    hidden().map_err(unreadable)
+}
+
+fn unreadable(error: io::Error) -> CliError {
+    CliError::Usage(format!("cannot read the password: {error}"))
+}

@@ -1,0 +1,56 @@
+//! What a client presents beside its certificate.
+
+use std::sync::Arc;
+
+use tonic::codegen::http::{HeaderMap, header};
+
+/// It has no `Debug`.
+#[derive(Clone, Default)]
+pub enum Login {
+    #[default]
+    None,
+    Password(Arc<(String, String)>),
+    /// Of a scheme that is not supported, or malformed.
+    Unreadable,
+}
+
+impl Login {
+    pub fn password(user: &str, password: &str) -> Self {
+        Login::Password(Arc::new((user.to_owned(), password.to_owned())))
+    }
+
+    pub fn of(headers: &HeaderMap) -> Self {
+        let basic = |value: &str| {
+            let (_, encoded) = value
+                .split_once(' ')
+                .filter(|(scheme, _)| scheme.eq_ignore_ascii_case("basic"))?;
+            let text = String::from_utf8(data_encoding::BASE64.decode(encoded.trim().as_bytes()).ok()?).ok()?;
+            text.split_once(':')
+                .map(|(user, password)| Login::password(user, password))
+        };
+        match headers.get(header::AUTHORIZATION) {
+            None => Login::None,
+            Some(value) => value.to_str().ok().and_then(basic).unwrap_or(Login::Unreadable),
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_header_is_read_as_rfc_7617_writes_it() {
+        let read =
+            |value: &str| match Login::of(&HeaderMap::from_iter([(header::AUTHORIZATION, value.parse().unwrap())])) {
+                Login::Password(pair) => Some(format!("{} {}", pair.0, pair.1)),
+                Login::Unreadable => None,
+                Login::None => panic!("{value}"),
+            };
+        assert_eq!(read("Basic YWRhOmE6w6Q=").as_deref(), Some("ada a:ä"));
+        assert_eq!(read("basic  YWRhOg==").as_deref(), Some("ada "));
+        for wrong in ["", "Basic", "Basic YWRh", "Basic ?", "Basic /zr/", "Bearer YWRhOg=="] {
+            assert_eq!(read(wrong), None, "{wrong}");
+        }
+    }
+}

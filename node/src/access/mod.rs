@@ -1,0 +1,349 @@
+//! Authentication and authorisation, the same for every port. Each request is judged anew, by this member's copy of the catalogue.
+//!
+//! Nothing is judged while a log is applied: replicas would know different users, and diverge (etcd #11651).
+
+mod audit;
+mod login;
+mod passwords;
+pub mod table;
+
+use std::sync::Arc;
+use std::time::Duration;
+
+use anyhow::Context;
+use kotoba_state::meta::{Access, ClientTls, PasswordHash, Role};
+use kotoba_tls::Identity;
+
+use self::audit::{Audit, Entry, Event};
+pub use self::login::Login;
+pub use self::passwords::as_meant;
+use self::passwords::{Passwords, Verdict};
+use self::table::{BOOTSTRAP, Call, Need};
+use crate::listen::ConnectionHandle;
+use crate::member::Process;
+
+const ANONYMOUS: &str = "(anonymous)";
+/// In the audit log, for a name that is no user's: it may be a password that was typed in the wrong place.
+const UNKNOWN: &str = "(unknown)";
+const HOW_TO_LOG_IN: &str = "give a user and a password (--user and KOTOBA_PASSWORD), or a certificate (--cert, --key)";
+
+/// No text says whether a user exists.
+#[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
+pub enum Refusal {
+    #[error("this cluster needs a login: {HOW_TO_LOG_IN}")]
+    NoLogin,
+    #[error("the user or the password is wrong: an admin sets them with `kotoba user set`, or in spec.access")]
+    WrongPassword,
+    #[error("the login is not understood, since only the scheme basic is supported: {HOW_TO_LOG_IN}")]
+    Unreadable,
+    #[error("too many logins from this address have failed or are under way: try again in {} s", .0.as_secs() + 1)]
+    Later(Duration),
+    #[error(
+        "this cluster takes {0} only over TLS: connect with https:// or neo4j+s://, and trust the cluster's ca.crt (--ca)"
+    )]
+    NoTls(&'static str),
+    #[error("{call} needs {}, which {user} does not have: log in as another user, or ask an admin", .need.in_words())]
+    Role {
+        user: String,
+        call: &'static str,
+        need: Need,
+    },
+    #[error(
+        "members of this cluster call each other only with their certificates: set tls.dir to a folder from `kotoba cert member`"
+    )]
+    NoMember,
+    /// It cannot know yet what its cluster allows.
+    #[error("this member is starting")]
+    Starting,
+}
+
+pub struct Authorizer {
+    pub process: Arc<Process>,
+    passwords: Passwords,
+    audit: Audit,
+}
+
+/// A client as it was admitted for one request.
+#[derive(Clone)]
+pub struct Caller {
+    authorizer: Arc<Authorizer>,
+    connection: Arc<ConnectionHandle>,
+    login: Login,
+    principal: Principal,
+    /// Every client has these rights too.
+    anonymous: Role,
+    client_tls: ClientTls,
+}
+
+#[derive(Clone)]
+enum Principal {
+    Anonymous,
+    Member,
+    /// It manages the cluster, and sees nothing of the graph.
+    Operator,
+    User {
+        name: String,
+        role: Role,
+    },
+}
+
+impl Authorizer {
+    /// Also the writer of the audit log.
+    pub fn new(process: Arc<Process>) -> anyhow::Result<(Arc<Self>, impl Future<Output = ()>)> {
+        let opened = Audit::open(process.config.security.audit_file.clone(), process.cancel.clone());
+        let (audit, writer) = opened.context("open access.audit_file")?;
+        let passwords = Passwords::default();
+        Ok((
+            Arc::new(Authorizer {
+                process,
+                passwords,
+                audit,
+            }),
+            writer,
+        ))
+    }
+
+    /// For the calls of members, which are too many for a `Caller` each.
+    pub fn admit_member(&self, connection: &Arc<ConnectionHandle>, call: Call) -> Result<(), Refusal> {
+        let process = &self.process;
+        if connection
+            .chain()
+            .is_some_and(|chain| chain.identity == Identity::Member)
+        {
+            connection.keep();
+            return Ok(());
+        }
+        if process.members_require_tls() {
+            let detail = Refusal::NoMember.to_string();
+            let (audit, user, by, from, call) = (Event::Refusal, ANONYMOUS, "nothing", connection.remote, call.path);
+            self.audit.write(Entry {
+                audit,
+                user,
+                by,
+                from,
+                call,
+                detail: &detail,
+            });
+            return Err(Refusal::NoMember);
+        }
+        if process.started().is_none() && process.certificates.loaded().is_some() && process.assignment().is_some() {
+            return Err(Refusal::Starting);
+        }
+        if connection.keep() {
+            process.certificates.watch_plain_member(connection);
+        }
+        Ok(())
+    }
+
+    pub async fn admit(
+        self: &Arc<Self>,
+        connection: Arc<ConnectionHandle>,
+        login: Login,
+        call: Call,
+    ) -> Result<Caller, Refusal> {
+        let caller = self.identify(connection, login, call).await?;
+        caller.check(call).map(|()| caller)
+    }
+
+    /// Finds out the user, and judges no rights.
+    pub async fn identify(
+        self: &Arc<Self>,
+        connection: Arc<ConnectionHandle>,
+        login: Login,
+        call: Call,
+    ) -> Result<Caller, Refusal> {
+        let running = self.process.started();
+        let (catalogue, empty) = (
+            running.as_ref().map(|running| running.catalogue.get()),
+            Access::default(),
+        );
+        let access = catalogue.as_ref().map_or(&empty, |catalogue| &catalogue.access);
+        let mut caller = Caller {
+            authorizer: self.clone(),
+            connection,
+            login,
+            principal: Principal::Anonymous,
+            anonymous: access
+                .anonymous
+                .unwrap_or(self.process.config.security.anonymous.into()),
+            client_tls: access.client_tls,
+        };
+        // The gateway opens when the catalogue here has caught up.
+        let is_current = running.is_some_and(|running| running.has_gateway());
+        match caller.authenticate(access, is_current, call).await {
+            Ok(Principal::Anonymous | Principal::User { .. })
+                if !is_current && call.need != Need::Status && call != BOOTSTRAP =>
+            {
+                Err(Refusal::Starting)
+            }
+            Ok(principal) => {
+                caller.principal = principal;
+                Ok(caller)
+            }
+            Err(refusal) => Err(caller.refuse(call, refusal)),
+        }
+    }
+}
+
+impl Caller {
+    /// Where it fails, the principal is the one that the audit log is to name.
+    async fn authenticate(&mut self, access: &Access, is_current: bool, call: Call) -> Result<Principal, Refusal> {
+        let is_private = self.connection.is_private();
+        if self.client_tls == ClientTls::Required && !is_private {
+            return Err(Refusal::NoTls("clients"));
+        }
+        match self.login.clone() {
+            Login::None => Ok(self.by_certificate(access, call)),
+            // Drivers send some password also where none is needed.
+            _ if self.anonymous == Role::Admin => Ok(self.by_certificate(access, call)),
+            Login::Unreadable => Err(Refusal::Unreadable),
+            Login::Password(_) if !self.may_send_passwords() => Err(Refusal::NoTls("passwords")),
+            Login::Password(_) if !is_current && access.users.is_empty() => Err(Refusal::Starting),
+            Login::Password(pair) => self.by_password(access, &pair.0, &pair.1, call).await,
+        }
+    }
+
+    fn by_certificate(&mut self, access: &Access, call: Call) -> Principal {
+        let user = |name: &str, role| Principal::User {
+            name: name.to_owned(),
+            role,
+        };
+        match self.connection.chain().map(|chain| &chain.identity) {
+            None => Principal::Anonymous,
+            Some(Identity::Member) => Principal::Member,
+            Some(Identity::Operator) => Principal::Operator,
+            Some(Identity::Backup) => user("(backup)", Role::Backup),
+            Some(Identity::User(name)) => {
+                self.principal = user(name, access.users.get(name).map_or(Role::None, |user| user.role));
+                self.note_login(blake3::hash(name.as_bytes()), call);
+                self.principal.clone()
+            }
+        }
+    }
+
+    async fn by_password(
+        &mut self,
+        access: &Access,
+        name: &str,
+        password: &str,
+        call: Call,
+    ) -> Result<Principal, Refusal> {
+        let (user, none) = (access.users.get(name), PasswordHash::default());
+        self.principal = Principal::User {
+            name: user.map_or(UNKNOWN, |_| name).to_owned(),
+            role: user.map_or(Role::None, |user| user.role),
+        };
+        let (passwords, stored) = (&self.authorizer.passwords, user.map_or(&none, |user| &user.password));
+        let digest = passwords.digest(name, password, stored);
+        if !self.connection.has_login(digest) {
+            match Box::pin(passwords.verify(self.connection.remote, digest, password, stored)).await {
+                Verdict::Right => self.note_login(digest, call),
+                Verdict::Wrong => return Err(Refusal::WrongPassword),
+                Verdict::Later(after) => return Err(Refusal::Later(after)),
+            }
+        }
+        Ok(self.principal.clone())
+    }
+
+    fn note_login(&self, digest: blake3::Hash, call: Call) {
+        if !self.connection.has_login(digest) {
+            self.connection.note_login(digest);
+            self.audit(Event::Login, call.path, "");
+        }
+    }
+
+    pub fn check(&self, call: Call) -> Result<(), Refusal> {
+        if !self.may(call.need) {
+            let refusal = match self.principal {
+                Principal::Anonymous if self.anonymous == Role::None => Refusal::NoLogin,
+                _ => Refusal::Role {
+                    user: self.name().to_owned(),
+                    call: call.path.rsplit('/').next().unwrap_or_default(),
+                    need: call.need,
+                },
+            };
+            return Err(self.refuse(call, refusal));
+        }
+        let audited = self.authorizer.process.config.security.audited;
+        if call.audited.is_some_and(|least| least <= audited) {
+            self.audit(Event::Call, call.path, "");
+        }
+        Ok(())
+    }
+
+    pub fn may(&self, need: Need) -> bool {
+        need.is_met_by(self.anonymous)
+            || match &self.principal {
+                Principal::Anonymous => false,
+                Principal::Member => true,
+                Principal::Operator => matches!(need, Need::Status | Need::Admin),
+                Principal::User { role, .. } => need.is_met_by(*role),
+            }
+    }
+
+    pub fn may_send_passwords(&self) -> bool {
+        self.connection.is_private() || self.client_tls == ClientTls::Insecure
+    }
+
+    /// Those that are no user's have brackets, which no user's name can have.
+    pub fn name(&self) -> &str {
+        match &self.principal {
+            Principal::Anonymous => ANONYMOUS,
+            Principal::Member => "(member)",
+            Principal::Operator => "(operator)",
+            Principal::User { name, .. } => name,
+        }
+    }
+
+    /// None where the member is too busy.
+    pub async fn hash(&self, password: &str) -> Option<PasswordHash> {
+        self.authorizer.passwords.hash(password).await
+    }
+
+    /// Completes when a stream that is open for long has lost its right.
+    pub async fn revoked(self, call: Call, looks_every: Duration) {
+        loop {
+            tokio::time::sleep(looks_every).await;
+            match self
+                .authorizer
+                .identify(self.connection.clone(), self.login.clone(), call)
+                .await
+            {
+                Ok(now) if now.may(call.need) => {}
+                Ok(_) | Err(_) => return,
+            }
+        }
+    }
+
+    pub fn audit_change(&self, call: &'static str, detail: &str) {
+        self.audit(Event::Change, call, detail);
+    }
+
+    fn refuse(&self, call: Call, refusal: Refusal) -> Refusal {
+        if refusal != Refusal::Starting {
+            self.audit(Event::Refusal, call.path, &refusal.to_string());
+        }
+        refusal
+    }
+
+    fn audit(&self, audit: Event, call: &'static str, detail: &str) {
+        let is_asked_for = self.authorizer.process.config.security.audit_file.is_some();
+        if self.anonymous == Role::Admin && audit != Event::Change && !is_asked_for {
+            return;
+        }
+        let by = match (&self.login, &self.principal) {
+            (Login::Password(_), _) if self.anonymous != Role::Admin => "password",
+            (_, Principal::Anonymous) => "nothing",
+            _ => "certificate",
+        };
+        let (user, from) = (self.name(), self.connection.remote);
+        self.authorizer.audit.write(Entry {
+            audit,
+            user,
+            by,
+            from,
+            call,
+            detail,
+        });
+    }
+}

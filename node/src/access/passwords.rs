@@ -1,0 +1,241 @@
+//! Hashes and verifies passwords, and makes an address wait behind each that was wrong.
+//!
+//! The wait is the address's and never the user's, or any client could lock any user out.
+
+use std::collections::HashMap;
+use std::net::IpAddr;
+use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
+use std::time::Duration;
+
+use argon2::{Argon2, PasswordHasher, PasswordVerifier};
+use blake3::Hash;
+use kotoba_state::meta::PasswordHash;
+use tokio::sync::Semaphore;
+use tokio::time::{Instant, sleep_until, timeout};
+
+/// Each takes 19 MiB, and a processor for some tens of milliseconds.
+const HASHES_AT_ONCE: usize = 2;
+const FIRST_PENALTY: Duration = Duration::from_secs(1);
+const LAST_PENALTY: Duration = Duration::from_secs(30);
+/// Behind its last penalty an address begins anew.
+const FORGOTTEN_AFTER: Duration = Duration::from_secs(300);
+/// A login that would wait longer for the end of a penalty is refused.
+const LONGEST_WAIT: Duration = Duration::from_secs(2);
+/// For its turn at its address, and again for a processor.
+const TURN_WITHIN: Duration = Duration::from_secs(5);
+/// Further addresses share one penalty.
+const MAX_ADDRESSES: usize = 4_096;
+/// More than there can be users.
+const MAX_REMEMBERED: usize = 2_048;
+/// For a user that has none, so that the time of an answer does not tell whether a user exists.
+const NO_HASH: &str =
+    "$argon2id$v=19$m=19456,t=2,p=1$AAAAAAAAAAAAAAAAAAAAAA$AAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAA";
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Verdict {
+    Right,
+    Wrong,
+    /// Not looked at; the client may ask again after so long.
+    Later(Duration),
+}
+
+pub struct Passwords {
+    /// Of the digests; it never leaves the process.
+    key: [u8; 32],
+    /// Digests of logins that were right.
+    remembered: Mutex<std::collections::HashSet<Hash>>,
+    addresses: Mutex<HashMap<Option<IpAddr>, Arc<tokio::sync::Mutex<Penalty>>>>,
+    processors: Arc<Semaphore>,
+}
+
+#[derive(Clone, Copy, Default)]
+struct Penalty {
+    length: Duration,
+    until: Option<Instant>,
+    /// The same again is no further guess: a client with an outdated password does not hold up its neighbours.
+    last_wrong: Option<Hash>,
+}
+
+impl Default for Passwords {
+    fn default() -> Self {
+        Passwords {
+            key: rand::random(),
+            remembered: Mutex::default(),
+            addresses: Mutex::default(),
+            processors: Arc::new(Semaphore::new(HASHES_AT_ONCE)),
+        }
+    }
+}
+
+impl Passwords {
+    /// It is another once the user's password is set anew.
+    pub fn digest(&self, user: &str, password: &str, stored: &PasswordHash) -> Hash {
+        let mut hasher = blake3::Hasher::new_keyed(&self.key);
+        for part in [user, password, &stored.0] {
+            hasher.update(&part.len().to_le_bytes()).update(part.as_bytes());
+        }
+        hasher.finalize()
+    }
+
+    /// None where the member is too busy.
+    pub async fn hash(&self, password: &str) -> Option<PasswordHash> {
+        let password = as_meant(password).to_owned();
+        let hashed = self.on_processor(move || Argon2::default().hash_password(password.as_bytes()));
+        Some(PasswordHash(hashed.await?.ok()?.to_string()))
+    }
+
+    pub async fn verify(&self, from: IpAddr, digest: Hash, password: &str, stored: &PasswordHash) -> Verdict {
+        let Ok(mut penalty) = timeout(TURN_WITHIN, self.penalty_of(from).lock_owned()).await else {
+            return Verdict::Later(TURN_WITHIN);
+        };
+        if penalty.last_wrong == Some(digest) {
+            return Verdict::Wrong;
+        }
+        match penalty.until.filter(|until| *until > Instant::now()) {
+            Some(until) if until - Instant::now() > LONGEST_WAIT => return Verdict::Later(until - Instant::now()),
+            Some(until) => sleep_until(until).await,
+            None => {}
+        }
+        if lock(&self.remembered).contains(&digest) {
+            return Verdict::Right;
+        }
+        // Charged first: a remembered password is answered at once, so a client could guess by hanging up.
+        let before = *penalty;
+        penalty.raise();
+        match self.matches(password, stored).await {
+            Some(false) => {
+                *penalty = before;
+                penalty.raise();
+                penalty.last_wrong = Some(digest);
+                Verdict::Wrong
+            }
+            Some(true) => {
+                *penalty = before;
+                self.remember(digest);
+                Verdict::Right
+            }
+            None => Verdict::Later(penalty.length),
+        }
+    }
+
+    async fn matches(&self, password: &str, stored: &PasswordHash) -> Option<bool> {
+        let (password, stored) = (as_meant(password).to_owned(), stored.0.clone());
+        self.on_processor(move || {
+            let hash = if stored.is_empty() { NO_HASH } else { &stored };
+            let hash = argon2::PasswordHash::new(hash);
+            hash.is_ok_and(|hash| Argon2::default().verify_password(password.as_bytes(), &hash).is_ok())
+        })
+        .await
+    }
+
+    async fn on_processor<T: Send + 'static>(&self, work: impl FnOnce() -> T + Send + 'static) -> Option<T> {
+        let permit = timeout(TURN_WITHIN, self.processors.clone().acquire_owned())
+            .await
+            .ok()?;
+        let done = tokio::task::spawn_blocking(move || (work(), drop(permit)).0);
+        done.await.ok()
+    }
+
+    fn remember(&self, digest: Hash) {
+        let mut remembered = lock(&self.remembered);
+        if remembered.len() >= MAX_REMEMBERED {
+            remembered.clear();
+        }
+        remembered.insert(digest);
+    }
+
+    fn penalty_of(&self, from: IpAddr) -> Arc<tokio::sync::Mutex<Penalty>> {
+        let mut addresses = lock(&self.addresses);
+        let has_room =
+            |addresses: &HashMap<_, _>| addresses.len() < MAX_ADDRESSES || addresses.contains_key(&Some(from));
+        if !has_room(&addresses) {
+            let is_idle = |penalty: &Arc<tokio::sync::Mutex<Penalty>>| {
+                Arc::strong_count(penalty) == 1 && penalty.try_lock().is_ok_and(|penalty| penalty.is_forgotten())
+            };
+            addresses.retain(|_, penalty| !is_idle(penalty));
+        }
+        let key = has_room(&addresses).then_some(from);
+        addresses.entry(key).or_default().clone()
+    }
+}
+
+impl Penalty {
+    fn is_forgotten(&self) -> bool {
+        self.until.is_none_or(|until| until + FORGOTTEN_AFTER < Instant::now())
+    }
+
+    fn raise(&mut self) {
+        self.length = match self.is_forgotten() {
+            true => FIRST_PENALTY,
+            false => (2 * self.length).min(LAST_PENALTY),
+        };
+        self.until = Some(Instant::now() + self.length);
+    }
+}
+
+/// A password that `echo` has written into a file or a Secret ends in a line break, which some clients send and others do not.
+pub fn as_meant(password: &str) -> &str {
+    password.trim_end_matches(['\r', '\n'])
+}
+
+fn lock<T>(mutex: &Mutex<T>) -> MutexGuard<'_, T> {
+    mutex.lock().unwrap_or_else(PoisonError::into_inner)
+}
+
+#[cfg(test)]
+mod tests {
+    use futures::FutureExt;
+
+    use super::*;
+
+    async fn attempt(passwords: &Passwords, from: u32, password: &str, stored: &PasswordHash) -> Verdict {
+        let (from, digest) = (IpAddr::V4(from.into()), passwords.digest("ada", password, stored));
+        passwords.verify(from, digest, password, stored).await
+    }
+
+    #[tokio::test(start_paused = true)]
+    async fn wrong_passwords_cost_their_address_more_and_more_and_no_other() {
+        let passwords = Passwords::default();
+        let (stored, began) = (passwords.hash("right\n").await.unwrap(), Instant::now());
+        assert!(stored.0.starts_with(&NO_HASH[..31]), "the dummy costs as much");
+        assert_eq!(attempt(&passwords, 1, "right", &stored).await, Verdict::Right);
+        for guess in ["a", "a", "a", "b", "c", "c"] {
+            assert_eq!(attempt(&passwords, 1, guess, &stored).await, Verdict::Wrong);
+        }
+        assert_eq!(began.elapsed().as_secs(), 1 + 2);
+        let later = Verdict::Later(Duration::from_secs(4));
+        assert_eq!(attempt(&passwords, 1, "right", &stored).await, later);
+        assert_eq!(attempt(&passwords, 2, "right\r\n", &stored).await, Verdict::Right);
+        tokio::time::sleep(2 * FORGOTTEN_AFTER).await;
+        assert_eq!(attempt(&passwords, 1, "d", &stored).await, Verdict::Wrong);
+        assert_eq!(attempt(&passwords, 1, "right", &stored).await, Verdict::Right);
+    }
+
+    #[tokio::test(start_paused = true)]
+    async fn a_client_that_hangs_up_pays_too() {
+        let (passwords, began) = (Passwords::default(), Instant::now());
+        let stored = passwords.hash("right").await.unwrap();
+        assert_eq!(attempt(&passwords, 1, "guess", &stored).now_or_never(), None);
+        assert_eq!(attempt(&passwords, 1, "right", &stored).await, Verdict::Right);
+        assert_eq!(began.elapsed().as_secs(), 1);
+    }
+
+    #[tokio::test]
+    async fn no_password_opens_a_user_without_one() {
+        assert!(argon2::PasswordHash::new(NO_HASH).is_ok());
+        let verdict = attempt(&Passwords::default(), 1, "", &PasswordHash::default()).await;
+        assert_eq!(verdict, Verdict::Wrong);
+    }
+
+    #[tokio::test(start_paused = true)]
+    async fn the_table_of_addresses_is_bounded() {
+        let passwords = Passwords::default();
+        for address in 0..MAX_ADDRESSES as u32 + 10 {
+            passwords.penalty_of(IpAddr::V4(address.into())).lock().await.raise();
+        }
+        assert_eq!(lock(&passwords.addresses).len(), MAX_ADDRESSES + 1);
+        tokio::time::sleep(2 * FORGOTTEN_AFTER).await;
+        passwords.penalty_of(IpAddr::V4(u32::MAX.into()));
+        assert_eq!(lock(&passwords.addresses).len(), 1);
+    }
+}

@@ -1,0 +1,124 @@
+//! The settings of TLS and of access.
+
+use std::path::PathBuf;
+
+use clap::{Args, ValueEnum};
+use kotoba_state::meta::Role;
+use serde::{Deserialize, Serialize};
+
+use super::Impossible;
+
+#[derive(Clone, Debug, Default, PartialEq, Args, Deserialize, Serialize)]
+#[command(next_help_heading = "Security")]
+#[serde(deny_unknown_fields, default)]
+pub struct TlsSettings {
+    /// The certificates that `kotoba cert member` has written; with them all ports take TLS too. They are reloaded when they change
+    #[arg(id = "tls.dir", long = "tls-dir", value_name = "DIR", env = "KOTOBA_TLS_DIR", value_parser = any_path())]
+    pub dir: Option<PathBuf>,
+    /// Members speak only TLS with this one from its start; else from when every member has a certificate
+    #[arg(
+        id = "tls.required_of_members",
+        long = "require-member-tls",
+        value_name = "BOOL",
+        env = "KOTOBA_REQUIRE_MEMBER_TLS"
+    )]
+    pub required_of_members: Option<bool>,
+}
+
+#[derive(Clone, Debug, Default, PartialEq, Args, Deserialize, Serialize)]
+#[command(next_help_heading = "Security")]
+#[serde(deny_unknown_fields, default)]
+pub struct AccessSettings {
+    /// The role of clients that do not log in, until `kotoba access` sets one for the cluster
+    #[arg(
+        id = "access.anonymous",
+        long = "anonymous-role",
+        value_name = "ROLE",
+        env = "KOTOBA_ANONYMOUS_ROLE"
+    )]
+    pub anonymous: Option<AnonymousRole>,
+    /// What the audit log has beside logins and refusals: admin calls and backups, writes too, or all calls
+    #[arg(id = "access.audit", long = "audit", value_name = "CALLS", env = "KOTOBA_AUDIT")]
+    pub audit: Option<Audited>,
+    /// Where the audit log is appended; unless set, to standard error, and only while the cluster is not open to all
+    #[arg(id = "access.audit_file", long = "audit-file", value_name = "FILE", env = "KOTOBA_AUDIT_FILE", value_parser = any_path())]
+    pub audit_file: Option<PathBuf>,
+}
+
+/// An empty one stands for none.
+fn any_path() -> impl clap::builder::TypedValueParser<Value = PathBuf> {
+    use clap::builder::TypedValueParser;
+    clap::builder::OsStringValueParser::new().map(PathBuf::from)
+}
+
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, ValueEnum, Deserialize, Serialize)]
+#[serde(rename_all = "lowercase")]
+pub enum AnonymousRole {
+    None,
+    Reader,
+    Writer,
+    #[default]
+    Admin,
+}
+
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, ValueEnum, Deserialize, Serialize)]
+#[serde(rename_all = "lowercase")]
+pub enum Audited {
+    #[default]
+    Admin,
+    Writes,
+    All,
+}
+
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub struct SecurityConfig {
+    pub tls_dir: Option<PathBuf>,
+    pub requires_member_tls: bool,
+    pub anonymous: AnonymousRole,
+    pub audited: Audited,
+    pub audit_file: Option<PathBuf>,
+}
+
+impl SecurityConfig {
+    pub(super) fn of(tls: TlsSettings, access: AccessSettings) -> Result<Self, Impossible> {
+        let named = |path: Option<PathBuf>| path.filter(|path| !path.as_os_str().is_empty());
+        let config = SecurityConfig {
+            tls_dir: named(tls.dir),
+            requires_member_tls: tls.required_of_members.unwrap_or_default(),
+            anonymous: access.anonymous.unwrap_or_default(),
+            audited: access.audit.unwrap_or_default(),
+            audit_file: named(access.audit_file),
+        };
+        match config.requires_member_tls && config.tls_dir.is_none() {
+            true => Err(Impossible::new(
+                "tls.required_of_members",
+                "needs certificates: set tls.dir",
+            )),
+            false => Ok(config),
+        }
+    }
+
+    pub(super) fn into_settings(self) -> (TlsSettings, AccessSettings) {
+        let tls = TlsSettings {
+            dir: Some(self.tls_dir.unwrap_or_default()),
+            required_of_members: Some(self.requires_member_tls),
+        };
+        let access = AccessSettings {
+            anonymous: Some(self.anonymous),
+            audit: Some(self.audited),
+            audit_file: Some(self.audit_file.unwrap_or_default()),
+        };
+        (tls, access)
+    }
+}
+
+impl From<AnonymousRole> for Role {
+    fn from(role: AnonymousRole) -> Self {
+        match role {
+            AnonymousRole::None => Role::None,
+            AnonymousRole::Reader => Role::Reader,
+            AnonymousRole::Writer => Role::Writer,
+            AnonymousRole::Admin => Role::Admin,
+        }
+    }
+}

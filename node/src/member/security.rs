@@ -1,0 +1,96 @@
+//! Keeps the certificates of a process current, and says how its cluster is secured.
+
+use std::sync::Arc;
+use std::time::{Duration, SystemTime};
+
+use kotoba_proto::v1::{self, SecurityStatus};
+use kotoba_state::meta::{Access, ClientTls, Role};
+use kotoba_tls::Clock;
+use tracing::warn;
+
+use super::Process;
+use crate::config::Config;
+use crate::listen::Certificates;
+
+const RELOAD_EVERY: Duration = Duration::from_secs(2);
+const EXPIRY_TOLD_BEFORE: Duration = Duration::from_secs(14 * 24 * 60 * 60);
+
+pub(super) fn load_certificates(config: &Config) -> Result<Arc<Certificates>, kotoba_tls::Error> {
+    let (clock, folder) = (config.clock.clone(), &config.security.tls_dir);
+    let clock = Clock(Arc::new(move || Duration::from_millis(clock.now_ms())));
+    let certificates = Certificates::load(folder.clone(), clock)?;
+    if config.security.requires_member_tls {
+        certificates.require_tls_of_members();
+    }
+    match (certificates.loaded(), folder) {
+        (None, Some(folder)) => warn!(folder = %folder.display(), "tls.dir has no member.crt yet: no TLS until it has"),
+        (None, None) if !config.peer_listen.ip().is_loopback() => warn!(
+            "any program that reaches the peer port can read and write the graph: make certificates with `kotoba cert`, and set tls.dir"
+        ),
+        _ => {}
+    }
+    Ok(Arc::new(certificates))
+}
+
+impl Process {
+    /// Runs until it is dropped.
+    pub async fn reload_certificates(self: Arc<Self>) {
+        loop {
+            tokio::time::sleep(RELOAD_EVERY).await;
+            self.members_require_tls();
+            let certificates = self.certificates.clone();
+            let _ = tokio::task::spawn_blocking(move || certificates.reload()).await;
+        }
+    }
+
+    /// Passes the catalogue's word on to the connector, too.
+    pub fn members_require_tls(&self) -> bool {
+        let by_catalogue = || {
+            self.started()
+                .is_some_and(|running| running.catalogue.get().access.members_require_tls)
+        };
+        if !self.certificates.members_require_tls() && by_catalogue() {
+            self.certificates.require_tls_of_members();
+        }
+        self.certificates.members_require_tls()
+    }
+
+    /// What is wrong with this member's certificates, with what to do.
+    pub fn certificate_findings(&self) -> impl Iterator<Item = String> {
+        let (address, now) = (
+            &self.config.peer_advertise,
+            Duration::from_millis(self.config.clock.now_ms()),
+        );
+        let expires = self.certificates.loaded().and_then(|loaded| loaded.expires);
+        let ending = expires.filter(|end| *end < SystemTime::UNIX_EPOCH + now + EXPIRY_TOLD_BEFORE);
+        let ending = ending.and_then(|end| jiff::Timestamp::try_from(end).ok());
+        let ending =
+            ending.map(|end| format!("clients trust the certificate of {address} only until {end}: renew tls.crt"));
+        let fault = self.certificates.fault();
+        let fault = fault.map(|fault| format!("{address} keeps its former certificates: {fault}"));
+        ending.into_iter().chain(fault)
+    }
+}
+
+pub(super) fn status(access: &Access, anonymous_by_settings: Role) -> SecurityStatus {
+    SecurityStatus {
+        anonymous: role_message(access.anonymous.unwrap_or(anonymous_by_settings)).into(),
+        is_anonymous_set: access.anonymous.is_some(),
+        members_require_tls: access.members_require_tls,
+        client_tls: i32::from(match access.client_tls {
+            ClientTls::Offered => v1::ClientTls::Offered,
+            ClientTls::Required => v1::ClientTls::Required,
+            ClientTls::Insecure => v1::ClientTls::Insecure,
+        }),
+    }
+}
+
+pub fn role_message(role: Role) -> v1::Role {
+    match role {
+        Role::None => v1::Role::None,
+        Role::Reader => v1::Role::Reader,
+        Role::Writer => v1::Role::Writer,
+        Role::Admin => v1::Role::Admin,
+        Role::Backup => v1::Role::Backup,
+    }
+}

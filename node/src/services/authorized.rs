@@ -1,0 +1,128 @@
+//! Stands in front of each gRPC service, and not of the port: a shared stream hands its calls straight to a service.
+
+use std::convert::Infallible;
+use std::sync::Arc;
+use std::task::{Context, Poll};
+
+use futures::future::{BoxFuture, Either};
+use kotoba_gateway::cypher::{Failure, code};
+use kotoba_proto::error::{status, to_status};
+use kotoba_proto::v1::ErrorDetail;
+use kotoba_proto::v1::error_detail::Kind;
+use tonic::body::Body;
+use tonic::codegen::{Service, http};
+use tonic::server::NamedService;
+use tonic::{Code, Status};
+
+use super::client::not_running;
+use crate::access::table::{self, Call, Need};
+use crate::access::{Authorizer, Caller, Login, Refusal};
+use crate::listen::ConnectionHandle;
+use crate::member::{NO_MAJORITY, Process};
+
+type Response = http::Response<Body>;
+
+/// A service whose requests have a [`Caller`] and their [`Call`] in their extensions, unless they are free or a member's.
+#[derive(Clone)]
+pub struct Authorized<S> {
+    pub service: S,
+    pub authorizer: Arc<Authorizer>,
+}
+
+impl<S: NamedService> NamedService for Authorized<S> {
+    const NAME: &'static str = S::NAME;
+}
+
+impl<S, B> Service<http::Request<B>> for Authorized<S>
+where
+    S: Service<http::Request<B>, Response = Response, Error = Infallible, Future: Send> + Clone + Send + 'static,
+    B: Send + 'static,
+{
+    type Response = Response;
+    type Error = Infallible;
+    type Future = Either<S::Future, BoxFuture<'static, Result<Response, Infallible>>>;
+
+    fn poll_ready(&mut self, _: &mut Context<'_>) -> Poll<Result<(), Infallible>> {
+        Poll::Ready(Ok(()))
+    }
+
+    fn call(&mut self, mut request: http::Request<B>) -> Self::Future {
+        let refused = |status: Status| -> Self::Future { Either::Right(Box::pin(async { Ok(status.into_http()) })) };
+        let connection = request.extensions().get::<Arc<ConnectionHandle>>().cloned();
+        let Some((call, connection)) = table::find(&table::GRPC, request.uri().path()).zip(connection) else {
+            return refused(Status::unimplemented(""));
+        };
+        if call.need == Need::Member {
+            return match self.authorizer.admit_member(&connection, call) {
+                Ok(()) => Either::Left(self.service.call(request)),
+                Err(refusal) => refused(refusal_status(&self.authorizer.process, &refusal)),
+            };
+        }
+        // The calls of a shared stream get its extensions, and so its login.
+        let login = request.extensions().get::<Login>().cloned();
+        let login = login.unwrap_or_else(|| Login::of(request.headers()));
+        if call.need == Need::Nothing {
+            request.extensions_mut().insert(login);
+            return Either::Left(self.service.call(request));
+        }
+        let Authorized {
+            mut service,
+            authorizer,
+        } = self.clone();
+        Either::Right(Box::pin(async move {
+            match authorizer.admit(connection, login, call).await {
+                Ok(caller) => {
+                    request.extensions_mut().insert((caller, call));
+                    service.call(request).await
+                }
+                Err(refusal) => Ok(refusal_status(&authorizer.process, &refusal).into_http()),
+            }
+        }))
+    }
+}
+
+pub fn caller_of(extensions: &http::Extensions) -> Result<&(Caller, Call), Status> {
+    let caller = extensions.get();
+    caller.ok_or_else(|| Status::internal("the call has not been authorised"))
+}
+
+pub fn refusal_status(process: &Process, refusal: &Refusal) -> Status {
+    let code = match refusal {
+        Refusal::Starting if process.running().is_none() => return not_running(process),
+        Refusal::Starting => return status(Kind::NoLeader, NO_MAJORITY),
+        Refusal::Later(_) => return status(Kind::Transient, refusal.to_string()),
+        Refusal::Role { .. } | Refusal::NoMember => Code::PermissionDenied,
+        Refusal::NoLogin | Refusal::WrongPassword | Refusal::Unreadable | Refusal::NoTls(_) => Code::Unauthenticated,
+    };
+    refused(code, refusal.to_string())
+}
+
+/// Clients of every release show it as `Refused`.
+pub fn refused(code: Code, message: String) -> Status {
+    let detail = ErrorDetail {
+        kind: Kind::Refused.into(),
+        message,
+        ..ErrorDetail::default()
+    };
+    to_status(detail, code)
+}
+
+/// For Bolt and the Query API.
+pub fn refusal_failure(process: &Process, refusal: &Refusal) -> Failure {
+    let code = match refusal {
+        Refusal::Starting if process.running().is_none() => {
+            return Failure::new(code::UNAVAILABLE, process.why_not_running());
+        }
+        Refusal::Starting => return Failure::new(code::UNAVAILABLE, NO_MAJORITY),
+        Refusal::Later(_) => code::RATE_LIMIT,
+        Refusal::Role { .. } | Refusal::NoMember => code::FORBIDDEN,
+        Refusal::NoLogin | Refusal::WrongPassword | Refusal::Unreadable | Refusal::NoTls(_) => code::UNAUTHORIZED,
+    };
+    Failure::new(code, refusal)
+}
+
+/// Asked for a statement whose plan writes.
+pub fn may_write(caller: &Caller) -> Result<(), Failure> {
+    let checked = caller.check(table::WRITING_STATEMENT);
+    checked.map_err(|refusal| Failure::new(code::FORBIDDEN, refusal))
+}

@@ -1,0 +1,128 @@
+//! The Secrets of a cluster, each read by its name: the operator may list none.
+
+use std::collections::BTreeMap;
+use std::sync::Arc;
+use std::time::SystemTime;
+
+use futures::{StreamExt, TryStreamExt};
+use k8s_openapi::api::core::v1::{ConfigMap, Secret};
+use kotoba_tls::files::{CA, CLIENTS, MEMBER};
+use kotoba_tls::{Authority, Files, Identity, Pair};
+use kube::{Client, ResourceExt};
+
+use super::api::{Error, get};
+use crate::names::{AUTHORITY_KEYS, BACKUP_KEYS, CLUSTER_LABEL, ClusterName, OPERATOR_KEYS, ROTATE_ANNOTATION};
+use crate::validate::ValidatedCluster;
+
+const READ_AT_ONCE: usize = 8;
+
+#[derive(Clone, Debug, Default)]
+pub struct Secrets {
+    pub found: BTreeMap<String, SeenSecret>,
+    /// What the API server said where the operator may not read them. The pass goes on.
+    pub unreadable: Option<String>,
+    /// A ConfigMap of the user has the name.
+    pub ca_map_is_taken: bool,
+    /// None where it is missing or damaged.
+    pub authority: Option<Arc<Authority>>,
+    /// What members are to load; none where something is missing from the Secret, or damaged.
+    pub files: Option<Files>,
+    /// With the operator's certificate.
+    pub client: Option<kotoba_tls::Client>,
+}
+
+#[derive(Clone, Default)]
+pub struct SeenSecret {
+    pub uid: String,
+    pub version: String,
+    /// By its label, which survives the restore of a namespace where its owner does not.
+    pub is_own: bool,
+    pub rotation: Option<String>,
+    /// The values that are text.
+    pub data: BTreeMap<String, String>,
+}
+
+impl std::fmt::Debug for SeenSecret {
+    fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+        f.debug_set().entries(self.data.keys()).finish()
+    }
+}
+
+impl SeenSecret {
+    pub fn pair(&self, [certificate, key]: [&str; 2]) -> Option<Pair> {
+        Some(Pair {
+            certificate: self.data.get(certificate)?.clone(),
+            key: self.data.get(key)?.clone(),
+        })
+    }
+}
+
+impl Secrets {
+    pub fn own(&self, name: &str) -> Option<&SeenSecret> {
+        self.found.get(name).filter(|secret| secret.is_own)
+    }
+
+    fn load_authority(&self, name: &ClusterName) -> Option<Authority> {
+        Authority::from_pair(&self.own(&name.authority_secret())?.pair(AUTHORITY_KEYS)?).ok()
+    }
+
+    fn load_files(&self, name: &ClusterName) -> Option<Files> {
+        let secret = self.own(&name.certificates_secret())?;
+        let pair = |keys: [&'static str; 2]| secret.pair(keys).filter(|pair| pair.check(keys[0]).is_ok());
+        pair(OPERATOR_KEYS).and(pair(BACKUP_KEYS))?;
+        Some(Files {
+            ca: secret.data.get(CA)?.clone(),
+            member: pair(MEMBER)?,
+            clients: pair(CLIENTS)?,
+        })
+    }
+
+    /// The stored certificate is trusted in every phase of a rotation, and one from the newest CA is not.
+    fn client_of_operator(&self, name: &ClusterName) -> Option<kotoba_tls::Client> {
+        let client = |ca: &str, own| kotoba_tls::Client::new(Some(ca), Some(&own)).ok();
+        let stored = self.own(&name.certificates_secret());
+        let stored = stored.and_then(|secret| client(secret.data.get(CA)?, secret.pair(OPERATOR_KEYS)?));
+        stored.or_else(|| {
+            let authority = self.authority.as_ref()?;
+            client(
+                authority.certificate(),
+                authority.issue(&Identity::Operator, SystemTime::now()).ok()?,
+            )
+        })
+    }
+}
+
+pub(super) async fn read(client: &Client, cluster: &ValidatedCluster) -> Result<Secrets, Error> {
+    let name = &cluster.name;
+    let is_own = |labels: &BTreeMap<String, String>| labels.get(CLUSTER_LABEL) == Some(&name.name);
+    let one = |secret: String| async move {
+        let found = get::<Secret>(client, &name.namespace, &secret).await?;
+        Ok::<_, Error>(found.map(|found| (secret, seen(is_own(found.labels()), found))))
+    };
+    let all = futures::stream::iter(cluster.security.secrets(name)).map(one);
+    let map = get::<ConfigMap>(client, &name.namespace, &name.ca_map()).await?;
+    let mut secrets = Secrets {
+        ca_map_is_taken: map.is_some_and(|map| !is_own(map.labels())),
+        ..Secrets::default()
+    };
+    match all.buffered(READ_AT_ONCE).try_collect::<Vec<_>>().await {
+        Ok(found) => secrets.found = found.into_iter().flatten().collect(),
+        Err(error) => secrets.unreadable = Some(error.refusal().ok_or(error)?),
+    }
+    secrets.authority = secrets.load_authority(name).map(Arc::new);
+    secrets.files = secrets.load_files(name);
+    secrets.client = secrets.client_of_operator(name);
+    Ok(secrets)
+}
+
+fn seen(is_own: bool, secret: Secret) -> SeenSecret {
+    SeenSecret {
+        uid: secret.uid().unwrap_or_default(),
+        version: secret.resource_version().unwrap_or_default(),
+        is_own,
+        rotation: secret.annotations().get(ROTATE_ANNOTATION).cloned(),
+        data: (secret.data.into_iter().flatten())
+            .filter_map(|(key, value)| Some((key, String::from_utf8(value.0).ok()?)))
+            .collect(),
+    }
+}

@@ -1,0 +1,154 @@
+//! Brings users and policy to what the spec says: users first, so that no client is refused that has a right to its login.
+
+use crate::crd::{ClientTlsMode, Role, User};
+use crate::names::PASSWORD_KEY;
+use crate::observe::{Observed, Policy};
+use crate::validate::ValidatedCluster;
+
+/// As the database has it.
+const PASSWORD_LENGTH: std::ops::RangeInclusive<usize> = 8..=256;
+
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub struct AccessPlan {
+    /// Users whose Secret is to be made, with its name.
+    pub new_passwords: Vec<(String, String)>,
+    /// In this order; the first that fails ends them.
+    pub changes: Vec<AccessChange>,
+    /// Secrets that their owner has to mend.
+    pub problems: Vec<String>,
+    /// The database is not known to have what the spec says.
+    pub is_pending: bool,
+}
+
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub enum AccessChange {
+    SetUser {
+        name: String,
+        role: Role,
+        password: Password,
+        source: String,
+    },
+    RemoveUser(String),
+    SetPolicy {
+        anonymous: Option<Role>,
+        client_tls: ClientTlsMode,
+    },
+}
+
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub enum Password {
+    None,
+    Stays,
+    InSecret(String),
+}
+
+pub(super) fn plan(cluster: &ValidatedCluster, observed: &Observed) -> AccessPlan {
+    let (security, mut plan) = (&cluster.security, AccessPlan::default());
+    let Some(client_tls) = security.client_tls() else {
+        return plan;
+    };
+    let catalogue = observed.database.catalogue().filter(|catalogue| catalogue.linearizable);
+    let policy = catalogue
+        .and_then(|catalogue| catalogue.policy)
+        .filter(|policy| policy.members_require_tls);
+    let mut is_complete =
+        observed.secrets.unreadable.is_none() && (security.access.is_none() || observed.users.is_some());
+    if observed.secrets.unreadable.is_none() {
+        for user in security.users() {
+            is_complete &= plan.add_user(cluster, observed, user);
+        }
+    }
+    let is_in_spec = |name: &str| security.users().iter().any(|user| user.name == name);
+    let dropped = observed
+        .users
+        .iter()
+        .flatten()
+        .filter(|(name, user)| !user.source.is_empty() && !is_in_spec(name));
+    plan.changes
+        .extend(dropped.map(|(name, _)| AccessChange::RemoveUser(name.clone())));
+    let anonymous = security.anonymous();
+    let is_as_wanted = |policy: Policy| {
+        policy.client_tls == client_tls
+            && anonymous.is_none_or(|role| policy.is_anonymous_set && policy.anonymous == role)
+    };
+    if is_complete && policy.is_some_and(|policy| !is_as_wanted(policy)) {
+        plan.changes.push(AccessChange::SetPolicy { anonymous, client_tls });
+    }
+    plan.is_pending = !is_complete || policy.is_none() || !plan.changes.is_empty();
+    plan
+}
+
+impl AccessPlan {
+    /// False where the user cannot log in yet.
+    fn add_user(&mut self, cluster: &ValidatedCluster, observed: &Observed, user: &User) -> bool {
+        let stored = observed.users.as_ref().and_then(|users| users.get(&user.name));
+        // The source tells which version of which Secret the database has, so no password is hashed twice.
+        let of_secret = format!(
+            "{}/{}/",
+            cluster.uid,
+            user.password_secret.as_deref().unwrap_or_default()
+        );
+        let kept = stored.filter(|stored| stored.source.starts_with(&of_secret));
+        let (password, source) = match &user.password_secret {
+            None => (Password::None, of_secret),
+            Some(name) => match (observed.secrets.found.get(name), kept) {
+                (Some(secret), _)
+                    if secret
+                        .data
+                        .get(PASSWORD_KEY)
+                        .is_some_and(|password| is_usable(password)) =>
+                {
+                    (
+                        Password::InSecret(name.clone()),
+                        format!("{of_secret}{}/{}", secret.uid, secret.version),
+                    )
+                }
+                (None, None) => {
+                    // Until the database has answered, it may be a Secret that was deleted.
+                    if observed.users.is_some() || observed.recorded.cluster_id.is_none() {
+                        self.new_passwords.push((user.name.clone(), name.clone()));
+                    }
+                    return false;
+                }
+                (secret, _) => {
+                    self.problems.push(problem(&user.name, name, secret.is_some()));
+                    let Some(stored) = stored else { return false };
+                    (Password::Stays, stored.source.clone())
+                }
+            },
+        };
+        if observed.users.is_some() && stored.is_none_or(|stored| stored.role != user.role || stored.source != source) {
+            let (name, role) = (user.name.clone(), user.role);
+            self.changes.push(AccessChange::SetUser {
+                name,
+                role,
+                password,
+                source,
+            });
+        }
+        let certificate = user.certificate_secret.as_ref();
+        let foreign = certificate.filter(|name| observed.secrets.found.get(*name).is_some_and(|secret| !secret.is_own));
+        self.problems.extend(foreign.map(|name| {
+            format!(
+                "the Secret {name} belongs to something else: name another for the certificate of {}",
+                user.name
+            )
+        }));
+        true
+    }
+}
+
+fn is_usable(password: &str) -> bool {
+    PASSWORD_LENGTH.contains(&password.trim_end_matches(['\r', '\n']).chars().count())
+}
+
+/// A deleted Secret is not made anew: another password would lock out the clients that run with the old one.
+fn problem(user: &str, secret: &str, exists: bool) -> String {
+    let (least, most) = PASSWORD_LENGTH.into_inner();
+    match exists {
+        true => format!("the Secret {secret} of {user} needs the key {PASSWORD_KEY} with {least} to {most} characters"),
+        false => format!(
+            "the Secret {secret} is gone, and {user} keeps its password: make it again with the key {PASSWORD_KEY}"
+        ),
+    }
+}

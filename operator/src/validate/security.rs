@@ -1,0 +1,102 @@
+//! `spec.tls` and `spec.access`, checked, and with the user admin among the others.
+
+use std::collections::BTreeSet;
+
+use kube::ResourceExt;
+
+use super::Invalid;
+use crate::crd::{Access, ClientTlsMode, ClientsTls, KotobaCluster, Role, User};
+use crate::names::{ADMIN, ClusterName, ROTATE_ANNOTATION};
+
+#[derive(Clone, Debug, Default, PartialEq)]
+pub struct Security {
+    pub clients: ClientsTls,
+    pub access: Option<Access>,
+    /// Another text than before asks for a new CA.
+    pub rotation: Option<String>,
+}
+
+impl Security {
+    pub(super) fn of(cluster: &KotobaCluster, name: &ClusterName) -> Result<Self, Invalid> {
+        let mut security = Security {
+            clients: cluster.spec.tls.clone().unwrap_or_default().clients,
+            access: cluster.spec.access.clone(),
+            rotation: cluster.annotations().get(ROTATE_ANNOTATION).cloned(),
+        };
+        for host in &security.clients.names {
+            kotoba_tls::check_host(host).map_err(|error| Invalid::Security(format!("tls.clients.names: {error}")))?;
+        }
+        if let Some(access) = &mut security.access {
+            if access.users.iter().any(|user| user.name == ADMIN) {
+                let secret = name.admin_secret();
+                let problem = format!(
+                    "access.users names {ADMIN}, which is always there: leave it out, and put its password into the Secret {secret}"
+                );
+                return Err(Invalid::Security(problem));
+            }
+            let admin = User {
+                name: ADMIN.to_owned(),
+                role: Role::Admin,
+                password_secret: Some(name.admin_secret()),
+                certificate_secret: None,
+            };
+            access.users.insert(0, admin);
+        }
+        security.check_secrets(name).map(|()| security)
+    }
+
+    fn check_secrets(&self, name: &ClusterName) -> Result<(), Invalid> {
+        let is_name = |secret: &str| {
+            let is_allowed = |c: char| c.is_ascii_lowercase() || c.is_ascii_digit() || "-.".contains(c);
+            secret.starts_with(char::is_alphanumeric) && secret.chars().all(is_allowed)
+        };
+        let mut seen = BTreeSet::new();
+        match self
+            .secrets(name)
+            .into_iter()
+            .find(|secret| !is_name(secret) || !seen.insert(secret.clone()))
+        {
+            Some(secret) => Err(Invalid::Security(format!(
+                "access or spec.tls names the Secret {secret:?}, which is no name of a Secret, or has another use already"
+            ))),
+            None => Ok(()),
+        }
+    }
+
+    /// All that the operator reads.
+    pub fn secrets(&self, name: &ClusterName) -> Vec<String> {
+        let of_users = self
+            .users()
+            .iter()
+            .flat_map(|user| [&user.password_secret, &user.certificate_secret]);
+        let named = of_users.chain([&self.clients.secret_name]).flatten().cloned();
+        [name.authority_secret(), name.certificates_secret()]
+            .into_iter()
+            .chain(named)
+            .collect()
+    }
+
+    pub fn users(&self) -> &[User] {
+        self.access.as_ref().map_or(&[], |access| &access.users)
+    }
+
+    /// None where the spec leaves it to `kotoba access`.
+    pub fn client_tls(&self) -> Option<ClientTlsMode> {
+        self.clients
+            .mode
+            .or(self.access.as_ref().map(|_| ClientTlsMode::default()))
+    }
+
+    pub fn anonymous(&self) -> Option<Role> {
+        self.access.as_ref().map(|access| access.anonymous)
+    }
+
+    /// Drivers need TLS where it is required, and for their passwords.
+    pub fn bolt_scheme(&self) -> &'static str {
+        match self.client_tls() {
+            Some(ClientTlsMode::Required) => "neo4j+s",
+            Some(ClientTlsMode::Offered) if self.access.is_some() => "neo4j+s",
+            Some(ClientTlsMode::Offered | ClientTlsMode::Insecure) | None => "neo4j",
+        }
+    }
+}

@@ -16,7 +16,7 @@ use tokio::task::JoinSet;
 use crate::cluster::{Cluster, PARTITIONS};
 use crate::graph::{cid, create_edge, create_node, delete_node, edges, find_nodes, get_edges};
 use crate::settings::Pace;
-use crate::wait::{ensure, run, until};
+use crate::wait::{run, until, until_count};
 
 /// Bits of an entity's number below its slot.
 const SEQUENCE_BITS: u32 = 51;
@@ -207,11 +207,10 @@ fn what_eventual_writers_are_told_was_there_whatever_else_commits_at_the_same_ti
                 done.clone(),
             ));
         }
-        until("some hundred edges", || async {
-            let count = client.count(find_nodes("Node", [])).await.unwrap();
-            let entries = cluster.running(1).partitions.get(PartitionId(0)).unwrap();
-            let last = entries.group.observe().last_log_index;
-            ensure(last > 800, || format!("{count} nodes, {last} entries"))
+        until_count("entries of the log", 801, || async {
+            client.count(find_nodes("Node", [])).await.unwrap();
+            let partition = cluster.running(1).partitions.get(PartitionId(0)).unwrap();
+            partition.group.observe().last_log_index
         })
         .await;
         done.store(true, Ordering::Relaxed);

@@ -9,7 +9,7 @@ use kotoba_proto::v1::{CreateNode, Edge, FindNodes, Node, Value};
 use crate::cluster::Cluster;
 use crate::command::{ended, kill, kotoba, stderr};
 use crate::graph::{delete_node, edges, find_edges, find_nodes, nodes};
-use crate::wait::{ensure, run, until};
+use crate::wait::{run, until_count};
 
 const PEOPLE: u64 = 3_000;
 const PROGRESS: &str = "load.progress";
@@ -115,13 +115,12 @@ fn start(cluster: &Cluster, folder: &Path) -> Child {
 /// Kills a load as soon as it has noted so many bytes of progress.
 async fn kill_at(cluster: &Cluster, folder: &Path, bytes: u64) {
     let mut child = start(cluster, folder);
-    until("progress", || {
+    until_count("bytes of progress", bytes, || {
         assert!(
             child.try_wait().unwrap().is_none(),
             "the load has ended before {bytes} bytes of progress"
         );
-        let noted = std::fs::metadata(folder.join(PROGRESS)).map_or(0, |file| file.len());
-        async move { ensure(noted >= bytes, || format!("{noted} bytes")) }
+        std::future::ready(std::fs::metadata(folder.join(PROGRESS)).map_or(0, |file| file.len()))
     })
     .await;
     kill(child);
@@ -130,16 +129,13 @@ async fn kill_at(cluster: &Cluster, folder: &Path, bytes: u64) {
 async fn kill_among_relationships(cluster: &Cluster, folder: &Path, count: u64) {
     let client = cluster.client();
     let mut child = start(cluster, folder);
-    until("relationships", || {
+    until_count("relationships", count, || {
         assert!(
             child.try_wait().unwrap().is_none(),
             "the load has ended before {count} relationships"
         );
         let client = client.clone();
-        async move {
-            let made = client.count(find_edges("")).await.unwrap();
-            ensure(made >= count, || format!("{made} relationships"))
-        }
+        async move { client.count(find_edges("")).await.unwrap() }
     })
     .await;
     kill(child);

@@ -5,8 +5,8 @@ use std::time::{Duration, Instant};
 
 /// Nothing a test waits for takes this long unless it is broken, even on a busy machine.
 pub const PATIENCE: Duration = Duration::from_secs(45);
-/// The longest a whole test may take.
-const TEST_DEADLINE: Duration = Duration::from_secs(120);
+/// Ends a test that hangs. The longest take 80 s on a slow machine.
+const TEST_DEADLINE: Duration = Duration::from_secs(240);
 const LOOK_AGAIN_AFTER: Duration = Duration::from_millis(10);
 
 /// Runs a test on a runtime of its own, which is not that of any member, and ends it at the deadline.
@@ -42,6 +42,22 @@ where
             Err(seen) => assert!(Instant::now() < deadline, "not in time: {what}; last seen: {seen:?}"),
         }
         tokio::time::sleep(LOOK_AGAIN_AFTER).await;
+    }
+}
+
+/// Waits until a count reaches its goal. The deadline is for each step up, as the whole takes as long as the machine is slow.
+#[allow(dead_code, reason = "not every suite counts")]
+pub async fn until_count<Count: Future<Output = u64>>(what: &str, goal: u64, mut count: impl FnMut() -> Count) {
+    let mut reached = count().await;
+    while reached < goal {
+        reached = until(what, || {
+            let now = count();
+            async move {
+                let now = now.await;
+                ensure(now > reached, || format!("{now} of {goal}")).map(|()| now)
+            }
+        })
+        .await;
     }
 }
 

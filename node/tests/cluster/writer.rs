@@ -10,7 +10,7 @@ use tokio::task::JoinHandle;
 
 use crate::graph::{create_edge, create_node, delete_node, update_edge, update_node};
 use crate::ledger::{KnownEdge, Ledger};
-use crate::wait::{ensure, until};
+use crate::wait::until_count;
 
 /// A writer in the background.
 pub struct Writer {
@@ -52,11 +52,9 @@ impl Writer {
     /// Waits until this many more writes are acknowledged.
     pub async fn progress(&self, more: usize) {
         let goal = self.acknowledged() + more;
-        until("acknowledged writes", || async {
+        until_count("acknowledged writes", goal as u64, || async {
             assert!(!self.task.is_finished(), "the writer has failed");
-            ensure(self.acknowledged() >= goal, || {
-                format!("{} of {goal}", self.acknowledged())
-            })
+            self.acknowledged() as u64
         })
         .await;
     }

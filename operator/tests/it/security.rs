@@ -156,10 +156,15 @@ fn a_ca_is_replaced_though_the_operator_dies_at_any_write() {
     };
     let writes = life(None);
     assert!(writes > 8, "{writes}");
-    for write in 0..writes {
-        life(Some((write, When::Before)));
-        life(Some((write, When::After)));
-    }
+    let dies = |when| {
+        for write in 0..writes {
+            life(Some((write, when)));
+        }
+    };
+    std::thread::scope(|threads| {
+        threads.spawn(|| dies(When::Before));
+        dies(When::After);
+    });
 }
 
 #[tokio::test]

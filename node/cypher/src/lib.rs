@@ -37,7 +37,7 @@ use kotoba_graph::count::Counts;
 use kotoba_graph::schema::Schema;
 pub use plan::Plan;
 pub use procedure::{Procedure, Procedures};
-pub use run::{BatchOutcome, Environment, Run, Step};
+pub use run::{BatchOutcome, Environment, Run, Step, User};
 pub use syntax::MAX_TEXT_BYTES;
 pub use temporal::{
     Form as TemporalForm, offset_in_zone, offset_of_local_time, parse as parse_temporal, parse_duration, temporal_text,

@@ -295,6 +295,17 @@ impl Caller {
         }
     }
 
+    /// None for an anonymous client, a member and the operator.
+    pub fn user(&self) -> Option<kotoba_cypher::User> {
+        match &self.principal {
+            Principal::User { name, role } => Some(kotoba_cypher::User {
+                name: name.clone(),
+                role: format!("{role:?}").to_lowercase(),
+            }),
+            Principal::Anonymous | Principal::Member | Principal::Operator => None,
+        }
+    }
+
     /// None where the member is too busy.
     pub async fn hash(&self, password: &str) -> Option<PasswordHash> {
         self.authorizer.passwords.hash(password).await

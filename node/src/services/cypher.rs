@@ -47,7 +47,7 @@ pub async fn execute(
     };
     let (caller, _) = caller_of(&admitted)?;
     let (_, columns) = session
-        .run(statement, options, || may_write(caller))
+        .run(statement, options, caller.user(), || may_write(caller))
         .await
         .map_err(failure_status)?;
     let answering = Answering {

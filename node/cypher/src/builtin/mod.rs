@@ -30,6 +30,7 @@ pub enum Native {
     Constraints,
     Counts(Counted),
     CreateEdge,
+    CurrentUser,
     Functions,
     Indexes,
     Procedures,
@@ -115,7 +116,7 @@ pub const BUILTINS: &[Builtin] = &[
         "name type aliases access currentStatus default home",
         "RETURN 'neo4j' AS name, 'standard' AS type, ['kotoba'] AS aliases, 'read-write' AS access, 'online' AS currentStatus, true AS default, true AS home",
     ),
-    cypher("dbms.showCurrentUser", "user roles", "RETURN null AS user, [] AS roles"),
+    native("dbms.showCurrentUser", "user roles", Native::CurrentUser),
     native("dbms.procedures", "name signature", Native::Procedures),
     native("dbms.functions", "name", Native::Functions),
     cypher(

@@ -13,11 +13,11 @@ use kotoba_graph::schema::Schema;
 use kotoba_graph::value::Properties;
 use regex::Regex;
 
-use super::Environment;
 use super::batches::Exchange;
 use super::join::until;
 use super::profile::Profile;
 use super::reads::{Promise, Reads};
+use super::{Environment, User};
 use crate::cell::Cell;
 use crate::changes::{Changes, Counters, Entity};
 use crate::datum::Datum;
@@ -46,6 +46,7 @@ pub struct Context {
     pub changes: Mutex<Changes>,
     pub schema: Arc<Schema>,
     pub keeps_counts: bool,
+    pub user: Option<User>,
     pub counters: Mutex<Counters>,
     pub batch: Mutex<Exchange>,
     pub profile: Option<Profile>,
@@ -120,6 +121,7 @@ impl Context {
             largest_record: AtomicUsize::new(1),
             home: environment.home,
             keeps_counts: environment.keeps_counts,
+            user: environment.user,
             meter,
         })
     }

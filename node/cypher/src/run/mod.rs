@@ -51,7 +51,7 @@ pub struct Run {
 }
 
 /// All that a statement knows of the world beside the graph. The same environment gives the same result.
-#[derive(Clone, Copy, Debug)]
+#[derive(Clone, Debug)]
 pub struct Environment {
     /// In nanoseconds since the epoch.
     pub statement_began: i128,
@@ -64,6 +64,15 @@ pub struct Environment {
     pub home: Slot,
     /// Whether all members answer [`Read::Count`].
     pub keeps_counts: bool,
+    /// None where the client has not logged in.
+    pub user: Option<User>,
+}
+
+/// What SHOW CURRENT USER returns.
+#[derive(Clone, Debug)]
+pub struct User {
+    pub name: String,
+    pub role: String,
 }
 
 /// What a statement wants next.

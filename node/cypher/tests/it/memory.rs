@@ -127,6 +127,7 @@ impl Memory {
             memory_bytes: self.memory_bytes,
             home: Slot::new(self.transactions).unwrap(),
             keeps_counts: self.keeps_counts,
+            user: None,
         };
         let mut outcome = Outcome {
             names: plan.names.clone(),

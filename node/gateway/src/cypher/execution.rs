@@ -8,7 +8,7 @@ use std::mem;
 use std::sync::Arc;
 use std::time::{Duration, SystemTime};
 
-use kotoba_cypher::{BatchOutcome, Cell, Changes, Counters, Description, Environment, Plan, Run, Step};
+use kotoba_cypher::{BatchOutcome, Cell, Changes, Counters, Description, Environment, Plan, Run, Step, User};
 use kotoba_graph::id::Slot;
 use kotoba_graph::operation::{Mutation, Step as IndexingStep, Write};
 use kotoba_graph::read::{Answer, Read};
@@ -44,6 +44,7 @@ pub struct Prepared {
     pub plan: Arc<Plan>,
     pub parameters: BTreeMap<String, Value>,
     pub bytes: usize,
+    pub user: Option<User>,
 }
 
 pub enum Progress {
@@ -263,6 +264,7 @@ impl Attempt {
             // Small transactions of one moment go to one partition, and share its log entries.
             home: Slot::new(open_slot(self.began, 0)).unwrap_or(Slot::FIRST),
             keeps_counts: self.gateway.keeps_counts(),
+            user: self.running().statement.user.clone(),
         };
         self.changes.follow(&self.gateway.schemas.get()?.newest);
         let (statement, changes) = (self.running().statement.clone(), mem::take(&mut self.changes));

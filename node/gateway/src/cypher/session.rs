@@ -7,7 +7,7 @@ use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::Duration;
 
-use kotoba_cypher::Cell;
+use kotoba_cypher::{Cell, User};
 use kotoba_state::ids::Timestamp;
 use rand::Rng;
 use tokio::sync::OwnedSemaphorePermit;
@@ -113,6 +113,7 @@ impl Session {
         &mut self,
         statement: Statement,
         options: Options,
+        user: Option<User>,
         may_write: impl FnOnce() -> Result<(), Failure>,
     ) -> Result<(u64, Vec<String>), Failure> {
         if let Some(reason) = self.gateway.closed_because() {
@@ -148,6 +149,7 @@ impl Session {
             plan,
             parameters,
             bytes,
+            user,
         });
         self.attempt.as_mut().ok_or_else(ended)?.start(statement.clone())?;
         self.statements += 1;

@@ -376,7 +376,9 @@ impl Peer {
         }
         let (number, names) = self
             .session()?
-            .run(statement, metadata::options(extra)?, || may_write(&caller))
+            .run(statement, metadata::options(extra)?, caller.user(), || {
+                may_write(&caller)
+            })
             .await?;
         let names = Value::List(names.into_iter().map(Value::String).collect());
         let mut answer = metadata::of([("fields", names), ("t_first", metadata::milliseconds(began.elapsed()))]);

@@ -37,6 +37,10 @@ pub async fn results(context: &Context, native: Native, arguments: &[Datum]) -> 
         (Native::Indexes, _) => rules::indexes(&context.schema),
         (Native::Constraints, _) => rules::constraints(&context.schema),
         (Native::CheckIndexes, _) => check::all(context).await?,
+        (Native::CurrentUser, _) => vec![match &context.user {
+            Some(user) => vec![user.name.as_str().into(), vec![Datum::from(user.role.as_str())].into()],
+            None => vec![Datum::Null, Vec::<Datum>::new().into()],
+        }],
         (Native::Procedures, _) => BUILTINS
             .iter()
             .map(|builtin| vec![builtin.name.into(), signature(builtin).into()])

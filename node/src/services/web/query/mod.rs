@@ -135,7 +135,7 @@ async fn run(
     answer: &mut Answer,
 ) -> Result<(), Failure> {
     let (_, names) = session
-        .run(asked.statement, asked.options, || may_write(caller))
+        .run(asked.statement, asked.options, caller.user(), || may_write(caller))
         .await?;
     answer.fields(&names);
     loop {

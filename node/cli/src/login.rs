@@ -85,6 +85,14 @@ impl LoginArgs {
             (None, Err(_)) if io::stdin().is_terminal() => ask(&format!("Password of {user}: "))?,
             (None, Err(_)) => return Err(CliError::Usage(format!("--user needs {PASSWORD} or --password-file"))),
         };
+        if password.trim_end_matches(['\r', '\n']).is_empty() {
+            let source = self
+                .password_file
+                .as_ref()
+                .map(|file| format!(" in {}", file.display()));
+            let source = source.unwrap_or_default();
+            return Err(CliError::Usage(format!("the password of {user}{source} is empty")));
+        }
         Ok(credentials.with_password(user, password))
     }
 

@@ -32,6 +32,7 @@ fn a_cluster_is_closed_and_used_from_the_command_line() {
         let secured = Secured::start(1, 1).await;
         secured.until_tls_is_required().await;
         std::fs::write(secured.path("ada.txt"), format!("\u{feff}{PASSWORD}\r\n")).unwrap();
+        std::fs::write(secured.path("empty.txt"), "\n").unwrap();
         cert(secured.folder.path(), "user ca etl etl");
         cert(secured.folder.path(), "ca other");
         cert(secured.folder.path(), "user other foreign etl");
@@ -54,6 +55,12 @@ fn a_cluster_is_closed_and_used_from_the_command_line() {
             ),
             ("status", "", 1, "needs a login"),
             ("status --user ada", "", 2, "KOTOBA_PASSWORD"),
+            (
+                "status --user ada --password-file empty.txt",
+                "",
+                2,
+                "empty.txt is empty",
+            ),
             (&format!("user set etl --role backup {ADA}"), "", 0, "backup"),
             (&format!("user list -o json {ADA}"), "", 0, r#""name":"etl""#),
             (&format!("shell {ADA}"), "CREATE (n) RETURN 6 * 7 AS answer;", 0, "42"),

@@ -3,6 +3,7 @@
 mod backups;
 mod bulk;
 mod cell;
+mod certificates;
 mod changes;
 mod contention;
 mod creates;

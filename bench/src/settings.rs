@@ -32,7 +32,7 @@ pub struct Settings {
     pub operations: Vec<Operation>,
     pub sizes: Sizes,
     /// With them members and clients speak TLS.
-    pub certificates: Option<crate::tls::Certificates>,
+    pub certificates: Option<crate::certificates::Certificates>,
 }
 
 /// How large what takes its time is.

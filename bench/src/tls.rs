@@ -1,12 +1,10 @@
 //! What TLS costs each peer, between its members and for its clients.
 
-use std::path::PathBuf;
-
 use anyhow::{Result, ensure};
-use kotoba_proto::Credentials;
 use tempfile::TempDir;
 use tokio::process::Command;
 
+use crate::certificates::Certificates;
 use crate::measure::{Drive, sample};
 use crate::operation::Operation;
 use crate::peer::Running;
@@ -15,22 +13,6 @@ use crate::settings::Settings;
 use crate::table::Table;
 
 const CLIENTS: [u16; 2] = [1, 64];
-pub const USER: &str = "bench";
-pub const PASSWORD: &str = "the password of a measurement";
-
-#[derive(Clone, Debug)]
-pub struct Certificates {
-    /// As `kotoba cert member` writes it.
-    pub folder: PathBuf,
-    pub ca: String,
-}
-
-impl Certificates {
-    pub fn credentials(&self) -> Result<Credentials> {
-        let trusting = Credentials::default().with_tls(Some(&self.ca), None)?;
-        Ok(trusting.with_password(USER, PASSWORD))
-    }
-}
 
 pub async fn measure(settings: &Settings) -> Result<Report> {
     let folder = TempDir::new_in(&settings.data_dir)?;

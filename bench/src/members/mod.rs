@@ -19,11 +19,11 @@ use tokio::net::TcpStream;
 use tokio::process::Command;
 use tokio::time::{Duration, sleep, timeout};
 
+use crate::certificates::{Certificates, PASSWORD, USER};
 use crate::delay::delayed;
 use crate::machine::disk_bytes;
 use crate::process::{Process, free_ports};
 use crate::settings::Settings;
-use crate::tls::{Certificates, PASSWORD, USER};
 
 const READY_LIMIT: Duration = Duration::from_secs(120);
 const ASK_EVERY: Duration = Duration::from_millis(20);

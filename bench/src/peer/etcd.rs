@@ -17,11 +17,11 @@ use self::api::kv_client::KvClient;
 use self::api::maintenance_client::MaintenanceClient;
 use self::api::{PutRequest, RangeRequest, RequestOp, StatusRequest, TxnRequest, request_op};
 use super::{MEMBERS, READY_LIMIT};
+use crate::certificates::Certificates;
 use crate::delay::delayed;
 use crate::operation::{BATCH, LOADED, Operation, VALUE_BYTES, value};
 use crate::process::{Process, free_ports};
 use crate::settings::Settings;
-use crate::tls::Certificates;
 
 /// Generated from bench/proto/etcd.proto.
 #[allow(clippy::pedantic)]

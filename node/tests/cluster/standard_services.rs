@@ -117,6 +117,7 @@ fn each_port_lists_the_services_that_it_has() {
             [
                 "grpc.health.v1.Health",
                 "grpc.reflection.v1.ServerReflection",
+                "kotoba.v1.AccessService",
                 "kotoba.v1.BackupService",
                 "kotoba.v1.CallService",
                 "kotoba.v1.ClusterService",

@@ -21,9 +21,26 @@ pub(super) fn next(cluster: &ValidatedCluster, observed: &Observed, slots: u32) 
     let mut on_disks = observed.clusters_on_disks().into_iter();
     match (on_disks.next(), on_disks.next()) {
         (None, _) => found_when_all_answer(cluster, observed, slots),
+        (Some((cluster_id, _)), None) if cluster_id == cluster.uid && may_be_cut_short(cluster, observed) => {
+            found_when_all_answer(cluster, observed, slots)
+        }
         (Some((cluster_id, _)), None) => open(cluster, observed, cluster_id, slots),
         (Some(one), Some(other)) => two_clusters(cluster, one, other),
     }
+}
+
+/// The seed gives the other first members their identities before it takes its own, so their disks prove no founding: it may
+/// have reached only some, and has to be asked again. The empty disk of another pod in its slot may follow a lost one.
+fn may_be_cut_short(cluster: &ValidatedCluster, observed: &Observed) -> bool {
+    let seed = observed.process(SEED_SLOT).identity();
+    is_seed_recorded(cluster, observed)
+        && seed.is_none_or(|seed| seed.membership.is_none())
+        && observed.database.catalogue().is_none()
+}
+
+fn is_seed_recorded(cluster: &ValidatedCluster, observed: &Observed) -> bool {
+    let both = observed.recorded.bootstrap.as_ref().zip(observed.pod(SEED_SLOT));
+    both.is_some_and(|(record, seed)| record.seed_pod_uid == seed.uid && record.cluster_id == cluster.uid)
 }
 
 /// The same wait, as what the founding is at.
@@ -139,16 +156,11 @@ fn found(cluster: &ValidatedCluster, observed: &Observed, members: Vec<Candidate
         .pod(SEED_SLOT)
         .map(|pod| pod.uid.clone())
         .expect("every slot is a candidate, and a candidate has a pod");
-    let recorded = observed
-        .recorded
-        .bootstrap
-        .as_ref()
-        .is_some_and(|record| record.seed_pod_uid == seed_pod_uid && record.cluster_id == cluster.uid);
     let step = BootstrapStep {
         cluster_id: cluster.uid.clone(),
         seed_slot: SEED_SLOT,
         seed_pod_uid,
-        recorded,
+        recorded: is_seed_recorded(cluster, observed),
         members,
         replication_factor: cluster.replication_factor,
         partition_count: cluster.partition_count,

@@ -90,7 +90,10 @@ pub fn check(plan: &Plan, cluster: &ValidatedCluster, observed: &Observed) {
     match step {
         Step::Bootstrap(step) => {
             assert!(!latched, "founded twice");
-            assert!(ids.is_empty(), "founded over a disk that is in use");
+            let seed = observed.process(step.seed_slot).identity().unwrap();
+            let is_repeated = step.recorded && seed.membership.is_none() && clusters.contains(step.cluster_id.as_str());
+            let is_cut_short = is_repeated && observed.database.catalogue().is_none();
+            assert!(ids.is_empty() || is_cut_short, "founded over a disk that is in use");
             assert_eq!(step.members.len(), plan.slots as usize, "founded without all members");
         }
         Step::Join(step) => {

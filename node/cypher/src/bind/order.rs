@@ -85,7 +85,7 @@ impl Search {
 
     /// Each step looks at all that is left.
     pub fn effort(&self) -> usize {
-        self.starts.len() * (self.starts.len() + self.conditions.len() + self.seeks.len() + self.narrowings.len())
+        self.starts.len() * (self.conditions.len() + self.seeks.len() + self.narrowings.len())
     }
 
     pub fn steps(&mut self, schema: &Schema, labels: &Counts) -> Vec<Operator> {

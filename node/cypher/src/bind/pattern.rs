@@ -31,6 +31,9 @@ impl<'a> Binder<'a> {
     ) -> Result<(Vec<Operator>, Vec<Placed>)> {
         self.reads = true;
         let (first, at) = (self.columns, patterns[0].start.at);
+        // The least that ordering them takes: a pattern that is too long is refused before anything is built for it.
+        let nodes: usize = patterns.iter().map(|pattern| pattern.hops.len() + 1).sum();
+        self.spend(nodes * nodes, at)?;
         // Conditions may name variables to their right, so all are declared first.
         let mut edges = BTreeSet::new();
         let placed: Vec<Placed> = patterns

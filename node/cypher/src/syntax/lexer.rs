@@ -4,11 +4,6 @@ use crate::error::{Error, Result, quoted};
 
 /// The tree of a statement takes about 200 bytes a token.
 const MAX_TOKENS: usize = 250_000;
-/// Longest first.
-const SYMBOLS: [&str; 31] = [
-    "..", "<>", "!=", "<=", ">=", "=~", "+=", "||", "(", ")", "[", "]", "{", "}", ",", ".", ":", ";", "|", "&", "!",
-    "+", "-", "*", "/", "%", "^", "=", "<", ">", "$",
-];
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Kind {
@@ -106,14 +101,23 @@ fn next(rest: &str) -> Lexed {
         '0'..='9' => number(rest),
         '.' if characters.next().is_some_and(|c| c.is_ascii_digit()) => number(rest),
         _ if first.is_alphabetic() || first == '_' => Ok((Kind::Word, word_length(rest))),
-        _ => match SYMBOLS.iter().find(|symbol| rest.starts_with(**symbol)) {
-            Some(symbol) => Ok((Kind::Symbol, symbol.len())),
+        _ => match symbol_length(rest) {
+            Some(length) => Ok((Kind::Symbol, length)),
             None if first.is_ascii() => Err(("UnexpectedSyntax", format!("{first:?} has no meaning in Cypher"))),
             None => Err((
                 "InvalidUnicodeCharacter",
                 format!("{first:?} has no meaning in Cypher: type dashes and quotes as - and '"),
             )),
         },
+    }
+}
+
+fn symbol_length(rest: &str) -> Option<usize> {
+    match rest.get(..2) {
+        Some(".." | "<>" | "!=" | "<=" | ">=" | "=~" | "+=" | "||") => Some(2),
+        _ => b"()[]{},.:;|&!+-*/%^=<>$"
+            .contains(rest.as_bytes().first()?)
+            .then_some(1),
     }
 }
 

@@ -102,6 +102,11 @@ impl<'a> Parser<'a> {
 
     /// Takes these keywords or symbols, which blanks divide, if all of them come next.
     fn eat(&mut self, words: &str) -> bool {
+        // Most attempts fail, and this tells it without splitting.
+        let first = |text: &str| text.as_bytes().first().map(u8::to_ascii_lowercase);
+        if first(words) != first(self.peek().text) {
+            return false;
+        }
         let are_next = words.split(' ').enumerate().all(|(at, word)| self.ahead(at).is(word));
         if are_next {
             self.position += words.split(' ').count();

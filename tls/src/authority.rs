@@ -4,7 +4,7 @@ use std::time::{Duration, SystemTime};
 
 use rcgen::{
     BasicConstraints, CertificateParams, DistinguishedName, DnType, ExtendedKeyUsagePurpose, IsCa, Issuer, KeyPair,
-    KeyUsagePurpose, SanType, date_time_ymd,
+    KeyUsagePurpose, PKCS_ECDSA_P256_SHA256, SanType, date_time_ymd,
 };
 use rustls::pki_types::ServerName;
 
@@ -30,7 +30,7 @@ impl std::fmt::Debug for Authority {
 impl Authority {
     /// Clients that trust only the predecessor go on trusting the servers of this CA.
     pub fn generate(predecessor: Option<&Authority>) -> Result<Self, Error> {
-        let key = KeyPair::generate()?;
+        let key = new_key()?;
         let mut params = params_of_authority(&key);
         let mut certificates = vec![params.self_signed(&key)?.pem()];
         if let Some(predecessor) = predecessor {
@@ -98,7 +98,7 @@ impl Authority {
         params.key_usages = vec![KeyUsagePurpose::DigitalSignature];
         // Python refuses a certificate without it.
         params.use_authority_key_identifier_extension = true;
-        let key = KeyPair::generate()?;
+        let key = new_key()?;
         Ok(Pair {
             certificate: params.signed_by(&key, &self.issuer())?.pem(),
             key: key.serialize_pem(),
@@ -108,6 +108,11 @@ impl Authority {
     fn issuer(&self) -> Issuer<'_, &KeyPair> {
         Issuer::new(params_of_authority(&self.key), &self.key)
     }
+}
+
+/// P-256: every client takes it, and a handshake costs a fraction of one with P-384, which is rcgen's default.
+fn new_key() -> Result<KeyPair, rcgen::Error> {
+    KeyPair::generate_for(&PKCS_ECDSA_P256_SHA256)
 }
 
 /// They follow from the key, so that signing needs no parser of certificates.

@@ -204,3 +204,13 @@ fn files_are_read_as_editors_save_them() {
         server(&Files::read(folder.path()).unwrap().unwrap());
     }
 }
+
+#[test]
+fn all_keys_are_of_the_curve_p256() {
+    let ca = Authority::generate(None).unwrap();
+    let Files { member, clients, .. } = files(&ca);
+    for pair in [ca.to_pair(), member, clients] {
+        let key = rcgen::KeyPair::from_pem(&pair.key).unwrap();
+        assert_eq!(key.algorithm(), &rcgen::PKCS_ECDSA_P256_SHA256);
+    }
+}

@@ -140,7 +140,7 @@ pub(super) async fn run_access(
     }
     if security.anonymous() != Role::Admin && !security.members_require_tls {
         eprintln!(
-            "kotoba: the peer port still gives all data to any program: give every member certificates (`kotoba cert`, tls.dir)"
+            "kotoba: the peer port still gives all data to any program; it closes by itself once every member has certificates (`kotoba cert`, tls.dir)"
         );
     }
     Ok(output.record(policy(&security))?)

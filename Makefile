@@ -12,7 +12,7 @@ dev: bin/kotoba ## A three-member database on this machine, without Kubernetes (
 test: ## Checks, the tests of all crates, the console in a browser, then the end-to-end tests on a real Kubernetes
 	scripts/test.sh
 
-soak: ## What is too long for `make test`: the TCK over Bolt, all steps on Kubernetes, a large graph, greedy clients
+soak: ## What is too long for `make test`: long tests of faults, the TCK over Bolt, all steps on Kubernetes, a large graph, greedy clients
 	scripts/soak.sh
 
 check: ## Format, lints, unit tests, generated files; never writes

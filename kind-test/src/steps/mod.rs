@@ -289,6 +289,7 @@ pub const SOAK_ONLY: &[&str] = &[
     "upgrade",
     "placed",
     "dependency",
+    "namespace-deleted",
 ];
 
 /// All steps, or these with what any step needs.

@@ -35,6 +35,7 @@ impl WallClock for TestClock {
 
 /// Everyone writes, with edges over partitions, while clocks jump: every acknowledged write is there once, and writes go on.
 #[test]
+#[ignore = "takes long: make soak runs it"]
 fn clocks_that_are_hours_off_or_jump_lose_nothing_and_hold_up_nobody() {
     run(async {
         let mut cluster = Cluster::of(3).await;
@@ -75,6 +76,7 @@ fn clocks_that_are_hours_off_or_jump_lose_nothing_and_hold_up_nobody() {
 
 /// Time is given to a member that is away; by one clock it is over at once, by those of the others it runs.
 #[test]
+#[ignore = "takes long: make soak runs it"]
 fn a_leader_whose_clock_jumps_gives_nobody_up_before_the_time_and_not_never() {
     run(async {
         let after = Duration::from_secs(12);

@@ -142,6 +142,7 @@ async fn kill_among_relationships(cluster: &Cluster, folder: &Path, count: u64) 
 }
 
 #[test]
+#[ignore = "takes long: make soak runs it"]
 fn a_load_that_is_killed_again_and_again_makes_the_graph_of_one_that_is_not() {
     run(async {
         let folder = tempfile::tempdir().unwrap();
@@ -183,6 +184,7 @@ fn lose_last_answer(folder: &Path) -> bool {
 }
 
 #[test]
+#[ignore = "takes long: make soak runs it"]
 fn batches_whose_receipts_are_gone_are_found_by_their_rows() {
     run(async {
         let folder = tempfile::tempdir().unwrap();
@@ -215,6 +217,7 @@ fn batches_whose_receipts_are_gone_are_found_by_their_rows() {
 }
 
 #[test]
+#[ignore = "takes long: make soak runs it"]
 fn rows_that_another_client_created_too_are_listed_and_created_again_only_when_asked_for() {
     run(async {
         let folder = tempfile::tempdir().unwrap();
@@ -400,6 +403,7 @@ fn later_files_name_nodes_that_are_there_and_all_of_a_label_are_deleted() {
 }
 
 #[test]
+#[ignore = "takes long: make soak runs it"]
 fn a_node_with_more_edges_than_one_transaction_holds_is_deleted() {
     run(async {
         let folder = tempfile::tempdir().unwrap();

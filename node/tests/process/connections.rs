@@ -324,6 +324,7 @@ fn the_port_of_the_probes_bounds_heads_and_reads_no_bodies() {
 
 /// Takes as long as the limit, so the three ports are watched together.
 #[test]
+#[ignore = "takes long: make soak runs it"]
 fn connections_that_say_nothing_are_let_go_after_half_a_minute() {
     run(async {
         let directory = tempfile::tempdir().unwrap();

@@ -14,6 +14,7 @@ use crate::wait::run;
 const STORE: &str = "s3://backups/graphs/one";
 
 #[test]
+#[ignore = "takes long: make soak runs it"]
 fn a_bucket_that_is_full_fails_or_is_slow_costs_no_backup() {
     let Some(program) = program() else { return };
     run(async {

@@ -65,6 +65,7 @@ fn rules_are_created_refused_and_dropped_in_the_words_of_neo4j() {
 }
 
 #[test]
+#[ignore = "takes long: make soak runs it"]
 fn an_index_that_is_built_beside_writers_and_across_a_crash_of_its_builder_is_complete() {
     run(async {
         let mut cluster = Cluster::of(3).await;

@@ -1,6 +1,7 @@
 //! Indexes and constraints on members: built beside writers, kept by both APIs, and taken up by a new leader.
 
 use std::collections::BTreeMap;
+use std::future::ready;
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::thread;
 
@@ -12,7 +13,7 @@ use super::comparison::query;
 use crate::cluster::Cluster;
 use crate::command::{ended, kotoba, stderr};
 use crate::graph::{create_edge, create_node, find_nodes, nodes, update_node};
-use crate::wait::run;
+use crate::wait::{PATIENCE, run, until_count};
 
 const CHECK: &str = "CALL kotoba.checkIndexes() YIELD missing, surplus RETURN count(*), sum(missing), sum(surplus)";
 
@@ -92,6 +93,8 @@ fn an_index_that_is_built_beside_writers_and_across_a_crash_of_its_builder_is_co
         };
         let writers = [1, 2].map(|member| Bolt::connect(cluster.bolt(member)));
         let mut others = Vec::from_iter((0..3).map(|_| Bolt::connect(cluster.bolt(2))));
+        // The creator of a constraint waits for the whole build, which takes as long as the machine is slow.
+        others[2].stream.set_read_timeout(Some(4 * PATIENCE)).unwrap();
         let runtime = tokio::runtime::Handle::current();
         thread::scope(|scope| {
             for (first, bolt) in writers.into_iter().enumerate() {
@@ -111,7 +114,10 @@ fn an_index_that_is_built_beside_writers_and_across_a_crash_of_its_builder_is_co
                 scope.spawn(|| {
                     while bolt.query("SHOW INDEXES YIELD name RETURN count(*)") != "3" {}
                     runtime.block_on(cluster.crash(3));
-                    query(&mut bolt, "CALL db.awaitIndexes(60)")
+                    let progress = "SHOW INDEXES YIELD populationPercent AS done RETURN toInteger(sum(done))";
+                    let percent = || ready(query(&mut bolt, progress).parse().unwrap());
+                    runtime.block_on(until_count("the next leader builds the indexes", 300, percent));
+                    query(&mut bolt, "CALL db.awaitIndexes(30)")
                 }),
             );
             let ended = Vec::from_iter(creators.into_iter().chain([control]).map(|thread| thread.join().ok()));

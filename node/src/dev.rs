@@ -116,7 +116,8 @@ async fn wait_until_ready(members: &[Member]) -> anyhow::Result<()> {
         while let Err(missing) = member.process.ready() {
             anyhow::ensure!(
                 Instant::now() < deadline,
-                "{} is not ready after {READY_WITHIN:?}: {missing}; was the kept cluster made with another number of members?",
+                "{} is not ready after {READY_WITHIN:?}: {missing}; was the data directory created with another \
+                 number of members?",
                 member.process.config.name
             );
             sleep(LOOK_AGAIN_AFTER).await;

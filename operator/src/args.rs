@@ -16,11 +16,11 @@ pub struct Args {
 
 #[derive(Debug, Subcommand)]
 pub enum Command {
-    /// Say whether an installation works: clusters can be read, and an operator renews its lease.
+    /// Check an installation: KotobaCluster resources must be readable, and an operator must be renewing its lease.
     Check(CheckArgs),
-    /// Print the CustomResourceDefinition of KotobaCluster as YAML.
+    /// Print a CustomResourceDefinition as YAML.
     Crd {
-        /// Of which resource
+        /// The resource whose definition is printed.
         #[arg(value_enum, default_value = "kotobaclusters")]
         kind: crate::crdgen::Kind,
     },
@@ -31,31 +31,31 @@ pub enum Command {
 /// The settings of the operator that is checked.
 #[derive(Debug, clap::Args)]
 pub struct CheckArgs {
-    /// Namespaces that it works in, separated by commas. Default: all.
+    /// Namespaces that the operator watches, separated by commas. Default: all.
     #[arg(long, env = "KOTOBA_WATCH_NAMESPACES", value_delimiter = ',')]
     pub watch_namespaces: Vec<String>,
 
-    /// The namespace of its lease. Default: that of the kubeconfig.
+    /// Namespace of the operator's lease. Default: the namespace of the kubeconfig.
     #[arg(long, env = "POD_NAMESPACE")]
     pub namespace: Option<String>,
 
-    /// Name of the lease that the working replica holds.
+    /// Name of the lease that the active operator replica holds.
     #[arg(long, env = "KOTOBA_LEASE_NAME", default_value = "kotoba-operator")]
     pub lease_name: String,
 }
 
 #[derive(Debug, clap::Args)]
 pub struct RunArgs {
-    /// Database image of clusters whose spec names none.
+    /// Database image for clusters whose spec does not name an image.
     #[arg(long, env = "KOTOBA_CLUSTER_IMAGE")]
     pub cluster_image: Option<String>,
 
-    /// Namespaces to work in, separated by commas. Default: all.
+    /// Namespaces to watch, separated by commas. Default: all.
     #[arg(long, env = "KOTOBA_WATCH_NAMESPACES", value_delimiter = ',')]
     pub watch_namespaces: Vec<String>,
 
-    /// The operator's own namespace: the lease is here, and pods from here may call the members' peer port.
-    /// Default: that of the kubeconfig.
+    /// The operator's own namespace. It holds the lease, and its pods may connect to the members' peer port. Default:
+    /// the namespace of the kubeconfig.
     #[arg(long, env = "POD_NAMESPACE")]
     pub namespace: Option<String>,
 
@@ -63,19 +63,20 @@ pub struct RunArgs {
     #[arg(long, env = "POD_NAME")]
     pub identity: Option<String>,
 
-    /// Name of the lease that the working replica holds.
+    /// Name of the lease that the active operator replica holds.
     #[arg(long, env = "KOTOBA_LEASE_NAME", default_value = "kotoba-operator")]
     pub lease_name: String,
 
-    /// Give pods no user and group: the platform assigns them, as OpenShift does.
+    /// Do not set a user and group id on pods. Use this if the platform assigns them, as OpenShift does.
     #[arg(long, env = "KOTOBA_ASSIGNED_USERS")]
     pub assigned_users: bool,
 
-    /// Read no Kubernetes nodes, which takes a cluster-wide right. Zones are then known only from the labels of pods.
+    /// Do not read Kubernetes nodes, which requires a cluster-wide permission. Zones are then taken only from the
+    /// labels of pods.
     #[arg(long, env = "KOTOBA_WITHOUT_NODES")]
     pub without_nodes: bool,
 
-    /// Where /livez, /readyz and /metrics are served; 0.0.0.0 takes IPv6 too, where the machine has it.
+    /// Address on which /livez, /readyz and /metrics are served. 0.0.0.0 also accepts IPv6 if the machine has it.
     #[arg(long, env = "KOTOBA_LISTEN", default_value = "0.0.0.0:8080")]
     pub listen: SocketAddr,
 

@@ -5,15 +5,12 @@ use std::path::PathBuf;
 use clap::{Parser, Subcommand, ValueEnum};
 use clap_complete::Shell;
 
-const INSTALL: &str = concat!(
-    "The operator of this version:\n  helm install kotoba-operator ",
-    env!("CARGO_PKG_REPOSITORY"),
-    "/releases/download/v",
-    env!("CARGO_PKG_VERSION"),
-    "/kotoba-operator.tgz -n kotoba-system --create-namespace"
-);
+const INSTALL: &str = "\
+To install the operator, run `make release` in a checkout of KotobaDB, and make its images available to your Kubernetes
+cluster as docs/install.md describes. Then install the chart:
+  helm install kotoba-operator dist/kotoba-operator.tgz -n kotoba-system --create-namespace";
 
-/// Look at a KotobaDB cluster in Kubernetes, and act on it
+/// Inspect and manage a KotobaDB cluster in Kubernetes
 #[derive(Debug, Parser)]
 #[command(name = "kubectl-kotoba", bin_name = "kubectl kotoba", version, after_help = INSTALL)]
 pub struct Args {
@@ -31,7 +28,7 @@ pub struct Args {
 /// Which Kubernetes is asked, and as which user; the flags are those of kubectl.
 #[derive(Clone, Debug, Default, clap::Args)]
 pub struct Access {
-    /// Namespace of the cluster. Default: that of the kubeconfig
+    /// Namespace of the cluster. Default: the namespace of the kubeconfig
     #[arg(short, long, global = true)]
     pub namespace: Option<String>,
 
@@ -39,7 +36,7 @@ pub struct Access {
     #[arg(long, global = true)]
     pub context: Option<String>,
 
-    /// The kubeconfig. Default: KUBECONFIG, else ~/.kube/config
+    /// Path of the kubeconfig file. Default: KUBECONFIG if it is set, otherwise ~/.kube/config
     #[arg(long, global = true, value_name = "FILE")]
     pub kubeconfig: Option<PathBuf>,
 
@@ -60,35 +57,35 @@ pub enum Format {
 
 #[derive(Debug, Subcommand)]
 pub enum Command {
-    /// Show how the cluster is, and what is being done
+    /// Show the state of the cluster and the operation in progress
     Status(ClusterArgs),
     /// List the members: slot, id, state, health, zone, load
     Members(ClusterArgs),
-    /// Show the partitions in numbers, and those that one more loss would stop
+    /// Show partition counts, and the partitions that one more failure would make unavailable
     Partitions(ClusterArgs),
-    /// Move everything off a member; refused, with the reason, where the rest could not hold it
+    /// Move all replicas off a member; this is refused, with the reason, if the other members cannot hold them
     #[command(after_help = "Examples:
   kubectl kotoba drain graph graph-4
-  kubectl kotoba members graph              to see how far it is
-  kubectl kotoba cancel graph graph-4       to keep it after all")]
+  kubectl kotoba members graph              show the progress
+  kubectl kotoba cancel graph graph-4       stop the drain and keep the member")]
     Drain(MemberArgs),
-    /// Keep a member that is being drained
+    /// Stop draining a member, and keep it in the cluster
     Cancel(MemberArgs),
-    /// Have all pods made anew, one at a time, by the operator
+    /// Ask the operator to recreate all pods, one at a time
     Restart(ClusterArgs),
-    /// Say in sentences what the cluster waits for, and what to do
+    /// Explain what the cluster is waiting for, and what you can do about it
     Explain(ClusterArgs),
-    /// Open the console in a browser, through a port on this machine; each connection goes to a member that is well
+    /// Open the web console in a browser through a local port; each connection is forwarded to a healthy member
     Console(ConsoleArgs),
-    /// Print the completion script of a shell, for the program called as kubectl-kotoba
+    /// Print a shell completion script for the command kubectl-kotoba
     #[command(
-        after_help = "`kubectl kotoba <TAB>` needs no script, but a link on the PATH, which kubectl calls:
+        after_help = "`kubectl kotoba <TAB>` needs no script. Instead, create this link in a folder on the PATH:
   ln -s kubectl-kotoba kubectl_complete-kotoba
 
 Examples:
-  kubectl kotoba completion bash     to be sourced: source <(...), in .bashrc for good
-  kubectl kotoba completion zsh      to a file _kubectl-kotoba on the fpath
-  kubectl kotoba completion fish     to a file ~/.config/fish/completions/kubectl-kotoba.fish"
+  kubectl kotoba completion bash     load it with source <(...), for example in .bashrc
+  kubectl kotoba completion zsh      save it as _kubectl-kotoba in a folder on the fpath
+  kubectl kotoba completion fish     save it as ~/.config/fish/completions/kubectl-kotoba.fish"
     )]
     Completion { shell: Shell },
 }
@@ -103,7 +100,7 @@ pub struct ClusterArgs {
 pub struct MemberArgs {
     /// Name of the KotobaCluster
     pub cluster: String,
-    /// The member: its pod's name, or its id
+    /// Pod name or id of the member
     pub member: String,
 }
 
@@ -111,10 +108,10 @@ pub struct MemberArgs {
 pub struct ConsoleArgs {
     /// Name of the KotobaCluster
     pub cluster: String,
-    /// The port on this machine; 0 is any. Default: 7680, or any if that is taken
+    /// Local port to listen on; 0 picks a free port. Default: 7680, or a free port if 7680 is in use
     #[arg(long)]
     pub port: Option<u16>,
-    /// Only print the address
+    /// Print the address without opening a browser
     #[arg(long)]
     pub no_browser: bool,
 }

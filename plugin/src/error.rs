@@ -8,11 +8,11 @@ use kotoba_proto::terminal::printable_lines;
 /// Why a command did not do what it was asked to.
 #[derive(Debug, thiserror::Error)]
 pub enum Error {
-    #[error("read the kubeconfig")]
+    #[error("cannot read the kubeconfig")]
     Kubeconfig(#[source] Box<kube::config::KubeconfigError>),
-    #[error("make a client of the Kubernetes API")]
+    #[error("cannot create a client for the Kubernetes API")]
     Client(#[source] Box<kube::Error>),
-    #[error("read kotobacluster {name}")]
+    #[error("cannot read kotobacluster {name}")]
     Read {
         name: String,
         #[source]
@@ -20,7 +20,7 @@ pub enum Error {
     },
     #[error("there is no kotobacluster {name} in namespace {namespace}")]
     NotFound { namespace: String, name: String },
-    #[error("annotate kotobacluster {name}")]
+    #[error("cannot annotate kotobacluster {name}")]
     Annotate {
         name: String,
         #[source]
@@ -32,33 +32,35 @@ pub enum Error {
         member: String,
         known: String,
     },
-    #[error("no pod of kotobacluster {0} is known to run a member that could be asked")]
+    #[error(
+        "no pod of kotobacluster {0} is known to run a member that could be asked; see `kubectl kotoba explain {0}`"
+    )]
     NobodyToAsk(String),
-    #[error("read the password of admin from the Secret {name}")]
+    #[error("cannot read the password of admin from the Secret {name}")]
     Password {
         name: String,
         #[source]
         source: Box<kube::Error>,
     },
-    #[error("forward a port to pod {pod}")]
+    #[error("cannot forward a port to pod {pod}")]
     Forward {
         pod: String,
         #[source]
         source: Box<kube::Error>,
     },
-    #[error("listen on port {port} of this machine: choose another with --port")]
+    #[error("cannot listen on port {port} of this machine (choose another with --port)")]
     Listen {
         port: u16,
         #[source]
         source: io::Error,
     },
-    #[error("list the pods of kotobacluster {name}")]
+    #[error("cannot list the pods of kotobacluster {name}")]
     Pods {
         name: String,
         #[source]
         source: Box<kube::Error>,
     },
-    #[error("speak to the member in pod {pod}")]
+    #[error("cannot connect to the member in pod {pod}")]
     Connect {
         pod: String,
         #[source]
@@ -68,7 +70,7 @@ pub enum Error {
     Deadline { pod: String },
     #[error("refused: {0}")]
     Refused(String),
-    #[error("write the output")]
+    #[error("cannot write the output")]
     Write(#[from] io::Error),
 }
 
@@ -106,7 +108,7 @@ mod tests {
         let source = Box::new(kube::Error::Service("no route".into()));
         let name = "g".to_owned();
         let told = Error::Read { name, source }.with_causes();
-        assert!(told.starts_with("read kotobacluster g: "), "{told}");
+        assert!(told.starts_with("cannot read kotobacluster g: "), "{told}");
         assert_eq!(told.matches("no route").count(), 1, "{told}");
     }
 }

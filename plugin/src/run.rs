@@ -35,7 +35,7 @@ pub async fn run(args: Args, out: &mut impl Write) -> Result<(), Error> {
         Command::Restart(typed) => {
             kubernetes.ask_for_restart(&typed.cluster, now()).await?;
             let says = format!(
-                "Asked for; `kubectl kotoba status {}` shows how far it is.",
+                "Requested; `kubectl kotoba status {}` shows the progress.",
                 typed.cluster
             );
             findings(out, format, &[Finding { says, to_do: None }])

@@ -9,68 +9,68 @@ use kotoba_proto::v1::{ClientTls, Role, SecurityStatus, SetPolicyRequest, SetUse
 use crate::output::{Output, Record};
 use crate::{CliError, ClientArgs, login};
 
-/// List, make, change and remove users
+/// List, create, change and remove users
 #[derive(Debug, Subcommand)]
 pub enum UserCommand {
     /// List the users with their roles
     List,
-    /// Make a user, or change one
+    /// Create a user, or change an existing user
     #[command(after_help = "Examples:
   kotoba user set ada --role admin --new-password
-  kotoba user set etl --role reader                    logs in by certificate: see `kotoba cert user`
+  kotoba user set etl --role reader                    logs in with a certificate; see `kotoba cert user`
 
-Users count once `kotoba access --anonymous none` has closed the cluster.")]
+Roles are not enforced until you restrict anonymous access, for example with `kotoba access --anonymous none`.")]
     Set {
         name: String,
-        /// A new user needs one
+        /// Role of the user; required for a new user
         #[arg(long, value_enum)]
         role: Option<RoleArg>,
-        /// Ask for a password, or read it from a pipe; 8 to 256 characters
+        /// Set a password of 8 to 256 characters, which is read from a prompt or from a pipe
         #[arg(long)]
         new_password: bool,
         /// Remove the password
         #[arg(long, conflicts_with = "new_password")]
         no_password: bool,
     },
-    /// Remove a user; open connections lose their rights too
+    /// Remove a user; the user's open connections also lose their rights
     Remove { name: String },
 }
 
-/// Show or change what clients may do without a login, and without TLS
+/// Show or change what clients may do without a login, and whether they must use TLS
 #[derive(Debug, Args)]
 #[command(after_help = "Examples:
   kotoba access
   kotoba access --anonymous none --client-tls required")]
 pub struct AccessArgs {
-    /// The role of clients that do not log in; as admin every login is let in
+    /// Role of clients that do not log in; while it is admin, every login is accepted
     #[arg(long, value_enum, value_name = "ROLE")]
     anonymous: Option<RoleArg>,
-    /// For clients on other machines
+    /// Whether clients on other machines must use TLS
     #[arg(long, value_enum, value_name = "MODE")]
     client_tls: Option<TlsArg>,
 }
 
 #[derive(Clone, Copy, Debug, ValueEnum)]
 pub enum RoleArg {
-    /// Nothing
+    /// No access
     None,
-    /// Reads the graph and the status
+    /// May read the graph and the cluster's status
     Reader,
-    /// Also writes, and makes indexes and constraints
+    /// May also write, and create indexes and constraints
     Writer,
-    /// Everything, also users and members
+    /// May do everything, including managing users and members
     Admin,
-    /// Reads, makes backups, and restores into an empty cluster
+    /// May read, create backups, and restore into an empty cluster
     Backup,
 }
 
 #[derive(Clone, Copy, Debug, ValueEnum)]
 enum TlsArg {
-    /// Only passwords need TLS
+    /// TLS is required only for logins with a password
     Offered,
-    /// Every request needs it
+    /// TLS is required for every request
     Required,
-    /// Nothing needs it: for a network that encrypts by itself
+    /// TLS is never required; use this only if the network itself is encrypted
     Insecure,
 }
 
@@ -126,7 +126,8 @@ pub(super) async fn run_access(
     output: &mut Output<impl Write>,
 ) -> Result<(), CliError> {
     let cluster = client.connect()?;
-    let old = || CliError::Refused("the leader runs a release without users: upgrade the members".to_owned());
+    let old =
+        || CliError::Refused("the leader runs a release that does not support users: upgrade the members".to_owned());
     // Before the change: behind it this client may have no right to ask.
     let mut security = cluster.get_status().await?.security.ok_or_else(old)?;
     let request = SetPolicyRequest {
@@ -140,7 +141,8 @@ pub(super) async fn run_access(
     }
     if security.anonymous() != Role::Admin && !security.members_require_tls {
         eprintln!(
-            "kotoba: the peer port still gives all data to any program; it closes by itself once every member has certificates (`kotoba cert`, tls.dir)"
+            "kotoba: the peer port still gives all data to any program; it is secured automatically once every \
+             member has certificates (see `kotoba cert` and the setting tls.dir)"
         );
     }
     Ok(output.record(policy(&security))?)

@@ -10,24 +10,25 @@ use crate::admin::Admin;
 use crate::output::{Output, Record};
 use crate::{CliError, ClientArgs};
 
-/// Found a cluster: give the peer addresses of all its first members, once
+/// Initialize a new cluster from running members; this is needed once per cluster
 #[derive(Debug, Args)]
 #[command(after_help = "Examples:
   kotoba bootstrap 127.0.0.1:7600 127.0.0.1:7601 127.0.0.1:7602
   kotoba bootstrap a:7600 b:7600 c:7600 --cluster-id prod --partitions 64
 
-If it fails half-way, run it again with the same --cluster-id: it is idempotent.")]
+If the command fails partway, it is safe to run it again with the same --cluster-id.")]
 pub struct BootstrapArgs {
-    /// Peer addresses of the first members; the first one is told to begin
+    /// Peer addresses of all initial members; the request is sent to the first one
     #[arg(required = true, value_name = "PEER_ADDR")]
     addresses: Vec<String>,
     /// Name of the new cluster; default: a random one
     #[arg(long)]
     cluster_id: Option<String>,
-    /// Replicas of each partition; default 3, or the number of members where that is fewer
+    /// Number of replicas of each partition, which cannot be changed later; the default is 3, or the number of members
+    /// if there are fewer
     #[arg(long, default_value_t = 0, hide_default_value = true)]
     replication_factor: u32,
-    /// Number of partitions, fixed for ever; default 16, from nine members on 64
+    /// Number of partitions, which cannot be changed later; the default is 16, or 64 for nine or more members
     #[arg(long, default_value_t = 0, hide_default_value = true)]
     partitions: u32,
 }

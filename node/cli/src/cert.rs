@@ -21,21 +21,23 @@ const LOOPBACK: [&str; 3] = ["localhost", "127.0.0.1", "::1"];
 const PUBLIC: u32 = 0o644;
 const PRIVATE: u32 = 0o600;
 
-/// Make certificates for a cluster without Kubernetes
+/// Create certificates for a cluster that runs without Kubernetes
 #[derive(Debug, Subcommand)]
 pub enum CertCommand {
-    /// Make the CA of one cluster. Keep its folder off the members: its key opens everything
+    /// Create the certificate authority (CA) of a cluster. Do not store its folder on a member, because its key gives
+    /// full access to the cluster
     #[command(after_help = "Examples:
   kotoba cert ca authority/
   kotoba cert ca second/ --follows authority/")]
     Ca {
         #[arg(value_name = "CA_DIR")]
         folder: PathBuf,
-        /// The CA that it replaces: clients that trust only that one go on trusting the members
+        /// Folder of the CA that the new one replaces; clients that trust only the old CA continue to trust the members
         #[arg(long, value_name = "CA_DIR")]
         follows: Option<PathBuf>,
     },
-    /// Write the folder for a member's --tls-dir. Run it again each year, for the certificate that clients see
+    /// Write a member's certificates into a folder for --tls-dir. Run it again every year to renew the certificate that
+    /// clients see
     #[command(after_help = "Examples:
   kotoba cert member authority/ tls/ db1.example 10.0.0.7")]
     Member {
@@ -43,11 +45,11 @@ pub enum CertCommand {
         authority: PathBuf,
         #[arg(value_name = "DIR")]
         folder: PathBuf,
-        /// The names and addresses that clients dial, beside those of loopback
+        /// Host names and IP addresses that clients connect to; loopback addresses are always included
         #[arg(value_name = "HOST")]
         hosts: Vec<String>,
     },
-    /// Write NAME.crt and NAME.key, with which a user logs in for a year
+    /// Write a user's login certificate and key, NAME.crt and NAME.key, which are valid for one year
     #[command(after_help = "Examples:
   kotoba cert user authority/ etl/ etl
   kotoba status --ca etl/ca.crt --cert etl/etl.crt --key etl/etl.key")]
@@ -56,7 +58,7 @@ pub enum CertCommand {
         authority: PathBuf,
         #[arg(value_name = "DIR")]
         folder: PathBuf,
-        /// As in `kotoba user set`
+        /// Name of the user, as given to `kotoba user set`
         name: String,
     },
 }
@@ -86,7 +88,7 @@ pub(super) fn run(command: CertCommand, output: &mut Output<impl Write>) -> Resu
             check_user_name(&name).map_err(CliError::Usage)?;
             if ["ca", "member", "tls"].contains(&name.to_lowercase().as_str()) {
                 return Err(CliError::Usage(format!(
-                    "{name}.crt is a file of members: choose another name"
+                    "the file name {name}.crt is reserved for members: choose another user name"
                 )));
             }
             let (authority, names) = (open(&authority)?, [format!("{name}.crt"), format!("{name}.key")]);
@@ -111,7 +113,7 @@ fn of_authority(folder: &Path, follows: Option<&Path>) -> Result<Written, CliErr
     if let Some(taken) = [CA_KEY, CA].into_iter().find(|name| folder.join(name).exists()) {
         let taken = folder.join(taken);
         return Err(CliError::Refused(format!(
-            "{} exists: a new CA needs a folder of its own",
+            "{} exists already: choose another folder for the new CA",
             taken.display()
         )));
     }
@@ -126,7 +128,7 @@ fn of_authority(folder: &Path, follows: Option<&Path>) -> Result<Written, CliErr
 fn open(folder: &Path) -> Result<Authority, CliError> {
     let file = folder.join(CA_KEY);
     let opened = Pair::read(&file, &file).and_then(|pair| Authority::from_pair(&pair));
-    opened.map_err(|error| CliError::Usage(format!("{}; `kotoba cert ca` makes a CA", error_chain(&error))))
+    opened.map_err(|error| CliError::Usage(format!("{}; create a CA with `kotoba cert ca`", error_chain(&error))))
 }
 
 /// Authorities that are trusted there stay: other members may still have their certificates.

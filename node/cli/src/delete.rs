@@ -45,8 +45,8 @@ pub(super) async fn node(
     }
     let mut deletion = Deletion::start(cluster, format);
     deletion.bar.say(&format!(
-        "this is not one transaction: the node has more edges than one holds (at most {MAX_DETACHED_EDGES}), so they are deleted \
-         in portions before it"
+        "this is not one transaction: the node has more edges than a transaction can delete (at most \
+         {MAX_DETACHED_EDGES}), so its edges are deleted in batches first"
     ));
     let detached = deletion.detach(&[node.id]).await;
     deletion.report(detached)?;
@@ -117,7 +117,7 @@ impl<'a> Deletion<'a> {
         let Deletion { nodes, edges, .. } = self;
         if result.is_err() {
             self.bar.say(&format!(
-                "{nodes} nodes and {edges} edges were deleted before that; the same command goes on"
+                "{nodes} nodes and {edges} edges were deleted before that; run the same command again to continue"
             ));
         }
         result.map(|()| nodes)

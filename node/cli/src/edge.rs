@@ -21,7 +21,7 @@ use crate::sample::Among;
 use crate::search::{Show, Unordered, search};
 use crate::{CliError, ClientArgs, history, id};
 
-/// Create, read and change edges
+/// Create, read and change edges (relationships)
 #[derive(Debug, Subcommand)]
 pub enum EdgeCommand {
     /// Create an edge between two nodes
@@ -32,11 +32,11 @@ pub enum EdgeCommand {
     #[command(after_help = "Examples:
   kotoba edge get 1125899906856590")]
     Get(GetArgs),
-    /// Print its kept versions, newest first; each is what `--as-of` its timestamp shows
+    /// Print the retained versions of an edge, newest first; pass a version's timestamp to `--as-of` to read it
     #[command(after_help = "Examples:
   kotoba edge history 1125899906856590 --limit 5 -o json")]
     History(HistoryArgs),
-    /// Set and remove properties; what is not named stays
+    /// Set and remove properties of an edge; other properties are unchanged
     #[command(after_help = "Examples:
   kotoba edge update 1125899906856590 --property weight:float=0.5 --remove-property note")]
     Update(UpdateArgs),
@@ -62,10 +62,10 @@ pub struct CreateArgs {
     /// Type of the edge
     #[arg(value_name = "TYPE")]
     edge_type: String,
-    /// Id of the node it starts at
+    /// Id of the start node
     #[arg(value_parser = id::parse)]
     source: u64,
-    /// Id of the node it ends at
+    /// Id of the end node
     #[arg(value_parser = id::parse)]
     target: u64,
     #[arg(short, long = "property", value_name = "KEY=VALUE", help = PROPERTY_HELP)]
@@ -89,7 +89,7 @@ pub struct UpdateArgs {
     /// Property to remove; repeatable
     #[arg(long = "remove-property", value_name = "KEY")]
     remove_properties: Vec<String>,
-    /// Drop all properties that are not named here
+    /// Remove all properties that this command does not set
     #[arg(long)]
     replace: bool,
     #[command(flatten)]
@@ -110,10 +110,10 @@ pub struct ListArgs {
     /// Only edges of this node
     #[arg(value_parser = id::parse)]
     node: Option<u64>,
-    /// Which way the edges go, seen from the node
+    /// Direction of the edges, seen from the node
     #[arg(short, long, value_enum, default_value_t = DirectionArg::Both, requires = "node")]
     direction: DirectionArg,
-    /// Only edges of this type; with a node repeatable
+    /// Only edges of this type; repeatable if a node is given
     #[arg(short, long = "type", value_name = "TYPE")]
     types: Vec<String>,
     #[arg(short = 'w', long = "where", value_name = "CONDITION", help = FILTER_HELP)]
@@ -212,7 +212,7 @@ impl ListArgs {
         }
         if self.types.len() > 1 {
             return Err(CliError::Usage(
-                "a search over all edges takes one --type; name a node to give several".into(),
+                "a search over all edges accepts only one --type; to use several, give a node id".into(),
             ));
         }
         Ok(FindEdges {

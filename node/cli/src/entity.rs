@@ -50,7 +50,9 @@ pub(super) fn row_record(row: Row) -> Result<Record, CliError> {
 }
 
 pub(super) fn unknown_row() -> CliError {
-    CliError::Refused("the member sent a row of a kind this version does not know".into())
+    CliError::Refused(
+        "the member sent a kind of row that this version of kotoba does not know: use a newer version".into(),
+    )
 }
 
 pub(super) fn properties_json(properties: &Properties) -> Value {

@@ -87,13 +87,13 @@ impl CliError {
             }) => None,
             CliError::Cluster(error)
             | CliError::Load(LoadError::Send { source: error, .. } | LoadError::Cluster(error)) => advice_for(error),
-            CliError::Interrupted(_) => Some("once that is mended, run the command again: it goes on where it stopped"),
+            CliError::Interrupted(_) => Some("fix the cause and run the command again: it resumes where it stopped"),
             CliError::NoBolt { .. } => {
-                Some("name a member's Bolt port with --bolt HOST:PORT; `kotoba dev` starts a cluster here")
+                Some("give a member's Bolt address with --bolt HOST:PORT, or start a local cluster with `kotoba dev`")
             }
             CliError::Load(LoadError::InDoubt { .. }) => Some(
-                "look for one of each in the graph; delete those that are there, then go on with --resend-in-doubt: \
-                 all of them are created again",
+                "look for these rows in the graph and delete those that this load created; then run the command \
+                 again with --resend-in-doubt, which creates all of them again",
             ),
             CliError::Usage(_)
             | CliError::NotFound { .. }
@@ -129,25 +129,32 @@ fn exit_code_of(error: &ClusterError) -> u8 {
 fn advice_for(error: &ClusterError) -> Option<&'static str> {
     match error {
         ClusterError::NetworkError { .. } => Some(
-            "is a member running there? Name others with --cluster HOST:PORT,HOST:PORT; `kotoba dev` starts a cluster here",
+            "is a member running there? Give other addresses with --cluster HOST:PORT,HOST:PORT, or start a local \
+             cluster with `kotoba dev`",
         ),
         ClusterError::Timeout { .. } => Some(
-            "the member is there but slow, or has no majority: see `kotoba health`; allow more with --timeout-s, up to the member's request_timeout_ms",
+            "the member is reachable, but it is slow or has no majority: see `kotoba health`. To wait longer, \
+             raise --timeout-s, up to the member's request_timeout_ms",
         ),
         ClusterError::NoLeader(_) | ClusterError::NotLeader { .. } => Some(
-            "a majority of the members must be up; see `kotoba health`. If it is lost for good: `kotoba backup create --from-disk`",
+            "a majority of the members must be up; see `kotoba health`. If the majority is permanently lost, save \
+             the remaining data with `kotoba backup create --from-disk`",
         ),
-        ClusterError::Transient(_) => Some("try again; if it stays, see `kotoba health`"),
+        ClusterError::Transient(_) => Some("try again; if the error persists, see `kotoba health`"),
         ClusterError::UnknownOutcome(_) | ClusterError::ReceiptExpired(_) => {
-            Some("it may or may not have been applied: read before you write again")
+            Some("the write may or may not have been applied: read the data to check before you repeat it")
         }
-        ClusterError::Unassigned(_) => {
-            Some("found the cluster with `kotoba bootstrap PEER_ADDR...`, or name a member of it with --cluster")
+        ClusterError::Unassigned(_) => Some(
+            "initialize the cluster with `kotoba bootstrap PEER_ADDR...`, or give the address of one of its \
+             members with --cluster",
+        ),
+        ClusterError::DiskFull(_) => {
+            Some("reads still work; `kotoba status` shows which members are out of disk space")
         }
-        ClusterError::DiskFull(_) => Some("reads go on; see `kotoba status` for the room on each member"),
-        ClusterError::Unsupported { .. } => {
-            Some("clients use the client port (default 7700), bootstrap and who-am-i the peer port (default 7600)")
-        }
+        ClusterError::Unsupported { .. } => Some(
+            "clients use the client port (default 7700), but bootstrap and who-am-i use the peer port (default \
+             7600)",
+        ),
         ClusterError::Invalid(_)
         | ClusterError::NotFound(_)
         | ClusterError::Refused(_)

@@ -11,17 +11,18 @@ use serde_json::json;
 use crate::output::{Output, note};
 use crate::{CliError, ClientArgs, reader};
 
-/// Follow the cluster's events: members that come, fail and return, elections, moves
+/// Print the cluster's events as they happen: members that join, fail or return, elections, and partition moves
 #[derive(Debug, Args)]
 #[command(after_help = "Examples:
   kotoba events
   kotoba events --after 0
   kotoba events --after 1234 --limit 1 -o json")]
 pub struct EventsArgs {
-    /// Begin after the event with this position; 0 for the oldest that is kept, instead of from now on
+    /// Start after the event at this position, or with the oldest retained event if it is 0; by default, only new
+    /// events are printed
     #[arg(long, value_name = "POSITION")]
     after: Option<u64>,
-    /// Stop after so many events
+    /// Stop after N events
     #[arg(long, value_name = "N")]
     limit: Option<u64>,
 }
@@ -46,7 +47,7 @@ pub(super) async fn run(
         match event {
             Ok(event) => print(&event, output)?,
             Err(error @ ClusterError::EventsLost { .. }) => {
-                note(format_args!("{error}; going on from there"));
+                note(format_args!("{error}; continuing from there"));
                 continue;
             }
             Err(error) => return Err(error.into()),

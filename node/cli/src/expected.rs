@@ -6,7 +6,7 @@ use kotoba_proto::ContentId;
 
 #[derive(Clone, Debug, Default, Args)]
 pub(super) struct Expected {
-    /// Change it only if this is still its version; `get -o json` prints it in full
+    /// Make the change only if the node or edge still has this content id; `get -o json` prints the full content id
     #[arg(long = "if-cid", value_name = "CID")]
     cid: Option<ContentId>,
 }

@@ -10,14 +10,16 @@ use kotoba_proto::value::{ParseValueError, ValueType};
 use crate::property::LIST_SEPARATOR;
 
 /// The part of a long help that says how conditions are written.
-pub(super) const FILTER_HELP: &str = "Condition on a property, repeatable, all must hold: KEY=VALUE, KEY!=VALUE, KEY<VALUE, KEY<=VALUE, KEY>VALUE, KEY>=VALUE, \
-     'KEY in A;B', KEY^=PREFIX, KEY (it exists), !KEY (it is missing). KEY:TYPE names the type of the value, as with \
-     --property; without it, what reads as a number, a boolean, a date or a time is equal to that and to the same text, and < and > \
-     compare it as a number, as a date or time where the property holds such, else as a text. Quote it for the shell";
+pub(super) const FILTER_HELP: &str = "Condition on a property; if it is repeated, all conditions must hold. The forms \
+    are KEY=VALUE, KEY!=VALUE, KEY<VALUE, KEY<=VALUE, KEY>VALUE, KEY>=VALUE, 'KEY in A;B', KEY^=PREFIX, KEY (the \
+    property exists) and !KEY (it is missing). Write KEY:TYPE to give the type of the value, as for --property. \
+    Without a type, a value that looks like a number, boolean, date or time matches both that value and the same \
+    string. With < and >, it is compared as a number, as a date or time if the property holds one, and otherwise as \
+    a string. Quote the condition for the shell";
 
 /// The part of a long help that says how an order is written.
-pub(super) const ORDER_HELP: &str =
-    "Order by properties, the first one first: name,-age is by name, then by age descending; missing ones are last";
+pub(super) const ORDER_HELP: &str = "Sort by these properties; a leading '-' means descending, so name,-age sorts by \
+    name and then by descending age. Rows that lack the property come last";
 
 /// One condition; a few take two filters to say.
 #[derive(Clone, Debug, PartialEq)]
@@ -34,7 +36,7 @@ pub(super) enum ParseFilterError {
          for example age>=30 or born:date<1900-01-01"
     )]
     Form,
-    #[error("{0:?} is no operator; known are = != <> < <= > >= ^= and in")]
+    #[error("{0:?} is not an operator; the operators are = != <> < <= > >= ^= and in")]
     Operator(String),
     #[error("a prefix is a string: write KEY^=PREFIX without a type")]
     Prefix,
@@ -332,7 +334,7 @@ mod tests {
         for text in ["", "!", "=3", "two words", ":int=3", "!age=3"] {
             assert!(error(text).contains("age>=30"), "{text}: {}", error(text));
         }
-        assert!(error("age!30").contains("no operator"), "{}", error("age!30"));
+        assert!(error("age!30").contains("not an operator"), "{}", error("age!30"));
         assert!(error("age:int>x").contains("\"x\""), "{}", error("age:int>x"));
         assert!(error("age:intt=3").contains("known are"));
         assert!(error("age:int^=3").contains("prefix"));

@@ -12,7 +12,7 @@ use serde_json::json;
 use crate::output::Output;
 use crate::{CliError, ClientArgs};
 
-/// Say whether the cluster is healthy; exit code 1 if not
+/// Check whether the cluster is healthy; the exit code is 1 if it is not
 #[derive(Debug, Args)]
 #[command(after_help = "Examples:
   kotoba health

@@ -63,7 +63,7 @@ pub(super) fn of_order(search: &Search) -> Option<String> {
         let (key, direction) = property.rsplit_once(' ')?;
         match direction.to_ascii_lowercase().as_str() {
             "desc" => Some(format!(
-                "no property is named {property:?}; for {key} descending write --order-by=-{key}"
+                "no property is named {property:?}; to sort by {key} in descending order, write --order-by=-{key}"
             )),
             "asc" => Some(format!("no property is named {property:?}; write --order-by {key}")),
             _ => None,
@@ -82,7 +82,7 @@ fn of_query(query: &Query) -> Vec<String> {
         _ => (&[], &[]),
     };
     let of_types = types.iter().filter(|name| name.contains(','));
-    let of_types = of_types.map(|name| format!("no type is named {name:?}; give each type a --type of its own"));
+    let of_types = of_types.map(|name| format!("no type is named {name:?}; repeat --type for each type"));
     filters.iter().flat_map(of_filter).chain(of_types).collect()
 }
 
@@ -102,11 +102,12 @@ fn of_filter(filter: &PropertyFilter) -> Option<String> {
             ];
             let read_as = types.iter().find(|value_type| value_type.parse(&value, ';').is_ok())?;
             Some(format!(
-                "{value} is compared as a text; where {key} is a {read_as}, write {key}:{read_as} before the sign"
+                "{value} is compared as a string; if {key} is a {read_as}, write {key}:{read_as} before the operator"
             ))
         }
         Test::Exists(true) if key.contains('~') => Some(format!(
-            "a property named {key:?} was looked for; there is no ~, and the beginning of a text is KEY^=PREFIX"
+            "searched for a property named {key:?}; ~ is not an operator, so to match the start of a string, write \
+             KEY^=PREFIX"
         )),
         Test::NotEqual(_) | Test::Exists(_) | Test::StartsWith(_) => None,
     }
@@ -118,17 +119,17 @@ fn of_text(key: &str, text: &str) -> Option<String> {
         .any(|quote| text.len() > 1 && text.starts_with(*quote) && text.ends_with(*quote));
     if text.starts_with('=') {
         Some(format!(
-            "the text {text:?} was looked for; a condition has one sign: {key}{text}"
+            "searched for the string {text:?}; to test for equality, write a single '=': {key}{text}"
         ))
     } else if quoted {
-        Some(format!("the text {text} was looked for, with its quotes"))
+        Some(format!("searched for the string {text}, including its quotes"))
     } else if text.to_ascii_lowercase().contains(" and ") {
         Some(format!(
-            "the text {text:?} was looked for; give each condition a --where of its own"
+            "searched for the string {text:?}; to combine conditions, repeat --where for each one"
         ))
     } else if matches!(text, "TRUE" | "True" | "FALSE" | "False") {
         Some(format!(
-            "the text {text} was looked for; for a boolean write {key}={}",
+            "searched for the string {text}; for a boolean, write {key}={}",
             text.to_ascii_lowercase()
         ))
     } else {
@@ -156,8 +157,8 @@ mod tests {
     fn words_from_elsewhere_are_explained() {
         for (condition, told) in [
             ("name==Ann", "name=Ann"),
-            ("name=\"Ann\"", "with its quotes"),
-            ("name=Ann and age=30", "--where of its own"),
+            ("name=\"Ann\"", "including its quotes"),
+            ("name=Ann and age=30", "repeat --where"),
             ("name~An", "^="),
             ("ok=TRUE", "ok=true"),
             ("born>=2020-06-01", "born:date"),

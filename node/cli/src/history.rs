@@ -14,7 +14,7 @@ pub struct HistoryArgs {
     /// Id of the node or edge
     #[arg(value_parser = id::parse)]
     pub(super) id: u64,
-    /// Most versions to print, 1 to 1,000
+    /// Maximum number of versions to print, 1 to 1,000
     #[arg(long, default_value_t = 100, value_parser = clap::value_parser!(u32).range(1..=1000))]
     pub(super) limit: u32,
 }
@@ -32,7 +32,10 @@ pub(super) fn print(
     let records = history.versions.into_iter().map(version_record);
     output.records(records.collect::<Result<Vec<_>, _>>()?)?;
     if let Some(oldest) = oldest.filter(|_| history.more) {
-        eprintln!("kotoba: older versions are left out; go on with --as-of {}", oldest - 1);
+        eprintln!(
+            "kotoba: older versions are left out; to see them, add --as-of {}",
+            oldest - 1
+        );
     }
     Ok(())
 }

@@ -58,7 +58,8 @@ const UNREACHABLE_AFTER: Duration = Duration::from_secs(2);
 /// How to reach a cluster and how to print; every client command takes them.
 #[derive(Clone, Debug, Args)]
 pub struct ClientArgs {
-    /// Address of a member's client port, or several: HOST:PORT,HOST:PORT; https://HOST:PORT for TLS
+    /// Client address of a member, as HOST:PORT, or as https://HOST:PORT for TLS; separate several addresses with
+    /// commas
     #[arg(
         short,
         long,
@@ -69,19 +70,19 @@ pub struct ClientArgs {
         help_heading = "Client"
     )]
     pub cluster: String,
-    /// Output for people, or one JSON object a line for programs
+    /// Output format: a table, or one JSON object per line
     #[arg(short, long, global = true, value_enum, default_value_t = Format::Table, help_heading = "Client")]
     pub output: Format,
-    /// Longest time for one call, its retries included, in seconds
+    /// Timeout of one request, including its retries, in seconds
     #[arg(long, global = true, value_name = "SECONDS", env = "KOTOBA_TIMEOUT_S", default_value_t = 30, value_parser = clap::value_parser!(u64).range(1..=3600), help_heading = "Client")]
     timeout_s: u64,
-    /// What a read must see, and when a write counts as done
+    /// Consistency level, which sets how recent the data of a read must be and when a write counts as done
     #[arg(long, global = true, value_enum, default_value_t = ConsistencyArg::Strong, help_heading = "Client")]
     consistency: ConsistencyArg,
-    /// With read-your-writes: the bookmark that a write printed
+    /// Bookmark that an earlier write printed, for --consistency read-your-writes
     #[arg(long, global = true, value_name = "TIMESTAMP", help_heading = "Client")]
     bookmark: Option<u64>,
-    /// Read the graph as it was at this timestamp, which a write printed as its bookmark
+    /// Read the graph as it was at this timestamp, such as the bookmark that a write printed
     #[arg(long, global = true, value_name = "TIMESTAMP", help_heading = "Client")]
     as_of: Option<u64>,
     #[command(flatten)]
@@ -93,11 +94,11 @@ pub struct ClientArgs {
 
 #[derive(Clone, Copy, Debug, ValueEnum)]
 enum ConsistencyArg {
-    /// The newest state, behind a majority
+    /// Read the latest committed data; this needs a majority of the replicas
     Strong,
-    /// At least as new as --bookmark
+    /// Read data that is at least as recent as --bookmark
     ReadYourWrites,
-    /// One consistent snapshot, about a second old at most
+    /// Read a consistent snapshot that is at most about a second old
     Eventual,
 }
 

@@ -18,7 +18,7 @@ const MAX_LINE_BYTES: u64 = 4_096;
 
 #[derive(Clone, Debug, Args)]
 pub struct LoginArgs {
-    /// Log in as this user, with the password in KOTOBA_PASSWORD or --password-file; else it is asked for
+    /// Log in as this user; the password comes from KOTOBA_PASSWORD, from --password-file or from a prompt
     #[arg(
         id = "login.user",
         long = "user",
@@ -58,7 +58,7 @@ pub struct LoginArgs {
         help_heading = "Login"
     )]
     cert: Option<PathBuf>,
-    /// The key of that certificate, unless its file has it too
+    /// Private key of the --cert certificate, unless the certificate's file also holds the key
     #[arg(
         id = "login.key",
         long = "key",
@@ -83,7 +83,11 @@ impl LoginArgs {
                 .map_err(|error| CliError::Usage(format!("cannot read {}: {error}", file.display())))?,
             (None, Ok(password)) => password,
             (None, Err(_)) if io::stdin().is_terminal() => ask(&format!("Password of {user}: "))?,
-            (None, Err(_)) => return Err(CliError::Usage(format!("--user needs {PASSWORD} or --password-file"))),
+            (None, Err(_)) => {
+                return Err(CliError::Usage(format!(
+                    "--user needs a password: set {PASSWORD} or use --password-file"
+                )));
+            }
         };
         if password.trim_end_matches(['\r', '\n']).is_empty() {
             let source = self
@@ -122,7 +126,7 @@ pub(crate) fn new_password(user: &str) -> Result<String, CliError> {
     }
     match password.trim_end_matches(['\r', '\n']) {
         "" => Err(CliError::Usage(
-            "the new password is empty; --no-password removes one".to_owned(),
+            "the new password is empty; to remove a password, use --no-password".to_owned(),
         )),
         password => Ok(password.to_owned()),
     }

@@ -10,7 +10,7 @@ use kotoba_proto::v1::{MemberHealth, MemberState, MemberStatus};
 use crate::output::{Output, Record};
 use crate::{CliError, ClientArgs};
 
-/// Look at the members of the cluster, and let them go
+/// List, drain and remove the members of the cluster
 #[derive(Debug, Subcommand)]
 pub enum MemberCommand {
     /// List all members with their state, health and load
@@ -18,17 +18,17 @@ pub enum MemberCommand {
   kotoba member list
   kotoba member list -o json | jq .client_address")]
     List(ListArgs),
-    /// Move everything off a member, and show how far it is
+    /// Move all replicas off a member, and show the progress
     #[command(after_help = "Examples:
-  kotoba member drain 4                                refused, with the reason, where the rest could not hold its replicas
-  kotoba member drain 4 --no-wait                      ask for it; watch it with `kotoba member list`")]
+  kotoba member drain 4                                refused if the other members cannot hold its replicas
+  kotoba member drain 4 --no-wait                      return at once; follow it with `kotoba member list`")]
     Drain(LeavingArgs),
-    /// Keep a member that is being drained; what has moved stays where it is until the next rebalance
+    /// Stop draining a member; replicas that have already moved stay where they are until the next rebalance
     #[command(after_help = "Examples:
   kotoba member cancel-drain 4
   kotoba rebalance                                     to give it replicas again")]
     CancelDrain(CancelDrainArgs),
-    /// Remove a drained member, or a failed one on which nothing is left, for ever
+    /// Permanently remove a drained member, or a failed member that has no replicas left
     #[command(after_help = "Examples:
   kotoba member drain 4
   kotoba member remove 4")]
@@ -42,7 +42,7 @@ pub struct ListArgs {}
 pub struct LeavingArgs {
     /// Id of the member, as `kotoba member list` shows it
     pub(super) member_id: u64,
-    /// Only ask for it
+    /// Send the request and return without waiting for it to complete
     #[arg(long)]
     pub(super) no_wait: bool,
 }

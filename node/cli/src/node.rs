@@ -29,24 +29,24 @@ pub enum NodeCommand {
     #[command(after_help = "Examples:
   kotoba node get 1125899906848398 1125899906851935 -o json")]
     Get(GetArgs),
-    /// Print its kept versions, newest first; each is what `--as-of` its timestamp shows
+    /// Print the retained versions of a node, newest first; pass a version's timestamp to `--as-of` to read it
     #[command(after_help = "Examples:
   kotoba node history 1125899906848398 --limit 5 -o json")]
     History(HistoryArgs),
-    /// Set and remove properties and labels; what is not named stays
+    /// Set and remove properties and labels of a node; the others are unchanged
     #[command(after_help = "Examples:
   kotoba node update 1125899906848398 --property age:int=37 --remove-property nickname
   kotoba node update 1125899906848398 --add-label Writer --remove-label Draft")]
     Update(UpdateArgs),
-    /// Delete a node, or all that a search finds
+    /// Delete one node by id, or all nodes that match a search
     #[command(after_help = "Examples:
   kotoba node delete 1125899906848398 --detach
-  kotoba node find --label Draft --count                 how many it would be
+  kotoba node find --label Draft --count                 count the nodes before deleting them
   kotoba node delete --label Draft --detach
   kotoba node delete --label Person --where 'age<3' --where '!name'
 
-Nodes that a search finds are deleted in many transactions, and so are the edges of a node that has more than 100,000: what
-is deleted when the command is stopped stays deleted, and the same command goes on.")]
+The nodes that match a search are deleted in many transactions, and so are the edges of a node that has more than
+100,000 of them. If the command is interrupted, nothing is rolled back. Run it again to delete the rest.")]
     Delete(DeleteArgs),
     /// Search nodes by label and properties
     #[command(after_help = "Examples:
@@ -90,7 +90,7 @@ pub struct UpdateArgs {
     /// Label to remove; repeatable
     #[arg(long = "remove-label", value_name = "LABEL")]
     remove_labels: Vec<String>,
-    /// Drop all properties that are not named here
+    /// Remove all properties that this command does not set
     #[arg(long)]
     replace: bool,
     #[command(flatten)]
@@ -102,13 +102,13 @@ pub struct DeleteArgs {
     /// Id of the node
     #[arg(value_parser = id::parse, required_unless_present_any = ["label", "conditions"])]
     id: Option<u64>,
-    /// All nodes with this label
+    /// Delete all nodes with this label
     // An empty one, as a variable that is not set gives it, would mean all nodes.
     #[arg(short, long, conflicts_with = "id", value_parser = clap::builder::NonEmptyStringValueParser::new())]
     label: Option<String>,
     #[arg(short = 'w', long = "where", value_name = "CONDITION", help = FILTER_HELP, conflicts_with = "id")]
     conditions: Vec<FilterArg>,
-    /// Delete the node's edges with it; without this a node that has edges is refused
+    /// Also delete the node's edges; without this flag, a node that has edges cannot be deleted
     #[arg(long)]
     detach: bool,
     #[command(flatten)]
@@ -198,7 +198,9 @@ async fn delete(
 ) -> Result<(), CliError> {
     let Some(id) = args.id else {
         if !args.expected.bytes().is_empty() {
-            return Err(CliError::Usage("--if-cid is for one node, named by its id".into()));
+            return Err(CliError::Usage(
+                "--if-cid applies to a single node: give the node's id instead of a search".into(),
+            ));
         }
         Among::Nodes(args.label.as_ref())
             .type_bounds(cluster, &mut args.conditions)

@@ -13,26 +13,26 @@ use crate::output::{Output, Record};
 use crate::traverse::MAX_DEPTH;
 use crate::{CliError, ClientArgs, id};
 
-/// Find one shortest path between two nodes; always the same one as long as the graph does not change
+/// Find one shortest path between two nodes; the same graph always gives the same path
 #[derive(Debug, Args)]
 #[command(after_help = "Examples:
   kotoba path 1125899906848398 1125899906851935
   kotoba path 1125899906848398 1125899906851935 --direction out --type KNOWS --max-depth 12
   kotoba path 1125899906848398 1125899906851935 -o json | jq 'select(.kind == \"edge\")'")]
 pub struct PathArgs {
-    /// Id of the node it starts at
+    /// Id of the start node
     #[arg(value_parser = id::parse)]
     from: u64,
-    /// Id of the node it ends at
+    /// Id of the end node
     #[arg(value_parser = id::parse)]
     to: u64,
-    /// Which way to follow edges, seen from the start
+    /// Direction in which to follow edges, seen from the start node
     #[arg(short, long, value_enum, default_value_t = DirectionArg::Both)]
     direction: DirectionArg,
     /// Only edges of this type; repeatable
     #[arg(short, long = "type", value_name = "TYPE")]
     types: Vec<String>,
-    /// Most edges of the path, 1 to 32
+    /// Maximum number of edges in the path, 1 to 32
     #[arg(long, default_value_t = 8, value_parser = clap::value_parser!(u32).range(1..=MAX_DEPTH))]
     max_depth: u32,
 }

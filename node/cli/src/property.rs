@@ -11,8 +11,9 @@ use crate::CliError;
 pub(super) const LIST_SEPARATOR: char = ';';
 
 /// The part of a long help that says how properties are written.
-pub(super) const PROPERTY_HELP: &str = "KEY=VALUE or KEY:TYPE=VALUE, repeatable. Types: string (default), int, float, bool, null, bytes (hex), \
-     date, localtime, time, localdatetime, datetime, duration, point, json; with [] a list, its elements divided by ';' (quote it for the shell)";
+pub(super) const PROPERTY_HELP: &str = "A value, as KEY=VALUE or KEY:TYPE=VALUE; repeatable. The types are string \
+    (the default), int, float, bool, null, bytes (hex), date, localtime, time, localdatetime, datetime, duration, \
+    point and json. Add [] to the type for a list, separate its elements with ';', and quote it for the shell";
 
 /// One `KEY[:TYPE]=VALUE`.
 #[derive(Clone, Debug, PartialEq)]

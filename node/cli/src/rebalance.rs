@@ -17,20 +17,20 @@ use crate::{CliError, ClientArgs};
 /// Often enough for a person who watches.
 const ASK_EVERY: Duration = Duration::from_millis(500);
 
-/// Start moving partitions to where they belong; watch it with --wait, or with `kotoba status`
+/// Start moving replicas to spread them evenly over the members; follow the moves with --wait or `kotoba status`
 #[derive(Debug, Args)]
 #[command(after_help = "Examples:
   kotoba rebalance --dry-run
   kotoba rebalance
-  kotoba rebalance --wait                              until everything is where it belongs")]
+  kotoba rebalance --wait                              wait until all moves have finished")]
 pub struct RebalanceArgs {
-    /// Only say what would move
+    /// Only show what would move
     #[arg(long)]
     dry_run: bool,
-    /// Come back when nothing is left to move
+    /// Wait until all moves have finished
     #[arg(long, conflicts_with = "dry_run")]
     wait: bool,
-    /// Peer address to ask; default: the leader's, as `kotoba status` knows it
+    /// Peer address to send the request to; by default, that of the leader that `kotoba status` shows
     #[arg(long, value_name = "PEER_ADDR")]
     peer: Option<String>,
 }
@@ -95,7 +95,8 @@ async fn until_balanced(
             Next::AwaitMember(id) => {
                 if awaited.replace(id) != Some(id) {
                     bar.say(&format!(
-                        "waiting for member {id}, which joins; if its process is gone for good: kotoba member remove {id}"
+                        "waiting for member {id}, which is joining; if its process is permanently gone, run: \
+                         kotoba member remove {id}"
                     ));
                 }
                 balance_line(&status)

@@ -65,7 +65,8 @@ impl Among<'_> {
             readings.dedup();
             if let [(taken, _), (other, _), ..] = &readings[..] {
                 eprintln!(
-                    "kotoba: {key} has several types, and only {taken} is compared; for another write {key}:{other}"
+                    "kotoba: {key} has several types, and only {taken} is compared; to compare another type, write \
+                     {key}:{other}"
                 );
             }
             if let Some((_, value)) = readings.into_iter().next() {

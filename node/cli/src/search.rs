@@ -19,18 +19,18 @@ pub(super) const PAGE_ROWS: u64 = 10_000;
 /// How much of an answer a search prints.
 #[derive(Clone, Debug, Args)]
 pub(super) struct Show {
-    /// Most rows to print; 0 for all in one answer
+    /// Maximum number of rows to print; 0 fetches all rows in one request
     #[arg(long, default_value_t = DEFAULT_LIMIT)]
     limit: u64,
-    /// Only count; the limit does not apply
+    /// Print only the number of matches; --limit does not apply
     #[arg(long, conflicts_with_all = ["cursor", "all", "order_by"])]
     count: bool,
     #[arg(long, value_name = "KEY,-KEY", value_delimiter = ',', allow_hyphen_values = true, help = ORDER_HELP)]
     order_by: Vec<OrderArg>,
-    /// Go on where an earlier answer stopped, at its snapshot: as it printed it, for the same search
+    /// Continue the same search, at the same snapshot, from the cursor that it printed
     #[arg(long, value_name = "CURSOR")]
     cursor: Option<Cursor>,
-    /// All rows, page by page; as JSON they are printed as they come
+    /// Fetch all rows, page by page; with JSON output, rows are printed as they arrive
     #[arg(long, conflicts_with = "limit")]
     all: bool,
 }
@@ -122,7 +122,7 @@ async fn print_page<W: Write>(
     }
     list.finish()?;
     match rows.cursor() {
-        Some(cursor) => eprintln!("kotoba: stopped at {limit} rows; go on with --cursor {cursor} or take --all"),
+        Some(cursor) => eprintln!("kotoba: stopped at {limit} rows; continue with --cursor {cursor} or use --all"),
         None if has_no_pages && limit > 0 && printed >= limit => {
             eprintln!("kotoba: at most {limit} rows are printed; ask for more with --limit N or --all");
         }

@@ -10,13 +10,13 @@ use serde_json::{Value, json};
 use crate::output::{Format, Output, Record};
 use crate::{CliError, ClientArgs, member, table};
 
-/// Show members, replication and moves
+/// Show the state of the members, of replication and of partition moves
 #[derive(Debug, Args)]
 #[command(after_help = "Examples:
   kotoba status
   kotoba status --partitions
   kotoba status -o json | jq .replication
-  kotoba member list                                   addresses, versions and disks of the members, too")]
+  kotoba member list                                   also shows the members' addresses, versions and disks")]
 pub struct StatusArgs {
     /// Also list every partition with its replicas
     #[arg(long)]

@@ -16,7 +16,7 @@ use crate::{CliError, ClientArgs, id};
 /// Deepest traversal and longest path that members accept.
 pub(super) const MAX_DEPTH: i64 = 32;
 
-/// Walk the graph breadth first from some nodes; each node once, at its smallest depth
+/// Traverse the graph breadth first from the given nodes, and print each node once, at its smallest depth
 #[derive(Debug, Args)]
 #[command(after_help = "Examples:
   kotoba traverse 1125899906848398 --type KNOWS --max-depth 3
@@ -28,30 +28,30 @@ pub struct TraverseArgs {
     /// Ids of the nodes to start from
     #[arg(required = true, value_name = "ID", value_parser = id::parse)]
     start: Vec<u64>,
-    /// Which way to follow edges
+    /// Direction in which to follow edges
     #[arg(short, long, value_enum, default_value_t = DirectionArg::Both)]
     direction: DirectionArg,
     /// Only follow edges of this type; repeatable
     #[arg(short, long = "type", value_name = "TYPE")]
     types: Vec<String>,
-    /// Smallest depth to print; 0 prints the start too
+    /// Minimum depth to print; 0 includes the start nodes
     #[arg(long, default_value_t = 1, value_parser = clap::value_parser!(u32).range(0..=MAX_DEPTH))]
     min_depth: u32,
-    /// How far to walk, 1 to 32
+    /// Maximum depth to traverse, 1 to 32
     #[arg(long, default_value_t = 1, value_parser = clap::value_parser!(u32).range(1..=MAX_DEPTH))]
     max_depth: u32,
-    /// Only print nodes with this label; repeatable, all are needed
+    /// Only print nodes with this label; if it is repeated, a node must have all the labels
     #[arg(short, long = "label", value_name = "LABEL")]
     labels: Vec<String>,
     #[arg(short = 'w', long = "where", value_name = "CONDITION", help = FILTER_HELP)]
     conditions: Vec<FilterArg>,
-    /// Condition on the edges that are followed, written as with --where; repeatable
+    /// Only follow edges that meet this condition, written as for --where; repeatable
     #[arg(long, value_name = "CONDITION")]
     edge_where: Vec<FilterArg>,
-    /// Do not walk through nodes that --label and --where leave out
+    /// Do not traverse through nodes that --label or --where exclude
     #[arg(long)]
     prune: bool,
-    /// Most edges looked at of one node, of each direction and type; 0 for all
+    /// Maximum number of edges to examine per node, direction and type; 0 means no limit
     #[arg(long, value_name = "EDGES", default_value_t = 0)]
     fan_out: u32,
     #[command(flatten)]
@@ -77,7 +77,10 @@ pub(super) async fn run(
 impl TraverseArgs {
     fn query(self) -> Result<Traverse, CliError> {
         if self.min_depth > self.max_depth {
-            let message = format!("--min-depth {} is above --max-depth {}", self.min_depth, self.max_depth);
+            let message = format!(
+                "--min-depth {} is greater than --max-depth {}",
+                self.min_depth, self.max_depth
+            );
             return Err(CliError::Usage(message));
         }
         Ok(Traverse {

@@ -9,7 +9,7 @@ use crate::admin::Admin;
 use crate::output::{Output, Record};
 use crate::{CliError, ClientArgs};
 
-/// Ask one process, by its peer address, who it is and whether it belongs to a cluster
+/// Show the identity of the process at a peer address, and whether it belongs to a cluster
 #[derive(Debug, Args)]
 #[command(after_help = "Examples:
   kotoba who-am-i 127.0.0.1:7600")]

@@ -12,9 +12,9 @@ use super::Cli;
 #[derive(Debug, Args)]
 #[command(after_help = "\
 Examples:
-  kotoba completion bash     to be sourced: source <(...), in .bashrc for good
-  kotoba completion zsh      to a file _kotoba on the fpath
-  kotoba completion fish     to a file ~/.config/fish/completions/kotoba.fish")]
+  kotoba completion bash     load it with source <(...), for example in .bashrc
+  kotoba completion zsh      save it as _kotoba in a folder on the fpath
+  kotoba completion fish     save it as ~/.config/fish/completions/kotoba.fish")]
 pub struct CompletionArgs {
     shell: Shell,
 }

@@ -15,7 +15,7 @@ use crate::config::table::{Row, rows};
   kotoba config
   kotoba config --table")]
 pub struct ConfigArgs {
-    /// As a table (Markdown), with the flag and the environment variable of each
+    /// Print a Markdown table instead, with the flag and the environment variable of each setting
     #[arg(long)]
     table: bool,
 }
@@ -34,7 +34,7 @@ pub(super) fn run(args: ConfigArgs, output: &mut Output<impl Write>) -> Result<(
 fn as_file(rows: &[Row]) -> String {
     let mut text = "\
 # Settings of `kotoba serve`, with their defaults. An unknown key is refused.
-# Each has an environment variable and a flag that win over this file: see docs/settings.md, or `kotoba config --table`.
+# Each has an environment variable and a flag that override this file: see docs/settings.md or `kotoba config --table`.
 "
     .to_owned();
     let mut section = "";
@@ -56,10 +56,14 @@ fn as_table(rows: &[Row]) -> String {
 
 Written by scripts/generate.sh from the code; edits are overwritten.
 
-A flag of `kotoba serve` wins over its environment variable, that over the line in the file (`--config FILE`,
-`KOTOBA_CONFIG`), that over the default. In the file `a.b` is the key `b` of the table `[a]`; an unknown key is refused.
-`--address IP:PORT` (`KOTOBA_ADDRESS`) stands for all three listen addresses: PORT for members, PORT + 100 for clients,
-PORT + 80 for probes and metrics. `kotoba config` prints the defaults as a file.
+Each setting of `kotoba serve` can be given as a flag, as an environment variable, or in a TOML settings file
+(`--config FILE` or `KOTOBA_CONFIG`). A flag overrides the variable, the variable overrides the file, and the file
+overrides the default. `kotoba config` prints the defaults as a settings file.
+
+In the file, a key written here as `a.b` is the key `b` of the table `[a]`. An unknown key is an error.
+
+`--address IP:PORT` (`KOTOBA_ADDRESS`) sets three listen addresses together: PORT for other members, PORT + 100 for
+clients, and PORT + 80 for probes and metrics.
 
 | key in the file | flag | environment variable | default | meaning |
 |---|---|---|---|---|

@@ -12,26 +12,26 @@ use crate::listen::ListenError;
 /// Enough to see zones, moves and failures; more members in one process only share its CPU.
 const MAX_MEMBERS: i64 = 9;
 
-/// Run a cluster of several members in one process
+/// Run a development cluster of several members in one process
 #[derive(Clone, Debug, Args)]
 #[command(after_help = "Examples:
   kotoba dev
   kotoba dev --members 1 --keep
   kotoba dev --data-dir ./play
-  kotoba dev --address 127.0.0.1:8600     beside another one: console 8680, Bolt 8687, clients 8700
+  kotoba dev --address 127.0.0.1:8600     a second cluster: console 8680, Bolt 8687, clients 8700
 
-Without --keep or --data-dir all data is gone when it ends.")]
+Without --keep or --data-dir, all data is deleted when the command exits.")]
 pub struct DevArgs {
     /// Number of members, 1 to 9
     #[arg(long, default_value_t = 3, value_parser = clap::value_parser!(u8).range(1..=MAX_MEMBERS))]
     pub members: u8,
-    /// The peer address of the first member, as for `kotoba serve`; each next member has the next port
+    /// Peer address of the first member, as for `kotoba serve`; each further member uses the next port
     #[arg(long, value_name = "IP:PORT", default_value = "127.0.0.1:7600")]
     pub address: SocketAddr,
-    /// Web pages of your own that may use the database, for example http://localhost:3000
+    /// Origins of your own web pages that may use the database, for example http://localhost:3000
     #[arg(long, value_name = "ORIGIN", env = "KOTOBA_ALLOWED_ORIGINS", value_delimiter = ',')]
     pub allowed_origins: Vec<String>,
-    /// Keep the data here
+    /// Keep the data in this folder
     #[arg(long, value_name = "DIR")]
     pub data_dir: Option<PathBuf>,
     /// Keep the data in ~/.local/share/kotoba/dev

@@ -58,7 +58,7 @@ async fn read_disks(directories: &[PathBuf], scratch: &Path) -> Result<Disks, St
         disks.locks.extend(lock);
         if number > 0 && cluster_id != disks.cluster_id {
             return Err(format!(
-                "{place} is of cluster {cluster_id}, and the disks before it of {}",
+                "{place} belongs to cluster {cluster_id}, but the disks listed before it belong to {}",
                 disks.cluster_id
             ));
         }
@@ -68,7 +68,7 @@ async fn read_disks(directories: &[PathBuf], scratch: &Path) -> Result<Disks, St
         disks.cluster_id = cluster_id;
         if let Some(cause) = disk.log_failure() {
             let remark =
-                format!("the log of {place} is not read, so the writes of its last minute may be missing: {cause}");
+                format!("the log of {place} is not readable, so the writes of its last minute may be missing: {cause}");
             disks.remarks.push(remark);
         }
         for (group, id) in disk.replicas() {
@@ -87,7 +87,7 @@ async fn read_disks(directories: &[PathBuf], scratch: &Path) -> Result<Disks, St
                 }),
                 Err(cause) => disks
                     .remarks
-                    .push(format!("{group} in {place} is not read: {}", error_chain(&*cause))),
+                    .push(format!("{group} in {place} is not readable: {}", error_chain(&*cause))),
             }
         }
     }
@@ -106,6 +106,6 @@ fn stopped_member(directory: &Path) -> Result<(Assignment, Option<File>), String
         .map_err(|error| format!("{}; is {place} the data directory of a member?", error_chain(&error)))?;
     let assignment = identity
         .assignment()
-        .ok_or_else(|| format!("{place} is an empty disk, of no cluster: leave it out"))?;
+        .ok_or_else(|| format!("{place} is an empty disk that belongs to no cluster: leave it out"))?;
     Ok((assignment.clone(), lock))
 }

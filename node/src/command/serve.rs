@@ -15,17 +15,19 @@ use crate::config::{self, Config, ListenSettings, Settings, SettingsError};
 /// Run one member of a cluster
 #[derive(Clone, Debug, Default, Args)]
 #[command(after_help = "Examples:
-  kotoba serve                                         one member on loopback, data in ./kotoba-data;
-  kotoba bootstrap 127.0.0.1:7600                      this, once, makes it a database
+  kotoba serve                                         run one member on loopback, with data in ./kotoba-data
+  kotoba bootstrap 127.0.0.1:7600                      then initialize it as a cluster, once
   kotoba serve --config /etc/kotoba/kotoba.toml
   kotoba serve --node-id node1 --address 127.0.0.1:7601 --data-dir d1 --peers 127.0.0.1:7602,127.0.0.1:7603
 
-A flag wins over its environment variable, that over the file, that over the default. `kotoba config` prints all settings, and docs/settings.md is a table of them.")]
+A flag overrides its environment variable, the variable overrides the settings file, and the file overrides the
+default. `kotoba config` prints all settings, and docs/settings.md describes them.")]
 pub struct ServeArgs {
     /// Settings file (TOML)
     #[arg(long, value_name = "FILE", env = "KOTOBA_CONFIG")]
     pub config: Option<PathBuf>,
-    /// All ports in one: other members speak to PORT, probes to PORT + 80, clients to PORT + 100
+    /// Set the listen addresses together: other members connect to PORT, HTTP (probes and metrics) uses PORT + 80, and
+    /// clients connect to PORT + 100
     #[arg(long, value_name = "IP:PORT", env = "KOTOBA_ADDRESS")]
     pub address: Option<SocketAddr>,
     #[command(flatten)]

@@ -255,7 +255,7 @@ impl LogSettings {
         let default = LogConfig::default();
         let filter = self.filter.unwrap_or(default.filter);
         if let Err(error) = EnvFilter::try_new(&filter) {
-            let problem = format!("= {filter:?} is no filter ({error}); write for example info");
+            let problem = format!("= {filter:?} is not a valid log filter ({error}); write for example info");
             return Err(Impossible::new("log.filter", problem));
         }
         Ok(LogConfig {
@@ -297,8 +297,10 @@ fn peers(typed: Option<Vec<String>>, own_client_address: &str) -> Result<Vec<Str
         return Err(not_an_address("peers", peer, "10.0.0.2:7600,10.0.0.3:7600"));
     }
     if peers.iter().any(|peer| peer == own_client_address) {
-        let problem =
-            format!("has {own_client_address}, this member's port for clients: name the ports for members (--address)");
+        let problem = format!(
+            "has {own_client_address}, which is this member's address for clients: list the addresses for \
+             members (--address) instead"
+        );
         return Err(Impossible::new("peers", problem));
     }
     Ok(peers)
@@ -311,7 +313,9 @@ fn has_ipv6() -> bool {
 fn origins(typed: Option<Vec<String>>) -> Result<Vec<String>, Impossible> {
     let origin = |typed: &String| {
         let problem = || {
-            format!("has {typed:?}, which is no origin: write it as https://app.example.com or http://localhost:3000")
+            format!(
+                "has {typed:?}, which is not an origin: write it as https://app.example.com or http://localhost:3000"
+            )
         };
         super::origin::canonical(typed).ok_or_else(|| Impossible::new("bolt.allowed_origins", problem()))
     };
@@ -341,7 +345,9 @@ fn advertise(
         Some(value) if is_host_and_port(&value) => Ok(value),
         Some(value) => Err(not_an_address(key, &value, "kotoba-0.kotoba-peers:7600")),
         None if listen.ip().is_unspecified() => {
-            let problem = format!("must be set where {listen_key} is {listen}: others must know a host name to dial");
+            let problem = format!(
+                "must be set if {listen_key} is {listen}, because others need a host name or address to connect to"
+            );
             Err(Impossible::new(key, problem))
         }
         None => Ok(listen.to_string()),

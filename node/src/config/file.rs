@@ -15,22 +15,24 @@ use super::{AccessSettings, DEFAULT_CLIENT_PORT, DEFAULT_HTTP_PORT, DEFAULT_PEER
 #[derive(Clone, Debug, Default, PartialEq, Args, Deserialize, Serialize)]
 #[serde(deny_unknown_fields, default)]
 pub struct Settings {
-    /// Where this member keeps its data; one process a directory
+    /// Directory in which this member stores its data. Only one process can use a directory at a time
     #[arg(long, value_name = "DIR", env = "KOTOBA_DATA_DIR")]
     pub data_dir: Option<PathBuf>,
-    /// Failure zone; the replicas of a partition are spread over zones first
+    /// Failure zone of this member. The replicas of a partition are placed in different zones if possible
     #[arg(long, value_name = "ZONE", env = "KOTOBA_ZONE")]
     pub zone: Option<String>,
-    /// A name for people; never an id
+    /// Display name of this member. It is not the member id, which the cluster assigns
     #[arg(long, value_name = "NAME", env = "KOTOBA_NODE_ID")]
     pub node_id: Option<String>,
-    /// The peer address (--address) of every member of a hand-made cluster; this one's own may be among them. Empty under an operator
+    /// Peer addresses (--address) of all members of a cluster that runs without the operator. The list may include this
+    /// member's own address. Leave it empty under the operator
     #[arg(long, value_name = "HOST:PORT", env = "KOTOBA_PEERS", value_delimiter = ',')]
     pub peers: Option<Vec<String>>,
-    /// Longest time that a request of a client may take, in milliseconds
+    /// Maximum duration of a client's request, in milliseconds
     #[arg(long, value_name = "MS", env = "KOTOBA_REQUEST_TIMEOUT_MS")]
     pub request_timeout_ms: Option<u64>,
-    /// Memory of the member, for caches and requests, in MiB; 0: three quarters of the container's limit, else 2048
+    /// Memory for caches and requests, in MiB. 0 means three quarters of the container's memory limit, or 2048 if there
+    /// is no limit
     #[arg(long, value_name = "MIB", env = "KOTOBA_MEMORY_MIB")]
     pub memory_mib: Option<u64>,
     #[command(flatten)]
@@ -57,7 +59,7 @@ pub struct Settings {
 #[command(next_help_heading = "Addresses")]
 #[serde(deny_unknown_fields, default)]
 pub struct ListenSettings {
-    /// Where other members speak to this one
+    /// Address on which this member listens for other members
     #[arg(
         id = "listen.peer",
         long = "peer-listen",
@@ -65,7 +67,7 @@ pub struct ListenSettings {
         env = "KOTOBA_PEER_LISTEN"
     )]
     pub peer: Option<String>,
-    /// Where clients speak to this member
+    /// Address on which this member listens for gRPC clients, such as the `kotoba` command
     #[arg(
         id = "listen.client",
         long = "client-listen",
@@ -73,7 +75,8 @@ pub struct ListenSettings {
         env = "KOTOBA_CLIENT_LISTEN"
     )]
     pub client: Option<String>,
-    /// Where Neo4j's drivers connect, or "off"; unless set, 13 below a client port of 7700 to 7706, if that port is free
+    /// Address on which this member listens for Bolt (Neo4j drivers), or "off". If it is unset and the client port is
+    /// 7700 to 7706, Bolt uses the client port minus 13, provided that this port is free
     #[arg(
         id = "listen.bolt",
         long = "bolt-listen",
@@ -81,7 +84,8 @@ pub struct ListenSettings {
         env = "KOTOBA_BOLT_LISTEN"
     )]
     pub bolt: Option<String>,
-    /// Probes and metrics; for loopback also the console, Bolt over WebSocket and the Query API
+    /// Address of the HTTP port, which serves probes and metrics. For clients on loopback it also serves the console,
+    /// Bolt over WebSocket and the Query API
     #[arg(
         id = "listen.http",
         long = "http-listen",
@@ -89,7 +93,7 @@ pub struct ListenSettings {
         env = "KOTOBA_HTTP_LISTEN"
     )]
     pub http: Option<String>,
-    /// A port on 0.0.0.0 takes IPv6 too, where the machine has it
+    /// Also accept IPv6 connections on ports that listen on 0.0.0.0, if the machine has IPv6
     #[arg(
         id = "listen.dual_stack",
         long = "dual-stack",
@@ -97,7 +101,7 @@ pub struct ListenSettings {
         env = "KOTOBA_DUAL_STACK"
     )]
     pub dual_stack: Option<bool>,
-    /// The HTTP port serves the console, WebSocket and the Query API to every address, not to loopback alone
+    /// Serve the console, Bolt over WebSocket and the Query API to clients at any address, not only on loopback
     #[arg(
         id = "listen.http_open_to_all",
         long = "http-open-to-all",
@@ -105,7 +109,7 @@ pub struct ListenSettings {
         env = "KOTOBA_HTTP_OPEN_TO_ALL"
     )]
     pub http_open_to_all: Option<bool>,
-    /// Connections of clients that are taken at a time; more are told so and closed
+    /// Maximum number of open client connections. Further connections receive an error and are closed
     #[arg(
         id = "listen.max_connections",
         long = "max-connections",
@@ -122,7 +126,7 @@ impl ListenSettings {
         match address.port() <= highest {
             true => Ok(()),
             false => Err(format!(
-                "{address} is too high: the port for clients lies 100 above it; choose a port up to {highest}"
+                "{address} is too high: the port for clients is 100 above it; choose a port up to {highest}"
             )),
         }
     }
@@ -150,7 +154,8 @@ impl ListenSettings {
 #[command(next_help_heading = "Addresses")]
 #[serde(deny_unknown_fields, default)]
 pub struct AdvertiseSettings {
-    /// What other members dial: the listen address unless set; needed where that is 0.0.0.0
+    /// Address that other members use to reach this member. It defaults to the listen address, and must be set if that
+    /// is 0.0.0.0
     #[arg(
         id = "advertise.peer",
         long = "peer-advertise",
@@ -158,7 +163,8 @@ pub struct AdvertiseSettings {
         env = "KOTOBA_PEER_ADVERTISE"
     )]
     pub peer: Option<String>,
-    /// What clients dial: the listen address unless set; needed where that is 0.0.0.0
+    /// Address that clients use to reach this member. It defaults to the listen address, and must be set if that is
+    /// 0.0.0.0
     #[arg(
         id = "advertise.client",
         long = "client-advertise",
@@ -172,7 +178,8 @@ pub struct AdvertiseSettings {
 #[command(next_help_heading = "Addresses")]
 #[serde(deny_unknown_fields, default)]
 pub struct BoltSettings {
-    /// Web pages beside the console that may use WebSocket and the Query API, by their origins, for example https://app.example.com
+    /// Origins of web pages, other than the console, that may use Bolt over WebSocket and the Query API, for example
+    /// https://app.example.com
     #[arg(
         id = "bolt.allowed_origins",
         long = "allowed-origins",
@@ -187,7 +194,7 @@ pub struct BoltSettings {
 #[command(next_help_heading = "Membership")]
 #[serde(deny_unknown_fields, default)]
 pub struct MembershipSettings {
-    /// What counts as one heartbeat when silence is judged, in milliseconds
+    /// Length of one heartbeat interval for failure detection, in milliseconds
     #[arg(
         id = "membership.heartbeat_interval_ms",
         long = "heartbeat-interval-ms",
@@ -195,7 +202,7 @@ pub struct MembershipSettings {
         env = "KOTOBA_HEARTBEAT_INTERVAL_MS"
     )]
     pub heartbeat_interval_ms: Option<u64>,
-    /// How often the meta leader judges who is silent, in milliseconds
+    /// How often the leader of the meta group checks for members that have stopped answering, in milliseconds
     #[arg(
         id = "membership.failure_detection_interval_ms",
         long = "failure-detection-interval-ms",
@@ -203,7 +210,7 @@ pub struct MembershipSettings {
         env = "KOTOBA_FAILURE_DETECTION_INTERVAL_MS"
     )]
     pub failure_detection_interval_ms: Option<u64>,
-    /// Silent for so many heartbeats: suspected
+    /// Number of heartbeat intervals without an answer after which a member is marked as suspected
     #[arg(
         id = "membership.max_missed_heartbeats",
         long = "max-missed-heartbeats",
@@ -211,7 +218,7 @@ pub struct MembershipSettings {
         env = "KOTOBA_MAX_MISSED_HEARTBEATS"
     )]
     pub max_missed_heartbeats: Option<u32>,
-    /// Silent for so long: failed, in milliseconds
+    /// Time without an answer after which a member is marked as failed, in milliseconds
     #[arg(
         id = "membership.failure_timeout_ms",
         long = "failure-timeout-ms",
@@ -219,7 +226,8 @@ pub struct MembershipSettings {
         env = "KOTOBA_FAILURE_TIMEOUT_MS"
     )]
     pub failure_timeout_ms: Option<u64>,
-    /// Failed for so long: its replicas are placed elsewhere, where enough members are left, in seconds; 0 is never
+    /// Time after which the replicas of a failed member are rebuilt on other members, if enough members remain, in
+    /// seconds. 0 means never
     #[arg(
         id = "membership.replacement_after_s",
         long = "replacement-after-s",
@@ -235,7 +243,8 @@ pub struct MembershipSettings {
         env = "KOTOBA_BALANCE_LEADERS"
     )]
     pub balance_leaders: Option<bool>,
-    /// An upgrade is finished, with no way back, when all members have run the new release for so long, in seconds; 0 is never
+    /// Time for which all members must run a new release before the upgrade is finished automatically, in seconds. A
+    /// finished upgrade cannot be rolled back. 0 means never
     #[arg(
         id = "membership.upgrade_window_s",
         long = "upgrade-window-s",
@@ -249,7 +258,8 @@ pub struct MembershipSettings {
 #[command(next_help_heading = "Storage")]
 #[serde(deny_unknown_fields, default)]
 pub struct StorageSettings {
-    /// Memory for the caches of all state files together, in MiB; by default at most a quarter of memory_mib
+    /// Total memory for caching the state files, which hold the graph, in MiB. The default is limited to a quarter of
+    /// memory_mib
     #[arg(
         id = "storage.state_cache_mib",
         long = "state-cache-mib",
@@ -257,7 +267,8 @@ pub struct StorageSettings {
         env = "KOTOBA_STATE_CACHE_MIB"
     )]
     pub state_cache_mib: Option<u64>,
-    /// Memory for the newest entries of the log, so that followers in step are not fed from the disk, in MiB
+    /// Memory for caching the newest Raft log entries, in MiB. Up-to-date followers are served from this cache instead
+    /// of from disk
     #[arg(
         id = "storage.log_cache_mib",
         long = "log-cache-mib",
@@ -265,7 +276,8 @@ pub struct StorageSettings {
         env = "KOTOBA_LOG_CACHE_MIB"
     )]
     pub log_cache_mib: Option<u64>,
-    /// What this member may send of its replicas when they are copied to another, so that clients do not feel it, in MiB a second
+    /// Maximum rate at which this member sends copies of its replicas to other members, in MiB per second. The limit
+    /// keeps copying from slowing down clients
     #[arg(
         id = "storage.snapshot_mib_per_s",
         long = "snapshot-mib-per-s",
@@ -273,7 +285,7 @@ pub struct StorageSettings {
         env = "KOTOBA_SNAPSHOT_MIB_PER_S"
     )]
     pub snapshot_mib_per_s: Option<u64>,
-    /// How long old versions stay readable, in seconds; two minutes at least
+    /// How long old versions of nodes and relationships stay readable, in seconds. The minimum is 120
     #[arg(
         id = "storage.history_retention_s",
         long = "history-retention-s",
@@ -281,7 +293,8 @@ pub struct StorageSettings {
         env = "KOTOBA_HISTORY_RETENTION_S"
     )]
     pub history_retention_s: Option<u64>,
-    /// The least time between two digests of a partition that its replicas compare, in seconds; where nothing changes none is made
+    /// Minimum time between two comparisons of the replicas of a partition by their digests, in seconds. No digest is
+    /// computed while the partition does not change
     #[arg(
         id = "storage.digest_interval_s",
         long = "digest-interval-s",
@@ -289,7 +302,8 @@ pub struct StorageSettings {
         env = "KOTOBA_DIGEST_INTERVAL_S"
     )]
     pub digest_interval_s: Option<u64>,
-    /// In this time every replica is read whole once, and each soon after a start, to find what its disk has damaged, in seconds; 0 is never
+    /// Interval at which every replica is read in full (scrubbed) to detect disk damage, in seconds. Each replica is
+    /// also scrubbed soon after the member starts. 0 means never
     #[arg(
         id = "storage.scrub_interval_s",
         long = "scrub-interval-s",
@@ -297,7 +311,7 @@ pub struct StorageSettings {
         env = "KOTOBA_SCRUB_INTERVAL_S"
     )]
     pub scrub_interval_s: Option<u64>,
-    /// How fast replicas are read for that, in MiB a second
+    /// Rate at which replicas are read during a scrub, in MiB per second
     #[arg(
         id = "storage.scrub_mib_per_s",
         long = "scrub-mib-per-s",
@@ -305,7 +319,8 @@ pub struct StorageSettings {
         env = "KOTOBA_SCRUB_MIB_PER_S"
     )]
     pub scrub_mib_per_s: Option<u64>,
-    /// What is kept free on the file system of the data directory, in MiB: with less, writes are refused and reads go on; at most a twentieth of it is kept, or 64 MiB
+    /// Space to keep free on the file system of the data directory, in MiB. With less free space, writes are refused
+    /// and reads continue. The reserve is limited to 5% of the file system or 64 MiB, whichever is larger
     #[arg(
         id = "storage.reserve_mib",
         long = "reserve-mib",
@@ -319,7 +334,7 @@ pub struct StorageSettings {
 #[command(next_help_heading = "Queries")]
 #[serde(deny_unknown_fields, default)]
 pub struct QuerySettings {
-    /// Most rows that one query may answer; a client asks for more in pages
+    /// Maximum number of rows that one query may return. A client can fetch more rows in pages
     #[arg(
         id = "queries.max_rows",
         long = "query-max-rows",
@@ -327,7 +342,7 @@ pub struct QuerySettings {
         env = "KOTOBA_QUERY_MAX_ROWS"
     )]
     pub max_rows: Option<u64>,
-    /// Memory of one query, in MiB; what it orders must fit half of it
+    /// Memory limit of one query, in MiB. The rows that a query sorts must fit into half of it
     #[arg(
         id = "queries.memory_mib",
         long = "query-memory-mib",
@@ -335,8 +350,8 @@ pub struct QuerySettings {
         env = "KOTOBA_QUERY_MEMORY_MIB"
     )]
     pub memory_mib: Option<u64>,
-    /// Leaders answer reads within leases, and ask a majority only where these are over; false where
-    /// machines may be halted together with their clocks for more than a tenth of a second, as a virtual machine is when it is moved
+    /// Let a leader answer reads without contacting a majority while its lease is valid. Set it to false if a machine
+    /// can be paused together with its clock for more than 0.1 s, as in the live migration of a virtual machine
     #[arg(
         id = "queries.lease_reads",
         long = "lease-reads",
@@ -353,7 +368,7 @@ pub struct LogSettings {
     /// What is logged, as a tracing filter, for example info,openraft=error,kotoba_node::raft=debug
     #[arg(id = "log.filter", long = "log-filter", value_name = "FILTER", env = "KOTOBA_LOG")]
     pub filter: Option<String>,
-    /// How it is written: text, or json for collectors
+    /// Log format: text, or json for log collectors
     #[arg(
         id = "log.format",
         long = "log-format",

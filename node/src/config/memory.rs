@@ -36,7 +36,8 @@ pub fn beside_caches(memory: usize, is_typed: bool, caches: usize) -> Result<usi
         true => Err(Impossible {
             key: "memory_mib",
             problem: format!(
-                "= {} is too little for caches of {} MiB: they may take three quarters",
+                "= {} is too little for caches of {} MiB, which may take at most three quarters of it: raise it, \
+                 or make the caches smaller",
                 memory >> 20,
                 caches >> 20
             ),

@@ -12,19 +12,19 @@ use super::{Config, table};
 /// Why the settings could not be used; the message names the key, and the file and line or the flag.
 #[derive(Debug, thiserror::Error)]
 pub enum SettingsError {
-    #[error("read the settings file {path}: does it exist and may this user read it?")]
+    #[error("cannot read the settings file {path}: does it exist, and may this user read it?")]
     ReadFile {
         path: PathBuf,
         #[source]
         source: std::io::Error,
     },
-    #[error("the settings file {path} is not understood")]
+    #[error("the settings file {path} is invalid")]
     ParseFile {
         path: PathBuf,
         #[source]
         source: Box<toml::de::Error>,
     },
-    #[error("a flag or a variable of the environment is not UTF-8")]
+    #[error("a flag or an environment variable is not UTF-8")]
     NotText(#[source] Box<toml::ser::Error>),
     #[error("{place}{impossible}")]
     Impossible { place: Place, impossible: Impossible },

@@ -12,10 +12,12 @@ use super::Impossible;
 #[command(next_help_heading = "Security")]
 #[serde(deny_unknown_fields, default)]
 pub struct TlsSettings {
-    /// The certificates that `kotoba cert member` has written; with them all ports take TLS too. They are reloaded when they change
+    /// Directory with the certificates that `kotoba cert member` wrote. If it is set, all ports also accept TLS. The
+    /// certificates are reloaded when they change
     #[arg(id = "tls.dir", long = "tls-dir", value_name = "DIR", env = "KOTOBA_TLS_DIR", value_parser = any_path())]
     pub dir: Option<PathBuf>,
-    /// Members speak only TLS with this one from its start; else from when every member has a certificate
+    /// Require TLS between this member and the others from startup. Otherwise, TLS is required once every member has a
+    /// certificate
     #[arg(
         id = "tls.required_of_members",
         long = "require-member-tls",
@@ -37,10 +39,12 @@ pub struct AccessSettings {
         env = "KOTOBA_ANONYMOUS_ROLE"
     )]
     pub anonymous: Option<AnonymousRole>,
-    /// What the audit log has beside logins and refusals: admin calls and backups, writes too, or all calls
+    /// Calls that the audit log records in addition to logins and refusals: admin (administrative calls and backups),
+    /// writes (those and all writes), or all
     #[arg(id = "access.audit", long = "audit", value_name = "CALLS", env = "KOTOBA_AUDIT")]
     pub audit: Option<Audited>,
-    /// Where the audit log is appended; unless set, to standard error, and only while the cluster is not open to all
+    /// File to which the audit log is appended. If it is unset, the audit log goes to standard error, and only while
+    /// access to the cluster is restricted
     #[arg(id = "access.audit_file", long = "audit-file", value_name = "FILE", env = "KOTOBA_AUDIT_FILE", value_parser = any_path())]
     pub audit_file: Option<PathBuf>,
 }

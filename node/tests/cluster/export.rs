@@ -100,7 +100,7 @@ fn what_is_exported_beside_a_writer_loads_as_the_graph_of_its_snapshot() {
         writer.progress(5).await;
         writer.finish().await;
         assert!(
-            said.contains("neo4j-admin does not") && !said.contains("load back with texts"),
+            said.contains("neo4j-admin does not") && !said.contains("become strings when"),
             "{said}"
         );
 
@@ -151,10 +151,13 @@ fn what_csv_cannot_hold_is_told_and_no_file_is_left_or_overwritten() {
             .await
             .unwrap();
         let (_, said) = export(&cluster, folder.path(), &[]).await;
-        assert!(said.contains("or the like: 1, such as the property \"when\""), "{said}");
+        assert!(
+            said.contains("loaded again: 1, such as the property \"when\""),
+            "{said}"
+        );
         let written = std::fs::read_to_string(out.join("nodes-1-A.csv")).unwrap();
         assert!(written.starts_with(":ID,:LABEL,n:long,when:json\n"), "{written}");
-        assert!(refusal().await.contains("has nodes-1-A.csv in it"));
+        assert!(refusal().await.contains("already contains nodes-1-A.csv"));
     });
 }
 

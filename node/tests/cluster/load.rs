@@ -317,7 +317,7 @@ fn a_bad_row_is_put_right_and_the_load_goes_on_behind_it() {
         let other_rows = ended(kotoba(&cluster, folder.path(), arguments(&[]))).await;
         let told = stderr(&other_rows);
         assert!(
-            told.contains("people.csv:2-51: an earlier run has created other rows"),
+            told.contains("people.csv:2-51: an earlier run loaded different rows"),
             "{told}"
         );
 
@@ -457,8 +457,8 @@ fn what_is_printed_is_found_and_a_search_for_nothing_says_why() {
         }
         for (command, code, told) in [
             ("node find -w lang=de", 0, "lang holds lists"),
-            ("node find --count -w d:string>2020-06-01", 0, "compared as a text"),
-            ("load . --dry-run", 0, "n.csv:3 may be a row of sums"),
+            ("node find --count -w d:string>2020-06-01", 0, "compared as a string"),
+            ("load . --dry-run", 0, "n.csv:3 may be a row of totals"),
             ("node history 1", 1, "not found"),
             ("edge list 1", 1, "not found"),
             ("traverse 1", 1, "not found"),

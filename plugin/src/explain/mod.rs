@@ -63,7 +63,7 @@ pub fn explain(cluster: &KotobaCluster, told: &[Told]) -> Vec<Finding> {
     }
     findings.extend(warnings(told));
     if findings.is_empty() {
-        let says = "It is fine: ready, nothing is being done, and nothing is waited for.".to_owned();
+        let says = "It is fine: the cluster is ready, no operation is in progress, and nothing is waiting.".to_owned();
         findings.push(Finding::new(says, ""));
     }
     say_once(&mut findings);

@@ -47,7 +47,7 @@ fn a_cluster_that_is_fine_is_told_to_be_fine() {
     let findings = explain(&fine, &[]);
     assert_eq!(
         says(&findings),
-        ["It is fine: ready, nothing is being done, and nothing is waited for."]
+        ["It is fine: the cluster is ready, no operation is in progress, and nothing is waiting."]
     );
 }
 
@@ -57,8 +57,8 @@ fn a_wait_is_told_with_its_reason_and_what_to_do() {
     assert_eq!(
         says(&findings),
         [
-            "ScaleOut is under way, at JoinMember; it waits, because members are down, and without them this could cost a \
-          majority: g-1 is down"
+            "ScaleOut is under way, at JoinMember; it waits, because members are down, and continuing without them \
+             could lose a majority: g-1 is down"
         ]
     );
     assert!(findings[0].to_do.as_ref().unwrap().contains("kubectl describe pod"));
@@ -127,7 +127,7 @@ fn conditions_are_told_where_they_are_not_as_one_wants_them() {
         [
             "It is not ready (Degraded): g-1 is down",
             "It is one loss from losing a majority (QuorumCritical): 3 partitions",
-            "It is not known whether it is balanced, or healthy in its disks: no member answers",
+            "It is not known whether it is balanced, or running on healthy disks: no member answers",
         ]
     );
 }

@@ -5,7 +5,7 @@ use std::path::PathBuf;
 use clap::{Args, Subcommand, value_parser};
 use kotoba_backup::{Choice, Retention};
 
-/// Make, list, check and delete backups
+/// Create, list, check and delete backups
 #[derive(Debug, Subcommand)]
 pub enum BackupCommand {
     Create(CreateArgs),
@@ -15,37 +15,38 @@ pub enum BackupCommand {
     Prune(PruneArgs),
 }
 
-/// Write one snapshot of the whole graph into a folder or a bucket
+/// Back up one snapshot of the whole graph to a folder or an S3 bucket
 #[derive(Debug, Args)]
 #[command(after_help = "\
-Clients may write meanwhile: the backup slows down for them. One that has stopped goes on when the command is run again within an
-hour. Keys for S3 come from AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY, the region from AWS_REGION. The manual: docs/backups.md
+Clients can keep writing during a backup, which slows down to leave them capacity. If a backup is interrupted, run the
+same command again within an hour to resume it. S3 credentials are read from AWS_ACCESS_KEY_ID and
+AWS_SECRET_ACCESS_KEY, and the region from AWS_REGION. See docs/backups.md.
 
 Examples:
   kotoba backup create backups/
   kotoba backup create s3://backups/graph --endpoint https://s3.example:9000 --verify --keep 14
-  kotoba backup create backups/ --from-disk data/m0       a majority is lost: save what stopped members hold")]
+  kotoba backup create backups/ --from-disk data/m0       after losing a majority, back up a stopped member's disk")]
 pub struct CreateArgs {
     #[command(flatten)]
     pub store: StoreArgs,
-    /// Read the backup back when it is written
+    /// Read the backup back after writing it, and verify its checksums
     #[arg(long)]
     pub verify: bool,
     #[command(flatten)]
     pub keep: KeepArgs,
-    /// Read at this rate, whatever clients do [default: as fast as they bear]
+    /// Read at this fixed rate in MiB per second, instead of slowing down for clients [default: as fast as they bear]
     #[arg(long, value_name = "MIB", value_parser = value_parser!(u32).range(1..), conflicts_with = "from_disk")]
     pub mib_per_s: Option<u32>,
-    /// Partitions that are read at once; each takes up to 40 MiB of memory
+    /// Number of partitions to read at the same time; each takes up to 40 MiB of memory
     #[arg(long, value_name = "N", default_value_t = 4, value_parser = value_parser!(u8).range(1..=64))]
     pub parallel: u8,
-    /// Begin a new backup, although one is unfinished
+    /// Start a new backup instead of resuming an unfinished one
     #[arg(long)]
     pub anew: bool,
-    /// Names a series: only backups of this tag are gone on with, counted by --keep and deleted
+    /// Name of a series of backups; only backups with this tag are resumed, counted by --keep and deleted
     #[arg(long, value_name = "TEXT", default_value = "", hide_default_value = true)]
     pub tag: String,
-    /// Read the data directories of stopped members, and ask no cluster
+    /// Back up from the data directories of stopped members instead of from a running cluster
     #[arg(long, value_name = "DIR", num_args = 1.., conflicts_with_all = ["keep", "keep_days"])]
     pub from_disk: Vec<PathBuf>,
     /// With --from-disk: leave out the partitions that none of the disks has
@@ -53,7 +54,7 @@ pub struct CreateArgs {
     pub partial: bool,
 }
 
-/// Show the backups of a store, the oldest first
+/// List the backups in a folder or an S3 bucket, oldest first
 #[derive(Debug, Args)]
 #[command(after_help = "Examples:
   kotoba backup list backups/
@@ -61,12 +62,12 @@ pub struct CreateArgs {
 pub struct ListArgs {
     #[command(flatten)]
     pub store: StoreArgs,
-    /// Only those of the cluster with this id
+    /// List only the backups of the cluster with this id
     #[arg(long, value_name = "ID")]
     pub of_cluster: Option<String>,
 }
 
-/// Read all of a backup and compare its checksums and its digest; needs no cluster
+/// Read a whole backup and verify its checksums and its digest; no cluster is needed
 #[derive(Debug, Args)]
 #[command(after_help = "Examples:
   kotoba backup verify backups/
@@ -78,7 +79,7 @@ pub struct VerifyArgs {
     pub choice: ChoiceArgs,
 }
 
-/// Prove a backup: restore it into a scratch cluster in this process, which is deleted afterwards
+/// Test a backup by restoring it into a temporary cluster, which runs in this process and is deleted afterwards
 #[derive(Debug, Args)]
 #[command(after_help = "Examples:
   kotoba backup drill backups/
@@ -88,12 +89,12 @@ pub struct DrillArgs {
     pub store: StoreArgs,
     #[command(flatten)]
     pub choice: ChoiceArgs,
-    /// A folder with room for one copy of the graph [default: the one for temporary files]
+    /// Folder for the temporary cluster; it needs room for one copy of the graph [default: the one for temporary files]
     #[arg(long, value_name = "DIR")]
     pub dir: Option<PathBuf>,
 }
 
-/// Delete old backups, of each cluster by itself; its newest one is verified first, and always stays
+/// Delete old backups, counting each cluster separately; a cluster's newest backup is verified first and is always kept
 #[derive(Debug, Args)]
 #[command(after_help = "Examples:
   kotoba backup prune backups/ --keep 14 --dry-run
@@ -103,10 +104,10 @@ pub struct PruneArgs {
     pub store: StoreArgs,
     #[command(flatten)]
     pub keep: KeepArgs,
-    /// Only those of the cluster with this id
+    /// Delete only backups of the cluster with this id
     #[arg(long, value_name = "ID")]
     pub of_cluster: Option<String>,
-    /// Only those of this tag [default: all count together]
+    /// Count and delete only backups with this tag [default: all count together]
     #[arg(long, value_name = "TEXT")]
     pub tag: Option<String>,
     /// Only show what would be deleted
@@ -114,11 +115,11 @@ pub struct PruneArgs {
     pub dry_run: bool,
 }
 
-/// Load a backup into a new cluster, of any number of members and partitions
+/// Restore a backup into a new cluster, which may have any number of members and partitions
 #[derive(Debug, Args)]
 #[command(after_help = "\
-The cluster refuses its clients until the digests are equal and the indexes are built. A restore that has stopped goes on when the
-command is run again. The manual: docs/backups.md
+The cluster refuses clients until its data matches the backup's digest and its indexes are built. If a restore is
+interrupted, run the same command again to resume it. See docs/backups.md.
 
 Examples:
   kotoba restore backups/
@@ -132,12 +133,12 @@ pub struct RestoreArgs {
 
 #[derive(Debug, Args)]
 pub struct StoreArgs {
-    /// A folder, or s3://BUCKET/PREFIX
+    /// Location of the backups: a folder, or s3://BUCKET/PREFIX
     pub store: String,
-    /// The S3 server, where it is not Amazon's
+    /// URL of the S3 server, if it is not Amazon S3
     #[arg(long, value_name = "URL", env = "AWS_ENDPOINT_URL", help_heading = "Store")]
     pub endpoint: Option<String>,
-    /// One more certificate authority to trust for the store, in PEM
+    /// PEM file of an additional certificate authority to trust for the S3 server
     #[arg(long, value_name = "FILE", env = "AWS_CA_BUNDLE", help_heading = "Store")]
     pub store_ca: Option<PathBuf>,
     /// For the operator's jobs: the result as JSON, or the error, goes into this file, too
@@ -147,10 +148,10 @@ pub struct StoreArgs {
 
 #[derive(Debug, Args)]
 pub struct ChoiceArgs {
-    /// The id of a backup
+    /// Id of the backup, as `kotoba backup list` shows it
     #[arg(long, value_name = "ID", default_value = LATEST)]
     backup: String,
-    /// The id of the cluster that was backed up, where the store has several
+    /// Id of the cluster that was backed up; needed if the store holds backups of several clusters
     #[arg(long, value_name = "ID")]
     of_cluster: Option<String>,
 }
@@ -159,10 +160,10 @@ const LATEST: &str = "latest";
 
 #[derive(Debug, Args)]
 pub struct KeepArgs {
-    /// Keep the newest so many backups, and delete older ones
+    /// Keep the newest N backups, and delete older ones
     #[arg(long, value_name = "N", value_parser = value_parser!(u32).range(1..))]
     keep: Option<u32>,
-    /// Keep the backups of so many days, too
+    /// Keep all backups of the last DAYS days, in addition to those that --keep keeps
     #[arg(long, value_name = "DAYS", value_parser = value_parser!(u32).range(1..))]
     keep_days: Option<u32>,
 }

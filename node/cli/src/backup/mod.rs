@@ -70,8 +70,9 @@ pub(super) async fn run(
         }
         BackupCommand::Prune(args) => {
             let retention = args.keep.to_retention(args.dry_run);
-            let retention =
-                retention.ok_or_else(|| CliError::Usage("say what stays: --keep or --keep-days".to_owned()))?;
+            let retention = retention.ok_or_else(|| {
+                CliError::Usage("specify which backups to keep, with --keep or --keep-days".to_owned())
+            })?;
             let store = open(&args.store, client, false, &shown).await?;
             let series = Series {
                 cluster_id: args.of_cluster.as_deref(),
@@ -109,7 +110,7 @@ pub(super) async fn run_restore(
 async fn create(args: &CreateArgs, client: &ClientArgs, host: &dyn Host, shown: &Shown) -> Result<Listed, CliError> {
     if client.as_of.is_some() {
         return Err(CliError::Usage(
-            "a backup has the present graph: leave out --as-of".to_owned(),
+            "a backup always contains the current graph: leave out --as-of".to_owned(),
         ));
     }
     let options = CreateOptions {
@@ -148,7 +149,7 @@ async fn create(args: &CreateArgs, client: &ClientArgs, host: &dyn Host, shown: 
         let deleted = backup::prune(&store, series, retention, shown).await;
         let failed = |error| {
             CliError::Refused(format!(
-                "the backup {} is made, but older ones are not deleted: {error}",
+                "the backup {} was created, but older backups could not be deleted: {error}",
                 made.id
             ))
         };
@@ -193,7 +194,7 @@ async fn drill(args: &DrillArgs, client: &ClientArgs, host: &dyn Host, shown: &S
             Ok(chosen)
         }
         broken => Err(CliError::Refused(format!(
-            "the backup {} restores, but its data break constraints: {}",
+            "the backup {} can be restored, but its data violates constraints: {}",
             chosen.id,
             broken.join("; ")
         ))),
@@ -227,7 +228,7 @@ fn scratch(within: Option<&Path>) -> Result<TempDir, CliError> {
         .tempdir_in(&within)
         .map_err(|error| {
             CliError::Refused(format!(
-                "cannot make a scratch folder in {}: {error}; TMPDIR names another place",
+                "cannot create a scratch folder in {}: {error}; set TMPDIR to use another folder",
                 within.display()
             ))
         })

@@ -20,38 +20,38 @@ use crate::output::Output;
 use crate::progress::Bar;
 use crate::{CliError, ClientArgs};
 
-/// Measure how fast a cluster answers this client
+/// Measure the throughput and latency of a cluster from this machine
 #[derive(Clone, Debug, Args)]
 #[command(after_help = "\
-Without --rate-per-s each client sends its next operation when the last is answered: the throughput is what matters then. With
-it operations are due at fixed times, whether or not earlier ones are answered, and their time counts from when they were due:
-so a cluster that stalls is seen to be slow for all who would have waited.
+Without --rate-per-s, each client sends its next operation as soon as the previous one is answered. Use this mode to
+measure throughput. With --rate-per-s, operations are scheduled at fixed times, even if earlier ones are unanswered.
+Latency is then measured from the scheduled time, so a stall counts against every operation that it delays.
 
-Everything it creates has the label KotobaBench and is deleted at the end.
+All nodes that the benchmark creates have the label KotobaBench, and are deleted at the end.
 
 Examples:
   kotoba bench write --clients 64
   kotoba bench mixed --rate-per-s 500 --duration-s 60 -o json
   kotoba bench read --consistency eventual
-  kotoba bench clean                                   what a run that was killed has left")]
+  kotoba bench clean                                   delete the data that an interrupted run left")]
 pub struct BenchArgs {
     workload: Workload,
-    /// Operations under way at once, 1 to 1,024
+    /// Number of concurrent operations, 1 to 1,024
     #[arg(long, default_value_t = 16, value_parser = clap::value_parser!(u16).range(1..=1024))]
     clients: u16,
     /// How long to measure, in seconds
     #[arg(long, alias = "duration", default_value_t = 10, value_parser = clap::value_parser!(u64).range(1..=86_400))]
     duration_s: u64,
-    /// Length of the text that each node has
+    /// Length in bytes of the text property of each node
     #[arg(long, alias = "value-size", default_value_t = 100, value_parser = clap::value_parser!(u32).range(0..=1_000_000))]
     value_size_bytes: u32,
-    /// Operations that are due each second, of all clients together; default: as many as are answered
+    /// Operations to start per second, over all clients; by default, as many as the cluster can answer
     #[arg(long, alias = "rate", value_parser = clap::value_parser!(u32).range(1..=1_000_000))]
     rate_per_s: Option<u32>,
-    /// Nodes to read from, each with four relationships
+    /// Number of nodes to create for the reads; each has four relationships
     #[arg(long, default_value_t = 1_000, value_parser = clap::value_parser!(u32).range(1..=10_000_000))]
     nodes: u32,
-    /// Leave what was created in the graph
+    /// Do not delete the benchmark's data at the end
     #[arg(long)]
     keep: bool,
 }
@@ -62,11 +62,11 @@ enum Workload {
     Write,
     /// Read single nodes
     Read,
-    /// Walk two steps from a node
+    /// Traverse two edges from a node
     Traverse,
-    /// Seven of ten read, two write, one walks
+    /// Run 70% reads, 20% writes and 10% traversals
     Mixed,
-    /// Only delete what earlier runs have left
+    /// Measure nothing, and delete the data that earlier runs left
     Clean,
 }
 
@@ -134,7 +134,7 @@ async fn measure(
     match &measured.first_error {
         None => Ok(()),
         Some(error) => Err(CliError::Refused(format!(
-            "{} operations failed, one of them so: {error}",
+            "{} operations failed; one of the errors was: {error}",
             measured.errors()
         ))),
     }

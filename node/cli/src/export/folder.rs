@@ -25,14 +25,14 @@ impl Folder {
             if name.starts_with(UNFINISHED) {
                 let left = path.join(name);
                 return Err(CliError::Usage(format!(
-                    "{} is of an export that runs, or was stopped: delete it",
+                    "{} belongs to an export that is still running or was interrupted: if none is running, delete it",
                     left.display()
                 )));
             }
             // A new file system has lost+found.
             if !name.starts_with('.') && name != "lost+found" {
                 return Err(CliError::Usage(format!(
-                    "{} has {name} in it: name an empty or a new folder",
+                    "{} already contains {name}: choose an empty or a new folder",
                     path.display()
                 )));
             }

@@ -22,17 +22,18 @@ use crate::{CliError, ClientArgs};
 /// Write all nodes and relationships of one snapshot into a folder
 #[derive(Debug, Args)]
 #[command(after_help = "\
-Clients may write meanwhile. The graph has to be read while the members keep its snapshot: storage.history_retention_s, ten minutes
-by default. Indexes, constraints and earlier versions are not exported. The manual: docs/export.md
+Clients can keep writing during an export. The whole graph must be read before the snapshot expires, which happens
+after storage.history_retention_s (ten minutes by default). Indexes, constraints and earlier versions are not
+exported. See docs/export.md.
 
 Examples:
   kotoba export graph/                    CSV with neo4j-admin's headers; `kotoba load graph/` reads it
-  kotoba export graph/ --format jsonl     one JSON object a line, with ids and content ids
+  kotoba export graph/ --format jsonl     one JSON object per line, with ids and content ids
   kotoba export graph/ --as-of 4000127")]
 pub struct ExportArgs {
-    /// A folder that is empty, or not there yet
+    /// Folder to write to; it must be empty or not exist yet
     dir: PathBuf,
-    /// Kind of the files
+    /// Format of the files
     #[arg(long, value_enum, default_value_t = FileFormat::Csv)]
     format: FileFormat,
 }

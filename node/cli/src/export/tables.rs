@@ -180,7 +180,8 @@ impl Tables {
         });
         let of_values = self.inexact.as_ref().map(|(count, first)| {
             format!(
-                "values that load back with texts in the place of dates, links or the like: {count}, such as {first}"
+                "values in which dates, links or similar types become strings when they are loaded again: {count}, \
+                 such as {first}"
             )
         });
         of_types.into_iter().chain(of_values).collect()

@@ -19,31 +19,31 @@ const COMPARED_LINES: usize = 20;
 /// What the user has said of the files.
 #[derive(Clone, Debug, Default, Args)]
 pub(super) struct Dialect {
-    /// Character between columns, TAB for a tab; without it the first lines show it
+    /// Character that separates columns, or TAB for a tab; by default, it is detected from the first lines
     #[arg(long, value_name = "CHAR", value_parser = parse_separator)]
     pub delimiter: Option<char>,
     /// Character between the elements of a list; default ';'
     #[arg(long, value_name = "CHAR", value_parser = parse_separator)]
     pub array_delimiter: Option<char>,
-    /// Character around fields that hold a delimiter; `none` if no field is quoted; default '"'
+    /// Character that quotes fields, or `none` if no field is quoted; default '"'
     #[arg(long, value_name = "CHAR", value_parser = parse_quote)]
     pub quote: Option<Quote>,
-    /// How text is stored where it is not UTF-8 or UTF-16: windows-1252, gbk, …
+    /// Text encoding of the files if it is not UTF-8 or UTF-16, such as windows-1252 or gbk
     #[arg(long, alias = "input-encoding", value_name = "NAME", value_parser = parse_encoding)]
     pub encoding: Option<&'static Encoding>,
-    /// Lines above the header, such as a title; a header with :ID or :START_ID is found without it
+    /// Number of lines to skip above the header, such as a title; not needed if the header has :ID or :START_ID
     #[arg(long, value_name = "N")]
     pub skip_lines: Option<u16>,
-    /// What stands before the fraction of a number; without it the first rows show it
+    /// Decimal separator of numbers; by default, it is detected from the first rows
     #[arg(long, value_name = "point|comma")]
     pub decimal: Option<Decimal>,
-    /// Form of dates that could be read in two ways: %d/%m/%Y, %m/%d/%y, …
+    /// Format of ambiguous dates, such as %d/%m/%Y or %m/%d/%y
     #[arg(long, value_name = "FORMAT", value_parser = parse_date_format)]
     pub date_format: Option<String>,
-    /// Text that stands for a missing value, as an empty field does: NULL, N/A, …; repeatable
+    /// Text to treat as a missing value, like an empty field, such as NULL or N/A; repeatable
     #[arg(long = "null", value_name = "TEXT")]
     pub nulls: Vec<String>,
-    /// Type of the property that a named :ID column gives, where its header names none; default string
+    /// Type of the property that a named :ID column creates, unless the header gives a type; default string
     #[arg(long, value_name = "TYPE")]
     pub id_type: Option<ValueType>,
 }

@@ -13,11 +13,11 @@ use crate::id;
 pub enum LoadError {
     #[error("cannot read {}: {source}", path.display())]
     Open { path: PathBuf, source: io::Error },
-    #[error("no file fits the pattern {}", path.display())]
+    #[error("no file matches the pattern {}", path.display())]
     NoFileFits { path: PathBuf },
     #[error("{}: {problem}", path.display())]
     Layout { path: PathBuf, problem: LayoutError },
-    #[error("mapping {} is not understood: {source}", path.display())]
+    #[error("mapping {} is invalid: {source}", path.display())]
     Mapping {
         path: PathBuf,
         source: Box<toml::de::Error>,
@@ -30,7 +30,7 @@ pub enum LoadError {
     NoneExist { label: String, property: String },
     #[error("{0} rows cannot be loaded")]
     BadRows(u64),
-    #[error("ask the cluster: {0}")]
+    #[error("a request to the cluster failed: {0}")]
     Cluster(ClusterError),
     #[error("{rows}: {}", id::shorten_in(source))]
     Send {
@@ -40,12 +40,13 @@ pub enum LoadError {
     },
     /// Batches whose answers were lost, whose receipts are gone, and whose rows do not tell.
     #[error(
-        "of {count} rows it cannot be told whether this load created them, as equal ones were created since: they are {places}"
+        "cannot tell whether this load created {count} rows, because identical ones have been created since: they \
+         are {places}"
     )]
     InDoubt { count: usize, places: String },
-    #[error("cannot sort the relationships in the temporary folder: {0}; name one with room in TMPDIR")]
+    #[error("cannot sort the relationships in the temporary folder: {0}; set TMPDIR to a folder with enough space")]
     Sort(io::Error),
-    #[error("{rows}: an earlier run has created other rows from there; put the file back as it was")]
+    #[error("{rows}: an earlier run loaded different rows from these lines; restore the file's earlier contents")]
     OtherRows { rows: Rows },
     #[error(transparent)]
     Journal(#[from] JournalError),
@@ -61,37 +62,39 @@ pub enum LoadError {
 pub enum LayoutError {
     #[error("column {column:?}: {problem}")]
     Column { column: String, problem: String },
-    #[error("there is no column {column:?}; there are {present}")]
+    #[error("there is no column {column:?}; the columns are {present}")]
     NoColumn { column: String, present: String },
     #[error("two columns are {role}")]
     Twice { role: &'static str },
     #[error("no column is {role}; name it in the header (neo4j-admin style) or describe the file with --mapping")]
     Missing { role: &'static str },
     #[error(
-        "the header has neither :ID nor :START_ID; say with --nodes, --relationships or --mapping what the file is"
+        "the header has neither :ID nor :START_ID; use --nodes, --relationships or --mapping to specify what the \
+         file holds"
     )]
     Unclear,
-    #[error("a type is needed: a column :TYPE, or --relationships FILE=TYPE")]
+    #[error("a type is needed: add a column :TYPE, or use --relationships FILE=TYPE")]
     NoType,
-    #[error("a type is needed: type = \"…\", or type_column = the name of the column that has it")]
+    #[error("a type is needed: in the mapping, set type = \"…\", or set type_column to the column that holds the type")]
     NoTypeInMapping,
     #[error(
-        "column {first:?} seems to be neither end of a relationship: say which are, by start_column and end_column"
+        "column {first:?} seems to be neither end of a relationship: set start_column and end_column in the mapping"
     )]
     EndsUnclear { first: String },
     #[error("{setting} is {value}")]
     Setting { setting: &'static str, value: String },
-    #[error("it cannot be told what divides the columns of {header:?}: say it with --delimiter, or TAB")]
+    #[error("cannot detect the delimiter in {header:?}: specify it with --delimiter (TAB for a tab)")]
     Delimiter { header: String },
-    #[error("two columns are the property {0:?}: rename one, or leave it out as {0}:IGNORE")]
+    #[error("two columns set the property {0:?}: rename one, or skip it with {0}:IGNORE")]
     SameName(String),
     #[error(
-        "the first line, {first}, holds values and no names of columns: name a file with the header before it, as in \
-         --nodes header.csv,rows.csv, or give the mapping header = [\"…\"]"
+        "the first line, {first}, holds values instead of column names: put a header file first, as in --nodes \
+         header.csv,rows.csv, or set header = [\"…\"] in the mapping"
     )]
     NoHeader { first: String },
     #[error(
-        "it holds nodes and relationships (_start, _end): export them to files of their own; APOC does so with {{bulkImport: true}}"
+        "the file holds both nodes and relationships (_start, _end): export them to separate files, for example \
+         with APOC's option {{bulkImport: true}}"
     )]
     BothKinds,
     #[error("the file is empty: it has no header")]
@@ -178,17 +181,18 @@ pub enum RowError {
     SeveralNodes { space: String, id: String },
     #[error("the type is empty")]
     EmptyType,
-    #[error(
-        "the text is not UTF-8; if the file is of an older program, say --encoding windows-1252, or the one that it has"
-    )]
+    #[error("the text is not UTF-8; specify the file's encoding, for example --encoding windows-1252")]
     NotUtf8,
     #[error("the text is not in the encoding that --encoding names")]
     NotEncoded,
-    #[error("a quote opens before {0:?} and is never closed; where quotes are ordinary characters, say --quote none")]
+    #[error(
+        "a quote opens before {0:?} and is never closed; if quotes are ordinary characters in this file, use \
+         --quote none"
+    )]
     NotClosed(String),
     #[error(
-        "{0:?} stands behind a closing quote; inside a quoted text a quote is written twice, and where quotes are ordinary \
-         characters, say --quote none"
+        "{0:?} follows a closing quote; write a quote inside a quoted field twice, or use --quote none if quotes \
+         are ordinary characters in this file"
     )]
     BehindQuote(String),
     #[error("the row has more than {0} bytes: is there a quote that is not closed?")]
@@ -197,7 +201,7 @@ pub enum RowError {
     TooWide(usize),
     #[error("column {column} has no name, and holds {text:?}: name it, or leave it out as :IGNORE")]
     Unnamed { column: usize, text: String },
-    #[error("the header stands here again: were files joined? remove this line")]
+    #[error("this line repeats the header, perhaps because files were concatenated: remove the line")]
     Header,
     /// A limit that the members hold to.
     #[error("{0}")]

@@ -98,14 +98,14 @@ async fn what_cannot_be_meant_is_told_with_its_cause_and_its_line() {
             "f.csv:3: a quote opens before \"5 o'clock\"",
         ),
         ("id:ID,text\n1,\"3\" pipe\"\n", "f.csv:2: \"pipe"),
-        ("1,Mira,T\n2,Otto,T\n", "holds values and no names"),
+        ("1,Mira,T\n2,Otto,T\n", "holds values instead of column names"),
         (
             "id:ID,name\n1,Mira\nid:ID,name\n2,Otto\n",
-            "f.csv:3: the header stands here again",
+            "f.csv:3: this line repeats the header",
         ),
         (
             "id:ID,name,name\n1,Mira,Maria\n",
-            "two columns are the property \"name\"",
+            "two columns set the property \"name\"",
         ),
         ("id:ID,name\n1,Mira,T\n", "f.csv:2: 3 fields where the header has 2"),
         (",name\n0,Mira\n", "f.csv:2: column 1 has no name, and holds \"0\""),

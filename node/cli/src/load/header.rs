@@ -257,7 +257,8 @@ fn split_options(options: &str) -> impl Iterator<Item = (String, &str)> {
 }
 
 fn unknown_option(column: &str, option: &str, value: &str) -> LayoutError {
-    let known = "an :ID takes id-type and label, a time or datetime timezone, a point crs (WGS-84 or cartesian, each also with -3D)";
+    let known = "the options are id-type and label for :ID, timezone for a time or datetime, and crs for a point \
+                 (WGS-84, WGS-84-3D, cartesian or cartesian-3D)";
     column_error(column, &format!("{option}:{value} is not understood; {known}"))
 }
 
@@ -311,7 +312,7 @@ fn id_columns(roles: &[Role], wanted: impl Fn(&Role) -> bool) -> Result<End, Lay
             prefix: String::new(),
         }),
         false => Err(LayoutError::Twice {
-            role: "parts of one id, and name different id spaces",
+            role: "parts of one id, but name different id spaces",
         }),
     }
 }

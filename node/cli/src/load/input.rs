@@ -203,7 +203,7 @@ fn other_kind(first: &[u8]) -> Option<&'static str> {
         [b'P', b'A', b'R', b'1', 0x15, ..] => Some("it is a Parquet file: save it as CSV"),
         [0xd0, 0xcf, 0x11, 0xe0, ..] => Some("it is a spreadsheet: save it as CSV"),
         [0xff, 0xfe, 0, 0, ..] | [0, 0, 0xfe, 0xff, ..] => Some("it is UTF-32: save it as UTF-8"),
-        [0, 0, ..] => Some("it is no text"),
+        [0, 0, ..] => Some("it is not a text file"),
         _ => None,
     }
 }
@@ -220,7 +220,7 @@ fn unzipped(path: &Path, counted: impl Fn(File) -> Counted<File>) -> io::Result<
         return Err(invalid(match names.iter().any(|name| name == "[Content_Types].xml") {
             true => "it is a spreadsheet: save it as CSV".to_owned(),
             false => format!(
-                "the archive holds {} files, not one: unpack it, and name them",
+                "the archive holds {} files, not one: unpack it, and load the unpacked files",
                 files.len()
             ),
         }));
@@ -365,7 +365,7 @@ mod tests {
             (damaged, "is damaged"),
             (gz(&gz(TEXT.as_bytes())), "another archive"),
             (bomb.finish().unwrap().repeat(100), "500 times its size"),
-            (vec![0; 100], "no text"),
+            (vec![0; 100], "not a text file"),
             (b"\x28\xb5\x2f\xfd....".to_vec(), "zstdcat"),
         ] {
             let told = read(&bytes, None).unwrap_err();

@@ -41,11 +41,11 @@ const SENT_AFTER_ONE_SYNC: u64 = 16;
 pub enum JournalError {
     #[error(transparent)]
     File(#[from] FileError),
-    #[error("{} is the progress of another load: {changed}", path.display())]
+    #[error("{} is the progress file of another load: {changed}", path.display())]
     Changed { path: PathBuf, changed: Changed },
     #[error(
-        "{} is the progress of a load into cluster {theirs}, and this is cluster {ours}: name another file with --progress, \
-         or delete it to begin anew",
+        "{} is the progress file of a load into cluster {theirs}, but this is cluster {ours}: choose another file \
+         with --progress, or delete it to start over",
         path.display()
     )]
     OtherCluster {
@@ -53,7 +53,7 @@ pub enum JournalError {
         theirs: String,
         ours: String,
     },
-    #[error("noting the progress stopped unexpectedly: {0}")]
+    #[error("recording the progress stopped unexpectedly: {0}")]
     Stopped(String),
 }
 

@@ -311,7 +311,10 @@ mod tests {
     fn a_column_that_is_not_there_is_named_with_those_that_are() {
         let mapping = mapping("[[nodes]]\nfile = \"p.csv\"\nid = \"id\"\ncolumns = { nmae = \"int\" }");
         let error = mapping.nodes[0].layout(&header("id|name"), ';').unwrap_err();
-        assert_eq!(error.to_string(), r#"there is no column "nmae"; there are id, name"#);
+        assert_eq!(
+            error.to_string(),
+            r#"there is no column "nmae"; the columns are id, name"#
+        );
     }
 
     #[test]

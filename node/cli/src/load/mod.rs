@@ -59,66 +59,66 @@ use crate::{CliError, ClientArgs};
 /// Load nodes and relationships from CSV files
 #[derive(Debug, Args)]
 #[command(after_help = "\
-Files with neo4j-admin headers say themselves what their columns are:
+A file with a neo4j-admin header describes its own columns:
   personId:ID(Person),name,born:int,langs:string[],:LABEL
   :START_ID(Person),:END_ID(Person),since:date,:TYPE
-All other files need a mapping (TOML), which names for each file its label or type, its id spaces and its column types.
-The manual has both: docs/load.md
+Other files need a mapping, a TOML file that gives each file's label or type, its id spaces and its column types.
+See docs/load.md for both forms.
 
-If a load stops, for whatever reason, run the same command again: it goes on where it was, and creates nothing twice. It
-keeps its progress in a file, ./kotoba-load-….progress unless --progress names one, and deletes it when it is done. A load that
-is run again after it was done creates all its rows a second time.
+If a load stops for any reason, run the same command again. The load resumes where it stopped, and creates nothing
+twice. It records its progress in ./kotoba-load-….progress, or in the file given with --progress, and deletes that file
+when it completes. Running a completed load again therefore creates all its rows a second time.
 
 Examples:
   kotoba load --nodes people.csv=Person --relationships knows.csv=KNOWS
   kotoba load --nodes people.csv=Person --dry-run      lists the rows that cannot be loaded
   kotoba load --nodes header.csv,part-*.csv.gz=Person
-  kotoba load import/                                  all tables of a folder, by their headers
+  kotoba load import/                                  loads all CSV and TSV files in the folder
   kotoba load --relationships likes.csv=LIKES --existing Person.personId
   kotoba load --mapping ldbc-mini.toml data/ -o json")]
 pub struct LoadArgs {
-    /// CSV file of nodes, with the labels they get besides those of a :LABEL column; or several of one header, as in
-    /// header.csv,part-*.csv; repeatable
+    /// CSV file of nodes, with labels to add to those of its :LABEL column; repeatable. Several files can share the
+    /// header of the first, as in header.csv,part-*.csv
     #[arg(long, value_name = "FILE[=LABEL[:LABEL]]")]
     nodes: Vec<String>,
-    /// CSV file of relationships, with the type of those whose :TYPE column names none; repeatable
+    /// CSV file of relationships, with the type for rows that have none in a :TYPE column; repeatable
     #[arg(long, value_name = "FILE[=TYPE]")]
     relationships: Vec<String>,
-    /// Nodes that relationships name and that are in the graph already: their ids are in this property; repeatable
+    /// Look up the start and end nodes of relationships in the graph, by this label and id property; repeatable
     #[arg(long, value_name = "[SPACE=]LABEL.PROPERTY")]
     existing: Vec<Existing>,
-    /// What the files of DIR are, for files whose headers do not say it
+    /// TOML file that describes the files in DIR, if they have no neo4j-admin headers
     #[arg(long, value_name = "FILE", conflicts_with_all = ["nodes", "relationships"])]
     mapping: Option<PathBuf>,
-    /// Folder of the files; with a mapping its file names start here
+    /// Folder that holds the files; the file names in a mapping are relative to it
     dir: Option<PathBuf>,
     #[command(flatten)]
     dialect: Dialect,
-    /// Rows in one transaction, 1 to 1,000
+    /// Number of rows per transaction, 1 to 1,000
     #[arg(long, default_value_t = MAX_OPERATIONS as u16, value_parser = clap::value_parser!(u16).range(1..=MAX_OPERATIONS as i64))]
     batch: u16,
-    /// Most transactions under way at once, 1 to 256; fewer while the cluster is slow to answer
+    /// Maximum number of concurrent transactions, 1 to 256; fewer are used while the cluster answers slowly
     #[arg(long, default_value_t = 32, value_parser = clap::value_parser!(u16).range(1..=256))]
     concurrency: u16,
-    /// Leave out rows that cannot be loaded, instead of stopping at the first
+    /// Skip rows that cannot be loaded, instead of stopping at the first one
     #[arg(long)]
     skip_bad_rows: bool,
-    /// With --skip-bad-rows: stop when more than so many were left out
+    /// With --skip-bad-rows: stop after more than N rows have been skipped
     #[arg(long, default_value_t = 1000, value_name = "N", requires = "skip_bad_rows")]
     max_bad_rows: u64,
-    /// Read and check everything, send nothing
+    /// Read and check all files, but send nothing to the cluster
     #[arg(long)]
     dry_run: bool,
-    /// Where to keep the progress, so that the same command goes on after it stopped; default: in this folder
+    /// File that records the progress, so that a stopped load can resume; by default, a file in the current folder
     #[arg(long, value_name = "FILE")]
     progress: Option<PathBuf>,
-    /// Keep no progress: if the load stops, what it has created stays, and a second run creates it again
+    /// Keep no progress file; if the load stops, the loaded rows stay, and a second run creates them again
     #[arg(long, conflicts_with = "progress")]
     not_resumable: bool,
-    /// Without effect: files may always change behind the rows that are loaded
+    /// Has no effect, because the rows after those already loaded may always be changed
     #[arg(long)]
     accept_changed_files: bool,
-    /// Create again the rows of which it can no longer be told whether they were created
+    /// Send rows again even if an earlier run may have created them; this can create duplicates
     #[arg(long)]
     resend_in_doubt: bool,
 }
@@ -148,7 +148,7 @@ async fn load(
 ) -> Result<(), CliError> {
     let began = Instant::now();
     if journal.as_ref().is_some_and(|journal| journal.created_earlier() > 0) {
-        eprintln!("kotoba: going on where an earlier run stopped");
+        eprintln!("kotoba: resuming where an earlier run stopped");
     }
     let progress = Progress::start(output.format, plan.total_bytes(), args.dry_run);
     // No node is created where a relationship names one that is not there. Relationships are all read before any is sent.
@@ -181,7 +181,7 @@ async fn load(
                 LoadError::Send { .. } | LoadError::Cluster(_) | LoadError::Interrupted
             )
         {
-            eprintln!("kotoba: run the same command again to go on; it creates nothing twice");
+            eprintln!("kotoba: run the same command again to resume; it creates nothing twice");
         }
     }
     // What has created nothing is begun anew, whatever is changed until then.
@@ -202,7 +202,7 @@ async fn interrupted_twice(stop: &CancellationToken) {
     if tokio::signal::ctrl_c().await.is_err() {
         return std::future::pending().await;
     }
-    eprintln!("kotoba: waiting for what is under way; ctrl-c again does not wait");
+    eprintln!("kotoba: waiting for the running transactions; press ctrl-c again to stop at once");
     stop.cancel();
     if tokio::signal::ctrl_c().await.is_err() {
         std::future::pending().await

@@ -134,7 +134,9 @@ impl<S: Sink> Pipeline<S> {
                         self.progress.skipped(&row);
                     }
                     Some(Item::MaybeSums(place)) => {
-                        self.progress.say(&format!("warning: {place} may be a row of sums; it is read like any other"));
+                        self.progress.say(&format!(
+                            "warning: {place} may be a row of totals; it is loaded like any other row"
+                        ));
                     }
                     Some(Item::Sorting(rows)) => self.progress.sorting(rows),
                     None => is_read = true,
@@ -153,7 +155,7 @@ impl<S: Sink> Pipeline<S> {
                     let silence = sender.pace.silence();
                     if silence >= REMIND_EVERY {
                         let silence = silence.as_secs();
-                        self.progress.say(&format!("no answer for {silence} s; what is under way is asked for again"));
+                        self.progress.say(&format!("no answer for {silence} s; retrying the pending requests"));
                     }
                 }
                 () = self.stop.cancelled(), if is_open => failed = Some(LoadError::Interrupted),

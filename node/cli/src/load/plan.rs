@@ -73,7 +73,7 @@ impl Plan {
             let names: Vec<String> = others.iter().map(|path| path.display().to_string()).collect();
             let names = names.join(", ");
             self.notes
-                .push(format!("left out, as they are no .csv or .tsv files: {names}"));
+                .push(format!("skipped, because they are not .csv or .tsv files: {names}"));
         }
         Ok(())
     }
@@ -171,7 +171,7 @@ fn recognised(table: &Table, notation: &Notation) -> impl Iterator<Item = String
     let has_commas = said.decimal.is_none() && notation.decimal == Some(Decimal::Comma);
     let date_format = notation.date_format.as_ref().filter(|_| said.date_format.is_none());
     let notes = [
-        (header_line > 1).then(|| format!("what stands above line {header_line} is passed over")),
+        (header_line > 1).then(|| format!("the lines above line {header_line} are skipped")),
         has_commas.then(|| "numbers are read with decimal commas".to_owned()),
         date_format.map(|format| format!("dates are read as {format}")),
     ];

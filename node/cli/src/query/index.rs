@@ -14,15 +14,15 @@ const LIST: &str =
 /// Of a check that `--timeout-s` does not give longer; members allow as much.
 const CHECK_WITHIN_S: u64 = 600;
 
-/// List indexes, and check them; Cypher creates and drops them
+/// List and check indexes; use Cypher to create and drop them
 #[derive(Debug, Subcommand)]
 pub enum IndexCommand {
-    /// Say which indexes there are, and how far they are built
+    /// List the indexes with their build progress
     #[command(after_help = "Examples:
   kotoba query 'CREATE INDEX FOR (p:Person) ON (p.name)'
   kotoba index list")]
     List,
-    /// Compare the entries of each index with the records, at one snapshot; fails where they differ
+    /// Compare each index with the graph at one snapshot, and fail if they differ
     #[command(after_help = "Examples:
   kotoba index check")]
     Check,
@@ -60,7 +60,7 @@ pub async fn run(command: IndexCommand, client: &ClientArgs, output: &mut Output
     match wrong.is_empty() {
         true => Ok(()),
         false => Err(CliError::Refused(format!(
-            "entries and records differ in {}: drop and create again",
+            "index entries differ from the graph in {}: drop each of these indexes and create it again",
             wrong.join(", ")
         ))),
     }

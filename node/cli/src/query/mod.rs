@@ -17,23 +17,23 @@ use crate::property::{PROPERTY_HELP, PropertyArg, properties};
 use crate::table::Table;
 use crate::{CliError, ClientArgs, text_file};
 
-/// Run Cypher; each statement is a transaction of its own, and the first that fails is the last
+/// Run Cypher statements, each in its own transaction, and stop at the first error
 #[derive(Debug, Args)]
 #[command(after_help = "Examples:
   kotoba query \"CREATE (:Person {name: 'Ada'})-[:KNOWS]->(:Person {name: 'Bob'})\"
   kotoba query 'MATCH (p:Person {name: $name})-->(friend) RETURN friend.name' --param name=Ada
   kotoba query --file report.cypher --csv")]
 pub struct QueryArgs {
-    /// Statements, divided by ';'; without them and without --file they are read from standard input
+    /// Statements, separated by ';'; if neither they nor --file are given, statements are read from standard input
     #[arg(value_name = "CYPHER", conflicts_with = "file")]
     text: Option<String>,
-    /// A file of statements
+    /// Read the statements from this file
     #[arg(short, long, value_name = "FILE")]
     file: Option<PathBuf>,
-    /// The value of $KEY: KEY=VALUE or KEY:TYPE=VALUE, repeatable
+    /// Set the parameter $KEY, as KEY=VALUE or KEY:TYPE=VALUE; repeatable
     #[arg(short, long = "param", value_name = "KEY=VALUE", long_help = PROPERTY_HELP)]
     parameters: Vec<PropertyArg>,
-    /// Print CSV, with the names of the columns in its first line
+    /// Print the result as CSV, with the column names in the first line
     #[arg(long)]
     csv: bool,
 }

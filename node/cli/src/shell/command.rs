@@ -41,7 +41,7 @@ A statement ends with ; and may have several lines.
   :exit                  leave; Ctrl-D does the same
 
   Tab completes. Up and Down go through the history, and Ctrl-R searches it.
-  Ctrl-C ends the statement that runs, or drops what is typed.
+  Ctrl-C cancels the running statement, or clears the input.
 ";
 const SCHEMA: &str = "CALL kotoba.labelCounts() YIELD label, count RETURN label, count AS nodes;
 CALL kotoba.relationshipCounts() YIELD type, count RETURN type, count AS relationships;
@@ -101,7 +101,7 @@ impl<'a, W: Write> Shell<'a, W> {
     pub fn finish(self) -> Result<(), CliError> {
         match self.session.transaction {
             Transaction::Open => Err(CliError::Refused(
-                "the transaction had no :commit, and is rolled back".to_owned(),
+                "the transaction was rolled back, because it had no :commit".to_owned(),
             )),
             Transaction::None | Transaction::Failed => Ok(()),
         }
@@ -128,7 +128,11 @@ impl<'a, W: Write> Shell<'a, W> {
             (":param" | ":params", assignment) => self.assign(assignment).await?,
             (":schema", "") => return Box::pin(self.run_text(SCHEMA, None)).await,
             (":source", path) if !path.is_empty() => return self.source(path.trim_matches(['\'', '"'])).await,
-            _ => return Err(CliError::Usage(format!("{line:?} is no command: :help lists them"))),
+            _ => {
+                return Err(CliError::Usage(format!(
+                    "{line:?} is no command of this shell: :help lists the commands"
+                )));
+            }
         }
         Ok(Flow::Continue)
     }
@@ -151,7 +155,8 @@ impl<'a, W: Write> Shell<'a, W> {
     async fn assign(&mut self, assignment: &str) -> Result<(), CliError> {
         let usage = || {
             CliError::Usage(
-                "write :param NAME => VALUE, or :param {NAME: VALUE}; nodes and relationships are no values".to_owned(),
+                "write :param NAME => VALUE, or :param {NAME: VALUE}; a node or relationship cannot be a parameter"
+                    .to_owned(),
             )
         };
         let (name, expression) = match assignment.split_once("=>").or(assignment.split_once(':')) {

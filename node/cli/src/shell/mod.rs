@@ -24,18 +24,20 @@ use crate::{CliError, ClientArgs, text_file};
 /// From a member's Bolt port to its client port, unless the member was told otherwise.
 const BOLT_BELOW_CLIENT: u16 = 13;
 
-/// Ask in Cypher, with history, completion and transactions
+/// Open an interactive Cypher shell, with history, completion and transactions
 #[derive(Debug, Args)]
 #[command(after_help = "Examples:
   kotoba shell
   kotoba shell --bolt localhost:7687 --param name=Ada
 
-Without a terminal it reads statements from standard input, writes rows divided by tabs, and stops at the first error.")]
+Without a terminal, the shell reads statements from standard input, writes tab-separated rows, and stops at the first
+error.")]
 pub struct ShellArgs {
-    /// Bolt address of a member, or several; by default 13 ports below those of --cluster
+    /// Bolt addresses of one or more members; by default, the --cluster addresses with 13 subtracted from the port, so
+    /// 7700 gives 7687
     #[arg(long, value_name = "HOST:PORT", env = "KOTOBA_BOLT", value_delimiter = ',')]
     bolt: Vec<String>,
-    /// The value of $KEY: KEY=VALUE or KEY:TYPE=VALUE, repeatable
+    /// Set the parameter $KEY, as KEY=VALUE or KEY:TYPE=VALUE; repeatable
     #[arg(short, long = "param", value_name = "KEY=VALUE", long_help = PROPERTY_HELP)]
     parameters: Vec<PropertyArg>,
 }
@@ -43,7 +45,7 @@ pub struct ShellArgs {
 pub(super) async fn run(args: ShellArgs, client: &ClientArgs, output: &mut Output<impl Write>) -> Result<(), CliError> {
     if client.as_of.is_some() {
         return Err(CliError::Usage(
-            "the shell reads the present: for --as-of use `kotoba query`".to_owned(),
+            "the shell always reads the current graph: for --as-of use `kotoba query`".to_owned(),
         ));
     }
     let parameters = kotoba_wire::properties_from(properties(args.parameters)?);

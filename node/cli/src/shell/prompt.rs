@@ -47,7 +47,7 @@ pub async fn converse(shell: &mut Shell<'_, impl Write>) -> Result<(), CliError>
         if let Some(path) = &history
             && let Err(error) = editor.append_history(path)
         {
-            note(format!("the history is not kept in {}: {error}", path.display()));
+            note(format!("cannot save the history in {}: {error}", path.display()));
             history = None;
         }
         match shell.run_text(&typed, None).await {

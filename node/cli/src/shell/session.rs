@@ -12,7 +12,7 @@ use tokio::signal::unix::{Signal, SignalKind, signal};
 use super::connection::{BEGIN, COMMIT, Connection, PULL, RESET, ROUTE, RUN, map};
 use crate::CliError;
 
-const FAILED: &str = "the transaction has failed, and nothing of it is kept: end it with :rollback";
+const FAILED: &str = "the transaction has failed, and its changes are discarded: end it with :rollback";
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Transaction {
@@ -149,7 +149,7 @@ impl Session {
             Some(connection) => return Ok(connection),
             None if self.transaction == Transaction::Open => {
                 return Err(CliError::Refused(
-                    "the member has gone away, and its transaction with it".to_owned(),
+                    "the connection to the member was lost, and the open transaction was lost with it".to_owned(),
                 ));
             }
             None => {}

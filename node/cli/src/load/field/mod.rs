@@ -63,7 +63,7 @@ impl Notation {
     ) -> Result<Value, String> {
         if text.len() > MAX_FIELD_BYTES {
             return Err(format!(
-                "it has {} bytes, and a node or relationship holds {MAX_ENTITY_BYTES}",
+                "the value has {} bytes, but a node or relationship can hold at most {MAX_ENTITY_BYTES}",
                 text.len()
             ));
         }
@@ -138,11 +138,11 @@ fn has_date(value_type: &ValueType) -> bool {
 fn advice(value_type: &ValueType, text: &str) -> String {
     let has_date = has_date(value_type);
     if USUAL_NULLS.iter().any(|null| null.eq_ignore_ascii_case(text)) {
-        format!("; if it stands for a missing value, say --null '{text}'")
+        format!("; if it stands for a missing value, use --null '{text}'")
     } else if has_date && text.parse::<f64>().is_ok() {
         "; if a spreadsheet wrote a day as a number, format the column as dates there".to_owned()
     } else if has_date {
-        "; for another form say --date-format, such as '%d/%m/%Y' or '%m/%d/%y'".to_owned()
+        "; for another format, use --date-format, such as '%d/%m/%Y' or '%m/%d/%y'".to_owned()
     } else {
         String::new()
     }

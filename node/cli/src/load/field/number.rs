@@ -74,7 +74,7 @@ pub(super) fn plain_integer(text: &str, notation: &Notation) -> Result<Option<St
 }
 
 fn plain(text: &str, decimal: Option<Decimal>, may_group_by_points: bool) -> Result<Option<String>, String> {
-    const ADVICE: &str = "say --decimal comma or --decimal point";
+    const ADVICE: &str = "use --decimal comma or --decimal point";
     let is_by_point = decimal.map_or(!may_group_by_points, |decimal| decimal == Decimal::Point);
     let is_plain = |byte: u8| byte.is_ascii_digit() || byte == b'-';
     if text.bytes().all(is_plain) {
@@ -90,9 +90,13 @@ fn plain(text: &str, decimal: Option<Decimal>, may_group_by_points: bool) -> Res
         }
         (None | Some(Decimal::Point), Some(plain), _) | (Some(Decimal::Comma), _, Some(plain)) => Ok(Some(plain)),
         (None, None, Some(_)) => Err(format!(
-            "{text:?} is a number only with decimal commas: say --decimal comma"
+            "{text:?} is a number only with decimal commas: use --decimal comma"
         )),
-        (Some(Decimal::Point), None, Some(_)) => Err(format!("{text:?} is no number in a file with decimal points")),
-        (Some(Decimal::Comma), Some(_), None) => Err(format!("{text:?} is no number in a file with decimal commas")),
+        (Some(Decimal::Point), None, Some(_)) => {
+            Err(format!("{text:?} is not a valid number in a file with decimal points"))
+        }
+        (Some(Decimal::Comma), Some(_), None) => {
+            Err(format!("{text:?} is not a valid number in a file with decimal commas"))
+        }
     }
 }

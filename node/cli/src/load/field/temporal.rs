@@ -40,7 +40,7 @@ impl FromStr for Zone {
     fn from_str(text: &str) -> Result<Self, String> {
         let named = || Some(Zone::Named(TimeZone::get(text).ok()?.iana_name()?.to_owned()));
         let zone = offset(text).map(Zone::Offset).or_else(named);
-        zone.ok_or_else(|| format!("{text:?} is no time zone such as +02:00 or Europe/Paris"))
+        zone.ok_or_else(|| format!("{text:?} is not a time zone; write one such as +02:00 or Europe/Paris"))
     }
 }
 
@@ -51,7 +51,7 @@ pub(in crate::load) fn parse_date_format(format: &str) -> Result<String, String>
     match date_by(format, &written) {
         Some((read, "")) if read == day => Ok(format.to_owned()),
         Some(_) | None => Err(format!(
-            "{format:?}: write day, month and year as in %d/%m/%Y; a time behind them needs no format"
+            "{format:?}: write day, month and year as in %d/%m/%Y; a time after the date needs no format"
         )),
     }
 }

@@ -20,17 +20,23 @@ const MAX_RECORD_BYTES: usize = 1 << 20;
 
 #[derive(Debug, thiserror::Error)]
 pub enum FileError {
-    #[error("cannot open the progress file {}: {source}; name another with --progress, or go without one with --not-resumable", path.display())]
+    #[error("cannot open the progress file {}: {source}; choose another with --progress, or use --not-resumable to \
+         load without one", path.display())]
     Open { path: PathBuf, source: io::Error },
     #[error("another load has the progress file {} open", path.display())]
     InUse { path: PathBuf },
-    #[error("{} is no progress file that this version of kotoba knows: name another with --progress", path.display())]
+    #[error(
+        "{} is not a progress file that this version of kotoba can read: choose another with --progress",
+        path.display()
+    )]
     Format { path: PathBuf },
-    #[error("{} is the progress of a load that another version of kotoba began: go on with that version, or name another file with --progress to begin anew", path.display())]
+    #[error("{} is the progress file of a load that another version of kotoba began: resume with that version, or \
+         choose another file with --progress to start over", path.display())]
     Version { path: PathBuf },
-    #[error("the progress file {} is damaged at byte {at}: what was created cannot be told from it; delete what was loaded, and the file", path.display())]
+    #[error("the progress file {} is damaged at byte {at}, so the load cannot resume: delete the loaded data and this \
+         file, then load again", path.display())]
     Damaged { path: PathBuf, at: u64 },
-    #[error("cannot note the progress in {}: {source}", path.display())]
+    #[error("cannot record the progress in {}: {source}", path.display())]
     Write { path: PathBuf, source: io::Error },
 }
 

@@ -35,10 +35,15 @@ pub enum Changed {
 
 impl fmt::Display for Changed {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        const ANEW: &str = "or name another file with --progress to begin anew";
+        const ANEW: &str = "or choose another file with --progress to start over";
         match self {
-            Changed::Batches { before, now } => write!(f, "--batch was {before}, not {now}; give that, {ANEW}"),
-            Changed::Version => write!(f, "it was begun by another version of kotoba; go on with that, {ANEW}"),
+            Changed::Batches { before, now } => {
+                write!(f, "--batch was {before}, not {now}; use the earlier value, {ANEW}")
+            }
+            Changed::Version => write!(
+                f,
+                "it was begun by another version of kotoba; resume with that version, {ANEW}"
+            ),
             Changed::Files => write!(f, "the list of files is not the same; give the same files, {ANEW}"),
             Changed::Meaning { path } => {
                 write!(

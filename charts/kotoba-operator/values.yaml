@@ -1,58 +1,67 @@
-# Not read by this chart: it is for `condition: kotoba-operator.enabled` in a chart that depends on it.
+# This chart does not read this value. A chart that depends on it can use `condition: kotoba-operator.enabled`.
 enabled: true
 
-# Name of the operator's objects. Default: made from the name of the release.
+# The name of the operator's objects. By default it is derived from the name of the release.
 fullnameOverride: ""
 
-# Processes of the operator. One works, the others wait to take over, which takes them 15 s where it cannot say goodbye.
+# The number of operator pods. One is active, and the others are on standby. If the active pod fails without releasing
+# its lease, another takes over within 15 s.
 replicaCount: 2
 
 image:
-  # Image of the operator.
+  # The image of the operator. `make release` sets this value in the chart that it writes to dist/.
   repository: kotoba-operator
-  # Default: the chart's appVersion.
+  # The default is the chart's appVersion.
   tag: ""
-  # sha256:…, which then counts instead of the tag. The chart of a release has that of its image.
+  # A digest (sha256:...) takes precedence over the tag. `make release` sets it if it pushes the image to a registry.
   digest: ""
   pullPolicy: IfNotPresent
 
-# Names of secrets with which the operator's image is pulled.
+# The names of the Secrets that are used to pull the operator's image.
 imagePullSecrets: []
 
-# Database image of clusters whose spec.image is empty. Default: kotoba with the chart's appVersion.
+# The database image for clusters that do not set spec.image. The default is kotoba, with the chart's appVersion as its
+# tag. `make release` sets this value too.
 clusterImage: ""
 
-# Namespaces the operator works in; it then has rights in these only, and each has to exist when the chart is installed or
-# upgraded, for its rights are made there. Empty: all.
+# The namespaces that the operator manages. An empty list means all namespaces. If you list namespaces, the operator
+# manages clusters only in those. Each must exist when the chart is installed or upgraded, because the chart creates the
+# operator's roles in it.
 watchNamespaces: []
 
 rbac:
-  # False installs nothing outside namespaces: no ClusterRoles, CRDs or guard rails. The operator then works in watchNamespaces, by
-  # default in its own namespace, and reads no Kubernetes nodes.
+  # If false, the chart installs no cluster-scoped objects: no ClusterRoles, CRDs or guards. The operator then manages
+  # watchNamespaces, or its own namespace if that list is empty. It cannot read Kubernetes nodes.
   clusterWide: true
-  # Users with Kubernetes' roles view, edit and admin may read, or change, KotobaClusters.
+  # If true, users with the Kubernetes role view may read clusters and backups, and users with the role edit or admin
+  # may change them.
   userRoles: true
 
-# Where it is true, pods of the operator and of members name no user and group, and the platform assigns them. auto: on OpenShift.
+# If true, the pods of the operator and of the members name no user or group, so that the platform can assign them. The
+# value auto means true on OpenShift and false elsewhere.
 openShift: auto
 
 crds:
-  # Install and upgrade the CRDs with the chart. They are kept when the chart is removed, and with them every cluster.
+  # If true, the chart installs and upgrades the CRDs. Uninstalling the chart keeps the CRDs and all clusters.
   enabled: true
 
-# What the API server refuses, whatever rights somebody has: to change, scale or delete the operator's StatefulSets; to delete
-# the disk of a member (unless it is annotated kotoba.dev/deletion-allowed: "true"); to delete a cluster or a namespace that is
-# annotated kotoba.dev/deletion-protection: "true", or the CRD. Needs Kubernetes 1.30; with an older one there are no guard rails.
+# Guards are admission policies that make the API server refuse these requests, whatever rights the user has:
+# - changing, scaling or deleting a StatefulSet of the operator;
+# - deleting the volume claim of a member, unless it has the annotation kotoba.dev/deletion-allowed: "true";
+# - deleting a cluster or a namespace that has the annotation kotoba.dev/deletion-protection: "true";
+# - deleting the CRD.
+# Guards require Kubernetes 1.30 or newer. On an older version they are not installed.
 guard:
   enabled: true
-  # Groups that may in an emergency what else the operator alone may. The default is a group that nobody is in, so that it takes
-  # an intention and is in the audit log: who may impersonate, as cluster-admin, adds
-  # --as=$USER --as-group=kotoba:break-glass --as-group=system:masters to kubectl.
+  # The groups that may, in an emergency, do what the guards reserve for the operator. The default group has no members,
+  # so using it is a deliberate act that appears in the audit log. A user who may impersonate others, such as
+  # cluster-admin, adds these flags to kubectl:
+  # --as=$USER --as-group=kotoba:break-glass --as-group=system:masters
   breakGlassGroups: [kotoba:break-glass]
-  # More users that may what the operator may, for example of a tool that restores whole namespaces.
+  # Other users that may do what the guards reserve for the operator, such as a tool that restores whole namespaces.
   allowedUsers: []
-  # The controllers of Kubernetes that make, adopt and clean up objects, under the names that they have where
-  # kube-controller-manager uses an account for each (the rule), and where it does not.
+  # The Kubernetes controllers that create, adopt and clean up objects. Usually kube-controller-manager runs each
+  # controller under its own service account. The last entry is for installations in which it does not.
   controllers:
     - system:serviceaccount:kube-system:generic-garbage-collector
     - system:serviceaccount:kube-system:namespace-controller
@@ -61,30 +70,30 @@ guard:
     - system:kube-controller-manager
 
 serviceAccount:
-  # False uses one that exists.
+  # If false, the operator uses an existing ServiceAccount.
   create: true
-  # Default: the name of the release's operator.
+  # The default is the name of the operator's other objects.
   name: ""
   annotations: {}
 
 log:
-  # A tracing filter, for example info or kotoba_operator=debug.
+  # The log filter, for example info or kotoba_operator=debug.
   filter: info
-  # text or json.
+  # The log format: text or json.
   format: text
 
 metrics:
   service:
-    # A service for /metrics on port 8080.
+    # If true, the chart creates a Service for the operator's /metrics on port 8080.
     enabled: true
     annotations: {}
 
-# The members themselves answer /metrics on their port 7680, without any of this.
+# Objects for Prometheus and Grafana. The members serve /metrics on port 7680 regardless of these values.
 monitoring:
-  # Labels of the monitors and the rules, where your Prometheus selects by them, for example release: prometheus.
+  # Labels for the monitors and the rules. Set them if your Prometheus selects by label, such as release: prometheus.
   labels: {}
   podMonitor:
-    # Scrapes the members of all clusters. Needs the CRDs of Prometheus' operator, as the rules do.
+    # Scrapes the members of all clusters. The monitors and the rules require the CRDs of the Prometheus Operator.
     enabled: false
     interval: 30s
   serviceMonitor:
@@ -92,23 +101,25 @@ monitoring:
     enabled: false
     interval: 30s
   rules:
-    # Alerts: members that fail, quorums at risk, missing leaders, lag, stuck moves, full or slow disks; an operator whose passes fail.
+    # Installs alerts for failed members, quorums at risk, missing leaders, replication lag, stuck moves, full or slow
+    # disks, overdue backups and failures of the operator.
     enabled: false
   dashboard:
-    # A ConfigMap with a dashboard, which Grafana's sidecar finds by its labels.
+    # Installs a ConfigMap with a dashboard. Grafana's sidecar finds the ConfigMap by the labels below.
     enabled: false
     labels:
       grafana_dashboard: "1"
     annotations: {}
 
-# A network policy that lets everybody dial the port of probes and metrics, and nothing else.
+# A NetworkPolicy for the operator's pods. It allows incoming connections only to the port for probes and metrics.
 networkPolicy:
   enabled: true
-  # Where the operator may dial. Default: anywhere, since a chart cannot know the address of the API server. It needs that,
-  # DNS, and the ports 7600 and 7700 of all members.
+  # The destinations that the operator may connect to. The default allows all, because the chart cannot know the address
+  # of the API server. The operator needs the API server, DNS, and the ports 7600 and 7700 of all members.
   egress: [{}]
 
-# No limit of processor time: it would throttle the renewal of the lease. The storage is for the log lines that are kept.
+# There is no CPU limit, because throttling could delay the renewal of the operator's lease. The ephemeral storage is
+# for the container's log.
 resources:
   requests:
     cpu: 20m
@@ -118,20 +129,20 @@ resources:
     memory: 256Mi
     ephemeral-storage: 256Mi
 
-# Added to the operator's pods.
+# The following values are added to the operator's pods.
 podAnnotations: {}
 podLabels: {}
 priorityClassName: ""
 nodeSelector: {}
 tolerations: []
-# Default: on different Kubernetes nodes where that is possible.
+# By default, the pods run on different Kubernetes nodes if possible.
 affinity: {}
 topologySpreadConstraints: []
 dnsConfig: {}
-# More variables of the operator, as in a container's `env`.
+# Additional environment variables for the operator, in the form of a container's `env`.
 extraEnv: []
 
-# Pod Security "restricted", and besides a file system that cannot be written.
+# These settings meet the Pod Security level "restricted". They also make the root file system read-only.
 podSecurityContext:
   runAsNonRoot: true
   runAsUser: 65532

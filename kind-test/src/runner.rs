@@ -74,7 +74,7 @@ fn clear(settings: &Settings) -> Result<()> {
 
 fn skipped(reason: &str) -> ExitCode {
     println!();
-    println!("SKIPPED: the tests on Kubernetes did not run: {reason}");
+    kotoba_testing::unsupported(&format!("the tests on Kubernetes did not run: {reason}"));
     ExitCode::from(SKIPPED)
 }
 

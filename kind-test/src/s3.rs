@@ -31,8 +31,14 @@ pub struct S3 {
 pub async fn start(trial: &Trial) -> Result<Option<S3>> {
     let script = Program::new(trial.settings.repository.join("scripts/seaweedfs.sh"));
     let found = script.output(INSTALL_LIMIT).await?;
-    let Some(host) = host_address(trial)?.filter(|host| found.status.success() && !host.is_loopback()) else {
-        say("SKIPPED: no S3 server can be had for these pods; the backups go to a volume");
+    if !found.status.success() {
+        kotoba_testing::missing("SeaweedFS could not be installed, so the backups go to a volume");
+        return Ok(None);
+    }
+    let Some(host) = host_address(trial)?.filter(|host| !host.is_loopback()) else {
+        kotoba_testing::unsupported(
+            "the pods cannot reach an S3 server on this machine, so the backups go to a volume",
+        );
         return Ok(None);
     };
     let folder = trial.settings.scratch.join("s3");

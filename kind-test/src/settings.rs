@@ -57,7 +57,7 @@ pub struct Settings {
     pub cache: PathBuf,
     pub given_kubeconfig: Option<PathBuf>,
     pub load_image_command: Option<String>,
-    /// The LDBC mini data set, where it is there.
+    /// The LDBC mini data set, if it is not in the usual place for outside test data.
     pub ldbc: Option<PathBuf>,
 }
 
@@ -76,14 +76,13 @@ impl Settings {
         let target = env::var_os("CARGO_TARGET_DIR")
             .map_or_else(|| repository.join("target"), PathBuf::from)
             .join("kind-test");
-        let ldbc = path_variable("KOTOBA_TEST_LDBC").unwrap_or_else(|| repository.join("../shared/ldbc-mini"));
         Ok(Settings {
             artifacts: path_variable("KOTOBA_TEST_ARTIFACTS").unwrap_or(target.join("artifacts")),
             scratch: target,
             cache: cache()?,
             given_kubeconfig: path_variable(GIVEN_KUBECONFIG),
             load_image_command: env::var(LOAD_IMAGE_COMMAND).ok(),
-            ldbc: ldbc.join("data").is_dir().then_some(ldbc),
+            ldbc: path_variable("KOTOBA_TEST_LDBC"),
             repository,
         })
     }

@@ -117,7 +117,8 @@ impl Trial {
             return Ok(data.clone());
         }
         let mapping = self.settings.repository.join("docs/examples/ldbc-mini.toml");
-        let folder = match &self.settings.ldbc {
+        let ldbc = self.settings.ldbc.clone();
+        let folder = match ldbc.or_else(|| kotoba_testing::shared("ldbc-mini")) {
             Some(ldbc) => ldbc.join("data"),
             None => self.generate()?,
         };

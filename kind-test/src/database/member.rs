@@ -43,6 +43,10 @@ impl Member {
                     ..self.0.options().clone()
                 })
             }
+            Read::AsOf(timestamp) => self.0.with_options(Options {
+                as_of: Some(timestamp),
+                ..self.0.options().clone()
+            }),
         }
     }
 }

@@ -43,6 +43,8 @@ pub enum Read {
     Strong,
     /// Any replica that has this bookmark.
     After(u64),
+    /// The graph as it was at this timestamp.
+    AsOf(u64),
 }
 
 /// All rows of a query.

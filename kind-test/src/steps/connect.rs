@@ -37,7 +37,7 @@ pub async fn connect(trial: &mut Trial) -> Result<()> {
 pub async fn while_a_pod_stops(trial: &mut Trial) -> Result<()> {
     let address = trial.address().await?;
     if address.starts_with("127.") {
-        say("SKIPPED: the service's address is not routed to this machine");
+        kotoba_testing::unsupported("the service's address is not routed to this machine");
         return Ok(());
     }
     let (pods, name) = (trial.pods(), format!("{}-1", trial.installation.cluster));
@@ -123,7 +123,7 @@ async fn by_node_ports(trial: &Trial) -> Result<()> {
         .await?);
     let (grpc, bolt) = external(trial, "").await?;
     if !trial.platform.is_ours() {
-        say("SKIPPED: the nodes of this Kubernetes may not be routed to this machine");
+        kotoba_testing::unsupported("the nodes of this Kubernetes may not be routed to this machine");
         return Ok(());
     }
     until("open node port", LIMIT, || async {
@@ -143,7 +143,7 @@ async fn by_node_ports(trial: &Trial) -> Result<()> {
     let output = driver.args(["python==6.*", address]).output(DRIVER_LIMIT).await?;
     match output.status.code() {
         Some(0) => say(format!("a routing driver works at {bolt}")),
-        Some(NO_DRIVER) => say("SKIPPED: the Python driver cannot be installed here"),
+        Some(NO_DRIVER) => kotoba_testing::missing("the Python driver could not be installed"),
         Some(_) | None => bail!("the driver at {bolt} says:{}", last_lines(&output)),
     }
     Ok(())

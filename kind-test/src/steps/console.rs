@@ -48,7 +48,7 @@ pub async fn open(trial: &mut Trial) -> Result<()> {
     let service = reach::find_service(&trial.kube, trial.installation.namespace).await?;
     let direct = format!("{}:{HTTP_PORT}", service.address);
     if !reach::answers(&direct).await {
-        say("SKIPPED: the service's address is not routed to this machine");
+        kotoba_testing::unsupported("the service's address is not routed to this machine");
         return Ok(());
     }
     let (page, probe) = (

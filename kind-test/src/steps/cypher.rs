@@ -53,7 +53,7 @@ async fn ask_by_driver(trial: &Trial, nodes: usize) -> Result<()> {
             .output(DRIVER_LIMIT)
             .await?;
         if output.status.code() == Some(NO_DRIVER) {
-            say("SKIPPED: the Python driver cannot be installed here");
+            kotoba_testing::missing("the Python driver could not be installed");
             return Ok(());
         }
         ensure!(

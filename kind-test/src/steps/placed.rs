@@ -23,7 +23,7 @@ const TOLD_LIMIT: Duration = Duration::from_secs(90);
 
 pub async fn placed(trial: &mut Trial) -> Result<()> {
     if !trial.platform.is_ours() {
-        say("SKIPPED: the nodes of this Kubernetes are not ours to taint");
+        kotoba_testing::unsupported("the nodes of this Kubernetes are not ours to taint");
         return Ok(());
     }
     let namespace = trial.installation.neighbour.context("no other namespace is watched")?;

@@ -119,10 +119,11 @@ fn in_the_right_order(seen: &Testimony, leaders: &[String]) -> Result<()> {
         seen.stopped.len(),
         seen.stopped
     );
-    for (number, (stopped, leader)) in (1..).zip(seen.stopped.iter().zip(leaders)) {
+    // The last pod need not lead: on a busy machine, an election may move the leadership to a pod that was already replaced.
+    for (number, (stopped, leader)) in (1..MEMBERS).zip(seen.stopped.iter().zip(leaders)) {
         ensure!(
-            (stopped == leader) == (number == MEMBERS),
-            "pod number {number} was {stopped}, while {leader} led the meta group"
+            stopped != leader,
+            "pod number {number} was {stopped}, which led the meta group while other pods still had to be replaced"
         );
     }
     Ok(())

@@ -116,7 +116,7 @@ async fn strangers_are_refused(trial: &Trial, address: &str) -> Result<()> {
     };
     is_refused(address, Credentials::default(), "needs a login").await?;
     if address.starts_with("127.") {
-        say("SKIPPED: behind a port-forward no client is on another machine");
+        kotoba_testing::unsupported("behind a port-forward no client is on another machine");
         return Ok(());
     }
     let (plain, password) = (
@@ -156,7 +156,7 @@ async fn by_driver(trial: &Trial, ca: &str) -> Result<()> {
         .await?;
     match output.status.code() {
         Some(0) => say(format!("a driver logs in at neo4j+s://{}", reach.address)),
-        Some(NO_DRIVER) => say("SKIPPED: the Python driver cannot be installed here"),
+        Some(NO_DRIVER) => kotoba_testing::missing("the Python driver could not be installed"),
         Some(_) | None => anyhow::bail!("the driver says:{}", last_lines(&output)),
     }
     Ok(())

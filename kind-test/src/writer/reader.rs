@@ -1,5 +1,5 @@
-//! Reads beside the writer, and says what contradicts the ledger at once: an acknowledged write that is not seen, a count
-//! or a snapshot that goes back, an edge seen from one end only.
+//! Reads beside the writer, and reports what contradicts the ledger: an acknowledged write that is not seen, a count that
+//! falls, an edge that is seen from one end only, or a snapshot that does not keep its promise (docs/design/reads.md).
 
 use std::time::Duration;
 
@@ -38,6 +38,7 @@ struct Reader<D> {
     ledger: Ledger,
     /// The largest count seen; nothing is ever deleted here.
     count: u64,
+    /// The newest snapshot that any Strong read has reported. No later search may report an older one.
     snapshot: u64,
 }
 
@@ -49,6 +50,7 @@ impl<D: Database> Reader<D> {
         for index in [acknowledged.saturating_sub(1), random] {
             if let Some(entry) = self.ledger.entry(index) {
                 violations.extend(self.node_seen(&entry).await?);
+                violations.extend(self.search_is_current(&entry).await?);
                 violations.extend(self.edge_seen(&entry).await?);
             }
         }
@@ -83,14 +85,32 @@ impl<D: Database> Reader<D> {
                     entry.serial
                 ));
             }
-            if read == Read::Strong && answer.snapshot < self.snapshot {
-                violations.push(format!("snapshot {} after {}", answer.snapshot, self.snapshot));
+            if answer.snapshot < entry.bookmark {
+                violations.push(format!(
+                    "a {read:?} read of write {} reports snapshot {}, which is before its bookmark {}",
+                    entry.serial, answer.snapshot, entry.bookmark
+                ));
             }
             if read == Read::Strong {
                 self.snapshot = self.snapshot.max(answer.snapshot);
+                let past = Read::AsOf(answer.snapshot);
+                let repeated = self.database.ask(nodes_by_id(vec![entry.node]), past).await?;
+                if repeated.rows != answer.rows {
+                    violations.push(format!("a {past:?} read of write {} gives other rows", entry.serial));
+                }
             }
         }
         Ok(violations)
+    }
+
+    /// Unlike a read by id, a search takes a new timestamp, so its snapshot never goes back.
+    async fn search_is_current(&mut self, entry: &Entry) -> Result<Vec<String>, Failure> {
+        let search = nodes_with("NoSuchLabel", Vec::new());
+        let snapshot = self.database.ask(search, Read::Strong).await?.snapshot;
+        let expected = self.snapshot.max(entry.bookmark);
+        self.snapshot = self.snapshot.max(snapshot);
+        let violation = (snapshot < expected).then(|| format!("a search reports snapshot {snapshot} after {expected}"));
+        Ok(violation.into_iter().collect())
     }
 
     async fn edge_seen(&self, entry: &Entry) -> Result<Vec<String>, Failure> {

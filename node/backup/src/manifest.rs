@@ -14,6 +14,9 @@ use serde::{Deserialize, Deserializer, Serialize, Serializer};
 pub const MANIFEST: &str = "manifest.json";
 pub const BEGUN: &str = "begun.json";
 const FORMAT: u32 = 1;
+/// The format level that a build must read to restore what this build saves. It is lower than [`LEVEL`] for as long as a
+/// backup holds nothing of a later level, so that a backup taken during an upgrade can be restored after a rollback.
+const LEVEL_OF_CONTENTS: u32 = 1;
 const BEFORE_CHECKSUM: &str = r#"{"checksum":""#;
 const BEFORE_CONTENT: &str = r#"","content":"#;
 const END: &str = "}\n";
@@ -176,8 +179,12 @@ fn from_base64<'de, D: Deserializer<'de>>(deserializer: D) -> Result<Vec<u8>, D:
 }
 
 pub fn encode(content: &impl Serialize) -> Vec<u8> {
-    let (format, level) = (FORMAT, LEVEL);
-    let content = serde_json::to_string(&Versioned { format, level, content }).expect("every field has a JSON form");
+    let versioned = Versioned {
+        format: FORMAT,
+        level: LEVEL_OF_CONTENTS,
+        content,
+    };
+    let content = serde_json::to_string(&versioned).expect("every field has a JSON form");
     let checksum = String::from(Hash::of(content.as_bytes()));
     [BEFORE_CHECKSUM, &checksum, BEFORE_CONTENT, &content, END]
         .concat()

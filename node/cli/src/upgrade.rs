@@ -16,19 +16,19 @@ use crate::{CliError, ClientArgs};
 
 const ASK_EVERY: Duration = Duration::from_millis(200);
 
-/// See how far an upgrade is, and finish it
+/// Show the progress of an upgrade, or finish it
 #[derive(Debug, Subcommand)]
 pub enum UpgradeCommand {
-    /// Say which format level the members write, and whether they can go back to the release before
+    /// Show the format level that the members write, and whether a rollback to the previous release is still possible
     #[command(after_help = "Examples:
   kotoba upgrade status
   kotoba upgrade status -o json | jq .can_go_back")]
     Status,
-    /// Let the members write the new release's formats, which indexes need; there is no way back
+    /// Let the members write the new release's formats; after this, the upgrade cannot be rolled back
     #[command(after_help = "Examples:
   kotoba upgrade finish")]
     Finish {
-        /// Peer address to ask; default: the leader's, as `kotoba status` knows it
+        /// Peer address to send the request to; by default, that of the leader that `kotoba status` shows
         #[arg(long, value_name = "PEER_ADDR")]
         peer: Option<String>,
     },

@@ -22,6 +22,12 @@ pub async fn finish(process: Arc<Process>) -> Result<(), Status> {
         )),
         None => Err(status(Kind::NoLeader, "the leader of the meta group does not answer")),
         Some(upgrade) if upgrade.state() == State::Rolling => Err(status(Kind::Refused, upgrade.message)),
+        Some(upgrade) if upgrade.state() == State::Finished && upgrade.level >= LEVEL => Ok(()),
+        // The other members may run an older release, so a fence would end the way back in the middle of a rolling upgrade.
+        Some(upgrade) if upgrade.state() == State::Finished => Err(status(
+            Kind::Refused,
+            "the leader of the meta group has not yet seen that this member runs a new release: try again in a few seconds",
+        )),
         Some(_) => write_fence(process, LEVEL).await,
     }
 }

@@ -281,7 +281,9 @@ impl Cluster {
 
     async fn forget(&self, versions_too: bool) {
         let client = self.client();
-        let rows = client.execute_query(crate::graph::get_nodes([])).await.unwrap();
+        // Only a search is sure to report a snapshot that contains all earlier writes.
+        let search = crate::graph::find_nodes("NoSuchLabel", []);
+        let rows = client.execute_query(search).await.unwrap();
         let floor = Timestamp(rows.snapshot().0);
         let commands = [
             Command::RecordFloor {

@@ -67,6 +67,41 @@ fn without_a_majority_an_eventual_read_goes_on_until_it_would_be_too_stale_and_a
 }
 
 #[test]
+fn the_snapshot_of_a_strong_read_repeats_its_rows_and_that_of_a_search_contains_all_earlier_writes() {
+    run(async {
+        let cluster = Cluster::of(3).await;
+        let clients: Vec<_> = (1..=3).map(|member| cluster.client_of(member)).collect();
+        let create = async |label| clients[0].execute_operation(create_node(label, [])).await.unwrap().id;
+        let changing = create("Changing").await;
+        let steady = create("Steady").await;
+        let queries = [
+            (get_nodes([changing]), false),
+            (get_nodes([steady]), false),
+            (get_nodes([changing, steady]), false),
+            (find_nodes("Steady", []), true),
+        ];
+        let mut answers = Vec::new();
+        for round in 0..12 {
+            let update = update_node(changing, [("round", (round as i64).into())]);
+            let written = clients[round % 3].execute_operation(update).await.unwrap().bookmark;
+            for member in 1..=3 {
+                for (query, is_search) in &queries {
+                    // A new client has no bookmark, so the member may answer at the newest timestamp that it knows.
+                    let rows = cluster.client_of(member).execute_query(query.clone()).await.unwrap();
+                    let snapshot = rows.snapshot().0;
+                    assert!(!is_search || snapshot >= written, "{snapshot} lacks {written}");
+                    answers.push((query, snapshot, rows.collect().await.unwrap()));
+                }
+            }
+        }
+        for (at, (query, snapshot, rows)) in answers.into_iter().enumerate() {
+            let past = with(&clients[at % 3], |options| options.as_of = Some(snapshot));
+            assert_eq!(past.fetch_rows(query.clone()).await.unwrap(), rows, "as of {snapshot}");
+        }
+    });
+}
+
+#[test]
 fn an_eventual_read_sees_all_of_a_transaction_over_many_partitions_or_nothing_of_it() {
     run(async {
         let cluster = Cluster::of(3).await;

@@ -140,11 +140,15 @@ fn a_scraper_gets_the_format_that_it_asks_for() {
     });
 }
 
-/// The rules of names and units, by Prometheus' own tool where scripts/check-chart.sh names it.
+/// Checks the rules for names and units with Prometheus' own tool.
 fn check_by_promtool(page: &str) {
-    let Some(promtool) = std::env::var_os("KOTOBA_PROMTOOL") else {
-        return eprintln!("KOTOBA_PROMTOOL is not set: the metrics are not checked by promtool here");
-    };
+    let script = concat!(env!("CARGO_MANIFEST_DIR"), "/../kind-test/cluster/build-tool.sh");
+    let built = Command::new(script).arg("promtool").output().unwrap();
+    if !built.status.success() {
+        let reason = String::from_utf8_lossy(&built.stderr);
+        return kotoba_testing::missing(&format!("promtool could not be built: {}", reason.trim()));
+    }
+    let promtool = str::from_utf8(&built.stdout).unwrap().trim();
     let mut check = Command::new(promtool)
         .args(["check", "metrics"])
         .stdin(Stdio::piped())

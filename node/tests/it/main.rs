@@ -8,7 +8,8 @@ use std::process::Command;
 use serde::Deserialize;
 
 /// Each crate, without `kotoba-`, and those of ours that it uses. docs/architecture.md draws the same.
-const ARROWS: [(&str, &[&str]); 19] = [
+const ARROWS: [(&str, &[&str]); 20] = [
+    ("testing", &[]),
     ("tls", &[]),
     ("proto", &["tls"]),
     ("graph", &[]),
@@ -52,7 +53,7 @@ const ARROWS: [(&str, &[&str]); 19] = [
     ("operator", &["proto", "tls"]),
     ("kubectl", &["operator", "proto"]),
     ("bench", &["bolt", "drive", "graph", "proto"]),
-    ("kind-test", &["proto"]),
+    ("kind-test", &["proto", "testing"]),
 ];
 
 /// Libraries, and the only crates that may use them.

@@ -38,7 +38,7 @@ impl SmallDisk {
         let directory = tempfile::tempdir().unwrap();
         let mounted = Self::command("mount", &["-t", "tmpfs", "-o", size, "tmpfs"], directory.path());
         if !mounted {
-            eprintln!("skipped: this user may not mount a file system of its own");
+            kotoba_testing::unsupported("this user may not mount a file system of its own");
             return None;
         }
         Some(SmallDisk { directory })

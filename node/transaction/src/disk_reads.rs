@@ -41,7 +41,7 @@ mod tests {
         fs::write(&path, vec![1; 1 << 20]).unwrap();
         let file = File::open(&path).unwrap();
         if fstatfs(&file).unwrap().f_type as u64 == TMPFS {
-            eprintln!("skipped: temporary files are in memory here");
+            kotoba_testing::unsupported("temporary files are kept in memory on this machine");
             return;
         }
         has_read_disk();

@@ -86,7 +86,7 @@ fn a_resource_that_no_operator_has_seen_is_behind_its_generation() {
 #[tokio::test]
 async fn the_operators_probes_answer_both_families() {
     if TcpListener::bind("[::1]:0").await.is_err() {
-        eprintln!("SKIPPED: this machine has no IPv6");
+        kotoba_testing::unsupported("this machine has no IPv6");
         return;
     }
     let listener = kotoba_operator::http::listen(([0, 0, 0, 0], 0).into()).await.unwrap();

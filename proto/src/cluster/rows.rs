@@ -12,7 +12,11 @@ use super::search::Cursor;
 use crate::ClusterError;
 use crate::v1::{ExecuteQueryRequest, ExecuteQueryResponse, Row};
 
-/// The timestamp a query read at.
+/// The timestamp that a query read at. The same query gives the same rows with this value as `Options::as_of`.
+///
+/// A snapshot is not a clock. A Strong read by id, of a node's edges or along a path may report an older snapshot than an
+/// earlier answer did, if nothing that it read has changed since. The snapshot of a Strong search for nodes or edges contains
+/// every write that was acknowledged before the query began.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub struct Snapshot(pub u64);
 

@@ -303,20 +303,9 @@ fn a_file_that_says_nothing_about_itself_is_refused_before_anything_is_sent() {
     assert!(error.to_string().contains("nowhere.csv"), "{error}");
 }
 
-/// The LDBC data, where this machine has it.
-fn ldbc_data() -> Option<PathBuf> {
-    let workspace = Path::new(env!("CARGO_MANIFEST_DIR")).join("../..");
-    let shared = std::env::var_os("KOTOBA_SHARED").map_or(workspace.join("../shared"), PathBuf::from);
-    let data = shared.join("ldbc-mini/data");
-    data.is_dir().then_some(data)
-}
-
 fn ldbc_plan() -> Option<Plan> {
     let mapping = Path::new(env!("CARGO_MANIFEST_DIR")).join("../../docs/examples/ldbc-mini.toml");
-    let Some(data) = ldbc_data() else {
-        eprintln!("skipped: no ldbc-mini data; set KOTOBA_SHARED to the folder that holds ldbc-mini");
-        return None;
-    };
+    let data = kotoba_testing::shared("ldbc-mini/data")?;
     Some(Plan::of_mapping(&mapping, Some(&data), &Dialect::default()).unwrap())
 }
 

@@ -4,6 +4,7 @@
 //! |---|---|
 //! | 0 | the first release, which does not know of levels |
 //! | 1 | the commands `RaiseLevel` and `SetSchema` with their rows; keys of indexes; cursors with a checksum; holds and restores; users |
+//! | 2 | nothing yet; it is not released, so every new format belongs to it |
 
 use std::collections::BTreeSet;
 
@@ -15,7 +16,7 @@ use super::command::Answer;
 use crate::ids::MemberId;
 
 /// This build reads all levels up to this one.
-pub const LEVEL: u32 = 1;
+pub const LEVEL: u32 = 2;
 pub const LEVEL_OF_ACCESS: u32 = 1;
 pub const LEVEL_OF_BACKUPS: u32 = 1;
 pub const LEVEL_OF_INDEXES: u32 = 1;

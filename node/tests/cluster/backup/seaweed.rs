@@ -44,18 +44,16 @@ pub struct Seaweed {
     _folder: TempDir,
 }
 
-/// None where it cannot be had; the script has said so.
+/// Returns `None` if SeaweedFS cannot be installed.
 pub fn program() -> Option<PathBuf> {
     let script = Path::new(env!("CARGO_MANIFEST_DIR")).join("../scripts/seaweedfs.sh");
     let found = Command::new(script).stderr(Stdio::inherit()).output().unwrap();
-    assert!(
-        found.status.success() || found.status.code() == Some(SKIPPED),
-        "{found:?}"
-    );
-    found
-        .status
-        .success()
-        .then(|| String::from_utf8(found.stdout).unwrap().trim().into())
+    if found.status.code() == Some(SKIPPED) {
+        kotoba_testing::missing("SeaweedFS could not be installed; it needs openssl and micromamba");
+        return None;
+    }
+    assert!(found.status.success(), "{found:?}");
+    Some(String::from_utf8(found.stdout).unwrap().trim().into())
 }
 
 impl Seaweed {

@@ -40,7 +40,7 @@ fn check(driver: &str) {
         said.push(word.to_owned());
     }
     match program.wait().unwrap().code() {
-        Some(SKIPPED) => eprintln!("SKIPPED: {driver} cannot be installed here"),
+        Some(SKIPPED) => kotoba_testing::missing(&format!("the driver {driver} could not be installed")),
         code => assert_eq!((code, said.join(" ").as_str()), (Some(0), "kill done")),
     }
 }

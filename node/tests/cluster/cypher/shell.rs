@@ -105,7 +105,7 @@ impl Drop for Terminal {
 #[test]
 fn at_a_terminal_it_completes_interrupts_keeps_transactions_whole_and_goes_on_at_another_member() {
     if Command::new("tmux").arg("-V").output().is_err() {
-        return eprintln!("SKIPPED: tmux is not installed");
+        return kotoba_testing::missing("tmux is not installed");
     }
     run(async {
         let pace = Pace {

@@ -18,7 +18,7 @@ fn neomodel_langchain_and_graphrag_find_what_they_look_for() {
             .unwrap()
             .code()
         {
-            Some(SKIPPED) => eprintln!("SKIPPED: the tools cannot be installed here"),
+            Some(SKIPPED) => kotoba_testing::missing("the Python tools could not be installed"),
             code => assert_eq!(code, Some(0)),
         }
     });

@@ -201,7 +201,7 @@ fn the_python_driver_logs_in_over_tls() {
         .env("SSL_CERT_FILE", secured.path("ca/ca.crt"))
         .status();
     match status.unwrap().code() {
-        Some(SKIPPED) => eprintln!("SKIPPED: the Python driver cannot be installed here"),
+        Some(SKIPPED) => kotoba_testing::missing("the Python driver could not be installed"),
         code => assert_eq!(code, Some(0)),
     }
 }

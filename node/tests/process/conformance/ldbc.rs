@@ -27,10 +27,9 @@ const INTEGERS: [&str; 7] = [
 #[test]
 #[ignore = "takes minutes: make soak runs it"]
 fn a_social_network_is_loaded_and_answers_as_stored_before_and_after_its_updates() {
-    let folder = Path::new(env!("CARGO_MANIFEST_DIR")).join("../../shared/ldbc-mini");
-    if !folder.exists() {
-        return eprintln!("SKIPPED: ../shared/ldbc-mini is absent");
-    }
+    let Some(folder) = kotoba_testing::shared("ldbc-mini") else {
+        return;
+    };
     let statements = include_str!("ldbc.cypher").split("\n// ").skip(1);
     let statements = BTreeMap::from_iter(statements.map(|part| part.split_once('\n').unwrap()));
     with_cluster(3, "16", |address, _| {

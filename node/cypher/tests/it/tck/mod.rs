@@ -43,13 +43,7 @@ pub fn check(database: &mut impl Database) {
 
 /// None where the cases are not there.
 pub fn surprises(database: &mut impl Database) -> Option<Vec<String>> {
-    let mut folders = Path::new(env!("CARGO_MANIFEST_DIR"))
-        .ancestors()
-        .map(|folder| folder.join("shared/tck"));
-    let Some(folder) = folders.find(|folder| folder.is_dir()) else {
-        eprintln!("SKIPPED: there is no ../shared/tck");
-        return None;
-    };
+    let folder = kotoba_testing::shared("tck")?;
     let known: BTreeSet<&str> = include_str!("failing.txt")
         .lines()
         .filter(|line| !line.starts_with('#'))

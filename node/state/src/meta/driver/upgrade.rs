@@ -44,7 +44,8 @@ pub fn upgrade(catalogue: &Catalogue, told: &BTreeMap<MemberId, Levels>) -> Upgr
         Vec::from_iter(catalogue.current_members().filter(lacks))
     };
     let (missing, unfenced) = (lacking(|levels| levels.readable), lacking(|levels| levels.fence));
-    let is_fenced = told.values().any(|levels| levels.fence > catalogue.level);
+    // A fence of a lower level is left from an earlier upgrade that was not finished. It does not decide this one.
+    let is_fenced = told.values().any(|levels| levels.fence >= level);
     let left_ms = told
         .values()
         .try_fold(0, |longest, levels| Some(levels.window_left_ms?.max(longest)));
@@ -123,6 +124,21 @@ mod tests {
             }
         );
         assert!(matches!(of(&[new(0, Some(0)); 2]), Upgrade::Finishing { .. }));
+    }
+
+    #[test]
+    fn a_fence_of_an_earlier_upgrade_does_not_close_the_window_of_a_later_one() {
+        let member = |fence| Levels {
+            readable: 2,
+            fence,
+            window_left_ms: None,
+        };
+        let told = BTreeMap::from([(MemberId(1), member(1)), (MemberId(2), member(0))]);
+        let window = Upgrade::Window {
+            level: 2,
+            left_ms: None,
+        };
+        assert_eq!(upgrade(&founded(), &told), window);
     }
 
     #[test]

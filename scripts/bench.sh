@@ -1,12 +1,18 @@
 #!/usr/bin/env bash
-# Measures KotobaDB on this machine, its operations side by side with etcd; writes bench/RESULTS.md and docs/figures. Arguments
-# go to the generator: `scripts/bench.sh --help` lists them, `--quick` shows in minutes that all of it works. Measure on a
-# machine that does nothing else.
+# Measures KotobaDB and other databases on this machine, and writes bench/RESULTS.md and the plots in docs/figures.
+# Arguments go to the generator, and `scripts/bench.sh --help` lists them. bench/README.md explains the method.
 #
-# etcd is built from its module where it is missing; without Go it is left out. PostgreSQL is measured where it is installed (Debian:
-# the package postgresql).
+# etcd is built from its Go module if it is missing; without Go it is left out. PostgreSQL is measured if it is
+# installed (on Debian, the package postgresql).
 set -euo pipefail
 cd "$(dirname "$0")/.."
+
+# Writing the page from the stored results needs no release build and no database.
+for argument in "$@"; do
+  if [[ $argument == --page-only ]]; then
+    exec cargo run --quiet --locked -p kotoba-bench -- "$@"
+  fi
+done
 
 scripts/build-release.sh bin kotoba
 cargo build --release --locked -p kotoba-bench

@@ -28,23 +28,29 @@ const SETTLED_AFTER: Duration = Duration::from_secs(70);
 const QUIET: Duration = Duration::from_secs(15);
 const RESTORED_INTO: (usize, u32) = (5, 64);
 
-const IDLE: &str = "1 backup, no client";
+const IDLE: &str = "1. backup without clients";
 const RATE: &str = "MiB/s";
 const P99: &str = "p99 ms";
 const WITHOUT: &str = "without a backup";
-const BESIDE: &str = "beside a backup";
+const BESIDE: &str = "during a backup";
+
+/// The page shows this goal among its headline figures.
+pub const WRITE_LATENCY_GOAL: &str = "p99 write latency during a backup, relative to no backup";
 
 pub async fn measure(settings: &Settings) -> Result<Report> {
-    let mut runs = Table::new(["run", "nodes"], &["MiB of pairs", "MiB stored", "s", RATE]);
-    let mut writer = Table::new(["writer", "writes a second"], &["p50 ms", P99]);
+    let mut runs = Table::new(["step", "nodes"], &["MiB uncompressed", "MiB stored", "seconds", RATE]);
+    let mut writer = Table::new(["writer", "writes per second"], &["p50 ms", P99]);
     for _ in 0..settings.rounds {
         round(settings, &mut runs, &mut writer).await?;
     }
     let about = format!(
-        "{NODES} nodes with {VALUE_BYTES} random letters each and {EDGES} relationships, in three members with {PARTITIONS} partitions, \
-         to a folder on their disk. Rates count pairs before compression. The writer sends {PER_S} creates and {PER_S} edges a second, \
-         timed from when they were due; its quiet row is of {QUIET:?} before and behind the backup. That backup is restored into {} \
-         members with {} partitions, whose own backup has to have the same digest.",
+        "The graph has {NODES} nodes with {VALUE_BYTES} random letters each and {EDGES} relationships, in \
+         three members with {PARTITIONS} partitions. The backup goes to a folder on the members' disk. Rates \
+         count the key-value pairs before compression.\n\n\
+         The second backup runs while a writer sends {PER_S} creates and {PER_S} edges per second at a fixed \
+         rate. The row `without a backup` covers the {QUIET:?} before and after that backup. The second \
+         backup is then restored into {} members with {} partitions, and a backup of the restored cluster \
+         must have the same digest.",
         RESTORED_INTO.0, RESTORED_INTO.1
     );
     let p99 = |row| writer.value(row, u64::from(2 * PER_S), P99);
@@ -53,11 +59,11 @@ pub async fn measure(settings: &Settings) -> Result<Report> {
         .table(&runs)
         .table(&writer)
         .goal(
-            "MiB a second of a backup without clients",
+            "MiB per second of a backup without clients",
             AtLeast(50.0),
             runs.value(IDLE, NODES, RATE),
         )
-        .goal("p99 of a write beside a backup, of that without", AtMost(1.5), ratio))
+        .goal(WRITE_LATENCY_GOAL, AtMost(1.5), ratio))
 }
 
 async fn round(settings: &Settings, runs: &mut Table, writer: &mut Table) -> Result<()> {
@@ -77,20 +83,14 @@ async fn round(settings: &Settings, runs: &mut Table, writer: &mut Table) -> Res
     source.wait_until_leaders_rest().await?;
     sleep(SETTLED_AFTER).await;
     run(&source, &["backup", "create", store], IDLE, runs).await?;
-    run(&source, &["backup", "verify", store], "2 verify", runs).await?;
+    run(&source, &["backup", "verify", store], "2. verify", runs).await?;
 
     let client = source.cluster(0, Options::default())?;
     let loads = [Load::Creates, Load::Edges(shared(&ids).into())];
     let steady = Steady::start_at(loads.map(|load| (load, client.clone())), |_| PER_S);
     sleep(QUIET).await;
     let began = steady.now();
-    let made = run(
-        &source,
-        &["backup", "create", store],
-        "3 backup beside the writer",
-        runs,
-    )
-    .await?;
+    let made = run(&source, &["backup", "create", store], "3. backup with the writer", runs).await?;
     let during = began..steady.now();
     sleep(QUIET).await;
     let mut answers = Vec::from_iter(steady.end().await?.into_iter().flat_map(|felt| felt.answers));
@@ -105,7 +105,7 @@ async fn round(settings: &Settings, runs: &mut Table, writer: &mut Table) -> Res
     drop(source);
 
     let target = Members::start(settings, RESTORED_INTO.0, RESTORED_INTO.1).await?;
-    run(&target, &["restore", store], "4 restore", runs).await?;
+    run(&target, &["restore", store], "4. restore", runs).await?;
     let again: Value = serde_json::from_str(&target.kotoba(&["backup", "create", store, "-o", "json"]).await?)?;
     ensure!(
         again["digest"].is_string() && again["digest"] == made["digest"],

@@ -16,7 +16,7 @@ use crate::settings::Settings;
 use crate::table::Table;
 
 const CLIENTS: [u16; 5] = [1, 16, 64, 256, 1_024];
-const RATE: &str = "a second";
+const RATE: &str = "per second";
 
 /// Two of these nodes are changed in one transaction.
 struct Updates {
@@ -26,7 +26,7 @@ struct Updates {
 
 pub async fn measure(settings: &Settings) -> Result<Report> {
     let mut table = Table::new(
-        ["two nodes of", "clients"],
+        ["nodes to choose from", "clients"],
         &[RATE, "p50 ms", "p99 ms", "CPU µs", "errors"],
     );
     for _ in 0..settings.rounds {
@@ -50,13 +50,13 @@ pub async fn measure(settings: &Settings) -> Result<Report> {
         }
     }
     let about = format!(
-        "Two nodes, nearly always of two partitions, are changed in one transaction, in three members with 16 partitions: two of \
-         {SHARED}, where clients meet, and two of {LOADED}, where they hardly do. Processor time is that of all members, for one \
-         transaction."
+        "Each transaction updates two nodes, which are nearly always in different partitions. The cluster has \
+         three members and 16 partitions. The two nodes are chosen from {SHARED} nodes, so that clients often \
+         conflict, or from {LOADED} nodes, so that they rarely do. CPU time is given per transaction."
     );
     Ok(Report::new("Contention", &about).table(&table).plot(Plot {
         name: "contention".to_owned(),
-        title: "updates of two nodes of so many".to_owned(),
+        title: "updates of two nodes, chosen from 100 or 10000".to_owned(),
         x: "clients",
         y: RATE,
         lines: table.lines(RATE),

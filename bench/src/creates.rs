@@ -9,7 +9,7 @@ use std::collections::BTreeSet;
 use anyhow::Result;
 use tokio::time::{Duration, sleep};
 
-use crate::cell::{Cells, Sample, Subject, median, spread};
+use crate::cell::{Cells, Sample, Subject, median};
 use crate::goals;
 use crate::measure::{Drive, sample};
 use crate::operation::Operation;
@@ -17,16 +17,25 @@ use crate::peer::{Peer, Running};
 use crate::plot::{Lines, Plot};
 use crate::report::Report;
 use crate::settings::Settings;
-use crate::table::number;
+use crate::table::cell;
 
-const ABOUT: &str = "Each is asked through the API that it offers to a program in Rust: KotobaDB through its client, whose calls share a stream, \
-etcd through its gRPC methods, call by call. The load generator has the same two cores as the members, so what a client costs counts. \
-Before each operation members have 8 s to write what earlier ones have left in memory, so that it pays for its own only. \
-A create with one client has three times as many rounds. \
-Processor time is that of all members, for one record. Flushes are those of the whole disk.
+const ABOUT: &str = "This section compares three members of KotobaDB with three members of etcd. A record is a \
+node in KotobaDB and a key in etcd, and its value has 256 bytes. `create` writes a new \
+record, `update` changes one of 10,000 records, and `batch` creates 100 records in one \
+transaction. `edge` creates a relationship, nearly always between two partitions. `read` is \
+a strong read (linearizable in etcd), and `read-eventual` is an eventual read (serializable \
+in etcd).\n\n\
+Each database is used through the API that it offers to a Rust program. KotobaDB's client \
+sends its calls over a shared stream, and etcd gets one gRPC call per operation. The load \
+generator shares the processors with the members, so the cost of the client affects the \
+result. Before each operation, the members get 8 s to write out what earlier operations left \
+in memory. Creates with one client are measured for three times as many rounds. CPU time and \
+flushes are given per record, and the flushes are counted for the whole disk.";
 
-| operation | clients | peer | records/s | p50 ms | p99 ms | CPU µs | flushes | errors |
-|---|--:|---|--:|--:|--:|--:|--:|--:|";
+const TABLE_HEAD: &str = "
+| operation | clients | database | records/s | p50 ms | p99 ms | CPU µs | flushes | errors |
+|---|--:|---|--:|--:|--:|--:|--:|--:|
+";
 
 /// Longer than members of KotobaDB keep in memory what they have not written to their state files: 5 s, and what writing it takes.
 const REST: Duration = Duration::from_secs(8);
@@ -99,14 +108,23 @@ async fn one_peer(settings: &Settings, peer: Peer, cells: &mut Cells) -> Result<
 fn report(cells: &Cells) -> Report {
     let mut report = Report::new("Operations", ABOUT);
     report.goals = goals::all(cells);
+    report.text.push_str(TABLE_HEAD);
     for (subject, samples) in cells {
         report.text.push_str(&row(*subject, samples));
         let sample = serde_json::json!({ "subject": subject, "samples": samples });
         report.samples.push(sample);
     }
     let operations: BTreeSet<Operation> = cells.keys().map(|subject| subject.operation).collect();
-    report.plots = operations.into_iter().map(|operation| plot(cells, operation)).collect();
-    report
+    let plots = operations.into_iter().map(|operation| plot(cells, operation));
+    plots.fold(report, Report::plot)
+}
+
+/// Returns the median number of records per second from the samples of a report of this part.
+pub fn stored_rate(report: &Report, subject: Subject) -> Option<f64> {
+    let subject = serde_json::to_value(subject).ok()?;
+    let stored = report.samples.iter().find(|stored| stored["subject"] == subject)?;
+    let rounds = stored["samples"].as_array()?;
+    Some(median(rounds.iter().filter_map(|round| round["per_s"].as_f64())))
 }
 
 fn plot(cells: &Cells, operation: Operation) -> Plot {
@@ -120,21 +138,20 @@ fn plot(cells: &Cells, operation: Operation) -> Plot {
         name: operation.to_string(),
         title: format!("{operation}, three members"),
         x: "clients",
-        y: "records a second",
+        y: "records per second",
         lines,
     }
 }
 
 fn row(subject: Subject, samples: &[Sample]) -> String {
     let middle = |figure: fn(&Sample) -> f64| median(samples.iter().map(figure));
-    let around = spread(samples.iter().map(|sample| sample.per_s)) * 100.0;
     let errors: u64 = samples.iter().map(|sample| sample.errors).sum();
     format!(
-        "| {} | {} | {} | {} ± {around:.0} % | {:.2} | {:.2} | {:.0} | {:.3} | {errors} |\n",
+        "| {} | {} | {} | {} | {:.2} | {:.2} | {:.0} | {:.3} | {errors} |\n",
         subject.operation,
         subject.clients,
         subject.peer.name(),
-        number(middle(|sample| sample.per_s)),
+        cell(samples.iter().map(|sample| sample.per_s)),
         middle(|sample| sample.p50_ms),
         middle(|sample| sample.p99_ms),
         middle(|sample| sample.cpu_us),
@@ -161,6 +178,11 @@ mod tests {
             clients: 64,
             peer: Peer::Etcd,
         };
+        assert_eq!(
+            row(subject, &[sample(900.0, 0)]),
+            "| read | 64 | etcd | 900 | 1.00 | 2.00 | 100 | 0.125 | 0 |\n",
+            "a single round has no spread"
+        );
         let row = row(subject, &[sample(900.0, 1), sample(1_100.0, 0), sample(1_000.0, 2)]);
         assert_eq!(
             row,

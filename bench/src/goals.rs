@@ -85,64 +85,64 @@ fn of_medians(cells: &Cells) -> Vec<Goal> {
     };
     vec![
         goal(
-            "creates a second, 64 clients, of etcd's",
+            "creates per second with 64 clients, relative to etcd",
             AtLeast(1.2),
             ratio(Create, 64, rate),
         ),
         goal(
-            "creates a second, 256 clients, of etcd's",
+            "creates per second with 256 clients, relative to etcd",
             AtLeast(1.2),
             ratio(Create, 256, rate),
         ),
         goal(
-            "processor time of a create, 64 clients, of etcd's",
+            "CPU time per create with 64 clients, relative to etcd",
             AtMost(0.6),
             ratio(Create, 64, cpu),
         ),
         goal(
-            "processor time of a create, 256 clients, of etcd's",
+            "CPU time per create with 256 clients, relative to etcd",
             AtMost(0.6),
             ratio(Create, 256, cpu),
         ),
         goal(
-            "p50 of a create, 1 client, of etcd's",
+            "p50 latency of a create with 1 client, relative to etcd",
             AtMost(1.0),
             ratio(Create, 1, p50),
         ),
         goal(
-            "flushes of a create, 64 clients",
+            "disk flushes per create with 64 clients",
             AtMost(0.2),
             ours(Create, 64, |sample| sample.flushes),
         ),
         goal(
-            "p50 of a strong read, 1 client, of etcd's",
+            "p50 latency of a strong read with 1 client, relative to etcd",
             AtMost(0.5),
             ratio(Read, 1, p50),
         ),
         goal(
-            "strong reads a second, 64 clients, of etcd's",
+            "strong reads per second with 64 clients, relative to etcd",
             AtLeast(1.3),
             ratio(Read, 64, rate),
         ),
         goal(
-            "strong reads a second, 256 clients, of etcd's",
+            "strong reads per second with 256 clients, relative to etcd",
             AtLeast(1.3),
             ratio(Read, 256, rate),
         ),
         goal(
-            "eventual reads a second, 256 clients, of etcd's serializable ones",
+            "eventual reads per second with 256 clients, relative to etcd's serializable reads",
             AtLeast(1.2),
             ratio(ReadEventual, 256, rate),
         ),
         goal(
-            "edges between partitions a second, 64 clients, of etcd's puts",
+            "cross-partition edges per second with 64 clients, relative to etcd's puts",
             AtLeast(0.4),
             ours(Edge, 64, rate)
                 .zip(value(cells, Peer::Etcd, Create, 64, rate))
                 .map(|(edges, puts)| edges / puts),
         ),
         goal(
-            "records a second in batches of 100, 16 clients",
+            "records per second in batches of 100 with 16 clients",
             AtLeast(10_000.0),
             ours(Batch, 16, rate),
         ),

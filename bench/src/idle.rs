@@ -26,30 +26,31 @@ pub async fn measure(settings: &Settings) -> Result<Report> {
         }
     }
     let about = format!(
-        "Three members with {LOADED} records, watched for {} s in which nobody asks anything. Memory is what is resident.",
+        "Three members hold {LOADED} records and are observed for {} s without any request. Memory is the \
+         resident memory of the process.",
         settings.sizes.idle.as_secs()
     );
     let largest = |partitions, column| table.largest(partitions, column);
     Ok(Report::new("Idle", &about)
         .table(&table)
         .goal(
-            "CPU of an idle member, 16 partitions, in % of a core",
+            "CPU use of an idle member with 16 partitions, in % of a core",
             AtMost(5.0),
             largest(16, CPU),
         )
         .goal(
-            "memory of an idle member, 16 partitions, in MiB",
+            "memory of an idle member with 16 partitions, in MiB",
             AtMost(150.0),
             largest(16, MEMORY),
         )
         .goal(
-            "CPU of an idle member, 64 partitions, in % of a core",
+            "CPU use of an idle member with 64 partitions, in % of a core",
             AtMost(10.0),
             largest(64, CPU),
         )
         .plot(Plot {
             name: "idle".to_owned(),
-            title: "idle members".to_owned(),
+            title: "CPU use of each idle member".to_owned(),
             x: "partitions",
             y: CPU,
             lines: table.lines(CPU),

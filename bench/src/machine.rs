@@ -1,18 +1,36 @@
-//! On what is measured: said above the results, with how much of it others had; and the disk's own count of its flushes.
+//! Describes the machine and the programs of a measurement, and reads the counters of its processors and its disk.
 
 use std::os::unix::fs::MetadataExt;
 use std::path::Path;
 use std::process::Command;
 
 use anyhow::{Context, Result};
+use serde::{Deserialize, Serialize};
 
 use crate::settings::Settings;
 
 /// What `stat` counts in.
 const BLOCK_BYTES: u64 = 512;
 
-/// Says what was measured where and how.
-pub fn describe(settings: &Settings) -> Result<String> {
+/// Records where and how a part was measured.
+#[derive(Clone, Debug, Default, Serialize, Deserialize)]
+pub struct Conditions {
+    pub machine: String,
+    /// This is the first line of `kotoba --version`.
+    pub kotoba: String,
+    /// Each other database that was installed has the first line of its `--version` here.
+    pub peers: Vec<String>,
+    pub rounds: u32,
+    /// Each sample of a rate or a latency lasted this long.
+    pub seconds: u64,
+    /// This delay was added to each round trip.
+    pub delay_ms: u64,
+    /// See [`Processors::stolen_percent_since`].
+    pub stolen_percent: u64,
+}
+
+/// Returns the conditions that all parts of a run share. The caller fills in the stolen time of each part.
+pub fn describe(settings: &Settings) -> Result<Conditions> {
     let programs = &settings.programs;
     let etcd = programs
         .etcd
@@ -24,15 +42,15 @@ pub fn describe(settings: &Settings) -> Result<String> {
         .as_ref()
         .map(|folder| version(&folder.join("postgres"), "--version"))
         .transpose()?;
-    let parts = [machine()?, version(&programs.kotoba, "--version")?]
-        .into_iter()
-        .chain(etcd)
-        .chain(postgres);
-    let (rounds, seconds) = (settings.rounds, settings.duration.as_secs());
-    let plural = if rounds == 1 { "" } else { "s" };
-    let parts = parts.chain([format!("{rounds} round{plural}, {seconds} s each")]);
-    let delay = (!settings.delay.is_zero()).then(|| format!("round trips delayed by {:?}", settings.delay));
-    Ok(parts.chain(delay).collect::<Vec<_>>().join("; "))
+    Ok(Conditions {
+        machine: machine()?,
+        kotoba: version(&programs.kotoba, "--version")?,
+        peers: etcd.into_iter().chain(postgres).collect(),
+        rounds: settings.rounds,
+        seconds: settings.duration.as_secs(),
+        delay_ms: settings.delay.as_millis() as u64,
+        stolen_percent: 0,
+    })
 }
 
 /// What a file, or a folder and all in it, takes on the disk.
@@ -108,12 +126,11 @@ impl Processors {
         })
     }
 
-    /// Says what others had of them since an earlier look: figures of a machine that is disturbed are worth less.
-    pub fn taken_since(self, earlier: Self) -> String {
+    /// Returns the share of the wanted processor time that the host gave to other machines since an earlier reading.
+    pub fn stolen_percent_since(self, earlier: Self) -> u64 {
         let stolen = self.stolen.saturating_sub(earlier.stolen);
         let wanted = stolen + self.busy.saturating_sub(earlier.busy);
-        let percent = (100 * stolen).div_ceil(wanted.max(1));
-        format!("the host gave others {percent} % of the processor time that was wanted")
+        (100 * stolen).div_ceil(wanted.max(1))
     }
 }
 
@@ -135,11 +152,8 @@ mod tests {
     fn what_others_had_is_a_share_of_what_was_wanted() {
         let before = Processors::of("cpu  10 0 10 500 5 0 0 4 7 0\ncpu0 1 1 1 1 1 1 1 1 1 1\n").unwrap();
         let after = Processors::of("cpu  30 5 20 900 9 2 3 14 9 0\n").unwrap();
-        assert_eq!(
-            after.taken_since(before),
-            "the host gave others 20 % of the processor time that was wanted"
-        );
-        assert!(after.taken_since(after).contains(" 0 % "));
+        assert_eq!(after.stolen_percent_since(before), 20);
+        assert_eq!(after.stolen_percent_since(after), 0);
         assert_eq!(Processors::of("cpu  10 0 10"), None);
         Processors::now().unwrap();
     }

@@ -12,6 +12,7 @@ mod delay;
 mod failover;
 mod goals;
 mod growth;
+mod headlines;
 mod idle;
 mod interrupt;
 mod load;
@@ -21,6 +22,7 @@ mod members;
 mod neighbours;
 mod open;
 mod operation;
+mod page;
 mod part;
 mod partitions;
 mod peer;
@@ -53,37 +55,40 @@ use crate::settings::{Programs, Settings, SizeArgs};
     about = "Measures KotobaDB side by side with its peers, and writes RESULTS.md and the plots"
 )]
 struct Args {
+    /// Measure nothing, and write RESULTS.md again from the stored results
+    #[arg(long)]
+    page_only: bool,
     /// The binary `kotoba`, a release build
     #[arg(long, default_value = "bin/kotoba")]
     kotoba: PathBuf,
     /// The binary `etcd`; without it only KotobaDB is measured
     #[arg(long)]
     etcd: Option<PathBuf>,
-    /// The folder of PostgreSQL's programs; without it KotobaDB walks alone
+    /// The folder of PostgreSQL's programs; without it PostgreSQL is left out
     #[arg(long)]
     postgres: Option<PathBuf>,
     /// A folder with `redis-server` and `falkordb.so`; without it FalkorDB is left out
     #[arg(long)]
     falkordb: Option<PathBuf>,
-    /// Where members keep their data meanwhile: a folder on the disk that is to be measured
+    /// The folder for the members' data, on the disk that is to be measured
     #[arg(long, default_value = "target/bench")]
     data_dir: PathBuf,
-    /// Which parts are measured; of the others RESULTS.md keeps what it had
+    /// The parts to measure; RESULTS.md keeps the stored results of the others
     #[arg(long, value_delimiter = ',', value_enum, default_values_t = Part::ALL)]
     only: Vec<Part>,
-    /// How often all is measured
+    /// How many times each measurement is repeated
     #[arg(long, default_value_t = 3, value_parser = clap::value_parser!(u32).range(1..=20))]
     rounds: u32,
-    /// How long each operation is measured with each number of clients, in seconds; a fifth of it before is not counted
+    /// The length of each sample in seconds; a warm-up of a fifth of that time comes first
     #[arg(long, default_value_t = 5, value_parser = clap::value_parser!(u64).range(1..=600))]
     seconds: u64,
-    /// Numbers of clients of the operations beside etcd
+    /// The numbers of clients for the comparison with etcd
     #[arg(long, value_delimiter = ',', default_values_t = [1, 16, 64, 256], value_parser = clap::value_parser!(u16).range(1..=1024))]
     clients: Vec<u16>,
-    /// Operations that are measured beside etcd
+    /// The operations for the comparison with etcd
     #[arg(long, value_delimiter = ',', value_enum, default_values_t = Operation::ALL)]
     operations: Vec<Operation>,
-    /// Makes each round trip so much longer, between members and from clients; the results then go to target/delayed
+    /// Add this delay to each round trip of members and clients; the results then go to target/delayed
     #[arg(long, value_parser = clap::value_parser!(u64).range(1..=100))]
     delay_ms: Option<u64>,
     #[command(flatten)]
@@ -115,6 +120,9 @@ async fn main() -> Result<()> {
 
 /// A part that fails does not keep the others from being measured.
 async fn run(args: Args) -> Result<()> {
+    if args.page_only {
+        return results::write_page(&args.results, &args.plots);
+    }
     let settings = Settings {
         programs: Programs {
             kotoba: args.kotoba,
@@ -132,14 +140,15 @@ async fn run(args: Args) -> Result<()> {
         sizes: args.sizes.sizes(),
     };
     std::fs::create_dir_all(&settings.data_dir).context("making the data folder")?;
-    let about = machine::describe(&settings)?;
+    let conditions = machine::describe(&settings)?;
     let (mut failed, mut missed) = (Vec::new(), Vec::new());
     for part in args.only {
         eprintln!("kotoba-bench: {part}");
         let processors = Processors::now()?;
         match part.measure(&settings).await {
             Ok(mut report) => {
-                report.measured = format!("{about}; {}", Processors::now()?.taken_since(processors));
+                report.conditions = conditions.clone();
+                report.conditions.stolen_percent = Processors::now()?.stolen_percent_since(processors);
                 results::write(&args.results, &args.plots, part, &report)?;
                 missed.extend(report.missed_requirements);
             }

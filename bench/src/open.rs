@@ -23,17 +23,25 @@ const P99: &str = "p99 ms";
 
 pub async fn measure(settings: &Settings) -> Result<Report> {
     let mut table = Table::new(
-        ["operation", "% of the rate"],
-        &["due a second", "answered a second", P50, P99, "CPU µs", "errors"],
+        ["operation", "% of the full rate"],
+        &[
+            "scheduled per second",
+            "answered per second",
+            P50,
+            P99,
+            "CPU µs",
+            "errors",
+        ],
     );
     for round in 0..settings.rounds {
         eprintln!("  round {} of {}", round + 1, settings.rounds);
         one_round(settings, &mut table).await?;
     }
     let about = format!(
-        "Creates in three members. The whole rate is that of {CLIENTS} clients who each send when they have been answered; then \
-         so many percent of it are due a second, whether or not earlier ones were answered, at most {UNDER_WAY} under way, and \
-         their times count from when they were due."
+        "This section measures the latency of creates that arrive at a fixed rate, in a cluster of three \
+         members. The full rate is what {CLIENTS} clients reach if each waits for an answer before its next \
+         request (a closed loop). Creates are then scheduled at a percentage of that rate, whether or not \
+         earlier ones were answered (an open loop). At most {UNDER_WAY} creates are in progress at once."
     );
     let lines = [P50, P99].map(|column| {
         (
@@ -43,8 +51,8 @@ pub async fn measure(settings: &Settings) -> Result<Report> {
     });
     Ok(Report::new("Open loop", &about).table(&table).plot(Plot {
         name: "open".to_owned(),
-        title: "creates due at a fixed rate".to_owned(),
-        x: "% of the closed loop's rate",
+        title: "latency of creates at a fixed rate".to_owned(),
+        x: "% of the full rate",
         y: "ms",
         lines: Lines::from(lines),
     }))

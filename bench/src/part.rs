@@ -12,46 +12,47 @@ use crate::{
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, ValueEnum)]
 pub enum Part {
-    /// Creates, batches, edges and reads, beside etcd
+    /// Creates, updates, batches, edges and reads, compared with etcd
     Creates,
-    /// Updates of nodes that clients have in common
+    /// Updates of nodes that many clients share
     Contention,
-    /// Walks of one to three hops
+    /// Traversals of one to three hops
     Traversal,
-    /// Statements over Bolt, beside PostgreSQL and FalkorDB
+    /// Statements over Bolt, compared with PostgreSQL and FalkorDB
     Cypher,
-    /// What a client sees when a leader is killed
+    /// How long clients wait when a leader is killed
     Failover,
-    /// What clients feel when partitions move, a member is drained, all members are rolled
+    /// Latency while partitions move, a member is drained, or all members are restarted
     Changes,
-    /// What idle members cost
+    /// CPU and memory use of idle members
     Idle,
-    /// What a create costs by the number of partitions
+    /// The cost of a create by the number of partitions
     Partitions,
     /// How soon a member with much data serves again after a kill
     Recovery,
-    /// Creates that are due at a fixed rate
+    /// Creates that arrive at a fixed rate
     Open,
     /// Creates, reads and edges as members, clients, nodes or the graph grow
     Growth,
     /// `kotoba load` of a large file
     Load,
-    /// A large graph is loaded beside other clients and PostgreSQL, and a tenth of it deleted
+    /// Loading a large graph and deleting a tenth of it while other clients work
     Bulk,
-    /// A modest client beside greedy ones
+    /// Latency of an ordinary client while greedy clients run
     Neighbours,
-    /// A backup alone and beside a writer, and its restore into a larger cluster
+    /// A backup with and without a writer, and its restore into a larger cluster
     Backups,
-    /// Creates and reads with TLS and without, beside etcd
+    /// Creates and reads with and without TLS, compared with etcd
     Tls,
 }
 
 impl Part {
+    /// The page has its sections in this order.
     pub const ALL: [Part; 16] = [
+        Part::Cypher,
         Part::Creates,
         Part::Contention,
         Part::Traversal,
-        Part::Cypher,
         Part::Failover,
         Part::Changes,
         Part::Idle,

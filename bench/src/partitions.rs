@@ -19,7 +19,7 @@ const CPU: &str = "CPU µs";
 pub async fn measure(settings: &Settings) -> Result<Report> {
     let mut table = Table::new(
         ["operation", "partitions"],
-        &["a second", "p50 ms", "p99 ms", CPU, "flushes", "errors"],
+        &["per second", "p50 ms", "p99 ms", CPU, "flushes", "errors"],
     );
     for _ in 0..settings.rounds {
         for partitions in PARTITIONS {
@@ -47,11 +47,12 @@ pub async fn measure(settings: &Settings) -> Result<Report> {
         }
     }
     let about = format!(
-        "Creates of {CLIENTS} clients in three members. Processor time is that of all members, for one create."
+        "{CLIENTS} clients create nodes in a cluster of three members, with different numbers of partitions. \
+         CPU time and flushes are given per create."
     );
     Ok(Report::new("Partitions", &about).table(&table).plot(Plot {
         name: "partitions".to_owned(),
-        title: format!("processor time of a create, {CLIENTS} clients"),
+        title: format!("CPU time per create with {CLIENTS} clients"),
         x: "partitions",
         y: CPU,
         lines: table.lines(CPU),

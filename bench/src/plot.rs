@@ -9,6 +9,9 @@ use plotters::coord::Shift;
 use plotters::coord::ranged1d::{AsRangedCoord, ValueFormatter};
 use plotters::prelude::*;
 
+/// Stored text has this placeholder for the folder of the plots, which is known only when the page is written.
+pub const FOLDER: &str = "{plots}";
+
 const SIZE: (u32, u32) = (640, 360);
 /// The axis is logarithmic where it goes over more than that.
 const LINEAR_UP_TO: f64 = 50.0;
@@ -48,6 +51,16 @@ impl Plot {
             false => self.draw(&area, x, most),
         };
         drawn.with_context(|| format!("drawing {}", path.display()))
+    }
+
+    /// Returns false if there is nothing to draw, in which case no file is written.
+    pub fn has_points(&self) -> bool {
+        self.extent().is_some()
+    }
+
+    /// Returns the Markdown that shows the plot, with [`FOLDER`] in place of its folder.
+    pub fn image(&self) -> String {
+        format!("![{}]({FOLDER}/{}.svg)", self.title, self.name)
     }
 
     /// From the first to the last point, and the highest value.

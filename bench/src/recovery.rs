@@ -15,10 +15,13 @@ const VALUE_BYTES: usize = 4_096;
 const RECORDS_OF_A_MIB: u64 = (1 << 20) / VALUE_BYTES as u64;
 /// Of the whole size, one after the other.
 const PARTS: [u64; 3] = [16, 4, 1];
-const SERVES: &str = "serves after s";
+const SERVES: &str = "time until serving, s";
 
 pub async fn measure(settings: &Settings) -> Result<Report> {
-    let mut table = Table::new(["member", "MiB of text"], &["MiB on its disk", "ready after s", SERVES]);
+    let mut table = Table::new(
+        ["member", "MiB of text"],
+        &["MiB on disk", "time until ready, s", SERVES],
+    );
     let whole = settings.sizes.recovery_mib;
     for _ in 0..settings.rounds {
         let shape = Shape {
@@ -33,16 +36,17 @@ pub async fn measure(settings: &Settings) -> Result<Report> {
         }
     }
     let about = format!(
-        "Each of three members is killed with SIGKILL behind a load of texts of {VALUE_BYTES} bytes and started again at once; \
-         the time counts from its start. It serves once it says that it is ready and, asked alone, has answered a strong read."
+        "Three members are loaded with texts of {VALUE_BYTES} bytes. Then each member in turn is killed with \
+         SIGKILL and restarted at once. Times count from the restart. A member is serving when it reports \
+         that it is ready and has answered a strong read that was sent only to that member."
     );
-    let what = format!("a member with {whole} MiB of text serves again after a kill, in s");
+    let what = format!("time until a killed member with {whole} MiB of text serves again, in s");
     Ok(Report::new("Recovery", &about)
         .table(&table)
         .goal(&what, AtMost(3.0), table.largest(whole, SERVES))
         .plot(Plot {
             name: "recovery".to_owned(),
-            title: "a killed member serves again".to_owned(),
+            title: "time until each killed member serves again".to_owned(),
             x: "MiB of text",
             y: "s",
             lines: table.lines(SERVES),

@@ -3,6 +3,7 @@
 use serde::{Deserialize, Serialize};
 
 use crate::goals::{Bound, Goal};
+use crate::machine::Conditions;
 use crate::plot::Plot;
 use crate::table::Table;
 
@@ -10,8 +11,9 @@ use crate::table::Table;
 pub struct Report {
     /// Of its section.
     pub title: String,
-    /// Where it was measured, of what and how long.
-    pub measured: String,
+    /// A report that an older generator left in `target/` lacks this field, and must not stop a new run.
+    #[serde(default)]
+    pub conditions: Conditions,
     /// In Markdown.
     pub text: String,
     pub goals: Vec<Goal>,
@@ -30,7 +32,7 @@ impl Report {
     pub fn new(title: &str, about: &str) -> Self {
         Report {
             title: title.to_owned(),
-            measured: String::new(),
+            conditions: Conditions::default(),
             text: format!("{about}\n"),
             goals: Vec::new(),
             missed_requirements: Vec::new(),
@@ -70,7 +72,17 @@ impl Report {
         self.goal(what, bound, measured)
     }
 
+    /// Returns the Markdown with which the text shows the plot of this name.
+    pub fn image(&self, name: &str) -> Option<&str> {
+        let ending = format!("/{name}.svg)");
+        self.text.lines().find(|line| line.ends_with(&ending))
+    }
+
+    /// Adds a plot, and shows it at the current end of the text.
     pub fn plot(mut self, plot: Plot) -> Self {
+        if plot.has_points() {
+            self.text.push_str(&format!("\n{}\n", plot.image()));
+        }
         self.plots.push(plot);
         self
     }

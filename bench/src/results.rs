@@ -1,74 +1,95 @@
-//! RESULTS.md: what was measured where, against which goals. Each part keeps its report in a file of its own beside the page,
-//! so that one part can be measured anew and the others stay.
+//! Stores the results and writes RESULTS.md from them. Each part has its own file in `results/`, next to the page, so
+//! that one part can be measured again while the others keep their figures.
 
-use std::fmt::Write;
-use std::path::Path;
+use std::path::{Path, PathBuf};
 
-use anyhow::{Context, Result};
+use anyhow::{Context, Result, ensure};
 
-use crate::goals::Goal;
 use crate::part::Part;
 use crate::report::Report;
-use crate::table::number;
+use crate::{headlines, page};
 
-/// Keeps the report of a part with its samples and draws its plots; then writes the page anew.
+const PAGE: &str = "RESULTS.md";
+const STORED: &str = "results";
+
+/// Stores the report of a part and draws its plots, and then writes the page again.
 pub fn write(folder: &Path, plots: &Path, part: Part, report: &Report) -> Result<()> {
-    let kept = folder.join("results");
-    std::fs::create_dir_all(&kept).context("making the folder of the results")?;
+    std::fs::create_dir_all(folder.join(STORED)).context("making the folder of the results")?;
     let text = serde_json::to_string_pretty(report).context("writing a report as JSON")?;
-    std::fs::write(kept.join(name(part)), text + "\n").context("keeping a report")?;
+    std::fs::write(file(folder, part), text + "\n").context("storing a report")?;
     report.plots.iter().try_for_each(|plot| plot.write(plots))?;
-    std::fs::write(folder.join("RESULTS.md"), page(&read(&kept)?)).context("writing RESULTS.md")
+    write_page(folder, plots)
 }
 
-/// The reports of all parts that there are.
-fn read(kept: &Path) -> Result<Vec<Report>> {
-    let mut reports = Vec::new();
-    for path in Part::ALL.map(|part| kept.join(name(part))) {
-        match std::fs::read(&path) {
-            Ok(text) => {
-                let report = serde_json::from_slice(&text);
-                reports.push(report.with_context(|| format!("{} is no report", path.display()))?);
-            }
-            Err(error) if error.kind() == std::io::ErrorKind::NotFound => {}
-            Err(error) => return Err(error).with_context(|| format!("reading {}", path.display())),
-        }
-    }
-    Ok(reports)
-}
-
-fn name(part: Part) -> String {
-    format!("{part}.json")
-}
-
-fn page(reports: &[Report]) -> String {
-    let mut page = String::from(
-        "# Results\n\nWritten by `make bench`; the plots are in docs/figures, all samples in results/. Figures are medians of the \
-         rounds, ± half of their range.\n\n## Goals\n\n| goal | bound | measured | |\n|---|--:|--:|---|\n",
+/// Writes the page, and the plots that only its headlines show, from the stored reports.
+pub fn write_page(folder: &Path, plots: &Path) -> Result<()> {
+    let reports = Reports::read(folder)?;
+    ensure!(
+        !reports.0.is_empty(),
+        "no results are stored in {}",
+        folder.join(STORED).display()
     );
-    for goal in reports.iter().flat_map(|report| &report.goals) {
-        let (measured, verdict) = match goal.measured {
-            Some(value) => (number(value), verdict(goal, value)),
-            None => ("-".to_owned(), "not measured".to_owned()),
-        };
-        writeln!(page, "| {} | {} | {measured} | {verdict} |", goal.what, goal.bound).expect("text takes all");
+    std::fs::create_dir_all(plots).context("making the folder of the plots")?;
+    for plot in headlines::plots(&reports) {
+        plot.write(plots)?;
     }
-    for report in reports {
-        let (title, measured, text) = (&report.title, &report.measured, report.text.trim_end());
-        writeln!(page, "\n## {title}\n\n*{measured}*\n\n{text}").expect("text takes all");
-    }
-    page
+    let text = page::text(&reports, &relative_path(folder, plots)?);
+    std::fs::write(folder.join(PAGE), text).context("writing RESULTS.md")
 }
 
-/// Where rounds differ, also in how many of them it was reached.
-fn verdict(goal: &Goal, measured: f64) -> String {
-    let (reached, rounds) = (goal.reached_in(), goal.rounds.len());
-    match goal.bound.holds(measured) {
-        true if reached == rounds => "reached".to_owned(),
-        true => format!("reached, in {reached} of {rounds} rounds"),
-        false if reached == 0 => "**not reached**".to_owned(),
-        false => format!("**not reached**, but in {reached} of {rounds} rounds"),
+/// Holds the reports of the parts that have been measured, in the order of the page.
+pub struct Reports(pub Vec<(Part, Report)>);
+
+impl Reports {
+    /// Reads the reports that are stored for the page in `folder`.
+    pub fn read(folder: &Path) -> Result<Self> {
+        let mut reports = Vec::new();
+        for part in Part::ALL {
+            let path = file(folder, part);
+            match std::fs::read(&path) {
+                Ok(text) => {
+                    let report = serde_json::from_slice::<Report>(&text);
+                    let report = report.with_context(|| format!("{} is not a report", path.display()))?;
+                    reports.push((part, report));
+                }
+                Err(error) if error.kind() == std::io::ErrorKind::NotFound => {}
+                Err(error) => return Err(error).with_context(|| format!("reading {}", path.display())),
+            }
+        }
+        Ok(Reports(reports))
     }
+
+    pub fn get(&self, part: Part) -> Option<&Report> {
+        self.0
+            .iter()
+            .find(|(stored, _)| *stored == part)
+            .map(|(_, report)| report)
+    }
+
+    pub fn iter(&self) -> impl Iterator<Item = &Report> {
+        self.0.iter().map(|(_, report)| report)
+    }
+}
+
+fn file(folder: &Path, part: Part) -> PathBuf {
+    folder.join(STORED).join(format!("{part}.json"))
+}
+
+/// Returns the path that leads from one existing folder to another, for use in a link.
+fn relative_path(from: &Path, to: &Path) -> Result<String> {
+    let from = from
+        .canonicalize()
+        .with_context(|| format!("resolving {}", from.display()))?;
+    let to = to
+        .canonicalize()
+        .with_context(|| format!("resolving {}", to.display()))?;
+    if from == to {
+        return Ok(".".to_owned());
+    }
+    let shared = from.iter().zip(to.iter()).take_while(|(a, b)| a == b).count();
+    let mut path: PathBuf = from.iter().skip(shared).map(|_| "..").collect();
+    path.extend(to.iter().skip(shared));
+    Ok(path.display().to_string())
 }
 
 #[cfg(test)]
@@ -76,52 +97,53 @@ mod tests {
     use super::*;
     use crate::goals::Bound;
 
+    const REGENERATE: &str = "run `scripts/bench.sh --page-only`";
+
+    fn bench() -> &'static Path {
+        Path::new(env!("CARGO_MANIFEST_DIR"))
+    }
+
     fn report(title: &str, measured: Option<f64>) -> Report {
-        let mut report = Report::new(title, "Of kills.").goal("gap", Bound::AtMost(1.5), measured);
-        report.measured = "2 cores".to_owned();
-        report
+        Report::new(title, "Members are killed.").goal("gap", Bound::AtMost(1.5), measured)
     }
 
     #[test]
-    fn a_goal_that_was_not_measured_is_not_said_to_be_reached() {
-        let page = page(&[report("Failover", None), report("Again", Some(1.25))]);
-        assert!(page.contains("\n## Failover\n\n*2 cores*\n\nOf kills.\n"));
-        assert!(page.contains("| gap | ≤ 1.5 | - | not measured |"));
-        assert!(page.contains("| gap | ≤ 1.5 | 1.25 | reached |"));
+    fn the_committed_page_is_generated_from_the_committed_results() {
+        let committed = std::fs::read_to_string(bench().join(PAGE)).unwrap();
+        let plots = relative_path(bench(), &bench().join("../docs/figures")).unwrap();
+        assert_eq!(plots, "../docs/figures");
+        let generated = page::text(&Reports::read(bench()).unwrap(), &plots);
+        assert!(committed == generated, "bench/RESULTS.md is out of date: {REGENERATE}");
     }
 
     #[test]
-    fn where_rounds_differ_the_page_says_in_how_many_a_goal_was_reached() {
-        let verdict_of = |measured, rounds: &[f64]| {
-            let mut report = report("Failover", Some(measured));
-            report.goals[0].rounds = rounds.to_vec();
-            verdict(&report.goals[0], measured)
-        };
-        assert_eq!(verdict_of(1.25, &[1.0, 1.25, 1.5]), "reached");
-        assert_eq!(verdict_of(1.25, &[1.0, 1.25, 1.75]), "reached, in 2 of 3 rounds");
-        assert_eq!(
-            verdict_of(1.75, &[1.0, 1.75, 2.0]),
-            "**not reached**, but in 1 of 3 rounds"
-        );
-        assert_eq!(verdict_of(1.75, &[1.6, 1.75]), "**not reached**");
+    fn every_plot_on_the_committed_page_exists() {
+        let committed = std::fs::read_to_string(bench().join(PAGE)).unwrap();
+        for image in committed.lines().filter(|line| line.starts_with("![")) {
+            let (_, path) = image.trim_end_matches(')').split_once("](").unwrap();
+            assert!(bench().join(path).is_file(), "{path} is missing: {REGENERATE}");
+        }
     }
 
     #[test]
-    fn the_page_is_what_its_parts_say() {
-        let folder = Path::new(env!("CARGO_MANIFEST_DIR"));
-        let written = std::fs::read_to_string(folder.join("RESULTS.md")).unwrap();
-        assert_eq!(written, page(&read(&folder.join("results")).unwrap()));
-    }
-
-    #[test]
-    fn a_part_that_is_measured_anew_leaves_the_others() {
+    fn measuring_a_part_again_keeps_the_other_parts() {
         let folder = tempfile::tempdir().unwrap();
-        let write = |part, report| write(folder.path(), folder.path(), part, &report).unwrap();
+        let write = |part, report: Report| write(folder.path(), folder.path(), part, &report).unwrap();
         write(Part::Failover, report("Failover", Some(1.0)));
         write(Part::Traversal, report("Traversal", Some(2.0)));
         write(Part::Failover, report("Failover", Some(f64::NAN)));
-        let page = std::fs::read_to_string(folder.path().join("RESULTS.md")).unwrap();
-        let expected = [report("Traversal", Some(2.0)), report("Failover", None)];
-        assert_eq!(page, super::page(&expected));
+        let written = std::fs::read_to_string(folder.path().join(PAGE)).unwrap();
+        let expected = Reports(vec![
+            (Part::Traversal, report("Traversal", Some(2.0))),
+            (Part::Failover, report("Failover", None)),
+        ]);
+        assert_eq!(written, page::text(&expected, "."));
+    }
+
+    #[test]
+    fn no_page_is_written_without_stored_results() {
+        let folder = tempfile::tempdir().unwrap();
+        assert!(write_page(folder.path(), folder.path()).is_err());
+        assert!(!folder.path().join(PAGE).exists());
     }
 }

@@ -52,7 +52,7 @@ pub struct Sizes {
 
 #[derive(Args, Clone, Copy, Debug, Default)]
 pub struct SizeArgs {
-    /// Small sizes, to see that everything works: with --rounds 1 --seconds 1 in some minutes; the figures say little then
+    /// Use small sizes to check that all parts work; add --rounds 1 --seconds 1 to finish in minutes
     #[arg(long)]
     quick: bool,
     /// Failover: how often a leader is killed, in all rounds together [default: 20, quick 2]
@@ -61,7 +61,7 @@ pub struct SizeArgs {
     /// Changes: how often each change is made, in all rounds together [default: 4, quick 1]
     #[arg(long, value_parser = clap::value_parser!(u32).range(1..=100))]
     changes: Option<u32>,
-    /// Changes: nodes that there are before [default: 100000, quick 10000]
+    /// Changes: number of nodes in the graph [default: 100000, quick 10000]
     #[arg(long, value_parser = clap::value_parser!(u64).range(100..=100_000_000))]
     changed_nodes: Option<u64>,
     /// Idle: how long the members are watched, in seconds [default: 20, quick 3]
@@ -70,10 +70,10 @@ pub struct SizeArgs {
     /// Recovery: text that a member has before it is killed, in MiB [default: 1024, quick 32]
     #[arg(long, value_parser = clap::value_parser!(u64).range(1..=65_536))]
     recovery_mib: Option<u64>,
-    /// Growth: most entities that there are, by powers of ten from 10,000 [default: 10000000, quick 10000]
+    /// Growth: largest number of nodes, in powers of ten from 10,000 [default: 10000000, quick 10000]
     #[arg(long, value_parser = clap::value_parser!(u64).range(10_000..=100_000_000))]
     entities: Option<u64>,
-    /// Growth: most edges that one node has, by powers of ten from 10 [default: 1000000, quick 1000]
+    /// Growth: largest number of edges of one node, in powers of ten from 10 [default: 1000000, quick 1000]
     #[arg(long, value_parser = clap::value_parser!(u64).range(10..=10_000_000))]
     degree: Option<u64>,
     /// Load: rows of the file [default: 10000000, quick 200000]

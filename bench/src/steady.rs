@@ -66,7 +66,9 @@ impl Load {
         let each = |load: Load| format!("{} {}", load.per_s(), load.name());
         let loads = Load::of(Arc::new([])).map(each).join(", ");
         format!(
-            "Due each second, whether or not earlier ones were answered: {loads}; all but creates are of {SHARED} nodes of all partitions."
+            "The clients send requests at a fixed rate, whether or not earlier requests were answered. Each \
+             second they send {loads}. All requests except the creates use the same {SHARED} nodes, which are \
+             spread over all partitions."
         )
     }
 
@@ -76,7 +78,7 @@ impl Load {
             Load::Reads(_) => "strong reads",
             Load::Edges(_) => "edges",
             Load::Updates(_) => "updates of two nodes",
-            Load::Walks(_) => "walks of one hop",
+            Load::Walks(_) => "traversals of one hop",
         }
     }
 

@@ -84,7 +84,25 @@ impl Table {
     }
 }
 
-fn cell(values: impl Iterator<Item = f64> + Clone) -> String {
+/// Returns the median of a column from rows that [`Table::json`] wrote, or `None` if the point was not measured.
+pub fn stored_value(
+    rows: &[serde_json::Value],
+    heads: [&str; 2],
+    curve: &str,
+    point: u64,
+    column: &str,
+) -> Option<f64> {
+    let row = rows
+        .iter()
+        .find(|row| row[heads[0]].as_str() == Some(curve) && row[heads[1]].as_u64() == Some(point))?;
+    let columns = row["columns"].as_array()?;
+    let index = columns.iter().position(|name| name.as_str() == Some(column))?;
+    let rounds = row["samples"].as_array()?;
+    Some(median(rounds.iter().filter_map(|round| round[index].as_f64())))
+}
+
+/// Formats the median of the rounds, followed by their spread if there are several.
+pub fn cell(values: impl Iterator<Item = f64> + Clone) -> String {
     let middle = number(median(values.clone()));
     match values.clone().count() {
         ..=1 => middle,
@@ -138,6 +156,16 @@ mod tests {
         assert_eq!(table.largest(3, "p50 ms"), Some(100.0));
         assert_eq!(table.largest(5, "p50 ms"), None);
         assert_eq!(table.lines("p50 ms")["create"], [(3.0, 100.0), (9.0, 0.5)]);
+    }
+
+    #[test]
+    fn a_value_is_found_again_in_the_stored_rows() {
+        let rows: Vec<_> = table().json().collect();
+        let value = |point, column| stored_value(&rows, ["operation", "members"], "create", point, column);
+        assert_eq!(value(3, "p50 ms"), Some(100.0));
+        assert_eq!(value(9, "CPU µs"), Some(7.25));
+        assert_eq!(value(5, "p50 ms"), None);
+        assert_eq!(value(3, "errors"), None);
     }
 
     #[test]

@@ -34,8 +34,8 @@ pub async fn measure(settings: &Settings) -> Result<Report> {
         ..settings.clone()
     };
     let mut table = Table::new(
-        ["operation, peer", "clients"],
-        &["a second", "p50 ms", "p99 ms", "CPU µs", "errors"],
+        ["operation, database", "clients"],
+        &["per second", "p50 ms", "p99 ms", "CPU µs", "errors"],
     );
     let mut ways = [("plain", settings), ("TLS", &secured)];
     for _ in 0..settings.rounds {
@@ -66,7 +66,8 @@ pub async fn measure(settings: &Settings) -> Result<Report> {
         }
         ways.reverse();
     }
-    let about = "Three members of each peer, without TLS, and with it between members and for clients. With TLS KotobaDB also \
-        checks a password and a role for every call; etcd checks none. Processor time is that of all members, for one record.";
+    let about = "Each database runs with three members, once without TLS (`plain`) and once with TLS between the \
+        members and for the clients. With TLS, KotobaDB also checks a password and a role for every call, \
+        and etcd checks neither. CPU time is given per record.";
     Ok(Report::new("TLS", about).table(&table))
 }

@@ -14,12 +14,12 @@ use crate::report::Report;
 use crate::settings::Settings;
 use crate::table::Table;
 
-const OURS: &str = "KotobaDB, three copies";
-const RELATIONSHIPS: &str = "relationships a second";
-const LAST_TENTH: &str = "their last tenth, of the first";
+const OURS: &str = "KotobaDB, three replicas";
+const RELATIONSHIPS: &str = "relationships per second";
+const LAST_TENTH: &str = "rate of the last tenth relative to the first";
 const ELECTIONS: &str = "elections";
 const P99: &str = "p99 of other clients, ms";
-const LEFT: &str = "of that before";
+const LEFT: &str = "after deletions relative to at rest";
 
 struct Tables {
     rates: Table,
@@ -32,10 +32,16 @@ pub async fn measure(settings: &Settings) -> Result<Report> {
     let folder = TempDir::new_in(&settings.data_dir).context("making a folder for the files")?;
     let graph = tokio::task::block_in_place(|| files::write(folder.path(), nodes)).context("writing the files")?;
     let mut tables = Tables {
-        rates: Table::new(["peer", "nodes"], &["nodes a second", RELATIONSHIPS, LAST_TENTH]),
+        rates: Table::new(["database", "nodes"], &["nodes per second", RELATIONSHIPS, LAST_TENTH]),
         steps: Table::new(
             ["step", "nodes"],
-            &["relationships", "seconds", ELECTIONS, P99, "longest, ms"],
+            &[
+                "relationships",
+                "seconds",
+                ELECTIONS,
+                P99,
+                "longest wait of other clients, ms",
+            ],
         ),
         disk: Table::new(
             ["state of a member", "nodes"],
@@ -62,28 +68,32 @@ pub async fn measure(settings: &Settings) -> Result<Report> {
 
 fn report(Tables { rates, steps, disk }: &Tables, nodes: u64) -> Report {
     let about = format!(
-        "`kotoba load` with its defaults, of nodes and twice as many relationships in no order, whose targets follow a power law; \
-         then `kotoba node delete --detach`. The rate of relationships includes their sorting, that of their first tenth does not. Three members keep old versions for \
-         {RETENTION_S} s, so that the space of what is deleted comes back within the run. Other clients send {BYSTANDER_PER_S} \
-         creates, edges, updates of two nodes and walks a second each, timed from when they were due. PostgreSQL has indexes on \
-         ids, label and both directions, and foreign keys for both ends."
+        "`kotoba load` runs with its default options and loads nodes and twice as many relationships into \
+         three members. The relationships are in random order, and their targets follow a power law. The \
+         overall rate of relationships includes the time to sort them, but the rate of their first tenth does \
+         not. Then `kotoba node delete --detach` deletes the node with the most relationships, and after that \
+         a tenth of the nodes. The members keep old versions for {RETENTION_S} s, so that the space of \
+         deleted data is freed within the run.\n\n\
+         During each step, other clients send creates, edges, updates of two nodes and traversals, each at a \
+         fixed rate of {BYSTANDER_PER_S} per second. If PostgreSQL is measured too, it has indexes on the \
+         ids, the label and both directions, and foreign keys for both ends of a relationship."
     );
     Report::new("A large graph", &about)
         .table(rates)
         .table(steps)
         .table(disk)
         .goal(
-            "relationships a second of a large load",
+            "relationships per second in a large load",
             AtLeast(14_000.0),
             rates.value(OURS, nodes, RELATIONSHIPS),
         )
         .goal(
-            "last tenth of its relationships, of the first",
+            "rate of the last tenth of the relationships, relative to the first tenth",
             AtLeast(0.7),
             rates.value(OURS, nodes, LAST_TENTH),
         )
         .goal(
-            "p99 of other clients beside it, in ms",
+            "p99 latency of other clients during a large load, in ms",
             AtMost(100.0),
             steps.value(run::LOAD, nodes, P99),
         )
@@ -93,7 +103,7 @@ fn report(Tables { rates, steps, disk }: &Tables, nodes: u64) -> Report {
             steps.largest(nodes, ELECTIONS),
         )
         .require(
-            "state after a tenth of the nodes is deleted, of that before",
+            "size of the state after deleting a tenth of the nodes, relative to before",
             AtMost(run::LEFT_OF_STATE),
             disk.largest(nodes, LEFT),
         )

@@ -18,7 +18,7 @@ use crate::peer::kotoba::{PARTITIONS, node};
 use crate::settings::Settings;
 use crate::steady::{Answer, Load, Steady};
 
-pub const LOAD: &str = "1 load";
+pub const LOAD: &str = "1. load";
 pub const RETENTION_S: u64 = 120;
 pub const BYSTANDER_PER_S: u32 = 10;
 /// A tenth of the nodes has a fifth of the relationships.
@@ -92,13 +92,13 @@ impl<'a> Run<'a> {
             .await?;
         let hub = serde_json::from_str::<serde_json::Value>(&hub)?["id"].to_string();
         self.step(
-            "2 delete the largest node",
+            "2. delete the node with the most relationships",
             graph.of_hub,
             &["node", "delete", &hub, "--detach"],
         )
         .await?;
         let tenth = ["node", "delete", "-l", LABEL, "-w", A_TENTH, "--detach"];
-        self.step("3 delete a tenth of the nodes", graph.of_tenth - graph.of_hub, &tenth)
+        self.step("3. delete a tenth of the nodes", graph.of_tenth - graph.of_hub, &tenth)
             .await?;
         let left = self.rest(at_rest * LEFT_OF_STATE).await?;
         self.tables

@@ -28,13 +28,13 @@ const SLOWEST: usize = 20;
 const ONE_IN: [f64; 10] = [2.0, 4.0, 10.0, 20.0, 50.0, 100.0, 200.0, 500.0, 1_000.0, 2_000.0];
 
 const COLUMNS: [&str; 7] = [
-    "took s",
+    "duration, s",
     "operations",
     "failed",
     "p50 ms",
     "p99 ms",
     "longest ms",
-    "p99, of that without",
+    "p99 relative to no change",
 ];
 
 pub async fn measure(settings: &Settings) -> Result<Report> {
@@ -94,7 +94,7 @@ fn row(seconds: &[f64], answers: &[Answer], quiet_p99: f64) -> [f64; COLUMNS.len
 
 fn report(settings: &Settings, windows: &[Window], felt: &[Felt]) -> Report {
     let sorted: Vec<_> = felt.iter().map(|felt| sort(&felt.answers, windows)).collect();
-    let mut table = Table::new(["change", "times"], &COLUMNS);
+    let mut table = Table::new(["change", "repetitions"], &COLUMNS);
     let mut lines = Lines::new();
     let mut report = Report::new("Planned changes", &about(settings));
     for change in Change::ALL {
@@ -113,7 +113,7 @@ fn report(settings: &Settings, windows: &[Window], felt: &[Felt]) -> Report {
         }
         lines.insert(change.name().to_owned(), longer_than_most(writes));
         if change != Change::Quiet {
-            let what = format!("p99 of a write while {}, of that without", change.name());
+            let what = format!("p99 write latency while {}, relative to no change", change.name());
             report = report.goal(&what, AtMost(3.0), largest(&ratios));
         }
     }
@@ -124,8 +124,8 @@ fn report(settings: &Settings, windows: &[Window], felt: &[Felt]) -> Report {
     }
     report.table(&table).plot(Plot {
         name: "changes".to_owned(),
-        title: "writes while something is changed".to_owned(),
-        x: "one write in so many takes as long or longer",
+        title: "latency of writes during planned changes".to_owned(),
+        x: "N, where one write in N takes at least this long",
         y: "ms",
         lines,
     })
@@ -167,13 +167,17 @@ fn sample(load: &Load, window: &Window, answers: &[Answer]) -> serde_json::Value
 
 fn about(settings: &Settings) -> String {
     format!(
-        "Three members with {PARTITIONS} partitions and {} nodes. {} Their times count from when they were due, their client's retries \
-         included. {} s before each change nothing is done. Partitions move: a fourth member joins, then `kotoba rebalance`, until all are \
-         where they belong. A member is drained: the leader of the meta group, with `kotoba member drain` and `remove`, and its \
-         process ends. All members are rolled: one after the other is ended with SIGTERM and started again on its data, the \
-         next once all are well. A change is over when it is done and the last leader has changed; what was under way at its \
-         beginning belongs to it. Times are medians; operations are those of all times together. Goals are of creates, edges \
-         and updates, of each the ratio to its own p99 without a change, the largest of the three.",
+        "This section measures the latency of clients during planned changes to a cluster of three members \
+         with {PARTITIONS} partitions and {} nodes. {} Latency includes the client's retries. The rows `no \
+         change` cover the {} s before each change.\n\n\
+         To move partitions, a fourth member joins and `kotoba rebalance` runs until all partitions are in \
+         place. To drain a member, the leader of the meta group is removed with `kotoba member drain` and \
+         `kotoba member remove`, and its process ends. To restart all members, each one is stopped with \
+         SIGTERM and started again with its data, and the next one follows when all are healthy.\n\n\
+         A change lasts until it is complete and the last leader has changed. Operations that were in \
+         progress at its start count as part of it. The duration is the median of the repetitions, and the \
+         other columns cover the operations of all repetitions. Each goal takes the largest p99 ratio among \
+         creates, edges and updates.",
         settings.sizes.changed,
         Load::all_in_words(),
         QUIET.as_secs(),

@@ -20,10 +20,10 @@ impl Change {
 
     pub fn name(self) -> &'static str {
         match self {
-            Change::Quiet => "none",
+            Change::Quiet => "no change",
             Change::Move => "partitions move",
             Change::Drain => "a member is drained",
-            Change::Roll => "all members are rolled",
+            Change::Roll => "all members are restarted",
         }
     }
 }

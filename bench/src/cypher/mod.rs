@@ -1,6 +1,7 @@
 //! The graph of the walks, asked in Cypher and in SQL by a property that has an index. Every answer is checked.
 
 mod clients;
+pub mod stored;
 
 use std::collections::BTreeSet;
 use std::slice;
@@ -26,11 +27,14 @@ use crate::table::Table;
 use crate::traversal::graph::{Graph, NODES};
 use crate::traversal::postgres;
 
-const THREE: &str = "three members";
-const ONE: &str = "one member";
-const FALKOR: &str = "FalkorDB";
+pub const THREE: &str = "three members";
+pub const ONE: &str = "one member";
+pub const FALKOR: &str = "FalkorDB";
+pub const POSTGRES: &str = "PostgreSQL";
+pub const MANY: u16 = 32;
+const HEADS: [&str; 2] = ["statement, database", "clients"];
+const RATE: &str = "per second";
 const P50: &str = "p50 ms";
-const MANY: u16 = 32;
 const ROWS_AT_ONCE: usize = 1_000;
 
 /// Each has one integer as its parameter, and one as its answer. A MATCH for each hop allows an edge twice, as a join does.
@@ -64,7 +68,7 @@ pub async fn measure(settings: &Settings) -> Result<Report> {
     let mut measured = Measured {
         settings,
         expected: Arc::new(answers(&graph)),
-        table: Table::new(["question", "clients"], &["a second", P50, "p99 ms", "CPU µs"]),
+        table: Table::new(HEADS, &[RATE, P50, "p99 ms", "CPU µs"]),
     };
     for _ in 0..settings.rounds {
         for (name, count) in [(ONE, 1), (THREE, 3)] {
@@ -85,7 +89,7 @@ pub async fn measure(settings: &Settings) -> Result<Report> {
             postgres::load(&server, &graph).await?;
             Sql::load_people(&server).await?;
             measured
-                .ask("PostgreSQL", slice::from_ref(&server.process), async |_| {
+                .ask(POSTGRES, slice::from_ref(&server.process), async |_| {
                     Sql::connect(&server).await
                 })
                 .await?;
@@ -103,9 +107,12 @@ pub async fn measure(settings: &Settings) -> Result<Report> {
                 .await?;
         }
     }
-    let about = "The graph of the walks, by a compiled client. 0 hops read a property of a node that is found by its unique `id`, and more count \
-        the distinct nodes that far from it. KotobaDB is asked over Bolt, PostgreSQL by prepared statements, FalkorDB over RESP; all flush \
-        each create. Every answer is checked.";
+    let about = "This section runs Cypher statements on the graph of the section Traversal. The statement `0 hops` \
+        finds a node by its unique `id` and reads one property. The statements with one to three hops count \
+        the distinct nodes at the end of the paths of that length. The statement `create` creates one node.\n\n\
+        The client is a compiled program, and it checks every answer. It uses Bolt for KotobaDB (one member \
+        or three members), prepared SQL statements for PostgreSQL, and RESP for FalkorDB. PostgreSQL and \
+        FalkorDB each run as one server without replicas. All three databases flush each create to disk.";
     let p50 = |question: &str, name: &str| measured.table.value(&format!("{question}, {name}"), 1, P50);
     let ratio = p50("2 hops", ONE)
         .zip(p50("2 hops", FALKOR))
@@ -113,17 +120,17 @@ pub async fn measure(settings: &Settings) -> Result<Report> {
     Ok(Report::new("Cypher", about)
         .table(&measured.table)
         .goal(
-            "p50 of a read by an indexed property over Bolt, three members, in ms",
+            "p50 latency of a read by an indexed property on three members, in ms",
             AtMost(0.5),
             p50("0 hops", THREE),
         )
         .goal(
-            "p50 of 2 hops over Bolt, one member, against FalkorDB's",
+            "p50 latency of 2 hops on one member, relative to FalkorDB",
             AtMost(1.0),
             ratio,
         )
         .goal(
-            "rows a second of UNWIND and MERGE, nodes and relationships, three members",
+            "nodes and relationships per second with UNWIND and MERGE on three members",
             AtLeast(5_000.0),
             merged,
         ))

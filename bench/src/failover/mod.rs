@@ -22,6 +22,9 @@ const AWAY: Duration = Duration::from_secs(4);
 /// Between a member's return and the next kill, for what was led by it to go back.
 const BETWEEN: Duration = Duration::from_secs(2);
 
+/// The page shows this goal among its headline figures.
+pub const LONGEST_WAIT_GOAL: &str = "longest client wait when a member is killed, in s";
+
 pub async fn measure(settings: &Settings) -> Result<Report> {
     let mut cluster = Cluster::start(settings, Shape::default()).await?;
     let mut loads = Vec::new();
@@ -60,12 +63,15 @@ async fn kill_one_by_one(members: &mut Members, count: u32, steady: &Steady) -> 
 
 /// Gaps are of each load, in the same order.
 fn report(felt: &[Felt], gaps: &[Vec<Gap>]) -> Report {
-    let mut table = Table::new(["gap", "kills"], &["p50 s", "longest s", "operations", "failed"]);
+    let mut table = Table::new(
+        ["operation", "kills"],
+        &["median gap, s", "longest gap, s", "operations", "failed"],
+    );
     let (mut lines, mut samples) = (Lines::new(), Vec::new());
     for (Felt { load, answers }, gaps) in felt.iter().zip(gaps) {
         let curves = [
             ("after the kill", sorted(gaps.iter().map(|gap| gap.killed))),
-            ("after its return", sorted(gaps.iter().map(|gap| gap.returned))),
+            ("after the restart", sorted(gaps.iter().map(|gap| gap.returned))),
         ];
         let failed = answers.iter().filter(|answer| !answer.is_success).count();
         for (when, seconds) in curves {
@@ -85,11 +91,11 @@ fn report(felt: &[Felt], gaps: &[Vec<Gap>]) -> Report {
     report.samples = samples;
     report
         .table(&table)
-        .goal("p50 of the gap of a kill, in s", AtMost(1.5), middle)
-        .goal("longest gap of a kill, in s", AtMost(4.0), whole.last().copied())
+        .goal("median of the longest client wait per kill, in s", AtMost(1.5), middle)
+        .goal(LONGEST_WAIT_GOAL, AtMost(4.0), whole.last().copied())
         .plot(Plot {
             name: "failover".to_owned(),
-            title: "gaps of kills, from the shortest to the longest".to_owned(),
+            title: "longest client wait per kill, in ascending order".to_owned(),
             x: "kills",
             y: "s",
             lines,
@@ -108,10 +114,12 @@ fn longest_of_each_kill(gaps: &[Vec<Gap>]) -> impl Iterator<Item = Duration> {
 
 fn about() -> String {
     format!(
-        "{} The process that leads \
-         the most partitions is killed with SIGKILL, stays away for {} s and starts again on its data; the next is killed {} s \
-         after all members are well. The gap of a kill is the longest time from when an operation was due to when it was \
-         answered, its client's retries included; goals are of the longest gap of each kill, of all operations.",
+        "This section measures how long clients wait when a member fails. {}\n\n\
+         The member that leads the most partitions is killed with SIGKILL. After {} s it is restarted with \
+         its data. The next kill follows {} s after all members are healthy. The wait of an operation lasts \
+         from its scheduled time to its answer, including the client's retries. The gap is the longest wait \
+         after a kill or after the restart. The table gives the median and the longest gap over all kills. \
+         The goals use the longest gap of each kill, over all kinds of operation.",
         Load::all_in_words(),
         AWAY.as_secs(),
         BETWEEN.as_secs(),

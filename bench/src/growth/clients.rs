@@ -10,7 +10,8 @@ use crate::settings::Settings;
 const CLIENTS: [u16; 6] = [1, 4, 16, 64, 256, 1_024];
 
 pub async fn measure(settings: &Settings) -> Result<Growth> {
-    let about = "Each client sends when it has been answered.".to_owned();
+    let about =
+        "Each client waits for an answer before its next request. The rows `edge` create relationships.".to_owned();
     let growth = Growth::new("clients", "By the number of clients", "clients", about);
     let mut growth = Growth {
         operations: &[Operation::Read, Operation::Create, Operation::Edge],

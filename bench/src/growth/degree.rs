@@ -61,10 +61,12 @@ pub async fn measure(settings: &Settings, report: Report) -> Result<Report> {
         one_round(settings, &mut table).await?;
     }
     let about = format!(
-        "One client. So many edges leave one node before it is measured, and those that the measurement adds itself come on top; \
-         a page has {PAGE} rows."
+        "One client works on a node that has the given number of outgoing edges. The edges that the \
+         measurement itself adds are not included in that number. A page has {PAGE} rows."
     );
-    let report = report.heading("By the edges of one node", &about).table(&table);
+    let report = report
+        .heading("By the number of edges of one node", &about)
+        .table(&table);
     Ok(report.plot(Plot {
         name: "growth-degree".to_owned(),
         title: "a node with many edges".to_owned(),

@@ -9,7 +9,8 @@ use crate::settings::Settings;
 const FEWEST: u64 = 10_000;
 
 pub async fn measure(settings: &Settings) -> Result<Growth> {
-    let about = format!("{CLIENTS} clients; a read is of any of so many nodes, right behind their load.");
+    let about =
+        format!("There are {CLIENTS} clients. Each read fetches a random node, directly after the nodes were loaded.");
     let mut growth = Growth::new("entities", "By the number of nodes in the graph", "nodes", about);
     for _ in 0..settings.rounds {
         let shape = Shape {

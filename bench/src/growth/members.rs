@@ -10,8 +10,8 @@ const MEMBERS: [usize; 4] = [1, 3, 5, 9];
 
 pub async fn measure(settings: &Settings) -> Result<Growth> {
     let about = format!(
-        "{CLIENTS} clients; three replicas of each partition where there are three members. All members are on this machine and \
-         share its processors and its disk."
+        "There are {CLIENTS} clients. With three or more members, each partition has three replicas. All \
+         members run on one machine and share its processors and its disk."
     );
     let mut growth = Growth::new("members", "By the number of members", "members", about);
     for _ in 0..settings.rounds {

@@ -18,9 +18,13 @@ use crate::report::Report;
 use crate::settings::Settings;
 use crate::table::Table;
 
-const COLUMNS: &[&str] = &["a second", "p50 ms", "p99 ms", "CPU µs", "errors"];
-/// What is drawn, and as what its file is named.
-const DRAWN: [(&str, &str); 3] = [("a second", "rate"), ("p99 ms", "p99"), ("CPU µs", "cpu")];
+const COLUMNS: &[&str] = &["per second", "p50 ms", "p99 ms", "CPU µs", "errors"];
+/// Each plot has a column, the end of its file name, and the start of its title.
+const DRAWN: [(&str, &str, &str); 3] = [
+    ("per second", "rate", "throughput"),
+    ("p99 ms", "p99", "p99 latency"),
+    ("CPU µs", "cpu", "CPU time"),
+];
 const CLIENTS: u16 = 64;
 /// Reads first: what creates leave behind would be read more slowly.
 const OPERATIONS: &[Operation] = &[Operation::Read, Operation::Create];
@@ -38,9 +42,9 @@ struct Growth {
 }
 
 pub async fn measure(settings: &Settings) -> Result<Report> {
-    let about = "Creates and strong reads of single nodes, by the number of clients edges as well, in three members with 16 \
-                 partitions unless said otherwise. \
-                 Processor time is that of all members, for one operation.";
+    let about = "This section shows how creates and strong reads of single nodes change as one quantity grows. The \
+        cluster has three members and 16 partitions unless stated otherwise. CPU time is given per \
+        operation.";
     let mut report = Report::new("Growth", about);
     report = members::measure(settings).await?.onto(report);
     report = clients::measure(settings).await?.onto(report);
@@ -79,10 +83,10 @@ impl Growth {
 
     fn onto(self, report: Report) -> Report {
         let report = report.heading(self.heading, &self.about).table(&self.table);
-        DRAWN.into_iter().fold(report, |report, (column, file)| {
+        DRAWN.into_iter().fold(report, |report, (column, file, shown)| {
             report.plot(Plot {
                 name: format!("growth-{}-{file}", self.name),
-                title: self.heading.to_lowercase(),
+                title: format!("{shown} {}", self.heading.to_lowercase()),
                 x: self.axis,
                 y: column,
                 lines: self.table.lines(column),

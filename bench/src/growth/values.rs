@@ -15,7 +15,7 @@ const CLIENTS: u16 = 16;
 const LOADED_BYTES: usize = 64 << 20;
 
 pub async fn measure(settings: &Settings) -> Result<Growth> {
-    let about = format!("{CLIENTS} clients; nodes with one text of so many bytes.");
+    let about = format!("There are {CLIENTS} clients. Each node has one text property of the given size.");
     let mut growth = Growth::new("values", "By the size of a node", "bytes", about);
     for _ in 0..settings.rounds {
         for bytes in BYTES {

@@ -31,17 +31,20 @@ const LOOK_EVERY: Duration = Duration::from_millis(20);
 const SETTLE: Duration = Duration::from_secs(40);
 const MIB: f64 = 1_048_576.0;
 
-const RATE: &str = "rows a second";
-const RATIO: &str = "of the file";
+const RATE: &str = "rows per second";
+const RATIO: &str = "disk relative to file";
 const COLUMNS: &[&str] = &[
     RATE,
-    "peak of the loader, MiB",
-    "peak of a member, MiB",
+    "peak memory of the loader, MiB",
+    "peak memory of a member, MiB",
     "file, MiB",
     "disk of a replica, MiB",
-    "of that its state, MiB",
+    "state alone, MiB",
     RATIO,
 ];
+
+/// The page shows this goal among its headline figures.
+pub const RATE_GOAL: &str = "rows per second that `kotoba load` loads";
 
 pub async fn measure(settings: &Settings) -> Result<Report> {
     let mut whole = Table::new(["load", "rows"], COLUMNS);
@@ -51,9 +54,11 @@ pub async fn measure(settings: &Settings) -> Result<Report> {
     }
     let rows = settings.sizes.load;
     let about = format!(
-        "`kotoba load` of a file of nodes into three empty members, with its defaults. A row is `{}`. The disk of a replica is \
-         what a member keeps of it, its state and its log, {} s behind the load, receipts of the load's requests among it, but \
-         not the ballast of a member, a file of 64 MiB that is given up when the disk is full: each member has a replica of all.",
+        "`kotoba load` runs with its default options and loads a file of nodes into three empty members. A \
+         typical row is `{}`.\n\n\
+         Each member holds a replica of all data. The disk space of a replica is the size of a member's state \
+         and log {} s after the load, including the receipts of the load's requests. It excludes the member's \
+         ballast, a file of 64 MiB that is deleted when the disk is full.",
         csv::row(0).trim_end(),
         SETTLE.as_secs()
     );
@@ -62,17 +67,17 @@ pub async fn measure(settings: &Settings) -> Result<Report> {
         .table(&whole)
         .heading(
             "By tenths of the file",
-            "The first counts from the start of the program.",
+            "The time of the first tenth includes the start of the loader.",
         )
         .table(&tenths)
-        .goal("rows a second of a load", AtLeast(20_000.0), value(RATE))
+        .goal(RATE_GOAL, AtLeast(20_000.0), value(RATE))
         .goal(
-            "slowest tenth of a load, of the first",
+            "rate of the slowest tenth of a load, relative to the first tenth",
             AtLeast(0.5),
             slowest_of_first(&tenths),
         )
         .goal(
-            "disk of a replica, of the loaded file's size",
+            "disk space of a replica, relative to the loaded file",
             AtMost(3.0),
             value(RATIO),
         )

@@ -46,10 +46,10 @@ impl Greed {
     /// Its name, and how many there are at once.
     pub fn row(self) -> (&'static str, u64) {
         match self {
-            Greed::Nothing => ("nothing", 0),
+            Greed::Nothing => ("none", 0),
             Greed::UnreadSearches => ("unread searches", 1_000),
             Greed::FullReads => ("full reads", 50),
-            Greed::Traversals => ("endless traversals", 20),
+            Greed::Traversals => ("deep traversals", 20),
             Greed::Statement => ("a runaway statement", 1),
             Greed::Batches => ("batches of 16 MB", 8),
         }

@@ -31,19 +31,19 @@ const SETTLED_AFTER: Duration = Duration::from_secs(90);
 
 const P99: [&str; 2] = ["creates, p99 ms", "reads, p99 ms"];
 const ELECTIONS: &str = "elections";
-const PEAK: &str = "peak of a member so far, MiB";
+const PEAK: &str = "peak memory of a member so far, MiB";
 const COLUMNS: [&str; 7] = [
     "creates, p50 ms",
     P99[0],
     "reads, p50 ms",
     P99[1],
-    "messages to the greedy a second",
+    "messages to greedy clients per second",
     ELECTIONS,
     PEAK,
 ];
 
 pub async fn measure(settings: &Settings) -> Result<Report> {
-    let mut table = Table::new(["beside", "at once"], &COLUMNS);
+    let mut table = Table::new(["greedy requests", "concurrent requests"], &COLUMNS);
     for _ in 0..settings.rounds {
         let members = Members::start_with(
             settings,
@@ -124,10 +124,14 @@ fn in_own_runtime(greed: Greed, address: &str, start: u64) -> Result<u64> {
 
 fn report(table: &Table) -> Report {
     let about = format!(
-        "A client sends {PER_S} creates and {PER_S} strong reads a second for {WATCHED:?}, timed from when they were due, while greedy \
-         clients ask the member that it knows, again and again. The unread searches share a connection; all others have their own. \
-         Searches and full reads are of {NODES} nodes, traversals reach {LINKED}, the statement counts all triples of nodes. \
-         A message is up to 256 rows, or the result of a batch. `memory_mib` is {MEMORY_MIB}."
+        "This section measures how much demanding (greedy) clients slow down an ordinary client of the same \
+         member. The ordinary client sends {PER_S} creates and {PER_S} strong reads per second at a fixed \
+         rate for {WATCHED:?}, and the table gives its latency. The greedy clients repeat their requests for \
+         the whole time. `memory_mib` is {MEMORY_MIB}.\n\n\
+         An unread search asks for all {NODES} nodes and never reads the answer, and a full read reads all of \
+         them. The unread searches share one connection, and every other greedy client has its own. A deep \
+         traversal follows up to 32 hops among {LINKED} connected nodes. The runaway statement counts triples \
+         of nodes over the whole graph. A message holds up to 256 rows, or the result of one batch."
     );
     let value = |greed: Greed, column| table.value(greed.row().0, greed.row().1, column);
     let largest = |column| {
@@ -147,7 +151,7 @@ fn report(table: &Table) -> Report {
             .into_iter()
             .filter_map(|column| Some(value(greed, column)? / value(Greed::Nothing, column)?));
         report = report.goal(
-            &format!("p99 beside {}, of that without", greed.row().0),
+            &format!("p99 latency during {}, relative to a quiet cluster", greed.row().0),
             AtMost(3.0),
             ratios.reduce(f64::max),
         );
@@ -157,10 +161,14 @@ fn report(table: &Table) -> Report {
         .filter_map(|column| value(Greed::Batches, column))
         .reduce(f64::max);
     report
-        .goal("p99 beside batches of 16 MB, in ms", AtMost(100.0), beside_batches)
-        .require("elections beside greedy clients", AtMost(0.0), largest(ELECTIONS))
+        .goal(
+            "p99 latency during batches of 16 MB, in ms",
+            AtMost(100.0),
+            beside_batches,
+        )
+        .require("elections while greedy clients run", AtMost(0.0), largest(ELECTIONS))
         .require(
-            "peak memory of a member beside them, in MiB",
+            "peak memory of a member while greedy clients run, in MiB",
             AtMost(MEMORY_MIB.into()),
             largest(PEAK),
         )

@@ -58,8 +58,6 @@ const ONE: &str = "one member";
 const ONE_COUNTED: &str = "one member, counted";
 const POSTGRES: &str = "PostgreSQL, counted";
 const P50: &str = "p50 ms";
-/// For 3 hops, where the goals were set.
-const POSTGRES_THERE_MS: f64 = 0.44;
 
 /// Concurrent clients: more than the processors can serve.
 const MANY: u16 = 32;
@@ -71,10 +69,10 @@ struct Walks {
 
 pub async fn measure(settings: &Settings) -> Result<Report> {
     let graph = Graph::new();
-    let heads = ["in", "hops"];
+    let heads = ["database", "hops"];
     let mut walks = Walks {
-        of_one: Table::new(heads, &[P50, "p99 ms", "nodes reached, median", "CPU µs", "errors"]),
-        of_many: Table::new(heads, &["a second", P50, "p99 ms", "CPU µs", "errors"]),
+        of_one: Table::new(heads, &[P50, "p99 ms", "median nodes reached", "CPU µs", "errors"]),
+        of_many: Table::new(heads, &["per second", P50, "p99 ms", "CPU µs", "errors"]),
     };
     for _ in 0..settings.rounds {
         for (name, members) in [(THREE, 3), (ONE, 1)] {
@@ -240,48 +238,47 @@ impl Work for Walk {
 
 fn report(graph: &Graph, walks: &Walks) -> Report {
     let about = format!(
-        "One client walks `KNOWS` edges outwards, strongly consistent, in a graph of {} nodes and {} edges, of which {} enter \
-         one node. It starts at a random node; the answer is the nodes that are as many hops away, at most {LIMIT}. With no hops \
-         {LIMIT} nodes are asked for by their ids: what it costs to ask and to be told. Counted are all that are as many hops away, \
-         without a limit.
-
-PostgreSQL counts in the same graph, with an index that has both ends of an edge and a prepared statement; also those that fewer hops \
-         lead to, which asks less of it. It is there as the goals were set on another machine, by what other databases took on that: \
-         scaled ms are those in which PostgreSQL counts 3 hops in {POSTGRES_THERE_MS}, as it did there.",
+        "One client follows outgoing `KNOWS` edges from a random node, using the typed API with strong \
+         consistency. The graph has {} nodes and {} edges, and {} of the edges point to one node. The answer \
+         holds up to {LIMIT} of the nodes that are the given number of hops away. In the rows marked \
+         `counted`, the answer is the number of all such nodes, without a limit. The rows with 0 hops fetch \
+         {LIMIT} nodes by their ids, which shows the cost of a request and its answer without a traversal.\n\n\
+         PostgreSQL counts in the same graph with a prepared statement and an index on both ends of an edge. \
+         Its query does less work, because it does not exclude the nodes that a shorter path also reaches.",
         graph::NODES,
         graph::EDGES,
         graph.largest(),
     );
     let p50 = |name, hops| walks.of_one.value(name, hops, P50);
-    let scaled = |name, hops| Some(p50(name, hops)? / p50(POSTGRES, 3)? * POSTGRES_THERE_MS);
-    let at_once = format!("{MANY} clients walk in the same way, each as soon as it has been answered.");
+    let at_once =
+        format!("{MANY} clients run the same traversals. Each client waits for an answer before its next request.");
     Report::new("Traversal", &about)
         .table(&walks.of_one)
-        .heading("Of many clients", &at_once)
+        .heading("With many clients", &at_once)
         .table(&walks.of_many)
         .goal(
-            "p50 of 1 hop, three members, in scaled ms",
+            "p50 latency of 1 hop on three members, in ms",
             AtMost(0.3),
-            scaled(THREE, 1),
+            p50(THREE, 1),
         )
         .goal(
-            "p50 of 2 hops, three members, in scaled ms",
+            "p50 latency of 2 hops on three members, in ms",
             AtMost(0.6),
-            scaled(THREE, 2),
+            p50(THREE, 2),
         )
         .goal(
-            "p50 of 3 hops, three members, in scaled ms",
+            "p50 latency of 3 hops on three members, in ms",
             AtMost(1.5),
-            scaled(THREE, 3),
+            p50(THREE, 3),
         )
         .goal(
-            "p50 of 3 hops, one member, counted, in scaled ms",
+            "p50 latency of a count over 3 hops on one member, in ms",
             AtMost(0.2),
-            scaled(ONE_COUNTED, 3),
+            p50(ONE_COUNTED, 3),
         )
         .plot(Plot {
             name: "traversal".to_owned(),
-            title: "walks of one client".to_owned(),
+            title: "latency of a traversal with one client".to_owned(),
             x: "hops",
             y: "p50 in ms",
             lines: walks.of_one.lines(P50),

@@ -21,5 +21,6 @@ mod small_disk;
 mod start;
 #[path = "../../cypher/tests/it/tck/mod.rs"]
 mod tck;
+mod tutorial;
 #[path = "../cluster/wait.rs"]
 mod wait;

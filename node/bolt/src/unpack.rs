@@ -18,17 +18,17 @@ const COPIES_OF_TEXT: usize = 4;
 /// Bytes that are no message.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum Malformed {
-    #[error("the message ends in the middle of a value, or goes on behind its last")]
+    #[error("the message ends in the middle of a value, or has extra bytes after its last value")]
     Length,
-    #[error("{0:#04x} begins no value")]
+    #[error("{0:#04x} is not a valid PackStream marker")]
     Marker(u8),
-    #[error("a string is not UTF-8, or a key is no string")]
+    #[error("a string is not valid UTF-8, or a map key is not a string")]
     Text,
     #[error("values nest deeper than {} levels", MAX_DEPTH - 2)]
     Depth,
-    #[error("structure {0:#04x} cannot be a parameter, or has fields that it cannot have")]
+    #[error("structure {0:#04x} cannot be used as a parameter, or has invalid fields")]
     Structure(u8),
-    #[error("message {0:#04x} is not known, or has other fields than it should")]
+    #[error("message {0:#04x} is unknown, or has the wrong fields")]
     Message(u8),
 }
 

@@ -43,8 +43,8 @@ impl Meter {
 
     pub fn exceeded(&self) -> Error {
         ErrorKind::Memory.error(format!(
-            "the statement needs more than {} MiB of memory: let it sort, collect or write less at once, or raise \
-             queries.memory_mib",
+            "the statement needs more than {} MiB of memory: sort, collect or write less data in one statement, or \
+             raise queries.memory_mib",
             self.limit >> 20
         ))
     }

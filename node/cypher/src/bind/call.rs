@@ -57,14 +57,14 @@ impl<'a> Binder<'a> {
             return Err(Error::syntax(
                 at,
                 "InvalidArgumentPassingMode",
-                "inside a query a call has brackets",
+                "a procedure call inside a query needs parentheses after the procedure's name",
             ));
         }
         if !is_void && !matches!(call.yields, Yields::Named(_)) {
             return Err(Error::syntax(
                 at,
                 "UndefinedVariable",
-                "inside a query a call names its outputs with YIELD",
+                "a procedure call inside a query must name its outputs with YIELD",
             ));
         }
         operators.extend(self.called(call, procedure)?.0);

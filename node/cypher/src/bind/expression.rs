@@ -345,7 +345,7 @@ impl<'a> Binder<'a> {
 
     fn shortest_path(&mut self, pattern: &'a Pattern, at: Place) -> Result<Typed> {
         let Some(shortest) = pattern.shortest else {
-            let message = "a pattern is no value: write EXISTS { … }, COUNT { … } or [pattern | value]";
+            let message = "a pattern cannot be used as a value: use EXISTS { … }, COUNT { … } or [pattern | value]";
             return Err(Error::syntax(at.0, "UnexpectedSyntax", message));
         };
         let (operators, mut placed) =
@@ -378,7 +378,7 @@ impl<'a> Binder<'a> {
                 return Err(Error::syntax(
                     at.0,
                     "UnexpectedSyntax",
-                    "COLLECT { } returns one column",
+                    "the subquery of COLLECT { } must return exactly one column",
                 ));
             }
         };

@@ -92,7 +92,7 @@ impl<'a> Binder<'a> {
             } else {
                 format!("{required} to {most}")
             };
-            let message = format!("{name}() has {given} arguments and takes {wanted}");
+            let message = format!("wrong number of arguments for {name}(): got {given}, expected {wanted}");
             return Err(Error::syntax(at.0, "InvalidNumberOfArguments", message));
         }
         let place = format!("{name}()");
@@ -117,7 +117,7 @@ impl<'a> Binder<'a> {
     ) -> Result<Typed> {
         let mut grouped = mem::take(&mut self.grouped);
         let Some(aggregates) = &mut grouped.aggregates else {
-            let message = "an aggregation stands in an item of WITH or RETURN, and not in another aggregation";
+            let message = "an aggregating function is allowed only in an item of WITH or RETURN, and not inside another aggregating function";
             return Err(Error::syntax(at.0, "InvalidAggregation", message));
         };
         let random_calls = self.random_calls;
@@ -125,7 +125,8 @@ impl<'a> Binder<'a> {
         let arguments = arguments(self)?;
         mem::swap(&mut self.scope, &mut grouped.input);
         if self.random_calls > random_calls {
-            let message = "an aggregation cannot take a random value: name it in a WITH before";
+            let message =
+                "the argument of an aggregating function cannot be random: compute the value in an earlier WITH";
             return Err(Error::syntax(at.0, "NonConstantExpression", message));
         }
         let column = self.column();

@@ -218,7 +218,7 @@ impl<'a> Binder<'a> {
                 Error::syntax(
                     at.0,
                     "DifferentColumnsInUnion",
-                    "all parts of a UNION return the same names",
+                    "all parts of a UNION must return the same column names",
                 )
             };
             operators.push(Operator::Project(
@@ -234,7 +234,7 @@ impl<'a> Binder<'a> {
             return Err(Error::syntax(
                 query.parts[0][0].at.0,
                 "InvalidClauseComposition",
-                "IN TRANSACTIONS cannot stand in a UNION",
+                "IN TRANSACTIONS cannot be used in a UNION",
             ));
         }
         let mut operators = self.applied(branches, false, updates, true);
@@ -265,13 +265,17 @@ impl<'a> Binder<'a> {
             let misplaced = |message| Err(Error::syntax(at.0, "InvalidClauseComposition", message));
             let is_conclusive = match kind {
                 ClauseKind::Return(_) | ClauseKind::Finish if !is_last => {
-                    return misplaced("nothing can follow this clause: use WITH to go on");
+                    return misplaced("nothing can follow this clause: use WITH to continue the query");
                 }
                 ClauseKind::Return(projection) => {
                     let needs_names = matches!(purpose, Purpose::Call | Purpose::CallByWith);
                     let outputs = self.projection(projection, *at, needs_names, &mut operators)?;
                     if outputs.is_empty() {
-                        return Err(Error::syntax(at.0, "NoVariablesInScope", "RETURN * finds no variable"));
+                        return Err(Error::syntax(
+                            at.0,
+                            "NoVariablesInScope",
+                            "RETURN * needs at least one variable in scope",
+                        ));
                     }
                     return Ok((operators, outputs));
                 }
@@ -279,12 +283,12 @@ impl<'a> Binder<'a> {
                     batches: Some(batches), ..
                 } if purpose == Purpose::Statement => self.in_batches(kind, batches, *at, &mut operators)?,
                 ClauseKind::Subquery { batches: Some(_), .. } => {
-                    return misplaced("IN TRANSACTIONS cannot stand in a subquery");
+                    return misplaced("IN TRANSACTIONS cannot be used in a subquery");
                 }
                 _ => self.clause(kind, *at, &mut operators)?,
             };
             if is_last && !is_conclusive && purpose != Purpose::Expression {
-                return misplaced("a query ends with RETURN, or with a clause that writes");
+                return misplaced("a query must end with RETURN or with a clause that writes");
             }
         }
         Ok((operators, Vec::new()))

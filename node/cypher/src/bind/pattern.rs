@@ -68,7 +68,7 @@ impl<'a> Binder<'a> {
     fn place(&mut self, pattern: &'a Pattern, used_edges: &mut BTreeSet<Column>) -> Result<Placed> {
         let is_simple = |(edge, _): &(EdgePattern, Element)| edge.length.is_none_or(|length| length.min <= 1);
         if pattern.shortest.is_some() && !matches!(pattern.hops.as_slice(), [hop] if is_simple(hop)) {
-            let message = "a shortest path has one relationship, whose least length is 0 or 1";
+            let message = "a shortest path pattern must have exactly one relationship, with a minimum length of 0 or 1";
             return Err(Error::syntax(pattern.start.at.0, "InvalidRelationshipPattern", message));
         }
         let name = pattern
@@ -301,7 +301,8 @@ fn entries_of(element: &Element) -> Result<&[(String, tree::Expr)]> {
         None => Ok(&[]),
         Some((ExprKind::Map(entries), _)) => Ok(entries),
         Some((_, at)) => {
-            let message = "a pattern that is searched names its keys, as in {id: $node.id}";
+            let message =
+                "a parameter cannot be the property map of a pattern to match: list the keys, as in {id: $node.id}";
             Err(Error::syntax(at.0, "InvalidParameterUse", message))
         }
     }

@@ -97,7 +97,10 @@ impl<'a> Binder<'a> {
     pub(super) fn find(&mut self, name: &str, at: Place) -> Result<Option<Variable>> {
         let variable = self.scope.get(name);
         if variable.is_none() && self.scope.ungrouped.contains(name) {
-            let message = format!("{} is used beside an aggregation, and is no grouping key", quoted(name));
+            let message = format!(
+                "{} is used in an expression with an aggregation, but is not a grouping key: make it a separate item of WITH or RETURN",
+                quoted(name)
+            );
             return Err(Error::syntax(at.0, "AmbiguousAggregationExpression", message));
         }
         self.mentioned.extend(variable.map(|variable| variable.column));

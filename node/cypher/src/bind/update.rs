@@ -233,7 +233,7 @@ fn check_creatable(pattern: &Pattern, needs_direction: bool) -> Result<()> {
             return refuse(
                 node,
                 "UnexpectedSyntax",
-                "a node that is created has plain labels and properties, and no condition",
+                "a node to be created can have only plain labels and properties, and no WHERE condition",
             );
         }
     }
@@ -250,21 +250,21 @@ fn check_creatable(pattern: &Pattern, needs_direction: bool) -> Result<()> {
             return refuse(
                 element,
                 "CreatingVarLength",
-                "a relationship that is created has no length and no condition",
+                "a relationship to be created cannot have a variable length or a WHERE condition",
             );
         }
         if !matches!(element.labels, Some(Labels::Name(_))) {
             return refuse(
                 element,
                 "NoSingleRelationshipType",
-                "a relationship that is created has exactly one type",
+                "a relationship to be created must have exactly one type",
             );
         }
         if needs_direction && *direction == Direction::Both {
             return refuse(
                 element,
                 "RequiresDirectedRelationship",
-                "a relationship that is created has one direction",
+                "a relationship to be created must have exactly one direction: use -> or <-",
             );
         }
     }
@@ -273,7 +273,7 @@ fn check_creatable(pattern: &Pattern, needs_direction: bool) -> Result<()> {
 
 /// Of a node that exists already.
 fn check_bare(node: &Element) -> Result<()> {
-    let message = "this node is declared already, and takes no labels or properties here: use SET";
+    let message = "this node is already declared, so it cannot be given labels or properties here: use SET";
     match node.labels.is_none() && node.properties.is_none() {
         true => Ok(()),
         false => Err(Error::syntax(node.at.0, "VariableAlreadyBound", message)),

@@ -67,7 +67,7 @@ fn of_integers(operator: Arithmetic, left: i64, right: i64) -> Result<Datum> {
         Arithmetic::Modulo => Some(left.wrapping_rem(right)),
         Arithmetic::Power => return Ok(Datum::Float(of_floats(operator, left as f64, right as f64))),
     };
-    let overflow = || ErrorKind::Arithmetic.error("IntegerOverflow: the result has more than 64 bits");
+    let overflow = || ErrorKind::Arithmetic.error("IntegerOverflow: the result does not fit in a 64-bit integer");
     result.map(Datum::Integer).ok_or_else(overflow)
 }
 

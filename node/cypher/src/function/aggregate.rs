@@ -159,6 +159,6 @@ impl Accumulator {
 
 fn fraction(value: &Datum) -> Result<Datum> {
     let fraction = value.as_float().filter(|fraction| (0.0..=1.0).contains(fraction));
-    let wrong = || ErrorKind::Argument.error("NumberOutOfRange: a percentile is a number from 0.0 to 1.0");
+    let wrong = || ErrorKind::Argument.error("NumberOutOfRange: a percentile must be a number from 0.0 to 1.0");
     fraction.map(Datum::Float).ok_or_else(wrong)
 }

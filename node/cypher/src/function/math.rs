@@ -85,7 +85,7 @@ fn round(arguments: &Arguments) -> Result<Datum> {
         "CEILING" => scaled.ceil(),
         "FLOOR" => scaled.floor(),
         _ => {
-            let modes = "the mode of round() is UP, DOWN, CEILING, FLOOR, HALF_UP, HALF_DOWN or HALF_EVEN";
+            let modes = "the mode of round() must be UP, DOWN, CEILING, FLOOR, HALF_UP, HALF_DOWN or HALF_EVEN";
             return Err(ErrorKind::Argument.error(modes));
         }
     };

@@ -54,7 +54,7 @@ fn point(arguments: &Arguments) -> Result<Datum> {
             Ok(Value::Point(Point { srid: *srid, x, y, z }).into())
         }
         _ => Err(ErrorKind::Argument.error(
-            "a point takes the numbers x and y, or longitude and a latitude of -90 to 90; with z or height its crs is a 3D one",
+            "a point needs the numbers x and y, or a longitude and a latitude from -90 to 90; if z or height is given, the crs must be three-dimensional",
         )),
     }
 }

@@ -50,7 +50,10 @@ fn fields(map: &Datum) -> Result<Fields> {
             .map(|(key, value)| (key.to_lowercase(), value))
             .collect()),
         Some(_) => Ok(Fields::new()),
-        None => Err(ErrorKind::Type.error("InvalidArgumentType: a field of a date cannot be a part of the graph")),
+        None => {
+            Err(ErrorKind::Type
+                .error("InvalidArgumentType: a field of a date cannot be a node, a relationship or a path"))
+        }
     }
 }
 

@@ -29,7 +29,7 @@ pub struct Exchange {
 pub async fn run(context: &Context, batches: &Batches, rows: Vec<Row>) -> Result<Vec<Row>> {
     let size = row_count(context, &batches.rows).await?;
     if size == 0 {
-        return Err(ErrorKind::Argument.error("a batch has at least one row"));
+        return Err(ErrorKind::Argument.error("the batch size of IN TRANSACTIONS must be at least one row"));
     }
     // What has found the rows is no part of any batch.
     end_transaction(context, batches, false).await?;

@@ -172,9 +172,10 @@ impl Plan {
     /// Whether all parameters that it uses are given.
     pub fn check(&self, parameters: &BTreeMap<String, Value>) -> Result<()> {
         match self.parameters.iter().find(|name| !parameters.contains_key(*name)) {
-            Some(name) => {
-                Err(ErrorKind::ParameterMissing.error(format!("MissingParameter: give the parameter {}", quoted(name))))
-            }
+            Some(name) => Err(ErrorKind::ParameterMissing.error(format!(
+                "MissingParameter: no value was given for the parameter {}",
+                quoted(name)
+            ))),
             None => Ok(()),
         }
     }

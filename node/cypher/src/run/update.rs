@@ -172,9 +172,8 @@ fn end_of_new_edge(context: &Context, end: &Datum) -> Result<EntityId> {
     match end {
         Datum::Node(id) if context.is_deleted(&Entity::Node(*id)) => Err(Entity::Node(*id).is_deleted()),
         Datum::Node(id) => Ok(*id),
-        Datum::Null => {
-            Err(ErrorKind::Semantic.error("a relationship cannot be created at null: filter such rows before"))
-        }
+        Datum::Null => Err(ErrorKind::Semantic
+            .error("a relationship cannot be created with null as its start or end node: filter out such rows first")),
         other => Err(other.mismatch("the end of a relationship", Kinds::NODE)),
     }
 }
@@ -186,7 +185,7 @@ async fn new_properties(context: &Context, map: Option<&Expr>, row: &mut Row, me
     let mut properties = properties_of(context, &evaluate(context, map, row).await?).await?;
     if merges && let Some((key, _)) = properties.iter().find(|(_, value)| **value == Value::Null) {
         let message = format!(
-            "MergeReadOwnWrites: MERGE cannot find what it creates, as property {} is null",
+            "MergeReadOwnWrites: MERGE cannot match or create a pattern whose property {} is null",
             quoted(key)
         );
         return Err(ErrorKind::Semantic.error(message));

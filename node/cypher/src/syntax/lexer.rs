@@ -48,7 +48,8 @@ pub fn tokens(text: &str) -> Result<Vec<Token<'_>>> {
             next(&text[offset..]).map_err(|(detail, message)| Error::syntax(offset, detail, message))?;
         let (text, last) = (&text[offset..offset + length], tokens.len());
         if last == MAX_TOKENS {
-            let message = format!("a statement has at most {MAX_TOKENS} words and symbols: send data as parameters");
+            let message =
+                format!("a statement can have at most {MAX_TOKENS} words and symbols: send data as parameters");
             return Err(Error::syntax(offset, "StatementTooLong", message));
         }
         tokens.push(Token {
@@ -169,7 +170,7 @@ fn number(rest: &str) -> Lexed {
         0 => Ok((kind, end)),
         more => Err((
             "InvalidNumberLiteral",
-            format!("{} is no number", quoted(&rest[..end + more])),
+            format!("{} is not a valid number", quoted(&rest[..end + more])),
         )),
     }
 }
@@ -183,12 +184,12 @@ pub fn integer(token: Token, is_negative: bool) -> Result<i64> {
         _ => (text.as_str(), 10),
     };
     if digits.is_empty() || !digits.chars().all(|c| c.is_digit(radix)) {
-        let message = format!("{} is no number", quoted(token.text));
+        let message = format!("{} is not a valid number", quoted(token.text));
         return Err(Error::syntax(token.offset, "InvalidNumberLiteral", message));
     }
     let sign = if is_negative { "-" } else { "" };
     i64::from_str_radix(&format!("{sign}{digits}"), radix)
-        .map_err(|_| Error::syntax(token.offset, "IntegerOverflow", "an integer has at most 64 bits"))
+        .map_err(|_| Error::syntax(token.offset, "IntegerOverflow", "this integer does not fit in 64 bits"))
 }
 
 /// The value of a float token.
@@ -213,7 +214,7 @@ pub fn string(token: Token) -> Result<String> {
             Some(b't') => ('\t', 1),
             Some(b'u' | b'U') => unicode(escape).ok_or_else(|| {
                 let message =
-                    "\\u wants four hexadecimal digits of a character, \\U eight; a backslash is written \\\\";
+                    "\\u must be followed by the four hexadecimal digits of a character, and \\U by eight; write a backslash as \\\\";
                 Error::syntax(token.offset, "InvalidUnicodeLiteral", message)
             })?,
             _ => ('\\', 0),

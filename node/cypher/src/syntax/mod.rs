@@ -11,7 +11,7 @@ pub const MAX_TEXT_BYTES: usize = 4 << 20;
 
 pub fn parse(text: &str) -> Result<tree::Statement> {
     if text.len() > MAX_TEXT_BYTES {
-        let message = format!("a statement has at most {MAX_TEXT_BYTES} bytes: send data as parameters");
+        let message = format!("a statement can have at most {MAX_TEXT_BYTES} bytes: send data as parameters");
         return Err(Error::syntax(0, "StatementTooLong", message));
     }
     parser::Parser::new(text, lexer::tokens(text)?).statement()

@@ -80,7 +80,7 @@ pub fn within(name: &str, value: i64, range: RangeInclusive<i64>) -> Result<i64>
     match range.contains(&value) {
         true => Ok(value),
         false => Err(invalid(format!(
-            "{name} is {value}: give it {} to {}",
+            "{name} is {value}, but must be from {} to {}",
             range.start(),
             range.end()
         ))),

@@ -78,7 +78,7 @@ impl Sum {
 }
 
 fn too_long() -> Error {
-    ErrorKind::Arithmetic.error("the duration is too long, or no number")
+    ErrorKind::Arithmetic.error("the duration is too long, or is not a number")
 }
 
 pub(super) fn parts_of(duration: Duration) -> [(Part, i128); 3] {

@@ -141,7 +141,7 @@ fn date_in(fields: &Fields, base: Option<i64>) -> Result<i64> {
     .map(has);
     if ways.iter().filter(|is_used| **is_used).count() > 1 {
         return Err(invalid(
-            "a date goes by month, by week, by quarter or by its day of the year, not by two of them",
+            "a date can be given by month, by week, by quarter or by day of the year, but only by one of them",
         ));
     }
     if base.is_none() {

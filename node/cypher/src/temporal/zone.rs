@@ -29,7 +29,7 @@ impl Zone {
         }
         let unknown = || {
             invalid(format!(
-                "{} is no time zone: name one like +01:00 or Europe/Berlin",
+                "{} is not a time zone: use an offset such as +01:00 or a name such as Europe/Berlin",
                 quoted(text)
             ))
         };

@@ -54,7 +54,7 @@ impl<'a> Parser<'a> {
                 return Err(Error::syntax(
                     0,
                     "UnsupportedFeature",
-                    "a change of the schema has no plan",
+                    "EXPLAIN and PROFILE cannot be used with a schema command",
                 ));
             }
             Some(command) => Statement::Command(command),

@@ -32,7 +32,7 @@ impl Parser<'_> {
         if OTHER_INDEXES.iter().any(|words| self.eat(words)) {
             return Err(self.error(
                 "UnsupportedFeature",
-                "there are no full-text and no vector indexes, and labels need none",
+                "full-text and vector indexes are not supported, and labels do not need a lookup index",
             ));
         }
         Ok(Some(if self.eat("CREATE CONSTRAINT") {
@@ -70,7 +70,7 @@ impl Parser<'_> {
                 return Err(Error::syntax(
                     subject.at.0,
                     "UndefinedVariable",
-                    "this is not the variable behind FOR",
+                    "this variable must be the one that is declared after FOR",
                 ));
             }
             this.expect(".")?;

@@ -30,8 +30,8 @@ const ASK_AGAIN_AFTER: Duration = Duration::from_millis(500);
 /// The peers are all of another cluster than this disk.
 #[derive(Debug, thiserror::Error)]
 #[error(
-    "the data directory is that of a member of cluster {mine}, but {peer}, which --peers names, is a member of cluster {theirs}: \
-     was the directory exchanged? start with the one that was here, or with an empty one to join as a new member"
+    "the data directory belongs to a member of cluster {mine}, but {peer}, which is listed in --peers, is a member \
+     of cluster {theirs}: start with the original data directory, or with an empty one to join as a new member"
 )]
 pub struct OtherCluster {
     mine: String,
@@ -136,7 +136,7 @@ async fn join(process: &Process, member: &WhoAmIResponse, me: &WhoAmIResponse) -
     let answer = ClusterServiceClient::new(channel).join_cluster(request).await;
     let joined = answer.map_err(|status| {
         format!(
-            "{} does not take this member: {}",
+            "{} does not accept this member: {}",
             member.client_address,
             reason(&status)
         )

@@ -53,14 +53,14 @@ pub enum ClusterError {
     #[error("another version: {0}")]
     OtherVersion(String),
     /// The subscriber was away for so long, or is so slow, that events it has not seen are no longer kept.
-    #[error("events were lost: the oldest that is kept has position {oldest}; read what they told of with get_status")]
+    #[error("events were lost: the oldest that is kept has position {oldest}; read the current state with get_status")]
     EventsLost { oldest: u64 },
     /// The disks that would have to take the write are full. Nothing was applied, and reads go on.
     #[error("disk full: {0}")]
     DiskFull(String),
     /// Whether an earlier attempt at the write was applied cannot be told any more; this attempt was not. Read before
     /// writing again.
-    #[error("whether an earlier attempt was applied can no longer be told: {0}")]
+    #[error("it is no longer known whether an earlier attempt was applied: {0}")]
     ReceiptExpired(String),
     /// The process has an empty disk and belongs to no cluster yet.
     #[error("the member belongs to no cluster yet: {0}")]

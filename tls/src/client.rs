@@ -13,9 +13,9 @@ use tokio_rustls::client::TlsStream;
 
 use crate::{Clock, Error, Identity, MEMBER_NAME, Pair, Protocol, pem, provider};
 
-const NO_TLS: &str = "it speaks no TLS: it has no certificate (tls.dir), or runs an older release";
+const NO_TLS: &str = "it does not use TLS: it has no certificate (tls.dir), or runs an older release";
 const OTHER_CA: &str = "its certificate is from a CA that is not trusted here: give the ca.crt of its cluster (--ca)";
-const REFUSED: &str = "it does not take the client's certificate, which is from another cluster, or from a CA that was replaced: get a new one";
+const REFUSED: &str = "it does not accept the client's certificate, which is from another cluster, or from a CA that was replaced: get a new certificate";
 const EXPIRED: &str = "the client's certificate has expired, or the clock of the member is wrong: get a new one";
 
 #[derive(Clone)]
@@ -108,7 +108,9 @@ pub fn explain(error: io::Error) -> io::Error {
         Some(rustls::Error::InvalidCertificate(fault)) => match fault {
             CertificateError::UnknownIssuer | CertificateError::BadSignature => OTHER_CA.to_owned(),
             CertificateError::NotValidForNameContext { .. } => {
-                format!("{fault}: dial one of those, or add the name (spec.tls.clients.names, `kotoba cert member`)")
+                format!(
+                    "{fault}: connect to one of those names, or add the name to the certificate (spec.tls.clients.names, `kotoba cert member`)"
+                )
             }
             _ => format!("its certificate is not valid ({fault}): check the clock here, or renew the certificate"),
         },

@@ -91,7 +91,7 @@ impl Service<Uri> for Connector {
     fn call(&mut self, uri: Uri) -> Self::Future {
         let connected = tokio::time::timeout(self.within, self.clone().connect(uri));
         Box::pin(async {
-            let late = |_| io::Error::new(io::ErrorKind::TimedOut, "no connection came about in time");
+            let late = |_| io::Error::new(io::ErrorKind::TimedOut, "the connection attempt timed out");
             Ok(TokioIo::new(connected.await.map_err(late)??))
         })
     }

@@ -62,7 +62,7 @@ impl Server {
         let roots = Arc::new(pem::roots(&files.ca, CA)?);
         if Identity::of(&by_name.member.cert[0]) != Some(Identity::Member) {
             return Err(unusable(MEMBER[0])(
-                "it is not a member's: `kotoba cert member` makes one",
+                "it is not a member certificate: create one with `kotoba cert member`",
             ));
         }
         if !is_issued_by(&files.member.certificate, &files.ca) {

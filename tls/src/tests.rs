@@ -136,7 +136,7 @@ fn files_that_do_not_fit_each_other_are_refused_by_name() {
         ),
         (
             refused(&|files| files.member = issue(&ca, Identity::Backup)),
-            "not a member's",
+            "not a member certificate",
         ),
         (
             refused(&|files| files.clients.key = files.member.key.clone()),

@@ -51,7 +51,7 @@ pub async fn back_up_cluster(
         && let Some(head) = unfinished(store, &cluster_id, &options.tag).await?
     {
         progress.remark(&format!(
-            "going on with the backup {}, which has the graph of {}; --anew begins another",
+            "resuming the backup {}, which contains the graph as of {}; use --anew to start a new backup instead",
             head.id,
             head.time()
         ));
@@ -96,7 +96,7 @@ async fn open(calls: &BackupCalls, tag: &str, progress: &dyn Progress) -> Result
         snapshot.ok_or_else(|| ClusterError::Protocol("a backup without a snapshot or partitions".to_owned()))?;
     if !opened.is_held {
         progress.remark(
-            "until its upgrade is finished the cluster holds no snapshot: this backup has to end within storage.history_retention_s",
+            "the cluster holds no snapshot until its upgrade is finished, so this backup must complete within storage.history_retention_s",
         );
     }
     Ok(Head {

@@ -18,8 +18,8 @@ pub enum Error {
     #[error("{place} is damaged: {what}; `kotoba backup list` shows the other backups")]
     Damaged { place: String, what: String },
     #[error(
-        "the cluster no longer has the snapshot of this backup: it rested for an hour, a disk was full, or an upgrade is not \
-         finished; run the command again, which begins a new one"
+        "the cluster no longer has the snapshot of this backup, because the backup was idle for an hour, a disk was \
+         full, or an upgrade is not finished; run the command again to start a new backup"
     )]
     SnapshotGone,
     #[error("{0}")]

@@ -59,7 +59,7 @@ impl Listed {
             State::Unfinished(_) => Err(Error::Refused(format!("the backup {id} is not finished"))),
             State::Damaged => Err(store.damaged(&self.path_of(MANIFEST), "it has another checksum")),
             State::OfLaterRelease => Err(Error::Refused(format!(
-                "the backup {id} is of a later release: use that one"
+                "the backup {id} was written by a later release: use that release to read it"
             ))),
         }
     }
@@ -140,7 +140,7 @@ pub async fn choose(store: &Store, choice: &Choice) -> Result<Listed, Error> {
         let backup = choice.backup.as_ref().map_or("finished backup".to_owned(), |id| format!("backup {id}"));
         let of = choice.cluster_id.as_ref().map(|id| format!(" of cluster {id}"));
         Error::Refused(format!(
-            "{} has no {backup}{}: name the store as it was named to `kotoba backup create`; `kotoba backup list` shows what it has",
+            "{} has no {backup}{}: give the same store as you gave to `kotoba backup create`; `kotoba backup list` shows the backups in a store",
             store.url(),
             of.unwrap_or_default()
         ))

@@ -89,7 +89,7 @@ async fn old_ones(
             State::Damaged | State::OfLaterRelease => {
                 let place = store.place(&backup.folder);
                 progress.remark(&format!(
-                    "{place} stays, and does not count: its manifest cannot be read"
+                    "{place} is kept, but not counted as a backup: its manifest cannot be read"
                 ));
                 false
             }

@@ -89,7 +89,7 @@ impl Sender<'_> {
         let (before, rest) = manifest.objects.split_at(manifest.objects.len().min(loaded as usize));
         if !before.is_empty() && !rest.is_empty() {
             progress.remark(&format!(
-                "going on behind {loaded} of {} objects",
+                "resuming after {loaded} of {} objects",
                 manifest.objects.len()
             ));
         }

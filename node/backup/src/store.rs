@@ -51,7 +51,7 @@ impl Store {
             None => folder(url, options)?,
             Some((scheme, _)) => {
                 return Err(Error::Usage(format!(
-                    "a store is a folder or s3://BUCKET/PREFIX, not {scheme}://; name an S3 server with --endpoint"
+                    "a store must be a folder or s3://BUCKET/PREFIX, not {scheme}://; give the address of an S3 server with --endpoint"
                 )));
             }
         };
@@ -85,7 +85,7 @@ impl Store {
             ))),
             None => {
                 progress.remark(&format!(
-                    "{} fails, and is asked again: {}",
+                    "a request to {} failed and is being retried: {}",
                     self.url,
                     self.cause(&error)
                 ));
@@ -212,7 +212,7 @@ fn bucket(place: &str, options: &StoreOptions) -> Result<Store, Error> {
         let is_url = reqwest::Url::parse(endpoint).is_ok_and(|url| matches!(url.scheme(), "http" | "https"));
         if !is_url || endpoint.contains(char::is_whitespace) {
             return Err(wrong(&format!(
-                "the endpoint {endpoint:?} is no URL such as https://s3.example:9000"
+                "the endpoint {endpoint:?} is not a URL such as https://s3.example:9000"
             )));
         }
         builder = builder.with_config(AmazonS3ConfigKey::S3Endpoint, endpoint);

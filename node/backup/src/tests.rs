@@ -291,7 +291,7 @@ fn a_store_that_cannot_be_is_refused_before_any_request() {
         ("gs://bucket", options(), "not gs://"),
         ("s3://", options(), "s3://BUCKET/PREFIX"),
         ("s3://host:9000/bucket", options(), "--endpoint"),
-        ("s3://bucket", endpoint("localhost:9000"), "is no URL"),
+        ("s3://bucket", endpoint("localhost:9000"), "is not a URL"),
         ("/no/such/folder", options(), "No such file"),
     ] {
         let error = Store::open(url, &options).err().unwrap().to_string();

@@ -77,7 +77,7 @@ pub enum OperationError {
     /// Nothing was applied by this attempt.
     #[error("it was first sent after timestamp {0}, and receipts of that time are no longer kept")]
     Expired(Timestamp),
-    #[error("timestamp {0} was never given by this cluster: it belongs to another one")]
+    #[error("timestamp {0} was never issued by this cluster: it belongs to another cluster")]
     NeverIssued(Timestamp),
     #[error("sequence {0} of this client was used for another request: give each request a sequence of its own")]
     OtherContent(u64),
@@ -253,7 +253,7 @@ impl Gateway {
         match standing.front {
             Some(_) => Ok(()),
             None => Err(OperationError::Conflict(
-                "others that change the same have not come to an end".to_owned(),
+                "other transactions that change the same data have not finished".to_owned(),
             )),
         }
     }

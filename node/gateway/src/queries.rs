@@ -77,15 +77,17 @@ pub enum QueryError {
     Refused(#[from] GraphError),
     #[error(transparent)]
     Read(#[from] ReadError),
-    #[error("the query took longer than a request may: narrow it, give it a limit, or create an index")]
+    #[error(
+        "the query took longer than the request timeout: make it more selective, give it a limit, or create an index"
+    )]
     Timeout,
-    #[error("timestamp {0} was never given by this cluster: use a bookmark that it gave")]
+    #[error("timestamp {0} was never issued by this cluster: use a bookmark from this cluster")]
     Bookmark(u64),
-    #[error("the versions of timestamp {0} are no longer kept: ask for a later one")]
+    #[error("the versions of timestamp {0} are no longer kept: use a later timestamp")]
     TooFarBack(u64),
-    #[error("the cursor was never given by this cluster: ask again without one")]
+    #[error("the cursor was never issued by this cluster: run the query again without a cursor")]
     ForeignCursor,
-    #[error("the versions that the cursor reads are no longer kept: ask again without it")]
+    #[error("the versions that the cursor reads are no longer kept: run the query again without the cursor")]
     CursorTooOld,
     #[error("the answer has more than {0} rows: give the query a limit and follow its cursor, or only count")]
     TooManyRows(u64),

@@ -17,13 +17,13 @@ pub fn describe_restore(restore: &Restore) -> String {
     let closed = format!("the cluster is closed while the backup {id} is restored");
     match &restore.phase {
         RestorePhase::Loading if loaded < objects => format!(
-            "{closed}: {loaded} of {objects} objects are loaded; if `kotoba restore` has stopped, run it again, and it goes on"
+            "{closed}: {loaded} of {objects} objects are loaded; if `kotoba restore` has stopped, run it again to resume"
         ),
-        RestorePhase::Loading => format!("{closed}: the digests are compared"),
-        RestorePhase::Indexing => format!("{closed}: indexes and constraints are built"),
+        RestorePhase::Loading => format!("{closed}: the digests are being compared"),
+        RestorePhase::Indexing => format!("{closed}: indexes and constraints are being built"),
         RestorePhase::Failed => format!(
-            "what was restored has not the digest of the backup {id}, so this cluster stays closed: check the backup with \
-             `kotoba backup verify`, and restore into a new cluster"
+            "the restored data does not match the digest of the backup {id}, so this cluster stays closed: check the \
+             backup with `kotoba backup verify`, and restore into a new cluster"
         ),
         RestorePhase::Done(_) => format!("restored from the backup {id} of cluster {}", restore.backup.of_cluster),
     }

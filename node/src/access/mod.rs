@@ -39,7 +39,7 @@ pub enum Refusal {
     #[error("too many logins from this address have failed or are under way: try again in {} s", .0.as_secs() + 1)]
     Later(Duration),
     #[error(
-        "this cluster takes {0} only over TLS: connect with https:// or neo4j+s://, and trust the cluster's ca.crt (--ca)"
+        "this cluster accepts {0} only over TLS: connect with https:// or neo4j+s://, and trust the cluster's ca.crt (--ca)"
     )]
     NoTls(&'static str),
     #[error("{call} needs {}, which {user} does not have: log in as another user, or ask an admin", .need.in_words())]
@@ -49,7 +49,7 @@ pub enum Refusal {
         need: Need,
     },
     #[error(
-        "members of this cluster call each other only with their certificates: set tls.dir to a folder from `kotoba cert member`"
+        "members of this cluster must authenticate to each other with certificates: set tls.dir to a folder created by `kotoba cert member`"
     )]
     NoMember,
     /// It cannot know yet what its cluster allows.

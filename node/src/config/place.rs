@@ -12,7 +12,7 @@ use super::{Config, table};
 /// Why the settings could not be used; the message names the key, and the file and line or the flag.
 #[derive(Debug, thiserror::Error)]
 pub enum SettingsError {
-    #[error("cannot read the settings file {path}: does it exist, and may this user read it?")]
+    #[error("cannot read the settings file {path}: check that it exists and that this user has permission to read it")]
     ReadFile {
         path: PathBuf,
         #[source]

@@ -117,7 +117,7 @@ fn told(full: &BTreeSet<MemberId>, me: MemberId, mine: Reading) -> String {
         false => String::new(),
     };
     format!(
-        "{whose}{here}: the write was not applied; make room on {what} or enlarge them, then writes go on by themselves"
+        "{whose}{here}: the write was not applied; make room on {what} or enlarge them, and writes resume automatically"
     )
 }
 

@@ -73,10 +73,11 @@ impl std::fmt::Display for Copied<'_> {
         match self {
             Copied::Superseded { member, by } => write!(
                 out,
-                "this data directory is an older or a second copy of member {member}'s: member {by} knows of a later start from \
-                 another one, and writes acknowledged since may be missing here; start that other one; if it is lost, stop this \
-                 process while a majority of the other members is healthy, empty its data directory, and start it again to \
-                 join as a new member, one member at a time"
+                "this data directory is an older or a second copy of the directory of member {member}: member {by} \
+                 has seen a later start from another copy, so acknowledged writes may be missing here. Start the \
+                 member from that other copy. If it is lost, and a majority of the other members is healthy, stop \
+                 this process, empty its data directory, and start it again to join as a new member. Do this for one \
+                 member at a time"
             ),
             Copied::OtherDisk { member, disk_id, known } => write!(
                 out,

@@ -7,7 +7,7 @@ use std::path::{Path, PathBuf};
 /// Why a data directory cannot be used.
 #[derive(Debug, thiserror::Error)]
 pub enum DirectoryError {
-    #[error("create the data directory {path}: may this user write there?")]
+    #[error("create the data directory {path}: check that this user has permission to write there")]
     Create {
         path: PathBuf,
         #[source]

@@ -107,13 +107,13 @@ fn of_member(status: &GetStatusResponse, member: &MemberStatus, refused: &Refuse
         findings.push(match (refused.get(id), successor) {
             (Some(reason), _) => format!("member {id} at {peer_address} takes no part: {reason}"),
             (None, Some(successor)) => format!(
-                "member {id} at {peer_address} has lost its disk, and member {} is in its place: {} of its copies are still to be \
-                 made anew, which goes on by itself",
+                "member {id} at {peer_address} has lost its disk, and member {} is in its place: {} of its copies \
+                 are still to be rebuilt, which happens automatically",
                 successor.id, member.replicas
             ),
             (None, None) if has_failed && member.gone && member.replicas == 0 => format!(
-                "member {id} at {peer_address} has failed, and its copies are on others now: start it again, or give it up: \
-                 kotoba member remove {id}"
+                "member {id} at {peer_address} has failed, and its copies are now on other members: start it again, \
+                 or remove it: kotoba member remove {id}"
             ),
             (None, None) => format!(
                 "member {id} at {peer_address} is {}: is its process running, and its network up?",
@@ -123,8 +123,8 @@ fn of_member(status: &GetStatusResponse, member: &MemberStatus, refused: &Refuse
     }
     if member.disk_full {
         findings.push(format!(
-            "the disk of member {id} at {peer_address} is full, {} are left: make room on it or enlarge it; it takes no writes \
-             before that, and then by itself",
+            "the disk of member {id} at {peer_address} is full, {} are left: make room on it or enlarge it; the \
+             member accepts no writes until then, and resumes automatically",
             Mib(member.disk_available_bytes),
         ));
     }
@@ -145,8 +145,8 @@ fn of_partition(partition: &PartitionStatus) -> Vec<String> {
         let what_now = match replica.rebuilding {
             true => "it is rebuilt from its leader; if it happens again, replace that member's disk",
             false => {
-                "no majority of others is sound to rebuild it from, so it serves what is sound, and the partition does not \
-                 move: save what can be read"
+                "it cannot be rebuilt, because the other healthy replicas are not a majority. It serves its \
+                 undamaged data, and the partition is not moved: save the data that can still be read"
             }
         };
         format!("the replica of partition {id} on member {member} has diverged: {what_now}")
@@ -162,7 +162,7 @@ fn what_to_do_first(status: &GetStatusResponse) -> &'static str {
     let may_come_back = |member: &MemberStatus| !member.gone && successor(status, member).is_none();
     match silent.any(may_come_back) {
         true => "bring the missing members back before anything else",
-        false => "their copies are being made anew; stop no member before that is done",
+        false => "their copies are being rebuilt; stop no member before that is done",
     }
 }
 
@@ -221,9 +221,9 @@ mod tests {
         assert_eq!(
             findings(members, &Refused::new()),
             [
-                "member 2 at b:1 has lost its disk, and member 4 is in its place: 16 of its copies are still to be made anew, \
-                 which goes on by itself",
-                "2 partitions would stop with one more loss: their copies are being made anew; stop no member before that is \
+                "member 2 at b:1 has lost its disk, and member 4 is in its place: 16 of its copies are still to be rebuilt, \
+                 which happens automatically",
+                "2 partitions would stop with one more loss: their copies are being rebuilt; stop no member before that is \
                  done",
             ]
         );

@@ -58,7 +58,7 @@ pub enum FoundError {
     Assign { address: String, reason: String },
     #[error(transparent)]
     Process(#[from] AssignError),
-    #[error("the founding is not logged yet; it goes on: ask again")]
+    #[error("the cluster is still being initialized: try again")]
     Pending,
 }
 

@@ -38,8 +38,8 @@ pub enum IdentityError {
     #[error("the identity record {path} has format {format}, this build knows {FORMAT}: start a newer build")]
     Format { path: PathBuf, format: u32 },
     #[error(
-        "the data beside {path} have format level {level}, and this build reads up to level {LEVEL}: start the release that the \
-         other members run; behind a finished upgrade there is no way back"
+        "the data beside {path} has format level {level}, but this build reads only up to level {LEVEL}: start the \
+         release that the other members run; a finished upgrade cannot be rolled back"
     )]
     Level { path: PathBuf, level: u32 },
     #[error("write the identity record {path}")]
@@ -49,7 +49,7 @@ pub enum IdentityError {
         source: io::Error,
     },
     #[error(
-        "this disk holds member {member} of cluster {cluster_id}, and is never given to another; remove its data directory if it shall become a new member"
+        "this disk holds member {member} of cluster {cluster_id}, and cannot be used for another member; to make it a new member, remove its data directory"
     )]
     Foreign { cluster_id: String, member: MemberId },
     #[error("this disk is {actual}, not {asked}: the call was meant for another one")]

@@ -9,7 +9,7 @@ use super::Process;
 use super::runtime::MemberRuntime;
 
 const NO_CERTIFICATE: &str = "members of this cluster speak only TLS, and this one has no certificate: set tls.dir to a folder from `kotoba cert member`";
-const ENDING: &str = "this member is ending: ask another one";
+const ENDING: &str = "this member is shutting down: use another member";
 /// What a member waits for that has not found a leader of the meta group since its start.
 pub const NO_MAJORITY: &str = "this member has not reached a majority of the members since its start: try another member, or start those that are missing; if their disks are lost for good, `kotoba backup create --from-disk` saves what the others hold";
 

@@ -300,7 +300,9 @@ impl MemberRuntime {
         match propose(describe).await? {
             Answer::Removed => return Err(NotUp::Removed),
             Answer::Refused(reason) => {
-                return Err(NotUp::Yet(format!("the catalogue does not take this member: {reason}")));
+                return Err(NotUp::Yet(format!(
+                    "the catalogue does not accept this member: {reason}"
+                )));
             }
             _ => {}
         }

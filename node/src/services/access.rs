@@ -106,10 +106,15 @@ impl ClientEndpoint {
             let (least, most) = PASSWORD_LENGTH.into_inner();
             return Err(status(
                 Kind::Invalid,
-                format!("a password has {least} to {most} characters"),
+                format!("a password must have {least} to {most} characters"),
             ));
         }
-        let busy = || status(Kind::Transient, "this member is busy with other passwords: try again");
+        let busy = || {
+            status(
+                Kind::Transient,
+                "this member is busy hashing other passwords: try again",
+            )
+        };
         caller.hash(password).await.ok_or_else(busy)
     }
 

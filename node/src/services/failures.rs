@@ -83,9 +83,9 @@ fn late(method: &str, within: Duration) -> Status {
     let (kind, outcome) = match WRITES.iter().any(|write| method.ends_with(write)) {
         true => (
             Kind::UnknownOutcome,
-            "the write may have been applied, or still be: read before you write again, or repeat it under its number",
+            "the write may have been applied, or may still be applied: read before you write again, or retry with the same client id and sequence number",
         ),
-        false => (Kind::Transient, "nothing was changed: ask again, or allow more time"),
+        false => (Kind::Transient, "nothing was changed: try again, or allow more time"),
     };
     let detail = ErrorDetail {
         kind: kind.into(),

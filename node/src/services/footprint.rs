@@ -29,7 +29,7 @@ static SCHEMA: LazyLock<Schema> = LazyLock::new(Schema::read);
 /// Why a request is not decoded.
 #[derive(Debug, thiserror::Error)]
 pub enum Refusal {
-    #[error("the request cannot be read: it is no protobuf message of this call")]
+    #[error("the request cannot be read: it is not a valid protobuf message for this call")]
     Malformed,
     #[error("{}", OperationError::OperationCount(*.0))]
     Operations(usize),

@@ -102,10 +102,10 @@ fn queries_that_cannot_be_asked_are_refused_and_unknown_ids_are_no_error() {
             (ExecuteQueryRequest::default(), "query"),
             (query(too_many.into()), "at most 10000"),
             (query(endless.into()), "1 to 32"),
-            (query(traverse(1, Direction::Both, (3, 2))), "not before it begins"),
+            (query(traverse(1, Direction::Both, (3, 2))), "not less than the minimum"),
             (query(get_nodes([u64::MAX])), "2^63"),
             (unknown_level, "consistency"),
-            (never_given, "never given"),
+            (never_given, "never issued"),
         ];
         for (request, words) in bad {
             says(&ask(&cluster, 1, request).await.unwrap_err(), words);
@@ -434,7 +434,7 @@ fn every_field_of_a_query_is_checked_and_named_where_it_cannot_be_right() {
                     bookmark: u64::MAX,
                     ..query(get_nodes([1]))
                 },
-                "never given",
+                "never issued",
             ),
             (
                 ExecuteQueryRequest {
@@ -469,7 +469,7 @@ fn every_field_of_a_query_is_checked_and_named_where_it_cannot_be_right() {
                     as_of: u64::MAX,
                     ..GetHistoryRequest::default()
                 },
-                "never given",
+                "never issued",
             ),
         ];
         for (request, words) in histories {

@@ -45,7 +45,10 @@ fn an_older_copy_of_a_disk_takes_no_acknowledged_write_back() {
         cluster.start(1).await;
         cluster.start(2).await;
         let told = refused(&cluster, 2).await;
-        assert!(told.contains("an older or a second copy of member 2's"), "{told}");
+        assert!(
+            told.contains("an older or a second copy of the directory of member 2"),
+            "{told}"
+        );
 
         // What is said to be done helps.
         cluster.stop(2).await;

@@ -94,7 +94,10 @@ fn a_disk_of_one_cluster_is_never_given_to_another() {
             founding: None,
         };
         let error = cluster.host(1).assign(foreign).await.unwrap_err();
-        assert!(error.to_string().contains("never given to another"), "{error}");
+        assert!(
+            error.to_string().contains("cannot be used for another member"),
+            "{error}"
+        );
         cluster.ready().await;
     });
 }

@@ -201,7 +201,7 @@ fn an_only_replica_that_is_damaged_is_reported_and_left_alone() {
             let told = health
                 .findings
                 .iter()
-                .any(|finding| finding.contains("no majority of others"));
+                .any(|finding| finding.contains("healthy replicas are not a majority"));
             ensure(told && !health.is_healthy, || format!("{health:?}"))
         })
         .await;

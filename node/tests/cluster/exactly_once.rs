@@ -220,7 +220,7 @@ fn a_timestamp_of_another_cluster_is_refused() {
         let request = sent_after(&numbered(1, vec![create_node("Once", [])]), 1 << 60);
         let error = send(&cluster, 1, &request).await.unwrap_err();
         assert!(
-            matches!(&error, ClusterError::Invalid(text) if text.contains("another one")),
+            matches!(&error, ClusterError::Invalid(text) if text.contains("belongs to another cluster")),
             "{error}"
         );
     });

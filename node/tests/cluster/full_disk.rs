@@ -51,7 +51,7 @@ fn full_disks_refuse_writes_and_serve_reads_until_there_is_room_again() {
         let client = cluster.client();
         let refused = refusal(&client).await;
         assert!(refused.contains("MiB left and keeps 100 MiB in reserve"), "{refused}");
-        assert!(refused.contains("writes go on by themselves"), "{refused}");
+        assert!(refused.contains("writes resume automatically"), "{refused}");
 
         for _ in 0..20 {
             let answer = client.execute_operation(create_node("Refused", [])).await;

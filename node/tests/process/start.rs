@@ -219,7 +219,7 @@ fn the_data_directory_of_another_cluster_than_the_peers_is_refused_and_with_the_
             "member of cluster second",
             peer.as_str(),
             "member of cluster first",
-            "was the directory exchanged?",
+            "start with the original data directory",
         ] {
             assert!(said.contains(words), "no {words:?} in {said}");
         }

@@ -92,7 +92,7 @@ impl ClosedSnapshots {
             old = Some(newer);
         }
         Err(CallError::Unavailable(format!(
-            "no snapshot of the last {max_staleness:?} is to be had: allow more with max_staleness_ms, or read with strong consistency"
+            "no snapshot from the last {max_staleness:?} is available: raise max_staleness_ms, or read with strong consistency"
         )))
     }
 

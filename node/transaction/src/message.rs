@@ -222,7 +222,7 @@ pub enum Failure {
     #[error("the outcome of a proposal is unknown")]
     Unknown,
     /// The snapshot is older than what the partition keeps.
-    #[error("the snapshot is older than the versions that are kept: begin again")]
+    #[error("the snapshot is older than the versions that are kept: start a new transaction")]
     TooOld,
     #[error("{0}")]
     TooLarge(String),

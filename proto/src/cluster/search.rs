@@ -17,7 +17,9 @@ pub struct Cursor(Bytes);
 
 /// The text is not a cursor.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
-#[error("this is not a cursor: give one as an answer printed it, it begins with b and is made of a-z and 2-7")]
+#[error(
+    "this is not a cursor: use one exactly as a query returned it; a cursor begins with b and consists of a-z and 2-7"
+)]
 pub struct ParseCursorError;
 
 impl Cursor {

@@ -58,7 +58,7 @@ impl Admission {
                 "buffers",
                 memory_bytes / 10,
                 MAX_QUEUED,
-                "large messages: send fewer at once, read the answers that wait, or raise memory_mib",
+                "large messages: send fewer at once, read the pending results, or raise memory_mib",
             ),
             requests: budget(
                 "requests",
@@ -70,13 +70,13 @@ impl Admission {
                 "long_queries",
                 memory_bytes / 3,
                 MAX_QUEUED,
-                "long queries: ask fewer at once, give them limits, read their answers, or raise memory_mib",
+                "long queries: run fewer at once, give them limits, read their results, or raise memory_mib",
             ),
             short_queries: budget(
                 "short_queries",
                 processors * SHORT_QUERIES_PER_PROCESSOR,
                 MAX_QUEUED_SHORT,
-                "queries: ask fewer at once, or spread them over the members",
+                "queries: run fewer at once, or spread them over the members",
             ),
             steps: Semaphore::new(processors.div_ceil(2)),
         }

@@ -109,7 +109,7 @@ impl Gateway {
                 .iter()
                 .filter(|rule| name.is_none_or(|name| rule.name == name));
             let failed = awaited.clone().find_map(|rule| match &rule.state {
-                State::Failed(reason) => Some(format!("{:?} has failed, and is to be dropped: {reason}", rule.name)),
+                State::Failed(reason) => Some(format!("{:?} has failed and must be dropped: {reason}", rule.name)),
                 _ => None,
             });
             (failed.is_some() || !awaited.any(|rule| is_pending(schema, rule))).then_some(failed)
@@ -125,13 +125,13 @@ impl Gateway {
         if self.schemas.level() < LEVEL_OF_INDEXES {
             return Err(Failure::new(
                 code::LEVEL_TOO_LOW,
-                "indexes and constraints need the upgrade to be finished, as the release before cannot read them: see `kotoba upgrade status`",
+                "indexes and constraints cannot be used until the upgrade is finished, because the previous release cannot read them: see `kotoba upgrade status`",
             ));
         }
         let unknown = |error| {
             Failure::new(
                 code::UNKNOWN_OUTCOME,
-                format!("{error}; SHOW INDEXES tells whether the schema was changed"),
+                format!("{error}; run SHOW INDEXES to see whether the schema was changed"),
             )
         };
         self.schemas.change(change).await.map_err(unknown)
@@ -162,6 +162,6 @@ fn is_pending(schema: &Schema, rule: &Rule) -> bool {
 fn still_building() -> Failure {
     Failure::new(
         code::TIMED_OUT,
-        "it is still being built: SHOW INDEXES tells how far it is",
+        "the index or constraint is still being built: SHOW INDEXES shows its progress",
     )
 }

@@ -115,7 +115,7 @@ impl Attempt {
         if statement.plan.writes && (self.options.is_read_only || self.options.reading.as_of.is_some()) {
             return Err(Failure::new(
                 code::ACCESS_MODE,
-                "the statement writes, and its transaction may only read",
+                "the statement writes, but its transaction is read-only",
             ));
         }
         let time_left = match &statement.plan.command {
@@ -152,7 +152,7 @@ impl Attempt {
         let (mut this, progress) = advanced.ok_or_else(|| match left == of_statement {
             true => Failure::new(
                 code::TIMED_OUT,
-                "the statement took longer than request_timeout_ms: narrow it, or give it a LIMIT",
+                "the statement took longer than request_timeout_ms: make it more selective, or add a LIMIT",
             ),
             false => over_time(),
         })??;

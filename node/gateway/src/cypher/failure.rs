@@ -130,7 +130,7 @@ impl From<CommitError> for Failure {
             CommitError::Conflict(_) | CommitError::Unavailable(_) => Failure::new(code::OUTDATED, error),
             CommitError::ConditionFailed(_) => Failure::new(
                 code::OUTDATED,
-                "another transaction has deleted a node at which this one creates a relationship",
+                "another transaction has deleted the start or end node of a relationship that this transaction creates",
             ),
             CommitError::TooLarge(_) => Failure::new(code::TOO_LARGE, error),
             CommitError::DiskFull(_) => Failure::new(code::DISK_FULL, error),

@@ -92,7 +92,7 @@ impl Session {
         let full = |_| {
             Failure::new(
                 code::TOO_MANY_TRANSACTIONS,
-                "this member has too many open transactions: end some, or ask another",
+                "this member has too many open transactions: commit or roll back some, or connect to another member",
             )
         };
         self.transaction = Some(
@@ -240,7 +240,7 @@ impl Session {
         held.rows.extend(rows);
         if has_rows && held.bytes > limit {
             let message = format!(
-                "more than {} MiB of rows would wait for a commit or for another statement: return less, or read them first",
+                "more than {} MiB of rows would have to be buffered until a commit or during another statement: return fewer rows, or read them first",
                 limit >> 20
             );
             return Err(Failure::new(code::TOO_LARGE, message));

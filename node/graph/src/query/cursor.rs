@@ -37,10 +37,10 @@ pub enum Position {
 /// Bytes that are no cursor, or not of this query.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum CursorError {
-    #[error("the cursor is damaged: send it as it came, or ask again without one")]
+    #[error("the cursor is damaged: send it exactly as it was returned, or run the query again without a cursor")]
     Malformed,
     #[error(
-        "the cursor has format {0}, this member reads formats {FORMAT} and {CHECKED_FORMAT}: ask again without one"
+        "the cursor has format {0}, but this member reads formats {FORMAT} and {CHECKED_FORMAT}: run the query again without a cursor"
     )]
     UnknownFormat(u8),
     #[error("the cursor belongs to another query: send the same query and order, only the limit may change")]
@@ -158,7 +158,7 @@ mod tests {
         assert_eq!(decode(&[1; 40]), CursorError::Malformed);
         let newer = decode(&[&[3], &bytes[1..]].concat());
         assert_eq!(newer, CursorError::UnknownFormat(3));
-        assert!(newer.to_string().contains("ask again without"));
+        assert!(newer.to_string().contains("run the query again without"));
     }
 
     #[test]

@@ -12,7 +12,9 @@ pub enum Error {
     Types(usize),
     #[error("a query has {0} property filters: give it at most {MAX_FILTERS}")]
     Filters(usize),
-    #[error("a traversal or path goes from depth {min} to {max}: let it end at 1 to {MAX_DEPTH}, not before it begins")]
+    #[error(
+        "the depth range {min} to {max} is invalid: the maximum must be from 1 to {MAX_DEPTH}, and not less than the minimum"
+    )]
     Depth { min: u32, max: u32 },
     #[error("the query is refused")]
     Name(#[from] limits::Error),
@@ -20,13 +22,11 @@ pub enum Error {
     Order(usize),
     #[error("the property {0} is named twice in the order of a query: name it once")]
     OrderTwice(String),
-    #[error("{0} is not ordered by properties: only nodes and edges that are searched and traversals are")]
+    #[error("{0} cannot be ordered by properties: only traversals and searches for nodes or edges can")]
     NoOrder(&'static str),
-    #[error("{0} has no cursor: ask for it in one answer")]
+    #[error("{0} has no cursor: request the whole result at once")]
     NoCursor(&'static str),
-    #[error(
-        "the rows to be ordered take more than {0} bytes of memory: give the query a limit or a lower one, or filters"
-    )]
+    #[error("sorting the rows needs more than {0} bytes of memory: add a limit, lower the limit, or add filters")]
     Memory(usize),
     #[error(
         "the query reached more than {MAX_VISITED} nodes: lower its depth, name edge types or, for a traversal, give it a limit"

@@ -13,16 +13,16 @@ const MAX_PROPERTIES: usize = 16;
 /// Why the schema stays as it is.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum Refusal {
-    #[error("an equivalent index or constraint already exists: {name:?}; IF NOT EXISTS passes over it")]
+    #[error("an equivalent index or constraint already exists: {name:?}; add IF NOT EXISTS to ignore this")]
     Equivalent { name: String },
-    #[error("the same already exists under the name {name:?}; IF NOT EXISTS passes over it")]
+    #[error("the same index or constraint already exists under the name {name:?}; add IF NOT EXISTS to ignore this")]
     OtherName { name: String, is_constraint: bool },
     #[error("another index or constraint is called {name:?} already")]
     NameTaken { name: String, is_constraint: bool },
-    #[error("there is no {} called {name:?}; IF EXISTS passes over that", if *is_constraint { "constraint" } else { "index of its own" })]
+    #[error("there is no {} called {name:?}; add IF EXISTS to ignore this", if *is_constraint { "constraint" } else { "standalone index" })]
     Missing { name: String, is_constraint: bool },
     #[error(
-        "an index or a constraint has 1 to {MAX_PROPERTIES} different properties, and names of 1 to {MAX_NAME_BYTES} bytes"
+        "an index or a constraint must have 1 to {MAX_PROPERTIES} different properties, and each name must have 1 to {MAX_NAME_BYTES} bytes"
     )]
     Invalid,
     #[error("a graph has at most {MAX_RULES} indexes and constraints: drop some")]

@@ -27,8 +27,8 @@ pub enum MarksError {
         source: io::Error,
     },
     #[error(
-        "the marks of this disk, {path}, are damaged: while a majority of the other members is healthy, remove the whole data \
-         directory to come back as a new member, one member at a time"
+        "the marks of this disk, {path}, are damaged: if a majority of the other members is healthy, remove the \
+         whole data directory to join again as a new member. Do this for one member at a time"
     )]
     Damaged {
         path: PathBuf,

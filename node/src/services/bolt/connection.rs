@@ -159,7 +159,7 @@ async fn handshake(stream: &mut Box<dyn Transport>) -> io::Result<Version> {
     stream.read_exact(magic).await?;
     if *magic != MAGIC {
         stream.write_all(NOT_BOLT).await?;
-        return Err(io::Error::other("the client speaks no Bolt"));
+        return Err(io::Error::other("the client does not use the Bolt protocol"));
     }
     stream.read_exact(proposals).await?;
     let version = Version::negotiate(proposals);
@@ -271,7 +271,7 @@ impl Peer {
             _ => {
                 return Err(Failure::new(
                     code::INVALID_REQUEST,
-                    "the protocol does not allow this message now",
+                    "the Bolt protocol does not allow this message in the connection's current state",
                 ));
             }
         }

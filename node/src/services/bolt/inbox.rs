@@ -116,7 +116,7 @@ impl Message {
         if length > MAX_MESSAGE_BYTES {
             return Err(Failure::new(
                 code::INVALID_REQUEST,
-                format!("a message has at most {MAX_MESSAGE_BYTES} bytes: split it"),
+                format!("a message can have at most {MAX_MESSAGE_BYTES} bytes: split the data over several requests"),
             ));
         }
         if length > self.bytes.capacity().max(UNCOUNTED_BYTES) {

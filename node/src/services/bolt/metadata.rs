@@ -86,7 +86,7 @@ pub fn options(extra: &Metadata) -> Result<Options, Failure> {
         let number = number.ok_or_else(|| {
             Failure::new(
                 code::INVALID_BOOKMARK,
-                "a bookmark was not given by KotobaDB: leave it out",
+                "a bookmark was not issued by KotobaDB: leave it out",
             )
         })?;
         options.reading.bookmark = options.reading.bookmark.max(Timestamp(number));

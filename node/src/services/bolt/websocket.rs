@@ -56,7 +56,9 @@ impl AsyncRead for WebSocket {
                 .map_err(io::Error::other)?
             {
                 Some(Message::Binary(bytes)) => self.unread = bytes,
-                Some(Message::Text(_)) => return Poll::Ready(Err(io::Error::other("Bolt comes in binary messages"))),
+                Some(Message::Text(_)) => {
+                    return Poll::Ready(Err(io::Error::other("Bolt requires binary WebSocket messages")));
+                }
                 // The library answers pings, and a close.
                 Some(_) => {}
                 None => return Poll::Ready(Ok(())),

@@ -137,7 +137,7 @@ fn end(field: &str, sent: Option<v1::NodeRef>) -> Result<EntityRef, Invalid> {
 /// An id as it was sent.
 pub fn entity_id(field: &str, number: u64) -> Result<EntityId, Invalid> {
     EntityId::from_number(number)
-        .ok_or_else(|| Invalid::new(field, format!("{number} is no entity id: they are below 2^63")))
+        .ok_or_else(|| Invalid::new(field, format!("{number} is not an entity id: an id must be below 2^63")))
 }
 
 /// What the operations did, as it is sent.

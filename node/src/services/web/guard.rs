@@ -22,8 +22,8 @@ impl Guard<'_> {
         match remote.is_loopback() || self.config.http_open_to_all {
             true => Ok(()),
             false => Err(
-                "the console, WebSocket and the Query API answer loopback alone on this port: \
-                use a port-forward (kubectl kotoba console NAME), or set listen.http_open_to_all"
+                "on this port, the console, WebSocket and the Query API accept only loopback connections: use a \
+                 port-forward (kubectl kotoba console NAME), or set listen.http_open_to_all"
                     .to_owned(),
             ),
         }
@@ -34,7 +34,7 @@ impl Guard<'_> {
         let text = |name| Some(String::from_utf8_lossy(headers.get(name)?.as_bytes()).to_lowercase());
         match text(header::ORIGIN) {
             Some(origin) if !self.allows(&origin, &text(header::HOST).unwrap_or_default()) => Err(format!(
-                "a page of {:?} may not use this database: name its origin in bolt.allowed_origins",
+                "a web page from {:?} is not allowed to use this database: add its origin to bolt.allowed_origins",
                 shortened(&origin)
             )),
             _ => Ok(()),

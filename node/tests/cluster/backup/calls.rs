@@ -128,6 +128,9 @@ fn unsound_pairs_reach_no_log_and_a_cluster_with_another_digest_stays_closed() {
         let has_failed =
             |status: &kotoba_proto::v1::GetStatusResponse| status.restore.as_ref().unwrap().state() == State::Failed;
         cluster.status_where("a failed restore", has_failed).await;
-        says(cluster.client().count(find_nodes("", [])).await, "has not the digest");
+        says(
+            cluster.client().count(find_nodes("", [])).await,
+            "does not match the digest",
+        );
     });
 }

@@ -110,7 +110,7 @@ fn a_backup_that_was_killed_goes_on_with_its_snapshot_unless_that_is_gone() {
         refused(command(&cluster, folder, "backup verify b"), &["no finished backup"]).await;
         let later = client.execute_operation(create_node("Later", [])).await.unwrap().id;
         let (made, said) = done(command(&cluster, folder, "backup create b --verify")).await;
-        assert!(said.contains("going on with the backup"), "{said}");
+        assert!(said.contains("resuming the backup"), "{said}");
         assert_eq!((&made["id"], &made["nodes"]), (&begun["id"], &300.into()));
         assert_eq!(files(&folder.join("b"), ".kb").len(), 16);
 
@@ -194,7 +194,7 @@ fn a_restore_that_meets_damage_keeps_the_cluster_closed_and_goes_on_behind_a_cra
         let other = format!("restore b --backup {}", newer["id"].as_str().unwrap());
         refused(command(&target, folder, &other), &["takes no other"]).await;
         let (restored, said) = done(command(&target, folder, "restore b")).await;
-        assert!(said.contains("going on behind 9 of 16 objects"), "{said}");
+        assert!(said.contains("resuming after 9 of 16 objects"), "{said}");
         assert_eq!(restored["id"], made["id"]);
         assert_eq!(
             target.client().get_status().await.unwrap().restore.unwrap().state(),

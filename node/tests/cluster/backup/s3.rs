@@ -51,7 +51,7 @@ fn a_bucket_that_is_full_fails_or_is_slow_costs_no_backup() {
         refused(at(&source, "backup list --timeout-s 1"), &["cannot list", "timed out"]).await;
         s3.set(Fault::Slow(Duration::from_millis(200)));
         let (first, said) = done(at(&source, "backup create --verify")).await;
-        assert!(said.contains("going on with the backup"), "{said}");
+        assert!(said.contains("resuming the backup"), "{said}");
 
         s3.set(Fault::Flaky);
         let (second, said) = done(at(&source, "backup create --keep 1")).await;

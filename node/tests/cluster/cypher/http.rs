@@ -134,7 +134,7 @@ fn bad_and_endless_requests_are_refused_with_their_cause() {
             (json!({"statement": "RETRUN 1"}).to_string(), "line 1, column 1"),
             (
                 json!({"statement": "CREATE ()", "accessMode": "Read"}).to_string(),
-                "may only read",
+                "is read-only",
             ),
             (
                 json!({"statement": endless, "maxExecutionTime": 1}).to_string(),

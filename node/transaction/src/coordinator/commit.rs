@@ -399,7 +399,9 @@ fn prepared_slots(primary: PartitionId, parts: &BTreeMap<PartitionId, Part>) -> 
 fn still_holds(answer: Result<Reply, CallError>) -> Result<(), CommitError> {
     match answer {
         Ok(Reply::Refresh(RefreshReply::Valid)) => Ok(()),
-        Ok(Reply::Refresh(RefreshReply::Changed)) => Err(CommitError::Conflict("what was read has changed".to_owned())),
+        Ok(Reply::Refresh(RefreshReply::Changed)) => Err(CommitError::Conflict(
+            "data that this transaction read has changed".to_owned(),
+        )),
         Ok(Reply::Refresh(RefreshReply::ConditionFailed(key))) => Err(CommitError::ConditionFailed(key)),
         Ok(other) => Err(CommitError::Broken(format!("{other:?} is no answer to a refresh"))),
         Err(error) => Err(refused_call(error)),
@@ -412,7 +414,7 @@ fn one_phase_outcome(reply: OnePhaseReply) -> Result<Timestamp, CommitError> {
         OnePhaseReply::Refused(refusal) | OnePhaseReply::NotProposed(refusal) => Err(refused(refusal)),
         OnePhaseReply::Aborted => Err(CommitError::Conflict("rolled back by another transaction".to_owned())),
         // The request was sent once, so no earlier attempt can have committed.
-        OnePhaseReply::TooOld => Err(CommitError::Conflict("it took too long".to_owned())),
+        OnePhaseReply::TooOld => Err(CommitError::Conflict("this transaction took too long".to_owned())),
     }
 }
 
@@ -438,7 +440,7 @@ fn refused_call(error: CallError) -> CommitError {
         CallError::Failed(Failure::DiskFull(cause)) => CommitError::DiskFull(cause),
         CallError::Failed(Failure::Broken(cause)) => CommitError::Broken(cause),
         CallError::Failed(Failure::Busy(cause)) => CommitError::Conflict(cause),
-        CallError::Failed(Failure::TooOld) => CommitError::Conflict("it took too long".to_owned()),
+        CallError::Failed(Failure::TooOld) => CommitError::Conflict("this transaction took too long".to_owned()),
         other => CommitError::Unavailable(other.to_string()),
     }
 }
@@ -446,10 +448,15 @@ fn refused_call(error: CallError) -> CommitError {
 fn refused(refusal: Refusal) -> CommitError {
     match refusal {
         Refusal::ConditionFailed { key, .. } => CommitError::ConditionFailed(key),
-        Refusal::WriteConflict { .. } => CommitError::Conflict("a written key was changed meanwhile".to_owned()),
-        Refusal::ReadConflict { .. } => CommitError::Conflict("what was read has changed".to_owned()),
-        Refusal::Intent { holder, .. } => CommitError::Conflict(format!("transaction {} is in the way", holder.txn)),
+        Refusal::WriteConflict { .. } => {
+            CommitError::Conflict("data that this transaction writes was changed concurrently".to_owned())
+        }
+        Refusal::ReadConflict { .. } => CommitError::Conflict("data that this transaction read has changed".to_owned()),
+        Refusal::Intent { holder, .. } => CommitError::Conflict(format!(
+            "transaction {} has an unfinished write to the same data",
+            holder.txn
+        )),
         Refusal::ConditionConflict { .. } => CommitError::Conflict("a condition changed meanwhile".to_owned()),
-        Refusal::TooOld => CommitError::Conflict("it took too long".to_owned()),
+        Refusal::TooOld => CommitError::Conflict("this transaction took too long".to_owned()),
     }
 }

@@ -295,7 +295,7 @@ fn lost(key: &[u8], partition: PartitionId, why: &str, silent: &[MemberId]) -> S
     let of = |members: &[MemberId]| members.iter().map(ToString::to_string).collect::<Vec<_>>().join(", ");
     match silent {
         [] => {
-            format!("{what} is damaged in every copy of partition {partition} ({why}): delete it, and create it anew")
+            format!("{what} is damaged in every copy of partition {partition} ({why}): delete it and create it again")
         }
         silent => format!(
             "{what} is damaged where it was read ({why}), and the copies of partition {partition} on members {} do not answer: start them",

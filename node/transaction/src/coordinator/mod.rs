@@ -63,12 +63,12 @@ pub struct Coordinator {
 pub enum ReadError {
     #[error("a partition did not answer: {0}")]
     Unavailable(String),
-    #[error("the snapshot is older than the versions that are kept: begin again")]
+    #[error("the snapshot is older than the versions that are kept: start a new transaction")]
     TooOld,
     /// Or may have, and that could not be known without waiting.
-    #[error("what is read has changed since the snapshot: take another")]
+    #[error("the data being read has changed since the snapshot: retry with a new snapshot")]
     Changed,
-    #[error("one step of reading takes more than {limit} bytes: narrow it down")]
+    #[error("a single read step needs more than {limit} bytes: make the query more selective")]
     TooMuch { limit: usize },
     /// No copy can give it.
     #[error("{0}")]
@@ -95,7 +95,7 @@ pub enum CommitError {
     /// Nothing was applied.
     #[error("{0}")]
     DiskFull(String),
-    #[error("the commit was sent and its outcome could not be learnt: {0}")]
+    #[error("the commit was sent, but its outcome is unknown: {0}")]
     UnknownOutcome(String),
     #[error("a partition failed: {0}")]
     Broken(String),

@@ -93,7 +93,7 @@ impl PartitionLeader {
             let left = deadline.saturating_duration_since(Instant::now());
             if left.is_zero() {
                 return Err(Failure::Busy(
-                    "transactions on the keys read do not come to an end".to_owned(),
+                    "transactions that write the data being read have not finished".to_owned(),
                 ));
             }
             let term = self.leading_term()?;

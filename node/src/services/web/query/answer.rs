@@ -44,8 +44,7 @@ impl Answer {
     /// Its failures are not transient: a statement that writes has committed before its first row.
     pub fn rows(&mut self, rows: &[Vec<Cell>]) -> Result<(), Failure> {
         let too_large = |what: &str| {
-            let advice =
-                "return less, or use a driver; if the statement wrote outside a transaction, that is committed";
+            let advice = "return fewer rows, or use a driver; if the statement wrote outside an explicit transaction, its writes are committed";
             Failure::new(code::TOO_LARGE, format!("the answer {what}: {advice}"))
         };
         for row in rows {

@@ -149,7 +149,7 @@ impl Format {
                 (name, other) => {
                     let text = other.as_str().map_or_else(|| other.to_string(), str::to_owned);
                     return parsed(name, &text)
-                        .ok_or_else(|| format!("{:?} is no {:?}", shortened(&text), shortened(name)));
+                        .ok_or_else(|| format!("{:?} is not a valid {:?}", shortened(&text), shortened(name)));
                 }
             };
         }

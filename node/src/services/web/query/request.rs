@@ -52,7 +52,7 @@ pub async fn read(request: Request, client: ClientId, admission: &Admission) -> 
     // An HTML form can send any other type, without the browser's preflight.
     if !body.is_empty() && format == Format::Plain && !kind.starts_with("application/json") {
         return Err(invalid(
-            "the body is JSON: send the header Content-Type: application/json",
+            "the body must be JSON: send the header Content-Type: application/json",
         ));
     }
     let grant = match footprint(&body) {
@@ -73,7 +73,7 @@ async fn receive(mut body: Body, client: ClientId, admission: &Admission) -> Res
         let length = bytes.len() + data.len();
         if length > MAX_MESSAGE_BYTES {
             return Err(invalid(format!(
-                "a body has at most {MAX_MESSAGE_BYTES} bytes: split it"
+                "a body can have at most {MAX_MESSAGE_BYTES} bytes: split the data over several requests"
             )));
         }
         if length > bytes.capacity().max(UNCOUNTED_BYTES) {
@@ -106,7 +106,7 @@ fn decode(body: &[u8], format: Format, grant: Option<Grant>) -> Result<Asked, Fa
     let mode = match fields.access_mode.map(|mode| mode.to_uppercase()).as_deref() {
         Some("READ") => "r",
         Some("WRITE") | None => "w",
-        Some(_) => return Err(invalid("accessMode is READ or WRITE")),
+        Some(_) => return Err(invalid("accessMode must be READ or WRITE")),
     };
     let bookmarks = fields.bookmarks.into_iter().flatten().map(Value::String);
     let timeout_ms = 1_000 * i64::from(fields.max_execution_time.unwrap_or_default());

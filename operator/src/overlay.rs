@@ -30,7 +30,7 @@ const PEERS_VARIABLE: &str = "KOTOBA_PEERS";
 pub enum Unfit {
     #[error("spec.podTemplate.{path}: {problem}")]
     Type { path: String, problem: String },
-    #[error("spec.podTemplate{0} is no field of a pod template: look at its spelling and its indentation")]
+    #[error("spec.podTemplate{0} is not a field of a pod template: check its spelling and its indentation")]
     Unknown(String),
     #[error(
         "spec.podTemplate mounts a volume at {0}, which would hide the member's data: mount it outside {DATA_DIRECTORY}"

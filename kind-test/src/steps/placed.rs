@@ -125,7 +125,7 @@ async fn spared_what_is_refused(resource: &Resource, pods: &Pods) -> Result<()> 
         ),
         ("hostPID", json!(true), "violates PodSecurity"),
         ("dnsPolicy", json!("Sometimes"), "Unsupported value"),
-        ("nodeSelecter", json!({"a": "b"}), "nodeSelecter is no field"),
+        ("nodeSelecter", json!({"a": "b"}), "nodeSelecter is not a field"),
     ] {
         resource
             .edit(&json!({"spec": {"podTemplate": {"spec": {field: value}}}}))

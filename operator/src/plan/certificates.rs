@@ -42,7 +42,7 @@ pub(super) fn next(cluster: &ValidatedCluster, observed: &Observed, slots: u32) 
         .into_iter()
         .find(is_foreign)
     {
-        let message = format!("the Secret {secret} belongs to something else: give that another name");
+        let message = format!("the Secret {secret} belongs to something else: rename that Secret");
         return CertificateStep::Impossible("NameTaken", message);
     }
     let made_for = secrets
@@ -124,7 +124,7 @@ pub fn users_certificate(cluster: &ValidatedCluster, observed: &Observed) -> Opt
         Some(Some(pair)) => (pair.check(CLIENTS[0]).map(|()| pair)).map_err(|error| format!("is not usable: {error}")),
     };
     Some(pair.map_err(|problem| {
-        format!("the Secret {name} of spec.tls.clients {problem}; clients see the certificate from before")
+        format!("the Secret {name} of spec.tls.clients {problem}; clients still see the previous certificate")
     }))
 }
 

@@ -84,7 +84,7 @@ pub(super) fn take_out(
 
 fn draining(cluster: &ValidatedCluster, slot: u32, member: &Member) -> String {
     let why = match member.waiting_for.is_empty() {
-        true => "the database has yet to prove it empty".to_owned(),
+        true => "the database has not yet confirmed that the member is empty".to_owned(),
         false => member.waiting_for.clone(),
     };
     format!("member {} ({}) is drained: {why}", member.id, cluster.name.pod(slot))
@@ -153,8 +153,8 @@ fn too_few(cluster: &ValidatedCluster, catalogue: &Catalogue, places: &Places<'_
     let well = places.staying(wanted).count() - failed.len();
     (u32::try_from(well).is_ok_and(|well| well < copies)).then(|| {
         format!(
-            "of the members that would stay {} answer, and {copies} copies of each partition need {copies}; failed: {}. \
-             Nothing is removed: bring them back first",
+            "only {} of the remaining members respond, but {copies} copies of each partition need {copies} members; \
+             failed: {}. Nothing is removed: bring the failed members back first",
             well,
             failed.join(", ")
         )
@@ -169,8 +169,8 @@ fn too_full(places: &Places<'_>, cluster: &ValidatedCluster) -> Option<String> {
         .collect();
     (!full.is_empty()).then(|| {
         format!(
-            "the disks of {} take no more data, and would have to take that of the members that leave. Nothing is \
-             removed: raise spec.storage.size first, or set spec.replicas back",
+            "the disks of {} are too full to receive the data of the members that leave. Nothing is removed: raise \
+             spec.storage.size first, or set spec.replicas back",
             full.join(", ")
         )
     })
@@ -189,7 +189,7 @@ fn too_little_room(places: &Places<'_>, cluster: &ValidatedCluster) -> Option<St
         .collect();
     (!short.is_empty()).then(|| {
         format!(
-            "the members that leave hold {}, some {} for each that stays, and {}. Nothing is removed: raise \
+            "the members that leave hold {}, about {} for each remaining member, but {}. Nothing is removed: raise \
              spec.storage.size first, or set spec.replicas back",
             gib(leaving_bytes),
             gib(share),

@@ -234,7 +234,7 @@ fn removed_disk(
             }),
         ),
         (ReclaimPolicy::Delete, _, _) => {
-            let message = format!("pod {pod} is made anew, with an empty disk");
+            let message = format!("pod {pod} is being recreated with an empty disk");
             Next::wait(Activity::ScalingOut, Predicate::PodsStarting, message)
         }
         (ReclaimPolicy::Retain, _, _) => {

@@ -81,7 +81,7 @@ pub(super) fn next(cluster: &ValidatedCluster, observed: &Observed) -> Option<Ne
         Some(Run::Failed(cause)) => (
             Predicate::RestoreFailed,
             format!(
-                "the restore has failed: {cause}. Mend spec.bootstrap.recovery; or mend the store and delete the job {job}"
+                "the restore has failed: {cause}. Correct spec.bootstrap.recovery, or repair the store and delete the job {job}"
             ),
         ),
         Some(Run::Stuck(cause) | Run::Running(Some(cause))) => {

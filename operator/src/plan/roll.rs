@@ -96,8 +96,9 @@ fn resizing(cluster: &ValidatedCluster, observed: &Observed, slots: u32) -> Opti
         Drift::Fits | Drift::Compute | Drift::Template => None,
     })?;
     let message = format!(
-        "{} is given other CPU and memory where it runs, and Kubernetes has yet to do it: {told}. If there is no room, make \
-         room on its Kubernetes node, set spec.resources back, or delete the pod, and another node may take it",
+        "{} is being resized in place, and Kubernetes has not applied the change yet: {told}. If there is no room, \
+         make room on its Kubernetes node, set spec.resources back, or delete the pod so that it can be scheduled on \
+         another node",
         cluster.name.pod(slot)
     );
     Some(Next::wait(Activity::Rolling, Predicate::ResizePending, message))
@@ -127,8 +128,8 @@ fn why_not(
 ) -> Option<(Predicate, String)> {
     let pod = cluster.name.pod(slot);
     let how = match drift(observed, slot) {
-        Some(Drift::Compute) => "gets other CPU and memory",
-        Some(Drift::Fits | Drift::Resizing(_) | Drift::Template) | None => "is made anew",
+        Some(Drift::Compute) => "will be resized",
+        Some(Drift::Fits | Drift::Resizing(_) | Drift::Template) | None => "will be recreated",
     };
     let waits = |predicate, why: String| Some((predicate, format!("{pod} {how} when {why}")));
     if let Some(other) = (0..slots).find(|other| *other != slot && !is_ready(observed, *other)) {

@@ -194,7 +194,7 @@ fn progressing(view: &View<'_>) -> Verdict {
     if let Some(operation) = &view.operation
         && let Some(since) = progress::stalled(operation, view.observed.now)
     {
-        return Verdict::yes("Stalled", format!("nothing has moved since {}: {message}", since.0));
+        return Verdict::yes("Stalled", format!("no progress since {}: {message}", since.0));
     }
     match view.plan.activity {
         Activity::AtRest if waits.is_some() => Verdict::unknown("Unreachable", message),
@@ -246,7 +246,7 @@ fn doing(view: &View<'_>) -> String {
             format!("{pod} joins as member {member_id}; {joined} of {wanted} have joined")
         }
         StepOutcome::Done(Done::RebalanceStarted { moves }) => {
-            format!("partitions go to their places in {moves} moves")
+            format!("partitions are being rebalanced in {moves} moves")
         }
         StepOutcome::Done(Done::DrainStarted { slot, member_id }) => {
             format!("everything is moved off member {member_id} ({})", pod(*slot))
@@ -263,18 +263,18 @@ fn doing(view: &View<'_>) -> String {
                 view.cluster.name.claim(*slot)
             )
         }
-        StepOutcome::Done(Done::PodDeleted { slot }) => format!("pod {} is made anew", pod(*slot)),
+        StepOutcome::Done(Done::PodDeleted { slot }) => format!("pod {} is being recreated", pod(*slot)),
         StepOutcome::Done(Done::PodResized { slot }) => {
-            format!("pod {} is given other CPU and memory where it runs", pod(*slot))
+            format!("pod {} is being resized in place", pod(*slot))
         }
         StepOutcome::Done(Done::ResizeRefused { slot, why }) => {
             format!(
-                "pod {} is made anew, because Kubernetes does not change it where it runs: {why}",
+                "pod {} is being recreated, because Kubernetes cannot resize it in place: {why}",
                 pod(*slot)
             )
         }
         StepOutcome::Done(Done::StatefulSetDeleted) => {
-            "the StatefulSet is made anew around its pods, with a claim template of the new size".to_owned()
+            "the StatefulSet is being recreated with a claim template of the new size; its pods keep running".to_owned()
         }
         StepOutcome::None | StepOutcome::Failed(_) | StepOutcome::Refused(_) => match view.plan.activity {
             Activity::Bootstrapping => "the database is founded; its members are not seen yet".to_owned(),
@@ -283,8 +283,8 @@ fn doing(view: &View<'_>) -> String {
             | Activity::Rebalancing
             | Activity::ScalingIn
             | Activity::Replacing
-            | Activity::Rolling => "as the spec wants it".to_owned(),
-            Activity::ResizingVolumes => "larger volumes are asked for".to_owned(),
+            | Activity::Rolling => "the cluster matches its spec".to_owned(),
+            Activity::ResizingVolumes => "larger volumes have been requested".to_owned(),
         },
     }
 }
@@ -411,7 +411,10 @@ fn unobserved(view: &View<'_>) -> Verdict {
     match (view.cluster_id, view.observed.database.catalogue()) {
         (None, _) => Verdict::not_initialized(),
         (Some(_), None) => Verdict::unreachable(),
-        (Some(_), Some(_)) => Verdict::unknown("NoQuorum", "the database answered without a majority behind it"),
+        (Some(_), Some(_)) => Verdict::unknown(
+            "NoQuorum",
+            "the database answered, but a majority did not confirm the answer",
+        ),
     }
 }
 
@@ -424,14 +427,14 @@ fn members_up_to_date(view: &View<'_>) -> Verdict {
     let mut outdated = operation::outdated(view);
     outdated.reverse();
     if outdated.is_empty() {
-        return Verdict::yes("UpToDate", "all pods are as the spec wants them");
+        return Verdict::yes("UpToDate", "all pods match the spec");
     }
     let outdated = listing(outdated.iter().map(|(slot, _)| view.cluster.name.pod(*slot)).collect());
     if view.cluster.update.paused {
-        let message = format!("{outdated} are not as the spec wants them, and spec.update.paused is true");
+        let message = format!("{outdated} do not match the spec, and spec.update.paused is true");
         return Verdict::no("WaitingForUser", message);
     }
-    Verdict::no("Outdated", format!("{outdated} are not as the spec wants them"))
+    Verdict::no("Outdated", format!("{outdated} do not match the spec"))
 }
 
 fn cluster_id_consistent(view: &View<'_>) -> Verdict {

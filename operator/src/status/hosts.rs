@@ -29,9 +29,10 @@ fn trouble_of(host: &Host, pod: &str, claim: &str) -> Option<String> {
         HostState::Gone => "does not exist any more",
         HostState::OutOfService => {
             return Some(format!(
-                "pod {pod} is on the Kubernetes node {}, which somebody has marked out of service: Kubernetes takes the pod \
-                 and its volume off it, and the pod is made anew elsewhere. If its disk was in that machine, delete the claim \
-                 {claim}; when the machine is back, take the taint node.kubernetes.io/out-of-service away",
+                "pod {pod} is on the Kubernetes node {}, which is marked out of service: Kubernetes removes the pod \
+                 and its volume from the node, and the pod is recreated elsewhere. If its disk was in that machine, \
+                 delete the claim {claim}; when the machine is back, remove the taint \
+                 node.kubernetes.io/out-of-service",
                 host.name
             ));
         }

@@ -231,7 +231,7 @@ fn operations(before: &KotobaClusterStatus, after: &KotobaClusterStatus) -> Vec<
         )),
         OperationType::Roll => Some(normal(
             "RollFinished",
-            "all pods that had to be are made anew".to_owned(),
+            "all outdated pods have been recreated".to_owned(),
         )),
         OperationType::Replace => Some(normal(
             "Replaced",
@@ -243,7 +243,10 @@ fn operations(before: &KotobaClusterStatus, after: &KotobaClusterStatus) -> Vec<
         | OperationType::ResizeVolumes => None,
     });
     let begun = is.and_then(|type_| match type_ {
-        OperationType::Roll => Some(normal("RollStarted", "pods are made anew, one at a time".to_owned())),
+        OperationType::Roll => Some(normal(
+            "RollStarted",
+            "pods are being recreated, one at a time".to_owned(),
+        )),
         OperationType::Replace => Some(normal(
             "ReplacementStarted",
             "another member takes the place of a lost one".to_owned(),

@@ -150,8 +150,8 @@ fn left_to_do(view: &View<'_>) -> Vec<String> {
             .map(|(slot, drift)| {
                 let pod = view.cluster.name.pod(slot);
                 match drift {
-                    Drift::Template | Drift::Fits => format!("make pod {pod} anew"),
-                    Drift::Compute | Drift::Resizing(_) => format!("give pod {pod} other CPU and memory where it runs"),
+                    Drift::Template | Drift::Fits => format!("recreate pod {pod}"),
+                    Drift::Compute | Drift::Resizing(_) => format!("resize pod {pod} in place"),
                 }
             })
             .collect(),

@@ -43,7 +43,7 @@ pub(super) fn tls_ready(view: &View<'_>) -> Verdict {
     let Some(end) = expires(view) else {
         return Verdict::no(
             "Issuing",
-            "the Secret of the certificates is made anew; members keep those that they have",
+            "the Secret of the certificates is being recreated; members keep their current certificates",
         );
     };
     match &view.plan.certificates {
@@ -106,7 +106,7 @@ fn between_members(view: &View<'_>) -> Verdict {
         _ if !without.is_empty() => Verdict::no(
             "NoCertificates",
             format!(
-                "no certificate in {}: pods get one with an image of this release, or where they have that by `kubectl kotoba restart`",
+                "no certificate in {}: pods get one when they are upgraded to an image of this release; if they already run that image, run `kubectl kotoba restart`",
                 listing(without)
             ),
         ),

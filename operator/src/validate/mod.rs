@@ -117,7 +117,7 @@ pub enum Invalid {
         amount: String,
     },
     #[error(
-        "spec.resources.requests.{name} is {request}, above the limit of {limit}: lower the request, raise spec.resources.limits.{name}, or leave the request out, and as much as the limit is requested"
+        "spec.resources.requests.{name} is {request}, above the limit of {limit}: lower the request, raise spec.resources.limits.{name}, or omit the request so that it defaults to the limit"
     )]
     AboveLimit {
         name: String,

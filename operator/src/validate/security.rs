@@ -30,7 +30,7 @@ impl Security {
             if access.users.iter().any(|user| user.name == ADMIN) {
                 let secret = name.admin_secret();
                 let problem = format!(
-                    "access.users names {ADMIN}, which is always there: leave it out, and put its password into the Secret {secret}"
+                    "access.users names {ADMIN}, which is a built-in user: remove the entry, and put its password into the Secret {secret}"
                 );
                 return Err(Invalid::Security(problem));
             }
@@ -57,7 +57,7 @@ impl Security {
             .find(|secret| !is_name(secret) || !seen.insert(secret.clone()))
         {
             Some(secret) => Err(Invalid::Security(format!(
-                "access or spec.tls names the Secret {secret:?}, which is no name of a Secret, or has another use already"
+                "access or spec.tls names the Secret {secret:?}, which is not a valid Secret name, or is already used for another purpose"
             ))),
             None => Ok(()),
         }

@@ -121,11 +121,11 @@ async fn an_overlay_that_fits_no_pod_is_told_by_its_path_and_changes_nothing() {
     for (overlay, words) in [
         (
             json!({ "nodeSelector": {} }),
-            "spec.podTemplate.nodeSelector is no field",
+            "spec.podTemplate.nodeSelector is not a field",
         ),
         (
             member(json!({ "envs": [] })),
-            "spec.podTemplate.spec.containers[0].envs is no field",
+            "spec.podTemplate.spec.containers[0].envs is not a field",
         ),
         (
             json!({ "spec": { "tolerations": "all" } }),

@@ -72,14 +72,14 @@ fn an_operation_that_does_not_move_is_told_with_how_far_it_is() {
             "type": "ScaleIn", "phase": "DrainMember", "startedAt": "2026-01-02T03:04:05Z",
             "progress": { "done": 3, "total": 18 }, "progressedAt": "2026-01-02T03:14:05Z",
         },
-        "conditions": [condition("Progressing", "True", "Stalled", "nothing has moved since 2026-01-02T03:14:05Z")],
+        "conditions": [condition("Progressing", "True", "Stalled", "no progress since 2026-01-02T03:14:05Z")],
     }));
     let findings = explain(&stalled, &[]);
     assert_eq!(
         says(&findings),
         [
             "ScaleIn is under way, at DrainMember, 3 of 18 done; it waits for nobody.",
-            "It is changing (Stalled): nothing has moved since 2026-01-02T03:14:05Z",
+            "It is changing (Stalled): no progress since 2026-01-02T03:14:05Z",
         ]
     );
     assert!(findings[1].to_do.is_some());

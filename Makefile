@@ -12,8 +12,8 @@ dev: bin/kotoba ## A three-member database on this machine, without Kubernetes (
 test: ## Checks, the tests of all crates, the console in a browser, then the end-to-end tests on a real Kubernetes
 	scripts/test.sh
 
-soak: ## What is too long for `make test`: long tests of faults, the TCK over Bolt, all steps on Kubernetes, a large graph, greedy clients
-	scripts/soak.sh
+soak: ## The checks that are too long for `make test`; PARTS='model faults' runs only those parts
+	scripts/soak.sh $(PARTS)
 
 check: ## Format, lints, unit tests, generated files; never writes
 	scripts/check.sh
@@ -28,7 +28,7 @@ bench: ## Measure against the goals, side by side with etcd, and write bench/RES
 release: ## Write what people install into dist/: binaries, image archives, the chart, checksums
 	scripts/release.sh
 
-generate: ## Write crds/, the chart's copy of it and docs/settings.md from the code
+generate: ## Write crds/, the chart's copy of it, docs/settings.md and docs/reference/ from the code
 	scripts/generate.sh
 
 console: ## Write console/dist from its sources; needs Node.js

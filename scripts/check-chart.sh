@@ -1,9 +1,11 @@
 #!/usr/bin/env bash
 # Lints the chart (helm), checks what it renders against the schemas of our Kubernetes (kubeconform) and against good practice
-# (kube-score, checkov); checks its alerts, and the real metrics of a member (promtool).
-# Each program is built where it is missing; without Go or Python's venv its part is skipped, and said so.
+# (kube-score, checkov), and checks its alerts (promtool).
+# A program that is missing is built. Without Go or Python's venv, its check is skipped.
 set -euo pipefail
 cd "$(dirname "$0")/.."
+# shellcheck source=needs.sh
+source scripts/needs.sh
 chart=charts/kotoba-operator
 
 # Prints the path of a program or of the schemas; nothing where it cannot be had.
@@ -141,7 +143,6 @@ check_security() {
 check_monitoring() {
   "$promtool" check rules "$chart"/monitoring/{rules,operator-rules}.yaml >/dev/null
   (cd "$chart/monitoring" && "$promtool" test rules {rules,operator-rules}.test.yaml) >/dev/null
-  KOTOBA_PROMTOOL=$promtool cargo test --quiet --locked --workspace --test cluster metrics -- --test-threads=1
 }
 
 helm=$(tool helm)
@@ -150,8 +151,8 @@ schemas=$(tool schemas)
 kube_score=$(tool kube-score)
 promtool=$(tool promtool)
 checkov=$(tool checkov)
-if [[ $helm ]]; then check_chart; else echo "helm cannot be had: the chart is not checked here" >&2; fi
-if [[ $helm && $kubeconform && $schemas ]]; then check_schemas; else echo "kubeconform cannot be had: no schema is checked here" >&2; fi
-if [[ $helm && $kube_score ]]; then check_practice; else echo "kube-score cannot be had: good practice is not checked here" >&2; fi
-if [[ $helm && $checkov ]]; then check_security; else echo "checkov cannot be had: the security of manifests is not checked by it here" >&2; fi
-if [[ $promtool ]]; then check_monitoring; else echo "promtool cannot be had: alerts and metrics are not checked by it here" >&2; fi
+if [[ $helm ]]; then check_chart; else missing "the chart is not checked without helm"; fi
+if [[ $helm && $kubeconform && $schemas ]]; then check_schemas; else missing "schemas are not checked without kubeconform"; fi
+if [[ $helm && $kube_score ]]; then check_practice; else missing "good practice is not checked without kube-score"; fi
+if [[ $helm && $checkov ]]; then check_security; else missing "the security of manifests is not checked without checkov"; fi
+if [[ $promtool ]]; then check_monitoring; else missing "the alerts are not checked without promtool"; fi

@@ -1,11 +1,13 @@
 #!/usr/bin/env bash
 # The console: `build` formats its sources and writes console/dist; `check` fails where that would change a file; `test` tries
 # bin/kotoba (or KOTOBA_BINARY) in headless Chromium, and passes further arguments to Node.js.
-# Ends with 77 where Node.js or Chromium cannot be had.
+# Without Node.js or Chromium, the exit code is 77.
 set -euo pipefail
 cd "$(dirname "$0")/../console"
 
-skip() { echo "SKIPPED: $*" >&2 && exit 77; }
+# shellcheck source=needs.sh
+source ../scripts/needs.sh
+skip() { missing "$*" && exit 77; }
 
 command -v npm >/dev/null || skip "the console needs Node.js 20 or later"
 cache=${KOTOBA_CACHE:-$HOME/.cache/kotoba}/console/$(cksum <package-lock.json | cut -d' ' -f1)
@@ -16,13 +18,6 @@ if [[ ! -e $cache/installed ]]; then
 fi
 [[ -d node_modules && ! -L node_modules ]] || ln -sfn "$cache/node_modules" node_modules
 PATH=$PWD/node_modules/.bin:$PATH
-
-# Debian's packages, where this user may install them.
-install() {
-  [[ $EUID == 0 ]] && command -v apt-get >/dev/null || return 1
-  local apt=(env DEBIAN_FRONTEND=noninteractive apt-get -qq -o DPkg::Lock::Timeout=300)
-  "${apt[@]}" update >&2 && "${apt[@]}" install -y --no-install-recommends "$@" >/dev/null
-}
 
 case ${1:-} in
   build)
@@ -40,7 +35,7 @@ case ${1:-} in
     ;;
   test)
     browser() { command -v "${KOTOBA_CHROMIUM:-chromium}" || command -v chromium-browser || command -v google-chrome; }
-    browser >/dev/null || install chromium fonts-dejavu-core || skip "no Chromium: name one in KOTOBA_CHROMIUM"
+    browser >/dev/null || install_packages chromium fonts-dejavu-core || skip "no Chromium: name one in KOTOBA_CHROMIUM"
     KOTOBA_CHROMIUM=$(browser) KOTOBA_BINARY=${KOTOBA_BINARY:-$PWD/../bin/kotoba} \
       node --test --test-concurrency=1 --test-reporter=spec "${@:2}" tests/*.test.mjs
     ;;

@@ -1,22 +1,85 @@
 #!/usr/bin/env bash
-# What is too long for `make test`: the tests that are marked so; and on a release build the openCypher TCK over Bolt; all steps on
-# Kubernetes, and some on its oldest version with IPv6 alone; a backup and its restore; a large graph that is loaded, and a tenth
-# of it deleted; greedy clients.
-# Fails where a count is wrong, a request fails, a leader changes, a member exceeds its memory or the space does not come back.
-# The figures are in target/soak/RESULTS.md. Arguments go to the generator.
+# Runs the checks that are too long for `make test`. `soak.sh PART...` runs only those parts. CONTRIBUTING.md describes them.
 set -euo pipefail
 cd "$(dirname "$0")/.."
 
-scripts/build-release.sh bin
-conformance() { KOTOBA_BINARY=$PWD/bin/kotoba cargo test --workspace --locked --tests -- --ignored --nocapture "$@"; }
-# This one is timed, so no other runs beside it.
-conformance conformance::bombs
-conformance conformance:: --skip conformance::bombs
-cargo test --workspace --locked --tests -- --ignored --test-threads=2 --skip conformance:: --skip the_data_of_a_release_is_made
-# 77: this machine can have no Kubernetes, and the run has said so.
-cargo run --quiet --locked --bin kind-test -- run || [[ $? == 77 ]]
-# Both ends at once: the oldest Kubernetes that is supported, without IPv4.
-KOTOBA_OLDEST=1 KOTOBA_IPV6=1 cargo run --quiet --locked --bin kind-test -- run \
-  --only install,helm-test,create,connect,refused,placed,dependency,uninstall || [[ $? == 77 ]]
-exec cargo run --quiet --locked --release -p kotoba-bench -- \
-  --only backups,bulk,neighbours --rounds 1 --results target/soak --plots target/soak "$@"
+parts=(model faults conformance kubernetes oldest-kubernetes backups large-graph neighbours)
+
+soak_model() {
+  model() {
+    cargo run --quiet --locked --release --manifest-path node/transaction/model/Cargo.toml \
+      --target-dir "${CARGO_TARGET_DIR:-target}" -- "$@"
+  }
+  model check lastopt
+  model mutate
+  model walk lastopt 10
+}
+
+ignored_tests() {
+  cargo test --workspace --locked --tests --no-fail-fast -- --ignored "$@"
+}
+
+soak_faults() {
+  ignored_tests --test-threads=2 --skip conformance:: --skip the_data_of_a_release_is_made
+}
+
+soak_conformance() {
+  scripts/build-release.sh bin kotoba
+  export KOTOBA_BINARY=$PWD/bin/kotoba
+  # This test is timed, so no other runs beside it.
+  ignored_tests --nocapture conformance::bombs
+  ignored_tests --nocapture conformance:: --skip conformance::bombs
+}
+
+kind_test() {
+  KOTOBA_PROFILE=${KOTOBA_PROFILE:-quick} scripts/build-release.sh bin
+  scripts/check.sh compile
+  "${CARGO_TARGET_DIR:-target}/debug/kind-test" run "$@"
+}
+
+soak_kubernetes() {
+  kind_test
+}
+
+# This covers two extremes at once: the oldest supported Kubernetes, and a network without IPv4.
+soak_oldest-kubernetes() {
+  export KOTOBA_OLDEST=1 KOTOBA_IPV6=1
+  kind_test --only install,helm-test,create,connect,refused,placed,dependency,uninstall
+}
+
+# The figures are written to target/soak/RESULTS.md.
+measure() {
+  scripts/build-release.sh bin kotoba
+  cargo run --quiet --locked --release -p kotoba-bench -- --rounds 1 --results target/soak --plots target/soak --only "$@"
+}
+
+soak_backups() {
+  measure backups
+}
+
+soak_large-graph() {
+  measure bulk --bulk-nodes 800000
+}
+
+soak_neighbours() {
+  measure neighbours
+}
+
+# Each part runs in a process of its own, because `set -e` has no effect in a function whose result is tested.
+if [[ ${1:-} == --run ]]; then
+  "soak_$2"
+  exit
+fi
+chosen=("$@")
+[[ $# -gt 0 ]] || chosen=("${parts[@]}")
+for part in "${chosen[@]}"; do
+  [[ " ${parts[*]} " == *" $part "* ]] || { echo "there is no part $part; the parts are: ${parts[*]}" >&2; exit 2; }
+done
+# shellcheck source=phases.sh
+source scripts/phases.sh
+trap report EXIT
+failed=0
+for part in "${chosen[@]}"; do
+  phase "$part" scripts/soak.sh --run "$part" || failed=1
+done
+exit "$failed"

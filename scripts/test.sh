@@ -1,58 +1,41 @@
 #!/usr/bin/env bash
-# Everything, on a fresh machine too: the checks, the static binaries, the console in a browser, and the end-to-end tests on a real Kubernetes.
+# Runs the checks, the tests of all crates, the console in a browser, and the end-to-end tests on a real Kubernetes. It installs
+# what it needs, and ends with the time of each phase and the list of skipped tests.
 #
-# Where a Kubernetes can be had neither by Docker and kind nor by root, that part alone is skipped, and said so at the end.
-# KOTOBA_KEEP=1 leaves the Kubernetes running. What `make up` has left is used, and left as it was.
-# Where CI is set the checkout is a new one each time: what was compiled of others' crates is kept beside those programs.
+# KOTOBA_KEEP=1 leaves the Kubernetes running. A Kubernetes from `make up` is used, and is left as it was.
 set -euo pipefail
 cd "$(dirname "$0")/.."
+# shellcheck source=phases.sh
+source scripts/phases.sh
+
+# In CI the checkout is new each time, so the compiled libraries are kept in the cache. Nobody debugs there.
 if [[ -n ${CI:-} && -z ${CARGO_TARGET_DIR:-} ]]; then
-  export CARGO_TARGET_DIR=${KOTOBA_CACHE:-$HOME/.cache/kotoba}/target CARGO_INCREMENTAL=0
-  forgets=1
+  export CARGO_TARGET_DIR=${KOTOBA_CACHE:-$HOME/.cache/kotoba}/target CARGO_INCREMENTAL=0 CARGO_PROFILE_DEV_DEBUG=0
+  uses_cache=1
 fi
 export KOTOBA_PROFILE=${KOTOBA_PROFILE:-quick}
 
-skip_code=77
-phases=()
-
-# phase NAME COMMAND... : runs it, notes how long it took; its exit code is the phase's.
-phase() {
-  local name=$1 began=$SECONDS code=0
-  shift
-  printf '\n==== %s\n' "$name"
-  "$@" || code=$?
-  phases+=("$(printf '%-12s %4d s  %s' "$name" $((SECONDS - began)) "$(result "$code")")")
-  return "$code"
-}
-
-result() {
-  case $1 in
-    0) echo ok ;;
-    "$skip_code") echo "SKIPPED: this machine cannot have what it needs" ;;
-    *) echo "FAILED ($1)" ;;
-  esac
-}
-
-report() {
-  printf '\n==== time\n'
-  printf '  %s\n' "${phases[@]}"
-  printf '  %-12s %4d s\n' "all together" "$SECONDS"
-}
-
-# Of this checkout nothing is kept: the next one has another path, and would be compiled beside it.
-forget() {
+# The next checkout has another path, so it could not use what was compiled of this one.
+remove_own_crates() {
   cargo clean --quiet --workspace
   cargo clean --quiet --workspace --profile "$KOTOBA_PROFILE" --target "$(rustc -vV | sed -n 's/^host: //p')"
 }
-trap 'report; [[ -z ${forgets:-} ]] || forget || true' EXIT
+trap 'report; [[ -z ${uses_cache:-} ]] || remove_own_crates || true' EXIT
 
-phase "checks" scripts/check.sh
-phase "build" scripts/build-release.sh bin
-phase "console" scripts/console.sh test || [[ $? == "$skip_code" ]]
-kubernetes=0
-phase "kubernetes" cargo run --quiet --locked --bin kind-test -- run --short || kubernetes=$?
-if [[ $kubernetes == "$skip_code" ]]; then
-  printf '\n!!!! The end-to-end tests on Kubernetes were SKIPPED on this machine; everything else passed.\n'
-  exit 0
-fi
-exit "$kubernetes"
+phase "format" scripts/check.sh format
+phase "licences" scripts/check.sh licences
+
+# One build alone leaves processors idle, so two run side by side. Tests start after both, because they depend on timeouts.
+phase "binaries (parallel)" scripts/build-release.sh bin >"$records/binaries" 2>&1 &
+binaries=$!
+failed=0
+phase "lints" scripts/check.sh lints && phase "compile" scripts/check.sh compile || failed=$?
+wait "$binaries" || failed=$?
+cat "$records/binaries"
+[[ $failed == 0 ]] || exit "$failed"
+
+phase "generated" scripts/check.sh generated
+phase "tests" scripts/check.sh tests
+phase "chart" scripts/check.sh chart
+phase "console" scripts/console.sh test
+phase "kubernetes" "${CARGO_TARGET_DIR:-target}/debug/kind-test" run --short

@@ -419,7 +419,9 @@ fn line(sc: &Scen, rep: &bfs::Report) {
     }
 }
 
-pub fn cli(a: Vec<String>) {
+/// Returns false if the protocol violates an invariant, or if a mutation is not detected.
+pub fn cli(a: Vec<String>) -> bool {
+    let mut passed = true;
     let cmd = a.first().map(String::as_str).unwrap_or("help");
     let filter = a.get(1).cloned().unwrap_or_default();
     let limit: usize = std::env::var("LIMIT").ok().and_then(|x| x.parse().ok()).unwrap_or(12_000_000);
@@ -471,6 +473,7 @@ pub fn cli(a: Vec<String>) {
                 tr += rep.transitions;
             }
             println!("total states {st} transitions {tr} violations {bad}");
+            passed = bad == 0 && st > 0;
         }
         "mutate" => {
             // every rule removed from the corrected protocol, one at a time
@@ -504,7 +507,10 @@ pub fn cli(a: Vec<String>) {
                             println!("      {l}");
                         }
                     }
-                    None => println!("WITHOUT {name}: nothing found ({states} states)"),
+                    None => {
+                        println!("WITHOUT {name}: nothing found ({states} states)");
+                        passed = false;
+                    }
                 }
             }
         }
@@ -566,6 +572,7 @@ pub fn cli(a: Vec<String>) {
                 let (runs, steps, bad) = bfs::walk(&m, 0xC0FFEE, secs);
                 println!("{:<14} walks {runs} steps {steps} {}", sc.name, if bad.is_some() { "VIOLATION" } else { "ok" });
                 if let Some((w, t)) = bad {
+                    passed = false;
                     println!("  {w}");
                     for l in t {
                         println!("      {l}");
@@ -580,6 +587,7 @@ pub fn cli(a: Vec<String>) {
                 let rep = bfs::run(&m, limit, u32::MAX);
                 line(&sc, &rep);
                 if let Some((_, t)) = &rep.bad {
+                    passed = false;
                     for l in t {
                         println!("      {l}");
                     }
@@ -588,4 +596,5 @@ pub fn cli(a: Vec<String>) {
         }
         _ => println!("txmodel check VARIANT [SCENARIO] | mutate [TEXT] | walk VARIANT [SECS] | big VARIANT\nvariants: fixed prepall maxread intentmin pushts allopt proposed; LIMIT=n caps states"),
     }
+    passed
 }

@@ -52,21 +52,23 @@ pub async fn provide(settings: &Settings, platform: &Platform) -> Result<Images>
     Ok(images)
 }
 
-/// The node image of the first release; none where its binaries are not there, or do not run here.
-pub async fn provide_released(settings: &Settings, platform: &Platform) -> Result<Option<Image>> {
-    let archive = std::fs::File::open(settings.repository.join("../shared/released/f78aa4f-binaries.tar.zst"));
-    let Some(archive) = archive.ok().filter(|_| cfg!(target_arch = "x86_64")) else {
+/// Returns the node image of the release with this commit, or reports that the test is skipped.
+pub async fn provide_released(settings: &Settings, platform: &Platform, commit: &str) -> Result<Option<Image>> {
+    if !cfg!(target_arch = "x86_64") {
+        kotoba_testing::unsupported("the released binaries run only on x86-64");
+        return Ok(None);
+    }
+    let Some(archive) = kotoba_testing::shared(&format!("released/{commit}-binaries.tar.zst")) else {
         return Ok(None);
     };
-    let (binaries, plain) = (
-        settings.scratch.join("released"),
-        ruzstd::decoding::StreamingDecoder::new(std::io::BufReader::new(archive))?,
-    );
+    let archive = std::fs::File::open(archive).context("opening the released binaries")?;
+    let plain = ruzstd::decoding::StreamingDecoder::new(std::io::BufReader::new(archive))?;
+    let binaries = settings.scratch.join(commit);
     tar::Archive::new(plain)
         .unpack(&binaries)
         .context("unpacking the released binaries")?;
     let image = Image {
-        repository: "localhost/kotoba-released".to_owned(),
+        repository: format!("localhost/kotoba-released-{commit}"),
         ..name(settings, &binaries, "kotoba")?
     };
     provide_one(settings, platform, "node", &binaries, &image).await?;

@@ -35,7 +35,7 @@ pub async fn run(settings: Settings, options: RunArgs) -> Result<ExitCode> {
         Some(last) => steps::until(last)?,
         None => steps::chosen(&options.only)?,
     };
-    chosen.retain(|step| !(options.short && steps::SOAK_ONLY.contains(&step.name)));
+    chosen.retain(|step| !options.short || steps::SHORT.contains(&step.name));
     clear(&settings)?;
     let platform = match Platform::start(&settings).await {
         Ok(Start::Up(platform)) => platform,

@@ -12,7 +12,6 @@ use tokio::process::Child;
 
 use crate::kubernetes::reach::{answers, free_port};
 use crate::process::Program;
-use crate::say::say;
 use crate::trial::Trial;
 use crate::wait::{until, when_none};
 

@@ -9,11 +9,13 @@ use serde_json::Value;
 
 use crate::kubernetes::client;
 use crate::platform::{self, Platform, Start};
+use crate::process::Program;
 use crate::say::headline;
 use crate::settings::{SAMPLE, Settings};
 use crate::steps;
 use crate::trial::Trial;
 
+const LOOKUP_LIMIT: Duration = Duration::from_secs(10);
 const READY_LIMIT: Duration = Duration::from_secs(300);
 
 pub async fn up(settings: &Settings) -> Result<ExitCode> {
@@ -32,7 +34,7 @@ pub async fn up(settings: &Settings) -> Result<ExitCode> {
     let manifest = read_manifest(&settings.repository.join("kind-test/sample.yaml"))?;
     trial.resource().apply(&manifest).await?;
     trial.resource().wait_for("Ready", "True", READY_LIMIT).await?;
-    print_hints(&trial.platform.kubeconfig);
+    print_hints(settings, &trial.platform.kubeconfig).await;
     Ok(ExitCode::SUCCESS)
 }
 
@@ -41,10 +43,17 @@ fn read_manifest(path: &Path) -> Result<Value> {
     serde_yaml_ng::from_str(&text).with_context(|| format!("understanding {}", path.display()))
 }
 
-fn print_hints(kubeconfig: &Path) {
+async fn print_hints(settings: &Settings, kubeconfig: &Path) {
     let namespace = SAMPLE.namespace;
     println!();
     println!("export KUBECONFIG={}", kubeconfig.display());
+    // A Kubernetes that was built from source comes with its own kubectl and helm.
+    let found = Program::new(settings.cluster_script("tool.sh")).args(["kubectl"]);
+    if let Ok(kubectl) = found.run(LOOKUP_LIMIT).await
+        && let Some(folder) = Path::new(kubectl.trim()).parent()
+    {
+        println!("export PATH={}:$PATH", folder.display());
+    }
     println!();
     println!("  kubectl get kotobaclusters --namespace {namespace}    # is it fine?");
     println!(

@@ -6,7 +6,6 @@ use anyhow::{Result, ensure};
 
 use crate::kubernetes::reach;
 use crate::process::{Program, last_lines};
-use crate::say::say;
 use crate::trial::Trial;
 
 const STATEMENT_LIMIT: Duration = Duration::from_secs(60);

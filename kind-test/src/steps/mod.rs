@@ -241,7 +241,13 @@ pub const ALL: &[Step] = &[
         "upgrade",
         "the first release is rolled to this one, back, and on under a writer; the upgrade is finished, access switched on, the CA replaced",
         40,
-        upgrade::upgrade
+        upgrade::from_first_release
+    ),
+    step!(
+        "upgrade-level-1",
+        "the second release is rolled to this one, back, and forward again under a writer; the upgrade is finished",
+        30,
+        upgrade::from_second_release
     ),
     step!(
         "placed",
@@ -270,26 +276,21 @@ pub const ALL: &[Step] = &[
     step!("uninstall", "the operator goes, the CRD stays", 4, removal::operator),
 ];
 
-/// What a short run leaves to `make soak`.
-pub const SOAK_ONLY: &[&str] = &[
-    "pre-stop",
-    "backup",
-    "delete-pod-1",
-    "delete-pod-2",
-    "verify-scaled",
-    "scale-in-refused",
-    "plugin",
-    "reverse",
-    "bad-image",
-    "replaced",
-    "operator-gone",
-    "operator-upgrade",
-    "suspend",
-    "config-in-the-middle",
-    "upgrade",
-    "placed",
-    "dependency",
-    "namespace-deleted",
+/// The steps of a short run, as in `make test`. `make soak` runs all steps.
+pub const SHORT: &[&str] = &[
+    "kubernetes",
+    "images",
+    "install",
+    "create",
+    "connect",
+    "load",
+    "verify-load",
+    "delete-all-pods",
+    "scale-out",
+    "scale-in",
+    "roll",
+    "delete-cluster",
+    "uninstall",
 ];
 
 /// All steps, or these with what any step needs.
@@ -327,6 +328,13 @@ mod tests {
         let names: Vec<&str> = until("create").unwrap().iter().map(|step| step.name).collect();
         assert_eq!(names, ["kubernetes", "images", "install", "helm-test", "create"]);
         assert!(until("nothing").is_err());
+    }
+
+    #[test]
+    fn every_step_of_a_short_run_exists() {
+        for name in SHORT {
+            named(name).unwrap();
+        }
     }
 
     #[test]

@@ -1,5 +1,5 @@
-//! A second cluster begins as the first release. It is rolled to this one and back, and on again; then the upgrade is finished, and
-//! an index is built, and the cluster is secured. No request of the writer fails.
+//! A second cluster starts with a released build. It is rolled to this build, back, and forward again, and then the upgrade is
+//! finished. No request of the writer may fail. The cluster of the first release is also secured afterwards.
 
 use std::time::Duration;
 
@@ -22,9 +22,28 @@ const NAME: &str = "older";
 const ROLL_LIMIT: Duration = Duration::from_secs(420);
 const COMMAND_LIMIT: Duration = Duration::from_secs(90);
 
-pub async fn upgrade(main: &mut Trial) -> Result<()> {
-    let Some(released) = images::provide_released(&main.settings, &main.platform).await? else {
-        say("SKIPPED: the binaries of the first release are not here");
+#[derive(Clone, Copy)]
+enum Release {
+    /// Format level 0, without indexes and TLS.
+    First,
+    /// Format level 1.
+    Second,
+}
+
+pub async fn from_first_release(main: &mut Trial) -> Result<()> {
+    upgrade(main, Release::First).await
+}
+
+pub async fn from_second_release(main: &mut Trial) -> Result<()> {
+    upgrade(main, Release::Second).await
+}
+
+async fn upgrade(main: &mut Trial, release: Release) -> Result<()> {
+    let commit = match release {
+        Release::First => "f78aa4f",
+        Release::Second => "fb0dd75",
+    };
+    let Some(released) = images::provide_released(&main.settings, &main.platform, commit).await? else {
         return Ok(());
     };
     let namespace = main.installation.neighbour.context("no other namespace is watched")?;
@@ -39,7 +58,7 @@ pub async fn upgrade(main: &mut Trial) -> Result<()> {
         main.platform.clone(),
         main.kube.clone(),
     );
-    story(&mut trial, &released, &main.images()?.node).await?;
+    story(&mut trial, release, &released, &main.images()?.node).await?;
     main.figures.append(&mut trial.figures);
     drop(trial);
     namespaces::remove(&main.kube, namespace).await?;
@@ -47,7 +66,7 @@ pub async fn upgrade(main: &mut Trial) -> Result<()> {
     main.helm().install(main.images()?).await
 }
 
-async fn story(trial: &mut Trial, released: &Image, present: &Image) -> Result<()> {
+async fn story(trial: &mut Trial, release: Release, released: &Image, present: &Image) -> Result<()> {
     let manifest = json!({
         "apiVersion": "kotoba.dev/v1alpha1",
         "kind": "KotobaCluster",
@@ -58,16 +77,20 @@ async fn story(trial: &mut Trial, released: &Image, present: &Image) -> Result<(
     trial.resource().wait_for("Ready", "True", ROLL_LIMIT).await?;
     let (writer, index) = (
         trial.writer().await?,
-        format!("CREATE INDEX FOR (n:{}) ON (n.{SERIAL})", *LABEL),
+        format!("CREATE INDEX IF NOT EXISTS FOR (n:{}) ON (n.{SERIAL})", *LABEL),
     );
     roll_to(trial, present).await?;
     can_go_back(trial, true).await?;
-    let refused = kotoba(trial, &["query", &index]).await?.output(COMMAND_LIMIT).await?;
-    let said = last_lines(&refused);
-    ensure!(
-        !refused.status.success() && said.contains("kotoba upgrade status"),
-        "an index was not refused:{said}"
-    );
+    let created = kotoba(trial, &["query", &index]).await?.output(COMMAND_LIMIT).await?;
+    let said = last_lines(&created);
+    match release {
+        Release::First => ensure!(
+            !created.status.success() && said.contains("kotoba upgrade status"),
+            "an index was not refused:{said}"
+        ),
+        // The released build has to maintain this index after the rollback.
+        Release::Second => ensure!(created.status.success(), "an index was refused:{said}"),
+    }
     roll_to(trial, released).await?;
     roll_to(trial, present).await?;
     let finish = format!("exec {NAME}-0 -- /kotoba upgrade finish");
@@ -84,9 +107,12 @@ async fn story(trial: &mut Trial, released: &Image, present: &Image) -> Result<(
         .wait_for_reason(("TLSReady", "True", "Valid"), ROLL_LIMIT)
         .await?);
     writer.wait_for_more(40).await?;
-    trial.finish_unharmed(writer, "the upgrade into TLS").await?;
+    trial.finish_unharmed(writer, "the upgrade").await?;
     trial.verify_writes().await?;
-    super::secure::secure(trial).await
+    match release {
+        Release::First => super::secure::secure(trial).await,
+        Release::Second => Ok(()),
+    }
 }
 
 async fn roll_to(trial: &mut Trial, image: &Image) -> Result<()> {

@@ -47,6 +47,7 @@ mod queries;
 mod raw;
 mod recovery;
 mod replacement;
+mod request;
 mod routes;
 mod security;
 mod settings;

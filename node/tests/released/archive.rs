@@ -24,18 +24,14 @@ pub struct Program {
     _directory: TempDir,
 }
 
-/// The first build that was released, where this machine has it.
-pub fn released_program() -> Option<Program> {
-    let workspace = Path::new(env!("CARGO_MANIFEST_DIR")).join("..");
-    let shared = std::env::var_os("KOTOBA_SHARED").map_or(workspace.join("../shared"), PathBuf::from);
-    let archive = shared.join("released/f78aa4f-binaries.tar.zst");
-    let runs_here = cfg!(all(target_os = "linux", target_arch = "x86_64"));
-    if !runs_here || !archive.is_file() {
-        eprintln!(
-            "skipped: the released build is not here; set KOTOBA_SHARED to the folder that holds released/f78aa4f-binaries.tar.zst, on x86-64"
-        );
+/// Returns the program of the release with this commit, or reports that the test is skipped.
+#[track_caller]
+pub fn released_program(commit: &str) -> Option<Program> {
+    if !cfg!(all(target_os = "linux", target_arch = "x86_64")) {
+        kotoba_testing::unsupported("the released binaries run only on Linux on x86-64");
         return None;
     }
+    let archive = kotoba_testing::shared(&format!("released/{commit}-binaries.tar.zst"))?;
     let directory = tempfile::tempdir().unwrap();
     unpack(&archive, directory.path(), |path| path.ends_with("kotoba"));
     Some(Program {

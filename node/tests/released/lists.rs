@@ -36,8 +36,12 @@ pub fn nothing_is_missing(folder: &Path, name: &str, present: &BTreeSet<String>)
     let corrected = corrected(folder);
     let is_there = |fact: &str| present.contains(fact) || corrected.contains(fact);
     let mut missing = Vec::new();
-    for release in releases(folder) {
-        let list = fs::read_to_string(release.join(name)).expect("the release has the list");
+    // An older release has no list for an interface that came after it.
+    let mut listing = releases(folder);
+    listing.retain(|release| release.join(name).exists());
+    assert!(!listing.is_empty(), "no release has the list {name}");
+    for release in listing {
+        let list = fs::read_to_string(release.join(name)).expect("the list can be read");
         let gone = list.lines().filter(|fact| !is_there(fact));
         missing.extend(gone.map(|fact| format!("{}: {fact}", release.display())));
     }

@@ -12,6 +12,7 @@ mod facts;
 #[expect(dead_code, reason = "shared with the tests of clusters, which use more of it")]
 mod graph;
 mod grpc;
+mod http;
 mod lists;
 mod making;
 #[path = "../process/member.rs"]
@@ -19,8 +20,12 @@ mod making;
 mod member;
 mod programs;
 mod releases;
+#[path = "../cluster/request.rs"]
+#[expect(dead_code, reason = "shared with the tests of clusters, which use more of it")]
+mod request;
 mod rolling;
 mod scripts;
+mod secured;
 mod stored;
 mod story;
 #[path = "../cluster/wait.rs"]

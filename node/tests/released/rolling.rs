@@ -19,49 +19,98 @@ use crate::wait::{ensure, run, until};
 const INDEX: &str = "CREATE INDEX IF NOT EXISTS FOR (n:Row) ON (n.number)";
 
 #[test]
-fn members_of_the_released_build_are_rolled_to_this_one_and_back_and_finished_under_a_writer() {
-    let Some(released) = released_program() else { return };
+fn members_of_level_0_are_rolled_to_this_build_and_back_and_finished_under_a_writer() {
+    let Some(released) = released_program("f78aa4f") else {
+        return;
+    };
     run(async {
         let mut cluster = Cluster::of(&released.path).await;
         let clients = Clients::start(&cluster.addresses());
-        for build in [&this_build(), &released.path] {
-            for at in 0..MEMBERS {
-                cluster.replace(at, build).await;
-            }
-            all_run(&cluster, build).await;
-            if *build == this_build() {
-                let refusal = cypher(&cluster, INDEX).await.unwrap_err();
-                assert!(refusal.contains("kotoba upgrade status"), "{refusal}");
-                upgrade(&cluster, "status", "\"can_go_back\":true").await;
-                // It leaves nothing behind that the released build would stumble over.
-                let store = tempfile::tempdir().unwrap();
-                let arguments = ["backup", "create", "--verify", "--cluster", &cluster.addresses()];
-                let made = program(build).args(arguments).arg(store.path()).output().unwrap();
-                let said = String::from_utf8_lossy(&made.stderr);
-                assert!(made.status.success() && said.contains("holds no snapshot"), "{made:?}");
-            }
-        }
-        for at in 0..MEMBERS {
-            cluster.replace(at, &this_build()).await;
-        }
-        upgrade(&cluster, "status", "\"state\":\"window\"").await;
-        upgrade(&cluster, "finish", "\"can_go_back\":false").await;
-        until("the index is taken", || cypher(&cluster, INDEX)).await;
-        cypher(&cluster, "CALL db.awaitIndexes()").await.unwrap();
-        let written = clients.end().await;
-        holds(&cluster.client(), &written).await;
-        let checked = program(&this_build())
-            .args(["index", "check", "-o", "json", "--cluster", &cluster.addresses()])
-            .output()
-            .unwrap();
-        let entries = format!("\"entries\":{},", written.rows.len());
-        assert!(
-            checked.status.success() && String::from_utf8_lossy(&checked.stdout).contains(&entries),
-            "{checked:?}"
-        );
+        roll(&mut cluster, &this_build()).await;
+        upgrade(&cluster, "status", "\"can_go_back\":true").await;
+        upgrade(&cluster, "status", "\"level\":0").await;
+        let refusal = cypher(&cluster, INDEX).await.unwrap_err();
+        assert!(refusal.contains("kotoba upgrade status"), "{refusal}");
+        // The backup stores nothing in the cluster that the released build cannot read.
+        let said = back_up(&cluster, tempfile::tempdir().unwrap().path());
+        assert!(said.contains("holds no snapshot"), "{said}");
+        roll(&mut cluster, &released.path).await;
+
+        finish(&mut cluster, clients).await;
         let said = cluster.refused(0, &released.path).await;
         assert!(said.contains("start a newer build"), "{said}");
     });
+}
+
+#[test]
+fn members_of_level_1_are_rolled_to_this_build_and_back_and_finished_under_a_writer() {
+    let Some(released) = released_program("fb0dd75") else {
+        return;
+    };
+    run(async {
+        let mut cluster = Cluster::of(&released.path).await;
+        // Members of both builds have to maintain this index. `finish` checks its entries.
+        cypher(&cluster, INDEX).await.unwrap();
+        let clients = Clients::start(&cluster.addresses());
+        roll(&mut cluster, &this_build()).await;
+        upgrade(&cluster, "status", "\"can_go_back\":true").await;
+        upgrade(&cluster, "status", "\"level\":1").await;
+        let store = tempfile::tempdir().unwrap();
+        let rows_before_backup = clients.written.lock().unwrap().rows.len() as u64;
+        back_up(&cluster, store.path());
+        roll(&mut cluster, &released.path).await;
+
+        finish(&mut cluster, clients).await;
+        let said = cluster.refused(0, &released.path).await;
+        assert!(said.contains("have format level 2"), "{said}");
+        drop(cluster);
+
+        // After a rollback, the released build has to restore a backup that was taken during the upgrade.
+        let restored = Cluster::of(&released.path).await;
+        let mut restore = program(&released.path);
+        restore.args(["restore", "--cluster", &restored.addresses()]);
+        let output = restore.arg(store.path()).output().unwrap();
+        assert!(output.status.success(), "{output:?}");
+        let rows = restored.client().count(find_nodes("Row", [])).await.unwrap();
+        assert!(rows >= rows_before_backup, "{rows} rows of {rows_before_backup}");
+    });
+}
+
+/// Replaces the members with another build, one at a time.
+async fn roll(cluster: &mut Cluster, build: &Path) {
+    for at in 0..MEMBERS {
+        cluster.replace(at, build).await;
+    }
+    all_run(cluster, build).await;
+}
+
+/// Takes a backup with this build, and returns its messages.
+fn back_up(cluster: &Cluster, store: &Path) -> String {
+    let arguments = ["backup", "create", "--verify", "--cluster", &cluster.addresses()];
+    let made = program(&this_build()).args(arguments).arg(store).output().unwrap();
+    assert!(made.status.success(), "{made:?}");
+    String::from_utf8_lossy(&made.stderr).into_owned()
+}
+
+/// Rolls to this build, finishes the upgrade, and checks the data and the index against what the clients have written.
+async fn finish(cluster: &mut Cluster, clients: Clients) {
+    roll(cluster, &this_build()).await;
+    upgrade(cluster, "status", "\"state\":\"window\"").await;
+    upgrade(cluster, "finish", "\"can_go_back\":false").await;
+    upgrade(cluster, "status", "\"level\":2").await;
+    until("the index is accepted", || cypher(cluster, INDEX)).await;
+    cypher(cluster, "CALL db.awaitIndexes()").await.unwrap();
+    let written = clients.end().await;
+    holds(&cluster.client(), &written).await;
+    let checked = program(&this_build())
+        .args(["index", "check", "-o", "json", "--cluster", &cluster.addresses()])
+        .output()
+        .unwrap();
+    let entries = format!("\"entries\":{},", written.rows.len());
+    assert!(
+        checked.status.success() && String::from_utf8_lossy(&checked.stdout).contains(&entries),
+        "{checked:?}"
+    );
 }
 
 async fn cypher(cluster: &Cluster, text: &str) -> Result<(), String> {

@@ -94,21 +94,50 @@ const SCRIPT: &[(&str, &str)] = &[
     ("", "rebalance --wait -o json"),
     ("", "events --after 0 --limit 3 -o json"),
     ("", "who-am-i {peer} -o json"),
+    ("", "query --file index.cypher -o json"),
+    ("", "query --file await.cypher"),
+    ("", "query --file people.cypher --param least=1 -o json"),
+    ("", "query --file people.cypher --param least=1 --csv"),
+    ("", "query nonsense"),
+    ("", "index list -o json"),
+    ("", "index check -o json"),
+    ("", "export exported -o json"),
+    ("", "backup create store --verify -o json"),
+    ("", "backup list store -o json"),
+    ("", "backup verify store -o json"),
+    ("", "backup drill store -o json"),
+    ("", "backup prune store --keep 1 --dry-run -o json"),
+    ("", "restore store"),
+    ("", "upgrade status -o json"),
+    ("", "upgrade finish -o json"),
+    ("", "access -o json"),
+    ("", "cert ca authority"),
+    ("", "cert member authority tls"),
+    ("", "cert user authority job job"),
     ("", "config"),
     ("", "completion bash"),
     ("", "status --cluster {nobody} --timeout-s 1"),
+];
+
+/// The files that the script reads.
+const FILES: &[(&str, &str)] = &[
+    ("people.csv", "id:ID,name\n1,Mira\n2,Otto\n"),
+    ("knows.csv", ":START_ID,:END_ID,since:int\n1,2,2020\n"),
+    ("index.cypher", "CREATE INDEX FOR (p:Person) ON (p.name)"),
+    ("await.cypher", "CALL db.awaitIndexes()"),
+    (
+        "people.cypher",
+        "MATCH path = (p:Person)-[k:KNOWS]->() WHERE k.since >= $least RETURN p, k, path",
+    ),
 ];
 
 /// Runs the script, then scrapes all members.
 async fn outputs(build: &Path) -> BTreeSet<String> {
     let cluster = Cluster::of(build).await;
     let folder = tempfile::tempdir().unwrap();
-    fs::write(folder.path().join("people.csv"), "id:ID,name\n1,Mira\n2,Otto\n").unwrap();
-    fs::write(
-        folder.path().join("knows.csv"),
-        ":START_ID,:END_ID,since:int\n1,2,2020\n",
-    )
-    .unwrap();
+    for (name, text) in FILES {
+        fs::write(folder.path().join(name), text).unwrap();
+    }
     let mut names = vec![
         ("peer", cluster.ports[0].peer.to_string()),
         ("nobody", Ports::free().client.to_string()),
@@ -139,7 +168,7 @@ async fn outputs(build: &Path) -> BTreeSet<String> {
 }
 
 /// The type of each field, `.a.b[].c number`.
-fn fields(path: &str, value: &Value, facts: &mut BTreeSet<String>) {
+pub fn fields(path: &str, value: &Value, facts: &mut BTreeSet<String>) {
     let kind = match value {
         Value::Null => "null",
         Value::Bool(_) => "boolean",

@@ -5,6 +5,7 @@ use std::path::{Path, PathBuf};
 use std::process::Command;
 
 use kotoba_operator::crd::KotobaClusterStatus;
+use kotoba_operator::crdgen::{self, Kind};
 use kotoba_operator::metrics::{Metrics, PassResult};
 use kotoba_operator::names::ClusterName;
 use serde_json::Value;
@@ -46,9 +47,9 @@ fn every_metric_of_released_operators_is_still_there() {
     nothing_is_missing(&folder(), "metrics.txt", &of_metrics(&metrics.encode().unwrap()));
 }
 
-#[test]
-fn every_field_of_released_resources_is_still_there_with_its_type_and_default() {
-    let resource = yaml(&kotoba_operator::crdgen::yaml(kotoba_operator::crdgen::Kind::Cluster).unwrap());
+/// The names, versions, columns and fields of one custom resource.
+fn facts_of_resource(kind: Kind) -> BTreeSet<String> {
+    let resource = yaml(&crdgen::yaml(kind).unwrap());
     let mut facts = BTreeSet::new();
     let spec = &resource["spec"];
     leaves("names", &spec["names"], &mut facts);
@@ -61,6 +62,18 @@ fn every_field_of_released_resources_is_still_there_with_its_type_and_default() 
         }
         schema(name, &version["schema"]["openAPIV3Schema"], &mut facts);
     }
+    facts
+}
+
+#[test]
+fn every_field_of_released_backups_and_schedules_is_still_there_with_its_type_and_default() {
+    nothing_is_missing(&folder(), "backup.txt", &facts_of_resource(Kind::Backup));
+    nothing_is_missing(&folder(), "schedule.txt", &facts_of_resource(Kind::Schedule));
+}
+
+#[test]
+fn every_field_of_released_resources_is_still_there_with_its_type_and_default() {
+    let mut facts = facts_of_resource(Kind::Cluster);
     // Where nothing is limited the operator asks for as much; written into the resource, this went above limits that people set.
     let asked = r#"{"cpu":"100m","memory":"256Mi"}"#;
     facts.insert(format!("v1alpha1.spec.resources.requests: default {asked}"));

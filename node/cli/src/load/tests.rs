@@ -1,7 +1,7 @@
 //! Loads of real files into sinks that keep, fail or answer nonsense.
 
 use std::collections::BTreeMap;
-use std::path::{Path, PathBuf};
+use std::path::Path;
 use std::sync::Mutex;
 
 use kotoba_proto::v1::{CreateEdge, CreateNode, Operation, node_ref, operation};

@@ -9,7 +9,7 @@ use serde_json::{Value, json};
 use super::{Secured, password};
 use crate::cypher::bolt::{Bolt, COMMIT, HELLO, LOGON, RUN, last_word, map};
 use crate::cypher::drivers::SKIPPED;
-use crate::cypher::http::{Answer, send};
+use crate::request::{Answer, send};
 use crate::wait::{ensure, run, until};
 
 /// Each writes, however little it looks like it.

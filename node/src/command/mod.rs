@@ -25,9 +25,9 @@ pub struct Cli {
 
 const EXAMPLES: &str = "\
 Examples:
-  kotoba dev                                           a cluster of three on this machine
-  kotoba shell                                         Cypher, with history and completion
-  kotoba status                                        is it fine?
+  kotoba dev                                           run a three-member cluster on this machine
+  kotoba shell                                         open an interactive Cypher shell
+  kotoba status                                        show the state of the cluster
   kotoba node create --label Person --property name=Ada --property born:int=1815
   kotoba node find --label Person --where name=Ada -o json
   kotoba edge create KNOWS 1125899906848398 1125899906851935 --property since:date=1833-06-05
@@ -38,7 +38,7 @@ Examples:
   kotoba backup create backups/
   kotoba bench mixed --clients 16 --duration-s 10
 
-Exit codes: 0 done, 1 refused or not found, 2 usage, 3 unreachable.";
+Exit codes: 0 success, 1 refused or not found, 2 usage error, 3 cluster unreachable.";
 
 #[derive(Debug, Subcommand)]
 pub enum Command {

@@ -47,32 +47,34 @@ type BackupGauge = (&'static str, &'static str, fn(&BackupSummary) -> Option<i64
 const BACKUP_GAUGES: [BackupGauge; 6] = [
     (
         "kotoba_backup_last_success_seconds",
-        "When the snapshot of the newest backup was taken",
+        "Unix time at which the snapshot of the newest backup was taken",
         |of| Some(of.last.as_ref()?.time.0.as_second()),
     ),
     (
         "kotoba_backup_last_bytes",
-        "What the newest backup takes in its store",
+        "Size of the newest backup in its store",
         |of| Some(of.last.as_ref()?.bytes),
     ),
     (
         "kotoba_backup_last_duration_seconds",
-        "How long the newest backup took",
+        "Duration of the newest backup",
         |of| Some(of.last.as_ref()?.seconds),
     ),
     (
         "kotoba_backup_due_seconds",
-        "From when on a scheduled backup is overdue",
+        "Unix time after which the next scheduled backup is overdue",
         |of| Some(of.due.as_ref()?.0.as_second()),
     ),
     (
         "kotoba_drill_last_success_seconds",
-        "When the newest drill passed",
+        "Unix time at which the newest successful drill finished",
         |of| Some(of.last_drill.as_ref()?.finished_at.0.as_second()),
     ),
-    ("kotoba_drill_due_seconds", "From when on a drill is overdue", |of| {
-        Some(of.drill_due.as_ref()?.0.as_second())
-    }),
+    (
+        "kotoba_drill_due_seconds",
+        "Unix time after which the next drill is overdue",
+        |of| Some(of.drill_due.as_ref()?.0.as_second()),
+    ),
 ];
 
 /// The operator's metrics. Cheap to update; encoded when they are asked for.
@@ -105,36 +107,51 @@ impl Default for Metrics {
 }
 
 impl Metrics {
+    /// Returns metrics of an imaginary cluster. Every metric has a sample, which shows its labels.
+    pub fn example() -> Self {
+        let metrics = Metrics::default();
+        let name = ClusterName {
+            namespace: "default".into(),
+            name: "example".into(),
+        };
+        metrics.pass_ended(&name, PassResult::Done, 0.0);
+        metrics.set_status(&name, &KotobaClusterStatus::default());
+        for gauge in &metrics.backups {
+            gauge.get_or_create(&labels(&name)).set(0);
+        }
+        metrics
+    }
+
     fn register(&self) {
         let mut registry = self.registry.lock().expect("nothing panics while it holds this lock");
         registry.register(
             "kotoba_operator_passes",
-            "Passes over a cluster, by result",
+            "Number of reconciliation passes, by result",
             self.passes.clone(),
         );
         registry.register(
             "kotoba_operator_pass_seconds",
-            "How long a pass takes",
+            "Duration of reconciliation passes",
             self.pass_seconds.clone(),
         );
         registry.register(
             "kotoba_operator_leading",
-            "1 in the replica that holds the lease",
+            "1 if this operator replica holds the lease and is therefore active, otherwise 0",
             self.leading.clone(),
         );
         registry.register(
             "kotoba_operator_pass_started_timestamp_seconds",
-            "When the running pass over a cluster began; 0 while none runs. Old: it is stuck",
+            "Unix time at which the running pass began, or 0 if none is running. An old value means that it is stuck",
             self.pass_started.clone(),
         );
         registry.register(
             "kotoba_cluster_last_observed_timestamp_seconds",
-            "When the database of a cluster last answered the operator",
+            "Unix time at which the database last answered the operator",
             self.last_observed.clone(),
         );
         registry.register(
             "kotoba_cluster_condition",
-            "A condition of a cluster: 1 True, 0 False, -1 Unknown",
+            "Status of a condition of the cluster: 1 for True, 0 for False, -1 for Unknown",
             self.conditions.clone(),
         );
         for ((name, help, _), gauge) in BACKUP_GAUGES.into_iter().zip(&self.backups) {

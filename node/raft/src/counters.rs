@@ -65,43 +65,43 @@ impl Counters {
     pub fn register(&self, registry: &mut Registry) {
         registry.register(
             "raft_log_fsync_seconds",
-            "Time of the log's commits, each of which is one sync of the disk",
+            "Duration of commits to the Raft log, each of which syncs the disk once",
             self.log_fsync.histogram(),
         );
         registry.register(
             "checkpoint_seconds",
-            "Time in which states were made durable",
+            "Duration of checkpoints, which make a replica's state file durable",
             self.checkpoint.histogram(),
         );
         let counts = [
             (
                 "raft_proposals",
-                "Commands that groups led here have applied",
+                "Number of commands that were applied by groups that this member led",
                 &self.proposals,
             ),
             (
                 "raft_log_written_bytes",
-                "Bytes of entries written to the log",
+                "Size of the entries written to the Raft log",
                 &self.log_bytes,
             ),
             (
                 "raft_leader_changes",
-                "Times that a replica here learnt of another leader of its group",
+                "Number of times that a replica on this member learned of a new leader of its group",
                 &self.leader_changes,
             ),
             (
                 "snapshots_sent",
-                "Snapshots that other members installed from here",
+                "Number of Raft snapshots that this member sent and another member installed",
                 &self.snapshots_sent,
             ),
             (
                 "snapshot_sent_bytes",
-                "Bytes of replicas that were sent to other members as snapshots",
+                "Amount of Raft snapshot data sent to other members",
                 &self.snapshot_bytes_sent,
             ),
             (
                 "snapshots_installed",
-                "Snapshots installed here",
+                "Number of Raft snapshots installed on this member",
                 &self.snapshots_installed,
             ),
         ];

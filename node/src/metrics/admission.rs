@@ -22,11 +22,19 @@ pub(super) fn register(registry: &mut Registry, admission: &Admission) {
         queued.get_or_create(&label).set(as_gauge(usage.queued));
         refused.get_or_create(&label).inc_by(usage.refused);
     }
-    registry.register("admission_used_ratio", "The part of a budget that requests hold", used);
-    registry.register("admission_queued", "Requests that wait for a budget", queued);
+    registry.register(
+        "admission_used_ratio",
+        "Fraction of the budget that requests currently hold",
+        used,
+    );
+    registry.register(
+        "admission_queued",
+        "Number of requests that are waiting for the budget",
+        queued,
+    );
     registry.register(
         "admission_refused",
-        "Requests that were refused because a budget was taken",
+        "Number of requests that were refused because the budget was exhausted",
         refused,
     );
 }

@@ -17,11 +17,11 @@ pub(super) fn register(registry: &mut Registry, running: &MemberRuntime) {
     gauge(
         registry,
         "local_replicas",
-        "Replicas of partitions on this member",
+        "Number of partition replicas on this member",
         as_gauge(replicas),
     );
     let newest = running.meta.view().ok().and_then(|view| events::newest(&view).ok());
-    let help = "Events since the founding: the position of the newest";
+    let help = "Number of cluster events since the cluster was created";
     registry.register("events", help, ConstCounter::new(newest.unwrap_or(0)));
     let observation = running.observed.borrow().clone();
     if let Some(observation) = observation {
@@ -39,47 +39,51 @@ fn members(registry: &mut Registry, catalogue: &Catalogue) {
     let (total, active) = (current.len(), count(&|member| member.health == Health::Alive));
     let settings = catalogue.settings.as_ref();
     let rows = [
-        ("total_nodes", "Members of the cluster", total),
-        ("active_nodes", "Members that are heard from", active),
+        ("total_nodes", "Number of members in the cluster", total),
+        ("active_nodes", "Number of members that are alive", active),
         (
             "suspected_nodes",
-            "Members that are silent",
+            "Number of members that have missed heartbeats and are suspected to have failed",
             count(&|member| member.health == Health::Suspected),
         ),
         (
             "failed_nodes",
-            "Members that have been silent for too long",
+            "Number of members that have been silent for longer than the failure timeout",
             count(&|member| member.health == Health::Failed),
         ),
         (
             "joining_nodes",
-            "Members that catch up before they hold replicas",
+            "Number of members that are joining the cluster and hold no replicas yet",
             count(&|member| member.state == MemberState::Joining),
         ),
         (
             "draining_nodes",
-            "Members that are drained",
+            "Number of members that are being drained",
             count(&|member| member.state == MemberState::Draining),
         ),
         (
             "gone_nodes",
-            "Members whose replicas are placed elsewhere, as they failed for too long",
+            "Number of members that have been failed for so long that their replicas are reassigned",
             count(&|member| member.gone),
         ),
         (
             "meta_voters",
-            "Members that vote in the meta group",
+            "Number of members that vote in the meta group",
             count(&|member| member.meta_voter),
         ),
-        ("partitions", "Partitions of the cluster", catalogue.partitions.len()),
+        (
+            "partitions",
+            "Number of partitions in the cluster",
+            catalogue.partitions.len(),
+        ),
         (
             "diverged_replicas",
-            "Replicas whose state is not that of their group, or is damaged, and that are not mended yet",
+            "Number of replicas that are damaged or differ from their group, and are not yet repaired",
             catalogue.diverged.len(),
         ),
         (
             "replication_factor",
-            "Replicas that each partition is to have",
+            "Number of replicas that each partition should have",
             settings.map_or(0, |settings| settings.replication_factor as usize),
         ),
     ];
@@ -89,7 +93,7 @@ fn members(registry: &mut Registry, catalogue: &Catalogue) {
     let score = if total == 0 { 0.0 } else { active as f64 / total as f64 };
     registry.register(
         "health_score",
-        "Part of the members that are heard from",
+        "Fraction of the members that are alive",
         ConstGauge::new(score),
     );
 }
@@ -103,13 +107,17 @@ fn moves(registry: &mut Registry, catalogue: &Catalogue) {
     let rows = [
         (
             "moves_open",
-            "Moves of replicas that have not ended",
+            "Number of replica moves that have not finished",
             catalogue.moves.len(),
         ),
-        ("moves_under_way", "Moves whose new replica catches up", under_way),
+        (
+            "moves_under_way",
+            "Number of moves whose new replica is catching up",
+            under_way,
+        ),
         (
             "balanced",
-            "1 when the replicas are where placement wants them",
+            "1 if all replicas are on the members that the placement assigns them to, otherwise 0",
             usize::from(catalogue.is_balanced()),
         ),
     ];
@@ -119,7 +127,7 @@ fn moves(registry: &mut Registry, catalogue: &Catalogue) {
     let finished = ConstCounter::new(catalogue.counters.moves_finished);
     registry.register(
         "moves_finished",
-        "Moves of replicas that have ended since the founding",
+        "Number of replica moves that have finished since the cluster was created",
         finished,
     );
 }
@@ -129,22 +137,22 @@ fn observed(registry: &mut Registry, status: &kotoba_proto::v1::GetStatusRespons
     let rows = [
         (
             "replication_healthy",
-            "1 when no member has failed and every partition has all its replicas in step; at the meta leader",
+            "1 if no member has failed and all replicas are up to date. Only the meta leader reports it",
             i64::from(replication.is_healthy),
         ),
         (
             "leaderless_partitions",
-            "Partitions without a leader; at the meta leader",
+            "Number of partitions without a leader. Only the meta leader reports it",
             i64::from(replication.leaderless_partitions),
         ),
         (
             "under_replicated_partitions",
-            "Partitions with fewer replicas in step than they are to have; at the meta leader",
+            "Number of partitions with too few up-to-date replicas. Only the meta leader reports it",
             i64::from(replication.under_replicated_partitions),
         ),
         (
             "quorum_critical_partitions",
-            "Partitions that one more loss stops; at the meta leader",
+            "Number of partitions that one more failure would stop. Only the meta leader reports it",
             as_gauge(replication.quorum_critical_partitions.len()),
         ),
     ];

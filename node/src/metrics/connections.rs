@@ -10,18 +10,18 @@ pub(super) fn register(registry: &mut Registry, clients: &Connections) {
     gauge(
         registry,
         "client_connections",
-        "Connections of clients",
+        "Number of open client connections",
         as_gauge(clients.open()),
     );
     gauge(
         registry,
         "client_connections_max",
-        "Connections of clients that are taken; more are refused",
+        "Maximum number of client connections; further connections are refused",
         as_gauge(clients.max()),
     );
     registry.register(
         "client_connections_refused",
-        "Connections of clients that were refused since the start",
+        "Number of client connections that were refused",
         ConstCounter::new(clients.refused()),
     );
 }
@@ -29,7 +29,7 @@ pub(super) fn register(registry: &mut Registry, clients: &Connections) {
 pub(super) fn register_certificate(registry: &mut Registry, certificates: &Certificates) {
     let expires = certificates.loaded().and_then(|loaded| loaded.expires);
     let end = expires.and_then(|end| end.duration_since(std::time::UNIX_EPOCH).ok());
-    let help = "When the certificate that clients see expires; 0 without one";
+    let help = "Unix time at which the certificate presented to clients expires, or 0 if there is none";
     gauge(
         registry,
         "certificate_expiry_timestamp_seconds",

@@ -9,22 +9,22 @@ pub(super) fn register(registry: &mut Registry, capacity: Reading) {
     let rows = [
         (
             "disk_size_bytes",
-            "Size of the file system that the data directory is on",
+            "Size of the file system that holds the data directory",
             as_gauge(capacity.total_bytes),
         ),
         (
             "disk_free_bytes",
-            "What the data of this member may still take, the ballast included",
+            "Disk space that this member can still use, including the space of its ballast file",
             as_gauge(capacity.available_bytes),
         ),
         (
             "disk_reserve_bytes",
-            "What is kept free: with less than that, clients' writes are refused",
+            "Disk space that is kept free; if less is available, client writes are refused",
             as_gauge(capacity.reserve_bytes),
         ),
         (
             "disk_full",
-            "1 while clients' writes are refused for want of room",
+            "1 while client writes are refused because the disk is full, otherwise 0",
             i64::from(capacity.is_short()),
         ),
     ];

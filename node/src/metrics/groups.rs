@@ -37,42 +37,42 @@ struct Column {
 const COLUMNS: [Column; 8] = [
     Column {
         name: "raft_leading",
-        help: "1 where the replica here leads its group",
+        help: "1 if the replica on this member leads its group, otherwise 0",
         value: |seen| Some(u64::from(leads(seen))),
     },
     Column {
         name: "raft_term",
-        help: "Term of the group, as its replica here knows it",
+        help: "Raft term of the group, as known to the replica on this member",
         value: |seen| Some(seen.term),
     },
     Column {
         name: "raft_last_log_index",
-        help: "Index of the last entry in the log here",
+        help: "Index of the last log entry of the replica on this member",
         value: |seen| Some(seen.last_log_index),
     },
     Column {
         name: "raft_applied_index",
-        help: "Index of the last entry applied here",
+        help: "Index of the last log entry that the replica on this member has applied",
         value: |seen| Some(seen.applied),
     },
     Column {
         name: "raft_durable_applied_index",
-        help: "Index up to which the state here survives a loss of power",
+        help: "Index of the last applied log entry whose effect is synced to the state file",
         value: |seen| Some(seen.durable_applied),
     },
     Column {
         name: "raft_follower_lag_entries",
-        help: "Entries that the slowest voter is behind; of leaders only",
+        help: "Number of log entries by which the slowest voter lags. Only the group's leader reports it",
         value: |seen| leads(seen).then(|| lag(seen, |replica| votes(seen, replica))),
     },
     Column {
         name: "raft_follower_silence_seconds",
-        help: "Since when the most silent voter was not heard from; of leaders only",
+        help: "Longest time since a voter last answered. Only the group's leader reports it",
         value: |seen| leads(seen).then(|| silence_s(seen)),
     },
     Column {
         name: "replica_stopped",
-        help: "1 where the replica here has stopped: its disk failed, or it is damaged",
+        help: "1 if the replica on this member has stopped because of a disk failure or damage, otherwise 0",
         value: |seen| Some(u64::from(seen.stopped.is_some())),
     },
 ];
@@ -104,7 +104,7 @@ fn lags(registry: &mut Registry, seen: &[GroupObservation]) {
     gauge(
         registry,
         "replication_lag_entries",
-        "Entries that the slowest voter of any partition led here is behind",
+        "Largest lag of a voter, in log entries, among the partitions that this member leads",
         as_gauge(voters.unwrap_or(0)),
     );
     let learners = led()
@@ -113,7 +113,7 @@ fn lags(registry: &mut Registry, seen: &[GroupObservation]) {
     gauge(
         registry,
         "move_lag_entries",
-        "Entries that the slowest new replica of any partition led here is behind",
+        "Largest lag of a move's new replica, in log entries, among the partitions that this member leads",
         as_gauge(learners.unwrap_or(0)),
     );
 }
@@ -123,14 +123,14 @@ fn sizes(registry: &mut Registry, groups: &Groups) {
     gauge(
         registry,
         "raft_log_file_bytes",
-        "Size of the log that all groups here share",
+        "Size of the Raft log, which all groups on this member share",
         as_gauge(sizes.log_bytes),
     );
     let states = sizes.state_bytes.into_iter().map(|(group, bytes)| (group, Some(bytes)));
     per_group(
         registry,
         "state_file_bytes",
-        "Size of the state of the replica here",
+        "Size of the state file of the replica on this member",
         states,
     );
 }

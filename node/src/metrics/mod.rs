@@ -49,9 +49,18 @@ impl Metrics {
     fn database(&self) -> Registry {
         let mut registry = Registry::with_prefix("kotoba");
         let version = vec![("version", env!("CARGO_PKG_VERSION"))];
-        registry.register("build", "The build that runs", Info::new(version));
+        registry.register(
+            "build",
+            "The version of the running program, in the label; the value is always 1",
+            Info::new(version),
+        );
         let ready = i64::from(self.process.ready().is_ok());
-        gauge(&mut registry, "ready", "1 when this member serves clients", ready);
+        gauge(
+            &mut registry,
+            "ready",
+            "1 if this member is ready to serve clients, otherwise 0",
+            ready,
+        );
         let capacity = self.process.space.reading();
         disk::register(&mut registry, capacity);
         connections::register(&mut registry, &self.client_connections);

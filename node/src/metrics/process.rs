@@ -18,28 +18,33 @@ pub(super) fn registry(begun: SystemTime) -> Registry {
     let start = ConstGauge::new(since_epoch.as_secs_f64());
     registry.register(
         "process_start_time_seconds",
-        "When the process began, since the epoch",
+        "Start time of the process, in seconds since the Unix epoch",
         start,
     );
     let read = |path| fs::read_to_string(path).unwrap_or_default();
     if let Some(bytes) = memory_bytes(&read("/proc/self/status"), "VmRSS:") {
-        let help = "Memory that the process occupies";
+        let help = "Resident memory of the process";
         gauge(&mut registry, "process_resident_memory_bytes", help, as_gauge(bytes));
     }
     if let Some(seconds) = cpu_seconds(&read("/proc/self/stat")) {
-        let help = "Processor time that the process took";
+        let help = "User and system CPU time that the process has used";
         registry.register("process_cpu_seconds", help, ConstCounter::new(seconds));
     }
     if let Ok(open) = fs::read_dir("/proc/self/fd") {
         // The one that is open to count them is not counted.
         let count = open.count().saturating_sub(1);
-        gauge(&mut registry, "process_open_fds", "Open files", as_gauge(count));
+        gauge(
+            &mut registry,
+            "process_open_fds",
+            "Number of open file descriptors",
+            as_gauge(count),
+        );
     }
     if let Some(most) = most_files(&read("/proc/self/limits")) {
         gauge(
             &mut registry,
             "process_max_fds",
-            "Most files that may be open",
+            "Maximum number of open file descriptors",
             as_gauge(most),
         );
     }

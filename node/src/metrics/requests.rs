@@ -88,28 +88,32 @@ impl Requests {
     pub(super) fn register(&self, registry: &mut Registry) {
         registry.register(
             "request_seconds",
-            "Time that calls of clients took, streams until their end",
+            "Duration of client requests; a streamed response is measured until it ends",
             self.seconds.clone(),
         );
         registry.register(
             "requests_failed",
-            "Calls of clients that ended with an error, by its gRPC code; of Bolt by Neo4j's",
+            "Number of failed client requests, by gRPC code, or by Neo4j code for Bolt and the Query API",
             self.failed.clone(),
         );
         registry.register(
             "operations_processed",
-            "Operations of clients that were applied",
+            "Number of write operations of the typed gRPC API that were applied",
             self.operations_processed.clone(),
         );
         registry.register(
             "operations_failed",
-            "Operations of clients that were refused, or whose outcome is not known",
+            "Number of write operations of the typed gRPC API that were refused or have an unknown outcome",
             self.operations_failed.clone(),
         );
-        registry.register("query_rows", "Rows sent to clients", self.query_rows.clone());
+        registry.register(
+            "query_rows",
+            "Number of result rows sent to clients",
+            self.query_rows.clone(),
+        );
         registry.register(
             "event_subscribers",
-            "Clients that follow events at this member",
+            "Number of clients that are subscribed to cluster events on this member",
             self.event_subscribers.clone(),
         );
     }

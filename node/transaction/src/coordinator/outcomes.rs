@@ -70,17 +70,17 @@ impl Outcomes {
     pub fn register(&self, registry: &mut Registry) {
         registry.register(
             "transactions",
-            "Attempts at transactions of this member's clients, by how they ended",
+            "Number of transaction attempts that this member coordinated, by outcome",
             self.ended.clone(),
         );
         registry.register(
             "transactions_retried",
-            "Attempts at transactions that follow one of the same request",
+            "Number of transaction attempts that were retries of an earlier attempt",
             self.retried.clone(),
         );
         registry.register(
             "transactions_shared",
-            "Attempts at transactions that shared their commit with others which came at the same moment",
+            "Number of transaction attempts that shared one commit with concurrent transactions",
             self.shared.clone(),
         );
     }

@@ -24,6 +24,9 @@ pub enum Command {
         #[arg(value_enum, default_value = "kotobaclusters")]
         kind: crate::crdgen::Kind,
     },
+    /// Print the resources and metrics as JSON, from which `make generate` writes docs/reference.
+    #[command(hide = true)]
+    Reference,
     /// Run the operator until it is told to stop.
     Run(RunArgs),
 }

@@ -29,6 +29,7 @@ pub mod platform;
 pub mod recipe;
 pub mod reclaim;
 pub mod reconcile;
+pub mod reference;
 pub mod refusal;
 pub mod run;
 pub mod status;

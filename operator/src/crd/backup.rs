@@ -30,34 +30,34 @@ pub struct KotobaBackupSpec {
     #[schemars(length(min = 1, max = 40), regex(pattern = r"^[a-z][-a-z0-9]*$"))]
     pub cluster: String,
 
-    /// Where the backup goes.
+    /// Where the backup is stored.
     pub store: Store,
 
-    /// The pod that makes it.
+    /// Options for the pod that makes the backup.
     #[serde(default)]
     pub job: JobOptions,
 }
 
-/// How far a backup is.
+/// The progress of a backup.
 #[derive(KubeSchema, Clone, Debug, Default, PartialEq, Deserialize, Serialize)]
 #[serde(rename_all = "camelCase")]
 pub struct KotobaBackupStatus {
-    /// The metadata.generation that the rest of the status speaks of.
+    /// The metadata.generation that this status describes.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub observed_generation: Option<i64>,
 
-    /// The backup, once it is written and was read back.
+    /// The backup, after it has been written and verified.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub backup: Option<BackupReport>,
 
-    /// Complete, and Failed.
+    /// The conditions Complete and Failed.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     #[schemars(length(max = 10))]
     #[x_kube(merge_strategy = ListMerge::Map(vec!["type".into()]))]
     pub conditions: Vec<Condition>,
 }
 
-/// Backups of a cluster at fixed times, how long they stay, and drills that prove them.
+/// A schedule of backups, their retention, and the drills that test them.
 #[derive(CustomResource, KubeSchema, Clone, Debug, Default, PartialEq, Deserialize, Serialize)]
 #[kube(
     group = "kotoba.dev",
@@ -83,74 +83,80 @@ pub struct KotobaBackupScheduleSpec {
     #[schemars(length(min = 1, max = 40), regex(pattern = r"^[a-z][-a-z0-9]*$"))]
     pub cluster: String,
 
-    /// Where the backups go.
+    /// Where the backups are stored.
     pub store: Store,
 
-    /// When, as in a CronJob; for example "0 3 * * *". No backup begins while the one before it runs.
+    /// When backups start, in the format of a CronJob, for example `0 3 * * *`. No backup starts while the previous one
+    /// is running.
     #[schemars(length(min = 1, max = 100))]
     pub schedule: String,
 
-    /// Of both schedules; for example Europe/Zurich. Default: that of Kubernetes.
+    /// Time zone of the backup and drill schedules, for example Europe/Zurich. Default: the time zone that Kubernetes
+    /// uses for CronJobs.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     #[schemars(length(min = 1, max = 100))]
     pub time_zone: Option<String>,
 
-    /// Begins no more backups and drills. Default false.
+    /// If true, no further backups or drills are started. Default false.
     #[serde(default)]
     pub suspend: bool,
 
-    /// Which backups of this schedule stay; the others are deleted behind a new one that was read back. Default: all stay.
+    /// Which backups of this schedule are kept. A backup is kept if either count or days applies to it. The others are
+    /// deleted after a new backup has been verified. By default, all backups are kept.
     #[serde(default)]
     pub keep: Keep,
 
-    /// A backup that is older is stale. Default 26; 170 where the schedule names days of the week, 746 where it names days of the
-    /// month.
+    /// Age in hours after which the newest backup counts as stale. The default is 26. It is 170 if the schedule names
+    /// days of the week, and 746 if it names days of the month.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     #[schemars(range(min = 1, max = 10000))]
     pub max_age_hours: Option<i32>,
 
-    /// Restores the newest backup into a scratch cluster, which is deleted afterwards. Default: no drills.
+    /// Schedules drills. A drill restores the newest backup into a temporary cluster, which is deleted afterwards. By
+    /// default there are no drills.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub drill: Option<Drill>,
 
-    /// The pods of backups and drills.
+    /// Options for the pods that run backups and drills.
     #[serde(default)]
     pub job: JobOptions,
 }
 
-/// A backup stays while either keeps it.
+/// A backup is kept if either field applies to it.
 #[derive(KubeSchema, Clone, Copy, Debug, Default, PartialEq, Deserialize, Serialize)]
 pub struct Keep {
-    /// The newest so many stay.
+    /// Number of most recent backups to keep.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     #[schemars(range(min = 1))]
     pub count: Option<i32>,
 
-    /// Those of so many days stay.
+    /// Number of days for which backups are kept.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     #[schemars(range(min = 1))]
     pub days: Option<i32>,
 }
 
-/// A restore for practice: one pod with a volume of its own.
+/// A test restore, which runs in one pod with its own volume.
 #[derive(KubeSchema, Clone, Debug, Default, PartialEq, Deserialize, Serialize)]
 #[serde(rename_all = "camelCase")]
 pub struct Drill {
-    /// When, as in a CronJob; for example "0 5 * * 0". None begins before the first backup.
+    /// When drills start, in the format of a CronJob, for example `0 5 * * 0`. No drill starts before the first backup
+    /// exists.
     #[schemars(length(min = 1, max = 100))]
     pub schedule: String,
 
-    /// Of its volume, as a Kubernetes quantity. Default: the disks of all members, divided by the replication factor.
+    /// Size of the drill's volume, as a Kubernetes quantity. Default: the total size of the members' disks, divided by
+    /// the replication factor.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     #[schemars(length(min = 1, max = 32))]
     pub storage_size: Option<String>,
 }
 
-/// What has come of a schedule.
+/// The results of a schedule.
 #[derive(KubeSchema, Clone, Debug, Default, PartialEq, Deserialize, Serialize)]
 #[serde(rename_all = "camelCase")]
 pub struct KotobaBackupScheduleStatus {
-    /// The metadata.generation that the rest of the status speaks of.
+    /// The metadata.generation that this status describes.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub observed_generation: Option<i64>,
 
@@ -158,7 +164,7 @@ pub struct KotobaBackupScheduleStatus {
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub last_backup: Option<BackupReport>,
 
-    /// Why the newest run has made no backup.
+    /// The reason why the most recent run made no backup.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub backup_failure: Option<String>,
 
@@ -166,11 +172,11 @@ pub struct KotobaBackupScheduleStatus {
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub last_drill: Option<BackupReport>,
 
-    /// Why the newest drill has not passed.
+    /// The reason why the most recent drill failed.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub drill_failure: Option<String>,
 
-    /// Ready (the runs are scheduled), BackupFresh and Restorable.
+    /// The conditions Ready, BackupFresh and Restorable. Ready means that the runs are scheduled.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     #[schemars(length(max = 10))]
     #[x_kube(merge_strategy = ListMerge::Map(vec!["type".into()]))]

@@ -7,7 +7,7 @@ use kube::KubeSchema;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
-/// Settings of the database. A change makes the pods anew, one at a time; what is left out has the database's default.
+/// Settings of the database. A change recreates the pods one at a time. An omitted setting has the database's default.
 #[derive(KubeSchema, Clone, Debug, Default, PartialEq, Eq, Deserialize, Serialize)]
 #[serde(rename_all = "camelCase")]
 #[x_kube(
@@ -15,27 +15,29 @@ use serde::{Deserialize, Serialize};
         .message("config.failureTimeoutMs (default 15000) must be at least heartbeatIntervalMs (default 1000) times maxMissedHeartbeats (default 3)")
 )]
 pub struct Config {
-    /// Longest time that a request of a client may take, in milliseconds. Default 30000.
+    /// Maximum duration of a client request, in milliseconds. Default 30000.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     #[schemars(range(min = 100, max = 86400000))]
     pub request_timeout_ms: Option<i64>,
 
-    /// Memory of a member, for caches and requests, in MiB. Default: three quarters of its memory limit, else 2048.
+    /// Memory that a member uses for caches and requests, in MiB. Default: three quarters of its memory limit, or 2048
+    /// if it has no limit.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     #[schemars(range(min = 256, max = 1048576))]
     pub memory_mib: Option<i64>,
 
-    /// Connections of clients that a member takes at a time. Default 16384.
+    /// Maximum number of client connections to one member. Default 16384.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     #[schemars(range(min = 1, max = 1000000))]
     pub max_connections: Option<i64>,
 
-    /// The HTTP port serves the console, Bolt over WebSocket and the Query API to all that reach it. Default false: only
-    /// to port-forwards.
+    /// If true, the HTTP port serves the console, Bolt over WebSocket and the Query API to every client that can reach
+    /// it. If false, they are available only through a port-forward. Default false.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub http_open_to_all: Option<bool>,
 
-    /// Web pages beside the console that may use Bolt over WebSocket and the Query API, for example https://app.example.com.
+    /// Origins of web pages, in addition to the console, that may use Bolt over WebSocket and the Query API, for
+    /// example https://app.example.com.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     #[schemars(
         length(max = 64),
@@ -43,23 +45,23 @@ pub struct Config {
     )]
     pub allowed_origins: Vec<String>,
 
-    /// What counts as one heartbeat when silence is judged, in milliseconds. Default 1000.
+    /// Length of one heartbeat interval for failure detection, in milliseconds. Default 1000.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     #[schemars(range(min = 10, max = 60000))]
     pub heartbeat_interval_ms: Option<i64>,
 
-    /// Silent for so many heartbeats: suspected. Default 3.
+    /// Number of missed heartbeats after which a member is suspected. Default 3.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     #[schemars(range(min = 1, max = 1000))]
     pub max_missed_heartbeats: Option<i64>,
 
-    /// Silent for so long: failed, in milliseconds. Default 15000.
+    /// Time without a heartbeat after which a member is marked as failed, in milliseconds. Default 15000.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     #[schemars(range(min = 1, max = 86400000))]
     pub failure_timeout_ms: Option<i64>,
 
-    /// Failed for so long: its partition copies are placed elsewhere, where enough members are left, in seconds; 0 is
-    /// never. Default 600.
+    /// Time after which the replicas of a failed member are reassigned to other members, if enough members remain, in
+    /// seconds. 0 disables this. Default 600.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     #[schemars(range(min = 0, max = 31536000))]
     pub replacement_after_s: Option<i64>,
@@ -69,32 +71,34 @@ pub struct Config {
     #[schemars(range(min = 1, max = 1048576))]
     pub state_cache_mib: Option<i64>,
 
-    /// Memory for the newest entries of the log, so that followers in step are not fed from the disk, in MiB. Default 64.
+    /// Memory for the newest Raft log entries, in MiB. The leader sends these entries to followers without reading the
+    /// disk. Default 64.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     #[schemars(range(min = 1, max = 1048576))]
     pub log_cache_mib: Option<i64>,
 
-    /// What a member may send of its partition copies when they are copied to another, in MiB a second. Default 64.
+    /// Maximum rate at which a member copies its replicas to other members, in MiB per second. Default 64.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     #[schemars(range(min = 1, max = 1048576))]
     pub snapshot_mib_per_s: Option<i64>,
 
-    /// How long old versions stay readable, in seconds; two minutes at least. Default 600.
+    /// How long old versions of the data remain readable, in seconds. They are kept for at least two minutes.
+    /// Default 600.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     #[schemars(range(min = 0, max = 31536000))]
     pub history_retention_s: Option<i64>,
 
-    /// In this time every partition copy is read whole once, in seconds; 0 is never. Default 86400.
+    /// Interval in which every replica is read completely to detect damage, in seconds. 0 disables this. Default 86400.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     #[schemars(range(min = 0, max = 31536000))]
     pub scrub_interval_s: Option<i64>,
 
-    /// Most rows that one query may answer. Default 10000000.
+    /// Maximum number of rows that one query may return. Default 10000000.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     #[schemars(range(min = 1))]
     pub query_max_rows: Option<i64>,
 
-    /// Memory of one query, in MiB. Default 64.
+    /// Maximum memory that one query may use, in MiB. Default 64.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     #[schemars(range(min = 48, max = 1048576))]
     pub query_memory_mib: Option<i64>,
@@ -104,7 +108,7 @@ pub struct Config {
     #[schemars(length(min = 1, max = 500))]
     pub log_filter: Option<String>,
 
-    /// How it is logged: Text, or Json for collectors. Default Text.
+    /// Format of the log: Text, or Json for log collectors. Default Text.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub log_format: Option<LogFormat>,
 }

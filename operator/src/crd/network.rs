@@ -7,15 +7,16 @@ use serde::{Deserialize, Serialize};
 
 use super::Metadata;
 
-/// The service that clients inside Kubernetes dial.
+/// The Service that clients inside Kubernetes connect to.
 #[derive(KubeSchema, Clone, Debug, Default, PartialEq, Deserialize, Serialize)]
 #[serde(rename_all = "camelCase")]
 pub struct ServiceOptions {
-    /// Its labels and annotations.
+    /// Labels and annotations of the Service.
     #[serde(default, skip_serializing_if = "Metadata::is_empty")]
     pub metadata: Metadata,
 
-    /// SingleStack, PreferDualStack or RequireDualStack; also for the service of spec.expose. Default SingleStack.
+    /// IP family policy of this Service and of the Service of spec.expose: SingleStack, PreferDualStack or
+    /// RequireDualStack. Default SingleStack.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub ip_family_policy: Option<IpFamilyPolicy>,
 }
@@ -41,12 +42,13 @@ impl IpFamilyPolicy {
 #[derive(KubeSchema, Clone, Debug, PartialEq, Deserialize, Serialize)]
 #[serde(rename_all = "camelCase")]
 pub struct NetworkPolicyOptions {
-    /// False leaves it out: then policies of your own must keep clients from port 7600. Default true.
+    /// If false, no NetworkPolicy is created, and your own policies must keep clients away from port 7600.
+    /// Default true.
     #[serde(default = "super::templates::yes")]
     pub enabled: bool,
 
-    /// The pods, namespaces and addresses that may dial the ports for clients and metrics, as in `from` of a NetworkPolicy. Default:
-    /// all. An empty list admits none, so that other policies decide.
+    /// The pods, namespaces and addresses that may connect to the client and metrics ports, written as in `from` of a
+    /// NetworkPolicy. An empty list admits no clients, so that other policies decide. By default, all are admitted.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     #[schemars(length(max = 64))]
     pub clients: Option<Vec<NetworkPolicyPeer>>,
@@ -69,11 +71,11 @@ impl Default for NetworkPolicyOptions {
         .message("Kubernetes does not limit a NodePort to expose.sourceRanges: use the type LoadBalancer, or a firewall and expose.openToAll")
 )]
 pub struct Expose {
-    /// LoadBalancer or NodePort. Default LoadBalancer.
+    /// Type of the Service: LoadBalancer or NodePort. Default LoadBalancer.
     #[serde(default, rename = "type")]
     pub type_: ExposeType,
 
-    /// The networks from which a load balancer takes connections, for example 203.0.113.0/24.
+    /// The networks from which the load balancer accepts connections, for example 203.0.113.0/24.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     #[schemars(
         length(max = 64),
@@ -81,17 +83,19 @@ pub struct Expose {
     )]
     pub source_ranges: Vec<String>,
 
-    /// Needed without sourceRanges and spec.access: every client that reaches the address can read, change and delete all data. Default false.
+    /// Confirms that every client that reaches the address may read, change and delete all data. It must be true unless
+    /// sourceRanges limits the clients or spec.access requires a login. Default false.
     #[serde(default)]
     pub open_to_all: bool,
 
-    /// The name or IP that status.connection.external gives clients. Default: that of the load balancer, or of a Kubernetes node.
+    /// The host name or IP address that is published in status.connection.external. Default: the address of the load
+    /// balancer, or of a Kubernetes node.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     #[schemars(length(max = 253), pattern(r"^[a-zA-Z0-9:._-]+$"))]
     pub host: Option<String>,
 
-    /// Sends connections only to members on the Kubernetes node that took them, which keeps the client's address for network
-    /// policies (externalTrafficPolicy: Local). Default false.
+    /// If true, a connection is sent only to members on the Kubernetes node that received it (externalTrafficPolicy:
+    /// Local). Network policies then see the client's own address. Default false.
     #[serde(default)]
     pub keep_client_address: bool,
 

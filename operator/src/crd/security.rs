@@ -7,7 +7,7 @@ use serde::{Deserialize, Serialize};
 
 #[derive(KubeSchema, Clone, Debug, Default, PartialEq, Deserialize, Serialize)]
 pub struct Tls {
-    /// The certificate that clients see, and whether they have to use TLS.
+    /// The certificate that is presented to clients, and whether clients must use TLS.
     #[serde(default)]
     pub clients: ClientsTls,
 }
@@ -15,18 +15,20 @@ pub struct Tls {
 #[derive(KubeSchema, Clone, Debug, Default, PartialEq, Deserialize, Serialize)]
 #[serde(rename_all = "camelCase")]
 pub struct ClientsTls {
-    /// Offered: only passwords need TLS. Required: every request does. Insecure: nothing does, for a mesh that encrypts by
-    /// itself. A port-forward never needs it. Default Offered.
+    /// Which requests must use TLS. With Offered, only requests with a password must. With Required, all requests must.
+    /// With Insecure, none must, which is meant for a service mesh that encrypts the traffic itself. A port-forward
+    /// never needs TLS. Default Offered.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub mode: Option<ClientTlsMode>,
 
-    /// A Secret of your own with tls.crt and tls.key, as cert-manager writes it. Default: the operator issues the certificate,
-    /// and renews it yearly.
+    /// Name of your own Secret with tls.crt and tls.key, as cert-manager writes it. By default, the operator issues the
+    /// certificate and renews it every year.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     #[schemars(length(min = 1, max = 253))]
     pub secret_name: Option<String>,
 
-    /// Host names and IP addresses for the operator's certificate, beside those of the services and pods.
+    /// Host names and IP addresses that the operator adds to its certificate, in addition to those of the Services and
+    /// pods.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     #[schemars(length(max = 32), inner(length(min = 1, max = 253)))]
     pub names: Vec<String>,
@@ -42,11 +44,13 @@ pub enum ClientTlsMode {
 
 #[derive(KubeSchema, Clone, Debug, Default, PartialEq, Deserialize, Serialize)]
 pub struct Access {
-    /// The role of clients that do not log in: None, Reader, Writer, Backup, or Admin, which opens the cluster to all. Default None.
+    /// The role of clients that do not log in: None, Reader, Writer, Backup or Admin. Admin opens the cluster to
+    /// everyone. Default None.
     #[serde(default)]
     pub anonymous: Role,
 
-    /// Beside admin, whose password is in the Secret NAME-admin. Users that were made with `kotoba user` are left alone.
+    /// Users in addition to admin, whose password is in the Secret NAME-admin. The operator does not change users that
+    /// were created with `kotoba user`.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     #[schemars(length(max = 64))]
     #[x_kube(merge_strategy = ListMerge::Map(vec!["name".into()]))]
@@ -58,19 +62,21 @@ pub struct Access {
 #[x_kube(validation = Rule::new("has(self.passwordSecret) || has(self.certificateSecret)")
     .message("a user needs passwordSecret or certificateSecret"))]
 pub struct User {
-    /// Letters, digits and -_.@
+    /// Name of the user. It starts with a letter or digit, and may also contain the characters `-_.@`.
     #[schemars(length(max = 63), regex(pattern = "^[A-Za-z0-9][-A-Za-z0-9_.@]*$"))]
     pub name: String,
 
-    /// Reader, Writer, Admin or Backup; None locks the user out.
+    /// Role of the user: Reader, Writer, Admin or Backup. None locks the user out.
     pub role: Role,
 
-    /// The Secret whose key `password` has the password, of 8 to 256 characters. For a new user the operator makes it if it is missing.
+    /// Name of the Secret whose key `password` holds the password, which must have 8 to 256 characters. For a new user,
+    /// the operator creates the Secret if it does not exist.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     #[schemars(length(min = 1, max = 253))]
     pub password_secret: Option<String>,
 
-    /// The Secret into which the operator writes a certificate for this user: tls.crt, tls.key, ca.crt.
+    /// Name of the Secret into which the operator writes a certificate for this user, with the keys tls.crt, tls.key
+    /// and ca.crt.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     #[schemars(length(min = 1, max = 253))]
     pub certificate_secret: Option<String>,
@@ -86,12 +92,13 @@ pub enum Role {
     Backup,
 }
 
-/// How the cluster is secured, as the database said last.
+/// The security settings that the database last reported.
 #[derive(KubeSchema, Clone, Debug, Default, PartialEq, Deserialize, Serialize)]
 #[serde(rename_all = "camelCase")]
 pub struct SecuritySummary {
-    /// Required: members speak only TLS with each other. Offered: not before all have certificates and the upgrade is finished.
-    /// Pending: a new cluster, which will require it.
+    /// Whether members require TLS from each other. Required means that they do. Offered means that they will after all
+    /// members have certificates and the upgrade is finished. Pending means that the cluster is new and will require
+    /// TLS.
     #[serde(default)]
     pub member_tls: MemberTls,
 
@@ -99,11 +106,11 @@ pub struct SecuritySummary {
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub anonymous: Option<Role>,
 
-    /// When the certificate that clients see expires.
+    /// When the certificate that is presented to clients expires.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub certificate_expires: Option<Time>,
 
-    /// The ConfigMap whose ca.crt clients trust.
+    /// Name of the ConfigMap whose key ca.crt holds the certificate authority that clients should trust.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub ca_config_map: Option<String>,
 }

@@ -96,9 +96,9 @@ fn quantity_schema() -> Value {
         .message("bootstrap.recovery cannot be added later: a backup is restored into a new cluster")
 )]
 pub struct KotobaClusterSpec {
-    /// Number of members (database processes, each with a disk of its own). Default 3. Raising it adds
-    /// members and moves partitions to them; lowering it moves everything off the members with the highest
-    /// numbers and removes them, one by one. Until a member is removed it is kept by raising the number again.
+    /// Number of members. A member is a database process with its own disk. Raising the number adds members and moves
+    /// partitions to them. Lowering it drains and removes the members with the highest pod numbers, one at a time.
+    /// Raising it again keeps a member that has not been removed yet. Default 3.
     #[serde(default = "default_replicas")]
     #[schemars(range(min = 1, max = 100))]
     pub replicas: i32,
@@ -112,14 +112,14 @@ pub struct KotobaClusterSpec {
     #[serde(default)]
     pub image_pull_policy: PullPolicy,
 
-    /// Copies kept of each partition, each on another member. Default 3, or the number of first members
-    /// where that is fewer. Cannot be changed later.
+    /// Number of replicas of each partition, each on a different member. It cannot be changed later. Default 3, or the
+    /// initial number of members if that is smaller.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     #[schemars(range(min = 1, max = 7))]
     pub replication_factor: Option<i32>,
 
-    /// Partitions the graph is divided into. Default 16, or 64 for a cluster that starts with nine members
-    /// or more. Cannot be changed later.
+    /// Number of partitions that the graph is divided into. It cannot be changed later. Default 16, or 64 if the
+    /// cluster starts with nine or more members.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     #[schemars(range(min = 1, max = 4096))]
     pub partitions: Option<i32>,
@@ -128,12 +128,12 @@ pub struct KotobaClusterSpec {
     #[serde(default)]
     pub storage: Storage,
 
-    /// CPU and memory of each member. A change is given to running pods where Kubernetes can do that (version 1.33 or
-    /// newer), else the pods are made anew, one at a time.
+    /// CPU and memory of each member. A change is applied to the running pods if Kubernetes can resize them (version
+    /// 1.33 or newer). Otherwise the pods are recreated one at a time.
     #[serde(default)]
     pub resources: Resources,
 
-    /// Settings of the database. A change makes the pods anew, one at a time.
+    /// Settings of the database. A change recreates the pods one at a time.
     #[serde(default)]
     pub config: Config,
 
@@ -141,7 +141,7 @@ pub struct KotobaClusterSpec {
     #[serde(default)]
     pub topology: Topology,
 
-    /// How pods are made anew when image, resources or settings change.
+    /// How pods are recreated when the image, the resources or the settings change.
     #[serde(default)]
     pub update: Update,
 
@@ -149,38 +149,39 @@ pub struct KotobaClusterSpec {
     #[serde(default)]
     pub replacement: Replacement,
 
-    /// Stops all pods and keeps their disks; false starts them again. Default false.
+    /// If true, all pods are stopped and their disks are kept. Setting it to false starts them again. Default false.
     #[serde(default)]
     pub suspend: bool,
 
-    /// Laid over the pod of each member: `metadata` and `spec` as in a Deployment's template; the member's container is named
-    /// kotoba. What the operator needs wins. A change makes the pods anew, one at a time, if the API server accepts such a pod.
+    /// Additions to the pod of each member, with `metadata` and `spec` as in the template of a Deployment. The member's
+    /// container is named kotoba. Values that the operator needs take precedence. A change recreates the pods one at a
+    /// time, provided that the API server accepts the new pod.
     #[serde(default, skip_serializing_if = "Map::is_empty")]
     #[schemars(schema_with = "free_object")]
     pub pod_template: Map<String, Value>,
 
-    /// The service that clients inside Kubernetes dial.
+    /// The Service that clients inside Kubernetes connect to.
     #[serde(default)]
     pub service: ServiceOptions,
 
-    /// A second service, for clients outside Kubernetes. Default: none.
+    /// A second Service, for clients outside Kubernetes. By default there is none.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub expose: Option<Expose>,
 
-    /// Which clients may dial the members.
+    /// The NetworkPolicy that controls which clients may connect to the members.
     #[serde(default)]
     pub network_policy: NetworkPolicyOptions,
 
-    /// Switches logins on: `access: {}` leaves only the user admin. Default: every client is admin. Taking it out again changes
-    /// nothing; `anonymous: Admin` opens the cluster.
+    /// Requires clients to log in. With `access: {}`, the only user is admin. By default, every client has the role
+    /// Admin without a login. Removing this field does not open the cluster again; set `anonymous: Admin` for that.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub access: Option<Access>,
 
-    /// TLS for clients. Every port offers it without this.
+    /// TLS settings for clients. Every port offers TLS even if this field is not set.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub tls: Option<Tls>,
 
-    /// The budget that lets only one member be evicted at a time.
+    /// The PodDisruptionBudget, which allows only one member to be evicted at a time.
     #[serde(default)]
     pub disruption_budget: DisruptionBudgetOptions,
 
@@ -188,26 +189,30 @@ pub struct KotobaClusterSpec {
     #[serde(default)]
     pub service_account: ServiceAccountOptions,
 
-    /// Where the data of a new cluster come from. Default: it begins empty, or with what its disks hold.
+    /// The source of a new cluster's data. By default, the cluster starts empty, or with the data on its existing
+    /// disks.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub bootstrap: Option<BootstrapOptions>,
 }
 
-/// How pods are made anew: one at a time, each when all others serve and every partition has all its copies.
+/// How pods are recreated: one at a time, and only while all other members serve and every partition has all its
+/// replicas.
 #[derive(KubeSchema, Clone, Debug, PartialEq, Deserialize, Serialize)]
 #[serde(rename_all = "camelCase")]
 pub struct Update {
-    /// Seconds for which a pod must have been ready before the next is stopped. Default 10.
+    /// Number of seconds for which a pod must have been ready before the next pod is stopped. Default 10.
     #[serde(default = "default_min_ready_seconds")]
     #[schemars(range(min = 0, max = 3600))]
     pub min_ready_seconds: i32,
 
-    /// Stops and changes no more pods; those that are made anew for another reason get the new template. Default false.
+    /// If true, the operator stops and changes no further pods. A pod that is recreated for another reason still gets
+    /// the new template. Default false.
     #[serde(default)]
     pub paused: bool,
 
-    /// When a new release begins to write its own formats, which closes the way back. Auto: when all pods have run it for
-    /// 24 hours. Manual: at `kotoba upgrade finish`. Changing it makes the pods anew. Default Auto.
+    /// When an upgrade is finished. The new release then writes its own formats, and a downgrade is no longer possible.
+    /// Auto finishes it after all pods have run the release for 24 hours. Manual waits for `kotoba upgrade finish`.
+    /// Changing this field recreates the pods. Default Auto.
     #[serde(default, skip_serializing_if = "Finalize::is_auto")]
     pub finalize: Finalize,
 }
@@ -240,12 +245,12 @@ impl Default for Update {
 #[derive(KubeSchema, Clone, Debug, PartialEq, Deserialize, Serialize)]
 #[serde(rename_all = "camelCase")]
 pub struct Replacement {
-    /// Manual: a person names the lost member in the annotation kotoba.dev/replace-member, or drains it. Automatic:
-    /// after some time another member takes its place. Default Manual.
+    /// With Manual, you name the lost member in the annotation kotoba.dev/replace-member, or drain it. With Automatic,
+    /// a new member replaces it after afterSeconds. Default Manual.
     #[serde(default)]
     pub mode: ReplacementMode,
 
-    /// Seconds that Automatic waits for the disk to come back. Default 1800.
+    /// Number of seconds that the mode Automatic waits for the disk to come back. Default 1800.
     #[serde(default = "default_replacement_seconds")]
     #[schemars(range(min = 60, max = 604800))]
     pub after_seconds: i32,
@@ -311,11 +316,11 @@ pub struct Storage {
     #[schemars(length(min = 1, max = 253))]
     pub storage_class_name: Option<String>,
 
-    /// Labels, annotations and attributes class of the volume claims. Cannot be changed later.
+    /// Labels, annotations and VolumeAttributesClass of the volume claims. They cannot be changed later.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub claim_template: Option<ClaimTemplate>,
 
-    /// What becomes of disks that are no longer used.
+    /// What happens to disks that are no longer used.
     #[serde(default)]
     pub reclaim: Reclaim,
 }
@@ -331,17 +336,17 @@ impl Default for Storage {
     }
 }
 
-/// What becomes of disks that are no longer used.
+/// What happens to disks that are no longer used.
 #[derive(KubeSchema, Clone, Debug, Default, PartialEq, Deserialize, Serialize)]
 #[serde(rename_all = "camelCase")]
 pub struct Reclaim {
-    /// The disk of a member that was removed: Retain or Delete. Default Retain. Such a disk is of no use to the
-    /// database any more; a retained one must be deleted by hand before its slot can be used again.
+    /// Whether the disk of a removed member is kept (Retain) or deleted (Delete). The database cannot use such a disk
+    /// again. You must delete a retained disk before a pod with the same name can be added. Default Retain.
     #[serde(default)]
     pub on_scale_in: ReclaimPolicy,
 
-    /// The disks of all members when the cluster is deleted: Retain or Delete. Default Retain. The operator deletes them when it
-    /// sees that the cluster is gone: while it does not work, or the cluster is paused, they stay.
+    /// Whether the disks of all members are kept (Retain) or deleted (Delete) when the cluster is deleted. The disks
+    /// are always kept if the operator is down at the deletion, or if the cluster is paused. Default Retain.
     #[serde(default)]
     pub on_cluster_delete: ReclaimPolicy,
 }
@@ -372,13 +377,14 @@ impl ReclaimPolicy {
         .message("resources.requests cannot be above resources.limits: lower the request, raise the limit, or name the limit alone, and as much is requested")
 )]
 pub struct Resources {
-    /// What the scheduler keeps free for a member. What is neither named here nor limited has its default, cpu 100m and memory
-    /// for the caches and 192Mi more, which makes 768Mi; of what is only limited, as much is requested.
+    /// The resources that the scheduler reserves for a member. If a resource has a limit but no request, the limit is
+    /// requested. If it has neither, the request is 100m for cpu, and the size of the caches plus 192Mi for memory,
+    /// which is 768Mi by default.
     #[serde(default)]
     #[schemars(extend("maxProperties" = 10, "additionalProperties" = quantity_schema()))]
     pub requests: BTreeMap<String, IntOrString>,
 
-    /// What a member may use at most. Default: no limit.
+    /// The maximum resources that a member may use. By default there is no limit.
     #[serde(default)]
     #[schemars(extend("maxProperties" = 10, "additionalProperties" = quantity_schema()))]
     pub limits: BTreeMap<String, IntOrString>,
@@ -393,8 +399,8 @@ pub struct Topology {
     #[schemars(length(min = 1, max = 317))]
     pub zone_key: String,
 
-    /// What happens to a pod that cannot be placed evenly: ScheduleAnyway or DoNotSchedule. Default
-    /// ScheduleAnyway, because DoNotSchedule places no pod at all where nodes have no zone label.
+    /// What happens to a pod that cannot be spread evenly over the zones: ScheduleAnyway or DoNotSchedule. With
+    /// DoNotSchedule, no pod is scheduled if the Kubernetes nodes have no zone label. Default ScheduleAnyway.
     #[serde(default)]
     pub when_unsatisfiable: WhenUnsatisfiable,
 }

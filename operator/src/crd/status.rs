@@ -14,32 +14,33 @@ pub const NOT_OBSERVED: i64 = -1;
 #[derive(KubeSchema, Clone, Debug, Default, PartialEq, Deserialize, Serialize)]
 #[serde(rename_all = "camelCase")]
 pub struct KotobaClusterStatus {
-    /// The metadata.generation that the rest of the status speaks of.
+    /// The metadata.generation that this status describes.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub observed_generation: Option<i64>,
 
-    /// When the database last answered for itself. Old: what is said of members may be out of date.
+    /// When the database last answered the operator. If this time is old, the information about members may be out of
+    /// date.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub last_observed_time: Option<Time>,
 
-    /// The database's own id, written once when it is initialized.
+    /// The id of the database. It is written once, when the database is initialized.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     #[schemars(length(max = 64))]
     pub cluster_id: Option<String>,
 
-    /// How applications connect.
+    /// The addresses that applications connect to.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub connection: Option<Connection>,
 
-    /// TLS and access.
+    /// The state of TLS and access control.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub security: Option<SecuritySummary>,
 
-    /// Pods that exist.
+    /// Number of pods that exist.
     #[serde(default)]
     pub replicas: i32,
 
-    /// Pods that serve clients.
+    /// Number of pods that serve clients.
     #[serde(default)]
     pub ready_replicas: i32,
 
@@ -51,41 +52,43 @@ pub struct KotobaClusterStatus {
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub leader: Option<String>,
 
-    /// Image of the pods while spec.image is empty: the operator's own default when it first saw the cluster. It is kept, so
-    /// that an operator with another default restarts no pod, and so that spec.image can be taken back.
+    /// The image that is used while spec.image is not set. It is the operator's default at the time when the operator
+    /// first saw the cluster. It is recorded so that an operator with another default restarts no pods, and so that
+    /// spec.image can be removed again.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     #[schemars(length(max = 500))]
     pub default_image: Option<String>,
 
-    /// One entry per slot (pod name).
+    /// One entry for each pod name.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     #[schemars(length(max = 200))]
     #[x_kube(merge_strategy = ListMerge::Map(vec!["slot".into()]))]
     pub members: Vec<MemberSummary>,
 
-    /// The partitions in numbers.
+    /// Counts of the partitions, by state.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub partitions: Option<PartitionSummary>,
 
-    /// Whether spec.image can still be taken back to the release before.
+    /// The state of the last upgrade, including whether spec.image can still be set back to the previous release.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub upgrade: Option<UpgradeSummary>,
 
-    /// Members that the operator takes out of the database: noted before the first step of it, so that after any
-    /// crash a drain of the operator, which an edit may take back, is told from one that a person asked for.
+    /// Ids of the members that the operator is removing. They are recorded before the first step. After a crash, the
+    /// operator can thus distinguish its own drains, which an edit of the spec can cancel, from drains that a user
+    /// requested.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     #[schemars(length(max = 200))]
     pub leaving: Vec<i64>,
 
-    /// What is being done now, and what it waits for. Absent when nothing is.
+    /// The operation in progress, and what it is waiting for. It is absent if there is no operation.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub operation: Option<Operation>,
 
-    /// How far the founding of the database is.
+    /// The progress of the database's initialization.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub bootstrap: Option<Bootstrap>,
 
-    /// How far the restore of a backup is, where the cluster began with one.
+    /// The progress of the restore, if the cluster was created from a backup.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub recovery: Option<RecoveryStatus>,
 
@@ -93,7 +96,7 @@ pub struct KotobaClusterStatus {
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub backups: Option<BackupSummary>,
 
-    /// Answers to "is it fine?", one per question.
+    /// The conditions that describe the health of the cluster, such as Ready, Available and Degraded.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     #[schemars(length(max = 30))]
     #[x_kube(merge_strategy = ListMerge::Map(vec!["type".into()]))]
@@ -110,12 +113,14 @@ pub struct Connection {
     /// HOST:PORT for gRPC clients and the command line inside Kubernetes.
     pub grpc: String,
 
-    /// The gRPC address of each member. A client that is given all of them asks the leaders directly.
+    /// The gRPC address of each member. A client that is given all addresses sends its requests directly to the
+    /// leaders.
     #[serde(default)]
     #[schemars(length(max = 200))]
     pub members: Vec<String>,
 
-    /// The ConfigMap that holds these addresses as variables, for `envFrom`. Absent where another object has its name.
+    /// Name of the ConfigMap that holds these addresses as environment variables, for `envFrom`. It is absent if
+    /// another object already has that name.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub config_map: Option<String>,
 
@@ -140,44 +145,46 @@ pub struct MemberSummary {
     /// The pod's name.
     pub slot: String,
 
-    /// The database's id of the member; never used twice. Absent before the member has joined.
+    /// The id of the member, which is never reused. It is absent until the member has joined.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub member_id: Option<i64>,
 
-    /// Uid of the pod that runs it.
+    /// UID of the pod that runs the member.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub pod_uid: Option<String>,
 
-    /// The id on the disk; another one in the same slot is another member.
+    /// The id that is stored on the disk. A different id under the same pod name means a different member.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub disk_id: Option<String>,
 
-    /// Zone of the Kubernetes node it runs on.
+    /// Zone of the Kubernetes node that the pod runs on.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub zone: Option<String>,
 
-    /// Where the member is in its life: Pending (no process, no member), Unassigned (empty disk, not taken in),
-    /// Joining, Active, Draining, Removed (its disk is of no use any more), Lost (empty disk where a member with data
-    /// was), Foreign (disk of another cluster), Unknown (the database did not answer).
+    /// The state of the member, normally Joining, Active or Draining. Pending means that there is no process and no
+    /// member yet. Unassigned means that the disk is empty and the process has not been added to the cluster. Removed
+    /// means that the disk belongs to a removed member. Lost means that the disk is empty although it should hold a
+    /// member's data. Foreign means that the disk belongs to another cluster. Unknown means that the database did not
+    /// answer.
     pub state: MemberState,
 
-    /// Whether the rest of the database hears from it: Alive, Suspected, Failed, Unknown.
+    /// The health of the member, as the other members see it: Alive, Suspected, Failed or Unknown.
     pub health: Health,
 
-    /// Since when the operator has seen this member in this state here.
+    /// When the operator first saw the member in this state.
     #[serde(default, skip_serializing_if = "Option::is_none")]
-    #[schemars(extend("description" = "Since when the operator has seen this member in this state here."))]
+    #[schemars(extend("description" = "When the operator first saw the member in this state."))]
     pub since: Option<Time>,
 
-    /// Why Kubernetes did not give this pod other CPU and memory where it runs; it is made anew instead.
+    /// The reason why Kubernetes did not change the CPU and memory of the running pod. The pod is recreated instead.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub resize_refused: Option<String>,
 
-    /// Partition copies on it.
+    /// Number of partition replicas on the member.
     #[serde(default)]
     pub replicas: i32,
 
-    /// Partitions it leads.
+    /// Number of partitions that the member leads.
     #[serde(default)]
     pub leaders: i32,
 }
@@ -211,19 +218,19 @@ pub enum Health {
     Unknown,
 }
 
-/// The partitions in numbers.
+/// Counts of the partitions, by state.
 #[derive(KubeSchema, Clone, Debug, Default, PartialEq, Eq, Deserialize, Serialize)]
 #[serde(rename_all = "camelCase")]
 pub struct PartitionSummary {
-    /// Partitions the graph is divided into.
+    /// Number of partitions that the graph is divided into.
     pub total: i32,
-    /// With fewer copies than the replication factor.
+    /// Number of partitions with fewer replicas than the replication factor.
     pub under_replicated: i32,
-    /// Without a leader: their part of the graph cannot be read or written.
+    /// Number of partitions without a leader. Their part of the graph cannot be read or written.
     pub no_leader: i32,
-    /// Moves that are open.
+    /// Number of replica moves that have not finished.
     pub moving: i32,
-    /// Partitions that one more loss would stop.
+    /// The partitions that would stop if one more replica failed.
     #[serde(default)]
     #[schemars(length(max = 4096))]
     pub quorum_critical: Vec<i32>,
@@ -235,7 +242,8 @@ pub struct PartitionSummary {
 pub struct UpgradeSummary {
     /// The format level that the members write.
     pub level: i64,
-    /// False once the upgrade is finished: a pod of an older image does not start then.
+    /// Whether a downgrade is still possible. After the upgrade is finished, this is false, and a pod with an older
+    /// image does not start.
     pub can_go_back: bool,
     /// What the upgrade waits for, and what finishes it.
     pub message: String,
@@ -245,49 +253,49 @@ pub struct UpgradeSummary {
 #[derive(KubeSchema, Clone, Debug, PartialEq, Deserialize, Serialize)]
 #[serde(rename_all = "camelCase")]
 pub struct Operation {
-    /// What kind of change it is.
+    /// The kind of operation.
     #[serde(rename = "type")]
     pub type_: OperationType,
 
-    /// The step it is at.
+    /// The current step of the operation.
     pub phase: String,
 
-    /// The pod that the step is about.
+    /// The pod that the current step applies to.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub target: Option<String>,
 
-    /// What is left to do, in order.
+    /// The remaining steps, in order.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     #[schemars(length(max = 20))]
     pub plan: Vec<String>,
 
-    /// Editing the spec back takes it back.
+    /// True if reverting the change to the spec cancels the operation.
     #[serde(default)]
     pub cancellable: bool,
 
-    /// What it waits for.
+    /// What the operation is waiting for.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub blocked_by: Option<BlockedBy>,
 
-    /// When it began.
-    #[schemars(extend("description" = "When it began."))]
+    /// When the operation began.
+    #[schemars(extend("description" = "When the operation began."))]
     pub started_at: Time,
 
-    /// How far it is.
+    /// The progress of the operation, counted in pods, members, replicas or volumes.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub progress: Option<Progress>,
 
-    /// When `progress.done` last grew. When it has not for ten minutes, and no person has to act first, the condition
-    /// Progressing has the reason Stalled.
+    /// When progress.done last increased. If it has not increased for ten minutes, and the operation is not waiting for
+    /// a user, the condition Progressing has the reason Stalled.
     #[serde(default, skip_serializing_if = "Option::is_none")]
-    #[schemars(extend("description" = "When progress.done last grew. When it has not for ten minutes, and nobody has to act first, the condition Progressing has the reason Stalled."))]
+    #[schemars(extend("description" = "When progress.done last increased. If it has not increased for ten minutes, and the operation is not waiting for a user, the condition Progressing has the reason Stalled."))]
     pub progressed_at: Option<Time>,
 
-    /// Partition moves that run.
+    /// Number of replica moves that have not finished.
     #[serde(default)]
     pub moves_open: i32,
 
-    /// Partition moves that the database has finished since it last started a rebalance.
+    /// Number of replica moves that have finished since the database last started a rebalance.
     #[serde(default)]
     pub moves_finished: i64,
 }
@@ -296,9 +304,9 @@ pub struct Operation {
 #[derive(KubeSchema, Clone, Copy, Debug, Default, PartialEq, Eq, Deserialize, Serialize)]
 #[serde(rename_all = "camelCase")]
 pub struct Progress {
-    /// Never sinks while the operation lasts.
+    /// Number of completed items. It never decreases during an operation.
     pub done: i32,
-    /// Grows when an edit, or a setback, gives the operation more to do.
+    /// Total number of items. It increases if an edit or a failure adds work to the operation.
     pub total: i32,
 }
 
@@ -319,23 +327,24 @@ pub enum OperationType {
 #[derive(KubeSchema, Clone, Debug, PartialEq, Eq, Deserialize, Serialize)]
 #[serde(rename_all = "camelCase")]
 pub struct BlockedBy {
-    /// The rule that holds it back.
+    /// The name of the rule that blocks the operation.
     pub predicate: String,
-    /// What to do, where a person has to.
+    /// What you need to do, if the operation is waiting for you.
     pub message: String,
 }
 
-/// How far the founding of the database is.
+/// The progress of the database's initialization.
 #[derive(KubeSchema, Clone, Debug, PartialEq, Eq, Deserialize, Serialize)]
 #[serde(rename_all = "camelCase")]
 pub struct Bootstrap {
-    /// Started: the founding was asked for. Done: the database answered with its id.
+    /// Started means that the operator has requested the initialization. Done means that the database has answered with
+    /// its id.
     pub state: BootstrapState,
 
-    /// Uid of the pod that was asked to found the database.
+    /// UID of the pod that was asked to initialize the database.
     pub seed_pod_uid: String,
 
-    /// The id it was asked to found.
+    /// The cluster id that the pod was asked to use.
     pub cluster_id: String,
 }
 

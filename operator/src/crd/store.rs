@@ -8,17 +8,18 @@ use serde::{Deserialize, Serialize};
 
 use super::Metadata;
 
-/// Where backups lie: a bucket, or a volume.
+/// Where backups are stored: in a bucket or on a volume.
 #[derive(KubeSchema, Clone, Debug, Default, PartialEq, Deserialize, Serialize)]
 #[serde(rename_all = "camelCase")]
 #[x_kube(validation = Rule::new("has(self.url) != has(self.claimName)").message("a store has either url or claimName"))]
 pub struct Store {
-    /// s3://BUCKET/PREFIX. Several clusters may share it.
+    /// The location in an S3 bucket, as s3://BUCKET/PREFIX. Several clusters may share a location. Set either url or
+    /// claimName.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     #[schemars(length(max = 1000), regex(pattern = r"^s3://[A-Za-z0-9._-]+(/.*)?$"))]
     pub url: Option<String>,
 
-    /// The S3 server, where it is not Amazon's; for example https://s3.example:9000.
+    /// URL of the S3 server, if it is not Amazon S3, for example https://s3.example:9000.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     #[schemars(length(max = 1000), regex(pattern = r"^https?://[^ ]+$"))]
     pub endpoint: Option<String>,
@@ -28,17 +29,18 @@ pub struct Store {
     #[schemars(length(min = 1, max = 100))]
     pub region: Option<String>,
 
-    /// A Secret with the keys AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY. Default: the identity of job.serviceAccountName.
+    /// Name of a Secret with the keys AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY. By default, the cloud identity of
+    /// job.serviceAccountName is used.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     #[schemars(length(min = 1, max = 253))]
     pub secret: Option<String>,
 
-    /// A ConfigMap whose key ca.crt has one more certificate authority to trust for the endpoint.
+    /// Name of a ConfigMap whose key ca.crt holds an additional certificate authority to trust for the endpoint.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     #[schemars(length(min = 1, max = 253))]
     pub ca_config_map: Option<String>,
 
-    /// A PersistentVolumeClaim, in place of a bucket.
+    /// Name of a PersistentVolumeClaim that holds the backups instead of a bucket.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     #[schemars(length(min = 1, max = 253))]
     pub claim_name: Option<String>,
@@ -48,20 +50,22 @@ pub struct Store {
 #[derive(KubeSchema, Clone, Debug, Default, PartialEq, Deserialize, Serialize)]
 #[serde(rename_all = "camelCase")]
 pub struct JobOptions {
-    /// For a cloud identity. Default: the account of the members, which has no rights.
+    /// The ServiceAccount of the pod, for example one with a cloud identity. Default: the ServiceAccount of the
+    /// members, which has no permissions.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     #[schemars(length(min = 1, max = 253))]
     pub service_account_name: Option<String>,
 
-    /// Its labels and annotations.
+    /// Labels and annotations of the pod.
     #[serde(default, skip_serializing_if = "Metadata::is_empty")]
     pub metadata: Metadata,
 
-    /// Its CPU and memory. Default: requests of 100m and 256Mi; for a drill, as a member.
+    /// CPU and memory of the pod. By default, it requests 100m of CPU and 256Mi of memory, and a drill gets the
+    /// resources of a member.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub resources: Option<ResourceRequirements>,
 
-    /// After so many hours a run is ended as failed. Default 24.
+    /// Number of hours after which a run is stopped and counts as failed. Default 24.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     #[schemars(range(min = 1, max = 720))]
     pub deadline_hours: Option<i32>,
@@ -75,27 +79,27 @@ pub struct BackupReport {
     pub id: String,
     /// The id of the cluster that was backed up.
     pub cluster_id: String,
-    /// When its snapshot was taken.
-    #[schemars(extend("description" = "When its snapshot was taken."))]
+    /// When the snapshot of the backup was taken.
+    #[schemars(extend("description" = "When the snapshot of the backup was taken."))]
     pub time: Time,
     /// When the run ended.
     #[schemars(extend("description" = "When the run ended."))]
     pub finished_at: Time,
-    /// How long the run took.
+    /// Duration of the run, in seconds.
     pub seconds: i64,
-    /// What the backup takes in its store.
+    /// Size of the backup in its store, in bytes.
     pub bytes: i64,
-    /// Nodes of the graph.
+    /// Number of nodes in the backup.
     pub nodes: i64,
-    /// Relationships of the graph.
+    /// Number of relationships in the backup.
     pub relationships: i64,
 }
 
 /// Where the data of a new cluster come from.
 #[derive(KubeSchema, Clone, Debug, Default, PartialEq, Deserialize, Serialize)]
 pub struct BootstrapOptions {
-    /// The cluster begins with the graph of a backup, and serves no client before. It cannot be added later, and changes nothing
-    /// once it is done.
+    /// Restores a backup into the new cluster. The cluster serves no clients until the restore has finished. This field
+    /// cannot be added later, and has no effect after the restore.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub recovery: Option<Recovery>,
 }
@@ -104,7 +108,7 @@ pub struct BootstrapOptions {
 #[derive(KubeSchema, Clone, Debug, Default, PartialEq, Deserialize, Serialize)]
 #[serde(rename_all = "camelCase")]
 pub struct Recovery {
-    /// Where the backup lies.
+    /// Where the backup is stored.
     pub store: Store,
 
     /// The id of the backup. Default: latest.
@@ -112,12 +116,12 @@ pub struct Recovery {
     #[schemars(length(min = 1, max = 64))]
     pub backup: Option<String>,
 
-    /// The id of the cluster that was backed up, where the store has backups of several.
+    /// The id of the cluster that was backed up. It is needed if the store holds backups of several clusters.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     #[schemars(length(min = 1, max = 256))]
     pub cluster_id: Option<String>,
 
-    /// The pod that restores.
+    /// Options for the pod that restores the backup.
     #[serde(default)]
     pub job: JobOptions,
 }
@@ -126,15 +130,16 @@ pub struct Recovery {
 #[derive(KubeSchema, Clone, Debug, Default, PartialEq, Deserialize, Serialize)]
 #[serde(rename_all = "camelCase")]
 pub struct RecoveryStatus {
-    /// Pending, Loading, Indexing, Failed (the digests differ) or Done.
+    /// The state of the restore: Pending, Loading, Indexing, Failed or Done. Failed means that the digests of the
+    /// restored data and of the backup differ.
     pub state: RecoveryState,
     /// The id of the backup, once it is chosen.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub backup: Option<String>,
-    /// Objects of the backup that are not loaded yet.
+    /// Number of objects of the backup that have not been loaded yet.
     #[serde(default)]
     pub objects_left: i32,
-    /// All of this in words.
+    /// A readable description of the state.
     pub message: String,
 }
 
@@ -155,15 +160,15 @@ pub struct BackupSummary {
     /// The newest backup.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub last: Option<BackupReport>,
-    /// From when on a scheduled backup is overdue.
+    /// The time after which the next scheduled backup is overdue.
     #[serde(default, skip_serializing_if = "Option::is_none")]
-    #[schemars(extend("description" = "From when on a scheduled backup is overdue."))]
+    #[schemars(extend("description" = "The time after which the next scheduled backup is overdue."))]
     pub due: Option<Time>,
     /// The newest drill that passed.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub last_drill: Option<BackupReport>,
-    /// From when on a drill is overdue.
+    /// The time after which the next drill is overdue.
     #[serde(default, skip_serializing_if = "Option::is_none")]
-    #[schemars(extend("description" = "From when on a drill is overdue."))]
+    #[schemars(extend("description" = "The time after which the next drill is overdue."))]
     pub drill_due: Option<Time>,
 }

@@ -6,15 +6,15 @@ use kube::KubeSchema;
 use schemars::{Schema, SchemaGenerator, json_schema};
 use serde::{Deserialize, Serialize};
 
-/// Labels and annotations; those of the operator win.
+/// Additional labels and annotations. If the operator sets the same key, its value takes precedence.
 #[derive(KubeSchema, Clone, Debug, Default, PartialEq, Eq, Deserialize, Serialize)]
 pub struct Metadata {
-    /// Added to the labels of the object.
+    /// Labels that are added to the object. The operator's own labels take precedence.
     #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
     #[schemars(extend("maxProperties" = 64))]
     pub labels: BTreeMap<String, String>,
 
-    /// Added to the annotations of the object.
+    /// Annotations that are added to the object. The operator's own annotations take precedence.
     #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
     #[schemars(extend("maxProperties" = 64))]
     pub annotations: BTreeMap<String, String>,
@@ -29,7 +29,7 @@ impl Metadata {
 /// The ServiceAccount of the members.
 #[derive(KubeSchema, Clone, Debug, Default, PartialEq, Deserialize, Serialize)]
 pub struct ServiceAccountOptions {
-    /// Its labels and annotations, for example of a cloud identity.
+    /// Labels and annotations of the ServiceAccount, for example those of a cloud identity.
     #[serde(default, skip_serializing_if = "Metadata::is_empty")]
     pub metadata: Metadata,
 }
@@ -38,11 +38,11 @@ pub struct ServiceAccountOptions {
 #[derive(KubeSchema, Clone, Debug, Default, PartialEq, Deserialize, Serialize)]
 #[serde(rename_all = "camelCase")]
 pub struct ClaimTemplate {
-    /// Its labels and annotations.
+    /// Labels and annotations of each volume claim.
     #[serde(default, skip_serializing_if = "Metadata::is_empty")]
     pub metadata: Metadata,
 
-    /// Its VolumeAttributesClass (Kubernetes 1.34 or newer).
+    /// The VolumeAttributesClass of each volume claim. It requires Kubernetes 1.34 or newer.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     #[schemars(length(min = 1, max = 253))]
     pub volume_attributes_class_name: Option<String>,
@@ -51,7 +51,8 @@ pub struct ClaimTemplate {
 /// The PodDisruptionBudget of the members.
 #[derive(KubeSchema, Clone, Debug, PartialEq, Deserialize, Serialize)]
 pub struct DisruptionBudgetOptions {
-    /// False leaves it out: then draining Kubernetes nodes may stop a majority at once. Default true.
+    /// If false, no PodDisruptionBudget is created, and draining Kubernetes nodes may stop a majority of the members at
+    /// once. Default true.
     #[serde(default = "yes")]
     pub enabled: bool,
 }

@@ -1,37 +1,38 @@
 #!/usr/bin/env bash
-# Writes the generated files (the CRDs, the table of settings), or with --check says which differ from what the code gives.
+# Writes the generated files: the CRDs, docs/settings.md and docs/reference. With --check it writes nothing, and fails if one
+# of them is stale.
+#
+# KOTOBA_BUILT names a folder that already holds kotoba, kotoba-operator and kubectl-kotoba. The tests build them with other
+# features than `cargo build` does, so building them again here would compile all dependencies a second time.
 set -euo pipefail
 cd "$(dirname "$0")/.."
 
-crds=(kotobaclusters kotobabackups kotobabackupschedules)
-settings=docs/settings.md
+built=${KOTOBA_BUILT:-}
+if [[ -z $built ]]; then
+  cargo build --quiet --locked --bin kotoba --bin kotoba-operator --bin kubectl-kotoba
+  built=${CARGO_TARGET_DIR:-target}/debug
+fi
+
+# The files are first written to this folder, under the paths that they have in the checkout.
 fresh=$(mktemp -d)
 trap 'rm -rf "$fresh"' EXIT
-# run PROGRAM ARGUMENTS...: as it lies in KOTOBA_BUILT, where it was just built, else as cargo builds it. Features are not the
-# same there and with tests, so that all dependencies would be compiled twice.
-run() {
-  case ${KOTOBA_BUILT:-} in
-    "") cargo run --quiet --locked --bin "$1" -- "${@:2}" ;;
-    *) "$KOTOBA_BUILT/$1" "${@:2}" ;;
-  esac
-}
-for crd in "${crds[@]}"; do run kotoba-operator crd "$crd" > "$fresh/$crd"; done
-run kotoba config --table > "$fresh/settings"
+mkdir -p "$fresh"/{crds,charts/kotoba-operator/crds-source,docs}
 
-# same FILE FRESH
-same() { diff -u "$1" "$fresh/$2" || { echo "$1 is not what the code gives: run 'make fix'" >&2; exit 1; }; }
+for crd in kotobaclusters kotobabackups kotobabackupschedules; do
+  "$built/kotoba-operator" crd "$crd" > "$fresh/crds/$crd.yaml"
+done
+cp "$fresh"/crds/* "$fresh/charts/kotoba-operator/crds-source"
+"$built/kotoba" config --table > "$fresh/docs/settings.md"
+python3 -B scripts/reference/main.py "$built" "$fresh/docs/reference"
 
-if [[ "${1:-}" == --check ]]; then
-  for crd in "${crds[@]}"; do
-    same "crds/$crd.yaml" "$crd"
-    same "charts/kotoba-operator/crds-source/$crd.yaml" "$crd"
-  done
-  same "$settings" settings
-else
-  mkdir -p charts/kotoba-operator/crds-source
-  for crd in "${crds[@]}"; do
-    cp "$fresh/$crd" "crds/$crd.yaml"
-    cp "$fresh/$crd" "charts/kotoba-operator/crds-source/$crd.yaml"
-  done
-  cp "$fresh/settings" "$settings"
-fi
+stale=0
+for file in $(cd "$fresh" && find -- * -type f | sort); do
+  if [[ ${1:-} != --check ]]; then
+    mkdir -p "$(dirname "$file")"
+    cp "$fresh/$file" "$file"
+  elif ! diff -u "$file" "$fresh/$file"; then
+    echo "$file is stale: run 'make generate'" >&2
+    stale=1
+  fi
+done
+exit "$stale"

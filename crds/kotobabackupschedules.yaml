@@ -40,7 +40,7 @@ spec:
         description: Backups of a KotobaCluster at fixed times. Deleting it deletes no data.
         properties:
           spec:
-            description: Backups of a cluster at fixed times, how long they stay, and drills that prove them.
+            description: A schedule of backups, their retention, and the drills that test them.
             properties:
               cluster:
                 description: The name of a KotobaCluster in this namespace.
@@ -49,16 +49,22 @@ spec:
                 pattern: ^[a-z][-a-z0-9]*$
                 type: string
               drill:
-                description: 'Restores the newest backup into a scratch cluster, which is deleted afterwards. Default: no drills.'
+                description: |-
+                  Schedules drills. A drill restores the newest backup into a temporary cluster, which is deleted afterwards. By
+                  default there are no drills.
                 nullable: true
                 properties:
                   schedule:
-                    description: When, as in a CronJob; for example "0 5 * * 0". None begins before the first backup.
+                    description: |-
+                      When drills start, in the format of a CronJob, for example `0 5 * * 0`. No drill starts before the first backup
+                      exists.
                     maxLength: 100
                     minLength: 1
                     type: string
                   storageSize:
-                    description: 'Of its volume, as a Kubernetes quantity. Default: the disks of all members, divided by the replication factor.'
+                    description: |-
+                      Size of the drill's volume, as a Kubernetes quantity. Default: the total size of the members' disks, divided by
+                      the replication factor.
                     maxLength: 32
                     minLength: 1
                     nullable: true
@@ -68,33 +74,35 @@ spec:
                 type: object
               job:
                 default: {}
-                description: The pods of backups and drills.
+                description: Options for the pods that run backups and drills.
                 properties:
                   deadlineHours:
-                    description: After so many hours a run is ended as failed. Default 24.
+                    description: Number of hours after which a run is stopped and counts as failed. Default 24.
                     format: int32
                     maximum: 720.0
                     minimum: 1.0
                     nullable: true
                     type: integer
                   metadata:
-                    description: Its labels and annotations.
+                    description: Labels and annotations of the pod.
                     properties:
                       annotations:
                         additionalProperties:
                           type: string
-                        description: Added to the annotations of the object.
+                        description: Annotations that are added to the object. The operator's own annotations take precedence.
                         maxProperties: 64
                         type: object
                       labels:
                         additionalProperties:
                           type: string
-                        description: Added to the labels of the object.
+                        description: Labels that are added to the object. The operator's own labels take precedence.
                         maxProperties: 64
                         type: object
                     type: object
                   resources:
-                    description: 'Its CPU and memory. Default: requests of 100m and 256Mi; for a drill, as a member.'
+                    description: |-
+                      CPU and memory of the pod. By default, it requests 100m of CPU and 256Mi of memory, and a drill gets the
+                      resources of a member.
                     nullable: true
                     properties:
                       claims:
@@ -131,7 +139,9 @@ spec:
                         type: object
                     type: object
                   serviceAccountName:
-                    description: 'For a cloud identity. Default: the account of the members, which has no rights.'
+                    description: |-
+                      The ServiceAccount of the pod, for example one with a cloud identity. Default: the ServiceAccount of the
+                      members, which has no permissions.
                     maxLength: 253
                     minLength: 1
                     nullable: true
@@ -139,16 +149,18 @@ spec:
                 type: object
               keep:
                 default: {}
-                description: 'Which backups of this schedule stay; the others are deleted behind a new one that was read back. Default: all stay.'
+                description: |-
+                  Which backups of this schedule are kept. A backup is kept if either count or days applies to it. The others are
+                  deleted after a new backup has been verified. By default, all backups are kept.
                 properties:
                   count:
-                    description: The newest so many stay.
+                    description: Number of most recent backups to keep.
                     format: int32
                     minimum: 1.0
                     nullable: true
                     type: integer
                   days:
-                    description: Those of so many days stay.
+                    description: Number of days for which backups are kept.
                     format: int32
                     minimum: 1.0
                     nullable: true
@@ -156,35 +168,37 @@ spec:
                 type: object
               maxAgeHours:
                 description: |-
-                  A backup that is older is stale. Default 26; 170 where the schedule names days of the week, 746 where it names days of the
-                  month.
+                  Age in hours after which the newest backup counts as stale. The default is 26. It is 170 if the schedule names
+                  days of the week, and 746 if it names days of the month.
                 format: int32
                 maximum: 10000.0
                 minimum: 1.0
                 nullable: true
                 type: integer
               schedule:
-                description: When, as in a CronJob; for example "0 3 * * *". No backup begins while the one before it runs.
+                description: |-
+                  When backups start, in the format of a CronJob, for example `0 3 * * *`. No backup starts while the previous one
+                  is running.
                 maxLength: 100
                 minLength: 1
                 type: string
               store:
-                description: Where the backups go.
+                description: Where the backups are stored.
                 properties:
                   caConfigMap:
-                    description: A ConfigMap whose key ca.crt has one more certificate authority to trust for the endpoint.
+                    description: Name of a ConfigMap whose key ca.crt holds an additional certificate authority to trust for the endpoint.
                     maxLength: 253
                     minLength: 1
                     nullable: true
                     type: string
                   claimName:
-                    description: A PersistentVolumeClaim, in place of a bucket.
+                    description: Name of a PersistentVolumeClaim that holds the backups instead of a bucket.
                     maxLength: 253
                     minLength: 1
                     nullable: true
                     type: string
                   endpoint:
-                    description: The S3 server, where it is not Amazon's; for example https://s3.example:9000.
+                    description: URL of the S3 server, if it is not Amazon S3, for example https://s3.example:9000.
                     maxLength: 1000
                     nullable: true
                     pattern: ^https?://[^ ]+$
@@ -196,13 +210,17 @@ spec:
                     nullable: true
                     type: string
                   secret:
-                    description: 'A Secret with the keys AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY. Default: the identity of job.serviceAccountName.'
+                    description: |-
+                      Name of a Secret with the keys AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY. By default, the cloud identity of
+                      job.serviceAccountName is used.
                     maxLength: 253
                     minLength: 1
                     nullable: true
                     type: string
                   url:
-                    description: s3://BUCKET/PREFIX. Several clusters may share it.
+                    description: |-
+                      The location in an S3 bucket, as s3://BUCKET/PREFIX. Several clusters may share a location. Set either url or
+                      claimName.
                     maxLength: 1000
                     nullable: true
                     pattern: ^s3://[A-Za-z0-9._-]+(/.*)?$
@@ -213,10 +231,12 @@ spec:
                   rule: has(self.url) != has(self.claimName)
               suspend:
                 default: false
-                description: Begins no more backups and drills. Default false.
+                description: If true, no further backups or drills are started. Default false.
                 type: boolean
               timeZone:
-                description: 'Of both schedules; for example Europe/Zurich. Default: that of Kubernetes.'
+                description: |-
+                  Time zone of the backup and drill schedules, for example Europe/Zurich. Default: the time zone that Kubernetes
+                  uses for CronJobs.
                 maxLength: 100
                 minLength: 1
                 nullable: true
@@ -229,15 +249,15 @@ spec:
           status:
             default:
               observedGeneration: -1
-            description: What has come of a schedule.
+            description: The results of a schedule.
             nullable: true
             properties:
               backupFailure:
-                description: Why the newest run has made no backup.
+                description: The reason why the most recent run made no backup.
                 nullable: true
                 type: string
               conditions:
-                description: Ready (the runs are scheduled), BackupFresh and Restorable.
+                description: The conditions Ready, BackupFresh and Restorable. Ready means that the runs are scheduled.
                 items:
                   description: Condition contains details for one aspect of the current state of this API Resource.
                   properties:
@@ -274,7 +294,7 @@ spec:
                 - type
                 x-kubernetes-list-type: map
               drillFailure:
-                description: Why the newest drill has not passed.
+                description: The reason why the most recent drill failed.
                 nullable: true
                 type: string
               lastBackup:
@@ -282,7 +302,7 @@ spec:
                 nullable: true
                 properties:
                   bytes:
-                    description: What the backup takes in its store.
+                    description: Size of the backup in its store, in bytes.
                     format: int64
                     type: integer
                   clusterId:
@@ -296,19 +316,19 @@ spec:
                     description: The id of the backup in its store.
                     type: string
                   nodes:
-                    description: Nodes of the graph.
+                    description: Number of nodes in the backup.
                     format: int64
                     type: integer
                   relationships:
-                    description: Relationships of the graph.
+                    description: Number of relationships in the backup.
                     format: int64
                     type: integer
                   seconds:
-                    description: How long the run took.
+                    description: Duration of the run, in seconds.
                     format: int64
                     type: integer
                   time:
-                    description: When its snapshot was taken.
+                    description: When the snapshot of the backup was taken.
                     format: date-time
                     type: string
                 required:
@@ -326,7 +346,7 @@ spec:
                 nullable: true
                 properties:
                   bytes:
-                    description: What the backup takes in its store.
+                    description: Size of the backup in its store, in bytes.
                     format: int64
                     type: integer
                   clusterId:
@@ -340,19 +360,19 @@ spec:
                     description: The id of the backup in its store.
                     type: string
                   nodes:
-                    description: Nodes of the graph.
+                    description: Number of nodes in the backup.
                     format: int64
                     type: integer
                   relationships:
-                    description: Relationships of the graph.
+                    description: Number of relationships in the backup.
                     format: int64
                     type: integer
                   seconds:
-                    description: How long the run took.
+                    description: Duration of the run, in seconds.
                     format: int64
                     type: integer
                   time:
-                    description: When its snapshot was taken.
+                    description: When the snapshot of the backup was taken.
                     format: date-time
                     type: string
                 required:
@@ -366,7 +386,7 @@ spec:
                 - time
                 type: object
               observedGeneration:
-                description: The metadata.generation that the rest of the status speaks of.
+                description: The metadata.generation that this status describes.
                 format: int64
                 nullable: true
                 type: integer

@@ -58,13 +58,15 @@ spec:
             properties:
               access:
                 description: |-
-                  Switches logins on: `access: {}` leaves only the user admin. Default: every client is admin. Taking it out again changes
-                  nothing; `anonymous: Admin` opens the cluster.
+                  Requires clients to log in. With `access: {}`, the only user is admin. By default, every client has the role
+                  Admin without a login. Removing this field does not open the cluster again; set `anonymous: Admin` for that.
                 nullable: true
                 properties:
                   anonymous:
                     default: None
-                    description: 'The role of clients that do not log in: None, Reader, Writer, Backup, or Admin, which opens the cluster to all. Default None.'
+                    description: |-
+                      The role of clients that do not log in: None, Reader, Writer, Backup or Admin. Admin opens the cluster to
+                      everyone. Default None.
                     enum:
                     - None
                     - Reader
@@ -73,28 +75,34 @@ spec:
                     - Backup
                     type: string
                   users:
-                    description: Beside admin, whose password is in the Secret NAME-admin. Users that were made with `kotoba user` are left alone.
+                    description: |-
+                      Users in addition to admin, whose password is in the Secret NAME-admin. The operator does not change users that
+                      were created with `kotoba user`.
                     items:
                       properties:
                         certificateSecret:
-                          description: 'The Secret into which the operator writes a certificate for this user: tls.crt, tls.key, ca.crt.'
+                          description: |-
+                            Name of the Secret into which the operator writes a certificate for this user, with the keys tls.crt, tls.key
+                            and ca.crt.
                           maxLength: 253
                           minLength: 1
                           nullable: true
                           type: string
                         name:
-                          description: Letters, digits and -_.@
+                          description: Name of the user. It starts with a letter or digit, and may also contain the characters `-_.@`.
                           maxLength: 63
                           pattern: ^[A-Za-z0-9][-A-Za-z0-9_.@]*$
                           type: string
                         passwordSecret:
-                          description: The Secret whose key `password` has the password, of 8 to 256 characters. For a new user the operator makes it if it is missing.
+                          description: |-
+                            Name of the Secret whose key `password` holds the password, which must have 8 to 256 characters. For a new user,
+                            the operator creates the Secret if it does not exist.
                           maxLength: 253
                           minLength: 1
                           nullable: true
                           type: string
                         role:
-                          description: Reader, Writer, Admin or Backup; None locks the user out.
+                          description: 'Role of the user: Reader, Writer, Admin or Backup. None locks the user out.'
                           enum:
                           - None
                           - Reader
@@ -116,13 +124,15 @@ spec:
                     x-kubernetes-list-type: map
                 type: object
               bootstrap:
-                description: 'Where the data of a new cluster come from. Default: it begins empty, or with what its disks hold.'
+                description: |-
+                  The source of a new cluster's data. By default, the cluster starts empty, or with the data on its existing
+                  disks.
                 nullable: true
                 properties:
                   recovery:
                     description: |-
-                      The cluster begins with the graph of a backup, and serves no client before. It cannot be added later, and changes nothing
-                      once it is done.
+                      Restores a backup into the new cluster. The cluster serves no clients until the restore has finished. This field
+                      cannot be added later, and has no effect after the restore.
                     nullable: true
                     properties:
                       backup:
@@ -132,40 +142,42 @@ spec:
                         nullable: true
                         type: string
                       clusterId:
-                        description: The id of the cluster that was backed up, where the store has backups of several.
+                        description: The id of the cluster that was backed up. It is needed if the store holds backups of several clusters.
                         maxLength: 256
                         minLength: 1
                         nullable: true
                         type: string
                       job:
                         default: {}
-                        description: The pod that restores.
+                        description: Options for the pod that restores the backup.
                         properties:
                           deadlineHours:
-                            description: After so many hours a run is ended as failed. Default 24.
+                            description: Number of hours after which a run is stopped and counts as failed. Default 24.
                             format: int32
                             maximum: 720.0
                             minimum: 1.0
                             nullable: true
                             type: integer
                           metadata:
-                            description: Its labels and annotations.
+                            description: Labels and annotations of the pod.
                             properties:
                               annotations:
                                 additionalProperties:
                                   type: string
-                                description: Added to the annotations of the object.
+                                description: Annotations that are added to the object. The operator's own annotations take precedence.
                                 maxProperties: 64
                                 type: object
                               labels:
                                 additionalProperties:
                                   type: string
-                                description: Added to the labels of the object.
+                                description: Labels that are added to the object. The operator's own labels take precedence.
                                 maxProperties: 64
                                 type: object
                             type: object
                           resources:
-                            description: 'Its CPU and memory. Default: requests of 100m and 256Mi; for a drill, as a member.'
+                            description: |-
+                              CPU and memory of the pod. By default, it requests 100m of CPU and 256Mi of memory, and a drill gets the
+                              resources of a member.
                             nullable: true
                             properties:
                               claims:
@@ -202,29 +214,31 @@ spec:
                                 type: object
                             type: object
                           serviceAccountName:
-                            description: 'For a cloud identity. Default: the account of the members, which has no rights.'
+                            description: |-
+                              The ServiceAccount of the pod, for example one with a cloud identity. Default: the ServiceAccount of the
+                              members, which has no permissions.
                             maxLength: 253
                             minLength: 1
                             nullable: true
                             type: string
                         type: object
                       store:
-                        description: Where the backup lies.
+                        description: Where the backup is stored.
                         properties:
                           caConfigMap:
-                            description: A ConfigMap whose key ca.crt has one more certificate authority to trust for the endpoint.
+                            description: Name of a ConfigMap whose key ca.crt holds an additional certificate authority to trust for the endpoint.
                             maxLength: 253
                             minLength: 1
                             nullable: true
                             type: string
                           claimName:
-                            description: A PersistentVolumeClaim, in place of a bucket.
+                            description: Name of a PersistentVolumeClaim that holds the backups instead of a bucket.
                             maxLength: 253
                             minLength: 1
                             nullable: true
                             type: string
                           endpoint:
-                            description: The S3 server, where it is not Amazon's; for example https://s3.example:9000.
+                            description: URL of the S3 server, if it is not Amazon S3, for example https://s3.example:9000.
                             maxLength: 1000
                             nullable: true
                             pattern: ^https?://[^ ]+$
@@ -236,13 +250,17 @@ spec:
                             nullable: true
                             type: string
                           secret:
-                            description: 'A Secret with the keys AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY. Default: the identity of job.serviceAccountName.'
+                            description: |-
+                              Name of a Secret with the keys AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY. By default, the cloud identity of
+                              job.serviceAccountName is used.
                             maxLength: 253
                             minLength: 1
                             nullable: true
                             type: string
                           url:
-                            description: s3://BUCKET/PREFIX. Several clusters may share it.
+                            description: |-
+                              The location in an S3 bucket, as s3://BUCKET/PREFIX. Several clusters may share a location. Set either url or
+                              claimName.
                             maxLength: 1000
                             nullable: true
                             pattern: ^s3://[A-Za-z0-9._-]+(/.*)?$
@@ -257,10 +275,12 @@ spec:
                 type: object
               config:
                 default: {}
-                description: Settings of the database. A change makes the pods anew, one at a time.
+                description: Settings of the database. A change recreates the pods one at a time.
                 properties:
                   allowedOrigins:
-                    description: Web pages beside the console that may use Bolt over WebSocket and the Query API, for example https://app.example.com.
+                    description: |-
+                      Origins of web pages, in addition to the console, that may use Bolt over WebSocket and the Query API, for
+                      example https://app.example.com.
                     items:
                       maxLength: 300
                       pattern: ^https?://[\]\[a-zA-Z0-9._:-]+/?$
@@ -268,21 +288,23 @@ spec:
                     maxItems: 64
                     type: array
                   failureTimeoutMs:
-                    description: 'Silent for so long: failed, in milliseconds. Default 15000.'
+                    description: Time without a heartbeat after which a member is marked as failed, in milliseconds. Default 15000.
                     format: int64
                     maximum: 86400000.0
                     minimum: 1.0
                     nullable: true
                     type: integer
                   heartbeatIntervalMs:
-                    description: What counts as one heartbeat when silence is judged, in milliseconds. Default 1000.
+                    description: Length of one heartbeat interval for failure detection, in milliseconds. Default 1000.
                     format: int64
                     maximum: 60000.0
                     minimum: 10.0
                     nullable: true
                     type: integer
                   historyRetentionS:
-                    description: How long old versions stay readable, in seconds; two minutes at least. Default 600.
+                    description: |-
+                      How long old versions of the data remain readable, in seconds. They are kept for at least two minutes.
+                      Default 600.
                     format: int64
                     maximum: 31536000.0
                     minimum: 0.0
@@ -290,12 +312,14 @@ spec:
                     type: integer
                   httpOpenToAll:
                     description: |-
-                      The HTTP port serves the console, Bolt over WebSocket and the Query API to all that reach it. Default false: only
-                      to port-forwards.
+                      If true, the HTTP port serves the console, Bolt over WebSocket and the Query API to every client that can reach
+                      it. If false, they are available only through a port-forward. Default false.
                     nullable: true
                     type: boolean
                   logCacheMib:
-                    description: Memory for the newest entries of the log, so that followers in step are not fed from the disk, in MiB. Default 64.
+                    description: |-
+                      Memory for the newest Raft log entries, in MiB. The leader sends these entries to followers without reading the
+                      disk. Default 64.
                     format: int64
                     maximum: 1048576.0
                     minimum: 1.0
@@ -308,7 +332,7 @@ spec:
                     nullable: true
                     type: string
                   logFormat:
-                    description: 'How it is logged: Text, or Json for collectors. Default Text.'
+                    description: 'Format of the log: Text, or Json for log collectors. Default Text.'
                     enum:
                     - Text
                     - Json
@@ -316,34 +340,36 @@ spec:
                     nullable: true
                     type: string
                   maxConnections:
-                    description: Connections of clients that a member takes at a time. Default 16384.
+                    description: Maximum number of client connections to one member. Default 16384.
                     format: int64
                     maximum: 1000000.0
                     minimum: 1.0
                     nullable: true
                     type: integer
                   maxMissedHeartbeats:
-                    description: 'Silent for so many heartbeats: suspected. Default 3.'
+                    description: Number of missed heartbeats after which a member is suspected. Default 3.
                     format: int64
                     maximum: 1000.0
                     minimum: 1.0
                     nullable: true
                     type: integer
                   memoryMib:
-                    description: 'Memory of a member, for caches and requests, in MiB. Default: three quarters of its memory limit, else 2048.'
+                    description: |-
+                      Memory that a member uses for caches and requests, in MiB. Default: three quarters of its memory limit, or 2048
+                      if it has no limit.
                     format: int64
                     maximum: 1048576.0
                     minimum: 256.0
                     nullable: true
                     type: integer
                   queryMaxRows:
-                    description: Most rows that one query may answer. Default 10000000.
+                    description: Maximum number of rows that one query may return. Default 10000000.
                     format: int64
                     minimum: 1.0
                     nullable: true
                     type: integer
                   queryMemoryMib:
-                    description: Memory of one query, in MiB. Default 64.
+                    description: Maximum memory that one query may use, in MiB. Default 64.
                     format: int64
                     maximum: 1048576.0
                     minimum: 48.0
@@ -351,29 +377,29 @@ spec:
                     type: integer
                   replacementAfterS:
                     description: |-
-                      Failed for so long: its partition copies are placed elsewhere, where enough members are left, in seconds; 0 is
-                      never. Default 600.
+                      Time after which the replicas of a failed member are reassigned to other members, if enough members remain, in
+                      seconds. 0 disables this. Default 600.
                     format: int64
                     maximum: 31536000.0
                     minimum: 0.0
                     nullable: true
                     type: integer
                   requestTimeoutMs:
-                    description: Longest time that a request of a client may take, in milliseconds. Default 30000.
+                    description: Maximum duration of a client request, in milliseconds. Default 30000.
                     format: int64
                     maximum: 86400000.0
                     minimum: 100.0
                     nullable: true
                     type: integer
                   scrubIntervalS:
-                    description: In this time every partition copy is read whole once, in seconds; 0 is never. Default 86400.
+                    description: Interval in which every replica is read completely to detect damage, in seconds. 0 disables this. Default 86400.
                     format: int64
                     maximum: 31536000.0
                     minimum: 0.0
                     nullable: true
                     type: integer
                   snapshotMibPerS:
-                    description: What a member may send of its partition copies when they are copied to another, in MiB a second. Default 64.
+                    description: Maximum rate at which a member copies its replicas to other members, in MiB per second. Default 64.
                     format: int64
                     maximum: 1048576.0
                     minimum: 1.0
@@ -393,19 +419,23 @@ spec:
               disruptionBudget:
                 default:
                   enabled: true
-                description: The budget that lets only one member be evicted at a time.
+                description: The PodDisruptionBudget, which allows only one member to be evicted at a time.
                 properties:
                   enabled:
                     default: true
-                    description: 'False leaves it out: then draining Kubernetes nodes may stop a majority at once. Default true.'
+                    description: |-
+                      If false, no PodDisruptionBudget is created, and draining Kubernetes nodes may stop a majority of the members at
+                      once. Default true.
                     type: boolean
                 type: object
               expose:
-                description: 'A second service, for clients outside Kubernetes. Default: none.'
+                description: A second Service, for clients outside Kubernetes. By default there is none.
                 nullable: true
                 properties:
                   host:
-                    description: 'The name or IP that status.connection.external gives clients. Default: that of the load balancer, or of a Kubernetes node.'
+                    description: |-
+                      The host name or IP address that is published in status.connection.external. Default: the address of the load
+                      balancer, or of a Kubernetes node.
                     maxLength: 253
                     nullable: true
                     pattern: ^[a-zA-Z0-9:._-]+$
@@ -413,8 +443,8 @@ spec:
                   keepClientAddress:
                     default: false
                     description: |-
-                      Sends connections only to members on the Kubernetes node that took them, which keeps the client's address for network
-                      policies (externalTrafficPolicy: Local). Default false.
+                      If true, a connection is sent only to members on the Kubernetes node that received it (externalTrafficPolicy:
+                      Local). Network policies then see the client's own address. Default false.
                     type: boolean
                   metadata:
                     description: Labels and annotations of the service, for example those that choose an internal load balancer.
@@ -422,22 +452,24 @@ spec:
                       annotations:
                         additionalProperties:
                           type: string
-                        description: Added to the annotations of the object.
+                        description: Annotations that are added to the object. The operator's own annotations take precedence.
                         maxProperties: 64
                         type: object
                       labels:
                         additionalProperties:
                           type: string
-                        description: Added to the labels of the object.
+                        description: Labels that are added to the object. The operator's own labels take precedence.
                         maxProperties: 64
                         type: object
                     type: object
                   openToAll:
                     default: false
-                    description: 'Needed without sourceRanges and spec.access: every client that reaches the address can read, change and delete all data. Default false.'
+                    description: |-
+                      Confirms that every client that reaches the address may read, change and delete all data. It must be true unless
+                      sourceRanges limits the clients or spec.access requires a login. Default false.
                     type: boolean
                   sourceRanges:
-                    description: The networks from which a load balancer takes connections, for example 203.0.113.0/24.
+                    description: The networks from which the load balancer accepts connections, for example 203.0.113.0/24.
                     items:
                       maxLength: 49
                       pattern: ^[0-9a-fA-F:.]+/(0|[1-9][0-9]{0,2})$
@@ -446,7 +478,7 @@ spec:
                     type: array
                   type:
                     default: LoadBalancer
-                    description: LoadBalancer or NodePort. Default LoadBalancer.
+                    description: 'Type of the Service: LoadBalancer or NodePort. Default LoadBalancer.'
                     enum:
                     - LoadBalancer
                     - NodePort
@@ -472,12 +504,12 @@ spec:
               networkPolicy:
                 default:
                   enabled: true
-                description: Which clients may dial the members.
+                description: The NetworkPolicy that controls which clients may connect to the members.
                 properties:
                   clients:
                     description: |-
-                      The pods, namespaces and addresses that may dial the ports for clients and metrics, as in `from` of a NetworkPolicy. Default:
-                      all. An empty list admits none, so that other policies decide.
+                      The pods, namespaces and addresses that may connect to the client and metrics ports, written as in `from` of a
+                      NetworkPolicy. An empty list admits no clients, so that other policies decide. By default, all are admitted.
                     items:
                       description: NetworkPolicyPeer describes a peer to allow traffic to/from. Only certain combinations of fields are allowed
                       properties:
@@ -567,13 +599,15 @@ spec:
                     type: array
                   enabled:
                     default: true
-                    description: 'False leaves it out: then policies of your own must keep clients from port 7600. Default true.'
+                    description: |-
+                      If false, no NetworkPolicy is created, and your own policies must keep clients away from port 7600.
+                      Default true.
                     type: boolean
                 type: object
               partitions:
                 description: |-
-                  Partitions the graph is divided into. Default 16, or 64 for a cluster that starts with nine members
-                  or more. Cannot be changed later.
+                  Number of partitions that the graph is divided into. It cannot be changed later. Default 16, or 64 if the
+                  cluster starts with nine or more members.
                 format: int32
                 maximum: 4096.0
                 minimum: 1.0
@@ -581,8 +615,9 @@ spec:
                 type: integer
               podTemplate:
                 description: |-
-                  Laid over the pod of each member: `metadata` and `spec` as in a Deployment's template; the member's container is named
-                  kotoba. What the operator needs wins. A change makes the pods anew, one at a time, if the API server accepts such a pod.
+                  Additions to the pod of each member, with `metadata` and `spec` as in the template of a Deployment. The member's
+                  container is named kotoba. Values that the operator needs take precedence. A change recreates the pods one at a
+                  time, provided that the API server accepts the new pod.
                 type: object
                 x-kubernetes-preserve-unknown-fields: true
               replacement:
@@ -593,7 +628,7 @@ spec:
                 properties:
                   afterSeconds:
                     default: 1800
-                    description: Seconds that Automatic waits for the disk to come back. Default 1800.
+                    description: Number of seconds that the mode Automatic waits for the disk to come back. Default 1800.
                     format: int32
                     maximum: 604800.0
                     minimum: 60.0
@@ -601,8 +636,8 @@ spec:
                   mode:
                     default: Manual
                     description: |-
-                      Manual: a person names the lost member in the annotation kotoba.dev/replace-member, or drains it. Automatic:
-                      after some time another member takes its place. Default Manual.
+                      With Manual, you name the lost member in the annotation kotoba.dev/replace-member, or drain it. With Automatic,
+                      a new member replaces it after afterSeconds. Default Manual.
                     enum:
                     - Manual
                     - Automatic
@@ -611,17 +646,17 @@ spec:
               replicas:
                 default: 3
                 description: |-
-                  Number of members (database processes, each with a disk of its own). Default 3. Raising it adds
-                  members and moves partitions to them; lowering it moves everything off the members with the highest
-                  numbers and removes them, one by one. Until a member is removed it is kept by raising the number again.
+                  Number of members. A member is a database process with its own disk. Raising the number adds members and moves
+                  partitions to them. Lowering it drains and removes the members with the highest pod numbers, one at a time.
+                  Raising it again keeps a member that has not been removed yet. Default 3.
                 format: int32
                 maximum: 100.0
                 minimum: 1.0
                 type: integer
               replicationFactor:
                 description: |-
-                  Copies kept of each partition, each on another member. Default 3, or the number of first members
-                  where that is fewer. Cannot be changed later.
+                  Number of replicas of each partition, each on a different member. It cannot be changed later. Default 3, or the
+                  initial number of members if that is smaller.
                 format: int32
                 maximum: 7.0
                 minimum: 1.0
@@ -632,8 +667,8 @@ spec:
                   limits: {}
                   requests: {}
                 description: |-
-                  CPU and memory of each member. A change is given to running pods where Kubernetes can do that (version 1.33 or
-                  newer), else the pods are made anew, one at a time.
+                  CPU and memory of each member. A change is applied to the running pods if Kubernetes can resize them (version
+                  1.33 or newer). Otherwise the pods are recreated one at a time.
                 properties:
                   limits:
                     additionalProperties:
@@ -642,7 +677,7 @@ spec:
                       pattern: ^\+?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))(([KMGTPE]i)|[numkMGTPE]|([eE](\+|-)?[0-9]+))?$
                       x-kubernetes-int-or-string: true
                     default: {}
-                    description: 'What a member may use at most. Default: no limit.'
+                    description: The maximum resources that a member may use. By default there is no limit.
                     maxProperties: 10
                     type: object
                   requests:
@@ -653,8 +688,9 @@ spec:
                       x-kubernetes-int-or-string: true
                     default: {}
                     description: |-
-                      What the scheduler keeps free for a member. What is neither named here nor limited has its default, cpu 100m and memory
-                      for the caches and 192Mi more, which makes 768Mi; of what is only limited, as much is requested.
+                      The resources that the scheduler reserves for a member. If a resource has a limit but no request, the limit is
+                      requested. If it has neither, the request is 100m for cpu, and the size of the caches plus 192Mi for memory,
+                      which is 768Mi by default.
                     maxProperties: 10
                     type: object
                 type: object
@@ -663,10 +699,12 @@ spec:
                   rule: '!has(self.requests) || !has(self.limits) || [''cpu'', ''memory''].all(name, !(name in self.requests) || !(name in self.limits) || string(self.requests[name]) in [''100m'', ''256Mi''] || quantity(string(self.requests[name])).compareTo(quantity(string(self.limits[name]))) <= 0)'
               service:
                 default: {}
-                description: The service that clients inside Kubernetes dial.
+                description: The Service that clients inside Kubernetes connect to.
                 properties:
                   ipFamilyPolicy:
-                    description: SingleStack, PreferDualStack or RequireDualStack; also for the service of spec.expose. Default SingleStack.
+                    description: |-
+                      IP family policy of this Service and of the Service of spec.expose: SingleStack, PreferDualStack or
+                      RequireDualStack. Default SingleStack.
                     enum:
                     - SingleStack
                     - PreferDualStack
@@ -675,18 +713,18 @@ spec:
                     nullable: true
                     type: string
                   metadata:
-                    description: Its labels and annotations.
+                    description: Labels and annotations of the Service.
                     properties:
                       annotations:
                         additionalProperties:
                           type: string
-                        description: Added to the annotations of the object.
+                        description: Annotations that are added to the object. The operator's own annotations take precedence.
                         maxProperties: 64
                         type: object
                       labels:
                         additionalProperties:
                           type: string
-                        description: Added to the labels of the object.
+                        description: Labels that are added to the object. The operator's own labels take precedence.
                         maxProperties: 64
                         type: object
                     type: object
@@ -696,18 +734,18 @@ spec:
                 description: The ServiceAccount of the members.
                 properties:
                   metadata:
-                    description: Its labels and annotations, for example of a cloud identity.
+                    description: Labels and annotations of the ServiceAccount, for example those of a cloud identity.
                     properties:
                       annotations:
                         additionalProperties:
                           type: string
-                        description: Added to the annotations of the object.
+                        description: Annotations that are added to the object. The operator's own annotations take precedence.
                         maxProperties: 64
                         type: object
                       labels:
                         additionalProperties:
                           type: string
-                        description: Added to the labels of the object.
+                        description: Labels that are added to the object. The operator's own labels take precedence.
                         maxProperties: 64
                         type: object
                     type: object
@@ -721,27 +759,27 @@ spec:
                 description: The disk of each member.
                 properties:
                   claimTemplate:
-                    description: Labels, annotations and attributes class of the volume claims. Cannot be changed later.
+                    description: Labels, annotations and VolumeAttributesClass of the volume claims. They cannot be changed later.
                     nullable: true
                     properties:
                       metadata:
-                        description: Its labels and annotations.
+                        description: Labels and annotations of each volume claim.
                         properties:
                           annotations:
                             additionalProperties:
                               type: string
-                            description: Added to the annotations of the object.
+                            description: Annotations that are added to the object. The operator's own annotations take precedence.
                             maxProperties: 64
                             type: object
                           labels:
                             additionalProperties:
                               type: string
-                            description: Added to the labels of the object.
+                            description: Labels that are added to the object. The operator's own labels take precedence.
                             maxProperties: 64
                             type: object
                         type: object
                       volumeAttributesClassName:
-                        description: Its VolumeAttributesClass (Kubernetes 1.34 or newer).
+                        description: The VolumeAttributesClass of each volume claim. It requires Kubernetes 1.34 or newer.
                         maxLength: 253
                         minLength: 1
                         nullable: true
@@ -751,13 +789,13 @@ spec:
                     default:
                       onClusterDelete: Retain
                       onScaleIn: Retain
-                    description: What becomes of disks that are no longer used.
+                    description: What happens to disks that are no longer used.
                     properties:
                       onClusterDelete:
                         default: Retain
                         description: |-
-                          The disks of all members when the cluster is deleted: Retain or Delete. Default Retain. The operator deletes them when it
-                          sees that the cluster is gone: while it does not work, or the cluster is paused, they stay.
+                          Whether the disks of all members are kept (Retain) or deleted (Delete) when the cluster is deleted. The disks
+                          are always kept if the operator is down at the deletion, or if the cluster is paused. Default Retain.
                         enum:
                         - Retain
                         - Delete
@@ -765,8 +803,8 @@ spec:
                       onScaleIn:
                         default: Retain
                         description: |-
-                          The disk of a member that was removed: Retain or Delete. Default Retain. Such a disk is of no use to the
-                          database any more; a retained one must be deleted by hand before its slot can be used again.
+                          Whether the disk of a removed member is kept (Retain) or deleted (Delete). The database cannot use such a disk
+                          again. You must delete a retained disk before a pod with the same name can be added. Default Retain.
                         enum:
                         - Retain
                         - Delete
@@ -796,20 +834,21 @@ spec:
                   rule: has(self.claimTemplate) == has(oldSelf.claimTemplate) && (!has(self.claimTemplate) || self.claimTemplate == oldSelf.claimTemplate)
               suspend:
                 default: false
-                description: Stops all pods and keeps their disks; false starts them again. Default false.
+                description: If true, all pods are stopped and their disks are kept. Setting it to false starts them again. Default false.
                 type: boolean
               tls:
-                description: TLS for clients. Every port offers it without this.
+                description: TLS settings for clients. Every port offers TLS even if this field is not set.
                 nullable: true
                 properties:
                   clients:
                     default: {}
-                    description: The certificate that clients see, and whether they have to use TLS.
+                    description: The certificate that is presented to clients, and whether clients must use TLS.
                     properties:
                       mode:
                         description: |-
-                          Offered: only passwords need TLS. Required: every request does. Insecure: nothing does, for a mesh that encrypts by
-                          itself. A port-forward never needs it. Default Offered.
+                          Which requests must use TLS. With Offered, only requests with a password must. With Required, all requests must.
+                          With Insecure, none must, which is meant for a service mesh that encrypts the traffic itself. A port-forward
+                          never needs TLS. Default Offered.
                         enum:
                         - Offered
                         - Required
@@ -818,7 +857,9 @@ spec:
                         nullable: true
                         type: string
                       names:
-                        description: Host names and IP addresses for the operator's certificate, beside those of the services and pods.
+                        description: |-
+                          Host names and IP addresses that the operator adds to its certificate, in addition to those of the Services and
+                          pods.
                         items:
                           maxLength: 253
                           minLength: 1
@@ -827,8 +868,8 @@ spec:
                         type: array
                       secretName:
                         description: |-
-                          A Secret of your own with tls.crt and tls.key, as cert-manager writes it. Default: the operator issues the certificate,
-                          and renews it yearly.
+                          Name of your own Secret with tls.crt and tls.key, as cert-manager writes it. By default, the operator issues the
+                          certificate and renews it every year.
                         maxLength: 253
                         minLength: 1
                         nullable: true
@@ -844,8 +885,8 @@ spec:
                   whenUnsatisfiable:
                     default: ScheduleAnyway
                     description: |-
-                      What happens to a pod that cannot be placed evenly: ScheduleAnyway or DoNotSchedule. Default
-                      ScheduleAnyway, because DoNotSchedule places no pod at all where nodes have no zone label.
+                      What happens to a pod that cannot be spread evenly over the zones: ScheduleAnyway or DoNotSchedule. With
+                      DoNotSchedule, no pod is scheduled if the Kubernetes nodes have no zone label. Default ScheduleAnyway.
                     enum:
                     - DoNotSchedule
                     - ScheduleAnyway
@@ -861,26 +902,29 @@ spec:
                 default:
                   minReadySeconds: 10
                   paused: false
-                description: How pods are made anew when image, resources or settings change.
+                description: How pods are recreated when the image, the resources or the settings change.
                 properties:
                   finalize:
                     description: |-
-                      When a new release begins to write its own formats, which closes the way back. Auto: when all pods have run it for
-                      24 hours. Manual: at `kotoba upgrade finish`. Changing it makes the pods anew. Default Auto.
+                      When an upgrade is finished. The new release then writes its own formats, and a downgrade is no longer possible.
+                      Auto finishes it after all pods have run the release for 24 hours. Manual waits for `kotoba upgrade finish`.
+                      Changing this field recreates the pods. Default Auto.
                     enum:
                     - Auto
                     - Manual
                     type: string
                   minReadySeconds:
                     default: 10
-                    description: Seconds for which a pod must have been ready before the next is stopped. Default 10.
+                    description: Number of seconds for which a pod must have been ready before the next pod is stopped. Default 10.
                     format: int32
                     maximum: 3600.0
                     minimum: 0.0
                     type: integer
                   paused:
                     default: false
-                    description: Stops and changes no more pods; those that are made anew for another reason get the new template. Default false.
+                    description: |-
+                      If true, the operator stops and changes no further pods. A pod that is recreated for another reason still gets
+                      the new template. Default false.
                     type: boolean
                 type: object
             type: object
@@ -906,12 +950,12 @@ spec:
                 nullable: true
                 properties:
                   drillDue:
-                    description: From when on a drill is overdue.
+                    description: The time after which the next drill is overdue.
                     format: date-time
                     nullable: true
                     type: string
                   due:
-                    description: From when on a scheduled backup is overdue.
+                    description: The time after which the next scheduled backup is overdue.
                     format: date-time
                     nullable: true
                     type: string
@@ -920,7 +964,7 @@ spec:
                     nullable: true
                     properties:
                       bytes:
-                        description: What the backup takes in its store.
+                        description: Size of the backup in its store, in bytes.
                         format: int64
                         type: integer
                       clusterId:
@@ -934,19 +978,19 @@ spec:
                         description: The id of the backup in its store.
                         type: string
                       nodes:
-                        description: Nodes of the graph.
+                        description: Number of nodes in the backup.
                         format: int64
                         type: integer
                       relationships:
-                        description: Relationships of the graph.
+                        description: Number of relationships in the backup.
                         format: int64
                         type: integer
                       seconds:
-                        description: How long the run took.
+                        description: Duration of the run, in seconds.
                         format: int64
                         type: integer
                       time:
-                        description: When its snapshot was taken.
+                        description: When the snapshot of the backup was taken.
                         format: date-time
                         type: string
                     required:
@@ -964,7 +1008,7 @@ spec:
                     nullable: true
                     properties:
                       bytes:
-                        description: What the backup takes in its store.
+                        description: Size of the backup in its store, in bytes.
                         format: int64
                         type: integer
                       clusterId:
@@ -978,19 +1022,19 @@ spec:
                         description: The id of the backup in its store.
                         type: string
                       nodes:
-                        description: Nodes of the graph.
+                        description: Number of nodes in the backup.
                         format: int64
                         type: integer
                       relationships:
-                        description: Relationships of the graph.
+                        description: Number of relationships in the backup.
                         format: int64
                         type: integer
                       seconds:
-                        description: How long the run took.
+                        description: Duration of the run, in seconds.
                         format: int64
                         type: integer
                       time:
-                        description: When its snapshot was taken.
+                        description: When the snapshot of the backup was taken.
                         format: date-time
                         type: string
                     required:
@@ -1005,17 +1049,19 @@ spec:
                     type: object
                 type: object
               bootstrap:
-                description: How far the founding of the database is.
+                description: The progress of the database's initialization.
                 nullable: true
                 properties:
                   clusterId:
-                    description: The id it was asked to found.
+                    description: The cluster id that the pod was asked to use.
                     type: string
                   seedPodUid:
-                    description: Uid of the pod that was asked to found the database.
+                    description: UID of the pod that was asked to initialize the database.
                     type: string
                   state:
-                    description: 'Started: the founding was asked for. Done: the database answered with its id.'
+                    description: |-
+                      Started means that the operator has requested the initialization. Done means that the database has answered with
+                      its id.
                     enum:
                     - Started
                     - Done
@@ -1026,12 +1072,12 @@ spec:
                 - state
                 type: object
               clusterId:
-                description: The database's own id, written once when it is initialized.
+                description: The id of the database. It is written once, when the database is initialized.
                 maxLength: 64
                 nullable: true
                 type: string
               conditions:
-                description: Answers to "is it fine?", one per question.
+                description: The conditions that describe the health of the cluster, such as Ready, Available and Degraded.
                 items:
                   description: Condition contains details for one aspect of the current state of this API Resource.
                   properties:
@@ -1068,14 +1114,16 @@ spec:
                 - type
                 x-kubernetes-list-type: map
               connection:
-                description: How applications connect.
+                description: The addresses that applications connect to.
                 nullable: true
                 properties:
                   bolt:
                     description: The URI for Neo4j's drivers inside Kubernetes.
                     type: string
                   configMap:
-                    description: The ConfigMap that holds these addresses as variables, for `envFrom`. Absent where another object has its name.
+                    description: |-
+                      Name of the ConfigMap that holds these addresses as environment variables, for `envFrom`. It is absent if
+                      another object already has that name.
                     nullable: true
                     type: string
                   external:
@@ -1097,7 +1145,9 @@ spec:
                     type: string
                   members:
                     default: []
-                    description: The gRPC address of each member. A client that is given all of them asks the leaders directly.
+                    description: |-
+                      The gRPC address of each member. A client that is given all addresses sends its requests directly to the
+                      leaders.
                     items:
                       type: string
                     maxItems: 200
@@ -1108,13 +1158,16 @@ spec:
                 type: object
               defaultImage:
                 description: |-
-                  Image of the pods while spec.image is empty: the operator's own default when it first saw the cluster. It is kept, so
-                  that an operator with another default restarts no pod, and so that spec.image can be taken back.
+                  The image that is used while spec.image is not set. It is the operator's default at the time when the operator
+                  first saw the cluster. It is recorded so that an operator with another default restarts no pods, and so that
+                  spec.image can be removed again.
                 maxLength: 500
                 nullable: true
                 type: string
               lastObservedTime:
-                description: 'When the database last answered for itself. Old: what is said of members may be out of date.'
+                description: |-
+                  When the database last answered the operator. If this time is old, the information about members may be out of
+                  date.
                 format: date-time
                 nullable: true
                 type: string
@@ -1124,24 +1177,25 @@ spec:
                 type: string
               leaving:
                 description: |-
-                  Members that the operator takes out of the database: noted before the first step of it, so that after any
-                  crash a drain of the operator, which an edit may take back, is told from one that a person asked for.
+                  Ids of the members that the operator is removing. They are recorded before the first step. After a crash, the
+                  operator can thus distinguish its own drains, which an edit of the spec can cancel, from drains that a user
+                  requested.
                 items:
                   format: int64
                   type: integer
                 maxItems: 200
                 type: array
               members:
-                description: One entry per slot (pod name).
+                description: One entry for each pod name.
                 items:
                   description: 'One slot: a pod, its disk, and the member on that disk.'
                   properties:
                     diskId:
-                      description: The id on the disk; another one in the same slot is another member.
+                      description: The id that is stored on the disk. A different id under the same pod name means a different member.
                       nullable: true
                       type: string
                     health:
-                      description: 'Whether the rest of the database hears from it: Alive, Suspected, Failed, Unknown.'
+                      description: 'The health of the member, as the other members see it: Alive, Suspected, Failed or Unknown.'
                       enum:
                       - Alive
                       - Suspected
@@ -1150,29 +1204,29 @@ spec:
                       type: string
                     leaders:
                       default: 0
-                      description: Partitions it leads.
+                      description: Number of partitions that the member leads.
                       format: int32
                       type: integer
                     memberId:
-                      description: The database's id of the member; never used twice. Absent before the member has joined.
+                      description: The id of the member, which is never reused. It is absent until the member has joined.
                       format: int64
                       nullable: true
                       type: integer
                     podUid:
-                      description: Uid of the pod that runs it.
+                      description: UID of the pod that runs the member.
                       nullable: true
                       type: string
                     replicas:
                       default: 0
-                      description: Partition copies on it.
+                      description: Number of partition replicas on the member.
                       format: int32
                       type: integer
                     resizeRefused:
-                      description: Why Kubernetes did not give this pod other CPU and memory where it runs; it is made anew instead.
+                      description: The reason why Kubernetes did not change the CPU and memory of the running pod. The pod is recreated instead.
                       nullable: true
                       type: string
                     since:
-                      description: Since when the operator has seen this member in this state here.
+                      description: When the operator first saw the member in this state.
                       format: date-time
                       nullable: true
                       type: string
@@ -1181,9 +1235,11 @@ spec:
                       type: string
                     state:
                       description: |-
-                        Where the member is in its life: Pending (no process, no member), Unassigned (empty disk, not taken in),
-                        Joining, Active, Draining, Removed (its disk is of no use any more), Lost (empty disk where a member with data
-                        was), Foreign (disk of another cluster), Unknown (the database did not answer).
+                        The state of the member, normally Joining, Active or Draining. Pending means that there is no process and no
+                        member yet. Unassigned means that the disk is empty and the process has not been added to the cluster. Removed
+                        means that the disk belongs to a removed member. Lost means that the disk is empty although it should hold a
+                        member's data. Foreign means that the disk belongs to another cluster. Unknown means that the database did not
+                        answer.
                       enum:
                       - Joining
                       - Active
@@ -1196,7 +1252,7 @@ spec:
                       - Unknown
                       type: string
                     zone:
-                      description: Zone of the Kubernetes node it runs on.
+                      description: Zone of the Kubernetes node that the pod runs on.
                       nullable: true
                       type: string
                   required:
@@ -1210,23 +1266,23 @@ spec:
                 - slot
                 x-kubernetes-list-type: map
               observedGeneration:
-                description: The metadata.generation that the rest of the status speaks of.
+                description: The metadata.generation that this status describes.
                 format: int64
                 nullable: true
                 type: integer
               operation:
-                description: What is being done now, and what it waits for. Absent when nothing is.
+                description: The operation in progress, and what it is waiting for. It is absent if there is no operation.
                 nullable: true
                 properties:
                   blockedBy:
-                    description: What it waits for.
+                    description: What the operation is waiting for.
                     nullable: true
                     properties:
                       message:
-                        description: What to do, where a person has to.
+                        description: What you need to do, if the operation is waiting for you.
                         type: string
                       predicate:
-                        description: The rule that holds it back.
+                        description: The name of the rule that blocks the operation.
                         type: string
                     required:
                     - message
@@ -1234,37 +1290,37 @@ spec:
                     type: object
                   cancellable:
                     default: false
-                    description: Editing the spec back takes it back.
+                    description: True if reverting the change to the spec cancels the operation.
                     type: boolean
                   movesFinished:
                     default: 0
-                    description: Partition moves that the database has finished since it last started a rebalance.
+                    description: Number of replica moves that have finished since the database last started a rebalance.
                     format: int64
                     type: integer
                   movesOpen:
                     default: 0
-                    description: Partition moves that run.
+                    description: Number of replica moves that have not finished.
                     format: int32
                     type: integer
                   phase:
-                    description: The step it is at.
+                    description: The current step of the operation.
                     type: string
                   plan:
-                    description: What is left to do, in order.
+                    description: The remaining steps, in order.
                     items:
                       type: string
                     maxItems: 20
                     type: array
                   progress:
-                    description: How far it is.
+                    description: The progress of the operation, counted in pods, members, replicas or volumes.
                     nullable: true
                     properties:
                       done:
-                        description: Never sinks while the operation lasts.
+                        description: Number of completed items. It never decreases during an operation.
                         format: int32
                         type: integer
                       total:
-                        description: Grows when an edit, or a setback, gives the operation more to do.
+                        description: Total number of items. It increases if an edit or a failure adds work to the operation.
                         format: int32
                         type: integer
                     required:
@@ -1272,20 +1328,20 @@ spec:
                     - total
                     type: object
                   progressedAt:
-                    description: When progress.done last grew. When it has not for ten minutes, and nobody has to act first, the condition Progressing has the reason Stalled.
+                    description: When progress.done last increased. If it has not increased for ten minutes, and the operation is not waiting for a user, the condition Progressing has the reason Stalled.
                     format: date-time
                     nullable: true
                     type: string
                   startedAt:
-                    description: When it began.
+                    description: When the operation began.
                     format: date-time
                     type: string
                   target:
-                    description: The pod that the step is about.
+                    description: The pod that the current step applies to.
                     nullable: true
                     type: string
                   type:
-                    description: What kind of change it is.
+                    description: The kind of operation.
                     enum:
                     - Bootstrap
                     - ScaleOut
@@ -1301,31 +1357,31 @@ spec:
                 - type
                 type: object
               partitions:
-                description: The partitions in numbers.
+                description: Counts of the partitions, by state.
                 nullable: true
                 properties:
                   moving:
-                    description: Moves that are open.
+                    description: Number of replica moves that have not finished.
                     format: int32
                     type: integer
                   noLeader:
-                    description: 'Without a leader: their part of the graph cannot be read or written.'
+                    description: Number of partitions without a leader. Their part of the graph cannot be read or written.
                     format: int32
                     type: integer
                   quorumCritical:
                     default: []
-                    description: Partitions that one more loss would stop.
+                    description: The partitions that would stop if one more replica failed.
                     items:
                       format: int32
                       type: integer
                     maxItems: 4096
                     type: array
                   total:
-                    description: Partitions the graph is divided into.
+                    description: Number of partitions that the graph is divided into.
                     format: int32
                     type: integer
                   underReplicated:
-                    description: With fewer copies than the replication factor.
+                    description: Number of partitions with fewer replicas than the replication factor.
                     format: int32
                     type: integer
                 required:
@@ -1336,11 +1392,11 @@ spec:
                 type: object
               readyReplicas:
                 default: 0
-                description: Pods that serve clients.
+                description: Number of pods that serve clients.
                 format: int32
                 type: integer
               recovery:
-                description: How far the restore of a backup is, where the cluster began with one.
+                description: The progress of the restore, if the cluster was created from a backup.
                 nullable: true
                 properties:
                   backup:
@@ -1348,15 +1404,17 @@ spec:
                     nullable: true
                     type: string
                   message:
-                    description: All of this in words.
+                    description: A readable description of the state.
                     type: string
                   objectsLeft:
                     default: 0
-                    description: Objects of the backup that are not loaded yet.
+                    description: Number of objects of the backup that have not been loaded yet.
                     format: int32
                     type: integer
                   state:
-                    description: Pending, Loading, Indexing, Failed (the digests differ) or Done.
+                    description: |-
+                      The state of the restore: Pending, Loading, Indexing, Failed or Done. Failed means that the digests of the
+                      restored data and of the backup differ.
                     enum:
                     - Pending
                     - Loading
@@ -1370,11 +1428,11 @@ spec:
                 type: object
               replicas:
                 default: 0
-                description: Pods that exist.
+                description: Number of pods that exist.
                 format: int32
                 type: integer
               security:
-                description: TLS and access.
+                description: The state of TLS and access control.
                 nullable: true
                 properties:
                   anonymous:
@@ -1389,19 +1447,20 @@ spec:
                     nullable: true
                     type: string
                   caConfigMap:
-                    description: The ConfigMap whose ca.crt clients trust.
+                    description: Name of the ConfigMap whose key ca.crt holds the certificate authority that clients should trust.
                     nullable: true
                     type: string
                   certificateExpires:
-                    description: When the certificate that clients see expires.
+                    description: When the certificate that is presented to clients expires.
                     format: date-time
                     nullable: true
                     type: string
                   memberTls:
                     default: Offered
                     description: |-
-                      Required: members speak only TLS with each other. Offered: not before all have certificates and the upgrade is finished.
-                      Pending: a new cluster, which will require it.
+                      Whether members require TLS from each other. Required means that they do. Offered means that they will after all
+                      members have certificates and the upgrade is finished. Pending means that the cluster is new and will require
+                      TLS.
                     enum:
                     - Pending
                     - Offered
@@ -1413,11 +1472,13 @@ spec:
                 nullable: true
                 type: string
               upgrade:
-                description: Whether spec.image can still be taken back to the release before.
+                description: The state of the last upgrade, including whether spec.image can still be set back to the previous release.
                 nullable: true
                 properties:
                   canGoBack:
-                    description: 'False once the upgrade is finished: a pod of an older image does not start then.'
+                    description: |-
+                      Whether a downgrade is still possible. After the upgrade is finished, this is false, and a pod with an older
+                      image does not start.
                     type: boolean
                   level:
                     description: The format level that the members write.

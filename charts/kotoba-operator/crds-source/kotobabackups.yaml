@@ -44,33 +44,35 @@ spec:
                 type: string
               job:
                 default: {}
-                description: The pod that makes it.
+                description: Options for the pod that makes the backup.
                 properties:
                   deadlineHours:
-                    description: After so many hours a run is ended as failed. Default 24.
+                    description: Number of hours after which a run is stopped and counts as failed. Default 24.
                     format: int32
                     maximum: 720.0
                     minimum: 1.0
                     nullable: true
                     type: integer
                   metadata:
-                    description: Its labels and annotations.
+                    description: Labels and annotations of the pod.
                     properties:
                       annotations:
                         additionalProperties:
                           type: string
-                        description: Added to the annotations of the object.
+                        description: Annotations that are added to the object. The operator's own annotations take precedence.
                         maxProperties: 64
                         type: object
                       labels:
                         additionalProperties:
                           type: string
-                        description: Added to the labels of the object.
+                        description: Labels that are added to the object. The operator's own labels take precedence.
                         maxProperties: 64
                         type: object
                     type: object
                   resources:
-                    description: 'Its CPU and memory. Default: requests of 100m and 256Mi; for a drill, as a member.'
+                    description: |-
+                      CPU and memory of the pod. By default, it requests 100m of CPU and 256Mi of memory, and a drill gets the
+                      resources of a member.
                     nullable: true
                     properties:
                       claims:
@@ -107,29 +109,31 @@ spec:
                         type: object
                     type: object
                   serviceAccountName:
-                    description: 'For a cloud identity. Default: the account of the members, which has no rights.'
+                    description: |-
+                      The ServiceAccount of the pod, for example one with a cloud identity. Default: the ServiceAccount of the
+                      members, which has no permissions.
                     maxLength: 253
                     minLength: 1
                     nullable: true
                     type: string
                 type: object
               store:
-                description: Where the backup goes.
+                description: Where the backup is stored.
                 properties:
                   caConfigMap:
-                    description: A ConfigMap whose key ca.crt has one more certificate authority to trust for the endpoint.
+                    description: Name of a ConfigMap whose key ca.crt holds an additional certificate authority to trust for the endpoint.
                     maxLength: 253
                     minLength: 1
                     nullable: true
                     type: string
                   claimName:
-                    description: A PersistentVolumeClaim, in place of a bucket.
+                    description: Name of a PersistentVolumeClaim that holds the backups instead of a bucket.
                     maxLength: 253
                     minLength: 1
                     nullable: true
                     type: string
                   endpoint:
-                    description: The S3 server, where it is not Amazon's; for example https://s3.example:9000.
+                    description: URL of the S3 server, if it is not Amazon S3, for example https://s3.example:9000.
                     maxLength: 1000
                     nullable: true
                     pattern: ^https?://[^ ]+$
@@ -141,13 +145,17 @@ spec:
                     nullable: true
                     type: string
                   secret:
-                    description: 'A Secret with the keys AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY. Default: the identity of job.serviceAccountName.'
+                    description: |-
+                      Name of a Secret with the keys AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY. By default, the cloud identity of
+                      job.serviceAccountName is used.
                     maxLength: 253
                     minLength: 1
                     nullable: true
                     type: string
                   url:
-                    description: s3://BUCKET/PREFIX. Several clusters may share it.
+                    description: |-
+                      The location in an S3 bucket, as s3://BUCKET/PREFIX. Several clusters may share a location. Set either url or
+                      claimName.
                     maxLength: 1000
                     nullable: true
                     pattern: ^s3://[A-Za-z0-9._-]+(/.*)?$
@@ -163,15 +171,15 @@ spec:
           status:
             default:
               observedGeneration: -1
-            description: How far a backup is.
+            description: The progress of a backup.
             nullable: true
             properties:
               backup:
-                description: The backup, once it is written and was read back.
+                description: The backup, after it has been written and verified.
                 nullable: true
                 properties:
                   bytes:
-                    description: What the backup takes in its store.
+                    description: Size of the backup in its store, in bytes.
                     format: int64
                     type: integer
                   clusterId:
@@ -185,19 +193,19 @@ spec:
                     description: The id of the backup in its store.
                     type: string
                   nodes:
-                    description: Nodes of the graph.
+                    description: Number of nodes in the backup.
                     format: int64
                     type: integer
                   relationships:
-                    description: Relationships of the graph.
+                    description: Number of relationships in the backup.
                     format: int64
                     type: integer
                   seconds:
-                    description: How long the run took.
+                    description: Duration of the run, in seconds.
                     format: int64
                     type: integer
                   time:
-                    description: When its snapshot was taken.
+                    description: When the snapshot of the backup was taken.
                     format: date-time
                     type: string
                 required:
@@ -211,7 +219,7 @@ spec:
                 - time
                 type: object
               conditions:
-                description: Complete, and Failed.
+                description: The conditions Complete and Failed.
                 items:
                   description: Condition contains details for one aspect of the current state of this API Resource.
                   properties:
@@ -248,7 +256,7 @@ spec:
                 - type
                 x-kubernetes-list-type: map
               observedGeneration:
-                description: The metadata.generation that the rest of the status speaks of.
+                description: The metadata.generation that this status describes.
                 format: int64
                 nullable: true
                 type: integer

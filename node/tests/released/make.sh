@@ -6,6 +6,7 @@ cd "$(dirname "$0")"
 KOTOBA_RELEASE=$1 KOTOBA_RELEASE_PROGRAMS=$(realpath "$2")
 export KOTOBA_RELEASE KOTOBA_RELEASE_PROGRAMS
 
+rm -rf "$1/members"
 cargo test --workspace --test released -- --test-threads=1 --include-ignored is_made is_still_there
 cargo test --workspace --test it -- released:: of_released_plugins
 

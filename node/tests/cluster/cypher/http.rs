@@ -1,6 +1,5 @@
 //! The graph on the HTTP port: the Query API, WebSockets, and which pages may use them.
 
-use std::io::{Read, Write};
 use std::net::{SocketAddr, TcpStream};
 
 use kotoba_bolt::{MAGIC, Version};
@@ -10,7 +9,7 @@ use tokio_tungstenite::tungstenite::{self, Message, WebSocket};
 
 use crate::cluster::Cluster;
 use crate::request::{Answer, connect, send};
-use crate::wait::{PATIENCE, run};
+use crate::wait::run;
 
 const QUERY: &str = "POST /db/neo4j/query/v2";
 const JSON: &str = "content-type: application/json\r\n";

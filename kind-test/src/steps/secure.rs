@@ -123,13 +123,13 @@ async fn strangers_are_refused(trial: &Trial, address: &str) -> Result<()> {
         format!("http://{address}"),
         Credentials::default().with_password("shop", PASSWORD),
     );
-    is_refused(&plain, password, "takes passwords only over TLS").await?;
+    is_refused(&plain, password, "accepts passwords only over TLS").await?;
     trial
         .resource()
         .edit(&json!({"spec": {"tls": {"clients": {"mode": "Required"}}}}))
         .await?;
     trial.resource().wait_for("Ready", "True", LIMIT).await?;
-    is_refused(&plain, Credentials::default(), "takes clients only over TLS").await
+    is_refused(&plain, Credentials::default(), "accepts clients only over TLS").await
 }
 
 /// As a reader, with the password that the operator has made.

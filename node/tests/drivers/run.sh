@@ -1,6 +1,7 @@
 #!/usr/bin/env bash
 # run.sh DRIVER ADDRESS ADDRESS: installs one of Neo4j's drivers into the cache, and runs its program against two members.
 # PROGRAM names another one for Python. Ends with 77 where the language or the driver cannot be had.
+# run.sh oracle ARGUMENT...: runs the comparison with Neo4j that ../oracle/README.md describes.
 set -euo pipefail
 here=$(cd "$(dirname "$0")" && pwd)
 driver=$1
@@ -22,6 +23,12 @@ case $driver in
       'neomodel==7.*' 'langchain-neo4j==0.11.*' 'neo4j-graphrag==1.21.*'
     PYTHONPATH=$cache exec timeout 200 python3 -u "$here/tools.py" "$@"
     ;;
+  oracle)
+    install env PIP_ROOT_USER_ACTION=ignore python3 -m pip install --quiet --disable-pip-version-check --upgrade --target . 'neo4j==6.*'
+    # The names of case files are relative to the caller's directory.
+    cd "$OLDPWD"
+    PYTHONPATH=$cache exec timeout 1800 python3 -B -u "$here/../oracle/oracle.py" "$@"
+    ;;
   javascript)
     install npm install --silent --no-audit --no-fund --prefix . neo4j-driver@6
     NODE_PATH=$cache/node_modules exec timeout 100 node "$here/check.js" "$@"
@@ -38,5 +45,5 @@ case $driver in
     install mvn --quiet --batch-mode dependency:copy-dependencies -DoutputDirectory=lib
     exec timeout 100 java -XX:TieredStopAtLevel=1 -cp 'lib/*' "$here/Check.java" "$@"
     ;;
-  *) echo "usage: run.sh python==VERSION|javascript|go|java|tools ADDRESS ADDRESS" >&2 && exit 2 ;;
+  *) echo "usage: run.sh python==VERSION|javascript|go|java|tools ADDRESS ADDRESS, or run.sh oracle --help" >&2 && exit 2 ;;
 esac

@@ -1,0 +1,130 @@
+"""Runs cases on a database over Bolt, and describes each answer as lines of text."""
+
+import json
+import re
+from collections.abc import Iterator
+from contextlib import contextmanager
+from typing import Any
+
+from neo4j import GraphDatabase, Result, Session, Transaction
+from neo4j.exceptions import BrokenRecordError, Neo4jError
+
+from files import Answer, Case
+from notation import string_text, value_text
+
+# The last answer of each case is the graph, under this name.
+GRAPH = ":graph"
+
+COUNTERS = (
+    "nodes_created",
+    "nodes_deleted",
+    "relationships_created",
+    "relationships_deleted",
+    "properties_set",
+    "labels_added",
+    "labels_removed",
+    "indexes_added",
+    "indexes_removed",
+    "constraints_added",
+    "constraints_removed",
+)
+
+
+def is_ordered(statement: str) -> bool:
+    """Tells whether the statement has an ORDER BY outside of its subqueries."""
+    removed = 1
+    while removed:
+        statement, removed = re.subn(r"\{[^{}]*\}", "", statement)
+    return re.search(r"\bORDER\s+BY\b", statement, re.IGNORECASE) is not None
+
+
+def result_lines(statement: str, result: Result) -> list[str]:
+    columns = [string_text(column) for column in result.keys()]
+    rows = ["row: " + ", ".join(value_text(value) for value in record.values()) for record in result]
+    summary = result.consume()
+    counts = {name: getattr(summary.counters, name) for name in COUNTERS}
+    counters = [f"{name} {count}" for name, count in counts.items() if count]
+    lines = ["columns: " + ", ".join(columns)] if columns else []
+    lines += rows if is_ordered(statement) else sorted(rows)
+    lines.append(", ".join([f"type: {summary.query_type}", *counters]))
+    return lines
+
+
+class Database:
+    def __init__(self, session: Session) -> None:
+        self.session = session
+        self.transaction: Transaction | None = None
+        self.parameters: dict[str, Any] = {}
+
+    def run_case(self, case: Case) -> list[Answer]:
+        """Runs a case, and leaves the database empty."""
+        try:
+            answers = [Answer(statement, tuple(self.answer(statement))) for statement in case]
+            self.roll_back()
+            return [*answers, Answer(GRAPH, tuple(self.graph()))]
+        finally:
+            self.roll_back()
+            self.parameters = {}
+            self.session.run("MATCH (n) DETACH DELETE n").consume()
+            for command in self.commands_that_drop_the_schema():
+                self.session.run(command).consume()
+
+    def answer(self, statement: str) -> list[str]:
+        try:
+            if statement.startswith(":"):
+                self.run_directive(statement)
+                return []
+            runner = self.transaction or self.session
+            if self.transaction and self.transaction.closed():
+                return ["not run: the transaction has failed"]
+            return result_lines(statement, runner.run(statement, self.parameters))
+        except Neo4jError as error:
+            if self.transaction:
+                self.transaction.close()
+            return [f"error: {error.code}"]
+        except BrokenRecordError:
+            return ["error: the driver cannot represent a value"]
+
+    def run_directive(self, line: str) -> None:
+        directive, _, argument = line.partition(" ")
+        if directive == ":params":
+            self.parameters = json.loads(argument)
+        elif directive == ":begin" and not self.transaction:
+            self.transaction = self.session.begin_transaction()
+        elif directive == ":commit" and self.transaction:
+            transaction, self.transaction = self.transaction, None
+            if not transaction.closed():
+                transaction.commit()
+        elif directive == ":rollback" and self.transaction:
+            self.roll_back()
+        else:
+            raise SystemExit(f"this directive is unknown or out of place: {line}")
+
+    def roll_back(self) -> None:
+        if self.transaction:
+            self.transaction.close()
+            self.transaction = None
+
+    def graph(self) -> list[str]:
+        nodes = self.session.run("MATCH (n) RETURN n").value()
+        if not nodes:
+            return []
+        paths = self.session.run("MATCH p = ()-->() RETURN p").value()
+        return sorted(value_text(value) for value in nodes + paths)
+
+    def commands_that_drop_the_schema(self) -> Iterator[str]:
+        """The indexes are listed after the constraints were dropped, because a constraint takes its index with it."""
+        for name in self.session.run("SHOW CONSTRAINTS YIELD name").value():
+            yield f"DROP CONSTRAINT `{name.replace('`', '``')}`"
+        for name in self.session.run("SHOW INDEXES YIELD name, type WHERE type <> 'LOOKUP'").value():
+            yield f"DROP INDEX `{name.replace('`', '``')}`"
+
+
+@contextmanager
+def connect(address: str) -> Iterator[Database]:
+    """Connects to a database. It must be empty, because each case deletes all data."""
+    with GraphDatabase.driver(f"bolt://{address}") as driver, driver.session() as session:
+        database = Database(session)
+        if session.run("MATCH (n) RETURN 1 LIMIT 1").value() or any(database.commands_that_drop_the_schema()):
+            raise SystemExit(f"the database at {address} is not empty, and the cases would delete its data")
+        yield database

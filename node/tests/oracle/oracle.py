@@ -1,0 +1,70 @@
+"""Compares the answers of KotobaDB with those of Neo4j. README.md describes the commands and the files."""
+
+import argparse
+import logging
+import sys
+from pathlib import Path
+
+from database import GRAPH, connect
+from files import Answer, Difference, read_cases, read_differences, read_recording, write_recording
+
+HERE = Path(__file__).resolve().parent
+
+
+def record(address: str, files: list[Path]) -> list[str]:
+    with connect(address) as database:
+        for file in files:
+            write_recording(file, [database.run_case(case) for case in read_cases(file)])
+    return []
+
+
+def check(address: str, files: list[Path], known: list[Difference]) -> list[str]:
+    """Returns a message for each answer that is not the recorded one, and for each known difference that did not occur."""
+    failures: list[str] = []
+    unused = list(known)
+    statements = 0
+    with connect(address) as database:
+        for file in files:
+            cases = read_cases(file)
+            recording = read_recording(file)
+            if [[*case, GRAPH] for case in cases] != [[answer.statement for answer in case] for case in recording]:
+                failures.append(f"{file.name} has changed since its answers were recorded; run `record`\n")
+                continue
+            for case, recorded in zip(cases, recording):
+                statements += len(case)
+                for expected, answer in zip(recorded, database.run_case(case)):
+                    if answer == expected:
+                        continue
+                    found = Difference(file.stem, answer)
+                    covering = [difference for difference in known if difference.covers(found)]
+                    unused = [difference for difference in unused if difference not in covering]
+                    if not covering:
+                        failures.append(found.text() + Answer(f"  Neo4j, in the case of {case[0]}", expected.lines).text())
+    failures += [f"this known difference does not occur:\n{difference.text()}" for difference in unused]
+    print(f"{statements} statements were compared, with {len(failures)} failures")
+    return failures
+
+
+def main() -> int:
+    parser = argparse.ArgumentParser(description=__doc__)
+    parser.add_argument("command", choices=["record", "check", "verify"])
+    parser.add_argument("address", help="the Bolt address of an empty database, as HOST:PORT")
+    parser.add_argument("files", nargs="*", type=Path, help="case files; the default is all files in cases/")
+    arguments = parser.parse_args()
+    logging.getLogger("neo4j").setLevel(logging.ERROR)
+    files: list[Path] = arguments.files or sorted(HERE.glob("cases/*.cypher"))
+    if arguments.command == "record":
+        failures = record(arguments.address, files)
+    elif arguments.command == "verify":
+        failures = check(arguments.address, files, [])
+    else:
+        known = read_differences(HERE / "differences.txt")
+        if arguments.files:
+            known = [difference for difference in known if difference.file in {file.stem for file in files}]
+        failures = check(arguments.address, files, known)
+    print("\n".join(failures), end="")
+    return 1 if failures else 0
+
+
+if __name__ == "__main__":
+    sys.exit(main())

@@ -13,6 +13,8 @@ use crate::value::{
 pub const MAX_ENTITY_BYTES: usize = 1 << 20;
 /// One string or byte array; larger ones belong into an object store, with a link here.
 pub const MAX_TEXT_BYTES: usize = 1 << 20;
+/// Bytes of the text of one Cypher statement.
+pub const MAX_STATEMENT_BYTES: usize = 4 << 20;
 /// Elements of one list, or entries of one map.
 pub const MAX_ELEMENTS: usize = 65_536;
 /// Lists and maps inside each other; it bounds the stack that reading and hashing a value need.

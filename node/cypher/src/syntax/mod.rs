@@ -7,7 +7,7 @@ pub mod tree;
 use crate::error::{Error, Result};
 
 /// The longest text of a statement. Data belongs into parameters.
-pub const MAX_TEXT_BYTES: usize = 4 << 20;
+pub const MAX_TEXT_BYTES: usize = kotoba_graph::limits::MAX_STATEMENT_BYTES;
 
 pub fn parse(text: &str) -> Result<tree::Statement> {
     if text.len() > MAX_TEXT_BYTES {

@@ -15,6 +15,21 @@ pub enum Written {
     Path(Vec<(&'static str, Written)>),
 }
 
+/// The tables of the TCK differ from `toString`: they omit seconds that are zero, and a fraction has 3, 6 or 9 digits.
+fn temporal_notation(value: &Value) -> Option<String> {
+    let text = temporal_text(value)?;
+    let Some(colon) = text.find(':') else {
+        return Some(text);
+    };
+    let (minutes, rest) = text.split_at(colon + ":MM".len());
+    let (seconds, zone) = rest.split_at(rest.find(['Z', '+', '-']).unwrap_or(rest.len()));
+    let seconds = match seconds.split_once('.') {
+        Some((whole, digits)) => format!("{whole}.{digits:0<width$}", width = digits.len().next_multiple_of(3)),
+        None => seconds.replace(":00", ""),
+    };
+    Some(format!("{minutes}{seconds}{zone}"))
+}
+
 impl Written {
     pub fn parse(text: &str) -> Self {
         let mut reader = Reader(text);
@@ -28,7 +43,9 @@ impl Written {
         let node = |node: &NodeCell| Written::Entity("()", node.labels.clone(), map(&node.properties));
         let edge = |edge: &EdgeCell| Written::Entity("[]", vec![edge.edge_type.clone()], map(&edge.properties));
         match cell {
-            Cell::Value(value) => Written::Scalar(temporal_text(value).map_or_else(|| value.clone(), Value::String)),
+            Cell::Value(value) => {
+                Written::Scalar(temporal_notation(value).map_or_else(|| value.clone(), Value::String))
+            }
             Cell::List(cells) => Written::List(cells.iter().map(Written::of).collect()),
             Cell::Map(cells) => Written::Map(
                 cells

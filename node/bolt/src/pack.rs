@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use kotoba_cypher::{Cell, EdgeCell, NodeCell, PathCell};
+use kotoba_graph::cell::{Cell, EdgeCell, NodeCell, PathCell};
 use kotoba_graph::id::EntityId;
 use kotoba_graph::value::{DateTime, Value};
 

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use kotoba_cypher::{offset_in_zone, offset_of_local_time};
+use kotoba_graph::value::zone::{offset_in_zone, offsets_of_local_time};
 use kotoba_graph::value::{Date, DateTime, Duration, LocalDateTime, LocalTime, Point, Time, Value};
 
 use crate::tag;
@@ -195,7 +195,8 @@ fn date_time(tag: u8, seconds: i64, nanoseconds: i64, zone: &Value) -> Option<Da
             (seconds, offset_in_zone(name, seconds)?.into(), Some(name.clone()))
         }
         (tag::LEGACY_ZONED_DATE_TIME, Value::String(name)) => {
-            let seconds = seconds.checked_sub(offset_of_local_time(name, seconds)?.into())?;
+            let (offset, _) = offsets_of_local_time(name, seconds)?;
+            let seconds = seconds.checked_sub(offset.into())?;
             return date_time(tag::ZONED_DATE_TIME, seconds, nanoseconds, zone);
         }
         _ => return None,

@@ -13,7 +13,6 @@
 
 mod bind;
 mod builtin;
-mod cell;
 mod changes;
 mod command;
 mod datum;
@@ -33,15 +32,14 @@ pub use command::SchemaCommand;
 pub use datum::Kinds;
 pub use description::{Description, Work};
 pub use error::{Error, ErrorKind};
+use kotoba_graph::cell;
 use kotoba_graph::count::Counts;
 use kotoba_graph::schema::Schema;
 pub use plan::Plan;
 pub use procedure::{Procedure, Procedures};
 pub use run::{BatchOutcome, Environment, Run, Step, User};
 pub use syntax::MAX_TEXT_BYTES;
-pub use temporal::{
-    Form as TemporalForm, offset_in_zone, offset_of_local_time, parse as parse_temporal, parse_duration, temporal_text,
-};
+pub use temporal::{Form as TemporalForm, parse as parse_temporal, parse_duration, temporal_text};
 
 /// Parses a statement, checks its names and types, and plans it for a graph without indexes.
 pub fn compile(text: &str, procedures: &Procedures) -> Result<Plan, Error> {

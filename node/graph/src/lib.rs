@@ -20,6 +20,7 @@
 //! | short id | the number that people see for an id; programs that compute in doubles hold it exactly |
 
 pub mod block;
+pub mod cell;
 pub mod cid;
 pub mod count;
 pub mod id;

@@ -8,16 +8,17 @@ use std::process::Command;
 use serde::Deserialize;
 
 /// Each crate, without `kotoba-`, and those of ours that it uses. docs/architecture.md draws the same.
-const ARROWS: [(&str, &[&str]); 20] = [
+const ARROWS: [(&str, &[&str]); 21] = [
     ("testing", &[]),
+    ("temporal", &[]),
     ("tls", &[]),
-    ("proto", &["tls"]),
-    ("graph", &[]),
+    ("proto", &["temporal", "tls"]),
+    ("graph", &["temporal"]),
     ("state", &[]),
     ("drive", &[]),
-    ("cypher", &["graph"]),
-    ("bolt", &["cypher", "graph"]),
-    ("wire", &["cypher", "graph", "proto"]),
+    ("cypher", &["graph", "temporal"]),
+    ("bolt", &["graph"]),
+    ("wire", &["graph", "proto"]),
     ("raft", &["proto", "state", "tls"]),
     ("transaction", &["graph", "state"]),
     ("cluster", &["graph", "proto", "raft", "state", "tls", "transaction"]),
@@ -29,7 +30,7 @@ const ARROWS: [(&str, &[&str]); 20] = [
     (
         "cli",
         &[
-            "backup", "bolt", "cypher", "drive", "graph", "proto", "state", "tls", "wire",
+            "backup", "bolt", "drive", "graph", "proto", "state", "temporal", "tls", "wire",
         ],
     ),
     (

@@ -1,6 +1,6 @@
 //! A value of a statement's result, as a message.
 
-use kotoba_cypher::{Cell, EdgeCell, NodeCell};
+use kotoba_graph::cell::{Cell, EdgeCell, NodeCell};
 use kotoba_graph::cid::VersionCid;
 use kotoba_graph::value::Properties;
 use kotoba_proto::v1;

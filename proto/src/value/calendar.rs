@@ -1,75 +1,49 @@
-//! Dates and times between text (ISO 8601) and the counts that travel. Proleptic Gregorian calendar, no leap seconds.
+//! Temporal values between their messages and their text. `kotoba-temporal` has the formats.
 //!
-//! The name of a time zone is read only behind an offset, as it is printed: this crate has no rules of zones.
+//! The name of a time zone is read only after an offset, as it is printed, because this crate has no rules of zones.
+
+use kotoba_temporal::{Form, Notation, Reading, SECOND, SECONDS_PER_DAY};
 
 use crate::v1::{Duration, LocalDateTime, ZonedDateTime, ZonedTime};
 
-const NANOS_PER_SECOND: u64 = 1_000_000_000;
-const SECONDS_PER_DAY: i64 = 86_400;
-/// Years that text may name; keeps every count far from overflow.
-const MAX_YEAR: i64 = 999_999;
 /// Twice the longest name of a time zone.
 const MAX_ZONE_BYTES: usize = 64;
 
+fn read(form: Form, text: &str) -> Option<Reading<'_>> {
+    Notation::Complete.parse(form, text).ok()
+}
+
 /// `2024-02-29` to days since 1970-01-01.
 pub(super) fn parse_date(text: &str) -> Option<i64> {
-    let (sign, digits) = match text.strip_prefix('-') {
-        Some(rest) => (-1, rest),
-        None => (1, text),
-    };
-    let mut parts = digits.split('-');
-    let year = sign * number(parts.next()?, 4, 6)?;
-    let month = number(parts.next()?, 2, 2)?;
-    let day = number(parts.next()?, 2, 2)?;
-    let valid = year.abs() <= MAX_YEAR && (1..=12).contains(&month) && parts.next().is_none();
-    (valid && (1..=days_in_month(year, month)).contains(&day)).then(|| days_from_civil(year, month, day))
+    read(Form::Date, text)?.date
 }
 
 /// `13:45`, `13:45:09` or `13:45:09.123` to nanoseconds since midnight.
 pub(super) fn parse_local_time(text: &str) -> Option<u64> {
-    let (clock, fraction) = text.split_once('.').unwrap_or((text, ""));
-    let mut parts = clock.split(':');
-    let hour = number(parts.next()?, 2, 2)?;
-    let minute = number(parts.next()?, 2, 2)?;
-    let second = parts.next().map_or(Some(0), |part| number(part, 2, 2))?;
-    if hour > 23 || minute > 59 || second > 59 || parts.next().is_some() {
-        return None;
-    }
-    let seconds = (hour * 60 + minute) * 60 + second;
-    Some(seconds as u64 * NANOS_PER_SECOND + parse_fraction(fraction, text.contains('.'))?)
+    read(Form::LocalTime, text)?.time.map(i64::cast_unsigned)
 }
 
 /// `13:45:09+02:00` or with `Z`.
 pub(super) fn parse_time(text: &str) -> Option<ZonedTime> {
-    let (clock, offset_seconds) = split_offset(text)?;
+    let reading = read(Form::Time, text).filter(|reading| reading.zone.is_none())?;
     Some(ZonedTime {
-        nanoseconds: parse_local_time(clock)?,
-        offset_seconds,
+        nanoseconds: reading.time?.cast_unsigned(),
+        offset_seconds: reading.offset?,
     })
 }
 
 /// `2024-02-29T13:45:09`.
 pub(super) fn parse_local_date_time(text: &str) -> Option<LocalDateTime> {
-    let (date, time) = text.split_once(['T', ' '])?;
-    let nanoseconds = parse_local_time(time)?;
-    Some(LocalDateTime {
-        seconds: parse_date(date)? * SECONDS_PER_DAY + (nanoseconds / NANOS_PER_SECOND) as i64,
-        nanoseconds: (nanoseconds % NANOS_PER_SECOND) as u32,
-    })
+    local_part(read(Form::LocalDateTime, text)?)
 }
 
 /// `2024-02-29T13:45:09+02:00` or with `Z`; `[Europe/Athens]` may follow.
 pub(super) fn parse_date_time(text: &str) -> Option<ZonedDateTime> {
-    let (text, zone) = match text.strip_suffix(']') {
-        Some(text) => text
-            .split_once('[')
-            .filter(|(_, zone)| (1..=MAX_ZONE_BYTES).contains(&zone.len()))?,
-        None => (text, ""),
-    };
-    let time_starts = text.find(['T', ' '])?;
-    let (clock, offset_seconds) = split_offset(&text[time_starts..])?;
-    let local = parse_local_date_time(&text[..time_starts + clock.len()])?;
-    Some(ZonedDateTime {
+    let reading = read(Form::DateTime, text)?;
+    let local = local_part(reading)?;
+    let offset_seconds = reading.offset?;
+    let zone = reading.zone.unwrap_or_default();
+    (zone.len() <= MAX_ZONE_BYTES).then(|| ZonedDateTime {
         seconds: local.seconds - i64::from(offset_seconds),
         nanoseconds: local.nanoseconds,
         offset_seconds,
@@ -77,130 +51,74 @@ pub(super) fn parse_date_time(text: &str) -> Option<ZonedDateTime> {
     })
 }
 
+fn local_part(reading: Reading<'_>) -> Option<LocalDateTime> {
+    let time = reading.time?;
+    Some(LocalDateTime {
+        seconds: reading.date? * SECONDS_PER_DAY + time / SECOND,
+        nanoseconds: (time % SECOND) as u32,
+    })
+}
+
+pub(super) fn parse_duration(text: &str) -> Option<Duration> {
+    let duration: kotoba_temporal::Duration = text.parse().ok()?;
+    Some(Duration {
+        months: duration.months,
+        days: duration.days,
+        seconds: duration.seconds,
+        nanoseconds: duration.nanoseconds.try_into().ok()?,
+    })
+}
+
 pub(super) fn date(days: i64) -> String {
-    let (year, month, day) = civil_from_days(days);
-    match year {
-        0..=9999 => format!("{year:04}-{month:02}-{day:02}"),
-        _ => format!("{year:+05}-{month:02}-{day:02}"),
+    let date = Some(days);
+    Reading {
+        date,
+        ..Reading::default()
     }
+    .to_string()
 }
 
 pub(super) fn local_time(nanoseconds: u64) -> String {
-    let seconds = nanoseconds / NANOS_PER_SECOND;
-    let (hour, minute, second) = (seconds / 3600, seconds / 60 % 60, seconds % 60);
-    let fraction = fraction(nanoseconds % NANOS_PER_SECOND);
-    format!("{hour:02}:{minute:02}:{second:02}{fraction}")
+    let time = Some(nanoseconds.cast_signed());
+    Reading {
+        time,
+        ..Reading::default()
+    }
+    .to_string()
 }
 
 pub(super) fn time(time: &ZonedTime) -> String {
-    local_time(time.nanoseconds) + &offset(time.offset_seconds)
+    local_time(time.nanoseconds) + &kotoba_temporal::offset_text(time.offset_seconds)
 }
 
 pub(super) fn local_date_time(value: &LocalDateTime) -> String {
-    let days = value.seconds.div_euclid(SECONDS_PER_DAY);
-    let seconds = value.seconds.rem_euclid(SECONDS_PER_DAY) as u64;
-    let nanoseconds = seconds * NANOS_PER_SECOND + u64::from(value.nanoseconds);
-    format!("{}T{}", date(days), local_time(nanoseconds))
+    Reading::of_local(value.seconds, value.nanoseconds).to_string()
 }
 
 /// ISO 8601 with the offset, and the zone's name where there is one: `2024-02-29T13:45:09+01:00[Europe/Paris]`.
 pub fn date_time(value: &ZonedDateTime) -> String {
-    let local = LocalDateTime {
-        seconds: value.seconds.saturating_add(i64::from(value.offset_seconds)),
-        nanoseconds: value.nanoseconds,
+    let local_seconds = value.seconds.saturating_add(value.offset_seconds.into());
+    let reading = Reading {
+        offset: Some(value.offset_seconds),
+        zone: Some(value.zone.as_str()).filter(|zone| !zone.is_empty()),
+        ..Reading::of_local(local_seconds, value.nanoseconds)
     };
-    let zone = match value.zone.as_str() {
-        "" => String::new(),
-        zone => format!("[{zone}]"),
-    };
-    format!("{}{}{zone}", local_date_time(&local), offset(value.offset_seconds))
+    reading.to_string()
 }
 
+/// JSON has the three parts of a duration as they are stored, which programs rely on.
 pub(super) fn duration(value: &Duration) -> String {
-    let nanos = i128::from(value.seconds) * i128::from(NANOS_PER_SECOND) + i128::from(value.nanoseconds);
-    let sign = if nanos < 0 { "-" } else { "" };
-    let whole = nanos.unsigned_abs() / u128::from(NANOS_PER_SECOND);
-    let part = fraction((nanos.unsigned_abs() % u128::from(NANOS_PER_SECOND)) as u64);
-    format!("P{}M{}DT{sign}{whole}{part}S", value.months, value.days)
+    kotoba_temporal::Duration::from(*value).stored_text()
 }
 
-/// Days since 1970-01-01. Algorithm: <https://howardhinnant.github.io/date_algorithms.html>, years that start in March.
-fn days_from_civil(year: i64, month: i64, day: i64) -> i64 {
-    let year = if month <= 2 { year - 1 } else { year };
-    let era = year.div_euclid(400);
-    let year_of_era = year.rem_euclid(400);
-    let day_of_year = (153 * ((month + 9) % 12) + 2) / 5 + day - 1;
-    let day_of_era = year_of_era * 365 + year_of_era / 4 - year_of_era / 100 + day_of_year;
-    era * 146_097 + day_of_era - 719_468
-}
-
-fn civil_from_days(days: i64) -> (i64, i64, i64) {
-    let days = days.saturating_add(719_468);
-    let era = days.div_euclid(146_097);
-    let day_of_era = days.rem_euclid(146_097);
-    let year_of_era = (day_of_era - day_of_era / 1_460 + day_of_era / 36_524 - day_of_era / 146_096) / 365;
-    let day_of_year = day_of_era - (365 * year_of_era + year_of_era / 4 - year_of_era / 100);
-    let march_month = (5 * day_of_year + 2) / 153;
-    let day = day_of_year - (153 * march_month + 2) / 5 + 1;
-    let month = (march_month + 2) % 12 + 1;
-    let year = era * 400 + year_of_era + i64::from(month <= 2);
-    (year, month, day)
-}
-
-fn days_in_month(year: i64, month: i64) -> i64 {
-    let (next_year, next_month) = if month == 12 { (year + 1, 1) } else { (year, month + 1) };
-    days_from_civil(next_year, next_month, 1) - days_from_civil(year, month, 1)
-}
-
-fn number(text: &str, min_digits: usize, max_digits: usize) -> Option<i64> {
-    let plain = text.bytes().all(|byte| byte.is_ascii_digit());
-    (plain && (min_digits..=max_digits).contains(&text.len()))
-        .then(|| text.parse().ok())
-        .flatten()
-}
-
-pub(super) fn parse_fraction(digits: &str, expected: bool) -> Option<u64> {
-    if !expected {
-        return Some(0);
-    }
-    let value = number(digits, 1, 9)? as u64;
-    Some(value * 10u64.pow(9 - digits.len() as u32))
-}
-
-fn fraction(nanoseconds: u64) -> String {
-    match nanoseconds {
-        0 => String::new(),
-        _ => format!(".{nanoseconds:09}").trim_end_matches('0').to_owned(),
-    }
-}
-
-/// Cuts `Z`, `±HH:MM`, `±HHMM` or `±HH` off the end.
-fn split_offset(text: &str) -> Option<(&str, i32)> {
-    if let Some(clock) = text.strip_suffix('Z') {
-        return Some((clock, 0));
-    }
-    let at = text.rfind(['+', '-'])?;
-    let digits = &text[at + 1..];
-    let (hours, minutes) = match (digits.split_once(':'), digits.len()) {
-        (Some(parts), _) => parts,
-        (None, 2) => (digits, "00"),
-        (None, 4) if digits.is_ascii() => digits.split_at(2),
-        (None, _) => return None,
-    };
-    let (hours, minutes) = (number(hours, 2, 2)?, number(minutes, 2, 2)?);
-    if hours > 18 || minutes > 59 {
-        return None;
-    }
-    let sign = if text[at..].starts_with('-') { -1 } else { 1 };
-    Some((&text[..at], sign * (hours * 3600 + minutes * 60) as i32))
-}
-
-fn offset(seconds: i32) -> String {
-    let sign = if seconds < 0 { '-' } else { '+' };
-    let minutes = seconds.unsigned_abs() / 60;
-    match seconds {
-        0 => "Z".to_owned(),
-        _ => format!("{sign}{:02}:{:02}", minutes / 60, minutes % 60),
+impl From<Duration> for kotoba_temporal::Duration {
+    fn from(value: Duration) -> Self {
+        kotoba_temporal::Duration {
+            months: value.months,
+            days: value.days,
+            seconds: value.seconds,
+            nanoseconds: value.nanoseconds.into(),
+        }
     }
 }
 
@@ -264,6 +182,8 @@ mod tests {
             "1969-12-31T23:59:59Z",
             "2024-02-29T00:30:00+02:00[Europe/Athens]",
             "-0044-03-15T12:00:00-01:15",
+            "1880-01-01T00:00:00+00:09:21[Europe/Paris]",
+            "+999999999-12-31T23:59:59.999999999-18:00",
         ] {
             assert_eq!(date_time(&parse_date_time(text).unwrap()), text);
         }

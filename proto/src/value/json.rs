@@ -70,10 +70,11 @@ fn hex(bytes: &[u8]) -> String {
 }
 
 fn point_to_json(point: &Point) -> serde_json::Value {
-    match point.z {
-        Some(z) => json!({"srid": point.srid, "x": point.x, "y": point.y, "z": z}),
-        None => json!({"srid": point.srid, "x": point.x, "y": point.y}),
+    let mut json = json!({"srid": point.srid, "x": float(point.x), "y": float(point.y)});
+    if let Some(z) = point.z {
+        json["z"] = float(z);
     }
+    json
 }
 
 #[cfg(test)]

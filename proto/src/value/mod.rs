@@ -3,7 +3,6 @@
 //! Nothing here decides what a value means in a query or how it is hashed; that is `kotoba-graph`'s.
 
 mod calendar;
-mod duration;
 mod json;
 mod point;
 mod text;

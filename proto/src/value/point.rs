@@ -26,6 +26,8 @@ pub(super) fn parse(text: &str) -> Option<Point> {
         coordinate("y", "latitude")??,
         coordinate("z", "height")?,
     );
+    // A stored point can have any coordinates, and it is printed with its SRID.
+    let is_as_printed = srid.is_some();
     let (_, srid, is_geographic, _) = SYSTEMS.into_iter().find(|(name, number, is_geographic, has_z)| {
         *has_z == z.is_some()
             && crs.is_none_or(|crs| crs == *name)
@@ -33,7 +35,8 @@ pub(super) fn parse(text: &str) -> Option<Point> {
             && (*is_geographic || !has_latitude)
     })?;
     let is_finite = [x, y].into_iter().chain(z).all(f64::is_finite);
-    (entries.is_empty() && is_finite && (!is_geographic || y.abs() <= 90.0)).then_some(Point { srid, x, y, z })
+    let is_place = (is_finite || is_as_printed) && (!is_geographic || y.abs() <= 90.0);
+    (entries.is_empty() && is_place).then_some(Point { srid, x, y, z })
 }
 
 /// None where a key stands twice. An entry that is null is left out.

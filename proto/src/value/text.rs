@@ -5,7 +5,7 @@
 use std::fmt;
 use std::str::FromStr;
 
-use super::{calendar, duration, from_json, point};
+use super::{calendar, from_json, point};
 use crate::v1::Value;
 use crate::v1::value::Kind;
 
@@ -131,7 +131,7 @@ impl ValueType {
             ValueType::Time => calendar::parse_time(text).map(Kind::Time),
             ValueType::LocalDateTime => calendar::parse_local_date_time(text).map(Kind::LocalDateTime),
             ValueType::DateTime => calendar::parse_date_time(text).map(Kind::DateTime),
-            ValueType::Duration => duration::parse(text).map(Kind::Duration),
+            ValueType::Duration => calendar::parse_duration(text).map(Kind::Duration),
             ValueType::Point => point::parse(text).map(Kind::Point),
             ValueType::Json | ValueType::List(_) => None,
         };

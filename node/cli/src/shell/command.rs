@@ -4,7 +4,7 @@ use std::io::Write;
 use std::path::Path;
 
 use kotoba_bolt::Metadata;
-use kotoba_cypher::Cell;
+use kotoba_graph::cell::Cell;
 use kotoba_graph::value::Value;
 use kotoba_proto::terminal::printable;
 use kotoba_wire::cell_message;

@@ -1,6 +1,6 @@
 //! What Tab offers: commands, keywords, and the names that the graph has.
 
-use kotoba_cypher::Cell;
+use kotoba_graph::cell::Cell;
 use kotoba_graph::value::Value;
 use kotoba_proto::terminal::printable;
 

@@ -12,7 +12,7 @@ mod session;
 use std::io::{BufRead, IsTerminal, Read, Write};
 
 use clap::Args;
-use kotoba_cypher::MAX_TEXT_BYTES;
+use kotoba_graph::limits::MAX_STATEMENT_BYTES;
 
 use self::command::{Flow, Shell};
 use self::session::Session;
@@ -107,16 +107,16 @@ async fn read_all(shell: &mut Shell<'_, impl Write>) -> Result<(), CliError> {
         return shell.run_text(&text, Some(("standard input", 1))).await.map(drop);
     }
     loop {
-        let (before, room) = (pending.len(), (MAX_TEXT_BYTES + 1).saturating_sub(pending.len()));
+        let (before, room) = (pending.len(), (MAX_STATEMENT_BYTES + 1).saturating_sub(pending.len()));
         let has_ended = stdin
             .by_ref()
             .take(room as u64)
             .read_line(&mut pending)
             .map_err(unreadable)?
             == 0;
-        if pending.len() > MAX_TEXT_BYTES {
+        if pending.len() > MAX_STATEMENT_BYTES {
             return Err(CliError::Usage(format!(
-                "the statement in line {line} has more than {MAX_TEXT_BYTES} bytes: use parameters"
+                "the statement in line {line} has more than {MAX_STATEMENT_BYTES} bytes: use parameters"
             )));
         }
         let length = match has_ended {

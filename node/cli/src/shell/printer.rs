@@ -4,7 +4,7 @@ use std::io::{self, IsTerminal, Write};
 use std::time::Instant;
 
 use kotoba_bolt::Metadata;
-use kotoba_cypher::Cell;
+use kotoba_graph::cell::Cell;
 use kotoba_graph::value::Value;
 use kotoba_proto::terminal::{printable, printable_json, printable_lines};
 use kotoba_wire::cell_message;

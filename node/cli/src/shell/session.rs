@@ -3,7 +3,7 @@
 use std::io;
 
 use kotoba_bolt::{Metadata, Reply};
-use kotoba_cypher::Cell;
+use kotoba_graph::cell::Cell;
 use kotoba_graph::value::Value;
 use kotoba_proto::ClusterError;
 use kotoba_proto::Credentials;

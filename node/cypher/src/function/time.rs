@@ -17,7 +17,7 @@ macro_rules! functions {
             Function::new($name, &[SOURCE.or(INSTANT)], INSTANT, |a| make(a, Form::$form)).requiring(0),
             Function::new(concat!($name, ".truncate"), &[Kinds::STRING, INSTANT, Kinds::MAP], INSTANT, |a| {
                 truncate(a, Form::$form)
-            }).requiring(2),
+            }).requiring(2).seeing_nulls(),
             Function::new(concat!($name, ".transaction"), &[SOURCE], INSTANT, |a| {
                 clock(a, Form::$form, a.ambient.transaction_began)
             }).requiring(0),
@@ -86,7 +86,11 @@ fn clock(arguments: &Arguments, form: Form, now: i128) -> Result<Datum> {
 }
 
 fn truncate(arguments: &Arguments, form: Form) -> Result<Datum> {
-    let (moment, fields) = (moment(arguments.get(1)), fields(arguments.get(2))?);
+    if arguments.get(0).is_null() || arguments.get(1).is_null() {
+        return Ok(Datum::Null);
+    }
+    let moment = moment(arguments.get(1));
+    let fields = fields(arguments.get(2))?;
     temporal::truncate(
         form,
         arguments.text(0),

@@ -2,9 +2,10 @@
 
 use kotoba_graph::value::Value;
 
+use super::Form;
 use super::calendar::Civil;
 use super::duration::{Part, Sum, moved};
-use super::moment::{Form, Moment};
+use super::moment::Moment;
 use crate::error::Result;
 
 /// In which parts the distance is told.
@@ -34,7 +35,7 @@ pub fn between(from: &Moment, to: &Moment, measure: Measure) -> Result<Value> {
         sum.add(Part::Months, months);
         from = moved(Form::DateTime, from, [months, 0, 0])?;
     }
-    if has_dates && matches!(measure, Measure::All | Measure::Days) {
+    if measure == Measure::Days || (has_dates && measure == Measure::All) {
         let days = i128::from(last_whole_day(&from, &to) - from.date.unwrap_or(0));
         sum.add(Part::Days, days);
         from = moved(Form::DateTime, from, [0, days, 0])?;

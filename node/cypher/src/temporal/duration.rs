@@ -2,8 +2,9 @@
 
 use kotoba_graph::value::{Duration, Value};
 
+use super::Form;
 use super::calendar::add_months;
-use super::moment::{Form, Moment};
+use super::moment::Moment;
 use super::{DAY, Fields, SECOND, invalid, out_of_range};
 use crate::error::{Error, ErrorKind, Result, quoted};
 
@@ -45,10 +46,13 @@ impl Sum {
     }
 
     /// `unit` is one of the names of [`UNITS`].
-    pub fn add_units(&mut self, unit: &str, whole: i128, fraction: f64) -> Option<()> {
+    fn add_units(&mut self, unit: &str, whole: i128, fraction: f64) -> Option<()> {
         let (_, part, length) = UNITS.iter().find(|(name, ..)| *name == unit)?;
         self.add(*part, whole.saturating_mul((*length).into()));
-        self.fraction[*part as usize] += fraction * *length as f64;
+        // A fraction of a nanosecond is cut off. Other fractions are rounded, so that 2.3 seconds stay 2.3 seconds.
+        if unit != "nanoseconds" {
+            self.fraction[*part as usize] += fraction * *length as f64;
+        }
         Some(())
     }
 
@@ -57,7 +61,14 @@ impl Sum {
         for (part, smaller) in [(Part::Months, DAYS_PER_MONTH), (Part::Days, DAY as f64)] {
             let amount = self.fraction[part as usize] + carried;
             self.add(part, amount.trunc() as i128);
-            carried = amount.fract() * smaller;
+            let mut fraction = amount.fract();
+            // Five days less a quarter are four days and 18 hours, not five days and -6 hours.
+            let sign = self.whole[part as usize].signum();
+            if fraction * (sign as f64) < 0.0 {
+                self.add(part, -sign);
+                fraction += sign as f64;
+            }
+            carried = fraction * smaller;
         }
         let nanoseconds = self.fraction[Part::Nanoseconds as usize] + carried;
         self.add(Part::Nanoseconds, nanoseconds.round() as i128);
@@ -77,11 +88,11 @@ impl Sum {
     }
 }
 
-fn too_long() -> Error {
-    ErrorKind::Arithmetic.error("the duration is too long, or is not a number")
+pub(super) fn too_long() -> Error {
+    invalid("the duration is too long, or is not a number")
 }
 
-pub(super) fn parts_of(duration: Duration) -> [(Part, i128); 3] {
+fn parts_of(duration: Duration) -> [(Part, i128); 3] {
     let nanoseconds = i128::from(duration.seconds) * i128::from(SECOND) + i128::from(duration.nanoseconds);
     [
         (Part::Months, duration.months.into()),
@@ -105,6 +116,17 @@ pub fn duration_of_fields(fields: &Fields) -> Result<Value> {
             ))
         };
         sum.add_units(name, whole, fraction).ok_or_else(unknown)?;
+    }
+    // Neo4j reports an overflow as an arithmetic error here, and as an argument error elsewhere.
+    sum.into_value()
+        .map_err(|error| ErrorKind::Arithmetic.error(error.to_string()))
+}
+
+/// The product is exact, also for a factor that a float cannot hold.
+pub fn multiply(duration: Duration, factor: i64) -> Result<Value> {
+    let mut sum = Sum::default();
+    for (part, count) in parts_of(duration) {
+        sum.add(part, count.checked_mul(factor.into()).ok_or_else(too_long)?);
     }
     sum.into_value()
 }
@@ -146,13 +168,19 @@ pub(super) fn moved(form: Form, mut moment: Moment, [months, mut days, mut nanos
     if form == Form::Date {
         (days, nanoseconds) = (days + nanoseconds / i128::from(DAY), 0);
     }
-    if let Some(date) = moment.date {
+    if !form.has_date() {
+        nanoseconds %= i128::from(DAY);
+    }
+    // The months can lead to a time that the clocks skip. The days then count from the time that exists.
+    for (months, days) in [(months, 0), (0, days)] {
+        let Some(date) = moment.date else { break };
         let date = i64::try_from(months).ok().and_then(|months| add_months(date, months));
         let date = date.and_then(|date| i64::try_from(i128::from(date) + days).ok());
         moment.date = Some(
             date.filter(|date| date.unsigned_abs() < 1 << 40)
                 .ok_or_else(out_of_range)?,
         );
+        moment = Moment::at(moment.instant(), moment.zone.as_ref())?;
     }
     Moment::at(moment.instant() + nanoseconds, moment.zone.as_ref())
 }

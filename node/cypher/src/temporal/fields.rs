@@ -1,13 +1,14 @@
 //! Dates and times by their fields: made of a map, as in `date({year: 1984, week: 10})`, and read, as in `d.year`.
 
 use kotoba_graph::value::Value;
+use kotoba_temporal::offset_text;
 
-use super::calendar::{self, Civil, first_of_month, first_of_quarter, week_of, weekday, within};
+use super::Form;
+use super::calendar::{self, Civil, YEARS, add_months, first_of_month, first_of_quarter, week_of, weekday, within};
 use super::duration::field_of_duration;
-use super::moment::{Form, Moment};
-use super::text::offset_text;
+use super::moment::Moment;
 use super::zone::Zone;
-use super::{Fields, SECOND, invalid};
+use super::{Fields, SECOND, invalid, out_of_range, unsupported};
 use crate::error::{Result, quoted};
 
 const DATE_FIELDS: [&str; 8] = [
@@ -21,6 +22,7 @@ const DATE_FIELDS: [&str; 8] = [
     "ordinalday",
 ];
 const TIME_FIELDS: [&str; 6] = ["hour", "minute", "second", "millisecond", "microsecond", "nanosecond"];
+const OTHER_FIELDS: [&str; 6] = ["date", "time", "timezone", "weekyear", "epochseconds", "epochmillis"];
 
 /// `now` is in nanoseconds since the epoch: a map with a zone alone asks for the present there.
 pub fn from_fields(form: Form, fields: &Fields, now: i128) -> Result<Value> {
@@ -30,7 +32,7 @@ pub fn from_fields(form: Form, fields: &Fields, now: i128) -> Result<Value> {
     }
     check_names(form, fields)?;
     let base = base_of(fields, zone.as_ref())?;
-    let mut moment = overridden(form, &base, fields, false)?;
+    let mut moment = overridden(form, &base, fields)?;
     if let Some(zone) = zone {
         // A time has no date that would tell the offset of a named zone.
         let zone = match form {
@@ -62,27 +64,43 @@ pub(super) fn check_names(form: Form, fields: &Fields) -> Result<()> {
         "epochseconds" | "epochmillis" => form == Form::DateTime,
         _ => (form.has_date() && DATE_FIELDS.contains(&name)) || (form.has_time() && TIME_FIELDS.contains(&name)),
     };
-    match fields.keys().find(|name| !is_known(name)) {
-        Some(name) => Err(invalid(format!("a {form:?} has no field {}", quoted(name)))),
-        None => Ok(()),
-    }
+    let Some(name) = fields.keys().find(|name| !is_known(name)) else {
+        return Ok(());
+    };
+    let message = format!("a {form:?} has no field {}", quoted(name));
+    let name = name.as_str();
+    let is_of_another_type = [&DATE_FIELDS[..], &TIME_FIELDS, &OTHER_FIELDS].concat().contains(&name);
+    Err(if is_of_another_type {
+        unsupported(message)
+    } else {
+        invalid(message)
+    })
 }
 
 /// What the map takes from other values.
 fn base_of(fields: &Fields, zone: Option<&Zone>) -> Result<Moment> {
     for (name, unit) in [("epochseconds", SECOND), ("epochmillis", SECOND / 1_000)] {
         if let Some(count) = integer(fields, name)? {
+            let sources = ["epochseconds", "epochmillis", "datetime", "date", "time"];
+            if let Some(other) = sources
+                .iter()
+                .find(|other| **other != name && fields.contains_key(**other))
+            {
+                return Err(invalid(format!("the fields {name} and {other} exclude each other")));
+            }
             return Moment::at(i128::from(count) * i128::from(unit), zone);
         }
     }
     let moment = |name: &str, has_it: fn(Form) -> bool| {
-        let value = fields
-            .get(name)
-            .map(|value| Moment::of(value).filter(|(form, _)| has_it(*form)));
-        let wrong = || invalid(format!("the field {name} takes a value that has a {name}"));
-        value
-            .map(|found| found.map(|(_, moment)| moment).ok_or_else(wrong))
-            .transpose()
+        let Some(value) = fields.get(name) else {
+            return Ok(None);
+        };
+        let message = || format!("the field {name} takes a value that has a {name}");
+        match Moment::of(value) {
+            Some((form, moment)) if has_it(form) => Ok(Some(moment)),
+            Some(_) => Err(unsupported(message())),
+            None => Err(invalid(message())),
+        }
     };
     let mut base = moment("datetime", Form::has_date)?.unwrap_or_default();
     if let Some(other) = moment("date", Form::has_date)? {
@@ -94,13 +112,10 @@ fn base_of(fields: &Fields, zone: Option<&Zone>) -> Result<Moment> {
     Ok(base)
 }
 
-/// The base with the fields of the map in the place of its own. Parts of a second are added to a base that `is_truncated`.
-pub(super) fn overridden(form: Form, base: &Moment, fields: &Fields, is_truncated: bool) -> Result<Moment> {
+/// The base with the fields of the map in the place of its own.
+pub(super) fn overridden(form: Form, base: &Moment, fields: &Fields) -> Result<Moment> {
     let date = form.has_date().then(|| date_in(fields, base.date)).transpose()?;
-    let time = form
-        .has_time()
-        .then(|| time_in(fields, base.time, is_truncated))
-        .transpose()?;
+    let time = form.has_time().then(|| time_in(fields, base.time)).transpose()?;
     let zone = match form {
         Form::Time => base.zone.as_ref().map(|zone| Zone::fixed(zone.offset)),
         _ => base.zone.clone(),
@@ -140,7 +155,7 @@ fn date_in(fields: &Fields, base: Option<i64>) -> Result<i64> {
     ]
     .map(has);
     if ways.iter().filter(|is_used| **is_used).count() > 1 {
-        return Err(invalid(
+        return Err(unsupported(
             "a date can be given by month, by week, by quarter or by day of the year, but only by one of them",
         ));
     }
@@ -157,21 +172,30 @@ fn date_in(fields: &Fields, base: Option<i64>) -> Result<i64> {
             .unwrap_or(1))
     };
     let own = |name: &str| get(name, name);
-    match ways {
-        [_, true, ..] => calendar::week_date(get("year", "weekyear")?, own("week")?, own("dayofweek")?),
-        [_, _, true, _] => calendar::quarter_date(own("year")?, own("quarter")?, own("dayofquarter")?),
-        [.., true] => calendar::ordinal_date(own("year")?, own("ordinalday")?),
-        _ => {
-            let (year, month) = (own("year")?, own("month")?);
-            let first = calendar::calendar_date(year, month, 1)?;
-            // The day of the base gives way to the end of a shorter month.
-            let day = integer(fields, "day")?.unwrap_or(own("day")?.min(first_of_month(year, month + 1) - first));
-            calendar::calendar_date(year, month, day)
+    let date = match (ways, base) {
+        ([_, true, ..], _) => calendar::week_date(get("year", "weekyear")?, own("week")?, own("dayofweek")?),
+        ([_, _, true, _], Some(base)) if !has(&["dayofquarter"]) => {
+            let month = within("quarter", own("quarter")?, 1..=4)? * 3 - 2 + (Civil::of(base).month - 1) % 3;
+            return in_month(base, own("year")?, month);
         }
-    }
+        ([_, _, true, _], _) => calendar::quarter_date(own("year")?, own("quarter")?, own("dayofquarter")?),
+        ([.., true], _) => calendar::ordinal_date(own("year")?, own("ordinalday")?),
+        (_, Some(base)) if !has(&["day"]) => return in_month(base, own("year")?, own("month")?),
+        _ => calendar::calendar_date(own("year")?, own("month")?, own("day")?),
+    };
+    Ok(date?)
 }
 
-fn time_in(fields: &Fields, base: Option<i64>, is_truncated: bool) -> Result<i64> {
+/// Moves a date to another year, and then to another month. Each step ends on the last day of a month that is too short.
+fn in_month(days: i64, year: i64, month: i64) -> Result<i64> {
+    let civil = Civil::of(days);
+    let years = within("year", year, YEARS)? - civil.year;
+    let months = within("month", month, 1..=12)? - civil.month;
+    let moved = add_months(days, years * 12).and_then(|days| add_months(days, months));
+    moved.ok_or_else(out_of_range)
+}
+
+fn time_in(fields: &Fields, base: Option<i64>) -> Result<i64> {
     if base.is_none() {
         check_needs(fields, &[("minute", "hour"), ("second", "minute")])?;
         check_needs(
@@ -184,9 +208,9 @@ fn time_in(fields: &Fields, base: Option<i64>, is_truncated: bool) -> Result<i64
         )?;
     }
     let base = base.unwrap_or(0);
-    let get = |name: &str, last| {
+    let get = |name: &'static str, last| -> Result<i64> {
         let value = integer(fields, name)?.or(field_of_time(base, name));
-        within(name, value.unwrap_or(0), 0..=last)
+        Ok(within(name, value.unwrap_or(0), 0..=last)?)
     };
     let seconds = get("hour", 23)? * 3_600 + get("minute", 59)? * 60 + get("second", 59)?;
     let (mut fraction, mut larger_unit) = (None, SECOND);
@@ -196,11 +220,7 @@ fn time_in(fields: &Fields, base: Option<i64>, is_truncated: bool) -> Result<i64
             larger_unit = unit;
         }
     }
-    let fraction = match fraction {
-        Some(given) if is_truncated => within("nanosecond", base % SECOND + given, 0..=SECOND - 1)?,
-        given => given.unwrap_or(base % SECOND),
-    };
-    Ok(seconds * SECOND + fraction)
+    Ok(seconds * SECOND + fraction.unwrap_or(base % SECOND))
 }
 
 /// A field of a date, a time or a duration, by its name in lower case; none where the value has no such field.

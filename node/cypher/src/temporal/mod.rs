@@ -1,38 +1,44 @@
 //! Dates, times and durations: how they are made, read, written and calculated with.
 //!
-//! The calendar is our own, since openCypher's years go to 999,999,999; only the rules of time zones come from a library.
+//! The calendar and the formats of the text are in `kotoba-temporal`.
 
 mod between;
-mod calendar;
 mod duration;
 mod fields;
 mod moment;
-mod parse;
 mod text;
 mod truncate;
 mod zone;
 
 pub use between::{Measure, between};
-pub use duration::{add, duration_of_fields, scale};
+pub use duration::{add, duration_of_fields, multiply, scale};
 pub use fields::{field_of, from_fields};
 use kotoba_graph::value::Value;
-pub use moment::{Form, Moment};
-pub use parse::{parse, parse_duration};
-pub use text::temporal_text;
+pub use kotoba_temporal::Form;
+use kotoba_temporal::{DAY, SECOND, SECONDS_PER_DAY, calendar};
+pub use moment::Moment;
+pub use text::{parse, parse_duration, temporal_text};
 pub use truncate::truncate;
-pub use zone::{Zone, offset_in_zone, offset_of_local_time};
+pub use zone::Zone;
 
 use crate::error::{Error, ErrorKind};
-
-const SECOND: i64 = 1_000_000_000;
-const SECONDS_PER_DAY: i64 = 86_400;
-const DAY: i64 = SECONDS_PER_DAY * SECOND;
 
 /// The entries of a map that describes a value, with their keys in lower case.
 pub type Fields = std::collections::BTreeMap<String, Value>;
 
 fn invalid(message: impl Into<String>) -> Error {
     ErrorKind::Argument.error(message)
+}
+
+/// A value lacks the part that is asked of it, or its type cannot have that part.
+fn unsupported(message: impl Into<String>) -> Error {
+    ErrorKind::Type.error(message)
+}
+
+impl From<calendar::OutOfRange> for Error {
+    fn from(error: calendar::OutOfRange) -> Self {
+        invalid(error.to_string())
+    }
 }
 
 fn out_of_range() -> Error {

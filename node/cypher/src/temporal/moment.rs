@@ -4,31 +4,8 @@ use kotoba_graph::value::{Date, DateTime, LocalDateTime, LocalTime, Time, Value}
 
 use super::calendar::{YEARS, first_of_month};
 use super::zone::Zone;
-use super::{DAY, SECOND, SECONDS_PER_DAY, invalid, out_of_range};
+use super::{DAY, Form, SECOND, SECONDS_PER_DAY, out_of_range, unsupported};
 use crate::error::Result;
-
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Form {
-    Date,
-    LocalTime,
-    Time,
-    LocalDateTime,
-    DateTime,
-}
-
-impl Form {
-    pub fn has_date(self) -> bool {
-        matches!(self, Form::Date | Form::LocalDateTime | Form::DateTime)
-    }
-
-    pub fn has_time(self) -> bool {
-        self != Form::Date
-    }
-
-    pub fn has_zone(self) -> bool {
-        matches!(self, Form::Time | Form::DateTime)
-    }
-}
 
 /// As a wall clock shows it.
 #[derive(Clone, Debug, Default)]
@@ -97,14 +74,14 @@ impl Moment {
         let date = || {
             let days = self
                 .date
-                .ok_or_else(|| invalid("a date is needed, and the value has none"))?;
+                .ok_or_else(|| unsupported("a date is needed, and the value has none"))?;
             let all = first_of_month(*YEARS.start(), 1)..first_of_month(*YEARS.end(), 13);
             all.contains(&days).then_some(days).ok_or_else(out_of_range)
         };
         let time = || {
             self.time
                 .map(i64::cast_unsigned)
-                .ok_or_else(|| invalid("a time is needed, and the value has none"))
+                .ok_or_else(|| unsupported("a time is needed, and the value has none"))
         };
         let split = |nanoseconds: i128| {
             let second = i128::from(SECOND);

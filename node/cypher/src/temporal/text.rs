@@ -1,79 +1,78 @@
-//! Dates, times and durations in the words of ISO 8601.
+//! Temporal values from and to their text. `kotoba-temporal` has the formats, and this adds the rules of time zones.
 
 use kotoba_graph::value::{Duration, Value};
+use kotoba_temporal::{Notation, ParseError, Reading};
 
-use super::SECOND;
-use super::calendar::Civil;
-use super::duration::parts_of;
+use super::duration::too_long;
 use super::moment::Moment;
+use super::zone::Zone;
+use super::{Form, SECOND, invalid};
+use crate::error::{Error, ErrorKind, Result, quoted};
 
-/// None of a value of another type.
+/// Prints a value as `toString` does. Returns nothing if the value is not temporal.
 pub fn temporal_text(value: &Value) -> Option<String> {
     if let Value::Duration(duration) = value {
-        return Some(duration_text(*duration));
+        let duration = kotoba_temporal::Duration {
+            months: duration.months,
+            days: duration.days,
+            seconds: duration.seconds,
+            nanoseconds: duration.nanoseconds.into(),
+        };
+        return Some(duration.to_string());
     }
     let (_, Moment { date, time, zone }) = Moment::of(value)?;
-    let parts: Vec<String> = date.map(date_text).into_iter().chain(time.map(time_text)).collect();
-    let offset = zone.as_ref().map(|zone| offset_text(zone.offset));
-    let name = zone.and_then(|zone| zone.name).map(|name| format!("[{name}]"));
-    Some(parts.join("T") + &offset.unwrap_or_default() + &name.unwrap_or_default())
-}
-
-fn date_text(days: i64) -> String {
-    let Civil { year, month, day } = Civil::of(days);
-    match year {
-        0..=9_999 => format!("{year:04}-{month:02}-{day:02}"),
-        _ => format!("{year:+05}-{month:02}-{day:02}"),
-    }
-}
-
-/// Without seconds where there are none, and with three, six or nine digits of them.
-fn time_text(nanoseconds: i64) -> String {
-    let (seconds, fraction) = (nanoseconds / SECOND, nanoseconds % SECOND);
-    let minute = format!("{:02}:{:02}", seconds / 3_600, seconds / 60 % 60);
-    match (seconds % 60, fraction) {
-        (0, 0) => minute,
-        (second, 0) => format!("{minute}:{second:02}"),
-        (second, _) => {
-            let digits = format!("{fraction:09}");
-            let length = digits.trim_end_matches('0').len().next_multiple_of(3);
-            format!("{minute}:{second:02}.{}", &digits[..length])
-        }
-    }
-}
-
-pub(super) fn offset_text(offset: i32) -> String {
-    let sign = if offset < 0 { '-' } else { '+' };
-    match offset {
-        0 => "Z".to_owned(),
-        _ => format!("{sign}{}", time_text(i64::from(offset).abs() * SECOND)),
-    }
-}
-
-fn duration_text(duration: Duration) -> String {
-    let [months, days, nanoseconds] = parts_of(duration).map(|(_, count)| count);
-    let part = |count: i128, unit: char| {
-        if count == 0 {
-            String::new()
-        } else {
-            format!("{count}{unit}")
-        }
+    let reading = Reading {
+        date,
+        time,
+        offset: zone.as_ref().map(|zone| zone.offset),
+        zone: zone.as_ref().and_then(|zone| zone.name.as_deref()),
     };
-    let second = i128::from(SECOND);
-    let (minutes, rest) = (nanoseconds / (60 * second), nanoseconds % (60 * second));
-    let mut text = format!(
-        "P{}{}{}",
-        part(months / 12, 'Y'),
-        part(months % 12, 'M'),
-        part(days, 'D')
-    );
-    if nanoseconds != 0 {
-        text += &format!("T{}{}", part(minutes / 60, 'H'), part(minutes % 60, 'M'));
+    Some(reading.to_string())
+}
+
+/// Reads a date or a time. A time without a date has the offset that its named zone has at `now`.
+pub fn parse(form: Form, text: &str, now: i128) -> Result<Value> {
+    let reading = Notation::Cypher
+        .parse(form, text)
+        .map_err(|error| unreadable(text, &format!("{form:?}"), error))?;
+    let zone = match (reading.zone.map(Zone::parse).transpose()?, reading.offset) {
+        (Some(named), Some(offset)) => Some(Zone { offset, ..named }),
+        (Some(named), None) if form == Form::Time => Some(named.at_instant((now / i128::from(SECOND)) as i64)),
+        (named, offset) => named.or(offset.map(Zone::fixed)),
+    };
+    let moment = Moment {
+        date: reading.date,
+        time: reading.time,
+        zone,
+    };
+    let local = moment.local();
+    let value = moment.into_value(form)?;
+    if let (Value::DateTime(time), Some(offset)) = (&value, reading.offset) {
+        // The second condition catches a time that the clocks skip, which the zone would move to another instant.
+        let stated_seconds = local.div_euclid(SECOND.into()) - i128::from(offset);
+        if time.offset_seconds != offset || i128::from(time.seconds) != stated_seconds {
+            return Err(invalid(format!(
+                "the offset of {} is not that of its zone",
+                quoted(text)
+            )));
+        }
     }
-    if rest != 0 {
-        let fraction = format!(".{:09}", rest.abs() % second);
-        let fraction = fraction.trim_end_matches('0').trim_end_matches('.');
-        text += &format!("{}{}{fraction}S", if rest < 0 { "-" } else { "" }, rest.abs() / second);
+    Ok(value)
+}
+
+pub fn parse_duration(text: &str) -> Result<Value> {
+    let read: kotoba_temporal::Duration = text.parse().map_err(|error| unreadable(text, "Duration", error))?;
+    let duration = Duration::normalised(read.months, read.days, read.seconds, read.nanoseconds);
+    duration.map(Value::Duration).ok_or_else(too_long)
+}
+
+fn unreadable(text: &str, type_name: &str, error: ParseError) -> Error {
+    let message = format!("{} cannot be parsed to a {type_name}", quoted(text));
+    match error {
+        ParseError::Format => ErrorKind::Syntax.error(message),
+        // Neo4j reports a week or a day of a quarter that does not exist as an argument error.
+        ParseError::Field(field) if matches!(field.name, "week" | "dayOfQuarter") => field.into(),
+        ParseError::Field(field) => ErrorKind::Syntax.error(format!("{message}: {field}")),
+        ParseError::TooLong => too_long(),
     }
-    if text == "P" { "PT0S".to_owned() } else { text }
 }

@@ -2,10 +2,12 @@
 
 use kotoba_graph::value::Value;
 
+use super::Form;
 use super::calendar::{Civil, first_of_month, first_of_quarter, first_of_week_year, week_of, weekday};
 use super::fields::{check_names, overridden, zone_in};
-use super::moment::{Form, Moment};
-use super::{DAY, Fields, SECOND, invalid};
+use super::moment::Moment;
+use super::zone::Zone;
+use super::{DAY, Fields, SECOND, unsupported};
 use crate::error::{Result, quoted};
 
 /// A zone among the fields replaces that of the value, and leaves the wall clock as it is.
@@ -13,11 +15,14 @@ pub fn truncate(form: Form, unit: &str, mut moment: Moment, fields: &Fields, now
     check_names(form, fields)?;
     let unit = unit.to_lowercase();
     let wrong = || {
-        invalid(format!(
+        unsupported(format!(
             "this value cannot be truncated to a {form:?} by the unit {}",
             quoted(&unit)
         ))
     };
+    if form.has_date() && moment.date.is_none() {
+        return Err(wrong());
+    }
     match nanoseconds_of(&unit) {
         Some(DAY) => moment.time = Some(0),
         Some(length) => moment.time = moment.time.filter(|_| form.has_time()).map(|time| time - time % length),
@@ -29,11 +34,27 @@ pub fn truncate(form: Form, unit: &str, mut moment: Moment, fields: &Fields, now
             (moment.date, moment.time) = (Some(first.ok_or_else(wrong)?), Some(0));
         }
     }
-    moment.time.ok_or_else(wrong)?;
+    let fraction = moment.time.ok_or_else(wrong)? % SECOND;
     if let Some(zone) = zone_in(fields)? {
-        moment.zone = Some(zone.at_instant((now / i128::from(SECOND)) as i64));
+        // A time has no date that would tell the offset of a named zone.
+        moment.zone = Some(match form {
+            Form::Time => Zone::fixed(zone.at_instant((now / i128::from(SECOND)) as i64).offset),
+            _ => zone,
+        });
     }
-    overridden(form, &moment, fields, true)?.into_value(form)
+    // A field that is smaller than the unit adds to the part of a second that the truncation has kept.
+    let has = |name: &str| fields.contains_key(name);
+    let kept = match unit.as_str() {
+        "millisecond" if has("microsecond") || has("nanosecond") => Some(fraction / 1_000_000),
+        "microsecond" if has("nanosecond") && has("millisecond") => Some(fraction / 1_000 % 1_000),
+        "microsecond" if has("nanosecond") => Some(fraction / 1_000),
+        _ => None,
+    };
+    let mut fields = fields.clone();
+    if let Some(count) = kept {
+        fields.entry(unit).or_insert(count.into());
+    }
+    overridden(form, &moment, &fields)?.into_value(form)
 }
 
 fn nanoseconds_of(unit: &str) -> Option<i64> {

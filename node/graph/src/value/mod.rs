@@ -9,6 +9,7 @@ mod depth;
 mod order;
 mod ordered_bytes;
 mod temporal;
+pub mod zone;
 
 use std::collections::BTreeMap;
 

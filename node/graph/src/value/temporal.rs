@@ -2,14 +2,13 @@
 //!
 //! Plain numbers with their unit in the name; no calendar arithmetic here.
 
+pub use kotoba_temporal::MAX_OFFSET_SECONDS;
 use serde::{Deserialize, Serialize};
 
 /// Nanoseconds in a second.
 pub const NANOSECONDS_PER_SECOND: u32 = 1_000_000_000;
 /// Nanoseconds in a day of 24 hours.
 pub const NANOSECONDS_PER_DAY: u64 = 86_400 * NANOSECONDS_PER_SECOND as u64;
-/// Largest distance of a zone from UTC, 18 hours, as in ISO 8601 libraries everywhere.
-pub const MAX_OFFSET_SECONDS: i32 = 18 * 3_600;
 /// Days from the epoch to either end of the years -999,999,999 to 999,999,999, rounded up.
 pub const MAX_DAYS: i64 = 365_243_219_162 + 719_528 * 2;
 /// The same in seconds.

@@ -4,9 +4,10 @@ use std::str::FromStr;
 
 use jiff::civil::{Date, DateTime, Time};
 use jiff::fmt::strtime::BrokenDownTime;
-use jiff::tz::{Offset, TimeZone};
-use kotoba_proto::v1::value::Kind;
+use kotoba_graph::value::zone::{offset_in_zone, offsets_of_local_time, zone_name};
 use kotoba_proto::value::ValueType;
+use kotoba_temporal::calendar::calendar_date;
+use kotoba_temporal::{Reading, SECONDS_PER_DAY, parse_offset};
 
 /// Forms that have one meaning, given a year of four digits.
 const DATE_FORMATS: [&str; 14] = [
@@ -38,7 +39,7 @@ impl FromStr for Zone {
     type Err = String;
 
     fn from_str(text: &str) -> Result<Self, String> {
-        let named = || Some(Zone::Named(TimeZone::get(text).ok()?.iana_name()?.to_owned()));
+        let named = || zone_name(text).map(Zone::Named);
         let zone = offset(text).map(Zone::Offset).or_else(named);
         zone.ok_or_else(|| format!("{text:?} is not a time zone; write one such as +02:00 or Europe/Paris"))
     }
@@ -85,28 +86,38 @@ pub(super) fn iso(
         ("", Some(name)) => Some(name.parse().ok()?),
         (stated, _) => Some(Zone::Offset(offset(stated)?)),
     };
-    let local = date.to_datetime(time);
-    match (value_type, zone) {
-        (ValueType::Date, None | Some(Zone::Offset(0))) if time == Time::MIN => Some(date.to_string()),
-        (ValueType::LocalTime, None) => Some(time.to_string()),
-        (ValueType::LocalDateTime, None) => Some(local.to_string()),
-        (ValueType::Time, None) => Some(format!("{time}Z")),
-        (ValueType::Time, Some(Zone::Offset(seconds))) => {
-            Some(format!("{time}{}", Offset::from_seconds(seconds).ok()?))
+    let days = calendar_date(date.year().into(), date.month().into(), date.day().into()).ok()?;
+    let seconds = days * SECONDS_PER_DAY + time.duration_since(Time::MIN).as_secs();
+    let nanoseconds = time.subsec_nanosecond().unsigned_abs();
+    let mut reading = Reading::of_local(seconds, nanoseconds);
+    match (value_type, &zone) {
+        (ValueType::Date, None | Some(Zone::Offset(0))) if time == Time::MIN => reading.time = None,
+        (ValueType::LocalTime | ValueType::LocalDateTime, None) => {}
+        (ValueType::Time | ValueType::DateTime, None) => reading.offset = Some(0),
+        (ValueType::Time, Some(Zone::Offset(offset))) => reading.offset = Some(*offset),
+        (ValueType::DateTime, Some(Zone::Offset(offset))) => {
+            reading.offset = Some(*offset);
+            reading.zone = name;
         }
-        (ValueType::DateTime, zone) => zoned(local, &zone.unwrap_or(Zone::Offset(0)), name),
-        _ => None,
+        (ValueType::DateTime, Some(Zone::Named(name))) => reading = in_zone(seconds, nanoseconds, name)?,
+        _ => return None,
     }
+    if matches!(value_type, ValueType::LocalTime | ValueType::Time) {
+        reading.date = None;
+    }
+    Some(reading.to_string())
 }
 
-fn zoned(local: DateTime, zone: &Zone, name: Option<&str>) -> Option<String> {
-    match zone {
-        Zone::Offset(seconds) => {
-            let name = name.map(|name| format!("[{name}]")).unwrap_or_default();
-            Some(format!("{local}{}{name}", Offset::from_seconds(*seconds).ok()?))
-        }
-        Zone::Named(name) => Some(local.in_tz(name).ok()?.to_string()),
-    }
+/// As in Cypher, a time that the clocks skip moves forward, and a time that comes twice is the earlier one.
+fn in_zone(local_seconds: i64, nanoseconds: u32, name: &str) -> Option<Reading<'_>> {
+    let (earlier_offset, _) = offsets_of_local_time(name, local_seconds)?;
+    let instant = local_seconds - i64::from(earlier_offset);
+    let offset = offset_in_zone(name, instant)?;
+    Some(Reading {
+        offset: Some(offset),
+        zone: Some(name),
+        ..Reading::of_local(instant + i64::from(offset), nanoseconds)
+    })
 }
 
 /// The date that a text begins with, and the rest.
@@ -157,11 +168,9 @@ fn time(text: &str) -> Option<Time> {
 
 /// Seconds east of UTC.
 fn offset(text: &str) -> Option<i32> {
-    if matches!(text, "z" | "UTC" | "GMT") {
-        return Some(0);
-    }
-    match ValueType::Time.parse(&format!("00:00{text}"), ';').ok()?.kind? {
-        Kind::Time(time) => Some(time.offset_seconds),
-        _ => None,
+    if matches!(text, "UTC" | "GMT") {
+        Some(0)
+    } else {
+        parse_offset(text)
     }
 }

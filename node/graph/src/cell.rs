@@ -3,9 +3,9 @@
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
-use kotoba_graph::cid::VersionCid;
-use kotoba_graph::id::EntityId;
-use kotoba_graph::value::{Properties, Value};
+use crate::cid::VersionCid;
+use crate::id::EntityId;
+use crate::value::{Properties, Value};
 
 /// One value of a row that a statement returns.
 #[derive(Clone, Debug, PartialEq)]

@@ -2,13 +2,21 @@
 
 use std::ops::RangeInclusive;
 
-use super::invalid;
-use crate::error::Result;
-
 pub const YEARS: RangeInclusive<i64> = -999_999_999..=999_999_999;
 /// Of the 400 years after which the calendar repeats, weekdays included.
 pub const DAYS_PER_CYCLE: i64 = 146_097;
 const DAYS_BEFORE_MONTH: [i64; 13] = [0, 31, 59, 90, 120, 151, 181, 212, 243, 273, 304, 334, 365];
+
+/// A field of a date or a time has a value that it cannot have.
+#[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
+#[error("{name} is {value}, but must be from {} to {}", .range.start(), .range.end())]
+pub struct OutOfRange {
+    pub name: &'static str,
+    value: i64,
+    range: RangeInclusive<i64>,
+}
+
+type Result<T> = std::result::Result<T, OutOfRange>;
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Civil {
@@ -19,14 +27,20 @@ pub struct Civil {
 
 impl Civil {
     pub fn of(days: i64) -> Self {
-        let estimate = 1970 + (days * 400).div_euclid(DAYS_PER_CYCLE);
+        // The calendar repeats, so the search stays in the first cycle, where nothing can overflow.
+        let cycles = days.div_euclid(DAYS_PER_CYCLE);
+        let days = days.rem_euclid(DAYS_PER_CYCLE);
+        let estimate = 1970 + days * 400 / DAYS_PER_CYCLE;
         let year = (estimate - 1..=estimate + 1).rfind(|year| first_of_month(*year, 1) <= days);
         let year = year.unwrap_or(estimate);
         let month = (1..=12)
             .rfind(|month| first_of_month(year, *month) <= days)
             .unwrap_or(1);
-        let day = days - first_of_month(year, month) + 1;
-        Civil { year, month, day }
+        Civil {
+            year: year + cycles * 400,
+            month,
+            day: days - first_of_month(year, month) + 1,
+        }
     }
 
     pub fn quarter(self) -> i64 {
@@ -76,19 +90,16 @@ pub fn add_months(days: i64, months: i64) -> Option<i64> {
     YEARS.contains(&year).then(day)
 }
 
-pub fn within(name: &str, value: i64, range: RangeInclusive<i64>) -> Result<i64> {
-    match range.contains(&value) {
-        true => Ok(value),
-        false => Err(invalid(format!(
-            "{name} is {value}, but must be from {} to {}",
-            range.start(),
-            range.end()
-        ))),
+pub fn within(name: &'static str, value: i64, range: RangeInclusive<i64>) -> Result<i64> {
+    if range.contains(&value) {
+        Ok(value)
+    } else {
+        Err(OutOfRange { name, value, range })
     }
 }
 
 /// The day with this number, from 1, of the days from `first` to before `end`.
-fn nth(name: &str, number: i64, first: i64, end: i64) -> Result<i64> {
+fn nth(name: &'static str, number: i64, first: i64, end: i64) -> Result<i64> {
     Ok(first + within(name, number, 1..=end - first)? - 1)
 }
 

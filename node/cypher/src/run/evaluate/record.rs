@@ -47,7 +47,11 @@ pub async fn property(context: &Context, subject: &Datum, key: &str) -> Result<D
         (_, Some(value)) => field_of(value, &key.to_lowercase()),
         (other, None) => return Err(other.mismatch("a property access", Kinds::KEYED)),
     };
-    let unknown = || ErrorKind::Argument.error(format!("this value has no field {}", quoted(key)));
+    let kind = match subject.as_other() {
+        Some(Value::Point(_)) => ErrorKind::Argument,
+        _ => ErrorKind::Type,
+    };
+    let unknown = || kind.error(format!("this value has no field {}", quoted(key)));
     field.map(Datum::from).ok_or_else(unknown)
 }
 

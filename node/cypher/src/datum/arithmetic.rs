@@ -102,12 +102,16 @@ fn of_temporal_values(operator: Arithmetic, left: &Datum, right: &Datum) -> Opti
         Some(Value::Duration(duration)) => Some(*duration),
         _ => None,
     };
+    let times = |duration, factor: &Datum| match factor {
+        Datum::Integer(factor) => Some(temporal::multiply(duration, *factor)),
+        other => Some(temporal::scale(duration, other.as_float()?, 1.0)),
+    };
     match (operator, duration(left), duration(right)) {
         (Arithmetic::Add, _, Some(duration)) => temporal::add(left.as_other()?, duration, 1),
         (Arithmetic::Add, Some(duration), None) => temporal::add(right.as_other()?, duration, 1),
         (Arithmetic::Subtract, _, Some(duration)) => temporal::add(left.as_other()?, duration, -1),
-        (Arithmetic::Multiply, Some(duration), None) => Some(temporal::scale(duration, right.as_float()?, 1.0)),
-        (Arithmetic::Multiply, None, Some(duration)) => Some(temporal::scale(duration, left.as_float()?, 1.0)),
+        (Arithmetic::Multiply, Some(duration), None) => times(duration, right),
+        (Arithmetic::Multiply, None, Some(duration)) => times(duration, left),
         (Arithmetic::Divide, Some(duration), None) => match right.as_float()? {
             0.0 => Some(Err(division_by_zero())),
             divisor => Some(temporal::scale(duration, 1.0, divisor)),

@@ -145,7 +145,8 @@ fn what_csv_cannot_hold_is_told_and_no_file_is_left_or_overwritten() {
                 .await
                 .unwrap();
         }
-        let dated = Value::map([("on".to_owned(), Kind::Date(0).into())]);
+        // A client can store a few more years than a text can name.
+        let dated = Kind::Date(kotoba_graph::value::MAX_DAYS).into();
         client
             .execute_operation(create_node("A", [("n", 1.into()), ("when", dated)]))
             .await

@@ -8,9 +8,9 @@ use std::io::{self, BufReader, BufWriter, Read, Seek, Write};
 
 use kotoba_graph::limits::MAX_PROPERTIES;
 use kotoba_proto::v1::{Row, row};
-use kotoba_proto::value::{Properties, ValueType};
+use kotoba_proto::value::Properties;
 
-use super::field::{Field, LIST_SEPARATOR, is_known_to_neo4j, type_name};
+use super::field::{ColumnType, Field, LIST_SEPARATOR, is_known_to_neo4j};
 use super::folder::{self, Folder};
 use super::scan::Entities;
 use crate::entity::unknown_row;
@@ -31,7 +31,7 @@ struct Table {
     name: String,
     entities: Entities,
     /// By key: the place among the properties, and the type.
-    columns: BTreeMap<String, (usize, ValueType)>,
+    columns: BTreeMap<String, (usize, ColumnType)>,
 }
 
 pub(super) struct Tables {
@@ -94,7 +94,7 @@ impl Tables {
             if !field.is_exact {
                 self.inexact.get_or_insert_with(|| (0, property())).0 += 1;
             }
-            let place = self.tables[number].place_of(key, field.value_type);
+            let place = self.tables[number].place_of(key, field.column_type);
             texts.push((
                 place.ok_or_else(|| not_in_csv(&format!("the name of {}", property())))?,
                 field.text,
@@ -168,7 +168,7 @@ impl Tables {
             table
                 .columns
                 .values()
-                .any(|(_, value_type)| !is_known_to_neo4j(value_type))
+                .any(|(_, column_type)| !is_known_to_neo4j(&column_type.value_type))
         };
         let own: Vec<&Table> = self.tables.iter().filter(is_own).collect();
         let of_types = own.first().map(|table| {
@@ -179,10 +179,7 @@ impl Tables {
             )
         });
         let of_values = self.inexact.as_ref().map(|(count, first)| {
-            format!(
-                "values in which dates, links or similar types become strings when they are loaded again: {count}, \
-                 such as {first}"
-            )
+            format!("values that become strings when they are loaded again: {count}, such as {first}")
         });
         of_types.into_iter().chain(of_values).collect()
     }
@@ -192,7 +189,7 @@ impl Table {
     fn takes(&self, fields: &[(&String, Field)]) -> bool {
         let mut width = self.columns.len();
         let fit = fields.iter().all(|(key, field)| match self.columns.get(*key) {
-            Some((_, value_type)) => *value_type == field.value_type,
+            Some((_, column_type)) => *column_type == field.column_type,
             None => {
                 width += 1;
                 true
@@ -202,15 +199,15 @@ impl Table {
     }
 
     /// The place of a property, which gets a column where it has none; none where no header can name it.
-    fn place_of(&mut self, key: &str, value_type: ValueType) -> Option<usize> {
+    fn place_of(&mut self, key: &str, column_type: ColumnType) -> Option<usize> {
         if let Some((place, _)) = self.columns.get(key) {
             return Some(*place);
         }
-        if key.contains(char::is_control) || read_back::key(&column(key, &value_type))? != key {
+        if key.contains(char::is_control) || read_back::key(&column(key, &column_type))? != key {
             return None;
         }
         let place = self.columns.len();
-        self.columns.insert(key.to_owned(), (place, value_type));
+        self.columns.insert(key.to_owned(), (place, column_type));
         Some(place)
     }
 
@@ -222,8 +219,8 @@ impl Table {
         };
         let mut header: Vec<String> = fixed.iter().map(|role| (*role).to_owned()).collect();
         header.resize(fixed.len() + self.columns.len(), String::new());
-        for (key, (place, value_type)) in &self.columns {
-            header[fixed.len() + place] = column(key, value_type);
+        for (key, (place, column_type)) in &self.columns {
+            header[fixed.len() + place] = column(key, column_type);
         }
         let mut file = folder.create(&self.name)?;
         write_line(&mut file, &header)?;
@@ -231,8 +228,8 @@ impl Table {
     }
 }
 
-fn column(key: &str, value_type: &ValueType) -> String {
-    format!("{key}:{}", type_name(value_type))
+fn column(key: &str, column_type: &ColumnType) -> String {
+    format!("{key}:{}", column_type.name())
 }
 
 fn not_in_csv(what: &str) -> CliError {

@@ -239,6 +239,16 @@ async fn a_spelling_with_one_meaning_is_read() {
             "2018-01-10T10:30[Asia/Tokyo]|2018-01-10T10:30+09:00[Asia/Tokyo]",
             "2018-01-10T10:30:00+09:00[Asia/Tokyo]",
         ),
+        (
+            "datetime{timezone:Europe/Paris}",
+            "1880-01-01|1880-01-01T00:00[Europe/Paris]|1880-01-01T00:00+00:09:21[Europe/Paris]",
+            "1880-01-01T00:00:00+00:09:21[Europe/Paris]",
+        ),
+        (
+            "datetime{timezone:Europe/Paris}",
+            "2024-03-31 02:30",
+            "2024-03-31T03:30:00+02:00[Europe/Paris]",
+        ),
         ("duration[]", "P1Y; PT1M", "[P12M0DT0S,P0M0DT60S]"),
         (
             "point{crs:WGS-84}",
@@ -296,6 +306,14 @@ async fn nothing_of_a_value_is_dropped_to_make_it_fit() {
         ("datetime", "2024-02-09 10:30 CET"),
         ("point{crs:WGS-84}", "{x:1, y:200}"),
         ("json", &"[".repeat(100_000)),
+        (
+            "json{typed:true}",
+            r#"{""$type"": ""date"", ""_value"": ""1970-01-01"", ""more"": 1}"#,
+        ),
+        (
+            "json{typed:true}",
+            r#"{""$type"": ""date"", ""_value"": ""yesterday""}"#,
+        ),
         ("int[]", &"1;".repeat(100_000)),
     ] {
         let read = value(column_type, text, Dialect::default()).await;

@@ -227,6 +227,7 @@ pub(super) fn column_type(column: &str, text: &str) -> Result<(ValueType, Defaul
                 defaults.zone = Some(zone.map_err(|problem| column_error(column, &problem))?);
             }
             (ValueType::Point, "crs", _) if is_system("") || is_system(",z:0") => defaults.crs = Some(value.to_owned()),
+            (ValueType::Json, "typed", _) if value == "true" => defaults.is_typed = true,
             _ => return Err(unknown_option(column, &option, value)),
         }
     }
@@ -257,8 +258,8 @@ fn split_options(options: &str) -> impl Iterator<Item = (String, &str)> {
 }
 
 fn unknown_option(column: &str, option: &str, value: &str) -> LayoutError {
-    let known = "the options are id-type and label for :ID, timezone for a time or datetime, and crs for a point \
-                 (WGS-84, WGS-84-3D, cartesian or cartesian-3D)";
+    let known = "the options are id-type and label for :ID, timezone for a time or datetime, typed:true for json, \
+                 and crs for a point (WGS-84, WGS-84-3D, cartesian or cartesian-3D)";
     column_error(column, &format!("{option}:{value} is not understood; {known}"))
 }
 

@@ -5,13 +5,18 @@ use kotoba_proto::v1::Value;
 use kotoba_proto::value::ValueType;
 
 use super::dialect::Format;
+pub(crate) use super::field::typed_json::{TYPE_KEY, VALUE_KEY};
 use super::field::{Defaults, Notation};
 use super::{header, table};
 
 /// The value of a field in a column of that type; none where it is missing or refused.
-pub(crate) fn value(value_type: &ValueType, text: &str) -> Option<Value> {
+pub(crate) fn value(value_type: &ValueType, is_typed: bool, text: &str) -> Option<Value> {
     let (notation, separator) = (Notation::default(), Format::default().array_delimiter);
-    let read = || notation.read(value_type, &Defaults::default(), text, separator).ok();
+    let defaults = Defaults {
+        is_typed,
+        ..Defaults::default()
+    };
+    let read = || notation.read(value_type, &defaults, text, separator).ok();
     (!notation.is_missing(text)).then(read).flatten()
 }
 

@@ -4,6 +4,7 @@
 
 mod number;
 mod temporal;
+pub(super) mod typed_json;
 
 use kotoba_graph::limits::{MAX_ELEMENTS, MAX_ENTITY_BYTES};
 use kotoba_proto::v1::Value;
@@ -36,6 +37,8 @@ pub(super) struct Defaults {
     pub zone: Option<Zone>,
     /// The coordinate reference system of points.
     pub crs: Option<String>,
+    /// True if objects in JSON can name a type; see [`typed_json`].
+    pub is_typed: bool,
 }
 
 impl Notation {
@@ -93,6 +96,7 @@ impl Notation {
                 temporal::iso(value_type, text, self.date_format.as_deref(), defaults.zone.as_ref())
             }
             ValueType::Point => return point(text, defaults),
+            ValueType::Json if defaults.is_typed => return typed_json::resolve(&parse(value_type, text)?),
             ValueType::Null | ValueType::Bytes | ValueType::Duration | ValueType::Json | ValueType::List(_) => None,
         };
         let read = plain.and_then(|plain| value_type.parse(&plain, ';').ok());

@@ -2,7 +2,8 @@
 
 use kotoba_proto::ContentId;
 use kotoba_proto::cluster::OperationOutcome;
-use kotoba_proto::v1::{Edge, Node, Row, row};
+use kotoba_proto::v1::value::Kind;
+use kotoba_proto::v1::{self, Edge, Node, Row, row};
 use kotoba_proto::value::{Properties, to_json};
 use serde_json::Value;
 
@@ -19,7 +20,7 @@ pub(super) fn node_record(node: Node) -> Record {
         .field("id", id::short(node.id))
         .field("labels", node.labels)
         .field_as("cid", cid.as_str(), abbreviated(&cid))
-        .field("properties", properties_json(&node.properties))
+        .and(properties_record(&node.properties))
 }
 
 pub(super) fn edge_record(edge: Edge) -> Record {
@@ -30,7 +31,7 @@ pub(super) fn edge_record(edge: Edge) -> Record {
         .field("source", id::short(edge.source))
         .field("target", id::short(edge.target))
         .field_as("cid", cid.as_str(), abbreviated(&cid))
-        .field("properties", properties_json(&edge.properties))
+        .and(properties_record(&edge.properties))
 }
 
 /// What a write did; the CID in full, because a person copies it from here.
@@ -55,9 +56,23 @@ pub(super) fn unknown_row() -> CliError {
     )
 }
 
-pub(super) fn properties_json(properties: &Properties) -> Value {
-    let pairs = properties.iter().map(|(key, value)| (key.clone(), to_json(value)));
-    Value::Object(pairs.collect())
+pub(super) fn properties_record(properties: &Properties) -> Record {
+    let text = object(properties, table_json).to_string();
+    Record::new().field_as("properties", object(properties, to_json), text)
+}
+
+/// Converts a value for a table, where a duration is printed as Cypher's `toString` prints it.
+pub(super) fn table_json(value: &v1::Value) -> Value {
+    match &value.kind {
+        Some(Kind::Duration(duration)) => kotoba_temporal::Duration::from(*duration).to_string().into(),
+        Some(Kind::List(list)) => list.values.iter().map(table_json).collect(),
+        Some(Kind::Map(map)) => object(&map.entries, table_json),
+        _ => to_json(value),
+    }
+}
+
+fn object(entries: &Properties, convert: fn(&v1::Value) -> Value) -> Value {
+    entries.iter().map(|(key, value)| (key, convert(value))).collect()
 }
 
 pub(super) fn abbreviated(cid: &str) -> String {

@@ -8,7 +8,7 @@ use kotoba_proto::v1::{Direction, Row, ShortestPath, row};
 use serde_json::Value;
 
 use crate::edge::DirectionArg;
-use crate::entity::{abbreviated, properties_json, unknown_row};
+use crate::entity::{abbreviated, properties_record, unknown_row};
 use crate::output::{Output, Record};
 use crate::traverse::MAX_DEPTH;
 use crate::{CliError, ClientArgs, id};
@@ -96,7 +96,7 @@ fn version(cid: impl Into<ContentId>, properties: &kotoba_proto::value::Properti
     let short = abbreviated(&cid);
     Record::new()
         .field_as("cid", cid, short)
-        .field("properties", properties_json(properties))
+        .and(properties_record(properties))
 }
 
 #[cfg(test)]

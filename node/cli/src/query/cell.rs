@@ -5,7 +5,7 @@ use kotoba_proto::v1::{Cell, Edge, Node, Path};
 use kotoba_proto::value::{Properties, to_json};
 use serde_json::{Value, json};
 
-use crate::entity::{edge_record, node_record};
+use crate::entity::{edge_record, node_record, table_json};
 use crate::output::Record;
 
 /// Nodes and edges are objects as other commands print them.
@@ -47,16 +47,19 @@ pub fn field(cell: &Cell) -> String {
 
 /// As a pattern would have it; a string by itself has no quotes.
 pub fn text(cell: &Cell) -> String {
-    match (&cell.kind, json(cell)) {
-        (Some(Kind::Value(_)), Value::String(text)) => text,
-        _ => literal(cell),
+    if let Some(Kind::Value(value)) = &cell.kind
+        && let Value::String(text) = table_json(value)
+    {
+        return text;
     }
+    literal(cell)
 }
 
 /// As Cypher would have it.
 pub fn literal(cell: &Cell) -> String {
     match &cell.kind {
-        None | Some(Kind::Value(_)) => json(cell).to_string(),
+        None => Value::Null.to_string(),
+        Some(Kind::Value(value)) => table_json(value).to_string(),
         Some(Kind::List(list)) => format!("[{}]", Vec::from_iter(list.cells.iter().map(literal)).join(", ")),
         Some(Kind::Map(map)) => map_text(map.cells.iter().map(|(key, cell)| (key, literal(cell)))),
         Some(Kind::Node(node)) => node_text(node),
@@ -74,8 +77,13 @@ fn map_text<'a>(entries: impl Iterator<Item = (&'a String, String)>) -> String {
 
 fn content(names: &[String], properties: &Properties) -> String {
     let names: String = names.iter().map(|name| format!(":{name}")).collect();
-    let map = (!properties.is_empty())
-        .then(|| map_text(properties.iter().map(|(key, value)| (key, to_json(value).to_string()))));
+    let map = (!properties.is_empty()).then(|| {
+        map_text(
+            properties
+                .iter()
+                .map(|(key, value)| (key, table_json(value).to_string())),
+        )
+    });
     format!("{names} {}", map.unwrap_or_default()).trim().to_owned()
 }
 

@@ -16,3 +16,4 @@ mod status;
 pub mod tck;
 mod tools;
 mod transactions;
+mod values;

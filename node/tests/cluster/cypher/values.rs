@@ -302,3 +302,41 @@ fn a_load_reads_every_value_that_an_export_writes() {
         assert_stored(&target.client(), "Original", &values).await;
     });
 }
+
+#[test]
+fn floats_in_plain_json_are_exact() {
+    run(async {
+        let cluster = Cluster::of(1).await;
+        let client = cluster.client();
+        let folder = tempfile::tempdir().unwrap();
+        let mut random = StdRng::seed_from_u64(2);
+        let floats: Vec<f64> = (0..500)
+            .flat_map(|_| [random.random(), f64::from_bits(random.random())])
+            .filter(|float| float.is_finite())
+            .chain([0.9452706955539223, -0.0, 5e-324, f64::MAX])
+            .collect();
+        let values = Vec::from_iter(floats.iter().copied().map(Value::from));
+        let list = json!(floats);
+
+        let http = cluster.host(1).addresses.http;
+        let statement = storing("FromHttp", "$list") + " WITH count(*) AS created RETURN $list";
+        let request = json!({"statement": statement, "parameters": {"list": list}});
+        let answer = send(http, QUERY, "content-type: application/json\r\n", &request.to_string());
+        assert_stored(&client, "FromHttp", &values).await;
+        assert_eq!(answer.body["data"]["values"][0][0], list);
+
+        let parameter = format!("--param=list:json={list}");
+        let statement = storing("FromCommand", "$list");
+        command(&cluster, folder.path(), &["query", &statement, &parameter]).await;
+        assert_stored(&client, "FromCommand", &values).await;
+
+        let rows = floats
+            .iter()
+            .enumerate()
+            .map(|(at, float)| format!("{at},{at},{float:?}\n"));
+        let file = format!(":ID,i:int,v:json\n{}", String::from_iter(rows));
+        std::fs::write(folder.path().join("floats.csv"), file).unwrap();
+        command(&cluster, folder.path(), &["load", "--nodes", "floats.csv=FromFile"]).await;
+        assert_stored(&client, "FromFile", &values).await;
+    });
+}

@@ -230,11 +230,11 @@ impl Packer {
         self.structure(tag, (ids.len() + 2 + texts.len()) as u8);
         middle(
             ids.iter()
-                .fold(&mut *self, |this, id| this.integer(id.to_short().cast_signed())),
+                .fold(&mut *self, |this, id| this.integer(id.to_signed_short())),
         );
         texts
             .iter()
-            .fold(self, |this, id| this.text(&id.to_short().to_string()))
+            .fold(self, |this, id| this.text(&id.to_signed_short().to_string()))
     }
 
     fn node(&mut self, node: &NodeCell) -> &mut Self {

@@ -162,8 +162,8 @@ fn path(fields: Vec<Cell>) -> Option<Cell> {
 
 /// An id comes as a number, and as the text of that number.
 fn id(number: &Value, text: &Value) -> Option<EntityId> {
-    let short = string(text)?.parse::<u64>().ok()?;
-    EntityId::from_short(short).filter(|_| *number == Value::Integer(short.cast_signed()))
+    let short = string(text)?.parse().ok()?;
+    EntityId::from_signed_short(short).filter(|_| *number == Value::Integer(short))
 }
 
 fn string(value: &Value) -> Option<&String> {

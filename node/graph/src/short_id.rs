@@ -6,7 +6,7 @@
 
 use std::ops::RangeInclusive;
 
-use crate::id::{EntityId, SLOTS, Slot};
+use crate::id::{EntityId, MAX_SEQUENCE, SLOTS, Slot};
 
 const FIRST: u64 = 1 << 50;
 const END: u64 = 1 << 51;
@@ -24,6 +24,37 @@ impl EntityId {
             true => FIRST + self.sequence() * u64::from(SLOTS) + u64::from(self.slot().number()),
             false => self.number(),
         }
+    }
+
+    /// The id of a virtual node or edge, which exists only in one statement and its result. No stored entity has such an id.
+    ///
+    /// # Panics
+    /// If the number is 2^50 or more.
+    pub fn for_virtual(number: u64) -> Self {
+        EntityId::for_node_in(Slot::LAST, USABLE_SEQUENCES + number)
+    }
+
+    /// The number that [`EntityId::for_virtual`] was given; `None` if the id is not virtual.
+    pub fn virtual_number(self) -> Option<u64> {
+        let number = self.sequence().checked_sub(USABLE_SEQUENCES);
+        number.filter(|_| self.slot() == Slot::LAST)
+    }
+
+    /// The number that Cypher shows for this id: the short id, or a negative number if the id is virtual.
+    pub fn to_signed_short(self) -> i64 {
+        match self.virtual_number() {
+            Some(number) => -1 - number.cast_signed(),
+            None => self.to_short().cast_signed(),
+        }
+    }
+
+    /// The inverse of [`EntityId::to_signed_short`].
+    pub fn from_signed_short(number: i64) -> Option<Self> {
+        if number >= 0 {
+            return EntityId::from_short(number.cast_unsigned());
+        }
+        let number = number.unsigned_abs() - 1;
+        (number <= MAX_SEQUENCE - USABLE_SEQUENCES).then(|| EntityId::for_virtual(number))
     }
 
     /// The id that a number names, which is a short id or an id; `None` where the top bit is set.

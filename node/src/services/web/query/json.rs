@@ -171,7 +171,7 @@ impl Format {
 }
 
 fn element_id(id: EntityId) -> Json {
-    id.to_short().to_string().into()
+    id.to_signed_short().to_string().into()
 }
 
 fn parsed(type_name: &str, text: &str) -> Option<Value> {

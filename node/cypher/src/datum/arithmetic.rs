@@ -82,6 +82,8 @@ fn of_floats(operator: Arithmetic, left: f64, right: f64) -> f64 {
         Arithmetic::Multiply => left * right,
         Arithmetic::Divide => left / right,
         Arithmetic::Modulo => left % right,
+        // C defines these powers as 1, and Java as NaN.
+        Arithmetic::Power if left.abs() == 1.0 && !right.is_finite() => f64::NAN,
         Arithmetic::Power => left.powf(right),
     }
 }

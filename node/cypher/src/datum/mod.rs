@@ -116,6 +116,23 @@ impl Datum {
         }
     }
 
+    /// Returns the elements of a list. Where a list is expected, null has no elements, and any other value is a list of one.
+    pub fn as_elements(&self) -> &[Datum] {
+        match self {
+            Datum::Null => &[],
+            Datum::List(list) => list,
+            single => std::slice::from_ref(single),
+        }
+    }
+
+    /// Returns a number without its fraction. Drivers for JavaScript send positions and lengths as floats.
+    pub fn as_truncated_integer(&self) -> Option<i64> {
+        match self {
+            Datum::Float(float) => Some(*float as i64),
+            other => other.as_integer(),
+        }
+    }
+
     pub fn as_other(&self) -> Option<&Value> {
         match self {
             Datum::Other(value) => Some(value),
@@ -123,11 +140,12 @@ impl Datum {
         }
     }
 
-    /// True, false or not known.
+    /// Returns true, false or unknown. A list is true unless it is empty.
     pub fn truth(&self) -> Result<Option<bool>> {
         match self {
             Datum::Null => Ok(None),
             Datum::Boolean(boolean) => Ok(Some(*boolean)),
+            Datum::List(list) => Ok(Some(!list.is_empty())),
             other => Err(other.mismatch("a condition", Kinds::BOOLEAN)),
         }
     }

@@ -3,6 +3,7 @@
 use kotoba_graph::value::Value;
 
 use super::Datum;
+use crate::function::name_of_system;
 use crate::temporal::temporal_text;
 
 impl Datum {
@@ -18,7 +19,11 @@ impl Datum {
                 Value::Point(point) => {
                     let [x, y] = [point.x, point.y].map(float_text);
                     let z = point.z.map(|z| format!(", z: {}", float_text(z))).unwrap_or_default();
-                    Some(format!("point({{x: {x}, y: {y}{z}, srid: {}}})", point.srid))
+                    let system = match name_of_system(point.srid) {
+                        Some(name) => format!("crs: '{name}'"),
+                        None => format!("srid: {}", point.srid),
+                    };
+                    Some(format!("point({{x: {x}, y: {y}{z}, {system}}})"))
                 }
                 other => temporal_text(other),
             },

@@ -93,7 +93,9 @@ impl Accumulator {
                 self.value = self.combined(aggregation, value)?;
             }
             _ => {
-                self.value = arguments.get(1).map(fraction).transpose()?.unwrap_or_default();
+                if self.count == 1 {
+                    self.value = arguments.get(1).map(fraction).transpose()?.unwrap_or_default();
+                }
                 bytes += value.uncharged_bytes();
                 self.values.push(value.clone());
             }
@@ -112,7 +114,7 @@ impl Accumulator {
             _ if self.value.is_null() => value.clone(),
             Aggregation::Min => std::cmp::min_by(&self.value, value, |one, other| one.ordered(other)).clone(),
             Aggregation::Max => std::cmp::max_by(value, &self.value, |one, other| one.ordered(other)).clone(),
-            _ => calculate(Arithmetic::Add, &self.value, value)?,
+            _ => add(&self.value, value)?,
         })
     }
 
@@ -134,11 +136,11 @@ impl Accumulator {
         let numbers = || self.values.iter().filter_map(Datum::as_float);
         let mean = numbers().sum::<f64>() / self.count as f64;
         let squares: f64 = numbers().map(|number| (number - mean).powi(2)).sum();
-        Datum::Float(if self.count < 2 {
-            0.0
-        } else {
-            (squares / divisor as f64).sqrt()
-        })
+        match self.count {
+            0 => Datum::Null,
+            1 => Datum::Float(0.0),
+            _ => Datum::Float((squares / divisor as f64).sqrt()),
+        }
     }
 
     fn percentile(mut self, interpolates: bool) -> Datum {
@@ -151,13 +153,30 @@ impl Accumulator {
             return self.values.swap_remove(rank.max(1) - 1);
         }
         let position = fraction * (self.count - 1) as f64;
+        if position.fract() == 0.0 {
+            return self.values.swap_remove(position as usize);
+        }
         let number = |position: f64| self.values[position as usize].as_float().unwrap_or(f64::NAN);
-        let (below, above) = (number(position.floor()), number(position.ceil()));
-        Datum::Float(below + (above - below) * position.fract())
+        let below = number(position.floor()) * (position.ceil() - position);
+        let above = number(position.ceil()) * position.fract();
+        Datum::Float(below + above)
+    }
+}
+
+/// A sum of integers becomes a float when it overflows.
+fn add(sum: &Datum, value: &Datum) -> Result<Datum> {
+    match (sum, value) {
+        (Datum::Integer(sum), Datum::Integer(value)) if sum.checked_add(*value).is_none() => {
+            Ok(Datum::Float(*sum as f64 + *value as f64))
+        }
+        _ => calculate(Arithmetic::Add, sum, value),
     }
 }
 
 fn fraction(value: &Datum) -> Result<Datum> {
+    if !value.kind().meets(Kinds::NUMBER) {
+        return Err(value.mismatch("a percentile", Kinds::NUMBER));
+    }
     let fraction = value.as_float().filter(|fraction| (0.0..=1.0).contains(fraction));
     let wrong = || ErrorKind::Argument.error("NumberOutOfRange: a percentile must be a number from 0.0 to 1.0");
     fraction.map(Datum::Float).ok_or_else(wrong)

@@ -5,6 +5,7 @@ use kotoba_graph::id::EntityId;
 use super::{Arguments, Function, length};
 use crate::datum::{Datum, Edge, Kinds, Path};
 use crate::error::Result;
+use crate::plan::Expr;
 
 const ENTITY: &[Kinds] = &[Kinds::ENTITY];
 const EDGE: &[Kinds] = &[Kinds::EDGE];
@@ -81,10 +82,27 @@ pub fn entity_of(id: &Datum) -> Option<EntityId> {
     EntityId::from_short(number)
 }
 
+pub fn is_element_id(expr: &Expr) -> bool {
+    matches!(expr, Expr::Function(function, _) if function.name == "elementId")
+}
+
+/// Returns the integer that has the digits of an element id.
+pub fn numeric_element_id(id: &Datum) -> Option<Datum> {
+    id.as_str()?.parse().ok().map(Datum::Integer)
+}
+
+/// Lists the values that equal an element id, so that an index finds what a comparison finds. No statement can call it.
+pub static ELEMENT_ID_FORMS: Function = Function::new("elementIdForms", &[Kinds::STRING], Kinds::LIST, |a| {
+    Ok(numeric_element_id(a.get(0))
+        .into_iter()
+        .chain([a.get(0).clone()])
+        .collect())
+});
+
 fn short_id(arguments: &Arguments) -> Option<i64> {
     match arguments.get(0) {
-        Datum::Node(id) => Some(id.to_short().cast_signed()),
-        Datum::Edge(edge) => Some(edge.id.to_short().cast_signed()),
+        Datum::Node(id) => Some(id.to_signed_short()),
+        Datum::Edge(edge) => Some(edge.id.to_signed_short()),
         _ => None,
     }
 }

@@ -46,7 +46,7 @@ pub const FUNCTIONS: &[Function] = &[
     Function::new("sign", ONE, Kinds::INTEGER, sign),
     Function::new(
         "round",
-        &[Kinds::NUMBER, Kinds::INTEGER, Kinds::STRING],
+        &[Kinds::NUMBER, Kinds::NUMBER, Kinds::STRING],
         Kinds::FLOAT,
         round,
     )
@@ -70,24 +70,41 @@ fn rand(arguments: &Arguments) -> Result<Datum> {
     Ok(Datum::Float((arguments.random() >> 11) as f64 / (1_u64 << 53) as f64))
 }
 
-/// The point is moved in the decimal text, so that 1.005 rounds as it is written.
 fn round(arguments: &Arguments) -> Result<Datum> {
-    let (number, digits) = (arguments.float(0), arguments.count(1)?.min(400));
-    let scaled = format!("{number}e{digits}").parse().unwrap_or(f64::NAN);
-    let is_half = scaled.fract().abs() == 0.5;
-    let rounded = match arguments.text(2) {
-        "" if is_half && digits == 0 => scaled.ceil(),
-        "HALF_DOWN" if is_half => scaled.trunc(),
-        "" | "HALF_UP" | "HALF_DOWN" => scaled.round(),
-        "HALF_EVEN" => scaled.round_ties_even(),
-        "UP" => scaled.abs().ceil().copysign(scaled),
-        "DOWN" => scaled.trunc(),
-        "CEILING" => scaled.ceil(),
-        "FLOOR" => scaled.floor(),
-        _ => {
+    let digits = arguments.count(1)?;
+    let to_whole: fn(f64) -> f64 = match arguments.get(2).as_str() {
+        None if digits == 0 => |x| if is_half(x) { x.ceil() } else { x.round() },
+        None | Some("HALF_UP") => f64::round,
+        Some("HALF_DOWN") => |x| if is_half(x) { x.trunc() } else { x.round() },
+        Some("HALF_EVEN") => f64::round_ties_even,
+        Some("UP") => |x| x.abs().ceil().copysign(x),
+        Some("DOWN") => f64::trunc,
+        Some("CEILING") => f64::ceil,
+        Some("FLOOR") => f64::floor,
+        Some(_) => {
             let modes = "the mode of round() must be UP, DOWN, CEILING, FLOOR, HALF_UP, HALF_DOWN or HALF_EVEN";
             return Err(ErrorKind::Argument.error(modes));
         }
     };
-    Ok(Datum::Float(format!("{rounded}e-{digits}").parse().unwrap_or(number)))
+    // The addition turns -0.0 into 0.0.
+    Ok(Datum::Float(round_with(arguments.float(0), digits, to_whole) + 0.0))
+}
+
+pub fn round_half_up(number: f64, digits: usize) -> f64 {
+    round_with(number, digits, f64::round)
+}
+
+fn is_half(number: f64) -> bool {
+    number.fract().abs() == 0.5
+}
+
+/// The point is moved in the decimal text, so that 1.005 rounds as it is written.
+fn round_with(number: f64, digits: usize, to_whole: fn(f64) -> f64) -> f64 {
+    let text = number.to_string();
+    let decimals = text.split_once('.').map_or(0, |(_, fraction)| fraction.len());
+    if decimals <= digits {
+        return number;
+    }
+    let scaled = format!("{text}e{digits}").parse().unwrap_or(f64::NAN);
+    format!("{}e-{digits}", to_whole(scaled)).parse().unwrap_or(number)
 }

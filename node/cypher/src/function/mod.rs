@@ -7,15 +7,18 @@ mod graph;
 mod list;
 mod math;
 mod point;
+mod regex;
 mod string;
 mod time;
 
 use std::sync::atomic::{AtomicU64, Ordering};
 
+pub use self::regex::Regex;
 pub use aggregate::{Accumulator, Aggregation};
-pub use graph::{RecordPart, entity_of};
+pub use graph::{ELEMENT_ID_FORMS, RecordPart, entity_of, is_element_id, numeric_element_id};
 pub use list::Range;
-pub use point::field_of_point;
+pub use math::round_half_up;
+pub use point::{field_of_point, name_of_system};
 
 use crate::datum::{Datum, Kinds};
 use crate::error::{ErrorKind, Result};
@@ -39,12 +42,15 @@ pub fn names() -> impl Iterator<Item = &'static str> {
 pub struct Function {
     /// As Neo4j spells it; a statement may use any case.
     pub name: &'static str,
+    /// An argument of [`Kinds::KEYED`] reaches the body as a map: a node or an edge is replaced by its properties.
     pub takes: &'static [Kinds],
     /// Of the arguments; the others are optional.
     pub required: usize,
     pub gives: Kinds,
     /// Else a null among the arguments makes the result null, and the body is not run.
     sees_nulls: bool,
+    /// The body is also run for an argument of a wrong type, unless the binder has refused it.
+    sees_wrong_types: bool,
     body: Body,
     /// Of the result, where that may be many times the arguments; it is checked before the body runs.
     result_bytes: Option<fn(&Arguments) -> usize>,
@@ -74,6 +80,7 @@ impl Function {
             required: takes.len(),
             gives,
             sees_nulls: false,
+            sees_wrong_types: false,
             body,
             result_bytes: None,
         }
@@ -86,6 +93,13 @@ impl Function {
     const fn seeing_nulls(self) -> Self {
         let sees_nulls = true;
         Function { sees_nulls, ..self }
+    }
+
+    const fn seeing_wrong_types(self) -> Self {
+        Function {
+            sees_wrong_types: true,
+            ..self
+        }
     }
 
     const fn giving_bytes(self, bytes: fn(&Arguments) -> usize) -> Self {
@@ -128,7 +142,9 @@ impl Function {
     }
 
     pub fn call(&self, arguments: &Arguments) -> Result<Datum> {
-        self.check(arguments)?;
+        if !self.sees_wrong_types {
+            self.check(arguments)?;
+        }
         match !self.sees_nulls && arguments.values.iter().any(Datum::is_null) {
             true => Ok(Datum::Null),
             false => (self.body)(arguments),
@@ -157,7 +173,7 @@ impl Arguments<'_> {
     /// A length or a position.
     fn count(&self, at: usize) -> Result<usize> {
         let negative = |_| ErrorKind::Argument.error("NumberOutOfRange: a length or a position cannot be negative");
-        usize::try_from(self.get(at).as_integer().unwrap_or_default()).map_err(negative)
+        usize::try_from(self.get(at).as_truncated_integer().unwrap_or_default()).map_err(negative)
     }
 
     /// SplitMix64 (Steele, Lea and Flood 2014): the same seed gives the same statement again.

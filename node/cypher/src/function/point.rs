@@ -3,8 +3,8 @@
 use kotoba_graph::value::{Point, Value};
 
 use super::{Arguments, Function};
-use crate::datum::{Datum, Kinds};
-use crate::error::{ErrorKind, Result};
+use crate::datum::{Datum, Kinds, Map};
+use crate::error::{Error, ErrorKind, Result};
 
 /// The name and the number of each coordinate reference system, whether it is geographic, and whether it has a height.
 const SYSTEMS: [(&str, u32, bool, bool); 4] = [
@@ -17,10 +17,10 @@ const SYSTEMS: [(&str, u32, bool, bool); 4] = [
 const EARTH_RADIUS_METRES: f64 = 6_378_140.0;
 
 pub const FUNCTIONS: &[Function] = &[
-    Function::new("point", &[Kinds::MAP], Kinds::POINT, point),
-    Function::new("point.distance", &[Kinds::POINT; 2], Kinds::FLOAT, distance),
-    Function::new("distance", &[Kinds::POINT; 2], Kinds::FLOAT, distance),
-    Function::new("point.withinBBox", &[Kinds::POINT; 3], Kinds::BOOLEAN, is_within),
+    Function::new("point", &[Kinds::KEYED], Kinds::POINT, point),
+    Function::new("point.distance", &[Kinds::POINT; 2], Kinds::FLOAT, distance).seeing_wrong_types(),
+    Function::new("distance", &[Kinds::POINT; 2], Kinds::FLOAT, distance).seeing_wrong_types(),
+    Function::new("point.withinBBox", &[Kinds::POINT; 3], Kinds::BOOLEAN, is_within).seeing_wrong_types(),
 ];
 
 fn is_geographic(point: &Point) -> bool {
@@ -36,27 +36,64 @@ fn point(arguments: &Arguments) -> Result<Datum> {
     if map.values().any(Datum::is_null) {
         return Ok(Datum::Null);
     }
-    let number = |names: [&str; 2]| names.iter().find_map(|name| map.get(*name)?.as_float());
-    let (place, z) = (
-        number(["x", "longitude"]).zip(number(["y", "latitude"])),
-        number(["z", "height"]),
-    );
+    let (x, y, is_longitude) = match (coordinate(map, "x")?, coordinate(map, "y")?) {
+        (Some(x), Some(y)) => (x, y, false),
+        _ => match (coordinate(map, "longitude")?, coordinate(map, "latitude")?) {
+            (Some(longitude), Some(latitude)) => (longitude, latitude, true),
+            _ => return Err(invalid("a point needs x and y, or longitude and latitude")),
+        },
+    };
+    let z = coordinate(map, "z")?.or(coordinate(map, "height")?);
+    let crs = entry(map, "crs");
+    let given_srid = entry(map, "srid");
     let system = SYSTEMS.iter().find(|(name, srid, is_geographic, has_height)| {
-        let is_named = match (map.get("crs").and_then(Datum::as_str), map.get("srid")) {
-            (Some(crs), _) => crs.eq_ignore_ascii_case(name),
-            (None, Some(named)) => named.as_integer() == Some((*srid).into()),
-            (None, None) => *is_geographic == map.contains_key("latitude"),
-        };
-        is_named && *has_height == z.is_some()
+        let is_named = crs.is_some() || given_srid.is_some();
+        crs.is_none_or(|crs| crs.as_str().is_some_and(|crs| crs.eq_ignore_ascii_case(name)))
+            && given_srid.is_none_or(|given| given.as_integer() == Some((*srid).into()))
+            && (*is_geographic == is_longitude || (is_named && *is_geographic))
+            && *has_height == z.is_some()
     });
-    match (place, system) {
-        (Some((x, y)), Some((_, srid, is_geographic, _))) if !is_geographic || y.abs() <= 90.0 => {
-            Ok(Value::Point(Point { srid: *srid, x, y, z }).into())
-        }
-        _ => Err(ErrorKind::Argument.error(
-            "a point needs the numbers x and y, or a longitude and a latitude from -90 to 90; if z or height is given, the crs must be three-dimensional",
-        )),
+    let Some(&(_, srid, is_geographic, _)) = system else {
+        return Err(invalid(
+            "the crs or srid of a point is unknown, or does not fit its coordinates",
+        ));
+    };
+    if is_geographic && y.abs() > 90.0 {
+        return Err(invalid("a latitude must be from -90 to 90"));
     }
+    let x = if is_geographic { wrapped(x) } else { x };
+    Ok(Value::Point(Point { srid, x, y, z }).into())
+}
+
+fn invalid(message: &str) -> Error {
+    ErrorKind::Argument.error(message)
+}
+
+/// The keys of a point are not case-sensitive.
+fn entry<'a>(map: &'a Map, name: &str) -> Option<&'a Datum> {
+    let in_any_case = || map.iter().find(|(key, _)| key.eq_ignore_ascii_case(name));
+    map.get(name).or_else(|| in_any_case().map(|(_, value)| value))
+}
+
+fn coordinate(map: &Map, name: &str) -> Result<Option<f64>> {
+    let finite = |value: &Datum| {
+        let number = value.as_float().filter(|number| number.is_finite());
+        number.ok_or_else(|| invalid(&format!("the coordinate {name} of a point must be a finite number")))
+    };
+    entry(map, name).map(finite).transpose()
+}
+
+/// Brings a longitude into the range from -180 to 180.
+fn wrapped(longitude: f64) -> f64 {
+    let within_one_turn = longitude % 360.0;
+    if within_one_turn.abs() <= 180.0 {
+        return within_one_turn;
+    }
+    within_one_turn - 360.0_f64.copysign(longitude)
+}
+
+pub fn name_of_system(srid: u32) -> Option<&'static str> {
+    SYSTEMS.iter().find(|system| system.1 == srid).map(|system| system.0)
 }
 
 /// None unless all are points of one system.
@@ -117,10 +154,7 @@ pub fn field_of_point(point: &Point, name: &str) -> Option<Value> {
         ("y", _) | ("latitude", true) => Some(Value::Float(point.y)),
         ("z", _) | ("height", true) => point.z.map(Value::Float),
         ("srid", _) => Some(Value::Integer(point.srid.into())),
-        ("crs", _) => SYSTEMS
-            .iter()
-            .find(|system| system.1 == point.srid)
-            .map(|system| system.0.into()),
+        ("crs", _) => name_of_system(point.srid).map(Value::from),
         _ => None,
     }
 }

@@ -2,19 +2,23 @@
 
 use super::{Arguments, Function, length};
 use crate::datum::{Datum, Kinds};
-use crate::error::Result;
+use crate::error::{ErrorKind, Result};
 
 const TEXT: Kinds = Kinds::STRING;
-const WITH_COUNT: &[Kinds] = &[TEXT, Kinds::INTEGER];
+const WITH_COUNT: &[Kinds] = &[TEXT, Kinds::NUMBER];
 /// A short string in a list.
 const PIECE_BYTES: usize = 128;
+/// `split` searches the text once for each delimiter, and cannot pause.
+const MAX_DELIMITERS: usize = 256;
 
 pub const FUNCTIONS: &[Function] = &[
     Function::new("toUpper", &[TEXT], TEXT, |a| Ok(a.text(0).to_uppercase().into())),
     Function::new("upper", &[TEXT], TEXT, |a| Ok(a.text(0).to_uppercase().into())),
     Function::new("toLower", &[TEXT], TEXT, |a| Ok(a.text(0).to_lowercase().into())),
     Function::new("lower", &[TEXT], TEXT, |a| Ok(a.text(0).to_lowercase().into())),
-    Function::new("trim", &[TEXT], TEXT, |a| Ok(a.text(0).trim().into())),
+    Function::new("trim", &[TEXT], TEXT, |a| {
+        Ok(a.text(0).trim_matches(is_whitespace).into())
+    }),
     Function::new("btrim", &[TEXT; 2], TEXT, |a| {
         Ok(a.text(0).trim_matches(trimmed(a)).into())
     })
@@ -29,13 +33,12 @@ pub const FUNCTIONS: &[Function] = &[
     .requiring(1),
     Function::new("left", WITH_COUNT, TEXT, |a| Ok(part(a.text(0), 0, a.count(1)?))),
     Function::new("right", WITH_COUNT, TEXT, right),
-    Function::new("substring", &[TEXT, Kinds::INTEGER, Kinds::INTEGER], TEXT, substring).requiring(2),
+    Function::new("substring", &[TEXT, Kinds::NUMBER, Kinds::NUMBER], TEXT, substring).requiring(2),
     Function::new("replace", &[TEXT; 3], TEXT, |a| {
         Ok(a.text(0).replace(a.text(1), a.text(2)).into())
     })
     .giving_bytes(|a| a.text(0).matches(a.text(1)).count().saturating_mul(a.text(2).len())),
-    Function::new("split", &[TEXT; 2], Kinds::LIST, split)
-        .giving_bytes(|a| a.text(0).matches(a.text(1)).count() * PIECE_BYTES),
+    Function::new("split", &[TEXT, TEXT.or(Kinds::LIST)], Kinds::LIST, split).giving_bytes(split_bytes),
     Function::new("char_length", &[TEXT], Kinds::INTEGER, |a| {
         length(a.text(0).chars().count())
     }),
@@ -45,13 +48,19 @@ pub const FUNCTIONS: &[Function] = &[
     Function::new("randomUUID", &[], TEXT, random_uuid),
 ];
 
+/// This is Java's definition, which excludes the no-break spaces and includes four separators of ASCII.
+pub fn is_whitespace(c: char) -> bool {
+    matches!(c, '\u{1c}'..='\u{1f}')
+        || (c.is_whitespace() && !matches!(c, '\u{85}' | '\u{a0}' | '\u{2007}' | '\u{202f}'))
+}
+
 /// The characters of the second argument, else blanks.
 fn trimmed(arguments: &Arguments) -> impl Fn(char) -> bool + use<> {
     let named = arguments
         .get(1)
         .as_str()
         .map(|text| std::collections::BTreeSet::from_iter(text.chars()));
-    move |c| named.as_ref().map_or(c.is_whitespace(), |named| named.contains(&c))
+    move |c| named.as_ref().map_or(is_whitespace(c), |named| named.contains(&c))
 }
 
 fn part(text: &str, start: usize, length: usize) -> Datum {
@@ -73,11 +82,59 @@ fn substring(arguments: &Arguments) -> Result<Datum> {
 }
 
 fn split(arguments: &Arguments) -> Result<Datum> {
-    let (text, delimiter) = (arguments.text(0), arguments.text(1));
-    let pieces = text
-        .split(delimiter)
-        .filter(|piece| !delimiter.is_empty() || !piece.is_empty());
-    Ok(pieces.map(Datum::from).collect())
+    let text = arguments.text(0);
+    let given = arguments.get(1).as_elements();
+    if given.len() > MAX_DELIMITERS {
+        return Err(ErrorKind::Argument.error(format!("split() takes at most {MAX_DELIMITERS} delimiters")));
+    }
+    let mut delimiters = Vec::new();
+    for delimiter in given {
+        match delimiter {
+            Datum::Null => return Ok(Datum::Null),
+            Datum::String(delimiter) => delimiters.push(delimiter.as_str()),
+            other => return Err(other.mismatch("a delimiter of split()", TEXT)),
+        }
+    }
+    Ok(pieces(text, &delimiters))
+}
+
+/// Where several delimiters match at one position, the first in the list is taken. An empty delimiter separates the
+/// characters that no other delimiter matches.
+fn pieces(text: &str, delimiters: &[&str]) -> Datum {
+    let separates_characters = delimiters.contains(&"") && !text.is_empty();
+    // Each delimiter that still occurs is kept with the position of its next occurrence.
+    let searched = delimiters.iter().filter(|delimiter| !delimiter.is_empty());
+    let mut next = Vec::from_iter(searched.filter_map(|delimiter| Some((text.find(delimiter)?, *delimiter))));
+    let mut pieces = Vec::new();
+    let mut start = 0;
+    loop {
+        let found = next.iter().copied().min_by_key(|(position, _)| *position);
+        let piece = &text[start..found.map_or(text.len(), |(position, _)| position)];
+        if separates_characters {
+            pieces.extend(piece.chars().map(|c| Datum::from(c.to_string())));
+        } else {
+            pieces.push(piece.into());
+        }
+        let Some((position, delimiter)) = found else {
+            return pieces.into();
+        };
+        start = position + delimiter.len();
+        next.retain_mut(|(position, delimiter)| {
+            if *position < start {
+                let Some(offset) = text[start..].find(*delimiter) else {
+                    return false;
+                };
+                *position = start + offset;
+            }
+            true
+        });
+    }
+}
+
+fn split_bytes(arguments: &Arguments) -> usize {
+    let delimiters = arguments.get(1).as_elements().iter().take(MAX_DELIMITERS);
+    let occurrences = |delimiter: &str| arguments.text(0).matches(delimiter).count();
+    delimiters.filter_map(Datum::as_str).map(occurrences).sum::<usize>() * PIECE_BYTES
 }
 
 fn random_uuid(arguments: &Arguments) -> Result<Datum> {

@@ -11,7 +11,6 @@ use kotoba_graph::id::{EntityId, Slot};
 use kotoba_graph::read::{self, Answer, Pair, Read};
 use kotoba_graph::schema::Schema;
 use kotoba_graph::value::Properties;
-use regex::Regex;
 
 use super::batches::Exchange;
 use super::join::until;
@@ -22,7 +21,7 @@ use crate::cell::Cell;
 use crate::changes::{Changes, Counters, Entity};
 use crate::datum::Datum;
 use crate::error::Result;
-use crate::function::Ambient;
+use crate::function::{Ambient, Regex};
 use crate::meter::{Charge, Meter};
 
 /// Work between two pauses. A unit is one operation on small values, or on [`BYTES_PER_UNIT`] of large ones: about 100 ns.

@@ -45,14 +45,7 @@ pub struct Found<'a> {
 /// The test of a probe. An operand that no property can be compared with finds nothing.
 pub fn test(probe: Probe, operand: &Datum) -> Test {
     match (probe, operand.to_value()) {
-        (Probe::In, _) => Test::In(
-            operand
-                .as_list()
-                .unwrap_or_default()
-                .iter()
-                .filter_map(Datum::to_value)
-                .collect(),
-        ),
+        (Probe::In, _) => Test::In(operand.as_elements().iter().filter_map(Datum::to_value).collect()),
         (Probe::Equal, value) => Test::Equal(value.unwrap_or(Value::Null)),
         (Probe::AtMost, Some(value)) => Test::LessOrEqual(value),
         (Probe::AtLeast, Some(value)) => Test::GreaterOrEqual(value),

@@ -66,7 +66,7 @@ pub async fn open<'a>(context: &'a Context, source: &'a Source, mut row: Row) ->
         } => {
             let ids = evaluate(context, ids, &mut row).await?;
             context.work_on(ids.size()).await;
-            Box::new(nodes::Seek::new(context, *column, &ids, *finds_edges, row)?)
+            Box::new(nodes::Seek::new(context, *column, &ids, *finds_edges, row))
         }
         Source::Hop(hop) => match (row.get(hop.from), hop.length) {
             (&Datum::Node(from), None) => Box::new(hop::Edges::new(context, hop, from, row)),

@@ -11,7 +11,7 @@ use kotoba_graph::record::Locator;
 
 use super::Cursor;
 use crate::changes::{Entity, damaged};
-use crate::datum::{Datum, Edge, Kinds};
+use crate::datum::{Datum, Edge};
 use crate::error::Result;
 use crate::function::entity_of;
 use crate::plan::Column;
@@ -117,19 +117,16 @@ pub struct Seek<'a> {
 }
 
 impl<'a> Seek<'a> {
-    pub fn new(context: &'a Context, column: Column, ids: &Datum, finds_edges: bool, row: Row) -> Result<Self> {
-        if !ids.kind().meets(Kinds::LIST) {
-            return Err(ids.mismatch("IN", Kinds::LIST));
-        }
+    pub fn new(context: &'a Context, column: Column, ids: &Datum, finds_edges: bool, row: Row) -> Self {
         let mut seen = BTreeSet::new();
-        let named = ids.as_list().unwrap_or_default().iter().filter_map(entity_of);
-        Ok(Seek {
+        let named = ids.as_elements().iter().filter_map(entity_of);
+        Seek {
             context,
             column,
             ids: named.filter(|id| seen.insert(*id)).collect(),
             finds_edges,
             row,
-        })
+        }
     }
 }
 

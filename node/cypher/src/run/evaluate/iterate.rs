@@ -1,7 +1,7 @@
 //! Expressions that go through a list: comprehensions, quantifiers and `reduce`.
 
 use super::{evaluate, holds, prefetch};
-use crate::datum::{Datum, Kinds, Shared};
+use crate::datum::Datum;
 use crate::error::Result;
 use crate::plan::{Column, Expr, Iteration};
 use crate::run::Row;
@@ -13,27 +13,24 @@ const READ_AHEAD: usize = 32;
 
 struct Elements<'a> {
     over: &'a Iteration,
-    list: Shared<Vec<Datum>>,
+    list: Datum,
     position: usize,
 }
 
 impl<'a> Elements<'a> {
     /// None where the list is null.
     async fn of(context: &Context, over: &'a Iteration, row: &mut Row) -> Result<Option<Self>> {
-        match evaluate(context, &over.list, row).await? {
-            Datum::Null => Ok(None),
-            Datum::List(list) => Ok(Some(Elements {
-                over,
-                list,
-                position: 0,
-            })),
-            other => Err(other.mismatch("IN", Kinds::LIST)),
-        }
+        let list = evaluate(context, &over.list, row).await?;
+        Ok((!list.is_null()).then_some(Elements {
+            over,
+            list,
+            position: 0,
+        }))
     }
 
     /// Puts the next element into the row; false at the end.
     async fn next(&mut self, context: &Context, row: &mut Row) -> Result<bool> {
-        let rest = &self.list[self.position..];
+        let rest = &self.list.as_elements()[self.position..];
         if self.over.reads_records && self.position.is_multiple_of(READ_AHEAD) {
             prefetch(context, &rest[..rest.len().min(READ_AHEAD)]).await?;
         }

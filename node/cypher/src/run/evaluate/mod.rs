@@ -10,7 +10,7 @@ use super::Row;
 use super::context::Context;
 use super::join::{Boxed, join};
 use super::pipeline::Pipeline;
-use crate::datum::{Datum, Map, Path};
+use crate::datum::{Datum, Kinds, Map, Path};
 use crate::error::{ErrorKind, Result};
 use crate::function::{Arguments, Function};
 use crate::plan::{Column, Expr, Operator};
@@ -145,7 +145,14 @@ async fn coalesce(context: &Context, values: &[Expr], row: &mut Row) -> Result<D
 }
 
 async fn call(context: &Context, function: &Function, arguments: &[Expr], row: &mut Row) -> Result<Datum> {
-    let values = &evaluate_all(context, arguments, row).await?;
+    let mut values = evaluate_all(context, arguments, row).await?;
+    for (value, takes) in values.iter_mut().zip(function.takes) {
+        if *takes == Kinds::KEYED && matches!(value, Datum::Node(_) | Datum::Edge(_)) {
+            let properties = entries(context, value).await?.into_owned();
+            *value = properties.into();
+        }
+    }
+    let values = &values;
     let (arguments, size) = (
         Arguments {
             values,

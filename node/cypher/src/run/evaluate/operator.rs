@@ -3,19 +3,15 @@
 use std::cmp::Ordering;
 use std::sync::Arc;
 
-use regex::{Regex, RegexBuilder};
-
 use super::{evaluate, record};
 use crate::datum::{Datum, Kinds, calculate, compare};
-use crate::error::{ErrorKind, Result, quoted};
+use crate::error::Result;
+use crate::function::{Regex, is_element_id, numeric_element_id};
 use crate::plan::Expr;
 use crate::run::Row;
 use crate::run::context::{Context, lock};
 use crate::syntax::tree::{Arithmetic, Comparison, Logic, Test};
 
-/// Of a regular expression as it is written, and as it is compiled.
-const MAX_PATTERN_BYTES: usize = 16 << 10;
-const MAX_REGEX_BYTES: usize = 1 << 20;
 const KEPT_REGEXES: usize = 4;
 const UNITS_OF_COMPILING: usize = 5_000;
 
@@ -45,12 +41,10 @@ pub async fn slice(context: &Context, operands: &[Expr; 3], row: &mut Row) -> Re
     if values.iter().any(Datum::is_null) {
         return Ok(Datum::Null);
     }
-    let list = values[0]
-        .as_list()
-        .ok_or_else(|| values[0].mismatch("a slice", Kinds::LIST))?;
+    let list = values[0].as_elements();
     let position = |bound: &Datum| {
         let index = bound
-            .as_integer()
+            .as_truncated_integer()
             .ok_or_else(|| bound.mismatch("a slice", Kinds::INTEGER))?;
         let length = list.len() as i64;
         Result::<usize>::Ok((if index < 0 { index + length } else { index }).clamp(0, length) as usize)
@@ -79,12 +73,13 @@ pub async fn logic(context: &Context, logic: Logic, operands: &[Expr], row: &mut
 /// `a < b < c` is `a < b AND b < c`.
 pub async fn comparison(context: &Context, first: &Expr, rest: &[(Comparison, Expr)], row: &mut Row) -> Result<Datum> {
     let (mut left, mut total) = (evaluate(context, first, row).await?, Some(true));
-    for (comparison, right) in rest {
-        let right = evaluate(context, right, row).await?;
+    let mut left_expr = first;
+    for (comparison, right_expr) in rest {
+        let right = evaluate(context, right_expr, row).await?;
         context.work_on(left.size().min(right.size())).await;
         let truth = match comparison {
-            Comparison::Equal => left.same(&right),
-            Comparison::NotEqual => left.same(&right).map(|same| !same),
+            Comparison::Equal => equals((left_expr, &left), (right_expr, &right)),
+            Comparison::NotEqual => equals((left_expr, &left), (right_expr, &right)).map(|same| !same),
             Comparison::Less => compare(&left, &right).holds(Ordering::is_lt),
             Comparison::LessOrEqual => compare(&left, &right).holds(Ordering::is_le),
             Comparison::Greater => compare(&left, &right).holds(Ordering::is_gt),
@@ -93,7 +88,9 @@ pub async fn comparison(context: &Context, first: &Expr, rest: &[(Comparison, Ex
         if truth == Some(false) {
             return Ok(Datum::Boolean(false));
         }
-        (left, total) = (right, total.and(truth));
+        left_expr = right_expr;
+        left = right;
+        total = total.and(truth);
     }
     Ok(total.into())
 }
@@ -108,62 +105,65 @@ pub async fn arithmetic(context: &Context, first: &Expr, rest: &[(Arithmetic, Ex
     Ok(total)
 }
 
-pub async fn test(context: &Context, test: Test, [left, right]: &[Expr; 2], row: &mut Row) -> Result<Datum> {
-    let (left, right) = (
-        evaluate(context, left, row).await?,
-        evaluate(context, right, row).await?,
-    );
+pub async fn test(context: &Context, test: Test, operands: &[Expr; 2], row: &mut Row) -> Result<Datum> {
+    let left = evaluate(context, &operands[0], row).await?;
+    let right = evaluate(context, &operands[1], row).await?;
     context.work_on(left.size() + right.size()).await;
     Ok(Datum::Boolean(match (test, left.as_str().zip(right.as_str())) {
-        (Test::In, _) => return is_in(&left, &right),
+        (Test::In, _) => return Ok(is_in(&operands[0], &left, &right).into()),
+        (Test::Matches, None) if left.as_str().is_some() && !right.is_null() => {
+            return Err(right.mismatch("=~", Kinds::STRING));
+        }
         (_, None) => return Ok(Datum::Null),
         (Test::StartsWith, Some((text, part))) => text.starts_with(part),
         (Test::EndsWith, Some((text, part))) => text.ends_with(part),
         (Test::Contains, Some((text, part))) => text.contains(part),
-        (Test::Matches, Some((text, pattern))) => regex(context, pattern).await?.is_match(text),
+        (Test::Matches, Some((text, pattern))) => regex(context, pattern).await?.matches(text)?,
     }))
 }
 
-fn is_in(value: &Datum, list: &Datum) -> Result<Datum> {
+fn is_in(expr: &Expr, value: &Datum, list: &Datum) -> Option<bool> {
     if list.is_null() {
-        return Ok(Datum::Null);
+        return None;
     }
+    let number = second_form(expr, value);
     let mut total = Some(false);
-    for element in list.as_list().ok_or_else(|| list.mismatch("IN", Kinds::LIST))? {
+    for element in list.as_elements() {
         match value.same(element) {
-            Some(true) => return Ok(Datum::Boolean(true)),
+            Some(true) => return Some(true),
+            Some(false) if is_number(number.as_ref(), element) => return Some(true),
             Some(false) => {}
             None => total = None,
         }
     }
-    Ok(total.into())
+    total
 }
 
-/// It matches whole strings, in time that grows with their length alone.
+fn equals((left_expr, left): (&Expr, &Datum), (right_expr, right): (&Expr, &Datum)) -> Option<bool> {
+    let is_same = left.same(right)?;
+    Some(
+        is_same
+            || is_number(second_form(left_expr, left).as_ref(), right)
+            || is_number(second_form(right_expr, right).as_ref(), left),
+    )
+}
+
+/// A call of `elementId()` also equals the number with its digits. Spring Data and neomodel take an element id that
+/// consists of digits for a numeric id, and send it back as an integer.
+fn second_form(expr: &Expr, value: &Datum) -> Option<Datum> {
+    is_element_id(expr).then(|| numeric_element_id(value)).flatten()
+}
+
+fn is_number(number: Option<&Datum>, value: &Datum) -> bool {
+    number.is_some_and(|number| number.same(value) == Some(true))
+}
+
+/// Compiles a pattern, unless the statement has used it recently.
 async fn regex(context: &Context, pattern: &str) -> Result<Arc<Regex>> {
     if let Some(regex) = lock(&context.regexes).get(pattern) {
         return Ok(regex.clone());
     }
-    let refuse =
-        |why: &str| ErrorKind::Semantic.error(format!("the regular expression {} is refused: {why}", quoted(pattern)));
-    if pattern.len() > MAX_PATTERN_BYTES {
-        return Err(refuse(&format!("it has more than {MAX_PATTERN_BYTES} bytes")));
-    }
-    let compile = |pattern: &str| {
-        let built = RegexBuilder::new(pattern).size_limit(MAX_REGEX_BYTES).build();
-        built.map_err(|error| {
-            refuse(
-                error
-                    .to_string()
-                    .lines()
-                    .last()
-                    .unwrap_or_default()
-                    .trim_start_matches("error: "),
-            )
-        })
-    };
-    // By itself first, or its brackets could pair with those around it.
-    let regex = Arc::new(compile(pattern).and_then(|_| compile(&format!(r"\A(?:{pattern})\z")))?);
+    let regex = Arc::new(Regex::new(pattern)?);
     {
         let mut kept = lock(&context.regexes);
         if kept.len() == KEPT_REGEXES {

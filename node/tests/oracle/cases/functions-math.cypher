@@ -1,0 +1,60 @@
+RETURN [x IN [0, -0.0, -1.5, 0.0/0.0, 1.0/0.0, -1.0/0.0, 9223372036854775807, null, 1e300] | abs(x)]
+RETURN [x IN [0, -0.0, -1.5, 0.0/0.0, 1.0/0.0, -1.0/0.0, -9223372036854775808, 9223372036854775807, null, 1e300] | sign(x)]
+RETURN [x IN [0, -0.0, -1.5, 0.0/0.0, 1.0/0.0, -1.0/0.0, -9223372036854775808, 9223372036854775807, null, 1e300] | ceil(x)]
+RETURN [x IN [0, -0.0, -1.5, 0.0/0.0, 1.0/0.0, -1.0/0.0, -9223372036854775808, 9223372036854775807, null, 1e300] | floor(x)]
+RETURN [x IN [0, -0.0, -1.5, 0.0/0.0, 1.0/0.0, -1.0/0.0, -9223372036854775808, 9223372036854775807, null] | round(x)]
+RETURN [x IN [0, -0.0, -1.5, 0.0/0.0, 1.0/0.0, -1.0/0.0, -9223372036854775808, 9223372036854775807, null, 1e300] | sqrt(x)]
+RETURN [x IN [0, -0.0, -1.5, 0.0/0.0, 1.0/0.0, -1.0/0.0, -9223372036854775808, 9223372036854775807, null, 1e300] | exp(x)]
+RETURN [x IN [0, -0.0, -1.5, 0.0/0.0, 1.0/0.0, -1.0/0.0, -9223372036854775808, 9223372036854775807, null, 1e300] | log(x)]
+RETURN [x IN [0, -0.0, -1.5, 0.0/0.0, 1.0/0.0, -1.0/0.0, -9223372036854775808, 9223372036854775807, null, 1e300] | log10(x)]
+RETURN [x IN [0, -0.0, -1.5, 0.0/0.0, 1.0/0.0, -1.0/0.0, -9223372036854775808, 9223372036854775807, null, 1e300] | cot(x)]
+RETURN [x IN [0, -0.0, -1.5, 0.0/0.0, 1.0/0.0, -1.0/0.0, -9223372036854775808, 9223372036854775807, null, 1e300] | asin(x)]
+RETURN [x IN [0, -0.0, -1.5, 0.0/0.0, 1.0/0.0, -1.0/0.0, -9223372036854775808, 9223372036854775807, null, 1e300] | haversin(x)]
+RETURN [x IN [0, -0.0, -1.5, 0.0/0.0, 1.0/0.0, -1.0/0.0, -9223372036854775808, 9223372036854775807, null, 1e300] | degrees(x)]
+RETURN [x IN [0, -0.0, -1.5, 0.0/0.0, 1.0/0.0, -1.0/0.0, -9223372036854775808, 9223372036854775807, null, 1e300] | radians(x)]
+RETURN [x IN [0, -0.0, -1.5, 0.0/0.0, 1.0/0.0, -1.0/0.0, -9223372036854775808, 9223372036854775807, null, 1e300] | isNaN(x)]
+RETURN abs(-9223372036854775808)
+RETURN abs('a')
+RETURN abs(['a',1][0])
+RETURN sqrt(['a',1][0])
+RETURN sign(['a',1][0])
+RETURN isNaN(['a',1][0])
+RETURN round(['a',1][0])
+RETURN atan2(0,0)
+RETURN atan2(-0.0,-1)
+RETURN atan2(null,1)
+RETURN [x IN [1,2,3,30,45,0.1] | [degrees(x),radians(x)]]
+RETURN [x IN [1,2,0.5,100] | [sin(x),cos(x),tan(x),cot(x),exp(x),log(x),log10(x),atan(x),haversin(x)]]
+RETURN round(-0.5)
+RETURN round(-0.4)
+RETURN round(0.49999999999999994)
+RETURN round(-2.5)
+RETURN round(4503599627370497.0)
+RETURN round(1e19)
+RETURN round(-2.5, 0)
+RETURN round(-1.5, 0)
+RETURN round(-0.4, 0)
+RETURN round(-0.04, 1)
+RETURN round(-2.55, 1)
+RETURN round(1234.5, -1)
+RETURN round(1.55, 1.0)
+RETURN round(1.55, 1.9)
+RETURN round(1.55, -0.5)
+RETURN round(1.55, null)
+RETURN round(1.55, 1, null)
+RETURN round(1.5, 0, 'half_up')
+RETURN round(1.5, 0, '')
+RETURN round(-2.5, 0, 'HALF_UP')
+RETURN round(-0.1, 0, 'CEILING')
+RETURN round(1e300, 20)
+RETURN round(1e-320, 400, 'UP')
+RETURN round(0.0/0.0, 1)
+RETURN round(1.0/0.0, 1, 'UP')
+RETURN round(0.0/0.0, -1)
+RETURN round(0.0/0.0, 1, 'x')
+RETURN round(15, 1)
+RETURN round(9223372036854775807, 1)
+RETURN round(1.2345678901234567, 15)
+RETURN round(0.30000000000000004, 16, 'UP')
+RETURN round(123456789012345.67, 1, 'HALF_EVEN')
+RETURN round(2.5000000000000004, 0, 'HALF_DOWN')

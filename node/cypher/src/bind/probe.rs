@@ -4,6 +4,7 @@ use super::Binder;
 use super::order::{Condition, Narrowing, Search};
 use crate::datum::Datum;
 use crate::error::Result;
+use crate::function::{ELEMENT_ID_FORMS, is_element_id};
 use crate::plan::{Column, Expr, Probe};
 use crate::syntax::tree::{self, Comparison, ExprKind, Test};
 
@@ -49,7 +50,7 @@ impl<'a> Binder<'a> {
         &mut self,
         column: Column,
         key: &str,
-        probe: Probe,
+        mut probe: Probe,
         operand: Option<&'a tree::Expr>,
         search: &mut Search,
     ) -> Result<()> {
@@ -59,7 +60,7 @@ impl<'a> Binder<'a> {
         {
             return Ok(());
         }
-        let operand = match operand {
+        let mut operand = match operand {
             Some(operand) => {
                 // It is bound twice, which must not double again with each subquery in it.
                 let is_plain = matches!(*operand.kind, ExprKind::Literal(_) | ExprKind::Parameter(_));
@@ -71,6 +72,10 @@ impl<'a> Binder<'a> {
                 needs: [].into(),
             },
         };
+        if matches!(probe, Probe::Equal) && is_element_id(&operand.expr) {
+            probe = Probe::In;
+            operand.expr = Expr::Function(&ELEMENT_ID_FORMS, vec![operand.expr]);
+        }
         let key = key.to_owned();
         search.narrowings.push(Narrowing {
             column,

@@ -87,6 +87,13 @@ def graphrag():
     assert "(:Person)-[:KNOWS]->(:Person)" in schema and "`name`: STRING" in schema, schema
 
 
+def meta_graph() -> None:
+    [[nodes, relationships]] = rows("CALL apoc.meta.graph()")
+    assert all(int(entity.element_id) < 0 for entity in nodes + relationships)
+    found = {(rel.start_node["name"], rel.type, rel["count"], rel.end_node["name"]) for rel in relationships}
+    assert ("Person", "KNOWS", 1, "Person") in found, found
+
+
 def plans():
     rows("CREATE INDEX FOR (n:Person) ON (n.name)")
     summary = driver.execute_query("PROFILE MATCH (n:Person {name: 'Bob'}) RETURN n").summary
@@ -97,6 +104,6 @@ def plans():
     same(summary.server.protocol_version, (5, 8))
 
 
-for check in [neomodel, langchain, graphrag, plans]:
+for check in [neomodel, langchain, graphrag, meta_graph, plans]:
     check()
 driver.close()

@@ -36,6 +36,8 @@ pub enum Native {
     Procedures,
     Status,
     Validate,
+    VirtualEdge,
+    VirtualNode,
 }
 
 pub const STATUS_OUTPUTS: &str = "clusterId memberId leaderId isHealthy findings members partitions moves";
@@ -52,11 +54,7 @@ pub const BUILTINS: &[Builtin] = &[
         "relationshipType",
         "CALL kotoba.relationshipCounts() YIELD type RETURN type AS relationshipType",
     ),
-    cypher(
-        "db.propertyKeys",
-        "propertyKey",
-        "CALL apoc.meta.data() YIELD property, type WHERE type <> 'RELATIONSHIP' RETURN DISTINCT property AS propertyKey ORDER BY propertyKey",
-    ),
+    cypher("db.propertyKeys", "propertyKey", include_str!("property_keys.cypher")),
     cypher(
         "db.schema.nodeTypeProperties",
         "nodeType nodeLabels propertyName propertyTypes mandatory",
@@ -69,7 +67,7 @@ pub const BUILTINS: &[Builtin] = &[
     ),
     native(
         "db.indexes",
-        "id name state populationPercent type entityType labelsOrTypes properties indexProvider owningConstraint lastRead readCount options failureMessage createStatement",
+        "id name state populationPercent type entityType labelsOrTypes properties indexProvider owningConstraint lastRead readCount trackedSince options failureMessage createStatement",
         Native::Indexes,
     ),
     native(
@@ -116,7 +114,12 @@ pub const BUILTINS: &[Builtin] = &[
         "name type aliases access currentStatus default home",
         "RETURN 'neo4j' AS name, 'standard' AS type, ['kotoba'] AS aliases, 'read-write' AS access, 'online' AS currentStatus, true AS default, true AS home",
     ),
-    native("dbms.showCurrentUser", "user roles", Native::CurrentUser),
+    // Neo4j has no column `user`. It remains for the statements that were written for earlier releases.
+    cypher(
+        "dbms.showCurrentUser",
+        "username roles flags user",
+        "CALL kotoba.currentUser() YIELD user, roles RETURN user AS username, roles, [] AS flags, user",
+    ),
     native("dbms.procedures", "name signature", Native::Procedures),
     native("dbms.functions", "name", Native::Functions),
     cypher(
@@ -132,6 +135,17 @@ pub const BUILTINS: &[Builtin] = &[
     )
     .taking(2, &[("labels", Kinds::LIST), ("props", Kinds::MAP)]),
     native("apoc.create.relationship", "rel", Native::CreateEdge).taking(
+        4,
+        &[
+            ("from", Kinds::NODE),
+            ("relType", Kinds::STRING),
+            ("props", Kinds::MAP),
+            ("to", Kinds::NODE),
+        ],
+    ),
+    native("apoc.create.vNode", "node", Native::VirtualNode)
+        .taking(2, &[("labels", Kinds::LIST), ("props", Kinds::MAP)]),
+    native("apoc.create.vRelationship", "rel", Native::VirtualEdge).taking(
         4,
         &[
             ("from", Kinds::NODE),
@@ -169,7 +183,7 @@ pub const BUILTINS: &[Builtin] = &[
         .taking(1, &[("nodes", Kinds::LIST), CONFIG]),
     cypher(
         "apoc.meta.data",
-        "label property count type other elementType",
+        "label property count unique index existence type array sample left right other otherLabels elementType",
         include_str!("meta_data.cypher"),
     )
     .taking(0, &[CONFIG]),
@@ -213,6 +227,7 @@ pub const BUILTINS: &[Builtin] = &[
         "name entries missing surplus",
         Native::CheckIndexes,
     ),
+    native("kotoba.currentUser", "user roles", Native::CurrentUser),
     native(
         "kotoba.relationshipCounts",
         "type count",

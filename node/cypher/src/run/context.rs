@@ -16,6 +16,7 @@ use super::batches::Exchange;
 use super::join::until;
 use super::profile::Profile;
 use super::reads::{Promise, Reads};
+use super::virtual_graph::{VirtualGraph, check_is_real};
 use super::{Environment, User};
 use crate::cell::Cell;
 use crate::changes::{Changes, Counters, Entity};
@@ -57,6 +58,7 @@ pub struct Context {
     /// Nodes that were deleted without their edges, which have to be gone too when the statement ends.
     pub deleted_alone: Mutex<Vec<EntityId>>,
     pub regexes: Mutex<BTreeMap<String, Arc<Regex>>>,
+    pub virtual_graph: Mutex<VirtualGraph>,
     /// That are open now.
     pub pipelines: AtomicUsize,
     changes_charge: Mutex<Charge>,
@@ -114,6 +116,7 @@ impl Context {
             output: Mutex::default(),
             deleted_alone: Mutex::default(),
             regexes: Mutex::default(),
+            virtual_graph: Mutex::new(VirtualGraph::new(meter.open())),
             pipelines: AtomicUsize::new(0),
             changes_charge: Mutex::new(changes_charge),
             fuel: AtomicIsize::new(FUEL),
@@ -187,7 +190,10 @@ impl Context {
 
     /// None where the entity does not exist.
     pub async fn record(&self, entity: &Entity) -> Result<Option<Bytes>> {
-        let changed = lock(&self.changes).record(entity);
+        let changed = match entity.id().virtual_number() {
+            Some(number) => Some(lock(&self.virtual_graph).record(number)),
+            None => lock(&self.changes).record(entity),
+        };
         let record = match changed {
             Some(record) => record,
             None => self.get(entity.key()).await?,
@@ -207,6 +213,7 @@ impl Context {
 
     /// See [`Changes::write`].
     pub fn write(&self, entity: &Entity, before: Option<Bytes>, after: Option<Bytes>) -> Result<()> {
+        check_is_real(entity)?;
         self.largest_record
             .fetch_max(after.as_ref().map_or(0, Bytes::len), Relaxed);
         let mut changes = lock(&self.changes);

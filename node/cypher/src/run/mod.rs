@@ -20,6 +20,7 @@ mod profile;
 mod reads;
 mod sort;
 mod update;
+mod virtual_graph;
 
 use std::collections::BTreeMap;
 use std::ops::Range;

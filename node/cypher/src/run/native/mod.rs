@@ -2,6 +2,8 @@
 
 mod check;
 mod rules;
+mod validate;
+mod virtual_entities;
 
 use kotoba_graph::count::Counted;
 
@@ -11,7 +13,7 @@ use super::join::until;
 use super::update;
 use crate::builtin::{BUILTINS, Builtin, Native, STATUS_OUTPUTS};
 use crate::datum::{Datum, Kinds};
-use crate::error::{ErrorKind, Result};
+use crate::error::Result;
 use crate::function;
 
 type Rows = Vec<Vec<Datum>>;
@@ -55,11 +57,21 @@ pub async fn results(context: &Context, native: Native, arguments: &[Datum]) -> 
                 update::create_edge(context, name, [source, target], properties).await?,
             ]]
         }
-        (Native::Validate, [Datum::Boolean(true), message, _]) => {
-            return Err(ErrorKind::ProcedureFailed.error(message.as_str().unwrap_or_default()));
+        (Native::Validate, [Datum::Boolean(true), message, parameters]) => {
+            context.work_on(message.size() + parameters.size()).await;
+            let format = message.as_str().unwrap_or_default();
+            return Err(validate::failure(format, parameters.as_elements()));
+        }
+        (Native::VirtualNode, [labels, properties]) => {
+            vec![vec![virtual_entities::node(context, labels, properties).await?]]
+        }
+        (Native::VirtualEdge, [source, edge_type, properties, target]) => {
+            vec![vec![
+                virtual_entities::edge(context, edge_type, [source, target], properties).await?,
+            ]]
         }
         (Native::Validate, _) => vec![Vec::new()],
-        (Native::Candidates | Native::CreateEdge, _) => {
+        (Native::Candidates | Native::CreateEdge | Native::VirtualEdge | Native::VirtualNode, _) => {
             unreachable!("candidates are a cursor, and arguments are complete")
         }
     })

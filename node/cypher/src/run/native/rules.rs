@@ -28,11 +28,12 @@ pub fn indexes(schema: &Schema) -> Rows {
         row.push(index_type(rule.definition.kind).into());
         row.extend(subject(&rule.definition));
         row.extend([
-            "range-1.0".into(),
+            provider(rule.definition.kind).into(),
             owner,
             Datum::Null,
             Datum::Null,
-            Map::new().into(),
+            Datum::Null,
+            options(rule.definition.kind),
             failure.into(),
             statement(rule).into(),
         ]);
@@ -62,7 +63,7 @@ pub fn constraints(schema: &Schema) -> Rows {
         };
         let mut row = vec![Datum::Integer(rule.id.into()), rule.name.as_str().into(), name.into()];
         row.extend(subject(&rule.definition));
-        row.extend([index, Datum::Null, Map::new().into(), statement(rule).into()]);
+        row.extend([index, Datum::Null, options(kind), statement(rule).into()]);
         row
     };
     listed(schema)
@@ -86,6 +87,26 @@ fn index_type(kind: Kind) -> &'static str {
     }
 }
 
+fn provider(kind: Kind) -> &'static str {
+    match kind {
+        Kind::Text => "text-2.0",
+        Kind::Point => "point-1.0",
+        Kind::Range | Kind::Unique | Kind::Key | Kind::Exists => "range-1.0",
+    }
+}
+
+/// A constraint without an index has no options.
+fn options(kind: Kind) -> Datum {
+    if !kind.has_entries() {
+        return Datum::Null;
+    }
+    let entries: [(String, Datum); 2] = [
+        ("indexConfig".to_owned(), Map::new().into()),
+        ("indexProvider".to_owned(), provider(kind).into()),
+    ];
+    Map::from(entries).into()
+}
+
 fn subject(definition: &Definition) -> [Datum; 3] {
     let list = |names: &[String]| names.iter().map(|name| Datum::from(name.as_str())).collect();
     let entity = if definition.of_edges { "RELATIONSHIP" } else { "NODE" };
@@ -100,12 +121,13 @@ fn subject(definition: &Definition) -> [Datum; 3] {
 fn statement(Rule { name, definition, .. }: &Rule) -> String {
     let escaped = |name: &String| format!("`{}`", name.replace('`', "``"));
     let (name, label) = (escaped(name), escaped(&definition.label));
-    let subject = if definition.of_edges {
-        format!("()-[x:{label}]-()")
+    let (variable, subject) = if definition.of_edges {
+        ("r", format!("()-[r:{label}]-()"))
     } else {
-        format!("(x:{label})")
+        ("n", format!("(n:{label})"))
     };
-    let properties = Vec::from_iter(definition.properties.iter().map(|key| format!("x.{}", escaped(key)))).join(", ");
+    let property = |key| format!("{variable}.{}", escaped(key));
+    let properties = Vec::from_iter(definition.properties.iter().map(property)).join(", ");
     let requirement = match definition.kind {
         Kind::Unique => "UNIQUE",
         Kind::Key => "KEY",

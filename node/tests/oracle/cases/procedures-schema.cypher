@@ -1,0 +1,24 @@
+// The names of property types
+CREATE (:A:B {s: 'x', i: 1, f: 1.5, b: true, d: date('2020-01-01'), dt: datetime('2020-01-01T00:00Z'), ldt: localdatetime('2020-01-01T00:00'), t: time('10:00Z'), lt: localtime('10:00'), du: duration('P1D'), p: point({x: 1, y: 2})})
+CREATE (:L {s: ['a'], i: [1], f: [1.5], b: [true], empty: [], d: [date('2020-01-01')], p: [point({x: 1, y: 2})], du: [duration('P1D')]})
+CALL db.schema.nodeTypeProperties()
+
+// Nodes without labels or properties, and properties of several types
+CREATE (a:A)-[:R {w: 1}]->(c:C {k: 1}), (a)-[:R {w: 'x', v: [1]}]->(:C {k: 'a', j: 2}), (c)-[:S]->(:E), ({u: 1})-[:U {z: 1}]->()
+CALL db.schema.nodeTypeProperties()
+CALL db.schema.relTypeProperties()
+CALL db.propertyKeys() YIELD propertyKey WHERE propertyKey IN ['u', 'z', 'w'] RETURN propertyKey
+
+// Indexes and constraints
+CREATE CONSTRAINT key FOR (n:C) REQUIRE n.k IS UNIQUE
+CREATE INDEX pair FOR (n:A) ON (n.s, n.f)
+CREATE TEXT INDEX text FOR (n:A) ON (n.t)
+CREATE INDEX weight FOR ()-[r:R]-() ON (r.w)
+CALL db.awaitIndexes()
+SHOW INDEXES YIELD name, state, type, entityType, labelsOrTypes, properties, indexProvider, owningConstraint, options, failureMessage, createStatement WHERE type <> 'LOOKUP'
+SHOW INDEXES YIELD type, trackedSince WHERE type <> 'LOOKUP' RETURN count(*)
+SHOW CONSTRAINTS YIELD name, type, entityType, labelsOrTypes, properties, ownedIndex, propertyType, options, createStatement
+CREATE (a:A {s: 'x', l: [1]})-[:R {w: 1}]->(c:C {k: 1}), (a)-[:R {w: 2}]->(:C {k: 2}), (c)-[:S]->(c)
+CALL apoc.meta.data() YIELD label, property, unique, index, existence, type, array, sample, left, right, other, otherLabels, elementType WHERE elementType = 'node' OR type <> 'RELATIONSHIP' RETURN *
+CALL apoc.meta.graph() YIELD nodes UNWIND nodes AS node RETURN labels(node), id(node) < 0, apoc.any.property(node, 'name'), apoc.any.property(node, 'count')
+CALL apoc.meta.graph() YIELD relationships UNWIND relationships AS rel RETURN labels(startNode(rel)), type(rel), labels(endNode(rel)), id(rel) < 0, apoc.any.property(rel, 'type'), apoc.any.property(rel, 'count')

@@ -15,7 +15,7 @@ const SHOWN: [(&[&str], &str); 6] = [
     (&["DATABASES", "DATABASE"], "dbms.databases"),
     (&["PROCEDURES", "PROCEDURE"], "dbms.procedures"),
     (&["FUNCTIONS", "FUNCTION"], "dbms.functions"),
-    (&["CURRENT USER"], "dbms.showCurrentUser"),
+    (&["CURRENT USER"], "kotoba.currentUser"),
 ];
 /// Words before INDEXES and CONSTRAINTS, each with the column that has to contain it.
 const FILTERS: [(&str, &str); 15] = [

@@ -16,17 +16,15 @@ CALL (config) {
     UNION ALL
     MATCH (node)-[rel]->(target)
     WITH rel, target LIMIT 1000
-    WITH type(rel) AS relType, collect(rel) AS rels, collect(DISTINCT labels(target)) AS far
-    CALL (label, node, relType, rels, far) {
-      RETURN label AS owner, relType AS property, 'RELATIONSHIP' AS type, far AS farLabels, 'node' AS elementType,
-        size(rels) AS outgoing, COUNT { MATCH (node)<-[back]-() WITH back LIMIT 1000 WHERE type(back) = relType RETURN back } AS incoming
-      UNION ALL
-      UNWIND rels AS rel
-      UNWIND keys(rel) AS property
-      RETURN relType AS owner, property, apoc.meta.cypher.type(rel[property]) AS type, [] AS farLabels,
-        'relationship' AS elementType, 0 AS outgoing, 0 AS incoming
-    }
-    RETURN owner, property, type, farLabels AS far, elementType, outgoing, incoming
+    WITH type(rel) AS relType, count(*) AS outgoing, collect(DISTINCT labels(target)) AS far
+    RETURN label AS owner, relType AS property, 'RELATIONSHIP' AS type, far, 'node' AS elementType, outgoing,
+      COUNT { MATCH (node)<-[back]-() WITH back LIMIT 1000 WHERE type(back) = relType RETURN back } AS incoming
+    UNION ALL
+    MATCH (node)-[rel]->()
+    WITH rel LIMIT 1000
+    UNWIND keys(rel) AS property
+    RETURN type(rel) AS owner, property, apoc.meta.cypher.type(rel[property]) AS type, [] AS far, 'relationship' AS elementType,
+      0 AS outgoing, 0 AS incoming
   }
   WITH owner, property, elementType, type = 'RELATIONSHIP' AS leads, count(*) AS found, min(type) AS first,
     collect(DISTINCT far) AS lists, sum(outgoing) AS allOutgoing, max(outgoing) AS mostOutgoing, sum(incoming) AS allIncoming

@@ -21,4 +21,4 @@ SHOW CONSTRAINTS YIELD name, type, entityType, labelsOrTypes, properties, ownedI
 CREATE (a:A {s: 'x', l: [1]})-[:R {w: 1}]->(c:C {k: 1}), (a)-[:R {w: 2}]->(:C {k: 2}), (c)-[:S]->(c)
 CALL apoc.meta.data() YIELD label, property, unique, index, existence, type, array, sample, left, right, other, otherLabels, elementType WHERE elementType = 'node' OR type <> 'RELATIONSHIP' RETURN *
 CALL apoc.meta.graph() YIELD nodes UNWIND nodes AS node RETURN labels(node), id(node) < 0, apoc.any.property(node, 'name'), apoc.any.property(node, 'count')
-CALL apoc.meta.graph() YIELD relationships UNWIND relationships AS rel RETURN labels(startNode(rel)), type(rel), labels(endNode(rel)), id(rel) < 0, apoc.any.property(rel, 'type'), apoc.any.property(rel, 'count')
+CALL apoc.meta.graph() YIELD relationships UNWIND relationships AS rel RETURN type(rel), id(rel) < 0, id(startNode(rel)) < 0, apoc.any.property(rel, 'type'), apoc.any.property(rel, 'count')

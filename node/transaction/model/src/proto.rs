@@ -52,6 +52,8 @@ pub struct Rules {
     pub read_intents: bool,
     pub read_barrier: bool,
     pub read_wait_latch: bool, // waits for latches / proposals in the log
+    /// A reader passes later latches only if its snapshot does not depend on when it reads.
+    pub pass_at_snapshot: bool,
     pub read_bumps: bool,
     pub intent_min: bool, // intents carry min_commit_ts = max_read+1
     pub reader_past_only: bool, // S <= issued timestamps
@@ -84,7 +86,7 @@ pub struct Rules {
     // unchanged reads: at a known timestamp, valid if nothing that is read was committed above it
     pub un_newest: bool,  // the newest version of each key decides, not the one at the snapshot
     pub un_intents: bool, // no intent is passed
-    pub un_latches: bool, // a leader shows nothing, and tells no index, while it holds a latch
+    pub un_latches: bool, // a leader shows nothing under an earlier latch, and tells no index while it holds any
     pub un_index: bool,   // a follower must have applied what its leader had, when asked after the query began
     pub un_floor: bool,   // deletions above the snapshot are still there
     // read leases: a follower shows the present without asking
@@ -127,6 +129,7 @@ impl Rules {
             read_intents: true,
             read_barrier: true,
             read_wait_latch: true,
+            pass_at_snapshot: true,
             read_bumps: true,
             intent_min: false,
             reader_past_only: true,
@@ -197,6 +200,8 @@ pub enum Kind {
     Now,
     /// the present, read at any issued timestamp, as long as nothing that is read has changed since; from leaders and followers
     Unchanged,
+    /// The newest version of one key. Its snapshot is that of the version, or the newest timestamp issued before it began.
+    Newest,
 }
 
 #[derive(Clone, Copy, Debug)]
@@ -256,6 +261,7 @@ pub struct Tx {
     pub cts: u8,
     pub rdone: u8, // partitions read
     pub obs: [u8; K],
+    pub earlier: u8,     // transactions that have held their latches since this one began to read
     pub seen: u8,        // blocking txns the reader has met
     pub known: [u8; T],  // 0 unknown 1 committed 2 aborted 3 gone 4 pushed above S
     pub pstat: [u8; P],  // 0 none 1 in flight 2 ok 3 failed
@@ -483,6 +489,29 @@ impl Model {
             None
         }
     }
+    /// Whether the reader t has to wait for a latch on one of the keys m.
+    fn waits_for_latch(&self, s: &St, t: usize, m: u8) -> bool {
+        let waits_for_all = self.sc.progs[t].kind == Kind::Now && self.r.pass_at_snapshot;
+        let mut holders = self.keys(m).filter_map(|k| self.foreign_latch(s, k, t));
+        holders.any(|o| waits_for_all || s.tx[t].earlier >> o & 1 == 1)
+    }
+    /// Keeps `earlier` up to date in the successors of s.
+    ///
+    /// A read arrives at a leader at some time after its transaction began. The model takes the earliest such time, at which
+    /// the reader waits for the fewest latches, so it covers every later arrival too.
+    fn note_earlier_latches(&self, s: &St, out: &mut [(u16, St)]) {
+        for (_, z) in out {
+            for t in 0..self.n() {
+                let holders = self.keys(self.sc.progs[t].reads).filter_map(|k| self.foreign_latch(z, k, t));
+                let held = holders.fold(0, |mask, o| mask | 1 << o);
+                z.tx[t].earlier = match (s.tx[t].ph, z.tx[t].ph) {
+                    (IDLE, READ) => held,
+                    (READ, READ) => held & s.tx[t].earlier,
+                    _ => 0,
+                };
+            }
+        }
+    }
     /// Ok(value) or Err(blocking txn)
     fn eval(&self, s: &St, kv: &Kv, t: usize, k: usize, snap: u8, follower: bool) -> Result<u8, usize> {
         let use_intents = if follower { self.r.follower_intents } else { self.r.read_intents };
@@ -616,7 +645,7 @@ impl Model {
             return;
         }
         match pr.kind {
-            Kind::Reader | Kind::FReader | Kind::Now | Kind::Unchanged => s.tx[t].ph = ACKC,
+            Kind::Reader | Kind::FReader | Kind::Now | Kind::Unchanged | Kind::Newest => s.tx[t].ph = ACKC,
             Kind::One => s.tx[t].ph = O_SENT,
             Kind::Rw => {
                 let mut ps = self.parts_of(pr.writes);
@@ -866,7 +895,7 @@ impl Model {
                 let leased = s.lease_held[p] != 0 && (!self.r.lease_index || s.lease_held[p] <= s.fentries[p] + 1);
                 let follower = if leased { PRESENT } else { s.fentries[p] + 1 };
                 for (code, may, kv, vgc, view) in [
-                    (READP, free, &s.kv, s.vgc[p], PRESENT),
+                    (READP, free || !self.waits_for_latch(s, t, m), &s.kv, s.vgc[p], PRESENT),
                     (READ_FOLLOWER, self.sc.followers, &s.fkv, s.fvgc[p], follower),
                 ] {
                     if let Some(vals) = self.unchanged(kv, vgc, t, m, x.start).filter(|_| may) {
@@ -933,6 +962,7 @@ impl Model {
 
     pub fn next(&self, s: &St, out: &mut Vec<(u16, St)>) {
         self.steps(s, out);
+        self.note_earlier_latches(s, out);
         if self.has_unchanged() {
             self.count_entries(s, out);
         }
@@ -968,7 +998,7 @@ impl Model {
                 IDLE => {
                     let fut = self.sc.future_reader >> t & 1 == 1 && !self.r.reader_past_only;
                     go!(BEGIN, t, 0, z, {
-                        if pr.kind == Kind::FReader {
+                        if pr.kind == Kind::FReader || pr.kind == Kind::Newest {
                             // any issued timestamp (bounded staleness); here the newest
                             z.tx[t].start = z.tso - 1;
                         } else if pr.kind == Kind::Now {
@@ -1002,6 +1032,18 @@ impl Model {
                     }
                 }
                 READ if pr.kind == Kind::Unchanged => self.next_unchanged(s, t, out),
+                READ if pr.kind == Kind::Newest => {
+                    let k = pr.reads.trailing_zeros() as usize;
+                    let waits = self.r.read_wait_latch && self.waits_for_latch(s, t, pr.reads);
+                    if !waits && self.foreign(&s.kv, k, t).is_none() {
+                        go!(READP, t, prim, z, {
+                            let (since, writer) = self.latest(&s.kv, k, 255);
+                            z.tx[t].obs[k] = self.value(&s.kv, k, writer);
+                            z.tx[t].start = x.start.max(since);
+                            z.tx[t].ph = ACKC;
+                        });
+                    }
+                }
                 READ => {
                     let need = self.parts_of(pr.reads);
                     // no version is above the newest issued timestamp
@@ -1024,7 +1066,7 @@ impl Model {
                             // latches / one-phase proposals in the leader's log
                             let wait = self.r.read_wait_latch
                                 && match self.r.op1 {
-                                    Op1::Latch => self.keys(m).any(|k| self.foreign_latch(s, k, t).is_some()),
+                                    Op1::Latch => self.waits_for_latch(s, t, m),
                                     _ => self.in_log(s, p, snap),
                                 };
                             if !wait {
@@ -1409,6 +1451,7 @@ impl Model {
                     }
                 });
             }
+            // The leader first waits for earlier latches, but only for a while, so an entry may come at any time.
             if s.b_close > 0 {
                 let c = if self.r.closed_past_only { s.tso - 1 } else { s.tso + 1 };
                 if c > s.closed[p] {

@@ -85,6 +85,16 @@ pub fn scenarios() -> Vec<Scen> {
     // reads of one partition without a timestamp
     v.push(base("now", &[0, 0, 1], A | B | C, vec![p(Rw, 0, A | C, 1), p(Rw, 0, B | C, 1), p(Now, A | B, 0, 0)]));
     v.push(base("now-1p", &[0, 0, 1], A | B | C, vec![p(Rw, 0, A | C, 1), p(One, A, B, 0), p(Now, A | B, 0, 0), p(Now, C, 0, 1)]));
+    // A scan passes a writer that latches after it has arrived, also where the leader changes and a request is repeated.
+    let mut s = base("later-latch", &[0, 0], A | B, vec![p(One, 0, A, 0), p(One, 0, B, 0), p(Reader, A | B, 0, 0)]);
+    s.lead_changes = 1;
+    s.retries = 1;
+    s.giveups = false;
+    v.push(s);
+    v.push(base("later-latch-now", &[0], A, vec![p(One, 0, A, 0), p(Now, A, 0, 0)]));
+    let mut s = base("newest", &[0, 1], A | B, vec![p(One, 0, A, 0), p(Rw, 0, A | B, 1), p(Newest, A, 0, 0)]);
+    s.lead_changes = 1;
+    v.push(s);
     // phantom: range {0,1} on p0, key 1 absent; T1 inserts it
     v.push(base("phantom", &[0, 0, 1], A | C, vec![p(Rw, A | B, C, 1), p(Rw, C, B, 0), p(Reader, A | B | C, 0, 0)]));
     // graph: node n=k0 and out-edge k1 on p0; node m=k2 and in-edge k3 on p1
@@ -320,6 +330,7 @@ pub fn mutations() -> Vec<Mut> {
         ("readers resolve intents", |r| r.read_intents = false),
         ("read barrier", |r| r.read_barrier = false),
         ("readers wait for latches", |r| r.read_wait_latch = false),
+        ("later latches are passed only at a snapshot that was issued before", |r| r.pass_at_snapshot = false),
         ("latch before commit_ts (one-phase)", |r| r.op_ts_after_latch = false),
         ("one-phase carries the leader epoch", |r| r.op_epoch = false),
         ("one-phase refuses commit_ts <= closed_ts", |r| r.op_closed = false),

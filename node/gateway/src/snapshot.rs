@@ -3,7 +3,7 @@
 //! | level | snapshot | answered by |
 //! |---|---|---|
 //! | Strong | taken now; or known before, where what is read has not changed since; of one node its newest version's, or later | leaders, behind a read barrier; or replicas of this member that, where nothing has changed, are far enough as their leaders say |
-//! | Read-your-writes | the client's bookmark or newer | the nearest replica that has reached it, else the leader |
+//! | Read-your-writes | a recent closed one, or the client's bookmark if that is newer | the nearest replica that has reached it, else the leader |
 //! | Eventual | the newest that all partitions have closed | the nearest replica, else the leader |
 
 use std::sync::Arc;
@@ -11,12 +11,14 @@ use std::time::Duration;
 
 use bytes::Bytes;
 use kotoba_state::ids::Timestamp;
-use kotoba_transaction::{ClosedSnapshot, ClosedSnapshots, Coordinator, ReadError, ReadFrom};
+use kotoba_transaction::{CLOSE_INTERVAL, ClosedSnapshot, ClosedSnapshots, Coordinator, ReadError, ReadFrom};
 
 use crate::QueryError;
 
 /// The staleness that an Eventual read bears where it names none: longer than it takes to find a new leader.
 const DEFAULT_MAX_STALENESS: Duration = Duration::from_secs(10);
+/// A leader may delay a request to close a timestamp by one interval, so closed snapshots cannot keep a smaller bound than this.
+const MIN_CLOSED_STALENESS: Duration = CLOSE_INTERVAL.saturating_mul(2);
 
 /// What a query must see.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -70,13 +72,13 @@ impl Snapshots<'_> {
                     false => Ok(exactly(now, from)),
                 }
             }
-            Level::ReadYourWrites => match self.closed.reaching(reading.bookmark) {
-                Some(closed) if closed.at >= reading.bookmark => Ok(of_closed(closed)),
-                // It is being closed; meanwhile a replica waits for that, or its leader answers.
-                Some(_) | None => self.at_bookmark(reading.bookmark).await,
-            },
+            Level::ReadYourWrites => self.at_least(reading.bookmark).await,
             Level::Eventual => {
                 let bound = reading.max_staleness.unwrap_or(DEFAULT_MAX_STALENESS);
+                if bound < MIN_CLOSED_STALENESS {
+                    let now = self.coordinator.snapshot_to_read().await?;
+                    return Ok(exactly(now, ReadFrom::Leaders));
+                }
                 let closed = self.closed.take(bound).await.map_err(ReadError::from)?;
                 Ok(of_closed(closed))
             }
@@ -104,14 +106,22 @@ impl Snapshots<'_> {
         Some(exactly(at, ReadFrom::Optimistic))
     }
 
-    /// A client that has no bookmark yet has written nothing that it must see.
-    async fn at_bookmark(&self, bookmark: Timestamp) -> Result<Snapshot, QueryError> {
+    /// Chooses the snapshot of a read-your-writes query.
+    async fn at_least(&self, bookmark: Timestamp) -> Result<Snapshot, QueryError> {
+        // A client that has no bookmark yet has written nothing that it must see.
         if bookmark == Timestamp(0) {
             let closed = self.closed.take(DEFAULT_MAX_STALENESS).await.map_err(ReadError::from)?;
             return Ok(of_closed(closed));
         }
+        let from = match self.closed.reaching(bookmark, DEFAULT_MAX_STALENESS).await {
+            Some(closed) if closed.at >= bookmark => return Ok(of_closed(closed)),
+            // The next timestamp is closed only after the interval, and the leaders answer sooner than that.
+            Some(closed) if closed.staleness() < CLOSE_INTERVAL => ReadFrom::Leaders,
+            // The bookmark is being closed. A replica waits for that, or its leader answers.
+            Some(_) | None => ReadFrom::Replicas,
+        };
         self.check_issued(bookmark).await?;
-        Ok(exactly(bookmark, ReadFrom::Replicas))
+        Ok(exactly(bookmark, from))
     }
 
     /// A commit could still come below a timestamp that was not issued.

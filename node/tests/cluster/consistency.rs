@@ -189,6 +189,34 @@ fn a_client_reads_its_own_writes_through_every_member() {
 }
 
 #[test]
+fn an_old_bookmark_does_not_give_an_old_snapshot() {
+    run(async {
+        let cluster = Cluster::of(1).await;
+        let old = create_many(&cluster.client(), "Item", 1).await;
+        let new = create_many(&cluster.client(), "Item", 1).await;
+        // Nobody has read at a closed timestamp yet, so the member has none.
+        let mine = read_your_writes(&cluster.client());
+        mine.advance_bookmark(old);
+        let rows = mine.execute_query(find_nodes("Item", [])).await.unwrap();
+        assert!(rows.snapshot().0 >= new, "it read at the bookmark {old}");
+        assert_eq!(rows.collect().await.unwrap().len(), 2);
+    });
+}
+
+#[test]
+fn an_eventual_read_keeps_a_bound_that_is_shorter_than_the_interval_of_closing() {
+    run(async {
+        let cluster = Cluster::of(1).await;
+        let bound = Duration::from_millis(1);
+        let strict = with(&eventual(&cluster.client()), |options| options.max_staleness = bound);
+        for round in 1..=3 {
+            create_many(&cluster.client(), "Item", 1).await;
+            assert_eq!(strict.count(find_nodes("Item", [])).await.unwrap(), round);
+        }
+    });
+}
+
+#[test]
 fn the_past_is_read_as_it_was_at_every_level_and_the_future_is_refused() {
     run(async {
         let cluster = Cluster::of(3).await;

@@ -16,13 +16,15 @@ use crate::message::Request;
 const FRESH_FOR: Duration = Duration::from_secs(1);
 /// A snapshot older than this is renewed in the background, while readers still get it.
 const RENEW_AFTER: Duration = Duration::from_millis(300);
-/// Between two rounds of closing, however many ask.
-const ROUND_PAUSE: Duration = Duration::from_millis(50);
+/// The least time between two entries that close a timestamp in one partition, and between two rounds of one member.
+pub const CLOSE_INTERVAL: Duration = Duration::from_millis(100);
 /// A round may take as long as a partition has no leader; the next one is quick then. More do not help a reader that tolerates
 /// less staleness than a round takes.
 const MAX_ROUNDS: usize = 3;
 /// How long a reader waits for a newer snapshot while an older one would do.
 const WAIT_FOR_NEWER: Duration = Duration::from_millis(250);
+/// How long a reader with a bookmark waits for a recent snapshot. After that, it reads what its replicas already have.
+const WAIT_FOR_RECENT: Duration = Duration::from_secs(1);
 
 /// A snapshot that every partition has closed.
 #[derive(Clone, Copy, Debug)]
@@ -96,13 +98,20 @@ impl ClosedSnapshots {
         )))
     }
 
-    /// The newest if it is of the last second; and a newer one is on its way where it does not reach `wanted`.
-    pub fn reaching(self: &Arc<Self>, wanted: Timestamp) -> Option<ClosedSnapshot> {
-        let newest = self.newest().filter(|newest| newest.staleness() <= FRESH_FOR);
-        if newest.is_none_or(|newest| newest.at < wanted) {
+    /// Returns a snapshot as [`ClosedSnapshots::take`] does, or the newest one of any age if none can be closed in time.
+    ///
+    /// If the result is below `wanted`, a newer snapshot is on its way.
+    pub async fn reaching(self: &Arc<Self>, wanted: Timestamp, max_staleness: Duration) -> Option<ClosedSnapshot> {
+        if self.newest().is_none_or(|newest| newest.staleness() > FRESH_FOR) {
+            // This round goes on if the reader stops waiting, so a slow round still serves later readers.
             self.renew_in_background();
         }
-        newest
+        let recent = timeout(WAIT_FOR_RECENT, self.take(max_staleness)).await;
+        let closed = recent.ok().and_then(Result::ok).or_else(|| self.newest());
+        if closed.is_none_or(|closed| closed.at < wanted) {
+            self.renew_in_background();
+        }
+        closed
     }
 
     fn renew_in_background(self: &Arc<Self>) {
@@ -123,7 +132,7 @@ impl ClosedSnapshots {
             return Ok(newest);
         }
         if let Some(last) = self.newest() {
-            tokio::time::sleep(ROUND_PAUSE.saturating_sub(last.staleness())).await;
+            tokio::time::sleep(CLOSE_INTERVAL.saturating_sub(last.staleness())).await;
         }
         let taken = Instant::now();
         let at = self.timestamps.take().await?;
@@ -200,12 +209,36 @@ mod tests {
         }
     }
 
-    async fn take(rounds_ms: &[u64]) -> Result<ClosedSnapshot, CallError> {
+    fn snapshots(rounds_ms: &[u64]) -> Arc<ClosedSnapshots> {
         let slow = Arc::new(Slow {
             rounds_ms: Mutex::new(rounds_ms.iter().rev().copied().collect()),
             issued: AtomicU64::new(0),
         });
-        ClosedSnapshots::new(slow.clone(), slow).take(BOUND).await
+        ClosedSnapshots::new(slow.clone(), slow)
+    }
+
+    async fn take(rounds_ms: &[u64]) -> Result<ClosedSnapshot, CallError> {
+        snapshots(rounds_ms).take(BOUND).await
+    }
+
+    #[tokio::test(start_paused = true)]
+    async fn a_reader_with_an_old_bookmark_gets_a_recent_snapshot_from_an_idle_member() {
+        let snapshots = snapshots(&[]);
+        for _ in 0..2 {
+            let closed = snapshots.reaching(Timestamp(1), BOUND).await.unwrap();
+            assert!(closed.staleness() <= FRESH_FOR, "{:?}", closed.staleness());
+            tokio::time::advance(Duration::from_secs(3_600)).await;
+        }
+    }
+
+    #[tokio::test(start_paused = true)]
+    async fn a_reader_with_a_bookmark_gets_the_last_snapshot_if_no_newer_one_can_be_closed() {
+        let snapshots = snapshots(&[1, 60_000, 60_000]);
+        let last = snapshots.take(BOUND).await.unwrap();
+        tokio::time::advance(Duration::from_secs(3_600)).await;
+        let began = Instant::now();
+        assert_eq!(snapshots.reaching(last.at, BOUND).await.unwrap().at, last.at);
+        assert!(began.elapsed() < 2 * WAIT_FOR_RECENT);
     }
 
     #[tokio::test(start_paused = true)]

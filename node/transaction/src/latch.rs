@@ -1,5 +1,6 @@
 //! Latches: keys that a one-phase transaction is about to write, from before its commit timestamp until its result is
-//! visible. Readers and refreshes that meet one wait.
+//! visible. Readers and refreshes that meet one wait. A reader waits only for the latches that are held when it arrives, because
+//! a transaction that latches later takes its timestamp later, too.
 //!
 //! They live in the leader's memory only. At step-down all vanish at once and all waiters fail: letting readers go on because
 //! "the latch is gone" would let them miss a commit that is still in flight (the protocol's hole 3).
@@ -21,9 +22,18 @@ pub enum LatchError {
     SteppedDown,
 }
 
+#[derive(Clone, Copy, Debug)]
+struct Holder {
+    txn: TxnId,
+    /// The number of acquisitions before this one.
+    acquisition: u64,
+}
+
 #[derive(Debug, Default)]
 struct Table {
-    held: BTreeMap<Key, TxnId>,
+    held: BTreeMap<Key, Holder>,
+    /// The number of acquisitions so far.
+    acquisitions: u64,
     /// What transactions read or require beside the keys they have latched: no transaction may latch a key in there.
     guarded: BTreeMap<TxnId, Vec<Span>>,
     /// The term in which the held ones were taken.
@@ -68,7 +78,10 @@ impl Latches {
                 && !table.is_any_guarded(txn, &keys)
                 && !table.foreign_inside(Some(txn), &guards);
             if free {
-                table.held.extend(keys.iter().map(|key| (key.clone(), txn)));
+                let acquisition = table.acquisitions;
+                table.acquisitions += 1;
+                let holder = Holder { txn, acquisition };
+                table.held.extend(keys.iter().map(|key| (key.clone(), holder)));
                 if !guards.is_empty() {
                     table.guarded.insert(txn, guards.clone());
                 }
@@ -96,6 +109,24 @@ impl Latches {
             .await
     }
 
+    /// Waits, as the leader of `term`, until the latches that are held inside the spans now have been released.
+    ///
+    /// After that, no one-phase commit on the spans is in flight with a timestamp that was issued before this call.
+    pub async fn wait_for_earlier(&self, term: u64, spans: &[Span], within: Duration) -> Result<(), LatchError> {
+        let arrival = self.lock().acquisitions;
+        let is_earlier = |holder: &Holder| holder.acquisition < arrival;
+        self.wait_until(term, within, |table| !table.any_inside(spans, is_earlier))
+            .await
+    }
+
+    /// Does the same as [`Latches::wait_for_earlier`] for all keys of the partition.
+    pub async fn wait_for_all_earlier(&self, term: u64, within: Duration) -> Result<(), LatchError> {
+        let arrival = self.lock().acquisitions;
+        let is_earlier = |holder: &Holder| holder.acquisition < arrival;
+        self.wait_until(term, within, |table| !table.held.values().any(is_earlier))
+            .await
+    }
+
     /// Whether no transaction holds a latch now, in the term of this leader.
     pub fn are_free(&self, term: u64) -> Result<bool, LatchError> {
         let mut table = self.lock();
@@ -105,7 +136,7 @@ impl Latches {
 
     /// Whether an attempt of this transaction is under way.
     pub fn is_held_by(&self, txn: TxnId) -> bool {
-        self.lock().held.values().any(|holder| *holder == txn)
+        self.lock().held.values().any(|holder| holder.txn == txn)
     }
 
     /// Voids the latches of all terms up to this one, and fails their waiters.
@@ -174,13 +205,17 @@ impl Table {
     }
 
     fn foreign_inside(&self, txn: Option<TxnId>, spans: &[Span]) -> bool {
+        self.any_inside(spans, |holder| Some(holder.txn) != txn)
+    }
+
+    fn any_inside(&self, spans: &[Span], counts: impl Fn(&Holder) -> bool) -> bool {
         if self.held.is_empty() {
             return false;
         }
         spans
             .iter()
             .flat_map(Span::ranges)
-            .any(|(from, to)| from < to && self.held.range(from..to).any(|(_, holder)| Some(*holder) != txn))
+            .any(|(from, to)| from < to && self.held.range(from..to).any(|(_, holder)| counts(holder)))
     }
 }
 
@@ -197,7 +232,7 @@ impl Drop for LatchGuard {
         let mut table = self.latches.lock();
         if table.term == self.term {
             for key in &self.keys {
-                if table.held.get(key) == Some(&self.txn) {
+                if table.held.get(key).is_some_and(|holder| holder.txn == self.txn) {
                     table.held.remove(key);
                 }
             }
@@ -210,6 +245,8 @@ impl Drop for LatchGuard {
 
 #[cfg(test)]
 mod tests {
+    use futures::FutureExt;
+
     use super::*;
 
     const LONG: Duration = Duration::from_secs(5);
@@ -260,6 +297,32 @@ mod tests {
         assert_eq!(latches.wait_clear(1, Some(txn(1)), &range, SHORT).await, Ok(()));
         drop(held);
         assert_eq!(latches.wait_clear(1, None, &range, SHORT).await, Ok(()));
+    }
+
+    #[tokio::test]
+    async fn a_reader_does_not_wait_for_the_next_attempt_of_the_same_transaction() {
+        let latches = Arc::new(Latches::default());
+        let keys = [key("a")];
+        let attempt = || latches.acquire(1, txn(1), keys.iter(), Vec::new(), LONG);
+        let first = attempt().await.unwrap();
+        let spans = [Span::Key(key("a"))];
+        let mut reader = Box::pin(latches.wait_for_earlier(1, &spans, LONG));
+        assert_eq!(reader.as_mut().now_or_never(), None);
+        drop(first);
+        let _second = attempt().await.unwrap();
+        assert_eq!(reader.now_or_never(), Some(Ok(())));
+    }
+
+    #[tokio::test]
+    async fn a_reader_of_earlier_latches_fails_when_the_term_changes() {
+        let latches = Arc::new(Latches::default());
+        let keys = [key("a")];
+        let _held = latches.acquire(1, txn(1), keys.iter(), Vec::new(), LONG).await.unwrap();
+        let spans = [Span::Key(key("a"))];
+        let mut reader = Box::pin(latches.wait_for_earlier(1, &spans, LONG));
+        assert_eq!(reader.as_mut().now_or_never(), None);
+        latches.step_down(1);
+        assert_eq!(reader.await, Err(LatchError::SteppedDown));
     }
 
     #[tokio::test]

@@ -19,7 +19,7 @@ mod view;
 
 pub use active::ActiveTransactions;
 pub use boundary::{Admission, CallError, CoordinatorStatus, GroupError, PartitionGroup, Partitions, Timestamps};
-pub use closed::{ClosedSnapshot, ClosedSnapshots};
+pub use closed::{CLOSE_INTERVAL, ClosedSnapshot, ClosedSnapshots};
 pub use coordinator::outcomes::Outcomes;
 pub use coordinator::{
     CommitError, Coordinator, Durability, LocalReads, MAX_TRANSACTION_BYTES, ReadError, ReadFrom, StepAnswers,

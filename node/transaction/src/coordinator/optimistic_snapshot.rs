@@ -4,10 +4,11 @@
 //! Why it is as good as a timestamp taken when the query began. Let L be the known one, and M the largest that was issued before
 //! the query began. A commit at or below M on what a part of the query reads had its timestamp before the part was read, so by
 //! then it was applied, or held its latches, or had its intents there (and what a deposed leader had under way is applied
-//! behind its successor's barrier or never will be). The leader waits for latches, lets no intent pass, and tells the newest commit
-//! of all that it looks at, deletions and gaps included. If that is L or before, then nothing there was committed above L and up to
-//! M: what was read is the state at L and at M as well. That holds for each part by itself, whenever it is read, so all of them
-//! together are the state at M. And what was acknowledged before the query began is at or below M.
+//! behind its successor's barrier or never will be). The leader waits for the latches that are held when the read arrives, lets no
+//! intent pass, and tells the newest commit of all that it looks at, deletions and gaps included. If that is L or before, then
+//! nothing there was committed above L and up to M: what was read is the state at L and at M as well. That holds for each part by
+//! itself, whenever it is read, so all of them together are the state at M. And what was acknowledged before the query began is at
+//! or below M.
 //!
 //! A leader of this member may be opened once for a query (`local_reads.rs`), where it holds no latch at all and its lease covers it:
 //! each commit at or below M is in that view or has its intents there, whenever it is read.

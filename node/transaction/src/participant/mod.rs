@@ -4,6 +4,7 @@
 //! undecided transactions, it reads again. Nothing that holds a latch can be cancelled by a client that goes away.
 
 mod backup;
+mod close;
 mod commit;
 mod eventual;
 mod liveness;
@@ -27,6 +28,7 @@ use tokio::sync::Semaphore;
 use tokio::time::{Instant, sleep};
 use tokio_util::sync::CancellationToken;
 
+use self::close::CloseRequests;
 use self::liveness::TransactionLiveness;
 use self::proposal_gate::ProposalGate;
 use self::single_flight::{Flight, SingleFlight};
@@ -83,6 +85,7 @@ pub struct PartitionLeader {
     pub(super) settings: LeaderSettings,
     pub(super) latches: Arc<Latches>,
     proposal_gate: ProposalGate,
+    close_requests: CloseRequests,
     /// The newest term of which it is known that all entries of older ones are applied here.
     settled_term: AtomicU64,
     liveness: TransactionLiveness,
@@ -115,6 +118,7 @@ impl PartitionLeader {
             settings,
             latches: Arc::default(),
             proposal_gate: ProposalGate::default(),
+            close_requests: CloseRequests::default(),
             settled_term: AtomicU64::new(0),
             liveness: TransactionLiveness::default(),
             small_reads: SmallReads::default(),

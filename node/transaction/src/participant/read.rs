@@ -52,7 +52,7 @@ impl PartitionLeader {
     /// The newest versions of all that is read, without a timestamp taken for it: a round trip less.
     ///
     /// Each commit on what is read whose timestamp was issued before this call held its latches, or has intents there. So once
-    /// no latch is held and no intent is there, the newest versions are all that there is as of every timestamp from the newest
+    /// those latches are released and no intent is there, the newest versions are all that there is as of every timestamp from the newest
     /// of theirs up to all that were issued before the call; later commits get later ones. Where something newer than an issued
     /// timestamp was read, nothing is said of it and other keys together: those versions need not have been there at once.
     /// An intent may be committed and acknowledged already, above any timestamp known here, so behind one the reader has to
@@ -65,7 +65,7 @@ impl PartitionLeader {
     ) -> Result<Reply, Failure> {
         let term = self.leading_term()?;
         let spans: Vec<Span> = reads.iter().map(span_of).collect();
-        let unlatched = self.latches.wait_clear(term, None, &spans, READ_WITHIN).await;
+        let unlatched = self.latches.wait_for_earlier(term, &spans, READ_WITHIN).await;
         unlatched.map_err(latch_failure)?;
         self.group.lease_barrier().await.map_err(failure)?;
         let view = self.group.view().map_err(failure)?;
@@ -89,6 +89,7 @@ impl PartitionLeader {
         let deadline = Instant::now() + READ_WITHIN;
         let look = Arc::new(look);
         let mut known = Known::new();
+        let mut waited_in_term = None;
         loop {
             let left = deadline.saturating_duration_since(Instant::now());
             if left.is_zero() {
@@ -97,10 +98,12 @@ impl PartitionLeader {
                 ));
             }
             let term = self.leading_term()?;
-            self.latches
-                .wait_clear(term, None, spans, left)
-                .await
-                .map_err(latch_failure)?;
+            // The snapshot was issued before the first wait, so another wait in the same term would only meet commits above it.
+            if waited_in_term != Some(term) {
+                let released = self.latches.wait_for_earlier(term, spans, left).await;
+                released.map_err(latch_failure)?;
+                waited_in_term = Some(term);
+            }
             self.group.lease_barrier().await.map_err(failure)?;
             // Opened after both: a commit that was in flight is in it, and a later one is above the snapshot.
             let view = self.group.view().map_err(failure)?;

@@ -1,4 +1,4 @@
-//! Reads at a closed timestamp, from this replica as it is, leading or not; and closing timestamps, which the leader does.
+//! Reads at a closed timestamp, from this replica as it is, leading or not.
 //!
 //! A replica that has applied "closed at c" has applied, or holds an intent for, every commit up to c: no barrier and no
 //! latch is needed. One that is not so far says so, and the reader goes to the leader.
@@ -7,7 +7,7 @@ use std::time::Duration;
 
 use kotoba_graph::read::Read;
 use kotoba_state::ids::Timestamp;
-use kotoba_state::kv::{Command, Known, closed_ts};
+use kotoba_state::kv::{Known, closed_ts};
 use tokio::time::{Instant, sleep};
 
 use super::settle::TxnOutcome;
@@ -70,17 +70,8 @@ impl PartitionLeader {
         }
     }
 
-    async fn closed(&self) -> Result<Timestamp, Failure> {
+    pub(super) async fn closed(&self) -> Result<Timestamp, Failure> {
         let view = self.group.view().map_err(failure)?;
         self.look_at(Size::Small, move || closed_ts(view.as_ref())).await
-    }
-
-    /// Closes an issued timestamp: no commit at or below it comes after this in the log.
-    pub(super) async fn close(&self, at: Timestamp) -> Result<Reply, Failure> {
-        self.leading_term()?;
-        if self.closed().await? < at {
-            self.propose(&Command::CloseTs { closed: at }).await?;
-        }
-        Ok(Reply::Closed)
     }
 }

@@ -3,6 +3,7 @@
 
 mod abandoned;
 mod bank;
+mod beside_writers;
 mod contention;
 mod edges;
 mod eventual;

@@ -12,6 +12,7 @@ use kotoba_proto::v1::{
     CheckHealthResponse, GetStatusResponse, MemberHealth, MemberState, MemberStatus, PartitionStatus, WhoAmIRequest,
 };
 use kotoba_state::ids::MemberId;
+use kotoba_state::meta::driver::zones_to_even_out;
 
 use super::Process;
 use crate::disk_space::Mib;
@@ -69,11 +70,36 @@ fn judge(status: &GetStatusResponse, refused: &Refused) -> CheckHealthResponse {
             what_to_do_first(status)
         )),
     }
+    let crowded = of_meta_voters(status);
+    // A leader of an earlier release never moves the vote, and a rolling upgrade that waits for health must still reach it.
+    let is_spreading = crowded.is_some() && status.version == env!("CARGO_PKG_VERSION");
+    let is_healthy = replication.is_healthy && status.linearizable && findings.is_empty() && !is_spreading;
+    findings.extend(crowded);
     CheckHealthResponse {
-        is_healthy: replication.is_healthy && status.linearizable && findings.is_empty(),
+        is_healthy,
         failed_nodes_count: replication.failed_nodes_count,
         findings,
     }
+}
+
+/// Reports voters of the meta group that could be spread more evenly over the zones.
+fn of_meta_voters(status: &GetStatusResponse) -> Option<String> {
+    let mut voters = Vec::new();
+    let mut candidates = Vec::new();
+    for member in &status.members {
+        if member.meta_voter {
+            voters.push(member.zone.as_str());
+        } else if member.state() == MemberState::Active && member.health() == MemberHealth::Alive {
+            candidates.push(member.zone.as_str());
+        }
+    }
+    let (from, to) = zones_to_even_out(&voters, &candidates)?;
+    let crowd = voters.iter().filter(|zone| **zone == from).count();
+    Some(format!(
+        "{crowd} of the {} voters of the meta group are in zone {from:?}: a vote moves to zone {to:?} automatically once \
+         all members are in sync and upgraded; stop no member of zone {from:?} before that, except to upgrade it",
+        voters.len()
+    ))
 }
 
 /// What this member has refused in the last minute. The cluster is healthy all the same: its clients ask too much.
@@ -238,6 +264,43 @@ mod tests {
         };
         let findings = findings(vec![given_up], &Refused::new());
         assert!(findings[0].ends_with("kotoba member remove 2"), "{findings:?}");
+    }
+
+    /// Judges four members in the zones a, a, b and c, under a meta leader of the given release.
+    fn with_meta_voters(voters: [u64; 3], version: &str) -> CheckHealthResponse {
+        let members = (1..).zip(["a", "a", "b", "c"]).map(|(id, zone)| MemberStatus {
+            zone: zone.to_owned(),
+            meta_voter: voters.contains(&id),
+            ..member(id, "", MemberHealth::Alive)
+        });
+        let replication = ReplicationHealth {
+            is_healthy: true,
+            ..ReplicationHealth::default()
+        };
+        let status = GetStatusResponse {
+            members: members.collect(),
+            replication: Some(replication),
+            linearizable: true,
+            version: version.to_owned(),
+            ..GetStatusResponse::default()
+        };
+        judge(&status, &Refused::new())
+    }
+
+    #[test]
+    fn a_cluster_is_not_healthy_while_its_meta_voters_could_be_in_more_zones() {
+        let spread = with_meta_voters([1, 3, 4], env!("CARGO_PKG_VERSION"));
+        assert!(spread.is_healthy && spread.findings.is_empty(), "{spread:?}");
+        let crowded = with_meta_voters([1, 2, 3], env!("CARGO_PKG_VERSION"));
+        assert!(!crowded.is_healthy);
+        let expected = r#"2 of the 3 voters of the meta group are in zone "a": a vote moves to zone "c""#;
+        assert!(crowded.findings[0].starts_with(expected), "{crowded:?}");
+    }
+
+    #[test]
+    fn crowded_meta_voters_do_not_stop_the_upgrade_of_a_leader_that_cannot_spread_them() {
+        let crowded = with_meta_voters([1, 2, 3], "0.2.0");
+        assert!(crowded.is_healthy && crowded.findings.len() == 1, "{crowded:?}");
     }
 
     #[test]

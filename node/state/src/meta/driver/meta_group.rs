@@ -1,5 +1,6 @@
 //! The meta group's own membership: its learners and voters.
 
+use std::cmp::Reverse;
 use std::collections::BTreeSet;
 
 use super::LeaderView;
@@ -64,6 +65,8 @@ pub fn next_meta_step(catalogue: &Catalogue, meta: &LeaderView) -> Option<MetaAc
                 voter: !member.meta_voter,
             })
         })
+        // This comes last, because a half-done exchange is finished from the voters that the catalogue names.
+        .or_else(|| spread_meta_voters(catalogue, meta))
 }
 
 /// A member gets the catalogue first, and is active once it has it.
@@ -107,6 +110,7 @@ fn finish_meta_change(catalogue: &Catalogue, meta: &LeaderView) -> Option<MetaAc
     }
     let mut voters = meta.voters.clone();
     if voters.len() > meta_voter_count(catalogue) {
+        let zones = voter_zones(catalogue, meta);
         let lost = before()
             .filter(|member| member.meta_replica != meta.replica)
             .min_by_key(|member| {
@@ -114,6 +118,7 @@ fn finish_meta_change(catalogue: &Catalogue, meta: &LeaderView) -> Option<MetaAc
                     member.health != Health::Failed,
                     !has_ended(catalogue, member),
                     meta.is_in_sync(member.meta_replica),
+                    Reverse(voters_in(&zones, &member.zone)),
                     member.id,
                 )
             });
@@ -212,4 +217,56 @@ fn replace_meta_voters(catalogue: &Catalogue, meta: &LeaderView) -> Option<MetaA
         voters: staying.chain([replica_of(coming)]).collect(),
         expected_membership_log_id: meta.membership_log_id.clone(),
     })
+}
+
+/// Moves one vote from a zone with too many voters to a zone with too few, while all voters are alive and in sync.
+///
+/// A vote leaves its zone when its member fails and the zone has no other. Without this rule it would never return.
+fn spread_meta_voters(catalogue: &Catalogue, meta: &LeaderView) -> Option<MetaAction> {
+    let is_ready = |member: &Member| member.health == Health::Alive && meta.is_in_sync(member.meta_replica);
+    let (voters, others): (Vec<&Member>, Vec<&Member>) = catalogue
+        .members
+        .values()
+        .partition(|member| meta.voters.contains(&member.meta_replica));
+    if !voters.iter().all(|voter| is_ready(voter)) {
+        return None;
+    }
+    let candidates: Vec<&Member> = others
+        .into_iter()
+        .filter(|member| member.is_well() && is_ready(member))
+        .collect();
+    let candidate_zones: Vec<&str> = candidates.iter().map(|member| member.zone.as_str()).collect();
+    let (from, to) = zones_to_even_out(&voter_zones(catalogue, meta), &candidate_zones)?;
+    // The crowded zone has at least two voters, so the leader never has to give up its own vote.
+    let goes = voters
+        .iter()
+        .find(|voter| voter.zone == from && voter.meta_replica != meta.replica)?;
+    let comes = candidates.iter().find(|member| member.zone == to)?;
+    let mut voters = meta.voters.clone();
+    voters.remove(&goes.meta_replica);
+    voters.insert(comes.meta_replica);
+    Some(MetaAction::ReplaceVoters {
+        voters,
+        expected_membership_log_id: meta.membership_log_id.clone(),
+    })
+}
+
+/// Returns the zone that should give up a vote in the meta group, and the zone that should get it.
+///
+/// The arguments name the zone of each voter and of each member that could become one. A vote moves only between zones
+/// that differ by two voters or more, so every move makes the spread more even and the moves come to an end.
+pub fn zones_to_even_out<'a>(voters: &[&'a str], candidates: &[&'a str]) -> Option<(&'a str, &'a str)> {
+    let from = voters.iter().copied().max_by_key(|zone| voters_in(voters, zone))?;
+    let to = candidates.iter().copied().min_by_key(|zone| voters_in(voters, zone))?;
+    (voters_in(voters, from) >= voters_in(voters, to) + 2).then_some((from, to))
+}
+
+fn voter_zones<'a>(catalogue: &'a Catalogue, meta: &LeaderView) -> Vec<&'a str> {
+    let members = catalogue.members.values();
+    let voters = members.filter(|member| meta.voters.contains(&member.meta_replica));
+    voters.map(|member| member.zone.as_str()).collect()
+}
+
+fn voters_in(voter_zones: &[&str], zone: &str) -> usize {
+    voter_zones.iter().filter(|other| **other == zone).count()
 }

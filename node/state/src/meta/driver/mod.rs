@@ -17,7 +17,7 @@ use std::collections::{BTreeMap, BTreeSet};
 pub use diverged::{NotedDigests, report_diverged};
 pub use leaders::{balance_leaders, elected_leaders};
 pub use members::next_member_steps;
-pub use meta_group::{MetaAction, next_meta_step};
+pub use meta_group::{MetaAction, next_meta_step, zones_to_even_out};
 pub use moves::{Action, next_step, why_not_begin};
 pub use removal::{is_drained, next_removal, why_member_waits};
 pub use upgrade::{Levels, Upgrade, upgrade};

@@ -99,3 +99,68 @@ fn a_suspected_meta_voter_is_left_alone() {
         None
     );
 }
+
+/// Gives the voters that the driver asks for next.
+fn next_voters(group: &Group, view: &LeaderView) -> Option<BTreeSet<ReplicaId>> {
+    match next_meta_step(&group.catalogue(), view)? {
+        MetaAction::ReplaceVoters { voters, .. } => Some(voters),
+        other => panic!("{other:?} is no change of voters"),
+    }
+}
+
+fn replicas(ids: &[u64]) -> BTreeSet<ReplicaId> {
+    ids.iter().map(|id| ReplicaId(*id)).collect()
+}
+
+/// Founds a cluster in the zones a, b, c, a, b, c and so on, in which the given members vote.
+fn with_voters(members: u64, voters: &[u64]) -> (Group, LeaderView) {
+    let mut group = Group::founded(members);
+    for number in 1..=members {
+        group.apply(&Command::SetMetaVoter {
+            member: MemberId(number),
+            voter: voters.contains(&number),
+        });
+    }
+    let learners: Vec<u64> = (1..=members).filter(|number| !voters.contains(number)).collect();
+    (group, meta_view(voters, &learners))
+}
+
+#[test]
+fn a_vote_returns_to_a_zone_that_has_none_and_the_leader_keeps_its_own() {
+    let (group, mut view) = with_voters(4, &[1, 2, 4]);
+    assert_eq!(next_voters(&group, &view), Some(replicas(&[1, 2, 3])));
+    view.replica = ReplicaId(4);
+    assert_eq!(next_voters(&group, &view), Some(replicas(&[2, 3, 4])));
+}
+
+#[test]
+fn five_meta_voters_are_spread_until_no_zone_has_a_majority() {
+    let (group, view) = with_voters(9, &[1, 2, 3, 4, 7]);
+    assert_eq!(next_voters(&group, &view), Some(replicas(&[1, 2, 3, 5, 7])));
+    let (group, view) = with_voters(9, &[1, 2, 3, 5, 7]);
+    assert_eq!(next_voters(&group, &view), None);
+}
+
+#[test]
+fn meta_voters_are_spread_only_while_they_and_the_new_voter_are_well_and_in_sync() {
+    for member in [2, 3, 4] {
+        let (mut group, view) = with_voters(4, &[1, 2, 4]);
+        let mut silent = view.clone();
+        silent.silent_ms.insert(ReplicaId(member), 60_000);
+        assert_eq!(next_voters(&group, &silent), None, "member {member} is silent");
+        group.apply(&Command::SetHealth {
+            member: MemberId(member),
+            health: Health::Suspected,
+            now_ms: 5,
+        });
+        assert_eq!(next_voters(&group, &view), None, "member {member} is suspected");
+    }
+}
+
+#[test]
+fn a_half_done_exchange_that_spreads_the_meta_voters_drops_a_voter_of_the_crowded_zone() {
+    let (group, _) = with_voters(4, &[1, 2, 4]);
+    let mut view = meta_view(&[1, 2, 3, 4], &[]);
+    view.joint = true;
+    assert_eq!(next_voters(&group, &view), Some(replicas(&[1, 2, 3])));
+}

@@ -130,10 +130,12 @@ fn member_status(
     leaders: &BTreeMap<PartitionId, MemberId>,
 ) -> MemberStatus {
     let waiting_for = why_member_waits(catalogue, observed, meta, member);
+    let announced = catalogue.addresses.get(&member.id);
     MemberStatus {
         id: member.id.0,
         peer_address: member.peer_address.clone(),
         client_address: member.client_address.clone(),
+        bolt_address: announced.and_then(|row| row.current.bolt.clone()).unwrap_or_default(),
         zone: member.zone.clone(),
         disk_id: member.disk_id.clone(),
         state: member_state(member.state).into(),

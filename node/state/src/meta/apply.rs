@@ -113,6 +113,7 @@ impl Catalogue {
             Command::NoteLoaded { objects } => self.note_loaded(*objects),
             Command::AdvanceRestore(to) => self.advance_restore(to),
             Command::ChangeAccess(change) => self.access.change(change),
+            Command::AnnounceAddresses { member, addresses } => self.announce_addresses(*member, addresses),
         }
     }
 

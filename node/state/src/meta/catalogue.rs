@@ -5,6 +5,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use serde::{Deserialize, Serialize};
 
 use super::access::Access;
+use super::addresses::AnnouncedAddresses;
 use super::diverged::Diverged;
 use super::holds::Hold;
 use super::level::StoredSchema;
@@ -222,6 +223,8 @@ pub struct Catalogue {
     /// It stays when it is done: it says where the data came from.
     pub restore: Option<Restore>,
     pub access: Access,
+    /// A member has a row here once it has announced its Bolt and HTTP addresses.
+    pub addresses: BTreeMap<MemberId, AnnouncedAddresses>,
 }
 
 impl Catalogue {

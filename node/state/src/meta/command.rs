@@ -6,6 +6,7 @@ use serde::de::DeserializeOwned;
 use serde::{Deserialize, Serialize};
 
 use super::access::AccessChange;
+use super::addresses::ServiceAddresses;
 use super::catalogue::{Health, MemberState, MoveStep};
 use super::diverged::Evidence;
 use super::holds::Hold;
@@ -166,6 +167,11 @@ pub enum Command {
     },
     AdvanceRestore(RestorePhase),
     ChangeAccess(AccessChange),
+    /// Stores where a member serves Bolt and HTTP. It is sent only from format level 2.
+    AnnounceAddresses {
+        member: MemberId,
+        addresses: ServiceAddresses,
+    },
 }
 
 /// The leader of a group, as its own members tell.

@@ -125,6 +125,10 @@ fn any_command() -> impl Strategy<Value = Command> {
             partition: PartitionId(partition),
             replica: ReplicaId(replica),
         }),
+        2 => (member(), prop::option::of("[ab]:1")).prop_map(|(member, bolt)| Command::AnnounceAddresses {
+            member,
+            addresses: super::ServiceAddresses { bolt, http: None },
+        }),
         4 => any_leaders().prop_map(|leaders| Command::NoteLeaders { leaders }),
     ]
 }
@@ -298,6 +302,7 @@ fn gives_something(command: &Command) -> bool {
         | Command::NoteLoaded { .. }
         | Command::AdvanceRestore(_)
         | Command::ChangeAccess(_)
+        | Command::AnnounceAddresses { .. }
         | Command::NoteLeaders { .. } => false,
     }
 }

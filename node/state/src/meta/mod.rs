@@ -4,6 +4,7 @@
 //! harm. Ids come from counters in here and are never given twice.
 
 mod access;
+mod addresses;
 mod apply;
 mod catalogue;
 mod command;
@@ -24,6 +25,7 @@ mod rows;
 mod tests;
 
 pub use access::{Access, AccessChange, ClientTls, PasswordHash, Role, User, check_user_name};
+pub use addresses::{AnnouncedAddresses, ServiceAddresses};
 pub use apply::{MetaMachine, check_founding};
 pub use catalogue::{
     Catalogue, Counters, Drain, Founding, Health, Leader, Member, MemberState, Move, MoveReason, MoveStep, Partition,
@@ -32,5 +34,8 @@ pub use catalogue::{
 pub use command::{Answer, Command, ElectedLeader, FirstMember, FormatError, PlannedMove};
 pub use diverged::{Diverged, Evidence};
 pub use holds::Hold;
-pub use level::{LEVEL, LEVEL_OF_ACCESS, LEVEL_OF_BACKUPS, LEVEL_OF_CHECKED_CURSORS, LEVEL_OF_INDEXES, StoredSchema};
+pub use level::{
+    LEVEL, LEVEL_OF_ACCESS, LEVEL_OF_ADDRESSES, LEVEL_OF_BACKUPS, LEVEL_OF_CHECKED_CURSORS, LEVEL_OF_INDEXES,
+    StoredSchema,
+};
 pub use restore::{Restore, RestorePhase, RestoredBackup};

@@ -24,6 +24,7 @@ const MEMBERS: u8 = b'm';
 const PARTITIONS: u8 = b'p';
 const MOVES: u8 = b'v';
 const DIVERGED: u8 = b'd';
+const ADDRESSES: u8 = b'w';
 
 pub(super) fn load(view: &dyn Read) -> Result<Catalogue, StoreError> {
     Ok(Catalogue {
@@ -40,6 +41,7 @@ pub(super) fn load(view: &dyn Read) -> Result<Catalogue, StoreError> {
         partitions: all(view, PARTITIONS)?,
         moves: all(view, MOVES)?,
         diverged: all(view, DIVERGED)?,
+        addresses: all(view, ADDRESSES)?,
     })
 }
 
@@ -70,6 +72,7 @@ pub(super) fn save(store: &mut dyn Write, before: &Catalogue, after: &Catalogue)
     save_all(store, PARTITIONS, &before.partitions, &after.partitions, |id| {
         u64::from(id.0)
     })?;
+    save_all(store, ADDRESSES, &before.addresses, &after.addresses, |id| id.0)?;
     save_all(store, MOVES, &before.moves, &after.moves, |id| *id)?;
     save_all(store, DIVERGED, &before.diverged, &after.diverged, |id| id.0)
 }

@@ -1,5 +1,6 @@
 //! What each command does; in the modules below, what the driver makes of the catalogue.
 
+mod addresses;
 mod cluster;
 mod diverged;
 mod drain;

@@ -75,7 +75,9 @@ impl Member {
             .bolt_address()
             .map_or(Ok(None), |address| open_bolt(address, is_required))?;
         let bolt = bolt_port.as_ref().map(TcpListener::local_addr).transpose()?;
-        let process = Process::open(config)?;
+        // The member announces the port that it has opened, which the system may have chosen or refused.
+        let bolt_listen = bolt.map_or(BoltListen::Off, BoltListen::At);
+        let process = Process::open(Config { bolt_listen, ..config })?;
         let metrics = Arc::new(Metrics::new(process.clone()));
         let cancel = process.cancel.clone();
         let (mut for_clients, mut for_others) = (Servers::new(), Servers::new());

@@ -118,7 +118,7 @@ impl Config {
         }
     }
 
-    /// The catalogue has no HTTP addresses. Where this member's lies at the usual distance from its client port, the others' do too.
+    /// Derives the HTTP address of a member that has announced none, if this member's lies at the default distance from its client port.
     pub fn http_address_of(&self, client_address: &str) -> Option<String> {
         let beside = |address: &str| {
             let (host, port) = address.rsplit_once(':')?;

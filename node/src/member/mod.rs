@@ -1,5 +1,6 @@
 //! One process: its disk, its identity, and the member that runs once it has one.
 
+pub mod addresses;
 mod admission;
 pub mod copies;
 pub mod damage;

@@ -30,7 +30,7 @@ use super::copies::{self, Gate};
 use super::identity::Assignment;
 use super::replicas::{ReplicaReconciler, ServePartition};
 use super::scrub::Scrubber;
-use super::{Process, damage, founding, removed, restore};
+use super::{Process, addresses, damage, founding, removed, restore};
 use crate::config::Config;
 use crate::disk_space::Space;
 use crate::member::status;
@@ -266,6 +266,8 @@ impl MemberRuntime {
                 Ok(incarnation) => {
                     self.recover(COME_UP_STEP).await;
                     self.open_gateway(incarnation, &process);
+                    let announce = addresses::announce(self.clone(), addresses::own(&process.config));
+                    process.member_cancel.run_until_cancelled(announce).await;
                     return;
                 }
                 Err(NotUp::Removed) => return process.remove().await,

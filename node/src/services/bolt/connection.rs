@@ -351,19 +351,14 @@ impl Peer {
     async fn route(&mut self, context: &Metadata, extra: &Metadata) -> Result<Metadata, Failure> {
         self.admit(BOLT).await?;
         let catalogue = self.process.running().map(|running| running.catalogue.get());
-        let well = catalogue
-            .iter()
-            .flat_map(|catalogue| catalogue.members.values())
-            .filter(|member| member.is_well());
-        let members = Vec::from_iter(well.map(|member| member.client_address.clone()));
         let own = route::Own {
-            client_address: &self.process.config.client_advertise,
-            bolt_port: self.port,
+            config: &self.process.config,
+            port: self.port,
         };
         Ok(route::table(
             metadata::text(context, "address"),
             &own,
-            &members,
+            &catalogue.unwrap_or_default(),
             metadata::database(extra)?,
         ))
     }

@@ -1,5 +1,6 @@
 //! `kotoba shell`: Cypher at a prompt, or from a pipe. It speaks Bolt, which has transactions that span statements.
 
+mod addresses;
 mod command;
 mod completion;
 mod connection;
@@ -21,9 +22,6 @@ use crate::property::{PROPERTY_HELP, PropertyArg, properties};
 use crate::query::script::line_breaks;
 use crate::{CliError, ClientArgs, text_file};
 
-/// From a member's Bolt port to its client port, unless the member was told otherwise.
-const BOLT_BELOW_CLIENT: u16 = 13;
-
 /// Open an interactive Cypher shell, with history, completion and transactions
 #[derive(Debug, Args)]
 #[command(after_help = "Examples:
@@ -33,8 +31,8 @@ const BOLT_BELOW_CLIENT: u16 = 13;
 Without a terminal, the shell reads statements from standard input, writes tab-separated rows, and stops at the first
 error.")]
 pub struct ShellArgs {
-    /// Bolt addresses of one or more members; by default, the --cluster addresses with 13 subtracted from the port, so
-    /// 7700 gives 7687
+    /// Bolt addresses of one or more members; by default, those that the --cluster members announce, or else the
+    /// --cluster addresses with 13 subtracted from the port, so 7700 gives 7687
     #[arg(long, value_name = "HOST:PORT", env = "KOTOBA_BOLT", value_delimiter = ',')]
     bolt: Vec<String>,
     /// Set the parameter $KEY, as KEY=VALUE or KEY:TYPE=VALUE; repeatable
@@ -54,7 +52,7 @@ pub(super) async fn run(args: ShellArgs, client: &ClientArgs, output: &mut Outpu
         true => client.credentials.clone().like("https://"),
         false => client.credentials.clone(),
     };
-    let session = Session::connect(addresses(args.bolt, &client.cluster)?, credentials).await?;
+    let session = Session::connect(addresses::find(&args.bolt, client).await?, credentials).await?;
     let mut shell = Shell::new(session, parameters, output);
     match is_interactive() {
         true => prompt::converse(&mut shell).await?,
@@ -65,31 +63,6 @@ pub(super) async fn run(args: ShellArgs, client: &ClientArgs, output: &mut Outpu
 
 fn is_interactive() -> bool {
     std::io::stdin().is_terminal() && std::io::stdout().is_terminal()
-}
-
-fn addresses(typed: Vec<String>, cluster: &str) -> Result<Vec<String>, CliError> {
-    let bare = |address: &str| {
-        address
-            .trim()
-            .rsplit("://")
-            .next()
-            .unwrap_or_default()
-            .trim_end_matches('/')
-            .to_owned()
-    };
-    let beside = |client: &str| {
-        let client = bare(client);
-        let (host, port) = client.rsplit_once(':')?;
-        Some(format!(
-            "{host}:{}",
-            port.parse::<u16>().ok()?.checked_sub(BOLT_BELOW_CLIENT)?
-        ))
-    };
-    match typed.is_empty() {
-        true => cluster.split(',').map(beside).collect::<Option<_>>(),
-        false => Some(typed.iter().map(|address| bare(address)).collect()),
-    }
-    .ok_or_else(|| CliError::Usage("name the Bolt port with --bolt HOST:PORT".to_owned()))
 }
 
 /// Each statement runs as soon as it has come, so a program may wait for its rows.

@@ -4,8 +4,10 @@ use std::sync::Weak;
 
 use kotoba_graph::value::{Properties, Value};
 use kotoba_proto::v1::{MemberState, MemberStatus, MoveStatus, PartitionStatus, ReplicaStatus};
+use kotoba_state::ids::MemberId;
+use kotoba_state::meta::Catalogue;
 
-use super::{Process, findings, status};
+use super::{Process, addresses, findings, status};
 use crate::config::Config;
 
 /// Empty where the member has stopped.
@@ -18,6 +20,7 @@ pub async fn of(process: Weak<Process>) -> Properties {
     };
     let status = status::gather(&running).await;
     let health = findings::check(&status, &process).await;
+    let catalogue = running.catalogue.get();
     let members = status.members.iter().filter(|one| one.state() != MemberState::Removed);
     map([
         ("clusterId", Value::String(status.cluster_id.clone())),
@@ -25,14 +28,15 @@ pub async fn of(process: Weak<Process>) -> Properties {
         ("leaderId", member_id(status.leader_member_id)),
         ("isHealthy", health.is_healthy.into()),
         ("findings", list(health.findings, Value::String)),
-        ("members", list(members, |one| member(one, &process.config))),
+        ("members", list(members, |one| member(one, &catalogue, &process.config))),
         ("partitions", list(&status.partitions, partition)),
         ("moves", list(&status.moves, moving)),
     ])
 }
 
-fn member(member: &MemberStatus, own: &Config) -> Value {
-    let http_address = own.http_address_of(&member.client_address);
+fn member(member: &MemberStatus, catalogue: &Catalogue, own: &Config) -> Value {
+    let row = catalogue.members.get(&MemberId(member.id));
+    let http_address = row.and_then(|row| addresses::http_of(catalogue, row, own));
     Value::Map(map([
         ("id", number(member.id)),
         ("name", member.name.as_str().into()),

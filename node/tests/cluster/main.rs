@@ -4,6 +4,7 @@
 #![allow(clippy::unwrap_used, reason = "a test fails where it unwraps")]
 
 mod abandoned;
+mod addresses;
 mod asked_together;
 mod backup;
 mod bad_input;
@@ -40,6 +41,7 @@ mod links;
 mod load;
 mod long_work;
 mod lost_disk;
+mod meta_voters;
 mod metrics;
 mod operations;
 mod process;

@@ -19,7 +19,7 @@ pub struct Pace {
     pub membership: MembershipConfig,
     pub integrity: IntegrityConfig,
     pub mark_every: Duration,
-    /// Only with these do members tell drivers of each other.
+    /// The members serve clients and Bolt on the default ports.
     pub has_usual_ports: bool,
     /// Each member has a folder of its name in that of the certificates.
     pub security: SecurityConfig,

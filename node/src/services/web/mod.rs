@@ -28,7 +28,7 @@ use crate::access::table::{self, Need};
 use crate::access::{Authorizer, Login};
 use crate::listen::ConnectionHandle;
 use crate::listen::http::probe_routes;
-use crate::member::Process;
+use crate::member::{Process, addresses};
 use crate::metrics::Metrics;
 
 const HTTP_CLIENTS: u64 = 1 << 62;
@@ -156,10 +156,11 @@ impl Web {
     /// Their HTTP addresses, as far as they are known.
     fn members(&self) -> Vec<String> {
         let catalogue = self.process.running().map(|running| running.catalogue.get());
-        let members = catalogue.iter().flat_map(|catalogue| catalogue.members.values());
+        let catalogue = catalogue.unwrap_or_default();
+        let members = catalogue.members.values();
         members
             .filter(|member| member.state != MemberState::Removed)
-            .filter_map(|member| self.process.config.http_address_of(&member.client_address))
+            .filter_map(|member| addresses::http_of(&catalogue, member, &self.process.config))
             .collect()
     }
 }

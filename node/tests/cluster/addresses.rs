@@ -1,0 +1,67 @@
+//! Drivers, the shell and the console find the members on whatever ports these serve Bolt and HTTP.
+
+use std::fs::File;
+use std::net::SocketAddr;
+
+use kotoba_graph::value::Value;
+
+use crate::cluster::{Cluster, PARTITIONS};
+use crate::command::{ended, kotoba, stderr};
+use crate::cypher::bolt::{Bolt, map};
+use crate::settings::Pace;
+use crate::wait::{ensure, run, until};
+
+const ROUTE: u8 = 0x66;
+
+/// Waits until member 2 lists these members to a driver that was given the address `dialled`.
+async fn lists(cluster: &Cluster, dialled: SocketAddr, members: &[u64]) {
+    let expected = members
+        .iter()
+        .map(|member| Value::String(cluster.bolt(*member).to_string()));
+    let expected = Value::List(expected.collect());
+    let servers = ["ROUTE", "READ", "WRITE"].map(|role| map([("role", role.into()), ("addresses", expected.clone())]));
+    let servers = Value::List(servers.into());
+    until("a routing table", || async {
+        let context = map([("address", Value::String(dialled.to_string()))]);
+        let request = [context, Value::List(Vec::new()), map([])];
+        let (_, answer) = Bolt::connect(cluster.bolt(2)).ask(ROUTE, &request).unwrap();
+        let is_expected = matches!(&answer["rt"], Value::Map(table) if table["servers"] == servers);
+        ensure(is_expected, || format!("{answer:?}"))
+    })
+    .await;
+}
+
+#[test]
+fn a_driver_keeps_the_cluster_when_the_member_that_it_dialled_fails_and_returns_on_another_port() {
+    run(async {
+        let mut cluster = Cluster::with(Pace::with_quick_detection(), 3, PARTITIONS).await;
+        let dialled = cluster.bolt(1);
+        lists(&cluster, dialled, &[1, 2, 3]).await;
+        cluster.crash(1).await;
+        lists(&cluster, dialled, &[2, 3]).await;
+        cluster.start(1).await;
+        lists(&cluster, dialled, &[1, 2, 3]).await;
+    });
+}
+
+#[test]
+fn the_shell_and_the_console_learn_ports_that_the_system_has_chosen() {
+    run(async {
+        let cluster = Cluster::of(1).await;
+        cluster
+            .status_where("an announced address", |status| {
+                status.members[0].bolt_address == cluster.bolt(1).to_string()
+            })
+            .await;
+
+        let folder = tempfile::tempdir().unwrap();
+        let input = folder.path().join("input");
+        let statement = "CALL kotoba.status() YIELD members RETURN members[0].httpAddress AS http;";
+        std::fs::write(&input, statement).unwrap();
+        let mut shell = kotoba(&cluster, folder.path(), ["shell"]);
+        shell.stdin(File::open(input).unwrap());
+        let output = ended(shell).await;
+        let expected = format!("http\n{}\n", cluster.host(1).addresses.http);
+        assert_eq!(String::from_utf8_lossy(&output.stdout), expected, "{}", stderr(&output));
+    });
+}

@@ -1,0 +1,1 @@
+"""The checkers. Each is a pure function from the transactions of one workload to their anomalies."""

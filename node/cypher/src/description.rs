@@ -1,20 +1,26 @@
 //! A plan as EXPLAIN and PROFILE tell it: a tree whose root gives the result.
 
+use std::collections::BTreeSet;
 use std::fmt::Write as _;
 
 use kotoba_graph::count::Counted;
 
-use crate::plan::{Callee, Count, Hop, Lookup, Operator, Plan, Source, Update};
+use crate::command::SchemaCommand;
+use crate::plan::{Callee, Column, Count, Creation, Hop, Lookup, Operator, Plan, Source, Update};
 use crate::syntax::tree::Direction;
 
 /// A description is as deep as its plan is long, and drivers read it recursively.
 pub const MAX_OPERATORS: usize = 200;
+/// Each operator repeats the variables of its input, so a statement with very many variables lists only the first ones.
+const MAX_IDENTIFIER_BYTES: usize = 4 << 10;
 
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Description {
     /// Neo4j's name, where it has such an operator.
     pub operator: &'static str,
     pub details: String,
+    /// The names of the variables in its rows, sorted.
+    pub identifiers: Vec<String>,
     /// None where the plan did not run.
     pub work: Option<Work>,
     /// The operator whose rows it takes, then the last ones of its subqueries.
@@ -44,13 +50,70 @@ pub const RESULT: usize = 0;
 impl Plan {
     /// Asks for the work of each operator that it shows.
     pub(crate) fn describe(&self, work: &mut dyn FnMut(usize) -> Option<Work>) -> Description {
+        if let Some(command) = &self.explained_command {
+            return Description {
+                operator: command_operator(command),
+                details: String::new(),
+                identifiers: Vec::new(),
+                work: None,
+                has_input: false,
+                children: Vec::new(),
+            };
+        }
+        let result_work = work(RESULT);
+        let mut columns = BTreeSet::new();
+        let input = self.chain(&self.operators, &mut columns, work);
+        let mut identifiers = self.identifiers(&columns);
+        identifiers.extend(self.names.iter().cloned());
         Description {
             operator: "ProduceResults",
             details: self.names.join(", "),
-            work: work(RESULT),
+            identifiers: Vec::from_iter(identifiers),
+            work: result_work,
             has_input: true,
-            children: chain(&self.operators, work).into_iter().collect(),
+            children: input.into_iter().collect(),
         }
+    }
+
+    /// Describes a list of operators. `columns` holds the filled columns of its input, and afterwards those of its output.
+    fn chain(
+        &self,
+        operators: &[Operator],
+        columns: &mut BTreeSet<Column>,
+        work: &mut dyn FnMut(usize) -> Option<Work>,
+    ) -> Option<Description> {
+        let mut before: Option<Description> = None;
+        for own in operators {
+            let has_input = before.is_some();
+            let mut children = Vec::from_iter(before);
+            let arguments = columns.clone();
+            for subquery in inner(own) {
+                let mut filled = arguments.clone();
+                children.extend(self.chain(subquery, &mut filled, work));
+                columns.extend(filled);
+            }
+            fill_columns(own, columns);
+            let (operator, details) = words(own);
+            before = Some(Description {
+                operator,
+                details,
+                identifiers: Vec::from_iter(self.identifiers(columns)),
+                work: work(identity(own)),
+                has_input,
+                children,
+            });
+        }
+        before
+    }
+
+    fn identifiers(&self, columns: &BTreeSet<Column>) -> BTreeSet<String> {
+        let mut bytes = 0;
+        let names = columns.iter().filter_map(|column| self.variables.get(column));
+        let fitting = names.take_while(|name| {
+            bytes += name.len();
+            bytes <= MAX_IDENTIFIER_BYTES
+        });
+        fitting.cloned().collect()
     }
 
     /// Without those of subqueries in expressions, which are not shown.
@@ -65,18 +128,57 @@ impl Plan {
     }
 }
 
-fn chain(operators: &[Operator], work: &mut dyn FnMut(usize) -> Option<Work>) -> Option<Description> {
-    operators.iter().fold(None, |before, own| {
-        let (operator, details) = words(own);
-        let subqueries = Vec::from_iter(inner(own).into_iter().filter_map(|operators| chain(operators, work)));
-        Some(Description {
-            operator,
-            details,
-            work: work(identity(own)),
-            has_input: before.is_some(),
-            children: before.into_iter().chain(subqueries).collect(),
-        })
-    })
+fn command_operator(command: &SchemaCommand) -> &'static str {
+    match command {
+        SchemaCommand::Create { definition, .. } if definition.kind.is_constraint() => "CreateConstraint",
+        SchemaCommand::Create { .. } => "CreateIndex",
+        SchemaCommand::Drop {
+            is_constraint: true, ..
+        } => "DropConstraint",
+        SchemaCommand::Drop { .. } => "DropIndex",
+        SchemaCommand::Await { .. } => "ProcedureCall",
+    }
+}
+
+/// Turns the filled columns of an operator's input into those of its output, apart from what its subqueries fill.
+fn fill_columns(operator: &Operator, columns: &mut BTreeSet<Column>) {
+    match operator {
+        Operator::Project(values) => columns.extend(values.iter().map(|(column, _)| column)),
+        Operator::Aggregate(grouping) => {
+            *columns = grouping.keys.iter().map(|(column, _)| *column).collect();
+            columns.extend(grouping.aggregates.iter().map(|aggregate| aggregate.column));
+        }
+        Operator::Distinct(kept) => *columns = kept.iter().copied().collect(),
+        Operator::Expand(source) => columns.extend(source_columns(source)),
+        Operator::Update { update, .. } => match update {
+            Update::Create(creations) | Update::Merge { create: creations, .. } => {
+                columns.extend(creations.iter().map(|creation| match creation {
+                    Creation::Node { column, .. } | Creation::Edge { column, .. } | Creation::Path(column, _) => {
+                        *column
+                    }
+                }));
+            }
+            Update::Batches(batches) => columns.extend(batches.status),
+            Update::Set(_) | Update::Delete { .. } | Update::Subquery { .. } => {}
+        },
+        Operator::Filter(_) | Operator::Sort { .. } | Operator::Skip(_) | Operator::Limit(_) => {}
+    }
+}
+
+fn source_columns(source: &Source) -> Vec<Column> {
+    match source {
+        Source::Unwind(column, _)
+        | Source::Scan(column, _)
+        | Source::ScanInOrder { column, .. }
+        | Source::Lookup(Lookup { column, .. })
+        | Source::Seek { column, .. } => vec![*column],
+        Source::Count(count) => count.columns.clone(),
+        Source::Hop(hop) => vec![hop.edge, hop.to.column],
+        Source::Ends { left, pattern } => vec![left.column, pattern.to.column],
+        Source::Shortest { hop, path, .. } => path.iter().map(|(column, _)| *column).chain([hop.edge]).collect(),
+        Source::Apply { .. } => Vec::new(),
+        Source::Call { outputs, .. } => outputs.iter().map(|(_, column)| *column).collect(),
+    }
 }
 
 fn inner(operator: &Operator) -> Vec<&[Operator]> {

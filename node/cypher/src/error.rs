@@ -16,6 +16,7 @@ pub struct Error(Box<Content>);
 #[derive(Clone, Debug, PartialEq, Eq)]
 struct Content {
     kind: ErrorKind,
+    code: &'static str,
     message: String,
     /// In bytes of the statement's text.
     offset: Option<usize>,
@@ -62,6 +63,7 @@ impl ErrorKind {
     pub(crate) fn error(self, message: impl Into<String>) -> Error {
         Error(Box::new(Content {
             kind: self,
+            code: self.code(),
             message: message.into(),
             offset: None,
         }))
@@ -71,6 +73,18 @@ impl ErrorKind {
 impl Error {
     pub fn kind(&self) -> ErrorKind {
         self.0.kind
+    }
+
+    /// Returns Neo4j's status code, which can be more specific than the code of the error's kind.
+    pub fn code(&self) -> &'static str {
+        self.0.code
+    }
+
+    /// Refuses one of Neo4j's administration commands.
+    pub(crate) fn administration(message: &str) -> Self {
+        let mut error = ErrorKind::Syntax.error(message);
+        error.0.code = "Neo.ClientError.Statement.UnsupportedAdministrationCommand";
+        error
     }
 
     /// An error in the text. `detail` is openCypher's word for it.

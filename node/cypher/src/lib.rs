@@ -35,7 +35,7 @@ pub use error::{Error, ErrorKind};
 use kotoba_graph::cell;
 use kotoba_graph::count::Counts;
 use kotoba_graph::schema::Schema;
-pub use plan::Plan;
+pub use plan::{Effect, Plan};
 pub use procedure::{Procedure, Procedures};
 pub use run::{BatchOutcome, Environment, Run, Step, User};
 pub use syntax::MAX_TEXT_BYTES;

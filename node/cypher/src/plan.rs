@@ -1,6 +1,6 @@
 //! What a statement does, with no name left to resolve and no choice left to make.
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
 use kotoba_graph::count::Counted;
@@ -26,7 +26,14 @@ pub struct Plan {
     /// Of the result; none where the statement returns nothing.
     pub names: Vec<String>,
     pub reads: bool,
+    /// Whether running the plan writes. This is false under EXPLAIN.
     pub writes: bool,
+    /// What the statement does, or would do without EXPLAIN.
+    pub effect: Effect,
+    /// The names of the columns that hold variables. Only EXPLAIN and PROFILE have them.
+    pub(crate) variables: BTreeMap<Column, String>,
+    /// The schema command that EXPLAIN describes instead of running it.
+    pub(crate) explained_command: Option<SchemaCommand>,
     pub(crate) mode: Mode,
     /// In the place of operators.
     pub command: Option<SchemaCommand>,
@@ -36,6 +43,15 @@ pub struct Plan {
     pub is_check: bool,
     /// With other sizes of labels it might begin elsewhere.
     pub weighs_labels: bool,
+}
+
+/// What a statement changes. Clients are told this as the type of the statement.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[non_exhaustive]
+pub enum Effect {
+    Reads,
+    Writes,
+    ChangesSchema,
 }
 
 /// Each takes the rows of the one before it. The first takes one row: an empty one, or that of a subquery's caller.
@@ -243,8 +259,8 @@ pub struct Assignment {
 
 #[derive(Debug)]
 pub enum Change {
-    /// A key and a value.
-    Property(Expr, Expr),
+    /// Keys and values. All values are computed before any is stored.
+    Entries(Vec<(Expr, Expr)>),
     Properties {
         values: Expr,
         replaces: bool,

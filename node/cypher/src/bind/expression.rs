@@ -187,6 +187,12 @@ impl<'a> Binder<'a> {
     }
 
     fn property(&mut self, subject: &'a tree::Expr, key: &str) -> Result<Typed> {
+        if let Some(map) = self.map_projection_with(subject, key) {
+            return Ok((
+                Expr::Property(Box::new(Expr::Column(map.column)), key.to_owned()),
+                Type::ANY,
+            ));
+        }
         let (bound, Type { kinds, .. }) = self.expression(subject)?;
         if !kinds.meets(WITH_FIELDS) {
             // openCypher counts a path's as a mistake of the text, and a value's as one of types.

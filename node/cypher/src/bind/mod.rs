@@ -27,7 +27,7 @@ use crate::command::SchemaCommand;
 use crate::datum::Kinds;
 use crate::description::MAX_OPERATORS;
 use crate::error::{Error, Result};
-use crate::plan::{Column, Expr, Operator, Plan, Source};
+use crate::plan::{Column, Effect, Expr, Operator, Plan, Source};
 use crate::procedure::Procedures;
 use crate::syntax::tree::{Clause, ClauseKind, Imports, Mode, Place, Query, Statement};
 
@@ -41,6 +41,15 @@ pub fn bind(statement: &Statement, procedures: &Procedures, schema: &Schema, lab
     let (mode, query) = match statement {
         Statement::Query(mode, query) => (*mode, query),
         Statement::Command(command) => return Ok(of_command(command)),
+        Statement::ExplainedCommand(command) => {
+            return Ok(Plan {
+                writes: false,
+                mode: Mode::Explain,
+                command: None,
+                explained_command: Some(command.clone()),
+                ..of_command(command)
+            });
+        }
     };
     let mut plan = of_query(query, mode, procedures, schema, labels)?;
     if mode != Mode::Run && plan.operator_count() > MAX_OPERATORS {
@@ -57,13 +66,17 @@ pub fn bind(statement: &Statement, procedures: &Procedures, schema: &Schema, lab
 }
 
 fn of_command(command: &SchemaCommand) -> Plan {
+    let writes = !matches!(command, SchemaCommand::Await { .. });
     Plan {
         operators: Vec::new(),
         outputs: Vec::new(),
         parameters: Vec::new(),
         names: Vec::new(),
         reads: false,
-        writes: !matches!(command, SchemaCommand::Await { .. }),
+        writes,
+        effect: if writes { Effect::ChangesSchema } else { Effect::Reads },
+        variables: BTreeMap::new(),
+        explained_command: None,
         mode: Mode::Run,
         command: Some(command.clone()),
         has_batches: false,
@@ -82,6 +95,7 @@ fn of_query(query: &Query, mode: Mode, procedures: &Procedures, schema: &Schema,
         is_check: false,
         scope: Scope::default(),
         columns: 0,
+        variables: BTreeMap::new(),
         parameters: BTreeMap::new(),
         mentioned: Vec::new(),
         dereferenced: Vec::new(),
@@ -112,6 +126,7 @@ fn of_query(query: &Query, mode: Mode, procedures: &Procedures, schema: &Schema,
     let mut parameters = Vec::from_iter(binder.parameters);
     parameters.sort_by_key(|(_, position)| *position);
     let (names, outputs) = outputs.into_iter().unzip();
+    let variables = binder.variables.into_iter().filter(|_| mode != Mode::Run);
     Ok(Plan {
         operators,
         outputs,
@@ -119,6 +134,13 @@ fn of_query(query: &Query, mode: Mode, procedures: &Procedures, schema: &Schema,
         names,
         reads: binder.reads,
         writes: binder.updates > 0,
+        effect: if binder.updates > 0 {
+            Effect::Writes
+        } else {
+            Effect::Reads
+        },
+        variables: variables.map(|(column, name)| (column, name.to_owned())).collect(),
+        explained_command: None,
         mode,
         command: None,
         has_batches: binder.batched_updates > 0,
@@ -134,6 +156,8 @@ struct Binder<'a> {
     weighs_labels: bool,
     scope: Scope<'a>,
     columns: usize,
+    /// The last name that each column was given.
+    variables: BTreeMap<Column, &'a str>,
     /// With their positions in the plan.
     parameters: BTreeMap<String, usize>,
     /// Every use of a variable, in order: what an expression needs is what was added while it was bound.
@@ -204,6 +228,7 @@ impl<'a> Binder<'a> {
                     Type::ANY
                 };
                 let column = self.column();
+                self.name_column(column, name);
                 (*name, Variable { column, known })
             };
             let outputs = match &mut outputs {
@@ -323,7 +348,7 @@ impl<'a> Binder<'a> {
             ClauseKind::Call(call) => return self.call(call, operators),
             ClauseKind::Return(_) | ClauseKind::Finish => return Ok(true),
             _ => {
-                operators.push(self.update(kind, at)?);
+                self.update(kind, at, operators)?;
                 return Ok(true);
             }
         }

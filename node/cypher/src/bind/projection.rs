@@ -1,6 +1,6 @@
 //! WITH and RETURN: items, groups, and then ORDER BY, SKIP, LIMIT and WHERE.
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 use std::mem;
 
 use super::scope::{Scope, Variable};
@@ -21,6 +21,8 @@ pub struct Grouped<'a> {
     pub input: Scope<'a>,
     /// Variables of comprehensions that are being bound.
     pub locals: Vec<&'a str>,
+    /// The map projections of a RETURN that are named after a variable which its ORDER BY still sees.
+    map_projections: BTreeMap<&'a str, (&'a Item, Variable)>,
 }
 
 /// What is computed into which column.
@@ -44,6 +46,19 @@ impl<'a> Binder<'a> {
             .find(|(known, _)| *known == expr)
             .map(|(_, variable)| *variable);
         Ok(found.filter(|_| locals.is_empty() || root_of(expr).is_some_and(|root| !locals.contains(&root))))
+    }
+
+    /// Returns the map that `subject.key` reads in an ORDER BY, if a map projection of that variable lists the key.
+    pub(super) fn map_projection_with(&self, subject: &tree::Expr, key: &str) -> Option<Variable> {
+        let ExprKind::Variable(name) = &*subject.kind else {
+            return None;
+        };
+        let (item, variable) = self.grouped.map_projections.get(name.as_str())?;
+        let ExprKind::MapProjection(_, _, entries) = &*item.value.kind else {
+            return None;
+        };
+        let is_hidden = self.grouped.locals.contains(&name.as_str());
+        (!is_hidden && entries.iter().any(|(listed, _)| listed == key)).then_some(*variable)
     }
 
     /// Leaves the scope as it was.
@@ -77,14 +92,22 @@ impl<'a> Binder<'a> {
                     outputs.iter().map(|(_, output)| output.column).collect(),
                 ));
             }
+            let items = Vec::from_iter(projection.items.iter().zip(variables));
             if is_grouped || projection.is_distinct {
                 this.scope.replace([]);
-                this.see_projected(projection.items.iter().zip(variables));
+                this.see_projected(items.iter().copied());
+            } else if !needs_names {
+                // `RETURN n {.name} ORDER BY n.age` sorts by the age of the node, which the map does not have.
+                let named = items.iter().filter(|(item, _)| item.is_named_after_projection());
+                this.grouped.map_projections = named.map(|&(item, map)| (item.name.as_str(), (item, map))).collect();
             }
             for (name, output) in &outputs {
-                this.scope.insert(name, *output);
+                this.name_column(output.column, name);
+                if !this.grouped.map_projections.contains_key(name) {
+                    this.scope.insert(name, *output);
+                }
             }
-            this.modifiers(projection, operators)?;
+            this.modifiers(projection, &items, operators)?;
             Ok(outputs)
         })
     }
@@ -149,7 +172,26 @@ impl<'a> Binder<'a> {
         Ok(in_order.flatten().collect())
     }
 
-    fn modifiers(&mut self, projection: &'a Projection, operators: &mut Vec<Operator>) -> Result<()> {
+    /// A key that is the name of an item stands for that item. So does a key that repeats the expression of an item, even if
+    /// the projection has given its variables a new meaning.
+    fn sort_key(&mut self, key: &'a tree::Expr, items: &[(&'a Item, Variable)]) -> Result<Expr> {
+        self.spend(items.len(), key.at)?;
+        let found = items.iter().find(|(item, _)| match &*key.kind {
+            ExprKind::Variable(name) => item.name == *name,
+            _ => item.value == *key,
+        });
+        match found {
+            Some((_, variable)) => Ok(Expr::Column(variable.column)),
+            None => self.value(key),
+        }
+    }
+
+    fn modifiers(
+        &mut self,
+        projection: &'a Projection,
+        items: &[(&'a Item, Variable)],
+        operators: &mut Vec<Operator>,
+    ) -> Result<()> {
         let Projection { order, skip, limit, .. } = projection;
         let random_calls = self.random_calls;
         let skipped = skip.as_ref().map(|skip| self.row_count(skip)).transpose()?;
@@ -158,7 +200,9 @@ impl<'a> Binder<'a> {
             let is_bounded = limit.is_some() && self.random_calls == random_calls;
             let bounds = skip.iter().chain(limit).filter(|_| is_bounded);
             let bounds = bounds.map(|bound| self.row_count(bound)).collect::<Result<_>>()?;
-            let keys = order.iter().map(|(key, descends)| Ok((self.value(key)?, *descends)));
+            let keys = order
+                .iter()
+                .map(|(key, descends)| Ok((self.sort_key(key, items)?, *descends)));
             let keys: Vec<_> = keys.collect::<Result<_>>()?;
             if limit.is_none() || !paging::scan_in_order(operators, &keys) {
                 operators.push(Operator::Sort { keys, bounds });
@@ -201,11 +245,9 @@ impl<'a> Binder<'a> {
 
 fn check_names(starred: &Outputs, items: &[Item], needs_names: bool) -> Result<()> {
     let mut names = BTreeSet::new();
-    for Item {
-        name, value, is_named, ..
-    } in items
-    {
-        if needs_names && !is_named {
+    for item in items {
+        let Item { name, value, .. } = item;
+        if needs_names && !item.is_named && !item.is_named_after_projection() {
             return Err(Error::syntax(
                 value.at.0,
                 "NoExpressionAlias",

@@ -132,7 +132,13 @@ impl<'a> Binder<'a> {
         self.check_new(&name.text, name.at)?;
         let column = self.column();
         self.scope.insert(&name.text, Variable { column, known });
+        self.name_column(column, &name.text);
         Ok(column)
+    }
+
+    /// Notes the name under which EXPLAIN and PROFILE list a column.
+    pub(super) fn name_column(&mut self, column: Column, name: &'a str) {
+        self.variables.insert(column, name);
     }
 
     /// Binds with one more variable, which hides another of its name.

@@ -1,7 +1,9 @@
 //! The clauses that write.
 
 use std::collections::BTreeSet;
+use std::mem;
 
+use super::expression::Typed;
 use super::pattern::Placed;
 use super::scope::{Type, Variable};
 use super::{Binder, Purpose};
@@ -19,13 +21,24 @@ pub(super) fn subquery(operators: Vec<Operator>, returns: bool) -> Operator {
     }
 }
 
+/// The values that are computed for all rows before a clause writes, so that their subqueries see none of its writes.
+struct Precomputed {
+    /// The columns from this one on are filled by the clause itself.
+    first_column: Column,
+    values: Vec<(Column, Expr)>,
+}
+
 impl<'a> Binder<'a> {
-    pub(super) fn update(&mut self, kind: &'a ClauseKind, at: Place) -> Result<Operator> {
+    pub(super) fn update(&mut self, kind: &'a ClauseKind, at: Place, operators: &mut Vec<Operator>) -> Result<()> {
         self.updates += 1;
         let (columns, since) = (self.columns, self.dereferenced.len());
+        let mut precomputed = Precomputed {
+            first_column: columns,
+            values: Vec::new(),
+        };
         let update = match kind {
             ClauseKind::Create(patterns) => {
-                let creations = patterns.iter().map(|pattern| self.create(pattern));
+                let creations = patterns.iter().map(|pattern| self.create(pattern, &mut precomputed));
                 Update::Create(creations.collect::<Result<Vec<_>>>()?.into_iter().flatten().collect())
             }
             ClauseKind::Merge {
@@ -49,7 +62,7 @@ impl<'a> Binder<'a> {
                     .map(|target| self.deleted(target))
                     .collect::<Result<_>>()?,
             },
-            ClauseKind::Foreach(name, list, body) => self.foreach(name, list, body, at)?,
+            ClauseKind::Foreach(name, list, body) => self.foreach(name, list, body, at, &mut precomputed)?,
             _ => unreachable!("`clause` binds all other kinds"),
         };
         let outer = self.dereferenced[since..]
@@ -57,18 +70,54 @@ impl<'a> Binder<'a> {
             .copied()
             .filter(|column| *column < columns);
         let prefetch = Vec::from_iter(outer.collect::<BTreeSet<_>>());
-        Ok(Operator::Update { update, prefetch })
+        if !precomputed.values.is_empty() {
+            operators.push(Operator::Project(precomputed.values));
+        }
+        operators.push(Operator::Update { update, prefetch });
+        Ok(())
     }
 
-    fn create(&mut self, pattern: &'a Pattern) -> Result<Vec<Creation>> {
+    /// Binds an expression, and moves it before the clause if it has a subquery and uses no variable of the clause.
+    fn precompute(
+        &mut self,
+        precomputed: &mut Precomputed,
+        bind: impl FnOnce(&mut Self) -> Result<Typed>,
+    ) -> Result<Typed> {
+        let own_columns = precomputed.first_column..self.columns;
+        let since = self.mentioned.len();
+        let read_before = mem::take(&mut self.reads);
+        let (value, known) = bind(self)?;
+        let has_subquery = self.reads;
+        self.reads |= read_before;
+        if !has_subquery
+            || self.mentioned[since..]
+                .iter()
+                .any(|column| own_columns.contains(column))
+        {
+            return Ok((value, known));
+        }
+        let column = self.column();
+        precomputed.values.push((column, value));
+        Ok((Expr::Column(column), known))
+    }
+
+    fn created_properties(&mut self, element: &'a Element, precomputed: &mut Precomputed) -> Result<Option<Expr>> {
+        let Some(properties) = &element.properties else {
+            return Ok(None);
+        };
+        let (properties, _) = self.precompute(precomputed, |this| this.expression(properties))?;
+        Ok(Some(properties))
+    }
+
+    fn create(&mut self, pattern: &'a Pattern, precomputed: &mut Precomputed) -> Result<Vec<Creation>> {
         check_creatable(pattern, true)?;
         self.check_single_is_new(pattern)?;
         let mut creations = Vec::new();
-        let mut nodes = vec![self.created_node(&pattern.start, &mut creations)?];
+        let mut nodes = vec![self.created_node(&pattern.start, &mut creations, precomputed)?];
         let mut edges = Vec::new();
         for (position, (edge, node)) in pattern.hops.iter().enumerate() {
-            let properties = self.properties(&edge.element)?;
-            nodes.push(self.created_node(node, &mut creations)?);
+            let properties = self.created_properties(&edge.element, precomputed)?;
+            nodes.push(self.created_node(node, &mut creations, precomputed)?);
             edges.push(match &edge.element.name {
                 Some(name) => self.declare(name, Type::of(Kinds::EDGE))?,
                 None => self.column(),
@@ -97,8 +146,13 @@ impl<'a> Binder<'a> {
             .try_for_each(|name| self.check_new(&name.text, name.at))
     }
 
-    fn created_node(&mut self, node: &'a Element, creations: &mut Vec<Creation>) -> Result<Column> {
-        let properties = self.properties(node)?;
+    fn created_node(
+        &mut self,
+        node: &'a Element,
+        creations: &mut Vec<Creation>,
+        precomputed: &mut Precomputed,
+    ) -> Result<Column> {
+        let properties = self.created_properties(node, precomputed)?;
         let first_new = self.columns;
         let column = self.element(node, Type::of(Kinds::NODE))?;
         match column >= first_new {
@@ -153,9 +207,11 @@ impl<'a> Binder<'a> {
 
     fn assignment(&mut self, assignment: &'a tree::Assignment) -> Result<Assignment> {
         let (target, kinds, change) = match assignment {
-            tree::Assignment::Property(target, key, value) => {
-                let key = self.checked(key, "a key", Kinds::STRING)?;
-                (target, Kinds::ENTITY, Change::Property(key, self.value(value)?))
+            tree::Assignment::Entries(target, entries) => {
+                let entries = entries
+                    .iter()
+                    .map(|(key, value)| Ok((self.checked(key, "a key", Kinds::STRING)?, self.value(value)?)));
+                (target, Kinds::ENTITY, Change::Entries(entries.collect::<Result<_>>()?))
             }
             tree::Assignment::Properties {
                 target,
@@ -196,7 +252,14 @@ impl<'a> Binder<'a> {
         self.checked(target, "DELETE", Kinds::ENTITY | Kinds::PATH)
     }
 
-    fn foreach(&mut self, name: &'a Name, list: &'a tree::Expr, body: &'a [Clause], at: Place) -> Result<Update> {
+    fn foreach(
+        &mut self,
+        name: &'a Name,
+        list: &'a tree::Expr,
+        body: &'a [Clause],
+        at: Place,
+        precomputed: &mut Precomputed,
+    ) -> Result<Update> {
         use ClauseKind::{Create, Delete, Foreach, Merge, Set};
         let writes = |clause: &&Clause| {
             matches!(
@@ -211,7 +274,7 @@ impl<'a> Binder<'a> {
                 "FOREACH takes only clauses that write",
             ));
         }
-        let (list, known) = self.typed(list, "FOREACH", Kinds::LIST)?;
+        let (list, known) = self.precompute(precomputed, |this| this.typed(list, "FOREACH", Kinds::LIST))?;
         let (column, known) = (self.column(), known.element());
         let (body, _) = self.in_inner_scope(at, |this| {
             this.scope.insert(&name.text, Variable { column, known });

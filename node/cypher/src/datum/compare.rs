@@ -11,21 +11,32 @@ pub enum Relation {
     Is(Ordering),
     /// NaN is neither below, equal to nor above a number.
     Unordered,
+    /// The values are equal, but their type has no order, so only `<=` and `>=` have an answer.
+    EqualWithoutOrder,
     Unknown,
 }
 
 pub fn compare(left: &Datum, right: &Datum) -> Relation {
-    let known = |ordering: Option<Ordering>| ordering.map_or(Relation::Unknown, Relation::Is);
     match (left, right) {
         (Datum::String(left), Datum::String(right)) => Relation::Is(left.as_str().cmp(right)),
         (Datum::Boolean(left), Datum::Boolean(right)) => Relation::Is(left.cmp(right)),
-        (Datum::Other(left), Datum::Other(right)) => known(left.compared(right)),
+        (Datum::Node(_), Datum::Node(_)) | (Datum::Edge(_), Datum::Edge(_)) | (Datum::Path(_), Datum::Path(_)) => {
+            Relation::Is(left.ordered(right))
+        }
+        (Datum::Other(left), Datum::Other(right)) => match left.compared(right) {
+            Some(ordering) => Relation::Is(ordering),
+            None if left.same(right) == Some(true) => Relation::EqualWithoutOrder,
+            None => Relation::Unknown,
+        },
         (Datum::List(left), Datum::List(right)) => {
-            let pairs = left.iter().zip(right.iter());
-            let mut differing = pairs.filter(|(left, right)| left.same(right) != Some(true));
-            match differing.next() {
-                Some((left, right)) => compare(left, right),
-                None => Relation::Is(left.len().cmp(&right.len())),
+            compare_elements(left.iter(), right.iter()).unwrap_or(Relation::Is(left.len().cmp(&right.len())))
+        }
+        (Datum::Map(left), Datum::Map(right)) => {
+            match left.len().cmp(&right.len()).then_with(|| left.keys().cmp(right.keys())) {
+                Ordering::Equal => {
+                    compare_elements(left.values(), right.values()).unwrap_or(Relation::Is(Ordering::Equal))
+                }
+                by_keys => Relation::Is(by_keys),
             }
         }
         _ => match number(left).zip(number(right)) {
@@ -35,11 +46,24 @@ pub fn compare(left: &Datum, right: &Datum) -> Relation {
     }
 }
 
+/// Compares the first pair of elements that is not known to be equal. Returns `None` if there is no such pair.
+fn compare_elements<'a>(
+    left: impl Iterator<Item = &'a Datum>,
+    right: impl Iterator<Item = &'a Datum>,
+) -> Option<Relation> {
+    let (left, right) = left.zip(right).find(|(left, right)| left.same(right) != Some(true))?;
+    Some(match compare(left, right) {
+        Relation::Is(ordering) => Relation::Is(ordering),
+        Relation::Unordered | Relation::EqualWithoutOrder | Relation::Unknown => Relation::Unknown,
+    })
+}
+
 impl Relation {
     pub fn holds(self, test: fn(Ordering) -> bool) -> Option<bool> {
         match self {
             Relation::Is(ordering) => Some(test(ordering)),
             Relation::Unordered => Some(false),
+            Relation::EqualWithoutOrder => test(Ordering::Equal).then_some(true),
             Relation::Unknown => None,
         }
     }

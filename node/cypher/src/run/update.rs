@@ -172,7 +172,7 @@ fn end_of_new_edge(context: &Context, end: &Datum) -> Result<EntityId> {
     match end {
         Datum::Node(id) if context.is_deleted(&Entity::Node(*id)) => Err(Entity::Node(*id).is_deleted()),
         Datum::Node(id) => Ok(*id),
-        Datum::Null => Err(ErrorKind::Semantic
+        Datum::Null => Err(ErrorKind::Argument
             .error("a relationship cannot be created with null as its start or end node: filter out such rows first")),
         other => Err(other.mismatch("the end of a relationship", Kinds::NODE)),
     }
@@ -182,16 +182,28 @@ async fn new_properties(context: &Context, map: Option<&Expr>, row: &mut Row, me
     let Some(map) = map else {
         return Ok(Properties::new());
     };
-    let mut properties = properties_of(context, &evaluate(context, map, row).await?).await?;
-    if merges && let Some((key, _)) = properties.iter().find(|(_, value)| **value == Value::Null) {
+    let mut properties = properties_from(context, map, row).await?;
+    let equals_nothing =
+        |value: &Value| *value == Value::Null || matches!(value, Value::Float(float) if float.is_nan());
+    if merges && let Some((key, _)) = properties.iter().find(|(_, value)| equals_nothing(value)) {
         let message = format!(
-            "MergeReadOwnWrites: MERGE cannot match or create a pattern whose property {} is null",
+            "MergeReadOwnWrites: MERGE cannot match or create a pattern whose property {} is null or NaN",
             quoted(key)
         );
         return Err(ErrorKind::Semantic.error(message));
     }
     properties.retain(|_, value| *value != Value::Null);
     Ok(properties)
+}
+
+/// A null is refused. If it stood for an empty map, `SET n = null` would erase all properties.
+async fn properties_from(context: &Context, map: &Expr, row: &mut Row) -> Result<Properties> {
+    let map = evaluate(context, map, row).await?;
+    if map.is_null() {
+        let message = "InvalidArgumentType: the properties must be a map, a node or a relationship, not null";
+        return Err(ErrorKind::Type.error(message));
+    }
+    properties_of(context, &map).await
 }
 
 pub async fn properties_of(context: &Context, keyed: &Datum) -> Result<Properties> {
@@ -255,12 +267,17 @@ async fn assign(context: &Context, assignments: &[Assignment], rows: &mut [Row])
 
 async fn assigned_values(context: &Context, change: &Change, row: &mut Row) -> Result<Properties> {
     match change {
-        Change::Property(key, value) => {
-            let (key, value) = (evaluate(context, key, row).await?, evaluate(context, value, row).await?);
-            let key = key.as_str().ok_or_else(|| key.mismatch("a key", Kinds::STRING))?;
-            Ok(Properties::from([(key.to_owned(), property_value(key, &value)?)]))
+        Change::Entries(entries) => {
+            let mut properties = Properties::new();
+            for (key, value) in entries {
+                let key = evaluate(context, key, row).await?;
+                let key = key.as_str().ok_or_else(|| key.mismatch("a key", Kinds::STRING))?;
+                let value = evaluate(context, value, row).await?;
+                properties.insert(key.to_owned(), property_value(key, &value)?);
+            }
+            Ok(properties)
         }
-        Change::Properties { values, .. } => properties_of(context, &evaluate(context, values, row).await?).await,
+        Change::Properties { values, .. } => properties_from(context, values, row).await,
         // As the keys of a map.
         Change::Labels { labels, .. } => {
             let values = evaluate_all(context, labels, row).await?;
@@ -312,10 +329,12 @@ fn changed(
             counters.properties_set += properties.keys().filter(|key| !values.contains_key(*key)).count() as u64;
             properties.retain(|key, _| values.contains_key(key));
         }
-        Change::Properties { .. } | Change::Property(..) => {}
+        Change::Properties { .. } | Change::Entries(_) => {}
     }
+    // Neo4j counts a null for an absent property too, unless that property is set alone.
+    let is_alone = matches!(change, Change::Entries(entries) if entries.len() == 1);
     for (key, value) in values {
-        let sets = value != Value::Null;
+        let sets = value != Value::Null || !is_alone;
         counters.properties_set += u64::from(properties.insert(key, value).is_some() || sets);
     }
     entity.encode(labels, properties)

@@ -24,6 +24,7 @@ pub struct Name {
 pub enum Statement {
     Query(Mode, Query),
     Command(SchemaCommand),
+    ExplainedCommand(SchemaCommand),
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -138,17 +139,35 @@ pub struct Projection {
 #[derive(Debug, PartialEq)]
 pub struct Item {
     pub value: Expr,
-    /// The alias, else the text of the expression.
+    /// The alias, else the variable of a map projection, else the text of the expression.
     pub name: String,
     /// It has an alias, or is a variable.
     pub is_named: bool,
     pub aggregates: bool,
 }
 
+impl Item {
+    /// Returns the variable of an item that is a map projection without an alias.
+    pub fn projected_variable(&self) -> Option<&str> {
+        match &*self.value.kind {
+            ExprKind::MapProjection(subject, ..) if !self.is_named => match &*subject.kind {
+                ExprKind::Variable(name) => Some(name),
+                _ => None,
+            },
+            _ => None,
+        }
+    }
+
+    /// Tells whether the item is a map projection that has taken the name of its variable.
+    pub fn is_named_after_projection(&self) -> bool {
+        self.projected_variable() == Some(self.name.as_str())
+    }
+}
+
 #[derive(Debug, PartialEq)]
 pub enum Assignment {
-    /// Of an entity, a key and a value; a null removes.
-    Property(Expr, Expr, Expr),
+    /// An entity with keys and values. All values are computed before any is stored, and a null removes its property.
+    Entries(Expr, Vec<(Expr, Expr)>),
     Properties {
         target: Expr,
         values: Expr,

@@ -60,7 +60,7 @@ impl Failure {
 
 impl From<kotoba_cypher::Error> for Failure {
     fn from(error: kotoba_cypher::Error) -> Self {
-        Failure::new(error.kind().code(), error)
+        Failure::new(error.code(), error)
     }
 }
 

@@ -69,6 +69,7 @@ pub struct Summary {
     pub counters: Counters,
     /// Of EXPLAIN and PROFILE.
     pub description: Option<Description>,
+    /// Under EXPLAIN, this and `writes` tell what the statement would do.
     pub changes_schema: bool,
     pub has_rows: bool,
     pub returns: bool,

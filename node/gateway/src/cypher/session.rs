@@ -7,7 +7,7 @@ use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::Duration;
 
-use kotoba_cypher::{Cell, User};
+use kotoba_cypher::{Cell, Effect, User};
 use kotoba_state::ids::Timestamp;
 use rand::Rng;
 use tokio::sync::OwnedSemaphorePermit;
@@ -218,10 +218,10 @@ impl Session {
         held.summary = Some(Summary {
             counters,
             description,
-            changes_schema: held.statement.plan.command.is_some() && held.statement.plan.writes,
+            changes_schema: held.statement.plan.effect == Effect::ChangesSchema,
             has_rows: held.has_had_rows,
             returns: !held.statement.plan.names.is_empty(),
-            writes: held.statement.plan.writes,
+            writes: held.statement.plan.effect != Effect::Reads,
             bookmark,
         });
         Ok(())

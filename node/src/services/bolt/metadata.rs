@@ -152,10 +152,11 @@ pub fn summary(summary: Summary, version: Version, database: &str, took: Duratio
 
 fn operator(description: &Description) -> Metadata {
     let children = description.children.iter().map(|child| Value::Map(operator(child)));
+    let identifiers = description.identifiers.iter().map(|name| name.as_str().into());
     let mut arguments = of([("Details", description.details.as_str().into())]);
     let mut operator = of([
         ("operatorType", description.operator.into()),
-        ("identifiers", Value::List(Vec::new())),
+        ("identifiers", Value::List(identifiers.collect())),
         ("children", Value::List(children.collect())),
     ]);
     if let Some(work) = description.work {

@@ -1,7 +1,7 @@
 //! Random statements over Bolt against the naive evaluator.
 
 #[path = "../../../cypher/tests/it/naive.rs"]
-mod naive;
+pub mod naive;
 
 use std::sync::atomic::{AtomicUsize, Ordering};
 use std::time::Instant;

@@ -9,6 +9,7 @@ mod differential;
 pub mod drivers;
 pub mod http;
 mod indexes;
+mod oracle;
 mod protocol;
 mod shell;
 mod status;

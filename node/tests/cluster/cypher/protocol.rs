@@ -57,6 +57,36 @@ fn results_come_in_portions_and_several_of_a_transaction_are_open() {
 }
 
 #[test]
+fn explain_gives_the_type_and_the_variables_of_a_statement_in_a_read_only_transaction() {
+    run(async {
+        let cluster = Cluster::of(1).await;
+        let mut bolt = Bolt::connect(cluster.bolt(1));
+        for (text, statement_type, identifiers) in [
+            ("EXPLAIN MATCH (n) RETURN count(n) AS count", "r", &["count"][..]),
+            (
+                "EXPLAIN MATCH (n)-[r]->() WITH n.x AS x RETURN x",
+                "r",
+                &["n", "r", "x"],
+            ),
+            ("EXPLAIN MATCH (n) DELETE n", "w", &["n"]),
+            ("EXPLAIN CREATE (n) RETURN n", "rw", &["n"]),
+            ("EXPLAIN CREATE INDEX FOR (n:A) ON (n.x)", "s", &[]),
+        ] {
+            bolt.ask(RUN, &[text.into(), map([]), map([("mode", "r".into())])])
+                .unwrap();
+            let (_, summary) = bolt.ask(PULL, &rows(-1)).unwrap();
+            assert_eq!(summary["type"], statement_type.into(), "{text}");
+            let Value::Map(plan) = &summary["plan"] else {
+                panic!("{text}: {summary:?}");
+            };
+            let expected = identifiers.iter().map(|name| Value::from(*name)).collect();
+            assert_eq!(plan["identifiers"], Value::List(expected), "{text}");
+        }
+        assert_eq!(bolt.query("MATCH (n) RETURN count(n)"), "0");
+    });
+}
+
+#[test]
 fn behind_a_failure_all_is_ignored_until_a_reset_and_nothing_is_committed() {
     run(async {
         let cluster = Cluster::of(1).await;

@@ -65,6 +65,12 @@ fn a_reader_writes_over_no_protocol_and_a_writer_over_each() {
             );
             assert_eq!(bolt.query("MATCH (n) RETURN count(n)"), "0");
             assert_eq!(http(&secured, Some(user), "", "RETURN 1").status, 202);
+            for statement in [
+                "EXPLAIN CREATE (:Explained)",
+                "EXPLAIN CREATE INDEX FOR (n:Explained) ON (n.key)",
+            ] {
+                assert_eq!(bolt.query(statement), "", "{user}: {statement}");
+            }
             for statement in WRITES {
                 assert_eq!(bolt.query(statement) != "Forbidden", may_write, "{user}: {statement}");
                 let status = http(&secured, Some(user), "", statement).status;

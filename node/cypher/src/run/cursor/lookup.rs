@@ -47,12 +47,18 @@ pub fn test(probe: Probe, operand: &Datum) -> Test {
     match (probe, operand.to_value()) {
         (Probe::In, _) => Test::In(operand.as_elements().iter().filter_map(Datum::to_value).collect()),
         (Probe::Equal, value) => Test::Equal(value.unwrap_or(Value::Null)),
+        // An index does not keep maps in the order in which `<` compares them.
+        (Probe::AtMost | Probe::AtLeast, Some(value)) if contains_map(&value) => Test::Exists,
         (Probe::AtMost, Some(value)) => Test::LessOrEqual(value),
         (Probe::AtLeast, Some(value)) => Test::GreaterOrEqual(value),
         (Probe::StartsWith, Some(Value::String(text))) => Test::StartsWith(text),
         (Probe::StartsWith, _) => Test::In(Vec::new()),
         (Probe::AtMost | Probe::AtLeast | Probe::Exists, _) => Test::Exists,
     }
+}
+
+fn contains_map(value: &Value) -> bool {
+    matches!(value, Value::Map(_)) || matches!(value, Value::List(elements) if elements.iter().any(contains_map))
 }
 
 pub async fn open<'a>(

@@ -1,5 +1,7 @@
 //! Queries and their clauses.
 
+use std::collections::BTreeMap;
+
 use kotoba_graph::value::Value;
 
 use super::{DEPTH_OF_A_QUERY, Parser};
@@ -86,7 +88,7 @@ impl Parser<'_> {
         } else if self.eat("MERGE") {
             self.merge()?
         } else if self.eat("SET") {
-            ClauseKind::Set(self.several(Self::set_item)?)
+            ClauseKind::Set(self.set_items()?)
         } else if self.eat("REMOVE") {
             ClauseKind::Set(self.several(Self::remove_item)?)
         } else if self.eat("DETACH DELETE") {
@@ -122,13 +124,30 @@ impl Parser<'_> {
             } else {
                 return Err(self.expected("CREATE SET or MATCH SET"));
             };
-            assignments.extend(self.several(Self::set_item)?);
+            assignments.extend(self.set_items()?);
         }
         Ok(ClauseKind::Merge {
             pattern,
             on_create,
             on_match,
         })
+    }
+
+    /// Joins consecutive items that set named properties of one entity, so that `SET n.a = n.b, n.b = n.a` swaps them.
+    fn set_items(&mut self) -> Result<Vec<Assignment>> {
+        let has_literal_key = |entries: &[(Expr, Expr)]| matches!(*entries[0].0.kind, ExprKind::Literal(_));
+        let mut joined: Vec<Assignment> = Vec::new();
+        for item in self.several(Self::set_item)? {
+            match (joined.last_mut(), item) {
+                (Some(Assignment::Entries(entity, entries)), Assignment::Entries(next_entity, next_entries))
+                    if *entity == next_entity && has_literal_key(entries) && has_literal_key(&next_entries) =>
+                {
+                    entries.extend(next_entries);
+                }
+                (_, item) => joined.push(item),
+            }
+        }
+        Ok(joined)
     }
 
     fn set_item(&mut self) -> Result<Assignment> {
@@ -180,10 +199,13 @@ impl Parser<'_> {
     pub(super) fn projection(&mut self) -> Result<Box<Projection>> {
         let is_distinct = self.eat("DISTINCT");
         let has_star = self.eat("*");
-        let items = match !has_star || self.eat(",") {
+        let mut items = match !has_star || self.eat(",") {
             true => self.several(Self::item)?,
             false => Vec::new(),
         };
+        if !has_star {
+            name_map_projections(&mut items);
+        }
         let order = self.behind("ORDER BY", |this| this.several(Self::sort_item))?;
         let skips = self.eat("SKIP") || self.eat("OFFSET");
         Ok(Box::new(Projection {
@@ -287,13 +309,27 @@ impl Parser<'_> {
     }
 }
 
+/// Names each map projection after its variable. It keeps its text as its name if another item wants the same name.
+fn name_map_projections(items: &mut [Item]) {
+    let mut uses = BTreeMap::<String, usize>::new();
+    for item in items.iter() {
+        let wanted = item.projected_variable().unwrap_or(&item.name);
+        *uses.entry(wanted.to_owned()).or_default() += 1;
+    }
+    for item in items {
+        if let Some(variable) = item.projected_variable().filter(|variable| uses[*variable] == 1) {
+            item.name = variable.to_owned();
+        }
+    }
+}
+
 fn property_assignment(target: Expr, value: Expr) -> Result<Assignment> {
     match *target.kind {
         ExprKind::Property(entity, key) => {
             let key = ExprKind::Literal(Value::String(key)).at(target.at);
-            Ok(Assignment::Property(entity, key, value))
+            Ok(Assignment::Entries(entity, vec![(key, value)]))
         }
-        ExprKind::Index(entity, key) => Ok(Assignment::Property(entity, key, value)),
+        ExprKind::Index(entity, key) => Ok(Assignment::Entries(entity, vec![(key, value)])),
         _ => Err(Error::syntax(
             target.at.0,
             "UnexpectedSyntax",

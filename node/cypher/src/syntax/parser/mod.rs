@@ -1,5 +1,6 @@
 //! A recursive descent over the tokens. This file has the steps that all its parts take.
 
+mod administration;
 mod atom;
 mod clause;
 mod expression;
@@ -49,14 +50,16 @@ impl<'a> Parser<'a> {
             Mode::Run
         };
         self.options();
+        self.refuse_administration()?;
         let statement = match self.schema_command()? {
-            Some(_) if mode != Mode::Run => {
+            Some(_) if mode == Mode::Profile => {
                 return Err(Error::syntax(
                     0,
                     "UnsupportedFeature",
-                    "EXPLAIN and PROFILE cannot be used with a schema command",
+                    "PROFILE cannot be used with a schema command",
                 ));
             }
+            Some(command) if mode == Mode::Explain => Statement::ExplainedCommand(command),
             Some(command) => Statement::Command(command),
             None if self.eat("SHOW") => Statement::Query(mode, self.show()?),
             None => Statement::Query(mode, self.query()?),

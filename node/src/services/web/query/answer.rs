@@ -159,7 +159,7 @@ fn operator(description: &Description) -> Value {
     let mut own = json!({
         "operatorType": description.operator,
         "arguments": {"Details": description.details},
-        "identifiers": [],
+        "identifiers": description.identifiers,
     });
     own["children"] = description.children.iter().map(operator).collect();
     if let Some(work) = description.work {

@@ -1,0 +1,114 @@
+//! Compares answers with those of Neo4j. `node/tests/oracle/README.md` describes the cases and the program that runs them.
+
+use std::fs;
+use std::net::SocketAddr;
+use std::path::Path;
+use std::process::{Child, Command};
+use std::time::{Duration, Instant};
+
+use rand::SeedableRng;
+use rand::rngs::StdRng;
+use tokio::runtime::Runtime;
+
+use super::comparison::naive::{Graph, INDEXES, random_pair};
+use super::drivers::SKIPPED;
+use crate::cluster::Cluster;
+use crate::process::Addresses;
+use crate::settings::Pace;
+
+const RANDOM_GRAPHS: u64 = 40;
+const CHANGES_PER_GRAPH: usize = 14;
+/// The first start downloads Neo4j.
+const NEO4J_STARTS_WITHIN: Duration = Duration::from_secs(900);
+const NEO4J_BOLT_PORT: u16 = 7687;
+
+#[test]
+fn the_cases_give_the_recorded_answers_of_neo4j() {
+    check_on_a_new_cluster(None);
+}
+
+#[test]
+#[ignore = "starts Neo4j"]
+fn a_running_neo4j_gives_the_recorded_answers_and_agrees_on_random_statements() {
+    let directory = tempfile::tempdir().unwrap();
+    let Some(neo4j) = Neo4j::start(&directory.path().join("neo4j")) else {
+        return;
+    };
+    oracle("verify", neo4j.bolt, None);
+    let cases = directory.path().join("random.cypher");
+    fs::write(&cases, Vec::from_iter((0..RANDOM_GRAPHS).map(random_case)).join("\n\n")).unwrap();
+    oracle("record", neo4j.bolt, Some(&cases));
+    drop(neo4j);
+    check_on_a_new_cluster(Some(&cases));
+}
+
+fn check_on_a_new_cluster(cases: Option<&Path>) {
+    let runtime = Runtime::new().unwrap();
+    let cluster = runtime.block_on(Cluster::with(Pace::default(), 1, 2));
+    oracle("check", cluster.bolt(1), cases);
+}
+
+fn oracle(command: &str, bolt: SocketAddr, cases: Option<&Path>) {
+    let status = Command::new(concat!(env!("CARGO_MANIFEST_DIR"), "/tests/drivers/run.sh"))
+        .args(["oracle", command, &bolt.to_string()])
+        .args(cases)
+        .status()
+        .unwrap();
+    match status.code() {
+        Some(SKIPPED) => kotoba_testing::missing("the Python driver could not be installed"),
+        code => assert_eq!(code, Some(0), "the oracle's command `{command}` failed"),
+    }
+}
+
+/// Returns random changes of a graph, with random queries between them. Every second graph has indexes.
+fn random_case(seed: u64) -> String {
+    let mut random = StdRng::seed_from_u64(seed);
+    let mut graph = Graph::default();
+    let mut statements = Vec::new();
+    if seed % 2 == 1 {
+        statements.extend(INDEXES.map(str::to_owned));
+        statements.push("CALL db.awaitIndexes()".to_owned());
+    }
+    for step in 0..CHANGES_PER_GRAPH {
+        statements.push(graph.change(&mut random));
+        statements.extend((0..step / 2).map(|_| random_pair(&graph, &mut random).0));
+    }
+    statements.join("\n")
+}
+
+/// A Neo4j server, which is killed when this is dropped.
+struct Neo4j {
+    process: Child,
+    bolt: SocketAddr,
+}
+
+impl Neo4j {
+    /// Returns `None`, and reports the test as skipped, if Neo4j cannot be installed.
+    fn start(home: &Path) -> Option<Self> {
+        let script = kotoba_testing::shared("peers/neo4j.sh")?;
+        let ip = Addresses::any().client.ip();
+        let mut neo4j = Neo4j {
+            process: Command::new(script).arg(home).arg(ip.to_string()).spawn().unwrap(),
+            bolt: SocketAddr::new(ip, NEO4J_BOLT_PORT),
+        };
+        let log = home.join("logs/neo4j.log");
+        let deadline = Instant::now() + NEO4J_STARTS_WITHIN;
+        while !fs::read_to_string(&log).is_ok_and(|text| text.contains("Started.")) {
+            if neo4j.process.try_wait().unwrap().is_some() {
+                assert!(!log.exists(), "Neo4j has ended: {:?}", fs::read_to_string(&log));
+                kotoba_testing::missing("Neo4j could not be installed; it needs Java 17 and Maven");
+                return None;
+            }
+            assert!(Instant::now() < deadline, "Neo4j did not start in time");
+            std::thread::sleep(Duration::from_millis(100));
+        }
+        Some(neo4j)
+    }
+}
+
+impl Drop for Neo4j {
+    fn drop(&mut self) {
+        let _ = self.process.kill();
+        let _ = self.process.wait();
+    }
+}

@@ -3,7 +3,7 @@
 set -euo pipefail
 cd "$(dirname "$0")/.."
 
-parts=(model faults conformance kubernetes oldest-kubernetes backups large-graph neighbours)
+parts=(model faults conformance oracle kubernetes oldest-kubernetes backups large-graph neighbours)
 
 soak_model() {
   model() {
@@ -20,7 +20,7 @@ ignored_tests() {
 }
 
 soak_faults() {
-  ignored_tests --test-threads=2 --skip conformance:: --skip the_data_of_a_release_is_made
+  ignored_tests --test-threads=2 --skip conformance:: --skip cypher::oracle:: --skip the_data_of_a_release_is_made
 }
 
 soak_conformance() {
@@ -29,6 +29,10 @@ soak_conformance() {
   # This test is timed, so no other runs beside it.
   ignored_tests --nocapture conformance::bombs
   ignored_tests --nocapture conformance:: --skip conformance::bombs
+}
+
+soak_oracle() {
+  ignored_tests --nocapture cypher::oracle::
 }
 
 kind_test() {

@@ -7,7 +7,7 @@ import schema
 from history import History, Outcome
 from trial import new_workloads
 
-# Every kind of transaction must make up at least this share of the committed ones. The rarest makes up about 1.3%.
+# Every kind of transaction must make up at least this share of the committed ones.
 MIN_SHARE = 0.002
 
 

@@ -4,6 +4,7 @@
 mod arithmetic;
 mod compare;
 mod kinds;
+mod reference_systems;
 mod shared;
 mod text;
 
@@ -16,6 +17,7 @@ pub use kinds::Kinds;
 use kotoba_graph::id::EntityId;
 use kotoba_graph::record::Locator;
 use kotoba_graph::value::{Value, ValueRef};
+pub use reference_systems::{SYSTEMS, name_of_system};
 pub use shared::Shared;
 use shared::Weight;
 

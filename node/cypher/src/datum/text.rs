@@ -2,8 +2,7 @@
 
 use kotoba_graph::value::Value;
 
-use super::Datum;
-use crate::function::name_of_system;
+use super::{Datum, name_of_system};
 use crate::temporal::temporal_text;
 
 impl Datum {

@@ -18,7 +18,7 @@ pub use aggregate::{Accumulator, Aggregation};
 pub use graph::{ELEMENT_ID_FORMS, RecordPart, entity_of, is_element_id, numeric_element_id};
 pub use list::Range;
 pub use math::round_half_up;
-pub use point::{field_of_point, name_of_system};
+pub use point::field_of_point;
 
 use crate::datum::{Datum, Kinds};
 use crate::error::{ErrorKind, Result};

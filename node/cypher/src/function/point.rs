@@ -3,16 +3,9 @@
 use kotoba_graph::value::{Point, Value};
 
 use super::{Arguments, Function};
-use crate::datum::{Datum, Kinds, Map};
+use crate::datum::{Datum, Kinds, Map, SYSTEMS, name_of_system};
 use crate::error::{Error, ErrorKind, Result};
 
-/// The name and the number of each coordinate reference system, whether it is geographic, and whether it has a height.
-const SYSTEMS: [(&str, u32, bool, bool); 4] = [
-    ("cartesian", 7_203, false, false),
-    ("cartesian-3d", 9_157, false, true),
-    ("wgs-84", 4_326, true, false),
-    ("wgs-84-3d", 4_979, true, true),
-];
 /// Neo4j's, so that distances are the same.
 const EARTH_RADIUS_METRES: f64 = 6_378_140.0;
 
@@ -90,10 +83,6 @@ fn wrapped(longitude: f64) -> f64 {
         return within_one_turn;
     }
     within_one_turn - 360.0_f64.copysign(longitude)
-}
-
-pub fn name_of_system(srid: u32) -> Option<&'static str> {
-    SYSTEMS.iter().find(|system| system.1 == srid).map(|system| system.0)
 }
 
 /// None unless all are points of one system.

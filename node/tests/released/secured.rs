@@ -20,6 +20,15 @@ use crate::request::{Answer, send};
 use crate::stored::Addresses;
 use crate::wait::{ensure, run, until};
 
+/// The release omitted the seconds of these times in the Query API. `corrected.txt` records the correction.
+const CORRECTED_TIMES: [(&str, &str); 3] = [
+    ("1928-01-01T00:00Z", "1928-01-01T00:00:00Z"),
+    ("1928-06-01T12:00+05:45", "1928-06-01T12:00:00+05:45"),
+    (
+        "2021-10-31T02:30+01:00[Europe/Vienna]",
+        "2021-10-31T02:30:00+01:00[Europe/Vienna]",
+    ),
+];
 /// The catalogue in the data directories names these peer ports on 127.0.0.1.
 const PEER_PORTS: [u16; 3] = [37000, 37001, 37002];
 /// Nearly a year, which is the maximum.
@@ -169,6 +178,14 @@ fn start(data: &Path, number: usize) -> Member {
     Member::start_by(command, ports, &data.join(name), "")
 }
 
+fn with_corrected_times(answer: &Value) -> Value {
+    let mut text = answer.to_string();
+    for (recorded, corrected) in CORRECTED_TIMES {
+        text = text.replace(recorded, corrected);
+    }
+    serde_json::from_str(&text).unwrap()
+}
+
 impl Session<'_> {
     fn answers_as_recorded(&self, data: &Path, source: &str) {
         let lines = fs::read_to_string(data.join("answers.jsonl")).unwrap();
@@ -187,7 +204,7 @@ impl Session<'_> {
                     Some(error) => json!({"error": error["code"]}),
                     None => body["data"].clone(),
                 };
-                assert_eq!(found, question.answer, "{statement}");
+                assert_eq!(found, with_corrected_times(&question.answer), "{statement}");
             } else {
                 let arguments = question.command.unwrap();
                 let mut found = self.command(&arguments).unwrap();

@@ -29,7 +29,7 @@ impl HeldCommit {
 
     async fn finish(self) -> Timestamp {
         self.gate.open();
-        joined(self.writer).await.unwrap()
+        joined(self.writer).await.expect("the test has a leader that commits")
     }
 }
 

@@ -28,6 +28,7 @@ pub use founding::{FoundError, FoundingRequest};
 use kotoba_gateway::admission::Admission;
 use kotoba_state::ids::MemberId;
 use kotoba_tls::Connector;
+use kotoba_transaction::completion::{Panicked, run_to_completion};
 pub use ready::NO_MAJORITY;
 pub use security::role_message;
 use tokio::sync::{Notify, OnceCell};
@@ -56,6 +57,8 @@ pub enum AssignError {
     Removed,
     #[error("the member cannot be started")]
     Start(#[source] Arc<StartError>),
+    #[error("the member cannot be started")]
+    Panicked(#[from] Panicked),
 }
 
 /// Why the process cannot start at all.
@@ -188,11 +191,18 @@ impl Process {
         if self.refused.get().is_some() {
             return Ok(());
         }
-        let started = self
-            .running
-            .get_or_try_init(|| MemberRuntime::start(self.clone(), assignment));
-        started.await.map_err(|error| AssignError::Start(Arc::new(error)))?;
-        Ok(())
+        // A start that stopped halfway would keep the stores open, and no later start could open them.
+        let process = self.clone();
+        let started = run_to_completion(async move {
+            let start = || MemberRuntime::start(process.clone(), assignment);
+            let error = Arc::new(process.running.get_or_try_init(start).await.err()?);
+            error!(error = &error as &dyn std::error::Error, "the member cannot be started");
+            Some(error)
+        });
+        match started.await? {
+            None => Ok(()),
+            Some(error) => Err(AssignError::Start(error)),
+        }
     }
 
     /// The member, once it runs and while it belongs to its cluster.

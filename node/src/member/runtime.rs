@@ -5,7 +5,7 @@ use std::sync::{Arc, Mutex, OnceLock};
 use std::time::{Duration, Instant};
 
 use kotoba_cluster::catalogue::addresses::AddressBook;
-use kotoba_cluster::catalogue::client::MetaClient;
+use kotoba_cluster::catalogue::client::{Committed, MetaClient, MetaError};
 use kotoba_cluster::catalogue::driver::{Driver, Observation};
 use kotoba_cluster::catalogue::local::LocalCatalogue;
 use kotoba_cluster::catalogue::short_members::ShortMembers;
@@ -292,23 +292,28 @@ impl MemberRuntime {
         }
     }
 
+    /// Succeeds only when the local catalogue is current. The gateway takes the partitions, the indexes and the rules of access
+    /// from it, and an empty catalogue would give wrong values for all three.
     async fn try_come_up(&self, describe: &Command) -> Result<u64, NotUp> {
-        let propose = |command| async move {
-            self.meta_client
-                .propose(command, COME_UP_STEP)
-                .await
-                .map_err(|error| NotUp::Yet(error.to_string()))
-        };
-        match propose(describe).await? {
+        let not_yet = |error: MetaError| NotUp::Yet(error.to_string());
+        let described = self.meta_client.propose_and_follow(describe, COME_UP_STEP).await;
+        let Committed { answer, is_visible } = described.map_err(not_yet)?;
+        match answer {
             Answer::Removed => return Err(NotUp::Removed),
             Answer::Refused(reason) => {
                 return Err(NotUp::Yet(format!(
                     "the catalogue does not accept this member: {reason}"
                 )));
             }
+            _ if !is_visible => {
+                let reason =
+                    "its copy of the catalogue is not current: check that the other members can reach its peer address";
+                return Err(NotUp::Yet(reason.to_owned()));
+            }
             _ => {}
         }
-        match propose(&Command::NextIncarnation).await? {
+        let incarnation = self.meta_client.propose(&Command::NextIncarnation, COME_UP_STEP).await;
+        match incarnation.map_err(not_yet)? {
             Answer::Incarnation(incarnation) => Ok(incarnation),
             other => Err(NotUp::Yet(format!("no incarnation was given: {other:?}"))),
         }

@@ -1,5 +1,6 @@
 //! Founding: once, by one process, with all first members; what a crash leaves half done is finished.
 
+use futures::FutureExt;
 use kotoba_node::member::identity::{Assignment, Founding, Identity, PeerAddress};
 use kotoba_node::member::{FoundError, FoundingRequest};
 use kotoba_proto::ClusterError;
@@ -239,4 +240,24 @@ fn assignment(cluster: &Cluster, member: u64) -> Assignment {
         peers: peers.collect(),
         founding: (member == 1).then_some(founding),
     }
+}
+
+#[test]
+fn a_member_starts_although_the_request_that_assigned_it_was_cancelled() {
+    run(async {
+        let cluster = Cluster::unassigned(1).await;
+        let process = &cluster.host(1).process;
+        let disk_id = process.disk_id();
+        let assignment = Assignment {
+            cluster_id: CLUSTER.to_owned(),
+            member: MemberId(2),
+            meta_replica: ReplicaId(2),
+            peers: Vec::new(),
+            founding: None,
+        };
+        let cancelled = process.assign(&disk_id, assignment.clone(), 0).now_or_never();
+        assert!(cancelled.is_none(), "the start did not have to wait");
+        until("a started member", || async { process.started().ok_or("not started") }).await;
+        process.assign(&disk_id, assignment, 0).await.unwrap();
+    });
 }

@@ -10,7 +10,7 @@ use kotoba_state::ids::MemberId;
 #[derive(Default)]
 pub struct Links {
     isolated: Mutex<BTreeSet<MemberId>>,
-    /// Pairs, the smaller first.
+    /// Each pair is a sender and a receiver.
     cut: Mutex<BTreeSet<(MemberId, MemberId)>>,
 }
 
@@ -22,7 +22,13 @@ impl Links {
 
     /// Cuts the link between two members, both ways.
     pub fn cut(&self, a: MemberId, b: MemberId) {
-        self.cut.lock().unwrap().insert((a.min(b), a.max(b)));
+        self.cut_one_way(a, b);
+        self.cut_one_way(b, a);
+    }
+
+    /// Drops what one member sends to another. Calls in the other direction still get their answers.
+    pub fn cut_one_way(&self, from: MemberId, to: MemberId) {
+        self.cut.lock().unwrap().insert((from, to));
     }
 
     pub fn heal(&self) {
@@ -34,7 +40,7 @@ impl Links {
 impl LinkFilter for Links {
     fn allows(&self, from: MemberId, to: MemberId) -> bool {
         let isolated = self.isolated.lock().unwrap();
-        let cut = self.cut.lock().unwrap().contains(&(from.min(to), from.max(to)));
+        let cut = self.cut.lock().unwrap().contains(&(from, to));
         from == to || !(cut || isolated.contains(&from) || isolated.contains(&to))
     }
 }

@@ -39,6 +39,7 @@ mod leaders;
 mod ledger;
 mod links;
 mod load;
+mod local_catalogue;
 mod long_work;
 mod lost_disk;
 mod meta_voters;

@@ -25,6 +25,13 @@ pub enum MetaError {
     Answer(String),
 }
 
+/// A command that the meta group has committed.
+pub struct Committed {
+    pub answer: Answer,
+    /// Whether the local catalogue contains the command and everything before it.
+    pub is_visible: bool,
+}
+
 /// The way to the meta leader.
 #[derive(Clone)]
 pub struct MetaClient {
@@ -49,17 +56,23 @@ impl MetaClient {
         self.clock.now_ms()
     }
 
-    /// Applies a command and returns its answer; the local copy has applied it too.
+    /// Applies a command and returns its answer. It waits for the local catalogue to show the change, but a catalogue that
+    /// lags for longer is no failure, because the command is committed.
     pub async fn propose(&self, command: &Command, within: Duration) -> Result<Answer, MetaError> {
+        Ok(self.propose_and_follow(command, within).await?.answer)
+    }
+
+    /// Like [`Self::propose`], for a caller that relies on the local catalogue afterwards.
+    pub async fn propose_and_follow(&self, command: &Command, within: Duration) -> Result<Committed, MetaError> {
         let deadline = Instant::now() + within;
         let body = command.encode_at(self.now_ms());
         let mut search = None;
         while Instant::now() < deadline {
             for member in self.candidates() {
                 if let Some((answer, index)) = self.propose_to(member, &body).await {
-                    // A local copy that lags is no failure: the command is committed.
-                    let _ = self.meta.wait_applied(index, deadline).await;
-                    return Answer::decode(&answer).map_err(|cause| MetaError::Answer(cause.to_string()));
+                    let answer = Answer::decode(&answer).map_err(|cause| MetaError::Answer(cause.to_string()))?;
+                    let is_visible = self.catalogue.wait_for_index(index, deadline).await;
+                    return Ok(Committed { answer, is_visible });
                 }
             }
             search.get_or_insert_with(|| self.search()).pause().await;

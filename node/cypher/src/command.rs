@@ -18,4 +18,6 @@ pub enum SchemaCommand {
     },
     /// Until one index is online, or all.
     Await { name: Option<String>, within: Duration },
+    /// Makes the entries of an index agree with the records.
+    Repair { name: String },
 }

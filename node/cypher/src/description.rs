@@ -136,7 +136,7 @@ fn command_operator(command: &SchemaCommand) -> &'static str {
             is_constraint: true, ..
         } => "DropConstraint",
         SchemaCommand::Drop { .. } => "DropIndex",
-        SchemaCommand::Await { .. } => "ProcedureCall",
+        SchemaCommand::Await { .. } | SchemaCommand::Repair { .. } => "ProcedureCall",
     }
 }
 

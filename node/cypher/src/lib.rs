@@ -27,7 +27,7 @@ mod syntax;
 mod temporal;
 
 pub use cell::{Cell, EdgeCell, NodeCell, PathCell};
-pub use changes::{Changes, Counters};
+pub use changes::{Changes, Claim, Counters, Taken};
 pub use command::SchemaCommand;
 pub use datum::Kinds;
 pub use description::{Description, Work};

@@ -52,7 +52,7 @@ public class Check {
             }
             fails("Neo.ClientError.Statement.SyntaxError", () -> writer.run("RETURN").consume());
             var soon = TransactionConfig.builder().withTimeout(Duration.ofMillis(200)).build();
-            fails("Neo.ClientError.Transaction.TransactionTimedOut", () -> writer.run(ENDLESS, soon).consume());
+            fails("Neo.ClientError.Transaction.TransactionTimedOutClientConfiguration", () -> writer.run(ENDLESS, soon).consume());
             expect(writer.run("CREATE (:Marked)").consume().counters().nodesCreated(), 1);
             try (var reader = direct.session(SessionConfig.builder().withBookmarks(writer.lastBookmarks()).build())) {
                 expect(reader.run("MATCH (n:Marked) UNWIND range(1, 95) AS i RETURN i").list().size(), 95);

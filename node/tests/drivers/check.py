@@ -57,7 +57,7 @@ with routed.session(fetch_size=100) as session:
         tx.rollback()
     fails(CypherSyntaxError, "SyntaxError", lambda: session.run("RETURN").consume())
     endless = Query("UNWIND range(1, 9223372036854775807) AS i RETURN count(*)", timeout=0.2)
-    fails(ClientError, "TransactionTimedOut", lambda: session.run(endless).consume())
+    fails(ClientError, "TransactionTimedOutClientConfiguration", lambda: session.run(endless).consume())
     session.run("CREATE (:Marked)").consume()
     bookmarks = session.last_bookmarks() if hasattr(session, "last_bookmarks") else [session.last_bookmark()]
 

@@ -28,6 +28,7 @@ INDETERMINATE_ERRORS = {
     CONNECTION_LOST,
     "Neo.DatabaseError.Transaction.TransactionCommitFailed",
     "Neo.ClientError.Transaction.TransactionTimedOut",
+    "Neo.ClientError.Transaction.TransactionTimedOutClientConfiguration",
 }
 DRIVER_ERRORS = (Neo4jError, DriverError, OSError)
 

@@ -11,10 +11,12 @@ use crate::{CliError, ClientArgs};
 
 const LIST: &str =
     "SHOW INDEXES YIELD name, state, populationPercent, type, entityType, labelsOrTypes, properties, owningConstraint";
+const ONLINE: &str = "SHOW INDEXES YIELD name, state WHERE state = 'ONLINE' RETURN name";
+const CHECK: &str = "CALL kotoba.checkIndexes()";
 /// Of a check that `--timeout-s` does not give longer; members allow as much.
 const CHECK_WITHIN_S: u64 = 600;
 
-/// List and check indexes; use Cypher to create and drop them
+/// List, check and repair indexes; use Cypher to create and drop them
 #[derive(Debug, Subcommand)]
 pub enum IndexCommand {
     /// List the indexes with their build progress
@@ -26,29 +28,36 @@ pub enum IndexCommand {
     #[command(after_help = "Examples:
   kotoba index check")]
     Check,
+    /// Correct the entries of indexes while clients read and write, and then check all indexes
+    #[command(after_help = "Examples:
+  kotoba index repair")]
+    Repair {
+        /// The indexes to repair [default: all that are online]
+        names: Vec<String>,
+    },
 }
 
 pub async fn run(command: IndexCommand, client: &ClientArgs, output: &mut Output<impl Write>) -> Result<(), CliError> {
-    if let IndexCommand::List = command {
-        return print(
-            client.connect()?.run(LIST, Default::default()).await?,
-            false,
-            output,
-            |_| (),
-        )
-        .await;
-    }
     let patient = ClientArgs {
         timeout_s: client.timeout_s.max(CHECK_WITHIN_S),
         ..client.clone()
     };
-    let (records, mut wrong) = (
-        patient
-            .connect()?
-            .run("CALL kotoba.checkIndexes()", Default::default())
-            .await?,
-        Vec::new(),
-    );
+    match command {
+        IndexCommand::List => {
+            let records = client.connect()?.run(LIST, Default::default()).await?;
+            print(records, false, output, |_| ()).await
+        }
+        IndexCommand::Check => check(&patient, output).await,
+        IndexCommand::Repair { names } => {
+            repair(&patient, names).await?;
+            check(&patient, output).await
+        }
+    }
+}
+
+async fn check(client: &ClientArgs, output: &mut Output<impl Write>) -> Result<(), CliError> {
+    let records = client.connect()?.run(CHECK, Default::default()).await?;
+    let mut wrong = Vec::new();
     let look = |row: &[Cell]| {
         if let [name, _, missing, surplus] = row
             && [missing, surplus].into_iter().any(|count| cell::field(count) != "0")
@@ -60,8 +69,26 @@ pub async fn run(command: IndexCommand, client: &ClientArgs, output: &mut Output
     match wrong.is_empty() {
         true => Ok(()),
         false => Err(CliError::Refused(format!(
-            "index entries differ from the graph in {}: drop each of these indexes and create it again",
+            "index entries differ from the graph in {}: run `kotoba index repair`, which works while clients read and write",
             wrong.join(", ")
         ))),
     }
+}
+
+async fn repair(client: &ClientArgs, mut names: Vec<String>) -> Result<(), CliError> {
+    let cluster = client.connect()?;
+    if names.is_empty() {
+        let mut records = cluster.run(ONLINE, Default::default()).await?;
+        while let Some(row) = records.next().await? {
+            names.extend(row.first().map(cell::field));
+        }
+    }
+    for (position, name) in names.iter().enumerate() {
+        eprintln!("kotoba: repairing {name:?} ({} of {})", position + 1, names.len());
+        let escaped = name.replace('\\', "\\\\").replace('\'', "\\'");
+        let statement = format!("CALL kotoba.repairIndex('{escaped}')");
+        let mut records = cluster.run(&statement, Default::default()).await?;
+        while records.next().await?.is_some() {}
+    }
+    Ok(())
 }

@@ -1,5 +1,7 @@
 //! `CALL { } IN TRANSACTIONS`. All rows are found first; then each batch reads at a snapshot of its own, and is committed.
 
+use kotoba_graph::id::EntityId;
+
 use super::context::{Context, lock};
 use super::evaluate::row_count;
 use super::join::until;
@@ -14,7 +16,10 @@ use crate::syntax::tree::OnError;
 pub enum BatchOutcome {
     Committed,
     /// It has lost to another transaction: the batch runs again.
-    Again,
+    Again {
+        /// The commit has found that this node, an end of a new relationship, no longer exists.
+        deleted_node: Option<EntityId>,
+    },
     /// Nothing of it was applied, for this reason.
     Failed(String),
 }
@@ -24,6 +29,11 @@ pub enum BatchOutcome {
 pub struct Exchange {
     pub wanted: Option<Step>,
     pub outcome: Option<BatchOutcome>,
+    /// Whether the statement has left its first snapshot. From then on, a row can hold an entity that no longer exists.
+    pub has_begun: bool,
+    /// See [`BatchOutcome::Again`]. A batch does not read the ends of its new relationships, because it would then conflict with
+    /// every update of them.
+    pub deleted_node: Option<EntityId>,
 }
 
 pub async fn run(context: &Context, batches: &Batches, rows: Vec<Row>) -> Result<Vec<Row>> {
@@ -33,6 +43,7 @@ pub async fn run(context: &Context, batches: &Batches, rows: Vec<Row>) -> Result
     }
     // What has found the rows is no part of any batch.
     end_transaction(context, batches, false).await?;
+    lock(&context.batch).has_begun = true;
     let (mut output, mut is_broken, mut charge) = (Vec::new(), false, context.meter.open());
     for batch in rows.chunks(size) {
         let outcome = match is_broken {
@@ -75,8 +86,10 @@ async fn run_one(context: &Context, batches: &Batches, rows: &[Row]) -> Result<O
             }
         };
         *lock(&context.counters) = counters;
-        if let BatchOutcome::Failed(message) = outcome {
-            return Ok(Err(message));
+        match outcome {
+            BatchOutcome::Failed(message) => return Ok(Err(message)),
+            BatchOutcome::Again { deleted_node } => lock(&context.batch).deleted_node = deleted_node,
+            BatchOutcome::Committed => {}
         }
     }
 }

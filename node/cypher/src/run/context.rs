@@ -1,6 +1,6 @@
 //! What all operators of one statement share: its memory, its fuel, its reads, and the graph as its transaction sees it.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::ops::Range;
 use std::sync::atomic::Ordering::Relaxed;
 use std::sync::atomic::{AtomicIsize, AtomicU64, AtomicUsize};
@@ -202,8 +202,19 @@ impl Context {
         Ok(record)
     }
 
+    /// Fails if this transaction has deleted the entity. One that [is gone](Self::is_gone) has no labels and no properties.
     pub async fn live_record(&self, entity: &Entity) -> Result<Bytes> {
-        self.record(entity).await?.ok_or_else(|| entity.is_deleted())
+        match self.record(entity).await? {
+            Some(record) => Ok(record),
+            None if self.is_gone(entity).await? => entity.encode(BTreeSet::new(), Properties::new()),
+            None => Err(entity.is_deleted()),
+        }
+    }
+
+    /// Whether an earlier batch of `IN TRANSACTIONS`, or another client, has deleted an entity since the statement found it.
+    pub async fn is_gone(&self, entity: &Entity) -> Result<bool> {
+        let has_batches = lock(&self.batch).has_begun;
+        Ok(has_batches && !self.is_deleted(entity) && self.record(entity).await?.is_none())
     }
 
     /// Whether the transaction has deleted an entity that it had found.

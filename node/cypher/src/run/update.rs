@@ -18,7 +18,7 @@ use super::join::{Boxed, join};
 use super::pipeline::Pipeline;
 use crate::changes::Entity;
 use crate::datum::{Datum, Edge, Kinds};
-use crate::error::{ErrorKind, Result, quoted};
+use crate::error::{Error, ErrorKind, Result, quoted};
 use crate::plan::{Assignment, Change, Column, Creation, Expr, Operator, Source, Update};
 use crate::syntax::tree::Direction;
 
@@ -171,11 +171,19 @@ pub async fn create_edge(
 fn end_of_new_edge(context: &Context, end: &Datum) -> Result<EntityId> {
     match end {
         Datum::Node(id) if context.is_deleted(&Entity::Node(*id)) => Err(Entity::Node(*id).is_deleted()),
+        Datum::Node(id) if lock(&context.batch).deleted_node == Some(*id) => Err(is_gone(*id)),
         Datum::Node(id) => Ok(*id),
         Datum::Null => Err(ErrorKind::Argument
             .error("a relationship cannot be created with null as its start or end node: filter out such rows first")),
         other => Err(other.mismatch("the end of a relationship", Kinds::NODE)),
     }
+}
+
+fn is_gone(node: EntityId) -> Error {
+    let id = node.to_short();
+    ErrorKind::EntityNotFound.error(format!(
+        "node {id} was deleted by an earlier batch or by another transaction"
+    ))
 }
 
 async fn new_properties(context: &Context, map: Option<&Expr>, row: &mut Row, merges: bool) -> Result<Properties> {
@@ -258,7 +266,11 @@ async fn assign(context: &Context, assignments: &[Assignment], rows: &mut [Row])
                 let values = assigned_values(context, change, row).await?;
                 let before = context.live_record(&entity).await?;
                 let after = changed(context, &entity, &before, change, values)?;
-                write(context, &entity, Some(before), after).await?;
+                if !context.is_gone(&entity).await? {
+                    write(context, &entity, Some(before), after).await?;
+                } else if matches!(change, Change::Labels { adds: true, .. }) {
+                    return Err(is_gone(entity.id()));
+                }
             }
         }
     }
@@ -342,25 +354,33 @@ fn changed(
 
 async fn delete(context: &Context, targets: &[Expr], detach: bool, rows: &mut [Row]) -> Result<()> {
     let values = join(rows.iter_mut().map(|row| evaluate_all(context, targets, row))).await?;
-    let mut nodes = BTreeSet::new();
+    let (mut nodes, mut edges) = (BTreeSet::new(), Vec::new());
     for value in values.into_iter().flatten() {
         match value {
             Datum::Null => {}
             Datum::Node(id) => drop(nodes.insert(id)),
-            Datum::Edge(edge) => delete_edge(context, edge)?,
+            Datum::Edge(edge) => edges.push(edge),
             Datum::Path(path) => {
                 nodes.extend(path.nodes());
-                path.edges
-                    .iter()
-                    .try_for_each(|edge| delete_edge(context, edge.clone()))?;
+                edges.extend(path.edges.iter().cloned());
             }
             other => return Err(other.mismatch("DELETE", Kinds::ENTITY | Kinds::PATH)),
         }
+    }
+    for batch in edges.chunks(context.batch_rows()) {
+        join(batch.iter().map(|edge| delete_edge_unless_gone(context, edge))).await?;
     }
     for batch in Vec::from_iter(nodes).chunks(context.batch_rows()) {
         join(batch.iter().map(|node| delete_node(context, *node, detach))).await?;
     }
     Ok(())
+}
+
+async fn delete_edge_unless_gone(context: &Context, edge: &Arc<Edge>) -> Result<()> {
+    match context.is_gone(&Entity::Edge(edge.clone())).await? {
+        true => Ok(()),
+        false => delete_edge(context, edge.clone()),
+    }
 }
 
 fn delete_edge(context: &Context, edge: Arc<Edge>) -> Result<()> {

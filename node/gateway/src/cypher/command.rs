@@ -1,8 +1,8 @@
-//! Statements that create and drop indexes and constraints, or wait for them. They take effect at once, and no rollback undoes them.
+//! Statements that create, drop, repair or wait for indexes and constraints. They take effect at once, and no rollback undoes them.
 
 use std::time::Duration;
 
-use kotoba_cypher::{Counters, SchemaCommand};
+use kotoba_cypher::{Counters, ErrorKind, SchemaCommand};
 use kotoba_graph::limits::shortened;
 use kotoba_graph::schema::{Definition, Refusal, Rule, Schema, State};
 use kotoba_state::meta::LEVEL_OF_INDEXES;
@@ -10,6 +10,7 @@ use tokio::time::Instant;
 
 use super::{Failure, code};
 use crate::Gateway;
+use crate::schema::Repaired;
 
 /// An index of a small graph is online when its statement returns; that of a large one is built meanwhile.
 const INDEX_WITHIN: Duration = Duration::from_secs(2);
@@ -47,6 +48,7 @@ impl Gateway {
                     .await?;
             }
             SchemaCommand::Await { name, within } => self.await_indexes(name.as_deref(), *within).await?,
+            SchemaCommand::Repair { name } => self.repair_index(name).await?,
         }
         Ok(counters)
     }
@@ -58,30 +60,27 @@ impl Gateway {
         definition: &Definition,
         if_not_exists: bool,
     ) -> Result<bool, Failure> {
-        let (name, is_new) =
-            match self.change_schema(|schema| schema.create(name, definition)).await? {
+        let create = |schema: &mut Schema| {
+            let (name, is_new) = match schema.create(name, definition) {
                 Ok(name) => (name, true),
                 Err(
                     Refusal::Equivalent { name } | Refusal::OtherName { name, .. } | Refusal::NameTaken { name, .. },
                 ) if if_not_exists => (name, false),
-                Err(refusal) => return Err(refusal.into()),
+                Err(refusal) => return Err(refusal),
             };
-        let is_constraint = definition.kind.is_constraint();
-        let settled = |schema: &Schema| match schema.named(&name) {
-            Some(rule) if is_pending(schema, rule) => None,
-            rule => Some(rule.map(|rule| rule.state.clone())),
+            let rule = schema.named(&name).expect("the rule was created or found above");
+            Ok((rule.id, is_new))
         };
+        let (id, is_new) = self.change_schema(create).await??;
+        let is_constraint = definition.kind.is_constraint();
         let within = if is_constraint { LONGEST_WAIT } else { INDEX_WITHIN };
-        match self.wait_for_schema(within, settled).await? {
+        match self.wait_for_schema(within, |schema| settled_state(schema, id)).await? {
             Some(Some(State::Online)) => Ok(is_new),
             _ if !is_constraint => Ok(is_new),
             Some(Some(State::Failed(reason))) => {
-                // Another client that has waited for it may have been first.
-                let _ = self.change_schema(|schema| schema.drop(&name, true)).await?;
-                Err(Failure::new(
-                    code::CONSTRAINT_CREATION_FAILED,
-                    format!("the constraint is not created: {reason}"),
-                ))
+                // If this fails, the builder drops the constraint a little later.
+                let _ = self.schemas.change(|schema| schema.drop_failed(id)).await;
+                Err(not_created(&reason))
             }
             Some(_) => Err(Failure::new(
                 code::CONSTRAINT_CREATION_FAILED,
@@ -92,33 +91,57 @@ impl Gateway {
     }
 
     async fn await_indexes(&self, name: Option<&str>, within: Duration) -> Result<(), Failure> {
+        let within = within.min(LONGEST_WAIT);
+        let Some(name) = name else {
+            self.refresh_schema().await?;
+            let all_settled =
+                |schema: &Schema| (!schema.rules.iter().any(|rule| is_pending(schema, rule))).then_some(());
+            return self
+                .wait_for_schema(within, all_settled)
+                .await?
+                .ok_or_else(still_building);
+        };
+        let id = self.find_rule(name).await?;
+        match self.wait_for_schema(within, |schema| settled_state(schema, id)).await? {
+            Some(Some(State::Failed(reason))) => Err(not_created(&reason)),
+            Some(_) => Ok(()),
+            None => Err(still_building()),
+        }
+    }
+
+    async fn repair_index(&self, name: &str) -> Result<(), Failure> {
+        let id = self.find_rule(name).await?;
+        let message = match self.repair_rule(id).await? {
+            Repaired::Whole => return Ok(()),
+            Repaired::NotOnline => format!(
+                "{:?} is not online: only a complete index can be repaired",
+                shortened(name)
+            ),
+            Repaired::Violated(violation) => {
+                let message = format!(
+                    "{violation}: correct the data, and then repair {:?} again",
+                    shortened(name)
+                );
+                return Err(Failure::new(ErrorKind::Constraint.code(), message));
+            }
+        };
+        Err(Failure::new(code::INDEX_NOT_FOUND, message))
+    }
+
+    /// Brings this member's copy of the schema up to date.
+    async fn refresh_schema(&self) -> Result<(), Failure> {
         if self.schemas.level() >= LEVEL_OF_INDEXES {
             self.schemas.change(|_| ()).await?;
         }
-        if let Some(name) = name
-            && self.schemas.get()?.newest.named(name).is_none()
-        {
-            return Err(Failure::new(
-                code::INDEX_NOT_FOUND,
-                format!("there is no index called {:?}", shortened(name)),
-            ));
-        }
-        let settled = |schema: &Schema| {
-            let mut awaited = schema
-                .rules
-                .iter()
-                .filter(|rule| name.is_none_or(|name| rule.name == name));
-            let failed = awaited.clone().find_map(|rule| match &rule.state {
-                State::Failed(reason) => Some(format!("{:?} has failed and must be dropped: {reason}", rule.name)),
-                _ => None,
-            });
-            (failed.is_some() || !awaited.any(|rule| is_pending(schema, rule))).then_some(failed)
-        };
-        match self.wait_for_schema(within.min(LONGEST_WAIT), settled).await? {
-            Some(None) => Ok(()),
-            Some(Some(failed)) => Err(Failure::new(code::CONSTRAINT_CREATION_FAILED, failed)),
-            None => Err(still_building()),
-        }
+        Ok(())
+    }
+
+    /// Returns the id of an index or a constraint.
+    async fn find_rule(&self, name: &str) -> Result<u32, Failure> {
+        self.refresh_schema().await?;
+        let id = self.schemas.get()?.newest.named(name).map(|rule| rule.id);
+        let missing = || format!("there is no index called {:?}", shortened(name));
+        id.ok_or_else(|| Failure::new(code::INDEX_NOT_FOUND, missing()))
     }
 
     async fn change_schema<T>(&self, change: impl FnMut(&mut Schema) -> T) -> Result<T, Failure> {
@@ -156,7 +179,24 @@ impl Gateway {
 
 /// A rule that has failed is enforced up to its fence.
 fn is_pending(schema: &Schema, rule: &Rule) -> bool {
-    matches!(rule.state, State::Building { .. }) || (rule.is_listed() && rule.since > schema.fenced)
+    match rule.state {
+        State::Building { .. } => true,
+        State::Online | State::Failed(_) => rule.since > schema.fenced,
+        State::Dropping | State::Removing { .. } => false,
+    }
+}
+
+/// Returns none while the rule is pending. After that it returns the state, which a removed rule does not have.
+fn settled_state(schema: &Schema, id: u32) -> Option<Option<State>> {
+    match schema.rule(id) {
+        Some(rule) if is_pending(schema, rule) => None,
+        rule => Some(rule.map(|rule| rule.state.clone())),
+    }
+}
+
+fn not_created(reason: &str) -> Failure {
+    let message = format!("the constraint is not created: {reason}");
+    Failure::new(code::CONSTRAINT_CREATION_FAILED, message)
 }
 
 fn still_building() -> Failure {

@@ -103,7 +103,7 @@ impl Session {
                 .try_acquire_owned()
                 .map_err(full)?,
         );
-        self.attempt = Some(Attempt::new(self.gateway.clone(), self.client, options));
+        self.attempt = Some(Attempt::new(self.gateway.clone(), self.client, options).explicit());
         Ok(())
     }
 
@@ -287,7 +287,7 @@ impl Session {
                 self.finish_statement(true).await?;
                 self.commit_attempt().await
             };
-            let Lost { failure, mut keys } = match at_front(&mut front, attempt).await {
+            let Lost { failure, mut keys, .. } = match at_front(&mut front, attempt).await {
                 Ok(bookmark) => {
                     self.last()?
                         .summary

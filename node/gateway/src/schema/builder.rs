@@ -3,6 +3,7 @@
 //! Every step can be repeated, and its transactions conflict with the next version's fence. So a new leader goes on where the
 //! catalogue says, and a deposed one does no harm.
 
+use std::collections::BTreeMap;
 use std::time::Duration;
 
 use kotoba_graph::id::Slot;
@@ -20,17 +21,21 @@ use crate::Gateway;
 const LOOK_EVERY: Duration = Duration::from_millis(500);
 /// After so long a rule's progress is stored, and the next rule has its turn.
 const TURN: Duration = Duration::from_millis(500);
-const SLOTS_AT_ONCE: u16 = 64;
+pub(super) const SLOTS_AT_ONCE: u16 = 64;
+/// A failed constraint is dropped after this time. Until then, a client that waits for it can read why it has failed.
+const KEEP_FAILED_FOR: Duration = Duration::from_secs(5);
 
 impl Gateway {
     /// Never returns.
     pub async fn build_indexes(&self) {
         let mut said = String::new();
+        let mut failed_since = BTreeMap::new();
         loop {
             let stepped = async {
                 let Decoded { revision, newest, .. } = self.schemas.get()?;
                 if self.schemas.meta.is_leader() {
                     self.step_schema(&newest).await?;
+                    self.drop_failed_constraints(&newest, &mut failed_since).await?;
                 }
                 Ok::<_, CommitError>(revision)
             };
@@ -66,6 +71,31 @@ impl Gateway {
                     name = rule.name,
                     is_online = *state == State::Online,
                     "an index or a constraint is built"
+                );
+            }
+        }
+        Ok(())
+    }
+
+    /// `failed_since` records when this member first saw each failed constraint.
+    async fn drop_failed_constraints(
+        &self,
+        schema: &Schema,
+        failed_since: &mut BTreeMap<u32, Instant>,
+    ) -> Result<(), CommitError> {
+        failed_since.retain(|id, _| schema.rule(*id).is_some());
+        // A restore reports the constraints that have failed when it ends.
+        if self.closed_because().is_some() {
+            return Ok(());
+        }
+        for rule in &schema.rules {
+            if let State::Failed(reason) = &rule.state
+                && failed_since.entry(rule.id).or_insert_with(Instant::now).elapsed() > KEEP_FAILED_FOR
+            {
+                self.schemas.change(|now| now.drop_failed(rule.id)).await?;
+                info!(
+                    name = rule.name,
+                    reason, "a constraint that could not be created is dropped"
                 );
             }
         }

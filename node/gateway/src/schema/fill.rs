@@ -1,4 +1,4 @@
-//! Writes the entries of what was there before an index, and deletes those of a dropped one, a page in each transaction.
+//! Writes the entries of what was there before an index, and deletes those that are dropped or wrong, a page in each transaction.
 //!
 //! A page needs no read set. A writer that changes an indexed value deletes the old entry, whether it is there or not, so the two
 //! conflict on that key; a writer that changes anything else is not in the way.
@@ -7,8 +7,8 @@ use std::collections::BTreeMap;
 use std::fmt::Display;
 
 use kotoba_graph::id::Slot;
-use kotoba_graph::key::index::entity_of;
-use kotoba_graph::read::{Answer, Read};
+use kotoba_graph::key::index::{entity_of, marker};
+use kotoba_graph::read::{Answer, Pair, Read};
 use kotoba_graph::schema::{Entry, Rule, Schema, Violation};
 use kotoba_state::ids::Timestamp;
 use kotoba_state::kv::{Key, Op};
@@ -38,7 +38,7 @@ impl Fill<'_> {
         let mut scans = vec![self.rule.subjects(first, last, PAGE_KEYS)];
         while let Some((_, found)) = self.next_page(&mut scans).await? {
             let mut gets = Vec::new();
-            for key in found {
+            for (key, _) in found {
                 gets.extend(self.rule.record_key(&key).map_err(broken)?.map(|key| Read::Get { key }));
             }
             let (mut parts, mut attempts) = (vec![gets], 1);
@@ -62,21 +62,73 @@ impl Fill<'_> {
     pub async fn remove(&self, first: Slot, last: Slot) -> Result<(), CommitError> {
         let mut scans = vec![self.rule.stored_entries(first, last, PAGE_KEYS)];
         while let Some((snapshot, entries)) = self.next_page(&mut scans).await? {
-            self.commit(snapshot, entries.into_iter().map(|key| (key, Op::Delete)).collect())
-                .await?;
+            let deletions = entries.into_iter().map(|(key, _)| (key.to_vec(), Op::Delete));
+            self.commit(snapshot, deletions.collect()).await?;
         }
         Ok(())
     }
 
-    async fn next_page(&self, scans: &mut Vec<Read>) -> Result<Option<(Timestamp, Vec<Key>)>, CommitError> {
+    /// Deletes the entries that their records do not have. The right entry of such a record is written in the same transaction,
+    /// so a search that found the record through a misplaced entry keeps finding it.
+    pub async fn remove_surplus(&self, first: Slot, last: Slot) -> Result<(), CommitError> {
+        let mut scans = vec![self.rule.stored_entries(first, last, PAGE_KEYS)];
+        while let Some((snapshot, page)) = self.next_page(&mut scans).await? {
+            let mut unread = Vec::new();
+            for (entry, value) in page {
+                unread.push((
+                    self.rule.record_of_entry(&entry, &value).map_err(broken)?,
+                    entry.to_vec(),
+                ));
+            }
+            let mut writes = BTreeMap::new();
+            while !unread.is_empty() {
+                let gets = unread.iter().map(|(key, _)| Read::Get { key: key.clone() });
+                let answers = self.read(snapshot, gets.collect()).await?.answers;
+                for ((key, stored), answer) in std::mem::take(&mut unread).into_iter().zip(answers) {
+                    if answer == Answer::Deferred {
+                        unread.push((key, stored));
+                        continue;
+                    }
+                    let right = match answer.into_value().map_err(broken)? {
+                        Some(record) => self.entry_of(&key, &record)?.unwrap_or_default(),
+                        None => None,
+                    };
+                    if right.as_ref().is_none_or(|right| right.key != stored) {
+                        writes.insert(stored, Op::Delete);
+                        writes.extend(right.map(|right| (right.key, Op::Put(right.value))));
+                    }
+                }
+            }
+            self.commit(snapshot, writes).await?;
+        }
+        Ok(())
+    }
+
+    /// Tells every partition that the index is complete.
+    pub async fn write_markers(&self) -> Result<(), CommitError> {
+        let slots = self.schema.first_slots().filter(|_| self.rule.is_searched());
+        let writes = slots
+            .map(|slot| (marker(slot, self.rule.id), Op::Put(Vec::new())))
+            .collect();
+        self.commit(self.coordinator.take_snapshot().await?, writes).await
+    }
+
+    /// Returns the entry that a record must have in this index, if any.
+    fn entry_of(&self, key: &[u8], record: &[u8]) -> Result<Result<Option<Entry>, Violation>, CommitError> {
+        let verdicts = self.schema.entries(key, record).map_err(broken)?;
+        let own = verdicts.into_iter().find(|(rule, _)| rule.id == self.rule.id);
+        Ok(own.map_or(Ok(None), |(_, entry)| entry))
+    }
+
+    async fn next_page(&self, scans: &mut Vec<Read>) -> Result<Option<(Timestamp, Vec<Pair>)>, CommitError> {
         let Some(scan) = scans.pop() else { return Ok(None) };
-        let (snapshot, mut keys) = (self.coordinator.take_snapshot().await?, Vec::new());
+        let (snapshot, mut page) = (self.coordinator.take_snapshot().await?, Vec::new());
         for answer in self.read(snapshot, vec![scan]).await?.answers {
             let (pairs, more) = answer.into_pairs().map_err(broken)?;
-            keys.extend(pairs.iter().map(|(key, _)| key.to_vec()));
+            page.extend(pairs);
             scans.extend(more);
         }
-        Ok(Some((snapshot, keys)))
+        Ok(Some((snapshot, page)))
     }
 
     async fn add_entries(&self, gets: &[Read]) -> Result<Added, CommitError> {
@@ -84,11 +136,9 @@ impl Fill<'_> {
         let StepAnswers { answers, deferred } = self.read(snapshot, gets.to_vec()).await?;
         for (key, answer) in gets.iter().filter_map(Read::single_key).zip(answers) {
             let Answer::Value(Some(record)) = answer else { continue };
-            let verdicts = self.schema.entries(key, &record).map_err(broken)?;
-            match verdicts.into_iter().find(|(rule, _)| rule.id == self.rule.id) {
-                Some((_, Ok(entry))) => entries.extend(entry),
-                Some((_, Err(violation))) => return Ok(Added::Broken(violation)),
-                None => {}
+            match self.entry_of(key, &record)? {
+                Ok(entry) => entries.extend(entry),
+                Err(violation) => return Ok(Added::Broken(violation)),
             }
         }
         let stored = self

@@ -2,6 +2,7 @@
 
 mod builder;
 mod fill;
+mod repair;
 
 use std::sync::{Arc, Mutex, PoisonError};
 use std::time::Duration;
@@ -13,6 +14,8 @@ use kotoba_graph::schema::Schema;
 use kotoba_state::meta::{Answer, Catalogue, Command, StoredSchema};
 use kotoba_transaction::{Coordinator, ReadError};
 use tokio::time::{Instant, timeout_at};
+
+pub use self::repair::Repaired;
 
 const CHANGE_WITHIN: Duration = Duration::from_secs(10);
 

@@ -2,7 +2,7 @@
 //!
 //! A value of a unique index is claimed by reading the range of its entries, so of two transactions that claim it one conflicts.
 
-use std::collections::{BTreeMap, VecDeque};
+use std::collections::{BTreeMap, BTreeSet, VecDeque};
 use std::mem;
 use std::sync::Arc;
 
@@ -26,6 +26,9 @@ pub struct Indexing {
     has_entries: bool,
     /// New entries of unique indexes, with the ids of their rules.
     claims: Vec<(u32, Entry)>,
+    /// The keys of claims that the transaction has checked already.
+    free: BTreeSet<Vec<u8>>,
+    stored_rival: Option<Vec<u8>>,
     waiting: VecDeque<(Wanted, Read)>,
     asked: Vec<(Wanted, Read)>,
 }
@@ -53,8 +56,20 @@ impl Indexing {
             stored,
             has_entries: false,
             claims: Vec::new(),
+            free: BTreeSet::new(),
+            stored_rival: None,
             asked: Vec::new(),
         }
+    }
+
+    /// Names entries whose rivals the transaction has read without finding any. They are not read again.
+    pub fn with_free_claims(self, free: BTreeSet<Vec<u8>>) -> Self {
+        Indexing { free, ..self }
+    }
+
+    /// After a violation, the key of the stored entry that holds the claimed value, if a stored entry was the cause.
+    pub fn stored_rival(&self) -> Option<&[u8]> {
+        self.stored_rival.as_deref()
     }
 
     /// As [`super::Batch::advance`].
@@ -114,7 +129,9 @@ impl Indexing {
             if let Some(rival) = claimed.insert(without_entity(&entry.key), &entry.key) {
                 return Err(self.taken(position, rival));
             }
-            self.waiting.push_back((Wanted::Rivals(position), entry.rivals()));
+            if !self.free.contains(&entry.key) {
+                self.waiting.push_back((Wanted::Rivals(position), entry.rivals()));
+            }
         }
         Ok(())
     }
@@ -128,7 +145,10 @@ impl Indexing {
             .iter()
             .find(|(key, _)| !self.mutation.writes.contains_key(key.as_ref()))
         {
-            Some((rival, _)) => Err(self.taken(claim, rival)),
+            Some((rival, _)) => {
+                self.stored_rival = Some(rival.to_vec());
+                Err(self.taken(claim, rival))
+            }
             None => Ok(()),
         }
     }

@@ -41,7 +41,7 @@ impl Schema {
         {
             return Err(Refusal::Invalid);
         }
-        let listed = || self.rules.iter().filter(|rule| rule.is_listed());
+        let listed = || self.rules.iter().filter(|rule| rule.is_enforced());
         if let Some(rule) = listed()
             .find(|rule| rule.name == name)
             .or_else(|| listed().find(|rule| rule.definition.serves_as(definition)))
@@ -90,7 +90,7 @@ impl Schema {
 
     pub fn drop(&mut self, name: &str, is_constraint: bool) -> Result<(), Refusal> {
         let is_it = |rule: &&Rule| {
-            rule.is_listed() && rule.name == name && rule.definition.kind.is_constraint() == is_constraint
+            rule.is_enforced() && rule.name == name && rule.definition.kind.is_constraint() == is_constraint
         };
         let name = shortened(name);
         let rule = self
@@ -100,6 +100,13 @@ impl Schema {
             .ok_or(Refusal::Missing { name, is_constraint })?;
         self.set_state(rule.id, State::Dropping);
         Ok(())
+    }
+
+    /// Drops a constraint whose build has failed. Does nothing if it was dropped already.
+    pub fn drop_failed(&mut self, id: u32) {
+        if self.rule(id).is_some_and(|rule| matches!(rule.state, State::Failed(_))) {
+            self.set_state(id, State::Dropping);
+        }
     }
 
     /// Progress within a state is no new version.

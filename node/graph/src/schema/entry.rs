@@ -2,7 +2,7 @@
 
 use super::{Rule, Schema};
 use crate::id::{EntityId, Slot};
-use crate::key::index::{Prefix, without_entity};
+use crate::key::index::{Prefix, entity_of, without_entity};
 use crate::key::{self, Key};
 use crate::limits::shortened;
 use crate::read::{self, Read, SlotScan};
@@ -169,8 +169,18 @@ impl Rule {
         Read::ScanSlots(SlotScan {
             first,
             last,
-            ..SlotScan::everywhere(self.prefix().range(&[]), limit, true)
+            ..SlotScan::everywhere(self.prefix().range(&[]), limit, false)
         })
+    }
+
+    /// Returns the key of the record that a stored entry points to.
+    pub fn record_of_entry(&self, entry: &[u8], value: &[u8]) -> Result<Vec<u8>, read::Error> {
+        let id = entity_of(entry)?;
+        if !self.definition.of_edges {
+            return Ok(key::node(id));
+        }
+        let locator = Locator::decode(value).map_err(|_| read::Error::foreign(entry))?;
+        Ok(locator.out_half(id))
     }
 
     fn subject(&self, id: EntityId) -> (String, String) {

@@ -68,7 +68,7 @@ pub enum State {
         next_slot: u16,
     },
     Online,
-    /// What was there before breaks it, for this reason.
+    /// What was there before breaks it, for this reason. It stays only until the clients that wait for it have read the reason.
     Failed(String),
     /// Writers keep its entries until its markers are gone: a reader may still use them.
     Dropping,
@@ -97,11 +97,7 @@ impl Kind {
 }
 
 impl Rule {
-    /// Users do not see one that is dropped.
-    pub fn is_listed(&self) -> bool {
-        matches!(self.state, State::Building { .. } | State::Online | State::Failed(_))
-    }
-
+    /// Users see only these rules, and only these rules occupy their names.
     pub fn is_enforced(&self) -> bool {
         matches!(self.state, State::Building { .. } | State::Online)
     }
@@ -139,9 +135,9 @@ impl Schema {
         self.rules.iter().find(|rule| rule.id == id)
     }
 
-    /// Of those that are listed.
+    /// Finds a rule that is enforced.
     pub fn named(&self, name: &str) -> Option<&Rule> {
-        self.rules.iter().find(|rule| rule.is_listed() && rule.name == name)
+        self.rules.iter().find(|rule| rule.is_enforced() && rule.name == name)
     }
 
     /// The rules of the newest version that is fenced. A writer that kept a new index sooner could write an entry that a writer

@@ -1,6 +1,5 @@
 //! Indexes and constraints on members: built beside writers, kept by both APIs, and taken up by a new leader.
 
-use std::collections::BTreeMap;
 use std::future::ready;
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::thread;
@@ -15,7 +14,7 @@ use crate::command::{ended, kotoba, stderr};
 use crate::graph::{create_edge, create_node, find_nodes, nodes, update_node};
 use crate::wait::{PATIENCE, run, until_count};
 
-const CHECK: &str = "CALL kotoba.checkIndexes() YIELD missing, surplus RETURN count(*), sum(missing), sum(surplus)";
+pub const CHECK: &str = "CALL kotoba.checkIndexes() YIELD missing, surplus RETURN count(*), sum(missing), sum(surplus)";
 
 #[test]
 fn rules_are_created_refused_and_dropped_in_the_words_of_neo4j() {
@@ -246,32 +245,5 @@ fn typed_requests_and_loads_keep_indexes_and_search_by_them() {
             (client.count(edges).await.unwrap(), bolt.query(CHECK).as_str()),
             (1, "3, 0, 0")
         );
-    });
-}
-
-#[test]
-fn batches_commit_one_by_one_and_only_outside_a_transaction() {
-    run(async {
-        let cluster = Cluster::of(1).await;
-        let mut bolt = Bolt::connect(cluster.bolt(1));
-        bolt.query("CREATE CONSTRAINT FOR (n:A) REQUIRE n.id IS UNIQUE");
-        let text = "UNWIND [1, 2, 3, 1, 4] AS id CALL (id) { CREATE (:A {id: id}) } IN TRANSACTIONS OF 2 ROWS";
-        let ids = "MATCH (n:A) RETURN n.id ORDER BY n.id";
-        bolt.begin();
-        assert_eq!(bolt.query(text), "TransactionStartFailed");
-        let failure = bolt.table(text, &BTreeMap::new()).unwrap_err();
-        assert!(
-            failure.message.contains("the batches before this one are committed"),
-            "{}",
-            failure.message
-        );
-        assert_eq!(bolt.query(ids), "1; 2");
-        assert_eq!(
-            bolt.query(&format!(
-                "{text} ON ERROR CONTINUE REPORT STATUS AS s RETURN count(s.errorMessage)"
-            )),
-            "4"
-        );
-        assert_eq!(bolt.query(ids), "1; 2; 4");
     });
 }

@@ -1,13 +1,16 @@
 //! Cypher on real members: over Bolt, over gRPC, and from the command line.
 
+mod batches;
 pub mod bolt;
 mod command;
 mod comparison;
 mod conformance;
+mod constraints;
 mod counts;
 mod differential;
 pub mod drivers;
 pub mod http;
+mod index_repair;
 mod indexes;
 mod oracle;
 mod protocol;

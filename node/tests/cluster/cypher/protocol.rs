@@ -116,7 +116,11 @@ fn behind_a_failure_all_is_ignored_until_a_reset_and_nothing_is_committed() {
                 map([("bookmarks", Value::List(vec!["kotoba:9000000000000000000".into()]))]),
                 "InvalidBookmark",
             ),
-            (ENDLESS, map([("tx_timeout", 50.into())]), "TransactionTimedOut"),
+            (
+                ENDLESS,
+                map([("tx_timeout", 50.into())]),
+                "TransactionTimedOutClientConfiguration",
+            ),
             ("RETURN $day", map([]), "ArgumentError"),
             ("RETURN range(1, 100000000)", map([]), "TransactionOutOfMemoryError"),
         ] {

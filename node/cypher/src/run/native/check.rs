@@ -23,11 +23,19 @@ pub async fn all(context: &Context) -> Result<Rows> {
                 count_entries(context, rule).await?,
                 look_for_entries(context, rule).await?,
             );
+            let missing = missing + count_missing_markers(context, rule).await?;
             let counts = [stored, missing, stored - found].map(Datum::Integer);
             rows.push([rule.name.as_str().into()].into_iter().chain(counts).collect());
         }
     }
     Ok(rows)
+}
+
+/// Without its marker, a partition answers a search by a scan.
+async fn count_missing_markers(context: &Context, rule: &Rule) -> Result<i64> {
+    let slots = Vec::from_iter(context.schema.first_slots());
+    let markers = join(slots.iter().map(|slot| context.get(key::index::marker(*slot, rule.id)))).await?;
+    Ok(markers.iter().filter(|marker| marker.is_none()).count() as i64)
 }
 
 async fn count_entries(context: &Context, rule: &Rule) -> Result<i64> {

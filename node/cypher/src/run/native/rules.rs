@@ -8,11 +8,10 @@ use crate::datum::{Datum, Map};
 
 pub fn indexes(schema: &Schema) -> Rows {
     let row = |rule: &Rule| {
-        let (state, percent, failure) = match &rule.state {
-            State::Failed(reason) => ("FAILED", 0.0, reason.as_str()),
-            State::Building { next_slot } => ("POPULATING", 100.0 * f64::from(*next_slot) / f64::from(SLOTS), ""),
-            _ if schema.is_usable(rule) => ("ONLINE", 100.0, ""),
-            _ => ("POPULATING", 100.0, ""),
+        let (state, percent) = match &rule.state {
+            State::Building { next_slot } => ("POPULATING", 100.0 * f64::from(*next_slot) / f64::from(SLOTS)),
+            _ if schema.is_usable(rule) => ("ONLINE", 100.0),
+            _ => ("POPULATING", 100.0),
         };
         let owner = if rule.definition.kind.is_constraint() {
             rule.name.as_str().into()
@@ -34,7 +33,7 @@ pub fn indexes(schema: &Schema) -> Rows {
             Datum::Null,
             Datum::Null,
             options(rule.definition.kind),
-            failure.into(),
+            "".into(),
             statement(rule).into(),
         ]);
         row
@@ -74,7 +73,7 @@ pub fn constraints(schema: &Schema) -> Rows {
 
 /// By name.
 fn listed(schema: &Schema) -> impl Iterator<Item = &Rule> {
-    let mut rules = Vec::from_iter(schema.rules.iter().filter(|rule| rule.is_listed()));
+    let mut rules = Vec::from_iter(schema.rules.iter().filter(|rule| rule.is_enforced()));
     rules.sort_by_key(|rule| &rule.name);
     rules.into_iter()
 }

@@ -51,6 +51,8 @@ impl Parser<'_> {
             self.wait(false)?
         } else if self.eat("CALL db . awaitIndex") {
             self.wait(true)?
+        } else if self.eat("CALL kotoba . repairIndex") {
+            self.repair()?
         } else {
             return Ok(None);
         }))
@@ -128,16 +130,30 @@ impl Parser<'_> {
             .ok_or_else(|| self.expected("UNIQUE, NODE KEY or NOT NULL"))
     }
 
-    fn wait(&mut self, is_named: bool) -> Result<SchemaCommand> {
-        let (at, arguments) = (
-            self.place(),
-            self.behind("(", |this| this.until(")", Self::expression))?,
-        );
+    /// An argument that is not a literal is returned as null.
+    fn literal_arguments(&mut self) -> Result<Vec<Value>> {
+        let arguments = self.behind("(", |this| this.until(")", Self::expression))?;
         let literals = arguments.iter().flatten().map(|argument| match &*argument.kind {
-            ExprKind::Literal(value) => value,
-            _ => &Value::Null,
+            ExprKind::Literal(value) => value.clone(),
+            _ => Value::Null,
         });
-        let (name, seconds) = match (is_named, Vec::from_iter(literals).as_slice()) {
+        Ok(literals.collect())
+    }
+
+    fn repair(&mut self) -> Result<SchemaCommand> {
+        let at = self.place();
+        match self.literal_arguments()?.as_slice() {
+            [Value::String(name)] => Ok(SchemaCommand::Repair { name: name.clone() }),
+            _ => {
+                let message = "write kotoba.repairIndex('name'), without parameters";
+                Err(Error::syntax(at.0, "InvalidArgumentType", message))
+            }
+        }
+    }
+
+    fn wait(&mut self, is_named: bool) -> Result<SchemaCommand> {
+        let at = self.place();
+        let (name, seconds) = match (is_named, self.literal_arguments()?.as_slice()) {
             (false, []) => (None, AWAIT_SECONDS),
             (false, [Value::Integer(seconds)]) => (None, *seconds),
             (true, [Value::String(name)]) => (Some(name.clone()), AWAIT_SECONDS),

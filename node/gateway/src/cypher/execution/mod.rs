@@ -3,21 +3,23 @@
 //! A statement begins on the runtime. Once it has worked for some milliseconds it takes its memory from the budget of long queries,
 //! and goes on where it was, on a thread of its own and in turns.
 
+mod constraints;
+
 use std::collections::{BTreeMap, BTreeSet};
 use std::mem;
 use std::sync::Arc;
 use std::time::{Duration, SystemTime};
 
 use kotoba_cypher::{BatchOutcome, Cell, Changes, Counters, Description, Environment, Plan, Run, Step, User};
-use kotoba_graph::id::Slot;
-use kotoba_graph::operation::{Mutation, Step as IndexingStep, Write};
+use kotoba_graph::id::{EntityId, Slot};
+use kotoba_graph::operation::Write;
 use kotoba_graph::read::{Answer, Read};
 use kotoba_graph::value::Value;
 use kotoba_proto::cluster::open_slot;
 use kotoba_state::ids::Timestamp;
 use kotoba_state::kv::Key;
 use kotoba_transaction::completion::run_to_completion;
-use kotoba_transaction::{Durability, LocalReads};
+use kotoba_transaction::{CommitError, Durability, LocalReads};
 use tokio::time::{Instant, sleep, timeout};
 
 use super::read_set::ReadSet;
@@ -59,12 +61,16 @@ pub struct Lost {
     pub failure: Failure,
     /// The stored keys that it would have changed.
     pub keys: BTreeSet<Key>,
+    /// A node that no longer exists, although a new relationship starts or ends there.
+    deleted_node: Option<EntityId>,
 }
 
 pub struct Attempt {
     gateway: Arc<Gateway>,
     client: ClientId,
     options: Options,
+    /// Whether the client has opened the transaction, and may run more statements before the commit.
+    is_explicit: bool,
     /// Since the epoch.
     began: Duration,
     opened: Instant,
@@ -100,6 +106,7 @@ impl Attempt {
             gateway,
             client,
             options,
+            is_explicit: false,
             began: now(),
             opened: Instant::now(),
             deadline: options.timeout.and_then(|timeout| Instant::now().checked_add(timeout)),
@@ -109,6 +116,11 @@ impl Attempt {
             changes_grant: None,
             running: None,
         })
+    }
+
+    pub fn explicit(mut self: Box<Self>) -> Box<Self> {
+        self.is_explicit = true;
+        self
     }
 
     pub fn start(&mut self, statement: Arc<Prepared>) -> Result<(), Failure> {
@@ -233,7 +245,7 @@ impl Attempt {
                 } => {
                     drop(turn);
                     let outcome = Box::pin(self.commit_batch(*changes, survives_failure)).await?;
-                    let has_ended = outcome != BatchOutcome::Again;
+                    let has_ended = !matches!(outcome, BatchOutcome::Again { .. });
                     run.committed(outcome);
                     if has_ended {
                         break Some(Progress::Batch);
@@ -244,6 +256,10 @@ impl Attempt {
                 Step::Done(counters) => {
                     let done = Progress::Done(counters, run.description());
                     (self.changes, self.running) = (run.into_changes(), None);
+                    drop(turn);
+                    if self.is_explicit {
+                        Box::pin(self.check_unique_values()).await?;
+                    }
                     return self.count_changes().map(|()| Some(done));
                 }
             }
@@ -368,27 +384,17 @@ impl Attempt {
                 self.options.reading.bookmark = bookmark;
                 Ok(BatchOutcome::Committed)
             }
-            Err(Lost { failure, .. }) if failure.code == code::OUTDATED => {
+            Err(Lost {
+                failure, deleted_node, ..
+            }) if failure.code == code::OUTDATED => {
                 self.gateway.outcomes().retried.inc();
                 sleep(LAST_PAUSE.mul_f64(rand::random::<f64>() / 4.0)).await;
-                Ok(BatchOutcome::Again)
+                Ok(BatchOutcome::Again { deleted_node })
             }
             Err(Lost { failure, .. }) if survives_failure && failure.code != code::UNKNOWN_OUTCOME => {
                 Ok(BatchOutcome::Failed(failure.message))
             }
             Err(Lost { failure, .. }) => Err(failure),
-        }
-    }
-
-    /// With the entries of indexes, and the version of the schema that they follow.
-    async fn mutation(&mut self) -> Result<(Mutation, u64), Failure> {
-        let schema = self.gateway.schemas.get()?.for_writers;
-        let (mut indexing, mut answers) = (mem::take(&mut self.changes).into_indexing(schema.clone())?, Vec::new());
-        loop {
-            match indexing.advance(answers)? {
-                IndexingStep::Read(reads) => answers = self.read(reads, false).await?,
-                IndexingStep::Done(mutation) => return Ok((mutation, schema.version)),
-            }
         }
     }
 
@@ -409,7 +415,7 @@ impl Attempt {
             place: None,
             schema_version,
         };
-        let (coordinator, (writes, ..)) = (&self.gateway.coordinator, to_write(mutation, commit));
+        let (coordinator, (writes, conditions, _)) = (&self.gateway.coordinator, to_write(mutation, commit));
         let committed = match self.snapshot {
             Some(snapshot) => {
                 let mut transaction = coordinator.resume(snapshot.at, mem::take(&mut self.read_set).into_spans());
@@ -421,6 +427,10 @@ impl Attempt {
             None => coordinator.commit_shared(writes, Durability::Quorum).await,
         };
         committed.map_err(|error| Lost {
+            deleted_node: match &error {
+                CommitError::ConditionFailed(key) => conditions.iter().find(|end| end.key == *key).map(|end| end.id),
+                _ => None,
+            },
             failure: error.into(),
             keys,
         })
@@ -429,14 +439,17 @@ impl Attempt {
 
 impl From<Failure> for Lost {
     fn from(failure: Failure) -> Self {
-        let keys = BTreeSet::new();
-        Lost { failure, keys }
+        Lost {
+            failure,
+            keys: BTreeSet::new(),
+            deleted_node: None,
+        }
     }
 }
 
 fn over_time() -> Failure {
     Failure::new(
-        code::TIMED_OUT,
+        code::CLIENT_TIMED_OUT,
         "the transaction took longer than the timeout that its client gave it",
     )
 }

@@ -1,5 +1,7 @@
 //! What a transaction has written so far. Its own reads look here before they look at the store, and its commit writes the difference.
 
+mod claims;
+
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
@@ -11,6 +13,7 @@ use kotoba_graph::record::{self, EdgeRecord, NodeRecord, RecordRef};
 use kotoba_graph::schema::Schema;
 use kotoba_graph::value::Properties;
 
+pub use self::claims::{Claim, Taken};
 use crate::datum::{Datum, Edge};
 use crate::error::{Error, ErrorKind, Result};
 
@@ -28,6 +31,10 @@ pub struct Changes {
     schema: Arc<Schema>,
     /// The entries that the current records here have in that schema, without their slots.
     entries: BTreeMap<Vec<u8>, Entity>,
+    /// The entities with unique values that were written since [`Changes::take_claims`] last ran.
+    unchecked: BTreeMap<EntityId, Entity>,
+    /// The keys of new unique entries whose values no stored entry has.
+    free_claims: BTreeSet<Vec<u8>>,
     bytes: usize,
 }
 
@@ -192,9 +199,13 @@ impl Changes {
         }
         // The records here were all encoded here.
         let entries = self.schema.entries(&entity.key(), record).unwrap_or_default();
-        for entry in entries.into_iter().filter_map(|(_, entry)| entry.ok().flatten()) {
+        for (rule, entry) in entries {
+            let Ok(Some(entry)) = entry else { continue };
             let key = key::index::without_slot(&entry.key);
             if adds {
+                if rule.definition.kind.is_unique() {
+                    self.unchecked.insert(entity.id(), entity.clone());
+                }
                 self.bytes += ENTRY_BYTES + key.len();
                 self.entries.insert(key.to_vec(), entity.clone());
             } else if self.entries.remove(key).is_some() {
@@ -300,7 +311,7 @@ impl Changes {
     }
 
     /// The machine that gives what the commit writes, under the newest schema.
-    pub fn into_indexing(self, schema: Arc<Schema>) -> Result<Indexing> {
+    pub fn into_indexing(mut self, schema: Arc<Schema>) -> Result<Indexing> {
         let read = |(entity, change): (Entity, &Change)| {
             Some((entity.key(), change.stored.clone().filter(|record| !record.is_empty())?))
         };
@@ -308,7 +319,8 @@ impl Changes {
             true => Stored::new(),
             false => self.all().filter_map(read).collect(),
         };
-        Ok(Indexing::new(schema, self.into_mutation()?, stored))
+        let free_claims = std::mem::take(&mut self.free_claims);
+        Ok(Indexing::new(schema, self.into_mutation()?, stored).with_free_claims(free_claims))
     }
 
     /// With the nodes that have to exist for it. What is as it was is not written.

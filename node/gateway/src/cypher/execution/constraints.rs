@@ -1,0 +1,72 @@
+//! Checks the constraints of a transaction, after each statement and at the commit.
+
+use std::mem;
+
+use kotoba_cypher::{Claim, Taken};
+use kotoba_graph::operation::{Error as GraphError, Mutation, Step};
+use kotoba_graph::read::{Answer, Read};
+use kotoba_transaction::ReadFrom;
+
+use super::{Attempt, SHORT_READ_BYTES};
+use crate::cypher::{Failure, code};
+
+const CLAIMS_PER_READ: usize = 1_024;
+
+impl Attempt {
+    /// Fails if the last statement has written a unique value that another entity has.
+    pub(super) async fn check_unique_values(&mut self) -> Result<(), Failure> {
+        let mut claims = self.changes.take_claims()?;
+        while !claims.is_empty() {
+            let asked = claims.split_off(claims.len().saturating_sub(CLAIMS_PER_READ));
+            let answers = self.read(asked.iter().map(Claim::rivals).collect(), false).await?;
+            for (claim, answer) in asked.into_iter().zip(answers) {
+                if answer == Answer::Deferred {
+                    claims.push(claim);
+                } else if let Some(Taken {
+                    violation,
+                    stored_entry,
+                }) = self.changes.check_claim(claim, answer)?
+                {
+                    self.confirm_holder(stored_entry).await?;
+                    return Err(GraphError::Constraint(violation).into());
+                }
+            }
+        }
+        Ok(())
+    }
+
+    /// Returns what the commit writes, including index entries, and the version of the schema that these follow.
+    pub(super) async fn mutation(&mut self) -> Result<(Mutation, u64), Failure> {
+        let schema = self.gateway.schemas.get()?.for_writers;
+        let mut indexing = mem::take(&mut self.changes).into_indexing(schema.clone())?;
+        let mut answers = Vec::new();
+        loop {
+            match indexing.advance(answers) {
+                Ok(Step::Read(reads)) => answers = self.read(reads, false).await?,
+                Ok(Step::Done(mutation)) => return Ok((mutation, schema.version)),
+                Err(error) => {
+                    if let Some(stored_entry) = indexing.stored_rival() {
+                        self.confirm_holder(stored_entry.to_vec()).await?;
+                    }
+                    return Err(error.into());
+                }
+            }
+        }
+    }
+
+    /// Drivers do not repeat a transaction after a violation. So a value that was freed after the snapshot gives a transient error.
+    async fn confirm_holder(&mut self, stored_entry: Vec<u8>) -> Result<(), Failure> {
+        let coordinator = &self.gateway.coordinator;
+        let now = coordinator.take_snapshot().await?;
+        let reads = vec![Read::Get { key: stored_entry }];
+        let answers = coordinator
+            .read_at(now, ReadFrom::Leaders, reads, SHORT_READ_BYTES)
+            .await?;
+        if answers == [Answer::Value(None)] {
+            let message =
+                "another transaction has freed a unique value that this transaction writes: run this transaction again";
+            return Err(Failure::new(code::OUTDATED, message));
+        }
+        Ok(())
+    }
+}

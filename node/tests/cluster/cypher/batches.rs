@@ -1,0 +1,104 @@
+//! `CALL { } IN TRANSACTIONS`: each batch commits by itself, and later batches see what earlier ones did.
+
+use std::collections::BTreeMap;
+
+use kotoba_graph::value::Value;
+
+use super::bolt::{Bolt, PULL, RUN, map};
+use crate::cluster::Cluster;
+use crate::wait::run;
+
+const PAIR: &str = "CREATE (:E {i: 1})-[:T {w: 1}]->(:E {i: 2})";
+
+/// A statement with two batches: the first one deletes the node `a`, and the second one runs the clause.
+fn after_a_deletion(clause: &str, ending: &str) -> String {
+    format!(
+        "MATCH (a:E {{i: 1}})-[r]->(b) UNWIND [1, 2] AS i CALL (a, r, b, i) {{
+           FOREACH (_ IN CASE i WHEN 1 THEN [1] END | DETACH DELETE a)
+           FOREACH (_ IN CASE i WHEN 2 THEN [1] END | {clause})
+         }} IN TRANSACTIONS OF 1 ROW {ending}"
+    )
+}
+
+#[test]
+fn batches_commit_one_by_one_and_only_outside_a_transaction() {
+    run(async {
+        let cluster = Cluster::of(1).await;
+        let mut bolt = Bolt::connect(cluster.bolt(1));
+        bolt.query("CREATE CONSTRAINT FOR (n:A) REQUIRE n.id IS UNIQUE");
+        let text = "UNWIND [1, 2, 3, 1, 4] AS id CALL (id) { CREATE (:A {id: id}) } IN TRANSACTIONS OF 2 ROWS";
+        let ids = "MATCH (n:A) RETURN n.id ORDER BY n.id";
+        bolt.begin();
+        assert_eq!(bolt.query(text), "TransactionStartFailed");
+        let failure = bolt.table(text, &BTreeMap::new()).unwrap_err();
+        assert!(
+            failure.message.contains("the batches before this one are committed"),
+            "{}",
+            failure.message
+        );
+        assert_eq!(bolt.query(ids), "1; 2");
+        assert_eq!(
+            bolt.query(&format!(
+                "{text} ON ERROR CONTINUE REPORT STATUS AS s RETURN count(s.errorMessage)"
+            )),
+            "4"
+        );
+        assert_eq!(bolt.query(ids), "1; 2; 4");
+    });
+}
+
+#[test]
+fn a_batch_that_needs_a_deleted_node_fails_at_once() {
+    run(async {
+        let cluster = Cluster::of(1).await;
+        let mut bolt = Bolt::connect(cluster.bolt(1));
+        let goes_on = "ON ERROR CONTINUE REPORT STATUS AS s RETURN s.committed";
+        for clause in ["CREATE (b)-[:R]->(a)", "MERGE (a)-[:R]->(b)", "SET a:Other"] {
+            for (ending, expected) in [(goes_on, "true; false"), ("", "EntityNotFound")] {
+                bolt.query("MATCH (n) DETACH DELETE n");
+                bolt.query(PAIR);
+                assert_eq!(bolt.query(&after_a_deletion(clause, ending)), expected, "{clause}");
+                assert_eq!(bolt.query("MATCH (n) RETURN n.i, COUNT { (n)--() }"), "2, 0");
+            }
+        }
+    });
+}
+
+#[test]
+fn a_batch_may_read_and_set_properties_of_what_an_earlier_batch_deleted() {
+    run(async {
+        let cluster = Cluster::of(1).await;
+        let mut bolt = Bolt::connect(cluster.bolt(1));
+        for clause in [
+            "SET a.x = 1",
+            "SET r += {x: 1}",
+            "REMOVE a.i, r.w",
+            "SET b.x = coalesce(a.i, r.w)",
+            "SET b.i = b.i + size(keys(a)) + size(labels(a))",
+        ] {
+            bolt.query("MATCH (n) DETACH DELETE n");
+            bolt.query(PAIR);
+            assert_eq!(bolt.query(&after_a_deletion(clause, "")), "", "{clause}");
+            let graph = "MATCH (n) RETURN n.i, n.x, COUNT { (n)--() }";
+            assert_eq!(bolt.query(graph), "2, null, 0", "{clause}");
+        }
+    });
+}
+
+#[test]
+fn a_relationship_that_two_batches_delete_is_counted_once() {
+    run(async {
+        let cluster = Cluster::of(1).await;
+        let mut bolt = Bolt::connect(cluster.bolt(1));
+        for subquery in ["(r) { DELETE r }", "(p) { DETACH DELETE p }"] {
+            bolt.query(PAIR);
+            let text = format!("MATCH p = ()-[r]-() CALL {subquery} IN TRANSACTIONS OF 1 ROW");
+            bolt.ask(RUN, &[text.as_str().into(), map([]), map([])]).unwrap();
+            let (_, summary) = bolt.ask(PULL, &[map([("n", (-1).into())])]).unwrap();
+            let Value::Map(counters) = &summary["stats"] else {
+                panic!("the summary has no counters: {summary:?}");
+            };
+            assert_eq!(counters["relationships-deleted"], 1.into(), "{subquery}");
+        }
+    });
+}

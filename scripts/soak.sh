@@ -3,7 +3,7 @@
 set -euo pipefail
 cd "$(dirname "$0")/.."
 
-parts=(model faults conformance oracle kubernetes oldest-kubernetes backups large-graph neighbours)
+parts=(model faults conformance oracle histories kubernetes oldest-kubernetes backups large-graph neighbours)
 
 soak_model() {
   model() {
@@ -33,6 +33,11 @@ soak_conformance() {
 
 soak_oracle() {
   ignored_tests --nocapture cypher::oracle::
+}
+
+soak_histories() {
+  scripts/build-release.sh bin kotoba
+  node/tests/histories/run.sh bin/kotoba --folder target/soak
 }
 
 kind_test() {

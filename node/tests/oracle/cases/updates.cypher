@@ -205,3 +205,9 @@ CREATE (:H) RETURN 1 AS x UNION CREATE (:H) RETURN 1 AS x
 CREATE (:I) FINISH
 MATCH (n:Absent) SET n.a = 1
 MATCH (n:Absent) SET n.a = 1 RETURN n
+
+// A subquery in MERGE, and writes to a node that the statement has deleted.
+UNWIND [1, 2] AS i MERGE (:A {c: COUNT { (:A) }})
+CREATE (n:B {a: 1}) DELETE n SET n.a = 2
+CREATE (n:B {a: 1}) DELETE n REMOVE n.a
+CREATE (n:B {a: 1}) DELETE n SET n:C

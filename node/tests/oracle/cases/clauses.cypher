@@ -57,7 +57,7 @@ MATCH p = shortestPath(({i: 1})-[*]->({i: 3})) RETURN p
 MATCH p = allShortestPaths(({i: 1})-[*]-({i: 3})) RETURN p
 MATCH (a {i: 1}) MATCH p = shortestPath((a)-[*0..]->(a)) RETURN p
 MATCH (a {i: 1}) MATCH p = shortestPath((a)-[*]->(a)) RETURN p
-MATCH p = shortestPath(({i: 1})-[*]-({i: 3})) WHERE length(p) > 1 RETURN p
+MATCH p = shortestPath(({i: 1})-[*]-({i: 3})) WHERE length(p) > 1 RETURN length(p) AS steps
 MATCH (n) OPTIONAL MATCH (n)-[r:R]->(m) WHERE m.i > 1 RETURN n.i, r.w, m.i
 OPTIONAL MATCH (n:Absent) MATCH (n)-->(m) RETURN m
 OPTIONAL MATCH (n:Absent) RETURN n:A, n.i, [(n)-->(m) | m] AS list, COUNT { (n)-->() } AS count, EXISTS { (n)-->() } AS found

@@ -3,7 +3,7 @@
 set -euo pipefail
 cd "$(dirname "$0")/.."
 
-parts=(model faults conformance oracle histories kubernetes oldest-kubernetes backups large-graph neighbours)
+parts=(model faults conformance oracle histories large-moves kubernetes oldest-kubernetes backups large-graph neighbours)
 
 soak_model() {
   model() {
@@ -20,7 +20,8 @@ ignored_tests() {
 }
 
 soak_faults() {
-  ignored_tests --test-threads=2 --skip conformance:: --skip cypher::oracle:: --skip the_data_of_a_release_is_made
+  ignored_tests --test-threads=2 --skip conformance:: --skip cypher::oracle:: --skip large_move:: \
+    --skip the_data_of_a_release_is_made
 }
 
 soak_conformance() {
@@ -38,6 +39,12 @@ soak_oracle() {
 soak_histories() {
   scripts/build-release.sh bin kotoba
   node/tests/histories/run.sh bin/kotoba --folder target/soak
+}
+
+# These tests are timed, so they run one after the other.
+soak_large-moves() {
+  scripts/build-release.sh bin kotoba
+  KOTOBA_BINARY=$PWD/bin/kotoba ignored_tests --nocapture --test-threads=1 large_move::
 }
 
 kind_test() {

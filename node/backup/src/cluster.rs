@@ -102,6 +102,7 @@ async fn open(calls: &BackupCalls, tag: &str, progress: &dyn Progress) -> Result
     Ok(Head {
         id: snapshot.backup_id,
         cluster_id: snapshot.cluster_id,
+        restored_from: Some(opened.restored_from_cluster_id).filter(|id| !id.is_empty()),
         tag: tag.to_owned(),
         time_ms: now.as_millisecond(),
         snapshot: snapshot.timestamp,

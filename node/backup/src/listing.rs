@@ -1,6 +1,6 @@
 //! The backups of a store, and which of them a command means.
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 
 use futures::{StreamExt, TryStreamExt, stream};
 use object_store::path::Path;
@@ -131,9 +131,10 @@ pub async fn choose(store: &Store, choice: &Choice) -> Result<Listed, Error> {
     let clusters = BTreeSet::from_iter(backups.iter().map(|backup| backup.cluster_id.as_str()));
     if clusters.len() > 1 {
         return Err(Error::Usage(format!(
-            "{} has backups of several clusters: name a backup with --backup, or with --of-cluster one of {}",
+            "{} has backups of several clusters: name a backup with --backup, or a cluster with --of-cluster; the newest \
+             backups are {}",
             store.url(),
-            Vec::from_iter(clusters).join(", ")
+            newest_of_each_cluster(&backups)
         )));
     }
     backups.pop().ok_or_else(|| {
@@ -145,4 +146,56 @@ pub async fn choose(store: &Store, choice: &Choice) -> Result<Listed, Error> {
             of.unwrap_or_default()
         ))
     })
+}
+
+/// Chooses as [`choose`] does, but refuses a cluster's latest backup if a cluster that descends from it has a newer one.
+///
+/// A restored cluster has a new id. Whoever restores a second time with the same command would get old data otherwise.
+pub async fn choose_to_restore(store: &Store, choice: &Choice) -> Result<Listed, Error> {
+    let chosen = choose(store, choice).await?;
+    let (None, Some(cluster_id), Some(head)) = (&choice.backup, &choice.cluster_id, chosen.head()) else {
+        return Ok(chosen);
+    };
+    // Credentials may be limited to the folder of one cluster.
+    let Ok(mut backups) = list(store, None).await else {
+        return Ok(chosen);
+    };
+    let descendants = descendants_of(cluster_id, &backups);
+    backups.retain(|backup| match &backup.state {
+        State::Complete(manifest) => {
+            descendants.contains(&manifest.head.cluster_id) && manifest.head.time_ms > head.time_ms
+        }
+        State::Unfinished(_) | State::Damaged | State::OfLaterRelease => false,
+    });
+    if backups.is_empty() {
+        return Ok(chosen);
+    }
+    Err(Error::Usage(format!(
+        "the latest backup of cluster {cluster_id} is {}, but clusters that were restored from it have newer backups: {}. \
+         Name one of those clusters with --of-cluster, or name the backup that you want with --backup",
+        chosen.id,
+        newest_of_each_cluster(&backups)
+    )))
+}
+
+fn descendants_of(cluster_id: &str, backups: &[Listed]) -> BTreeSet<String> {
+    let mut descendants = BTreeSet::new();
+    let mut parents = vec![cluster_id];
+    while let Some(parent) = parents.pop() {
+        for head in backups.iter().filter_map(Listed::head) {
+            if head.restored_from.as_deref() == Some(parent) && descendants.insert(head.cluster_id.clone()) {
+                parents.push(&head.cluster_id);
+            }
+        }
+    }
+    descendants
+}
+
+/// `backups` must be sorted with the oldest first.
+fn newest_of_each_cluster(backups: &[Listed]) -> String {
+    let newest = BTreeMap::from_iter(backups.iter().map(|backup| (&backup.cluster_id, &backup.id)));
+    let named = newest
+        .iter()
+        .map(|(cluster_id, id)| format!("{id} of cluster {cluster_id}"));
+    Vec::from_iter(named).join(", ")
 }

@@ -27,6 +27,9 @@ const TIME_IN_ID: &str = "%Y%m%dT%H%M%SZ";
 pub struct Head {
     pub id: String,
     pub cluster_id: String,
+    /// The cluster whose backup was restored into this one. Backups of earlier releases do not record it.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub restored_from: Option<String>,
     /// Only a command with the same tag goes on with this backup.
     pub tag: String,
     /// When the snapshot was taken, by the client's clock; milliseconds since the epoch.

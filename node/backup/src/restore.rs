@@ -14,9 +14,10 @@ use kotoba_state::kv::{LivePair, slot_of};
 use kotoba_state::placement::{MAX_PARTITIONS, SLOTS, partition_of_slot};
 use tokio::time::{Instant, sleep};
 
+use crate::listing::choose_to_restore;
 use crate::manifest::ObjectEntry;
 use crate::verify::{OBJECTS_AT_ONCE, blocks_of};
-use crate::{Choice, Error, Listed, Progress, Store, blocking, choose};
+use crate::{Choice, Error, Listed, Progress, Store, blocking};
 
 const LOOK_EVERY: Duration = Duration::from_millis(200);
 
@@ -41,7 +42,7 @@ pub async fn restore(
             done.message
         ));
     }
-    let backup = choose(store, choice).await?;
+    let backup = choose_to_restore(store, choice).await?;
     let manifest = backup.manifest(store)?;
     manifest.remarks.iter().for_each(|remark| progress.remark(remark));
     let calls = BackupCalls(cluster.clone());

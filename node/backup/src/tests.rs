@@ -20,6 +20,7 @@ use kotoba_state::store::MemoryStore;
 use tempfile::TempDir;
 
 use crate::create::{Source, Writer};
+use crate::listing::choose_to_restore;
 use crate::manifest::{self, Unreadable};
 use crate::*;
 
@@ -72,6 +73,7 @@ fn head(cluster_id: &str, days_ago: i64) -> Head {
     Head {
         id: Head::new_id(jiff::Timestamp::from_millisecond(time_ms).unwrap()),
         cluster_id: cluster_id.to_owned(),
+        restored_from: None,
         tag: String::new(),
         time_ms,
         snapshot: 9,
@@ -199,6 +201,31 @@ async fn among_several_clusters_none_is_guessed() {
     assert_eq!(chosen(None, Some("a/b c")).await, Some(other.id));
     assert_eq!(chosen(Some(&one.id), None).await.as_ref(), Some(&one.id));
     assert_eq!(chosen(Some(&one.id), Some("a/b c")).await, None);
+}
+
+#[tokio::test]
+async fn the_latest_backup_of_a_cluster_is_not_restored_if_a_descendant_has_a_newer_one() {
+    let (_folder, store) = store();
+    let descendant = |id, parent: &str, days_ago| Head {
+        restored_from: Some(parent.to_owned()),
+        ..head(id, days_ago)
+    };
+    let chosen = async |backup: Option<&str>, cluster_id: &str| {
+        let (backup, cluster_id) = (backup.map(str::to_owned), Some(cluster_id.to_owned()));
+        let chosen = choose_to_restore(&store, &Choice { backup, cluster_id }).await;
+        chosen.map(|backup| backup.id).map_err(|error| error.to_string())
+    };
+    let first = made(&store, head("first", 5)).await.id;
+    made(&store, head("unrelated", 0)).await;
+    made(&store, descendant("second", "first", 9)).await;
+    assert_eq!(chosen(None, "first").await.as_ref(), Ok(&first));
+
+    let newest = made(&store, descendant("third", "second", 1)).await.id;
+    let refusal = chosen(None, "first").await.unwrap_err();
+    assert!(refusal.contains(&format!("{newest} of cluster third")), "{refusal}");
+    assert!(!refusal.contains("unrelated"), "{refusal}");
+    assert_eq!(chosen(Some(&first), "first").await, Ok(first));
+    assert_eq!(chosen(None, "third").await, Ok(newest));
 }
 
 #[tokio::test]

@@ -8,7 +8,8 @@ use kotoba_proto::calls::CallChannel;
 use kotoba_proto::v1::admin_service_client::AdminServiceClient;
 use kotoba_proto::v1::{
     BootstrapRequest, BootstrapResponse, CancelDrainRequest, DrainRequest, FinishUpgradeRequest, MemberProgress,
-    RebalanceRequest, RebalanceResponse, RemoveMemberRequest, WhoAmIRequest, WhoAmIResponse,
+    RebalanceRequest, RebalanceResponse, RemoveMemberRequest, ScaleRequest, ScaleResponse, WhoAmIRequest,
+    WhoAmIResponse,
 };
 use tonic::{Response, Status};
 
@@ -43,6 +44,11 @@ impl Admin {
     pub(super) async fn rebalance(&self, request: RebalanceRequest) -> Result<RebalanceResponse, ClusterError> {
         let mut client = self.client.clone();
         self.within_deadline(client.rebalance(request)).await
+    }
+
+    pub(super) async fn scale(&self, request: ScaleRequest) -> Result<ScaleResponse, ClusterError> {
+        let mut client = self.client.clone();
+        self.within_deadline(client.scale(request)).await
     }
 
     pub(super) async fn finish_upgrade(&self) -> Result<(), ClusterError> {

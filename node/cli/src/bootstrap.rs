@@ -24,8 +24,7 @@ pub struct BootstrapArgs {
     /// Name of the new cluster; default: a random one
     #[arg(long)]
     cluster_id: Option<String>,
-    /// Number of replicas of each partition, which cannot be changed later; the default is 3, or the number of members
-    /// if there are fewer
+    /// Number of replicas of each partition; by default it follows the number of members, up to 3
     #[arg(long, default_value_t = 0, hide_default_value = true)]
     replication_factor: u32,
     /// Number of partitions, which cannot be changed later; the default is 16, or 64 for nine or more members

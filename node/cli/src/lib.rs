@@ -34,6 +34,7 @@ mod query;
 mod reader;
 mod rebalance;
 mod sample;
+mod scale;
 mod search;
 mod shell;
 mod status;
@@ -125,6 +126,7 @@ pub enum Command {
     #[command(subcommand)]
     Member(member::MemberCommand),
     Rebalance(rebalance::RebalanceArgs),
+    Scale(scale::ScaleArgs),
     #[command(subcommand)]
     Upgrade(upgrade::UpgradeCommand),
     #[command(subcommand)]
@@ -172,6 +174,7 @@ impl Command {
             Command::Bench(args) => bench::run(args, client, output).await,
             Command::Member(command) => member::run(command, client, output).await,
             Command::Rebalance(args) => rebalance::run(args, client, output).await,
+            Command::Scale(args) => scale::run(args, client, output).await,
             Command::Index(command) => query::index::run(command, client, output).await,
             Command::Upgrade(command) => upgrade::run(command, client, output).await,
             Command::Events(args) => events::run(args, client, output).await,

@@ -41,7 +41,7 @@ pub(super) async fn run(
     output: &mut Output<impl Write>,
 ) -> Result<(), CliError> {
     let moves = match args.wait {
-        true => until_balanced(&args, client, output).await?,
+        true => until_balanced(args.peer.as_deref(), client, output).await?,
         false => {
             let peer = match &args.peer {
                 Some(peer) => peer.clone(),
@@ -80,8 +80,8 @@ fn next(status: &GetStatusResponse) -> Next {
 
 /// Plans moves until none is left, also for members that join meanwhile; gives all that were planned. A member that is asked
 /// may go away meanwhile, and a new leader be needed; the moves go on.
-async fn until_balanced(
-    args: &RebalanceArgs,
+pub(super) async fn until_balanced(
+    peer: Option<&str>,
     client: &ClientArgs,
     output: &Output<impl Write>,
 ) -> Result<Vec<PlannedMove>, CliError> {
@@ -103,7 +103,7 @@ async fn until_balanced(
             }
             Next::AwaitMoves => balance_line(&status),
             Next::Plan => {
-                let peer = args.peer.clone().map_or_else(|| peer_to_ask(&status), Ok)?;
+                let peer = peer.map_or_else(|| peer_to_ask(&status), |peer| Ok(peer.to_owned()))?;
                 let request = RebalanceRequest { dry_run: false };
                 match Admin::new(&peer, client)?.rebalance(request).await {
                     Ok(plan) => moves.extend(plan.moves),

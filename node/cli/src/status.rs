@@ -118,10 +118,19 @@ fn members_line(status: &GetStatusResponse) -> String {
     )
 }
 
+fn is_factor_automatic(status: &GetStatusResponse) -> bool {
+    status.scale.is_some_and(|scale| scale.is_replication_factor_automatic)
+}
+
 fn replication_line(status: &GetStatusResponse) -> String {
     let stats = status.membership.unwrap_or_default();
+    let automatic = if is_factor_automatic(status) {
+        " (automatic)"
+    } else {
+        ""
+    };
     let shape = format!(
-        "{} partitions, {} replicas each",
+        "{} partitions, {} replicas each{automatic}",
         stats.partition_count, stats.replication_factor
     );
     let health = status.replication.clone().unwrap_or_default();
@@ -241,6 +250,7 @@ fn to_json(status: &GetStatusResponse) -> Value {
             "suspected_nodes": stats.suspected_nodes,
             "failed_nodes": stats.failed_nodes,
             "replication_factor": stats.replication_factor,
+            "is_replication_factor_automatic": is_factor_automatic(status),
             "partition_count": stats.partition_count,
         },
         "replication": {

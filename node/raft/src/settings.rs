@@ -6,8 +6,6 @@ use kotoba_state::ids::GroupId;
 pub use kotoba_state::machine::MAX_PROPOSAL_BYTES;
 use openraft::{Config, SnapshotPolicy};
 
-/// A snapshot of this age is given up: its pinned view costs disk at the sender all the while.
-const SNAPSHOT_TIMEOUT: Duration = Duration::from_secs(15 * 60);
 /// Calls that may wait for one group's core; beyond, callers wait in front of it.
 const CALL_QUEUE: u64 = 4_096;
 /// Entries in one replication request; bytes are bounded where they are read.
@@ -134,11 +132,11 @@ impl GroupSettings {
             heartbeat_min_interval: Some(millis(self.heartbeat_interval / 2)),
             election_timeout_min: millis(self.election_timeout_min),
             election_timeout_max: millis(self.election_timeout_max),
-            install_snapshot_timeout: millis(SNAPSHOT_TIMEOUT),
             max_payload_entries: MAX_REQUEST_ENTRIES,
             replication_lag_threshold: self.kept_entries + self.snapshot_every_entries,
             snapshot_policy: SnapshotPolicy::LogsSinceLast(self.snapshot_every_entries),
-            max_in_snapshot_log_to_keep: self.kept_entries,
+            // Only the log compactor purges, because openraft would purge what the receiver of a snapshot needs next.
+            max_in_snapshot_log_to_keep: u64::MAX,
             api_channel_size: Some(CALL_QUEUE),
             // Followers write while the leader does; its own copy counts for a majority only once it is durable (Raft
             // dissertation, 10.2.1). Measured: a tenth to a quarter more writes per second.

@@ -42,6 +42,10 @@ pub enum Refusal {
         "this cluster accepts {0} only over TLS: connect with https:// or neo4j+s://, and trust the cluster's ca.crt (--ca)"
     )]
     NoTls(&'static str),
+    #[error(
+        "this member requires TLS, so it accepts a bootstrap only over TLS: set KOTOBA_TLS_DIR to the member's tls.dir, or give --ca"
+    )]
+    BootstrapWithoutTls,
     #[error("{call} needs {}, which {user} does not have: log in as another user, or ask an admin", .need.in_words())]
     Role {
         user: String,
@@ -191,6 +195,9 @@ impl Caller {
         let is_private = self.connection.is_private();
         if self.client_tls == ClientTls::Required && !is_private {
             return Err(Refusal::NoTls("clients"));
+        }
+        if call == BOOTSTRAP && !self.connection.has_tls() && self.authorizer.process.members_require_tls() {
+            return Err(Refusal::BootstrapWithoutTls);
         }
         match self.login.clone() {
             Login::None => Ok(self.by_certificate(access, call)),

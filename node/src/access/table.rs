@@ -50,7 +50,7 @@ pub const STATEMENT: Call = call("Cypher", Need::Read);
 /// Over any protocol, where the plan writes or changes the schema.
 pub const WRITING_STATEMENT: Call = call("Cypher that writes", Need::Write);
 
-pub const GRPC: [Call; 50] = [
+pub const GRPC: [Call; 51] = [
     call("/kotoba.v1.ClusterService/ExecuteOperation", Need::Write),
     call("/kotoba.v1.ClusterService/ExecuteQuery", Need::Read),
     call("/kotoba.v1.ClusterService/GetHistory", Need::Read),
@@ -77,6 +77,7 @@ pub const GRPC: [Call; 50] = [
     call("/kotoba.v1.AdminService/WhoAmI", Need::Status),
     BOOTSTRAP,
     call("/kotoba.v1.AdminService/Rebalance", Need::Admin),
+    call("/kotoba.v1.AdminService/Scale", Need::Admin),
     call("/kotoba.v1.AdminService/Drain", Need::Admin),
     call("/kotoba.v1.AdminService/CancelDrain", Need::Admin),
     call("/kotoba.v1.AdminService/RemoveMember", Need::Admin),

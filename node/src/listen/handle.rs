@@ -57,7 +57,11 @@ impl ConnectionHandle {
 
     /// No other machine can read it.
     pub fn is_private(&self) -> bool {
-        self.tls.get().is_some() || self.remote.is_loopback()
+        self.has_tls() || self.remote.is_loopback()
+    }
+
+    pub fn has_tls(&self) -> bool {
+        self.tls.get().is_some()
     }
 
     pub fn has_login(&self, digest: blake3::Hash) -> bool {

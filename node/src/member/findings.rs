@@ -9,9 +9,11 @@ use kotoba_gateway::admission::Admission;
 use kotoba_proto::v1::admin_service_client::AdminServiceClient;
 use kotoba_proto::v1::restore_status::State;
 use kotoba_proto::v1::{
-    CheckHealthResponse, GetStatusResponse, MemberHealth, MemberState, MemberStatus, PartitionStatus, WhoAmIRequest,
+    CheckHealthResponse, GetStatusResponse, MemberHealth, MemberState, MemberStatus, PartitionStatus, ReplicaRole,
+    WhoAmIRequest,
 };
 use kotoba_state::ids::MemberId;
+use kotoba_state::meta::SAFE_REPLICATION_FACTOR;
 use kotoba_state::meta::driver::zones_to_even_out;
 
 use super::Process;
@@ -63,8 +65,8 @@ fn judge(status: &GetStatusResponse, refused: &Refused) -> CheckHealthResponse {
     let members = status.members.iter();
     findings.extend(members.flat_map(|member| of_member(status, member, refused)));
     findings.extend(status.partitions.iter().flat_map(of_partition));
-    match replication.quorum_critical_partitions.len() {
-        0 => {}
+    match degraded_critical_partitions(status) {
+        0 => findings.extend(of_missing_copies(status)),
         count => findings.push(format!(
             "{count} partitions would stop with one more loss: {}",
             what_to_do_first(status)
@@ -75,11 +77,74 @@ fn judge(status: &GetStatusResponse, refused: &Refused) -> CheckHealthResponse {
     let is_spreading = crowded.is_some() && status.version == env!("CARGO_PKG_VERSION");
     let is_healthy = replication.is_healthy && status.linearizable && findings.is_empty() && !is_spreading;
     findings.extend(crowded);
+    findings.extend(of_redundancy(status));
     CheckHealthResponse {
         is_healthy,
         failed_nodes_count: replication.failed_nodes_count,
         findings,
     }
+}
+
+/// Counts the partitions that would stop with one more loss, except those that have all the copies that were asked for.
+fn degraded_critical_partitions(status: &GetStatusResponse) -> usize {
+    let factor = status.membership.unwrap_or_default().replication_factor;
+    let is_complete = |id: &u32| {
+        let mut partitions = status.partitions.iter();
+        partitions.any(|partition| partition.id == *id && partition.voters_in_sync >= factor)
+    };
+    let critical = status
+        .replication
+        .iter()
+        .flat_map(|health| &health.quorum_critical_partitions);
+    critical.filter(|id| !is_complete(id)).count()
+}
+
+/// Explains partitions that have fewer voters than the replication factor asks for.
+fn of_missing_copies(status: &GetStatusResponse) -> Option<String> {
+    let factor = status.membership.unwrap_or_default().replication_factor as usize;
+    let lacks_copies = |partition: &&PartitionStatus| {
+        let replicas = partition.replicas.iter();
+        replicas.filter(|replica| replica.role() == ReplicaRole::Voter).count() < factor
+    };
+    let count = status.partitions.iter().filter(lacks_copies).count();
+    let what_to_do = match (staying_members(status) < factor, &status.scale) {
+        (true, _) => format!("add members until there are {factor}"),
+        (false, None) if status.moves.is_empty() => "run `kotoba rebalance`".to_owned(),
+        (false, _) => "`kotoba rebalance --wait` shows how the copies are added".to_owned(),
+    };
+    (count > 0).then(|| format!("{count} partitions have fewer than {factor} copies: {what_to_do}"))
+}
+
+/// Gives advice to a cluster that has too few copies to survive the loss of a member. Such a cluster is still healthy.
+fn of_redundancy(status: &GetStatusResponse) -> Option<String> {
+    let risk = match status.membership?.replication_factor {
+        1 => "every partition has one copy, so the loss of a member's disk loses data",
+        2 => "every partition has two copies, so the cluster stops serving when a member is lost",
+        _ => return None,
+    };
+    let lacks_members = staying_members(status) < SAFE_REPLICATION_FACTOR as usize;
+    let steps = [
+        (status.scale.is_none(), "finish the upgrade"),
+        (lacks_members, "add members until there are three"),
+        (
+            !status.scale.is_some_and(|scale| scale.is_replication_factor_automatic),
+            "run `kotoba scale --replication-factor auto`",
+        ),
+    ];
+    let steps: Vec<&str> = steps
+        .iter()
+        .filter(|(is_due, _)| *is_due)
+        .map(|(_, step)| *step)
+        .collect();
+    Some(match steps.is_empty() {
+        true => format!("{risk}: a third copy is added once three members are alive"),
+        false => format!("{risk}: {}", steps.join(", then ")),
+    })
+}
+
+fn staying_members(status: &GetStatusResponse) -> usize {
+    let stays = |member: &&MemberStatus| matches!(member.state(), MemberState::Joining | MemberState::Active);
+    status.members.iter().filter(stays).count()
 }
 
 /// Reports voters of the meta group that could be spread more evenly over the zones.

@@ -12,7 +12,7 @@ use kotoba_cluster::peers::clients::client_at;
 use kotoba_cluster::peers::level::readable_level;
 use kotoba_proto::v1::AssignRequest;
 use kotoba_state::ids::{MemberId, ReplicaId};
-use kotoba_state::meta::{Answer, Command, FirstMember, LEVEL};
+use kotoba_state::meta::{Answer, Command, FirstMember, LEVEL, LEVEL_OF_SCALING, SAFE_REPLICATION_FACTOR, Scale};
 use kotoba_state::placement::{Candidate, choose_voters};
 use kotoba_tls::Connector;
 use tokio::time::{Instant, sleep};
@@ -34,7 +34,6 @@ const META_VOTERS_LARGE: usize = 5;
 const LARGE_CLUSTER: usize = 9;
 const PARTITIONS: u32 = 16;
 const PARTITIONS_LARGE: u32 = 64;
-const REPLICATION_FACTOR: u32 = 3;
 const MAX_PARALLEL_MOVES: u32 = 2;
 
 /// What Bootstrap was given; zeros stand for defaults.
@@ -129,7 +128,7 @@ fn plan(disk_id: &str, request: FoundingRequest) -> Result<Plan, FoundError> {
     let command = Command::Found {
         cluster_id: request.cluster_id.clone(),
         members: members.clone(),
-        replication_factor: or(request.replication_factor, REPLICATION_FACTOR.min(most)),
+        replication_factor: or(request.replication_factor, SAFE_REPLICATION_FACTOR.min(most)),
         partition_count: or(
             request.partition_count,
             if large { PARTITIONS_LARGE } else { PARTITIONS },
@@ -151,6 +150,7 @@ fn plan(disk_id: &str, request: FoundingRequest) -> Result<Plan, FoundError> {
         meta_voters: voters.map(|(at, _)| (ReplicaId(id(at)), MemberId(id(at)))).collect(),
         command,
         level: 0,
+        is_factor_automatic: request.replication_factor == 0,
     };
     let others = members
         .iter()
@@ -279,7 +279,13 @@ async fn try_finish(running: &MemberRuntime, founding: &Founding) -> Result<(), 
             .meta_client
             .propose(&Command::RaiseLevel { level, fenced }, ASSIGN_TIMEOUT)
             .await;
-        raised.map_err(|error| error.to_string())?;
+        if raised.map_err(|error| error.to_string())? == Answer::Done && level >= LEVEL_OF_SCALING {
+            let scale = Command::InitializeScale(Scale {
+                is_factor_automatic: founding.is_factor_automatic,
+            });
+            let initialized = running.meta_client.propose(&scale, ASSIGN_TIMEOUT).await;
+            initialized.map_err(|error| error.to_string())?;
+        }
     }
     Ok(())
 }

@@ -104,6 +104,9 @@ pub struct Founding {
     /// All first members have written the fence of this format level.
     #[serde(default)]
     pub level: u32,
+    /// The request named no replication factor.
+    #[serde(default)]
+    pub is_factor_automatic: bool,
 }
 
 /// The identity of this disk; the file behind it is written before a change is seen here.

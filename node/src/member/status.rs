@@ -6,15 +6,18 @@ use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use kotoba_cluster::catalogue::driver::Observation;
+use kotoba_cluster::catalogue::planner::Planner;
 use kotoba_proto::calls::CallChannel;
 use kotoba_proto::v1::peer_service_client::PeerServiceClient;
 use kotoba_proto::v1::{
     self, ClusterStats, GetStatusResponse, LeaderStatusRequest, MemberHealth, MemberStatus, MoveStatus,
-    PartitionStatus, RebalanceStatus, ReplicaStatus, ReplicationHealth,
+    PartitionStatus, RebalanceStatus, ReplicaStatus, ReplicationHealth, ScaleStatus,
 };
 use kotoba_state::ids::{MemberId, PartitionId};
 use kotoba_state::meta::driver::{LeaderView, Observed, is_drained, upgrade, why_member_waits, why_not_begin};
-use kotoba_state::meta::{Catalogue, Health, Member, MemberState, Move, MoveStep, Partition, ReplicaRole};
+use kotoba_state::meta::{
+    Catalogue, Health, LEVEL_OF_SCALING, Member, MemberState, Move, MoveStep, Partition, ReplicaRole,
+};
 
 use crate::member::runtime::MemberRuntime;
 
@@ -112,13 +115,16 @@ fn build(
             .values()
             .map(|row| move_status(row, &catalogue, observed))
             .collect(),
-        rebalance: Some(rebalance(&catalogue, observed)),
+        rebalance: Some(rebalance(&catalogue, &running.catalogue.planner, observed)),
         linearizable: false,
         version: env!("CARGO_PKG_VERSION").to_owned(),
         meta_membership_log_id: String::new(),
         upgrade: None,
         security: Some(super::security::status(&catalogue.access, running.anonymous)),
         restore: catalogue.restore.as_ref().map(super::restore::status),
+        scale: (catalogue.level >= LEVEL_OF_SCALING).then(|| ScaleStatus {
+            is_replication_factor_automatic: catalogue.is_factor_automatic(),
+        }),
     }
 }
 
@@ -188,12 +194,16 @@ fn in_sync(view: &LeaderView) -> usize {
 fn move_status(row: &Move, catalogue: &Catalogue, observed: &Observed) -> MoveStatus {
     let view = observed.get(&row.partition).and_then(Option::as_ref);
     let lag = row.replica.and_then(|replica| view?.lag(replica));
+    let backlog = row.replica.zip(view).map(|(replica, view)| view.backlog(replica));
+    let needs_snapshot = backlog.is_some_and(|backlog| backlog.lag_bytes == u64::MAX);
     let step = match row.step {
         MoveStep::Planned => match why_not_begin(catalogue, row, view) {
             None => "waits for its turn".to_owned(),
             Some(reason) => format!("waits: {reason}"),
         },
+        MoveStep::Learning if row.to.is_none() => "dropping the replica".to_owned(),
         MoveStep::Learning => match lag {
+            _ if needs_snapshot => "copying a snapshot to the new replica".to_owned(),
             None => "starting the new replica".to_owned(),
             Some(0) => "promoting the new replica".to_owned(),
             Some(entries) => format!("catching up, {entries} entries behind"),
@@ -209,7 +219,7 @@ fn move_status(row: &Move, catalogue: &Catalogue, observed: &Observed) -> MoveSt
     }
 }
 
-fn rebalance(catalogue: &Catalogue, observed: &Observed) -> RebalanceStatus {
+fn rebalance(catalogue: &Catalogue, planner: &Planner, observed: &Observed) -> RebalanceStatus {
     let planned: Vec<&Move> = catalogue
         .moves
         .values()
@@ -219,12 +229,11 @@ fn rebalance(catalogue: &Catalogue, observed: &Observed) -> RebalanceStatus {
         let view = observed.get(&row.partition).and_then(Option::as_ref);
         why_not_begin(catalogue, row, view)
     });
-    let beyond = catalogue.replacements().len();
     RebalanceStatus {
-        balanced: catalogue.is_balanced(),
+        balanced: planner.is_balanced(catalogue),
         moves_open: count(catalogue.moves.len()),
         moves_planned: count(if catalogue.moves.is_empty() {
-            beyond
+            planner.replacements(catalogue).len()
         } else {
             planned.len()
         }),

@@ -12,7 +12,7 @@ use crate::member::status;
 pub(super) fn register(registry: &mut Registry, running: &MemberRuntime) {
     let catalogue = running.catalogue.get();
     members(registry, &catalogue);
-    moves(registry, &catalogue);
+    moves(registry, &catalogue, running.catalogue.planner.is_balanced(&catalogue));
     let replicas = running.partitions.all().len();
     gauge(
         registry,
@@ -98,7 +98,7 @@ fn members(registry: &mut Registry, catalogue: &Catalogue) {
     );
 }
 
-fn moves(registry: &mut Registry, catalogue: &Catalogue) {
+fn moves(registry: &mut Registry, catalogue: &Catalogue, is_balanced: bool) {
     let under_way = catalogue
         .moves
         .values()
@@ -118,7 +118,7 @@ fn moves(registry: &mut Registry, catalogue: &Catalogue) {
         (
             "balanced",
             "1 if all replicas are on the members that the placement assigns them to, otherwise 0",
-            usize::from(catalogue.is_balanced()),
+            usize::from(is_balanced),
         ),
     ];
     for (name, help, value) in rows {

@@ -166,6 +166,7 @@ mod tests {
         let progress = |matched_index, silent_ms| ReplicaProgress {
             matched_index,
             silent_ms,
+            lag_bytes: 0,
         };
         GroupObservation {
             group: GroupId::Meta,
@@ -174,6 +175,7 @@ mod tests {
             term: 2,
             leading_ms: Some(9_000),
             last_log_index: 100,
+            unapplied_bytes: 0,
             applied: 100,
             durable_applied: 90,
             purged_index: 0,

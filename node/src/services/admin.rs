@@ -1,4 +1,4 @@
-//! What an operator or a person at the shell asks of one process: its identity, founding, rebalancing, members that leave.
+//! What an operator or a person at the shell asks of one process: its identity, founding, scaling, rebalancing, members that leave.
 
 use std::sync::Arc;
 use std::time::Duration;
@@ -6,13 +6,14 @@ use std::time::Duration;
 use kotoba_proto::error::status;
 use kotoba_proto::v1::admin_service_server::AdminService;
 use kotoba_proto::v1::error_detail::Kind;
+use kotoba_proto::v1::scale_request::ReplicationFactor as Requested;
 use kotoba_proto::v1::{
     Assignment, BootstrapRequest, BootstrapResponse, CancelDrainRequest, CancelDrainResponse, DrainRequest,
     DrainResponse, FinishUpgradeRequest, FinishUpgradeResponse, PlannedMove, RebalanceRequest, RebalanceResponse,
-    RemoveMemberRequest, RemoveMemberResponse, WhoAmIRequest, WhoAmIResponse,
+    RemoveMemberRequest, RemoveMemberResponse, ScaleRequest, ScaleResponse, WhoAmIRequest, WhoAmIResponse,
 };
 use kotoba_state::ids::MemberId;
-use kotoba_state::meta::{Answer, Command, FirstMember, LEVEL};
+use kotoba_state::meta::{Answer, Command, FirstMember, LEVEL, LEVEL_OF_SCALING, ReplicationFactor};
 use tonic::{Request, Response, Status};
 
 use crate::member::runtime::MemberRuntime;
@@ -21,6 +22,8 @@ use crate::services::client::not_running;
 use crate::services::leaving;
 
 const PLAN_TIMEOUT: Duration = Duration::from_secs(10);
+/// A plan is refused if a member has joined or left since this member's catalogue was read. The next attempt sees that change.
+const PLAN_ATTEMPTS: usize = 3;
 
 /// The admin service on the peer port.
 #[derive(Clone)]
@@ -65,24 +68,33 @@ impl AdminService for AdminEndpoint {
     async fn rebalance(&self, request: Request<RebalanceRequest>) -> Result<Response<RebalanceResponse>, Status> {
         let running = self.process.running().ok_or_else(|| not_running(&self.process))?;
         if request.into_inner().dry_run {
-            let replacements = running.catalogue.get().replacements();
+            let replacements = running.catalogue.planner.replacements(&running.catalogue.get());
             let moves = replacements
                 .into_iter()
                 .map(|replacement| planned(replacement.partition.0, replacement.from, replacement.to));
             return Ok(Response::new(RebalanceResponse { moves: moves.collect() }));
         }
-        let command = Command::PlanRebalance {
-            now_ms: self.process.config.clock.now_ms(),
+        let moves = plan_rebalance(&running, self.process.config.clock.now_ms()).await?;
+        Ok(Response::new(RebalanceResponse { moves }))
+    }
+
+    async fn scale(&self, request: Request<ScaleRequest>) -> Result<Response<ScaleResponse>, Status> {
+        let running = self.process.running().ok_or_else(|| not_running(&self.process))?;
+        let replication_factor = match request.into_inner().replication_factor {
+            Some(Requested::FixedReplicationFactor(factor)) => ReplicationFactor::Fixed(factor),
+            Some(Requested::AutomaticReplicationFactor(_)) => ReplicationFactor::Automatic,
+            None => return Err(status(Kind::Invalid, "the request names no replication factor")),
         };
-        match running.meta_client.propose(&command, PLAN_TIMEOUT).await {
-            Ok(Answer::Planned { moves, .. }) => {
-                let moves = moves.into_iter().map(|row| planned(row.partition.0, row.from, row.to));
-                Ok(Response::new(RebalanceResponse { moves: moves.collect() }))
-            }
-            Ok(Answer::Refused(reason)) => Err(status(Kind::Refused, reason)),
-            Ok(other) => Err(Status::internal(format!("the plan was answered {other:?}"))),
-            Err(error) => Err(status(Kind::NoLeader, error.to_string())),
+        if running.catalogue.get().level < LEVEL_OF_SCALING {
+            return Err(status(
+                Kind::Refused,
+                "the replication factor can be changed only after the upgrade is finished: see `kotoba upgrade status`",
+            ));
         }
+        leaving::propose(&running, &Command::SetScale { replication_factor }).await?;
+        Ok(Response::new(ScaleResponse {
+            replication_factor: running.catalogue.get().replication_factor(),
+        }))
     }
 
     async fn finish_upgrade(
@@ -127,6 +139,26 @@ impl AdminEndpoint {
         let running = self.process.running().ok_or_else(|| not_running(&self.process))?;
         Ok((running, MemberId(member_id)))
     }
+}
+
+async fn plan_rebalance(running: &MemberRuntime, now_ms: u64) -> Result<Vec<PlannedMove>, Status> {
+    let mut refusal = String::new();
+    for _ in 0..PLAN_ATTEMPTS {
+        let (planner, catalogue) = (&running.catalogue.planner, running.catalogue.get());
+        let command = planner
+            .with_placement(&catalogue, Command::PlanRebalance { now_ms })
+            .await;
+        match running.meta_client.propose(&command, PLAN_TIMEOUT).await {
+            Ok(Answer::Planned { moves, .. }) => {
+                let moves = moves.into_iter().map(|row| planned(row.partition.0, row.from, row.to));
+                return Ok(moves.collect());
+            }
+            Ok(Answer::Refused(reason)) => refusal = reason,
+            Ok(other) => return Err(Status::internal(format!("the plan was answered {other:?}"))),
+            Err(error) => return Err(status(Kind::NoLeader, error.to_string())),
+        }
+    }
+    Err(status(Kind::Transient, refusal))
 }
 
 /// What this process says of itself, in every state.

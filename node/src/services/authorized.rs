@@ -92,7 +92,11 @@ pub fn refusal_status(process: &Process, refusal: &Refusal) -> Status {
         Refusal::Starting => return status(Kind::NoLeader, NO_MAJORITY),
         Refusal::Later(_) => return status(Kind::Transient, refusal.to_string()),
         Refusal::Role { .. } | Refusal::NoMember => Code::PermissionDenied,
-        Refusal::NoLogin | Refusal::WrongPassword | Refusal::Unreadable | Refusal::NoTls(_) => Code::Unauthenticated,
+        Refusal::NoLogin
+        | Refusal::WrongPassword
+        | Refusal::Unreadable
+        | Refusal::NoTls(_)
+        | Refusal::BootstrapWithoutTls => Code::Unauthenticated,
     };
     refused(code, refusal.to_string())
 }
@@ -116,7 +120,11 @@ pub fn refusal_failure(process: &Process, refusal: &Refusal) -> Failure {
         Refusal::Starting => return Failure::new(code::UNAVAILABLE, NO_MAJORITY),
         Refusal::Later(_) => code::RATE_LIMIT,
         Refusal::Role { .. } | Refusal::NoMember => code::FORBIDDEN,
-        Refusal::NoLogin | Refusal::WrongPassword | Refusal::Unreadable | Refusal::NoTls(_) => code::UNAUTHORIZED,
+        Refusal::NoLogin
+        | Refusal::WrongPassword
+        | Refusal::Unreadable
+        | Refusal::NoTls(_)
+        | Refusal::BootstrapWithoutTls => code::UNAUTHORIZED,
     };
     Failure::new(code, refusal)
 }

@@ -54,6 +54,7 @@ impl BackupService for ClientEndpoint {
             partition_count: partition_count(&catalogue),
             next_sequence: catalogue.counters.next_sequence,
             schema: catalogue.schema.bytes.clone().into(),
+            restored_from_cluster_id: catalogue.restored_from().unwrap_or_default().to_owned(),
         }))
     }
 

@@ -108,10 +108,13 @@ fn worded(event: Event) -> Worded {
         Event::CameBack { member } => changed(member, "is back: a rebalance gives it replicas again"),
         Event::SettingsChanged => (ConfigChanged, nobody, None, "the cluster's settings changed".to_owned()),
         Event::PartitionMoved { partition, from, to } => {
-            let to = to.unwrap_or(nobody);
-            let from = from.map_or("nobody".to_owned(), |member| format!("member {member}"));
-            let text = format!("partition {partition} moved from {from} to member {to}");
-            (PartitionMoved, to, Some(partition), text)
+            let member = to.or(from).unwrap_or(nobody);
+            let text = match (from, to) {
+                (Some(from), Some(to)) => format!("partition {partition} moved from member {from} to member {to}"),
+                (None, _) => format!("partition {partition} has a new replica on member {member}"),
+                (_, None) => format!("partition {partition} dropped its replica on member {member}"),
+            };
+            (PartitionMoved, member, Some(partition), text)
         }
         Event::RebalanceStarted { job, moves } => {
             let text = format!("rebalance {job} moves {moves} replicas");

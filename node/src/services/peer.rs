@@ -357,6 +357,7 @@ fn observed(group: &Group) -> ObservedReplica {
         leading_ms: seen.leading_ms,
         last_log_index: seen.last_log_index,
         applied_index: seen.applied,
+        unapplied_bytes: seen.unapplied_bytes,
         voters: seen.voters.iter().flatten().map(|voter| voter.0).collect(),
         learners: seen.learners.iter().map(|learner| learner.0).collect(),
         joint: seen.voters.len() > 1 || !seen.membership_committed,
@@ -368,6 +369,7 @@ fn observed(group: &Group) -> ObservedReplica {
                 replica_id: replica.0,
                 matched_index: progress.matched_index,
                 silent_ms: progress.silent_ms,
+                lag_bytes: progress.lag_bytes,
             })
             .collect(),
         noted_digest: noted_digest_of(group),

@@ -3,9 +3,10 @@
 use std::time::Duration;
 
 use kotoba_proto::ClusterError;
+use kotoba_proto::v1::scale_request::ReplicationFactor;
 use kotoba_proto::v1::{
     CancelDrainRequest, DrainRequest, EventKind, GetStatusResponse, MemberProgress, MemberState, MemberStatus,
-    RemoveMemberRequest,
+    RemoveMemberRequest, ScaleRequest,
 };
 use tonic::Status;
 
@@ -177,6 +178,12 @@ fn a_drain_is_cancelled_in_the_middle_and_the_member_stays() {
 fn a_drain_is_refused_where_the_rest_could_not_hold_the_replicas_and_nothing_is_touched() {
     run(async {
         let cluster = Cluster::of(3).await;
+        let replication_factor = Some(ReplicationFactor::FixedReplicationFactor(3));
+        cluster
+            .admin(1)
+            .scale(ScaleRequest { replication_factor })
+            .await
+            .unwrap();
         let refused = drain(&cluster, 1, 2).await.unwrap_err();
         assert!(refused.message().contains("add a member first"), "{refused}");
         let error = cluster.client_of(1).leave_cluster(2).await.unwrap_err();

@@ -224,6 +224,7 @@ fn assignment(cluster: &Cluster, member: u64) -> Assignment {
     members.iter_mut().for_each(|first| first.meta_voter = true);
     let founding = Founding {
         level: 0,
+        is_factor_automatic: false,
         meta_voters: (1..=3).map(|id| (ReplicaId(id), MemberId(id))).collect(),
         command: Command::Found {
             cluster_id: CLUSTER.to_owned(),

@@ -52,6 +52,7 @@ mod recovery;
 mod replacement;
 mod request;
 mod routes;
+mod scaling;
 mod security;
 mod settings;
 mod short_ids;

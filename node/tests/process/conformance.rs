@@ -5,7 +5,6 @@ mod ldbc;
 use std::collections::BTreeMap;
 use std::io::{Read, Write};
 use std::net::{SocketAddr, TcpStream};
-use std::path::PathBuf;
 use std::sync::atomic::{AtomicUsize, Ordering};
 use std::time::{Duration, Instant};
 
@@ -15,7 +14,7 @@ use kotoba_graph::value::Value;
 
 use crate::bolt::{Bolt, RESET, RUN, last_word, map};
 use crate::comparison::{compare, cycle_indexes};
-use crate::member::{Member, Ports, found, kotoba, program};
+use crate::member::{Member, Ports, chosen_kotoba, found, kotoba};
 use crate::tck::{self, Database, Failure, Table};
 
 impl Database for Bolt {
@@ -32,13 +31,12 @@ impl Database for Bolt {
 
 /// Runs a test with the first member of a new cluster, and its Bolt address.
 pub fn with_cluster(members: usize, partitions: &str, test: impl FnOnce(SocketAddr, &Member)) {
-    let binary = std::env::var_os("KOTOBA_BINARY").map_or(PathBuf::from(env!("CARGO_BIN_EXE_kotoba")), PathBuf::from);
     let data = tempfile::tempdir().unwrap();
     let bolt_address = |ports: Ports| SocketAddr::new(ports.client.ip(), 7687);
     let members = Vec::from_iter((0..members).map(|index| {
         let ports = Ports::free();
         let settings = format!("bolt = \"{}\"", bolt_address(ports));
-        Member::start_by(program(&binary), ports, &data.path().join(index.to_string()), &settings)
+        Member::start_by(chosen_kotoba(), ports, &data.path().join(index.to_string()), &settings)
     }));
     let runtime = tokio::runtime::Runtime::new().unwrap();
     runtime.block_on(found(&members, &["--cluster-id", "tck", "--partitions", partitions]));

@@ -5,6 +5,7 @@
 #[path = "../cluster/cypher/bolt.rs"]
 #[expect(dead_code, reason = "shared with the tests of clusters, which use more of it")]
 mod bolt;
+mod bootstrap_tls;
 #[path = "../cluster/cypher/comparison.rs"]
 mod comparison;
 mod conformance;
@@ -15,8 +16,10 @@ mod ending;
 mod graph;
 mod greedy;
 mod hanging;
+mod large_move;
 mod lost_member;
 mod member;
+mod second_restore;
 mod small_disk;
 mod start;
 #[path = "../../cypher/tests/it/tck/mod.rs"]

@@ -262,6 +262,11 @@ pub fn kotoba() -> Command {
     program(Path::new(env!("CARGO_BIN_EXE_kotoba")))
 }
 
+/// Returns the binary that `KOTOBA_BINARY` names, or else the one that was built with the tests.
+pub fn chosen_kotoba() -> Command {
+    std::env::var_os("KOTOBA_BINARY").map_or_else(kotoba, |path| program(Path::new(&path)))
+}
+
 /// As [`kotoba`], of any build.
 pub fn program(path: &Path) -> Command {
     let mut command = Command::new(path);

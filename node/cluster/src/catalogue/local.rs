@@ -9,6 +9,8 @@ use tokio::sync::watch;
 use tokio_util::sync::CancellationToken;
 use tracing::error;
 
+use super::planner::Planner;
+
 /// The catalogue as of the newest applied entry of the local meta replica.
 #[derive(Clone)]
 pub struct LocalCatalogue {
@@ -16,6 +18,7 @@ pub struct LocalCatalogue {
     newest_event: watch::Receiver<u64>,
     /// The catalogue in `current` contains all entries of the meta log up to this index.
     published_index: watch::Receiver<u64>,
+    pub planner: Planner,
 }
 
 impl LocalCatalogue {
@@ -47,6 +50,7 @@ impl LocalCatalogue {
             current,
             newest_event,
             published_index,
+            planner: Planner::default(),
         })
     }
 
@@ -76,6 +80,7 @@ impl LocalCatalogue {
             current: watch::channel(Arc::new(catalogue)).1,
             newest_event: watch::channel(0).1,
             published_index: watch::channel(0).1,
+            planner: Planner::default(),
         }
     }
 }

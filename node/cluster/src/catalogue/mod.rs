@@ -5,5 +5,6 @@ pub mod client;
 pub mod driver;
 pub mod local;
 pub mod membership;
+pub mod planner;
 pub mod sequences;
 pub mod short_members;

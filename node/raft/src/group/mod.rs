@@ -35,6 +35,7 @@ use crate::counters::Counters;
 use crate::log::ReplicaLogHandle;
 use crate::settings::Settings;
 use crate::store::{ReplicaState, ReplicaStore, StateView};
+use crate::transport::snapshot::LogHolds;
 use crate::transport::{LocalReplica, Network, Transport};
 use crate::types::{Raft, ReplicaKey, TypeConfig};
 
@@ -65,6 +66,7 @@ struct Inner {
     raft: Raft,
     state: Arc<ReplicaState>,
     log: ReplicaLogHandle,
+    holds: Arc<LogHolds>,
     settings: Settings,
     transport: Arc<Transport>,
     counters: Arc<Counters>,
@@ -97,7 +99,8 @@ impl Group {
             enable_elect: votes_from.is_none(),
             ..config
         };
-        let network = Network::new(transport.clone(), key);
+        let holds = Arc::<LogHolds>::default();
+        let network = Network::new(transport.clone(), key, holds.clone());
         let raft = Raft::new(
             key.replica,
             Arc::new(config),
@@ -133,6 +136,7 @@ impl Group {
             raft,
             state,
             log,
+            holds,
             settings,
             transport,
             counters,
@@ -196,6 +200,7 @@ impl Group {
             raft: self.inner.raft.clone(),
             state: self.inner.state.clone(),
             log: self.inner.log.clone(),
+            holds: self.inner.holds.clone(),
             votes_from: self.inner.votes_from,
         }
     }

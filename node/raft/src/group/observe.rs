@@ -8,6 +8,7 @@ use openraft::async_runtime::watch::WatchReceiver;
 use openraft::{Instant, RaftMetrics};
 
 use super::Group;
+use crate::log::ReplicaLogHandle;
 use crate::types::{LeaderId, LogId, TypeConfig};
 
 /// What a leader knows of one replica's copy of the log.
@@ -17,6 +18,8 @@ pub struct ReplicaProgress {
     pub matched_index: Option<u64>,
     /// Milliseconds since the leader last heard from it; none: never in this term.
     pub silent_ms: Option<u64>,
+    /// The bytes of the applied entries that the replica lacks. It is `u64::MAX` if the replica needs a snapshot.
+    pub lag_bytes: u64,
 }
 
 /// What one replica knows of its group.
@@ -30,6 +33,8 @@ pub struct GroupObservation {
     pub leading_ms: Option<u64>,
     pub last_log_index: u64,
     pub applied: u64,
+    /// The bytes of the entries that are in the log and not applied yet.
+    pub unapplied_bytes: u64,
     /// State up to here survives a loss of power without the log.
     pub durable_applied: u64,
     /// Entries up to here are gone from the log; a follower that needs them gets a snapshot.
@@ -56,6 +61,7 @@ impl Group {
         let metrics = self.inner.raft.metrics().borrow_watched().clone();
         let membership = metrics.membership_config.clone();
         let state = &self.inner.state;
+        let (log, applied_end) = (&self.inner.log, state.applied().end());
         GroupObservation {
             group: self.id(),
             replica: self.replica(),
@@ -63,7 +69,8 @@ impl Group {
             term: metrics.current_term,
             leading_ms: self.inner.led_since.elapsed().map(millis),
             last_log_index: metrics.last_log_index.unwrap_or(0),
-            applied: state.applied().end().saturating_sub(1),
+            applied: applied_end.saturating_sub(1),
+            unapplied_bytes: log.bytes_of(applied_end..u64::MAX).unwrap_or(0) as u64,
             durable_applied: state.durable_index(),
             purged_index: metrics.purged.map_or(0, |log_id| log_id.index()),
             voters: membership.get_joint_config().clone(),
@@ -74,7 +81,7 @@ impl Group {
                 .collect(),
             membership_log_id: log_id_text(*membership.log_id()),
             membership_committed: metrics.committed_membership_config.log_id() == membership.log_id(),
-            progress: progress(&metrics),
+            progress: progress(&metrics, log, applied_end),
             stopped: self.stop_reason(),
         }
     }
@@ -84,10 +91,17 @@ fn millis(duration: Duration) -> u64 {
     u64::try_from(duration.as_millis()).unwrap_or(u64::MAX)
 }
 
-fn progress(metrics: &RaftMetrics<TypeConfig>) -> BTreeMap<ReplicaId, ReplicaProgress> {
+fn progress(
+    metrics: &RaftMetrics<TypeConfig>,
+    log: &ReplicaLogHandle,
+    applied_end: u64,
+) -> BTreeMap<ReplicaId, ReplicaProgress> {
     let mut progress = BTreeMap::<_, ReplicaProgress>::new();
     for (replica, matched) in metrics.replication.iter().flatten() {
-        progress.entry(*replica).or_default().matched_index = matched.map(|log_id| log_id.index());
+        let progress = progress.entry(*replica).or_default();
+        progress.matched_index = matched.map(|log_id| log_id.index());
+        let next = progress.matched_index.map_or(0, |matched| matched + 1);
+        progress.lag_bytes = log.bytes_of(next..applied_end).map_or(u64::MAX, |bytes| bytes as u64);
     }
     for (replica, heard) in metrics.heartbeat.iter().flatten() {
         progress.entry(*replica).or_default().silent_ms = heard.as_ref().map(|heard| millis(heard.elapsed()));

@@ -39,7 +39,7 @@ pub async fn checkpoint(registry: Arc<Registry>, settings: Settings, disk_space:
             replicas: replicas.len(),
         };
         if Instant::now() >= compact_at {
-            compactor.compact(&replicas, &disk_space).await;
+            compactor.compact(&replicas, &settings, &disk_space).await;
             compact_at = Instant::now() + policy.age / LOOKS_PER_AGE;
         }
         // A checkpoint may take seconds, so the next state is chosen anew after each.

@@ -1,7 +1,9 @@
-//! Log compaction by bytes, and at rest. openraft counts entries only, and ten thousand of a bulk load are twice the state.
+//! Decides how much of each log is purged. It counts bytes as well as entries, because ten thousand entries of a bulk load
+//! are twice the size of the state.
 //!
 //! An entry stays while it is young or a follower that the leader knows of has not got it, so that a short absence needs no
 //! snapshot; but not beyond what all logs of a member may have together, or what its state makes sense of.
+//! The entries that the receiver of a snapshot needs stay beyond those limits, while the disk has room for them.
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
@@ -12,6 +14,7 @@ use tokio::time::Instant;
 
 use super::background::write;
 use crate::disk_space::DiskSpace;
+use crate::settings::Settings;
 use crate::transport::LocalReplica;
 use crate::types::ReplicaKey;
 
@@ -25,6 +28,9 @@ const KEPT_BYTES: usize = 8 << 20;
 const KEPT_PART: u64 = 8;
 /// but all logs of a member together no more than this, for a start reads all of it.
 const KEPT_OF_A_MEMBER_BYTES: usize = 192 << 20;
+/// A receiver that is behind by this many times the size of the state does not catch up, because writes arrive faster than
+/// it takes them. The log is no longer held for it.
+const MAX_HELD_STATES: u64 = 2;
 
 /// Shortens the logs of a member's replicas.
 #[derive(Default)]
@@ -34,16 +40,18 @@ pub struct LogCompactor {
 
 impl LogCompactor {
     /// Looks at each log; costs a few atomics where nothing is to be done.
-    pub async fn compact(&mut self, replicas: &[LocalReplica], disk_space: &Arc<dyn DiskSpace>) {
+    pub async fn compact(&mut self, replicas: &[LocalReplica], settings: &Settings, disk_space: &Arc<dyn DiskSpace>) {
         let now = Instant::now();
         self.ages
             .retain(|key, _| replicas.iter().any(|replica| replica.key == *key));
         for replica in replicas {
             let age = self.ages.entry(replica.key).or_insert_with(|| Age::new(now));
             age.look(now, replica.log.last_index());
-            let old = age.old;
-            if let Some(upto) = superfluous(replica, old, replicas.len()) {
-                purge(replica, upto, disk_space).await;
+            let by_bytes = superfluous(replica, age.old, replicas.len());
+            let by_count = beyond_kept_entries(replica, settings.of(replica.key.group).kept_entries);
+            let held = held_after(replica, disk_space, now).await;
+            if let Some(upto) = by_bytes.max(by_count) {
+                purge(replica, held.map_or(upto, |held| upto.min(held)), disk_space).await;
             }
         }
     }
@@ -89,6 +97,30 @@ fn superfluous(replica: &LocalReplica, old: Option<u64>, replicas: usize) -> Opt
         .filter(|upto| log.bytes_up_to(*upto) > KEPT_AT_REST_BYTES);
     let beyond = log.beyond(kept_bytes(replica.state.file_bytes(), replicas));
     unneeded.max(beyond)
+}
+
+/// Returns the last entry that lies more than `kept_entries` before the newest snapshot.
+fn beyond_kept_entries(replica: &LocalReplica, kept_entries: u64) -> Option<u64> {
+    let snapshot = replica.raft.metrics().borrow_watched().snapshot?;
+    snapshot.index().checked_sub(kept_entries)
+}
+
+/// Returns the index after which entries stay for the receivers of snapshots, if there is room for those entries.
+async fn held_after(replica: &LocalReplica, disk_space: &Arc<dyn DiskSpace>, now: Instant) -> Option<u64> {
+    let replication = replica.raft.metrics().borrow_watched().replication.clone();
+    let matched = replication
+        .into_iter()
+        .flatten()
+        .map(|(follower, log_id)| (follower, log_id.map_or(0, |log_id| log_id.index())))
+        .collect();
+    let index = replica.holds.advance(&matched, replica.log.last_index()?, now)?;
+    let held_bytes = replica.log.bytes().saturating_sub(replica.log.bytes_up_to(index)) as u64;
+    if held_bytes > MAX_HELD_STATES * replica.state.file_bytes() + KEPT_OF_A_MEMBER_BYTES as u64 {
+        return None;
+    }
+    let disk_space = disk_space.clone();
+    let has_room = tokio::task::spawn_blocking(move || disk_space.has_to_spare(0)).await;
+    has_room.unwrap_or(false).then_some(index)
 }
 
 /// What a log may have while a follower may need it.

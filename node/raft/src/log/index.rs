@@ -121,6 +121,17 @@ impl LogIndex {
         self.slots.iter().take(count).map(|slot| slot.bytes).sum()
     }
 
+    /// Returns the bytes of the entries in a range, or none if some of them are purged.
+    pub fn bytes_of(&self, range: Range<u64>) -> Option<usize> {
+        if range.is_empty() {
+            return Some(0);
+        }
+        let position = |index: u64| usize::try_from(index).map_or(self.slots.len(), |at| at.min(self.slots.len()));
+        let start = position(range.start.checked_sub(self.first)?);
+        let end = position(range.end - self.first);
+        Some(self.slots.range(start..end).map(|slot| slot.bytes).sum())
+    }
+
     /// The last of the entries that may go so that at most `kept` bytes stay; none until half as many again are here.
     pub fn beyond(&self, kept: usize) -> Option<u64> {
         if self.bytes <= kept.saturating_add(kept / 2) {

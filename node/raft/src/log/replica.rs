@@ -152,6 +152,11 @@ impl ReplicaLogHandle {
         lock(&self.log.state).index.bytes_up_to(index)
     }
 
+    /// Returns the bytes of the entries in a range, or none if some of them are purged.
+    pub fn bytes_of(&self, range: Range<u64>) -> Option<usize> {
+        lock(&self.log.state).index.bytes_of(range)
+    }
+
     /// The last of the entries that may go so that at most `kept_bytes` stay; none until half as many again are here.
     pub fn beyond(&self, kept_bytes: usize) -> Option<u64> {
         lock(&self.log.state).index.beyond(kept_bytes)

@@ -15,7 +15,7 @@ use redb::{
 
 use super::copy_on_write::CopyOnWrite;
 use super::error::StateError;
-use super::memtable::{Memtable, Step};
+use super::memtable::{Changed, Memtable, Step};
 use super::sorted::{Content, write_sorted};
 use crate::codec;
 use crate::disk_space::DiskSpace;
@@ -315,6 +315,14 @@ impl StateFile {
             changes.with_all(step, |changes| write_sorted(&mut keys, &mut content, changes))?;
         }
         write_applied(&write, applied)?;
+        self.commit(write, content)
+    }
+
+    /// Writes changes that are sorted by key into a file that is being loaded. They are durable after [`Self::finish`].
+    pub fn change<'a>(&self, mut changes: impl Iterator<Item = Changed<'a>>) -> Result<(), redb::Error> {
+        let write = self.begin_lazy()?;
+        let mut content = Content(self.content_bytes());
+        write_sorted(&mut open_keys(&write)?, &mut content, &mut changes)?;
         self.commit(write, content)
     }
 

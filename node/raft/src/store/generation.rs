@@ -117,6 +117,15 @@ impl ReplicaDirectory {
         Ok((generation, file))
     }
 
+    pub fn path(&self) -> &Path {
+        &self.path
+    }
+
+    /// Returns whether the disk has room for bytes that are written only to save space later.
+    pub fn has_to_spare(&self, bytes: u64) -> bool {
+        self.settings.disk_space.has_to_spare(bytes)
+    }
+
     /// Puts a file that is whole and durable into use.
     pub fn switch_to(&self, generation: u64, file: &StateFile) -> Result<(), StateError> {
         let path = self.file(generation);

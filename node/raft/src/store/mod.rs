@@ -25,6 +25,7 @@ mod rewrite;
 mod rewrite_tests;
 pub mod snapshot;
 mod sorted;
+mod spool;
 #[cfg(test)]
 mod tests;
 mod transaction;

@@ -1,7 +1,7 @@
 //! Rewrites a state file that is mostly empty into a new one, in the order of its keys, while the replica goes on.
 //!
-//! The file is copied as of a checkpoint. What later ones write meanwhile is kept in memory and written behind the copy; only
-//! for the last of it, and for the exchange of the files, the next checkpoint waits. Views of the old file stay good.
+//! The file is copied as of a checkpoint. What later checkpoints write is kept in a spool file and written after the copy. The
+//! next checkpoint waits only for the last of it, and for the exchange of the files. Views of the old file stay good.
 //!
 //! On disk when the power fails: the old file until `CURRENT` names the new one, which has then all that the old one has.
 //! The other is deleted at the next start.
@@ -16,6 +16,7 @@ use super::error::StateError;
 use super::file::{Applied, StateFile};
 use super::layers::Base;
 use super::replica::{Frozen, ReplicaState};
+use super::spool::Spool;
 use crate::counters::count;
 use crate::lock::lock;
 
@@ -25,10 +26,10 @@ const REST: Duration = Duration::from_secs(5);
 const LEAST_WASTE_BYTES: u64 = 1 << 20;
 /// Bytes that are copied in one transaction of the new file, and at which it is asked whether to go on.
 const STEP_BYTES: usize = 4 << 20;
-/// Memtables of checkpoints that are kept for the copy; with more it cannot keep up, and is given up.
+/// The memtables that wait in memory for the spool. A rewrite is given up if more arrive during one of its steps.
 const MAX_MISSED_BYTES: usize = 32 << 20;
-/// Rounds of catching up before checkpoints wait: each leaves what came during it.
-const ROUNDS: usize = 3;
+/// The spool may exceed the content of the state by this much. Beyond that, writes arrive faster than they are copied.
+const MAX_SPOOL_EXCESS_BYTES: u64 = 64 << 20;
 
 /// What a rewrite takes from the replica and gives back.
 #[derive(Default)]
@@ -72,6 +73,10 @@ impl Rewriting {
 pub(super) struct Copy {
     generation: u64,
     file: Option<StateFile>,
+    spool: Spool,
+    max_spool_bytes: u64,
+    /// How far the log is applied in the file and the spool together.
+    applied: Arc<Applied>,
 }
 
 impl Drop for Copy {
@@ -124,7 +129,7 @@ impl ReplicaState {
             return Ok(false);
         };
         let copy = self.copy(&base, &applied).and_then(|copy| match copy {
-            Some(copy) => Ok(self.catch_up(&copy)?.then_some(copy)),
+            Some(mut copy) => Ok(self.catch_up(&mut copy)?.then_some(copy)),
             None => Ok(None),
         });
         drop(base);
@@ -161,18 +166,20 @@ impl ReplicaState {
     }
 
     pub(super) fn copy(&self, base: &Base, applied: &Applied) -> Result<Option<Copy>, StateError> {
+        let spool = Spool::create(self.directory.path()).map_err(|error| self.spool_failed(error))?;
         let (generation, file) = self.directory.create()?;
-        let copy = Copy {
+        let mut copy = Copy {
             generation,
             file: Some(file),
+            spool,
+            max_spool_bytes: base.file().content_bytes() + MAX_SPOOL_EXCESS_BYTES,
+            applied: Arc::new(applied.clone()),
         };
-        let file = copy.file();
-        let failed = |error| StateError::database(&file.path(), "rewritten")(error);
         let mut pairs = base.all().map_err(|source| self.unreadable(source))?;
         let mut check = self.machine.check_copy();
         loop {
             let step = next_step(&mut pairs).map_err(|source| self.unreadable(source))?;
-            if !self.goes_on() {
+            if !self.spool_missed(&mut copy)? {
                 return Ok(None);
             }
             if step.is_empty() {
@@ -182,13 +189,13 @@ impl ReplicaState {
                 let mut added = step.iter().map(|(key, value)| check.add(key, value));
                 added.try_for_each(|added| added).map_err(|_| self.damaged())?;
             }
-            file.append(&step).map_err(failed)?;
+            copy.write(|file| file.append(&step))?;
         }
         // What the disk has changed must not come under new checksums.
         if check.is_some_and(|check| !check.is_sound()) {
             return Err(self.damaged());
         }
-        file.finish(applied).map_err(failed)?;
+        copy.write(|file| file.finish(applied))?;
         Ok(Some(copy))
     }
 
@@ -200,20 +207,37 @@ impl ReplicaState {
         StateError::Rewrite { key: self.key, source }
     }
 
-    pub(super) fn catch_up(&self, copy: &Copy) -> Result<bool, StateError> {
-        for _ in 0..ROUNDS {
-            if !self.goes_on() {
-                return Ok(false);
-            }
-            let missed = lock(&self.rewriting).take().unwrap_or_default();
-            if missed.is_empty() {
-                return Ok(true);
-            }
-            copy.write(&missed)?;
-        }
-        Ok(true)
+    fn spool_failed(&self, error: std::io::Error) -> StateError {
+        StateError::file(self.directory.path(), "used for the spool of a rewrite")(error)
     }
 
+    /// Moves the checkpoints that were missed from memory to the spool. Returns whether the rewrite goes on.
+    pub(super) fn spool_missed(&self, copy: &mut Copy) -> Result<bool, StateError> {
+        let missed = lock(&self.rewriting).take().unwrap_or_default();
+        for Frozen { changes, step, applied } in missed {
+            if copy.spool.bytes() > copy.max_spool_bytes || !self.directory.has_to_spare(changes.bytes() as u64) {
+                return Ok(false);
+            }
+            let pushed = changes.with_all(step, |changes| copy.spool.push(changes));
+            pushed.map_err(|error| self.spool_failed(error))?;
+            copy.applied = applied;
+        }
+        Ok(self.goes_on())
+    }
+
+    /// Writes the spool into the copy until it is empty. Returns whether the rewrite goes on.
+    pub(super) fn catch_up(&self, copy: &mut Copy) -> Result<bool, StateError> {
+        while self.spool_missed(copy)? {
+            let Some(batch) = copy.spool.pop().map_err(|error| self.spool_failed(error))? else {
+                copy.write(|file| file.finish(&copy.applied))?;
+                return Ok(true);
+            };
+            copy.write(|file| file.change(batch.changes()))?;
+        }
+        Ok(false)
+    }
+
+    /// Puts the copy into use. Its spool must be empty.
     pub(super) fn exchange(&self, mut copy: Copy) -> Result<bool, StateError> {
         let _file_change = lock(&self.file_change);
         let missed = {
@@ -225,10 +249,15 @@ impl ReplicaState {
         let (Some(missed), true) = (missed, lock(&self.current).layers.is_some()) else {
             return Ok(false);
         };
-        if let Err(error) = copy.write(&missed) {
+        let write = |frozen: &Frozen| copy.write(|file| file.checkpoint(&frozen.changes, frozen.step, &frozen.applied));
+        if let Err(error) = missed.iter().try_for_each(write) {
             tracing::warn!(replica = %self.key, %error, "a state file stays as it is: its copy cannot be finished");
             return Ok(false);
         }
+        assert!(
+            copy.spool.is_empty(),
+            "the copy has caught up before it is put into use"
+        );
         let file = copy.file.take().expect("it is taken here alone");
         self.directory.switch_to(copy.generation, &file)?;
         self.file_bytes.store(file.bytes()?, Ordering::Relaxed);
@@ -261,15 +290,8 @@ fn next_step(pairs: &mut Pairs) -> Result<Vec<Pair>, StoreError> {
 }
 
 impl Copy {
-    fn file(&self) -> &StateFile {
-        self.file.as_ref().expect("it is taken at the end alone")
-    }
-
-    fn write(&self, missed: &[Frozen]) -> Result<(), StateError> {
-        let file = self.file();
-        missed.iter().try_for_each(|frozen| {
-            let written = file.checkpoint(&frozen.changes, frozen.step, &frozen.applied);
-            written.map_err(StateError::database(&file.path(), "rewritten"))
-        })
+    fn write(&self, write: impl FnOnce(&StateFile) -> Result<(), redb::Error>) -> Result<(), StateError> {
+        let file = self.file.as_ref().expect("it is taken at the end alone");
+        write(file).map_err(StateError::database(&file.path(), "rewritten"))
     }
 }

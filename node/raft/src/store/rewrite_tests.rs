@@ -172,9 +172,9 @@ async fn what_is_written_meanwhile_is_in_the_new_file() {
     let as_pinned = content(&pinned);
     let (base, applied) = world.state.begin_rewrite().unwrap();
     world.write(10..20);
-    let copy = world.state.copy(&base, &applied).unwrap().unwrap();
+    let mut copy = world.state.copy(&base, &applied).unwrap().unwrap();
     world.write(100..200);
-    assert!(world.state.catch_up(&copy).unwrap());
+    assert!(world.state.catch_up(&mut copy).unwrap());
     world.write(3_000..3_010);
     drop(base);
     let expected = content(&world.state.view().unwrap());
@@ -204,11 +204,11 @@ async fn a_crash_at_any_point_leaves_all_that_was_durable() {
     };
     let named = |folder: &Path| std::fs::rename(folder.join("2.loading"), folder.join("2.redb")).unwrap();
     assert_eq!(world.after_a_crash(nothing), durable);
-    let copy = world.state.copy(&base, &applied).unwrap().unwrap();
+    let mut copy = world.state.copy(&base, &applied).unwrap().unwrap();
     for change in [&nothing as &dyn Fn(&Path), &half, &named] {
         assert_eq!(world.after_a_crash(change), durable);
     }
-    assert!(world.state.catch_up(&copy).unwrap());
+    assert!(world.state.catch_up(&mut copy).unwrap());
     for change in [&nothing as &dyn Fn(&Path), &named] {
         assert_eq!(world.after_a_crash(change), durable);
     }
@@ -251,17 +251,38 @@ async fn a_state_that_is_closed_meanwhile_stays_as_it_is() {
 }
 
 #[tokio::test]
+async fn a_copy_takes_more_writes_than_it_may_keep_in_memory() {
+    let mut world = World::new().await;
+    let (base, applied) = world.state.begin_rewrite().unwrap();
+    let mut copy = world.state.copy(&base, &applied).unwrap().unwrap();
+    drop(base);
+    for round in 0..4 {
+        world.write(round..6_000);
+        world.write(10 * round..10 * round + 5);
+        assert!(world.state.spool_missed(&mut copy).unwrap());
+    }
+    let expected = content(&world.state.view().unwrap());
+    assert!(world.state.catch_up(&mut copy).unwrap());
+    assert!(world.state.exchange(copy).unwrap());
+    assert_eq!(content(&world.state.view().unwrap()), expected);
+    assert_eq!(world.after_a_crash(|_| {}), expected);
+    let applied = world.state.last_checkpoint().unwrap().applied().end();
+    assert_eq!(applied, world.next);
+    assert_eq!(files(&world.folder()), ["2.redb", "CURRENT"]);
+}
+
+#[tokio::test]
 async fn a_copy_that_cannot_keep_up_is_given_up() {
     let mut world = World::new().await;
     let (base, applied) = world.state.begin_rewrite().unwrap();
-    let copy = world.state.copy(&base, &applied).unwrap().unwrap();
+    let mut copy = world.state.copy(&base, &applied).unwrap().unwrap();
     drop(base);
     for _ in 0..5 {
         world.write(0..6_000);
         world.write(6_000..6_001);
     }
     let expected = content(&world.state.view().unwrap());
-    assert!(!world.state.catch_up(&copy).unwrap());
+    assert!(!world.state.catch_up(&mut copy).unwrap());
     assert!(!world.state.exchange(copy).unwrap());
     assert_eq!(content(&world.state.view().unwrap()), expected);
     assert_eq!(files(&world.folder()), ["1.redb", "CURRENT"]);

@@ -20,7 +20,7 @@ use super::call::CallError;
 use crate::codec::{Coded, from_bytes, to_bytes};
 use crate::store::snapshot::SnapshotData;
 use crate::transport::peers::{Peer, Transport};
-use crate::transport::snapshot;
+use crate::transport::snapshot::{self, LogHolds};
 use crate::types::{
     AppendRequest, AppendResult, ReplicaKey, Snapshot, TransferRequest, TransferResponse, TypeConfig, Vote,
     VoteRequest, VoteResponse,
@@ -32,11 +32,12 @@ type RpcError = RPCError<TypeConfig>;
 pub struct Network {
     transport: Arc<Transport>,
     from: ReplicaKey,
+    holds: Arc<LogHolds>,
 }
 
 impl Network {
-    pub fn new(transport: Arc<Transport>, from: ReplicaKey) -> Self {
-        Network { transport, from }
+    pub fn new(transport: Arc<Transport>, from: ReplicaKey, holds: Arc<LogHolds>) -> Self {
+        Network { transport, from, holds }
     }
 
     fn client(&self, to: ReplicaId, member: MemberId, append_by: AppendBy) -> Client {
@@ -45,6 +46,7 @@ impl Network {
             peer: self.transport.peer(member),
             transport: self.transport.clone(),
             route,
+            holds: self.holds.clone(),
             append_by,
         }
     }
@@ -76,6 +78,7 @@ pub struct Client {
     transport: Arc<Transport>,
     peer: Arc<Peer>,
     route: Route,
+    holds: Arc<LogHolds>,
     append_by: AppendBy,
 }
 
@@ -188,18 +191,22 @@ impl NetSnapshot<TypeConfig> for Client {
         vote: Vote,
         snapshot: Snapshot,
         cancel: impl Future<Output = ReplicationClosed> + OptionalSend + 'static,
-        option: RPCOption,
+        _: RPCOption,
     ) -> Result<SnapshotResponse<TypeConfig>, StreamingError<TypeConfig>> {
+        let last_index = snapshot.meta.last_log_id.map_or(0, |log_id| log_id.index());
+        let transfer = self.holds.begin(self.route.to, last_index);
         let send = snapshot::send(&self.transport, &self.peer.dialer, self.route, vote, snapshot);
         tokio::select! {
             closed = cancel => Err(StreamingError::Closed(closed)),
-            answer = tokio::time::timeout(option.hard_ttl(), send) => match answer {
-                Ok(Ok(answer)) => Ok(answer),
-                Ok(Err(error)) => {
+            answer = send => match answer {
+                Ok(answer) => {
+                    transfer.finish();
+                    Ok(answer)
+                }
+                Err(error) => {
                     tracing::warn!(replica = %self.route.from, to = %self.route.to, %error, "a snapshot was not sent");
                     Err(StreamingError::Unreachable(Unreachable::new(&error)))
                 }
-                Err(_) => Err(self.error(CallError::Timeout, RPCTypes::InstallSnapshot, option.hard_ttl()).into()),
             },
         }
     }

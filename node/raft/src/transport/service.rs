@@ -7,7 +7,7 @@ use std::time::Duration;
 use futures::{Stream, StreamExt};
 use kotoba_proto::v1::raft_service_server::{RaftService, RaftServiceServer};
 use kotoba_proto::v1::{Envelope, FetchSnapshotRequest, Frame, RaftMessage, SnapshotAnswer, SnapshotBlock};
-use kotoba_state::ids::MemberId;
+use kotoba_state::ids::{MemberId, ReplicaId};
 use openraft::ReadPolicy;
 use openraft::async_runtime::watch::WatchReceiver;
 use tokio::sync::{Semaphore, mpsc};
@@ -236,7 +236,10 @@ impl RaftService for RaftEndpoint {
             ));
         };
         let (view, vote) = self.leading_state(request.group).await?;
-        let blocks = snapshot::serve(view, vote, self.transport.clone(), turn);
+        let replica = self.registry.of_group(request.group).map_err(Status::not_found)?;
+        let last_index = view.applied().end().saturating_sub(1);
+        let transfer = replica.holds.begin(ReplicaId(request.from_replica), last_index);
+        let blocks = snapshot::serve(view, vote, self.transport.clone(), turn, transfer);
         let closed = self.closed.clone().cancelled_owned();
         Ok(Response::new(Box::pin(blocks.take_until(closed))))
     }

@@ -2,11 +2,12 @@
 
 use std::collections::BTreeSet;
 use std::sync::Arc;
+use std::time::Instant;
 
-use kotoba_raft::{Group, MembershipError};
+use kotoba_raft::{Group, MembershipError, Settings};
 use kotoba_state::ids::MemberId;
 
-use crate::cluster::{Cluster, GROUP, deadline, eventually, replica_of};
+use crate::cluster::{Cluster, GROUP, deadline, eventually, quick, replica_of};
 use crate::machine::{Map, all, get, set};
 
 #[tokio::test(flavor = "multi_thread")]
@@ -75,6 +76,49 @@ async fn a_follower_that_missed_more_than_the_log_holds_catches_up_by_snapshot()
         get(&follower.view().unwrap(), "after").as_deref(),
         Some(b"x".as_slice())
     );
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_learner_needs_one_snapshot_although_more_is_written_meanwhile_than_the_log_keeps() {
+    let mut cluster = Cluster::with(Settings {
+        snapshot_bytes_per_s: 1 << 20,
+        ..quick()
+    });
+    cluster.start_group(1).await;
+    let large = (0..30).map(|number| set(&format!("large{number}"), &[7; 100_000]));
+    cluster.write_all(large).await;
+    cluster.fill("before", 300).await;
+    let leader = cluster.group(MemberId(1));
+    eventually("a purged log", || async {
+        (leader.observe().purged_index > 30).then_some(())
+    })
+    .await;
+
+    let new = MemberId(2);
+    cluster.start(new).await;
+    let learner = cluster.start_replica(new).await;
+    leader.add_learner(replica_of(new), new).await.unwrap();
+    let added_at = leader.observe().applied;
+    let lag_bytes = || leader.observe().progress[&replica_of(new)].lag_bytes;
+    assert_eq!(lag_bytes(), u64::MAX);
+    let mut written_during_transfer = 0;
+    let deadline = deadline();
+    while learner.applied_index() <= added_at + written_during_transfer {
+        assert!(Instant::now() < deadline, "the learner does not catch up");
+        cluster.fill("during", 50).await;
+        if learner.applied_index() == 0 {
+            written_during_transfer = leader.observe().applied - added_at;
+        }
+    }
+    assert!(written_during_transfer > 300, "{written_during_transfer} entries");
+    cluster.caught_up(new).await;
+    assert_eq!(cluster.members[&new].groups.counts().snapshots_installed, 1);
+    eventually("no lag", || async { (lag_bytes() == 0).then_some(()) }).await;
+    eventually("a log that is no longer held", || async {
+        let seen = leader.observe();
+        (seen.purged_index + 200 > seen.applied).then_some(())
+    })
+    .await;
 }
 
 #[tokio::test(flavor = "multi_thread")]

@@ -6,7 +6,8 @@ use super::catalogue::{
     Catalogue, Founding, Health, Leader, Member, MemberState, Partition, Replica, ReplicaRole, Settings,
 };
 use super::command::{Answer, Command, ElectedLeader, FirstMember, Proposed};
-use super::{departures, events, moves, rows};
+use super::plan::PlanKind;
+use super::{events, moves, rows};
 use crate::ids::{GroupId, MemberId, PartitionId, ReplicaId};
 use crate::machine::{EntryPosition, StateMachine};
 use crate::placement::{self, MAX_PARTITIONS, MAX_REPLICATION_FACTOR, Placement};
@@ -44,6 +45,12 @@ impl Catalogue {
         if self.settings.is_none() && !matches!(command, Command::Found { .. }) {
             return Err("the cluster is not founded yet".to_owned());
         }
+        let answer = self.change(command)?;
+        self.raise_automatic_factor();
+        Ok(answer)
+    }
+
+    fn change(&mut self, command: &Command) -> Result<Answer, Refusal> {
         match command {
             Command::Found {
                 cluster_id,
@@ -78,13 +85,17 @@ impl Catalogue {
             Command::CancelDrain { member } => self.cancel_drain(*member),
             Command::AskRemoval { member } => self.ask_removal(*member),
             Command::CountAsGone { member } => self.count_as_gone(*member),
-            Command::PlanDepartures { now_ms } => Ok(departures::plan(self, *now_ms)),
+            Command::PlanDepartures { now_ms } => {
+                self.plan(PlanKind::Departures, &self.placement_input().place(), *now_ms)
+            }
             Command::RemoveMember { member, drain } => self.remove(*member, *drain),
             Command::MarkFounded { partition } => {
                 self.partition_mut(*partition)?.founding = Founding::Founded;
                 Ok(Answer::Done)
             }
-            Command::PlanRebalance { now_ms } => Ok(moves::plan(self, *now_ms)),
+            Command::PlanRebalance { now_ms } => {
+                self.plan(PlanKind::Rebalance, &self.placement_input().place(), *now_ms)
+            }
             Command::AdvanceMove { id, from, to } => moves::advance(self, *id, *from, *to),
             Command::ForgetReplica { partition, replica } => self.forget(*partition, *replica),
             Command::ExtendTimestamps { count } => self.extend_timestamps(*count),
@@ -114,6 +125,12 @@ impl Catalogue {
             Command::AdvanceRestore(to) => self.advance_restore(to),
             Command::ChangeAccess(change) => self.access.change(change),
             Command::AnnounceAddresses { member, addresses } => self.announce_addresses(*member, addresses),
+            Command::SetScale { replication_factor } => self.set_scale(*replication_factor),
+            Command::InitializeScale(scale) => {
+                self.scale.get_or_insert(*scale);
+                Ok(Answer::Done)
+            }
+            Command::Plan { kind, wanted, now_ms } => self.plan(*kind, wanted, *now_ms),
         }
     }
 

@@ -11,6 +11,7 @@ use super::holds::Hold;
 use super::level::StoredSchema;
 use super::restore::Restore;
 use super::rows;
+use super::scale::Scale;
 use crate::ids::{GroupId, MemberId, PartitionId, ReplicaId, Timestamp};
 use crate::placement::{self, Candidate, Placement, Replacement};
 use crate::store::{Read, StoreError};
@@ -225,6 +226,7 @@ pub struct Catalogue {
     pub access: Access,
     /// A member has a row here once it has announced its Bolt and HTTP addresses.
     pub addresses: BTreeMap<MemberId, AnnouncedAddresses>,
+    pub scale: Option<Scale>,
 }
 
 impl Catalogue {
@@ -270,28 +272,16 @@ impl Catalogue {
         Placement(placement)
     }
 
-    /// Where placement wants the replicas, given the members of now.
-    pub fn wanted_placement(&self) -> Option<Placement> {
-        let settings = self.settings.as_ref()?;
-        Some(placement::place(
-            &self.candidates(),
-            &self.placement(),
-            settings.replication_factor as usize,
-            settings.partition_count,
-        ))
-    }
-
-    /// What a rebalance would change beyond the moves under way.
-    pub fn replacements(&self) -> Vec<Replacement> {
-        let wanted = self.wanted_placement();
-        wanted.map_or_else(Vec::new, |wanted| {
-            placement::rebalance(&self.zones(), &self.placement(), &wanted)
-        })
+    /// What a rebalance towards a placement would change beyond the moves under way.
+    pub fn replacements(&self, wanted: &Placement) -> Vec<Replacement> {
+        placement::rebalance(&self.zones(), &self.placement(), wanted)
     }
 
     /// No move is open, and placement would change nothing.
+    #[cfg(test)]
     pub fn is_balanced(&self) -> bool {
-        self.settings.is_some() && self.moves.is_empty() && self.replacements().is_empty()
+        let wanted = self.placement_input().place();
+        self.settings.is_some() && self.moves.is_empty() && self.replacements(&wanted.placement).is_empty()
     }
 
     /// The move of a partition that is beyond Planned.

@@ -11,7 +11,9 @@ use super::catalogue::{Health, MemberState, MoveStep};
 use super::diverged::Evidence;
 use super::holds::Hold;
 use super::level::StoredSchema;
+use super::plan::{PlanKind, WantedPlacement};
 use super::restore::{RestorePhase, RestoredBackup};
+use super::scale::{ReplicationFactor, Scale};
 use crate::ids::{GroupId, MemberId, PartitionId, ReplicaId, Timestamp};
 
 /// Of commands, answers and rows; a build that changes the shape of one writes another number.
@@ -171,6 +173,18 @@ pub enum Command {
     AnnounceAddresses {
         member: MemberId,
         addresses: ServiceAddresses,
+    },
+    /// Changes the replication factor. It is sent only from format level 2.
+    SetScale {
+        replication_factor: ReplicationFactor,
+    },
+    /// The last step of a founding at format level 2. It changes nothing after a `SetScale`, so the founder may repeat it.
+    InitializeScale(Scale),
+    /// Replaces `PlanRebalance` and `PlanDepartures` from format level 2.
+    Plan {
+        kind: PlanKind,
+        wanted: WantedPlacement,
+        now_ms: u64,
     },
 }
 

@@ -21,10 +21,9 @@ pub(super) struct Departure {
 }
 
 /// Plans a move for every replica that has to go and can.
-pub(super) fn plan(catalogue: &mut Catalogue, now_ms: u64) -> Answer {
+pub(super) fn plan(catalogue: &mut Catalogue, wanted: &Placement, now_ms: u64) -> Answer {
     let is_open = !catalogue.moves.is_empty();
-    let wanted = catalogue.wanted_placement().unwrap_or_default();
-    for departure in to_plan(catalogue, &wanted) {
+    for departure in to_plan(catalogue, wanted) {
         departure.instead_of.map(|id| catalogue.moves.remove(&id));
         let reason = moves::reason(catalogue, Some(departure.from));
         moves::add(

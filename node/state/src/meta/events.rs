@@ -5,7 +5,7 @@
 
 use serde::{Deserialize, Serialize};
 
-use super::catalogue::{Catalogue, Health, Member, MemberState, Move, ReplicaRole};
+use super::catalogue::{Catalogue, Health, Member, MemberState, Move, MoveStep, ReplicaRole};
 use super::command::{decode, encode};
 use super::diverged::Diverged;
 use crate::ids::{GroupId, MemberId, PartitionId, ReplicaId};
@@ -231,18 +231,19 @@ fn of_absence(before: &Member, after: &Member) -> Option<Event> {
     }
 }
 
-/// A move that ended with its new replica in place; one that was dropped before it began is no event.
+/// A move that ended with its new replica in place, or that dropped a replica. One that never began is no event.
 fn of_ended_move(row: &Move, after: &Catalogue) -> Option<Event> {
-    let replica = row.replica?;
     let partition = after.partitions.get(&row.partition)?;
-    partition
-        .replicas
-        .contains_key(&replica)
-        .then_some(Event::PartitionMoved {
-            partition: row.partition,
-            from: row.from,
-            to: row.to,
-        })
+    let has_ended = match row.replica {
+        Some(replica) => partition.replicas.contains_key(&replica),
+        // Earlier releases record no event here, and they never have a scale.
+        None => after.scale.is_some() && row.step == MoveStep::Learning,
+    };
+    has_ended.then_some(Event::PartitionMoved {
+        partition: row.partition,
+        from: row.from,
+        to: row.to,
+    })
 }
 
 /// Replicas that were found out or are mended; those that are not placed any more are neither.

@@ -274,6 +274,7 @@ fn check_events(before: &MemoryStore, after: &MemoryStore, index: u64) {
 fn gives_something(command: &Command) -> bool {
     match command {
         Command::PlanRebalance { .. }
+        | Command::Plan { .. }
         | Command::ExtendTimestamps { .. }
         | Command::LeaseSequences { .. }
         | Command::NextIncarnation => true,
@@ -303,6 +304,8 @@ fn gives_something(command: &Command) -> bool {
         | Command::AdvanceRestore(_)
         | Command::ChangeAccess(_)
         | Command::AnnounceAddresses { .. }
+        | Command::SetScale { .. }
+        | Command::InitializeScale(_)
         | Command::NoteLeaders { .. } => false,
     }
 }

@@ -21,6 +21,7 @@ impl Catalogue {
             }
             MemberState::Joining | MemberState::Active => {}
         }
+        self.lower_automatic_factor_without(id);
         self.why_needed(id).map_or(Ok(()), Err)?;
         let number = self.counters.next_drain;
         self.counters.next_drain += 1;
@@ -49,12 +50,20 @@ impl Catalogue {
         if well.len() >= factor {
             return None;
         }
+        let is_scale_in = failed.is_empty() && !well.is_empty() && self.members[&id].health != Health::Failed;
+        let alternative = match is_scale_in && !self.is_factor_automatic() {
+            true => format!(
+                ", or lower the replication factor first: kotoba scale --replication-factor {}",
+                well.len()
+            ),
+            false => String::new(),
+        };
         let failed = match failed.len() {
             0 => String::new(),
             count => format!(" ({count} more have failed)"),
         };
         Some(format!(
-            "without member {id} there are {} members{failed} to hold {factor} replicas of each partition: add a member first",
+            "without member {id} there are {} members{failed} to hold {factor} replicas of each partition: add a member first{alternative}",
             well.len()
         ))
     }

@@ -19,8 +19,10 @@ mod leases;
 mod leaving;
 mod level;
 mod moves;
+mod plan;
 mod restore;
 mod rows;
+mod scale;
 #[cfg(test)]
 mod tests;
 
@@ -36,6 +38,8 @@ pub use diverged::{Diverged, Evidence};
 pub use holds::Hold;
 pub use level::{
     LEVEL, LEVEL_OF_ACCESS, LEVEL_OF_ADDRESSES, LEVEL_OF_BACKUPS, LEVEL_OF_CHECKED_CURSORS, LEVEL_OF_INDEXES,
-    StoredSchema,
+    LEVEL_OF_SCALING, StoredSchema,
 };
+pub use plan::{PlacementInput, PlanKind, WantedPlacement};
 pub use restore::{Restore, RestorePhase, RestoredBackup};
+pub use scale::{ReplicationFactor, SAFE_REPLICATION_FACTOR, Scale};

@@ -4,9 +4,10 @@ use super::apply::Refusal;
 use super::catalogue::{Catalogue, Move, MoveReason, MoveStep, Rebalance, Replica, ReplicaRole};
 use super::command::{Answer, PlannedMove};
 use crate::ids::{MemberId, PartitionId, ReplicaId};
+use crate::placement::Placement;
 
 /// Plans what placement asks for beyond the moves under way; moves that have not begun are planned anew.
-pub(super) fn plan(catalogue: &mut Catalogue, now_ms: u64) -> Answer {
+pub(super) fn plan(catalogue: &mut Catalogue, wanted: &Placement, now_ms: u64) -> Answer {
     let before: Vec<PlannedMove> = planned(catalogue);
     let under_way = catalogue
         .moves
@@ -14,7 +15,7 @@ pub(super) fn plan(catalogue: &mut Catalogue, now_ms: u64) -> Answer {
         .filter(|open| open.step == MoveStep::Learning)
         .count();
     catalogue.moves.retain(|_, open| open.step == MoveStep::Learning);
-    for replacement in catalogue.replacements() {
+    for replacement in catalogue.replacements(wanted) {
         let reason = reason(catalogue, replacement.from);
         add(
             catalogue,

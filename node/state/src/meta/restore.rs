@@ -50,6 +50,11 @@ impl Catalogue {
         self.restore.as_ref().filter(is_open)
     }
 
+    /// Returns the id of the cluster whose backup was restored into this one.
+    pub fn restored_from(&self) -> Option<&str> {
+        Some(&self.restore.as_ref()?.backup.of_cluster)
+    }
+
     pub(super) fn refuse_while_loading(&self) -> Result<(), Refusal> {
         match self.restore.as_ref().map(|restore| &restore.phase) {
             Some(RestorePhase::Loading | RestorePhase::Failed) => Err("a backup is being restored".to_owned()),

@@ -20,6 +20,7 @@ const SCHEMA: &[u8] = b"i";
 const HOLDS: &[u8] = b"h";
 const RESTORE: &[u8] = b"b";
 const ACCESS: &[u8] = b"a";
+const SCALE: &[u8] = b"g";
 const MEMBERS: u8 = b'm';
 const PARTITIONS: u8 = b'p';
 const MOVES: u8 = b'v';
@@ -37,6 +38,7 @@ pub(super) fn load(view: &dyn Read) -> Result<Catalogue, StoreError> {
         holds: single(view, HOLDS)?.unwrap_or_default(),
         restore: single(view, RESTORE)?,
         access: single(view, ACCESS)?.unwrap_or_default(),
+        scale: single(view, SCALE)?,
         members: all(view, MEMBERS)?,
         partitions: all(view, PARTITIONS)?,
         moves: all(view, MOVES)?,
@@ -68,6 +70,7 @@ pub(super) fn save(store: &mut dyn Write, before: &Catalogue, after: &Catalogue)
         store.put(ACCESS, &encode(&after.access))?;
     }
     save_single(store, RESTORE, &before.restore, &after.restore)?;
+    save_single(store, SCALE, &before.scale, &after.scale)?;
     save_all(store, MEMBERS, &before.members, &after.members, |id| id.0)?;
     save_all(store, PARTITIONS, &before.partitions, &after.partitions, |id| {
         u64::from(id.0)

@@ -9,6 +9,7 @@ mod leaders;
 mod meta_group;
 mod moves;
 mod replacement;
+mod scale;
 
 use proptest::prelude::*;
 

@@ -22,12 +22,13 @@ use std::collections::{BTreeMap, BTreeSet};
 pub use difference::rebalance;
 pub use place::place;
 pub use ring::{Ring, VIRTUAL_NODES};
+use serde::{Deserialize, Serialize};
 pub use slots::{SLOTS, partition_of_slot, slots_of};
 pub use stats::DistributionStats;
 
 use crate::ids::{MemberId, PartitionId};
 
-/// Members that one placement is made for. Placing is part of applying a command, so it must not take long: with 100
+/// Members that one placement is made for. Below format level 2 placing is part of applying a command. With 100
 /// members and 256 partitions it takes a tenth of a second, at all three limits some seconds.
 pub const MAX_MEMBERS: usize = 256;
 /// Partitions of one cluster: each is a Raft group, with a heartbeat and a file on each of its members.
@@ -44,7 +45,7 @@ pub struct Candidate {
 }
 
 /// The members of each partition.
-#[derive(Clone, Debug, Default, PartialEq, Eq)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Placement(pub BTreeMap<PartitionId, BTreeSet<MemberId>>);
 
 /// One change of one partition: a replica is replaced, added (`from` is none) or dropped (`to` is none).

@@ -118,6 +118,10 @@ async fn check(secured: &Secured, client: &str, credentials: &Credentials, allow
             refusal
         };
         let is_right = match allowed.contains(named.0.as_str()) || allowed.contains(named.1.as_str()) {
+            // These members require TLS, so no role may bootstrap them without it.
+            _ if named.1 == "Bootstrap" && credentials.tls_for("127.0.0.1:1").is_none() => {
+                codes.iter().all(|code| *code == Code::Unauthenticated)
+            }
             true => !codes.iter().any(is_refused),
             false => codes.iter().all(|code| *code == expected),
         };

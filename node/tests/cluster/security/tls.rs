@@ -149,7 +149,8 @@ fn a_member_keeps_its_certificates_where_their_files_are_broken_or_gone() {
             fs::remove_file(file.unwrap().path()).unwrap();
         }
         secured.cluster.host(1).process.certificates.reload();
-        assert_eq!(findings().await, "");
+        let advice = "every partition has one copy, so the loss of a member's disk loses data: add members until there are three";
+        assert_eq!(findings().await, advice);
     });
 }
 

@@ -96,7 +96,9 @@ impl Driver {
     }
 
     pub(super) async fn propose(&self, command: Command) {
-        match self.client.propose(&command, PROPOSE_TIMEOUT).await {
+        let catalogue = self.catalogue.get();
+        let logged = self.catalogue.planner.with_placement(&catalogue, command.clone()).await;
+        match self.client.propose(&logged, PROPOSE_TIMEOUT).await {
             Ok(Answer::Refused(reason)) => warn!(?command, reason, "the catalogue refused a step of the driver"),
             Ok(_) => info!(?command, "catalogue changed"),
             Err(error) => warn!(?command, error = %error, "the catalogue is not changed in this pass"),

@@ -8,7 +8,7 @@ use kotoba_proto::v1::{ObserveReplicasRequest, ObserveReplicasResponse, Observed
 use kotoba_raft::{Group, GroupObservation, ReplicaProgress};
 use kotoba_state::ids::{GroupId, MemberId, PartitionId, ReplicaId};
 use kotoba_state::kv::NotedDigest;
-use kotoba_state::meta::driver::{LeaderView, Levels, NotedDigests, Observed};
+use kotoba_state::meta::driver::{Backlog, LeaderView, Levels, NotedDigests, Observed};
 use kotoba_state::meta::{Catalogue, MemberState};
 
 use crate::peers::clients::PeerClients;
@@ -78,6 +78,10 @@ impl Observation {
     pub fn meta_view(&self) -> LeaderView {
         let meta = &self.meta;
         let matched = |progress: &ReplicaProgress| progress.matched_index;
+        let backlog = |progress: &ReplicaProgress| Backlog {
+            lag_bytes: progress.lag_bytes,
+            unapplied_bytes: 0,
+        };
         LeaderView {
             member: meta.members.get(&meta.replica).copied().unwrap_or_default(),
             replica: meta.replica,
@@ -97,6 +101,11 @@ impl Observation {
                 .progress
                 .iter()
                 .filter_map(|(id, progress)| Some((*id, progress.silent_ms?)))
+                .collect(),
+            backlogs: meta
+                .progress
+                .iter()
+                .map(|(id, progress)| (*id, backlog(progress)))
                 .collect(),
         }
     }
@@ -151,15 +160,30 @@ async fn ask(
 /// The view of the replica that leads in the highest term; a deposed leader may still believe in a lower one.
 fn leader_view(partition: PartitionId, members: &BTreeMap<MemberId, ObserveReplicasResponse>) -> Option<LeaderView> {
     let group = GroupId::Partition(partition).number();
-    members
+    let replicas: Vec<(MemberId, &ObservedReplica)> = members
         .iter()
         .flat_map(|(member, answer)| answer.replicas.iter().map(move |replica| (*member, replica)))
-        .filter(|(_, replica)| replica.group == group && replica.leader_replica_id == replica.replica_id)
+        .filter(|(_, replica)| replica.group == group)
+        .collect();
+    let unapplied_bytes = replicas
+        .iter()
+        .map(|(_, replica)| (replica.replica_id, replica.unapplied_bytes))
+        .collect();
+    replicas
+        .iter()
+        .filter(|(_, replica)| replica.leader_replica_id == replica.replica_id)
         .max_by_key(|(_, replica)| replica.term)
-        .map(|(member, replica)| view_of(member, replica))
+        .map(|(member, replica)| view_of(*member, replica, &unapplied_bytes))
 }
 
-fn view_of(member: MemberId, replica: &ObservedReplica) -> LeaderView {
+fn view_of(member: MemberId, replica: &ObservedReplica, unapplied_bytes: &BTreeMap<u64, u64>) -> LeaderView {
+    let backlogs = replica.progress.iter().map(|progress| {
+        let backlog = Backlog {
+            lag_bytes: progress.lag_bytes,
+            unapplied_bytes: unapplied_bytes.get(&progress.replica_id).copied().unwrap_or(0),
+        };
+        (ReplicaId(progress.replica_id), backlog)
+    });
     let ids = |ids: &[u64]| ids.iter().map(|id| ReplicaId(*id)).collect();
     LeaderView {
         member,
@@ -181,6 +205,7 @@ fn view_of(member: MemberId, replica: &ObservedReplica) -> LeaderView {
             .iter()
             .filter_map(|progress| Some((ReplicaId(progress.replica_id), progress.silent_ms?)))
             .collect(),
+        backlogs: backlogs.collect(),
     }
 }
 

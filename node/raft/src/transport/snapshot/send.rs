@@ -1,4 +1,6 @@
 //! Sends a snapshot: a header, then blocks from a pinned view, on a connection of its own.
+//!
+//! A transfer has no time limit, because a partition has no size limit. It fails when it stalls.
 
 use std::sync::Arc;
 use std::sync::atomic::Ordering;
@@ -13,6 +15,7 @@ use tokio_stream::wrappers::ReceiverStream;
 use tokio_stream::{Stream, StreamExt};
 use tonic::Status;
 
+use super::Transfer;
 use crate::codec::{CodecError, SnapshotHeader, from_bytes, to_bytes};
 use crate::counters::count;
 use crate::store::StateView;
@@ -103,6 +106,7 @@ pub fn serve(
     vote: Vote,
     transport: Arc<Transport>,
     turn: OwnedSemaphorePermit,
+    transfer: Transfer,
 ) -> impl Stream<Item = Result<SnapshotBlock, Status>> + Send {
     let header = SnapshotHeader {
         vote,
@@ -116,8 +120,9 @@ pub fn serve(
     tokio::spawn(async move {
         let _turn = turn;
         // A receiver that is gone ends the reading; one that gets too little notices that the last block is missing.
-        if let Err(error) = read_blocks(view, blocks, || None, &transport).await {
-            tracing::warn!(%error, "a snapshot that was asked for was not sent whole");
+        match read_blocks(view, blocks, || None, &transport).await {
+            Ok(()) => transfer.finish(),
+            Err(error) => tracing::warn!(%error, "a snapshot that was asked for was not sent whole"),
         }
     });
     tokio_stream::once(first).chain(ReceiverStream::new(queued)).map(Ok)

@@ -1,4 +1,5 @@
 //! Members that leave: which count as gone, what is planned for their replicas, and their leaders first.
+//! A change of the replication factor is planned here too, because a drain may cause one.
 
 use std::collections::BTreeMap;
 
@@ -19,8 +20,10 @@ const LED_BEFORE_MS: u64 = 60_000;
 pub fn next_member_steps(catalogue: &Catalogue, observed: &Observed, policy: &Policy) -> Vec<Action> {
     let mut actions = Vec::new();
     actions.extend(count_as_gone(catalogue, policy).or_else(|| remove_succeeded(catalogue)));
-    if catalogue.has_departures_to_plan() {
-        let now_ms = policy.now_ms;
+    let now_ms = policy.now_ms;
+    if catalogue.has_copies_to_plan() {
+        actions.push(Action::Propose(Command::PlanRebalance { now_ms }));
+    } else if catalogue.has_departures_to_plan() {
         actions.push(Action::Propose(Command::PlanDepartures { now_ms }));
     }
     actions.extend(leaders_off(catalogue, observed, policy));

@@ -26,6 +26,12 @@ use crate::ids::{MemberId, PartitionId, ReplicaId};
 
 /// A replica this close to its leader has caught up.
 pub const CAUGHT_UP_ENTRIES: u64 = 1_000;
+/// A replica that lacks more bytes than this has not caught up, however few entries they are.
+const CAUGHT_UP_BYTES: u64 = 64 << 20;
+/// A learner may lack this many bytes when it gets its vote. Writes may have to wait until it has them.
+const PROMOTION_LAG_BYTES: u64 = 2 << 20;
+/// A learner may have this many bytes left to apply when it gets its vote. It may be made the leader right afterwards.
+const PROMOTION_UNAPPLIED_BYTES: u64 = 16 << 20;
 /// A voter that the leader has not heard from for this long is not counted on.
 pub const IN_SYNC_WITHIN_MS: u64 = 3_000;
 
@@ -48,6 +54,17 @@ pub struct LeaderView {
     pub matched: BTreeMap<ReplicaId, u64>,
     /// Milliseconds since each other replica was last heard from.
     pub silent_ms: BTreeMap<ReplicaId, u64>,
+    /// Members of earlier releases report no backlog, which then counts as zero.
+    pub backlogs: BTreeMap<ReplicaId, Backlog>,
+}
+
+/// How many bytes of the log a replica is behind.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub struct Backlog {
+    /// What the leader has applied and the replica lacks. It is `u64::MAX` if the replica needs a snapshot.
+    pub lag_bytes: u64,
+    /// What the replica has in its log and has not applied.
+    pub unapplied_bytes: u64,
 }
 
 /// What the meta leader's member was told to do, and what only it can know.
@@ -82,7 +99,21 @@ impl LeaderView {
 
     /// Caught up, and heard from a moment ago.
     pub fn is_in_sync(&self, replica: ReplicaId) -> bool {
-        self.is_heard(replica) && self.lag(replica).is_some_and(|lag| lag <= CAUGHT_UP_ENTRIES)
+        self.is_heard(replica)
+            && self.lag(replica).is_some_and(|lag| lag <= CAUGHT_UP_ENTRIES)
+            && self.backlog(replica).lag_bytes <= CAUGHT_UP_BYTES
+    }
+
+    /// Returns whether a learner is close enough to the leader that its vote would delay no write noticeably.
+    pub fn may_be_promoted(&self, replica: ReplicaId) -> bool {
+        let backlog = self.backlog(replica);
+        self.is_in_sync(replica)
+            && backlog.lag_bytes <= PROMOTION_LAG_BYTES
+            && backlog.unapplied_bytes <= PROMOTION_UNAPPLIED_BYTES
+    }
+
+    pub fn backlog(&self, replica: ReplicaId) -> Backlog {
+        self.backlogs.get(&replica).copied().unwrap_or_default()
     }
 
     fn is_heard(&self, replica: ReplicaId) -> bool {

@@ -151,6 +151,9 @@ pub fn why_not_begin(catalogue: &Catalogue, row: &Move, view: Option<&LeaderView
     if let Some(voter) = view.holds_up(old) {
         return Some(format!("replica {voter} of partition {} is not in sync", row.partition));
     }
+    if let Some(replica) = diverged_survivor(catalogue, row, view, old) {
+        return Some(format!("replica {replica} of partition {} has diverged", row.partition));
+    }
     if let Some(reason) = leader_first(catalogue, row, view, old) {
         return Some(reason);
     }
@@ -167,6 +170,17 @@ pub fn why_not_begin(catalogue: &Catalogue, row: &Move, view: Option<&LeaderView
         )),
         Some(_) | None => None,
     }
+}
+
+/// A move that only drops a replica must not leave a diverged one behind in its place.
+fn diverged_survivor(
+    catalogue: &Catalogue,
+    row: &Move,
+    view: &LeaderView,
+    old: Option<ReplicaId>,
+) -> Option<ReplicaId> {
+    let mut survivors = view.voters.iter().copied().filter(|voter| Some(*voter) != old);
+    survivors.find(|voter| row.to.is_none() && catalogue.diverged.contains_key(voter))
 }
 
 /// A member that is drained gives up a partition's leadership before its replica.
@@ -256,7 +270,7 @@ fn teach(row: &Move, view: &LeaderView, replica: ReplicaId, member: MemberId) ->
             member,
         });
     }
-    if view.is_in_sync(replica) {
+    if view.may_be_promoted(replica) {
         return None;
     }
     let reason = match view.lag(replica) {

@@ -90,7 +90,7 @@ fn waiting_move(catalogue: &Catalogue, observed: &Observed, member: MemberId) ->
         .filter(|row| row.from == Some(member))
         .peekable();
     if rows.peek().is_none() {
-        let reason = match catalogue.has_departures_to_plan() {
+        let reason = match catalogue.has_copies_to_plan() || catalogue.has_departures_to_plan() {
             true => "their moves are about to be planned",
             false => "no other member can take them now",
         };

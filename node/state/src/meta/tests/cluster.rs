@@ -231,7 +231,7 @@ impl Cluster {
         if !view.joint {
             let in_sync = |voters: &BTreeSet<ReplicaId>| voters.iter().filter(|voter| view.is_in_sync(**voter)).count();
             assert!(
-                in_sync(voters) >= in_sync(&view.voters),
+                in_sync(voters) >= in_sync(&view.voters).min(voters.len()),
                 "a move lowered the voters in sync"
             );
         }
@@ -344,7 +344,7 @@ impl Cluster {
         assert!(under_way <= 2);
         for partition in catalogue.partitions.values() {
             let view = &self.leaders[&partition.id];
-            assert!(view.joint || view.voters.len() == 3);
+            assert!(view.joint || view.voters.len() == 3 || catalogue.scale.is_some());
             assert!(
                 view.voters.iter().all(|voter| partition.replicas.contains_key(voter)),
                 "a voter without a row"
@@ -371,6 +371,7 @@ fn first_view(partition: &Partition) -> LeaderView {
         learners: BTreeSet::new(),
         joint: false,
         last_log_index: 5_000,
+        backlogs: Default::default(),
         membership_log_id: "0".to_owned(),
         voters,
     }
@@ -389,6 +390,7 @@ fn first_meta_view(catalogue: &Catalogue) -> LeaderView {
         voters,
         joint: false,
         last_log_index: 100,
+        backlogs: Default::default(),
         membership_log_id: "0".to_owned(),
         matched: replicas().map(|replica| (replica, 100)).collect(),
         silent_ms: replicas().map(|replica| (replica, 10)).collect(),

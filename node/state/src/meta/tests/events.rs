@@ -167,6 +167,7 @@ fn in_a_cluster_at_rest_no_leader_is_worth_a_note() {
         learners: Default::default(),
         joint: false,
         last_log_index: 0,
+        backlogs: Default::default(),
         membership_log_id: String::new(),
         matched: Default::default(),
         silent_ms: Default::default(),

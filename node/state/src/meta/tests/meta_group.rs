@@ -19,6 +19,7 @@ fn meta_view(voters: &[u64], learners: &[u64]) -> LeaderView {
         learners: ids(learners),
         joint: false,
         last_log_index: 100,
+        backlogs: Default::default(),
         membership_log_id: "0".to_owned(),
         matched: everyone.clone().map(|id| (ReplicaId(*id), 100)).collect(),
         silent_ms: everyone.map(|id| (ReplicaId(*id), 10)).collect(),

@@ -230,6 +230,7 @@ fn five_voters(silent: &[ReplicaId]) -> LeaderView {
         learners: BTreeSet::new(),
         joint: false,
         last_log_index: 9,
+        backlogs: Default::default(),
         membership_log_id: String::new(),
         matched: voters.iter().map(|voter| (*voter, 9)).collect(),
         silent_ms: voters.iter().map(|voter| (*voter, silence(voter))).collect(),

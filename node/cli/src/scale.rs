@@ -1,0 +1,89 @@
+//! `kotoba scale`: changes the number of copies of a running cluster.
+
+use std::io::{self, IsTerminal, Write};
+
+use clap::Args;
+use kotoba_proto::v1::ScaleRequest;
+use kotoba_proto::v1::scale_request::{Automatic, ReplicationFactor};
+
+use crate::admin::Admin;
+use crate::output::{Output, Record};
+use crate::rebalance::{peer_to_ask, until_balanced};
+use crate::{CliError, ClientArgs};
+
+/// Change the number of copies of each partition; the copies are added or dropped while the cluster serves
+#[derive(Debug, Args)]
+#[command(after_help = "Examples:
+  kotoba scale --replication-factor 3 --wait
+  kotoba scale --replication-factor auto               follow the number of members, up to 3
+  kotoba scale --replication-factor 1 --yes            delete copies without a question")]
+pub struct ScaleArgs {
+    /// Number of copies, 1 to 7, or `auto`
+    #[arg(long, value_name = "N|auto", value_parser = parse_factor)]
+    replication_factor: ReplicationFactor,
+    /// Wait until every partition has that many copies
+    #[arg(long)]
+    wait: bool,
+    /// Lower the replication factor without asking for a confirmation
+    #[arg(long)]
+    yes: bool,
+    /// Peer address to send the request to; by default, that of the leader that `kotoba status` shows
+    #[arg(long, value_name = "PEER_ADDR")]
+    peer: Option<String>,
+}
+
+fn parse_factor(text: &str) -> Result<ReplicationFactor, String> {
+    match (text, text.parse()) {
+        ("auto", _) => Ok(ReplicationFactor::AutomaticReplicationFactor(Automatic {})),
+        (_, Ok(factor @ 1..=7)) => Ok(ReplicationFactor::FixedReplicationFactor(factor)),
+        _ => Err("give a number from 1 to 7, or `auto`".to_owned()),
+    }
+}
+
+pub(super) async fn run(args: ScaleArgs, client: &ClientArgs, output: &mut Output<impl Write>) -> Result<(), CliError> {
+    let status = client.connect()?.get_status().await?;
+    if status.scale.is_none() {
+        return Err(CliError::Refused(
+            "the replication factor can be changed only after all members are upgraded and the upgrade is finished: \
+             see `kotoba upgrade status`"
+                .to_owned(),
+        ));
+    }
+    let before = status.membership.unwrap_or_default().replication_factor;
+    if let ReplicationFactor::FixedReplicationFactor(factor) = args.replication_factor
+        && factor < before
+        && !args.yes
+    {
+        confirm_lowering(before, factor)?;
+    }
+    let peer = args.peer.clone().map_or_else(|| peer_to_ask(&status), Ok)?;
+    let request = ScaleRequest {
+        replication_factor: Some(args.replication_factor),
+    };
+    let answer = Admin::new(&peer, client)?.scale(request).await?;
+    if args.wait {
+        until_balanced(args.peer.as_deref(), client, output).await?;
+    }
+    let is_automatic = matches!(
+        args.replication_factor,
+        ReplicationFactor::AutomaticReplicationFactor(_)
+    );
+    let record = Record::new()
+        .field("replication_factor", answer.replication_factor)
+        .field("automatic", is_automatic);
+    Ok(output.record(record)?)
+}
+
+fn confirm_lowering(before: u32, after: u32) -> Result<(), CliError> {
+    let effect = format!("lowering the replication factor from {before} to {after} deletes copies of every partition");
+    if !io::stdin().is_terminal() {
+        return Err(CliError::Usage(format!("{effect}: add --yes to confirm it")));
+    }
+    eprint!("kotoba: {effect}. Continue? [y/N] ");
+    let mut answer = String::new();
+    io::stdin().read_line(&mut answer)?;
+    match answer.trim().to_lowercase().as_str() {
+        "y" | "yes" => Ok(()),
+        _ => Err(CliError::Refused("the replication factor was not changed".to_owned())),
+    }
+}

@@ -1,0 +1,75 @@
+//! Plans whose placement the proposer has computed. They are logged from format level 2.
+//!
+//! Placing takes seconds in a large cluster. Inside `apply` it would hold up every later entry of the meta group.
+
+use serde::{Deserialize, Serialize};
+
+use super::apply::Refusal;
+use super::catalogue::Catalogue;
+use super::command::Answer;
+use super::{departures, moves};
+use crate::ids::MemberId;
+use crate::placement::{self, Candidate, Placement};
+
+/// Everything that the wanted placement depends on.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct PlacementInput {
+    candidates: Vec<Candidate>,
+    current: Placement,
+    replication_factor: u32,
+    partition_count: u32,
+}
+
+/// A placement, with the members and the factor for which it was computed.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct WantedPlacement {
+    pub placement: Placement,
+    candidates: Vec<MemberId>,
+    replication_factor: u32,
+}
+
+/// Which moves a plan contains.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub enum PlanKind {
+    /// All moves that lead to the wanted placement.
+    Rebalance,
+    /// Only moves off members that are draining or gone.
+    Departures,
+}
+
+impl PlacementInput {
+    /// Computes the placement, which may take seconds.
+    pub fn place(&self) -> WantedPlacement {
+        let factor = self.replication_factor as usize;
+        WantedPlacement {
+            placement: placement::place(&self.candidates, &self.current, factor, self.partition_count),
+            candidates: self.candidates.iter().map(|candidate| candidate.id).collect(),
+            replication_factor: self.replication_factor,
+        }
+    }
+}
+
+impl Catalogue {
+    pub fn placement_input(&self) -> PlacementInput {
+        PlacementInput {
+            candidates: self.candidates(),
+            current: self.placement(),
+            replication_factor: self.replication_factor(),
+            partition_count: self.settings.as_ref().map_or(0, |settings| settings.partition_count),
+        }
+    }
+
+    /// Plans moves towards a placement, unless the members or the factor have changed since it was computed.
+    pub(super) fn plan(&mut self, kind: PlanKind, wanted: &WantedPlacement, now_ms: u64) -> Result<Answer, Refusal> {
+        let candidates = self.candidates().into_iter().map(|candidate| candidate.id);
+        if wanted.replication_factor != self.replication_factor() || !candidates.eq(wanted.candidates.iter().copied()) {
+            return Err(
+                "the members or the replication factor changed while the moves were planned: try again".to_owned(),
+            );
+        }
+        Ok(match kind {
+            PlanKind::Rebalance => moves::plan(self, &wanted.placement, now_ms),
+            PlanKind::Departures => departures::plan(self, &wanted.placement, now_ms),
+        })
+    }
+}

@@ -95,8 +95,8 @@ spec:
                           type: string
                         passwordSecret:
                           description: |-
-                            Name of the Secret whose key `password` holds the password, which must have 8 to 256 characters. For a new user,
-                            the operator creates the Secret if it does not exist.
+                            Name of the Secret whose key `password` holds the password, which must have 8 to 256 characters. If the Secret of
+                            a new user does not appear within ten seconds, the operator creates it.
                           maxLength: 253
                           minLength: 1
                           nullable: true
@@ -123,6 +123,13 @@ spec:
                     - name
                     x-kubernetes-list-type: map
                 type: object
+              autoScale:
+                description: |-
+                  If true, the number of copies follows the number of members, up to 3, and replicationFactor is only its initial
+                  value. If false, the number changes only with replicationFactor. By default, it follows the members if
+                  replicationFactor is not set, except in a cluster that an earlier release created.
+                nullable: true
+                type: boolean
               bootstrap:
                 description: |-
                   The source of a new cluster's data. By default, the cluster starts empty, or with the data on its existing
@@ -132,7 +139,7 @@ spec:
                   recovery:
                     description: |-
                       Restores a backup into the new cluster. The cluster serves no clients until the restore has finished. This field
-                      cannot be added later, and has no effect after the restore.
+                      cannot be added later or removed while the backup is being loaded, and has no effect after the restore.
                     nullable: true
                     properties:
                       backup:
@@ -609,7 +616,7 @@ spec:
                   Number of partitions that the graph is divided into. It cannot be changed later. Default 16, or 64 if the
                   cluster starts with nine or more members.
                 format: int32
-                maximum: 4096.0
+                maximum: 1024.0
                 minimum: 1.0
                 nullable: true
                 type: integer
@@ -655,8 +662,8 @@ spec:
                 type: integer
               replicationFactor:
                 description: |-
-                  Number of replicas of each partition, each on a different member. It cannot be changed later. Default 3, or the
-                  initial number of members if that is smaller.
+                  Number of copies of each partition, each on a different member. Changing it adds or deletes copies while the
+                  cluster serves. By default, it follows the number of members, up to 3.
                 format: int32
                 maximum: 7.0
                 minimum: 1.0
@@ -929,16 +936,12 @@ spec:
                 type: object
             type: object
             x-kubernetes-validations:
-            - message: 'replicationFactor cannot be above replicas: each copy needs a member of its own'
-              rule: '!has(self.replicationFactor) || self.replicationFactor <= self.replicas'
-            - message: replicationFactor is fixed when the cluster is made
-              rule: has(self.replicationFactor) == has(oldSelf.replicationFactor) && (!has(self.replicationFactor) || self.replicationFactor == oldSelf.replicationFactor)
+            - message: 'replicationFactor cannot be above replicas, because each copy needs a member of its own: lower replicationFactor first, or raise replicas'
+              rule: '!has(self.replicationFactor) || self.replicationFactor <= self.replicas || (has(self.autoScale) && self.autoScale)'
             - message: partitions is fixed when the cluster is made
               rule: has(self.partitions) == has(oldSelf.partitions) && (!has(self.partitions) || self.partitions == oldSelf.partitions)
             - message: 'the database would let any login in: set spec.access, name the networks of your clients in expose.sourceRanges, or set expose.openToAll to true'
               rule: '!has(self.expose) || self.expose.openToAll || (has(self.access) && self.access.anonymous == ''None'') || (has(self.expose.sourceRanges) && size(self.expose.sourceRanges) > 0 && self.expose.sourceRanges.all(range, !range.endsWith(''/0'')))'
-            - message: 'bootstrap.recovery cannot be added later: a backup is restored into a new cluster'
-              rule: '!has(self.bootstrap) || !has(self.bootstrap.recovery) || (has(oldSelf.bootstrap) && has(oldSelf.bootstrap.recovery))'
           status:
             default:
               observedGeneration: -1
@@ -1054,6 +1057,10 @@ spec:
                 properties:
                   clusterId:
                     description: The cluster id that the pod was asked to use.
+                    type: string
+                  seedDiskId:
+                    description: The id of that pod's disk.
+                    nullable: true
                     type: string
                   seedPodUid:
                     description: UID of the pod that was asked to initialize the database.
@@ -1233,6 +1240,9 @@ spec:
                     slot:
                       description: The pod's name.
                       type: string
+                    starting:
+                      description: True from the time when the member is added until its pod is ready for the first time.
+                      type: boolean
                     state:
                       description: |-
                         The state of the member, normally Joining, Active or Draining. Pending means that there is no process and no
@@ -1376,6 +1386,11 @@ spec:
                       type: integer
                     maxItems: 4096
                     type: array
+                  replicationFactor:
+                    description: Number of copies that each partition should have.
+                    format: int32
+                    nullable: true
+                    type: integer
                   total:
                     description: Number of partitions that the graph is divided into.
                     format: int32
@@ -1431,6 +1446,22 @@ spec:
                 description: Number of pods that exist.
                 format: int32
                 type: integer
+              scale:
+                description: |-
+                  The values of spec.replicationFactor and spec.autoScale that the operator last acted on. The operator changes the
+                  number of copies only when the spec differs from them.
+                nullable: true
+                properties:
+                  autoScale:
+                    description: The value of spec.autoScale.
+                    nullable: true
+                    type: boolean
+                  replicationFactor:
+                    description: The value of spec.replicationFactor.
+                    format: int32
+                    nullable: true
+                    type: integer
+                type: object
               security:
                 description: The state of TLS and access control.
                 nullable: true
@@ -1455,6 +1486,30 @@ spec:
                     format: date-time
                     nullable: true
                     type: string
+                  certificateSecrets:
+                    additionalProperties:
+                      type: string
+                    description: |-
+                      The Secrets that hold certificates of users, by the name of the user. The operator goes on renewing them after
+                      spec.access is removed.
+                    type: object
+                  lastPasswordChange:
+                    description: The last time that the operator generated passwords again because their Secrets were deleted.
+                    nullable: true
+                    properties:
+                      secrets:
+                        description: The names of their Secrets.
+                        items:
+                          type: string
+                        type: array
+                      time:
+                        description: When they were generated.
+                        format: date-time
+                        type: string
+                    required:
+                    - secrets
+                    - time
+                    type: object
                   memberTls:
                     default: Offered
                     description: |-
@@ -1465,6 +1520,16 @@ spec:
                     - Pending
                     - Offered
                     - Required
+                    type: string
+                  passwordsAwaitedSince:
+                    description: Since when the operator waits for a missing password Secret, before it generates the password.
+                    format: date-time
+                    nullable: true
+                    type: string
+                  rotationWaitsSince:
+                    description: Since when the replacement of the CA waits for members to load their certificates.
+                    format: date-time
+                    nullable: true
                     type: string
                 type: object
               selector:
@@ -1506,6 +1571,10 @@ spec:
           rule: self.spec.replicas == oldSelf.spec.replicas || !has(self.status) || !has(self.status.bootstrap) || has(self.status.clusterId)
         - message: status.clusterId is written once and never changes
           rule: '!has(oldSelf.status) || !has(oldSelf.status.clusterId) || (has(self.status) && has(self.status.clusterId) && self.status.clusterId == oldSelf.status.clusterId)'
+        - message: 'bootstrap.recovery cannot be added later: a backup is restored into a new cluster'
+          rule: '!has(self.spec.bootstrap) || !has(self.spec.bootstrap.recovery) || (has(oldSelf.spec.bootstrap) && has(oldSelf.spec.bootstrap.recovery)) || (has(oldSelf.status) && has(oldSelf.status.recovery) && oldSelf.status.recovery.state == ''Loading'')'
+        - message: 'bootstrap.recovery cannot be removed while the backup is being loaded: wait until the cluster is Ready, or delete the cluster and its volume claims'
+          rule: (has(self.spec.bootstrap) && has(self.spec.bootstrap.recovery)) || !has(oldSelf.spec.bootstrap) || !has(oldSelf.spec.bootstrap.recovery) || !has(oldSelf.status) || !has(oldSelf.status.recovery) || oldSelf.status.recovery.state != 'Loading'
     served: true
     storage: true
     subresources:

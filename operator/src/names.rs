@@ -23,6 +23,14 @@ pub const TASK_LABEL: &str = "kotoba.dev/task";
 pub const SCHEDULE_LABEL: &str = "kotoba.dev/schedule";
 /// On a job: the generation of the resource that it was made from.
 pub const GENERATION_ANNOTATION: &str = "kotoba.dev/generation";
+/// On a job: a digest of its pod's spec, which tells whether a job that is created now would differ.
+pub const POD_DIGEST_ANNOTATION: &str = "kotoba.dev/pod-digest";
+/// On a cluster or its namespace: `true` makes the chart's guard refuse the deletion of that object.
+pub const PROTECTION_ANNOTATION: &str = "kotoba.dev/deletion-protection";
+/// On a Secret: the digest of the password that the operator generated, which tells whether someone has replaced it.
+pub const GENERATED_ANNOTATION: &str = "kotoba.dev/generated-password-digest";
+/// The label whose value is [`OPERATOR`] on everything that the operator creates.
+pub const MANAGED_BY_LABEL: &str = "app.kubernetes.io/managed-by";
 /// On a cluster, any text that changes (`kubectl kotoba restart` writes the time): it is put into the pod template, and so all
 /// pods are made anew, one at a time.
 pub const RESTART_ANNOTATION: &str = "kotoba.dev/restart";
@@ -158,7 +166,7 @@ impl ClusterName {
             ("app.kubernetes.io/instance", &self.name),
             ("app.kubernetes.io/component", "database"),
             ("app.kubernetes.io/part-of", "kotoba"),
-            ("app.kubernetes.io/managed-by", OPERATOR),
+            (MANAGED_BY_LABEL, OPERATOR),
             (CLUSTER_LABEL, &self.name),
         ];
         recommended

@@ -286,14 +286,15 @@ async fn apply(
     let client = &context.client;
     let mut refusals = Refusals::default();
     let mut growth_refusals = Vec::new();
-    let (mut set_is_unseen, mut access_failure) = (false, None);
+    let (mut set_is_unseen, mut wrote_secrets, mut access_failure) = (false, false, None);
     still_leading(context)?;
     if plan.disown_claims {
         refusals.note(disown_claims(client, &valid.name, &valid.uid).await)?;
     }
     if !plan.hold_objects {
         let objects = build(valid, observed, plan, &context.platform);
-        apply_secrets(client, &secrets::build(valid, observed, plan)?, &mut refusals).await?;
+        let secrets = secrets::build(valid, observed, plan)?;
+        wrote_secrets = apply_secrets(client, &valid.name, &secrets, &mut refusals).await?;
         access_failure = change_access(&context.admin, &valid.name, observed, &plan.access.changes).await;
         mark_claims(client, &valid.name, &plan.marks, &mut refusals).await?;
         growth_refusals = grow_claims(client, &valid.name, &plan.growth).await;
@@ -314,6 +315,7 @@ async fn apply(
         refusals,
         growth_refusals,
         set_is_unseen,
+        wrote_secrets,
         access_failure,
         ..applied
     };

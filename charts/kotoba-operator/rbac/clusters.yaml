@@ -50,7 +50,7 @@
 - apiGroups: [batch]
   resources: [cronjobs]
   verbs: [get, create, patch, delete]
-# Where a pod is refused, by a quota or a policy, only an event of its StatefulSet says why.
+# Where a pod is refused, by a quota or a policy, only an event of its StatefulSet says why. The same holds for a claim.
 - apiGroups: [""]
   resources: [events]
   verbs: [list]

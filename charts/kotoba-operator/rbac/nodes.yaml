@@ -2,3 +2,7 @@
 - apiGroups: [""]
   resources: [nodes]
   verbs: [get]
+# The namespace of a cluster that is protected from deletion is read, to tell whether it has the annotation too.
+- apiGroups: [""]
+  resources: [namespaces]
+  verbs: [get]

@@ -2,7 +2,11 @@
 {{- $account := include "kotoba-operator.serviceAccount" . }}
 {{- $labels := include "kotoba-operator.labels" . }}
 {{- $watched := include "kotoba-operator.watched" . | fromJsonArray }}
-{{- /* The rules themselves are the files of rbac/. In namespace mode only Kubernetes nodes are read outside of these. */}}
+{{- /* The rules themselves are the files of rbac/. In namespace mode only Kubernetes nodes and namespaces are read outside of these. */}}
+{{- $rules := .Files.Get "rbac/clusters.yaml" }}
+{{- if include "kotoba-operator.assignedUsers" . }}
+{{- $rules = print $rules (.Files.Get "rbac/openshift.yaml") }}
+{{- end }}
 {{- if .Values.rbac.clusterWide }}
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRole
@@ -12,7 +16,7 @@ metadata:
 rules:
   {{- .Files.Get "rbac/nodes.yaml" | nindent 2 }}
   {{- if not $watched }}
-  {{- .Files.Get "rbac/clusters.yaml" | nindent 2 }}
+  {{- $rules | nindent 2 }}
   {{- end }}
 ---
 apiVersion: rbac.authorization.k8s.io/v1
@@ -62,7 +66,7 @@ metadata:
   namespace: {{ . }}
   labels: {{- $labels | nindent 4 }}
 rules:
-  {{- $.Files.Get "rbac/clusters.yaml" | nindent 2 }}
+  {{- $rules | nindent 2 }}
 ---
 apiVersion: rbac.authorization.k8s.io/v1
 kind: RoleBinding

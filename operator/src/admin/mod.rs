@@ -107,6 +107,14 @@ impl Admin {
         .await
     }
 
+    pub async fn scale(&self, target: &Target, request: v1::ScaleRequest) -> Result<v1::ScaleResponse, CallError> {
+        call(self, target, Port::Peer, async |channel| {
+            let mut client = v1::admin_service_client::AdminServiceClient::new(channel);
+            client.scale(request).await
+        })
+        .await
+    }
+
     pub async fn drain(&self, target: &Target, member_id: u64) -> Result<v1::DrainResponse, CallError> {
         call(self, target, Port::Peer, async |channel| {
             let mut client = v1::admin_service_client::AdminServiceClient::new(channel);

@@ -14,6 +14,8 @@ pub struct Applied {
     pub refusals: Refusals,
     /// What Kubernetes said where it did not enlarge a volume.
     pub growth_refusals: Vec<String>,
+    /// Kubernetes took all Secrets of this pass.
+    pub wrote_secrets: bool,
     /// Why a user or the policy was not changed.
     pub access_failure: Option<String>,
 }
@@ -41,6 +43,9 @@ pub enum Done {
     },
     RebalanceStarted {
         moves: usize,
+    },
+    Scaled {
+        factor: u32,
     },
     DrainStarted {
         slot: u32,

@@ -40,6 +40,7 @@ impl Refusals {
             Step::DeletePod(step) => !self.of_pods || observed.pod(step.slot).is_none_or(|pod| !pod.ready),
             Step::RecreateStatefulSet(_) => !self.of_pods,
             Step::Rebalance { .. }
+            | Step::Scale(_)
             | Step::Drain(_)
             | Step::CancelDrain(_)
             | Step::Remove(_)

@@ -2,13 +2,14 @@
 
 use k8s_openapi::api::core::v1::Secret;
 use kotoba_proto::v1;
-use kube::api::{Api, PostParams};
+use kube::api::{Api, Patch, PatchParams, PostParams};
 use kube::{Client, ResourceExt};
+use serde_json::json;
 
 use super::objects::apply;
 use super::{Error, Refusals};
 use crate::admin::{Admin, CallError, Target};
-use crate::build::secrets::Secrets;
+use crate::build::secrets::{NewOwners, Secrets};
 use crate::crd::{ClientTlsMode, Role};
 use crate::names::{ClusterName, OPERATOR, PASSWORD_KEY};
 use crate::observe::{Observed, target};
@@ -18,20 +19,43 @@ use crate::plan::{AccessChange, Password};
 const CHANGES_A_PASS: usize = 8;
 
 /// Ends at the first that is refused: certificates of a CA whose key is not stored must reach no member.
-pub async fn apply_secrets(client: &Client, built: &Secrets, refusals: &mut Refusals) -> Result<(), Error> {
+///
+/// Returns whether the content of all Secrets was written.
+pub async fn apply_secrets(
+    client: &Client,
+    name: &ClusterName,
+    built: &Secrets,
+    refusals: &mut Refusals,
+) -> Result<bool, Error> {
     for secret in &built.secrets {
         let written = match secret.metadata.resource_version {
             Some(_) => apply(client, secret).await.map(drop),
             None => create(client, secret).await,
         };
         if refusals.note(written)?.is_none() {
-            return Ok(());
+            return Ok(false);
         }
     }
     if let Some(map) = &built.ca_map {
         refusals.note(apply(client, map).await)?;
     }
-    Ok(())
+    for change in &built.owners {
+        refusals.note(set_owners(client, name, change).await)?;
+    }
+    Ok(true)
+}
+
+async fn set_owners(client: &Client, name: &ClusterName, change: &NewOwners) -> Result<(), Error> {
+    let api: Api<Secret> = Api::namespaced(client.clone(), &name.namespace);
+    let patch = json!({ "metadata": { "resourceVersion": change.version, "ownerReferences": change.owners } });
+    let patched = api
+        .patch(&change.secret, &PatchParams::default(), &Patch::Merge(patch))
+        .await;
+    patched.map(drop).map_err(|source| Error::Object {
+        kind: "Secret".to_owned(),
+        name: change.secret.clone(),
+        source,
+    })
 }
 
 /// Fails where another writer has made it meanwhile.

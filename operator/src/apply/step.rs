@@ -2,6 +2,7 @@
 //! on anew.
 
 use kotoba_proto::v1;
+use kotoba_proto::v1::scale_request::{Automatic, ReplicationFactor};
 use kube::Client;
 
 use super::deletions::{delete_claim, delete_pod, orphan_set};
@@ -11,7 +12,7 @@ use crate::admin::{Admin, CallError};
 use crate::crd::{Bootstrap, BootstrapState, KotobaClusterStatus};
 use crate::names::ClusterName;
 use crate::observe::{Observed, Process, target};
-use crate::plan::{BootstrapStep, Candidate, JoinStep, MemberStep, Step};
+use crate::plan::{BootstrapStep, Candidate, JoinStep, MemberStep, ScaleStep, Step};
 
 /// Performs the step; gives how it went, and the resource version after the writes that it needed.
 pub async fn perform(
@@ -45,6 +46,7 @@ pub async fn perform(
             Ok((of_step(join(admin, name, observed, step).await), version))
         }
         Some(Step::Rebalance { through }) => Ok((of_step(rebalance(admin, name, observed, *through).await), version)),
+        Some(Step::Scale(step)) => Ok((of_step(scale(admin, name, observed, step).await), version)),
         Some(Step::Drain(step)) => {
             let version = record_leaving(client, name, observed, version, step.member_id).await?;
             Ok((of_step(drain(admin, name, observed, step).await), version))
@@ -70,6 +72,7 @@ async fn record(
     let record = Bootstrap {
         state: BootstrapState::Started,
         seed_pod_uid: step.seed_pod_uid.clone(),
+        seed_disk_id: Some(step.seed_disk_id.clone()),
         cluster_id: step.cluster_id.clone(),
     };
     if step.recorded {
@@ -154,6 +157,26 @@ async fn rebalance(admin: &Admin, name: &ClusterName, observed: &Observed, throu
             moves: answer.moves.len(),
         }),
         Err(error) => failed("start moving partitions", &error),
+    }
+}
+
+async fn scale(admin: &Admin, name: &ClusterName, observed: &Observed, step: &ScaleStep) -> StepOutcome {
+    let target = match target(name, observed, step.through) {
+        Ok(target) => target,
+        Err(process) => return no_target(name, step.through, &process),
+    };
+    let replication_factor = Some(match step.factor {
+        Some(factor) => ReplicationFactor::FixedReplicationFactor(factor),
+        None => ReplicationFactor::AutomaticReplicationFactor(Automatic {}),
+    });
+    match admin.scale(&target, v1::ScaleRequest { replication_factor }).await {
+        Ok(answer) => StepOutcome::Done(Done::Scaled {
+            factor: answer.replication_factor,
+        }),
+        Err(error) if error.is_refusal() => {
+            StepOutcome::Refused(format!("the database does not change the replication factor: {error}"))
+        }
+        Err(error) => failed("change the replication factor", &error),
     }
 }
 

@@ -4,15 +4,20 @@
 mod schedule;
 mod single;
 
+use std::collections::BTreeMap;
 use std::time::Duration;
 
+use k8s_openapi::apimachinery::pkg::apis::meta::v1::ObjectMeta;
+use k8s_openapi::apimachinery::pkg::util::intstr::IntOrString;
 use kube::runtime::controller::Action;
 pub use schedule::reconcile_schedule;
 pub use single::reconcile_backup;
 
 use crate::build::job::Jobs;
-use crate::crd::{KotobaCluster, MemberTls, RecoveryState};
-use crate::observe::get;
+use crate::crd::{KotobaCluster, KotobaClusterSpec, MemberTls, RecoveryState, Resources};
+use crate::names::ClusterName;
+use crate::observe::{get, serving_recipe};
+use crate::recipe::Recipe;
 use crate::reconcile::{Context, Error, PASS_DEADLINE};
 use crate::validate::{ValidatedCluster, validate};
 
@@ -35,7 +40,13 @@ impl Source {
         let Some(resource) = get::<KotobaCluster>(&context.client, namespace, name).await? else {
             return Ok(Err(format!("there is no KotobaCluster {name} in this namespace")));
         };
-        let cluster = match validate(&resource, context.cluster_image.as_deref()) {
+        let cluster_name = ClusterName {
+            namespace: namespace.to_owned(),
+            name: name.to_owned(),
+        };
+        let serving = serving_recipe(&context.client, &cluster_name).await?;
+        let serving = serving.map(|recipe| as_it_serves(&resource, recipe));
+        let cluster = match validate(serving.as_ref().unwrap_or(&resource), context.cluster_image.as_deref()) {
             Ok(cluster) => cluster,
             Err(reason) => return Ok(Err(format!("the cluster {name} is invalid: {reason}"))),
         };
@@ -67,6 +78,38 @@ impl Source {
             platform: &context.platform,
             has_certificate: self.has_certificate,
         }
+    }
+}
+
+/// Returns the resource with what jobs need of its spec taken from the pods that serve. A mistake in the spec thus reaches no job.
+fn as_it_serves(resource: &KotobaCluster, recipe: Recipe) -> KotobaCluster {
+    let status = resource.status.as_ref();
+    let amounts = |amounts: BTreeMap<String, String>| {
+        let amounts = amounts.into_iter();
+        amounts
+            .map(|(name, amount)| (name, IntOrString::String(amount)))
+            .collect()
+    };
+    let spec = KotobaClusterSpec {
+        replicas: status.map_or(1, |status| status.replicas.max(1)),
+        replication_factor: status.and_then(|status| status.partitions.as_ref()?.replication_factor),
+        image: Some(recipe.image),
+        image_pull_policy: recipe.image_pull_policy,
+        pod_template: recipe.overlay,
+        resources: Resources {
+            requests: amounts(recipe.compute.requests),
+            limits: amounts(recipe.compute.limits),
+        },
+        storage: resource.spec.storage.clone(),
+        ..KotobaClusterSpec::default()
+    };
+    KotobaCluster {
+        metadata: ObjectMeta {
+            annotations: None,
+            ..resource.metadata.clone()
+        },
+        spec,
+        status: None,
     }
 }
 

@@ -3,16 +3,17 @@
 use std::sync::Arc;
 
 use k8s_openapi::api::batch::v1::CronJob;
-use kube::ResourceExt;
 use kube::runtime::controller::Action;
+use kube::{Resource, ResourceExt};
 
 use super::{RECHECK_AT_REST, RECHECK_WHILE_RUNNING, Source, in_time};
-use crate::apply::{Refusals, apply_or_delete, delete_job, write_status_of};
-use crate::build::job::{BACKUP, DRILL};
+use crate::apply::{Refusals, apply_or_delete, create_job, delete_job, write_status_of};
+use crate::build::job::{BACKUP, DRILL, replacement};
 use crate::crd::{
     BackupReport, ConditionStatus, ConditionType, KotobaBackupSchedule, KotobaBackupScheduleStatus, set_conditions,
 };
-use crate::observe::{Backups, Run, SeenJob, get, read_jobs};
+use crate::names::JOB_OF_LABEL;
+use crate::observe::{Backups, Run, SeenJob, get, is_orphan_of, read_jobs};
 use crate::reconcile::{Context, Error, now, still_leading};
 use crate::status::{Protection, REFUSED, Verdict};
 
@@ -69,12 +70,43 @@ async fn pass(namespace: &str, name: &str, context: &Context) -> Result<Action, 
     for job in jobs.iter().filter(is_over) {
         delete_job(&context.client, namespace, job).await?;
     }
+    if let Ok(source) = &source {
+        let left = Vec::from_iter(jobs.iter().filter(|job| !is_over(job)));
+        replace_outdated(&schedule, source, &left, context).await?;
+    }
     let is_at_rest = source.is_ok() && jobs.iter().all(|job| job.run.has_ended());
     Ok(Action::requeue(if is_at_rest {
         RECHECK_AT_REST
     } else {
         RECHECK_WHILE_RUNNING
     }))
+}
+
+/// Replaces jobs that are stuck with an outdated pod, which would block all later runs. A drill waits for its next turn.
+async fn replace_outdated(
+    schedule: &KotobaBackupSchedule,
+    source: &Source,
+    seen: &[&SeenJob],
+    context: &Context,
+) -> Result<(), Error> {
+    let (jobs, namespace) = (source.jobs(context), &source.cluster.name.namespace);
+    for job in seen {
+        let wanted = match (job.task.as_str(), &schedule.spec.drill) {
+            (BACKUP, _) => replacement(&jobs.scheduled_backups(schedule)),
+            (_, Some(drill)) => replacement(&jobs.drills(schedule, drill, &source.cluster_id, true)),
+            (_, None) => continue,
+        };
+        if !job.is_stuck_with_outdated_pod(&wanted) {
+            continue;
+        }
+        still_leading(context)?;
+        let is_created = seen.iter().any(|job| job.name == wanted.name_any());
+        if job.task == BACKUP && !schedule.spec.suspend && !is_created {
+            create_job(&context.client, &wanted).await?;
+        }
+        delete_job(&context.client, namespace, job).await?;
+    }
+    Ok(())
 }
 
 /// A run that has only begun says nothing yet.
@@ -107,10 +139,9 @@ async fn write_cron_jobs(
         let name = format!("{}-{task}", schedule.name_any());
         let present = get::<CronJob>(&context.client, namespace, &name).await?;
         let is_own = |cron_job: &CronJob| {
-            cron_job
-                .owner_references()
-                .iter()
-                .any(|owner| Some(&owner.uid) == schedule.metadata.uid.as_ref())
+            let owner = schedule.controller_owner_ref(&()).unwrap_or_default();
+            cron_job.owner_references().iter().any(|other| other.uid == owner.uid)
+                || is_orphan_of(cron_job, &owner, (JOB_OF_LABEL, &schedule.spec.cluster))
         };
         if present.as_ref().is_none_or(is_own) {
             still_leading(context)?;

@@ -6,9 +6,9 @@ use kube::ResourceExt;
 use kube::runtime::controller::Action;
 
 use super::{RECHECK_WHILE_RUNNING, Source, in_time};
-use crate::apply::{create_job, write_status_of};
+use crate::apply::{create_job, delete_job, write_status_of};
 use crate::crd::{BackupReport, ConditionStatus, KotobaBackup, KotobaBackupStatus, set_conditions};
-use crate::observe::{Run, get, read_jobs};
+use crate::observe::{Run, SeenJob, get, read_jobs};
 use crate::reconcile::{Context, Error, now, still_leading};
 use crate::refusal::words;
 use crate::status::{REFUSED, Verdict};
@@ -34,7 +34,10 @@ async fn pass(namespace: &str, name: &str, context: &Context) -> Result<Action, 
         .await?
         .pop()
     {
-        Some(job) => of_run(job.run, &job.name),
+        Some(job) => {
+            delete_if_outdated(&backup, &job, namespace, context).await?;
+            of_run(job.run, &job.name)
+        }
         None => (begin(&backup, namespace, context).await?, None),
     };
     let failed = match complete.reason {
@@ -65,6 +68,24 @@ async fn pass(namespace: &str, name: &str, context: &Context) -> Result<Action, 
 fn has_ended(backup: &KotobaBackup) -> bool {
     let mut conditions = backup.status.iter().flat_map(|status| &status.conditions);
     conditions.any(|condition| condition.status == ConditionStatus::True.as_str())
+}
+
+/// Deletes a job that is stuck with an outdated pod. The next pass creates it again.
+async fn delete_if_outdated(
+    backup: &KotobaBackup,
+    job: &SeenJob,
+    namespace: &str,
+    context: &Context,
+) -> Result<(), Error> {
+    if job.run.failure().is_none() {
+        return Ok(());
+    }
+    let source = Source::read(context, namespace, &backup.spec.cluster).await?;
+    if source.is_ok_and(|source| job.is_stuck_with_outdated_pod(&source.jobs(context).backup(backup))) {
+        still_leading(context)?;
+        delete_job(&context.client, namespace, job).await?;
+    }
+    Ok(())
 }
 
 async fn begin(backup: &KotobaBackup, namespace: &str, context: &Context) -> Result<Verdict, Error> {

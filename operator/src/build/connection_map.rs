@@ -4,13 +4,17 @@ use k8s_openapi::api::core::v1::ConfigMap;
 
 use super::metadata;
 use crate::names::{BOLT_PORT, CLIENT_PORT};
+use crate::plan::Plan;
 use crate::validate::ValidatedCluster;
 
-pub(super) fn build(cluster: &ValidatedCluster, slots: u32) -> ConfigMap {
+pub(super) fn build(cluster: &ValidatedCluster, plan: &Plan) -> ConfigMap {
     let name = &cluster.name;
-    let members: Vec<String> = (0..slots).map(|slot| name.client_address(slot)).collect();
+    let members: Vec<String> = (0..plan.slots).map(|slot| name.client_address(slot)).collect();
     let variables = [
-        ("NEO4J_URI", cluster.bolt_uri()),
+        (
+            "NEO4J_URI",
+            format!("{}://{}", plan.bolt_scheme, name.service_address(BOLT_PORT)),
+        ),
         // The command line and the shell read these two.
         ("KOTOBA_CLUSTER", name.service_address(CLIENT_PORT)),
         ("KOTOBA_BOLT", name.service_address(BOLT_PORT)),

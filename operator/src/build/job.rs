@@ -14,8 +14,8 @@ use super::pod::{as_typed, container_security, mount, pod_security, resources, t
 use super::with;
 use crate::crd::{Drill, JobOptions, KotobaBackup, KotobaBackupSchedule, Recovery, Store};
 use crate::names::{
-    BACKUP_KEYS, CLIENT_PORT, CONTAINER, GENERATION_ANNOTATION, JOB_OF_LABEL, OPERATOR, OWNER_LABEL, SCHEDULE_LABEL,
-    TASK_LABEL, TLS_DIRECTORY, TLS_VOLUME,
+    BACKUP_KEYS, CLIENT_PORT, CONTAINER, GENERATION_ANNOTATION, JOB_OF_LABEL, OPERATOR, OWNER_LABEL,
+    POD_DIGEST_ANNOTATION, SCHEDULE_LABEL, TASK_LABEL, TLS_DIRECTORY, TLS_VOLUME,
 };
 use crate::platform::Platform;
 use crate::validate::{ValidatedCluster, quantity};
@@ -31,6 +31,10 @@ const DEFAULT_DEADLINE_HOURS: i32 = 24;
 const RETRIES: i32 = 6;
 /// A run that could not begin in its time is made up for, unless that is longer ago.
 const LATE_START_S: i64 = 6 * 60 * 60;
+/// The exit code of `kotoba` for arguments that cannot be right. Another attempt would end in the same way.
+const USAGE_EXIT_CODE: i32 = 2;
+/// The operator has read the report of a job long before this time is over.
+const REPLACEMENT_KEPT_S: i32 = 24 * 60 * 60;
 
 /// The cluster that jobs work for.
 pub struct Jobs<'a> {
@@ -67,7 +71,11 @@ impl Jobs<'_> {
             options: &recovery.job,
             arguments,
         };
-        self.job(name.restore_job(), &task)
+        let mut job = self.job(name.restore_job(), &task);
+        let codes = json!({ "containerName": CONTAINER, "operator": "In", "values": [USAGE_EXIT_CODE] });
+        let policy = json!({ "rules": [{ "action": "FailJob", "onExitCodes": codes }] });
+        job.spec.get_or_insert_default().pod_failure_policy = Some(typed(policy));
+        job
     }
 
     pub fn backup(&self, backup: &KotobaBackup) -> Job {
@@ -155,9 +163,10 @@ impl Jobs<'_> {
     }
 
     fn job(&self, name: String, task: &Task) -> Job {
+        let spec = self.job_spec(task, self.pod(task));
         Job {
-            metadata: self.owned(name, task),
-            spec: Some(self.job_spec(task, self.pod(task))),
+            metadata: with_pod_digest(self.owned(name, task), &spec),
+            spec: Some(spec),
             status: None,
         }
     }
@@ -170,7 +179,7 @@ impl Jobs<'_> {
         times: &str,
         is_suspended: bool,
     ) -> CronJob {
-        let mut of_jobs = self.metadata(task);
+        let mut of_jobs = with_pod_digest(self.metadata(task), &job);
         of_jobs
             .labels
             .get_or_insert_default()
@@ -358,6 +367,38 @@ impl<'a> Task<'a> {
             arguments,
         }
     }
+}
+
+/// Returns a job from the template of a CronJob, which makes up for a run whose job was deleted.
+pub fn replacement(cron_job: &CronJob) -> Job {
+    let JobTemplateSpec { metadata, spec } = cron_job.spec.clone().unwrap_or_default().job_template;
+    let mut job = Job {
+        metadata: ObjectMeta {
+            namespace: cron_job.namespace(),
+            owner_references: cron_job.metadata.owner_references.clone(),
+            ..metadata.unwrap_or_default()
+        },
+        spec: spec.map(|spec| JobSpec {
+            ttl_seconds_after_finished: Some(REPLACEMENT_KEPT_S),
+            ..spec
+        }),
+        status: None,
+    };
+    job.metadata.name = Some(format!(
+        "{}-{}",
+        cron_job.name_any(),
+        job.annotations()[POD_DIGEST_ANNOTATION]
+    ));
+    job
+}
+
+/// The digest is short, because it becomes a part of a job's name.
+fn with_pod_digest(mut metadata: ObjectMeta, job: &JobSpec) -> ObjectMeta {
+    let pod = serde_json::to_vec(&job.template.spec).expect("a pod has a JSON form");
+    let digest = blake3::hash(&pod).to_hex()[..10].to_owned();
+    let annotations = metadata.annotations.get_or_insert_default();
+    annotations.insert(POD_DIGEST_ANNOTATION.to_owned(), digest);
+    metadata
 }
 
 fn add_volume(pod: &mut PodSpec, name: &str, mut source: Value, path: &str, is_read_only: bool) {

@@ -51,10 +51,7 @@ pub fn build(cluster: &ValidatedCluster, observed: &Observed, plan: &Plan, platf
     let stateful_set = stateful_set::build(cluster, observed, plan, platform);
     let policy = || network_policy::build(cluster, platform.namespace.as_deref());
     let budget = || disruption_budget::build(cluster, plan.min_available);
-    let is_locked =
-        observed.recorded.security.as_ref().is_some_and(|security| {
-            security.anonymous == Some(Role::None) && security.member_tls == MemberTls::Required
-        });
+    let is_locked = is_locked(observed);
     // A service that only the login protects has no endpoints before the database asks for one.
     let external = |expose: &Expose| {
         client_service::external(
@@ -73,8 +70,7 @@ pub fn build(cluster: &ValidatedCluster, observed: &Observed, plan: &Plan, platf
         config_map: config_map::build(cluster),
         peer_service: peer_service::build(cluster),
         client_service: client_service::build(cluster, plan.is_closed),
-        connection_map: (!observed.optional.connection_map_is_taken)
-            .then(|| connection_map::build(cluster, plan.slots)),
+        connection_map: (!observed.optional.connection_map_is_taken).then(|| connection_map::build(cluster, plan)),
         external_service: cluster.expose.as_ref().map(external),
         network_policy: cluster.network_policy.enabled.then(policy),
         disruption_budget: cluster.has_disruption_budget.then(budget),
@@ -89,6 +85,19 @@ pub fn build(cluster: &ValidatedCluster, observed: &Observed, plan: &Plan, platf
             .restore(recovery)
         }),
         stateful_set,
+    }
+}
+
+/// Returns whether clients have to log in. Until the database has said so, a service that was adopted open stays open.
+fn is_locked(observed: &Observed) -> bool {
+    let recorded = observed.recorded.security.as_ref();
+    match recorded.and_then(|security| Some((security.anonymous?, security.member_tls))) {
+        Some(policy) => policy == (Role::None, MemberTls::Required),
+        None => observed
+            .optional
+            .external_service
+            .as_ref()
+            .is_some_and(|service| service.is_open),
     }
 }
 
@@ -107,7 +116,7 @@ fn with(mut own: ObjectMeta, added: &Metadata) -> ObjectMeta {
     own
 }
 
-/// Name, labels and owner, so that everything but the disks goes when the resource goes.
+/// Name, labels and owner, so that everything but the disks and the Secrets goes when the resource goes.
 fn metadata(cluster: &ValidatedCluster, name: &str) -> ObjectMeta {
     ObjectMeta {
         name: Some(name.to_owned()),

@@ -1,4 +1,7 @@
 //! The Secrets that a pass writes. Unlike the other objects they are never the same twice: keys and passwords are drawn here.
+//!
+//! The resource and the claims of its disks all own them. Kubernetes deletes an object when its last owner is gone, so the CA
+//! and the passwords live as long as the data that they open.
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
@@ -6,18 +9,21 @@ use std::time::SystemTime;
 
 use k8s_openapi::ByteString;
 use k8s_openapi::api::core::v1::{ConfigMap, Secret};
+use k8s_openapi::apimachinery::pkg::apis::meta::v1::OwnerReference;
 use kotoba_tls::files::{CA, CLIENTS, MEMBER};
 use kotoba_tls::{Authority, Error, Identity, Pair, certificates_in, is_issued_by};
 use rand::distr::{Alphanumeric, SampleString};
 
 use super::metadata;
-use crate::names::{AUTHORITY_KEYS, BACKUP_KEYS, OPERATOR_KEYS, PASSWORD_KEY, ROTATE_ANNOTATION};
-use crate::observe::Observed;
-use crate::plan::{CertificateStep, Plan, hosts, is_due, users_certificate};
+use crate::names::{AUTHORITY_KEYS, BACKUP_KEYS, GENERATED_ANNOTATION, OPERATOR_KEYS, PASSWORD_KEY, ROTATE_ANNOTATION};
+use crate::observe::{Observed, Origin, SeenSecret, password_digest};
+use crate::plan::{CertificateStep, NewPassword, Plan, hosts, is_due, users_certificate};
 use crate::validate::ValidatedCluster;
 
 /// 190 bits.
 const PASSWORD_LENGTH: usize = 32;
+
+const CLAIM_KIND: &str = "PersistentVolumeClaim";
 
 type Data = BTreeMap<String, String>;
 
@@ -27,6 +33,15 @@ pub struct Secrets {
     /// In this order. One that was seen has its resource version, so that a stale pass overwrites no key.
     pub secrets: Vec<Secret>,
     pub ca_map: Option<ConfigMap>,
+    /// Secrets whose content stays, and whose owners change.
+    pub owners: Vec<NewOwners>,
+}
+
+/// The owners that a Secret gets, if it is still as it was seen.
+pub struct NewOwners {
+    pub secret: String,
+    pub version: String,
+    pub owners: Vec<OwnerReference>,
 }
 
 struct Builder<'a> {
@@ -47,7 +62,7 @@ pub fn build(cluster: &ValidatedCluster, observed: &Observed, plan: &Plan) -> Re
     if let Some((authority, data)) = builder.certificates(&plan.certificates)? {
         let trusted = builder.trusted_by_clients(&data);
         // Until then not all members would take its certificates.
-        if !cluster.security.users().is_empty() && is_issued_by(&data[MEMBER[0]], authority.certificate()) {
+        if !cluster.security.certificate_secrets.is_empty() && is_issued_by(&data[MEMBER[0]], authority.certificate()) {
             builder.certificates_of_users(&authority, &trusted)?;
         }
         builder.built.ca_map = (!observed.secrets.ca_map_is_taken).then(|| ConfigMap {
@@ -56,14 +71,17 @@ pub fn build(cluster: &ValidatedCluster, observed: &Observed, plan: &Plan) -> Re
             ..ConfigMap::default()
         });
     }
-    for (user, name) in &plan.access.new_passwords {
+    for NewPassword { user, secret, .. } in &plan.access.new_passwords {
         let password = Alphanumeric.sample_string(&mut rand::rng(), PASSWORD_LENGTH);
+        let annotation = (GENERATED_ANNOTATION.to_owned(), password_digest(password.as_bytes()));
         let data = [
             ("username".to_owned(), user.clone()),
             (PASSWORD_KEY.to_owned(), password),
         ];
-        builder.add(name, "kubernetes.io/basic-auth", data.into());
+        // The type cannot be changed later, and a Secret that is applied over this one most likely has the default type.
+        builder.add(secret, "Opaque", data.into()).metadata.annotations = Some([annotation].into());
     }
+    builder.change_owners();
     Ok(builder.built)
 }
 
@@ -142,13 +160,12 @@ impl Builder<'_> {
     }
 
     fn certificates_of_users(&mut self, authority: &Authority, trusted: &str) -> Result<(), Error> {
-        for user in self.cluster.security.users() {
-            let Some(name) = &user.certificate_secret else { continue };
+        for (user, name) in &self.cluster.security.certificate_secrets {
             let before = match self.observed.secrets.found.get(name) {
                 Some(secret) if !secret.is_own => continue,
                 secret => secret.map(|secret| secret.data.clone()).unwrap_or_default(),
             };
-            let (mut data, identity) = (before.clone(), Identity::User(user.name.clone()));
+            let (mut data, identity) = (before.clone(), Identity::User(user.clone()));
             let is_good = |certificate: &String| {
                 !is_due(certificate, authority, self.now) && Identity::in_pem(certificate).as_ref() == Some(&identity)
             };
@@ -174,8 +191,59 @@ impl Builder<'_> {
             ),
             ..Secret::default()
         };
-        secret.metadata.resource_version = self.observed.secrets.found.get(name).map(|seen| seen.version.clone());
+        let seen = self.observed.secrets.found.get(name);
+        secret.metadata.resource_version = seen.map(|seen| seen.version.clone());
+        secret.metadata.owner_references = Some(self.owners(seen));
         self.built.secrets.push_mut(secret)
+    }
+
+    /// Gives the Secrets that the operator made their owners, and takes those from a password that a user has replaced.
+    fn change_owners(&mut self) {
+        for (name, seen) in &self.observed.secrets.found {
+            let is_ours = |owner: &OwnerReference| owner.kind == CLAIM_KIND || owner.kind == self.cluster.owner.kind;
+            let owners = match seen.origin {
+                Origin::User => continue,
+                Origin::Operator => self.owners(Some(seen)),
+                Origin::Replaced => seen.owners.iter().filter(|owner| !is_ours(owner)).cloned().collect(),
+            };
+            let is_written = |secret: &Secret| secret.metadata.name.as_ref() == Some(name);
+            if owners != seen.owners && !self.built.secrets.iter().any(is_written) {
+                self.built.owners.push(NewOwners {
+                    secret: name.clone(),
+                    version: seen.version.clone(),
+                    owners,
+                });
+            }
+        }
+    }
+
+    /// Returns the owners that a Secret has, with this cluster and its claims. Another cluster may use the Secret too.
+    ///
+    /// None of ours is a controller, because External Secrets does not take over a Secret that has one.
+    fn owners(&self, seen: Option<&SeenSecret>) -> Vec<OwnerReference> {
+        let cluster = OwnerReference {
+            controller: None,
+            block_owner_deletion: None,
+            ..self.cluster.owner.clone()
+        };
+        let claims = self.observed.slots.iter().filter_map(|(slot, seen)| {
+            let claim = seen.claim.as_ref().filter(|claim| !claim.deleting)?;
+            Some(OwnerReference {
+                api_version: "v1".to_owned(),
+                kind: CLAIM_KIND.to_owned(),
+                name: self.cluster.name.claim(*slot),
+                uid: claim.uid.clone(),
+                ..OwnerReference::default()
+            })
+        });
+        let mut owners = seen.map_or_else(Vec::new, |seen| seen.owners.clone());
+        for wanted in std::iter::once(cluster).chain(claims) {
+            match owners.iter_mut().find(|owner| owner.uid == wanted.uid) {
+                Some(owner) => *owner = wanted,
+                None => owners.push(wanted),
+            }
+        }
+        owners
     }
 }
 

@@ -21,11 +21,12 @@ pub enum ConditionType {
     Restorable,
     TlsReady,
     AccessControlled,
+    DeletionProtected,
 }
 
 impl ConditionType {
     /// All of them, in the order they are shown in.
-    pub const ALL: [ConditionType; 16] = [
+    pub const ALL: [ConditionType; 17] = [
         ConditionType::Ready,
         ConditionType::Available,
         ConditionType::Progressing,
@@ -42,6 +43,7 @@ impl ConditionType {
         ConditionType::Restorable,
         ConditionType::TlsReady,
         ConditionType::AccessControlled,
+        ConditionType::DeletionProtected,
     ];
 
     pub fn as_str(self) -> &'static str {
@@ -62,6 +64,7 @@ impl ConditionType {
             ConditionType::Restorable => "Restorable",
             ConditionType::TlsReady => "TLSReady",
             ConditionType::AccessControlled => "AccessControlled",
+            ConditionType::DeletionProtected => "DeletionProtected",
         }
     }
 }

@@ -20,14 +20,14 @@ pub use backup::{
 pub use conditions::{ConditionStatus, ConditionType, set_conditions, truth_of};
 pub use config::{Config, LogFormat, Number};
 pub use network::{Expose, ExposeType, IpFamilyPolicy, NetworkPolicyOptions, ServiceOptions, limits_sources};
-pub use security::{Access, ClientTlsMode, ClientsTls, MemberTls, Role, SecuritySummary, Tls, User};
+pub use security::{Access, ClientTlsMode, ClientsTls, MemberTls, PasswordChange, Role, SecuritySummary, Tls, User};
 pub use spec::{
     Finalize, KotobaCluster, KotobaClusterSpec, PullPolicy, Reclaim, ReclaimPolicy, Replacement, ReplacementMode,
     Resources, Storage, Topology, Update, WhenUnsatisfiable,
 };
 pub use status::{
-    BlockedBy, Bootstrap, BootstrapState, Connection, ExternalConnection, Health, KotobaClusterStatus, MemberState,
-    MemberSummary, NOT_OBSERVED, Operation, OperationType, PartitionSummary, Progress, UpgradeSummary,
+    AppliedScale, BlockedBy, Bootstrap, BootstrapState, Connection, ExternalConnection, Health, KotobaClusterStatus,
+    MemberState, MemberSummary, NOT_OBSERVED, Operation, OperationType, PartitionSummary, Progress, UpgradeSummary,
 };
 pub use store::{
     BackupReport, BackupSummary, BootstrapOptions, JobOptions, Recovery, RecoveryState, RecoveryStatus, Store,

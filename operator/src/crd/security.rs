@@ -1,5 +1,7 @@
 //! TLS for clients, users, and what the status says of both. TLS between members needs no field.
 
+use std::collections::BTreeMap;
+
 use k8s_openapi::apimachinery::pkg::apis::meta::v1::Time;
 use kube::KubeSchema;
 use schemars::JsonSchema;
@@ -69,8 +71,8 @@ pub struct User {
     /// Role of the user: Reader, Writer, Admin or Backup. None locks the user out.
     pub role: Role,
 
-    /// Name of the Secret whose key `password` holds the password, which must have 8 to 256 characters. For a new user,
-    /// the operator creates the Secret if it does not exist.
+    /// Name of the Secret whose key `password` holds the password, which must have 8 to 256 characters. If the Secret of
+    /// a new user does not appear within ten seconds, the operator creates it.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     #[schemars(length(min = 1, max = 253))]
     pub password_secret: Option<String>,
@@ -113,6 +115,33 @@ pub struct SecuritySummary {
     /// Name of the ConfigMap whose key ca.crt holds the certificate authority that clients should trust.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub ca_config_map: Option<String>,
+
+    /// The Secrets that hold certificates of users, by the name of the user. The operator goes on renewing them after
+    /// spec.access is removed.
+    #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
+    pub certificate_secrets: BTreeMap<String, String>,
+
+    /// Since when the operator waits for a missing password Secret, before it generates the password.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub passwords_awaited_since: Option<Time>,
+
+    /// The last time that the operator generated passwords again because their Secrets were deleted.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub last_password_change: Option<PasswordChange>,
+
+    /// Since when the replacement of the CA waits for members to load their certificates.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub rotation_waits_since: Option<Time>,
+}
+
+/// Passwords that were generated again.
+#[derive(KubeSchema, Clone, Debug, PartialEq, Deserialize, Serialize)]
+pub struct PasswordChange {
+    /// The names of their Secrets.
+    pub secrets: Vec<String>,
+    /// When they were generated.
+    #[schemars(extend("description" = "When they were generated."))]
+    pub time: Time,
 }
 
 #[derive(JsonSchema, Clone, Copy, Debug, Default, PartialEq, Eq, Deserialize, Serialize)]

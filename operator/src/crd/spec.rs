@@ -80,20 +80,20 @@ fn quantity_schema() -> Value {
     validation = Rule::new("self.spec.replicas == oldSelf.spec.replicas || !has(self.status) || !has(self.status.bootstrap) || has(self.status.clusterId)")
         .message("replicas cannot change while the database is being founded; wait for the condition Initialized"),
     validation = Rule::new("!has(oldSelf.status) || !has(oldSelf.status.clusterId) || (has(self.status) && has(self.status.clusterId) && self.status.clusterId == oldSelf.status.clusterId)")
-        .message("status.clusterId is written once and never changes")
+        .message("status.clusterId is written once and never changes"),
+    validation = Rule::new("!has(self.spec.bootstrap) || !has(self.spec.bootstrap.recovery) || (has(oldSelf.spec.bootstrap) && has(oldSelf.spec.bootstrap.recovery)) || (has(oldSelf.status) && has(oldSelf.status.recovery) && oldSelf.status.recovery.state == 'Loading')")
+        .message("bootstrap.recovery cannot be added later: a backup is restored into a new cluster"),
+    validation = Rule::new("(has(self.spec.bootstrap) && has(self.spec.bootstrap.recovery)) || !has(oldSelf.spec.bootstrap) || !has(oldSelf.spec.bootstrap.recovery) || !has(oldSelf.status) || !has(oldSelf.status.recovery) || oldSelf.status.recovery.state != 'Loading'")
+        .message("bootstrap.recovery cannot be removed while the backup is being loaded: wait until the cluster is Ready, or delete the cluster and its volume claims")
 )]
 #[serde(rename_all = "camelCase")]
 #[x_kube(
-    validation = Rule::new("!has(self.replicationFactor) || self.replicationFactor <= self.replicas")
-        .message("replicationFactor cannot be above replicas: each copy needs a member of its own"),
-    validation = Rule::new("has(self.replicationFactor) == has(oldSelf.replicationFactor) && (!has(self.replicationFactor) || self.replicationFactor == oldSelf.replicationFactor)")
-        .message("replicationFactor is fixed when the cluster is made"),
+    validation = Rule::new("!has(self.replicationFactor) || self.replicationFactor <= self.replicas || (has(self.autoScale) && self.autoScale)")
+        .message("replicationFactor cannot be above replicas, because each copy needs a member of its own: lower replicationFactor first, or raise replicas"),
     validation = Rule::new("has(self.partitions) == has(oldSelf.partitions) && (!has(self.partitions) || self.partitions == oldSelf.partitions)")
         .message("partitions is fixed when the cluster is made"),
     validation = Rule::new("!has(self.expose) || self.expose.openToAll || (has(self.access) && self.access.anonymous == 'None') || (has(self.expose.sourceRanges) && size(self.expose.sourceRanges) > 0 && self.expose.sourceRanges.all(range, !range.endsWith('/0')))")
-        .message("the database would let any login in: set spec.access, name the networks of your clients in expose.sourceRanges, or set expose.openToAll to true"),
-    validation = Rule::new("!has(self.bootstrap) || !has(self.bootstrap.recovery) || (has(oldSelf.bootstrap) && has(oldSelf.bootstrap.recovery))")
-        .message("bootstrap.recovery cannot be added later: a backup is restored into a new cluster")
+        .message("the database would let any login in: set spec.access, name the networks of your clients in expose.sourceRanges, or set expose.openToAll to true")
 )]
 pub struct KotobaClusterSpec {
     /// Number of members. A member is a database process with its own disk. Raising the number adds members and moves
@@ -112,16 +112,22 @@ pub struct KotobaClusterSpec {
     #[serde(default)]
     pub image_pull_policy: PullPolicy,
 
-    /// Number of replicas of each partition, each on a different member. It cannot be changed later. Default 3, or the
-    /// initial number of members if that is smaller.
+    /// Number of copies of each partition, each on a different member. Changing it adds or deletes copies while the
+    /// cluster serves. By default, it follows the number of members, up to 3.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     #[schemars(range(min = 1, max = 7))]
     pub replication_factor: Option<i32>,
 
+    /// If true, the number of copies follows the number of members, up to 3, and replicationFactor is only its initial
+    /// value. If false, the number changes only with replicationFactor. By default, it follows the members if
+    /// replicationFactor is not set, except in a cluster that an earlier release created.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub auto_scale: Option<bool>,
+
     /// Number of partitions that the graph is divided into. It cannot be changed later. Default 16, or 64 if the
     /// cluster starts with nine or more members.
     #[serde(default, skip_serializing_if = "Option::is_none")]
-    #[schemars(range(min = 1, max = 4096))]
+    #[schemars(range(min = 1, max = 1024))]
     pub partitions: Option<i32>,
 
     /// The disk of each member.

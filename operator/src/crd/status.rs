@@ -69,6 +69,11 @@ pub struct KotobaClusterStatus {
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub partitions: Option<PartitionSummary>,
 
+    /// The values of spec.replicationFactor and spec.autoScale that the operator last acted on. The operator changes the
+    /// number of copies only when the spec differs from them.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub scale: Option<AppliedScale>,
+
     /// The state of the last upgrade, including whether spec.image can still be set back to the previous release.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub upgrade: Option<UpgradeSummary>,
@@ -101,6 +106,18 @@ pub struct KotobaClusterStatus {
     #[schemars(length(max = 30))]
     #[x_kube(merge_strategy = ListMerge::Map(vec!["type".into()]))]
     pub conditions: Vec<Condition>,
+}
+
+/// The fields of the spec that decide the number of copies.
+#[derive(KubeSchema, Clone, Copy, Debug, Default, PartialEq, Eq, Deserialize, Serialize)]
+#[serde(rename_all = "camelCase")]
+pub struct AppliedScale {
+    /// The value of spec.replicationFactor.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub replication_factor: Option<i32>,
+    /// The value of spec.autoScale.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub auto_scale: Option<bool>,
 }
 
 /// How applications connect.
@@ -176,6 +193,10 @@ pub struct MemberSummary {
     #[schemars(extend("description" = "When the operator first saw the member in this state."))]
     pub since: Option<Time>,
 
+    /// True from the time when the member is added until its pod is ready for the first time.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub starting: bool,
+
     /// The reason why Kubernetes did not change the CPU and memory of the running pod. The pod is recreated instead.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub resize_refused: Option<String>,
@@ -224,6 +245,9 @@ pub enum Health {
 pub struct PartitionSummary {
     /// Number of partitions that the graph is divided into.
     pub total: i32,
+    /// Number of copies that each partition should have.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub replication_factor: Option<i32>,
     /// Number of partitions with fewer replicas than the replication factor.
     pub under_replicated: i32,
     /// Number of partitions without a leader. Their part of the graph cannot be read or written.
@@ -343,6 +367,10 @@ pub struct Bootstrap {
 
     /// UID of the pod that was asked to initialize the database.
     pub seed_pod_uid: String,
+
+    /// The id of that pod's disk.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub seed_disk_id: Option<String>,
 
     /// The cluster id that the pod was asked to use.
     pub cluster_id: String,

@@ -99,7 +99,7 @@ pub struct BackupReport {
 #[derive(KubeSchema, Clone, Debug, Default, PartialEq, Deserialize, Serialize)]
 pub struct BootstrapOptions {
     /// Restores a backup into the new cluster. The cluster serves no clients until the restore has finished. This field
-    /// cannot be added later, and has no effect after the restore.
+    /// cannot be added later or removed while the backup is being loaded, and has no effect after the restore.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub recovery: Option<Recovery>,
 }

@@ -173,6 +173,15 @@ fn catalogue(slot: u32, answer: v1::GetStatusResponse) -> Catalogue {
     let replication = answer.replication.unwrap_or_default();
     let stats = answer.membership.unwrap_or_default();
     let rebalance = answer.rebalance.unwrap_or_default();
+    let is_being_copied = |partition: &&v1::PartitionStatus| {
+        let replicas = partition.replicas.iter();
+        let voters = replicas
+            .filter(|replica| replica.role() == v1::ReplicaRole::Voter)
+            .count();
+        let in_sync = partition.voters_in_sync;
+        in_sync < stats.replication_factor && in_sync as usize >= voters
+    };
+    let being_copied = answer.partitions.iter().filter(is_being_copied).count();
     let is_removed = |listed: &&v1::MemberStatus| listed.state() == v1::MemberState::Removed;
     let removed = answer.members.iter().filter(is_removed).map(|listed| RemovedMember {
         id: listed.id,
@@ -181,6 +190,9 @@ fn catalogue(slot: u32, answer: v1::GetStatusResponse) -> Catalogue {
     Catalogue {
         removed: removed.collect(),
         replication_factor: stats.replication_factor,
+        is_factor_automatic: answer.scale.is_some_and(|scale| scale.is_replication_factor_automatic),
+        can_scale: answer.scale.is_some(),
+        being_copied: u32::try_from(being_copied).unwrap_or(u32::MAX),
         answered_by: slot,
         cluster_id: answer.cluster_id,
         linearizable: answer.linearizable,

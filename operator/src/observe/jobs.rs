@@ -11,7 +11,7 @@ use serde::Deserialize;
 use super::api::{Error, list_labelled};
 use super::pod::trouble;
 use crate::crd::{BackupReport, KotobaBackup, KotobaBackupSchedule};
-use crate::names::{ClusterName, GENERATION_ANNOTATION, OWNER_LABEL, TASK_LABEL};
+use crate::names::{ClusterName, GENERATION_ANNOTATION, OWNER_LABEL, POD_DIGEST_ANNOTATION, TASK_LABEL};
 use crate::refusal::words;
 
 /// A pod may wait so long for a volume or an image before that is trouble.
@@ -27,6 +27,8 @@ pub struct SeenJob {
     pub task: String,
     /// Of the resource that it was made from.
     pub generation: i64,
+    /// The digest of its pod's spec; empty if an earlier operator created the job.
+    pub pod_digest: String,
     pub run: Run,
 }
 
@@ -80,6 +82,12 @@ impl SeenJob {
     pub fn is_superseded(&self, generation: i64) -> bool {
         self.run.failure().is_some() && self.generation != generation
     }
+
+    /// It keeps failing, and a job that is created now would have another pod, for example with another image.
+    pub fn is_stuck_with_outdated_pod(&self, wanted: &Job) -> bool {
+        let is_outdated = wanted.annotations().get(POD_DIGEST_ANNOTATION) != Some(&self.pod_digest);
+        self.run.failure().is_some() && !self.run.has_ended() && is_outdated
+    }
 }
 
 /// The oldest first.
@@ -104,6 +112,11 @@ pub async fn read_jobs(client: &Client, namespace: &str, owner_uid: &str) -> Res
                 .annotations()
                 .get(GENERATION_ANNOTATION)
                 .and_then(|text| text.parse().ok())
+                .unwrap_or_default(),
+            pod_digest: job
+                .annotations()
+                .get(POD_DIGEST_ANNOTATION)
+                .cloned()
                 .unwrap_or_default(),
             uid,
         }

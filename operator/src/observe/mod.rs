@@ -11,6 +11,7 @@ mod pod;
 mod read;
 mod refused;
 mod secrets;
+mod unbound;
 
 use std::collections::BTreeMap;
 
@@ -23,9 +24,9 @@ use crate::recipe::{Compute, Recipe};
 pub use api::{Error, get};
 pub use ask::{ask_database, target};
 pub use jobs::{Backups, Run, SeenJob, read_jobs};
-pub use owners::{owns_claims, takes_along};
-pub use read::read_kubernetes;
-pub use secrets::{Secrets, SeenSecret};
+pub use owners::{is_orphan_of, owns_claims, takes_along};
+pub use read::{read_kubernetes, serving_recipe};
+pub use secrets::{Origin, Secrets, SeenSecret, password_digest};
 
 /// What is there now.
 #[derive(Clone, Debug, Default)]
@@ -49,6 +50,9 @@ pub struct Observed {
     pub restore_job: Option<SeenJob>,
     /// Kubernetes can give a running pod other CPU and memory. Only asked for where a pod could use it.
     pub resizes_pods: bool,
+    /// Whether the namespace has the annotation that protects it from deletion. It is read only for a protected cluster, and
+    /// is none if the operator may not read it.
+    pub is_namespace_protected: Option<bool>,
     /// When all this was read.
     pub now: Timestamp,
 }
@@ -105,6 +109,8 @@ pub struct ExternalService {
     pub uid: String,
     pub type_: ExposeType,
     pub source_ranges: Vec<String>,
+    /// It sends clients to the members.
+    pub is_open: bool,
     /// Of its load balancer, once it has one.
     pub host: Option<String>,
     /// As clients outside dial them.
@@ -170,6 +176,10 @@ pub struct Pod {
     pub host: Option<Host>,
     /// Why it does not run, in Kubernetes' words.
     pub trouble: Option<String>,
+    /// It is not ready, and its container keeps being killed for lack of memory.
+    pub is_out_of_memory: bool,
+    /// The image of one of its containers cannot be pulled.
+    pub lacks_image: bool,
 }
 
 /// A change of CPU and memory that is not done, in Kubernetes' words.
@@ -227,6 +237,11 @@ pub struct Claim {
     pub began_empty: bool,
     /// It goes when the StatefulSet or the pod goes.
     pub is_owned: bool,
+    pub storage_class: Option<String>,
+    /// It is older than this resource, has never had a volume, and names neither a volume nor a source of data.
+    pub is_unused_leftover: bool,
+    /// Why Kubernetes cannot give it a volume, if waiting does not help.
+    pub unbindable: Option<String>,
 }
 
 /// What a claim says of its disk.
@@ -325,8 +340,14 @@ pub struct Catalogue {
     /// Members that were; their ids and disks are never used again.
     pub removed: Vec<RemovedMember>,
     pub replication_factor: u32,
+    /// The factor follows the number of members.
+    pub is_factor_automatic: bool,
+    /// The release and the format level allow the factor to change.
+    pub can_scale: bool,
     pub partitions: u32,
     pub under_replicated: u32,
+    /// The under-replicated partitions that have lost nothing, and wait for the copies of a factor that was raised.
+    pub being_copied: u32,
     pub leaderless: u32,
     pub quorum_critical: Vec<u32>,
     pub rebalance: Rebalance,

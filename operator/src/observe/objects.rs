@@ -10,14 +10,15 @@ use kube::{Client, Resource, ResourceExt};
 use serde::de::DeserializeOwned;
 
 use super::api::{Error, get, get_error};
-use super::{ExternalService, OptionalObjects};
+use super::{ExternalService, OptionalObjects, is_orphan_of};
 use crate::crd::ExposeType;
+use crate::names::CLUSTER_LABEL;
 use crate::validate::ValidatedCluster;
 
 /// What bears a name.
 enum Bearer {
     Nothing,
-    /// An object of this cluster, by its uid.
+    /// An object of this cluster, by its uid. An orphan counts too: the next apply gives it this cluster as its owner.
     Own(String),
     /// Another object, as `Kind name`.
     Other(String),
@@ -25,12 +26,13 @@ enum Bearer {
 
 impl Bearer {
     fn of<K: Resource<DynamicType = ()>>(found: Option<&impl ResourceExt>, cluster: &ValidatedCluster) -> Self {
-        match found {
-            None => Bearer::Nothing,
-            Some(object) if object.owner_references().iter().any(|owner| owner.uid == cluster.uid) => {
-                Bearer::Own(object.uid().unwrap_or_default())
-            }
-            Some(object) => Bearer::Other(format!("{} {}", K::kind(&()), object.name_any())),
+        let Some(object) = found else {
+            return Bearer::Nothing;
+        };
+        let is_owned = object.owner_references().iter().any(|owner| owner.uid == cluster.uid);
+        match is_owned || is_orphan_of(object, &cluster.owner, (CLUSTER_LABEL, &cluster.name.name)) {
+            true => Bearer::Own(object.uid().unwrap_or_default()),
+            false => Bearer::Other(format!("{} {}", K::kind(&()), object.name_any())),
         }
     }
 
@@ -82,7 +84,7 @@ pub(super) async fn read(client: &Client, cluster: &ValidatedCluster) -> Result<
         external_service: external
             .own()
             .zip(service)
-            .map(|(uid, service)| of_service(uid, service)),
+            .map(|(uid, service)| of_service(uid, service, cluster)),
         connection_map_is_taken: connection.other().is_some(),
     };
     Ok((taken.filter_map(|(bearer, _)| bearer.other()).collect(), optional))
@@ -98,7 +100,7 @@ where
     Ok(Bearer::of::<K>(found.as_ref(), cluster))
 }
 
-fn of_service(uid: String, service: Service) -> ExternalService {
+fn of_service(uid: String, service: Service, cluster: &ValidatedCluster) -> ExternalService {
     let spec = service.spec.unwrap_or_default();
     let is_balanced = spec.type_.as_deref() == Some(ExposeType::LoadBalancer.as_str());
     let port = |name: &str| {
@@ -117,6 +119,7 @@ fn of_service(uid: String, service: Service) -> ExternalService {
         } else {
             ExposeType::NodePort
         },
+        is_open: spec.selector == Some(cluster.name.selector()),
         bolt_port: port("bolt"),
         client_port: port("client"),
         host: ingress.into_iter().flatten().find_map(|way| way.hostname.or(way.ip)),

@@ -2,13 +2,23 @@
 
 use std::collections::BTreeMap;
 
-use k8s_openapi::api::core::v1::{Pod as KubePod, PodCondition};
+use k8s_openapi::api::core::v1::{ContainerStatus, Pod as KubePod, PodCondition};
 use k8s_openapi::apimachinery::pkg::api::resource::Quantity;
 use kube::ResourceExt;
 
 use super::{Host, HostState, Pod, ResizeState};
 use crate::names::{CONTAINER, OPERATOR, RECIPE_ANNOTATION};
 use crate::recipe::{Compute, Recipe};
+
+/// One kill may be an accident that a restart repairs.
+const RESTARTS_FOR_LACK_OF_MEMORY: i32 = 2;
+/// The reasons for which a container waits when its image cannot be had.
+const IMAGE_ERRORS: [&str; 4] = [
+    "ErrImagePull",
+    "ImagePullBackOff",
+    "ErrImageNeverPull",
+    "InvalidImageName",
+];
 
 pub(super) fn of_pod(pod: &KubePod, hosts: &BTreeMap<String, Host>) -> Pod {
     let spec = pod.spec.as_ref();
@@ -47,7 +57,29 @@ pub(super) fn of_pod(pod: &KubePod, hosts: &BTreeMap<String, Host>) -> Pod {
             .map(|host| host.zone.clone()),
         host,
         trouble: trouble(pod),
+        is_out_of_memory: !ready && all_containers(pod).any(keeps_running_out_of_memory),
+        lacks_image: all_containers(pod)
+            .filter_map(|container| container.state.as_ref()?.waiting.as_ref()?.reason.as_deref())
+            .any(|reason| IMAGE_ERRORS.contains(&reason)),
     }
+}
+
+fn all_containers(pod: &KubePod) -> impl Iterator<Item = &ContainerStatus> {
+    let statuses = pod.status.iter();
+    statuses
+        .flat_map(|status| [&status.init_container_statuses, &status.container_statuses])
+        .flatten()
+        .flatten()
+}
+
+fn keeps_running_out_of_memory(container: &ContainerStatus) -> bool {
+    let states = [&container.state, &container.last_state].into_iter().flatten();
+    // If the limit is too low even for the container runtime, the reason is StartError and only the message names the cause.
+    let was_killed = states.filter_map(|state| state.terminated.as_ref()).any(|end| {
+        end.reason.as_deref() == Some("OOMKilled")
+            || end.message.as_ref().is_some_and(|text| text.contains("OOM-killed"))
+    });
+    container.name == CONTAINER && was_killed && container.restart_count >= RESTARTS_FOR_LACK_OF_MEMORY
 }
 
 /// What an object says that pods are made from.
@@ -99,8 +131,7 @@ fn resize_state(conditions: &[PodCondition]) -> Option<ResizeState> {
 /// Why a pod does not run: not scheduled, or one of its containers cannot start.
 pub(super) fn trouble(pod: &KubePod) -> Option<String> {
     let status = pod.status.as_ref()?;
-    let containers = [&status.init_container_statuses, &status.container_statuses];
-    let waiting = containers.into_iter().flatten().flatten().find_map(|container| {
+    let waiting = all_containers(pod).find_map(|container| {
         let waiting = container.state.as_ref()?.waiting.as_ref()?;
         let reason = waiting.reason.clone().unwrap_or_else(|| "Waiting".to_owned());
         let reason = match container.name.as_str() {

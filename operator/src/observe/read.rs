@@ -5,7 +5,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use futures::{StreamExt, TryStreamExt};
 use k8s_openapi::api::apps::v1::StatefulSet as KubeStatefulSet;
-use k8s_openapi::api::core::v1::{Node, PersistentVolumeClaim, Pod as KubePod};
+use k8s_openapi::api::core::v1::{Namespace, Node, PersistentVolumeClaim, Pod as KubePod};
 use k8s_openapi::jiff::Timestamp;
 use kube::api::Api;
 use kube::{Client, ResourceExt};
@@ -18,8 +18,9 @@ use super::pod::{of_pod, recipe};
 use super::refused::refused_pods;
 use super::{Claim, Host, HostState, NotedDisk, Observed, Slot, StatefulSet};
 use crate::crd::{KotobaClusterStatus, RecoveryState};
-use crate::names::{DATA_VOLUME, DISK_ANNOTATION, MEMBER_ANNOTATION};
+use crate::names::{ClusterName, DATA_VOLUME, DISK_ANNOTATION, MEMBER_ANNOTATION, PROTECTION_ANNOTATION};
 use crate::platform::Platform;
+use crate::recipe::Recipe;
 use crate::validate::ValidatedCluster;
 
 /// On a claim: the Kubernetes node that its volume was made for, where volumes belong to one.
@@ -52,7 +53,8 @@ pub async fn read_kubernetes(
         false => hosts(client, &pods, &claims, &cluster.topology.zone_key).await?,
     };
     let stateful_set = stateful_set.as_ref().map(of_stateful_set);
-    let slots = slots(cluster, &pods, &claims, &hosts);
+    let mut slots = slots(cluster, &pods, &claims, &hosts);
+    Box::pin(super::unbound::explain(client, name, &mut slots)).await;
     let refused_pods = refused_pods(client, name, &recorded, (stateful_set.as_ref(), &slots)).await;
     let was_recovering = recorded
         .recovery
@@ -67,6 +69,10 @@ pub async fn read_kubernetes(
         backups: Box::pin(read_backups(client, name)).await,
         restore_job,
         resizes_pods: could_resize(stateful_set.as_ref(), &slots) && resizes_pods(client).await?,
+        is_namespace_protected: match cluster.is_protected {
+            true => is_namespace_protected(client, &name.namespace).await,
+            false => None,
+        },
         recorded,
         stateful_set,
         slots,
@@ -76,6 +82,31 @@ pub async fn read_kubernetes(
         refused_pods,
         ..Observed::default()
     })
+}
+
+/// Returns the recipe of the oldest pod that is ready, which is known to work. Without such a pod it is that of the StatefulSet.
+pub async fn serving_recipe(client: &Client, name: &ClusterName) -> Result<Option<Recipe>, Error> {
+    let pods = list::<KubePod>(client, name).await?;
+    let members = pods.iter().filter(|pod| name.slot_of(&pod.name_any()).is_some());
+    let ready = members.map(|pod| of_pod(pod, &BTreeMap::new())).filter(|pod| pod.ready);
+    if let Some(recipe) = ready.min_by_key(|pod| pod.created).and_then(|pod| pod.recipe) {
+        return Ok(Some(recipe));
+    }
+    let set = get::<KubeStatefulSet>(client, &name.namespace, &name.name).await?;
+    Ok(set.and_then(|set| of_stateful_set(&set).recipe))
+}
+
+async fn is_namespace_protected(client: &Client, namespace: &str) -> Option<bool> {
+    let namespace = Api::<Namespace>::all(client.clone())
+        .get_metadata(namespace)
+        .await
+        .ok()?;
+    Some(
+        namespace
+            .annotations()
+            .get(PROTECTION_ANNOTATION)
+            .is_some_and(|value| value == "true"),
+    )
 }
 
 /// Some pod has other CPU and memory than it would be made with now.
@@ -234,7 +265,21 @@ fn of_claim(claim: &PersistentVolumeClaim, cluster: &ValidatedCluster, hosts: &B
         disk: noted_disk(claim),
         began_empty: began_empty(claim, cluster.created),
         is_owned: claim.owner_references().iter().any(takes_along),
+        storage_class: claim.spec.as_ref().and_then(|spec| spec.storage_class_name.clone()),
+        is_unused_leftover: phase == Some("Pending") && is_unused_leftover(claim, cluster.created),
+        unbindable: None,
     }
+}
+
+fn is_unused_leftover(claim: &PersistentVolumeClaim, cluster: Option<Timestamp>) -> bool {
+    let is_older = claim.creation_timestamp().is_some_and(|time| Some(time.0) < cluster);
+    let asks_for_empty_volume = claim.spec.as_ref().is_some_and(|spec| {
+        spec.volume_name.is_none()
+            && spec.selector.is_none()
+            && spec.data_source.is_none()
+            && spec.data_source_ref.is_none()
+    });
+    is_older && asks_for_empty_volume && noted_disk(claim).is_none()
 }
 
 /// Made since there is this cluster, from nothing, with a volume that was made for it, or none yet.

@@ -13,7 +13,7 @@ use crate::names::ClusterName;
 
 /// By then the StatefulSet's controller has tried again, however often it has failed, and has told the outcome.
 const FRESH: SignedDuration = SignedDuration::from_mins(20);
-const EVENTS_LIMIT: u32 = 100;
+pub(super) const EVENTS_LIMIT: u32 = 100;
 /// In what the controller says while an earlier pod or claim of the same name still ends. That passes by itself.
 const PASSING: &str = "being deleted";
 
@@ -57,7 +57,7 @@ pub(super) async fn refused_pods(
         .collect()
 }
 
-fn told_at(event: &Event) -> Option<Timestamp> {
+pub(super) fn told_at(event: &Event) -> Option<Timestamp> {
     let last = event.last_timestamp.as_ref().map(|time| time.0);
     last.or_else(|| event.event_time.as_ref().map(|time| time.0))
 }

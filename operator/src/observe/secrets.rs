@@ -6,12 +6,16 @@ use std::time::SystemTime;
 
 use futures::{StreamExt, TryStreamExt};
 use k8s_openapi::api::core::v1::{ConfigMap, Secret};
+use k8s_openapi::apimachinery::pkg::apis::meta::v1::OwnerReference;
 use kotoba_tls::files::{CA, CLIENTS, MEMBER};
 use kotoba_tls::{Authority, Files, Identity, Pair};
 use kube::{Client, ResourceExt};
 
 use super::api::{Error, get};
-use crate::names::{AUTHORITY_KEYS, BACKUP_KEYS, CLUSTER_LABEL, ClusterName, OPERATOR_KEYS, ROTATE_ANNOTATION};
+use crate::names::{
+    AUTHORITY_KEYS, BACKUP_KEYS, CLUSTER_LABEL, ClusterName, GENERATED_ANNOTATION, MANAGED_BY_LABEL, OPERATOR,
+    OPERATOR_KEYS, PASSWORD_KEY, ROTATE_ANNOTATION,
+};
 use crate::validate::ValidatedCluster;
 
 const READ_AT_ONCE: usize = 8;
@@ -37,9 +41,27 @@ pub struct SeenSecret {
     pub version: String,
     /// By its label, which survives the restore of a namespace where its owner does not.
     pub is_own: bool,
+    pub origin: Origin,
+    pub owners: Vec<OwnerReference>,
     pub rotation: Option<String>,
     /// The values that are text.
     pub data: BTreeMap<String, String>,
+}
+
+/// Who made the content of a Secret.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub enum Origin {
+    #[default]
+    User,
+    /// The operator made it, for this cluster or for another one.
+    Operator,
+    /// The operator generated a password, and someone has replaced it.
+    Replaced,
+}
+
+/// Only passwords that the operator has generated are hashed this way. They are too long to be guessed from their digests.
+pub fn password_digest(password: &[u8]) -> String {
+    blake3::hash(password).to_hex().to_string()
 }
 
 impl std::fmt::Debug for SeenSecret {
@@ -120,9 +142,26 @@ fn seen(is_own: bool, secret: Secret) -> SeenSecret {
         uid: secret.uid().unwrap_or_default(),
         version: secret.resource_version().unwrap_or_default(),
         is_own,
+        origin: origin(&secret),
+        owners: secret.owner_references().to_vec(),
         rotation: secret.annotations().get(ROTATE_ANNOTATION).cloned(),
         data: (secret.data.into_iter().flatten())
             .filter_map(|(key, value)| Some((key, String::from_utf8(value.0).ok()?)))
             .collect(),
+    }
+}
+
+fn origin(secret: &Secret) -> Origin {
+    if secret
+        .labels()
+        .get(MANAGED_BY_LABEL)
+        .is_none_or(|manager| manager != OPERATOR)
+    {
+        return Origin::User;
+    }
+    let password = secret.data.as_ref().and_then(|data| data.get(PASSWORD_KEY));
+    match secret.annotations().get(GENERATED_ANNOTATION) {
+        Some(digest) if password.is_none_or(|password| password_digest(&password.0) != *digest) => Origin::Replaced,
+        Some(_) | None => Origin::Operator,
     }
 }

@@ -1,23 +1,39 @@
 //! Brings users and policy to what the spec says: users first, so that no client is refused that has a right to its login.
 
+use k8s_openapi::jiff::SignedDuration;
+
 use crate::crd::{ClientTlsMode, Role, User};
 use crate::names::PASSWORD_KEY;
-use crate::observe::{Observed, Policy};
+use crate::observe::{Observed, Origin, Policy};
 use crate::validate::ValidatedCluster;
 
 /// As the database has it.
 const PASSWORD_LENGTH: std::ops::RangeInclusive<usize> = 8..=256;
+/// Controllers such as External Secrets create a Secret a moment after the resource, and cannot replace one that exists.
+const SECRET_AWAITED_FOR: SignedDuration = SignedDuration::from_secs(10);
+/// The source of a user ends with this if the operator generated the password.
+const GENERATED: &str = "/generated";
 
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct AccessPlan {
-    /// Users whose Secret is to be made, with its name.
-    pub new_passwords: Vec<(String, String)>,
+    pub new_passwords: Vec<NewPassword>,
+    /// A password Secret is missing, and is generated unless it comes soon.
+    pub awaits_passwords: bool,
     /// In this order; the first that fails ends them.
     pub changes: Vec<AccessChange>,
     /// Secrets that their owner has to mend.
     pub problems: Vec<String>,
     /// The database is not known to have what the spec says.
     pub is_pending: bool,
+}
+
+/// A password that is to be generated.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct NewPassword {
+    pub user: String,
+    pub secret: String,
+    /// The user has another password now, whose Secret was deleted.
+    pub replaces_one: bool,
 }
 
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -88,7 +104,9 @@ impl AccessPlan {
             cluster.uid,
             user.password_secret.as_deref().unwrap_or_default()
         );
-        let kept = stored.filter(|stored| stored.source.starts_with(&of_secret));
+        // The uid of the resource does not count, because the resource may have been created again.
+        let names_secret = |source: &str| source.split('/').nth(1) == user.password_secret.as_deref();
+        let kept = stored.filter(|stored| names_secret(&stored.source) && !stored.source.ends_with(GENERATED));
         let (password, source) = match &user.password_secret {
             None => (Password::None, of_secret),
             Some(name) => match (observed.secrets.found.get(name), kept) {
@@ -98,16 +116,16 @@ impl AccessPlan {
                         .get(PASSWORD_KEY)
                         .is_some_and(|password| is_usable(password)) =>
                 {
-                    (
-                        Password::InSecret(name.clone()),
-                        format!("{of_secret}{}/{}", secret.uid, secret.version),
-                    )
+                    let mark = if secret.origin == Origin::Operator {
+                        GENERATED
+                    } else {
+                        ""
+                    };
+                    let source = format!("{of_secret}{}/{}{mark}", secret.uid, secret.version);
+                    (Password::InSecret(name.clone()), source)
                 }
                 (None, None) => {
-                    // Until the database has answered, it may be a Secret that was deleted.
-                    if observed.users.is_some() || observed.recorded.cluster_id.is_none() {
-                        self.new_passwords.push((user.name.clone(), name.clone()));
-                    }
+                    self.await_password(observed, user, name);
                     return false;
                 }
                 (secret, _) => {
@@ -136,13 +154,29 @@ impl AccessPlan {
         }));
         true
     }
+
+    /// Generates the password of a missing Secret after a wait. Until the database has answered, it is not known whether the
+    /// user has a password of their own, which must not be replaced.
+    fn await_password(&mut self, observed: &Observed, user: &User, secret: &str) {
+        self.awaits_passwords = true;
+        let security = observed.recorded.security.as_ref();
+        let since = security.and_then(|security| security.passwords_awaited_since.as_ref());
+        let has_waited = since.is_some_and(|since| observed.now.duration_since(since.0) >= SECRET_AWAITED_FOR);
+        if let Some(users) = observed.users.as_ref().filter(|_| has_waited) {
+            self.new_passwords.push(NewPassword {
+                user: user.name.clone(),
+                secret: secret.to_owned(),
+                replaces_one: users.contains_key(&user.name),
+            });
+        }
+    }
 }
 
 fn is_usable(password: &str) -> bool {
     PASSWORD_LENGTH.contains(&password.trim_end_matches(['\r', '\n']).chars().count())
 }
 
-/// A deleted Secret is not made anew: another password would lock out the clients that run with the old one.
+/// A Secret that the user brought is not generated when it is deleted, because its owner may bring it back.
 fn problem(user: &str, secret: &str, exists: bool) -> String {
     let (least, most) = PASSWORD_LENGTH.into_inner();
     match exists {

@@ -2,12 +2,13 @@
 //!
 //! A new CA is trusted, then used, and then the old one is dropped. Each phase begins when every member has loaded the last.
 
+use std::collections::BTreeSet;
 use std::time::{Duration, SystemTime};
 
 use kotoba_tls::files::CLIENTS;
 use kotoba_tls::{Authority, Files, Pair, YEAR, certificates_in, check_host, covers, expires, is_issued_by};
 
-use crate::crd::MemberTls;
+use crate::crd::{ExposeType, MemberTls};
 use crate::observe::Observed;
 use crate::validate::ValidatedCluster;
 
@@ -154,8 +155,17 @@ pub fn hosts(cluster: &ValidatedCluster, observed: &Observed) -> Vec<String> {
             .as_ref()
             .and_then(|service| service.host.clone()),
     );
+    hosts.extend(node_port_hosts(cluster, observed));
     hosts.retain(|host| check_host(host).is_ok());
     hosts
+}
+
+/// The status gives the address of a member's Kubernetes node for a NodePort, unless the spec names a host.
+fn node_port_hosts(cluster: &ValidatedCluster, observed: &Observed) -> BTreeSet<String> {
+    let expose = cluster.expose.as_ref();
+    let is_used = expose.is_some_and(|expose| expose.type_ == ExposeType::NodePort && expose.host.is_none());
+    let pods = observed.slots.values().filter_map(|slot| slot.pod.as_ref());
+    pods.filter_map(|pod| pod.host_ip.clone().filter(|_| is_used)).collect()
 }
 
 /// Pods that are made now require TLS of members from their start, unless it is only offered.

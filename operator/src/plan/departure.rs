@@ -131,18 +131,38 @@ fn why_not(
 ) -> Option<(Predicate, String)> {
     too_few(cluster, catalogue, places)
         .or_else(|| too_full(places, cluster))
-        .or_else(|| too_little_room(places, cluster))
+        .or_else(|| too_little_room(cluster, catalogue, places))
         .or_else(|| too_few_zones(cluster, catalogue, places, member))
         .map(|message| (Predicate::ScaleInRefused, message))
         .or_else(|| joining(catalogue, member))
 }
 
+/// Returns the replication factor after the scale-in. An automatic one falls to the number of members that stay.
+fn copies_afterwards(cluster: &ValidatedCluster, catalogue: &Catalogue) -> u32 {
+    match catalogue.is_factor_automatic {
+        true => catalogue.replication_factor.min(cluster.replicas),
+        false => catalogue.replication_factor,
+    }
+}
+
 fn too_few(cluster: &ValidatedCluster, catalogue: &Catalogue, places: &Places<'_>) -> Option<String> {
-    let (wanted, copies) = (cluster.replicas, catalogue.replication_factor);
+    let (wanted, copies) = (cluster.replicas, copies_afterwards(cluster, catalogue));
     if wanted < copies {
+        let lower = match catalogue.can_scale {
+            true => format!(", or set spec.replicationFactor to {wanted} first, which deletes copies"),
+            false => String::new(),
+        };
         return Some(format!(
             "spec.replicas is {wanted}, and {copies} copies of each partition need {copies} members. Nothing is removed: \
-             set spec.replicas to {copies} or more"
+             set spec.replicas to {copies} or more{lower}"
+        ));
+    }
+    let silent = catalogue.members.iter().find(|member| member.health == Health::Failed);
+    if let Some(silent) = silent.filter(|_| copies < catalogue.replication_factor) {
+        return Some(format!(
+            "{wanted} members can hold only {copies} copies of each partition, and no copy is deleted while member {} ({}) has \
+             failed. Nothing is removed: bring that member back, or set spec.replicas back and replace it",
+            silent.id, silent.name
         ));
     }
     let failed: Vec<String> = places
@@ -176,12 +196,15 @@ fn too_full(places: &Places<'_>, cluster: &ValidatedCluster) -> Option<String> {
     })
 }
 
-/// Each member that stays takes its share of what those that leave hold.
-fn too_little_room(places: &Places<'_>, cluster: &ValidatedCluster) -> Option<String> {
+/// Each member that stays takes its share of what those that leave hold, less the copies that a lower factor deletes.
+fn too_little_room(cluster: &ValidatedCluster, catalogue: &Catalogue, places: &Places<'_>) -> Option<String> {
     let leaving = places.surplus(cluster.replicas).into_iter();
     let leaving_bytes: u64 = leaving.map(|(_, member)| member.data_bytes).sum();
     let staying = u64::try_from(places.staying(cluster.replicas).count()).ok()?;
-    let share = leaving_bytes.checked_div(staying)?;
+    let all_bytes: u64 = catalogue.members.iter().map(|member| member.data_bytes).sum();
+    let copy_bytes = all_bytes.checked_div(catalogue.replication_factor.into())?;
+    let deleted_bytes = copy_bytes * u64::from(catalogue.replication_factor - copies_afterwards(cluster, catalogue));
+    let share = leaving_bytes.saturating_sub(deleted_bytes).checked_div(staying)?;
     let short: Vec<String> = places
         .staying(cluster.replicas)
         .filter(|(_, member)| (1..share).contains(&member.room_bytes))
@@ -215,7 +238,7 @@ fn too_few_zones(
     }
     let zones = |members: &mut dyn Iterator<Item = &Member>| -> usize {
         let zones: BTreeSet<&str> = members.map(|member| member.zone.as_str()).collect();
-        zones.len().min(catalogue.replication_factor as usize)
+        zones.len().min(copies_afterwards(cluster, catalogue) as usize)
     };
     let now = zones(&mut catalogue.members.iter());
     let then = zones(&mut places.staying(cluster.replicas).map(|(_, member)| member));

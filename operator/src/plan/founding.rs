@@ -7,7 +7,7 @@
 //! cluster when its volume is lost (openraft#1535, bitnami/charts#901).
 
 use super::growth::{copied_disk, identity_conflict};
-use super::{Activity, BootstrapStep, Candidate, Next, Predicate, Step, candidate};
+use super::{Activity, BootstrapStep, Candidate, Next, Predicate, Step, candidate, scale};
 use crate::observe::{Claim, Observed, Process};
 use crate::validate::ValidatedCluster;
 
@@ -30,17 +30,28 @@ pub(super) fn next(cluster: &ValidatedCluster, observed: &Observed, slots: u32) 
 }
 
 /// The seed gives the other first members their identities before it takes its own, so their disks prove no founding: it may
-/// have reached only some, and has to be asked again. The empty disk of another pod in its slot may follow a lost one.
+/// have reached only some, and has to be asked again. Its disk tells that, whichever pod has it. Another empty disk in its
+/// slot may follow one that was lost after the founding.
 fn may_be_cut_short(cluster: &ValidatedCluster, observed: &Observed) -> bool {
-    let seed = observed.process(SEED_SLOT).identity();
-    is_seed_recorded(cluster, observed)
-        && seed.is_none_or(|seed| seed.membership.is_none())
-        && observed.database.catalogue().is_none()
+    let is_seed_without_identity = match observed.process(SEED_SLOT).identity() {
+        Some(seed) => seed.membership.is_none() && is_seed_recorded(cluster, observed),
+        None => founding_began(cluster, observed),
+    };
+    is_seed_without_identity && !observed.identities().any(|(_, identity)| identity.ready)
 }
 
+/// An earlier operator recorded only the pod of the seed.
 fn is_seed_recorded(cluster: &ValidatedCluster, observed: &Observed) -> bool {
-    let both = observed.recorded.bootstrap.as_ref().zip(observed.pod(SEED_SLOT));
-    both.is_some_and(|(record, seed)| record.seed_pod_uid == seed.uid && record.cluster_id == cluster.uid)
+    let record = observed.recorded.bootstrap.as_ref();
+    let Some(record) = record.filter(|record| record.cluster_id == cluster.uid) else {
+        return false;
+    };
+    match (&record.seed_disk_id, observed.process(SEED_SLOT).identity()) {
+        (Some(disk_id), Some(seed)) => *disk_id == seed.disk_id,
+        _ => observed
+            .pod(SEED_SLOT)
+            .is_some_and(|pod| pod.uid == record.seed_pod_uid),
+    }
 }
 
 /// The same wait, as what the founding is at.
@@ -160,9 +171,10 @@ fn found(cluster: &ValidatedCluster, observed: &Observed, members: Vec<Candidate
         cluster_id: cluster.uid.clone(),
         seed_slot: SEED_SLOT,
         seed_pod_uid,
+        seed_disk_id: members[SEED_SLOT as usize].disk_id.clone(),
         recorded: is_seed_recorded(cluster, observed),
         members,
-        replication_factor: cluster.replication_factor,
+        replication_factor: scale::first_factor(cluster),
         partition_count: cluster.partition_count,
     };
     Next::step(Activity::Bootstrapping, Step::Bootstrap(step))

@@ -8,7 +8,7 @@ use std::collections::BTreeMap;
 
 use super::{
     Activity, ClaimStep, JoinStep, Next, Occupant, Places, PodStep, Predicate, Step, candidate, departure, occupant,
-    replacement, roll, volumes,
+    replacement, roll, scale, volumes,
 };
 use crate::crd::{Health, MemberState, ReclaimPolicy, ReplacementMode};
 use crate::names::REPLACE_ANNOTATION;
@@ -42,10 +42,20 @@ fn change(
     places: &Places<'_>,
     slots: u32,
 ) -> Next {
+    // A lower factor must be set before members leave, and a higher one may have to wait for members that join.
+    let mut scale = scale::next(cluster, observed, catalogue);
     let change = departure::keep(cluster, observed, catalogue, places)
         .or_else(|| replacement::next(cluster, observed, catalogue, places))
+        .or_else(|| scale.take_if(|scale| scale.step.is_some()))
         .or_else(|| departure::next(cluster, observed, catalogue, places, slots))
         .unwrap_or_else(|| grow(cluster, observed, catalogue, places, slots));
+    let is_scale_in_refused = change
+        .waits
+        .as_ref()
+        .is_some_and(|wait| wait.predicate == Predicate::ScaleInRefused);
+    let change = scale
+        .filter(|_| change.is_rest() || is_scale_in_refused)
+        .unwrap_or(change);
     let is_refused = change.waits.as_ref().is_some_and(|wait| wait.predicate.needs_person());
     let roll = || roll::next(cluster, observed, catalogue, places, slots).filter(|roll| roll.step.is_some());
     match is_refused {

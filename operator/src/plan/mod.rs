@@ -4,6 +4,7 @@
 //! another plan. It holds at most one step that changes the database, and says why it waits.
 
 mod access;
+mod address;
 mod certificates;
 mod departure;
 mod drift;
@@ -15,18 +16,21 @@ mod places;
 mod recovery;
 mod replacement;
 mod roll;
+mod scale;
 mod volumes;
 mod wait;
 
 use std::collections::BTreeSet;
 use std::time::Duration;
 
-pub use access::{AccessChange, AccessPlan, Password};
+pub use access::{AccessChange, AccessPlan, NewPassword, Password};
+pub use address::SECURE_SCHEME;
 pub use certificates::{CertificateStep, hosts, is_due, users_certificate};
 pub use drift::{Drift, drift};
 pub use occupant::{Occupant, occupant};
 pub use places::{Places, seen_in};
 pub use recovery::{RestoreJob, recovery_status};
+pub use scale::{SAFE_COPIES, applied_scale};
 pub use volumes::ClaimGrowth;
 pub use wait::{Predicate, Wait};
 
@@ -69,6 +73,8 @@ pub struct Plan {
     pub certificates: CertificateStep,
     pub member_tls: MemberTls,
     pub access: AccessPlan,
+    /// The scheme of the addresses that drivers are given.
+    pub bolt_scheme: &'static str,
     pub activity: Activity,
     pub step: Option<Step>,
     pub waits: Option<Wait>,
@@ -99,6 +105,8 @@ pub enum Step {
     Rebalance {
         through: u32,
     },
+    /// The replication factor changes.
+    Scale(ScaleStep),
     /// Everything is moved off a member.
     Drain(MemberStep),
     /// The member stays.
@@ -111,6 +119,14 @@ pub enum Step {
     ResizePod(ResizeStep),
     /// Deleted around its pods, to be made anew with another claim template.
     RecreateStatefulSet(SetStep),
+}
+
+/// A new replication factor, which is set through the member in the slot `through`.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct ScaleStep {
+    pub through: u32,
+    /// None stands for a factor that follows the members.
+    pub factor: Option<u32>,
 }
 
 /// About one member, through the member in the slot `through`.
@@ -174,6 +190,7 @@ pub struct BootstrapStep {
     pub cluster_id: String,
     pub seed_slot: u32,
     pub seed_pod_uid: String,
+    pub seed_disk_id: String,
     /// The record of this very attempt is in the status already.
     pub recorded: bool,
     pub members: Vec<Candidate>,
@@ -268,6 +285,7 @@ pub fn plan(cluster: &ValidatedCluster, observed: &Observed) -> Plan {
         member_tls: certificates::member_tls(observed, &certificates),
         certificates,
         access,
+        bolt_scheme: address::bolt_scheme(cluster, observed),
         min_available: min_available(cluster, observed, slots, next.step.as_ref()),
         marks: marks::missing(observed),
         growth,
@@ -303,8 +321,10 @@ fn next(cluster: &ValidatedCluster, observed: &Observed, slots: u32) -> Next {
         let message = "the pods are stopped and their disks kept; set spec.suspend to false to start them".to_owned();
         return Next::wait(Activity::AtRest, Predicate::Suspended, message);
     }
-    if let Some(next) = recovery::disks_in_the_way(cluster, observed).or_else(|| roll::broken(cluster, observed, slots))
-    {
+    let urgent = recovery::disks_in_the_way(cluster, observed)
+        .or_else(|| volumes::replace_leftover(cluster, observed, slots))
+        .or_else(|| roll::broken(cluster, observed, slots));
+    if let Some(next) = urgent {
         return next;
     }
     match &observed.recorded.cluster_id {

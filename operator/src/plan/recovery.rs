@@ -74,6 +74,15 @@ pub(super) fn disks_in_the_way(cluster: &ValidatedCluster, observed: &Observed) 
 
 /// What a founded cluster waits for until it opens.
 pub(super) fn next(cluster: &ValidatedCluster, observed: &Observed) -> Option<Next> {
+    if cluster.recovery.is_none() && is_loading(cluster, observed) {
+        let message = "a backup is being loaded, but the spec names none: unless `kotoba restore` or the restore job is still \
+                       running, add spec.bootstrap.recovery again";
+        return Some(Next::wait(
+            Activity::Bootstrapping,
+            Predicate::Restoring,
+            message.to_owned(),
+        ));
+    }
     let (status, job) = (unfinished(cluster, observed)?, cluster.name.restore_job());
     let needs_job = status.state == RecoveryState::Pending || status.objects_left > 0;
     let (predicate, message) = match observed.restore_job.as_ref().map(|job| &job.run).filter(|_| needs_job) {
@@ -81,7 +90,8 @@ pub(super) fn next(cluster: &ValidatedCluster, observed: &Observed) -> Option<Ne
         Some(Run::Failed(cause)) => (
             Predicate::RestoreFailed,
             format!(
-                "the restore has failed: {cause}. Correct spec.bootstrap.recovery, or repair the store and delete the job {job}"
+                "the restore has failed: {}. Correct spec.bootstrap.recovery, or repair the store and delete the job {job}",
+                in_terms_of_the_resource(cause)
             ),
         ),
         Some(Run::Stuck(cause) | Run::Running(Some(cause))) => {
@@ -92,6 +102,17 @@ pub(super) fn next(cluster: &ValidatedCluster, observed: &Observed) -> Option<Ne
     Some(Next::wait(Activity::Bootstrapping, predicate, message))
 }
 
+fn is_loading(cluster: &ValidatedCluster, observed: &Observed) -> bool {
+    recovery_status(cluster, observed).is_some_and(|status| status.state == RecoveryState::Loading)
+}
+
+/// The job's messages name flags of the command line, which the author of a resource sets through its fields.
+fn in_terms_of_the_resource(message: &str) -> String {
+    message
+        .replace("--of-cluster", "spec.bootstrap.recovery.clusterId")
+        .replace("--backup", "spec.bootstrap.recovery.backup")
+}
+
 pub(super) fn job(cluster: &ValidatedCluster, observed: &Observed) -> RestoreJob {
     let serves = observed.recorded.cluster_id.is_some()
         && observed
@@ -99,6 +120,8 @@ pub(super) fn job(cluster: &ValidatedCluster, observed: &Observed) -> RestoreJob
             .catalogue()
             .is_some_and(|catalogue| catalogue.linearizable);
     match (&observed.restore_job, unfinished(cluster, observed)) {
+        // Without the job the database would stay closed.
+        (Some(_), _) if cluster.recovery.is_none() && is_loading(cluster, observed) => RestoreJob::Leave,
         (Some(job), _) if cluster.recovery.is_none() || job.is_superseded(cluster.generation) => RestoreJob::Delete,
         (None, Some(status)) if serves && !cluster.suspend && status.state != RecoveryState::Failed => {
             RestoreJob::Create

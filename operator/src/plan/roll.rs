@@ -8,7 +8,7 @@
 
 use super::{Activity, Drift, Next, Places, PodStep, Predicate, ResizeStep, Step, drift, has_foreign_disks};
 use crate::crd::{Health, MemberState};
-use crate::observe::{Catalogue, Database, Observed, Pod, Process};
+use crate::observe::{Catalogue, Observed, Pod, Process};
 use crate::validate::ValidatedCluster;
 
 /// Seconds that a pod has to start in, where no member serves, before it is stopped for a newer recipe.
@@ -16,14 +16,8 @@ const PATIENCE_S: i32 = 60;
 
 /// An outdated pod that does nothing for the database; it may go at once, whatever else is going on.
 pub(super) fn broken(cluster: &ValidatedCluster, observed: &Observed, slots: u32) -> Option<Next> {
-    let nobody_serves = observed
-        .slots
-        .values()
-        .all(|seen| seen.pod.as_ref().is_none_or(|pod| !pod.ready))
-        && match &observed.database {
-            Database::NotAsked | Database::Silent(_) => true,
-            Database::Answered(_) => false,
-        };
+    let catalogue = observed.database.catalogue().filter(|catalogue| catalogue.linearizable);
+    let nobody_serves = catalogue.is_none() && observed.slots.keys().all(|slot| !is_ready(observed, *slot));
     // A process that runs may only be slow: it has its time, and so has each that was started before the next is stopped.
     let patience = i64::from(cluster.update.min_ready_seconds.max(PATIENCE_S));
     let mut pods = observed.slots.values().filter_map(|seen| seen.pod.as_ref());
@@ -35,12 +29,20 @@ pub(super) fn broken(cluster: &ValidatedCluster, observed: &Observed, slots: u32
         return None;
     }
     let mut pods = outdated(cluster, observed, slots).into_iter();
+    let is_joining = |member_id| {
+        let member = catalogue.and_then(|catalogue| catalogue.member(member_id));
+        member.is_some_and(|member| member.state == MemberState::Joining)
+    };
     let (slot, pod, _) = pods.find(|(slot, pod, _)| {
-        let is_silent = match observed.process(*slot) {
-            Process::NoPod | Process::Silent(_) => true,
-            Process::Answered(_) => false,
+        let is_useless = match observed.process(*slot) {
+            Process::NoPod | Process::Silent(_) => !pod.running,
+            // An empty disk has nothing to lose. A member that joins has no copies, and its template may be why it never ends.
+            Process::Answered(identity) => identity
+                .membership
+                .as_ref()
+                .is_none_or(|membership| had_time && is_joining(membership.member_id)),
         };
-        !pod.ready && is_silent && (!pod.running || (nobody_serves && had_time))
+        !pod.ready && (is_useless || (nobody_serves && had_time))
     })?;
     Some(stop(slot, &pod.uid))
 }

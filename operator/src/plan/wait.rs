@@ -42,6 +42,8 @@ pub enum Predicate {
     /// A slot has the disk of a removed member.
     RemovedDisk,
     ScaleInRefused,
+    /// The release of the database cannot change the replication factor.
+    CopiesRefused,
     /// A backup is to be restored, and the disks hold data.
     DisksNotEmpty,
     Restoring,
@@ -50,7 +52,7 @@ pub enum Predicate {
 
 impl Predicate {
     /// All of them, so that a name leads to the rule.
-    pub const ALL: [Predicate; 27] = [
+    pub const ALL: [Predicate; 28] = [
         Predicate::NameTaken,
         Predicate::PodsStarting,
         Predicate::ForeignData,
@@ -75,6 +77,7 @@ impl Predicate {
         Predicate::Suspended,
         Predicate::RemovedDisk,
         Predicate::ScaleInRefused,
+        Predicate::CopiesRefused,
         Predicate::DisksNotEmpty,
         Predicate::Restoring,
         Predicate::RestoreFailed,
@@ -106,6 +109,7 @@ impl Predicate {
             Predicate::Paused => "Paused",
             Predicate::Suspended => "Suspended",
             Predicate::ScaleInRefused => "ScaleInRefused",
+            Predicate::CopiesRefused => "CopiesRefused",
             Predicate::DisksNotEmpty => "DisksNotEmpty",
             Predicate::Restoring => "Restoring",
             Predicate::RestoreFailed => "RestoreFailed",
@@ -127,6 +131,7 @@ impl Predicate {
             | Predicate::Suspended
             | Predicate::DisksNotEmpty
             | Predicate::RestoreFailed
+            | Predicate::CopiesRefused
             | Predicate::ScaleInRefused => true,
             Predicate::PodsStarting
             | Predicate::DatabaseSilent

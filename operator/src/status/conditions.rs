@@ -5,7 +5,7 @@ use k8s_openapi::apimachinery::pkg::apis::meta::v1::Condition;
 use super::verdict::Verdict;
 use super::volumes;
 use super::{REFUSED, View};
-use super::{connection, hosts, operation, progress, security};
+use super::{connection, copies, hosts, operation, progress, protection, security, stuck};
 use crate::apply::{Done, StepOutcome};
 use crate::crd::{ConditionStatus, ConditionType, Health, MemberState, MemberSummary, RecoveryState};
 use crate::observe::Catalogue;
@@ -17,27 +17,33 @@ const MAX_NAMED: usize = 5;
 
 /// All conditions, in their order.
 pub(super) fn all(view: &View<'_>) -> Vec<Condition> {
-    let verdict = |type_| match type_ {
-        ConditionType::Ready => ready(view),
-        ConditionType::Available => available(view),
-        ConditionType::Progressing => progressing(view),
-        ConditionType::Degraded => degraded(view),
-        ConditionType::Initialized => initialized(view),
-        ConditionType::Balanced => balanced(view),
-        ConditionType::QuorumAtRisk => quorum_at_risk(view),
-        ConditionType::MembersUpToDate => members_up_to_date(view),
-        ConditionType::VolumesHealthy => volumes::healthy(view),
-        ConditionType::ClusterIdConsistent => cluster_id_consistent(view),
-        ConditionType::Stalled => stalled(view),
-        ConditionType::Exposed => connection::exposed(view),
-        ConditionType::BackupFresh => view.protection().fresh(),
-        ConditionType::Restorable => view.protection().restorable(),
-        ConditionType::TlsReady => security::tls_ready(view),
-        ConditionType::AccessControlled => security::access_controlled(view),
+    let verdict = |type_| {
+        Some(match type_ {
+            ConditionType::Ready => ready(view),
+            ConditionType::Available => available(view),
+            ConditionType::Progressing => progressing(view),
+            ConditionType::Degraded => degraded(view),
+            ConditionType::Initialized => initialized(view),
+            ConditionType::Balanced => balanced(view),
+            ConditionType::QuorumAtRisk => match observed_catalogue(view) {
+                Some(catalogue) => copies::quorum_at_risk(view, catalogue),
+                None => unobserved(view),
+            },
+            ConditionType::MembersUpToDate => members_up_to_date(view),
+            ConditionType::VolumesHealthy => volumes::healthy(view),
+            ConditionType::ClusterIdConsistent => cluster_id_consistent(view),
+            ConditionType::Stalled => stalled(view),
+            ConditionType::Exposed => connection::exposed(view),
+            ConditionType::BackupFresh => view.protection().fresh(),
+            ConditionType::Restorable => view.protection().restorable(),
+            ConditionType::TlsReady => security::tls_ready(view),
+            ConditionType::AccessControlled => security::access_controlled(view),
+            ConditionType::DeletionProtected => protection::deletion_protected(view)?,
+        })
     };
     ConditionType::ALL
         .into_iter()
-        .map(|type_| verdict(type_).into_condition(type_, view.cluster.generation))
+        .filter_map(|type_| Some(verdict(type_)?.into_condition(type_, view.cluster.generation)))
         .collect()
 }
 
@@ -57,6 +63,9 @@ fn ready(view: &View<'_>) -> Verdict {
     // Before what comes of it.
     if let Some(refusal) = view.refusal() {
         return Verdict::no(REFUSED, refusal);
+    }
+    if let Some(stuck) = stuck::of_resources(view) {
+        return Verdict::no(stuck.reason, stuck.message);
     }
     if let Some(message) = view.waits_for(Predicate::Restoring) {
         return Verdict::no(Predicate::Restoring.as_str(), message);
@@ -89,7 +98,7 @@ fn ready(view: &View<'_>) -> Verdict {
     Verdict::yes("AllGood", format!("{wanted} of {wanted} members serve"))
 }
 
-fn available(view: &View<'_>) -> Verdict {
+pub(super) fn available(view: &View<'_>) -> Verdict {
     if let Some(message) = view.waits_for(Predicate::Suspended) {
         return Verdict::no("Suspended", message);
     }
@@ -100,9 +109,15 @@ fn available(view: &View<'_>) -> Verdict {
     if let Some(recovery) = recovery.filter(|recovery| recovery.state != RecoveryState::Done) {
         return Verdict::no(Predicate::Restoring.as_str(), recovery.message);
     }
-    match view.observed.database.catalogue() {
+    let verdict = match view.observed.database.catalogue() {
         Some(catalogue) => served_by(catalogue),
         None => unserved(view),
+    };
+    // The pass that first sees a founded database has not asked it yet.
+    let is_first_look = view.observed.recorded.cluster_id.is_none();
+    match verdict.status {
+        ConditionStatus::Unknown if is_first_look => Verdict::no("Bootstrapping", "the members are starting"),
+        _ => verdict,
     }
 }
 
@@ -160,7 +175,10 @@ fn progressing(view: &View<'_>) -> Verdict {
         .unwrap_or_else(|| doing(view));
     if let Some(wait) = waits.filter(|wait| wait.predicate.needs_person()) {
         let reason = match wait.predicate {
-            told @ (Predicate::ScaleInRefused | Predicate::Paused | Predicate::Suspended) => told.as_str(),
+            told
+            @ (Predicate::ScaleInRefused | Predicate::CopiesRefused | Predicate::Paused | Predicate::Suspended) => {
+                told.as_str()
+            }
             Predicate::NameTaken
             | Predicate::PodsStarting
             | Predicate::ForeignData
@@ -196,11 +214,15 @@ fn progressing(view: &View<'_>) -> Verdict {
     {
         return Verdict::yes("Stalled", format!("no progress since {}: {message}", since.0));
     }
+    let starting = slots_with(view, |member| view.is_starting(member));
     match view.plan.activity {
         Activity::AtRest if waits.is_some() => Verdict::unknown("Unreachable", message),
         // What is wanted may be another template, and then pods are to be made anew.
         Activity::AtRest if is_unseen(view) => Verdict::yes("Reconciling", UNSEEN),
-        Activity::AtRest => Verdict::no("Reconciled", message),
+        Activity::AtRest if !starting.is_empty() => {
+            Verdict::yes("MembersStarting", format!("starting: {}", listing(starting)))
+        }
+        Activity::AtRest => copies::difference(view).unwrap_or_else(|| Verdict::no("Reconciled", message)),
         Activity::Bootstrapping => Verdict::yes("Bootstrapping", message),
         Activity::ScalingOut => Verdict::yes("ScalingOut", message),
         Activity::Rebalancing => Verdict::yes("Rebalancing", message),
@@ -215,17 +237,17 @@ fn progressing(view: &View<'_>) -> Verdict {
 fn stalled(view: &View<'_>) -> Verdict {
     let progressing = progressing(view);
     let waits_for = view.plan.waits.as_ref().map(|wait| wait.predicate);
-    let reason = match waits_for {
+    let stuck = match waits_for {
         Some(Predicate::Paused | Predicate::Suspended) => None,
-        _ if view.refusal().is_some() => Some(REFUSED),
-        Some(rule) if rule.needs_person() => Some(rule.as_str()),
-        _ if progressing.reason == "Stalled" => Some("NoProgress"),
-        _ => None,
+        _ if view.refusal().is_some() => Some(Verdict::yes(REFUSED, progressing.message)),
+        Some(rule) if rule.needs_person() => Some(Verdict::yes(rule.as_str(), progressing.message)),
+        _ => stuck::any(view).or_else(|| {
+            let (message, name) = (progressing.message, &view.cluster.name.name);
+            let message = format!("{message}. `kubectl kotoba explain {name}` says what to check");
+            (progressing.reason == "Stalled").then(|| Verdict::yes("NoProgress", message))
+        }),
     };
-    match reason {
-        Some(reason) => Verdict::yes(reason, progressing.message),
-        None => Verdict::no("NotStalled", "nothing is stuck"),
-    }
+    stuck.unwrap_or_else(|| Verdict::no("NotStalled", "nothing is stuck"))
 }
 
 fn is_unseen(view: &View<'_>) -> bool {
@@ -248,6 +270,7 @@ fn doing(view: &View<'_>) -> String {
         StepOutcome::Done(Done::RebalanceStarted { moves }) => {
             format!("partitions are being rebalanced in {moves} moves")
         }
+        StepOutcome::Done(Done::Scaled { factor }) => format!("the replication factor is now {factor}"),
         StepOutcome::Done(Done::DrainStarted { slot, member_id }) => {
             format!("everything is moved off member {member_id} ({})", pod(*slot))
         }
@@ -313,6 +336,9 @@ fn degraded(view: &View<'_>) -> Verdict {
     let Some(catalogue) = view.current() else {
         return unobserved(view);
     };
+    if view.is_only_starting() {
+        return Verdict::no("MembersStarting", "new members are starting, and all others serve");
+    }
     let unheard = catalogue.members.iter().filter(|member| member.health != Health::Alive);
     let unheard: Vec<String> = unheard
         .map(|member| format!("member {} ({})", member.id, member.name))
@@ -320,17 +346,21 @@ fn degraded(view: &View<'_>) -> Verdict {
     if !unheard.is_empty() {
         return Verdict::yes("MembersDown", format!("not heard: {}", listing(unheard)));
     }
-    if catalogue.under_replicated > 0 {
+    if catalogue.under_replicated > catalogue.being_copied {
         let message = format!(
             "{} partitions have fewer copies than they should",
             catalogue.under_replicated
         );
         return Verdict::yes("UnderReplicated", message);
     }
+    if catalogue.being_copied > 0 {
+        return Verdict::no("AddingCopies", "no copy is lost, and more are being added");
+    }
     Verdict::no("AsIntended", "every partition has all its copies")
 }
 
-/// Members that should serve and do not, by Kubernetes' word or by the database's. One that joins does not count yet.
+/// Members that should serve and do not, by Kubernetes' word or by the database's. One that joins or starts for the first
+/// time does not count yet.
 fn members_down(view: &View<'_>) -> Vec<String> {
     let name = &view.cluster.name;
     slots_with(view, |member| {
@@ -343,7 +373,7 @@ fn members_down(view: &View<'_>) -> Vec<String> {
             member.state,
             MemberState::Active | MemberState::Draining | MemberState::Unknown
         );
-        member.member_id.is_some() && serves && !(pod_ready && heard)
+        member.member_id.is_some() && serves && !(pod_ready && heard) && !view.is_starting(member)
     })
 }
 
@@ -366,9 +396,9 @@ fn initialized(view: &View<'_>) -> Verdict {
             return Verdict::no(found.as_str(), message);
         }
     }
-    match &view.applied.step {
-        StepOutcome::Failed(message) | StepOutcome::Refused(message) => Verdict::no("BootstrapFailed", message.clone()),
-        StepOutcome::None | StepOutcome::Done(_) => Verdict::no("Pending", progressing(view).message),
+    match stuck::founding(view) {
+        Some(stuck) => Verdict::no(stuck.reason, stuck.message),
+        None => Verdict::no("Pending", progressing(view).message),
     }
 }
 
@@ -389,18 +419,6 @@ fn balanced(view: &View<'_>) -> Verdict {
     }
     let reason = if state.moves_open > 0 { "Moving" } else { "Waiting" };
     Verdict::no(reason, message)
-}
-
-fn quorum_at_risk(view: &View<'_>) -> Verdict {
-    let Some(catalogue) = observed_catalogue(view) else {
-        return unobserved(view);
-    };
-    if catalogue.quorum_critical.is_empty() {
-        return Verdict::no("Safe", "every partition can lose one more member");
-    }
-    let partitions = catalogue.quorum_critical.iter().map(u32::to_string).collect();
-    let message = format!("one more loss stops the partitions {}", listing(partitions));
-    Verdict::yes("QuorumCritical", message)
 }
 
 fn observed_catalogue<'a>(view: &View<'a>) -> Option<&'a Catalogue> {

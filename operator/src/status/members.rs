@@ -48,6 +48,7 @@ fn blank(cluster: &ValidatedCluster, observed: &Observed, slot: u32) -> MemberSu
         state: MemberState::Pending,
         health: Health::Unknown,
         since: None,
+        starting: false,
         resize_refused: None,
         replicas: 0,
         leaders: 0,
@@ -62,6 +63,16 @@ pub(super) fn date(members: &mut [MemberSummary], before: &[MemberSummary], now:
         };
         let since = before.iter().find(is_same).and_then(|before| before.since.clone());
         member.since = Some(since.unwrap_or_else(|| now.clone()));
+    }
+}
+
+/// Marks the members that were added in a slot and whose pods have not been ready since.
+pub(super) fn note_first_starts(members: &mut [MemberSummary], cluster: &ValidatedCluster, observed: &Observed) {
+    for member in members.iter_mut().filter(|member| member.member_id.is_some()) {
+        let pod = cluster.name.slot_of(&member.slot).and_then(|slot| observed.pod(slot));
+        let is_new = before(&observed.recorded, &member.slot)
+            .is_some_and(|before| before.starting || before.member_id != member.member_id);
+        member.starting = is_new && !pod.is_some_and(|pod| pod.ready);
     }
 }
 

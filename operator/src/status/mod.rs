@@ -3,30 +3,34 @@
 mod backups;
 mod conditions;
 mod connection;
+mod copies;
 mod hosts;
 mod members;
 mod notices;
 mod operation;
 mod progress;
+mod protection;
 mod security;
+mod stuck;
 mod verdict;
 mod volumes;
 
 use std::collections::BTreeSet;
 
 pub use backups::{NOT_CONFIGURED, Protection};
+pub use copies::TOO_FEW_COPIES;
 use k8s_openapi::apimachinery::pkg::apis::meta::v1::{Condition, Time};
 use k8s_openapi::jiff::SignedDuration;
 pub use notices::{Notice, Severity, notices};
 pub use verdict::Verdict;
 
-use crate::apply::{Applied, Refusals, StepOutcome};
+use crate::apply::{Applied, Done, Refusals, StepOutcome};
 use crate::crd::{
-    BackupSummary, Bootstrap, BootstrapState, ConditionStatus, ConditionType, Health, KotobaClusterStatus, MemberState,
-    MemberSummary, Operation, PartitionSummary, set_conditions,
+    AppliedScale, BackupSummary, Bootstrap, BootstrapState, ConditionStatus, ConditionType, Health,
+    KotobaClusterStatus, MemberState, MemberSummary, Operation, PartitionSummary, set_conditions,
 };
 use crate::observe::{Catalogue, Observed};
-use crate::plan::{Plan, Predicate, Step, recovery_status};
+use crate::plan::{Plan, Predicate, Step, applied_scale, recovery_status};
 use crate::validate::{Invalid, ValidatedCluster};
 
 /// How often a status is written in which only the time of observation is new. Every write goes to every watcher.
@@ -34,6 +38,8 @@ const REFRESH_INTERVAL: SignedDuration = SignedDuration::from_secs(30);
 
 /// Reason of the conditions where Kubernetes does not take what the resource asks for.
 pub const REFUSED: &str = "Refused";
+/// A new member that is not ready after this time counts as down.
+const FIRST_START_PATIENCE: SignedDuration = SignedDuration::from_mins(2);
 /// Characters of what an API server said. It repeats whole objects in some refusals.
 const MAX_REFUSAL_LENGTH: usize = 1000;
 
@@ -79,6 +85,20 @@ impl<'a> View<'a> {
         (!told.is_empty()).then(|| refused_message(&told))
     }
 
+    /// Returns whether a member is new and has not served yet, which is progress and no failure.
+    fn is_starting(&self, member: &MemberSummary) -> bool {
+        let is_young = |since: &Time| self.observed.now.duration_since(since.0) < FIRST_START_PATIENCE;
+        member.starting && member.health != Health::Failed && member.since.as_ref().is_some_and(is_young)
+    }
+
+    /// Returns whether new members are starting while all others are heard from.
+    fn is_only_starting(&self) -> bool {
+        let mut members = self.members.iter().filter(|member| member.member_id.is_some());
+        members.clone().any(|member| self.is_starting(member))
+            && members
+                .all(|member| self.is_starting(member) || matches!(member.health, Health::Alive | Health::Unknown))
+    }
+
     fn failure(&self) -> Option<&'a str> {
         match &self.applied.step {
             StepOutcome::Failed(message) | StepOutcome::Refused(message) => Some(message),
@@ -99,6 +119,7 @@ pub fn derive(
     let cluster_id = before.cluster_id.clone().or_else(|| plan.latch.clone());
     let mut members = members::summaries(cluster, observed, plan.slots, cluster_id.as_deref());
     members::date(&mut members, &before.members, now);
+    members::note_first_starts(&mut members, cluster, observed);
     members::note_refusals(&mut members, &before.members, applied);
     let mut view = View {
         cluster,
@@ -125,11 +146,20 @@ pub fn derive(
                 .filter(|slot| slot.pod.as_ref().is_some_and(|pod| pod.ready)),
         ),
         connection: connection::of(&view),
-        security: Some(security::summary(&view)),
+        security: Some(security::summary(&view, now)),
         selector: Some(cluster.name.selector_text()),
         leader: leader(cluster, observed),
         default_image: default_image(cluster, observed),
         partitions: view.current().map(partitions),
+        scale: Some(match applied.step {
+            StepOutcome::Done(Done::Scaled { .. }) => cluster.scale(),
+            // Before the founding an edit needs no step, because the founding takes the factor from the spec.
+            _ if before.bootstrap.is_none() && cluster_id.is_none() => AppliedScale {
+                auto_scale: None,
+                ..cluster.scale()
+            },
+            _ => applied_scale(cluster, observed),
+        }),
         upgrade: view
             .current()
             .map_or(&before.upgrade, |catalogue| &catalogue.upgrade)
@@ -239,6 +269,7 @@ fn partitions(catalogue: &Catalogue) -> PartitionSummary {
     let number = |value: u32| i32::try_from(value).unwrap_or(i32::MAX);
     PartitionSummary {
         total: number(catalogue.partitions),
+        replication_factor: Some(number(catalogue.replication_factor)).filter(|factor| *factor > 0),
         under_replicated: number(catalogue.under_replicated),
         no_leader: number(catalogue.leaderless),
         moving: number(catalogue.rebalance.moves_open),
@@ -257,6 +288,7 @@ fn leaving(view: &View<'_>) -> Vec<i64> {
         Some(
             Step::Bootstrap(_)
             | Step::Rebalance { .. }
+            | Step::Scale(_)
             | Step::CancelDrain(_)
             | Step::Remove(_)
             | Step::DeleteClaim(_)

@@ -4,7 +4,7 @@
 
 use k8s_openapi::apimachinery::pkg::apis::meta::v1::Condition;
 
-use super::REFUSED;
+use super::{REFUSED, TOO_FEW_COPIES};
 use crate::crd::{
     ConditionStatus, ConditionType, KotobaClusterStatus, MemberState, MemberSummary, OperationType, truth_of,
 };
@@ -62,11 +62,11 @@ const fn coming(from: From, transition: Transition) -> Transition {
     Transition { from, ..transition }
 }
 
-const TRANSITIONS: [Transition; 25] = {
+const TRANSITIONS: [Transition; 27] = {
     use ConditionStatus::{False, True};
     use ConditionType::{
-        Available, BackupFresh, Balanced, ClusterIdConsistent, Degraded, Exposed, Initialized, Progressing,
-        QuorumAtRisk, Restorable, VolumesHealthy,
+        Available, BackupFresh, Balanced, ClusterIdConsistent, Degraded, DeletionProtected, Exposed, Initialized,
+        Progressing, QuorumAtRisk, Restorable, VolumesHealthy,
     };
     use Severity::{Normal, Warning};
     [
@@ -99,7 +99,9 @@ const TRANSITIONS: [Transition; 25] = {
             transition((Available, False, None), Warning, "NotAvailable"),
         ),
         transition((Degraded, True, None), Warning, "Degraded"),
-        transition((QuorumAtRisk, True, None), Warning, "QuorumAtRisk"),
+        transition((QuorumAtRisk, True, Some("QuorumCritical")), Warning, "QuorumAtRisk"),
+        transition((QuorumAtRisk, True, Some(TOO_FEW_COPIES)), Normal, TOO_FEW_COPIES),
+        transition((DeletionProtected, False, None), Warning, "NamespaceUnprotected"),
         transition((Exposed, True, Some("OpenToAll")), Warning, "OpenToAll"),
         transition((BackupFresh, True, Some("Failing")), Warning, "BackupFailing"),
         transition((BackupFresh, False, Some("Failing")), Warning, "BackupFailing"),
@@ -117,6 +119,7 @@ pub fn notices(before: &KotobaClusterStatus, after: &KotobaClusterStatus) -> Vec
         .chain(joined(before, after))
         .chain(leaving(before, after))
         .chain(failed(before, after))
+        .chain(password_changed(before, after))
         .collect()
 }
 
@@ -262,7 +265,9 @@ fn operations(before: &KotobaClusterStatus, after: &KotobaClusterStatus) -> Vec<
 
 fn failed(before: &KotobaClusterStatus, after: &KotobaClusterStatus) -> Option<Notice> {
     let failure = |status: &KotobaClusterStatus| {
-        let blocked = status.operation.as_ref()?.blocked_by.clone()?;
+        // The first attempts of a founding may fail in the normal course of things; `BootstrapFailed` tells of later ones.
+        let operation = status.operation.as_ref().filter(|_| status.cluster_id.is_some())?;
+        let blocked = operation.blocked_by.clone()?;
         matches!(blocked.predicate.as_str(), "StepFailed" | "StepRefused").then_some(blocked.message)
     };
     let message = failure(after)?;
@@ -270,5 +275,18 @@ fn failed(before: &KotobaClusterStatus, after: &KotobaClusterStatus) -> Option<N
         severity: Severity::Warning,
         reason: "StepFailed",
         note: message,
+    })
+}
+
+fn password_changed(before: &KotobaClusterStatus, after: &KotobaClusterStatus) -> Option<Notice> {
+    let last = |status: &KotobaClusterStatus| status.security.as_ref()?.last_password_change.clone();
+    let change = last(after).filter(|change| last(before).as_ref() != Some(change))?;
+    Some(Notice {
+        severity: Severity::Warning,
+        reason: "PasswordChanged",
+        note: format!(
+            "the password has changed, because its Secret was deleted and generated again: restart the applications that use {}",
+            change.secrets.join(", ")
+        ),
     })
 }

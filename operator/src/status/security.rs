@@ -1,21 +1,96 @@
 //! Whether members and clients have TLS, and whether clients have to log in.
 
 use k8s_openapi::apimachinery::pkg::apis::meta::v1::Time;
-use k8s_openapi::jiff::Timestamp;
+use k8s_openapi::jiff::{SignedDuration, Timestamp};
 
 use super::View;
 use super::conditions::listing;
 use super::verdict::Verdict;
-use crate::crd::{ConditionStatus, MemberTls, Role, SecuritySummary};
-use crate::plan::{CertificateStep, users_certificate};
+use crate::crd::{ConditionStatus, MemberTls, PasswordChange, Role, SecuritySummary};
+use crate::plan::{Activity, CertificateStep, SECURE_SCHEME, users_certificate};
 
-pub(super) fn summary(view: &View<'_>) -> SecuritySummary {
+/// A kubelet brings a changed Secret to its pods in about a minute.
+const ROTATION_PATIENCE: SignedDuration = SignedDuration::from_mins(5);
+
+pub(super) fn summary(view: &View<'_>, now: &Time) -> SecuritySummary {
+    let before = view.observed.recorded.security.clone().unwrap_or_default();
+    let since = |recorded: Option<Time>| recorded.unwrap_or_else(|| now.clone());
+    let is_rotation_waiting = matches!(view.plan.certificates, CertificateStep::Wait(_)) && !view.cluster.suspend;
     let has_map = !view.observed.secrets.ca_map_is_taken && expires(view).is_some();
     SecuritySummary {
         member_tls: view.plan.member_tls,
         anonymous: anonymous(view),
         certificate_expires: expires(view).map(Time),
         ca_config_map: has_map.then(|| view.cluster.name.ca_map()),
+        certificate_secrets: view.cluster.security.certificate_secrets.clone(),
+        passwords_awaited_since: view
+            .plan
+            .access
+            .awaits_passwords
+            .then(|| since(before.passwords_awaited_since)),
+        last_password_change: password_change(view, now).or(before.last_password_change),
+        rotation_waits_since: is_rotation_waiting.then(|| since(before.rotation_waits_since)),
+    }
+}
+
+fn password_change(view: &View<'_>, now: &Time) -> Option<PasswordChange> {
+    let replacing = view.plan.access.new_passwords.iter().filter(|new| new.replaces_one);
+    let secrets = Vec::from_iter(replacing.map(|new| new.secret.clone()));
+    let time = now.clone();
+    (view.applied.wrote_secrets && !secrets.is_empty()).then_some(PasswordChange { secrets, time })
+}
+
+/// Returns whether the newest certificate for clients is valid for a host.
+pub(super) fn is_certified(view: &View<'_>, host: &str) -> bool {
+    let files = view.observed.secrets.files.as_ref();
+    files.is_some_and(|files| kotoba_tls::covers(&files.clients.certificate, host))
+}
+
+/// Returns a trouble with certificates or passwords that only a person can end.
+pub(super) fn stuck(view: &View<'_>) -> Option<Verdict> {
+    if let Some(message) = blocked_rotation(view) {
+        return Some(Verdict::yes("RotationBlocked", message));
+    }
+    let message = pending(view)?;
+    if !view.plan.access.problems.is_empty() {
+        return Some(Verdict::yes("SecretUnusable", message));
+    }
+    let is_too_old = view.current().is_some_and(|catalogue| {
+        catalogue.policy.is_none() || catalogue.upgrade.as_ref().is_some_and(|upgrade| upgrade.can_go_back)
+    });
+    let is_impossible = matches!(view.plan.certificates, CertificateStep::Impossible(..));
+    let is_at_rest = view.plan.activity == Activity::AtRest && !view.applied.set_is_unseen;
+    (is_impossible || (is_too_old && is_at_rest)).then(|| Verdict::yes("AccessPending", message))
+}
+
+fn blocked_rotation(view: &View<'_>) -> Option<String> {
+    let CertificateStep::Wait(slots) = &view.plan.certificates else {
+        return None;
+    };
+    let since = view
+        .observed
+        .recorded
+        .security
+        .as_ref()?
+        .rotation_waits_since
+        .as_ref()?
+        .0;
+    let pods = listing(slots.iter().map(|slot| view.cluster.name.pod(*slot)).collect());
+    (view.observed.now.duration_since(since) >= ROTATION_PATIENCE).then(|| {
+        format!(
+            "the old CA is still trusted, because the new certificates are not loaded in {pods} since {since}: bring back each \
+             of these pods that is down, and delete each that runs"
+        )
+    })
+}
+
+/// The operator cannot add names to a certificate that the user brings.
+fn uncertified_service(view: &View<'_>) -> String {
+    let name = &view.cluster.name;
+    let host = format!("{}.{}.svc", name.name, name.namespace);
+    match view.plan.bolt_scheme == SECURE_SCHEME && !is_certified(view, &host) {
+        true => format!(", but it is not valid for {host}: add that name to it, so that status.connection.bolt works"),
+        false => String::new(),
     }
 }
 
@@ -33,6 +108,9 @@ pub(super) fn anonymous(view: &View<'_>) -> Option<Role> {
 }
 
 pub(super) fn tls_ready(view: &View<'_>) -> Verdict {
+    if let Some(message) = blocked_rotation(view) {
+        return Verdict::no("RotationBlocked", message);
+    }
     let verdict = between_members(view);
     if verdict.status != ConditionStatus::True {
         return verdict;
@@ -68,8 +146,9 @@ pub(super) fn tls_ready(view: &View<'_>) -> Verdict {
             pods if pods.is_empty() => Verdict::yes(
                 "Valid",
                 format!(
-                    "{}; the certificate that clients see is valid until {end}",
-                    verdict.message
+                    "{}; the certificate that clients see is valid until {end}{}",
+                    verdict.message,
+                    uncertified_service(view)
                 ),
             ),
             pods => Verdict::yes(
@@ -80,7 +159,7 @@ pub(super) fn tls_ready(view: &View<'_>) -> Verdict {
     }
 }
 
-fn unloaded(view: &View<'_>) -> Vec<String> {
+pub(super) fn unloaded(view: &View<'_>) -> Vec<String> {
     let digest = view.observed.secrets.files.as_ref().map(|files| files.digest());
     let behind = view
         .observed
@@ -127,11 +206,14 @@ fn between_members(view: &View<'_>) -> Verdict {
 /// Why the database does not have what `spec.access` and `spec.tls` say; none where it has.
 pub(super) fn pending(view: &View<'_>) -> Option<String> {
     let (access, members) = (&view.plan.access, between_members(view));
-    let cause = match (&view.applied.access_failure, access.problems.first()) {
+    let cause: &str = match (&view.applied.access_failure, access.problems.first()) {
         _ if !access.is_pending => return None,
         (Some(failure), _) => failure,
         (None, Some(problem)) => problem,
         (None, None) if members.status != ConditionStatus::True => &members.message,
+        (None, None) if access.awaits_passwords => {
+            "a password Secret is missing, and is generated unless it is created soon"
+        }
         (None, None) => return Some("users and policy are being set".to_owned()),
     };
     Some(format!("users and policy are not set yet: {cause}"))

@@ -19,6 +19,9 @@ pub(super) fn healthy(view: &View<'_>) -> Verdict {
         );
         return Verdict::no("LostVolume", what_to_do);
     }
+    if let Some(stuck) = super::stuck::storage(view) {
+        return Verdict::no("Unbound", stuck.message);
+    }
     let unbound = claims_with(view, |claim| claim.is_none_or(|claim| !claim.bound));
     if !unbound.is_empty() {
         return Verdict::no("Unbound", format!("the claims {} have no volume", listing(unbound)));

@@ -13,10 +13,10 @@ use std::collections::{BTreeMap, BTreeSet};
 
 pub use self::security::Security;
 use crate::crd::{
-    Access, ClaimTemplate, Config, Expose, KotobaCluster, Metadata, NetworkPolicyOptions, PullPolicy, Reclaim,
-    Recovery, Replacement, Resources, Role, ServiceOptions, Topology, Update,
+    Access, AppliedScale, ClaimTemplate, Config, Expose, KotobaCluster, Metadata, NetworkPolicyOptions, PullPolicy,
+    Reclaim, Recovery, Replacement, Resources, Role, ServiceOptions, Topology, Update,
 };
-use crate::names::{BOLT_PORT, ClusterName, PAUSED_ANNOTATION, REPLACE_ANNOTATION, RESTART_ANNOTATION};
+use crate::names::{ClusterName, PAUSED_ANNOTATION, PROTECTION_ANNOTATION, REPLACE_ANNOTATION, RESTART_ANNOTATION};
 use crate::overlay::{Overlay, Unfit};
 use crate::recipe::Compute;
 
@@ -53,6 +53,7 @@ pub struct ValidatedCluster {
     pub replicas: u32,
     /// 0: the database's default.
     pub replication_factor: u32,
+    pub auto_scale: Option<bool>,
     /// 0: the database's default.
     pub partition_count: u32,
     pub storage_size: String,
@@ -84,6 +85,8 @@ pub struct ValidatedCluster {
     pub suspend: bool,
     /// The operator only looks on.
     pub paused: bool,
+    /// It has the annotation that protects it from deletion.
+    pub is_protected: bool,
 }
 
 /// Why a resource cannot be acted on; the text tells its author what to write.
@@ -141,12 +144,12 @@ pub enum Invalid {
 }
 
 impl ValidatedCluster {
-    pub fn bolt_uri(&self) -> String {
-        format!(
-            "{}://{}",
-            self.security.bolt_scheme(),
-            self.name.service_address(BOLT_PORT)
-        )
+    /// Returns the fields that decide the number of copies, as the status records them.
+    pub fn scale(&self) -> AppliedScale {
+        AppliedScale {
+            replication_factor: i32::try_from(self.replication_factor).ok().filter(|factor| *factor > 0),
+            auto_scale: self.auto_scale,
+        }
     }
 }
 
@@ -168,6 +171,7 @@ pub fn validate(cluster: &KotobaCluster, default_image: Option<&str>) -> Result<
         image_pull_policy: spec.image_pull_policy,
         replicas: replicas_of(spec.replicas)?,
         replication_factor: at_least_one("replicationFactor", spec.replication_factor)?,
+        auto_scale: spec.auto_scale,
         partition_count: at_least_one("partitions", spec.partitions)?,
         storage_size: spec.storage.size.clone(),
         storage_class: spec.storage.storage_class_name.clone(),
@@ -196,6 +200,7 @@ pub fn validate(cluster: &KotobaCluster, default_image: Option<&str>) -> Result<
         recovery: spec.bootstrap.clone().and_then(|bootstrap| bootstrap.recovery),
         suspend: spec.suspend,
         paused: annotation(cluster, PAUSED_ANNOTATION) == Some("true"),
+        is_protected: annotation(cluster, PROTECTION_ANNOTATION) == Some("true"),
     })
 }
 

@@ -1,6 +1,6 @@
 //! `spec.tls` and `spec.access`, checked, and with the user admin among the others.
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 
 use kube::ResourceExt;
 
@@ -12,6 +12,8 @@ use crate::names::{ADMIN, ClusterName, ROTATE_ANNOTATION};
 pub struct Security {
     pub clients: ClientsTls,
     pub access: Option<Access>,
+    /// The Secrets of users' certificates, by the name of the user. Without `spec.access` they are those of the last status.
+    pub certificate_secrets: BTreeMap<String, String>,
     /// Another text than before asks for a new CA.
     pub rotation: Option<String>,
 }
@@ -21,6 +23,7 @@ impl Security {
         let mut security = Security {
             clients: cluster.spec.tls.clone().unwrap_or_default().clients,
             access: cluster.spec.access.clone(),
+            certificate_secrets: certificate_secrets(cluster),
             rotation: cluster.annotations().get(ROTATE_ANNOTATION).cloned(),
         };
         for host in &security.clients.names {
@@ -65,11 +68,9 @@ impl Security {
 
     /// All that the operator reads.
     pub fn secrets(&self, name: &ClusterName) -> Vec<String> {
-        let of_users = self
-            .users()
-            .iter()
-            .flat_map(|user| [&user.password_secret, &user.certificate_secret]);
-        let named = of_users.chain([&self.clients.secret_name]).flatten().cloned();
+        let passwords = self.users().iter().flat_map(|user| &user.password_secret);
+        let of_users = passwords.chain(self.certificate_secrets.values());
+        let named = of_users.chain(&self.clients.secret_name).cloned();
         [name.authority_secret(), name.certificates_secret()]
             .into_iter()
             .chain(named)
@@ -90,13 +91,13 @@ impl Security {
     pub fn anonymous(&self) -> Option<Role> {
         self.access.as_ref().map(|access| access.anonymous)
     }
+}
 
-    /// Drivers need TLS where it is required, and for their passwords.
-    pub fn bolt_scheme(&self) -> &'static str {
-        match self.client_tls() {
-            Some(ClientTlsMode::Required) => "neo4j+s",
-            Some(ClientTlsMode::Offered) if self.access.is_some() => "neo4j+s",
-            Some(ClientTlsMode::Offered | ClientTlsMode::Insecure) | None => "neo4j",
-        }
-    }
+fn certificate_secrets(cluster: &KotobaCluster) -> BTreeMap<String, String> {
+    let Some(access) = &cluster.spec.access else {
+        let recorded = cluster.status.as_ref().and_then(|status| status.security.as_ref());
+        return recorded.map_or_else(BTreeMap::new, |security| security.certificate_secrets.clone());
+    };
+    let of_user = |user: &User| Some((user.name.clone(), user.certificate_secret.clone()?));
+    access.users.iter().filter_map(of_user).collect()
 }

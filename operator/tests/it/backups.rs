@@ -12,9 +12,9 @@ use crate::jobs::Pod;
 use crate::rights::Call;
 use crate::world::{World, is, message, reason};
 
-const SCHEDULES: &str = "kotobabackupschedules";
+pub const SCHEDULES: &str = "kotobabackupschedules";
 
-fn resource(kind: &str, name: &str, mut spec: Value) -> Value {
+pub fn resource(kind: &str, name: &str, mut spec: Value) -> Value {
     spec["cluster"] = json!("g");
     spec["store"] = json!({ "url": "s3://backups/$(HOME)", "secret": "keys", "endpoint": "https://s3.example" });
     let created = k8s_openapi::jiff::Timestamp::now()
@@ -24,7 +24,7 @@ fn resource(kind: &str, name: &str, mut spec: Value) -> Value {
     json!({ "apiVersion": "kotoba.dev/v1alpha1", "kind": kind, "metadata": metadata, "spec": spec })
 }
 
-async fn scheduled(cluster: Value) -> World {
+pub async fn scheduled(cluster: Value) -> World {
     let mut world = World::new(cluster);
     world.run_until_ready().await;
     let spec =
@@ -35,7 +35,7 @@ async fn scheduled(cluster: Value) -> World {
 }
 
 /// Over each backup, each schedule and the cluster.
-async fn passes(world: &World) -> KotobaClusterStatus {
+pub async fn passes(world: &World) -> KotobaClusterStatus {
     let (backups, schedules) = {
         let store = world.api.store();
         (store.all("kotobabackups"), store.all(SCHEDULES))
@@ -67,7 +67,7 @@ async fn comes_to(world: &World, type_: ConditionType, truth: bool, expected: &s
     assert!(is(&status, Ready), "backups never make a cluster unready");
 }
 
-fn condition(world: &World, plural: &str, name: &str) -> String {
+pub fn condition(world: &World, plural: &str, name: &str) -> String {
     let first = &world.object(plural, name)["status"]["conditions"][0];
     Vec::from_iter(["status", "reason", "message"].map(|field| first[field].as_str().unwrap())).join(" ")
 }
@@ -161,7 +161,8 @@ async fn a_schedule_that_kubernetes_refuses_or_whose_name_is_taken_fails_aloud()
     world.api.kubernetes.lock().unwrap().refuses = None;
     comes_to(&world, BackupFresh, false, "Never", "").await;
     world.api.store().edit("cronjobs", "nightly-backup", |cron_job| {
-        cron_job["metadata"]["ownerReferences"] = json!([])
+        cron_job["metadata"]["ownerReferences"] =
+            json!([{ "apiVersion": "v1", "kind": "Other", "name": "o", "uid": "o" }])
     });
     comes_to(&world, BackupFresh, false, "Failing", "belongs to something else").await;
 }

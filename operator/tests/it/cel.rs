@@ -68,7 +68,31 @@ fn more_copies_than_members_are_refused() {
         "{message}"
     );
     let old = running(json!({ "replicas": 5, "replicationFactor": 5 }));
-    refusal(edited(&old, &running(json!({ "replicas": 3, "replicationFactor": 5 }))));
+    let message = refusal(edited(&old, &running(json!({ "replicas": 3, "replicationFactor": 5 }))));
+    assert!(message.contains("lower replicationFactor first"), "{message}");
+}
+
+#[test]
+fn the_replication_factor_can_be_changed_named_and_left_out() {
+    let specs = [
+        json!({ "replicas": 3 }),
+        json!({ "replicas": 3, "replicationFactor": 3 }),
+        json!({ "replicas": 1, "replicationFactor": 1 }),
+        json!({ "replicas": 1, "replicationFactor": 3, "autoScale": true }),
+    ];
+    for old in &specs {
+        for new in &specs {
+            edited(&running(old.clone()), &running(new.clone())).unwrap();
+        }
+    }
+}
+
+#[test]
+fn the_resource_allows_no_more_partitions_than_the_database() {
+    assert_eq!(
+        schema()["properties"]["spec"]["properties"]["partitions"]["maximum"],
+        1024.0
+    );
 }
 
 #[test]
@@ -105,8 +129,6 @@ fn requests_above_their_limits_are_refused_but_not_defaults_that_an_earlier_crd_
 #[test]
 fn what_is_fixed_at_the_start_cannot_be_edited_added_or_removed() {
     let pairs = [
-        (json!({ "replicationFactor": 3 }), json!({ "replicationFactor": 1 })),
-        (json!({}), json!({ "replicationFactor": 3 })),
         (json!({ "partitions": 16 }), json!({ "partitions": 32 })),
         (json!({ "partitions": 16 }), json!({})),
         (json!({ "storage": {} }), json!({ "storage": { "claimTemplate": {} } })),
@@ -242,5 +264,25 @@ fn a_recovery_has_one_store_and_can_be_mended_or_removed_but_not_added() {
     assert!(refusal(edited(&plain, &bucket)).contains("cannot be added later"));
     for store in [json!({}), json!({ "url": "s3://b", "claimName": "c" })] {
         assert!(refusal(created(&with(store))).contains("either url or claimName"));
+    }
+}
+
+#[test]
+fn a_recovery_cannot_be_removed_while_it_loads_but_can_be_added_again_then() {
+    let at = |state: &str, spec: &Value| {
+        let mut object = running(spec.clone());
+        object["status"]["recovery"] = json!({ "state": state, "message": "" });
+        object
+    };
+    let with = json!({ "replicas": 3, "bootstrap": { "recovery": { "store": { "claimName": "c" } } } });
+    for without in [json!({ "replicas": 3 }), json!({ "replicas": 3, "bootstrap": {} })] {
+        let message = refusal(edited(&at("Loading", &with), &at("Loading", &without)));
+        assert!(message.contains("while the backup is being loaded"), "{message}");
+        edited(&at("Loading", &without), &at("Loading", &without)).unwrap();
+        edited(&at("Loading", &without), &at("Loading", &with)).unwrap();
+        for state in ["Pending", "Done"] {
+            edited(&at(state, &with), &at(state, &without)).unwrap();
+            refusal(edited(&at(state, &without), &at(state, &with)));
+        }
     }
 }

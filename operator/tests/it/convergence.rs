@@ -278,7 +278,8 @@ async fn a_drain_that_the_database_refuses_is_told_with_its_reason() {
 
 #[tokio::test]
 async fn fewer_members_than_copies_are_refused_before_anything_is_touched() {
-    let mut world = running(5).await;
+    let mut world = World::new(json!({ "replicas": 5, "autoScale": false }));
+    world.run_until_ready().await;
     world.scale(2);
     let status = world
         .run_until(|status| reason(status, ConditionType::Progressing) == "ScaleInRefused")
@@ -413,9 +414,14 @@ async fn an_answer_from_the_wrong_pod_is_no_answer() {
 async fn a_founding_whose_answer_was_lost_is_recognized() {
     let mut world = World::new(json!({ "replicas": 3 }));
     world.database.state().loses_answers = true;
-    world
-        .run_until(|status| reason(status, ConditionType::Initialized) == "BootstrapFailed")
-        .await;
+    let has_failed = |status: &KotobaClusterStatus| {
+        let blocked = status
+            .operation
+            .as_ref()
+            .and_then(|operation| operation.blocked_by.as_ref());
+        blocked.is_some_and(|blocked| blocked.predicate == "StepFailed")
+    };
+    assert_eq!(world.run_until(has_failed).await.cluster_id, None);
     world.database.state().loses_answers = false;
     world.run_until_ready().await;
     assert_eq!(world.database.state().foundings, 1);

@@ -33,7 +33,7 @@ proptest! {
 fn the_observations_that_are_drawn_lead_to_every_step() {
     let mut runner = TestRunner::deterministic();
     let mut taken: BTreeMap<&str, usize> = BTreeMap::new();
-    for _ in 0..20_000 {
+    for _ in 0..40_000 {
         let (cluster, observed) = (spec(), observed()).new_tree(&mut runner).unwrap().current();
         if let Some(step) = plan(&cluster, &observed).step {
             *taken.entry(kind(&step)).or_default() += 1;
@@ -44,10 +44,11 @@ fn the_observations_that_are_drawn_lead_to_every_step() {
     }
 }
 
-const STEPS: [&str; 10] = [
+const STEPS: [&str; 11] = [
     "Bootstrap",
     "Join",
     "Rebalance",
+    "Scale",
     "Drain",
     "CancelDrain",
     "Remove",
@@ -62,6 +63,7 @@ fn kind(step: &Step) -> &'static str {
         Step::Bootstrap(_) => "Bootstrap",
         Step::Join(_) => "Join",
         Step::Rebalance { .. } => "Rebalance",
+        Step::Scale(_) => "Scale",
         Step::Drain(_) => "Drain",
         Step::CancelDrain(_) => "CancelDrain",
         Step::Remove(_) => "Remove",

@@ -22,6 +22,7 @@ mod guard;
 mod jobs;
 mod laws;
 mod lease;
+mod life;
 #[path = "../../../node/tests/released/lists.rs"]
 mod lists;
 mod memory;

@@ -50,6 +50,9 @@ fn outcome(given: &str) -> String {
                 member_id: 9,
             }),
             Some(Step::Rebalance { .. }) => StepOutcome::Done(Done::RebalanceStarted { moves: 4 }),
+            Some(Step::Scale(step)) => StepOutcome::Done(Done::Scaled {
+                factor: step.factor.unwrap_or(3),
+            }),
             Some(Step::Drain(step)) => StepOutcome::Done(Done::DrainStarted {
                 slot: step.slot,
                 member_id: step.member_id,
@@ -132,6 +135,7 @@ fn step_text(step: Option<&Step>) -> String {
                 .map_or(String::new(), |member| format!(", in place of member {member}"))
         ),
         Some(Step::Rebalance { through }) => format!("rebalance through g-{through}"),
+        Some(Step::Scale(step)) => format!("set the replication factor to {:?}", step.factor),
         Some(Step::Drain(step)) => format!(
             "drain member {} of g-{} through g-{}",
             step.member_id, step.slot, step.through

@@ -9,13 +9,13 @@ use serde_json::{Value, json};
 use crate::jobs::Pod;
 use crate::world::{World, is, message, reason};
 
-const JOB: &str = "g-restore";
+pub const JOB: &str = "g-restore";
 
-fn spec() -> Value {
+pub fn spec() -> Value {
     json!({ "replicas": 3, "bootstrap": { "recovery": { "store": { "claimName": "backups" } } } })
 }
 
-async fn waits_for(world: &mut World, wanted: &str, words: &str) -> KotobaClusterStatus {
+pub async fn waits_for(world: &mut World, wanted: &str, words: &str) -> KotobaClusterStatus {
     world
         .run_until(|status| reason(status, Ready) == wanted && message(status, Ready).contains(words))
         .await
@@ -25,7 +25,7 @@ fn has_endpoints(world: &World) -> bool {
     world.object("services", "g")["spec"]["selector"] == json!({ "kotoba.dev/cluster": "g" })
 }
 
-fn restore_is(world: &World, state: State, objects_loaded: u32) {
+pub fn restore_is(world: &World, state: State, objects_loaded: u32) {
     world.database.state().restore = Some(RestoreStatus {
         state: state.into(),
         backup_id: "b".into(),

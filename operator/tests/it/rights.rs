@@ -154,6 +154,7 @@ async fn nothing_is_granted_that_is_not_used() {
     world.run_until_ready().await;
     world.scale(4);
     world.annotate("kotoba.dev/rotate-ca", "now");
+    world.annotate("kotoba.dev/deletion-protection", "true");
     world.edit_spec(|spec| spec["expose"] = json!({ "openToAll": true }));
     world.run_until_ready().await;
     world.edit_spec(|spec| {

@@ -74,6 +74,7 @@ pub fn cluster(replicas: u32) -> ValidatedCluster {
         image_pull_policy: PullPolicy::IfNotPresent,
         replicas,
         replication_factor: 0,
+        auto_scale: None,
         partition_count: 0,
         storage_size: "10Gi".into(),
         storage_class: None,
@@ -96,6 +97,7 @@ pub fn cluster(replicas: u32) -> ValidatedCluster {
         recovery: None,
         suspend: false,
         paused: false,
+        is_protected: false,
     }
 }
 
@@ -156,6 +158,7 @@ fn bootstrap(recorded: &mut KotobaClusterStatus, words: &Words<'_>) {
     recorded.bootstrap = Some(Bootstrap {
         state: BootstrapState::Started,
         seed_pod_uid: words.text("seed", "pod-0"),
+        seed_disk_id: words.pairs.get("disk").map(|disk| (*disk).to_owned()),
         cluster_id: words.text("cluster", UID),
     });
 }
@@ -175,6 +178,7 @@ fn remembered(recorded: &mut KotobaClusterStatus, words: &Words<'_>) {
             MemberState::Active
         },
         health: Health::Alive,
+        starting: false,
         resize_refused: words.has("resize-refused").then(|| "no".to_owned()),
         since: Some(Time(now() - SignedDuration::from_secs(words.number("for", 0)))),
         replicas: 0,
@@ -217,6 +221,8 @@ fn slot(observed: &mut Observed, words: &Words<'_>) {
         trouble: words
             .has("not-running")
             .then(|| "ImagePullBackOff: no such image".into()),
+        is_out_of_memory: false,
+        lacks_image: words.has("not-running"),
     };
     let claim = Claim {
         uid: format!("claim-{number}"),
@@ -232,6 +238,7 @@ fn slot(observed: &mut Observed, words: &Words<'_>) {
         disk: noted(&process, words),
         began_empty: words.has("began-empty"),
         is_owned: words.has("owned"),
+        ..Claim::default()
     };
     let slot = Slot {
         pod: running.then_some(pod),
@@ -346,6 +353,9 @@ fn database(words: &Words<'_>, rest: &str) -> Database {
         members: Vec::new(),
         removed: Vec::new(),
         replication_factor: words.number("copies", 3),
+        is_factor_automatic: words.has("automatic"),
+        can_scale: true,
+        being_copied: words.number("being-copied", 0),
         partitions: 16,
         under_replicated: words.number("under", 0),
         leaderless: words.number("leaderless", 0),

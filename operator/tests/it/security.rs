@@ -33,14 +33,14 @@ pub fn current_secrets(cluster: &ValidatedCluster, observed: &Observed) -> Secre
     }
 }
 
-async fn running(spec: Value) -> World {
+pub async fn running(spec: Value) -> World {
     let mut world = World::new(spec);
     world.database.state().secured();
     world.run_until_ready().await;
     world
 }
 
-fn put_secret(world: &World, name: &str, data: &[(&str, &str)]) {
+pub fn put_secret(world: &World, name: &str, data: &[(&str, &str)]) {
     let data = BTreeMap::from_iter(data.iter().map(|(key, text)| (key, ByteString(text.as_bytes().into()))));
     let secret = json!({"apiVersion": "v1", "kind": "Secret", "metadata": {"name": name}, "data": data});
     world
@@ -53,7 +53,7 @@ fn variables(world: &World) -> String {
     world.object("statefulsets", "g")["spec"]["template"]["spec"]["containers"][0]["env"].to_string()
 }
 
-fn password_of(world: &World, user: &str) -> Option<String> {
+pub fn password_of(world: &World, user: &str) -> Option<String> {
     world.database.state().secured().users.get(user)?.password.clone()
 }
 

@@ -1,10 +1,11 @@
 //! A Kubernetes and a database of memory, and the operator that is run against them, one pass at a time.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::sync::{Arc, Mutex};
 use std::time::Duration;
 
 use k8s_openapi::api::core::v1::Secret;
+use k8s_openapi::jiff::Timestamp;
 use kotoba_operator::admin::{Admin, Route};
 use kotoba_operator::crd::{ConditionStatus, ConditionType, KotobaCluster, KotobaClusterStatus, truth_of};
 use kotoba_operator::lease::Leadership;
@@ -246,13 +247,68 @@ impl World {
         for (plural, name) in OBJECTS {
             self.api.store().delete(plural, name);
         }
+        self.collect_secrets();
         serde_json::from_value(gone).unwrap()
+    }
+
+    /// Deletes the resource as `kubectl delete --cascade=orphan` does.
+    pub fn orphan_cluster(&self) {
+        let mut store = self.api.store();
+        store.delete("kotobaclusters", "g");
+        for plural in BTreeSet::from(OBJECTS.map(|(plural, _)| plural))
+            .into_iter()
+            .chain(["secrets"])
+        {
+            for object in store.all(plural) {
+                store.edit(plural, object["metadata"]["name"].as_str().unwrap(), |object| {
+                    if let Some(owners) = object["metadata"]["ownerReferences"].as_array_mut() {
+                        owners.retain(|owner| owner["kind"] != "KotobaCluster");
+                    }
+                });
+            }
+        }
+    }
+
+    /// Deletes the Secrets whose owners are all gone, as the garbage collector does.
+    fn collect_secrets(&self) {
+        let mut store = self.api.store();
+        let owners = [store.all("kotobaclusters"), store.all("persistentvolumeclaims")].concat();
+        let exists = |owner: &Value| owners.iter().any(|object| object["metadata"]["uid"] == owner["uid"]);
+        for secret in store.all("secrets").iter().filter(|secret| is_owned(secret)) {
+            if !secret["metadata"]["ownerReferences"]
+                .as_array()
+                .unwrap()
+                .iter()
+                .any(exists)
+            {
+                store.delete("secrets", secret["metadata"]["name"].as_str().unwrap());
+            }
+        }
+    }
+
+    /// Moves the times that the status records into the past, as if the operator had waited for so long.
+    pub fn let_time_pass(&self, seconds: i64) {
+        fn move_back(value: &mut Value, seconds: i64) {
+            if let Some(time) = value.as_str().and_then(|text| text.parse::<Timestamp>().ok()) {
+                *value = json!(Timestamp::from_second(time.as_second() - seconds).unwrap().to_string());
+            }
+            match value {
+                Value::Array(items) => items.iter_mut().for_each(|item| move_back(item, seconds)),
+                Value::Object(fields) => fields.values_mut().for_each(|field| move_back(field, seconds)),
+                _ => {}
+            }
+        }
+        let mut store = self.api.store();
+        store.edit("kotobaclusters", "g", |cluster| {
+            move_back(&mut cluster["status"], seconds)
+        });
     }
 
     /// What the operator does when it hears of a deletion.
     pub async fn hear_of_deletion(&self, gone: &KotobaCluster) {
         reclaim_disks(&self.context.client, &self.context.leadership, gone).await;
         self.end_deletions();
+        self.collect_secrets();
     }
 
     /// What the controllers of Kubernetes and the processes of the database do meanwhile.
@@ -260,6 +316,9 @@ impl World {
         self.database.tick();
         self.end_deletions();
         self.enlarge_volumes();
+        if !self.object("kotobaclusters", "g")["status"]["security"]["passwordsAwaitedSince"].is_null() {
+            self.let_time_pass(5);
+        }
         let Some(set) = self.api.store().get("statefulsets", "g").cloned() else {
             return;
         };
@@ -492,11 +551,8 @@ impl World {
     }
 }
 
-/// What a cluster consists of, but for pods and claims.
-const OBJECTS: [(&str, &str); 12] = [
-    ("secrets", "g-authority"),
-    ("secrets", "g-certificates"),
-    ("secrets", "g-admin"),
+/// What a cluster consists of, but for pods, claims and Secrets.
+const OBJECTS: [(&str, &str); 9] = [
     ("configmaps", "g-ca"),
     ("configmaps", "g-connection"),
     ("statefulsets", "g"),

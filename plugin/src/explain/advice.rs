@@ -100,6 +100,10 @@ pub(super) fn on_predicate(predicate: Predicate) -> OnPredicate {
             "spec.replicas was lowered, and the cluster cannot shrink to that size now",
             "set spec.replicas back, or fix what the message names",
         ),
+        Predicate::CopiesRefused => (
+            "the number of copies was edited, and the database cannot change it before its upgrade is finished",
+            "upgrade the database and run `kotoba upgrade finish`, or take the edit back",
+        ),
         Predicate::DisksNotEmpty => (
             "it is set to start from a backup, but its disks already hold data",
             "choose either the backup or the existing data, as the message says",
@@ -156,6 +160,7 @@ pub(super) fn on_condition(type_: ConditionType) -> OnCondition {
             ConditionStatus::True,
             "`kubectl explain kotobacluster.spec.access` says how users are named",
         ),
+        ConditionType::DeletionProtected => ("protected from deletion", ConditionStatus::True, ""),
     };
     OnCondition { question, good, to_do }
 }

@@ -9,7 +9,7 @@ use kotoba_operator::crd::{
 };
 use kotoba_operator::plan::Predicate;
 use kotoba_operator::reclaim::wants_deletion;
-use kotoba_operator::status::{NOT_CONFIGURED, REFUSED};
+use kotoba_operator::status::{NOT_CONFIGURED, REFUSED, TOO_FEW_COPIES};
 
 use crate::output::word;
 
@@ -85,14 +85,27 @@ fn of_status(cluster: &KotobaCluster, status: &KotobaClusterStatus) -> Vec<Findi
         findings.push(Finding::new(says, advice::OPERATOR));
     }
     findings.extend(operation(status));
-    // Stalled is for programs, and repeats what the others say.
     let types = ConditionType::ALL
         .into_iter()
         .filter(|type_| *type_ != ConditionType::Stalled);
     findings.extend(types.filter_map(|type_| condition(status, type_)));
+    findings.extend(stalled(status, &findings));
     findings.extend(unknown(status));
     findings.extend(partitions(status));
     findings
+}
+
+/// Returns the message of `Stalled` where it names a cause that no other finding has. Mostly it repeats one of them.
+fn stalled(status: &KotobaClusterStatus, findings: &[Finding]) -> Option<Finding> {
+    let written = status
+        .conditions
+        .iter()
+        .find(|one| one.type_ == ConditionType::Stalled.as_str())?;
+    let is_told = findings.iter().any(|finding| finding.says.contains(&written.message));
+    let refers_to_this_command = written.message.contains("kubectl kotoba explain");
+    let says = format!("It is stuck ({}): {}", written.reason, written.message);
+    let is_stalled = truth_of(&status.conditions, ConditionType::Stalled) == ConditionStatus::True;
+    (is_stalled && !is_told && !refers_to_this_command).then(|| Finding::new(says, ""))
 }
 
 fn deleting(cluster: &KotobaCluster) -> Finding {
@@ -164,7 +177,8 @@ fn condition(status: &KotobaClusterStatus, type_: ConditionType) -> Option<Findi
     let to_do = match (written.reason.as_str(), predicate(&written.reason)) {
         (REFUSED, _) => advice::REFUSED,
         (STALLED, _) => advice::STALLED,
-        (BOOTSTRAPPING, _) => advice::WAIT,
+        // The message of `TooFewCopies` says what to do.
+        (BOOTSTRAPPING | TOO_FEW_COPIES, _) => advice::WAIT,
         (_, Some(rule)) => advice::on_predicate(rule).to_do,
         (_, None) => known.to_do,
     };

@@ -3,7 +3,7 @@ use std::sync::{Arc, Mutex};
 use kotoba_proto::v1::admin_service_server::{AdminService, AdminServiceServer};
 use kotoba_proto::v1::{
     BootstrapRequest, BootstrapResponse, CancelDrainResponse, DrainResponse, RebalanceRequest, RebalanceResponse,
-    RemoveMemberRequest, RemoveMemberResponse, WhoAmIRequest, WhoAmIResponse,
+    RemoveMemberRequest, RemoveMemberResponse, ScaleRequest, ScaleResponse, WhoAmIRequest, WhoAmIResponse,
 };
 use serde_json::json;
 use tonic::transport::Server;
@@ -51,6 +51,10 @@ struct Member {
 
 #[tonic::async_trait]
 impl AdminService for Member {
+    async fn scale(&self, _: tonic::Request<ScaleRequest>) -> Result<Response<ScaleResponse>, Status> {
+        Err(Status::unimplemented("the plugin does not scale"))
+    }
+
     async fn drain(&self, request: tonic::Request<DrainRequest>) -> Result<Response<DrainResponse>, Status> {
         let member_id = request.into_inner().member_id;
         if member_id != 7 {

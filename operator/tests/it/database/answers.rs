@@ -86,6 +86,9 @@ impl State {
                 ..v1::RebalanceStatus::default()
             }),
             restore: self.restore.clone(),
+            scale: (!self.cannot_scale).then_some(v1::ScaleStatus {
+                is_replication_factor_automatic: self.is_factor_automatic,
+            }),
             security: self.security.as_ref().map(super::Security::status),
             upgrade: self.security.as_ref().map(|security| v1::UpgradeStatus {
                 can_go_back: security.can_go_back,

@@ -43,6 +43,17 @@ pub struct State {
     pub disks: BTreeMap<String, Disk>,
     pub cluster_id: String,
     pub replication_factor: usize,
+    pub is_factor_automatic: bool,
+    /// Its release cannot change the replication factor.
+    pub cannot_scale: bool,
+    /// Requests to change the replication factor that were accepted.
+    pub scalings: usize,
+    /// A founding ends after the first members other than the seed have their identities.
+    pub cuts_founding_short: bool,
+    /// The seed cannot reach the other first members.
+    pub fails_founding: bool,
+    /// Pods whose members are still starting.
+    pub starting: Vec<String>,
     pub members: BTreeMap<u64, Listed>,
     pub foundings: usize,
     pub rebalances: usize,
@@ -76,8 +87,9 @@ impl State {
     pub fn is_ready(&self, pod: &str) -> bool {
         self.disks.get(pod).is_some_and(|disk| {
             let member = self.members.get(&disk.member_id);
-            let is_copy = self.copies.contains_key(pod);
-            !disk.cluster_id.is_empty() && !is_copy && member.is_none_or(|member| member.standing != Standing::Removed)
+            let is_held_up = self.copies.contains_key(pod) || self.starting.iter().any(|starting| starting == pod);
+            let is_founded = !disk.cluster_id.is_empty() && !self.members.is_empty();
+            is_founded && !is_held_up && member.is_none_or(|member| member.standing != Standing::Removed)
         })
     }
 
@@ -104,6 +116,26 @@ impl State {
                 member.standing = Standing::Active;
             }
         }
+        if self.is_factor_automatic {
+            self.replication_factor = self.replication_factor.max(self.well_without(0).min(3));
+        }
+    }
+
+    pub(super) fn scale(&mut self, request: v1::ScaleRequest) -> Result<u32, Status> {
+        use v1::scale_request::ReplicationFactor;
+        assert!(!self.cannot_scale, "a database that cannot scale is asked to");
+        match request.replication_factor.unwrap() {
+            ReplicationFactor::AutomaticReplicationFactor(_) => self.is_factor_automatic = true,
+            ReplicationFactor::FixedReplicationFactor(factor) => {
+                let factor = factor as usize;
+                if factor > self.replication_factor.max(self.well_without(0)) {
+                    return Err(refused("add members first"));
+                }
+                (self.replication_factor, self.is_factor_automatic) = (factor, false);
+            }
+        }
+        self.scalings += 1;
+        Ok(u32::try_from(self.replication_factor).unwrap())
     }
 
     pub(super) fn end_a_move(&mut self) {
@@ -172,7 +204,20 @@ impl State {
                 .then_some(seed.member_id)
                 .ok_or_else(|| Status::already_exists("this disk is in use"));
         }
+        if self.fails_founding {
+            return Err(Status::unavailable(
+                "a first member cannot be told its identity: dns error",
+            ));
+        }
+        if self.cuts_founding_short {
+            let others = self.disks.iter_mut().zip(1..).filter(|((name, _), _)| *name != pod);
+            for ((_, disk), member_id) in others {
+                (disk.cluster_id, disk.member_id) = (request.cluster_id.clone(), member_id);
+            }
+            return Err(Status::unavailable("the connection was lost"));
+        }
         self.foundings += 1;
+        self.is_factor_automatic = request.replication_factor == 0 && !self.cannot_scale;
         self.cluster_id = request.cluster_id;
         self.replication_factor = match request.replication_factor {
             0 => request.members.len().min(3),
@@ -231,7 +276,12 @@ impl State {
         if self.refuses_drains {
             return Err(refused("a rule says no"));
         }
-        let enough = self.well_without(id) >= self.replication_factor;
+        let remaining = self.well_without(id);
+        let is_all_well = self.current().all(|(_, member)| self.runs(member));
+        if self.is_factor_automatic && is_all_well && remaining > 0 {
+            self.replication_factor = self.replication_factor.min(remaining);
+        }
+        let enough = remaining >= self.replication_factor;
         let factor = self.replication_factor;
         let member = self
             .members

@@ -86,6 +86,12 @@ impl AdminService for Process {
         Ok(Response::new(v1::RebalanceResponse::default()))
     }
 
+    async fn scale(&self, request: Request<v1::ScaleRequest>) -> Result<Response<v1::ScaleResponse>, Status> {
+        drop(self.serving()?);
+        let replication_factor = self.database.write(|state| state.scale(request.into_inner()))?;
+        Ok(Response::new(v1::ScaleResponse { replication_factor }))
+    }
+
     async fn drain(&self, request: Request<v1::DrainRequest>) -> Result<Response<v1::DrainResponse>, Status> {
         drop(self.serving()?);
         let id = request.into_inner().member_id;

@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 
 use k8s_openapi::jiff::SignedDuration;
-use kotoba_operator::crd::{Health, KotobaClusterStatus, MemberState, ReclaimPolicy};
+use kotoba_operator::crd::{AppliedScale, Health, KotobaClusterStatus, MemberState, ReclaimPolicy};
 use kotoba_operator::observe::{
     Catalogue, Claim, Database, Identity, Member, Membership, NotedDisk, Observed, Pod, Process, Rebalance,
     RemovedMember, ResizeState, Slot, StatefulSet,
@@ -185,6 +185,7 @@ fn database(joined: u32) -> BoxedStrategy<Database> {
             members,
             removed: removed.collect(),
             replication_factor: copies,
+            can_scale: true,
             leader_member_id: Some(1),
             under_replicated: u32::from(linearizable && !balanced && moves_open > 0),
             rebalance: Rebalance {
@@ -214,17 +215,23 @@ pub fn observed() -> impl Strategy<Value = Observed> {
     let leaving = prop::collection::vec(1..=i64::from(SLOTS), 0..2);
     // What is left of a slot that was given up is there without the StatefulSet.
     let given_up = (prop_oneof![3 => Just(0), 1 => 1..=2_u32], prop::bool::weighted(0.1));
-    (seen, leaving, given_up, any::<bool>()).prop_map(
-        |((slots, latched, seen, database), leaving, (given_up, small), resizes_pods)| Observed {
+    let applied = prop::option::weighted(0.05, prop::option::of(1..=3));
+    (seen, leaving, given_up, any::<bool>(), applied).prop_map(
+        |((slots, latched, seen, database), leaving, (given_up, small), resizes_pods, applied)| Observed {
             secrets: Default::default(),
             users: None,
             backups: Default::default(),
             restore_job: None,
+            is_namespace_protected: None,
             refused_pods: BTreeMap::new(),
             resizes_pods,
             recorded: KotobaClusterStatus {
                 cluster_id: latched.then(|| UID.to_owned()),
                 leaving,
+                scale: applied.map(|replication_factor| AppliedScale {
+                    replication_factor,
+                    auto_scale: None,
+                }),
                 ..KotobaClusterStatus::default()
             },
             stateful_set: (slots > 0).then(|| StatefulSet {
@@ -245,12 +252,16 @@ pub fn observed() -> impl Strategy<Value = Observed> {
 }
 
 pub fn spec() -> impl Strategy<Value = ValidatedCluster> {
-    (1..=SLOTS + 1, any::<bool>(), prop::option::of(1..=DISKS)).prop_map(|(wanted, reclaims, replace)| {
-        let mut cluster = cluster(wanted);
-        cluster.replace.extend(replace);
-        if reclaims {
-            cluster.reclaim.on_scale_in = ReclaimPolicy::Delete;
-        }
-        cluster
-    })
+    let factor = prop_oneof![4 => Just(0), 1 => 1..=3_u32];
+    (1..=SLOTS + 1, any::<bool>(), prop::option::of(1..=DISKS), factor).prop_map(
+        |(wanted, reclaims, replace, factor)| {
+            let mut cluster = cluster(wanted);
+            cluster.replication_factor = factor.min(wanted);
+            cluster.replace.extend(replace);
+            if reclaims {
+                cluster.reclaim.on_scale_in = ReclaimPolicy::Delete;
+            }
+            cluster
+        },
+    )
 }

@@ -148,6 +148,18 @@ pub fn check(plan: &Plan, cluster: &ValidatedCluster, observed: &Observed) {
             );
             assert!(wanted >= plan.slots, "while members are not wanted");
         }
+        Step::Scale(step) => {
+            let catalogue = observed.database.catalogue().unwrap();
+            assert!(latched && catalogue.linearizable, "a factor that rests on a guess");
+            let is_edited = observed
+                .recorded
+                .scale
+                .is_some_and(|applied| applied != cluster.scale());
+            assert!(is_edited, "the number of copies changes although no field was edited");
+            let is_lowered = step.factor.is_some_and(|factor| factor < catalogue.replication_factor);
+            let all_answer = catalogue.members.iter().all(|member| member.health == Health::Alive);
+            assert!(all_answer || !is_lowered, "copies are deleted while a member is silent");
+        }
         Step::Drain(step) => {
             let catalogue = observed.database.catalogue().unwrap();
             assert!(latched && catalogue.linearizable, "a drain that rests on a guess");
@@ -251,8 +263,12 @@ fn check_pod(step: &PodStep, plan: &Plan, observed: &Observed) {
     check_spared(step.slot, plan, observed);
 }
 
-/// Where no member serves, a process that runs has its time, and so have all others.
+/// Where no member serves, a process that runs has its time, and so have all others. One with an empty disk needs none.
 fn check_patience(step: &PodStep, observed: &Observed) {
+    let identity = observed.process(step.slot).identity();
+    if identity.is_some_and(|identity| identity.membership.is_none()) {
+        return;
+    }
     let serves = observed
         .slots
         .values()

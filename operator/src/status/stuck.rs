@@ -1,0 +1,107 @@
+//! Troubles that waiting does not end and that the plan does not wait for by name. Each message says what to do.
+
+use k8s_openapi::jiff::SignedDuration;
+
+use super::verdict::Verdict;
+use super::{View, security};
+use crate::crd::{ConditionStatus, ConditionType, OperationType};
+use crate::observe::Pod;
+use crate::plan::{Drift, drift};
+
+/// The first attempts of a founding fail until the names of new pods can be resolved.
+const FOUNDING_PATIENCE: SignedDuration = SignedDuration::from_mins(1);
+/// A registry may be unreachable for a moment.
+const IMAGE_PATIENCE: SignedDuration = SignedDuration::from_mins(2);
+/// Members may take this long to start.
+const OUTAGE_PATIENCE: SignedDuration = SignedDuration::from_mins(10);
+
+/// Returns the first trouble of any kind.
+pub(super) fn any(view: &View<'_>) -> Option<Verdict> {
+    of_resources(view)
+        .or_else(|| image(view))
+        .or_else(|| founding(view))
+        .or_else(|| security::stuck(view))
+        .or_else(|| outage(view))
+}
+
+/// Returns a trouble with the disk or the memory of a pod. Nothing else in the status would name it.
+pub(super) fn of_resources(view: &View<'_>) -> Option<Verdict> {
+    storage(view).or_else(|| memory(view))
+}
+
+pub(super) fn storage(view: &View<'_>) -> Option<Verdict> {
+    view.observed.slots.range(..view.plan.slots).find_map(|(slot, seen)| {
+        let claim = seen.claim.as_ref().filter(|claim| !claim.is_unused_leftover)?;
+        let message = format!(
+            "the claim {} gets no volume: {}. Create that storage class, or delete this cluster and create it again with \
+             another spec.storage.storageClassName; claims that never had a volume are replaced then",
+            view.cluster.name.claim(*slot),
+            claim.unbindable.as_ref()?
+        );
+        Some(Verdict::yes("StorageClassMissing", message))
+    })
+}
+
+fn memory(view: &View<'_>) -> Option<Verdict> {
+    let (name, pod) = current_pods(view).find(|(_, pod)| pod.is_out_of_memory)?;
+    let what_to_do = match pod.compute.limits.get("memory") {
+        Some(limit) => format!("raise spec.resources.limits.memory, which is {limit}"),
+        None => "its Kubernetes node has too little, so raise spec.resources.requests.memory".to_owned(),
+    };
+    let message = format!("pod {name} keeps being killed for lack of memory (OOMKilled): {what_to_do}");
+    Some(Verdict::yes("OutOfMemory", message))
+}
+
+fn image(view: &View<'_>) -> Option<Verdict> {
+    let is_late = |pod: &Pod| {
+        pod.created
+            .is_some_and(|created| view.observed.now.duration_since(created) >= IMAGE_PATIENCE)
+    };
+    let (name, pod) = current_pods(view).find(|(_, pod)| pod.lacks_image && is_late(pod))?;
+    let message = format!(
+        "pod {name} gets no image: {}. Correct spec.image, or the images and pull secrets in spec.podTemplate",
+        pod.trouble.as_deref().unwrap_or_default()
+    );
+    Some(Verdict::yes("ImageMissing", message))
+}
+
+/// The pods that match the spec. The trouble of an outdated pod may end with that pod.
+fn current_pods<'a>(view: &'a View<'_>) -> impl Iterator<Item = (String, &'a Pod)> {
+    let is_current = |slot: &u32| !view.applied.set_is_unseen && drift(view.observed, *slot) == Some(Drift::Fits);
+    let slots = (0..view.plan.slots).filter(is_current);
+    slots.filter_map(|slot| Some((view.cluster.name.pod(slot), view.observed.pod(slot)?)))
+}
+
+pub(super) fn founding(view: &View<'_>) -> Option<Verdict> {
+    let operation = view.operation.as_ref()?;
+    let waited = view.observed.now.duration_since(operation.progressed_at.as_ref()?.0);
+    let message = format!(
+        "{}. The pods must resolve each other's names and reach each other on port 7600: check the DNS settings in \
+         spec.podTemplate, and the network policies of the namespace",
+        view.failure()?
+    );
+    let is_founding = operation.type_ == OperationType::Bootstrap && view.cluster_id.is_none();
+    (is_founding && waited >= FOUNDING_PATIENCE).then(|| Verdict::yes("BootstrapFailed", message))
+}
+
+/// An operation has its own check for progress.
+fn outage(view: &View<'_>) -> Option<Verdict> {
+    let mut conditions = view.observed.recorded.conditions.iter();
+    let before = conditions.find(|condition| condition.type_ == ConditionType::Available.as_str())?;
+    let available = super::conditions::available(view);
+    let is_long = view.observed.now.duration_since(before.last_transition_time.0) >= OUTAGE_PATIENCE;
+    let was_down = before.status == ConditionStatus::False.as_str();
+    let message = format!(
+        "the cluster has not served since {}: {}. `kubectl kotoba explain {}` says what to check",
+        before.last_transition_time.0, available.message, view.cluster.name.name
+    );
+    let is_down = available.status == ConditionStatus::False && view.operation.is_none();
+    // `Available` is false during a suspension too, so the pods must have had the same time to start.
+    let mut pods = view
+        .observed
+        .slots
+        .values()
+        .filter_map(|slot| slot.pod.as_ref()?.created);
+    let had_time = pods.any(|created| view.observed.now.duration_since(created) >= OUTAGE_PATIENCE);
+    (was_down && is_down && is_long && had_time).then(|| Verdict::yes("NotAvailable", message))
+}

@@ -96,9 +96,17 @@ impl Trial {
             return Ok(reach.address.clone());
         }
         let namespace = self.installation.namespace;
-        let service = reach::find_service(&self.kube, namespace).await?;
+        let service = reach::find_service(&self.kube, namespace, self.installation.cluster).await?;
         let kubeconfig = &self.platform.kubeconfig;
         let reach = reach::open(&self.settings, kubeconfig, namespace, &service).await?;
+        Ok(self.reach.insert(reach).address.clone())
+    }
+
+    /// Makes later connections go through a port-forward, whose address stays the same if the service is created again.
+    pub async fn forward(&mut self) -> Result<String> {
+        let Installation { namespace, cluster, .. } = self.installation;
+        let service = reach::find_service(&self.kube, namespace, cluster).await?;
+        let reach = reach::open_forward(&self.settings, &self.platform.kubeconfig, namespace, &service).await?;
         Ok(self.reach.insert(reach).address.clone())
     }
 

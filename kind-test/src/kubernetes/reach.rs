@@ -8,7 +8,7 @@ use std::time::Duration;
 
 use anyhow::{Context, Result};
 use k8s_openapi::api::core::v1::Service;
-use kube::api::{Api, ListParams};
+use kube::api::Api;
 use kube::{Client, ResourceExt};
 use tokio::net::TcpStream;
 use tokio::task::JoinHandle;
@@ -43,7 +43,7 @@ impl Drop for Reach {
     }
 }
 
-/// The client service of the only cluster in the namespace.
+/// The client service of a cluster.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct ClientService {
     pub name: String,
@@ -51,17 +51,13 @@ pub struct ClientService {
     pub port: u16,
 }
 
-pub async fn find_service(client: &Client, namespace: &str) -> Result<ClientService> {
+pub async fn find_service(client: &Client, namespace: &str, cluster: &str) -> Result<ClientService> {
     let api: Api<Service> = Api::namespaced(client.clone(), namespace);
-    let services = api.list(&ListParams::default()).await;
-    let services = services.context("listing services")?;
-    services
-        .iter()
-        .find_map(client_service)
-        .with_context(|| format!("no service with a port named {CLIENT_PORT_NAME} in {namespace}"))
+    let service = api.get(cluster).await.context("reading the client service")?;
+    client_service(&service).with_context(|| format!("the service {cluster} has no port named {CLIENT_PORT_NAME}"))
 }
 
-pub fn client_service(service: &Service) -> Option<ClientService> {
+fn client_service(service: &Service) -> Option<ClientService> {
     let spec = service.spec.as_ref()?;
     let address = spec.cluster_ip.clone().filter(|ip| ip != "None")?;
     let port = spec

@@ -2,8 +2,8 @@
 
 use std::time::Duration;
 
-use anyhow::{Context, Result, ensure};
-use k8s_openapi::api::core::v1::{PersistentVolumeClaim, Service};
+use anyhow::{Result, ensure};
+use k8s_openapi::api::core::v1::PersistentVolumeClaim;
 use kube::api::{Api, PostParams};
 use serde_json::{Value, json};
 
@@ -33,7 +33,7 @@ pub async fn backup(trial: &mut Trial) -> Result<()> {
     let namespace = trial.installation.namespace;
     let (kubectl, server) = (Kubectl::find(trial).await?, s3::start(trial).await?);
     let claims_before = volume_claims(&trial.kube, namespace).await?;
-    make_volume(trial).await?;
+    make_volume(trial, VOLUME).await?;
     let keys = format!(
         "--from-literal=AWS_ACCESS_KEY_ID={} --from-literal=AWS_SECRET_ACCESS_KEY={}",
         s3::KEY,
@@ -78,16 +78,17 @@ pub async fn backup(trial: &mut Trial) -> Result<()> {
     .await
 }
 
-pub(super) async fn make_volume(trial: &Trial) -> Result<()> {
+/// Creates a claim for backups, and returns the store that names it.
+pub(super) async fn make_volume(trial: &Trial, name: &str) -> Result<Value> {
     let spec = json!({"accessModes": ["ReadWriteOnce"], "resources": {"requests": {"storage": "1Gi"}}});
-    let claim = serde_json::from_value(json!({"metadata": {"name": VOLUME}, "spec": spec}))?;
+    let claim = serde_json::from_value(json!({"metadata": {"name": name}, "spec": spec}))?;
     Api::<PersistentVolumeClaim>::namespaced(trial.kube.clone(), trial.installation.namespace)
         .create(&PostParams::default(), &claim)
         .await?;
-    Ok(())
+    Ok(json!({"claimName": name}))
 }
 
-async fn apply(trial: &Trial, kind: &str, name: &str, spec: Value) -> Result<Resource> {
+pub(super) async fn apply(trial: &Trial, kind: &str, name: &str, spec: Value) -> Result<Resource> {
     let resource = Resource::of_kind(&trial.kube, kind, trial.installation.namespace, name);
     let manifest = json!({"apiVersion": "kotoba.dev/v1alpha1", "kind": kind, "metadata": {"name": name}, "spec": spec});
     resource.apply(&manifest).await?;
@@ -144,10 +145,7 @@ async fn recover(trial: &mut Trial, recovery: Value) -> Result<()> {
     }
     let state = recovered.wait_for("Ready", "True", RUN_LIMIT).await?;
     say(state.status()["recovery"].to_string());
-    let service = Api::<Service>::namespaced(trial.kube.clone(), namespace)
-        .get(RECOVERED)
-        .await?;
-    let service = reach::client_service(&service).context("its service has no port for clients")?;
+    let service = reach::find_service(&trial.kube, namespace, RECOVERED).await?;
     let reach = reach::open(&trial.settings, &trial.platform.kubeconfig, namespace, &service).await?;
     let database = Member::connect(&reach.address)?;
     let status = database.status().await?;

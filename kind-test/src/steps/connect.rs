@@ -126,12 +126,7 @@ async fn by_node_ports(trial: &Trial) -> Result<()> {
         kotoba_testing::unsupported("the nodes of this Kubernetes may not be routed to this machine");
         return Ok(());
     }
-    until("open node port", LIMIT, || async {
-        Ok(when_none(
-            (!reach::answers(&grpc).await).then(|| format!("{grpc} does not answer")),
-        ))
-    })
-    .await?;
+    wait_for_port(&grpc).await?;
     let kotoba = Program::new(trial.settings.binaries().join("kotoba"));
     let printed = kotoba
         .args(["--cluster", &grpc, "query", "--csv", STATEMENT])
@@ -147,6 +142,15 @@ async fn by_node_ports(trial: &Trial) -> Result<()> {
         Some(_) | None => bail!("the driver at {bolt} says:{}", last_lines(&output)),
     }
     Ok(())
+}
+
+pub(super) async fn wait_for_port(address: &str) -> Result<()> {
+    until("open node port", LIMIT, || async {
+        Ok(when_none(
+            (!reach::answers(address).await).then(|| format!("{address} does not answer")),
+        ))
+    })
+    .await
 }
 
 /// This Kubernetes has no controller of load balancers, so the test writes the address as one would. No client dials it.
@@ -175,13 +179,16 @@ async fn by_a_load_balancer(trial: &Trial) -> Result<()> {
 }
 
 /// Waits till the status has an external gRPC address with this beginning; gives it, and the URI for drivers.
-async fn external(trial: &Trial, beginning: &str) -> Result<(String, String)> {
+pub(super) async fn external(trial: &Trial, beginning: &str) -> Result<(String, String)> {
     let address = |state: &State, kind: &str| Some(state.status()["connection"]["external"][kind].as_str()?.to_owned());
     let missing = |state: &State| match address(state, "grpc") {
         Some(grpc) if grpc.starts_with(beginning) => None,
         other => Some(format!("it is {other:?}")),
     };
-    let state = trial.resource().wait_until("external address", LIMIT, missing).await?;
+    let state = trial
+        .resource()
+        .wait_until("external address", POD_LIMIT, missing)
+        .await?;
     address(&state, "grpc")
         .zip(address(&state, "bolt"))
         .context("no URI for drivers")

@@ -45,7 +45,7 @@ pub async fn open(trial: &mut Trial) -> Result<()> {
         .await?;
     trial.wait_until_whole(MEMBERS, POD_LIMIT).await?;
 
-    let service = reach::find_service(&trial.kube, trial.installation.namespace).await?;
+    let service = reach::find_service(&trial.kube, trial.installation.namespace, trial.installation.cluster).await?;
     let direct = format!("{}:{HTTP_PORT}", service.address);
     if !reach::answers(&direct).await {
         kotoba_testing::unsupported("the service's address is not routed to this machine");

@@ -40,7 +40,7 @@ async fn ask_by_driver(trial: &Trial, nodes: usize) -> Result<()> {
         &trial.platform.kubeconfig,
         trial.installation.namespace,
     );
-    let mut service = reach::find_service(&trial.kube, namespace).await?;
+    let mut service = reach::find_service(&trial.kube, namespace, trial.installation.cluster).await?;
     service.port = BOLT_PORT;
     for reach in [
         reach::open(settings, kubeconfig, namespace, &service).await?,

@@ -9,6 +9,7 @@ mod cypher;
 mod dependency;
 mod faults;
 mod install;
+mod life;
 mod load;
 mod neighbour;
 mod node_loss;
@@ -50,6 +51,19 @@ macro_rules! step {
             about: $about,
             limit: Duration::from_secs($minutes * 60),
             run: |trial| Box::pin($run(trial)),
+            always: false,
+        }
+    };
+}
+
+/// Defines a step that works on a cluster of its own, which has the name of the step.
+macro_rules! life_step {
+    ($name:literal, $about:literal, $run:path) => {
+        Step {
+            name: $name,
+            about: $about,
+            limit: Duration::from_mins(20),
+            run: |trial| Box::pin(life::with_own_cluster(trial, $name, $run)),
             always: false,
         }
     };
@@ -272,6 +286,111 @@ pub const ALL: &[Step] = &[
         "without a quorum the resource goes with its pods, the disks stay",
         5,
         removal::cluster
+    ),
+    life_step!(
+        "one-to-three",
+        "one member becomes three copies, survives the loss of the first disk, and shrinks again",
+        life::copies::one_to_three
+    ),
+    life_step!(
+        "named-factor",
+        "a named replication factor is raised, refuses a scale-in, and is lowered",
+        life::copies::named_factor
+    ),
+    life_step!(
+        "older-factor",
+        "a cluster of the second release keeps one copy until it is upgraded and told otherwise",
+        life::copies::older_cluster
+    ),
+    life_step!(
+        "quiet-growth",
+        "a founding and a scale-out raise no warning",
+        life::copies::quiet_growth
+    ),
+    life_step!(
+        "wrong-dns",
+        "DNS settings that prevent the founding are corrected",
+        life::founding::wrong_dns
+    ),
+    life_step!(
+        "wrong-class",
+        "a mistyped storage class is named and corrected",
+        life::founding::wrong_storage_class
+    ),
+    life_step!(
+        "low-memory",
+        "a memory limit that is too low is named and raised",
+        life::founding::low_memory
+    ),
+    life_step!(
+        "name-taken",
+        "another Service has the name of the cluster, and is deleted",
+        life::founding::name_taken
+    ),
+    life_step!(
+        "pods-recreated",
+        "pods are recreated during the founding",
+        life::founding::pods_recreated
+    ),
+    life_step!(
+        "orphaned",
+        "orphaned objects are adopted without a restart",
+        life::resource::orphaned
+    ),
+    life_step!(
+        "applied-again",
+        "a cluster that is deleted and applied again keeps its CA and passwords",
+        life::resource::applied_again
+    ),
+    life_step!(
+        "protected",
+        "the status says how to protect the namespace too",
+        life::resource::protected
+    ),
+    life_step!(
+        "access-removed",
+        "removing spec.access changes no address",
+        life::logins::access_removed
+    ),
+    life_step!(
+        "node-port",
+        "clients log in over TLS at the addresses of a node port",
+        life::logins::node_port
+    ),
+    life_step!(
+        "late-password",
+        "a password Secret that follows the resource is used and kept",
+        life::logins::late_password
+    ),
+    life_step!(
+        "short-password",
+        "a password that is too short is named and replaced",
+        life::logins::short_password
+    ),
+    life_step!(
+        "new-password",
+        "a generated password is deleted, and later replaced",
+        life::logins::replaced_password
+    ),
+    life_step!(
+        "blocked-rotation",
+        "a pod that is down blocks a new CA, is named, and returns",
+        life::logins::blocked_rotation
+    ),
+    life_step!(
+        "wrong-image",
+        "scheduled backups continue while spec.image is mistyped",
+        life::backups::wrong_image
+    ),
+    life_step!(
+        "invalid-spec",
+        "a backup is made while the spec is invalid",
+        life::backups::invalid_spec
+    ),
+    life_step!(
+        "second-recovery",
+        "a repeated recovery stops and names the newer backups",
+        life::backups::second_recovery
     ),
     step!("uninstall", "the operator goes, the CRD stays", 4, removal::operator),
 ];

@@ -153,7 +153,7 @@ async fn write_a_node(trial: &Trial, namespace: &str) -> Result<u64> {
 }
 
 async fn small_database(trial: &Trial, namespace: &str) -> Result<(Reach, Member)> {
-    let service = reach::find_service(&trial.kube, namespace).await?;
+    let service = reach::find_service(&trial.kube, namespace, NAME).await?;
     let reach = reach::open(&trial.settings, &trial.platform.kubeconfig, namespace, &service).await?;
     let database = Member::connect(&reach.address)?;
     Ok((reach, database))

@@ -46,7 +46,10 @@ async fn edits(resource: &Resource) -> Result<()> {
             json!({"resources": {"requests": {"memory": "2Gi"}, "limits": {"memory": "1Gi"}}}),
             "requests cannot be above resources.limits",
         ),
-        (json!({"replicationFactor": 1}), "replicationFactor is fixed"),
+        (
+            json!({"replicationFactor": 5}),
+            "replicationFactor cannot be above replicas",
+        ),
         (json!({"partitions": 8}), "partitions is fixed"),
         (json!({"imagePullPolicy": "Sometimes"}), "Unsupported value"),
     ];

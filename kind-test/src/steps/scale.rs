@@ -5,6 +5,7 @@ use std::time::Duration;
 
 use anyhow::{Result, ensure};
 use kotoba_proto::v1::GetStatusResponse;
+use serde_json::json;
 
 use super::create::MEMBERS;
 use super::operator;
@@ -112,7 +113,10 @@ pub async fn spread(trial: &mut Trial) -> Result<()> {
 pub async fn in_refused(trial: &mut Trial) -> Result<()> {
     let resource = trial.resource();
     let before = everything(trial).await?;
-    resource.scale(TOO_FEW as u32).await?;
+    // An automatic replication factor would follow the scale-in.
+    resource
+        .edit(&json!({"spec": {"autoScale": false, "replicas": TOO_FEW}}))
+        .await?;
     until("refusal of the scale-in", REFUSED_LIMIT, || async {
         let state = resource.state().await?;
         let current = |one: &crate::kubernetes::resource::Condition| {

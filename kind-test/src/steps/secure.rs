@@ -101,7 +101,7 @@ async fn wait_for_certificates(resource: &Resource, first: &str) -> Result<()> {
     Ok(())
 }
 
-async fn ca(trial: &Trial) -> Result<String> {
+pub(super) async fn ca(trial: &Trial) -> Result<String> {
     let maps: Api<ConfigMap> = Api::namespaced(trial.kube.clone(), trial.installation.namespace);
     let map = maps.get(&format!("{}-ca", trial.installation.cluster)).await?;
     map.data.and_then(|mut data| data.remove("ca.crt")).context("no ca.crt")
@@ -132,30 +132,39 @@ async fn strangers_are_refused(trial: &Trial, address: &str) -> Result<()> {
     is_refused(&plain, Credentials::default(), "accepts clients only over TLS").await
 }
 
-/// As a reader, with the password that the operator has made.
-async fn by_driver(trial: &Trial, ca: &str) -> Result<()> {
-    let (settings, namespace) = (&trial.settings, trial.installation.namespace);
-    let secret = Api::<Secret>::namespaced(trial.kube.clone(), namespace)
-        .get("report")
+pub(super) async fn password_in(trial: &Trial, secret: &str) -> Result<String> {
+    let secret = Api::<Secret>::namespaced(trial.kube.clone(), trial.installation.namespace)
+        .get(secret)
         .await?;
     let password = secret
         .data
         .and_then(|mut data| data.remove("password"))
         .context("no password")?;
-    let mut service = reach::find_service(&trial.kube, namespace).await?;
+    Ok(String::from_utf8(password.0)?)
+}
+
+async fn by_driver(trial: &Trial, ca: &str) -> Result<()> {
+    let (settings, namespace) = (&trial.settings, trial.installation.namespace);
+    let mut service = reach::find_service(&trial.kube, namespace, trial.installation.cluster).await?;
     service.port = BOLT_PORT;
     let reach = reach::open(settings, &trial.platform.kubeconfig, namespace, &service).await?;
+    log_in_by_driver(trial, ca, &reach.address).await
+}
+
+/// Logs in as the reader `report`, with the password that the operator has generated.
+pub(super) async fn log_in_by_driver(trial: &Trial, ca: &str, address: &str) -> Result<()> {
+    let settings = &trial.settings;
     let trusted: PathBuf = settings.scratch.join("ca.crt");
     std::fs::write(&trusted, ca)?;
     let output = Program::new(settings.repository.join("node/tests/drivers/run.sh"))
         .env("PROGRAM", "login.py")
         .env("SSL_CERT_FILE", &trusted)
-        .env("KOTOBA_PASSWORD", String::from_utf8(password.0)?)
-        .args(["python==6.*", &reach.address, "report"])
+        .env("KOTOBA_PASSWORD", password_in(trial, "report").await?)
+        .args(["python==6.*", address, "report"])
         .output(LIMIT)
         .await?;
     match output.status.code() {
-        Some(0) => say(format!("a driver logs in at neo4j+s://{}", reach.address)),
+        Some(0) => say(format!("a driver logs in at neo4j+s://{address}")),
         Some(NO_DRIVER) => kotoba_testing::missing("the Python driver could not be installed"),
         Some(_) | None => anyhow::bail!("the driver says:{}", last_lines(&output)),
     }
@@ -163,8 +172,6 @@ async fn by_driver(trial: &Trial, ca: &str) -> Result<()> {
 }
 
 async fn back_up(trial: &Trial) -> Result<()> {
-    super::backup::make_volume(trial).await?;
-    super::backup::once(trial, "closed", &json!({"claimName": super::backup::VOLUME}))
-        .await
-        .map(drop)
+    let store = super::backup::make_volume(trial, super::backup::VOLUME).await?;
+    super::backup::once(trial, "closed", &store).await.map(drop)
 }

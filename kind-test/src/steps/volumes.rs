@@ -35,11 +35,19 @@ const REPLACE: &str = "kotoba.dev/replace-member";
 /// No program is sure that a lost disk does not come back, so a person says it.
 pub async fn lost(trial: &mut Trial) -> Result<()> {
     trial.wait_until_whole(MEMBERS, WHOLE_LIMIT).await?;
+    let writer = trial.writer().await?;
+    lose_and_replace(trial, MEMBERS - 1).await?;
+    writer.wait_for_more(WRITES_AFTER).await?;
+    trial.finish_unharmed(writer, "the loss of a volume").await?;
+    trial.verify().await
+}
+
+/// Deletes the disk of a slot, and replaces its member as the status advises.
+pub(super) async fn lose_and_replace(trial: &mut Trial, slot: usize) -> Result<()> {
     let before = inventory::take(trial).await?;
     let resource = trial.resource();
     let told = trial.events().told("LostVolume").await?.len();
-    let writer = trial.writer().await?;
-    let (name, id) = lose_last(trial, &before).await?;
+    let (name, id) = lose(trial, &before, slot).await?;
     let to_do = lost_volume_message(trial).await?;
     say(&to_do);
     let names_it = format!("{REPLACE}: \"{id}\"");
@@ -48,10 +56,7 @@ pub async fn lost(trial: &mut Trial) -> Result<()> {
     resource.annotate(REPLACE, Some(&id.to_string())).await?;
     operator::kill(trial).await?;
     wait_for_successor(trial, &before, &name, id).await?;
-    resource.annotate(REPLACE, None).await?;
-    writer.wait_for_more(WRITES_AFTER).await?;
-    trial.finish_unharmed(writer, "the loss of a volume").await?;
-    trial.verify().await
+    resource.annotate(REPLACE, None).await
 }
 
 /// As [`lost`], where the resource says that no person needs to be asked; the operator has forgotten since when it waits.
@@ -63,7 +68,7 @@ pub async fn replaced(trial: &mut Trial) -> Result<()> {
     let automatic = mode(json!({"mode": "Automatic", "afterSeconds": AUTOMATIC_AFTER_SECONDS}));
     resource.edit(&automatic).await?;
     let writer = trial.writer().await?;
-    let (name, id) = lose_last(trial, &before).await?;
+    let (name, id) = lose(trial, &before, MEMBERS - 1).await?;
     operator::kill(trial).await?;
     wait_for_successor(trial, &before, &name, id).await?;
     resource.edit(&mode(json!(null))).await?;
@@ -72,10 +77,10 @@ pub async fn replaced(trial: &mut Trial) -> Result<()> {
     trial.verify().await
 }
 
-/// Deletes the disk of the last pod with the pod, and waits till the conditions say so; gives its name and its member.
-async fn lose_last(trial: &Trial, before: &Inventory) -> Result<(String, u64)> {
-    let name = format!("{}-{}", trial.installation.cluster, MEMBERS - 1);
-    let (id, disk) = before.members.get(&name).context("the last pod has no member")?.clone();
+/// Deletes the disk of a slot with its pod, and waits till the conditions say so; gives its name and its member.
+async fn lose(trial: &Trial, before: &Inventory, slot: usize) -> Result<(String, u64)> {
+    let name = format!("{}-{slot}", trial.installation.cluster);
+    let (id, disk) = before.members.get(&name).context("the pod has no member")?.clone();
     delete_volume_claim(&trial.kube, trial.installation.namespace, &format!("data-{name}")).await?;
     trial.pods().delete(&name, None).await?;
     say(format!(

@@ -1,0 +1,138 @@
+//! The ordinary events of a cluster's life. Each step has a cluster of its own, so it can run alone after `install`.
+//!
+//! Where the cluster reports a stall, the step does what the message advises and expects that to help.
+
+pub mod backups;
+pub mod copies;
+pub mod founding;
+pub mod logins;
+pub mod resource;
+
+use std::time::Duration;
+
+use anyhow::{Context, Result, ensure};
+use serde_json::{Value, json};
+
+use crate::kubectl::Kubectl;
+use crate::kubernetes::resource::Resource;
+use crate::say::say;
+use crate::settings::Installation;
+use crate::trial::{CLUSTER_LABEL, Trial};
+use crate::wait::{until, when_none};
+use crate::writer::Writer;
+
+/// This is above the two minutes that the operator waits before it reports a missing image.
+const LIMIT: Duration = Duration::from_secs(240);
+const WRITES_AFTER: usize = 40;
+
+/// Runs a step with a cluster of this name in the second namespace, and removes that cluster afterwards.
+pub async fn with_own_cluster(
+    main: &mut Trial,
+    name: &'static str,
+    step: impl AsyncFnOnce(&mut Trial) -> Result<()>,
+) -> Result<()> {
+    let installation = Installation {
+        namespace: main.installation.neighbour.context("no other namespace is watched")?,
+        cluster: name,
+        ..main.installation
+    };
+    let mut trial = Trial::new(
+        main.settings.clone(),
+        installation,
+        main.platform.clone(),
+        main.kube.clone(),
+    );
+    trial.images = main.images.clone();
+    let outcome = step(&mut trial).await;
+    main.figures.append(&mut trial.figures);
+    if let (Err(_), Ok(state)) = (&outcome, trial.resource().state().await) {
+        state
+            .conditions()
+            .iter()
+            .for_each(|condition| say(condition.to_string()));
+    }
+    outcome?;
+    delete_with_disks(&mut trial).await
+}
+
+/// Applies a small cluster. The given fields replace those of its spec.
+async fn apply(trial: &Trial, fields: Value) -> Result<Resource> {
+    let mut spec = json!({
+        "replicas": 1,
+        "partitions": 4,
+        "storage": {"size": "1Gi"},
+        "resources": {"requests": {"cpu": "10m"}},
+        "update": {"minReadySeconds": 0},
+    });
+    for (field, value) in fields.as_object().context("the fields are no object")? {
+        spec[field] = value.clone();
+    }
+    super::backup::apply(trial, "KotobaCluster", trial.installation.cluster, spec).await
+}
+
+/// Applies a small cluster, and waits until it is ready.
+async fn create(trial: &Trial, fields: Value) -> Result<Resource> {
+    let resource = apply(trial, fields).await?;
+    wait_until_ready(&resource).await?;
+    Ok(resource)
+}
+
+async fn wait_until_ready(resource: &Resource) -> Result<()> {
+    resource
+        .wait_until("ready cluster", LIMIT, |state| {
+            state
+                .missing("Ready", "True")
+                .or_else(|| state.missing("Stalled", "False"))
+        })
+        .await
+        .map(drop)
+}
+
+/// Waits for a condition with this status and reason, and requires its message to contain the words.
+async fn expect(resource: &Resource, condition: (&str, &str, &str), words: &[&str]) -> Result<String> {
+    let message = resource.wait_for_reason(condition, LIMIT).await?;
+    say(&message);
+    for word in words {
+        ensure!(message.contains(word), "the message lacks {word:?}: {message}");
+    }
+    Ok(message)
+}
+
+async fn expect_stall(resource: &Resource, reason: &str, words: &[&str]) -> Result<String> {
+    expect(resource, ("Stalled", "True", reason), words).await
+}
+
+/// Ends a writer that must have seen no failure, and checks every write that was ever acknowledged.
+async fn finish(trial: &mut Trial, writer: Writer) -> Result<()> {
+    writer.wait_for_more(WRITES_AFTER).await?;
+    trial.finish_unharmed(writer, trial.installation.cluster).await?;
+    trial.verify_writes().await
+}
+
+async fn write_and_verify(trial: &mut Trial) -> Result<()> {
+    let writer = trial.writer().await?;
+    finish(trial, writer).await
+}
+
+async fn delete(trial: &Trial) -> Result<()> {
+    trial.resource().delete(LIMIT).await?;
+    trial.pods().wait_for_none(LIMIT).await
+}
+
+/// Deletes the cluster and its disks as the manual describes. The generated Secrets must go with them.
+async fn delete_with_disks(trial: &mut Trial) -> Result<()> {
+    trial.close_reach();
+    let (kubectl, name) = (Kubectl::find(trial).await?, trial.installation.cluster);
+    let selector = format!("--selector {CLUSTER_LABEL}={name}");
+    kubectl.run(&format!("delete kc {name} --ignore-not-found")).await?;
+    trial.pods().wait_for_none(LIMIT).await?;
+    kubectl
+        .run(&format!("annotate pvc {selector} kotoba.dev/deletion-allowed=true"))
+        .await?;
+    kubectl.run(&format!("delete pvc {selector}")).await?;
+    until("end of the generated Secrets", LIMIT, || async {
+        let left = kubectl.run(&format!("get secrets {selector} --output name")).await?;
+        Ok(when_none((!left.is_empty()).then_some(left)))
+    })
+    .await
+}

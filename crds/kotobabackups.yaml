@@ -164,6 +164,9 @@ spec:
                 x-kubernetes-validations:
                 - message: a store has either url or claimName
                   rule: has(self.url) != has(self.claimName)
+              with_users:
+                description: Includes the users, their roles and the hashes of their passwords. The pod then logs in with all rights.
+                type: boolean
             required:
             - cluster
             - store
@@ -207,6 +210,10 @@ spec:
                   time:
                     description: When the snapshot of the backup was taken.
                     format: date-time
+                    type: string
+                  warning:
+                    description: What failed after the backup was complete, such as the deletion of older backups.
+                    nullable: true
                     type: string
                 required:
                 - bytes

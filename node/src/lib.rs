@@ -4,6 +4,7 @@
 //! program. Only what this page exports is a stable interface; the modules are public for the tests.
 
 pub mod access;
+mod audit;
 pub mod command;
 pub mod config;
 pub mod dev;

@@ -13,6 +13,7 @@ use crate::{Error, Identity, MEMBER_NAME, Pair, is_issued_by};
 const DAY: Duration = Duration::from_secs(24 * 60 * 60);
 /// The life of the certificate that clients see, and of those of users.
 pub const YEAR: Duration = Duration::from_secs(365 * DAY.as_secs());
+const NAME_FOR_CLIENTS: &str = "KotobaDB";
 const WHAT: &str = "the CA";
 
 pub struct Authority {
@@ -85,7 +86,7 @@ impl Authority {
 
     /// The certificate that clients see, for a year.
     pub fn issue_for_hosts(&self, hosts: &[String], now: SystemTime) -> Result<Pair, Error> {
-        let mut params = for_a_year(params("KotobaDB"), now);
+        let mut params = for_a_year(params(NAME_FOR_CLIENTS), now);
         params.subject_alt_names = hosts.iter().map(|host| name(host)).collect::<Result<_, _>>()?;
         params.extended_key_usages = vec![ExtendedKeyUsagePurpose::ServerAuth];
         let mut pair = self.sign(params)?;
@@ -125,6 +126,38 @@ fn params_of_authority(key: &KeyPair) -> CertificateParams {
 }
 
 /// Valid until 4096, and from 1970: a machine that has lost its clock wakes up then.
+/// Returns the hosts of a certificate that [`Authority::issue_for_hosts`] has made, and none for any other.
+pub fn hosts_of_own_certificate(pem: &str) -> Option<Vec<String>> {
+    let chain = crate::pem::chain(pem, WHAT).ok()?;
+    let certificate = webpki::EndEntityCert::try_from(&chain[0]).ok()?;
+    let has_own_name = |name: &[u8]| {
+        name.windows(NAME_FOR_CLIENTS.len())
+            .any(|part| part == NAME_FOR_CLIENTS.as_bytes())
+    };
+    if !has_own_name(certificate.subject()) || !has_own_name(certificate.issuer()) {
+        return None;
+    }
+    let mut hosts = Vec::from_iter(certificate.valid_dns_names().map(str::to_owned));
+    // The library lists IP addresses only in the error for an address that does not match.
+    let nowhere = ServerName::from(std::net::Ipv4Addr::BROADCAST);
+    if let Err(webpki::Error::CertNotValidForName(names)) = certificate.verify_is_valid_for_subject_name(&nowhere) {
+        let address = |name: &String| {
+            name.strip_prefix("IpAddress(")?
+                .strip_suffix(')')?
+                .parse::<std::net::IpAddr>()
+                .ok()
+        };
+        hosts.extend(
+            names
+                .presented
+                .iter()
+                .filter_map(address)
+                .map(|address| address.to_string()),
+        );
+    }
+    Some(hosts)
+}
+
 fn params(common_name: &str) -> CertificateParams {
     let mut params = CertificateParams::default();
     params.not_before = date_time_ymd(1970, 1, 1);

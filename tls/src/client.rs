@@ -4,7 +4,7 @@ use std::io;
 use std::sync::Arc;
 
 use rustls::client::Resumption;
-use rustls::pki_types::ServerName;
+use rustls::pki_types::{CertificateDer, ServerName};
 use rustls::sign::SingleCertAndKey;
 use rustls::{AlertDescription, CertificateError, ClientConfig, RootCertStore};
 use tokio::io::{AsyncBufReadExt, AsyncRead, AsyncWrite};
@@ -27,7 +27,7 @@ pub struct Client {
 }
 
 impl Client {
-    /// Without a CA the public ones are trusted.
+    /// Without a CA the public ones are trusted, and those of the machine.
     pub fn new(ca: Option<&str>, own: Option<&Pair>) -> Result<Self, Error> {
         Self::with_clock(ca, own, Clock::default())
     }
@@ -87,14 +87,27 @@ impl std::fmt::Debug for Client {
     }
 }
 
+/// Returns the built-in authorities and those of the machine's trust store, which `SSL_CERT_FILE` and `SSL_CERT_DIR` may name.
+pub fn trusted_authorities() -> Vec<CertificateDer<'static>> {
+    let mut authorities = rustls_native_certs::load_native_certs().certs;
+    authorities.extend_from_slice(webpki_root_certs::TLS_SERVER_ROOT_CERTS);
+    authorities.retain(|authority| webpki::anchor_from_trusted_cert(authority).is_ok());
+    authorities
+}
+
 fn public_roots() -> RootCertStore {
     let mut roots = RootCertStore::empty();
-    roots.add_parsable_certificates(webpki_root_certs::TLS_SERVER_ROOT_CERTS.iter().cloned());
+    roots.add_parsable_certificates(trusted_authorities());
     roots
 }
 
 fn cause(error: &io::Error) -> Option<&rustls::Error> {
     error.get_ref()?.downcast_ref()
+}
+
+/// Returns whether a handshake has failed because this end did not accept the certificate of the other.
+pub fn is_refused_certificate(error: &io::Error) -> bool {
+    matches!(cause(error), Some(rustls::Error::InvalidCertificate(_)))
 }
 
 /// Adds what to do to an error of TLS; others stay as they are.

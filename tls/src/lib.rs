@@ -15,8 +15,8 @@ mod tests;
 use std::path::PathBuf;
 use std::sync::Arc;
 
-pub use authority::{Authority, YEAR, check_host};
-pub use client::{Client, explain};
+pub use authority::{Authority, YEAR, check_host, hosts_of_own_certificate};
+pub use client::{Client, explain, is_refused_certificate, trusted_authorities};
 pub use connector::Connector;
 pub use files::Files;
 pub use identity::Identity;

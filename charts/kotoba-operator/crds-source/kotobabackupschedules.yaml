@@ -168,8 +168,8 @@ spec:
                 type: object
               maxAgeHours:
                 description: |-
-                  Age in hours after which the newest backup counts as stale. The default is 26. It is 170 if the schedule names
-                  days of the week, and 746 if it names days of the month.
+                  Age in hours after which the newest backup counts as stale. By default, it is stale two hours after the next time
+                  that the schedule names, but not before it is 26 hours old.
                 format: int32
                 maximum: 10000.0
                 minimum: 1.0
@@ -241,6 +241,9 @@ spec:
                 minLength: 1
                 nullable: true
                 type: string
+              withUsers:
+                description: Includes the users, their roles and the hashes of their passwords. The pod then logs in with all rights.
+                type: boolean
             required:
             - cluster
             - schedule
@@ -331,6 +334,10 @@ spec:
                     description: When the snapshot of the backup was taken.
                     format: date-time
                     type: string
+                  warning:
+                    description: What failed after the backup was complete, such as the deletion of older backups.
+                    nullable: true
+                    type: string
                 required:
                 - bytes
                 - clusterId
@@ -374,6 +381,10 @@ spec:
                   time:
                     description: When the snapshot of the backup was taken.
                     format: date-time
+                    type: string
+                  warning:
+                    description: What failed after the backup was complete, such as the deletion of older backups.
+                    nullable: true
                     type: string
                 required:
                 - bytes

@@ -276,6 +276,9 @@ spec:
                         x-kubernetes-validations:
                         - message: a store has either url or claimName
                           rule: has(self.url) != has(self.claimName)
+                      withUsers:
+                        description: Also restores the users of the backup, except those that exist. The pod then logs in with all rights.
+                        type: boolean
                     required:
                     - store
                     type: object
@@ -996,6 +999,10 @@ spec:
                         description: When the snapshot of the backup was taken.
                         format: date-time
                         type: string
+                      warning:
+                        description: What failed after the backup was complete, such as the deletion of older backups.
+                        nullable: true
+                        type: string
                     required:
                     - bytes
                     - clusterId
@@ -1039,6 +1046,10 @@ spec:
                       time:
                         description: When the snapshot of the backup was taken.
                         format: date-time
+                        type: string
+                      warning:
+                        description: What failed after the backup was complete, such as the deletion of older backups.
+                        nullable: true
                         type: string
                     required:
                     - bytes

@@ -392,6 +392,11 @@ pub const ALL: &[Step] = &[
         "a repeated recovery stops and names the newer backups",
         life::backups::second_recovery
     ),
+    life_step!(
+        "with-users",
+        "a backup and a recovery include the users",
+        life::backups::with_users
+    ),
     step!("uninstall", "the operator goes, the CRD stays", 4, removal::operator),
 ];
 

@@ -14,7 +14,8 @@ use tokio::time::{sleep, timeout};
 
 use crate::create::{Source, Writer};
 use crate::throttle::{PULSE, Throttle};
-use crate::{Error, Head, Listed, Progress, State, Store, list};
+use crate::users::{self, SavedUser};
+use crate::{Error, Head, Listed, Manifest, Progress, State, Store, list};
 
 /// A backup that was last written to longer ago is not what a user means by a new one; its hold has ended, too.
 const RESUMED_WITHIN: Duration = Duration::from_secs(60 * 60);
@@ -30,6 +31,7 @@ pub struct CreateOptions {
     pub tag: String,
     /// No unfinished backup is taken up.
     pub anew: bool,
+    pub with_users: bool,
 }
 
 struct Held<'a> {
@@ -47,6 +49,10 @@ pub async fn back_up_cluster(
 ) -> Result<Listed, Error> {
     let calls = BackupCalls(cluster.clone());
     let cluster_id = cluster.get_status().await?.cluster_id;
+    let users = match options.with_users {
+        true => Some(users::of_cluster(cluster).await?),
+        false => None,
+    };
     if !options.anew
         && let Some(head) = unfinished(store, &cluster_id, &options.tag).await?
     {
@@ -56,7 +62,8 @@ pub async fn back_up_cluster(
             head.time()
         ));
         let snapshot = head.to_snapshot();
-        match write(&calls, snapshot, Writer::resume(store, head, progress).await?, options).await {
+        let writer = Writer::resume(store, head, progress).await?;
+        match write(&calls, snapshot, writer, users.clone(), options).await {
             Err(Error::SnapshotGone) => progress.remark("the cluster no longer has its snapshot: a new backup begins"),
             done => return done,
         }
@@ -64,7 +71,7 @@ pub async fn back_up_cluster(
     let head = open(&calls, &options.tag, progress).await?;
     let snapshot = head.to_snapshot();
     match Writer::begin(store, head, progress).await {
-        Ok(writer) => write(&calls, snapshot, writer, options).await,
+        Ok(writer) => write(&calls, snapshot, writer, users, options).await,
         Err(error) => {
             release(&calls, &snapshot).await;
             Err(error)
@@ -80,7 +87,12 @@ async fn unfinished(store: &Store, cluster_id: &str, tag: &str) -> Result<Option
                 let is_recent = crate::prune::rest_of(store, &backup).await? < RESUMED_WITHIN;
                 return Ok(is_recent.then(|| head.clone()));
             }
-            State::Complete(_) | State::Unfinished(_) | State::Damaged | State::OfLaterRelease => {}
+            State::Complete(_)
+            | State::Unfinished(_)
+            | State::Broken(..)
+            | State::Unreadable(_)
+            | State::Damaged
+            | State::OfLaterRelease => {}
         }
     }
     Ok(None)
@@ -105,6 +117,7 @@ async fn open(calls: &BackupCalls, tag: &str, progress: &dyn Progress) -> Result
         restored_from: Some(opened.restored_from_cluster_id).filter(|id| !id.is_empty()),
         tag: tag.to_owned(),
         time_ms: now.as_millisecond(),
+        order_ms: None,
         snapshot: snapshot.timestamp,
         partition_count: opened.partition_count,
         next_sequence: opened.next_sequence,
@@ -117,6 +130,7 @@ async fn write(
     calls: &BackupCalls,
     snapshot: BackupSnapshot,
     writer: Writer<'_>,
+    users: Option<Vec<SavedUser>>,
     options: &CreateOptions,
 ) -> Result<Listed, Error> {
     let held = Held {
@@ -128,7 +142,7 @@ async fn write(
         written = writer.write_objects(&held, options.parallel) => written,
         never = held.keep() => match never {},
     };
-    let finished = async { writer.finish(written?).await }.await;
+    let finished = async { writer.finish(Manifest { users, ..written? }).await }.await;
     if matches!(finished, Ok(_) | Err(Error::SnapshotGone)) {
         release(calls, &held.snapshot).await;
     }

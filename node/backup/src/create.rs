@@ -11,10 +11,11 @@ use futures::{StreamExt, TryStreamExt, stream};
 use kotoba_state::ids::PartitionId;
 use kotoba_state::kv::{Key, slot_key, slot_of};
 use kotoba_state::placement::{SLOTS, slots_of};
-use object_store::ObjectMeta;
 
+use crate::listing::order_after_others;
 use crate::manifest::{self, BEGUN, Hash, Head, MANIFEST, Manifest, ObjectEntry, Totals};
 use crate::object::{self, Footer, ObjectWriter, TAIL_BYTES};
+use crate::store::Object;
 use crate::{Error, Listed, Progress, State, Store, blocking};
 
 pub const OBJECT_SUFFIX: &str = ".kb";
@@ -42,7 +43,8 @@ pub struct Writer<'a> {
 }
 
 impl<'a> Writer<'a> {
-    pub async fn begin(store: &'a Store, head: Head, progress: &'a dyn Progress) -> Result<Self, Error> {
+    pub async fn begin(store: &'a Store, mut head: Head, progress: &'a dyn Progress) -> Result<Self, Error> {
+        head.order_ms = order_after_others(store, &head).await;
         let writer = Writer::new(store, head, progress);
         store
             .put(&writer.backup.path_of(BEGUN), manifest::encode(&writer.head))
@@ -92,6 +94,7 @@ impl<'a> Writer<'a> {
         Ok(Manifest {
             head: self.head.clone(),
             remarks: Vec::new(),
+            users: None,
             totals,
             objects: objects.into_iter().map(|(_, entry)| entry).collect(),
         })
@@ -172,8 +175,8 @@ impl<'a> Writer<'a> {
 }
 
 /// None where it is damaged: its pairs are read anew then.
-async fn footer_of(store: &Store, object: ObjectMeta) -> Result<Option<(ObjectEntry, Footer)>, Error> {
-    let ObjectMeta { location, size, .. } = object;
+async fn footer_of(store: &Store, object: Object) -> Result<Option<(ObjectEntry, Footer)>, Error> {
+    let Object { location, size, .. } = object;
     let end = async |bytes: usize| match size.checked_sub(bytes as u64) {
         Some(start) => store.get_range(&location, start..size).await,
         None => Ok(Bytes::new()),

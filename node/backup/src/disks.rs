@@ -101,6 +101,7 @@ pub async fn back_up_disks(
         // No other command takes it up: the disks may have changed by then.
         tag: "from disks".to_owned(),
         time_ms: now.as_millisecond(),
+        order_ms: None,
         snapshot: catalogue.counters.next_timestamp.0,
         partition_count,
         next_sequence: catalogue.counters.next_sequence,
@@ -116,6 +117,7 @@ pub async fn back_up_disks(
     // The catalogue may be older than a partition.
     manifest.head.snapshot = manifest.head.snapshot.max(manifest.totals.newest_commit);
     manifest.remarks = disks.remarks;
+    manifest.users = options.with_users.then(|| crate::users::of_catalogue(catalogue.access));
     if !missing.is_empty() {
         manifest.remarks.push(format!(
             "{lost}: their nodes are missing, with all relationships of those"

@@ -6,6 +6,8 @@ mod cluster;
 mod create;
 mod disks;
 mod error;
+#[doc(hidden)]
+pub mod fuzz;
 mod listing;
 mod manifest;
 mod object;
@@ -15,6 +17,7 @@ mod store;
 #[cfg(test)]
 mod tests;
 mod throttle;
+mod users;
 mod verify;
 
 pub use cluster::{CreateOptions, back_up_cluster};

@@ -2,11 +2,12 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use futures::{StreamExt, TryStreamExt, stream};
+use futures::{StreamExt, stream};
 use object_store::path::Path;
 
-use crate::manifest::{self, BEGUN, Head, MANIFEST, Manifest, Unreadable};
-use crate::{Error, Store};
+use crate::manifest::{self, BEGUN, FAILED, Head, MANIFEST, Manifest, Unreadable};
+use crate::store::Object;
+use crate::{Error, Progress, Store};
 
 const READS_AT_ONCE: usize = 8;
 /// At the top of a volume, and readable by root alone.
@@ -29,6 +30,10 @@ pub enum State {
     Unfinished(Option<Head>),
     /// Its manifest is; `verify` looks at the rest.
     Damaged,
+    /// Its manifest is sound, but an object is missing or a verification has failed. The text says which.
+    Broken(Box<Manifest>, String),
+    /// The store refuses to show it, for this cause.
+    Unreadable(String),
     OfLaterRelease,
 }
 
@@ -42,9 +47,27 @@ pub struct Choice {
 impl Listed {
     pub fn head(&self) -> Option<&Head> {
         match &self.state {
-            State::Complete(manifest) => Some(&manifest.head),
+            State::Complete(manifest) | State::Broken(manifest, _) => Some(&manifest.head),
             State::Unfinished(head) => head.as_ref(),
-            State::Damaged | State::OfLaterRelease => None,
+            State::Unreadable(_) | State::Damaged | State::OfLaterRelease => None,
+        }
+    }
+
+    /// Returns whether it was saved from disks that may have lacked a part of the graph.
+    pub fn is_partial(&self) -> bool {
+        matches!(&self.state, State::Complete(manifest) | State::Broken(manifest, _) if !manifest.remarks.is_empty())
+    }
+
+    /// Returns whether it holds the whole graph, as far as the list can tell.
+    pub(crate) fn is_whole(&self) -> bool {
+        matches!(self.state, State::Complete(_)) && !self.is_partial()
+    }
+
+    /// An id has only the second. Within that second, a backup whose manifest cannot be read may be the newest.
+    fn order_ms(&self) -> i64 {
+        match self.head() {
+            Some(head) => head.order_ms.unwrap_or(head.time_ms),
+            None => Head::time_of_id(&self.id).map_or(0, |time| time.as_millisecond() + 999),
         }
     }
 
@@ -57,6 +80,8 @@ impl Listed {
         match &self.state {
             State::Complete(manifest) => Ok(manifest),
             State::Unfinished(_) => Err(Error::Refused(format!("the backup {id} is not finished"))),
+            State::Broken(_, what) => Err(store.damaged(&self.folder, what)),
+            State::Unreadable(cause) => Err(Error::Refused(format!("the backup {id} is unreadable: {cause}"))),
             State::Damaged => Err(store.damaged(&self.path_of(MANIFEST), "it has another checksum")),
             State::OfLaterRelease => Err(Error::Refused(format!(
                 "the backup {id} was written by a later release: use that release to read it"
@@ -78,51 +103,88 @@ impl Listed {
 pub async fn list(store: &Store, cluster_id: Option<&str>) -> Result<Vec<Listed>, Error> {
     let clusters = match cluster_id {
         Some(id) => vec![Path::from_iter([id])],
-        None => store.list(&Path::default()).await?.common_prefixes,
+        None => store.list(&Path::default()).await?.folders,
     };
     let mut folders = Vec::new();
     for cluster in clusters.iter().filter(|folder| folder.as_ref() != LOST_AND_FOUND) {
-        let inside = store.list(cluster).await?.common_prefixes.into_iter();
+        let inside = store.list(cluster).await?.folders.into_iter();
         let backups = inside.filter(|folder| folder.filename().is_some_and(Head::is_id));
         folders.extend(backups.map(|folder| (cluster_id.unwrap_or(cluster.as_ref()).to_owned(), folder)));
     }
     let read = stream::iter(folders).map(|(cluster_id, folder)| read(store, cluster_id, folder));
-    let listed: Vec<Option<Listed>> = read.buffered(READS_AT_ONCE).try_collect().await?;
+    let listed: Vec<Option<Listed>> = read.buffered(READS_AT_ONCE).collect().await;
     let mut listed = Vec::from_iter(listed.into_iter().flatten());
-    // An id has the second. Within one, a manifest that cannot be read may be the newest.
-    listed.sort_by_key(|backup| {
-        (
-            backup.id.split('-').next().map(str::to_owned),
-            backup.head().map_or(i64::MAX, |head| head.time_ms),
-        )
-    });
+    listed.sort_by_key(Listed::order_ms);
     Ok(listed)
 }
 
-/// None for an empty folder, which some servers list for a while.
-async fn read(store: &Store, cluster_id: String, folder: Path) -> Result<Option<Listed>, Error> {
-    let state = match store.get(&folder.clone().join(MANIFEST)).await? {
-        Some(bytes) => match manifest::decode(&bytes) {
-            Ok(manifest) => State::Complete(manifest),
-            Err(Unreadable::Damaged) => State::Damaged,
-            Err(Unreadable::OfLaterRelease) => State::OfLaterRelease,
-        },
-        None => match store.get(&folder.clone().join(BEGUN)).await? {
-            Some(bytes) => State::Unfinished(manifest::decode(&bytes).ok()),
-            None if store.list(&folder).await?.objects.is_empty() => return Ok(None),
-            None => State::Unfinished(None),
-        },
-    };
-    Ok(Some(Listed {
+/// Returns the position that puts a new backup after all others of its cluster, unless its time does that.
+pub(crate) async fn order_after_others(store: &Store, head: &Head) -> Option<i64> {
+    // Credentials may allow nothing but writing.
+    let last = list(store, Some(&head.cluster_id)).await.ok()?.last()?.order_ms();
+    (last >= head.time_ms).then(|| last.saturating_add(1))
+}
+
+/// Returns none for an empty folder, which some servers list for a while.
+async fn read(store: &Store, cluster_id: String, folder: Path) -> Option<Listed> {
+    let state = state_of(store, &folder)
+        .await
+        .unwrap_or_else(|error| Some(State::Unreadable(error.to_string())))?;
+    Some(Listed {
         id: folder.filename().unwrap_or_default().to_owned(),
         cluster_id,
         state,
         folder,
+    })
+}
+
+/// The manifest is read before the list, because a running backup writes it after its objects.
+async fn state_of(store: &Store, folder: &Path) -> Result<Option<State>, Error> {
+    let Some(bytes) = store.get(&folder.clone().join(MANIFEST)).await? else {
+        return Ok(match store.get(&folder.clone().join(BEGUN)).await? {
+            Some(bytes) => Some(State::Unfinished(manifest::decode(&bytes).ok())),
+            None if store.list(folder).await?.objects.is_empty() => None,
+            None => Some(State::Unfinished(None)),
+        });
+    };
+    Ok(Some(match manifest::decode::<Box<Manifest>>(&bytes) {
+        Ok(manifest) => match defect(&manifest, &store.list(folder).await?.objects) {
+            Some(what) => State::Broken(manifest, what),
+            None => State::Complete(manifest),
+        },
+        Err(Unreadable::Damaged) => State::Damaged,
+        Err(Unreadable::OfLaterRelease) => State::OfLaterRelease,
     }))
 }
 
+/// Compares the files of a backup's folder with its manifest.
+fn defect(manifest: &Manifest, objects: &[Object]) -> Option<String> {
+    let sizes = BTreeMap::from_iter(
+        objects
+            .iter()
+            .filter_map(|object| Some((object.location.filename()?, object.size))),
+    );
+    for entry in &manifest.objects {
+        match sizes.get(entry.name.as_str()) {
+            None => return Some(format!("its object {} is missing", entry.name)),
+            Some(size) if *size != entry.bytes => {
+                return Some(format!(
+                    "its object {} has {size} bytes instead of {}",
+                    entry.name, entry.bytes
+                ));
+            }
+            Some(_) => {}
+        }
+    }
+    sizes
+        .contains_key(FAILED)
+        .then(|| "its last verification has failed, and `kotoba backup verify` repeats it".to_owned())
+}
+
+/// A partial backup is chosen only by its id, or if there is no other kind.
+///
 /// Never another backup in the place of a damaged one, nor a guess among clusters.
-pub async fn choose(store: &Store, choice: &Choice) -> Result<Listed, Error> {
+pub async fn choose(store: &Store, choice: &Choice, progress: &dyn Progress) -> Result<Listed, Error> {
     let mut backups = list(store, choice.cluster_id.as_deref()).await?;
     backups.retain(|backup| match &choice.backup {
         Some(id) => backup.id == *id,
@@ -136,6 +198,14 @@ pub async fn choose(store: &Store, choice: &Choice) -> Result<Listed, Error> {
             store.url(),
             newest_of_each_cluster(&backups)
         )));
+    }
+    if !backups.iter().all(Listed::is_partial) {
+        while let Some(partial) = backups.pop_if(|backup| backup.is_partial()) {
+            progress.remark(&format!(
+                "the newer backup {} is skipped because it is partial; name it with --backup to use it",
+                partial.id
+            ));
+        }
     }
     backups.pop().ok_or_else(|| {
         let backup = choice.backup.as_ref().map_or("finished backup".to_owned(), |id| format!("backup {id}"));
@@ -151,8 +221,8 @@ pub async fn choose(store: &Store, choice: &Choice) -> Result<Listed, Error> {
 /// Chooses as [`choose`] does, but refuses a cluster's latest backup if a cluster that descends from it has a newer one.
 ///
 /// A restored cluster has a new id. Whoever restores a second time with the same command would get old data otherwise.
-pub async fn choose_to_restore(store: &Store, choice: &Choice) -> Result<Listed, Error> {
-    let chosen = choose(store, choice).await?;
+pub async fn choose_to_restore(store: &Store, choice: &Choice, progress: &dyn Progress) -> Result<Listed, Error> {
+    let chosen = choose(store, choice, progress).await?;
     let (None, Some(cluster_id), Some(head)) = (&choice.backup, &choice.cluster_id, chosen.head()) else {
         return Ok(chosen);
     };
@@ -165,7 +235,9 @@ pub async fn choose_to_restore(store: &Store, choice: &Choice) -> Result<Listed,
         State::Complete(manifest) => {
             descendants.contains(&manifest.head.cluster_id) && manifest.head.time_ms > head.time_ms
         }
-        State::Unfinished(_) | State::Damaged | State::OfLaterRelease => false,
+        State::Broken(..) | State::Unreadable(_) | State::Unfinished(_) | State::Damaged | State::OfLaterRelease => {
+            false
+        }
     });
     if backups.is_empty() {
         return Ok(chosen);

@@ -11,8 +11,12 @@ use kotoba_state::meta::LEVEL;
 use serde::de::{DeserializeOwned, Error as _};
 use serde::{Deserialize, Deserializer, Serialize, Serializer};
 
+use crate::users::SavedUser;
+
 pub const MANIFEST: &str = "manifest.json";
 pub const BEGUN: &str = "begun.json";
+/// This file says why the last verification has failed.
+pub const FAILED: &str = "failed-verification.txt";
 const FORMAT: u32 = 1;
 /// The format level that a build must read to restore what this build saves. It is lower than [`LEVEL`] for as long as a
 /// backup holds nothing of a later level, so that a backup taken during an upgrade can be restored after a rollback.
@@ -34,6 +38,9 @@ pub struct Head {
     pub tag: String,
     /// When the snapshot was taken, by the client's clock; milliseconds since the epoch.
     pub time_ms: i64,
+    /// This orders the backup instead of `time_ms` if an earlier one has a later time, because one of the clocks was wrong.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub order_ms: Option<i64>,
     pub snapshot: u64,
     pub partition_count: u32,
     pub next_sequence: u64,
@@ -51,6 +58,9 @@ pub struct Manifest {
     pub totals: Totals,
     /// In the order of a restore: the first of every partition, then the second of each.
     pub objects: Vec<ObjectEntry>,
+    /// This is none unless the backup was made with its users.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub users: Option<Vec<SavedUser>>,
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -93,10 +103,14 @@ impl Head {
     }
 
     pub fn is_id(name: &str) -> bool {
-        let parts = name.split_once('-');
-        parts.is_some_and(|(time, random)| {
-            random.len() == 6 && jiff::civil::DateTime::strptime(TIME_IN_ID, time).is_ok()
-        })
+        Self::time_of_id(name).is_some()
+    }
+
+    /// Returns the second at which an id was made.
+    pub(crate) fn time_of_id(id: &str) -> Option<Timestamp> {
+        let (time, _) = id.split_once('-').filter(|(_, random)| random.len() == 6)?;
+        let time = jiff::civil::DateTime::strptime(TIME_IN_ID, time).ok()?;
+        jiff::tz::Offset::UTC.to_timestamp(time).ok()
     }
 
     pub fn time(&self) -> Timestamp {
@@ -187,9 +201,12 @@ pub fn encode(content: &impl Serialize) -> Vec<u8> {
         level: LEVEL_OF_CONTENTS,
         content,
     };
-    let content = serde_json::to_string(&versioned).expect("every field has a JSON form");
+    with_checksum(&serde_json::to_string(&versioned).expect("every field has a JSON form"))
+}
+
+pub fn with_checksum(content: &str) -> Vec<u8> {
     let checksum = String::from(Hash::of(content.as_bytes()));
-    [BEFORE_CHECKSUM, &checksum, BEFORE_CONTENT, &content, END]
+    [BEFORE_CHECKSUM, &checksum, BEFORE_CONTENT, content, END]
         .concat()
         .into_bytes()
 }

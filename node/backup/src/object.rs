@@ -80,11 +80,16 @@ impl ObjectWriter {
     pub fn finish(mut self, next: Option<Key>) -> (Vec<u8>, Footer, Hash) {
         self.footer.next = next;
         let footer = postcard::to_stdvec(&self.footer).expect("a vector takes every byte");
-        let checksum = Hash::of(&footer);
-        self.bytes
-            .extend([&footer[..], &checksum.0, &(footer.len() as u32).to_le_bytes(), MAGIC].concat());
+        let checksum = append_footer(&mut self.bytes, &footer);
         (self.bytes, self.footer, checksum)
     }
+}
+
+/// Ends an object with its footer and its tail, and returns the checksum of the footer.
+pub fn append_footer(object: &mut Vec<u8>, footer: &[u8]) -> Hash {
+    let checksum = Hash::of(footer);
+    object.extend([footer, &checksum.0, &(footer.len() as u32).to_le_bytes(), MAGIC].concat());
+    checksum
 }
 
 /// The checksum and the length of the footer, from the end of an object.

@@ -1,4 +1,4 @@
-//! Deletes old backups, each cluster's by themselves, and only behind a newer one that was read whole.
+//! Deletes old backups. Each cluster and each tag is counted separately, and only after a newer backup was read whole.
 
 use std::collections::BTreeMap;
 use std::time::Duration;
@@ -7,7 +7,7 @@ use futures::{StreamExt, TryStreamExt, stream};
 use jiff::Timestamp;
 
 use crate::create::OBJECT_SUFFIX;
-use crate::manifest::{BEGUN, MANIFEST};
+use crate::manifest::{BEGUN, FAILED, MANIFEST};
 use crate::{Error, Listed, Progress, State, Store, list, verify};
 
 const DAY: Duration = Duration::from_secs(24 * 60 * 60);
@@ -38,7 +38,7 @@ pub async fn prune(
     retention: Retention,
     progress: &dyn Progress,
 ) -> Result<Vec<Listed>, Error> {
-    let mut clusters: BTreeMap<String, Vec<Listed>> = BTreeMap::new();
+    let mut all_series: BTreeMap<(String, Option<String>), Vec<Listed>> = BTreeMap::new();
     let is_in_series = |backup: &Listed| {
         series.tag.is_none() || backup.head().is_none_or(|head| Some(head.tag.as_str()) == series.tag)
     };
@@ -48,18 +48,28 @@ pub async fn prune(
         .rev()
         .filter(is_in_series)
     {
-        clusters.entry(backup.cluster_id.clone()).or_default().push(backup);
+        let tag = backup.head().map(|head| head.tag.clone());
+        all_series
+            .entry((backup.cluster_id.clone(), tag))
+            .or_default()
+            .push(backup);
     }
     let mut deleted = Vec::new();
-    for backups in clusters.values() {
+    for backups in all_series.values() {
         let old = old_ones(store, backups, retention, progress).await?;
         if !retention.is_dry_run {
-            let is_complete = |backup: &&Listed| matches!(backup.state, State::Complete(_));
+            let is_finished = |backup: &Listed| !matches!(backup.state, State::Unfinished(_));
+            // When old backups stay because the newest one is damaged, the command fails and names the damage.
+            let last = backups.iter().find(|backup| is_finished(backup));
+            let broken = last.filter(|backup| matches!(backup.state, State::Broken(..)));
+            if let Some(broken) = broken.filter(|_| backups.len() > retention.count.max(1) as usize) {
+                verify(store, broken, progress).await?;
+            }
             let newest = backups
                 .iter()
-                .find(is_complete)
+                .find(|backup| backup.is_whole())
                 .filter(|newest| Some(newest.id.as_str()) != series.verified);
-            if let Some(newest) = newest.filter(|_| old.iter().any(|old| is_complete(&old))) {
+            if let Some(newest) = newest.filter(|_| old.iter().any(is_finished)) {
                 verify(store, newest, progress).await?;
             }
             for (done, backup) in (1..).zip(old.iter().rev()) {
@@ -81,12 +91,12 @@ async fn old_ones(
     let (mut old, mut newer) = (Vec::new(), 0);
     for backup in newest_first {
         let is_old = match &backup.state {
-            State::Complete(manifest) => {
-                newer += 1;
-                newer > retention.count.max(1) && age(manifest.head.time_ms) >= DAY * retention.days
+            // A partial or broken backup displaces no other.
+            State::Complete(manifest) | State::Broken(manifest, _) => {
+                newer >= retention.count.max(1) && age(manifest.head.time_ms) >= DAY * retention.days
             }
             State::Unfinished(_) => rest_of(store, backup).await? >= DAY,
-            State::Damaged | State::OfLaterRelease => {
+            State::Damaged | State::Unreadable(_) | State::OfLaterRelease => {
                 let place = store.place(&backup.folder);
                 progress.remark(&format!(
                     "{place} is kept, but not counted as a backup: its manifest cannot be read"
@@ -94,6 +104,7 @@ async fn old_ones(
                 false
             }
         };
+        newer += u32::from(backup.is_whole());
         old.extend(is_old.then(|| backup.clone()));
     }
     Ok(old)
@@ -102,10 +113,7 @@ async fn old_ones(
 /// For how long nothing of a backup was written.
 pub async fn rest_of(store: &Store, backup: &Listed) -> Result<Duration, Error> {
     let objects = store.list(&backup.folder).await?.objects;
-    let newest = objects
-        .iter()
-        .map(|object| object.last_modified.timestamp_millis())
-        .max();
+    let newest = objects.iter().map(|object| object.modified_ms).max();
     Ok(newest.map_or(Duration::MAX, age))
 }
 
@@ -123,6 +131,7 @@ fn age(time_ms: i64) -> Duration {
 async fn delete(store: &Store, backup: &Listed) -> Result<(), Error> {
     store.delete(&backup.path_of(MANIFEST)).await?;
     store.delete(&backup.path_of(BEGUN)).await?;
+    store.delete(&backup.path_of(FAILED)).await?;
     let objects = store.list(&backup.folder).await?.objects;
     let own = objects
         .iter()

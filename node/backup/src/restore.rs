@@ -17,7 +17,7 @@ use tokio::time::{Instant, sleep};
 use crate::listing::choose_to_restore;
 use crate::manifest::ObjectEntry;
 use crate::verify::{OBJECTS_AT_ONCE, blocks_of};
-use crate::{Choice, Error, Listed, Progress, Store, blocking};
+use crate::{Choice, Error, Listed, Progress, Store, blocking, users};
 
 const LOOK_EVERY: Duration = Duration::from_millis(200);
 
@@ -26,6 +26,7 @@ pub async fn restore(
     cluster: &KotobaCluster,
     store: &Store,
     choice: &Choice,
+    with_users: bool,
     progress: &dyn Progress,
 ) -> Result<Listed, Error> {
     let begun = cluster.get_status().await?.restore;
@@ -42,9 +43,12 @@ pub async fn restore(
             done.message
         ));
     }
-    let backup = choose_to_restore(store, choice).await?;
+    let backup = choose_to_restore(store, choice, progress).await?;
     let manifest = backup.manifest(store)?;
     manifest.remarks.iter().for_each(|remark| progress.remark(remark));
+    if with_users {
+        users::check_restore(cluster, manifest).await?;
+    }
     let calls = BackupCalls(cluster.clone());
     let request = BeginRestoreRequest {
         snapshot: Some(manifest.head.to_snapshot()),
@@ -56,6 +60,10 @@ pub async fn restore(
     let partition_count = calls.begin_restore(request).await?.partition_count;
     if !(1..=MAX_PARTITIONS).contains(&partition_count) {
         return Err(ClusterError::Protocol(format!("a cluster of {partition_count} partitions")).into());
+    }
+    // The users come first, so that they exist when the cluster opens.
+    if let Some(saved) = manifest.users.as_ref().filter(|_| with_users) {
+        users::restore(cluster, saved, progress).await?;
     }
     let sender = Sender {
         calls,
@@ -128,7 +136,7 @@ impl Sender<'_> {
 }
 
 /// Each piece with a slot of its partition.
-fn by_partition(pairs: &[u8], partition_count: u32) -> Result<Vec<(u16, Vec<u8>)>, String> {
+pub(crate) fn by_partition(pairs: &[u8], partition_count: u32) -> Result<Vec<(u16, Vec<u8>)>, String> {
     let partition = |slot| partition_of_slot(slot, partition_count);
     let mut pieces: Vec<(u16, Vec<u8>)> = Vec::new();
     for pair in LivePair::all_in(pairs) {

@@ -76,6 +76,7 @@ fn head(cluster_id: &str, days_ago: i64) -> Head {
         restored_from: None,
         tag: String::new(),
         time_ms,
+        order_ms: None,
         snapshot: 9,
         partition_count: PARTITIONS,
         next_sequence: 5,
@@ -95,7 +96,9 @@ fn files_of(folder: &TempDir, backup: &Listed) -> Vec<PathBuf> {
 }
 
 async fn verify_newest(store: &Store) -> Result<(), Error> {
-    verify(store, &choose(store, &Choice::default()).await?, &()).await
+    verify(store, &choose(store, &Choice::default(), &()).await?, &())
+        .await
+        .map(drop)
 }
 
 async fn ids(store: &Store) -> Vec<String> {
@@ -193,7 +196,7 @@ async fn among_several_clusters_none_is_guessed() {
     assert!(matches!(verify_newest(&store).await, Err(Error::Usage(_))));
     let chosen = async |backup: Option<&str>, cluster_id: Option<&str>| {
         let (backup, cluster_id) = (backup.map(str::to_owned), cluster_id.map(str::to_owned));
-        choose(&store, &Choice { backup, cluster_id })
+        choose(&store, &Choice { backup, cluster_id }, &())
             .await
             .ok()
             .map(|backup| backup.id)
@@ -212,7 +215,7 @@ async fn the_latest_backup_of_a_cluster_is_not_restored_if_a_descendant_has_a_ne
     };
     let chosen = async |backup: Option<&str>, cluster_id: &str| {
         let (backup, cluster_id) = (backup.map(str::to_owned), Some(cluster_id.to_owned()));
-        let chosen = choose_to_restore(&store, &Choice { backup, cluster_id }).await;
+        let chosen = choose_to_restore(&store, &Choice { backup, cluster_id }, &()).await;
         chosen.map(|backup| backup.id).map_err(|error| error.to_string())
     };
     let first = made(&store, head("first", 5)).await.id;
@@ -437,6 +440,7 @@ mod disks {
             bytes_per_s: None,
             tag: String::new(),
             anew: true,
+            with_users: false,
         };
         let backup = back_up_disks(
             Disks {
@@ -493,4 +497,16 @@ mod disks {
         assert_eq!((nodes, relationships), (1, 0));
         assert!(remarks.contains("their nodes are missing"), "{remarks}");
     }
+}
+
+#[test]
+fn objects_for_amazon_carry_the_checksum_that_object_lock_demands() {
+    let checksum = |is_amazon, variable: (&str, &str)| {
+        let variables = [(variable.0.to_owned(), variable.1.to_owned())];
+        let settings = crate::store::s3_settings(variables.into_iter(), is_amazon).unwrap();
+        settings.get_config_value(&object_store::aws::AmazonS3ConfigKey::Checksum)
+    };
+    assert!(checksum(true, ("AWS_REGION", "eu-west-1")).is_some());
+    assert!(checksum(false, ("AWS_REGION", "eu-west-1")).is_none());
+    assert!(checksum(false, ("AWS_CHECKSUM_ALGORITHM", "sha256")).is_some());
 }

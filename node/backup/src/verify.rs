@@ -2,15 +2,40 @@
 
 use futures::{StreamExt, TryStreamExt, stream};
 
-use crate::manifest::{MANIFEST, ObjectEntry, Totals};
+use crate::manifest::{FAILED, MANIFEST, Manifest, ObjectEntry, Totals};
 use crate::object::{Block, read_blocks};
-use crate::{Error, Listed, Progress, Store, blocking};
+use crate::{Error, Listed, Progress, State, Store, blocking};
 
 /// Objects in memory at once.
 pub const OBJECTS_AT_ONCE: usize = 4;
 
-pub async fn verify(store: &Store, backup: &Listed, progress: &dyn Progress) -> Result<(), Error> {
-    let manifest = backup.manifest(store)?;
+/// Leaves a mark in the folder of a damaged backup, so that it no longer counts. A verification that passes removes the mark.
+pub async fn verify(store: &Store, backup: &Listed, progress: &dyn Progress) -> Result<Listed, Error> {
+    let (manifest, was_broken) = match &backup.state {
+        State::Broken(manifest, _) => (&**manifest, true),
+        _ => (backup.manifest(store)?, false),
+    };
+    let (outcome, mark) = (
+        read_all(store, backup, manifest, progress).await,
+        backup.path_of(FAILED),
+    );
+    let marked = match &outcome {
+        Err(damage @ Error::Damaged { .. }) if !was_broken => {
+            store.put(&mark, format!("{damage}\n").into_bytes()).await
+        }
+        Ok(()) if was_broken => store.delete(&mark).await,
+        Ok(()) | Err(_) => Ok(()),
+    };
+    if let Err(error) = marked {
+        progress.remark(&format!("the result is not recorded in the store: {error}"));
+    }
+    outcome.map(|()| Listed {
+        state: State::Complete(Box::new(manifest.clone())),
+        ..backup.clone()
+    })
+}
+
+async fn read_all(store: &Store, backup: &Listed, manifest: &Manifest, progress: &dyn Progress) -> Result<(), Error> {
     let read = stream::iter(&manifest.objects).map(|entry| totals_of(store, backup, entry));
     let (mut read, mut totals) = (read.buffer_unordered(OBJECTS_AT_ONCE), Totals::default());
     while let Some(of_object) = read.try_next().await? {

@@ -61,6 +61,9 @@ impl Request {
             (0x12, []) => Request::Commit,
             (0x13, []) => Request::Rollback,
             (0x2f | 0x3f, [Map(extra)]) => {
+                if !matches!(extra.get("n"), None | Some(Value::Integer(-1 | 1..))) {
+                    return Err(Malformed::RowCount);
+                }
                 // -1 stands for none.
                 let number = |key: &str| match extra.get(key) {
                     Some(Value::Integer(number)) => u64::try_from(*number).ok(),

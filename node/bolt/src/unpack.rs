@@ -30,6 +30,8 @@ pub enum Malformed {
     Structure(u8),
     #[error("message {0:#04x} is unknown, or has the wrong fields")]
     Message(u8),
+    #[error("PULL and DISCARD take a positive number of rows, or -1 for all")]
+    RowCount,
 }
 
 /// What a value begins with.

@@ -10,10 +10,10 @@ use clap::Subcommand;
 use kotoba_proto::error::error_chain;
 use kotoba_state::meta::check_user_name;
 use kotoba_tls::files::{self, CA, CLIENTS, MEMBER};
-use kotoba_tls::{Authority, Identity, Pair, certificates_in};
+use kotoba_tls::{Authority, Identity, Pair, certificates_in, hosts_of_own_certificate};
 
 use crate::CliError;
-use crate::output::{Output, Record};
+use crate::output::{Output, Record, note};
 
 /// The key, and behind it the CA's certificates.
 const CA_KEY: &str = "ca.key";
@@ -37,7 +37,7 @@ pub enum CertCommand {
         follows: Option<PathBuf>,
     },
     /// Write a member's certificates into a folder for --tls-dir. Run it again every year to renew the certificate that
-    /// clients see
+    /// clients see. A tls.crt from another CA is kept
     #[command(after_help = "Examples:
   kotoba cert member authority/ tls/ db1.example 10.0.0.7")]
     Member {
@@ -45,7 +45,8 @@ pub enum CertCommand {
         authority: PathBuf,
         #[arg(value_name = "DIR")]
         folder: PathBuf,
-        /// Host names and IP addresses that clients connect to; loopback addresses are always included
+        /// Host names and IP addresses that clients connect to; by default those of the present certificate. Loopback
+        /// addresses are always included
         #[arg(value_name = "HOST")]
         hosts: Vec<String>,
     },
@@ -72,12 +73,11 @@ pub(super) fn run(command: CertCommand, output: &mut Output<impl Write>) -> Resu
         CertCommand::Member {
             authority,
             folder,
-            mut hosts,
+            hosts,
         } => {
             let (authority, now) = (open(&authority)?, SystemTime::now());
-            hosts.extend(LOOPBACK.map(str::to_owned));
             let member = pair(MEMBER, authority.issue(&Identity::Member, now).map_err(usage)?);
-            let clients = pair(CLIENTS, authority.issue_for_hosts(&hosts, now).map_err(usage)?);
+            let clients = for_clients(&folder, &authority, hosts)?;
             (folder.clone(), [bundle(&folder, &authority), clients, member].concat())
         }
         CertCommand::User {
@@ -92,9 +92,18 @@ pub(super) fn run(command: CertCommand, output: &mut Output<impl Write>) -> Resu
                 )));
             }
             let (authority, names) = (open(&authority)?, [format!("{name}.crt"), format!("{name}.key")]);
-            let own = authority
-                .issue(&Identity::User(name), SystemTime::now())
-                .map_err(usage)?;
+            let identity = Identity::User(name);
+            let present = files::read(&folder.join(&names[0]))
+                .ok()
+                .and_then(|pem| Identity::in_pem(&pem));
+            let taken = names.iter().map(|name| folder.join(name)).find(|file| file.exists());
+            if let Some(taken) = taken.filter(|_| present.as_ref() != Some(&identity)) {
+                return Err(CliError::Refused(format!(
+                    "{} exists, and is not of an earlier certificate of this user: delete it, or choose another folder",
+                    taken.display()
+                )));
+            }
+            let own = authority.issue(&identity, SystemTime::now()).map_err(usage)?;
             (
                 folder.clone(),
                 [bundle(&folder, &authority), pair([&names[0], &names[1]], own)].concat(),
@@ -107,6 +116,31 @@ pub(super) fn run(command: CertCommand, output: &mut Output<impl Write>) -> Resu
     }
     let files = written.iter().map(|(name, ..)| folder.join(name).display().to_string());
     Ok(output.records(files.map(|file| Record::new().field("file", file)))?)
+}
+
+/// Clients rely on the issuer and on the hosts of the certificate that is there.
+fn for_clients(folder: &Path, authority: &Authority, mut hosts: Vec<String>) -> Result<Written, CliError> {
+    let [certificate, key] = CLIENTS.map(|name| folder.join(name));
+    match files::read(&certificate)
+        .ok()
+        .and_then(|pem| hosts_of_own_certificate(&pem))
+    {
+        Some(present) if hosts.is_empty() => hosts = present,
+        None if certificate.exists() || key.exists() => {
+            note(format!(
+                "{} and its key are kept, because this command has not created them; delete both to replace them",
+                certificate.display()
+            ));
+            return Ok(Written::new());
+        }
+        Some(_) | None => {}
+    }
+    hosts.retain(|host| !LOOPBACK.contains(&host.as_str()));
+    hosts.extend(LOOPBACK.map(str::to_owned));
+    Ok(pair(
+        CLIENTS,
+        authority.issue_for_hosts(&hosts, SystemTime::now()).map_err(usage)?,
+    ))
 }
 
 fn of_authority(folder: &Path, follows: Option<&Path>) -> Result<Written, CliError> {

@@ -51,6 +51,8 @@ use clap::{Args, Subcommand, ValueEnum};
 pub use error::CliError;
 use kotoba_proto::v1::Consistency;
 use kotoba_proto::{ClusterError, Credentials, KotobaCluster, Options};
+#[doc(hidden)]
+pub use load::fuzz;
 pub use output::{Format, Output};
 
 /// A person at a terminal wants to hear soon that no member listens there.

@@ -35,11 +35,15 @@ pub use error::{Error, ErrorKind};
 use kotoba_graph::cell;
 use kotoba_graph::count::Counts;
 use kotoba_graph::schema::Schema;
+pub use meter::MemoryPool;
 pub use plan::{Effect, Plan};
 pub use procedure::{Procedure, Procedures};
 pub use run::{BatchOutcome, Environment, Run, Step, User};
 pub use syntax::MAX_TEXT_BYTES;
 pub use temporal::{Form as TemporalForm, parse as parse_temporal, parse_duration, temporal_text};
+
+/// The largest plan. Only a text whose parts are bound many times reaches this.
+pub const MAX_PLAN_BYTES: usize = 40 << 20;
 
 /// Parses a statement, checks its names and types, and plans it for a graph without indexes.
 pub fn compile(text: &str, procedures: &Procedures) -> Result<Plan, Error> {
@@ -48,6 +52,18 @@ pub fn compile(text: &str, procedures: &Procedures) -> Result<Plan, Error> {
 
 /// The same with the indexes of a schema, and the sizes of labels. The plan stays right when they change.
 pub fn compile_for(text: &str, procedures: &Procedures, schema: &Schema, labels: &Counts) -> Result<Plan, Error> {
-    let planned = syntax::parse(text).and_then(|statement| bind::bind(&statement, procedures, schema, labels));
+    compile_within(text, procedures, schema, labels, MAX_PLAN_BYTES)
+}
+
+/// Compiles as [`compile_for`] does, but fails with [`ErrorKind::Memory`] as soon as the plan exceeds `max_bytes`.
+pub fn compile_within(
+    text: &str,
+    procedures: &Procedures,
+    schema: &Schema,
+    labels: &Counts,
+    max_bytes: usize,
+) -> Result<Plan, Error> {
+    let planned =
+        syntax::parse(text).and_then(|statement| bind::bind(&statement, procedures, schema, labels, max_bytes));
     planned.map_err(|error| error.located_in(text))
 }

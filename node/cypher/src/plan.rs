@@ -43,6 +43,10 @@ pub struct Plan {
     pub is_check: bool,
     /// With other sizes of labels it might begin elsewhere.
     pub weighs_labels: bool,
+    /// An estimate of the memory that the plan takes.
+    pub bytes: usize,
+    /// The number of its expressions that are not literals.
+    pub(crate) expressions: usize,
 }
 
 /// What a statement changes. Clients are told this as the type of the statement.

@@ -7,6 +7,9 @@ use crate::cid::VersionCid;
 use crate::id::EntityId;
 use crate::value::{Properties, Value};
 
+/// A map that is not empty allocates a node of a B-tree, which has room for eleven entries.
+const MAP_NODE_BYTES: usize = 11 * (size_of::<String>() + size_of::<Value>());
+
 /// One value of a row that a statement returns.
 #[derive(Clone, Debug, PartialEq)]
 pub enum Cell {
@@ -58,13 +61,26 @@ impl From<Value> for Cell {
 }
 
 impl Cell {
-    /// About how much memory it takes, or how many bytes on a wire.
+    /// Returns about how many bytes it takes on a wire.
     pub fn bytes(&self) -> usize {
+        self.weigh(0)
+    }
+
+    /// Returns about how much memory a copy takes that shares nothing.
+    pub fn memory(&self) -> usize {
+        self.weigh(MAP_NODE_BYTES)
+    }
+
+    fn weigh(&self, map_bytes: usize) -> usize {
+        let properties_bytes = |properties| properties_bytes(properties, map_bytes);
         size_of::<Cell>()
             + match self {
-                Cell::Value(value) => value_bytes(value),
-                Cell::List(cells) => cells.iter().map(Cell::bytes).sum(),
-                Cell::Map(entries) => entries.iter().map(|(key, cell)| key.len() + cell.bytes()).sum(),
+                Cell::Value(value) => value_bytes(value, map_bytes),
+                Cell::List(cells) => cells.iter().map(|cell| cell.weigh(map_bytes)).sum(),
+                Cell::Map(entries) => {
+                    let entry = |(key, cell): (&String, &Cell)| key.len() + cell.weigh(map_bytes);
+                    map_bytes * entries.len().min(1) + entries.iter().map(entry).sum::<usize>()
+                }
                 Cell::Node(node) => properties_bytes(&node.properties),
                 Cell::Edge(edge) => properties_bytes(&edge.properties),
                 Cell::Path(PathCell { start, hops }) => {
@@ -77,18 +93,25 @@ impl Cell {
     }
 }
 
-fn properties_bytes(properties: &Properties) -> usize {
-    let entry = |(key, value): (&String, &Value)| key.len() + size_of::<Value>() + value_bytes(value);
-    size_of::<NodeCell>() + properties.iter().map(entry).sum::<usize>()
+/// Returns about how much memory the properties of an entity take.
+pub fn properties_memory(properties: &Properties) -> usize {
+    properties_bytes(properties, MAP_NODE_BYTES)
+}
+
+fn properties_bytes(properties: &Properties, map_bytes: usize) -> usize {
+    let entry = |(key, value): (&String, &Value)| key.len() + size_of::<Value>() + value_bytes(value, map_bytes);
+    size_of::<NodeCell>() + map_bytes * properties.len().min(1) + properties.iter().map(entry).sum::<usize>()
 }
 
 /// Beside the value itself.
-fn value_bytes(value: &Value) -> usize {
+fn value_bytes(value: &Value, map_bytes: usize) -> usize {
     match value {
         Value::String(text) => text.len(),
         Value::Bytes(bytes) => bytes.len(),
-        Value::List(values) => size_of_val(values.as_slice()) + values.iter().map(value_bytes).sum::<usize>(),
-        Value::Map(entries) => properties_bytes(entries),
+        Value::List(values) => {
+            size_of_val(values.as_slice()) + values.iter().map(|value| value_bytes(value, map_bytes)).sum::<usize>()
+        }
+        Value::Map(entries) => properties_bytes(entries, map_bytes),
         _ => 0,
     }
 }

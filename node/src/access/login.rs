@@ -16,6 +16,10 @@ pub enum Login {
 
 impl Login {
     pub fn password(user: &str, password: &str) -> Self {
+        // Programs send this where their settings have no user.
+        if user.is_empty() && password.is_empty() {
+            return Login::None;
+        }
         Login::Password(Arc::new((user.to_owned(), password.to_owned())))
     }
 

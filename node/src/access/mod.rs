@@ -2,32 +2,29 @@
 //!
 //! Nothing is judged while a log is applied: replicas would know different users, and diverge (etcd #11651).
 
-mod audit;
 mod login;
 mod passwords;
 pub mod table;
 
-use std::sync::Arc;
+use std::sync::{Arc, Weak};
 use std::time::Duration;
 
-use anyhow::Context;
-use kotoba_state::meta::{Access, ClientTls, PasswordHash, Role};
+use kotoba_state::meta::{Access, Catalogue, ClientTls, PasswordHash, Role};
 use kotoba_tls::Identity;
 
-use self::audit::{Audit, Entry, Event};
 pub use self::login::Login;
-pub use self::passwords::as_meant;
 use self::passwords::{Passwords, Verdict};
-use self::table::{BOOTSTRAP, Call, Need};
+pub use self::passwords::{as_meant, is_own_hash};
+use self::table::{BOOTSTRAP, Call, IMPERSONATION, Need};
+use crate::audit::{ANONYMOUS, Entry, Event};
 use crate::listen::ConnectionHandle;
 use crate::member::Process;
 
-const ANONYMOUS: &str = "(anonymous)";
 /// In the audit log, for a name that is no user's: it may be a password that was typed in the wrong place.
 const UNKNOWN: &str = "(unknown)";
 const HOW_TO_LOG_IN: &str = "give a user and a password (--user and KOTOBA_PASSWORD), or a certificate (--cert, --key)";
 
-/// No text says whether a user exists.
+/// Only an admin is told whether a user exists.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum Refusal {
     #[error("this cluster needs a login: {HOW_TO_LOG_IN}")]
@@ -56,6 +53,8 @@ pub enum Refusal {
         "members of this cluster must authenticate to each other with certificates: set tls.dir to a folder created by `kotoba cert member`"
     )]
     NoMember,
+    #[error("the user to impersonate does not exist: `kotoba user list` shows the users")]
+    NobodyToImpersonate,
     /// It cannot know yet what its cluster allows.
     #[error("this member is starting")]
     Starting,
@@ -64,7 +63,6 @@ pub enum Refusal {
 pub struct Authorizer {
     pub process: Arc<Process>,
     passwords: Passwords,
-    audit: Audit,
 }
 
 /// A client as it was admitted for one request.
@@ -74,6 +72,10 @@ pub struct Caller {
     connection: Arc<ConnectionHandle>,
     login: Login,
     principal: Principal,
+    /// The name of the admin who acts as the principal.
+    impersonated_by: Option<String>,
+    /// The catalogue by which it was judged.
+    judged_by: Weak<Catalogue>,
     /// Every client has these rights too.
     anonymous: Role,
     client_tls: ClientTls,
@@ -92,19 +94,15 @@ enum Principal {
 }
 
 impl Authorizer {
-    /// Also the writer of the audit log.
-    pub fn new(process: Arc<Process>) -> anyhow::Result<(Arc<Self>, impl Future<Output = ()>)> {
-        let opened = Audit::open(process.config.security.audit_file.clone(), process.cancel.clone());
-        let (audit, writer) = opened.context("open access.audit_file")?;
-        let passwords = Passwords::default();
-        Ok((
-            Arc::new(Authorizer {
-                process,
-                passwords,
-                audit,
-            }),
-            writer,
-        ))
+    pub fn new(process: Arc<Process>) -> Arc<Self> {
+        Arc::new(Authorizer {
+            process,
+            passwords: Passwords::default(),
+        })
+    }
+
+    fn catalogue(&self) -> Option<Arc<Catalogue>> {
+        self.process.started().map(|running| running.catalogue.get())
     }
 
     /// For the calls of members, which are too many for a `Caller` each.
@@ -119,15 +117,9 @@ impl Authorizer {
         }
         if process.members_require_tls() {
             let detail = Refusal::NoMember.to_string();
-            let (audit, user, by, from, call) = (Event::Refusal, ANONYMOUS, "nothing", connection.remote, call.path);
-            self.audit.write(Entry {
-                audit,
-                user,
-                by,
-                from,
-                call,
-                detail: &detail,
-            });
+            process
+                .audit
+                .write_refusal(connection.remote, "nothing", call.path, &detail);
             return Err(Refusal::NoMember);
         }
         if process.started().is_none() && process.certificates.loaded().is_some() && process.assignment().is_some() {
@@ -167,6 +159,8 @@ impl Authorizer {
             connection,
             login,
             principal: Principal::Anonymous,
+            impersonated_by: None,
+            judged_by: catalogue.as_ref().map(Arc::downgrade).unwrap_or_default(),
             anonymous: access
                 .anonymous
                 .unwrap_or(self.process.config.security.anonymous.into()),
@@ -259,7 +253,44 @@ impl Caller {
         }
     }
 
-    pub fn check(&self, call: Call) -> Result<(), Refusal> {
+    /// Returns a caller with the rights of the named user instead of its own. Only an admin may name one.
+    pub fn impersonating(mut self, name: Option<&str>) -> Result<Self, Refusal> {
+        let Some(name) = name else {
+            return Ok(self);
+        };
+        // The operator has the rights of an admin, but not for the graph.
+        self.require(IMPERSONATION)?;
+        self.require(table::STATEMENT)?;
+        let catalogue = self.authorizer.catalogue().ok_or(Refusal::Starting)?;
+        let user = catalogue.access.users.get(name);
+        let role = user
+            .ok_or_else(|| self.refuse(IMPERSONATION, Refusal::NobodyToImpersonate))?
+            .role;
+        self.impersonated_by = Some(self.name().to_owned());
+        self.principal = Principal::User {
+            name: name.to_owned(),
+            role,
+        };
+        Ok(self)
+    }
+
+    /// Checks a call that is under way against the users of now. Only a refusal is written to the audit log.
+    pub async fn confirm(&self, call: Call) -> Result<(), Refusal> {
+        let catalogue = self.authorizer.catalogue();
+        if catalogue.is_none_or(|catalogue| Arc::as_ptr(&catalogue) == self.judged_by.as_ptr()) {
+            return self.require(call);
+        }
+        let caller = Box::pin(
+            self.authorizer
+                .identify(self.connection.clone(), self.login.clone(), call),
+        )
+        .await?;
+        let impersonated = self.impersonated_by.as_ref().map(|_| self.name());
+        caller.impersonating(impersonated)?.require(call)
+    }
+
+    /// Checks the rights for a call, and writes only a refusal to the audit log.
+    pub fn require(&self, call: Call) -> Result<(), Refusal> {
         if !self.may(call.need) {
             let refusal = match self.principal {
                 Principal::Anonymous if self.anonymous == Role::None => Refusal::NoLogin,
@@ -271,6 +302,11 @@ impl Caller {
             };
             return Err(self.refuse(call, refusal));
         }
+        Ok(())
+    }
+
+    pub fn check(&self, call: Call) -> Result<(), Refusal> {
+        self.require(call)?;
         let audited = self.authorizer.process.config.security.audited;
         if call.audited.is_some_and(|least| least <= audited) {
             self.audit(Event::Call, call.path, "");
@@ -279,7 +315,9 @@ impl Caller {
     }
 
     pub fn may(&self, need: Need) -> bool {
-        need.is_met_by(self.anonymous)
+        // In a cluster without logins, impersonation would otherwise drop no rights.
+        let has_anonymous_rights = self.impersonated_by.is_none() || self.anonymous != Role::Admin;
+        (has_anonymous_rights && need.is_met_by(self.anonymous))
             || match &self.principal {
                 Principal::Anonymous => false,
                 Principal::Member => true,
@@ -322,13 +360,8 @@ impl Caller {
     pub async fn revoked(self, call: Call, looks_every: Duration) {
         loop {
             tokio::time::sleep(looks_every).await;
-            match self
-                .authorizer
-                .identify(self.connection.clone(), self.login.clone(), call)
-                .await
-            {
-                Ok(now) if now.may(call.need) => {}
-                Ok(_) | Err(_) => return,
+            if self.confirm(call).await.is_err() {
+                return;
             }
         }
     }
@@ -355,9 +388,10 @@ impl Caller {
             _ => "certificate",
         };
         let (user, from) = (self.name(), self.connection.remote);
-        self.authorizer.audit.write(Entry {
+        self.authorizer.process.audit.write(Entry {
             audit,
             user,
+            impersonated_by: self.impersonated_by.as_deref(),
             by,
             from,
             call,

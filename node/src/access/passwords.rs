@@ -2,7 +2,7 @@
 //!
 //! The wait is the address's and never the user's, or any client could lock any user out.
 
-use std::collections::HashMap;
+use std::collections::{HashMap, VecDeque};
 use std::net::IpAddr;
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::time::Duration;
@@ -27,6 +27,8 @@ const TURN_WITHIN: Duration = Duration::from_secs(5);
 const MAX_ADDRESSES: usize = 4_096;
 /// More than there can be users.
 const MAX_REMEMBERED: usize = 2_048;
+/// The number of wrong logins that are remembered for each address.
+const MAX_WRONG: usize = 128;
 /// For a user that has none, so that the time of an answer does not tell whether a user exists.
 const NO_HASH: &str =
     "$argon2id$v=19$m=19456,t=2,p=1$AAAAAAAAAAAAAAAAAAAAAA$AAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAA";
@@ -48,12 +50,13 @@ pub struct Passwords {
     processors: Arc<Semaphore>,
 }
 
-#[derive(Clone, Copy, Default)]
+#[derive(Default)]
 struct Penalty {
     length: Duration,
     until: Option<Instant>,
-    /// The same again is no further guess: a client with an outdated password does not hold up its neighbours.
-    last_wrong: Option<Hash>,
+    /// Repeating one of these is no further guess, so clients with outdated passwords do not hold up their neighbours.
+    /// The one that was used last comes first.
+    wrong: VecDeque<Hash>,
 }
 
 impl Default for Passwords {
@@ -88,7 +91,8 @@ impl Passwords {
         let Ok(mut penalty) = timeout(TURN_WITHIN, self.penalty_of(from).lock_owned()).await else {
             return Verdict::Later(TURN_WITHIN);
         };
-        if penalty.last_wrong == Some(digest) {
+        if penalty.wrong.contains(&digest) {
+            penalty.note_wrong(digest);
             return Verdict::Wrong;
         }
         match penalty.until.filter(|until| *until > Instant::now()) {
@@ -100,17 +104,17 @@ impl Passwords {
             return Verdict::Right;
         }
         // Charged first: a remembered password is answered at once, so a client could guess by hanging up.
-        let before = *penalty;
+        let before = (penalty.length, penalty.until);
         penalty.raise();
         match self.matches(password, stored).await {
             Some(false) => {
-                *penalty = before;
+                (penalty.length, penalty.until) = before;
                 penalty.raise();
-                penalty.last_wrong = Some(digest);
+                penalty.note_wrong(digest);
                 Verdict::Wrong
             }
             Some(true) => {
-                *penalty = before;
+                (penalty.length, penalty.until) = before;
                 self.remember(digest);
                 Verdict::Right
             }
@@ -164,6 +168,12 @@ impl Penalty {
         self.until.is_none_or(|until| until + FORGOTTEN_AFTER < Instant::now())
     }
 
+    fn note_wrong(&mut self, digest: Hash) {
+        self.wrong.retain(|other| *other != digest);
+        self.wrong.truncate(MAX_WRONG - 1);
+        self.wrong.push_front(digest);
+    }
+
     fn raise(&mut self) {
         self.length = match self.is_forgotten() {
             true => FIRST_PENALTY,
@@ -171,6 +181,11 @@ impl Penalty {
         };
         self.until = Some(Instant::now() + self.length);
     }
+}
+
+/// Returns whether a hash has the form of those that members compute. Other parameters could make a login take any memory.
+pub fn is_own_hash(hash: &str) -> bool {
+    hash.len() == NO_HASH.len() && hash.split('$').take(4).eq(NO_HASH.split('$').take(4))
 }
 
 /// A password that `echo` has written into a file or a Secret ends in a line break, which some clients send and others do not.

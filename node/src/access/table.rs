@@ -50,7 +50,9 @@ pub const STATEMENT: Call = call("Cypher", Need::Read);
 /// Over any protocol, where the plan writes or changes the schema.
 pub const WRITING_STATEMENT: Call = call("Cypher that writes", Need::Write);
 
-pub const GRPC: [Call; 51] = [
+pub const IMPERSONATION: Call = call("Impersonation", Need::Admin);
+
+pub const GRPC: [Call; 53] = [
     call("/kotoba.v1.ClusterService/ExecuteOperation", Need::Write),
     call("/kotoba.v1.ClusterService/ExecuteQuery", Need::Read),
     call("/kotoba.v1.ClusterService/GetHistory", Need::Read),
@@ -70,7 +72,9 @@ pub const GRPC: [Call; 51] = [
     quiet("/kotoba.v1.BackupService/Ingest", Need::Backup),
     quiet("/kotoba.v1.BackupService/NoteLoaded", Need::Backup),
     quiet("/kotoba.v1.AccessService/ListUsers", Need::Admin),
+    call("/kotoba.v1.AccessService/ExportUsers", Need::Admin),
     // These write their own lines, which name the change.
+    quiet("/kotoba.v1.AccessService/ImportUsers", Need::Admin),
     quiet("/kotoba.v1.AccessService/SetUser", Need::Admin),
     quiet("/kotoba.v1.AccessService/RemoveUser", Need::Admin),
     quiet("/kotoba.v1.AccessService/SetPolicy", Need::Admin),

@@ -12,6 +12,7 @@ use std::process::ExitCode;
 
 use clap::{Parser, Subcommand};
 use kotoba_cli::{CliError, ClientArgs, Output};
+use rustix::fs::Mode;
 
 /// KotobaDB: a distributed property-graph database.
 #[derive(Debug, Parser)]
@@ -53,6 +54,9 @@ pub enum Command {
 /// Runs the command and prints what it answers; an error goes to stderr with what to do about it.
 pub async fn run(cli: Cli) -> ExitCode {
     let mut output = Output::new(cli.client.output, io::BufWriter::new(io::stdout()));
+    if cli.command.stores_the_graph() {
+        rustix::process::umask(Mode::RWXG | Mode::RWXO);
+    }
     let done = cli.command.run(&cli.client, &mut output).await;
     match done.and_then(|()| Ok(output.flush()?)) {
         Ok(()) => ExitCode::SUCCESS,
@@ -68,6 +72,15 @@ impl Command {
             Command::Client(command) => command.run(client, &host::ThisProgram, output).await,
             Command::Config(args) => config::run(args, output),
             Command::Completion(args) => completion::run(args),
+        }
+    }
+
+    /// The files of these commands hold the graph and the hashes of passwords, so no other account may read them.
+    fn stores_the_graph(&self) -> bool {
+        match self {
+            Command::Serve(_) | Command::Dev(_) => true,
+            Command::Client(command) => matches!(**command, kotoba_cli::Command::Backup(_)),
+            Command::Config(_) | Command::Completion(_) => false,
         }
     }
 

@@ -11,12 +11,14 @@ use tokio::net::TcpStream;
 use tracing::{info, warn};
 
 use super::ConnectionHandle;
+use crate::audit::Audit;
 
 /// By default there are none.
 #[derive(Default)]
 pub struct Certificates {
     folder: Option<PathBuf>,
     clock: Clock,
+    audit: Option<Arc<Audit>>,
     loaded: Mutex<Option<Arc<Server>>>,
     /// Why the files in the folder are not those that are loaded.
     fault: Mutex<Option<String>>,
@@ -33,10 +35,11 @@ struct Watched {
 
 impl Certificates {
     /// The folder has to be there, and may be empty.
-    pub fn load(folder: Option<PathBuf>, clock: Clock) -> Result<Self, kotoba_tls::Error> {
+    pub fn load(folder: Option<PathBuf>, clock: Clock, audit: Arc<Audit>) -> Result<Self, kotoba_tls::Error> {
         let certificates = Certificates {
             folder,
             clock,
+            audit: Some(audit),
             ..Certificates::default()
         };
         certificates.read_folder()?;
@@ -141,7 +144,15 @@ impl Certificates {
         }
         let server = self.loaded();
         let server = server.ok_or_else(|| io::Error::other("a client speaks TLS, and no certificate is loaded"))?;
-        let (stream, chain) = server.accept(stream, protocol).await?;
+        let (stream, chain) = server.accept(stream, protocol).await.inspect_err(|error| {
+            if let Some(audit) = self
+                .audit
+                .as_ref()
+                .filter(|_| kotoba_tls::is_refused_certificate(error))
+            {
+                audit.write_refusal(connection.remote, "certificate", "TLS", &error.to_string());
+            }
+        })?;
         if connection.note_tls(chain).is_some() {
             self.watch(connection, Some(server));
         }

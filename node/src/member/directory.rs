@@ -1,7 +1,8 @@
 //! The data directory: locked by one process, holding the identity record and the stores.
 
-use std::fs::{self, File, OpenOptions, TryLockError};
+use std::fs::{self, DirBuilder, File, OpenOptions, Permissions, TryLockError};
 use std::io::{self, Write};
+use std::os::unix::fs::{DirBuilderExt, PermissionsExt};
 use std::path::{Path, PathBuf};
 
 /// Why a data directory cannot be used.
@@ -40,6 +41,10 @@ impl Directory {
             source,
         };
         create_durably(path).map_err(create)?;
+        if path.join("lock").exists() {
+            // This fails for the root of a volume that belongs to another account, whose owner decides who may enter it.
+            let _ = close_to_others(path);
+        }
         let lock = OpenOptions::new()
             .create(true)
             .truncate(false)
@@ -64,10 +69,20 @@ impl Directory {
     }
 }
 
+/// Earlier releases created files that every account could read. The group keeps its rights, which Kubernetes relies on.
+fn close_to_others(path: &Path) -> io::Result<()> {
+    let mode = fs::metadata(path)?.permissions().mode();
+    // A directory that every account may write to was shared on purpose.
+    if mode & 0o002 != 0 {
+        return Ok(());
+    }
+    fs::set_permissions(path, Permissions::from_mode(mode & !0o007))
+}
+
 /// Creates a directory and those above it where they are missing; after a power failure all that was made in it has a name.
 fn create_durably(path: &Path) -> io::Result<()> {
     let missing: Vec<&Path> = path.ancestors().take_while(|directory| !directory.exists()).collect();
-    fs::create_dir_all(path)?;
+    DirBuilder::new().recursive(true).mode(0o700).create(path)?;
     let parents = missing.iter().filter_map(|directory| directory.parent());
     // The parent of a relative path with one part is "".
     let mut parents = parents.map(|parent| {

@@ -31,7 +31,7 @@ pub async fn check(status: &GetStatusResponse, process: &Process) -> CheckHealth
     health
         .findings
         .extend(of_admission(MemberId(status.member_id), &process.admission));
-    health.findings.extend(process.certificate_findings());
+    health.findings.extend(process.security_findings());
     health
 }
 

@@ -35,6 +35,7 @@ use tokio::sync::{Notify, OnceCell};
 use tokio_util::sync::CancellationToken;
 use tracing::{error, info, warn};
 
+use crate::audit::Audit;
 use crate::config::Config;
 use crate::disk_space::Space;
 use crate::listen::Certificates;
@@ -64,6 +65,8 @@ pub enum AssignError {
 /// Why the process cannot start at all.
 #[derive(Debug, thiserror::Error)]
 pub enum OpenError {
+    #[error("open access.audit_file")]
+    Audit(#[source] std::io::Error),
     #[error(transparent)]
     Directory(#[from] DirectoryError),
     #[error(transparent)]
@@ -86,6 +89,7 @@ pub struct Process {
     /// The space on the disk of the data directory.
     pub space: Arc<Space>,
     pub admission: Arc<Admission>,
+    pub audit: Arc<Audit>,
     pub certificates: Arc<Certificates>,
     /// Dials other members.
     pub connector: Connector,
@@ -113,8 +117,9 @@ pub struct Process {
 impl Process {
     /// Locks the data directory and reads the identity; nothing runs yet.
     pub fn open(config: Config) -> Result<Arc<Self>, OpenError> {
-        let certificates = security::load_certificates(&config)?;
         let directory = Directory::open(&config.data_dir)?;
+        let audit = Audit::open(config.security.audit_file.clone()).map_err(OpenError::Audit)?;
+        let certificates = security::load_certificates(&config, audit.clone())?;
         let identity = Identity::open(directory.path(), || uuid::Uuid::new_v4().to_string())?;
         let marks = Marks::open(directory.path())?;
         let cancel = CancellationToken::new();
@@ -131,6 +136,7 @@ impl Process {
                 config.timing.request_timeout,
             )),
             connector: certificates.connector(),
+            audit,
             certificates,
             gate: Arc::new(Gate::new(config.link_filter.clone())),
             config,

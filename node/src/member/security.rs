@@ -9,16 +9,17 @@ use kotoba_tls::Clock;
 use tracing::warn;
 
 use super::Process;
+use crate::audit::Audit;
 use crate::config::Config;
 use crate::listen::Certificates;
 
 const RELOAD_EVERY: Duration = Duration::from_secs(2);
 const EXPIRY_TOLD_BEFORE: Duration = Duration::from_secs(14 * 24 * 60 * 60);
 
-pub(super) fn load_certificates(config: &Config) -> Result<Arc<Certificates>, kotoba_tls::Error> {
+pub(super) fn load_certificates(config: &Config, audit: Arc<Audit>) -> Result<Arc<Certificates>, kotoba_tls::Error> {
     let (clock, folder) = (config.clock.clone(), &config.security.tls_dir);
     let clock = Clock(Arc::new(move || Duration::from_millis(clock.now_ms())));
-    let certificates = Certificates::load(folder.clone(), clock)?;
+    let certificates = Certificates::load(folder.clone(), clock, audit)?;
     if config.security.requires_member_tls {
         certificates.require_tls_of_members();
     }
@@ -55,8 +56,8 @@ impl Process {
         self.certificates.members_require_tls()
     }
 
-    /// What is wrong with this member's certificates, with what to do.
-    pub fn certificate_findings(&self) -> impl Iterator<Item = String> {
+    /// What is wrong with this member's certificates or its audit log, with what to do.
+    pub fn security_findings(&self) -> impl Iterator<Item = String> {
         let (address, now) = (
             &self.config.peer_advertise,
             Duration::from_millis(self.config.clock.now_ms()),
@@ -68,7 +69,11 @@ impl Process {
             ending.map(|end| format!("clients trust the certificate of {address} only until {end}: renew tls.crt"));
         let fault = self.certificates.fault();
         let fault = fault.map(|fault| format!("{address} keeps its former certificates: {fault}"));
-        ending.into_iter().chain(fault)
+        let audit = self
+            .audit
+            .fault()
+            .map(|fault| format!("{address} loses lines of its audit log ({fault}): make access.audit_file writable"));
+        ending.into_iter().chain(fault).chain(audit)
     }
 }
 

@@ -1,20 +1,26 @@
 //! Users and the policy, as an admin lists and changes them.
 
+use std::collections::BTreeMap;
+
 use kotoba_proto::error::status;
 use kotoba_proto::v1::access_service_server::AccessService;
 use kotoba_proto::v1::error_detail::Kind;
 use kotoba_proto::v1::{
-    self, ListUsersRequest, ListUsersResponse, RemoveUserRequest, RemoveUserResponse, SetPolicyRequest,
-    SetPolicyResponse, SetUserRequest, SetUserResponse,
+    self, ExportUsersRequest, ExportUsersResponse, ExportedUser, ImportUsersRequest, ImportUsersResponse,
+    ListUsersRequest, ListUsersResponse, RemoveUserRequest, RemoveUserResponse, SetPolicyRequest, SetPolicyResponse,
+    SetUserRequest, SetUserResponse,
 };
-use kotoba_state::meta::{AccessChange, ClientTls, Command, LEVEL_OF_ACCESS, PasswordHash, Role, check_user_name};
+use kotoba_state::meta::{
+    AccessChange, ClientTls, Command, LEVEL_OF_ACCESS, LEVEL_OF_IMPORTED_USERS, MAX_USERS, PasswordHash, Role, User,
+    check_user_name,
+};
 use tonic::codegen::http::Extensions;
 use tonic::{Request, Response, Status};
 
 use super::authorized::{caller_of, refusal_status};
 use super::client::{Answer, ClientEndpoint};
 use super::leaving;
-use crate::access::{Caller, Refusal, as_meant};
+use crate::access::{Caller, Refusal, as_meant, is_own_hash};
 use crate::member::role_message;
 
 /// In characters.
@@ -95,13 +101,54 @@ impl AccessService for ClientEndpoint {
             .await?;
         Ok(Response::new(SetPolicyResponse {}))
     }
+
+    async fn export_users(&self, request: Request<ExportUsersRequest>) -> Answer<ExportUsersResponse> {
+        self.check_private(&caller_of(request.extensions())?.0)?;
+        let catalogue = super::backup::newest_catalogue(&*self.member()?).await?;
+        let users = catalogue.access.users.into_iter().map(|(name, user)| ExportedUser {
+            name,
+            role: role_message(user.role).into(),
+            password_hash: user.password.0,
+        });
+        Ok(Response::new(ExportUsersResponse { users: users.collect() }))
+    }
+
+    async fn import_users(&self, request: Request<ImportUsersRequest>) -> Answer<ImportUsersResponse> {
+        let (_, extensions, ImportUsersRequest { users }) = request.into_parts();
+        self.check_private(&caller_of(&extensions)?.0)?;
+        if self.member()?.catalogue.get().level < LEVEL_OF_IMPORTED_USERS {
+            // A new cluster gets its level a moment after its founding.
+            return Err(status(
+                Kind::Transient,
+                "users can be restored only after the upgrade is finished: see `kotoba upgrade status`",
+            ));
+        }
+        if users.len() > MAX_USERS {
+            return Err(status(
+                Kind::Invalid,
+                format!("a cluster has at most {MAX_USERS} users"),
+            ));
+        }
+        let users: BTreeMap<String, User> = users.into_iter().map(imported).collect::<Result<_, _>>()?;
+        if !users.is_empty() {
+            let named = Vec::from_iter(users.iter().map(|(name, user)| format!("{name} ({:?})", user.role)));
+            let detail = format!("users are added unless they exist: {}", named.join(", "));
+            self.change(&extensions, AccessChange::AddUsers(users), &detail).await?;
+        }
+        Ok(Response::new(ImportUsersResponse {}))
+    }
 }
 
 impl ClientEndpoint {
-    async fn hash(&self, caller: &Caller, password: &str) -> Result<PasswordHash, Status> {
+    fn check_private(&self, caller: &Caller) -> Result<(), Status> {
         if !caller.may_send_passwords() {
             return Err(refusal_status(&self.process, &Refusal::NoTls("passwords")));
         }
+        Ok(())
+    }
+
+    async fn hash(&self, caller: &Caller, password: &str) -> Result<PasswordHash, Status> {
+        self.check_private(caller)?;
         if !PASSWORD_LENGTH.contains(&as_meant(password).chars().count()) {
             let (least, most) = PASSWORD_LENGTH.into_inner();
             return Err(status(
@@ -135,6 +182,31 @@ impl ClientEndpoint {
         });
         logged.await.map_err(|panic| Status::internal(panic.to_string()))?
     }
+}
+
+fn imported(
+    ExportedUser {
+        name,
+        role,
+        password_hash,
+    }: ExportedUser,
+) -> Result<(String, User), Status> {
+    check_user_name(&name).map_err(|reason| status(Kind::Invalid, reason))?;
+    let role = role_of(role)?.ok_or_else(|| status(Kind::Invalid, format!("user {name} has no role")))?;
+    if !password_hash.is_empty() && !is_own_hash(&password_hash) {
+        return Err(status(
+            Kind::Invalid,
+            format!("the password hash of user {name} has an unknown form"),
+        ));
+    }
+    Ok((
+        name,
+        User {
+            role,
+            password: PasswordHash(password_hash),
+            source: String::new(),
+        },
+    ))
 }
 
 fn role_of(number: i32) -> Result<Option<Role>, Status> {

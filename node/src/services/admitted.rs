@@ -77,6 +77,8 @@ impl<S: Calls> Admitted<S> {
         let (message, buffer) = receive(body, client, &buffers).await?;
         let footprint = footprint_of(head.uri.clone(), message.slice(PREFIX_BYTES..)).await?;
         if footprint >= COUNTED_FROM {
+            let checked = self.admission.check_footprint(footprint);
+            checked.map_err(|too_large| status(Kind::Invalid, too_large.to_string()))?;
             let grant = match footprint < THREAD_FROM {
                 true => self.admission.requests.take(client, footprint).await,
                 false => self.admission.requests.take_with_thread(client, footprint).await,

@@ -5,7 +5,8 @@ use std::sync::Arc;
 use std::task::{Context, Poll};
 
 use futures::future::{BoxFuture, Either};
-use kotoba_gateway::cypher::{Failure, code};
+use futures::{Stream, StreamExt};
+use kotoba_gateway::cypher::{Failure, Rights, code};
 use kotoba_proto::error::{status, to_status};
 use kotoba_proto::v1::ErrorDetail;
 use kotoba_proto::v1::error_detail::Kind;
@@ -86,12 +87,27 @@ pub fn caller_of(extensions: &http::Extensions) -> Result<&(Caller, Call), Statu
     caller.ok_or_else(|| Status::internal("the call has not been authorised"))
 }
 
+/// Ends a stream of rows with an error as soon as its caller has lost the right to them.
+pub fn while_authorized<T>(
+    parts: impl Stream<Item = Result<T, Status>>,
+    (caller, call): (Caller, Call),
+) -> impl Stream<Item = Result<T, Status>> {
+    futures::stream::try_unfold((Box::pin(parts), caller), move |(mut parts, caller)| async move {
+        let Some(part) = parts.next().await.transpose()? else {
+            return Ok(None);
+        };
+        let confirmed = caller.confirm(call).await;
+        confirmed.map_err(|refusal| refused(Code::PermissionDenied, refusal.to_string()))?;
+        Ok(Some((part, (parts, caller))))
+    })
+}
+
 pub fn refusal_status(process: &Process, refusal: &Refusal) -> Status {
     let code = match refusal {
         Refusal::Starting if process.running().is_none() => return not_running(process),
         Refusal::Starting => return status(Kind::NoLeader, NO_MAJORITY),
         Refusal::Later(_) => return status(Kind::Transient, refusal.to_string()),
-        Refusal::Role { .. } | Refusal::NoMember => Code::PermissionDenied,
+        Refusal::Role { .. } | Refusal::NobodyToImpersonate | Refusal::NoMember => Code::PermissionDenied,
         Refusal::NoLogin
         | Refusal::WrongPassword
         | Refusal::Unreadable
@@ -119,7 +135,7 @@ pub fn refusal_failure(process: &Process, refusal: &Refusal) -> Failure {
         }
         Refusal::Starting => return Failure::new(code::UNAVAILABLE, NO_MAJORITY),
         Refusal::Later(_) => code::RATE_LIMIT,
-        Refusal::Role { .. } | Refusal::NoMember => code::FORBIDDEN,
+        Refusal::Role { .. } | Refusal::NobodyToImpersonate | Refusal::NoMember => code::FORBIDDEN,
         Refusal::NoLogin
         | Refusal::WrongPassword
         | Refusal::Unreadable
@@ -129,8 +145,26 @@ pub fn refusal_failure(process: &Process, refusal: &Refusal) -> Failure {
     Failure::new(code, refusal)
 }
 
-/// Asked for a statement whose plan writes.
-pub fn may_write(caller: &Caller) -> Result<(), Failure> {
-    let checked = caller.check(table::WRITING_STATEMENT);
-    checked.map_err(|refusal| Failure::new(code::FORBIDDEN, refusal))
+impl Rights for Caller {
+    fn user(&self) -> Option<kotoba_cypher::User> {
+        Caller::user(self)
+    }
+
+    fn may_write(&self) -> Result<(), Failure> {
+        let checked = self.check(table::WRITING_STATEMENT);
+        checked.map_err(|refusal| Failure::new(code::FORBIDDEN, refusal))
+    }
+
+    /// The failure is never transient, because rows may be refused after their statement has committed.
+    fn confirm(&self, writes: bool) -> BoxFuture<'_, Result<(), Failure>> {
+        let call = if writes {
+            table::WRITING_STATEMENT
+        } else {
+            table::STATEMENT
+        };
+        Box::pin(async move {
+            let confirmed = Caller::confirm(self, call).await;
+            confirmed.map_err(|refusal| Failure::new(code::FORBIDDEN, refusal))
+        })
+    }
 }

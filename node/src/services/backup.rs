@@ -244,7 +244,7 @@ async fn begun_restore(running: &MemberRuntime, backup_id: &str) -> Result<Times
 }
 
 /// With all that was committed before the call: it is read behind a command that changes nothing, and that every level knows.
-async fn newest_catalogue(running: &MemberRuntime) -> Result<Catalogue, Status> {
+pub(super) async fn newest_catalogue(running: &MemberRuntime) -> Result<Catalogue, Status> {
     propose(running, Command::NoteLeaders { leaders: Vec::new() }).await?;
     let meta = running.meta.clone();
     let loaded = tokio::task::spawn_blocking(move || Catalogue::load(&meta.view().ok()?).ok()).await;

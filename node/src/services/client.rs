@@ -30,7 +30,7 @@ use tonic::metadata::{Ascii, MetadataMap, MetadataValue};
 use tonic::{Code, Request, Response, Status};
 
 use super::admitted::{busy, client_of};
-use super::authorized::caller_of;
+use super::authorized::{caller_of, while_authorized};
 use super::{convert, cypher, events, home_slots, leaving};
 use crate::member::findings;
 use crate::member::runtime::MemberRuntime;
@@ -115,7 +115,14 @@ impl ClusterService for ClientEndpoint {
                 kind: Some(query::Kind::Cypher(statement)),
             }) if is_plain => {
                 return Ok(Response::new(Box::pin(
-                    Box::pin(cypher::execute(gateway, admitted, statement, reading)).await?,
+                    Box::pin(cypher::execute(
+                        gateway,
+                        self.process.admission.clone(),
+                        admitted,
+                        statement,
+                        reading,
+                    ))
+                    .await?,
                 )));
             }
             query => query,
@@ -127,15 +134,17 @@ impl ClusterService for ClientEndpoint {
             cursor: request.cursor.into(),
             count_only: request.count_only,
         };
+        let authorized = caller_of(&admitted)?.clone();
         let (sender, parts) = mpsc::channel(PARTS_IN_FLIGHT);
         let parts = begun_in_place(
             async move { gateway.query(client_of(&admitted), ask, sender).await },
             parts,
         );
-        let answer = parts.flat_map(|part| {
+        let answer = parts.map(|part| part.map_err(query_status));
+        let answer = while_authorized(answer, authorized).flat_map(|part| {
             stream::iter(match part {
                 Ok(convert::EncodedPart { messages, .. }) => messages.into_iter().map(Ok).collect(),
-                Err(error) => vec![Err(query_status(error))],
+                Err(error) => vec![Err(error)],
             })
         });
         Ok(with_route(route, Box::pin(answer)))

@@ -3,6 +3,8 @@
 use std::sync::Arc;
 
 use futures::Stream;
+use kotoba_cypher::Cell;
+use kotoba_gateway::admission::Admission;
 use kotoba_gateway::cypher::{Failure, Options, Page, Session, Statement, code};
 use kotoba_gateway::{Gateway, Reading};
 use kotoba_proto::encoded::ExecuteQueryResponse;
@@ -14,13 +16,14 @@ use tonic::Status;
 use tonic::codegen::http::Extensions;
 
 use super::admitted::client_of;
-use super::authorized::{caller_of, may_write, refused};
+use super::authorized::{caller_of, refused};
 
 /// With records of the largest size a message stays below its limit.
 const ROWS_PER_MESSAGE: usize = 256;
 
 struct Answering {
     session: Session,
+    admission: Arc<Admission>,
     /// Until they are sent.
     columns: Vec<String>,
     rows: u64,
@@ -30,6 +33,7 @@ struct Answering {
 
 pub async fn execute(
     gateway: Arc<Gateway>,
+    admission: Arc<Admission>,
     admitted: Extensions,
     cypher: Cypher,
     reading: Reading,
@@ -47,11 +51,12 @@ pub async fn execute(
     };
     let (caller, _) = caller_of(&admitted)?;
     let (_, columns) = session
-        .run(statement, options, caller.user(), || may_write(caller))
+        .run(statement, options, Arc::new(caller.clone()))
         .await
         .map_err(failure_status)?;
     let answering = Answering {
         session,
+        admission,
         columns,
         rows: 0,
         _admitted: admitted,
@@ -65,12 +70,23 @@ pub async fn execute(
             .pull(None, ROWS_PER_MESSAGE)
             .await
             .map_err(failure_status)?;
+        answering.check_size(&page).map_err(failure_status)?;
         Ok(Some((answering.message(page), answering)))
     }))
 }
 
 impl Answering {
-    fn message(&mut self, Page { rows, summary }: Page) -> ExecuteQueryResponse {
+    /// The values of a message are several times as large as the cells that they are made from.
+    fn check_size(&self, page: &Page) -> Result<(), Failure> {
+        let memory: usize = page.rows.iter().flatten().map(Cell::memory).sum();
+        let copies = size_of::<kotoba_proto::v1::Cell>().div_ceil(size_of::<Cell>());
+        self.admission.check_footprint(copies * memory).map_err(|_| {
+let message = "the rows need more memory than this member has for one message: return smaller rows, or raise memory_mib; if the statement wrote, its writes are committed";
+Failure::new(code::TOO_LARGE, message)
+})
+    }
+
+    fn message(&mut self, Page { rows, summary, .. }: Page) -> ExecuteQueryResponse {
         self.rows += rows.len() as u64;
         let record = |row: &Vec<_>| Record {
             cells: row.iter().map(kotoba_wire::cell_message).collect(),

@@ -110,7 +110,7 @@ impl Schema {
         });
         let services = files.iter().flat_map(|file| &file.service);
         let methods = services
-            .filter(|service| service.name() == "ClusterService")
+            .filter(|service| ["ClusterService", "AccessService"].contains(&service.name()))
             .flat_map(|service| &service.method);
         let requests = methods.filter_map(|method| Some((method.name().to_owned(), position(method.input_type())?)));
         Schema {

@@ -22,6 +22,9 @@ mod raft;
 mod upgrade;
 mod web;
 
+#[doc(hidden)]
+pub use web::query::fuzz;
+
 use std::sync::Arc;
 use std::time::Duration;
 

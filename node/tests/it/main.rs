@@ -26,7 +26,7 @@ const ARROWS: [(&str, &[&str]); 21] = [
         "gateway",
         &["cluster", "cypher", "graph", "proto", "state", "transaction"],
     ),
-    ("backup", &["graph", "proto", "state"]),
+    ("backup", &["graph", "proto", "state", "tls"]),
     (
         "cli",
         &[

@@ -2,6 +2,7 @@
 
 #![allow(clippy::unwrap_used, reason = "a test fails where it unwraps")]
 
+mod administration;
 #[path = "../cluster/cypher/bolt.rs"]
 #[expect(dead_code, reason = "shared with the tests of clusters, which use more of it")]
 mod bolt;
@@ -11,6 +12,8 @@ mod comparison;
 mod conformance;
 mod connections;
 mod ending;
+#[path = "../fuzz/targets.rs"]
+mod fuzz;
 #[path = "../cluster/graph.rs"]
 #[expect(dead_code, reason = "shared with the tests of clusters, which use more of it")]
 mod graph;
@@ -19,6 +22,8 @@ mod hanging;
 mod large_move;
 mod lost_member;
 mod member;
+#[path = "../cluster/request.rs"]
+mod request;
 mod second_restore;
 mod small_disk;
 mod start;

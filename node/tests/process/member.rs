@@ -176,6 +176,10 @@ impl Member {
         values.reduce(|sum, value| sum + value).expect(name)
     }
 
+    pub fn pid(&self) -> u32 {
+        self.child.id()
+    }
+
     pub fn is_running(&mut self) -> bool {
         self.child.try_wait().unwrap().is_none()
     }

@@ -116,8 +116,10 @@ fn note(run: &Run, last: &mut Option<BackupReport>, failure: &mut Option<String>
     {
         *last = Some(report.clone());
     }
-    if *run != Run::Running(None) {
-        *failure = run.failure().map(str::to_owned);
+    match run {
+        Run::Running(None) => {}
+        Run::Succeeded(Some(report)) => failure.clone_from(&report.warning),
+        _ => *failure = run.failure().map(str::to_owned),
     }
 }
 

@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 use k8s_openapi::api::batch::v1::{CronJob, CronJobSpec, Job, JobSpec, JobTemplateSpec};
 use k8s_openapi::api::core::v1::{Container, EnvVar, PodSpec, PodTemplateSpec, ResourceRequirements};
 use k8s_openapi::apimachinery::pkg::apis::meta::v1::{ObjectMeta, OwnerReference};
-use kotoba_tls::files::CA;
+use kotoba_tls::files::{CA, MEMBER};
 use kube::{Resource, ResourceExt};
 use serde::de::DeserializeOwned;
 use serde_json::{Value, json};
@@ -23,6 +23,7 @@ use crate::validate::{ValidatedCluster, quantity};
 pub const BACKUP: &str = "backup";
 pub const DRILL: &str = "drill";
 const RESTORE: &str = "restore";
+const WITH_USERS: &str = "--with-users";
 const STORE_DIRECTORY: &str = "/backups";
 const SCRATCH_DIRECTORY: &str = "/scratch";
 const CA_DIRECTORY: &str = "/etc/kotoba/store";
@@ -63,6 +64,7 @@ impl Jobs<'_> {
         let mut arguments = vec![RESTORE.to_owned(), format!("--cluster={}", members.join(","))];
         arguments.extend(recovery.backup.iter().map(|id| format!("--backup={id}")));
         arguments.extend(recovery.cluster_id.iter().map(|id| format!("--of-cluster={id}")));
+        arguments.extend(recovery.with_users.then(|| WITH_USERS.to_owned()));
         let task = Task {
             name: RESTORE,
             owner: self.cluster.owner.clone(),
@@ -84,7 +86,7 @@ impl Jobs<'_> {
             BACKUP,
             backup,
             (&backup.spec.store, &backup.spec.job),
-            self.create(&tag),
+            self.create(&tag, backup.spec.with_users),
         );
         self.job(format!("{}-{BACKUP}", backup.name_any()), &task)
     }
@@ -93,7 +95,7 @@ impl Jobs<'_> {
     pub fn scheduled_backups(&self, schedule: &KotobaBackupSchedule) -> CronJob {
         let (spec, mut arguments) = (
             &schedule.spec,
-            self.create(&format!("schedule/{}", schedule.name_any())),
+            self.create(&format!("schedule/{}", schedule.name_any()), schedule.spec.with_users),
         );
         arguments.extend(spec.keep.count.map(|count| format!("--keep={count}")));
         arguments.extend(spec.keep.days.map(|days| format!("--keep-days={days}")));
@@ -155,11 +157,14 @@ impl Jobs<'_> {
         format!("{}Mi", (bytes / f64::from(1 << 20)).ceil())
     }
 
-    fn create(&self, tag: &str) -> Vec<String> {
+    fn create(&self, tag: &str, with_users: bool) -> Vec<String> {
         let cluster = format!("--cluster={}", self.cluster.name.service_address(CLIENT_PORT));
-        [BACKUP, "create", &cluster, "--verify", &format!("--tag={tag}")]
+        let tag = format!("--tag={tag}");
+        let arguments = [BACKUP, "create", &cluster, "--verify", &tag].into_iter();
+        arguments
+            .chain(with_users.then_some(WITH_USERS))
             .map(str::to_owned)
-            .into()
+            .collect()
     }
 
     fn job(&self, name: String, task: &Task) -> Job {
@@ -272,7 +277,9 @@ impl Jobs<'_> {
         };
         // A drill asks the store alone.
         if self.has_certificate && task.name != DRILL {
-            self.add_certificate(&mut pod);
+            // Only the certificate of the members has the rights for both the graph and the users.
+            let needs_users = task.arguments.iter().any(|argument| argument == WITH_USERS);
+            self.add_certificate(&mut pod, if needs_users { MEMBER } else { BACKUP_KEYS });
         }
         if let Some(claim) = &task.store.claim_name {
             let volume = json!({ "persistentVolumeClaim": { "claimName": claim } });
@@ -290,20 +297,16 @@ impl Jobs<'_> {
         pod
     }
 
-    fn add_certificate(&self, pod: &mut PodSpec) {
+    fn add_certificate(&self, pod: &mut PodSpec, keys: [&'static str; 2]) {
         pod.volumes
             .get_or_insert_default()
-            .push(tls_volume(self.cluster, &[BACKUP_KEYS], false));
+            .push(tls_volume(self.cluster, &[keys], false));
         let container = &mut pod.containers[0];
         container
             .volume_mounts
             .get_or_insert_default()
             .push(mount(TLS_VOLUME, TLS_DIRECTORY, true));
-        let files = [
-            ("KOTOBA_CA", CA),
-            ("KOTOBA_CERT", BACKUP_KEYS[0]),
-            ("KOTOBA_KEY", BACKUP_KEYS[1]),
-        ];
+        let files = [("KOTOBA_CA", CA), ("KOTOBA_CERT", keys[0]), ("KOTOBA_KEY", keys[1])];
         let variables =
             files.map(|(name, file)| typed(json!({ "name": name, "value": format!("{TLS_DIRECTORY}/{file}") })));
         container.env.get_or_insert_default().extend::<[EnvVar; 3]>(variables);

@@ -33,6 +33,10 @@ pub struct KotobaBackupSpec {
     /// Where the backup is stored.
     pub store: Store,
 
+    /// Includes the users, their roles and the hashes of their passwords. The pod then logs in with all rights.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub with_users: bool,
+
     /// Options for the pod that makes the backup.
     #[serde(default)]
     pub job: JobOptions,
@@ -106,8 +110,8 @@ pub struct KotobaBackupScheduleSpec {
     #[serde(default)]
     pub keep: Keep,
 
-    /// Age in hours after which the newest backup counts as stale. The default is 26. It is 170 if the schedule names
-    /// days of the week, and 746 if it names days of the month.
+    /// Age in hours after which the newest backup counts as stale. By default, it is stale two hours after the next time
+    /// that the schedule names, but not before it is 26 hours old.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     #[schemars(range(min = 1, max = 10000))]
     pub max_age_hours: Option<i32>,
@@ -116,6 +120,10 @@ pub struct KotobaBackupScheduleSpec {
     /// default there are no drills.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub drill: Option<Drill>,
+
+    /// Includes the users, their roles and the hashes of their passwords. The pod then logs in with all rights.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub with_users: bool,
 
     /// Options for the pods that run backups and drills.
     #[serde(default)]

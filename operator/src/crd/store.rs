@@ -93,6 +93,9 @@ pub struct BackupReport {
     pub nodes: i64,
     /// Number of relationships in the backup.
     pub relationships: i64,
+    /// What failed after the backup was complete, such as the deletion of older backups.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub warning: Option<String>,
 }
 
 /// Where the data of a new cluster come from.
@@ -120,6 +123,10 @@ pub struct Recovery {
     #[serde(default, skip_serializing_if = "Option::is_none")]
     #[schemars(length(min = 1, max = 256))]
     pub cluster_id: Option<String>,
+
+    /// Also restores the users of the backup, except those that exist. The pod then logs in with all rights.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub with_users: bool,
 
     /// Options for the pod that restores the backup.
     #[serde(default)]

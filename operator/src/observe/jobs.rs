@@ -62,6 +62,7 @@ struct Report {
     bytes: i64,
     nodes: i64,
     relationships: i64,
+    warning: Option<String>,
 }
 
 impl Run {
@@ -181,6 +182,7 @@ fn report(text: &str, finished_at: Time) -> Option<BackupReport> {
         bytes: report.bytes,
         nodes: report.nodes,
         relationships: report.relationships,
+        warning: report.warning,
     })
 }
 

@@ -110,6 +110,7 @@ fn is_loading(cluster: &ValidatedCluster, observed: &Observed) -> bool {
 fn in_terms_of_the_resource(message: &str) -> String {
     message
         .replace("--of-cluster", "spec.bootstrap.recovery.clusterId")
+        .replace("--with-users", "spec.bootstrap.recovery.withUsers")
         .replace("--backup", "spec.bootstrap.recovery.backup")
 }
 

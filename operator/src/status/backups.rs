@@ -4,16 +4,13 @@ use k8s_openapi::apimachinery::pkg::apis::meta::v1::Time;
 use k8s_openapi::jiff::{SignedDuration, Timestamp};
 use kube::ResourceExt;
 
+use super::due::{self, DAILY};
 use super::verdict::Verdict;
 use crate::crd::{BackupReport, BackupSummary, ConditionStatus, KotobaBackupSchedule, KotobaBackupScheduleStatus};
 use crate::observe::Backups;
 
 /// The reason of both conditions where no resource asks for backups or drills.
 pub const NOT_CONFIGURED: &str = "NotConfigured";
-/// A run may take two hours.
-const DAILY: SignedDuration = SignedDuration::from_hours(24 + 2);
-const WEEKLY: SignedDuration = SignedDuration::from_hours(7 * 24 + 2);
-const MONTHLY: SignedDuration = SignedDuration::from_hours(31 * 24 + 2);
 
 /// The backups of one database. Those of an earlier cluster of the same name do not count.
 pub struct Protection<'a> {
@@ -125,15 +122,14 @@ impl Protection<'_> {
         let since = last
             .map(|report| report.time.clone())
             .or(schedule.creation_timestamp())?;
-        let named = schedule
-            .spec
-            .max_age_hours
-            .map(|hours| SignedDuration::from_hours(hours.into()));
-        since
-            .0
-            .checked_add(named.unwrap_or(max_age(&schedule.spec.schedule)))
-            .ok()
-            .map(Time)
+        match schedule.spec.max_age_hours {
+            Some(hours) => since
+                .0
+                .checked_add(SignedDuration::from_hours(hours.into()))
+                .ok()
+                .map(Time),
+            None => due::after(since.0, &schedule.spec.schedule, schedule.spec.time_zone.as_deref()).map(Time),
+        }
     }
 
     fn drill_due(&self, schedule: &KotobaBackupSchedule) -> Option<Time> {
@@ -141,19 +137,11 @@ impl Protection<'_> {
         let since = last
             .map(|report| report.finished_at.clone())
             .or(schedule.creation_timestamp())?;
-        since
-            .0
-            .checked_add(max_age(&schedule.spec.drill.as_ref()?.schedule))
-            .ok()
-            .map(Time)
-    }
-}
-
-/// By the coarsest field that the schedule names.
-fn max_age(schedule: &str) -> SignedDuration {
-    match Vec::from_iter(schedule.split_whitespace())[..] {
-        ["@hourly" | "@daily" | "@midnight"] | [_, _, "*" | "?", "*", "*" | "?"] => DAILY,
-        ["@weekly"] | [_, _, "*" | "?", "*", _] => WEEKLY,
-        _ => MONTHLY,
+        due::after(
+            since.0,
+            &schedule.spec.drill.as_ref()?.schedule,
+            schedule.spec.time_zone.as_deref(),
+        )
+        .map(Time)
     }
 }

@@ -4,6 +4,7 @@ mod backups;
 mod conditions;
 mod connection;
 mod copies;
+mod due;
 mod hosts;
 mod members;
 mod notices;

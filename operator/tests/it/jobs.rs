@@ -11,6 +11,8 @@ pub enum Pod<'a> {
     Fails(&'a str),
     /// With a backup of the cluster whose snapshot is so many hours old.
     Succeeds(i64),
+    /// It makes a backup, and then fails to delete older ones.
+    Warns(&'a str),
 }
 
 impl World {
@@ -40,11 +42,15 @@ impl World {
             }
             Pod::Exits(message) => (ended(1, message), None),
             Pod::Fails(message) => (ended(1, message), Some("Failed")),
-            Pod::Succeeds(hours) => {
-                let report = json!({
+            Pod::Succeeds(_) | Pod::Warns(_) => {
+                let hours = if let Pod::Succeeds(hours) = pod { hours } else { 0 };
+                let mut report = json!({
                     "id": format!("of-{name}"), "cluster_id": self.status().cluster_id, "time": time(now - hours * 3_600),
                     "seconds": 1.2, "bytes": 4_096, "nodes": 7, "relationships": 5,
                 });
+                if let Pod::Warns(warning) = pod {
+                    report["warning"] = json!(warning);
+                }
                 (ended(0, &report.to_string()), Some("Complete"))
             }
         };

@@ -6,7 +6,10 @@ use super::KotobaCluster;
 use super::routes::Routed;
 use crate::ClusterError;
 use crate::v1::access_service_client::AccessServiceClient;
-use crate::v1::{ListUsersRequest, RemoveUserRequest, SetPolicyRequest, SetUserRequest, User};
+use crate::v1::{
+    ExportUsersRequest, ExportedUser, ImportUsersRequest, ListUsersRequest, RemoveUserRequest, SetPolicyRequest,
+    SetUserRequest, User,
+};
 
 /// `AccessService` of access.proto, which describes the calls.
 #[derive(Clone)]
@@ -40,6 +43,20 @@ impl AccessCalls {
             client.set_policy(request).await
         });
         set.await.map(drop)
+    }
+
+    pub async fn export_users(&self) -> Result<Vec<ExportedUser>, ClusterError> {
+        let exported = self.call(ExportUsersRequest {}, |mut client, request| async move {
+            client.export_users(request).await
+        });
+        Ok(exported.await?.users)
+    }
+
+    pub async fn import_users(&self, users: Vec<ExportedUser>) -> Result<(), ClusterError> {
+        let imported = self.call(ImportUsersRequest { users }, |mut client, request| async move {
+            client.import_users(request).await
+        });
+        imported.await.map(drop)
     }
 
     async fn call<R: Clone, T, Fut: Future<Output = Result<Response<T>, Status>>>(

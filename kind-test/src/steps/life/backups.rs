@@ -1,6 +1,6 @@
 //! Backups continue while the spec is wrong, and a repeated recovery does not bring back old data.
 
-use anyhow::{Context, Result};
+use anyhow::{Context, Result, ensure};
 use serde_json::json;
 
 use super::{LIMIT, apply, create, delete_with_disks, expect_stall, finish, wait_until_ready, write_and_verify};
@@ -68,6 +68,27 @@ pub async fn second_recovery(trial: &mut Trial) -> Result<()> {
     create(trial, recovery_of(&second)).await?;
     write_and_verify(trial).await?;
     delete_volume_claim(&trial.kube, trial.installation.namespace, &resource.name).await
+}
+
+pub async fn with_users(trial: &mut Trial) -> Result<()> {
+    let (kubectl, name) = (Kubectl::find(trial).await?, trial.installation.cluster);
+    let store = backup::make_volume(trial, name).await?;
+    create(trial, json!({"access": {}})).await?;
+    kubectl
+        .run(&format!("exec {name}-0 -- /kotoba user set etl --role reader"))
+        .await?;
+    let spec = json!({"cluster": name, "store": store, "withUsers": true});
+    let saved = backup::apply(trial, "KotobaBackup", name, spec).await?;
+    saved.wait_for("Complete", "True", LIMIT).await?;
+    saved.delete(LIMIT).await?;
+    delete_with_disks(trial).await?;
+
+    let recovery = json!({"store": store, "withUsers": true});
+    create(trial, json!({"access": {}, "bootstrap": {"recovery": recovery}})).await?;
+    let users = kubectl.run(&format!("exec {name}-0 -- /kotoba user list")).await?;
+    ensure!(users.contains("etl"), "the user is not restored: {users}");
+    super::logins::log_in_as_admin(trial).await?;
+    delete_volume_claim(&trial.kube, trial.installation.namespace, name).await
 }
 
 /// Returns the id of the cluster that was lost.

@@ -32,6 +32,9 @@ pub struct CreateArgs {
     /// Read the backup back after writing it, and verify its checksums
     #[arg(long)]
     pub verify: bool,
+    /// Include the users, their roles and the hashes of their passwords; this needs the role admin
+    #[arg(long)]
+    pub with_users: bool,
     #[command(flatten)]
     pub keep: KeepArgs,
     /// Read at this fixed rate in MiB per second, instead of slowing down for clients [default: as fast as they bear]
@@ -94,7 +97,7 @@ pub struct DrillArgs {
     pub dir: Option<PathBuf>,
 }
 
-/// Delete old backups, counting each cluster separately; a cluster's newest backup is verified first and is always kept
+/// Delete old backups, counting each cluster and tag separately; the newest whole backup is verified first and is always kept
 #[derive(Debug, Args)]
 #[command(after_help = "Examples:
   kotoba backup prune backups/ --keep 14 --dry-run
@@ -107,7 +110,7 @@ pub struct PruneArgs {
     /// Delete only backups of the cluster with this id
     #[arg(long, value_name = "ID")]
     pub of_cluster: Option<String>,
-    /// Count and delete only backups with this tag [default: all count together]
+    /// Count and delete only backups with this tag [default: each tag is counted separately]
     #[arg(long, value_name = "TEXT")]
     pub tag: Option<String>,
     /// Only show what would be deleted
@@ -129,6 +132,9 @@ pub struct RestoreArgs {
     pub store: StoreArgs,
     #[command(flatten)]
     pub choice: ChoiceArgs,
+    /// Also restore the users of the backup, except those that exist; this needs the role admin
+    #[arg(long)]
+    pub with_users: bool,
 }
 
 #[derive(Debug, Args)]

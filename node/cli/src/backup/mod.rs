@@ -56,15 +56,20 @@ pub(super) async fn run(
             if backups.is_empty() {
                 shown.remark(&format!("{} has no backup", args.store.store));
             }
+            for backup in &backups {
+                remarks(backup)
+                    .iter()
+                    .for_each(|remark| shown.remark(&format!("{}: {remark}", backup.id)));
+            }
             backups.iter().map(record).collect()
         }
         BackupCommand::Verify(args) => {
             let verified = async {
                 let store = open(&args.store, client, false, &shown).await?;
-                let chosen = backup::choose(&store, &args.choice.to_choice()).await?;
-                backup::verify(&store, &chosen, &shown).await?;
+                let chosen = backup::choose(&store, &args.choice.to_choice(), &shown).await?;
+                let verified = backup::verify(&store, &chosen, &shown).await?;
                 shown.remark("every checksum and the digest are right");
-                Ok(chosen)
+                Ok(record(&verified))
             };
             vec![reported(&args.store, verified).await?]
         }
@@ -99,15 +104,22 @@ pub(super) async fn run_restore(
             open(&args.store, client, false, &shown).await?,
             connect(client, &args.store).await?,
         );
-        let restored = backup::restore(&cluster, &store, &args.choice.to_choice(), &shown).await;
-        restored.map_err(resumable)
+        let restored = backup::restore(&cluster, &store, &args.choice.to_choice(), args.with_users, &shown)
+            .await
+            .map_err(resumable)?;
+        if restored.manifest(&store)?.users.is_some() && !args.with_users {
+            shown.remark(
+                "the users of the backup were not restored; run the command again with --with-users to add them",
+            );
+        }
+        Ok(record(&restored))
     };
     let record = reported(&args.store, restored).await?;
     drop(shown);
     Ok(output.record(record)?)
 }
 
-async fn create(args: &CreateArgs, client: &ClientArgs, host: &dyn Host, shown: &Shown) -> Result<Listed, CliError> {
+async fn create(args: &CreateArgs, client: &ClientArgs, host: &dyn Host, shown: &Shown) -> Result<Record, CliError> {
     if client.as_of.is_some() {
         return Err(CliError::Usage(
             "a backup always contains the current graph: leave out --as-of".to_owned(),
@@ -118,6 +130,7 @@ async fn create(args: &CreateArgs, client: &ClientArgs, host: &dyn Host, shown: 
         bytes_per_s: args.mib_per_s.map(|rate| u64::from(rate) << 20),
         tag: args.tag.clone(),
         anew: args.anew,
+        with_users: args.with_users,
     };
     let (store, made) = if args.from_disk.is_empty() {
         let (cluster, store) = (
@@ -146,22 +159,29 @@ async fn create(args: &CreateArgs, client: &ClientArgs, host: &dyn Host, shown: 
             tag: Some(&args.tag),
             verified: args.verify.then_some(&made.id),
         };
-        let deleted = backup::prune(&store, series, retention, shown).await;
-        let failed = |error| {
-            CliError::Refused(format!(
-                "the backup {} was created, but older backups could not be deleted: {error}",
-                made.id
-            ))
-        };
-        shown.remark(&deleted_text(deleted.map_err(failed)?.len(), retention));
+        match backup::prune(&store, series, retention, shown).await {
+            Ok(deleted) => shown.remark(&deleted_text(deleted.len(), retention)),
+            Err(error) => {
+                let warning = format!(
+                    "the backup {} was created, but older backups could not be deleted: {error}",
+                    made.id
+                );
+                if args.store.report.is_none() || matches!(error, Error::Damaged { .. }) {
+                    return Err(CliError::Refused(warning));
+                }
+                // Kubernetes would repeat a job that fails, and each attempt would make another backup.
+                shown.remark(&warning);
+                return Ok(record(&made).json_only("warning", warning));
+            }
+        }
     }
-    Ok(made)
+    Ok(record(&made))
 }
 
 /// A backup whose constraints cannot be built does not pass.
-async fn drill(args: &DrillArgs, client: &ClientArgs, host: &dyn Host, shown: &Shown) -> Result<Listed, CliError> {
+async fn drill(args: &DrillArgs, client: &ClientArgs, host: &dyn Host, shown: &Shown) -> Result<Record, CliError> {
     let store = open(&args.store, client, false, shown).await?;
-    let chosen = backup::choose(&store, &args.choice.to_choice()).await?;
+    let chosen = backup::choose(&store, &args.choice.to_choice(), shown).await?;
     let choice = Choice {
         backup: Some(chosen.manifest(&store)?.head.id.clone()),
         ..args.choice.to_choice()
@@ -176,7 +196,7 @@ async fn drill(args: &DrillArgs, client: &ClientArgs, host: &dyn Host, shown: &S
         .await
         .map_err(CliError::Refused)?;
     let restored = async {
-        backup::restore(&cluster, &store, &choice, shown).await?;
+        backup::restore(&cluster, &store, &choice, false, shown).await?;
         Ok::<_, Error>(
             cluster
                 .get_status()
@@ -191,7 +211,7 @@ async fn drill(args: &DrillArgs, client: &ClientArgs, host: &dyn Host, shown: &S
     match restored?.as_slice() {
         [] => {
             shown.remark("the scratch cluster had the same digest, built the indexes and opened");
-            Ok(chosen)
+            Ok(record(&chosen))
         }
         broken => Err(CliError::Refused(format!(
             "the backup {} can be restored, but its data violates constraints: {}",
@@ -211,7 +231,11 @@ async fn connect(client: &ClientArgs, args: &StoreArgs) -> Result<KotobaCluster,
 
 async fn open(args: &StoreArgs, client: &ClientArgs, may_create: bool, shown: &Shown) -> Result<Store, Error> {
     let options = StoreOptions {
-        endpoint: args.endpoint.clone().filter(|endpoint| !endpoint.is_empty()),
+        endpoint: args
+            .endpoint
+            .as_ref()
+            .map(|endpoint| endpoint.trim().to_owned())
+            .filter(|endpoint| !endpoint.is_empty()),
         ca_file: args.store_ca.clone(),
         patience: client.deadline(),
         may_create,
@@ -242,7 +266,7 @@ fn resumable(error: Error) -> CliError {
 }
 
 /// Times the work, and writes its result or its error where --report says. A signal ends it in order, with its scratch folder.
-async fn reported(args: &StoreArgs, work: impl Future<Output = Result<Listed, CliError>>) -> Result<Record, CliError> {
+async fn reported(args: &StoreArgs, work: impl Future<Output = Result<Record, CliError>>) -> Result<Record, CliError> {
     let (began, mut terminated) = (Instant::now(), signal(SignalKind::terminate())?);
     let stopped = || Err(CliError::Refused("stopped by a signal".to_owned()));
     let done = tokio::select! {
@@ -251,7 +275,7 @@ async fn reported(args: &StoreArgs, work: impl Future<Output = Result<Listed, Cl
         _ = terminated.recv() => stopped(),
     };
     let seconds = (began.elapsed().as_secs_f64() * 100.0).round() / 100.0;
-    let done = done.map(|backup| record(&backup).field("seconds", seconds));
+    let done = done.map(|record| record.field("seconds", seconds));
     if let Some(file) = &args.report {
         let text = done
             .as_ref()
@@ -268,8 +292,11 @@ async fn reported(args: &StoreArgs, work: impl Future<Output = Result<Listed, Cl
 
 fn record(backup: &Listed) -> Record {
     let (state, head, manifest): (_, _, Option<&Manifest>) = match &backup.state {
+        State::Complete(manifest) if backup.is_partial() => ("partial", Some(&manifest.head), Some(manifest)),
         State::Complete(manifest) => ("complete", Some(&manifest.head), Some(manifest)),
         State::Unfinished(head) => ("unfinished", head.as_ref(), None),
+        State::Broken(manifest, _) => ("damaged", Some(&manifest.head), Some(manifest)),
+        State::Unreadable(_) => ("unreadable", None, None),
         State::Damaged => ("damaged", None, None),
         State::OfLaterRelease => ("of a later release", None, None),
     };
@@ -294,9 +321,23 @@ fn record(backup: &Listed) -> Record {
     record
         .json_only("time", head.map(|head| head.time().to_string()))
         .json_only("tag", head.map(|head| head.tag.as_str()))
+        .json_only("remarks", remarks(backup).to_vec())
+        .json_only(
+            "users",
+            manifest.and_then(|manifest| manifest.users.as_ref()).map(Vec::len),
+        )
         .json_only("snapshot", head.map(|head| head.snapshot))
         .json_only("uncompressed_bytes", totals.map(|totals| totals.bytes))
         .json_only("digest", totals.map(|totals| String::from(totals.digest)))
+}
+
+/// Returns what may be missing from a backup, or what is wrong with it.
+fn remarks(backup: &Listed) -> &[String] {
+    match &backup.state {
+        State::Complete(manifest) => &manifest.remarks,
+        State::Broken(_, what) | State::Unreadable(what) => std::slice::from_ref(what),
+        State::Unfinished(_) | State::Damaged | State::OfLaterRelease => &[],
+    }
 }
 
 fn deleted_text(count: usize, retention: Retention) -> String {

@@ -10,6 +10,7 @@ mod error;
 mod existing;
 mod field;
 mod files;
+pub mod fuzz;
 mod header;
 mod ids;
 mod input;

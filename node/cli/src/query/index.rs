@@ -45,7 +45,7 @@ pub async fn run(command: IndexCommand, client: &ClientArgs, output: &mut Output
     match command {
         IndexCommand::List => {
             let records = client.connect()?.run(LIST, Default::default()).await?;
-            print(records, false, output, |_| ()).await
+            print(records, None, output, |_| ()).await
         }
         IndexCommand::Check => check(&patient, output).await,
         IndexCommand::Repair { names } => {
@@ -65,7 +65,7 @@ async fn check(client: &ClientArgs, output: &mut Output<impl Write>) -> Result<(
             wrong.push(cell::text(name));
         }
     };
-    print(records, false, output, look).await?;
+    print(records, None, output, look).await?;
     match wrong.is_empty() {
         true => Ok(()),
         false => Err(CliError::Refused(format!(

@@ -1,6 +1,7 @@
 //! `kotoba query`: Cypher from an argument, a file or standard input.
 
 pub mod cell;
+pub mod formulas;
 pub mod index;
 pub mod script;
 
@@ -12,6 +13,7 @@ use kotoba_proto::cluster::Records;
 use kotoba_proto::terminal::{printable_json, printable_lines};
 use kotoba_proto::v1::{Cell, Summary};
 
+use self::formulas::Formulas;
 use crate::output::{Format, Output, ROWS_PER_TABLE, note};
 use crate::property::{PROPERTY_HELP, PropertyArg, properties};
 use crate::table::Table;
@@ -36,9 +38,14 @@ pub struct QueryArgs {
     /// Print the result as CSV, with the column names in the first line
     #[arg(long)]
     csv: bool,
+    #[command(flatten)]
+    formulas: Formulas,
 }
 
 pub(super) async fn run(args: QueryArgs, client: &ClientArgs, output: &mut Output<impl Write>) -> Result<(), CliError> {
+    if args.formulas.are_escaped && !args.csv {
+        return Err(CliError::Usage("--escape-formulas needs --csv".to_owned()));
+    }
     let text = match (args.text, &args.file) {
         (Some(text), _) => text,
         (None, file) => {
@@ -60,7 +67,7 @@ pub(super) async fn run(args: QueryArgs, client: &ClientArgs, output: &mut Outpu
         let ran = async {
             print(
                 cluster.run(*statement, parameters.clone()).await?,
-                args.csv,
+                args.csv.then_some(args.formulas),
                 output,
                 |_| (),
             )
@@ -79,19 +86,26 @@ pub(super) async fn run(args: QueryArgs, client: &ClientArgs, output: &mut Outpu
 
 async fn print(
     mut records: Records,
-    is_csv: bool,
+    csv: Option<Formulas>,
     output: &mut Output<impl Write>,
     mut look: impl FnMut(&[Cell]),
 ) -> Result<(), CliError> {
+    let (is_csv, formulas) = (csv.is_some(), csv.unwrap_or_default());
     let columns = records.columns().to_vec();
     let mut table = Table::named(columns.clone());
     if is_csv && !columns.is_empty() {
-        output.text(&csv_line(columns.iter().cloned()))?;
+        output.text(&csv_line(
+            columns.iter().map(|name| formulas.text(name.clone())),
+            formulas,
+        ))?;
     }
     while let Some(row) = records.next().await? {
         look(&row);
         match output.format {
-            _ if is_csv => output.text(&csv_line(row.iter().map(cell::field)))?,
+            _ if is_csv => output.text(&csv_line(
+                row.iter().map(|own| formulas.field(own, cell::field(own))),
+                formulas,
+            ))?,
             Format::Json => {
                 let object = columns.iter().cloned().zip(row.iter().map(cell::json)).collect();
                 output.text(&(printable_json(&serde_json::Value::Object(object)) + "\n"))?;
@@ -117,8 +131,14 @@ async fn print(
 }
 
 /// A pipe or a file gets the data as they are.
-fn csv_line(fields: impl Iterator<Item = String>) -> String {
-    let mut writer = csv::Writer::from_writer(Vec::new());
+fn csv_line(fields: impl Iterator<Item = String>, formulas: Formulas) -> String {
+    // Some spreadsheets also divide fields at semicolons and tabs, after which a formula could begin.
+    let style = if formulas.are_escaped {
+        csv::QuoteStyle::NonNumeric
+    } else {
+        csv::QuoteStyle::Necessary
+    };
+    let mut writer = csv::WriterBuilder::new().quote_style(style).from_writer(Vec::new());
     writer.write_record(fields).expect("memory takes every byte");
     let line = String::from_utf8_lossy(&writer.into_inner().unwrap_or_default()).into_owned();
     match std::io::IsTerminal::is_terminal(&std::io::stdout()) {

@@ -15,6 +15,7 @@ use super::printer::Printer;
 use super::session::{Session, Transaction};
 use crate::output::{Output, note};
 use crate::query::cell::literal;
+use crate::query::formulas::Formulas;
 use crate::query::script::line_breaks;
 use crate::{CliError, text_file};
 
@@ -62,16 +63,18 @@ pub struct Shell<'a, W> {
     pub has_written: bool,
     output: &'a mut Output<W>,
     nesting: usize,
+    formulas: Formulas,
 }
 
 impl<'a, W: Write> Shell<'a, W> {
-    pub fn new(session: Session, parameters: Metadata, output: &'a mut Output<W>) -> Self {
+    pub fn new(session: Session, parameters: Metadata, formulas: Formulas, output: &'a mut Output<W>) -> Self {
         Shell {
             session,
             parameters,
             has_written: true,
             output,
             nesting: 0,
+            formulas,
         }
     }
 
@@ -108,7 +111,7 @@ impl<'a, W: Write> Shell<'a, W> {
     }
 
     async fn statement(&mut self, text: &str) -> Result<(), CliError> {
-        let mut printer = Printer::new(self.output);
+        let mut printer = Printer::new(self.output, self.formulas);
         let ran = self.session.run(text, &self.parameters, map([]), &mut printer).await;
         printer.finish(ran.as_ref().ok())?;
         self.has_written |= ran?.contains_key("stats");

@@ -19,6 +19,7 @@ use self::command::{Flow, Shell};
 use self::session::Session;
 use crate::output::Output;
 use crate::property::{PROPERTY_HELP, PropertyArg, properties};
+use crate::query::formulas::Formulas;
 use crate::query::script::line_breaks;
 use crate::{CliError, ClientArgs, text_file};
 
@@ -38,6 +39,8 @@ pub struct ShellArgs {
     /// Set the parameter $KEY, as KEY=VALUE or KEY:TYPE=VALUE; repeatable
     #[arg(short, long = "param", value_name = "KEY=VALUE", long_help = PROPERTY_HELP)]
     parameters: Vec<PropertyArg>,
+    #[command(flatten)]
+    formulas: Formulas,
 }
 
 pub(super) async fn run(args: ShellArgs, client: &ClientArgs, output: &mut Output<impl Write>) -> Result<(), CliError> {
@@ -53,7 +56,7 @@ pub(super) async fn run(args: ShellArgs, client: &ClientArgs, output: &mut Outpu
         false => client.credentials.clone(),
     };
     let session = Session::connect(addresses::find(&args.bolt, client).await?, credentials).await?;
-    let mut shell = Shell::new(session, parameters, output);
+    let mut shell = Shell::new(session, parameters, args.formulas, output);
     match is_interactive() {
         true => prompt::converse(&mut shell).await?,
         false => read_all(&mut shell).await?,

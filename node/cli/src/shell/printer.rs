@@ -13,22 +13,25 @@ use super::grid::Grid;
 use super::session::{Rows, field};
 use crate::output::{Format, Output, ROWS_PER_TABLE};
 use crate::query::cell;
+use crate::query::formulas::Formulas;
 
 pub struct Printer<'a, W> {
     output: &'a mut Output<W>,
     names: Vec<String>,
     grid: Option<Grid>,
     rows: usize,
+    formulas: Formulas,
     began: Instant,
 }
 
 impl<'a, W: Write> Printer<'a, W> {
-    pub fn new(output: &'a mut Output<W>) -> Self {
+    pub fn new(output: &'a mut Output<W>, formulas: Formulas) -> Self {
         Printer {
             output,
             names: Vec::new(),
             grid: None,
             rows: 0,
+            formulas,
             began: Instant::now(),
         }
     }
@@ -80,11 +83,12 @@ impl<'a, W: Write> Printer<'a, W> {
 impl<W: Write> Rows for Printer<'_, W> {
     fn columns(&mut self, names: Vec<String>) -> io::Result<()> {
         self.names.clone_from(&names);
+        let formulas = self.formulas;
         match self.output.format {
             _ if names.is_empty() => {}
             Format::Json => {}
             Format::Table if io::stdout().is_terminal() => self.grid = Some(Grid::new(&names, window_width())),
-            Format::Table => self.line(names.into_iter())?,
+            Format::Table => self.line(names.into_iter().map(|name| formulas.text(name)))?,
         }
         Ok(())
     }
@@ -92,6 +96,7 @@ impl<W: Write> Rows for Printer<'_, W> {
     fn row(&mut self, row: Vec<Cell>) -> io::Result<()> {
         let cells = row.iter().map(cell_message);
         self.rows += 1;
+        let formulas = self.formulas;
         match (&mut self.grid, self.output.format) {
             (Some(grid), _) => {
                 grid.push(cells.map(|own| cell::text(&own)));
@@ -100,7 +105,7 @@ impl<W: Write> Rows for Printer<'_, W> {
                 }
                 Ok(())
             }
-            (None, Format::Table) => self.line(cells.map(|own| cell::text(&own))),
+            (None, Format::Table) => self.line(cells.map(|own| formulas.field(&own, cell::text(&own)))),
             (None, Format::Json) => {
                 let object = self.names.iter().zip(cells.map(|own| cell::json(&own))).collect();
                 self.output.text(&(printable_json(&object) + "\n"))

@@ -21,6 +21,7 @@ fn boolean(expr: Expr) -> Result<Typed> {
 
 impl<'a> Binder<'a> {
     pub(super) fn expression(&mut self, expr: &'a tree::Expr) -> Result<Typed> {
+        self.size.add_expression(&expr.kind)?;
         if let Some(projected) = self.projected(expr)? {
             return Ok((Expr::Column(projected.column), projected.known));
         }

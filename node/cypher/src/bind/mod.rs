@@ -13,6 +13,7 @@ mod pattern;
 mod probe;
 mod projection;
 mod scope;
+mod size;
 mod update;
 
 use std::collections::BTreeMap;
@@ -23,6 +24,7 @@ use kotoba_graph::schema::Schema;
 
 use self::projection::Grouped;
 use self::scope::{Scope, Type, Variable};
+use self::size::PlanSize;
 use crate::command::SchemaCommand;
 use crate::datum::Kinds;
 use crate::description::MAX_OPERATORS;
@@ -37,7 +39,13 @@ const MAX_EFFORT: usize = 2_000_000;
 /// What a query returns.
 type Outputs<'a> = Vec<(&'a str, Variable)>;
 
-pub fn bind(statement: &Statement, procedures: &Procedures, schema: &Schema, labels: &Counts) -> Result<Plan> {
+pub fn bind(
+    statement: &Statement,
+    procedures: &Procedures,
+    schema: &Schema,
+    labels: &Counts,
+    max_bytes: usize,
+) -> Result<Plan> {
     let (mode, query) = match statement {
         Statement::Query(mode, query) => (*mode, query),
         Statement::Command(command) => return Ok(of_command(command)),
@@ -51,7 +59,7 @@ pub fn bind(statement: &Statement, procedures: &Procedures, schema: &Schema, lab
             });
         }
     };
-    let mut plan = of_query(query, mode, procedures, schema, labels)?;
+    let mut plan = of_query(query, mode, procedures, schema, labels, max_bytes)?;
     if mode != Mode::Run && plan.operator_count() > MAX_OPERATORS {
         return Err(Error::syntax(
             0,
@@ -82,10 +90,19 @@ fn of_command(command: &SchemaCommand) -> Plan {
         has_batches: false,
         is_check: false,
         weighs_labels: false,
+        bytes: 0,
+        expressions: 0,
     }
 }
 
-fn of_query(query: &Query, mode: Mode, procedures: &Procedures, schema: &Schema, labels: &Counts) -> Result<Plan> {
+fn of_query(
+    query: &Query,
+    mode: Mode,
+    procedures: &Procedures,
+    schema: &Schema,
+    labels: &Counts,
+    max_bytes: usize,
+) -> Result<Plan> {
     let mut binder = Binder {
         procedures,
         schema,
@@ -104,6 +121,7 @@ fn of_query(query: &Query, mode: Mode, procedures: &Procedures, schema: &Schema,
         updates: 0,
         reads: false,
         effort: 0,
+        size: PlanSize::within(max_bytes),
     };
     let (operators, outputs) = match (query.parts.len(), query.parts[0].as_slice()) {
         (
@@ -146,6 +164,8 @@ fn of_query(query: &Query, mode: Mode, procedures: &Procedures, schema: &Schema,
         has_batches: binder.batched_updates > 0,
         is_check: binder.is_check,
         weighs_labels: binder.weighs_labels,
+        bytes: binder.size.bytes + binder.effort * size_of::<Column>(),
+        expressions: binder.size.expressions,
     })
 }
 
@@ -172,6 +192,7 @@ struct Binder<'a> {
     is_check: bool,
     reads: bool,
     effort: usize,
+    size: PlanSize,
 }
 
 /// Where a query stands.
@@ -235,6 +256,7 @@ impl<'a> Binder<'a> {
                 Some(outputs) => outputs,
                 none => none.insert(returned.iter().map(fresh).collect()),
             };
+            self.size.add_columns(returned.len())?;
             let returned = BTreeMap::from_iter(returned);
             let copy =
                 |(name, output): &(&str, Variable)| Some((output.column, Expr::Column(returned.get(name)?.column)));
@@ -286,6 +308,7 @@ impl<'a> Binder<'a> {
         }
         let mut operators = Vec::new();
         for (position, Clause { kind, at }) in clauses.iter().enumerate() {
+            self.size.add_clause()?;
             let is_last = position + 1 == clauses.len();
             let misplaced = |message| Err(Error::syntax(at.0, "InvalidClauseComposition", message));
             let is_conclusive = match kind {

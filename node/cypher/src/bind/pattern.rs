@@ -101,6 +101,7 @@ impl<'a> Binder<'a> {
 
     /// The column of a variable that is there already, or a new one.
     pub(super) fn element(&mut self, element: &'a Element, wanted: Type) -> Result<Column> {
+        self.size.add_element(element)?;
         let Some(name) = &element.name else {
             return Ok(self.column());
         };

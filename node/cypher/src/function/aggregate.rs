@@ -62,6 +62,8 @@ pub struct Accumulator {
     count: i64,
     /// The sum, the least or the greatest so far; of a percentile its fraction.
     value: Datum,
+    /// The most that `value` has taken beside itself.
+    value_bytes: usize,
     /// Where all of them are needed in the end.
     values: Vec<Datum>,
     seen: BTreeSet<Ordered>,
@@ -91,6 +93,12 @@ impl Accumulator {
             Aggregation::Count => {}
             Aggregation::Sum | Aggregation::Average | Aggregation::Min | Aggregation::Max => {
                 self.value = self.combined(aggregation, value)?;
+                let growth = self
+                    .value
+                    .uncharged_bytes()
+                    .saturating_sub(size_of::<Datum>() + self.value_bytes);
+                self.value_bytes += growth;
+                bytes += growth;
             }
             _ => {
                 if self.count == 1 {

@@ -24,6 +24,7 @@ use crate::datum::Datum;
 use crate::error::Result;
 use crate::function::{Ambient, Regex};
 use crate::meter::{Charge, Meter};
+use crate::plan::Plan;
 
 /// Work between two pauses. A unit is one operation on small values, or on [`BYTES_PER_UNIT`] of large ones: about 100 ns.
 const FUEL: isize = 20_000;
@@ -34,6 +35,8 @@ const CACHE_PART: usize = 4;
 /// The part that the records of one batch may take.
 const BATCH_PART: usize = 8;
 pub const MAX_BATCH_ROWS: usize = 1_024;
+/// Each expression may make a value of about this size for each row of a batch, before an operator charges those values.
+const SMALL_VALUE_BYTES: usize = 512;
 /// New nodes go to the home slot while the transaction is smaller than this, and then anywhere: a partition takes a bounded write.
 const BYTES_AT_HOME: usize = 512 << 10;
 const MAX_SEQUENCES: u64 = 1_024;
@@ -64,6 +67,7 @@ pub struct Context {
     changes_charge: Mutex<Charge>,
     fuel: AtomicIsize,
     largest_record: AtomicUsize,
+    max_batch_rows: usize,
     home: Slot,
 }
 
@@ -93,8 +97,8 @@ impl Page {
 }
 
 impl Context {
-    pub fn new(parameters: Vec<Datum>, changes: Changes, environment: Environment) -> Result<Self> {
-        let meter = Meter::new(environment.memory_bytes);
+    pub fn new(plan: &Plan, parameters: Vec<Datum>, changes: Changes, environment: Environment) -> Result<Self> {
+        let meter = Meter::new(environment.memory_bytes, environment.pool);
         let mut changes_charge = meter.open();
         changes_charge.add(changes.bytes())?;
         Ok(Context {
@@ -122,6 +126,7 @@ impl Context {
             fuel: AtomicIsize::new(FUEL),
             largest_record: AtomicUsize::new(1),
             home: environment.home,
+            max_batch_rows: MAX_BATCH_ROWS.min(meter.limit() / SMALL_VALUE_BYTES / plan.expressions.max(1)),
             keeps_counts: environment.keeps_counts,
             user: environment.user,
             meter,
@@ -151,7 +156,7 @@ impl Context {
     /// How many rows an operator takes side by side: fewer where records are large, or many subqueries do the same.
     pub fn batch_rows(&self) -> usize {
         let by_memory = self.meter.limit() / BATCH_PART / self.largest_record.load(Relaxed);
-        (by_memory.min(MAX_BATCH_ROWS) / self.pipelines.load(Relaxed).max(1)).max(2)
+        (by_memory.min(self.max_batch_rows) / self.pipelines.load(Relaxed).max(1)).max(2)
     }
 
     pub fn largest_record(&self) -> usize {
@@ -164,7 +169,8 @@ impl Context {
             .fetch_max(records.map(Answer::bytes).max().unwrap_or(0), Relaxed);
         let bytes = lock(&self.reads).take(answers)?;
         self.fuel.fetch_sub((bytes / BYTES_PER_UNIT) as isize, Relaxed);
-        Ok(())
+        self.meter.set_cached(lock(&self.reads).cached_bytes());
+        self.meter.reserve(0)
     }
 
     async fn read(&self, read: Read) -> Promise {

@@ -24,7 +24,7 @@ mod virtual_graph;
 
 use std::collections::BTreeMap;
 use std::ops::Range;
-use std::sync::Arc;
+use std::sync::{Arc, Weak};
 use std::task::{self, Poll, Waker};
 
 use kotoba_graph::id::Slot;
@@ -41,6 +41,7 @@ use crate::changes::{Changes, Counters};
 use crate::datum::{Datum, Map};
 use crate::description::Description;
 use crate::error::{ErrorKind, Result, quoted};
+use crate::meter::{MemoryPool, Meter};
 use crate::plan::{Column, Plan};
 use crate::syntax::tree::Mode;
 
@@ -61,6 +62,8 @@ pub struct Environment {
     pub seed: u64,
     /// Its values, the rows that it holds, and the changes of its transaction may take so much.
     pub memory_bytes: usize,
+    /// The statement reserves its memory here as it grows.
+    pub pool: Option<Weak<dyn MemoryPool>>,
     /// Where the first nodes go that the transaction creates; a small one then commits in one partition.
     pub home: Slot,
     /// Whether all members answer [`Read::Count`].
@@ -107,8 +110,13 @@ impl Run {
         environment: Environment,
     ) -> Result<Self> {
         plan.check(parameters)?;
-        let used = plan.parameters.iter().map(|name| parameter(name, &parameters[name]));
-        let mut context = Context::new(used.collect::<Result<_>>()?, changes, environment)?;
+        // The request has paid for its parameters. Without a charge of their own, they would count for every row that holds them.
+        let request = Meter::new(usize::MAX, None);
+        let used = plan
+            .parameters
+            .iter()
+            .map(|name| parameter(name, &parameters[name])?.charged(&request));
+        let mut context = Context::new(&plan, used.collect::<Result<_>>()?, changes, environment)?;
         context.profile = (plan.mode == Mode::Profile).then(|| Profile::of(&plan));
         let context = Arc::new(context);
         let work: Boxed<_> = match plan.mode {
@@ -142,6 +150,17 @@ impl Run {
 
     pub fn answer(&mut self, answers: Vec<Answer>) -> Result<()> {
         self.context.take_answers(answers)
+    }
+
+    /// Returns the bytes that the statement holds. It asks its pool again before it takes more.
+    pub fn trim_memory(&mut self) -> usize {
+        self.context.meter.trim()
+    }
+
+    /// Frees the cached answers to reads. The statement reads them again if it needs them.
+    pub fn clear_cache(&mut self) {
+        lock(&self.context.reads).clear_cache();
+        self.context.meter.set_cached(0);
     }
 
     pub fn grant(&mut self, sequences: Range<u64>) {

@@ -10,7 +10,7 @@ use super::context::{Context, lock};
 use super::join::{join, until};
 use super::pipeline::Pipeline;
 use super::{Row, update};
-use crate::cell::{Cell, EdgeCell, NodeCell, PathCell};
+use crate::cell::{Cell, EdgeCell, NodeCell, PathCell, properties_memory};
 use crate::changes::Entity;
 use crate::datum::Datum;
 use crate::description::RESULT;
@@ -21,6 +21,8 @@ use crate::plan::{Column, Plan};
 const PART_BYTES: usize = 1 << 20;
 /// A node or an edge in a result, beside its record.
 const ENTITY_BYTES: usize = 128;
+/// The cells of a row and their encoding for the client take up to this many times the size of the row.
+const COPIES_OF_A_ROW: usize = 4;
 
 pub async fn produce(context: Arc<Context>, plan: Arc<Plan>) -> Result<()> {
     let mut pipeline = Pipeline::new(&context, &plan.operators, Row::default());
@@ -37,6 +39,7 @@ pub async fn produce(context: Arc<Context>, plan: Arc<Plan>) -> Result<()> {
                 .iter()
                 .map(|row| records.cells(&plan.outputs, row))
                 .collect::<Result<_>>()?;
+            drop(records);
             *lock(&context.output) = Some(cells);
             until(|| lock(&context.output).is_none().then_some(())).await;
             rest = &rest[count..];
@@ -82,6 +85,8 @@ struct Records<'a> {
     edges: BTreeMap<EntityId, (Arc<EdgeCell>, usize)>,
     /// Of the row that is being made: an entity counts as often as it is sent.
     row_bytes: usize,
+    /// The memory of the entities and the rows that were made so far.
+    part_bytes: usize,
 }
 
 impl<'a> Records<'a> {
@@ -91,6 +96,7 @@ impl<'a> Records<'a> {
             nodes: BTreeMap::new(),
             edges: BTreeMap::new(),
             row_bytes: 0,
+            part_bytes: 0,
         };
         let (mut rest, mut bytes) = (entities.as_slice(), 0);
         while let Some(batch) = rest
@@ -114,6 +120,7 @@ impl<'a> Records<'a> {
         let (id, cid) = (entity.id(), record.as_ref().map(|record| record.cid));
         let entries = record.iter().flat_map(|record| record.properties.iter());
         let properties: Properties = entries.map(|(key, value)| ((*key).to_owned(), value.into())).collect();
+        self.reserve(ENTITY_BYTES + properties_memory(&properties))?;
         match entity {
             Entity::Node(_) => {
                 let labels = record
@@ -159,9 +166,21 @@ impl<'a> Records<'a> {
                 Err(meter.exceeded())
             }
         };
-        fits(self.row_bytes)?;
+        let values_bytes = self.row_bytes;
+        fits(values_bytes)?;
+        self.reserve(COPIES_OF_A_ROW * values_bytes)?;
         let cells = outputs.iter().map(|column| self.cell(row.get(*column))).collect();
-        fits(self.row_bytes).map(|()| cells)
+        fits(self.row_bytes)?;
+        // The cells of a row share an entity that occurs many times, but their encoding does not.
+        self.context
+            .meter
+            .reserve(self.part_bytes + 2 * (self.row_bytes - values_bytes))?;
+        Ok(cells)
+    }
+
+    fn reserve(&mut self, bytes: usize) -> Result<()> {
+        self.part_bytes += bytes;
+        self.context.meter.reserve(self.part_bytes)
     }
 
     fn cell(&mut self, value: &Datum) -> Cell {

@@ -20,6 +20,7 @@ pub struct Reads {
     recent: BTreeMap<Read, Promise>,
     older: BTreeMap<Read, Promise>,
     recent_bytes: usize,
+    older_bytes: usize,
     generation_bytes: usize,
     queued: Vec<(Read, Promise)>,
     handed_out: Vec<(Read, Promise)>,
@@ -31,10 +32,22 @@ impl Reads {
             recent: BTreeMap::new(),
             older: BTreeMap::new(),
             recent_bytes: 0,
+            older_bytes: 0,
             generation_bytes: cache_bytes / 2,
             queued: Vec::new(),
             handed_out: Vec::new(),
         }
+    }
+
+    pub fn cached_bytes(&self) -> usize {
+        self.recent_bytes + self.older_bytes
+    }
+
+    pub fn clear_cache(&mut self) {
+        self.recent.clear();
+        self.older.clear();
+        self.recent_bytes = 0;
+        self.older_bytes = 0;
     }
 
     pub fn has(&self, read: &Read) -> bool {
@@ -77,6 +90,7 @@ impl Reads {
             promise.get_or_init(|| answer);
         }
         if self.recent_bytes + bytes > self.generation_bytes {
+            self.older_bytes = self.recent_bytes + bytes;
             (self.older, self.recent_bytes) = (mem::take(&mut self.recent), 0);
         } else {
             self.recent_bytes += bytes;

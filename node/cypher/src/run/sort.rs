@@ -29,6 +29,10 @@ struct Keyed {
 }
 
 impl Keyed {
+    fn key_size(&self) -> usize {
+        self.key.iter().map(Datum::size).sum()
+    }
+
     fn bytes(&self) -> usize {
         size_of::<Keyed>() + self.row.bytes() + size_of_val(self.key.as_slice())
     }
@@ -69,22 +73,44 @@ impl<'a> Sorter<'a> {
 
     async fn sort(&mut self) {
         self.context.work(self.held.len() * UNITS_OF_A_ROW).await;
-        self.held.sort_by(|one, other| {
-            let mut orderings = one
-                .key
-                .iter()
-                .zip(&other.key)
-                .zip(self.keys)
-                .map(|((one, other), (_, descends))| {
-                    if *descends {
-                        other.ordered(one)
-                    } else {
-                        one.ordered(other)
-                    }
-                });
-            orderings.find(|ordering| ordering.is_ne()).unwrap_or(Ordering::Equal)
-        });
+        let keys = self.keys;
+        if self.held.iter().map(Keyed::key_size).sum::<usize>() <= self.context.meter.limit() {
+            return self.held.sort_by(|one, other| compare(keys, one, other));
+        }
+        // Rows that share large keys take little memory, but comparing them takes long. This merge sort can pause.
+        let mut runs = Vec::from_iter(self.held.drain(..).map(|keyed| vec![keyed]));
+        while runs.len() > 1 {
+            let mut unmerged = mem::take(&mut runs).into_iter();
+            while let Some(left) = unmerged.next() {
+                runs.push(self.merge(left, unmerged.next().unwrap_or_default()).await);
+            }
+        }
+        self.held = runs.pop().unwrap_or_default();
     }
+
+    async fn merge(&self, left: Vec<Keyed>, right: Vec<Keyed>) -> Vec<Keyed> {
+        let mut merged = Vec::with_capacity(left.len() + right.len());
+        let (mut left, mut right) = (left.into_iter().peekable(), right.into_iter().peekable());
+        while let (Some(one), Some(other)) = (left.peek(), right.peek()) {
+            self.context.work_on(one.key_size().min(other.key_size())).await;
+            let is_left_first = compare(self.keys, one, other).is_le();
+            merged.extend(if is_left_first { left.next() } else { right.next() });
+        }
+        merged.extend(left.chain(right));
+        merged
+    }
+}
+
+fn compare(keys: &[(Expr, bool)], one: &Keyed, other: &Keyed) -> Ordering {
+    let pairs = one.key.iter().zip(&other.key).zip(keys);
+    let mut orderings = pairs.map(|((one, other), (_, descends))| {
+        if *descends {
+            other.ordered(one)
+        } else {
+            one.ordered(other)
+        }
+    });
+    orderings.find(|ordering| ordering.is_ne()).unwrap_or(Ordering::Equal)
 }
 
 /// A key is mostly a column of its row, and is counted twice then.

@@ -125,6 +125,7 @@ impl Memory {
             transaction_began: 1_700_000_000_000_000_000,
             seed: self.next_sequence,
             memory_bytes: self.memory_bytes,
+            pool: None,
             home: Slot::new(self.transactions).unwrap(),
             keeps_counts: self.keeps_counts,
             user: None,

@@ -228,6 +228,33 @@ impl State {
     }
 }
 
+impl Grant {
+    pub fn amount(&self) -> usize {
+        self.amount
+    }
+
+    /// Changes the amount without waiting. Growth fails if all grants together would exceed `ceiling`.
+    pub fn try_resize(&mut self, amount: usize, ceiling: usize) -> bool {
+        if amount == self.amount {
+            return true;
+        }
+        let mut state = self.budget.state();
+        if amount > self.amount && state.usage.used - self.amount + amount > ceiling {
+            return false;
+        }
+        state.hold(self.client, amount);
+        state.release(self.client, self.amount);
+        self.amount = amount;
+        state.admit(self.budget.terms.capacity);
+        true
+    }
+
+    /// Changes the amount to that of memory which is in use already, whether it fits or not.
+    pub fn resize(&mut self, amount: usize) {
+        self.try_resize(amount, usize::MAX);
+    }
+}
+
 impl Drop for Grant {
     fn drop(&mut self) {
         let mut state = self.budget.state();

@@ -21,9 +21,20 @@ pub const COPIES: usize = 8;
 const MAX_THREADS: usize = 64;
 /// Most of them wait for another member at any moment.
 const SHORT_QUERIES_PER_PROCESSOR: usize = 32;
+const MAX_OPEN_TRANSACTIONS: usize = 1_000;
 const MAX_QUEUED: usize = 256;
 /// All that one connection can ask at once.
 const MAX_QUEUED_SHORT: usize = 2_048;
+
+/// A request would take more memory than this member can ever give to one.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
+#[error(
+    "the request has too many values, which would take {needed_mib} MiB of memory where this member allows {max_mib} MiB: split it, or raise memory_mib"
+)]
+pub struct TooLarge {
+    needed_mib: usize,
+    max_mib: usize,
+}
 
 /// The budgets of one member.
 pub struct Admission {
@@ -37,6 +48,10 @@ pub struct Admission {
     pub short_queries: Arc<Budget>,
     /// Long queries take turns on half of the processors, a step at a time; that also bounds what they ask of other members.
     pub(crate) steps: Semaphore,
+    /// The number of explicit transactions that are open.
+    pub transactions: Arc<Budget>,
+    /// The most memory that one request may take. It is above the capacity of `requests`, where such a request runs alone.
+    max_request_bytes: usize,
 }
 
 impl Admission {
@@ -79,7 +94,20 @@ impl Admission {
                 "queries: run fewer at once, or spread them over the members",
             ),
             steps: Semaphore::new(processors.div_ceil(2)),
+            transactions: budget("transactions", MAX_OPEN_TRANSACTIONS, 0, "open transactions"),
+            max_request_bytes: memory_bytes / 8 * 3,
         }
+    }
+
+    /// Refuses a request whose decoded form would be too large for this member.
+    pub fn check_footprint(&self, bytes: usize) -> Result<(), TooLarge> {
+        if bytes <= self.max_request_bytes {
+            return Ok(());
+        }
+        Err(TooLarge {
+            needed_mib: bytes.div_ceil(1 << 20),
+            max_mib: self.max_request_bytes >> 20,
+        })
     }
 
     pub fn budgets(&self) -> [&Budget; 4] {
@@ -90,7 +118,17 @@ impl Admission {
 impl Budget {
     /// As [`Budget::take`], for work that is to run [`on_own_thread`].
     pub async fn take_with_thread(self: &Arc<Self>, client: ClientId, amount: usize) -> Result<Grant, Busy> {
-        self.take(client, amount.max(self.terms.capacity / MAX_THREADS)).await
+        // The largest work leaves a quarter to others, or a single paused statement would keep it waiting.
+        self.take(
+            client,
+            amount.clamp(self.share_of_a_thread(), self.terms.capacity / 4 * 3),
+        )
+        .await
+    }
+
+    /// Returns the least amount that work on a thread takes.
+    pub fn share_of_a_thread(&self) -> usize {
+        self.terms.capacity / MAX_THREADS
     }
 }
 

@@ -6,6 +6,7 @@
 mod command;
 mod execution;
 mod failure;
+mod memory;
 mod read_set;
 mod session;
 mod statements;
@@ -15,12 +16,14 @@ use std::collections::BTreeMap;
 use std::time::Duration;
 
 pub use failure::{Failure, code};
-use kotoba_cypher::{Cell, Counters, Description};
+use futures::future::BoxFuture;
+use kotoba_cypher::{Cell, Counters, Description, User};
 use kotoba_graph::value::Value;
 use kotoba_state::ids::Timestamp;
 pub use session::Session;
 pub(crate) use statements::Statements;
 
+use crate::admission::Grant;
 use crate::{Level, Reading};
 
 /// A text with its parameters.
@@ -29,6 +32,18 @@ pub struct Statement {
     pub parameters: BTreeMap<String, Value>,
     /// Of the request that it came in.
     pub bytes: usize,
+}
+
+/// The rights of the client that runs a statement. They may change while the statement or its transaction is open.
+pub trait Rights: Send + Sync {
+    /// Returns none if the client has not logged in.
+    fn user(&self) -> Option<User>;
+
+    /// Is asked once, before a statement begins whose plan writes.
+    fn may_write(&self) -> Result<(), Failure>;
+
+    /// Is asked before rows are given and before a commit.
+    fn confirm(&self, writes: bool) -> BoxFuture<'_, Result<(), Failure>>;
 }
 
 /// What a client asks of a transaction.
@@ -62,6 +77,8 @@ pub struct Page {
     pub rows: Vec<Vec<Cell>>,
     /// With the last of them.
     pub summary: Option<Summary>,
+    /// The rows count against the member's memory until the page is dropped.
+    _grant: Option<Grant>,
 }
 
 #[derive(Clone, Debug)]

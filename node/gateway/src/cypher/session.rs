@@ -7,14 +7,14 @@ use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::Duration;
 
-use kotoba_cypher::{Cell, Effect, User};
+use kotoba_cypher::{Cell, Effect};
 use kotoba_state::ids::Timestamp;
 use rand::Rng;
-use tokio::sync::OwnedSemaphorePermit;
 use tokio::time::{Instant, sleep};
 
 use super::execution::{Attempt, Lost, Prepared, Progress};
-use super::{Failure, Options, Page, Statement, Summary, code};
+use super::memory::NO_CLIENT;
+use super::{Failure, Options, Page, Rights, Statement, Summary, code};
 use crate::Gateway;
 use crate::admission::{ClientId, Grant, UNCOUNTED_BYTES};
 use crate::key_queue::at_front;
@@ -29,7 +29,11 @@ pub struct Session {
     gateway: Arc<Gateway>,
     client: ClientId,
     /// Between BEGIN and its end.
-    transaction: Option<OwnedSemaphorePermit>,
+    transaction: Option<Grant>,
+    /// The rights with which the last statement began.
+    rights: Option<Arc<dyn Rights>>,
+    /// A statement that writes has begun, and is not committed yet.
+    has_writes: bool,
     attempt: Option<Box<Attempt>>,
     options: Options,
     /// By the numbers of their statements. Only the last may be without its summary.
@@ -44,6 +48,8 @@ struct Held {
     rows: VecDeque<Vec<Cell>>,
     /// Of the rows that were added since there were none.
     bytes: usize,
+    /// The memory that those rows take.
+    memory: usize,
     has_had_rows: bool,
     grant: Option<Grant>,
     summary: Option<Summary>,
@@ -55,6 +61,8 @@ impl Session {
             gateway,
             client,
             transaction: None,
+            rights: None,
+            has_writes: false,
             attempt: None,
             options: Options::default(),
             results: BTreeMap::new(),
@@ -85,43 +93,43 @@ impl Session {
     pub fn reset(&mut self) {
         (self.transaction, self.attempt, self.statements) = (None, None, 0);
         self.results.clear();
+        self.rights = None;
+        self.has_writes = false;
     }
 
     pub fn begin(&mut self, options: Options) -> Result<(), Failure> {
         self.expect_idle()?;
-        let full = |_| {
+        let full = || {
             Failure::new(
                 code::TOO_MANY_TRANSACTIONS,
-                "this member has too many open transactions: commit or roll back some, or connect to another member",
+                "this member or this connection has too many open transactions: commit or roll back some, or connect to another member",
             )
         };
         self.transaction = Some(
             self.gateway
-                .statements
+                .admission
                 .transactions
-                .clone()
-                .try_acquire_owned()
-                .map_err(full)?,
+                .try_take(self.client, 1)
+                .ok_or_else(full)?,
         );
         self.attempt = Some(Attempt::new(self.gateway.clone(), self.client, options).explicit());
         Ok(())
     }
 
     /// Gives the number of the result, and the names of its columns. Nothing runs before its rows are asked for. The options are
-    /// those of a statement that is its own transaction. `may_write` is asked where the plan writes.
+    /// those of a statement that is its own transaction.
     pub async fn run(
         &mut self,
         statement: Statement,
         options: Options,
-        user: Option<User>,
-        may_write: impl FnOnce() -> Result<(), Failure>,
+        rights: Arc<dyn Rights>,
     ) -> Result<(u64, Vec<String>), Failure> {
         if let Some(reason) = self.gateway.closed_because() {
             return Err(Failure::new(code::UNAVAILABLE, reason));
         }
-        let plan = self.gateway.plan(self.client, &statement.text).await?;
+        let (plan, plan_grant) = self.gateway.plan(self.client, &statement.text).await?;
         if plan.writes {
-            may_write()?;
+            rights.may_write()?;
         }
         plan.check(&statement.parameters)?;
         if self.is_in_transaction() && plan.has_batches {
@@ -149,8 +157,12 @@ impl Session {
             plan,
             parameters,
             bytes,
-            user,
+            user: rights.user(),
+            _plan_grant: plan_grant,
+            lacked_memory: AtomicBool::new(false),
         });
+        self.has_writes |= statement.plan.writes;
+        self.rights = Some(rights);
         self.attempt.as_mut().ok_or_else(ended)?.start(statement.clone())?;
         self.statements += 1;
         self.results.insert(number, Held::of(statement));
@@ -161,11 +173,9 @@ impl Session {
     pub async fn pull(&mut self, result: Option<u64>, most: usize) -> Result<Page, Failure> {
         let number = result.unwrap_or(self.statements.wrapping_sub(1));
         let is_empty = |held: &Held| held.rows.is_empty() && held.summary.is_none();
+        self.confirm_rights().await?;
         while self.results.get(&number).is_some_and(is_empty) {
-            match !self.is_in_transaction() && !self.options.is_read_only {
-                true => self.write_and_commit().await?,
-                false => self.step(true).await?,
-            }
+            self.produce_rows().await?;
         }
         let held = self
             .results
@@ -173,14 +183,64 @@ impl Session {
             .ok_or_else(|| invalid("there is no such result"))?;
         let rows = held.rows.drain(..most.min(PAGE_ROWS).min(held.rows.len())).collect();
         if !held.rows.is_empty() {
-            return Ok(Page { rows, summary: None });
+            return Ok(Page {
+                rows,
+                summary: None,
+                _grant: None,
+            });
         }
         let summary = held.summary.take();
-        (held.bytes, held.grant) = (0, None);
+        let grant = held.grant.take();
+        (held.bytes, held.memory) = (0, 0);
         if summary.is_some() {
             self.results.remove(&number);
         }
-        Ok(Page { rows, summary })
+        Ok(Page {
+            rows,
+            summary,
+            _grant: grant,
+        })
+    }
+
+    /// A statement that lacked memory begins once more, if it is its own transaction and its client has seen nothing of it.
+    async fn produce_rows(&mut self) -> Result<(), Failure> {
+        let statement = self.last()?.statement.clone();
+        let lacked_memory = || statement.lacked_memory.load(Ordering::Relaxed);
+        let can_repeat =
+            !(self.is_in_transaction() || self.last()?.has_had_rows || statement.plan.has_batches || lacked_memory());
+        let began = Instant::now();
+        let produced = match !self.is_in_transaction() && !self.options.is_read_only {
+            true => self.write_and_commit().await,
+            false => self.step(true).await,
+        };
+        if produced.is_err() && can_repeat && lacked_memory() {
+            self.options.timeout = self
+                .options
+                .timeout
+                .map(|timeout| timeout.saturating_sub(began.elapsed()));
+            return self.restart(statement, self.options.timeout);
+        }
+        produced
+    }
+
+    fn restart(&mut self, statement: Arc<Prepared>, timeout: Option<Duration>) -> Result<(), Failure> {
+        *self.last()? = Held::of(statement.clone());
+        let attempt = Attempt::new(
+            self.gateway.clone(),
+            self.client,
+            Options {
+                timeout,
+                ..self.options
+            },
+        );
+        self.attempt.insert(attempt).start(statement)
+    }
+
+    async fn confirm_rights(&mut self) -> Result<(), Failure> {
+        match &self.rights {
+            Some(rights) => rights.confirm(self.has_writes).await,
+            None => Ok(()),
+        }
     }
 
     /// Statements whose results are open run to their end first.
@@ -206,8 +266,9 @@ impl Session {
         let (attempt, progress) = self.attempt.take().ok_or_else(ended)?.advance().await?;
         self.attempt = Some(attempt);
         let (counters, description) = match progress {
-            Progress::Rows(rows) if keeps_rows => return self.hold(rows).await,
-            Progress::Rows(_) | Progress::Batch => return Ok(()),
+            Progress::Rows(rows) if keeps_rows => return self.hold(rows),
+            Progress::Rows(_) => return Ok(()),
+            Progress::Batch => return self.confirm_rights().await,
             Progress::Done(counters, description) => (counters, description),
         };
         let bookmark = match !self.is_in_transaction() && self.options.is_read_only {
@@ -231,23 +292,28 @@ impl Session {
         self.results.values_mut().next_back().ok_or_else(ended)
     }
 
-    async fn hold(&mut self, rows: Vec<Vec<Cell>>) -> Result<(), Failure> {
-        let (gateway, client) = (self.gateway.clone(), self.client);
+    /// The statement had reserved the memory of these rows. It cannot reserve that of its next ones if the budget is full.
+    fn hold(&mut self, rows: Vec<Vec<Cell>>) -> Result<(), Failure> {
+        let gateway = self.gateway.clone();
         let (held, limit) = (self.last()?, gateway.query_limits.memory_bytes);
         let has_rows = !held.rows.is_empty();
         held.bytes += rows.iter().flatten().map(Cell::bytes).sum::<usize>();
+        held.memory += rows.iter().flatten().map(Cell::memory).sum::<usize>();
         held.has_had_rows |= !rows.is_empty();
         held.rows.extend(rows);
-        if has_rows && held.bytes > limit {
+        let max_memory = gateway.statements_bytes() / 2;
+        if has_rows && (held.bytes > limit || held.memory > max_memory) {
             let message = format!(
                 "more than {} MiB of rows would have to be buffered until a commit or during another statement: return fewer rows, or read them first",
-                limit >> 20
+                limit.min(max_memory) >> 20
             );
             return Err(Failure::new(code::TOO_LARGE, message));
         }
-        if held.bytes > UNCOUNTED_BYTES {
-            held.grant = None;
-            held.grant = Some(gateway.admission.buffers.take(client, held.bytes).await?);
+        if held.memory > UNCOUNTED_BYTES {
+            let budget = &gateway.admission.long_queries;
+            held.grant
+                .get_or_insert_with(|| budget.charge(NO_CLIENT, 0))
+                .resize(held.memory.min(gateway.statements_bytes()));
         }
         Ok(())
     }
@@ -266,9 +332,13 @@ impl Session {
 
     async fn commit_attempt(&mut self) -> Result<Timestamp, Lost> {
         let attempt = self.attempt.take().ok_or_else(ended)?;
+        if self.has_writes {
+            self.confirm_rights().await?;
+        }
         self.is_committing.store(true, Ordering::Relaxed);
         let committed = attempt.commit().await;
         self.is_committing.store(false, Ordering::Relaxed);
+        self.has_writes &= committed.is_err();
         committed
     }
 
@@ -315,17 +385,10 @@ impl Session {
                 sleep(jittered).await;
                 pause = (pause * 2).min(LAST_PAUSE);
             }
-            *self.last()? = Held::of(statement.clone());
-            let timeout = self.options.timeout.map(|_| deadline - Instant::now());
-            let attempt = Attempt::new(
-                gateway.clone(),
-                self.client,
-                Options {
-                    timeout,
-                    ..self.options
-                },
-            );
-            self.attempt.insert(attempt).start(statement.clone())?;
+            self.restart(
+                statement.clone(),
+                self.options.timeout.map(|_| deadline - Instant::now()),
+            )?;
         }
     }
 }
@@ -336,6 +399,7 @@ impl Held {
             statement,
             rows: VecDeque::new(),
             bytes: 0,
+            memory: 0,
             has_had_rows: false,
             grant: None,
             summary: None,

@@ -1,37 +1,40 @@
-//! What all sessions of a member share: the plans of recent texts, the procedures, and the number of open transactions.
+//! What all sessions of a member share: the plans of recent texts, and the procedures.
 
 use std::collections::HashMap;
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 
-use kotoba_cypher::{Plan, Procedures, compile_for};
+use kotoba_cypher::{Error, ErrorKind, MAX_PLAN_BYTES, Plan, Procedures, compile_within};
 use kotoba_graph::count::Counts;
 use kotoba_state::meta::LEVEL_OF_INDEXES;
-use tokio::sync::Semaphore;
 
 use super::Failure;
+use super::memory::NO_CLIENT;
 use super::statistics::Statistics;
 use crate::Gateway;
-use crate::admission::{ClientId, on_own_thread};
+use crate::admission::{ClientId, Grant, on_own_thread};
 
-const MAX_OPEN_TRANSACTIONS: usize = 1_000;
 /// A longer text has its data inside, and will not come again. It is compiled on a thread of its own.
 const SHORT_TEXT_BYTES: usize = 8 << 10;
-/// Of all cached texts together; their plans take some 30 times that.
-const CACHED_TEXT_BYTES: usize = 512 << 10;
+/// A short text whose plan is larger is treated like a long one.
+const SHORT_PLAN_BYTES: usize = 1 << 20;
+/// The memory of all cached plans together.
+const CACHE_BYTES: usize = 16 << 20;
+/// An entry of the cache takes this much beside its text and its operators.
+const ENTRY_BYTES: usize = 1 << 10;
 /// The tree and the plan of a text, for each of its bytes, and at most.
 const BYTES_PER_BYTE: usize = 100;
 const MAX_COMPILE_BYTES: usize = 64 << 20;
 
+#[derive(Default)]
 pub struct Statements {
     cache: Mutex<Cache>,
     statistics: Arc<Statistics>,
-    pub(super) transactions: Arc<Semaphore>,
 }
 
 #[derive(Default)]
 struct Cache {
     plans: HashMap<String, Arc<Plan>>,
-    text_bytes: usize,
+    bytes: usize,
     /// The plans use its indexes.
     schema_version: u64,
     /// And these sizes.
@@ -39,15 +42,8 @@ struct Cache {
     procedures: Arc<Procedures>,
 }
 
-impl Default for Statements {
-    fn default() -> Self {
-        Statements {
-            cache: Mutex::default(),
-            statistics: Arc::default(),
-            transactions: Arc::new(Semaphore::new(MAX_OPEN_TRANSACTIONS)),
-        }
-    }
-}
+/// A plan, with its memory if the cache does not hold it.
+type Planned = (Arc<Plan>, Option<Grant>);
 
 impl Gateway {
     /// Replaces the procedures that statements on this member can call.
@@ -62,53 +58,80 @@ impl Gateway {
         self.schemas.level() >= LEVEL_OF_INDEXES
     }
 
-    pub(super) async fn plan(&self, client: ClientId, text: &str) -> Result<Arc<Plan>, Failure> {
-        let plan = self.cached_or_compiled(client, text).await?;
+    pub(super) async fn plan(&self, client: ClientId, text: &str) -> Result<Planned, Failure> {
+        let (plan, grant) = self.cached_or_compiled(client, text).await?;
         if plan.weighs_labels && self.keeps_counts() {
             self.statements.statistics.renew_if_due(&self.coordinator);
         }
-        Ok(plan)
+        Ok((plan, grant))
     }
 
-    async fn cached_or_compiled(&self, client: ClientId, text: &str) -> Result<Arc<Plan>, Failure> {
+    async fn cached_or_compiled(&self, client: ClientId, text: &str) -> Result<Planned, Failure> {
         let (schema, labels) = (self.schemas.get()?.newest, self.statements.statistics.labels());
         let (cached, procedures) = {
             let mut cache = self.cache();
             if cache.schema_version < schema.version {
-                (cache.plans, cache.text_bytes, cache.schema_version) = (HashMap::new(), 0, schema.version);
+                (cache.plans, cache.bytes, cache.schema_version) = (HashMap::new(), 0, schema.version);
             }
             if !Arc::ptr_eq(&cache.labels, &labels) {
                 cache.plans.retain(|_, plan| !plan.weighs_labels);
-                (cache.text_bytes, cache.labels) = (cache.plans.keys().map(String::len).sum(), labels.clone());
+                (cache.bytes, cache.labels) = (
+                    cache.plans.iter().map(|(text, plan)| entry_bytes(text, plan)).sum(),
+                    labels.clone(),
+                );
             }
             (cache.plans.get(text).cloned(), cache.procedures.clone())
         };
         if let Some(plan) = cached {
-            return Ok(plan);
+            return Ok((plan, None));
         }
-        let text = text.to_owned();
-        if text.len() > SHORT_TEXT_BYTES {
-            let bytes = (text.len() * BYTES_PER_BYTE).min(MAX_COMPILE_BYTES);
-            let _grant = self.admission.long_queries.take_with_thread(client, bytes).await?;
-            return on_own_thread(async move { Ok(Arc::new(compile_for(&text, &procedures, &schema, &labels)?)) })
-                .await;
+        let (schema_version, shared_text) = (schema.version, Arc::<str>::from(text));
+        let compile =
+            move |max_bytes| compile_within(&shared_text, &procedures, &schema, &labels, max_bytes).map(Arc::new);
+        let is_too_large = |error: &Error| error.code() == ErrorKind::Memory.code();
+        let mut bytes = (text.len() * BYTES_PER_BYTE).min(MAX_COMPILE_BYTES);
+        if text.len() <= SHORT_TEXT_BYTES {
+            match compile(SHORT_PLAN_BYTES) {
+                Ok(plan) => {
+                    self.remember(text, &plan, schema_version);
+                    return Ok((plan, None));
+                }
+                Err(error) if is_too_large(&error) => bytes = MAX_COMPILE_BYTES,
+                Err(error) => return Err(error.into()),
+            }
         }
-        let (plan, mut cache) = (
-            Arc::new(compile_for(&text, &procedures, &schema, &labels)?),
-            self.cache(),
-        );
-        // Compiling a short text takes microseconds, so a full cache simply begins anew.
-        if cache.text_bytes + text.len() > CACHED_TEXT_BYTES {
-            (cache.plans, cache.text_bytes) = (HashMap::new(), 0);
+        let budget = &self.admission.long_queries;
+        loop {
+            let _compiling = budget.take_with_thread(client, bytes).await?;
+            let compile = compile.clone();
+            match on_own_thread(async move { compile(bytes.min(MAX_PLAN_BYTES)) }).await {
+                Ok(plan) => {
+                    let grant = budget.charge(NO_CLIENT, plan.bytes);
+                    return Ok((plan, Some(grant)));
+                }
+                Err(error) if is_too_large(&error) && bytes < MAX_PLAN_BYTES => bytes = MAX_COMPILE_BYTES,
+                Err(error) => return Err(error.into()),
+            }
         }
-        if cache.schema_version == schema.version {
-            cache.text_bytes += text.len();
-            cache.plans.insert(text, plan.clone());
+    }
+
+    fn remember(&self, text: &str, plan: &Arc<Plan>, schema_version: u64) {
+        let (mut cache, bytes) = (self.cache(), entry_bytes(text, plan));
+        // Compiling a short text takes microseconds, so a full cache is simply emptied.
+        if cache.bytes + bytes > CACHE_BYTES {
+            (cache.plans, cache.bytes) = (HashMap::new(), 0);
         }
-        Ok(plan)
+        if cache.schema_version == schema_version {
+            cache.bytes += bytes;
+            cache.plans.insert(text.to_owned(), plan.clone());
+        }
     }
 
     fn cache(&self) -> MutexGuard<'_, Cache> {
         self.statements.cache.lock().unwrap_or_else(PoisonError::into_inner)
     }
+}
+
+fn entry_bytes(text: &str, plan: &Plan) -> usize {
+    ENTRY_BYTES + text.len() + plan.bytes
 }

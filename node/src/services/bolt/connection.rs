@@ -15,27 +15,26 @@ use kotoba_bolt::{Answer, HANDSHAKE_BYTES, MAGIC, Metadata, Packer, Request, Ver
 use kotoba_gateway::admission::{ClientId, Grant, on_own_thread};
 use kotoba_gateway::cypher::{Failure, Session, Statement, code};
 use kotoba_graph::value::Value;
-use tokio::io::{AsyncRead, AsyncReadExt, AsyncWrite, AsyncWriteExt, WriteHalf};
+use tokio::io::{AsyncRead, AsyncReadExt, AsyncWrite, AsyncWriteExt};
 use tokio::time::{Instant, timeout, timeout_at};
 
 use super::inbox::{Inbox, Message, Received};
+use super::outbox::{Outbox, RECEIVE_TIMEOUT_S};
 use super::{Bolt, metadata, route};
 use crate::access::table::{BOLT, Call, STATEMENT};
 use crate::access::{Authorizer, Caller, Login, Refusal};
 use crate::listen::ConnectionHandle;
 use crate::member::Process;
 use crate::metrics::Requests;
-use crate::services::authorized::{may_write, refusal_failure};
+use crate::services::authorized::refusal_failure;
 
 pub const LOGIN_WITHIN: Duration = Duration::from_secs(30);
-/// For the next request while a transaction or a result is open, and for room to write in.
+/// For the next request while a transaction or a result is open.
 const PATIENCE: Duration = Duration::from_secs(60);
 /// Drivers keep a connection for an hour. One that is silent for longer has lost its client.
 const IDLE_WITHIN: Duration = Duration::from_secs(2 * 3_600);
-const FLUSH_BYTES: usize = 32 << 10;
-/// A smaller footprint takes nothing of the budget; a larger one than the last is refused.
+/// A smaller footprint takes nothing of the budget.
 const COUNTED_FROM: usize = 64 << 10;
-const MAX_FOOTPRINT: usize = 512 << 20;
 /// A longer message is counted and decoded on a thread of its own.
 const IN_PLACE_BYTES: usize = 64 << 10;
 /// For the last frame of a WebSocket.
@@ -62,6 +61,8 @@ struct Peer {
     handle: Arc<ConnectionHandle>,
     /// Judged again for every statement: a user may be changed meanwhile.
     login: Login,
+    /// The user whose rights the present transaction has instead of those of the login.
+    impersonated: Option<String>,
     requests: Requests,
     client: ClientId,
     port: u16,
@@ -73,15 +74,6 @@ struct Peer {
     /// For the parameters of statements that are open.
     grants: Vec<Grant>,
     out: Outbox,
-}
-
-struct Outbox {
-    stream: WriteHalf<Box<dyn Transport>>,
-    packer: Packer,
-    bytes: Vec<u8>,
-    /// Of those; a write may be interrupted.
-    written: usize,
-    has_failed: bool,
 }
 
 /// A TCP connection, or a WebSocket.
@@ -116,6 +108,7 @@ pub async fn serve(
         authorizer: bolt.authorizer,
         handle,
         login: Login::None,
+        impersonated: None,
         requests: bolt.metrics.requests.clone(),
         client,
         port,
@@ -124,13 +117,7 @@ pub async fn serve(
         session: None,
         database: "",
         grants: Vec::new(),
-        out: Outbox {
-            stream: writer,
-            packer: Packer::new(version.dialect()),
-            bytes: Vec::new(),
-            written: 0,
-            has_failed: false,
-        },
+        out: Outbox::new(Box::new(writer), Packer::new(version.dialect())),
     };
     while peer.state != State::Closed {
         inbox.is_logged_in = !matches!(peer.state, State::Connected | State::Greeted);
@@ -179,6 +166,7 @@ impl Peer {
             self.reset(State::Failed);
             return self.out.put(Answer::Ignored);
         }
+        self.out.begin_request();
         let is_committing = self.session.as_ref().map(Session::is_committing).unwrap_or_default();
         let outcome = match is_logged_in {
             true => interruptible(self.handle(received), inbox.interrupted(), &is_committing).await,
@@ -198,7 +186,8 @@ impl Peer {
                     code,
                     message: &message,
                 });
-                self.reset(if is_logged_in { State::Failed } else { State::Closed });
+                let stays_open = is_logged_in && self.state != State::Closed;
+                self.reset(if stays_open { State::Failed } else { State::Closed });
             }
         }
         if self.session.as_ref().is_none_or(Session::has_no_result) {
@@ -233,6 +222,7 @@ impl Peer {
             (State::Ready, Request::Telemetry) => {}
             (State::Ready, Request::Route { context, extra }) => return self.route(&context, &extra).await,
             (State::Ready, Request::Begin(extra)) => {
+                self.impersonated = metadata::impersonated(&extra)?;
                 self.admit(BOLT).await?;
                 self.database = metadata::database(&extra)?;
                 self.session()?.begin(metadata::options(&extra)?)?;
@@ -260,12 +250,19 @@ impl Peer {
             (State::Ready, Request::Fetch { rows, result, discards }) => {
                 return self.fetch(result, rows, discards).await;
             }
+            (State::Ready, Request::Commit | Request::Rollback) if !self.is_in_transaction() => {
+                // The specification makes this a violation of the protocol, which ends the connection.
+                self.state = State::Closed;
+                return Err(Failure::new(
+                    code::INVALID_REQUEST,
+                    "there is no transaction to commit or roll back",
+                ));
+            }
             (State::Ready, Request::Commit) => {
                 self.admit(BOLT).await?;
-                return Ok(metadata::of([(
-                    "bookmark",
-                    metadata::bookmark(self.session()?.commit().await?),
-                )]));
+                let (session, out) = self.session_and_outbox()?;
+                let committed = out.keep_alive_during(session.commit()).await?;
+                return Ok(metadata::of([("bookmark", metadata::bookmark(committed))]));
             }
             (State::Ready, Request::Rollback) => self.reset(State::Ready),
             _ => {
@@ -286,13 +283,9 @@ impl Peer {
         let bytes = anywhere(is_short, move || footprint(&counted.bytes))
             .await
             .map_err(malformed)?;
-        if bytes > MAX_FOOTPRINT {
-            return Err(Failure::new(
-                code::INVALID_REQUEST,
-                "the message has too many values: split it",
-            ));
-        }
         if bytes >= COUNTED_FROM {
+            let checked = self.process.admission.check_footprint(bytes);
+            checked.map_err(|too_large| Failure::new(code::INVALID_REQUEST, too_large))?;
             self.grants
                 .push(self.process.admission.requests.take(self.client, bytes).await?);
         }
@@ -316,18 +309,23 @@ impl Peer {
     }
 
     async fn admit(&mut self, call: Call) -> Result<Caller, Failure> {
-        let admitted = self
+        let identified = self
             .authorizer
-            .admit(self.handle.clone(), self.login.clone(), call)
+            .identify(self.handle.clone(), self.login.clone(), call)
             .await;
+        let admitted = identified
+            .and_then(|caller| caller.impersonating(self.impersonated.as_deref()))
+            .and_then(|caller| caller.check(call).map(|()| caller));
         admitted.map_err(|refusal| refusal_failure(&self.process, &refusal))
     }
 
     async fn hello(&mut self, extra: &Metadata) -> Result<Metadata, Failure> {
         let id = format!("bolt-{}", self.client.0 & !super::BOLT_CLIENTS);
+        let hints = metadata::of([("connection.recv_timeout_seconds", RECEIVE_TIMEOUT_S.into())]);
         let mut answer = metadata::of([
             ("server", metadata::SERVER.into()),
             ("connection_id", Value::String(id)),
+            ("hints", Value::Map(hints)),
         ]);
         if !self.out.packer.dialect.is_utc && metadata::list(extra, "patch_bolt").contains(&"utc".into()) {
             self.out.packer.dialect.is_utc = true;
@@ -340,15 +338,26 @@ impl Peer {
         Ok(answer)
     }
 
+    fn is_in_transaction(&self) -> bool {
+        self.session.as_ref().is_some_and(Session::is_in_transaction)
+    }
+
     fn session(&mut self) -> Result<&mut Session, Failure> {
+        Ok(self.session_and_outbox()?.0)
+    }
+
+    fn session_and_outbox(&mut self) -> Result<(&mut Session, &mut Outbox), Failure> {
         let session = match self.session.take() {
             Some(session) => session,
             None => super::open_session(&self.process, self.client)?,
         };
-        Ok(self.session.insert(session))
+        Ok((self.session.insert(session), &mut self.out))
     }
 
     async fn route(&mut self, context: &Metadata, extra: &Metadata) -> Result<Metadata, Failure> {
+        if !self.is_in_transaction() {
+            self.impersonated = metadata::impersonated(extra)?;
+        }
         self.admit(BOLT).await?;
         let catalogue = self.process.running().map(|running| running.catalogue.get());
         let own = route::Own {
@@ -364,16 +373,15 @@ impl Peer {
     }
 
     async fn run(&mut self, statement: Statement, extra: &Metadata) -> Result<Metadata, Failure> {
-        let caller = self.admit(STATEMENT).await?;
-        let (began, is_in_transaction) = (Instant::now(), self.session()?.is_in_transaction());
+        let (began, is_in_transaction) = (Instant::now(), self.is_in_transaction());
         if !is_in_transaction {
+            self.impersonated = metadata::impersonated(extra)?;
             self.database = metadata::database(extra)?;
         }
-        let (number, names) = self
-            .session()?
-            .run(statement, metadata::options(extra)?, caller.user(), || {
-                may_write(&caller)
-            })
+        let caller = Arc::new(self.admit(STATEMENT).await?);
+        let (session, out) = self.session_and_outbox()?;
+        let (number, names) = out
+            .keep_alive_during(session.run(statement, metadata::options(extra)?, caller))
             .await?;
         let names = Value::List(names.into_iter().map(Value::String).collect());
         let mut answer = metadata::of([("fields", names), ("t_first", metadata::milliseconds(began.elapsed()))]);
@@ -391,7 +399,8 @@ impl Peer {
     async fn fetch(&mut self, result: Option<u64>, rows: Option<u64>, discards: bool) -> Result<Metadata, Failure> {
         let (began, mut left) = (Instant::now(), rows.map_or(usize::MAX, |rows| rows as usize));
         while left > 0 {
-            let page = self.session()?.pull(result, left).await?;
+            let (session, out) = self.session_and_outbox()?;
+            let page = out.keep_alive_during(session.pull(result, left)).await?;
             left -= page.rows.len();
             for row in page.rows.iter().filter(|_| !discards) {
                 self.requests.query_rows.inc();
@@ -436,32 +445,4 @@ async fn interruptible<T>(
         }
     })
     .await
-}
-
-impl Outbox {
-    fn put(&mut self, answer: Answer) {
-        self.packer.answer(answer, &mut self.bytes);
-    }
-
-    fn is_full(&self) -> bool {
-        self.bytes.len() >= FLUSH_BYTES
-    }
-
-    /// Nothing is lost or sent twice where it is dropped. Once it has failed it fails at once.
-    async fn flush(&mut self) -> io::Result<()> {
-        while self.written < self.bytes.len() && !self.has_failed {
-            match timeout(PATIENCE, self.stream.write(&self.bytes[self.written..])).await {
-                Ok(Ok(length @ 1..)) => self.written += length,
-                _ => self.has_failed = true,
-            }
-        }
-        self.has_failed = self.has_failed || !matches!(timeout(PATIENCE, self.stream.flush()).await, Ok(Ok(())));
-        self.written = 0;
-        self.bytes.clear();
-        self.bytes.shrink_to(FLUSH_BYTES / 4);
-        match self.has_failed {
-            true => Err(io::Error::other("the client does not read its answers")),
-            false => Ok(()),
-        }
-    }
 }

@@ -51,6 +51,18 @@ pub fn login(token: &Metadata) -> Login {
     }
 }
 
+/// Returns the user that the client wants to act as. Drivers leave the entry out, or send null or an empty string, for none.
+pub fn impersonated(extra: &Metadata) -> Result<Option<String>, Failure> {
+    match extra.get("imp_user") {
+        None | Some(Value::Null) => Ok(None),
+        Some(Value::String(name)) => Ok(Some(name.clone()).filter(|name| !name.is_empty())),
+        Some(_) => Err(Failure::new(
+            code::INVALID_REQUEST,
+            "imp_user must be the name of a user",
+        )),
+    }
+}
+
 /// The name that the client has used for the database.
 pub fn database(extra: &Metadata) -> Result<&'static str, Failure> {
     let named = text(extra, "db")

@@ -2,7 +2,7 @@
 
 mod console;
 mod guard;
-mod query;
+pub(super) mod query;
 
 use std::io;
 use std::sync::Arc;
@@ -107,7 +107,7 @@ impl Web {
                 "This port speaks Bolt: connect with bolt:// or neo4j://. The console is on the HTTP port",
             ),
             Ok(()) => web.upgrade(request).await,
-            Err(reason) => refusal(StatusCode::FORBIDDEN, &reason),
+            Err(reason) => web.forbid(&request, &reason),
         };
         Ok(Router::new().fallback(any).with_state(Web {
             port: listener.local_addr()?.port(),
@@ -146,6 +146,13 @@ impl Web {
         is_counted.then_some(ClientId(self.clients | connection.id))
     }
 
+    fn forbid(&self, request: &Request, reason: &str) -> Response {
+        self.process
+            .audit
+            .write_refusal(connection(request).remote, "nothing", "HTTP", reason);
+        refusal(StatusCode::FORBIDDEN, reason)
+    }
+
     fn guard(&self) -> Guard<'_> {
         Guard {
             config: &self.process.config,
@@ -172,7 +179,7 @@ async fn admit(State(web): State<Web>, request: Request, next: Next) -> Response
     let guard = web.guard();
     let allowed = guard.check_remote(connection(&request).remote);
     if let Err(reason) = allowed.and_then(|()| guard.check_origin(request.headers())) {
-        return refusal(StatusCode::FORBIDDEN, &reason);
+        return web.forbid(&request, &reason);
     }
     let origin = request.headers().get(header::ORIGIN).cloned();
     let mut response = next.run(request).await;

@@ -8,7 +8,7 @@ use super::apply::Refusal;
 use super::command::Answer;
 
 /// The catalogue is read whole, so it has to stay small.
-const MAX_USERS: usize = 1_000;
+pub const MAX_USERS: usize = 1_000;
 const MAX_NAME_BYTES: usize = 63;
 const MAX_SOURCE_BYTES: usize = 512;
 
@@ -78,6 +78,8 @@ pub enum AccessChange {
         client_tls: Option<ClientTls>,
     },
     RequireMemberTls,
+    /// Adds those of the users that do not exist. It is sent only from format level 2.
+    AddUsers(BTreeMap<String, User>),
 }
 
 /// Names stand in certificates and in logs, and before the colon of a header.
@@ -106,6 +108,13 @@ impl Access {
                 self.client_tls = client_tls.unwrap_or(self.client_tls);
             }
             AccessChange::RequireMemberTls => self.members_require_tls = true,
+            AccessChange::AddUsers(users) => {
+                for (name, user) in users {
+                    if !self.users.contains_key(name) {
+                        self.set_user(name, Some(user.role), Some(&user.password), &user.source)?;
+                    }
+                }
+            }
         }
         self.refuse_lockout().map(|()| Answer::Done)
     }

@@ -26,7 +26,7 @@ mod scale;
 #[cfg(test)]
 mod tests;
 
-pub use access::{Access, AccessChange, ClientTls, PasswordHash, Role, User, check_user_name};
+pub use access::{Access, AccessChange, ClientTls, MAX_USERS, PasswordHash, Role, User, check_user_name};
 pub use addresses::{AnnouncedAddresses, ServiceAddresses};
 pub use apply::{MetaMachine, check_founding};
 pub use catalogue::{
@@ -37,8 +37,8 @@ pub use command::{Answer, Command, ElectedLeader, FirstMember, FormatError, Plan
 pub use diverged::{Diverged, Evidence};
 pub use holds::Hold;
 pub use level::{
-    LEVEL, LEVEL_OF_ACCESS, LEVEL_OF_ADDRESSES, LEVEL_OF_BACKUPS, LEVEL_OF_CHECKED_CURSORS, LEVEL_OF_INDEXES,
-    LEVEL_OF_SCALING, StoredSchema,
+    LEVEL, LEVEL_OF_ACCESS, LEVEL_OF_ADDRESSES, LEVEL_OF_BACKUPS, LEVEL_OF_CHECKED_CURSORS, LEVEL_OF_IMPORTED_USERS,
+    LEVEL_OF_INDEXES, LEVEL_OF_SCALING, StoredSchema,
 };
 pub use plan::{PlacementInput, PlanKind, WantedPlacement};
 pub use restore::{Restore, RestorePhase, RestoredBackup};

@@ -74,6 +74,20 @@ impl Process {
 
 #[tonic::async_trait]
 impl AccessService for Process {
+    async fn export_users(
+        &self,
+        _: Request<v1::ExportUsersRequest>,
+    ) -> Result<Response<v1::ExportUsersResponse>, Status> {
+        Err(Status::unimplemented("only backup jobs export users"))
+    }
+
+    async fn import_users(
+        &self,
+        _: Request<v1::ImportUsersRequest>,
+    ) -> Result<Response<v1::ImportUsersResponse>, Status> {
+        Err(Status::unimplemented("only restore jobs import users"))
+    }
+
     async fn list_users(&self, _: Request<v1::ListUsersRequest>) -> Result<Response<v1::ListUsersResponse>, Status> {
         let user = |set: &v1::SetUserRequest| v1::User {
             name: set.name.clone(),

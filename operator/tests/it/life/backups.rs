@@ -1,6 +1,6 @@
 //! Backups go on, and a recovery stays safe, while the cluster's resource is edited wrongly.
 
-use kotoba_operator::crd::ConditionType::Stalled;
+use kotoba_operator::crd::ConditionType::{BackupFresh, Stalled};
 use kotoba_proto::v1::restore_status::State;
 use serde_json::{Value, json};
 
@@ -8,7 +8,7 @@ use super::settle;
 use crate::backups::{SCHEDULES, condition, passes, resource, scheduled};
 use crate::jobs::Pod;
 use crate::recovery::{JOB, restore_is, spec, waits_for};
-use crate::world::{BAD_IMAGE, World, is};
+use crate::world::{BAD_IMAGE, World, is, message};
 
 fn image_of(job: &Value) -> Value {
     job["spec"]["template"]["spec"]["containers"][0]["image"].clone()
@@ -108,4 +108,26 @@ async fn a_recovery_that_is_removed_just_after_it_began_keeps_its_job() {
     assert!(!world.object("jobs", JOB).is_null());
     world.api.store().delete("jobs", JOB);
     waits_for(&mut world, "Restoring", "add spec.bootstrap.recovery again").await;
+}
+
+#[tokio::test]
+async fn a_backup_counts_although_older_ones_could_not_be_deleted() {
+    let world = scheduled(json!({})).await;
+    world.begin_job("nightly-backup", "1");
+    world.run_job("1", Pod::Warns("AccessDenied"));
+    let status = passes(&world).await;
+    assert!(is(&status, BackupFresh) && message(&status, BackupFresh).contains("AccessDenied"));
+}
+
+#[tokio::test]
+async fn a_backup_is_stale_by_the_next_time_that_its_schedule_names() {
+    for (times, days_old, is_fresh) in [("0 3 */2 * *", 3, false), ("@every 2160h", 80, true)] {
+        let world = scheduled(json!({})).await;
+        world.api.store().edit(SCHEDULES, "nightly", |schedule| {
+            schedule["spec"]["schedule"] = json!(times)
+        });
+        world.begin_job("nightly-backup", "1");
+        world.run_job("1", Pod::Succeeds(24 * days_old));
+        assert_eq!(is(&passes(&world).await, BackupFresh), is_fresh, "{times}");
+    }
 }

@@ -1,19 +1,17 @@
 //! The regular expressions of `=~`, which are written in Java's syntax.
 //!
-//! A pattern is translated for the crate `regex`, whose matches take time linear in the text. A construct that the crate
+//! A pattern is translated for the crate `regex`, which never backtracks. A construct that the crate
 //! cannot express is refused.
 
 mod classes;
+mod matcher;
 mod translate;
 
-use regex::RegexBuilder;
-
+use self::matcher::Matcher;
 use self::translate::{LineEnd, translate};
 use crate::error::{Error, ErrorKind, Result, quoted};
 
-/// These limits apply to a pattern as it is written, and as it is compiled.
 const MAX_PATTERN_BYTES: usize = 16 << 10;
-const MAX_COMPILED_BYTES: usize = 1 << 20;
 
 /// A compiled pattern, which matches whole strings.
 ///
@@ -21,9 +19,9 @@ const MAX_COMPILED_BYTES: usize = 1 << 20;
 /// It has a stricter one and a looser one, and the answer is exact whenever the two agree.
 pub struct Regex {
     pattern: String,
-    strict: regex::Regex,
+    strict: Matcher,
     /// This is `None` if the pattern has no such anchor.
-    loose: Option<regex::Regex>,
+    loose: Option<Matcher>,
 }
 
 impl Regex {
@@ -41,15 +39,16 @@ impl Regex {
         })
     }
 
-    pub fn matches(&self, text: &str) -> Result<bool> {
-        if self.strict.is_match(text) {
+    /// `work` is awaited between the steps of a long match.
+    pub async fn matches<F: Future>(&self, text: &str, work: impl Fn(usize) -> F) -> Result<bool> {
+        if self.strict.matches(text, &work).await {
             return Ok(true);
         }
         let without_last_break = text.strip_suffix("\r\n").or_else(|| text.strip_suffix(['\n', '\r']));
         let Some((loose, lines)) = self.loose.as_ref().zip(without_last_break) else {
             return Ok(false);
         };
-        if !loose.is_match(text) {
+        if !loose.matches(text, &work).await {
             return Ok(false);
         }
         if lines.contains(['\n', '\r']) {
@@ -60,11 +59,9 @@ impl Regex {
     }
 }
 
-fn compile(pattern: &str, translated: &str) -> Result<regex::Regex> {
-    let mut builder = RegexBuilder::new(&format!(r"\A(?:{translated})\z"));
-    builder.size_limit(MAX_COMPILED_BYTES).build().map_err(|error| {
+fn compile(pattern: &str, translated: &str) -> Result<Matcher> {
+    Matcher::new(translated).map_err(|message| {
         // The other lines of the message show the translation, which the user has not written.
-        let message = error.to_string();
         let reason = message.lines().last().unwrap_or_default();
         refusal(pattern, reason.trim_start_matches("error: "))
     })

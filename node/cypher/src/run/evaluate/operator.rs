@@ -118,7 +118,10 @@ pub async fn test(context: &Context, test: Test, operands: &[Expr; 2], row: &mut
         (Test::StartsWith, Some((text, part))) => text.starts_with(part),
         (Test::EndsWith, Some((text, part))) => text.ends_with(part),
         (Test::Contains, Some((text, part))) => text.contains(part),
-        (Test::Matches, Some((text, pattern))) => regex(context, pattern).await?.matches(text)?,
+        (Test::Matches, Some((text, pattern))) => {
+            let regex = regex(context, pattern).await?;
+            regex.matches(text, |units| context.work(units)).await?
+        }
     }))
 }
 

@@ -1,16 +1,19 @@
 //! One attempt at a transaction: its snapshot, what it has read and written, and the statement that runs.
 //!
-//! A statement begins on the runtime. Once it has worked for some milliseconds it takes its memory from the budget of long queries,
-//! and goes on where it was, on a thread of its own and in turns.
+//! A statement begins on the runtime. Once it has worked for some milliseconds it is a long one, and continues on a thread
+//! of its own, in turns.
 
 mod constraints;
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::mem;
-use std::sync::Arc;
+use std::sync::atomic::{AtomicBool, Ordering};
+use std::sync::{Arc, Weak};
 use std::time::{Duration, SystemTime};
 
-use kotoba_cypher::{BatchOutcome, Cell, Changes, Counters, Description, Environment, Plan, Run, Step, User};
+use kotoba_cypher::{
+    BatchOutcome, Cell, Changes, Counters, Description, Environment, MemoryPool, Plan, Run, Step, User,
+};
 use kotoba_graph::id::{EntityId, Slot};
 use kotoba_graph::operation::Write;
 use kotoba_graph::read::{Answer, Read};
@@ -22,6 +25,7 @@ use kotoba_transaction::completion::run_to_completion;
 use kotoba_transaction::{CommitError, Durability, LocalReads};
 use tokio::time::{Instant, sleep, timeout};
 
+use super::memory::StatementMemory;
 use super::read_set::ReadSet;
 use super::{Failure, Options, code};
 use crate::admission::{COPIES, ClientId, Grant, UNCOUNTED_BYTES, on_own_thread};
@@ -47,6 +51,10 @@ pub struct Prepared {
     pub parameters: BTreeMap<String, Value>,
     pub bytes: usize,
     pub user: Option<User>,
+    /// The memory of a plan that is too large for the cache.
+    pub _plan_grant: Option<Grant>,
+    /// An attempt has failed because other statements had the memory. The next one queues for all that it may need.
+    pub lacked_memory: AtomicBool,
 }
 
 pub enum Progress {
@@ -90,7 +98,8 @@ struct Running {
     run: Option<Run>,
     /// The time that its client takes to read is not its own.
     time_left: Duration,
-    long_grant: Option<Grant>,
+    is_long: bool,
+    memory: Arc<StatementMemory>,
     rows: u64,
 }
 
@@ -141,10 +150,11 @@ impl Attempt {
             None => self.gateway.request_timeout,
         };
         self.running = Some(Running {
+            is_long: statement.bytes > SHORT_BYTES || statement.lacked_memory.load(Ordering::Relaxed),
             statement,
             run: None,
             time_left,
-            long_grant: None,
+            memory: StatementMemory::new(&self.gateway, self.client),
             rows: 0,
         });
         Ok(())
@@ -183,20 +193,26 @@ impl Attempt {
             self.running = None;
             return Ok((self, Progress::Done(counters, None)));
         }
-        if self.running().long_grant.is_none() {
-            if self.running().statement.bytes <= SHORT_BYTES
-                && let Some(progress) = self.steps().await?
-            {
-                return Ok((self, progress));
-            }
-            let (budget, bytes) = (
-                &self.gateway.admission.long_queries,
-                self.gateway.query_limits.memory_bytes,
-            );
-            // The changes are part of that, and the cache of its reads is a quarter more.
-            self.changes_grant = None;
-            self.running().long_grant = Some(budget.clone().take_with_thread(self.client, bytes + bytes / 4).await?);
+        // The statement counts the changes of its transaction among its own memory.
+        self.changes_grant = None;
+        if !self.running().is_long
+            && let Some(progress) = self.steps().await?
+        {
+            return Ok((self, progress));
         }
+        let limit = self.gateway.query_limits.memory_bytes;
+        let Running {
+            statement,
+            is_long,
+            memory,
+            ..
+        } = self.running();
+        *is_long = true;
+        // A statement with batches must not fail halfway for lack of memory. The cache of reads takes a quarter more.
+        let reserves_all = statement.plan.has_batches || statement.lacked_memory.load(Ordering::Relaxed);
+        memory
+            .take_thread(if reserves_all { limit + limit / 4 } else { 0 })
+            .await?;
         on_own_thread(async move {
             loop {
                 if let Some(progress) = self.steps().await? {
@@ -216,7 +232,19 @@ impl Attempt {
 
     /// None where the statement pauses.
     async fn steps(&mut self) -> Result<Option<Progress>, Failure> {
-        let (gateway, is_long) = (self.gateway.clone(), self.running().long_grant.is_some());
+        let outcome = self.steps_until_pause().await;
+        if outcome.is_err()
+            && let Some(running) = &self.running
+            && let Some(busy) = running.memory.refusal()
+        {
+            running.statement.lacked_memory.store(true, Ordering::Relaxed);
+            return Err(busy.into());
+        }
+        outcome
+    }
+
+    async fn steps_until_pause(&mut self) -> Result<Option<Progress>, Failure> {
+        let (gateway, is_long) = (self.gateway.clone(), self.running().is_long);
         let (mut run, mut place) = (self.take_run()?, None);
         let progress = loop {
             let turn = if is_long {
@@ -252,7 +280,12 @@ impl Attempt {
                     }
                 }
                 Step::Paused => break None,
-                Step::Rows(rows) => break Some(self.counted(rows)?),
+                Step::Rows(rows) => {
+                    if !self.running().statement.plan.has_batches {
+                        self.running().memory.pause(&mut run)?;
+                    }
+                    break Some(self.counted(rows)?);
+                }
                 Step::Done(counters) => {
                     let done = Progress::Done(counters, run.description());
                     (self.changes, self.running) = (run.into_changes(), None);
@@ -277,6 +310,7 @@ impl Attempt {
             transaction_began: self.began.as_nanos().cast_signed(),
             seed: rand::random(),
             memory_bytes: self.gateway.query_limits.memory_bytes,
+            pool: Some(Arc::downgrade(&self.running().memory) as Weak<dyn MemoryPool>),
             // Small transactions of one moment go to one partition, and share its log entries.
             home: Slot::new(open_slot(self.began, 0)).unwrap_or(Slot::FIRST),
             keeps_counts: self.gateway.keeps_counts(),

@@ -1,5 +1,6 @@
 //! The JSON of an answer, written as its rows come. It counts against the budget of buffers until it is sent.
 
+use std::io;
 use std::sync::Arc;
 
 use axum::http::{StatusCode, header};
@@ -12,6 +13,7 @@ use kotoba_proto::MAX_MESSAGE_BYTES;
 use kotoba_state::ids::Timestamp;
 use serde_json::{Value, json};
 
+use super::encode::Encoded;
 use super::json::Format;
 use super::transactions::NOT_FOUND;
 use crate::services::bolt::metadata;
@@ -23,6 +25,8 @@ pub struct Answer {
     client: ClientId,
     buffers: Arc<Budget>,
     grant: Option<Grant>,
+    /// The text may reach this length before the budget is asked again.
+    counted_bytes: usize,
 }
 
 impl Answer {
@@ -33,6 +37,7 @@ impl Answer {
             client,
             buffers,
             grant: None,
+            counted_bytes: UNCOUNTED_BYTES,
         }
     }
 
@@ -43,21 +48,13 @@ impl Answer {
 
     /// Its failures are not transient: a statement that writes has committed before its first row.
     pub fn rows(&mut self, rows: &[Vec<Cell>]) -> Result<(), Failure> {
-        let too_large = |what: &str| {
-            let advice = "return fewer rows, or use a driver; if the statement wrote outside an explicit transaction, its writes are committed";
-            Failure::new(code::TOO_LARGE, format!("the answer {what}: {advice}"))
-        };
         for row in rows {
-            let row = Value::from_iter(row.iter().map(|cell| self.format.json(cell)));
-            self.element(&row.to_string());
-            if self.text.len() > MAX_MESSAGE_BYTES {
-                return Err(too_large(&format!("has more than {} MiB", MAX_MESSAGE_BYTES >> 20)));
-            }
-        }
-        if self.text.len() > UNCOUNTED_BYTES {
-            self.grant = None;
-            let grant = self.buffers.try_take(self.client, self.text.capacity());
-            self.grant = Some(grant.ok_or_else(|| too_large("does not fit the memory that is free now"))?);
+            self.element("");
+            let row = Encoded(self.format, row);
+            serde_json::to_writer(&mut *self, &row).map_err(|cause| {
+let advice = "return fewer rows, or use a driver; if the statement wrote outside an explicit transaction, its writes are committed";
+Failure::new(code::TOO_LARGE, format!("the answer {cause}: {advice}"))
+})?;
         }
         Ok(())
     }
@@ -85,7 +82,7 @@ impl Answer {
     }
 
     pub fn bookmark(&mut self, at: Timestamp) {
-        self.add("bookmarks", json!([Format::Plain.json(&metadata::bookmark(at).into())]));
+        self.add("bookmarks", json!([Encoded(Format::Plain, &metadata::bookmark(at))]));
     }
 
     pub fn add(&mut self, key: &'static str, value: Value) {
@@ -97,6 +94,31 @@ impl Answer {
             self.text.push(b',');
         }
         self.text.extend(json.bytes());
+    }
+}
+
+/// The budget is asked before the text grows.
+impl io::Write for Answer {
+    fn write(&mut self, bytes: &[u8]) -> io::Result<usize> {
+        let length = self.text.len() + bytes.len();
+        if length > MAX_MESSAGE_BYTES {
+            return Err(io::Error::other(format!(
+                "has more than {} MiB",
+                MAX_MESSAGE_BYTES >> 20
+            )));
+        }
+        if length > self.counted_bytes {
+            self.counted_bytes = length.next_power_of_two();
+            self.grant = None;
+            let grant = self.buffers.try_take(self.client, self.counted_bytes);
+            self.grant = Some(grant.ok_or_else(|| io::Error::other("does not fit the memory that is free now"))?);
+        }
+        self.text.extend_from_slice(bytes);
+        Ok(bytes.len())
+    }
+
+    fn flush(&mut self) -> io::Result<()> {
+        Ok(())
     }
 }
 

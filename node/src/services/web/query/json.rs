@@ -1,11 +1,12 @@
-//! Values from and to the API's two kinds of JSON. Plain JSON has strings for what it cannot say; typed JSON names the type of each value.
+//! The API's two kinds of JSON, and parameters in them.
+//!
+//! Plain JSON has strings for what it cannot say; typed JSON names the type of each value.
 
 use data_encoding::BASE64;
-use kotoba_cypher::{Cell, EdgeCell, NodeCell, TemporalForm, parse_duration, parse_temporal, temporal_text};
-use kotoba_graph::id::EntityId;
+use kotoba_cypher::{TemporalForm, parse_duration, parse_temporal};
 use kotoba_graph::limits::shortened;
-use kotoba_graph::value::{Point, Properties, Value};
-use serde_json::{Value as Json, json};
+use kotoba_graph::value::{Point, Value};
+use serde_json::Value as Json;
 
 const TYPED: &str = "application/vnd.neo4j.query";
 /// As over Bolt.
@@ -18,7 +19,29 @@ pub enum Format {
 }
 
 impl Format {
-    /// By `Accept` or `Content-Type`.
+    /// Chooses the format that an `Accept` header prefers. Returns none if it accepts only JSON Lines.
+    ///
+    /// A header that names none of the API's types gets plain JSON, as it does from earlier releases.
+    pub fn accepted_by(header: &str) -> Option<Self> {
+        let header = header.to_ascii_lowercase();
+        let offers = header.split(',').filter_map(|range| {
+            let mut parts = range.split(';').map(str::trim);
+            let format = match parts.next()? {
+                "application/json" | "application/*" | "*/*" => Format::Plain,
+                name if name.starts_with(TYPED) && !name.ends_with("+jsonl") => Format::Typed,
+                _ => return None,
+            };
+            let quality = parts
+                .find_map(|part| part.strip_prefix("q=")?.parse::<f32>().ok())
+                .unwrap_or(1.0);
+            (quality > 0.0).then_some(((quality * 1_000.0) as u32, format))
+        });
+        let best = offers.max_by_key(|(quality, format)| (*quality, *format == Format::Typed));
+        best.map(|(_, format)| format)
+            .or((!header.contains("jsonl")).then_some(Format::Plain))
+    }
+
+    /// Returns the format of a `Content-Type`.
     pub fn of(media_types: &str) -> Self {
         if media_types.contains(TYPED) {
             Format::Typed
@@ -32,99 +55,6 @@ impl Format {
             Format::Plain => "application/json",
             Format::Typed => TYPED,
         }
-    }
-
-    pub fn json(self, cell: &Cell) -> Json {
-        match cell {
-            Cell::Value(value) => self.stored(value),
-            Cell::List(cells) => self.tagged("List", cells.iter().map(|cell| self.json(cell)).collect()),
-            Cell::Map(entries) => self.tagged(
-                "Map",
-                entries.iter().map(|(key, cell)| (key, self.json(cell))).collect(),
-            ),
-            Cell::Node(node) => self.node(node),
-            Cell::Edge(edge) => self.edge(edge),
-            Cell::Path(path) => {
-                let hops = path
-                    .hops
-                    .iter()
-                    .flat_map(|(edge, node)| [self.edge(edge), self.node(node)]);
-                self.tagged("Path", std::iter::once(self.node(&path.start)).chain(hops).collect())
-            }
-        }
-    }
-
-    fn tagged(self, name: &str, value: Json) -> Json {
-        match self {
-            Format::Plain => value,
-            Format::Typed => Json::from_iter([("$type", name.into()), ("_value", value)]),
-        }
-    }
-
-    fn stored(self, value: &Value) -> Json {
-        let temporal = |name| (name, json!(temporal_text(value)));
-        let (name, json) = match value {
-            Value::Null => ("Null", Json::Null),
-            Value::Boolean(boolean) => ("Boolean", json!(boolean)),
-            Value::Integer(integer) if self == Format::Plain => ("Integer", json!(integer)),
-            Value::Integer(integer) => ("Integer", json!(integer.to_string())),
-            Value::Float(float) if self == Format::Plain && float.is_finite() => ("Float", json!(float)),
-            Value::Float(float) => ("Float", json!(format!("{float:?}").replace("inf", "Infinity"))),
-            Value::String(text) => ("String", json!(text)),
-            Value::Link(cid) => ("String", json!(cid.to_string())),
-            Value::Bytes(bytes) => ("Base64", json!(BASE64.encode(bytes))),
-            Value::List(values) => ("List", values.iter().map(|value| self.stored(value)).collect()),
-            Value::Map(entries) => ("Map", self.properties(entries)),
-            Value::Date(_) => temporal("Date"),
-            Value::LocalTime(_) => temporal("LocalTime"),
-            Value::Time(_) => temporal("Time"),
-            Value::LocalDateTime(_) => temporal("LocalDateTime"),
-            Value::DateTime(time) if time.zone.is_some() => temporal("ZonedDateTime"),
-            Value::DateTime(_) => temporal("OffsetDateTime"),
-            Value::Duration(_) => temporal("Duration"),
-            Value::Point(Point { srid, x, y, z: None }) => ("Point", json!(format!("SRID={srid};POINT ({x:?} {y:?})"))),
-            Value::Point(Point { srid, x, y, z: Some(z) }) => {
-                ("Point", json!(format!("SRID={srid};POINT Z ({x:?} {y:?} {z:?})")))
-            }
-        };
-        self.tagged(name, json)
-    }
-
-    fn properties(self, properties: &Properties) -> Json {
-        properties
-            .iter()
-            .map(|(key, value)| (key, self.stored(value)))
-            .collect()
-    }
-
-    /// Each field has a name for plain JSON, and one for typed.
-    fn entity<const N: usize>(self, name: &str, fields: [(&str, &str, Json); N]) -> Json {
-        let field = |(plain, typed, value)| (if self == Format::Plain { plain } else { typed }, value);
-        self.tagged(name, fields.into_iter().map(field).collect())
-    }
-
-    fn node(self, node: &NodeCell) -> Json {
-        self.entity(
-            "Node",
-            [
-                ("elementId", "_element_id", element_id(node.id)),
-                ("labels", "_labels", json!(node.labels)),
-                ("properties", "_properties", self.properties(&node.properties)),
-            ],
-        )
-    }
-
-    fn edge(self, edge: &EdgeCell) -> Json {
-        self.entity(
-            "Relationship",
-            [
-                ("elementId", "_element_id", element_id(edge.id)),
-                ("startNodeElementId", "_start_node_element_id", element_id(edge.source)),
-                ("endNodeElementId", "_end_node_element_id", element_id(edge.target)),
-                ("type", "_type", json!(edge.edge_type)),
-                ("properties", "_properties", self.properties(&edge.properties)),
-            ],
-        )
     }
 
     /// A parameter.
@@ -170,8 +100,26 @@ impl Format {
     }
 }
 
-fn element_id(id: EntityId) -> Json {
-    id.to_signed_short().to_string().into()
+/// Returns the first integer of a JSON text that does not fit in 64 bits. The parser would round it to a float.
+pub fn oversized_integer(mut json: &[u8]) -> Option<&str> {
+    let is_numeric = |byte: &&u8| byte.is_ascii_digit() || b"+-.eE".contains(byte);
+    let mut is_in_string = false;
+    loop {
+        let mut length = 1;
+        match json.first()? {
+            b'"' => is_in_string = !is_in_string,
+            b'\\' => length = 2,
+            b'-' | b'0'..=b'9' if !is_in_string => {
+                length = json.iter().take_while(is_numeric).count();
+                let number = str::from_utf8(&json[..length]).ok()?;
+                if !number.contains(['.', 'e', 'E']) && number.parse::<i64>().is_err() {
+                    return Some(number);
+                }
+            }
+            _ => {}
+        }
+        json = json.get(length..)?;
+    }
 }
 
 fn parsed(type_name: &str, text: &str) -> Option<Value> {
@@ -213,7 +161,17 @@ fn point(text: &str) -> Option<Point> {
 
 #[cfg(test)]
 mod tests {
+    use kotoba_cypher::Cell;
+    use serde_json::json;
+
+    use super::super::encode::Encoded;
     use super::*;
+
+    impl Format {
+        fn json(self, cell: &Cell) -> Json {
+            json!(Encoded(self, cell))
+        }
+    }
 
     #[test]
     fn a_typed_value_comes_back_as_it_was_sent() {

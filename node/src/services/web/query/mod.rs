@@ -3,9 +3,13 @@
 //! An answer is put together whole before it is sent, so its status tells the outcome.
 
 mod answer;
+mod encode;
+pub mod fuzz;
 mod json;
 mod request;
 mod transactions;
+
+use std::sync::Arc;
 
 use axum::Router;
 use axum::extract::{Path, Request, State};
@@ -18,10 +22,12 @@ use serde::Deserialize;
 use self::answer::Answer;
 use self::json::Format;
 use self::request::Asked;
+use self::transactions::Open;
 pub use self::transactions::Transactions;
 use super::{TOO_MANY, Web, text};
 use crate::access::Caller;
-use crate::services::authorized::may_write;
+use crate::access::table::STATEMENT;
+use crate::services::authorized::refusal_failure;
 use crate::services::bolt::{metadata, open_session};
 
 /// The label of its metrics.
@@ -71,7 +77,15 @@ async fn preflight() -> impl IntoResponse {
 
 async fn respond(web: Web, action: Action, named: Named, request: Request) -> Response {
     let _under_way = (web.metrics.requests.begin(METHOD), web.requests.token());
-    match perform(&web, action, named, request).await {
+    let Some(format) = Format::accepted_by(text(&request, header::ACCEPT)) else {
+        let message = "the header Accept must allow application/json or application/vnd.neo4j.query";
+        return (
+            StatusCode::NOT_ACCEPTABLE,
+            failed(&web, &Failure::new(code::INVALID_REQUEST, message)),
+        )
+            .into_response();
+    };
+    match perform(&web, action, named, format, request).await {
         Ok(answer) => answer.into_response(),
         Err(failure) => failed(&web, &failure),
     }
@@ -83,7 +97,7 @@ pub fn failed(web: &Web, failure: &Failure) -> Response {
 }
 
 /// A failure drops the session, and so rolls its transaction back.
-async fn perform(web: &Web, action: Action, named: Named, request: Request) -> Result<Answer, Failure> {
+async fn perform(web: &Web, action: Action, named: Named, format: Format, request: Request) -> Result<Answer, Failure> {
     let caller = request.extensions().get::<Caller>().cloned();
     let caller = caller.ok_or_else(|| Failure::new(code::BROKEN, "the request has not been authorised"))?;
     let client = web.client(&request).ok_or_else(|| Failure::new(code::BUSY, TOO_MANY))?;
@@ -91,21 +105,37 @@ async fn perform(web: &Web, action: Action, named: Named, request: Request) -> R
         return Err(Failure::new(code::UNAVAILABLE, "this member is stopping"));
     }
     metadata::database(&metadata::of([("db", named.database.as_str().into())]))?;
-    let mut session = match &named.transaction {
+    let Open {
+        mut session,
+        mut impersonated,
+    } = match &named.transaction {
         Some(id) => web.transactions.take(caller.name(), id)?,
-        None => open_session(&web.process, client)?,
+        None => Open {
+            session: open_session(&web.process, client)?,
+            impersonated: None,
+        },
     };
     let admission = &web.process.admission;
-    let mut answer = Answer::new(
-        Format::of(text(&request, header::ACCEPT)),
-        client,
-        admission.buffers.clone(),
-    );
+    let mut answer = Answer::new(format, client, admission.buffers.clone());
     if action == Action::Rollback {
         return Ok(answer);
     }
     let asked = request::read(request, client, admission).await?;
+    if named.transaction.is_none() {
+        impersonated.clone_from(&asked.impersonated);
+    } else if asked.impersonated.is_some() && asked.impersonated != impersonated {
+        return Err(Failure::new(
+            code::INVALID_REQUEST,
+            "impersonatedUser can be chosen only when a transaction begins",
+        ));
+    }
+    let acting = caller
+        .clone()
+        .impersonating(impersonated.as_deref())
+        .and_then(|acting| acting.require(STATEMENT).map(|()| acting))
+        .map_err(|refusal| refusal_failure(&web.process, &refusal))?;
     if action == Action::Begin {
+        web.transactions.check_room()?;
         session.begin(asked.options)?;
     }
     if asked.statement.text.trim().is_empty() && action == Action::Run {
@@ -114,14 +144,15 @@ async fn perform(web: &Web, action: Action, named: Named, request: Request) -> R
             r#"the body has no statement: send {"statement": "RETURN 1"}"#,
         ));
     } else if !asked.statement.text.trim().is_empty() {
-        run(web, &caller, &mut session, asked, &mut answer).await?;
+        run(web, acting, &mut session, asked, &mut answer).await?;
     }
     match action {
         Action::Run | Action::Rollback => {}
         Action::Commit => answer.bookmark(session.commit().await?),
         Action::Begin | Action::Continue => answer.add(
             "transaction",
-            web.transactions.keep(caller.name(), named.transaction, session),
+            web.transactions
+                .keep(caller.name(), named.transaction, Open { session, impersonated }),
         ),
     }
     Ok(answer)
@@ -129,14 +160,12 @@ async fn perform(web: &Web, action: Action, named: Named, request: Request) -> R
 
 async fn run(
     web: &Web,
-    caller: &Caller,
+    caller: Caller,
     session: &mut Session,
     asked: Asked,
     answer: &mut Answer,
 ) -> Result<(), Failure> {
-    let (_, names) = session
-        .run(asked.statement, asked.options, caller.user(), || may_write(caller))
-        .await?;
+    let (_, names) = session.run(asked.statement, asked.options, Arc::new(caller)).await?;
     answer.fields(&names);
     loop {
         let page = session.pull(None, PAGE_ROWS).await?;

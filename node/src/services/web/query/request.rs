@@ -13,19 +13,19 @@ use kotoba_graph::limits::shortened;
 use kotoba_graph::value::Value;
 use kotoba_proto::MAX_MESSAGE_BYTES;
 use serde::Deserialize;
+use serde::de::IgnoredAny;
 
-use super::json::Format;
+use super::json::{Format, oversized_integer};
 use crate::services::bolt::metadata;
 use crate::services::web::text;
 
 const BODY_WITHIN: Duration = Duration::from_secs(30);
 /// A longer body is decoded on a thread of its own.
 const IN_PLACE_BYTES: usize = 64 << 10;
-const MAX_FOOTPRINT: usize = 512 << 20;
 
-/// Unknown keys are ignored, as Neo4j has more.
+/// An unknown key is refused, because a mistyped one would change what the request does.
 #[derive(Default, Deserialize)]
-#[serde(default, rename_all = "camelCase")]
+#[serde(default, deny_unknown_fields, rename_all = "camelCase")]
 struct Fields {
     statement: Option<String>,
     parameters: Option<BTreeMap<String, serde_json::Value>>,
@@ -34,6 +34,14 @@ struct Fields {
     /// In seconds.
     max_execution_time: Option<u32>,
     include_counters: Option<bool>,
+    impersonated_user: Option<String>,
+    // Neo4j's clients send these keys, which have no effect here.
+    #[serde(rename = "txMetadata")]
+    _tx_metadata: IgnoredAny,
+    #[serde(rename = "txType")]
+    _tx_type: IgnoredAny,
+    #[serde(rename = "notificationsFilter")]
+    _notifications_filter: IgnoredAny,
 }
 
 pub struct Asked {
@@ -41,6 +49,7 @@ pub struct Asked {
     pub statement: Statement,
     pub options: Options,
     pub wants_counters: bool,
+    pub impersonated: Option<String>,
     _grant: Option<Grant>,
 }
 
@@ -57,8 +66,10 @@ pub async fn read(request: Request, client: ClientId, admission: &Admission) -> 
     }
     let grant = match footprint(&body) {
         ..UNCOUNTED_BYTES => None,
-        bytes @ ..=MAX_FOOTPRINT => Some(admission.requests.take(client, bytes).await?),
-        _ => return Err(invalid("the body has too many values: split it")),
+        bytes => {
+            admission.check_footprint(bytes).map_err(invalid)?;
+            Some(admission.requests.take(client, bytes).await?)
+        }
     };
     match body.len() <= IN_PLACE_BYTES {
         true => decode(&body, format, grant),
@@ -97,12 +108,20 @@ fn footprint(body: &[u8]) -> usize {
     body.iter().map(cost).sum()
 }
 
-fn decode(body: &[u8], format: Format, grant: Option<Grant>) -> Result<Asked, Failure> {
+pub(super) fn decode(body: &[u8], format: Format, grant: Option<Grant>) -> Result<Asked, Failure> {
     // Windows' tools begin a file with a byte order mark.
     let fields = match body.strip_prefix("\u{feff}".as_bytes()).unwrap_or(body).trim_ascii() {
         [] => Fields::default(),
         json => serde_json::from_slice(json).map_err(|error| invalid(format!("the body cannot be read: {error}")))?,
     };
+    if format == Format::Plain
+        && let Some(integer) = oversized_integer(body)
+    {
+        return Err(invalid(format!(
+            "the integer {} does not fit in 64 bits: send it as a string, or as a float with a decimal point",
+            shortened(integer)
+        )));
+    }
     let mode = match fields.access_mode.map(|mode| mode.to_uppercase()).as_deref() {
         Some("READ") => "r",
         Some("WRITE") | None => "w",
@@ -131,6 +150,7 @@ fn decode(body: &[u8], format: Format, grant: Option<Grant>) -> Result<Asked, Fa
             ("tx_timeout", timeout_ms.into()),
         ]))?,
         wants_counters: fields.include_counters.unwrap_or_default(),
+        impersonated: fields.impersonated_user.filter(|name| !name.is_empty()),
         _grant: grant,
     })
 }

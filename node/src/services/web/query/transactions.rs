@@ -5,35 +5,53 @@ use std::convert::Infallible;
 use std::sync::{Mutex, MutexGuard, PoisonError};
 use std::time::Duration;
 
-use kotoba_gateway::cypher::{Failure, Session};
+use kotoba_gateway::cypher::{Failure, Session, code};
 use serde_json::json;
 use tokio::time::{Instant, sleep};
 
 const IDLE_WITHIN: Duration = Duration::from_secs(60);
 const LOOK_EVERY: Duration = Duration::from_secs(5);
+/// These transactions outlive their connections, so the share of a connection does not bound them. The rest is left to Bolt.
+const MAX_WAITING: usize = 750;
 pub const NOT_FOUND: &str = "Neo.ClientError.Transaction.TransactionNotFound";
 
+/// A session between two requests.
+pub(super) struct Open {
+    pub session: Session,
+    /// The user that the first request has named to act as.
+    pub impersonated: Option<String>,
+}
+
 /// By user and id.
-type Waiting = HashMap<(String, String), (Session, Instant)>;
+type Waiting = HashMap<(String, String), (Open, Instant)>;
 
 #[derive(Default)]
 pub struct Transactions(Mutex<Waiting>);
 
 impl Transactions {
+    pub(super) fn check_room(&self) -> Result<(), Failure> {
+        if self.waiting().len() < MAX_WAITING {
+            return Ok(());
+        }
+        let message =
+            "too many transactions of the Query API are open on this member: commit or roll back each that you begin";
+        Err(Failure::new(code::TOO_MANY_TRANSACTIONS, message))
+    }
+
     /// A request has its transaction to itself.
-    pub(super) fn take(&self, user: &str, id: &str) -> Result<Session, Failure> {
+    pub(super) fn take(&self, user: &str, id: &str) -> Result<Open, Failure> {
         let message = "this member has no such transaction: it has ended, has expired, is in use, or was begun at another member or by another user";
         let waiting = self.waiting().remove(&(user.to_owned(), id.to_owned()));
         waiting
-            .map(|(session, _)| session)
+            .map(|(open, _)| open)
             .ok_or_else(|| Failure::new(NOT_FOUND, message))
     }
 
     /// Gives what the client is told of it.
-    pub(super) fn keep(&self, user: &str, id: Option<String>, session: Session) -> serde_json::Value {
+    pub(super) fn keep(&self, user: &str, id: Option<String>, open: Open) -> serde_json::Value {
         let id = id.unwrap_or_else(|| uuid::Uuid::new_v4().simple().to_string());
         self.waiting()
-            .insert((user.to_owned(), id.clone()), (session, Instant::now() + IDLE_WITHIN));
+            .insert((user.to_owned(), id.clone()), (open, Instant::now() + IDLE_WITHIN));
         json!({"id": id, "expires": format!("{:.0}", jiff::Timestamp::now() + IDLE_WITHIN)})
     }
 

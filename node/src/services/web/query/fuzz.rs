@@ -1,0 +1,22 @@
+//! The entry point for fuzzing the bodies of the Query API.
+
+use kotoba_graph::value::Value;
+
+use super::encode::Encoded;
+use super::json::Format;
+use super::request::decode;
+
+/// Reads a body in both formats. Each parameter must come back unchanged from its typed JSON.
+pub fn read_body(body: &[u8]) {
+    Format::accepted_by(&String::from_utf8_lossy(body));
+    let typed = |value: &Value| serde_json::json!(Encoded(Format::Typed, value));
+    for format in [Format::Plain, Format::Typed] {
+        let Ok(asked) = decode(body, format, None) else {
+            continue;
+        };
+        for value in asked.statement.parameters.values() {
+            let again = Format::Typed.value(typed(value));
+            assert_eq!(again.map(|again| typed(&again)), Ok(typed(value)));
+        }
+    }
+}

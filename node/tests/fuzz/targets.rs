@@ -1,0 +1,62 @@
+//! The parsers that are fuzzed. A target must not panic, hang or exhaust the memory, whatever its input is.
+//!
+//! `inputs/NAME` holds the first inputs of a target, and those that once made it fail.
+
+use kotoba_bolt::{Dechunker, Packer, Piece, Reply, Request, Version, footprint, unpack_message};
+use kotoba_cypher::{Procedures, compile};
+
+pub type Target = fn(&[u8]);
+
+pub const ALL: [(&str, Target); 5] = [
+    ("cypher", cypher),
+    ("bolt", bolt),
+    ("query-api", kotoba_node::services::fuzz::read_body),
+    ("load", load),
+    ("backup", kotoba_backup::fuzz::read_files),
+];
+
+fn cypher(input: &[u8]) {
+    if let Err(error) = compile(&String::from_utf8_lossy(input), &Procedures::default()) {
+        assert!(error.code().starts_with("Neo.ClientError."), "{error}");
+    }
+}
+
+/// A message that can be read must be the same after it was written and read again.
+fn bolt(input: &[u8]) {
+    drop((without_chunks(input), Request::decode(input), Reply::decode(input)));
+    let is_counted = footprint(input).is_ok();
+    let Ok((tag, fields)) = unpack_message(input) else {
+        return;
+    };
+    let mut chunks = Vec::new();
+    Packer::new(Version(5, 4).dialect()).message(tag, &fields, &mut chunks);
+    let again = unpack_message(&without_chunks(&chunks)).expect("a message that was written can be read");
+    // The texts are compared, because NaN is not equal to itself.
+    assert_eq!(format!("{again:?}"), format!("{:?}", (tag, fields)));
+    assert!(is_counted);
+}
+
+fn without_chunks(mut chunks: &[u8]) -> Vec<u8> {
+    let (mut dechunker, mut message) = (Dechunker::default(), Vec::new());
+    while let Some(Piece::Bytes(bytes)) = dechunker.next(&mut chunks) {
+        message.extend(bytes);
+    }
+    message
+}
+
+fn load(input: &[u8]) {
+    let file = tempfile::NamedTempFile::with_suffix(".csv").expect("a temporary file can be created");
+    std::fs::write(&file, input).expect("a temporary file can be written");
+    kotoba_cli::fuzz::read_file(file.path());
+}
+
+#[test]
+fn no_recorded_input_makes_its_parser_fail() {
+    for (name, target) in ALL {
+        for file in std::fs::read_dir(format!("{}/tests/fuzz/inputs/{name}", env!("CARGO_MANIFEST_DIR"))).unwrap() {
+            let path = file.unwrap().path();
+            println!("{}", path.display());
+            target(&std::fs::read(path).unwrap());
+        }
+    }
+}

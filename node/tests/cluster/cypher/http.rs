@@ -110,7 +110,8 @@ fn bad_and_endless_requests_are_refused_with_their_cause() {
                 "TimedOut",
             ),
             (json!({"statement": wide}).to_string(), "more than 16 MiB"),
-            (json!({"query": "RETURN 1"}).to_string(), "no statement"),
+            (json!({}).to_string(), "no statement"),
+            (json!({"query": "RETURN 1"}).to_string(), "unknown field `query`"),
             (json!({"statement": 1}).to_string(), "expected a string"),
             (
                 format!(r#"{{"parameters": {{"a": {}"#, "[".repeat(100_000)),

@@ -3,7 +3,7 @@
 set -euo pipefail
 cd "$(dirname "$0")/.."
 
-parts=(model faults conformance oracle histories large-moves kubernetes oldest-kubernetes backups large-graph neighbours)
+parts=(model faults fuzz conformance oracle histories large-moves kubernetes oldest-kubernetes backups large-graph neighbours)
 
 soak_model() {
   model() {
@@ -22,6 +22,10 @@ ignored_tests() {
 soak_faults() {
   ignored_tests --test-threads=2 --skip conformance:: --skip cypher::oracle:: --skip large_move:: \
     --skip the_data_of_a_release_is_made
+}
+
+soak_fuzz() {
+  scripts/fuzz.sh 60
 }
 
 soak_conformance() {

@@ -60,8 +60,11 @@ impl StatementMemory {
             return Ok(());
         }
         let mut grant = self.budget.charge(self.client, 0);
-        let has_resumed =
-            self.grants().has_had_thread && grant.try_resize(self.budget.share_of_a_thread(), self.ceiling_of_small());
+        let has_begun = {
+            let grants = self.grants();
+            grants.has_had_thread || grants.growth.is_some()
+        };
+        let has_resumed = has_begun && grant.try_resize(self.budget.share_of_a_thread(), self.ceiling_of_small());
         if !has_resumed {
             grant = self.budget.take_with_thread(self.client, bytes).await?;
         }

@@ -126,7 +126,7 @@ fn large_rows_are_refused_before_they_are_built() {
             )
             .await;
         let dense = "WITH [i IN range(1, 60000) | 0] AS l UNWIND range(1, 200) AS i CALL (l) { CREATE (:Dense {l: l}) } IN TRANSACTIONS OF 20 ROWS";
-        assert_eq!(Bolt::connect(small.site.bolt).query(dense), "");
+        Bolt::connect(small.site.bolt).table(dense, &BTreeMap::new()).unwrap();
         small.refuses("MATCH (n:Dense) RETURN collect(n)", "memory").await;
     });
 }

@@ -150,7 +150,10 @@ impl Attempt {
             None => self.gateway.request_timeout,
         };
         self.running = Some(Running {
-            is_long: statement.bytes > SHORT_BYTES || statement.lacked_memory.load(Ordering::Relaxed),
+            // A statement that reserves all of its memory must do so before it holds any, or it would wait for itself.
+            is_long: statement.bytes > SHORT_BYTES
+                || statement.plan.has_batches
+                || statement.lacked_memory.load(Ordering::Relaxed),
             statement,
             run: None,
             time_left,

@@ -158,7 +158,7 @@ impl Audit {
     }
 }
 
-/// The file is opened anew each time, so it may be rotated.
+/// The file is reopened each time, so it may be rotated.
 fn append(file: Option<&Path>, text: &str) -> io::Result<()> {
     match file {
         Some(path) => OpenOptions::new()

@@ -37,3 +37,20 @@ pub fn yaml(kind: Kind) -> Result<String, serde_yaml_ng::Error> {
     let text = serde_yaml_ng::to_string(&crd)?;
     Ok(format!("{HEADER}{text}"))
 }
+
+#[cfg(test)]
+mod tests {
+    use clap::ValueEnum;
+
+    use super::*;
+
+    #[test]
+    fn all_fields_are_named_in_camel_case() {
+        for kind in Kind::value_variants() {
+            let text = yaml(*kind).unwrap();
+            for key in text.lines().filter_map(|line| line.trim().strip_suffix(':')) {
+                assert!(key.contains(' ') || !key.contains('_'), "{key}");
+            }
+        }
+    }
+}

@@ -164,7 +164,7 @@ spec:
                 x-kubernetes-validations:
                 - message: a store has either url or claimName
                   rule: has(self.url) != has(self.claimName)
-              with_users:
+              withUsers:
                 description: Includes the users, their roles and the hashes of their passwords. The pod then logs in with all rights.
                 type: boolean
             required:

@@ -25,6 +25,7 @@ use super::{BackupReport, JobOptions, Store};
     validation = Rule::new("size(self.metadata.name) <= 56").message("the name must have at most 56 characters: a job is named after it"),
     validation = Rule::new("self.spec == oldSelf.spec").message("a backup is made once: make another KotobaBackup")
 )]
+#[serde(rename_all = "camelCase")]
 pub struct KotobaBackupSpec {
     /// The name of a KotobaCluster in this namespace.
     #[schemars(length(min = 1, max = 40), regex(pattern = r"^[a-z][-a-z0-9]*$"))]

@@ -91,7 +91,12 @@ async fn ask_processes(admin: &Admin, name: &ClusterName, observed: &mut Observe
         .await;
     for (slot, process) in answers {
         if let Some(seen) = observed.slots.get_mut(&slot) {
-            seen.process = process;
+            // Kubernetes' reason for a container that does not run says more than a refused connection.
+            let trouble = seen.pod.as_ref().and_then(|pod| pod.trouble.clone());
+            seen.process = match (process, trouble) {
+                (Process::Silent(_), Some(trouble)) => Process::Silent(trouble),
+                (process, _) => process,
+            };
         }
     }
 }

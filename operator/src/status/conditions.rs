@@ -242,8 +242,7 @@ fn stalled(view: &View<'_>) -> Verdict {
         _ if view.refusal().is_some() => Some(Verdict::yes(REFUSED, progressing.message)),
         Some(rule) if rule.needs_person() => Some(Verdict::yes(rule.as_str(), progressing.message)),
         _ => stuck::any(view).or_else(|| {
-            let (message, name) = (progressing.message, &view.cluster.name.name);
-            let message = format!("{message}. `kubectl kotoba explain {name}` says what to check");
+            let message = format!("{}. {}", progressing.message, stuck::what_to_check(view));
             (progressing.reason == "Stalled").then(|| Verdict::yes("NoProgress", message))
         }),
     };

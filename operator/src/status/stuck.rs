@@ -84,6 +84,19 @@ pub(super) fn founding(view: &View<'_>) -> Option<Verdict> {
     (is_founding && waited >= FOUNDING_PATIENCE).then(|| Verdict::yes("BootstrapFailed", message))
 }
 
+/// Returns the advice for a long wait that has no rule of its own. It includes what Kubernetes says about a waiting pod.
+pub(super) fn what_to_check(view: &View<'_>) -> String {
+    let advice = format!("`kubectl kotoba explain {}` says what to check", view.cluster.name.name);
+    let waiting = (0..view.plan.slots).find_map(|slot| Some((slot, view.observed.pod(slot)?.trouble.as_ref()?)));
+    match waiting {
+        Some((slot, trouble)) => format!(
+            "Pod {} is not running: {trouble}. {advice}",
+            view.cluster.name.pod(slot)
+        ),
+        None => advice,
+    }
+}
+
 /// An operation has its own check for progress.
 fn outage(view: &View<'_>) -> Option<Verdict> {
     let mut conditions = view.observed.recorded.conditions.iter();
@@ -92,8 +105,10 @@ fn outage(view: &View<'_>) -> Option<Verdict> {
     let is_long = view.observed.now.duration_since(before.last_transition_time.0) >= OUTAGE_PATIENCE;
     let was_down = before.status == ConditionStatus::False.as_str();
     let message = format!(
-        "the cluster has not served since {}: {}. `kubectl kotoba explain {}` says what to check",
-        before.last_transition_time.0, available.message, view.cluster.name.name
+        "the cluster has not served since {}: {}. {}",
+        before.last_transition_time.0,
+        available.message,
+        what_to_check(view)
     );
     let is_down = available.status == ConditionStatus::False && view.operation.is_none();
     // `Available` is false during a suspension too, so the pods must have had the same time to start.

@@ -1,6 +1,6 @@
 //! Mistakes and accidents before and during the founding, and members that start.
 
-use kotoba_operator::crd::ConditionType::{Degraded, Ready, Stalled, VolumesHealthy};
+use kotoba_operator::crd::ConditionType::{Degraded, Progressing, Ready, Stalled, VolumesHealthy};
 use serde_json::{Value, json};
 
 use super::{assert_stalled, settle, uids, warnings};
@@ -155,4 +155,28 @@ async fn a_cluster_that_has_not_served_for_a_long_time_is_stalled() {
     assert!(!is(&settle(&mut world).await, Stalled));
     world.let_time_pass(900);
     assert_stalled(&settle(&mut world).await, &["kubectl kotoba explain g"]);
+}
+
+#[tokio::test]
+async fn the_reason_why_a_container_does_not_start_is_named() {
+    const CAUSE: &str = "configmap \"variables\" not found";
+    for is_founded in [false, true] {
+        let mut world = World::new(json!({ "replicas": 1 }));
+        world.pass().await.unwrap();
+        world.tick().await;
+        if is_founded {
+            world.run_until_ready().await;
+        }
+        world.stop_process("g-0");
+        world.api.store().edit("pods", "g-0", |pod| {
+            let waiting = json!({ "reason": "CreateContainerConfigError", "message": CAUSE });
+            pod["status"]["containerStatuses"][0]["state"] = json!({ "waiting": waiting });
+            pod["status"]["conditions"] = json!([{ "type": "Ready", "status": "False" }]);
+        });
+        world.pass().await.unwrap();
+        assert!(is_founded || message(&world.status(), Progressing).contains(CAUSE));
+        world.let_time_pass(900);
+        world.pass().await.unwrap();
+        assert_stalled(&world.status(), &["g-0", CAUSE]);
+    }
 }

@@ -68,6 +68,23 @@ impl Trial {
         }
     }
 
+    /// Returns a trial of another cluster in the second namespace.
+    pub fn neighbour(&self, cluster: &'static str) -> Result<Trial> {
+        let installation = Installation {
+            namespace: self.installation.neighbour.context("no other namespace is watched")?,
+            cluster,
+            ..self.installation
+        };
+        let mut trial = Trial::new(
+            self.settings.clone(),
+            installation,
+            self.platform.clone(),
+            self.kube.clone(),
+        );
+        trial.images = self.images.clone();
+        Ok(trial)
+    }
+
     pub fn resource(&self) -> Resource {
         Resource::new(&self.kube, self.installation.namespace, self.installation.cluster)
     }

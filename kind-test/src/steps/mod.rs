@@ -328,6 +328,21 @@ pub const ALL: &[Step] = &[
         life::founding::name_taken
     ),
     life_step!(
+        "no-progress",
+        "a missing ConfigMap blocks the founding for ten minutes",
+        life::long_waits::no_progress
+    ),
+    life_step!(
+        "long-outage",
+        "a missing ConfigMap blocks a restart for ten minutes",
+        life::long_waits::long_outage
+    ),
+    life_step!(
+        "older-access",
+        "access is requested of a release without users, which is then upgraded",
+        life::logins::older_image
+    ),
+    life_step!(
         "pods-recreated",
         "pods are recreated during the founding",
         life::founding::pods_recreated

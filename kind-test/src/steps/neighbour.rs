@@ -185,11 +185,11 @@ async fn few_warnings(trial: &Trial, namespace: &str) -> Result<()> {
     operator::wait_for_another_look(&trial.resource()).await?;
     let before = warnings(trial, namespace).await?;
     before.iter().for_each(say);
-    ensure!(
-        before.len() <= MOST_WARNINGS,
-        "{} warnings of a namespace that is gone",
-        before.len()
-    );
+    // Earlier steps have deleted this namespace too, with other clusters in it.
+    let name = format!("name=\"{NAME}\"");
+    let is_of_another = |line: &str| line.contains(" name=\"") && !line.contains(&name);
+    let own = before.iter().filter(|line| !is_of_another(line)).count();
+    ensure!(own <= MOST_WARNINGS, "{own} warnings of a namespace that is gone");
     // From one to the next is half a minute.
     operator::wait_for_another_look(&trial.resource()).await?;
     let after = warnings(trial, namespace).await?;

@@ -3,7 +3,7 @@
 
 use std::time::Duration;
 
-use anyhow::{Context, Result, ensure};
+use anyhow::{Result, ensure};
 use serde_json::json;
 
 use super::create::MEMBERS;
@@ -13,7 +13,6 @@ use crate::kubernetes::namespaces;
 use crate::kubernetes::resource::State;
 use crate::process::{Program, last_lines};
 use crate::say::say;
-use crate::settings::Installation;
 use crate::trial::Trial;
 use crate::wait::{until, when_none};
 use crate::writer::{LABEL, SERIAL};
@@ -46,18 +45,8 @@ async fn upgrade(main: &mut Trial, release: Release) -> Result<()> {
     let Some(released) = images::provide_released(&main.settings, &main.platform, commit).await? else {
         return Ok(());
     };
-    let namespace = main.installation.neighbour.context("no other namespace is watched")?;
-    let installation = Installation {
-        namespace,
-        cluster: NAME,
-        ..main.installation
-    };
-    let mut trial = Trial::new(
-        main.settings.clone(),
-        installation,
-        main.platform.clone(),
-        main.kube.clone(),
-    );
+    let mut trial = main.neighbour(NAME)?;
+    let namespace = trial.installation.namespace;
     story(&mut trial, release, &released, &main.images()?.node).await?;
     main.figures.append(&mut trial.figures);
     drop(trial);

@@ -18,6 +18,7 @@ use crate::steps::secure::{ca, log_in_by_driver, password_in};
 use crate::steps::{connect, operator};
 use crate::trial::Trial;
 use crate::wait::{Seen, until};
+use crate::{images, inventory};
 
 /// The operator reports a blocked replacement of the CA after five minutes.
 const ROTATION_LIMIT: Duration = Duration::from_secs(600);
@@ -83,6 +84,29 @@ pub async fn access_removed(trial: &mut Trial) -> Result<()> {
         "the status has another address"
     );
     finish(trial, writer).await
+}
+
+/// The first release has no users.
+pub async fn older_image(trial: &mut Trial) -> Result<()> {
+    let Some(released) = images::provide_released(&trial.settings, &trial.platform, "f78aa4f").await? else {
+        return Ok(());
+    };
+    let resource = create(trial, json!({"image": released.name()})).await?;
+    write_and_verify(trial).await?;
+    resource.edit(&json!({"spec": with_access()})).await?;
+    expect_stall(&resource, "AccessPending", &["an image of this release"]).await?;
+
+    let before = inventory::take(trial).await?;
+    resource
+        .edit(&json!({"spec": {"image": trial.images()?.node.name()}}))
+        .await?;
+    trial.pods().wait_for_successors(&before.pods, LIMIT).await?;
+    expect_stall(&resource, "AccessPending", &["kotoba upgrade finish"]).await?;
+    let command = format!("exec {}-0 -- /kotoba upgrade finish", resource.name);
+    Kubectl::find(trial).await?.run(&command).await?;
+    wait_until_ready(&resource).await?;
+    log_in_as_admin(trial).await?;
+    write_and_verify(trial).await
 }
 
 pub async fn node_port(trial: &mut Trial) -> Result<()> {

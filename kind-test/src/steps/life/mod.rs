@@ -6,6 +6,7 @@ pub mod backups;
 pub mod copies;
 pub mod founding;
 pub mod logins;
+pub mod long_waits;
 pub mod resource;
 
 use std::time::Duration;
@@ -16,7 +17,6 @@ use serde_json::{Value, json};
 use crate::kubectl::Kubectl;
 use crate::kubernetes::resource::Resource;
 use crate::say::say;
-use crate::settings::Installation;
 use crate::trial::{CLUSTER_LABEL, Trial};
 use crate::wait::{until, when_none};
 use crate::writer::Writer;
@@ -31,18 +31,7 @@ pub async fn with_own_cluster(
     name: &'static str,
     step: impl AsyncFnOnce(&mut Trial) -> Result<()>,
 ) -> Result<()> {
-    let installation = Installation {
-        namespace: main.installation.neighbour.context("no other namespace is watched")?,
-        cluster: name,
-        ..main.installation
-    };
-    let mut trial = Trial::new(
-        main.settings.clone(),
-        installation,
-        main.platform.clone(),
-        main.kube.clone(),
-    );
-    trial.images = main.images.clone();
+    let mut trial = main.neighbour(name)?;
     let outcome = step(&mut trial).await;
     main.figures.append(&mut trial.figures);
     if let (Err(_), Ok(state)) = (&outcome, trial.resource().state().await) {

@@ -128,8 +128,13 @@ impl Head {
 
 impl Manifest {
     pub fn stored_bytes(&self) -> u64 {
-        self.objects.iter().map(|object| object.bytes).sum()
+        bytes_of(&self.objects)
     }
+}
+
+/// The sum saturates, because the sizes come from a file and may not have been compared with the objects yet.
+pub(crate) fn bytes_of(objects: &[ObjectEntry]) -> u64 {
+    objects.iter().map(|object| object.bytes).fold(0, u64::saturating_add)
 }
 
 impl Totals {
@@ -153,9 +158,9 @@ impl Totals {
         let mut digest = StateDigest::from_bytes(self.digest.0);
         digest.add_sum(StateDigest::from_bytes(other.digest.0));
         *self = Totals {
-            nodes: self.nodes + other.nodes,
-            relationships: self.relationships + other.relationships,
-            bytes: self.bytes + other.bytes,
+            nodes: self.nodes.saturating_add(other.nodes),
+            relationships: self.relationships.saturating_add(other.relationships),
+            bytes: self.bytes.saturating_add(other.bytes),
             newest_commit: self.newest_commit.max(other.newest_commit),
             digest: Hash(digest.bytes()),
         };

@@ -102,14 +102,13 @@ impl Sender<'_> {
                 manifest.objects.len()
             ));
         }
-        let (mut stored, all_stored): (u64, _) =
-            (before.iter().map(|entry| entry.bytes).sum(), manifest.stored_bytes());
+        let (mut stored, all_stored): (u64, _) = (crate::manifest::bytes_of(before), manifest.stored_bytes());
         let mut sent = stream::iter(rest)
             .map(|entry| self.send(entry))
             .buffered(OBJECTS_AT_ONCE);
         let mut bytes = 0;
         while let Some((entry, of_object)) = sent.try_next().await? {
-            (loaded, stored, bytes) = (loaded + 1, stored + entry.bytes, bytes + of_object);
+            (loaded, stored, bytes) = (loaded + 1, stored.saturating_add(entry.bytes), bytes + of_object);
             let request = NoteLoadedRequest {
                 backup_id: self.backup.id.clone(),
                 objects: loaded,

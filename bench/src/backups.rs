@@ -1,5 +1,7 @@
 //! How fast a graph is backed up and restored, and what a writer feels of a backup.
 
+use std::sync::Arc;
+
 use anyhow::{Context, Result, ensure};
 use kotoba_proto::Options;
 use kotoba_proto::v1::{CreateNode, Operation};
@@ -24,22 +26,28 @@ const EDGES: u64 = 200_000;
 const PER_S: u32 = 100;
 /// What the load has left for the disk is done by then; it would flatter the ratio to the quiet row.
 const SETTLED_AFTER: Duration = Duration::from_secs(70);
-/// Before the backup, and again behind it.
-const QUIET: Duration = Duration::from_secs(15);
+/// The first checkpoint of a steady writer's changes begins after 30 s.
+const BEFORE_CHECKPOINTS: Duration = Duration::from_secs(25);
+/// Every replica has a checkpoint in this time.
+const WITH_CHECKPOINTS: Duration = Duration::from_secs(40);
+const FOLDER_IN_MEMORY: &str = "/dev/shm";
 const RESTORED_INTO: (usize, u32) = (5, 64);
 
 const IDLE: &str = "1. backup without clients";
 const RATE: &str = "MiB/s";
 const P99: &str = "p99 ms";
-const WITHOUT: &str = "without a backup";
-const BESIDE: &str = "during a backup";
+const AT_FIRST: &str = "1. no backup, before the first checkpoint";
+const WITHOUT: &str = "2. no backup";
+const BESIDE: &str = "3. backup to the members' disk";
+const BESIDE_IN_MEMORY: &str = "4. backup to memory";
 
 /// The page shows this goal among its headline figures.
 pub const WRITE_LATENCY_GOAL: &str = "p99 write latency during a backup, relative to no backup";
 
 pub async fn measure(settings: &Settings) -> Result<Report> {
     let mut runs = Table::new(["step", "nodes"], &["MiB uncompressed", "MiB stored", "seconds", RATE]);
-    let mut writer = Table::new(["writer", "writes per second"], &["p50 ms", P99]);
+    let columns = &["p50 ms", P99, "mean log sync ms", "checkpoints", "members' CPU %"];
+    let mut writer = Table::new(["writer", "writes per second"], columns);
     for _ in 0..settings.rounds {
         round(settings, &mut runs, &mut writer).await?;
     }
@@ -47,14 +55,16 @@ pub async fn measure(settings: &Settings) -> Result<Report> {
         "The graph has {NODES} nodes with {VALUE_BYTES} random letters each and {EDGES} relationships, in \
          three members with {PARTITIONS} partitions. The backup goes to a folder on the members' disk. Rates \
          count the key-value pairs before compression.\n\n\
-         The second backup runs while a writer sends {PER_S} creates and {PER_S} edges per second at a fixed \
-         rate. The row `without a backup` covers the {QUIET:?} before and after that backup. The second \
-         backup is then restored into {} members with {} partitions, and a backup of the restored cluster \
-         must have the same digest.",
+         A writer then sends {PER_S} creates and {PER_S} edges per second at a fixed rate. It runs for \
+         {BEFORE_CHECKPOINTS:?} before the first checkpoint, for {WITH_CHECKPOINTS:?} more without a backup, and \
+         during two backups. The goal compares row 3 with the better of rows 1 and 2. The backup on the disk is \
+         then restored into {} members with {} partitions, and a backup of the restored cluster must have the \
+         same digest.",
         RESTORED_INTO.0, RESTORED_INTO.1
     );
     let p99 = |row| writer.value(row, u64::from(2 * PER_S), P99);
-    let ratio = p99(BESIDE).zip(p99(WITHOUT)).map(|(beside, without)| beside / without);
+    let quiet = p99(AT_FIRST).zip(p99(WITHOUT)).map(|(first, later)| first.min(later));
+    let ratio = p99(BESIDE).zip(quiet).map(|(beside, quiet)| beside / quiet);
     Ok(Report::new("Backups", &about)
         .table(&runs)
         .table(&writer)
@@ -85,33 +95,81 @@ async fn round(settings: &Settings, runs: &mut Table, writer: &mut Table) -> Res
     run(&source, &["backup", "create", store], IDLE, runs).await?;
     run(&source, &["backup", "verify", store], "2. verify", runs).await?;
 
-    let client = source.cluster(0, Options::default())?;
-    let loads = [Load::Creates, Load::Edges(shared(&ids).into())];
-    let steady = Steady::start_at(loads.map(|load| (load, client.clone())), |_| PER_S);
-    sleep(QUIET).await;
-    let began = steady.now();
-    let made = run(&source, &["backup", "create", store], "3. backup with the writer", runs).await?;
-    let during = began..steady.now();
-    sleep(QUIET).await;
-    let mut answers = Vec::from_iter(steady.end().await?.into_iter().flat_map(|felt| felt.answers));
-    ensure!(answers.iter().all(|answer| answer.is_success), "writes failed");
-    answers.sort_by_key(Answer::waited);
-    let (beside, without): (Vec<_>, Vec<_>) = answers.into_iter().partition(|answer| during.contains(&answer.due));
-    for (row, answers) in [(WITHOUT, without), (BESIDE, beside)] {
-        let times = [0.5, 0.99].map(|quantile| quantile_ms(&answers, quantile));
-        eprintln!("  {row}: {times:.1?}");
-        writer.enter(row, u64::from(2 * PER_S), times);
-    }
+    let mut writer = Writer {
+        members: &source,
+        nodes: shared(&ids).into(),
+        table: writer,
+    };
+    writer.measure(AT_FIRST, sleep(BEFORE_CHECKPOINTS)).await?;
+    writer.measure(WITHOUT, sleep(WITH_CHECKPOINTS)).await?;
+    let arguments = ["backup", "create", store];
+    let backup = run(&source, &arguments, "3. backup with the writer", runs);
+    let made = writer.measure(BESIDE, backup).await??;
+    let in_memory = TempDir::new_in(FOLDER_IN_MEMORY)?;
+    let arguments = ["backup", "create", &in_memory.path().to_string_lossy()];
+    let backup = run(&source, &arguments, "4. backup with the writer, to memory", runs);
+    writer.measure(BESIDE_IN_MEMORY, backup).await??;
     drop(source);
 
     let target = Members::start(settings, RESTORED_INTO.0, RESTORED_INTO.1).await?;
-    run(&target, &["restore", store], "4. restore", runs).await?;
+    run(&target, &["restore", store], "5. restore", runs).await?;
     let again: Value = serde_json::from_str(&target.kotoba(&["backup", "create", store, "-o", "json"]).await?)?;
     ensure!(
         again["digest"].is_string() && again["digest"] == made["digest"],
         "{made} was restored as {again}"
     );
     Ok(())
+}
+
+struct Writer<'a> {
+    members: &'a Members,
+    nodes: Arc<[u64]>,
+    table: &'a mut Table,
+}
+
+impl Writer<'_> {
+    /// Writes for as long as `work` takes. Enters the latencies, and what the members spent on the disk and the processors.
+    async fn measure<T>(&mut self, row: &str, work: impl Future<Output = T>) -> Result<T> {
+        let client = self.members.cluster(0, Options::default())?;
+        let loads = [Load::Creates, Load::Edges(self.nodes.clone())];
+        let before = Usage::of(self.members).await?;
+        let steady = Steady::start_at(loads.map(|load| (load, client.clone())), |_| PER_S);
+        let outcome = work.await;
+        let duration = steady.now();
+        let mut answers = Vec::from_iter(steady.end().await?.into_iter().flat_map(|felt| felt.answers));
+        let after = Usage::of(self.members).await?;
+        ensure!(answers.iter().all(|answer| answer.is_success), "writes failed");
+        answers.sort_by_key(Answer::waited);
+        let figures = [
+            quantile_ms(&answers, 0.5),
+            quantile_ms(&answers, 0.99),
+            1_000.0 * (after.sync_seconds - before.sync_seconds) / (after.syncs - before.syncs),
+            after.checkpoints - before.checkpoints,
+            100.0 * (after.cpu - before.cpu).div_duration_f64(duration),
+        ];
+        eprintln!("  {row}: {figures:.1?}");
+        self.table.enter(row, u64::from(2 * PER_S), figures);
+        Ok(outcome)
+    }
+}
+
+/// These are the totals of all members since their start.
+struct Usage {
+    syncs: f64,
+    sync_seconds: f64,
+    checkpoints: f64,
+    cpu: Duration,
+}
+
+impl Usage {
+    async fn of(members: &Members) -> Result<Self> {
+        Ok(Usage {
+            syncs: members.metric("kotoba_raft_log_fsync_seconds_count").await?,
+            sync_seconds: members.metric("kotoba_raft_log_fsync_seconds_sum").await?,
+            checkpoints: members.metric("kotoba_checkpoint_seconds_count").await?,
+            cpu: crate::measure::cpu(&members.processes)?,
+        })
+    }
 }
 
 fn random_node() -> Operation {

@@ -71,6 +71,6 @@ fn summary(times: &Times, records: u64, took: Duration, cpu: Duration, flushed: 
     }
 }
 
-fn cpu(processes: &[Process]) -> Result<Duration> {
+pub fn cpu(processes: &[Process]) -> Result<Duration> {
     processes.iter().map(Process::cpu).sum()
 }

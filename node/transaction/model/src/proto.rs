@@ -83,6 +83,10 @@ pub struct Rules {
     pub last: bool,
     pub last_waits: bool, // the primary is asked only after the last Prepare
     pub last_checks_min: bool, // the one-phase part obeys min_commit_ts pushed by readers
+    // A large transaction stages all its writes in pieces, at the primary too. Its reads are checked outside the log.
+    pub large_refresh_newest: bool,  // its refresh also refuses versions above commit_ts
+    pub large_refresh_primary: bool, // its reads at the primary are refreshed too
+    pub large_conditions_last: bool, // its conditions are checked after its intents are in place
     // unchanged reads: at a known timestamp, valid if nothing that is read was committed above it
     pub un_newest: bool,  // the newest version of each key decides, not the one at the snapshot
     pub un_intents: bool, // no intent is passed
@@ -153,6 +157,9 @@ impl Rules {
             last: std::env::var("LAST").is_ok(),
             last_waits: true,
             last_checks_min: true,
+            large_refresh_newest: true,
+            large_refresh_primary: true,
+            large_conditions_last: true,
             un_newest: true,
             un_intents: true,
             un_latches: true,
@@ -241,6 +248,7 @@ pub struct Scen {
     pub future_reader: u8, // mask: readers that ask for S in the future
     pub expires: u8, // latch expiries
     pub leases: u8,  // read leases that leaders give
+    pub large: u8,   // mask: transactions that commit in pieces of one key each
     pub stale_start: u8, // mask: write-only txns that use an old issued timestamp (1) as start_ts
 }
 
@@ -266,6 +274,7 @@ pub struct Tx {
     pub known: [u8; T],  // 0 unknown 1 committed 2 aborted 3 gone 4 pushed above S
     pub pstat: [u8; P],  // 0 none 1 in flight 2 ok 3 failed
     pub pdup: u8,        // partitions where the Prepare may be delivered again
+    pub staged: u8,      // keys whose pieces were acknowledged
     pub rok: u8,         // partitions refreshed at cts
     pub cmsg: u8,        // Commit message: 0 none 1 in flight 2 delivered
     pub cmsg_ts: u8,
@@ -361,6 +370,7 @@ kinds! {
     GET_TS_OLD_TSO = 27, VERSION_GC = 28, PUSH_TS = 29, READ_STALE = 30, REFRESH_STALE = 31,
     LATCH_EXPIRES = 32, ASK_LAST = 33,
     READ_FOLLOWER = 34, ASK_INDEX = 35, PROPOSE = 36, GIVE_LEASE = 37, TAKE_LEASE = 38, END_LEASE = 39,
+    STAGE = 40, STAGE_DUP = 41, STAGE_CONDITIONS = 42, RESOLVE_PIECE = 43,
 }
 pub fn act(k: u16, a: usize, b: usize) -> u16 {
     (k << 8) | ((a as u16) << 4) | b as u16
@@ -397,11 +407,42 @@ impl Model {
     fn last(&self, t: usize) -> bool {
         let pr = &self.sc.progs[t];
         let wp = self.parts_of(pr.writes);
-        self.r.last && pr.kind == Kind::Rw && wp >> pr.primary & 1 == 1 && wp.count_ones() > 1
+        self.is_large(t) || (self.r.last && pr.kind == Kind::Rw && wp >> pr.primary & 1 == 1 && wp.count_ones() > 1)
+    }
+    fn is_large(&self, t: usize) -> bool {
+        self.sc.large >> t & 1 == 1 && self.r.op1 == Op1::Latch
+    }
+    /// Returns the keys that the commit entry of t checks and writes. That of a large transaction only records the outcome.
+    fn entry_keys(&self, t: usize) -> u8 {
+        if self.is_large(t) { 0 } else { self.pmask(self.sc.progs[t].primary as usize) }
+    }
+    /// Adds the steps that stage the pieces of a large transaction. Each may arrive late, or twice.
+    fn next_pieces(&self, s: &St, t: usize, p: usize, out: &mut Vec<(u16, St)>) {
+        let x = &s.tx[t];
+        let writes = self.sc.progs[t].writes & self.pmask(p);
+        for k in self.keys(writes).filter(|_| x.pstat[p] != 0) {
+            let is_repeated = x.staged >> k & 1 == 1;
+            let is_refused = s.vgc[p] > x.start || self.newer(&s.kv, k, x.start, 255) || s.kv.intent[k] != 0;
+            if is_refused || (is_repeated && s.b_dup == 0) {
+                continue;
+            }
+            let mut z = *s;
+            z.b_dup -= u8::from(is_repeated);
+            z.tx[t].staged |= 1 << k;
+            z.kv.intent[k] = t as u8 + 1;
+            z.kv.imin[k] = if self.r.intent_min { s.maxread[p] + 1 } else { 0 };
+            out.push((act(if is_repeated { STAGE_DUP } else { STAGE }, t, k), z));
+        }
+        let is_due = writes & !x.staged == 0 || !self.r.large_conditions_last;
+        if x.pstat[p] == 1 && is_due && self.conds(s, t, self.pmask(p), 0) {
+            let mut z = *s;
+            z.tx[t].pstat[p] = 2;
+            out.push((act(STAGE_CONDITIONS, t, p), z));
+        }
     }
     /// keys that are written in one phase, at the primary
     fn own(&self, t: usize) -> u8 {
-        self.sc.progs[t].writes & self.pmask(self.sc.progs[t].primary as usize)
+        self.sc.progs[t].writes & self.entry_keys(t)
     }
     /// what a one-phase transaction reads or requires at its partition, beside its writes and what is guarded anyway
     fn guards(&self, s: &St, t: usize) -> u8 {
@@ -409,7 +450,7 @@ impl Model {
         if !self.r.op_local {
             return 0;
         }
-        (self.vreads(s, t) | ((pr.exists | pr.absent) & !pr.guarded)) & !pr.writes & self.pmask(pr.primary as usize)
+        (self.vreads(s, t) | ((pr.exists | pr.absent) & !pr.guarded)) & !pr.writes & self.entry_keys(t)
     }
     /// t may take its latches: none of them, and nothing it guards, is latched by another, and no other guards what it writes
     fn can_latch(&self, s: &St, t: usize) -> bool {
@@ -597,7 +638,8 @@ impl Model {
             return false;
         }
         for k in self.keys(rk) {
-            if self.newer(kv, k, st, c) {
+            let until = if self.is_large(t) && self.r.large_refresh_newest { 255 } else { c };
+            if self.newer(kv, k, st, until) {
                 return false;
             }
             if self.r.refresh_intents && self.foreign(kv, k, t).is_some() {
@@ -652,7 +694,7 @@ impl Model {
                 if self.r.prepare_readonly {
                     ps |= need;
                 }
-                if self.last(t) {
+                if self.last(t) && !self.is_large(t) {
                     ps &= !(1 << pr.primary);
                 }
                 for p in 0..self.sc.np {
@@ -679,7 +721,7 @@ impl Model {
     }
     fn abort_record(&self, s: &mut St, t: usize) {
         s.rec[t] = ABRT;
-        let pm = self.pmask(self.sc.progs[t].primary as usize);
+        let pm = self.entry_keys(t);
         for k in self.keys(pm) {
             if s.kv.intent[k] == t as u8 + 1 {
                 s.kv.intent[k] = 0;
@@ -752,7 +794,7 @@ impl Model {
     fn op_apply(&self, s: &mut St, t: usize, old: bool) {
         let pr = self.sc.progs[t];
         let p = pr.primary as usize;
-        let pm = self.pmask(p);
+        let pm = self.entry_keys(t);
         let (c, stamp) = if old { (s.tx[t].g_ts, s.tx[t].g_stamp) } else { (s.tx[t].cts, s.tx[t].stamp) };
         // 0 retry, 1 committed, 2 refused for good
         let res = if (self.r.op_dedupe || self.r.tombstone) && (s.rec[t] == ABRT || s.rec[t] == GONE) {
@@ -1139,7 +1181,8 @@ impl Model {
                     }
                 }
                 PREP => {
-                    let ok = (0..np).all(|p| x.pstat[p] == 0 || x.pstat[p] == 2);
+                    let is_staged = !self.is_large(t) || x.staged == pr.writes;
+                    let ok = is_staged && (0..np).all(|p| x.pstat[p] == 0 || x.pstat[p] == 2);
                     if self.last(t) {
                         if ok || !self.r.last_waits {
                             go!(ASK_LAST, t, prim, z, { z.tx[t].ph = O_SENT });
@@ -1247,7 +1290,8 @@ impl Model {
                 O_TS => {
                     if self.r.op1 == Op1::Latch {
                         // reads on other partitions are refreshed at commit_ts while the latch is held
-                        let need = self.refresh_parts(s, t) & !(1 << prim);
+                        let in_entry = if self.is_large(t) && self.r.large_refresh_primary { 0 } else { 1 << prim };
+                        let need = self.refresh_parts(s, t) & !in_entry;
                         for p in 0..np {
                             if (need & !x.rok) >> p & 1 == 1 && self.refresh_ok(s, &s.kv, t, p) {
                                 go!(REFRESH, t, p, z, {
@@ -1312,7 +1356,9 @@ impl Model {
             // network: Prepare
             for p in 0..np {
                 let leased = s.lease[p] != 0 && self.r.lease_prepare;
-                if x.pstat[p] == 1 && self.sc.leases > 0 {
+                if self.is_large(t) {
+                    self.next_pieces(s, t, p, out);
+                } else if x.pstat[p] == 1 && self.sc.leases > 0 {
                     if !leased {
                         go!(PROPOSE, t, p, z, { z.tx[t].pstat[p] = PROPOSED });
                     }
@@ -1399,7 +1445,17 @@ impl Model {
             // resolvers
             if has_intent {
                 let fin = matches!(s.rec[t], COMM | ABRT | GONE) || (s.rec[t] == NONE && !self.r.tombstone && self.sc.pushes);
-                if fin {
+                if fin && self.is_large(t) {
+                    for k in self.keys(pr.writes).filter(|&k| s.kv.intent[k] == t as u8 + 1) {
+                        go!(RESOLVE_PIECE, t, k, z, {
+                            if s.rec[t] == COMM {
+                                z.kv.ver[k][t] = s.rec_ts[t];
+                            }
+                            z.kv.intent[k] = 0;
+                            z.kv.imin[k] = 0;
+                        });
+                    }
+                } else if fin {
                     for p in 0..np {
                         let pm = self.pmask(p);
                         if self.keys(pm).any(|k| s.kv.intent[k] == t as u8 + 1) {
@@ -1668,6 +1724,7 @@ impl Model {
             COMMIT_AT_PRIMARY => format!("{} {}: {}", kind_name(k), t(x), if s.tx[x].done != 0 { format!("committed at {}", s.tx[x].done) } else { "refused".into() }),
             LEADER_CHANGE | FOLLOWER_SYNC | VERSION_GC | GIVE_LEASE | TAKE_LEASE | END_LEASE => format!("{} p{y}", kind_name(k)),
             CLOSE_TS => format!("{} p{y} = {}", kind_name(k), s.closed[y]),
+            STAGE | STAGE_DUP | RESOLVE_PIECE => format!("{} {} k{y}", kind_name(k), t(x)),
             TSO_FAILOVER => format!("{} next={}", kind_name(k), s.tso),
             _ => format!("{} {} (p{y})", kind_name(k), t(x)),
         }

@@ -31,6 +31,7 @@ fn base(name: &'static str, part: &[u8], init: u8, progs: Vec<Prog>) -> Scen {
         future_reader: 0,
         expires: 0,
         leases: 0,
+        large: 0,
         stale_start: 0,
     }
 }
@@ -205,6 +206,40 @@ pub fn scenarios() -> Vec<Scen> {
     s.closes = 2;
     s.gcs = 1;
     v.push(s);
+    // Large transactions meet small ones and each other.
+    let mut s = base("large-overtake", &[0, 0, 0], A | B | C, vec![p(Rw, A, B | C, 0), p(One, B, A, 0), p(Reader, A | B | C, 0, 0)]);
+    s.large = 1;
+    s.lead_changes = 1;
+    v.push(s);
+    let mut s = base("large-skew", &[0, 1], A | B, vec![p(Rw, A | B, A, 0), p(Rw, A | B, B, 1), p(Reader, A | B, 0, 0)]);
+    s.large = 0b11;
+    v.push(s);
+    for (name, large) in [("large-edge", 0b01), ("large-delete", 0b10), ("large-edge-delete", 0b11)] {
+        let delete = Prog { dels: A, need_absent: B, ..p(if large == 0b01 { One } else { Rw }, B, A, 0) };
+        let mut s = base(name, &[0, 0, 1, 1], A | C, vec![edge, delete]);
+        s.edges = edges.clone();
+        s.large = large;
+        v.push(s);
+    }
+    let mut s = base("large-delete-1p", &[0, 0], A, vec![edge1, del2, p(Reader, A | B, 0, 0)]);
+    s.edges = vec![(1, 0)];
+    s.large = 0b10;
+    v.push(s);
+    let mut s = base("large-late", &[0, 0, 1], A | B | C, vec![p(Rw, 0, A | B | C, 0), p(Rw, B, B | C, 1)]);
+    s.large = 1;
+    s.dups = 2;
+    s.gcs = 2;
+    v.push(s);
+    let mut s = base("large-follower", &[0, 0, 1], A | B | C, vec![p(Rw, 0, A | B | C, 0), p(FReader, A | B | C, 0, 0)]);
+    s.large = 1;
+    s.followers = true;
+    s.closes = 2;
+    s.gcs = 1;
+    v.push(s.clone());
+    s.name = "large-unchanged";
+    s.progs[1].kind = Unchanged;
+    s.closes = 0;
+    v.push(s);
     // the present, at a timestamp that was not taken for it
     let mut s = base("unchanged", &[0, 1], A | B, vec![p(Rw, A, A | B, 0), p(One, 0, A, 0), p(Unchanged, A | B, 0, 0)]);
     s.followers = true;
@@ -346,6 +381,9 @@ pub fn mutations() -> Vec<Mut> {
         ("TSO window is in the log before use", |r| r.tso_persist = false),
         ("no node-local timestamp batches", |r| r.tso_no_cache = false),
         ("version-GC floor refuses older transactions", |r| r.vgc_check = false),
+        ("large: the refresh refuses versions above commit_ts", |r| r.large_refresh_newest = false),
+        ("large: reads at the primary are refreshed", |r| r.large_refresh_primary = false),
+        ("large: conditions are checked after the intents", |r| r.large_conditions_last = false),
         ("unchanged: the newest version decides", |r| r.un_newest = false),
         ("unchanged: no intent is passed", |r| r.un_intents = false),
         ("unchanged: nothing is shown or told beside a latch", |r| r.un_latches = false),

@@ -3,7 +3,7 @@
 set -euo pipefail
 cd "$(dirname "$0")/.."
 
-parts=(model faults fuzz conformance oracle histories large-moves kubernetes oldest-kubernetes backups large-graph neighbours)
+parts=(model faults fuzz conformance oracle histories large-moves large-transactions kubernetes oldest-kubernetes backups large-graph neighbours)
 
 soak_model() {
   model() {
@@ -21,7 +21,7 @@ ignored_tests() {
 
 soak_faults() {
   ignored_tests --test-threads=2 --skip conformance:: --skip cypher::oracle:: --skip large_move:: \
-    --skip the_data_of_a_release_is_made
+    --skip the_data_of_a_release_is_made --skip large_transactions_
 }
 
 soak_fuzz() {
@@ -49,6 +49,11 @@ soak_histories() {
 soak_large-moves() {
   scripts/build-release.sh bin kotoba
   KOTOBA_BINARY=$PWD/bin/kotoba ignored_tests --nocapture --test-threads=1 large_move::
+}
+
+soak_large-transactions() {
+  scripts/build-release.sh bin kotoba
+  KOTOBA_BINARY=$PWD/bin/kotoba ignored_tests large_transactions_
 }
 
 kind_test() {

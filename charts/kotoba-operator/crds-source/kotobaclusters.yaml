@@ -379,10 +379,16 @@ spec:
                     nullable: true
                     type: integer
                   queryMemoryMib:
-                    description: Maximum memory that one query may use, in MiB. Default 64.
+                    description: Maximum memory that one query may use, in MiB. By default it grows with the member's memory, and is at least 64.
                     format: int64
                     maximum: 1048576.0
                     minimum: 48.0
+                    nullable: true
+                    type: integer
+                  querySlowMs:
+                    description: A Cypher statement that takes at least this many milliseconds is logged. 0 turns the log off. Default 1000.
+                    format: int64
+                    minimum: 0.0
                     nullable: true
                     type: integer
                   replacementAfterS:

@@ -17,7 +17,10 @@ pub trait MemoryPool: Send + Sync {
 #[derive(Debug)]
 pub struct Meter {
     used: AtomicUsize,
+    /// The size of the largest value. Batches and the cache are sized by it.
     limit: usize,
+    /// The limit of all charges together.
+    total_limit: usize,
     /// Cached reads count against the pool, but not against the limit.
     cached: AtomicUsize,
     reserved: AtomicUsize,
@@ -32,10 +35,11 @@ pub struct Charge {
 }
 
 impl Meter {
-    pub fn new(limit: usize, pool: Option<Weak<dyn MemoryPool>>) -> Arc<Self> {
+    pub fn new(limit: usize, total_limit: usize, pool: Option<Weak<dyn MemoryPool>>) -> Arc<Self> {
         Arc::new(Meter {
             used: AtomicUsize::new(0),
             limit,
+            total_limit,
             cached: AtomicUsize::new(0),
             reserved: AtomicUsize::new(0),
             pool,
@@ -46,6 +50,11 @@ impl Meter {
         self.limit
     }
 
+    /// Returns the part of the total limit that is charged, from 0 to 1.
+    pub fn fullness(&self) -> f64 {
+        self.used.load(Ordering::Relaxed) as f64 / self.total_limit as f64
+    }
+
     /// A charge of nothing yet.
     pub fn open(self: &Arc<Self>) -> Charge {
         let meter = self.clone();
@@ -54,9 +63,9 @@ impl Meter {
 
     /// Whether so much more would fit.
     pub fn check(&self, bytes: usize) -> Result<()> {
-        match self.used.load(Ordering::Relaxed).saturating_add(bytes) <= self.limit {
+        match self.used.load(Ordering::Relaxed).saturating_add(bytes) <= self.total_limit {
             true => self.reserve(bytes),
-            false => Err(self.exceeded()),
+            false => Err(needs_more_than(self.total_limit)),
         }
     }
 
@@ -89,13 +98,18 @@ impl Meter {
         self.used.load(Ordering::Relaxed) + self.cached.load(Ordering::Relaxed)
     }
 
+    /// Returns the error for a value that is too large.
     pub fn exceeded(&self) -> Error {
-        ErrorKind::Memory.error(format!(
-            "the statement needs more than {} MiB of memory: sort, collect or write less data in one statement, or \
-             raise queries.memory_mib",
-            self.limit >> 20
-        ))
+        needs_more_than(self.limit)
     }
+}
+
+fn needs_more_than(bytes: usize) -> Error {
+    ErrorKind::Memory.error(format!(
+        "the statement needs more than {} MiB of memory: sort or collect less data, write in batches with \
+         CALL {{ }} IN TRANSACTIONS, or raise queries.memory_mib",
+        bytes >> 20
+    ))
 }
 
 impl Charge {

@@ -47,6 +47,8 @@ pub struct Gateway {
     request_timeout: Duration,
     query_limits: QueryLimits,
     admission: Arc<Admission>,
+    contention: cypher::Contention,
+    activities: cypher::Activities,
     statements: cypher::Statements,
     status: Box<dyn Fn() -> BoxFuture<'static, Properties> + Send + Sync>,
 }
@@ -70,6 +72,8 @@ impl Gateway {
             request_timeout,
             query_limits,
             admission,
+            contention: cypher::Contention::default(),
+            activities: cypher::Activities::default(),
             statements: cypher::Statements::default(),
             status: Box::new(|| Box::pin(async { Properties::new() })),
         }

@@ -11,10 +11,12 @@ use kotoba_graph::operation::{
 use kotoba_graph::read::Read;
 use kotoba_graph::receipt::{Outcome as ReceiptOutcome, RequestId};
 use kotoba_state::ids::Timestamp;
-use kotoba_state::kv::{Condition as KeyCondition, ConditionKind as KeyConditionKind, Key, Op};
-use kotoba_transaction::{CommitError, Durability, ReadError, Writes};
+use kotoba_state::kv::{Condition as KeyCondition, ConditionKind as KeyConditionKind, Key, Op, Span};
+use kotoba_transaction::lock::{LockSet, Locks, OutOfOrder};
+use kotoba_transaction::{CommitError, Durability, ReadError, Transaction, Writes};
 use rand::Rng;
-use tokio::time::{Instant, sleep};
+use tokio::time::{Instant, sleep, timeout};
+use tokio_util::sync::CancellationToken;
 
 use crate::exactly_once::Place;
 use crate::key_queue::{QueueGuard, at_front};
@@ -24,6 +26,9 @@ use crate::{Gateway, spread};
 /// Pause before the second attempt at a transaction that conflicted; it doubles, with jitter, up to the last.
 pub(super) const FIRST_PAUSE: Duration = Duration::from_millis(2);
 pub(super) const LAST_PAUSE: Duration = Duration::from_millis(200);
+
+/// An attempt waits this long for locks.
+const LOCK_WAIT: Duration = Duration::from_secs(5);
 
 /// Creations of more bytes are spread over the partitions: each takes a bounded proposal only.
 const MAX_BYTES_TOGETHER: usize = 1 << 20;
@@ -120,6 +125,8 @@ struct Standing {
     /// Its last attempt lost to another transaction.
     has_lost: bool,
     front: Option<QueueGuard>,
+    /// These exist from the first attempt on that a lock of a Cypher transaction has refused.
+    locks: Option<Locks>,
     /// Of the request.
     deadline: Instant,
 }
@@ -162,6 +169,7 @@ impl Gateway {
         let mut standing = Standing {
             has_lost: false,
             front: None,
+            locks: None,
             deadline: Instant::now() + self.request_timeout,
         };
         loop {
@@ -174,6 +182,7 @@ impl Gateway {
                 Err(error @ OperationError::Transient(_)) => {
                     // It waits for no other request, so none should wait behind it.
                     (standing.has_lost, standing.front) = (false, None);
+                    standing.locks = None;
                     error
                 }
                 settled => return settled,
@@ -227,15 +236,26 @@ impl Gateway {
         match batch.advance(Vec::new())? {
             Step::Read(reads) => {
                 self.wait_in_queue(&reads, standing).await?;
-                let work = self.read_and_commit(class, batch, reads, request, commit);
+                let work = self.read_and_commit(class, batch, reads, request, commit, &mut standing.locks);
                 at_front(&mut standing.front, work).await
             }
             Step::Done(mutation) => {
                 let (writes, conditions, results) = to_write(mutation, commit);
-                let committed = self.coordinator.commit_shared(writes, request.durability).await;
+                let committed = match &mut standing.locks {
+                    Some(locks) => Box::pin(commit_under(locks, self.coordinator.begin(), writes)).await,
+                    None => self.coordinator.commit_shared(writes, request.durability).await,
+                };
+                self.note_lock_out(&committed, &mut standing.locks);
                 let bookmark = committed.map_err(|error| explain(error, &conditions, place))?;
                 Ok(Outcome { results, bookmark })
             }
+        }
+    }
+
+    /// Makes the next attempt queue for locks, as a new owner, if this one has met a lock or has waited for one in vain.
+    fn note_lock_out(&self, committed: &Result<Timestamp, CommitError>, locks: &mut Option<Locks>) {
+        if matches!(committed, Err(CommitError::Locked)) {
+            *locks = Some(self.coordinator.locks(&CancellationToken::new()));
         }
     }
 
@@ -265,6 +285,7 @@ impl Gateway {
         mut reads: Vec<Read>,
         request: &OperationRequest,
         commit: Commit<'_>,
+        locks: &mut Option<Locks>,
     ) -> Result<Outcome, OperationError> {
         let mut transaction = self.coordinator.begin_with(request.durability);
         let mut counted = Counted::default();
@@ -275,10 +296,34 @@ impl Gateway {
             }
         };
         let (writes, conditions, results) = to_write(mutation, commit);
-        let committed = transaction.commit(writes).await;
+        let committed = match locks {
+            Some(locks) => Box::pin(commit_under(locks, transaction, writes)).await,
+            None => transaction.commit(writes).await,
+        };
+        self.note_lock_out(&committed, locks);
         let bookmark = committed.map_err(|error| explain(error, &conditions, commit.place))?;
         Ok(Outcome { results, bookmark })
     }
+}
+
+/// If the keys have changed during the wait, the commit fails and the next attempt already has the locks.
+async fn commit_under(
+    locks: &mut Locks,
+    mut transaction: Transaction<'_>,
+    writes: Writes,
+) -> Result<Timestamp, CommitError> {
+    let wanted = LockSet {
+        exclusive: writes.writes.keys().cloned().map(Span::Key).collect(),
+        ..LockSet::default()
+    };
+    if !matches!(
+        timeout(LOCK_WAIT, locks.acquire(wanted, None, OutOfOrder::GivesWay, drop)).await,
+        Ok(Ok(_))
+    ) {
+        return Err(CommitError::Locked);
+    }
+    transaction.commit_under(Some(locks.holder()));
+    transaction.commit(writes).await
 }
 
 /// What a commit needs beside the mutation.
@@ -338,7 +383,7 @@ fn explain(error: CommitError, conditions: &[Condition], place: Option<&Place>) 
             Some(condition) => OperationError::Refused(condition.broken()),
             None => OperationError::Broken("a condition failed that was not asked for".to_owned()),
         },
-        CommitError::Conflict(_) => OperationError::Conflict(error.to_string()),
+        CommitError::Conflict(_) | CommitError::Locked => OperationError::Conflict(error.to_string()),
         CommitError::Unavailable(_) => OperationError::Transient(error.to_string()),
         CommitError::TooLarge(cause) => OperationError::TooLarge(cause),
         CommitError::DiskFull(cause) => OperationError::DiskFull(cause),

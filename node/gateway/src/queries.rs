@@ -48,6 +48,10 @@ pub struct QueryLimits {
     pub max_rows: u64,
     /// Half of it is for rows that are held to be ordered, half for what was read or is on its way to the client.
     pub memory_bytes: usize,
+    /// If this is false, a Cypher statement may grow beyond `memory_bytes` while the member has room.
+    pub is_memory_fixed: bool,
+    /// A Cypher statement that takes at least this long is logged.
+    pub slow: Option<Duration>,
 }
 
 impl Default for QueryLimits {
@@ -55,6 +59,8 @@ impl Default for QueryLimits {
         QueryLimits {
             max_rows: 10_000_000,
             memory_bytes: 64 << 20,
+            is_memory_fixed: false,
+            slow: Some(Duration::from_secs(1)),
         }
     }
 }

@@ -314,6 +314,10 @@ impl Caller {
         Ok(())
     }
 
+    pub fn remote(&self) -> std::net::IpAddr {
+        self.connection.remote
+    }
+
     pub fn may(&self, need: Need) -> bool {
         // In a cluster without logins, impersonation would otherwise drop no rights.
         let has_anonymous_rights = self.impersonated_by.is_none() || self.anonymous != Role::Admin;

@@ -239,10 +239,18 @@ impl MembershipSettings {
 impl QuerySettings {
     fn into_config(self) -> Result<QueryLimits, Impossible> {
         let default = QueryLimits::default();
-        let memory = mebibytes("queries.memory_mib", self.memory_mib, LEAST_QUERY_MIB..=MOST_MIB)?;
+        let memory = mebibytes(
+            "queries.memory_mib",
+            self.memory_mib.filter(|mib| *mib > 0),
+            LEAST_QUERY_MIB..=MOST_MIB,
+        )?;
         in_range("queries.max_rows", self.max_rows, 1..=u64::MAX)?;
         Ok(QueryLimits {
             max_rows: self.max_rows.unwrap_or(default.max_rows),
+            is_memory_fixed: memory.is_some(),
+            slow: self
+                .slow_ms
+                .map_or(default.slow, |ms| (ms > 0).then(|| Duration::from_millis(ms))),
             memory_bytes: memory.map_or(default.memory_bytes, |bytes| {
                 usize::try_from(bytes).unwrap_or(usize::MAX)
             }),

@@ -342,7 +342,16 @@ pub struct QuerySettings {
         env = "KOTOBA_QUERY_MAX_ROWS"
     )]
     pub max_rows: Option<u64>,
-    /// Memory limit of one query, in MiB. The rows that a query sorts must fit into half of it
+    /// Log a Cypher statement that takes at least this long, without its parameters. 0 turns the log off
+    #[arg(
+        id = "queries.slow_ms",
+        long = "query-slow-ms",
+        value_name = "MS",
+        env = "KOTOBA_QUERY_SLOW_MS"
+    )]
+    pub slow_ms: Option<u64>,
+    /// Memory limit of one query, in MiB. With 0, a Cypher statement may grow to a sixth of the memory that the caches
+    /// leave, and a typed query gets 64. The rows that a typed query sorts must fit into half of it
     #[arg(
         id = "queries.memory_mib",
         long = "query-memory-mib",

@@ -187,7 +187,12 @@ impl Config {
             },
             queries: QuerySettings {
                 max_rows: Some(self.queries.max_rows),
-                memory_mib: mebibytes(self.queries.memory_bytes),
+                slow_ms: millis(self.queries.slow.unwrap_or_default()),
+                memory_mib: if self.queries.is_memory_fixed {
+                    mebibytes(self.queries.memory_bytes)
+                } else {
+                    Some(0)
+                },
                 lease_reads: Some(self.raft.lease_reads),
             },
             log: LogSettings {

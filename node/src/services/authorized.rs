@@ -150,6 +150,14 @@ impl Rights for Caller {
         Caller::user(self)
     }
 
+    fn is_admin(&self) -> bool {
+        self.may(table::Need::Admin)
+    }
+
+    fn address(&self) -> std::net::IpAddr {
+        self.remote()
+    }
+
     fn may_write(&self) -> Result<(), Failure> {
         let checked = self.check(table::WRITING_STATEMENT);
         checked.map_err(|refusal| Failure::new(code::FORBIDDEN, refusal))

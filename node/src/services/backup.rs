@@ -277,9 +277,9 @@ fn of_call(error: CallError) -> Status {
         CallError::Failed(Failure::DiskFull(_)) => Kind::DiskFull,
         // A damaged replica was reported, and another one will lead.
         CallError::Unknown(_)
-        | CallError::Failed(Failure::Broken(_) | Failure::Busy(_) | Failure::NotLeader { .. } | Failure::Unknown) => {
-            Kind::Transient
-        }
+        | CallError::Failed(
+            Failure::Broken(_) | Failure::Busy(_) | Failure::Locked | Failure::NotLeader { .. } | Failure::Unknown,
+        ) => Kind::Transient,
     };
     status(kind, error.to_string())
 }

@@ -16,11 +16,12 @@ use kotoba_proto::v1::change_replicas_request::Change;
 use kotoba_proto::v1::peer_service_server::PeerService;
 use kotoba_proto::v1::{
     AssignRequest, AssignResponse, ChangeReplicasRequest, ChangeReplicasResponse, Envelope, GetMetaVoteRequest,
-    GetStatusResponse, GetTransactionRequest, GetTransactionResponse, LeaderStatusRequest, MetaAnswer, MetaCommand,
-    NotedDigest, ObserveReplicasRequest, ObserveReplicasResponse, ObservedReplica, PartPartition, PartitionRequest,
-    PartitionResponse, PartitionsRequest, PartitionsResponse, PassOnRequest, PassOnResponse, ReadIndexesRequest,
-    ReadIndexesResponse, ReplicaProgress, SavedVote, TakeTimestampsRequest, TakeTimestampsResponse, TellMarkRequest,
-    TellMarkResponse, WriteFenceRequest, WriteFenceResponse,
+    GetStatusResponse, GetTransactionRequest, GetTransactionResponse, LeaderStatusRequest, ListTransactionsRequest,
+    ListTransactionsResponse, MetaAnswer, MetaCommand, NotedDigest, ObserveReplicasRequest, ObserveReplicasResponse,
+    ObservedReplica, PartPartition, PartitionRequest, PartitionResponse, PartitionsRequest, PartitionsResponse,
+    PassOnRequest, PassOnResponse, ReadIndexesRequest, ReadIndexesResponse, ReplicaProgress, SavedVote,
+    TakeTimestampsRequest, TakeTimestampsResponse, TellMarkRequest, TellMarkResponse, WriteFenceRequest,
+    WriteFenceResponse,
 };
 use kotoba_raft::{Group, MembershipError, ProposeError};
 use kotoba_state::ids::{GroupId, MemberId, PartitionId, ReplicaId, Timestamp};
@@ -203,6 +204,17 @@ impl PeerService for PeerEndpoint {
         };
         let under_way = running.router.under_way.has(txn);
         Ok(Response::new(GetTransactionResponse { under_way }))
+    }
+
+    async fn list_transactions(&self, request: Request<ListTransactionsRequest>) -> Answer<ListTransactionsResponse> {
+        let request = request.into_inner();
+        let gateway = self.member(request.envelope.as_ref())?.gateway();
+        let rows = gateway
+            .map(|gateway| gateway.list_transactions(&request))
+            .unwrap_or_default();
+        Ok(Response::new(ListTransactionsResponse {
+            rows: message::encode(&rows).into(),
+        }))
     }
 
     async fn leader_status(&self, request: Request<LeaderStatusRequest>) -> Answer<GetStatusResponse> {

@@ -20,6 +20,9 @@ CONNECTION_LOST = "connection lost"
 # The database promises that a transaction which ends with one of these errors has changed nothing.
 ABORTING_ERRORS = {
     "Neo.TransientError.Transaction.Outdated",
+    "Neo.TransientError.Transaction.DeadlockDetected",
+    "Neo.TransientError.Transaction.LeaseExpired",
+    "Neo.TransientError.Transaction.LockAcquisitionTimeout",
     "Neo.TransientError.General.DatabaseUnavailable",
     "Neo.TransientError.General.MemoryPoolOutOfMemoryError",
 }

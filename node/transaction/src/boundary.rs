@@ -6,7 +6,7 @@ use std::time::Duration;
 use async_trait::async_trait;
 use futures::future::join_all;
 use kotoba_state::ids::{MemberId, PartitionId, Timestamp};
-use kotoba_state::kv::TxnId;
+use kotoba_state::kv::{Decided, Span, TxnId, slot_of};
 use kotoba_state::machine::Leadership;
 use kotoba_state::store::Read;
 use tokio::sync::{oneshot, watch};
@@ -172,10 +172,64 @@ pub trait Partitions: Send + Sync + 'static {
 }
 
 /// Written slots by the partition that holds them now.
-pub fn by_partition(partitions: &dyn Partitions, slots: BTreeSet<u16>) -> BTreeMap<PartitionId, BTreeSet<u16>> {
+fn by_partition(partitions: &dyn Partitions, slots: BTreeSet<u16>) -> BTreeMap<PartitionId, BTreeSet<u16>> {
     let mut grouped: BTreeMap<PartitionId, BTreeSet<u16>> = BTreeMap::new();
     for slot in slots {
         grouped.entry(partitions.partition_of(slot)).or_default().insert(slot);
     }
     grouped
+}
+
+/// A span of many slots, cut at the borders of partitions.
+pub fn spread(partitions: &dyn Partitions, span: Span) -> Vec<(PartitionId, Span)> {
+    match span {
+        Span::Key(ref key) => vec![(partitions.partition_of(slot_of(key)), span)],
+        Span::Range { ref from, .. } => vec![(partitions.partition_of(slot_of(from)), span)],
+        Span::Slots {
+            first,
+            last,
+            suffix_from,
+            suffix_to,
+        } => {
+            let cut = |partition: PartitionId| {
+                let (low, high) = partitions.slots_of(partition);
+                let (first, last) = (first.max(low), last.min(high));
+                (first <= last).then(|| {
+                    let slots = Span::Slots {
+                        first,
+                        last,
+                        suffix_from: suffix_from.clone(),
+                        suffix_to: suffix_to.clone(),
+                    };
+                    (partition, slots)
+                })
+            };
+            partitions.all().into_iter().filter_map(cut).collect()
+        }
+    }
+}
+
+/// Resolves a transaction's intents in these slots, and returns the slots in which none is left.
+pub async fn resolve_intents(
+    partitions: &dyn Partitions,
+    txn: TxnId,
+    decided: Decided,
+    slots: BTreeSet<u16>,
+) -> BTreeSet<u16> {
+    let mut left = by_partition(partitions, slots);
+    let mut resolved = BTreeSet::new();
+    while !left.is_empty() {
+        let requests = left
+            .keys()
+            .map(|partition| (*partition, Request::Resolve { txn, decided }));
+        let replies = partitions.call_all(requests.collect()).await;
+        for ((partition, slots), reply) in std::mem::take(&mut left).into_iter().zip(replies) {
+            match reply {
+                Ok(Reply::Resolved) => resolved.extend(slots),
+                Ok(Reply::PartlyResolved) => drop(left.insert(partition, slots)),
+                Ok(_) | Err(_) => {}
+            }
+        }
+    }
+    resolved
 }

@@ -13,6 +13,7 @@ mod cooldown;
 mod coordinator;
 mod disk_reads;
 mod latch;
+pub mod lock;
 pub mod message;
 mod participant;
 mod view;

@@ -13,6 +13,8 @@ use kotoba_state::kv::{
 use serde::de::DeserializeOwned;
 use serde::{Deserialize, Serialize};
 
+use crate::lock::{LockHolder, LockReply, LockRequest, Renewal};
+
 /// Of requests and responses; members of one cluster may run two versions for the time of an upgrade.
 const FORMAT: u8 = 6;
 
@@ -90,6 +92,19 @@ pub enum Request {
     /// Ends the ingestion.
     Seal {
         snapshot: Timestamp,
+    },
+    /// This request and the later ones belong to format level 2.
+    Lock(LockRequest),
+    RenewLocks(Renewal),
+    /// Does the same as `OnePhase` for a transaction that has locks.
+    OnePhaseUnderLocks(LockHolder, OnePhase),
+    /// Does the same as `Prepare` for a transaction that has locks.
+    PrepareUnderLocks(LockHolder, Prepare),
+    /// Prepares one piece of a large transaction.
+    Stage {
+        holder: Option<LockHolder>,
+        piece: u32,
+        prepare: Prepare,
     },
 }
 
@@ -175,6 +190,11 @@ pub enum Reply {
     NotIngested(String),
     /// With the digest of what was ingested.
     Sealed([u8; 32]),
+    Lock(LockReply),
+    /// Answers a renewal with the number of explicit locks that the owner still has.
+    ExplicitLocks(usize),
+    /// A large transaction has more pieces to resolve, so the request has to be repeated.
+    PartlyResolved,
 }
 
 /// What was read is now.
@@ -232,6 +252,9 @@ pub enum Failure {
     /// Nothing was done.
     #[error("{0}")]
     DiskFull(String),
+    /// Nothing was done.
+    #[error("another transaction has locked data that this transaction writes")]
+    Locked,
 }
 
 /// What a read looks at, gaps included.

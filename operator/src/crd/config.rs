@@ -98,10 +98,15 @@ pub struct Config {
     #[schemars(range(min = 1))]
     pub query_max_rows: Option<i64>,
 
-    /// Maximum memory that one query may use, in MiB. Default 64.
+    /// Maximum memory that one query may use, in MiB. By default it grows with the member's memory, and is at least 64.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     #[schemars(range(min = 48, max = 1048576))]
     pub query_memory_mib: Option<i64>,
+
+    /// A Cypher statement that takes at least this many milliseconds is logged. 0 turns the log off. Default 1000.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[schemars(range(min = 0))]
+    pub query_slow_ms: Option<i64>,
 
     /// What is logged, as a tracing filter, for example info,openraft=error,kotoba_node::raft=debug. Default info,openraft=error.
     #[serde(default, skip_serializing_if = "Option::is_none")]
@@ -134,7 +139,7 @@ const MOST_MIB: i64 = 1_048_576;
 
 impl Config {
     /// All settings that count something, set or not.
-    pub fn numbers(&self) -> [Number; 14] {
+    pub fn numbers(&self) -> [Number; 15] {
         let number = |field, variable, value, least, most| Number {
             field,
             variable,
@@ -228,6 +233,7 @@ impl Config {
                 48,
                 MOST_MIB,
             ),
+            number("querySlowMs", "KOTOBA_QUERY_SLOW_MS", self.query_slow_ms, 0, i64::MAX),
         ]
     }
 

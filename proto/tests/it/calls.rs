@@ -131,6 +131,12 @@ impl PeerService for Member {
     ) -> Result<Response<GetTransactionResponse>, Status> {
         Err(Status::unimplemented("not in this test"))
     }
+    async fn list_transactions(
+        &self,
+        _: Request<ListTransactionsRequest>,
+    ) -> Result<Response<ListTransactionsResponse>, Status> {
+        Err(Status::unimplemented("not in this test"))
+    }
     async fn leader_status(&self, _: Request<LeaderStatusRequest>) -> Result<Response<GetStatusResponse>, Status> {
         Err(Status::unimplemented("not in this test"))
     }

@@ -36,7 +36,7 @@ pub struct Committed {
 #[derive(Clone)]
 pub struct MetaClient {
     meta: Group,
-    peers: Arc<PeerClients>,
+    pub peers: Arc<PeerClients>,
     catalogue: LocalCatalogue,
     clock: Arc<dyn WallClock>,
 }

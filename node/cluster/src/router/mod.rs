@@ -305,7 +305,8 @@ fn of_response(response: Response) -> Attempt {
             | Failure::TooOld
             | Failure::TooLarge(_)
             | Failure::Broken(_)
-            | Failure::DiskFull(_)),
+            | Failure::DiskFull(_)
+            | Failure::Locked),
         ) => Attempt::Failed(failure),
     }
 }
@@ -327,7 +328,11 @@ fn may_be_done_twice(request: &Request) -> bool {
         | Request::ReadLive { .. }
         | Request::Ingest { .. }
         | Request::Seal { .. }
+        | Request::Lock(_)
+        | Request::RenewLocks(_)
+        | Request::PrepareUnderLocks(..)
+        | Request::Stage { .. }
         | Request::GiveUpReadLease => true,
-        Request::OnePhase(_) | Request::OnePhaseEventual(_) => false,
+        Request::OnePhase(_) | Request::OnePhaseEventual(_) | Request::OnePhaseUnderLocks(..) => false,
     }
 }

@@ -144,7 +144,10 @@ impl<'a> Binder<'a> {
             Origin::Builtin(builtin) => return self.inline(builtin, arguments, &outputs, at),
         };
         self.is_check |= matches!(procedure, Callee::Native(_, Native::CheckIndexes));
-        let writes = matches!(procedure, Callee::Native(_, Native::CreateEdge));
+        let writes = matches!(
+            procedure,
+            Callee::Native(_, Native::CreateEdge | Native::Lock | Native::Atomic(_))
+        );
         self.updates += usize::from(writes);
         let operators = vec![Operator::Expand(Source::Call {
             procedure,

@@ -25,6 +25,7 @@ pub enum Body {
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Native {
+    Atomic(Atomic),
     Candidates,
     CheckIndexes,
     Constraints,
@@ -33,15 +34,37 @@ pub enum Native {
     CurrentUser,
     Functions,
     Indexes,
+    Lock,
     Procedures,
     Status,
+    Terminate,
+    Transactions,
     Validate,
     VirtualEdge,
     VirtualNode,
 }
 
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Atomic {
+    Add,
+    Concat,
+    Insert,
+    Remove,
+    Subtract,
+    Update,
+}
+
+pub const TRANSACTION_OUTPUTS: &str = "database transactionId currentQueryId connectionId clientAddress username \
+    currentQuery startTime status elapsedTime metaData currentQueryStatus currentQueryElapsedTime waitTime idleTime memberId";
+pub const TERMINATION_OUTPUTS: &str = "transactionId username message";
+const ATOMIC_OUTPUTS: &str = "container property oldValue newValue";
 pub const STATUS_OUTPUTS: &str = "clusterId memberId leaderId isHealthy findings members partitions moves";
 const CONFIG: (&str, Kinds) = ("config", Kinds::MAP);
+const CONTAINER: (&str, Kinds) = ("container", Kinds::ANY);
+const PROPERTY: (&str, Kinds) = ("propertyName", Kinds::STRING);
+/// This input is accepted and ignored, because a change under a lock needs no second attempt.
+const RETRIES: (&str, Kinds) = ("retryAttempts", Kinds::INTEGER);
+const IDS: (&str, Kinds) = ("ids", Kinds::STRING.or(Kinds::LIST));
 
 pub const BUILTINS: &[Builtin] = &[
     cypher(
@@ -122,6 +145,26 @@ pub const BUILTINS: &[Builtin] = &[
     ),
     native("dbms.procedures", "name signature", Native::Procedures),
     native("dbms.functions", "name", Native::Functions),
+    native("apoc.atomic.add", ATOMIC_OUTPUTS, Native::Atomic(Atomic::Add))
+        .taking(3, &[CONTAINER, PROPERTY, ("number", Kinds::NUMBER), RETRIES]),
+    native("apoc.atomic.concat", ATOMIC_OUTPUTS, Native::Atomic(Atomic::Concat))
+        .taking(3, &[CONTAINER, PROPERTY, ("string", Kinds::STRING), RETRIES]),
+    native("apoc.atomic.insert", ATOMIC_OUTPUTS, Native::Atomic(Atomic::Insert)).taking(
+        4,
+        &[
+            CONTAINER,
+            PROPERTY,
+            ("position", Kinds::INTEGER),
+            ("value", Kinds::ANY),
+            RETRIES,
+        ],
+    ),
+    native("apoc.atomic.remove", ATOMIC_OUTPUTS, Native::Atomic(Atomic::Remove))
+        .taking(3, &[CONTAINER, PROPERTY, ("position", Kinds::INTEGER), RETRIES]),
+    native("apoc.atomic.subtract", ATOMIC_OUTPUTS, Native::Atomic(Atomic::Subtract))
+        .taking(3, &[CONTAINER, PROPERTY, ("number", Kinds::NUMBER), RETRIES]),
+    native("apoc.atomic.update", ATOMIC_OUTPUTS, Native::Atomic(Atomic::Update))
+        .taking(3, &[CONTAINER, PROPERTY, ("operation", Kinds::STRING), RETRIES]),
     cypher(
         "apoc.create.addLabels",
         "node",
@@ -154,6 +197,9 @@ pub const BUILTINS: &[Builtin] = &[
             ("to", Kinds::NODE),
         ],
     ),
+    native("apoc.lock.all", "", Native::Lock).taking(2, &[("nodes", Kinds::LIST), ("rels", Kinds::LIST)]),
+    native("apoc.lock.nodes", "", Native::Lock).taking(1, &[("nodes", Kinds::LIST)]),
+    native("apoc.lock.rels", "", Native::Lock).taking(1, &[("rels", Kinds::LIST)]),
     cypher("apoc.merge.node", "node", include_str!("merge_node.cypher")).taking(
         2,
         &[
@@ -235,6 +281,8 @@ pub const BUILTINS: &[Builtin] = &[
     ),
     native("kotoba.labelCounts", "label count", Native::Counts(Counted::Labels)),
     native("kotoba.status", STATUS_OUTPUTS, Native::Status),
+    native("kotoba.terminateTransactions", TERMINATION_OUTPUTS, Native::Terminate).taking(1, &[IDS]),
+    native("kotoba.transactions", TRANSACTION_OUTPUTS, Native::Transactions).taking(0, &[IDS]),
 ];
 
 const fn cypher(name: &'static str, outputs: &'static str, text: &'static str) -> Builtin {

@@ -1,6 +1,7 @@
 //! What a transaction has written so far. Its own reads look here before they look at the store, and its commit writes the difference.
 
 mod claims;
+mod locks;
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
@@ -35,6 +36,8 @@ pub struct Changes {
     unchecked: BTreeMap<EntityId, Entity>,
     /// The keys of new unique entries whose values no stored entry has.
     free_claims: BTreeSet<Vec<u8>>,
+    /// See [`Changes::take_explicit_locks`].
+    explicit_locks: BTreeSet<Vec<u8>>,
     bytes: usize,
 }
 
@@ -44,6 +47,8 @@ struct Change {
     stored: Option<Bytes>,
     /// None of what it has deleted.
     current: Option<Bytes>,
+    /// Whether [`Changes::take_written_keys`] has returned the keys of the current record.
+    is_reported: bool,
 }
 
 /// What one statement did, as Neo4j counts it.
@@ -159,7 +164,7 @@ impl Changes {
 
     /// About how much memory they take.
     pub fn bytes(&self) -> usize {
-        self.bytes
+        self.bytes + ENTRY_BYTES * self.explicit_locks.len()
     }
 
     /// Lets the next statement use the indexes of a schema.
@@ -281,6 +286,7 @@ impl Changes {
             Change {
                 stored: before.clone(),
                 current: None,
+                is_reported: false,
             }
         };
         let change = match entity {
@@ -298,6 +304,11 @@ impl Changes {
         };
         self.bytes = self.bytes + length(&after) - length(&change.current);
         let replaced = std::mem::replace(&mut change.current, after.clone());
+        change.is_reported = false;
+        // Programs for Neo4j take a lock by setting a property and removing it again.
+        if after.is_some() && replaced.is_some() && after == change.stored && replaced != after {
+            self.lock(entity);
+        }
         for (record, adds) in [(replaced, false), (after, true)] {
             record
                 .into_iter()

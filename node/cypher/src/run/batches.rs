@@ -1,15 +1,24 @@
-//! `CALL { } IN TRANSACTIONS`. All rows are found first; then each batch reads at a snapshot of its own, and is committed.
+//! `CALL { } IN TRANSACTIONS`. The rows are found at one snapshot. Each batch reads at a snapshot of its own, and is committed.
+
+use std::collections::VecDeque;
 
 use kotoba_graph::id::EntityId;
 
 use super::context::{Context, lock};
 use super::evaluate::row_count;
 use super::join::until;
-use super::{Row, Step, update};
+use super::pipeline::Pipeline;
+use super::{Row, Step, bytes_of, update};
 use crate::datum::{Datum, Map};
 use crate::error::{ErrorKind, Result};
+use crate::meter::Charge;
 use crate::plan::Batches;
 use crate::syntax::tree::OnError;
+
+/// Rows are found ahead until the statement has used this part of its memory.
+const FIND_UNTIL: f64 = 1.0 / 3.0;
+/// The rows of finished batches are held back until it has used this part.
+const HOLD_UNTIL: f64 = 0.5;
 
 /// What became of the commit of a batch.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -29,39 +38,127 @@ pub enum BatchOutcome {
 pub struct Exchange {
     pub wanted: Option<Step>,
     pub outcome: Option<BatchOutcome>,
-    /// Whether the statement has left its first snapshot. From then on, a row can hold an entity that no longer exists.
+    /// Whether the statement reads at a later snapshot than its first. If so, a row can hold an entity that no longer exists.
     pub has_begun: bool,
     /// See [`BatchOutcome::Again`]. A batch does not read the ends of its new relationships, because it would then conflict with
     /// every update of them.
     pub deleted_node: Option<EntityId>,
 }
 
+/// Runs the batches of one clause, and holds only a bounded number of their rows.
+///
+/// While the rows fit, all are found before the first batch, and none is given out before the last one.
+pub struct Batcher<'a> {
+    context: &'a Context,
+    batches: &'a Batches,
+    /// The clauses before this one, until they have given their last row.
+    input: Option<Pipeline<'a>>,
+    waiting: VecDeque<Row>,
+    ready: VecDeque<Row>,
+    charge: Charge,
+    size: usize,
+    is_broken: bool,
+}
+
+/// Runs a later `IN TRANSACTIONS` of a statement, whose rows were all found already.
 pub async fn run(context: &Context, batches: &Batches, rows: Vec<Row>) -> Result<Vec<Row>> {
-    let size = row_count(context, &batches.rows).await?;
-    if size == 0 {
-        return Err(ErrorKind::Argument.error("the batch size of IN TRANSACTIONS must be at least one row"));
-    }
-    // What has found the rows is no part of any batch.
+    let mut batcher = Batcher::new(context, batches, None).await?;
+    let (mut output, mut charge) = (Vec::new(), context.meter.open());
     end_transaction(context, batches, false).await?;
-    lock(&context.batch).has_begun = true;
-    let (mut output, mut is_broken, mut charge) = (Vec::new(), false, context.meter.open());
-    for batch in rows.chunks(size) {
-        let outcome = match is_broken {
-            true => None,
-            false => Some(run_one(context, batches, batch).await?),
+    for batch in rows.chunks(batcher.size) {
+        let rows = batcher.run_batch(batch).await?;
+        charge.add(bytes_of(&rows).saturating_sub(bytes_of(batch)))?;
+        output.extend(rows);
+    }
+    Ok(output)
+}
+
+impl<'a> Batcher<'a> {
+    pub async fn new(context: &'a Context, batches: &'a Batches, input: Option<Pipeline<'a>>) -> Result<Self> {
+        let size = row_count(context, &batches.rows).await?;
+        if size == 0 {
+            return Err(ErrorKind::Argument.error("the batch size of IN TRANSACTIONS must be at least one row"));
+        }
+        Ok(Batcher {
+            context,
+            batches,
+            input,
+            waiting: VecDeque::new(),
+            ready: VecDeque::new(),
+            charge: context.meter.open(),
+            size,
+            is_broken: false,
+        })
+    }
+
+    /// Returns rows of batches that have ended, or none after the last one.
+    pub async fn next(&mut self) -> Result<Option<Vec<Row>>> {
+        if self.ready.is_empty() && self.has_work() {
+            self.run_batches().await?;
+        }
+        let count = self.ready.len().min(self.context.batch_rows());
+        let rows = Vec::from_iter(self.ready.drain(..count));
+        self.charge.release(bytes_of(&rows));
+        Ok((!rows.is_empty()).then_some(rows))
+    }
+
+    fn has_work(&self) -> bool {
+        self.input.is_some() || !self.waiting.is_empty()
+    }
+
+    async fn run_batches(&mut self) -> Result<()> {
+        // What later clauses have read is no part of the next batch.
+        end_transaction(self.context, self.batches, false).await?;
+
+        while self.has_work() && (self.ready.is_empty() || self.context.meter.fullness() < HOLD_UNTIL) {
+            if self.input.is_some() && self.waiting.len() < self.size {
+                self.find_rows().await?;
+                continue;
+            }
+            let batch = Vec::from_iter(self.waiting.drain(..self.size.min(self.waiting.len())));
+            let rows = self.run_batch(&batch).await?;
+            self.charge.release(bytes_of(&batch));
+            self.charge.add(bytes_of(&rows))?;
+            self.ready.extend(rows);
+        }
+        Ok(())
+    }
+
+    async fn find_rows(&mut self) -> Result<()> {
+        lock(&self.context.batch).has_begun = false;
+
+        while (self.context.meter.fullness() < FIND_UNTIL || self.waiting.len() < self.size)
+            && let Some(input) = &mut self.input
+        {
+            let Some(rows) = input.next().await? else {
+                self.input = None;
+                break;
+            };
+            self.charge.add(bytes_of(&rows))?;
+            self.waiting.extend(rows);
+        }
+        end_transaction(self.context, self.batches, false).await?;
+        lock(&self.context.batch).has_begun = true;
+        Ok(())
+    }
+
+    async fn run_batch(&mut self, batch: &[Row]) -> Result<Vec<Row>> {
+        let outcome = if self.is_broken {
+            self.context.work(batch.len()).await;
+            None
+        } else {
+            Some(run_one(self.context, self.batches, batch).await?)
         };
         let status = status(outcome.as_ref());
-        is_broken |= batches.on_error == OnError::Break && matches!(outcome, Some(Err(_)));
+        self.is_broken |= self.batches.on_error == OnError::Break && matches!(outcome, Some(Err(_)));
         let mut rows = outcome
             .and_then(|outcome| outcome.ok())
             .unwrap_or_else(|| batch.to_vec());
-        if let Some(column) = batches.status {
+        if let Some(column) = self.batches.status {
             rows.iter_mut().for_each(|row| row.set(column, status.clone()));
         }
-        charge.add(super::bytes_of(&rows).saturating_sub(super::bytes_of(batch)))?;
-        output.append(&mut rows);
+        Ok(rows)
     }
-    Ok(output)
 }
 
 /// Its rows, or why it has failed where the statement goes on.

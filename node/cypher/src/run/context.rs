@@ -8,12 +8,14 @@ use std::sync::{Arc, Mutex, MutexGuard, OnceLock, PoisonError};
 
 use bytes::Bytes;
 use kotoba_graph::id::{EntityId, Slot};
+use kotoba_graph::key::SlotRange;
 use kotoba_graph::read::{self, Answer, Pair, Read};
 use kotoba_graph::schema::Schema;
 use kotoba_graph::value::Properties;
 
 use super::batches::Exchange;
 use super::join::until;
+use super::native::transactions::TransactionsExchange;
 use super::profile::Profile;
 use super::reads::{Promise, Reads};
 use super::virtual_graph::{VirtualGraph, check_is_real};
@@ -21,7 +23,7 @@ use super::{Environment, User};
 use crate::cell::Cell;
 use crate::changes::{Changes, Counters, Entity};
 use crate::datum::Datum;
-use crate::error::Result;
+use crate::error::{ErrorKind, Result};
 use crate::function::{Ambient, Regex};
 use crate::meter::{Charge, Meter};
 use crate::plan::Plan;
@@ -40,6 +42,8 @@ const SMALL_VALUE_BYTES: usize = 512;
 /// New nodes go to the home slot while the transaction is smaller than this, and then anywhere: a partition takes a bounded write.
 const BYTES_AT_HOME: usize = 512 << 10;
 const MAX_SEQUENCES: u64 = 1_024;
+/// A larger transaction might not commit within its lifetime, however much memory the member has.
+const MAX_CHANGES_BYTES: usize = 1 << 30;
 
 pub struct Context {
     pub meter: Arc<Meter>,
@@ -56,6 +60,9 @@ pub struct Context {
     pub sequences: Mutex<Sequences>,
     pub wants_status: Mutex<bool>,
     pub status: OnceLock<Properties>,
+    pub transactions: Mutex<TransactionsExchange>,
+    /// See [`Run::take_counted`](super::Run::take_counted).
+    pub counted: Mutex<BTreeSet<SlotRange>>,
     /// Rows of the result that were not taken yet.
     pub output: Mutex<Option<Vec<Vec<Cell>>>>,
     /// Nodes that were deleted without their edges, which have to be gone too when the statement ends.
@@ -98,7 +105,11 @@ impl Page {
 
 impl Context {
     pub fn new(plan: &Plan, parameters: Vec<Datum>, changes: Changes, environment: Environment) -> Result<Self> {
-        let meter = Meter::new(environment.memory_bytes, environment.pool);
+        let meter = Meter::new(
+            environment.memory_bytes,
+            environment.total_memory_bytes,
+            environment.pool,
+        );
         let mut changes_charge = meter.open();
         changes_charge.add(changes.bytes())?;
         Ok(Context {
@@ -117,6 +128,8 @@ impl Context {
             sequences: Mutex::default(),
             wants_status: Mutex::default(),
             status: OnceLock::new(),
+            transactions: Mutex::default(),
+            counted: Mutex::default(),
             output: Mutex::default(),
             deleted_alone: Mutex::default(),
             regexes: Mutex::default(),
@@ -235,6 +248,24 @@ impl Context {
             .fetch_max(after.as_ref().map_or(0, Bytes::len), Relaxed);
         let mut changes = lock(&self.changes);
         changes.write(entity, before, after);
+        self.charge_changes(&changes)
+    }
+
+    /// Asks for a lock, which the caller takes before it gives the statement's rows to the client.
+    pub fn lock_entity(&self, entity: &Entity) -> Result<()> {
+        check_is_real(entity)?;
+        let mut changes = lock(&self.changes);
+        changes.lock(entity);
+        self.charge_changes(&changes)
+    }
+
+    fn charge_changes(&self, changes: &Changes) -> Result<()> {
+        if changes.bytes() > MAX_CHANGES_BYTES {
+            let mebibytes = MAX_CHANGES_BYTES >> 20;
+            return Err(ErrorKind::Memory.error(format!(
+                "a transaction can change at most {mebibytes} MiB: write in batches with CALL {{ }} IN TRANSACTIONS"
+            )));
+        }
         lock(&self.changes_charge).set(changes.bytes())
     }
 

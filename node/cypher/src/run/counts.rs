@@ -1,11 +1,13 @@
 //! The counts of the graph at the snapshot. The transaction's own writes are not among them.
 
+use std::collections::BTreeSet;
 use std::mem;
 
 use kotoba_graph::count::{Counted, Counts};
+use kotoba_graph::key;
 use kotoba_graph::read::{Read, SlotScan};
 
-use super::context::Context;
+use super::context::{Context, lock};
 use super::join::join;
 use crate::error::Result;
 
@@ -14,7 +16,14 @@ const PAGE_KEYS: usize = 1_024;
 const NAME_BYTES: usize = 64;
 
 /// Where members may keep no counts, all keys are read.
-pub async fn counts(context: &Context, counted: Counted) -> Result<Counts> {
+/// The caller must use only the counts of `names`, unless that is empty.
+pub async fn counts(context: &Context, counted: Counted, names: &BTreeSet<String>) -> Result<Counts> {
+    // The keys of relationships are not ordered by type, so a count of one type depends on all of them.
+    if counted == Counted::Labels && !names.is_empty() {
+        lock(&context.counted).extend(names.iter().map(|label| key::label_everywhere(label)));
+    } else {
+        lock(&context.counted).insert(counted.range());
+    }
     let mut reads = vec![match context.keeps_counts {
         true => counted.read(),
         false => Read::ScanSlots(SlotScan::everywhere(counted.range(), PAGE_KEYS, true)),

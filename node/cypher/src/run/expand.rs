@@ -7,9 +7,10 @@ use super::context::{Context, MAX_BATCH_ROWS};
 use super::cursor::{self, Cursor};
 use super::join::join;
 use super::{Row, bytes_of};
+use crate::builtin::Native;
 use crate::error::Result;
 use crate::meter::Charge;
-use crate::plan::Source;
+use crate::plan::{Callee, Source};
 
 /// Cursors whose later pages are read together: they are those of nodes with many edges.
 const READ_AHEAD: usize = 32;
@@ -72,6 +73,11 @@ impl<'a> Expander<'a> {
         // Each scan reads the same keys, and each search of paths reads many by itself.
         let side_by_side = match source {
             Source::Scan(..) | Source::ScanInOrder { .. } | Source::Shortest { .. } => 1,
+            // Its rows are not charged before they are taken.
+            Source::Call {
+                procedure: Callee::Native(_, Native::Transactions),
+                ..
+            } => 1,
             _ => wanted.min(MAX_OPEN),
         };
         let rows = Vec::from_iter(self.waiting.drain(..side_by_side.min(self.waiting.len())));

@@ -17,6 +17,7 @@ mod native;
 mod output;
 mod pipeline;
 mod profile;
+mod read_ahead;
 mod reads;
 mod sort;
 mod update;
@@ -28,6 +29,7 @@ use std::sync::{Arc, Weak};
 use std::task::{self, Poll, Waker};
 
 use kotoba_graph::id::Slot;
+use kotoba_graph::key::SlotRange;
 use kotoba_graph::limits::check_value;
 use kotoba_graph::read::{Answer, Read};
 use kotoba_graph::value::Value;
@@ -60,8 +62,10 @@ pub struct Environment {
     pub transaction_began: i128,
     /// Of its random numbers.
     pub seed: u64,
-    /// Its values, the rows that it holds, and the changes of its transaction may take so much.
+    /// One value or one row may take so much. Batches and the cache of reads are sized by it.
     pub memory_bytes: usize,
+    /// Its values, the rows that it holds, and the changes of its transaction may take so much together.
+    pub total_memory_bytes: usize,
     /// The statement reserves its memory here as it grows.
     pub pool: Option<Weak<dyn MemoryPool>>,
     /// Where the first nodes go that the transaction creates; a small one then commits in one partition.
@@ -90,6 +94,10 @@ pub enum Step {
     Sequences(u64),
     /// Give [`Run::report`] the status of the cluster.
     Status,
+    /// Give [`Run::report_transactions`] the rows of `SHOW TRANSACTIONS`, or those of `TERMINATE TRANSACTIONS` if ids are named.
+    Transactions {
+        terminate: Vec<String>,
+    },
     /// Commit these changes with what was read, and read at a new snapshot from now on; then tell [`Run::committed`].
     Commit {
         changes: Box<Changes>,
@@ -111,7 +119,7 @@ impl Run {
     ) -> Result<Self> {
         plan.check(parameters)?;
         // The request has paid for its parameters. Without a charge of their own, they would count for every row that holds them.
-        let request = Meter::new(usize::MAX, None);
+        let request = Meter::new(usize::MAX, usize::MAX, None);
         let used = plan
             .parameters
             .iter()
@@ -142,6 +150,8 @@ impl Run {
             Step::Sequences(count)
         } else if std::mem::take(&mut *lock(&context.wants_status)) {
             Step::Status
+        } else if let Some(terminate) = lock(&context.transactions).wanted.take() {
+            Step::Transactions { terminate }
         } else {
             context.profile.iter().for_each(Profile::end_round);
             Step::Read(lock(&context.reads).hand_out())
@@ -170,6 +180,20 @@ impl Run {
     /// By the names of the outputs of `kotoba.status()`.
     pub fn report(&mut self, status: BTreeMap<String, Value>) {
         self.context.status.get_or_init(|| status);
+    }
+
+    pub fn report_transactions(&mut self, rows: Vec<BTreeMap<String, Value>>) {
+        lock(&self.context.transactions).rows = Some(rows);
+    }
+
+    /// Returns the keys whose number the statement has used since the last call. A [`Read::Count`] covers more than these.
+    pub fn take_counted(&mut self) -> impl Iterator<Item = SlotRange> + use<> {
+        std::mem::take(&mut *lock(&self.context.counted)).into_iter()
+    }
+
+    /// Returns whether the current reads find the rows for `IN TRANSACTIONS`. All such reads need one snapshot, and no commit checks them.
+    pub fn reads_input_of_batches(&self) -> bool {
+        self.plan.has_batches && !lock(&self.context.batch).has_begun
     }
 
     pub fn committed(&mut self, outcome: BatchOutcome) {

@@ -25,7 +25,7 @@ const ENTITY_BYTES: usize = 128;
 const COPIES_OF_A_ROW: usize = 4;
 
 pub async fn produce(context: Arc<Context>, plan: Arc<Plan>) -> Result<()> {
-    let mut pipeline = Pipeline::new(&context, &plan.operators, Row::default());
+    let mut pipeline = Pipeline::of_statement(&context, &plan.operators).await?;
     while let Some(rows) = pipeline.next().await? {
         let mut rest = if plan.outputs.is_empty() { &[] } else { rows.as_slice() };
         context

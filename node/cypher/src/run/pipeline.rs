@@ -6,6 +6,7 @@ use std::mem;
 use std::pin::pin;
 use std::sync::atomic::Ordering::Relaxed;
 
+use super::batches::Batcher;
 use super::context::Context;
 use super::evaluate::{evaluate, filter, row_count};
 use super::expand::Expander;
@@ -29,6 +30,8 @@ pub struct Pipeline<'a> {
     stages: Vec<Stage<'a>>,
     /// Until the first operator has taken it.
     argument: Option<Row>,
+    /// If this is set, the first operator takes its rows instead. The number is the identity of its operator.
+    batcher: Option<(usize, Box<Batcher<'a>>)>,
 }
 
 struct Stage<'a> {
@@ -72,7 +75,39 @@ impl<'a> Pipeline<'a> {
             context,
             stages: operators.iter().map(stage).collect(),
             argument: Some(argument),
+            batcher: None,
         }
+    }
+
+    /// Opens the operators of a whole statement. Its first `IN TRANSACTIONS` feeds the operators after it.
+    pub async fn of_statement(context: &'a Context, operators: &'a [Operator]) -> Result<Self> {
+        for (position, operator) in operators.iter().enumerate() {
+            if let Operator::Update {
+                update: Update::Batches(batches),
+                ..
+            } = operator
+            {
+                let input = Pipeline::new(context, &operators[..position], Row::default());
+                let batcher = Box::pin(Batcher::new(context, batches, Some(input))).await?;
+                let mut rest = Pipeline::new(context, &operators[position + 1..], Row::default());
+                rest.batcher = Some((identity(operator), Box::new(batcher)));
+                return Ok(rest);
+            }
+        }
+        Ok(Pipeline::new(context, operators, Row::default()))
+    }
+
+    /// Returns the next rows for the first operator.
+    async fn input(&mut self) -> Result<Option<Vec<Row>>> {
+        let Some((identity, batcher)) = &mut self.batcher else {
+            return Ok(self.argument.take().map(|row| vec![row]));
+        };
+        let profile = self.context.profile.as_ref();
+        let rows = attributed(profile, *identity, Box::pin(batcher.next()).as_mut()).await?;
+        if let Some((profile, rows)) = profile.zip(rows.as_ref()) {
+            profile.note_rows(*identity, rows.len());
+        }
+        Ok(rows)
     }
 
     /// The next rows, at least one; none at the end.
@@ -83,7 +118,7 @@ impl<'a> Pipeline<'a> {
             loop {
                 self.context.work(1).await;
                 let rows = match level.checked_sub(1).map(|at| &mut self.stages[at]) {
-                    None => self.argument.take().map(|row| vec![row]),
+                    None => self.input().await?,
                     Some(stage) => {
                         let rows = attributed(profile, stage.identity, pin!(stage.give(context))).await?;
                         profile
@@ -99,7 +134,11 @@ impl<'a> Pipeline<'a> {
                 match (self.stages.get_mut(level), rows) {
                     (None, rows) => return Ok(rows),
                     (Some(stage), Some(rows)) => {
-                        attributed(profile, stage.identity, pin!(stage.take(context, rows))).await?
+                        attributed(profile, stage.identity, pin!(stage.take(context, rows))).await?;
+                        // A LIMIT does not keep the remaining batches from running.
+                        if stage.has_ended {
+                            while self.input().await?.is_some() {}
+                        }
                     }
                     (Some(stage), None) => attributed(profile, stage.identity, pin!(stage.end(context))).await?,
                 }
@@ -206,7 +245,7 @@ impl<'a> Stage<'a> {
     }
 }
 
-async fn project(context: &Context, values: &[(Column, Expr)], row: &mut Row) -> Result<()> {
+pub async fn project(context: &Context, values: &[(Column, Expr)], row: &mut Row) -> Result<()> {
     for (column, value) in values {
         let value = evaluate(context, value, row).await?;
         row.set(*column, value);

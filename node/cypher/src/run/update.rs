@@ -10,12 +10,12 @@ use kotoba_graph::id::EntityId;
 use kotoba_graph::record::Locator;
 use kotoba_graph::value::{Properties, Value};
 
-use super::Row;
 use super::adjacency::Adjacency;
 use super::context::{Context, MAX_BATCH_ROWS, lock};
-use super::evaluate::{entries, evaluate, evaluate_all, prefetch};
+use super::evaluate::{entries, evaluate, evaluate_all};
 use super::join::{Boxed, join};
 use super::pipeline::Pipeline;
+use super::{Row, read_ahead};
 use crate::changes::Entity;
 use crate::datum::{Datum, Edge, Kinds};
 use crate::error::{Error, ErrorKind, Result, quoted};
@@ -41,12 +41,15 @@ pub fn apply<'a>(
             if batch.is_empty() {
                 return Ok(output);
             }
-            let entities = Vec::from_iter(
-                batch
-                    .iter()
-                    .flat_map(|row| read_ahead.iter().map(|column| row.get(*column).clone())),
-            );
-            prefetch(context, &entities).await?;
+            read_ahead::records(context, read_ahead, &batch).await?;
+            if let Some((clause, used)) = only_clause(update).filter(|_| context.profile.is_none()) {
+                apply(context, clause, used, batch.clone()).await?;
+                output.append(&mut batch);
+                continue;
+            }
+            if let Update::Subquery { operators, .. } = update {
+                read_ahead::subquery(context, operators, &batch).await;
+            }
             match update {
                 Update::Batches(_) => unreachable!("they take all rows at once, above"),
                 Update::Create(creations) => {
@@ -95,6 +98,32 @@ pub fn apply<'a>(
             output.append(&mut batch);
         }
     })
+}
+
+/// Returns the only clause of a subquery, if running it for many rows at once has the same effect as running it for each.
+fn only_clause(subquery: &Update) -> Option<(&Update, &[Column])> {
+    let Update::Subquery {
+        operators,
+        returns: false,
+    } = subquery
+    else {
+        return None;
+    };
+    let [Operator::Expand(Source::Apply { branches, .. })] = operators.as_slice() else {
+        return None;
+    };
+    let [branch] = branches.as_slice() else {
+        return None;
+    };
+    let [Operator::Update { update, prefetch }, Operator::Project(_)] = branch.as_slice() else {
+        return None;
+    };
+    let is_the_same = match update {
+        Update::Create(_) | Update::Set(_) => true,
+        Update::Delete { targets, .. } => targets.iter().all(|target| matches!(target, Expr::Column(_))),
+        Update::Merge { .. } | Update::Subquery { .. } | Update::Batches(_) => false,
+    };
+    is_the_same.then_some((update, prefetch))
 }
 
 /// Searches for all rows of a MERGE side by side, so that each finds its reads in the cache. All rows share the reads of a scan anyway.
@@ -264,6 +293,9 @@ async fn assign(context: &Context, assignments: &[Assignment], rows: &mut [Row])
             }
             if let Some(entity) = Entity::of(&target) {
                 let values = assigned_values(context, change, row).await?;
+                if matches!(change, Change::Entries(_)) && values.keys().any(|key| is_name_of_lock(key)) {
+                    context.lock_entity(&entity)?;
+                }
                 let before = context.live_record(&entity).await?;
                 let after = changed(context, &entity, &before, change, values)?;
                 if !context.is_gone(&entity).await? {
@@ -275,6 +307,21 @@ async fn assign(context: &Context, assignments: &[Assignment], rows: &mut [Row])
         }
     }
     Ok(())
+}
+
+/// Programs for Neo4j take a lock by writing a property such as `_lock` or `_LOCK_`.
+fn is_name_of_lock(key: &str) -> bool {
+    key.starts_with('_') && key.trim_matches('_').eq_ignore_ascii_case("lock")
+}
+
+/// Sets one property for a procedure. Neo4j does not count such a write.
+pub async fn set_property(context: &Context, entity: &Entity, key: &str, value: &Datum) -> Result<()> {
+    let before = context.live_record(entity).await?;
+    let values = [(key.to_owned(), property_value(key, value)?)].into();
+    let counters = *lock(&context.counters);
+    let after = changed(context, entity, &before, &Change::Entries(Vec::new()), values)?;
+    *lock(&context.counters) = counters;
+    write(context, entity, Some(before), after).await
 }
 
 async fn assigned_values(context: &Context, change: &Change, row: &mut Row) -> Result<Properties> {

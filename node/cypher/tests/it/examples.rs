@@ -113,3 +113,24 @@ fn round_trips_go_by_batches_and_a_limit_ends_the_reading() {
         .unwrap();
     assert_eq!((rows_text(&by_id).as_str(), by_id.reads), ("7", 1));
 }
+
+#[test]
+fn a_subquery_that_writes_reads_for_many_rows_in_one_round() {
+    let mut memory = Memory::default();
+    memory
+        .run("UNWIND range(1, 1000) AS i CREATE (:A {i: i})-[:T]->(:B)")
+        .unwrap();
+    for body in [
+        "SET a.x = 1",
+        "MATCH (a)-->(b) SET b.x = a.i",
+        "MERGE (a)-[:U]->(a)",
+        "MATCH (a)-[:T]->(b) DETACH DELETE b",
+        "DETACH DELETE a",
+    ] {
+        let rounds = memory
+            .run(&format!("MATCH (a:A) CALL (a) {{ {body} }} IN TRANSACTIONS"))
+            .unwrap()
+            .rounds;
+        assert!(rounds < 100, "{body}: {rounds} rounds");
+    }
+}

@@ -125,6 +125,7 @@ impl Memory {
             transaction_began: 1_700_000_000_000_000_000,
             seed: self.next_sequence,
             memory_bytes: self.memory_bytes,
+            total_memory_bytes: self.memory_bytes,
             pool: None,
             home: Slot::new(self.transactions).unwrap(),
             keeps_counts: self.keeps_counts,
@@ -154,6 +155,7 @@ impl Memory {
                     self.next_sequence += count;
                     run.grant(self.next_sequence - count..self.next_sequence);
                 }
+                Step::Transactions { .. } => run.report_transactions(Vec::new()),
                 Step::Status => run.report(Default::default()),
                 Step::Commit { changes, .. } => {
                     self.commit(*changes);

@@ -20,6 +20,16 @@ const FULL_QUEUES: usize = 16;
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord)]
 pub struct ClientId(pub u64);
 
+impl ClientId {
+    /// This bit is set for the connections of Bolt, which are numbered apart from the others.
+    pub const BOLT: u64 = 1 << 63;
+
+    pub fn connection_name(self) -> String {
+        let kind = if self.0 & Self::BOLT == 0 { "connection" } else { "bolt" };
+        format!("{kind}-{}", self.0 & !Self::BOLT)
+    }
+}
+
 /// What a budget is for, and its bounds.
 #[derive(Clone, Copy, Debug)]
 pub struct Terms {

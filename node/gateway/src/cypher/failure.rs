@@ -5,6 +5,7 @@
 use kotoba_cypher::ErrorKind;
 use kotoba_graph::operation::Error as GraphError;
 use kotoba_graph::schema::Refusal;
+use kotoba_transaction::lock::LockError;
 use kotoba_transaction::{CommitError, ReadError};
 
 use crate::QueryError;
@@ -13,6 +14,9 @@ use crate::admission::Busy;
 /// The codes beside those of the language.
 pub mod code {
     pub const OUTDATED: &str = "Neo.TransientError.Transaction.Outdated";
+    pub const DEADLOCK: &str = "Neo.TransientError.Transaction.DeadlockDetected";
+    pub const LOCK_TIMED_OUT: &str = "Neo.TransientError.Transaction.LockAcquisitionTimeout";
+    pub const LOCK_LOST: &str = "Neo.TransientError.Transaction.LeaseExpired";
     pub const UNAVAILABLE: &str = "Neo.TransientError.General.DatabaseUnavailable";
     pub const BUSY: &str = "Neo.TransientError.General.MemoryPoolOutOfMemoryError";
     pub const TOO_MANY_TRANSACTIONS: &str = "Neo.TransientError.Transaction.MaximumTransactionLimitReached";
@@ -97,6 +101,17 @@ impl From<Refusal> for Failure {
     }
 }
 
+impl From<LockError> for Failure {
+    fn from(error: LockError) -> Self {
+        let code = match error {
+            LockError::Deadlock => code::DEADLOCK,
+            LockError::Lost => code::LOCK_LOST,
+            LockError::Unavailable(_) => code::OUTDATED,
+        };
+        Failure::new(code, error)
+    }
+}
+
 impl From<Busy> for Failure {
     fn from(busy: Busy) -> Self {
         Failure::new(code::BUSY, busy)
@@ -128,12 +143,16 @@ impl From<QueryError> for Failure {
 impl From<CommitError> for Failure {
     fn from(error: CommitError) -> Self {
         match error {
-            CommitError::Conflict(_) | CommitError::Unavailable(_) => Failure::new(code::OUTDATED, error),
+            CommitError::Conflict(_) | CommitError::Locked | CommitError::Unavailable(_) => {
+                Failure::new(code::OUTDATED, error)
+            }
             CommitError::ConditionFailed(_) => Failure::new(
                 code::OUTDATED,
                 "another transaction has deleted the start or end node of a relationship that this transaction creates",
             ),
-            CommitError::TooLarge(_) => Failure::new(code::TOO_LARGE, error),
+            CommitError::TooLarge(_) => {
+                Failure::new(code::TOO_LARGE, format!("{error}, or use CALL {{ }} IN TRANSACTIONS"))
+            }
             CommitError::DiskFull(_) => Failure::new(code::DISK_FULL, error),
             CommitError::UnknownOutcome(_) | CommitError::Broken(_) => Failure::new(code::UNKNOWN_OUTCOME, error),
         }

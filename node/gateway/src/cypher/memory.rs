@@ -34,6 +34,15 @@ struct Grants {
 }
 
 impl Gateway {
+    /// Returns the memory that one statement may grow to. The other half of the budget stays free for other clients.
+    pub(super) fn statement_limit_bytes(&self) -> usize {
+        let limits = &self.query_limits;
+        if limits.is_memory_fixed {
+            return limits.memory_bytes;
+        }
+        limits.memory_bytes.max(self.admission.long_queries.terms.capacity / 2)
+    }
+
     /// Returns the memory that all statements together may hold. It is always enough for one statement at its limit.
     pub(super) fn statements_bytes(&self) -> usize {
         self.admission
@@ -94,6 +103,11 @@ impl StatementMemory {
         }
         grants.thread = None;
         Ok(())
+    }
+
+    /// Gives everything back when the statement has ended.
+    pub fn release(&self) {
+        *self.grants() = Grants::default();
     }
 
     /// Returns the refusal if the statement has failed because other statements have taken the memory.

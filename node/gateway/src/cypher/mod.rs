@@ -1,11 +1,14 @@
 //! Cypher for every protocol: a [`Session`] takes statements, alone or in a transaction, and gives their rows as they are asked for.
 //!
-//! Transactions are optimistic. They read one snapshot, keep their writes here, and are checked when they commit; so nothing is locked
-//! while a client thinks.
+//! Transactions are optimistic. They read one snapshot, keep their writes here, and are checked when they commit.
+//! After a conflict they queue for advisory locks, and run again.
 
+mod activity;
 mod command;
+mod contention;
 mod execution;
 mod failure;
+mod listing;
 mod memory;
 mod read_set;
 mod session;
@@ -15,6 +18,8 @@ mod statistics;
 use std::collections::BTreeMap;
 use std::time::Duration;
 
+pub(crate) use activity::Activities;
+pub(crate) use contention::Contention;
 pub use failure::{Failure, code};
 use futures::future::BoxFuture;
 use kotoba_cypher::{Cell, Counters, Description, User};
@@ -38,6 +43,12 @@ pub struct Statement {
 pub trait Rights: Send + Sync {
     /// Returns none if the client has not logged in.
     fn user(&self) -> Option<User>;
+
+    /// Returns whether the client may see and terminate the transactions of other users.
+    fn is_admin(&self) -> bool;
+
+    /// Returns the address that the client has connected from.
+    fn address(&self) -> std::net::IpAddr;
 
     /// Is asked once, before a statement begins whose plan writes.
     fn may_write(&self) -> Result<(), Failure>;

@@ -1,11 +1,20 @@
 //! What a transaction has read, gaps included. Its commit checks that none of it has changed.
+//!
+//! A span ends where its reading ended, and the pages of one scan merge into one span.
+
+#[cfg(test)]
+mod tests;
 
 use std::collections::{BTreeMap, BTreeSet};
+use std::mem;
+use std::ops::Range;
 
-use kotoba_graph::id::Slot;
+use kotoba_graph::count::Counts;
 use kotoba_graph::key::{self, SlotRange};
-use kotoba_graph::read::Read;
-use kotoba_state::kv::{Key, Span};
+use kotoba_graph::read::{Answer, Read, SlotScan};
+use kotoba_state::kv::{Key, SLOT_BYTES, Span, slot_key, slot_of};
+use kotoba_transaction::lock::LockSet;
+use rangemap::RangeSet;
 
 /// More are joined: spans go into log entries, and latches are compared with each. A joined span conflicts with more writers.
 const MAX_SPANS: usize = 32_768;
@@ -14,84 +23,157 @@ const PREFIX_BYTES: usize = 3;
 
 #[derive(Debug, Default)]
 pub struct ReadSet {
-    /// From, and up to; a single key has no end.
-    spans: BTreeSet<(Key, Option<Key>)>,
-    /// A scan of slots begins with all of them, so its later pages add nothing.
-    scans: BTreeSet<SlotRange>,
+    keys: BTreeSet<Key>,
+    ranges: RangeSet<Key>,
+    /// Of each range of suffixes, the keys between these bounds were read. The bounds may lie in different slots.
+    scans: BTreeMap<SlotRange, RangeSet<Key>>,
+    key_count: usize,
 }
 
 impl ReadSet {
-    pub fn add(&mut self, read: &Read) {
-        match read {
-            Read::Get { key } => self.spans.insert((key.clone(), None)),
-            Read::Scan { from, to, .. } => self.spans.insert((from.clone(), Some(to.clone()))),
-            Read::Ends { of, .. } => self.spans.insert((of.clone(), Some(key::end_of(of)))),
-            Read::ScanSlots(scan) | Read::Count(scan) => self.scans.insert(scan.range.clone()),
+    pub fn add(&mut self, read: Read, answer: &Answer) {
+        let (pairs, more): (&[_], &[_]) = match answer {
+            Answer::Pairs { pairs, more } => (pairs, more),
+            Answer::Value(_) | Answer::Ends(_) | Answer::Deferred | Answer::Lost(_) => (&[], &[]),
         };
-        if self.spans.len() > MAX_SPANS {
-            self.join();
+        self.key_count += pairs.len().max(1);
+        match read {
+            Read::Get { key } => drop(self.keys.insert(key)),
+            Read::Scan { from, to, .. } => self.add_page(from, to, more),
+            Read::Ends { of, .. } => self.add_page(of.clone(), key::end_of(&of), more),
+            Read::ScanSlots(scan) => self.add_slots(scan, more),
+            // The statement names the keys that matter through `add_counted`.
+            Read::Count(_) => self.key_count += Counts::of_answer(pairs).map_or(0, |counts| counts.total() as usize),
+        }
+        self.bound();
+    }
+
+    pub fn add_counted(&mut self, range: SlotRange) {
+        self.add_slots(SlotScan::everywhere(range, 0, true), &[]);
+    }
+
+    fn add_page(&mut self, from: Key, to: Key, more: &[Read]) {
+        let end = match more {
+            [Read::Scan { from: next, .. }] => next.clone(),
+            _ => to,
+        };
+        if from < end {
+            self.ranges.insert(from..end);
         }
     }
 
-    fn join(&mut self) {
-        let mut joined = BTreeMap::<Key, (Key, Key)>::new();
-        for (from, to) in std::mem::take(&mut self.spans) {
-            let to = to.unwrap_or_else(|| key::successor(&from));
-            let (_, end) = joined
-                .entry(from[..PREFIX_BYTES].to_vec())
-                .or_insert((from, Key::new()));
-            if to > *end {
-                *end = to;
-            }
-        }
-        self.spans = joined.into_values().map(|(from, to)| (from, Some(to))).collect();
-    }
-
-    pub fn into_spans(self) -> Vec<Span> {
-        let spans = self.spans.into_iter().map(|(from, to)| match to {
-            Some(to) => Span::Range { from, to },
-            None => Span::Key(from),
+    fn add_slots(&mut self, scan: SlotScan, more: &[Read]) {
+        let unread = more.iter().filter_map(|read| match read {
+            Read::ScanSlots(rest) => Some(bounds_of(rest)),
+            Read::Get { .. } | Read::Scan { .. } | Read::Ends { .. } | Read::Count(_) => None,
         });
+        let (unread, asked) = (RangeSet::from_iter(unread), bounds_of(&scan));
+        self.scans.entry(scan.range).or_default().extend(unread.gaps(&asked));
+    }
+
+    fn bound(&mut self) {
+        if self.keys.len() + self.ranges.len() <= MAX_SPANS {
+            return;
+        }
+        let keys = mem::take(&mut self.keys)
+            .into_iter()
+            .map(|key| key.clone()..key::successor(&key));
+        let mut joined = BTreeMap::<Key, Range<Key>>::new();
+        for range in keys.chain(mem::take(&mut self.ranges)) {
+            let all = joined
+                .entry(range.start[..PREFIX_BYTES].to_vec())
+                .or_insert_with(|| range.clone());
+            all.start = range.start.min(mem::take(&mut all.start));
+            all.end = range.end.max(mem::take(&mut all.end));
+        }
+        self.ranges = joined.into_values().collect();
+    }
+
+    /// Returns about how many keys the commit has to look at.
+    pub fn key_count(&self) -> usize {
+        self.key_count
+    }
+
+    pub fn spans(&self) -> Vec<Span> {
+        let keys = self
+            .keys
+            .iter()
+            .filter(|key| !self.ranges.contains(key))
+            .cloned()
+            .map(Span::Key);
         let scans = self
             .scans
-            .into_iter()
-            .map(|SlotRange { suffix_from, suffix_to }| Span::Slots {
-                first: Slot::FIRST.number(),
-                last: Slot::LAST.number(),
-                suffix_from,
-                suffix_to,
-            });
-        spans.chain(scans).collect()
+            .iter()
+            .flat_map(|(suffixes, read)| read.iter().flat_map(|bounds| spans_of(suffixes, bounds)));
+        keys.chain(self.ranges.iter().cloned().map(span_of))
+            .chain(scans)
+            .collect()
+    }
+
+    /// Returns exclusive locks for these keys, and for every range that was read and contains one of them.
+    ///
+    /// Two transactions that search a range and then insert into it write different keys. Only the range makes them queue.
+    pub fn locks_for_writing(&self, written: &[Key]) -> LockSet {
+        let mut locked = ReadSet::default();
+        for key in written {
+            match self.ranges.get(key) {
+                Some(range) => locked.ranges.insert(range.clone()),
+                None => drop(locked.keys.insert(key.clone())),
+            }
+            locked.bound();
+        }
+        for (range, read) in &self.scans {
+            let suffixes = range.suffix_from.as_slice()..range.suffix_to.as_slice();
+            if written.iter().any(|key| suffixes.contains(&&key[SLOT_BYTES..])) {
+                locked.scans.insert(range.clone(), read.clone());
+            }
+        }
+        LockSet {
+            exclusive: locked.spans(),
+            ..LockSet::default()
+        }
     }
 }
 
-#[cfg(test)]
-mod tests {
-    use kotoba_graph::id::EntityId;
+/// A scan ends where the same scan of the next slot would begin, so that neighbouring scans merge.
+fn bounds_of(scan: &SlotScan) -> Range<Key> {
+    let start_of = |slot| slot_key(slot, &scan.range.suffix_from);
+    let start = scan
+        .after
+        .as_deref()
+        .map_or_else(|| start_of(scan.first.number()), key::successor);
+    start..start_of(scan.last.number() + 1)
+}
 
-    use super::*;
+/// Returns a span for the whole slots between the bounds, and one for each slot that was read in part.
+fn spans_of(suffixes: &SlotRange, bounds: &Range<Key>) -> Vec<Span> {
+    let SlotRange { suffix_from, suffix_to } = suffixes.clone();
+    let (mut first, end) = (slot_of(&bounds.start), slot_of(&bounds.end));
+    if first == end {
+        return vec![span_of(bounds.clone())];
+    }
+    let mut spans = Vec::new();
+    if bounds.start > slot_key(first, &suffix_from) {
+        spans.push(span_of(bounds.start.clone()..slot_key(first, &suffix_to)));
+        first += 1;
+    }
+    if bounds.end > slot_key(end, &suffix_from) {
+        spans.push(span_of(slot_key(end, &suffix_from)..bounds.end.clone()));
+    }
+    if first < end {
+        spans.push(Span::Slots {
+            first,
+            last: end - 1,
+            suffix_from,
+            suffix_to,
+        });
+    }
+    spans
+}
 
-    #[test]
-    fn many_reads_become_few_spans_that_cover_them_all() {
-        let keys = Vec::from_iter(
-            (0..40_000)
-                .map(|sequence| key::node(EntityId::for_node_in(Slot::new(sequence as u16 % 3).unwrap(), sequence))),
-        );
-        let mut read_set = ReadSet::default();
-        keys.iter()
-            .for_each(|key| read_set.add(&Read::Get { key: key.clone() }));
-        let (mut single, mut ranges) = (BTreeSet::new(), Vec::new());
-        for span in read_set.into_spans() {
-            match span {
-                Span::Key(key) => drop(single.insert(key)),
-                Span::Range { from, to } => ranges.push(from..to),
-                Span::Slots { .. } => panic!("no slots were scanned"),
-            }
-        }
-        assert!(ranges.len() == 3 && single.len() < 8_000);
-        assert!(
-            keys.iter()
-                .all(|key| single.contains(key) || ranges.iter().any(|range| range.contains(key)))
-        );
+fn span_of(range: Range<Key>) -> Span {
+    Span::Range {
+        from: range.start,
+        to: range.end,
     }
 }

@@ -2,28 +2,34 @@
 //!
 //! A failure, or a call that is dropped, ends the transaction: the session is then to be reset.
 
-use std::collections::{BTreeMap, BTreeSet, VecDeque};
+mod retry;
+
+use std::collections::{BTreeMap, VecDeque};
+use std::mem;
+use std::pin::pin;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::Duration;
 
 use kotoba_cypher::{Cell, Effect};
+use kotoba_graph::value::Properties;
 use kotoba_state::ids::Timestamp;
-use rand::Rng;
-use tokio::time::{Instant, sleep};
+use tokio::time::Instant;
 
+use super::activity::{Activity, Listed};
+use super::contention::Fingerprint;
 use super::execution::{Attempt, Lost, Prepared, Progress};
 use super::memory::NO_CLIENT;
 use super::{Failure, Options, Page, Rights, Statement, Summary, code};
 use crate::Gateway;
 use crate::admission::{ClientId, Grant, UNCOUNTED_BYTES};
-use crate::key_queue::at_front;
-use crate::operations::{FIRST_PAUSE, LAST_PAUSE};
 
 /// Of one transaction.
 const MAX_OPEN_RESULTS: usize = 16;
 /// Rows are taken out of those that are held in pages of at most so many.
 const PAGE_ROWS: usize = 1_024;
+/// In an explicit transaction, a statement that writes holds back this much of its rows, so that it can start over unseen.
+const HELD_BACK_BYTES: usize = 4 << 20;
 
 pub struct Session {
     gateway: Arc<Gateway>,
@@ -40,6 +46,9 @@ pub struct Session {
     results: BTreeMap<u64, Held>,
     statements: u64,
     is_committing: Arc<AtomicBool>,
+    listed: Option<Listed>,
+    /// The metadata of the next transaction.
+    metadata: Properties,
 }
 
 /// Rows that wait for the client.
@@ -51,6 +60,8 @@ struct Held {
     /// The memory that those rows take.
     memory: usize,
     has_had_rows: bool,
+    /// Whether the client has pulled rows.
+    is_seen: bool,
     grant: Option<Grant>,
     summary: Option<Summary>,
 }
@@ -68,6 +79,8 @@ impl Session {
             results: BTreeMap::new(),
             statements: 0,
             is_committing: Arc::default(),
+            listed: None,
+            metadata: Properties::new(),
         }
     }
 
@@ -94,10 +107,39 @@ impl Session {
         (self.transaction, self.attempt, self.statements) = (None, None, 0);
         self.results.clear();
         self.rights = None;
+        self.listed = None;
         self.has_writes = false;
     }
 
-    pub fn begin(&mut self, options: Options) -> Result<(), Failure> {
+    /// Sets what `SHOW TRANSACTIONS` shows as the metadata of the next transaction.
+    pub fn set_metadata(&mut self, metadata: Properties) {
+        self.metadata = metadata;
+    }
+
+    fn open(&mut self, options: Options, rights: &dyn Rights) -> Box<Attempt> {
+        let listed = Listed::new(self.gateway.clone(), self.client, rights, mem::take(&mut self.metadata));
+        let activity = self.listed.insert(listed).activity.clone();
+        Attempt::new(self.gateway.clone(), self.client, options, activity)
+    }
+
+    fn activity(&self) -> Result<Arc<Activity>, Failure> {
+        self.listed
+            .as_ref()
+            .map(|listed| listed.activity.clone())
+            .ok_or_else(ended)
+    }
+
+    /// Notes whether the session waits for its client. Fails if its transaction was terminated.
+    fn set_idle(&self, is_idle: bool) -> Result<(), Failure> {
+        let Some(listed) = &self.listed else {
+            return Ok(());
+        };
+        self.attempt.iter().for_each(|attempt| attempt.set_idle(is_idle));
+        listed.activity.set_idle(is_idle);
+        listed.activity.check()
+    }
+
+    pub fn begin(&mut self, options: Options, rights: &dyn Rights) -> Result<(), Failure> {
         self.expect_idle()?;
         let full = || {
             Failure::new(
@@ -112,7 +154,7 @@ impl Session {
                 .try_take(self.client, 1)
                 .ok_or_else(full)?,
         );
-        self.attempt = Some(Attempt::new(self.gateway.clone(), self.client, options).explicit());
+        self.attempt = Some(self.open(options, rights).explicit());
         Ok(())
     }
 
@@ -127,6 +169,7 @@ impl Session {
         if let Some(reason) = self.gateway.closed_because() {
             return Err(Failure::new(code::UNAVAILABLE, reason));
         }
+        self.set_idle(false)?;
         let (plan, plan_grant) = self.gateway.plan(self.client, &statement.text).await?;
         if plan.writes {
             rights.may_write()?;
@@ -145,19 +188,23 @@ impl Session {
                 is_read_only,
                 ..options
             };
-            self.attempt = Some(Attempt::new(self.gateway.clone(), self.client, self.options));
+            self.attempt = Some(self.open(self.options, rights.as_ref()));
         }
         if self.results.len() == MAX_OPEN_RESULTS {
             return Err(invalid(&format!(
                 "a transaction has at most {MAX_OPEN_RESULTS} open results: read or discard some"
             )));
         }
+        self.activity()?.replace_statement(&statement.text);
+        let fingerprint = Fingerprint::of(&statement.text);
         let (number, names, Statement { parameters, bytes, .. }) = (self.statements, plan.names.clone(), statement);
         let statement = Arc::new(Prepared {
             plan,
             parameters,
             bytes,
             user: rights.user(),
+            is_admin: rights.is_admin(),
+            fingerprint,
             _plan_grant: plan_grant,
             lacked_memory: AtomicBool::new(false),
         });
@@ -166,6 +213,7 @@ impl Session {
         self.attempt.as_mut().ok_or_else(ended)?.start(statement.clone())?;
         self.statements += 1;
         self.results.insert(number, Held::of(statement));
+        self.set_idle(true)?;
         Ok((number, names))
     }
 
@@ -173,14 +221,17 @@ impl Session {
     pub async fn pull(&mut self, result: Option<u64>, most: usize) -> Result<Page, Failure> {
         let number = result.unwrap_or(self.statements.wrapping_sub(1));
         let is_empty = |held: &Held| held.rows.is_empty() && held.summary.is_none();
+        self.set_idle(false)?;
         self.confirm_rights().await?;
         while self.results.get(&number).is_some_and(is_empty) {
             self.produce_rows().await?;
         }
+        self.set_idle(true)?;
         let held = self
             .results
             .get_mut(&number)
             .ok_or_else(|| invalid("there is no such result"))?;
+        held.is_seen = true;
         let rows = held.rows.drain(..most.min(PAGE_ROWS).min(held.rows.len())).collect();
         if !held.rows.is_empty() {
             return Ok(Page {
@@ -194,6 +245,9 @@ impl Session {
         (held.bytes, held.memory) = (0, 0);
         if summary.is_some() {
             self.results.remove(&number);
+        }
+        if self.is_idle() {
+            self.listed = None;
         }
         Ok(Page {
             rows,
@@ -211,6 +265,10 @@ impl Session {
         let began = Instant::now();
         let produced = match !self.is_in_transaction() && !self.options.is_read_only {
             true => self.write_and_commit().await,
+            false if statement.plan.writes => {
+                self.run_until_held(HELD_BACK_BYTES.min(self.gateway.query_limits.memory_bytes / 4))
+                    .await
+            }
             false => self.step(true).await,
         };
         if produced.is_err() && can_repeat && lacked_memory() {
@@ -232,6 +290,7 @@ impl Session {
                 timeout,
                 ..self.options
             },
+            self.activity()?,
         );
         self.attempt.insert(attempt).start(statement)
     }
@@ -248,10 +307,11 @@ impl Session {
         if !self.is_in_transaction() {
             return Err(invalid("there is no transaction to commit"));
         }
+        self.set_idle(false)?;
         self.finish_statement(false).await?;
-        let committed = self.commit_attempt().await;
+        let committed = self.commit_transaction().await;
         self.reset();
-        committed.map_err(|lost| lost.failure)
+        committed
     }
 
     fn expect_idle(&self) -> Result<(), Failure> {
@@ -263,11 +323,18 @@ impl Session {
 
     /// Advances the last statement, which has no summary yet. One that only reads, and is its own transaction, ends that with it.
     async fn step(&mut self, keeps_rows: bool) -> Result<(), Failure> {
-        let (attempt, progress) = self.attempt.take().ok_or_else(ended)?.advance().await?;
+        let (activity, is_seen) = (self.activity()?, self.last()?.is_seen);
+        let advancing = pin!(self.attempt.take().ok_or_else(ended)?.advance(is_seen));
+        let (attempt, progress) = activity.unless_terminated(advancing).await?;
         self.attempt = Some(attempt);
         let (counters, description) = match progress {
             Progress::Rows(rows) if keeps_rows => return self.hold(rows),
             Progress::Rows(_) => return Ok(()),
+            Progress::Again => {
+                let held = self.last()?;
+                *held = Held::of(held.statement.clone());
+                return Ok(());
+            }
             Progress::Batch => return self.confirm_rights().await,
             Progress::Done(counters, description) => (counters, description),
         };
@@ -318,6 +385,14 @@ impl Session {
         Ok(())
     }
 
+    /// Runs the last statement until it ends, or until its waiting rows take so much memory.
+    async fn run_until_held(&mut self, bytes: usize) -> Result<(), Failure> {
+        while self.last()?.summary.is_none() && self.last()?.memory < bytes {
+            self.step(true).await?;
+        }
+        Ok(())
+    }
+
     async fn finish_statement(&mut self, keeps_rows: bool) -> Result<(), Failure> {
         while self
             .results
@@ -335,61 +410,15 @@ impl Session {
         if self.has_writes {
             self.confirm_rights().await?;
         }
+        let activity = self.activity()?;
+        activity.set_closing(true);
+        activity.check()?;
         self.is_committing.store(true, Ordering::Relaxed);
         let committed = attempt.commit().await;
         self.is_committing.store(false, Ordering::Relaxed);
         self.has_writes &= committed.is_err();
+        activity.set_closing(committed.is_ok());
         committed
-    }
-
-    /// A statement that writes, and is its own transaction, commits before its first row is given. So it can be repeated here when it
-    /// loses to another: a driver would wait a second for that, or not repeat it at all.
-    async fn write_and_commit(&mut self) -> Result<(), Failure> {
-        let (gateway, statement) = (self.gateway.clone(), self.last()?.statement.clone());
-        let time = self
-            .options
-            .timeout
-            .unwrap_or(Duration::MAX)
-            .min(gateway.request_timeout);
-        let (deadline, mut pause, mut front) = (Instant::now() + time, FIRST_PAUSE, None);
-        loop {
-            let attempt = async {
-                self.finish_statement(true).await?;
-                self.commit_attempt().await
-            };
-            let Lost { failure, mut keys, .. } = match at_front(&mut front, attempt).await {
-                Ok(bookmark) => {
-                    self.last()?
-                        .summary
-                        .iter_mut()
-                        .for_each(|summary| summary.bookmark = Some(bookmark));
-                    return Ok(());
-                }
-                Err(lost) => lost,
-            };
-            if statement.plan.has_batches {
-                return Err(partly_committed(failure));
-            }
-            let jittered = pause.mul_f64(rand::rng().random_range(0.5..1.5));
-            if failure.code != code::OUTDATED || Instant::now() + jittered >= deadline {
-                return Err(failure);
-            }
-            gateway.outcomes().retried.inc();
-            if front.is_none() {
-                // Statements that only create lose to each other over what they have searched, and have their plan in common.
-                if keys.is_empty() {
-                    keys = BTreeSet::from([Arc::as_ptr(&statement.plan).addr().to_be_bytes().to_vec()]);
-                }
-                front = Some(gateway.key_queue.enqueue(keys, deadline).await.ok_or(failure)?);
-            } else {
-                sleep(jittered).await;
-                pause = (pause * 2).min(LAST_PAUSE);
-            }
-            self.restart(
-                statement.clone(),
-                self.options.timeout.map(|_| deadline - Instant::now()),
-            )?;
-        }
     }
 }
 
@@ -401,20 +430,11 @@ impl Held {
             bytes: 0,
             memory: 0,
             has_had_rows: false,
+            is_seen: false,
             grant: None,
             summary: None,
         }
     }
-}
-
-/// A driver must not repeat the statement.
-fn partly_committed(Failure { code, message }: Failure) -> Failure {
-    let code = if code.starts_with("Neo.TransientError.") {
-        code::PARTLY_COMMITTED
-    } else {
-        code
-    };
-    Failure::new(code, format!("{message} (the batches before this one are committed)"))
 }
 
 fn invalid(message: &str) -> Failure {

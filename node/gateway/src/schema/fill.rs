@@ -49,8 +49,10 @@ impl Fill<'_> {
                 match self.add_entries(&gets).await {
                     Ok(Added::Done(rest)) => (gets, attempts) = (rest, 1),
                     Ok(Added::Broken(violation)) => return Ok(Some(violation)),
-                    Err(CommitError::Conflict(_)) if gets.len() > 1 => parts.push(gets.split_off(gets.len() / 2)),
-                    Err(CommitError::Conflict(_)) if attempts < ATTEMPTS => attempts += 1,
+                    Err(CommitError::Conflict(_) | CommitError::Locked) if gets.len() > 1 => {
+                        parts.push(gets.split_off(gets.len() / 2))
+                    }
+                    Err(CommitError::Conflict(_) | CommitError::Locked) if attempts < ATTEMPTS => attempts += 1,
                     Err(error) => return Err(error),
                 }
                 parts.push(gets);

@@ -9,6 +9,7 @@ use std::time::Duration;
 
 use kotoba_cluster::catalogue::client::MetaClient;
 use kotoba_cluster::catalogue::local::LocalCatalogue;
+use kotoba_cluster::peers::clients::PeerClients;
 use kotoba_graph::id::Slot;
 use kotoba_graph::schema::Schema;
 use kotoba_state::meta::{Answer, Catalogue, Command, StoredSchema};
@@ -58,6 +59,10 @@ impl Schemas {
 
     pub fn catalogue(&self) -> Arc<Catalogue> {
         self.catalogue.get()
+    }
+
+    pub fn peers(&self) -> &PeerClients {
+        &self.meta.peers
     }
 
     pub fn level(&self) -> u32 {

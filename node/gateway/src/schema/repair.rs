@@ -51,7 +51,10 @@ impl Gateway {
         loop {
             match self.repair_part(id, part).await {
                 Err(
-                    error @ (CommitError::Conflict(_) | CommitError::Unavailable(_) | CommitError::UnknownOutcome(_)),
+                    error @ (CommitError::Conflict(_)
+                    | CommitError::Locked
+                    | CommitError::Unavailable(_)
+                    | CommitError::UnknownOutcome(_)),
                 ) => {
                     if *deadline.get_or_insert(Instant::now() + self.request_timeout) < Instant::now() {
                         return Err(error);

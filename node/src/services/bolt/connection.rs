@@ -223,9 +223,10 @@ impl Peer {
             (State::Ready, Request::Route { context, extra }) => return self.route(&context, &extra).await,
             (State::Ready, Request::Begin(extra)) => {
                 self.impersonated = metadata::impersonated(&extra)?;
-                self.admit(BOLT).await?;
+                let caller = self.admit(BOLT).await?;
                 self.database = metadata::database(&extra)?;
-                self.session()?.begin(metadata::options(&extra)?)?;
+                self.session()?.set_metadata(metadata::of_transaction(&extra));
+                self.session()?.begin(metadata::options(&extra)?, &caller)?;
                 return Ok(self.named_database().into_iter().collect());
             }
             (
@@ -320,7 +321,7 @@ impl Peer {
     }
 
     async fn hello(&mut self, extra: &Metadata) -> Result<Metadata, Failure> {
-        let id = format!("bolt-{}", self.client.0 & !super::BOLT_CLIENTS);
+        let id = self.client.connection_name();
         let hints = metadata::of([("connection.recv_timeout_seconds", RECEIVE_TIMEOUT_S.into())]);
         let mut answer = metadata::of([
             ("server", metadata::SERVER.into()),
@@ -380,6 +381,7 @@ impl Peer {
         }
         let caller = Arc::new(self.admit(STATEMENT).await?);
         let (session, out) = self.session_and_outbox()?;
+        session.set_metadata(metadata::of_transaction(extra));
         let (number, names) = out
             .keep_alive_during(session.run(statement, metadata::options(extra)?, caller))
             .await?;

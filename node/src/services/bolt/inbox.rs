@@ -13,6 +13,8 @@ use tokio::io::{AsyncRead, AsyncReadExt};
 
 /// Before the login.
 pub const FIRST_MESSAGE_BYTES: usize = 64 << 10;
+/// A member with the default memory takes messages of this size. One with little memory takes only `MAX_MESSAGE_BYTES`.
+const LARGEST_MESSAGE_BYTES: usize = 64 << 20;
 const READ_BYTES: usize = 8 << 10;
 /// With so many waiting no more are read.
 const MAX_WAITING: usize = 16;
@@ -113,14 +115,15 @@ impl Message {
     /// Bolt does not announce a length, so the budget is asked each time the buffer doubles.
     fn extend(&mut self, bytes: &[u8], client: ClientId, buffers: &Arc<Budget>) -> Result<(), Failure> {
         let length = self.bytes.len() + bytes.len();
-        if length > MAX_MESSAGE_BYTES {
+        let limit = (buffers.terms.capacity / 2).clamp(MAX_MESSAGE_BYTES, LARGEST_MESSAGE_BYTES);
+        if length > limit {
             return Err(Failure::new(
                 code::INVALID_REQUEST,
-                format!("a message can have at most {MAX_MESSAGE_BYTES} bytes: split the data over several requests"),
+                format!("a message can have at most {limit} bytes: split the data over several requests"),
             ));
         }
         if length > self.bytes.capacity().max(UNCOUNTED_BYTES) {
-            let capacity = length.next_power_of_two();
+            let capacity = length.next_power_of_two().min(limit);
             self.grant = None;
             self.grant = Some(buffers.try_take(client, capacity).ok_or_else(|| buffers.refuse())?);
             self.bytes.reserve_exact(capacity - self.bytes.len());

@@ -184,3 +184,11 @@ fn operator(description: &Description) -> Metadata {
     operator.insert("args".to_owned(), Value::Map(arguments));
     operator
 }
+
+/// Returns the metadata that the application has attached to its transaction.
+pub fn of_transaction(extra: &Metadata) -> Metadata {
+    match extra.get("tx_metadata") {
+        Some(Value::Map(entries)) => entries.clone(),
+        _ => Metadata::new(),
+    }
+}

@@ -32,7 +32,7 @@ use crate::member::{NO_MAJORITY, Process};
 use crate::metrics::Metrics;
 
 /// The connections of each port are numbered by themselves.
-pub(super) const BOLT_CLIENTS: u64 = 1 << 63;
+pub(super) const BOLT_CLIENTS: u64 = ClientId::BOLT;
 
 /// What all Bolt connections of a process share.
 #[derive(Clone)]

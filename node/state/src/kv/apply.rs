@@ -25,9 +25,16 @@ impl PartitionMachine {
         command: Command,
     ) -> Result<Answer, StoreError> {
         match command {
-            Command::Prepare(command) => prepare(store, command).map(Answer::Prepare),
+            Command::Prepare(command) => prepare(store, command, None).map(Answer::Prepare),
             Command::CheckTxn(command) => check_txn(store, &command).map(Answer::CheckTxn),
-            Command::ResolveIntents { txn, decided } => intents::resolve(store, txn, decided).map(|_| Answer::Resolved),
+            Command::ResolveIntents { txn, decided } => {
+                let has_more = intents::resolve(store, txn, decided)?;
+                Ok(if has_more {
+                    Answer::PartlyResolved
+                } else {
+                    Answer::Resolved
+                })
+            }
             Command::Forget(resolved) => {
                 let mut forgotten = resolved.iter().map(|resolved| forget(store, resolved));
                 forgotten
@@ -45,8 +52,12 @@ impl PartitionMachine {
                 for (txn, at) in committed {
                     intents::resolve(store, txn, Decided::Committed(at))?;
                 }
-                prepare(store, command).map(Answer::Prepare)
+                prepare(store, command, None).map(Answer::Prepare)
             }
+            Command::Stage {
+                piece,
+                prepare: command,
+            } => prepare(store, command, Some(piece)).map(Answer::Prepare),
             Command::NoteDigest => note_digest(store, at.index).map(|()| Answer::DigestNoted),
             Command::Ingest(pairs) => ingest(store, &pairs).map(|()| Answer::Ingested),
             Command::Seal { snapshot } => seal(store, snapshot).map(Answer::Sealed),

@@ -49,6 +49,15 @@ pub struct TxnHead {
     pub deadline_ms: u64,
 }
 
+impl TxnHead {
+    /// This deadline marks a large transaction, which stages its writes in pieces. The head is stored, so it cannot gain a field.
+    pub const DEADLINE_OF_LARGE: u64 = u64::MAX - 1;
+
+    pub fn is_large(&self) -> bool {
+        self.deadline_ms == Self::DEADLINE_OF_LARGE
+    }
+}
+
 /// What a transaction does to a key.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub enum Op {
@@ -168,7 +177,7 @@ pub struct Resolved {
 pub enum Command {
     Prepare(Prepare),
     CheckTxn(CheckTxn),
-    /// Turns a transaction's intents into versions, or drops them.
+    /// Turns a transaction's intents into versions, or drops them. Of a large transaction, it takes only one piece.
     ResolveIntents {
         txn: TxnId,
         decided: Decided,
@@ -202,6 +211,11 @@ pub enum Command {
     /// Nothing is ingested behind it, and snapshots below that of the backup are refused. From format level 1 on.
     Seal {
         snapshot: Timestamp,
+    },
+    /// Prepares one piece of a large transaction, at any partition. From format level 2 on.
+    Stage {
+        piece: u32,
+        prepare: Prepare,
     },
 }
 
@@ -277,6 +291,8 @@ pub enum Answer {
     Ingested,
     /// With the digest of what was ingested.
     Sealed([u8; 32]),
+    /// One piece of a large transaction was resolved. The same command resolves the next one.
+    PartlyResolved,
 }
 
 /// Bytes that are no command or answer of this build's format.

@@ -10,7 +10,7 @@ use super::command::{Decided, Key, Op, TxnHead, TxnId};
 use super::keys;
 use super::versions::{newest, write_versions};
 use crate::ids::Timestamp;
-use crate::store::{Read, StoreError, Write};
+use crate::store::{Pair, Read, StoreError, Write};
 
 const FORMAT: u8 = 2;
 /// Room for what most intents take, and the keys of most transactions: growing into it step by step copies them several times.
@@ -119,19 +119,23 @@ pub(super) fn foreign_in(
     Ok(None)
 }
 
-/// Puts a transaction's intents, and notes on which keys it has them.
+/// Puts a transaction's intents, and adds their keys to the list at this place.
 pub(super) fn put<'a>(
     store: &mut dyn Write,
-    txn: TxnId,
+    list: &[u8],
     intents: impl Iterator<Item = (&'a Key, NewIntent<'a>)>,
 ) -> Result<(), StoreError> {
-    let before = keys_of(store, txn)?;
+    let before = store
+        .get(list)?
+        .map(|bytes| parse_keys(&bytes))
+        .transpose()?
+        .unwrap_or_default();
     let mut keys: BTreeSet<&Bytes> = before.iter().map(|key| Bytes::new(key)).collect();
     for (key, intent) in intents {
         store.put(&keys::intent(key), &encode(&intent))?;
         keys.insert(Bytes::new(key));
     }
-    store.put(&keys::intents_of_txn(txn), &encode(&keys))
+    store.put(list, &encode(&keys))
 }
 
 fn encode(value: &impl Serialize) -> Vec<u8> {
@@ -140,25 +144,33 @@ fn encode(value: &impl Serialize) -> Vec<u8> {
     postcard::to_extend(value, bytes).expect("writing to memory cannot fail, and every field has a postcard form")
 }
 
-/// Keys on which a transaction has an intent here, in their order.
-fn keys_of(store: &dyn Read, txn: TxnId) -> Result<Vec<Key>, StoreError> {
-    let Some(bytes) = store.get(&keys::intents_of_txn(txn))? else {
-        return Ok(Vec::new());
-    };
-    let keys: Vec<ByteBuf> = decode(&bytes)?;
+/// Returns the place and the contents of the first list of a transaction's intents. Only a large transaction has several.
+fn first_list(store: &dyn Read, txn: TxnId) -> Result<Option<Pair>, StoreError> {
+    let place = keys::intents_of_txn(txn);
+    if let Some(bytes) = store.get(&place)? {
+        return Ok(Some((place.into(), bytes)));
+    }
+    let end = keys::intents_of_piece(txn, u32::MAX);
+    store.scan(&place, &end)?.next().transpose()
+}
+
+fn parse_keys(bytes: &[u8]) -> Result<Vec<Key>, StoreError> {
+    let keys: Vec<ByteBuf> = decode(bytes)?;
     Ok(keys.into_iter().map(ByteBuf::into_vec).collect())
 }
 
 /// Whether a transaction has hundreds of intents here.
 pub(super) fn are_many(store: &dyn Read, txn: TxnId) -> bool {
     const MANY_KEY_BYTES: usize = 8 << 10;
-    let keys = store.get(&keys::intents_of_txn(txn));
-    keys.is_ok_and(|keys| keys.is_some_and(|keys| keys.len() > MANY_KEY_BYTES))
+    first_list(store, txn).is_ok_and(|list| list.is_some_and(|(_, keys)| keys.len() > MANY_KEY_BYTES))
 }
 
-/// Turns a transaction's intents here into versions, or drops them; returns the keys. No intent, nothing to do.
-pub(super) fn resolve(store: &mut dyn Write, txn: TxnId, decided: Decided) -> Result<Vec<Key>, StoreError> {
-    let keys_of_txn = keys_of(store, txn)?;
+/// Turns the intents of a transaction's first list into versions, or drops them. Returns whether another list remains.
+pub(super) fn resolve(store: &mut dyn Write, txn: TxnId, decided: Decided) -> Result<bool, StoreError> {
+    let Some((place, list)) = first_list(store, txn)? else {
+        return Ok(false);
+    };
+    let keys_of_txn = parse_keys(&list)?;
     let mut writes = Vec::new();
     for key in &keys_of_txn {
         if let Some(intent) = intent_of(store, key)? {
@@ -169,11 +181,12 @@ pub(super) fn resolve(store: &mut dyn Write, txn: TxnId, decided: Decided) -> Re
         store.delete(&keys::intent(key))?;
     }
     if !keys_of_txn.is_empty() {
-        store.delete(&keys::intents_of_txn(txn))?;
+        store.delete(&place)?;
     }
     match decided {
         Decided::Committed(commit_ts) => write_versions(store, txn, commit_ts, writes)?,
         Decided::Aborted => {}
     }
-    Ok(keys_of_txn)
+    let is_piece = place != keys::intents_of_txn(txn);
+    Ok(is_piece && first_list(store, txn)?.is_some())
 }

@@ -143,6 +143,11 @@ pub(super) fn intents_of_txn(txn: TxnId) -> Vec<u8> {
     with_txn(INTENTS_OF_TXN, txn)
 }
 
+/// Returns the place of the list of one piece of a large transaction.
+pub(super) fn intents_of_piece(txn: TxnId, piece: u32) -> Vec<u8> {
+    [intents_of_txn(txn).as_slice(), &piece.to_be_bytes()].concat()
+}
+
 pub(super) fn record(txn: TxnId) -> Vec<u8> {
     with_txn(RECORD, txn)
 }

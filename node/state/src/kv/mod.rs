@@ -47,7 +47,7 @@ pub use newest::NewestVersions;
 pub use one_phase::would_commit;
 pub use read::{Known, ReadAt, Settled, read_at};
 pub use records::{Unfinished, unfinished};
-pub use refresh::{RefreshOutcome, refresh};
+pub use refresh::{RefreshOutcome, foreign_intents, refresh};
 pub use scan::{ScanLimits, ScanPage, scan_at};
 pub use span::{ReadSet, SLOT_BYTES, Span, slot_key, slot_of};
 

@@ -3,9 +3,15 @@
 use super::command::{Prepare, PrepareAnswer};
 use super::conflict::{Before, Wanted, check};
 use super::intents::{self, NewIntent};
+use super::keys;
 use crate::store::{Read, StoreError, Write};
 
-pub(super) fn prepare(store: &mut dyn Write, command: Prepare) -> Result<PrepareAnswer, StoreError> {
+/// Each `piece` of a large transaction has its own list of keys, so that no entry handles all of them.
+pub(super) fn prepare(
+    store: &mut dyn Write,
+    command: Prepare,
+    piece: Option<u32>,
+) -> Result<PrepareAnswer, StoreError> {
     if is_duplicate(store, &command)? {
         return Ok(PrepareAnswer::Prepared);
     }
@@ -21,7 +27,12 @@ pub(super) fn prepare(store: &mut dyn Write, command: Prepare) -> Result<Prepare
         Ok(before) => before,
         Err(refusal) => return Ok(PrepareAnswer::Refused(refusal)),
     };
-    put_intents(store, command, &before)?;
+    let list = match piece {
+        None => keys::intents_of_txn(command.head.txn),
+        Some(_) if command.writes.is_empty() => return Ok(PrepareAnswer::Prepared),
+        Some(piece) => keys::intents_of_piece(command.head.txn, piece),
+    };
+    put_intents(store, &list, command, &before)?;
     Ok(PrepareAnswer::Prepared)
 }
 
@@ -35,7 +46,7 @@ fn is_duplicate(store: &dyn Read, command: &Prepare) -> Result<bool, StoreError>
     Ok(!command.writes.is_empty())
 }
 
-fn put_intents(store: &mut dyn Write, command: Prepare, before: &Before) -> Result<(), StoreError> {
+fn put_intents(store: &mut dyn Write, list: &[u8], command: Prepare, before: &Before) -> Result<(), StoreError> {
     let Prepare {
         head,
         writes,
@@ -51,5 +62,5 @@ fn put_intents(store: &mut dyn Write, command: Prepare, before: &Before) -> Resu
         };
         (key, intent)
     });
-    intents::put(store, head.txn, intents)
+    intents::put(store, list, intents)
 }

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeSet;
 
-use super::command::{Condition, Key, Refusal, TxnHead};
+use super::command::{Condition, Key, Refusal, TxnHead, TxnId};
 use super::conflict::{could_falsify, failed, holds_at, version_between};
 use super::floors::version_floor;
 use super::intents::{self, MetIntent};
@@ -35,10 +35,17 @@ pub fn refresh(
     if head.start_ts < version_floor(view)? {
         return Ok(RefreshOutcome::Refused(Refusal::TooOld));
     }
-    if let Some(key) = changed(view, head, commit_ts, reads)? {
+    // No log entry checks the reads of a large transaction. A guarded condition of another transaction relies on such a check
+    // to see its write, even if that has committed above `commit_ts`.
+    let until = if head.is_large() {
+        Timestamp(u64::MAX)
+    } else {
+        commit_ts
+    };
+    if let Some(key) = changed(view, head, until, reads)? {
         return Ok(RefreshOutcome::Refused(Refusal::ReadConflict { key }));
     }
-    let mut blocked = blocking(view, head, reads)?;
+    let mut blocked = foreign_intents(view, head.txn, reads)?;
     for condition in conditions {
         let holds = holds_at(view, condition, commit_ts)?;
         match intents::foreign(view, &condition.key, head.txn)? {
@@ -67,7 +74,8 @@ fn changed(view: &dyn Read, head: &TxnHead, commit_ts: Timestamp, reads: &[Span]
     Ok(None)
 }
 
-fn blocking(view: &dyn Read, head: &TxnHead, reads: &[Span]) -> Result<Vec<MetIntent>, StoreError> {
+/// Returns the first intents that other transactions have in these spans.
+pub fn foreign_intents(view: &dyn Read, txn: TxnId, reads: &[Span]) -> Result<Vec<MetIntent>, StoreError> {
     let mut met = Vec::new();
     let mut seen = BTreeSet::new();
     for (from, to) in reads.iter().flat_map(Span::ranges) {
@@ -76,7 +84,7 @@ fn blocking(view: &dyn Read, head: &TxnHead, reads: &[Span]) -> Result<Vec<MetIn
             let (place, bytes) = pair?;
             let intent = intents::parse(&bytes)?;
             let key = keys::parse_intent(&place);
-            if intent.head.txn != head.txn && seen.insert(key.clone()) {
+            if intent.head.txn != txn && seen.insert(key.clone()) {
                 met.push(MetIntent { key, intent });
             }
             if met.len() >= MAX_INTENTS {

@@ -12,8 +12,11 @@ pub mod drivers;
 pub mod http;
 mod index_repair;
 mod indexes;
+mod large;
+mod locks;
 mod oracle;
 mod protocol;
+mod replay;
 mod shell;
 mod status;
 #[path = "../../../cypher/tests/it/tck/mod.rs"]

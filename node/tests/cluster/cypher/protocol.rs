@@ -191,7 +191,7 @@ fn garbage_and_floods_end_their_connection_or_their_request_and_nothing_else() {
         let nested = (0..100).fold(Value::Null, |inner, _| Value::List(vec![inner]));
         for (value, words) in [
             (nested, "nest deeper"),
-            (Value::Bytes(vec![0; 17 << 20]), "at most 16777216 bytes"),
+            (Value::Bytes(vec![0; 65 << 20]), "at most 67108864 bytes"),
             (Value::List(vec![map([]); 500_000]), "too many values"),
         ] {
             let failure = bolt.ask(BEGIN, &[map([("x", value)])]).unwrap_err();

@@ -7,7 +7,7 @@ use super::bolt::{Bolt, COMMIT, ROLLBACK, last_word};
 use crate::cluster::Cluster;
 use crate::wait::{PATIENCE, becomes, run};
 
-fn commit(bolt: &mut Bolt) -> String {
+pub fn commit(bolt: &mut Bolt) -> String {
     bolt.ask(COMMIT, &[])
         .map_or_else(|failure| last_word(&failure), |_| "committed".to_owned())
 }
@@ -85,7 +85,7 @@ fn a_transaction_that_outlasts_the_outcomes_of_others_commits_unless_its_reads_h
         other.query("CREATE (:Calm {n: 1}), (:Busy {n: 1})");
         for (bolt, text) in [
             (&mut calm, "MATCH (c:Calm) SET c.n = c.n + 1"),
-            (&mut overtaken, "MATCH (b:Busy) CREATE (:Copy {n: b.n})"),
+            (&mut overtaken, "MATCH (b:Busy {n: 1}) CREATE (:Copy {n: b.n})"),
         ] {
             bolt.begin();
             assert_eq!(bolt.query(text), "");

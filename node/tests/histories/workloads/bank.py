@@ -69,6 +69,10 @@ def _transfer(statements: Statements, transfer: Transfer) -> None:
         row = statements.run(TRANSFER, source=transfer.source, target=transfer.target, amount=transfer.amount).row
         transfer.moved = row["moved"] > 0
         return
+    # Some transfers lock their accounts, in an order that can deadlock. Faults take these locks away at any moment.
+    if transfer.amount % 4 == 0:
+        for number in (transfer.source, transfer.target):
+            statements.run("MATCH (a:Account {number: $number}) SET a._lock = true REMOVE a._lock", number=number)
     # The client computes the new balances, so only the conflict check of the commit prevents a lost update.
     read = """MATCH (source:Account {number: $source}), (target:Account {number: $target})
         RETURN source.balance AS source, target.balance AS target"""

@@ -5,6 +5,7 @@ mod files;
 mod logins;
 mod memory;
 mod protocols;
+mod transactions;
 
 use std::net::SocketAddr;
 use std::path::{Path, PathBuf};

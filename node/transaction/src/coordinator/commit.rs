@@ -1,5 +1,7 @@
 //! The commit: one phase where one partition is written; where several are, all but the primary are prepared before it.
 
+mod large;
+
 use std::collections::{BTreeMap, BTreeSet};
 use std::mem;
 use std::time::Duration;
@@ -14,13 +16,15 @@ use tokio::time::{Instant, sleep};
 
 use super::resolve::Unresolved;
 use super::{CommitError, Durability, Transaction, Writes};
-use crate::boundary::{CallError, GroupError};
+use crate::boundary::{CallError, GroupError, spread};
 use crate::coordinator::outcomes::Phases;
 use crate::message::{Failure, OnePhase, OnePhaseReply, Refresh, RefreshReply, RemoteReads, Reply, Request};
 
 /// How long the truth about a commit is asked for before it is called unknown.
 const ASK_OUTCOME_FOR: Duration = Duration::from_secs(10);
 const ASK_AGAIN_AFTER: Duration = Duration::from_millis(50);
+/// This bounds the messages that renew a large transaction.
+const SPANS_PER_ROUND: usize = 8_192;
 
 /// What a transaction does on one partition.
 #[derive(Debug, Default)]
@@ -69,18 +73,21 @@ impl Transaction<'_> {
     pub async fn renew(&mut self, writes: &Writes) -> Result<(), CommitError> {
         let Some(start) = self.start else { return Ok(()) };
         let changed = writes.writes.iter().filter(|(_, op)| !matches!(op, Op::Create(_)));
-        let changed = changed.map(|(key, _)| Span::Key(key.clone()));
-        let mut parts = BTreeMap::<PartitionId, Part>::new();
-        for (partition, span) in self
+        let spans = self
             .spans
             .iter()
             .cloned()
-            .chain(changed)
-            .flat_map(|span| self.spread(span))
-        {
-            parts.entry(partition).or_default().spans.push(span);
+            .chain(changed.map(|(key, _)| Span::Key(key.clone())));
+        let mut spans = Vec::from_iter(spans.flat_map(|span| spread(self.coordinator.partitions(), span)));
+        let now = self.coordinator.timestamp().await.map_err(CommitError::Unavailable)?;
+        while !spans.is_empty() {
+            let mut parts = BTreeMap::<PartitionId, Part>::new();
+            for (partition, span) in spans.drain(spans.len().saturating_sub(SPANS_PER_ROUND)..) {
+                parts.entry(partition).or_default().spans.push(span);
+            }
+            self.refresh(start, now, parts).await?;
         }
-        self.start = Some(self.refresh(start, parts).await?);
+        self.start = Some(now);
         Ok(())
     }
 
@@ -99,7 +106,8 @@ impl Transaction<'_> {
     async fn run_phases(mut self, writes: Writes) -> (Phases, Result<Timestamp, CommitError>) {
         self.schema_version = writes.schema_version;
         let parts = self.split(writes);
-        if parts.values().any(|part| part.written_bytes() > MAX_PROPOSAL_BYTES) {
+        let is_large = self.is_large(&parts);
+        if !is_large && parts.values().any(|part| part.written_bytes() > MAX_PROPOSAL_BYTES) {
             let limit = GroupError::TooLarge {
                 limit: MAX_PROPOSAL_BYTES,
             };
@@ -118,6 +126,9 @@ impl Transaction<'_> {
             return (Phases::None, self.check_only(start, parts).await);
         };
         let head = self.head(start, primary);
+        if is_large {
+            return (Phases::Two, Box::pin(self.commit_in_pieces(head, parts)).await);
+        }
         match written.as_slice() {
             [only] => (Phases::One, self.commit_at(*only, head, parts, BTreeSet::new()).await),
             _ => (Phases::Two, self.two_phase(head, parts).await),
@@ -139,7 +150,7 @@ impl Transaction<'_> {
             parts.entry(partition).or_default().conditions.push(condition);
         }
         for span in mem::take(&mut self.spans) {
-            for (partition, span) in self.spread(span) {
+            for (partition, span) in spread(self.coordinator.partitions(), span) {
                 let part = parts.entry(partition).or_default();
                 // What is written is looked at anyway, and no other transaction may have written it since either.
                 if !matches!(&span, Span::Key(key) if part.writes.contains_key(key)) {
@@ -150,48 +161,26 @@ impl Transaction<'_> {
         parts
     }
 
-    /// A span of many slots, cut at the borders of partitions.
-    fn spread(&self, span: Span) -> Vec<(PartitionId, Span)> {
-        let partitions = &self.coordinator.partitions;
-        match span {
-            Span::Key(ref key) => vec![(partitions.partition_of(slot_of(key)), span)],
-            Span::Range { ref from, .. } => vec![(partitions.partition_of(slot_of(from)), span)],
-            Span::Slots {
-                first,
-                last,
-                suffix_from,
-                suffix_to,
-            } => {
-                let cut = |partition: PartitionId| {
-                    let (low, high) = partitions.slots_of(partition);
-                    let (first, last) = (first.max(low), last.min(high));
-                    (first <= last).then(|| {
-                        let slots = Span::Slots {
-                            first,
-                            last,
-                            suffix_from: suffix_from.clone(),
-                            suffix_to: suffix_to.clone(),
-                        };
-                        (partition, slots)
-                    })
-                };
-                partitions.all().into_iter().filter_map(cut).collect()
-            }
-        }
-    }
-
     /// Nothing is written: the reads were of one snapshot, and the conditions must hold at one timestamp too.
     async fn check_only(&self, start: Timestamp, parts: BTreeMap<PartitionId, Part>) -> Result<Timestamp, CommitError> {
         if parts.values().all(|part| part.conditions.is_empty()) {
             return Ok(start);
         }
-        self.refresh(start, parts).await
+        let now = self.coordinator.timestamp().await.map_err(CommitError::Unavailable)?;
+        self.refresh(start, now, parts).await.map(|()| now)
     }
 
-    /// A new timestamp, at which these reads and conditions still hold.
-    async fn refresh(&self, start: Timestamp, parts: BTreeMap<PartitionId, Part>) -> Result<Timestamp, CommitError> {
-        let now = self.coordinator.timestamp().await.map_err(CommitError::Unavailable)?;
-        let head = self.head(start, Key::new());
+    /// Checks that these reads and conditions still hold at the timestamp `now`.
+    async fn refresh(
+        &self,
+        start: Timestamp,
+        now: Timestamp,
+        parts: BTreeMap<PartitionId, Part>,
+    ) -> Result<(), CommitError> {
+        let mut head = self.head(start, Key::new());
+        if self.is_large(&parts) {
+            head.deadline_ms = TxnHead::DEADLINE_OF_LARGE;
+        }
         let refreshes = parts.into_iter().map(|(partition, part)| {
             let refresh = Refresh {
                 head: head.clone(),
@@ -204,7 +193,7 @@ impl Transaction<'_> {
         for answer in self.coordinator.partitions.call_all(refreshes.collect()).await {
             still_holds(answer)?;
         }
-        Ok(now)
+        Ok(())
     }
 
     /// Prepares every written partition but the primary, which then checks and commits its own part in one phase: that entry is
@@ -221,7 +210,13 @@ impl Transaction<'_> {
                 Err(unprepared.error)
             }
         };
-        match &committed {
+        self.clean_up(head, prepared, &committed);
+        committed
+    }
+
+    /// Sees to the intents that were left in these slots.
+    fn clean_up(&self, head: TxnHead, prepared: BTreeSet<u16>, committed: &Result<Timestamp, CommitError>) {
+        match committed {
             Ok(at) => {
                 let unresolved = Unresolved {
                     head,
@@ -238,7 +233,6 @@ impl Transaction<'_> {
             // Told already or not, it ends only by what the primary's log says.
             Err(_) => self.coordinator.abort_in_background(head, prepared),
         }
-        committed
     }
 
     async fn prepare_all_but(
@@ -257,9 +251,10 @@ impl Transaction<'_> {
         let calls = others.map(|(partition, part)| {
             let prepare = part.take_to_prepare(head);
             let committed = self.coordinator.committed_on(*partition, &left);
-            let request = match committed.is_empty() {
-                true => Request::Prepare(prepare),
-                false => Request::PrepareBehind { committed, prepare },
+            let request = match self.holder {
+                Some(holder) => Request::PrepareUnderLocks(holder, prepare),
+                None if committed.is_empty() => Request::Prepare(prepare),
+                None => Request::PrepareBehind { committed, prepare },
             };
             (*partition, request)
         });
@@ -298,7 +293,12 @@ impl Transaction<'_> {
         mut parts: BTreeMap<PartitionId, Part>,
         prepared: BTreeSet<u16>,
     ) -> Result<Timestamp, CommitError> {
-        let mut own = parts.remove(&primary).unwrap_or_default();
+        // The reads of a large transaction are refreshed at the primary too, so that its log entry stays short.
+        let mut own = if head.is_large() {
+            Part::default()
+        } else {
+            parts.remove(&primary).unwrap_or_default()
+        };
         // One transaction writes a version's fences in all partitions. Once it has committed, every commit point that came before
         // it in any log has its timestamp, so that a later snapshot shows it. No latch is needed for that.
         let slot = self.coordinator.partitions.slots_of(primary).0;
@@ -319,9 +319,10 @@ impl Transaction<'_> {
                 .collect(),
             prepared,
         };
-        let request = match self.durability {
-            Durability::Quorum => Request::OnePhase(one_phase),
-            Durability::LeaderDisk => Request::OnePhaseEventual(one_phase),
+        let request = match (self.holder, self.durability) {
+            (Some(holder), _) => Request::OnePhaseUnderLocks(holder, one_phase),
+            (None, Durability::Quorum) => Request::OnePhase(one_phase),
+            (None, Durability::LeaderDisk) => Request::OnePhaseEventual(one_phase),
         };
         match self.coordinator.partitions.call(primary, request).await {
             Ok(Reply::OnePhase(reply)) => one_phase_outcome(reply).map_err(|error| match error {
@@ -428,7 +429,8 @@ fn was_never_done(error: &CallError) -> bool {
             | Failure::Busy(_)
             | Failure::TooOld
             | Failure::TooLarge(_)
-            | Failure::DiskFull(_) => true,
+            | Failure::DiskFull(_)
+            | Failure::Locked => true,
             Failure::Unknown | Failure::Broken(_) => false,
         },
     }
@@ -439,6 +441,7 @@ fn refused_call(error: CallError) -> CommitError {
         CallError::Failed(Failure::TooLarge(cause)) => CommitError::TooLarge(cause),
         CallError::Failed(Failure::DiskFull(cause)) => CommitError::DiskFull(cause),
         CallError::Failed(Failure::Broken(cause)) => CommitError::Broken(cause),
+        CallError::Failed(Failure::Locked) => CommitError::Locked,
         CallError::Failed(Failure::Busy(cause)) => CommitError::Conflict(cause),
         CallError::Failed(Failure::TooOld) => CommitError::Conflict("this transaction took too long".to_owned()),
         other => CommitError::Unavailable(other.to_string()),

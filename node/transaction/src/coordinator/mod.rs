@@ -27,12 +27,14 @@ pub use local_reads::LocalReads;
 pub use read::{MAX_TRANSACTION_BYTES, ReadFrom, StepAnswers};
 use resolve::{Left, MAX_FORGOTTEN};
 use tokio::sync::{Semaphore, mpsc};
+use tokio_util::sync::CancellationToken;
 
 use crate::active::{ActiveTransactions, DEADLINE};
 use crate::boundary::{CallError, Partitions, Timestamps};
 use crate::clock::WallClock;
 use crate::cooldown::Cooldown;
 use crate::coordinator::outcomes::Outcomes;
+use crate::lock::{LockHolder, Locks};
 
 /// Transactions whose secondaries are resolved in the background at once; beyond that, readers do it as they meet them.
 const MAX_RESOLVING: usize = 1_024;
@@ -83,6 +85,9 @@ pub enum CommitError {
     /// Nothing was applied: run the whole transaction again.
     #[error("conflict with another transaction: {0}")]
     Conflict(String),
+    /// Nothing was applied. The next attempt should queue for the lock.
+    #[error("conflict with another transaction: it has locked data that this transaction writes")]
+    Locked,
     /// Nothing was applied.
     #[error("a condition does not hold")]
     ConditionFailed(Key),
@@ -106,6 +111,7 @@ impl CommitError {
     pub fn applied_nothing(&self) -> bool {
         match self {
             CommitError::Conflict(_)
+            | CommitError::Locked
             | CommitError::ConditionFailed(_)
             | CommitError::Unavailable(_)
             | CommitError::TooLarge(_)
@@ -160,6 +166,9 @@ pub struct Transaction<'a> {
     spans: Vec<Span>,
     /// By another one that resolves by the way what this one leaves.
     is_followed: bool,
+    holder: Option<LockHolder>,
+    /// The number of keys that were read. It is set only if the transaction may commit in pieces.
+    read_keys: Option<usize>,
     schema_version: Option<u64>,
 }
 
@@ -208,17 +217,29 @@ impl Coordinator {
         Transaction {
             coordinator: self,
             durability,
-            id: TxnId {
-                member: self.member,
-                incarnation: self.incarnation,
-                counter: self.counter.fetch_add(1, Ordering::Relaxed),
-            },
+            id: self.next_id(),
             start: None,
             reads_from: ReadFrom::Leaders,
             spans: Vec::new(),
             is_followed: false,
+            holder: None,
+            read_keys: None,
             schema_version: None,
         }
+    }
+
+    /// Returns an id that no member has used or will use.
+    pub fn next_id(&self) -> TxnId {
+        TxnId {
+            member: self.member,
+            incarnation: self.incarnation,
+            counter: self.counter.fetch_add(1, Ordering::Relaxed),
+        }
+    }
+
+    /// Returns a new owner of locks, which releases them early if `terminated` is cancelled. Locks need format level 2.
+    pub fn locks(&self, terminated: &CancellationToken) -> Locks {
+        Locks::new(self.next_id(), self.partitions.clone(), terminated)
     }
 
     /// A transaction whose caller has done its reads: these spans, from leaders, at a snapshot that was taken for it.
@@ -254,6 +275,15 @@ impl Coordinator {
 }
 
 impl Transaction<'_> {
+    pub fn commit_under(&mut self, locks: Option<LockHolder>) {
+        self.holder = locks;
+    }
+
+    /// Lets a transaction that has read so many keys commit in several log entries if it is large. That needs format level 2.
+    pub fn allow_pieces(&mut self, read_keys: usize) {
+        self.read_keys = Some(read_keys);
+    }
+
     /// The timestamp that the transaction reads at; taken now if none was yet.
     pub async fn snapshot(&mut self) -> Result<Timestamp, ReadError> {
         match self.start {

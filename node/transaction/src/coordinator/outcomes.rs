@@ -91,7 +91,7 @@ fn name(phases: Phases, ended: &Result<Timestamp, CommitError>) -> &'static str 
         (Ok(_), Phases::None) => "read_only",
         (Ok(_), Phases::One) => "one_phase",
         (Ok(_), Phases::Two) => "two_phase",
-        (Err(CommitError::Conflict(_)), _) => "conflict",
+        (Err(CommitError::Conflict(_) | CommitError::Locked), _) => "conflict",
         (Err(CommitError::ConditionFailed(_)), _) => "condition",
         (Err(CommitError::Unavailable(_)), _) => "unavailable",
         (Err(CommitError::TooLarge(_)), _) => "too_large",

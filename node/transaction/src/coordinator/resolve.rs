@@ -13,7 +13,7 @@ use tokio::sync::mpsc;
 use tokio::time::sleep;
 
 use super::Coordinator;
-use crate::boundary::{Partitions, by_partition};
+use crate::boundary::{Partitions, resolve_intents};
 use crate::message::{Reply, Request};
 
 /// How long what is resolved waits for more of it.
@@ -66,16 +66,13 @@ impl Coordinator {
             let _permit = permit;
             let txn = unresolved.head.txn;
             let home = partitions.partition_of(slot_of(&unresolved.head.primary));
-            let mut elsewhere = by_partition(partitions.as_ref(), unresolved.slots);
-            elsewhere.remove(&home);
-            let decided = Decided::Committed(unresolved.at);
-            let resolve = |partition: &PartitionId| (*partition, Request::Resolve { txn, decided });
-            let replies = partitions.call_all(elsewhere.keys().map(resolve).collect()).await;
-            let answered = elsewhere.into_values().zip(replies);
-            let slots: BTreeSet<u16> = answered
-                .filter(|(_, reply)| matches!(reply, Ok(Reply::Resolved)))
-                .flat_map(|(slots, _)| slots)
-                .collect();
+            let slots = resolve_intents(
+                partitions.as_ref(),
+                txn,
+                Decided::Committed(unresolved.at),
+                unresolved.slots,
+            )
+            .await;
             tell_resolved(&forgetting, home, Resolved { txn, slots });
         });
     }
@@ -122,10 +119,7 @@ impl Coordinator {
             ) {
                 return;
             }
-            let written = by_partition(partitions.as_ref(), participants);
-            let decided = Decided::Aborted;
-            let resolve = |partition| (partition, Request::Resolve { txn, decided });
-            partitions.call_all(written.into_keys().map(resolve).collect()).await;
+            resolve_intents(partitions.as_ref(), txn, Decided::Aborted, participants).await;
         });
     }
 }

@@ -21,6 +21,7 @@ use super::small::Size;
 use super::{PartitionLeader, failure, latch_failure, wrong_answer};
 use crate::completion::run_to_completion;
 use crate::latch::{LatchError, LatchGuard};
+use crate::lock::LockHolder;
 use crate::message::{Failure, OnePhase, OnePhaseReply, Refresh, RefreshReply, Reply, Request};
 
 /// How long a writer waits for others on its keys before it gives way; the client's transaction is then tried again.
@@ -30,27 +31,48 @@ const LOOK_AGAIN_AFTER: Duration = Duration::from_millis(2);
 /// Most transactions end and are cleared by their coordinator before anyone has to ask how they ended.
 const ASK_AFTER: Duration = Duration::from_millis(10);
 const ASK_AGAIN_AFTER: Duration = Duration::from_millis(20);
-/// Latching anew after a change of term or a closed timestamp.
-const MAX_ATTEMPTS: usize = 8;
+/// A commit latches again after a change of term, a closed timestamp, or one of the 16 pushes that readers may make.
+const MAX_ATTEMPTS: usize = 24;
 /// Between two attempts to learn whether an unanswered proposal was applied.
 const PROBE_AFTER: Duration = Duration::from_millis(100);
 
+/// The log entry that carries a Prepare.
+pub(super) enum PrepareKind {
+    Whole,
+    /// The entry first resolves the intents of these committed transactions.
+    Behind(Vec<(TxnId, Timestamp)>),
+    /// The Prepare is this piece of a large transaction.
+    Piece(u32),
+}
+
 impl PartitionLeader {
-    /// Puts intents, after giving those in the way a moment to go. Those of transactions that have committed go first.
     pub(super) async fn prepare(
         &self,
+        holder: Option<LockHolder>,
+        prepare: Prepare,
+        kind: PrepareKind,
+    ) -> Result<Reply, Failure> {
+        self.admit(holder, &prepare.writes).await?;
+        self.put_intents(holder, prepare, kind).await.map(Reply::Prepare)
+    }
+
+    /// Puts intents, after giving those in the way a moment to go.
+    async fn put_intents(
+        &self,
+        holder: Option<LockHolder>,
         mut prepare: Prepare,
-        mut committed: Vec<(TxnId, Timestamp)>,
+        mut kind: PrepareKind,
     ) -> Result<PrepareAnswer, Failure> {
         let deadline = Instant::now() + WRITE_WAIT;
         loop {
             prepare.min_commit_hint = Timestamp(self.seen().0 + 1);
-            let command = match committed.is_empty() {
-                true => Command::Prepare(prepare),
-                false => Command::PrepareBehind {
-                    committed: mem::take(&mut committed),
+            let command = match &mut kind {
+                PrepareKind::Behind(committed) if !committed.is_empty() => Command::PrepareBehind {
+                    committed: mem::take(committed),
                     prepare,
                 },
+                PrepareKind::Whole | PrepareKind::Behind(_) => Command::Prepare(prepare),
+                PrepareKind::Piece(piece) => Command::Stage { piece: *piece, prepare },
             };
             let answer = match self.propose(&command).await? {
                 state::Answer::Prepare(answer) => answer,
@@ -59,8 +81,11 @@ impl PartitionLeader {
             if !matches!(answer, PrepareAnswer::Refused(Refusal::Intent { .. })) {
                 return Ok(answer);
             }
-            let (Command::Prepare(refused) | Command::PrepareBehind { prepare: refused, .. }) = command else {
-                unreachable!("it was made of one of the two")
+            let (Command::Prepare(refused)
+            | Command::PrepareBehind { prepare: refused, .. }
+            | Command::Stage { prepare: refused, .. }) = command
+            else {
+                unreachable!("it was made of one of the three")
             };
             let waits = Arc::new(refused);
             if let Some(refusal) = self.wait_until_clear(&waits, deadline).await? {
@@ -70,38 +95,48 @@ impl PartitionLeader {
                 return Ok(answer);
             }
             prepare = Arc::unwrap_or_clone(waits);
+            self.check_locks(holder, &prepare.writes)?;
         }
     }
 
     /// Commits in one phase. The work goes on where the caller does not wait for it any more, because of its latches.
-    pub(super) async fn one_phase(self: &Arc<Self>, request: OnePhase) -> Result<OnePhaseReply, Failure> {
+    pub(super) async fn one_phase(
+        self: &Arc<Self>,
+        holder: Option<LockHolder>,
+        request: OnePhase,
+    ) -> Result<OnePhaseReply, Failure> {
         let leader = self.clone();
-        let work = run_to_completion(async move { leader.commit_one_phase(request).await });
+        let work = run_to_completion(async move { leader.commit_one_phase(holder, request).await });
         work.await.unwrap_or(Err(Failure::Unknown))
     }
 
-    async fn commit_one_phase(self: &Arc<Self>, request: OnePhase) -> Result<OnePhaseReply, Failure> {
+    async fn commit_one_phase(
+        self: &Arc<Self>,
+        holder: Option<LockHolder>,
+        request: OnePhase,
+    ) -> Result<OnePhaseReply, Failure> {
         let request = Arc::new(request);
         for _ in 0..MAX_ATTEMPTS {
             if let Some(refusal) = self.wait_for_intents(&request, Instant::now() + WRITE_WAIT).await? {
                 return Ok(OnePhaseReply::NotProposed(refusal));
             }
             let term = self.leading_term()?;
+            // A large transaction has staged all its writes. Its one latch only delays the closing of timestamps.
+            let keys = request
+                .writes
+                .keys()
+                .chain(request.head.is_large().then_some(&request.head.primary));
             let held = self
                 .latches
-                .acquire(
-                    term,
-                    request.head.txn,
-                    request.writes.keys(),
-                    read_guards(&request),
-                    WRITE_WAIT,
-                )
+                .acquire(term, request.head.txn, keys, read_guards(&request), WRITE_WAIT)
                 .await;
             let held = match held {
                 // An earlier attempt is still under way, so "nothing was done" would not be true.
                 Err(LatchError::Timeout) if self.latches.is_held_by(request.head.txn) => return Err(Failure::Unknown),
                 held => held.map_err(latch_failure)?,
             };
+            // A lock may have been granted during the waits.
+            self.check_locks(holder, &request.writes)?;
             let commit_ts = match self.timestamps.take().await {
                 Ok(commit_ts) => commit_ts,
                 Err(error) => return Err(Failure::Busy(error.to_string())),
@@ -217,7 +252,7 @@ impl PartitionLeader {
 
     /// Waits, holding nothing, until no transaction has an intent on the keys; decided ones that stay are cleared. One that
     /// stays open until the deadline is left to the state machine to refuse.
-    async fn wait_for_intents_of(&self, keys: Vec<Key>, deadline: Instant) -> Result<(), Failure> {
+    pub(super) async fn wait_for_intents_of(&self, keys: Vec<Key>, deadline: Instant) -> Result<(), Failure> {
         let mut ask_at = Instant::now() + ASK_AFTER;
         loop {
             let view = self.group.view().map_err(failure)?;

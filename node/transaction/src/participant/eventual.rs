@@ -39,7 +39,7 @@ impl PartitionLeader {
         match early.await.unwrap_or(Err(Failure::Unknown))? {
             Early::Promised(at) => Ok(OnePhaseReply::Committed(at)),
             Early::TxnOutcome(reply) => Ok(reply),
-            Early::NotNow => self.one_phase(request).await,
+            Early::NotNow => self.one_phase(None, request).await,
         }
     }
 

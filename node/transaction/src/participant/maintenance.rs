@@ -14,8 +14,8 @@ use kotoba_state::kv::{
 use tokio::time::{Instant, sleep};
 use tracing::debug;
 
-use crate::boundary::by_partition;
-use crate::message::{Failure, Reply, Request};
+use crate::boundary::resolve_intents;
+use crate::message::Failure;
 use crate::participant::{PartitionLeader, blocking, failure};
 
 /// Unfinished transactions and expired intents looked at in one round.
@@ -128,18 +128,8 @@ impl GarbageCollector {
         if self.leader.is_live(&head).await {
             return Ok(());
         }
-        let partitions = &self.leader.partitions;
-        let mut resolved = Resolved {
-            txn: head.txn,
-            slots: BTreeSet::new(),
-        };
-        for (partition, slots) in by_partition(partitions.as_ref(), slots) {
-            let decided = Decided::Committed(at);
-            let request = Request::Resolve { txn: head.txn, decided };
-            if matches!(partitions.call(partition, request).await, Ok(Reply::Resolved)) {
-                resolved.slots.extend(slots);
-            }
-        }
+        let slots = resolve_intents(self.leader.partitions.as_ref(), head.txn, Decided::Committed(at), slots).await;
+        let resolved = Resolved { txn: head.txn, slots };
         self.leader.propose(&Command::Forget(vec![resolved])).await?;
         Ok(())
     }

@@ -8,6 +8,7 @@ mod close;
 mod commit;
 mod eventual;
 mod liveness;
+mod locks;
 mod maintenance;
 mod open_local;
 mod proposal_gate;
@@ -18,8 +19,8 @@ mod single_flight;
 mod small;
 
 use std::collections::BTreeMap;
-use std::sync::Arc;
 use std::sync::atomic::{AtomicU64, Ordering};
+use std::sync::{Arc, Mutex};
 use std::time::Duration;
 
 use kotoba_state::ids::{PartitionId, Timestamp};
@@ -29,6 +30,7 @@ use tokio::time::{Instant, sleep};
 use tokio_util::sync::CancellationToken;
 
 use self::close::CloseRequests;
+use self::commit::PrepareKind;
 use self::liveness::TransactionLiveness;
 use self::proposal_gate::ProposalGate;
 use self::single_flight::{Flight, SingleFlight};
@@ -37,10 +39,13 @@ use self::small::{Size, SmallReads};
 use crate::active::DEADLINE;
 use crate::boundary::{Admission, GroupError, PartitionGroup, Partitions, Timestamps};
 use crate::latch::{LatchError, Latches};
+use crate::lock::{LockHolder, LockTable};
 use crate::message::{Failure, Reply, Request, Response};
 
 /// How often a reader waits for the push of another one, before it pushes an open transaction itself.
 const PUSHES_OF_OTHERS: usize = 4;
+/// A large transaction may stay open this many times as long as another one.
+const LIFETIMES_OF_LARGE: u32 = 12;
 /// A write with more keys or more bytes is large. A group commit of some dozen small writes is not.
 const LARGE_WRITE_KEYS: usize = 256;
 const LARGE_WRITE_BYTES: usize = 256 << 10;
@@ -84,6 +89,7 @@ pub struct PartitionLeader {
     pub(super) admission: Arc<dyn Admission>,
     pub(super) settings: LeaderSettings,
     pub(super) latches: Arc<Latches>,
+    locks: Mutex<LockTable>,
     proposal_gate: ProposalGate,
     close_requests: CloseRequests,
     /// The newest term of which it is known that all entries of older ones are applied here.
@@ -117,6 +123,7 @@ impl PartitionLeader {
             admission,
             settings,
             latches: Arc::default(),
+            locks: Mutex::default(),
             proposal_gate: ProposalGate::default(),
             close_requests: CloseRequests::default(),
             settled_term: AtomicU64::new(0),
@@ -157,25 +164,34 @@ impl PartitionLeader {
             } => self.read(snapshot, reads, max_bytes).await.map(Reply::Read),
             Request::Refresh(refresh) => self.refresh(refresh).await.map(Reply::Refresh),
             Request::OnePhase(one_phase) => {
-                self.admit(&one_phase.writes).await?;
-                self.one_phase(one_phase).await.map(Reply::OnePhase)
+                self.admit(None, &one_phase.writes).await?;
+                self.one_phase(None, one_phase).await.map(Reply::OnePhase)
+            }
+            Request::OnePhaseUnderLocks(holder, one_phase) => {
+                self.admit(Some(holder), &one_phase.writes).await?;
+                self.one_phase(Some(holder), one_phase).await.map(Reply::OnePhase)
             }
             Request::OnePhaseEventual(one_phase) => {
-                self.admit(&one_phase.writes).await?;
+                self.admit(None, &one_phase.writes).await?;
                 self.one_phase_eventual(one_phase).await.map(Reply::OnePhase)
             }
-            Request::Prepare(prepare) => {
-                self.admit(&prepare.writes).await?;
-                self.prepare(prepare, Vec::new()).await.map(Reply::Prepare)
+            Request::Prepare(prepare) => self.prepare(None, prepare, PrepareKind::Whole).await,
+            Request::PrepareUnderLocks(holder, prepare) => {
+                self.prepare(Some(holder), prepare, PrepareKind::Whole).await
             }
             Request::PrepareBehind { committed, prepare } => {
-                self.admit(&prepare.writes).await?;
-                self.prepare(prepare, committed).await.map(Reply::Prepare)
+                self.prepare(None, prepare, PrepareKind::Behind(committed)).await
             }
+            Request::Stage { holder, piece, prepare } => self.prepare(holder, prepare, PrepareKind::Piece(piece)).await,
+            Request::Lock(request) => Box::pin(self.lock(request)).await.map(Reply::Lock),
+            Request::RenewLocks(renewal) => self.renew_locks(renewal).await.map(Reply::ExplicitLocks),
             Request::CheckTxn { head, push } => self.check_txn(head, push).await.map(Reply::Status),
             Request::Resolve { txn, decided } => {
-                self.propose(&Command::ResolveIntents { txn, decided }).await?;
-                Ok(Reply::Resolved)
+                if self.propose(&Command::ResolveIntents { txn, decided }).await? != state::Answer::PartlyResolved {
+                    return Ok(Reply::Resolved);
+                }
+                sleep(self.group.write_delay()).await;
+                Ok(Reply::PartlyResolved)
             }
             Request::Forget(resolved) => {
                 self.propose(&Command::Forget(resolved)).await?;
@@ -204,9 +220,9 @@ impl PartitionLeader {
         }
     }
 
-    /// Refuses a write for want of disk space, and delays a large one while checkpoints are behind: here it holds no latch yet.
-    async fn admit(&self, writes: &BTreeMap<Key, Op>) -> Result<(), Failure> {
-        self.leading_term()?;
+    /// Refuses a write that meets a lock or a full disk. Delays a large one while checkpoints are behind, before it takes latches.
+    async fn admit(&self, holder: Option<LockHolder>, writes: &BTreeMap<Key, Op>) -> Result<(), Failure> {
+        self.check_locks(holder, writes)?;
         self.admission.admit(self.partition)?;
         if is_large(writes) {
             let delay = self.group.write_delay();
@@ -288,7 +304,7 @@ impl PartitionLeader {
 
     /// Notes that a transaction is open; tells whether it is live, as far as is known.
     fn note_open(&self, head: &TxnHead) -> bool {
-        let lifetime = self.settings.transaction_lifetime;
+        let lifetime = self.settings.transaction_lifetime * if head.is_large() { LIFETIMES_OF_LARGE } else { 1 };
         self.liveness.is_live(head.txn, Instant::now(), lifetime)
     }
 
@@ -303,7 +319,8 @@ impl PartitionLeader {
                 | Failure::Busy(_)
                 | Failure::TooOld
                 | Failure::TooLarge(_)
-                | Failure::DiskFull(_),
+                | Failure::DiskFull(_)
+                | Failure::Locked,
             ) => turn.not_proposed(),
             // It may still be under way.
             Err(Failure::Unknown | Failure::Broken(_)) => drop(turn),

@@ -138,7 +138,12 @@ impl PartitionLeader {
             let view = self.group.view().map_err(failure)?;
             self.note_seen(refresh.commit_ts);
             let asked = refresh.clone();
-            let outcome = self.look_at(Size::of_spans(0, &spans), move || {
+            let size = if refresh.head.is_large() {
+                Size::Large
+            } else {
+                Size::of_spans(0, &spans)
+            };
+            let outcome = self.look_at(size, move || {
                 state::refresh(
                     view.as_ref(),
                     &asked.head,

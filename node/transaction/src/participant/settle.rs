@@ -5,7 +5,7 @@ use std::time::Duration;
 
 use futures::future::{join_all, try_join_all};
 use kotoba_state::ids::Timestamp;
-use kotoba_state::kv::{Command, Decided, Known, MetIntent, Push, Settled, TxnHead, TxnId, TxnStatus, slot_of};
+use kotoba_state::kv::{Answer, Command, Decided, Known, MetIntent, Push, Settled, TxnHead, TxnId, TxnStatus, slot_of};
 use tokio::time::sleep;
 
 use super::PartitionLeader;
@@ -102,11 +102,11 @@ impl PartitionLeader {
         let asked = heads(intents).into_values().map(|head| async move {
             Ok::<_, Failure>(match self.ask(&head, Push::AbortExpired).await? {
                 TxnStatus::Committed(at) => {
-                    self.clear(head.txn, Decided::Committed(at)).await;
+                    while self.clear(head.txn, Decided::Committed(at)).await {}
                     Met::Cleared
                 }
                 TxnStatus::Aborted | TxnStatus::Gone => {
-                    self.clear(head.txn, Decided::Aborted).await;
+                    while self.clear(head.txn, Decided::Aborted).await {}
                     Met::Cleared
                 }
                 TxnStatus::Pending | TxnStatus::PendingAbove(_) => Met::Open,
@@ -138,10 +138,17 @@ impl PartitionLeader {
 
     /// Turns a decided transaction's intents here into versions, or drops them, once for all requests that met them. A failure
     /// leaves them to the next, and so does a replica that does not lead.
-    async fn clear(&self, txn: TxnId, decided: Decided) {
+    ///
+    /// Returns true if it has cleared one piece of a large transaction and more remain. A reader does not wait for those.
+    async fn clear(&self, txn: TxnId, decided: Decided) -> bool {
         match self.clearing.begin(txn) {
-            Flight::Run(_mine) => drop(self.propose(&Command::ResolveIntents { txn, decided }).await),
-            Flight::Join(another) => another.ended().await,
+            Flight::Run(_mine) => {
+                self.propose(&Command::ResolveIntents { txn, decided }).await == Ok(Answer::PartlyResolved)
+            }
+            Flight::Join(another) => {
+                another.ended().await;
+                false
+            }
         }
     }
 }

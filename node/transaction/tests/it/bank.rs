@@ -79,6 +79,10 @@ async fn transfer(cluster: &Cluster, coordinator: &Coordinator, rng: &mut StdRng
     }
     let keys: Vec<Key> = chosen.iter().map(|number| account(cluster, *number)).collect();
     let mut transaction = coordinator.begin();
+    // A transaction that claims to have read very much commits in pieces.
+    if rng.random_ratio(1, 3) {
+        transaction.allow_pieces(usize::MAX);
+    }
     let read = transaction.read(keys.iter().map(get).collect()).await.ok()?;
     let held: Vec<i64> = read.into_iter().map(|answer| balance(value(answer))).collect();
     let amount = held[2].rem_euclid(7) + 1;

@@ -103,6 +103,10 @@ async fn create_node(cluster: &Cluster, coordinator: &Arc<Coordinator>, rng: &mu
 async fn delete_node(cluster: &Cluster, coordinator: &Coordinator, rng: &mut StdRng) -> Option<Told> {
     let number = rng.random_range(0..NODES);
     let mut transaction = coordinator.begin();
+    // A transaction that claims to have read very much commits in pieces.
+    if rng.random_ratio(1, 3) {
+        transaction.allow_pieces(usize::MAX);
+    }
     let reads = vec![halves_of(cluster, "out", number), halves_of(cluster, "in", number)];
     let mut read = transaction.read(reads).await.ok()?.into_iter();
     let mut next = || parse(pairs(read.next().expect("two answers to two reads")));

@@ -42,7 +42,7 @@ pub async fn open<'a>(context: &'a Context, source: &'a Source, mut row: Row) ->
         }
         Source::Lookup(lookup) => Box::pin(look_up(context, lookup, row)).await?,
         Source::Count(count) if context.keeps_counts && lock(&context.changes).is_empty() => {
-            let counts = Box::pin(counts(context, count.counted)).await?;
+            let counts = Box::pin(counts(context, count.counted, &count.names)).await?;
             let sum = match count.names.is_empty() {
                 true => counts.total(),
                 false => count.names.iter().map(|name| counts.of(name)).sum(),

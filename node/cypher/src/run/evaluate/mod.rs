@@ -4,7 +4,7 @@ mod iterate;
 mod operator;
 mod record;
 
-pub use record::{entries, prefetch};
+pub use record::{entries, prefetch, property};
 
 use super::Row;
 use super::context::Context;

@@ -1,9 +1,13 @@
 //! The bodies of the built-in procedures that Cypher cannot express.
 
+mod atomic;
 mod check;
 mod rules;
+pub mod transactions;
 mod validate;
 mod virtual_entities;
+
+use std::collections::BTreeSet;
 
 use kotoba_graph::count::Counted;
 
@@ -35,6 +39,13 @@ pub fn check(name: &str, arguments: &mut Vec<Datum>) -> Result<()> {
 pub async fn results(context: &Context, native: Native, arguments: &[Datum]) -> Result<Rows> {
     Ok(match (native, arguments) {
         (Native::Counts(counted), _) => counts_by_name(context, counted).await?,
+        (Native::Atomic(operation), _) => vec![Box::pin(atomic::change(context, operation, arguments)).await?],
+        (Native::Lock, lists) => {
+            atomic::lock_all(context, lists).await?;
+            vec![Vec::new()]
+        }
+        (Native::Transactions, _) => transactions::show(context, &arguments[0]).await?,
+        (Native::Terminate, _) => transactions::terminate(context, &arguments[0]).await?,
         (Native::Status, _) => vec![status(context).await],
         (Native::Indexes, _) => rules::indexes(&context.schema),
         (Native::Constraints, _) => rules::constraints(&context.schema),
@@ -79,7 +90,12 @@ pub async fn results(context: &Context, native: Native, arguments: &[Datum]) -> 
 
 async fn counts_by_name(context: &Context, counted: Counted) -> Result<Rows> {
     let row = |(name, count): (String, u64)| vec![name.into(), Datum::Integer(count.cast_signed())];
-    Ok(counts(context, counted).await?.0.into_iter().map(row).collect())
+    Ok(counts(context, counted, &BTreeSet::new())
+        .await?
+        .0
+        .into_iter()
+        .map(row)
+        .collect())
 }
 
 /// A statement asks once, however often it calls.

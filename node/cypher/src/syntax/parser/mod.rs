@@ -7,6 +7,7 @@ mod expression;
 mod pattern;
 mod schema;
 mod show;
+mod transactions;
 
 use super::lexer::{Kind, Token};
 use super::tree::{Mode, Name, Place, Statement};
@@ -61,6 +62,7 @@ impl<'a> Parser<'a> {
             }
             Some(command) if mode == Mode::Explain => Statement::ExplainedCommand(command),
             Some(command) => Statement::Command(command),
+            None if self.is_about_transactions() => Statement::Query(mode, self.transaction_commands()?),
             None if self.eat("SHOW") => Statement::Query(mode, self.show()?),
             None => Statement::Query(mode, self.query()?),
         };

@@ -47,8 +47,9 @@ impl Parser<'_> {
         let filters = Vec::from_iter(FILTERS.iter().filter(|(word, _)| self.eat(word)).map(contains));
         let shown = SHOWN.iter().find(|(words, _)| words.iter().any(|word| self.eat(word)));
         let builtin = shown.and_then(|(_, procedure)| Builtin::named(procedure));
-        let builtin = builtin
-            .ok_or_else(|| self.expected("INDEXES, CONSTRAINTS, DATABASES, PROCEDURES, FUNCTIONS or CURRENT USER"))?;
+        let builtin = builtin.ok_or_else(|| {
+            self.expected("INDEXES, CONSTRAINTS, DATABASES, PROCEDURES, FUNCTIONS, TRANSACTIONS or CURRENT USER")
+        })?;
         let name = |text: &str| Name {
             text: text.to_owned(),
             at,
@@ -86,7 +87,7 @@ fn variable(name: &str, at: Place) -> Expr {
     ExprKind::Variable(name.to_owned()).at(at)
 }
 
-fn columns<'n>(names: impl Iterator<Item = &'n str>, at: Place) -> Box<Projection> {
+pub(super) fn columns<'n>(names: impl Iterator<Item = &'n str>, at: Place) -> Box<Projection> {
     let item = |name: &str| Item {
         value: variable(name, at),
         name: name.to_owned(),

@@ -3,10 +3,14 @@
 //! A statement begins on the runtime. Once it has worked for some milliseconds it is a long one, and continues on a thread
 //! of its own, in turns.
 
+mod commit;
 mod constraints;
+mod locking;
+mod replay;
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeMap;
 use std::mem;
+use std::ops::Range;
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::{Arc, Weak};
 use std::time::{Duration, SystemTime};
@@ -14,22 +18,23 @@ use std::time::{Duration, SystemTime};
 use kotoba_cypher::{
     BatchOutcome, Cell, Changes, Counters, Description, Environment, MemoryPool, Plan, Run, Step, User,
 };
-use kotoba_graph::id::{EntityId, Slot};
-use kotoba_graph::operation::Write;
+use kotoba_graph::id::Slot;
 use kotoba_graph::read::{Answer, Read};
 use kotoba_graph::value::Value;
 use kotoba_proto::cluster::open_slot;
-use kotoba_state::ids::Timestamp;
-use kotoba_state::kv::Key;
-use kotoba_transaction::completion::run_to_completion;
-use kotoba_transaction::{CommitError, Durability, LocalReads};
-use tokio::time::{Instant, sleep, timeout};
+use kotoba_transaction::LocalReads;
+use kotoba_transaction::lock::LockSet;
+use tokio::time::{Instant, timeout};
 
+pub use self::commit::Lost;
+use self::locking::{Locking, lock_timeout};
+use self::replay::{Digest, Inputs, Journal};
+use super::activity::Activity;
+use super::contention::Fingerprint;
 use super::memory::StatementMemory;
 use super::read_set::ReadSet;
 use super::{Failure, Options, code};
-use crate::admission::{COPIES, ClientId, Grant, UNCOUNTED_BYTES, on_own_thread};
-use crate::operations::{Commit, LAST_PAUSE, to_write};
+use crate::admission::{ClientId, Grant, UNCOUNTED_BYTES, on_own_thread};
 use crate::snapshot::Snapshot;
 use crate::{Gateway, Level, Reading};
 
@@ -38,10 +43,6 @@ const SHORT_BYTES: usize = 256 << 10;
 /// What one round of reads may give, of a short statement; of a long one this part of its memory.
 const SHORT_READ_BYTES: usize = 1 << 20;
 const READ_PART: usize = 8;
-/// Of the keys of a commit that has lost; its next attempt queues for them.
-const MAX_QUEUED_KEYS: usize = 16;
-/// An older transaction is renewed before its commit, which takes one more round.
-const RENEW_AFTER: Duration = Duration::from_secs(5);
 /// For a statement that checks the whole graph.
 const CHECK_WITHIN: Duration = Duration::from_secs(600);
 
@@ -51,6 +52,8 @@ pub struct Prepared {
     pub parameters: BTreeMap<String, Value>,
     pub bytes: usize,
     pub user: Option<User>,
+    pub is_admin: bool,
+    pub fingerprint: Fingerprint,
     /// The memory of a plan that is too large for the cache.
     pub _plan_grant: Option<Grant>,
     /// An attempt has failed because other statements had the memory. The next one queues for all that it may need.
@@ -61,16 +64,9 @@ pub enum Progress {
     Rows(Vec<Vec<Cell>>),
     /// One transaction of `CALL { } IN TRANSACTIONS` has ended.
     Batch,
+    /// The statement starts over, because it had to wait for a lock. Its rows so far are void.
+    Again,
     Done(Counters, Option<Description>),
-}
-
-/// A commit has failed.
-pub struct Lost {
-    pub failure: Failure,
-    /// The stored keys that it would have changed.
-    pub keys: BTreeSet<Key>,
-    /// A node that no longer exists, although a new relationship starts or ends there.
-    deleted_node: Option<EntityId>,
 }
 
 pub struct Attempt {
@@ -90,10 +86,22 @@ pub struct Attempt {
     changes: Changes,
     changes_grant: Option<Grant>,
     running: Option<Running>,
+    /// The snapshot at which the rows of `IN TRANSACTIONS` are found.
+    input_snapshot: Option<Snapshot>,
+    locking: Locking,
+    /// This is none if the transaction cannot run again.
+    journal: Option<Journal>,
+    is_replaying: bool,
+    activity: Arc<Activity>,
 }
 
 struct Running {
-    statement: Arc<Prepared>,
+    inputs: Inputs,
+    /// The number of ranges in `inputs.sequences` that this run has used.
+    sequences_used: usize,
+    digest: Digest,
+    /// The locks to take now that the statement has ended.
+    wanted: Option<LockSet>,
     /// From its first step on.
     run: Option<Run>,
     /// The time that its client takes to read is not its own.
@@ -110,7 +118,7 @@ fn now() -> Duration {
 }
 
 impl Attempt {
-    pub fn new(gateway: Arc<Gateway>, client: ClientId, options: Options) -> Box<Self> {
+    pub fn new(gateway: Arc<Gateway>, client: ClientId, options: Options, activity: Arc<Activity>) -> Box<Self> {
         Box::new(Attempt {
             gateway,
             client,
@@ -124,6 +132,11 @@ impl Attempt {
             changes: Changes::default(),
             changes_grant: None,
             running: None,
+            input_snapshot: None,
+            locking: Locking::default(),
+            journal: (!options.is_read_only).then(Journal::default),
+            is_replaying: false,
+            activity,
         })
     }
 
@@ -133,6 +146,14 @@ impl Attempt {
     }
 
     pub fn start(&mut self, statement: Arc<Prepared>) -> Result<(), Failure> {
+        if statement.plan.writes {
+            self.locking.note_writer(statement.fingerprint);
+        }
+        self.start_with(Inputs::new(statement))
+    }
+
+    fn start_with(&mut self, inputs: Inputs) -> Result<(), Failure> {
+        let statement = &inputs.statement;
         if statement.plan.writes && (self.options.is_read_only || self.options.reading.as_of.is_some()) {
             return Err(Failure::new(
                 code::ACCESS_MODE,
@@ -154,7 +175,10 @@ impl Attempt {
             is_long: statement.bytes > SHORT_BYTES
                 || statement.plan.has_batches
                 || statement.lacked_memory.load(Ordering::Relaxed),
-            statement,
+            inputs,
+            sequences_used: 0,
+            digest: Digest::new(),
+            wanted: None,
             run: None,
             time_left,
             memory: StatementMemory::new(&self.gateway, self.client),
@@ -164,7 +188,33 @@ impl Attempt {
     }
 
     /// Runs the statement up to its next rows or its end. A failure, or a caller that goes away, ends the attempt.
-    pub async fn advance(mut self: Box<Self>) -> Result<(Box<Self>, Progress), Failure> {
+    ///
+    /// `is_seen` tells whether the client has had rows of the statement.
+    pub async fn advance(self: Box<Self>, is_seen: bool) -> Result<(Box<Self>, Progress), Failure> {
+        let (mut this, progress) = self.advance_statement().await?;
+        let Some(mut ended) = this.running.take_if(|_| matches!(progress, Progress::Done(..))) else {
+            return Ok((this, progress));
+        };
+        let began = Instant::now();
+        // What follows the last batch of `IN TRANSACTIONS` cannot run again. Its commit decides.
+        let runs_again = ended.wanted.is_some()
+            && Box::pin(this.lock_after(&mut ended)).await?
+            && !ended.inputs.statement.plan.has_batches;
+        if runs_again && !is_seen {
+            this = Box::pin(this.replay()).await?;
+            this.start_with(ended.inputs)?;
+            this.running().time_left = ended.time_left.checked_sub(began.elapsed()).ok_or_else(lock_timeout)?;
+            return Ok((this, Progress::Again));
+        }
+        this.add_to_journal(ended.inputs, ended.digest.finish());
+        if runs_again {
+            this = Box::pin(this.replay()).await?;
+        }
+        this.locking.end_statement(this.is_explicit, ended.rows > 0);
+        Ok((this, progress))
+    }
+
+    async fn advance_statement(mut self: Box<Self>) -> Result<(Box<Self>, Progress), Failure> {
         let began = Instant::now();
         let of_statement = self.running().time_left;
         let left = self
@@ -191,9 +241,9 @@ impl Attempt {
     }
 
     async fn advance_anywhere(mut self: Box<Self>) -> Result<(Box<Self>, Progress), Failure> {
-        if let Some(command) = &self.running().statement.clone().plan.command {
+        if let Some(command) = &self.running().inputs.statement.clone().plan.command {
             let counters = Box::pin(self.gateway.run_command(command)).await?;
-            self.running = None;
+            self.journal = None;
             return Ok((self, Progress::Done(counters, None)));
         }
         // The statement counts the changes of its transaction among its own memory.
@@ -205,7 +255,7 @@ impl Attempt {
         }
         let limit = self.gateway.query_limits.memory_bytes;
         let Running {
-            statement,
+            inputs: Inputs { statement, .. },
             is_long,
             memory,
             ..
@@ -240,7 +290,7 @@ impl Attempt {
             && let Some(running) = &self.running
             && let Some(busy) = running.memory.refusal()
         {
-            running.statement.lacked_memory.store(true, Ordering::Relaxed);
+            running.inputs.statement.lacked_memory.store(true, Ordering::Relaxed);
             return Err(busy.into());
         }
         outcome
@@ -255,16 +305,27 @@ impl Attempt {
             } else {
                 None
             };
-            match run.advance()? {
+            let step = run.advance()?;
+            run.take_counted().for_each(|range| self.read_set.add_counted(range));
+            match step {
                 Step::Read(reads) => {
                     if !is_long && place.is_none() {
                         place = Some(gateway.admission.short_queries.take(self.client, 1).await?);
                     }
-                    run.answer(self.read(reads, is_long).await?)?;
+                    let answers = if run.reads_input_of_batches() {
+                        Box::pin(self.read_input(reads)).await?
+                    } else {
+                        self.read(reads, is_long).await?
+                    };
+                    run.answer(answers)?;
                 }
-                Step::Sequences(count) => {
-                    let sequences = gateway.sequences.take(count).await;
-                    run.grant(sequences.map_err(|error| Failure::new(code::OUTDATED, error))?);
+                Step::Sequences(count) => run.grant(self.sequences(count).await?),
+                Step::Transactions { terminate } => {
+                    drop(turn);
+                    // A termination must not happen twice.
+                    self.journal = None;
+                    let statement = self.running().inputs.statement.clone();
+                    run.report_transactions(Box::pin(gateway.transactions_of_cluster(&statement, terminate)).await);
                 }
                 Step::Status => {
                     drop(turn);
@@ -284,17 +345,22 @@ impl Attempt {
                 }
                 Step::Paused => break None,
                 Step::Rows(rows) => {
-                    if !self.running().statement.plan.has_batches {
+                    if !self.running().inputs.statement.plan.has_batches {
                         self.running().memory.pause(&mut run)?;
                     }
                     break Some(self.counted(rows)?);
                 }
                 Step::Done(counters) => {
                     let done = Progress::Done(counters, run.description());
-                    (self.changes, self.running) = (run.into_changes(), None);
+                    self.changes = run.into_changes();
+                    self.running().memory.release();
+                    self.running().digest.add_counters(&counters);
                     drop(turn);
                     if self.is_explicit {
                         Box::pin(self.check_unique_values()).await?;
+                    }
+                    if !self.is_replaying {
+                        self.running().wanted = self.wanted_locks()?;
                     }
                     return self.count_changes().map(|()| Some(done));
                 }
@@ -304,23 +370,40 @@ impl Attempt {
         Ok(progress)
     }
 
+    /// A statement that runs again gets the same sequences, so its new entities keep their ids.
+    async fn sequences(&mut self, count: u64) -> Result<Range<u64>, Failure> {
+        let running = self.running();
+        running.sequences_used += 1;
+        if let Some(earlier) = running.inputs.sequences.get(running.sequences_used - 1) {
+            return Ok(earlier.clone());
+        }
+        let taken = self.gateway.sequences.take(count).await;
+        let taken = taken.map_err(|error| Failure::new(code::OUTDATED, error))?;
+        let inputs = &mut self.running().inputs;
+        if !inputs.statement.plan.has_batches {
+            inputs.sequences.push(taken.clone());
+        }
+        Ok(taken)
+    }
+
     fn take_run(&mut self) -> Result<Run, Failure> {
         if let Some(run) = self.running().run.take() {
             return Ok(run);
         }
         let environment = Environment {
-            statement_began: now().as_nanos().cast_signed(),
+            statement_began: self.running().inputs.began.as_nanos().cast_signed(),
             transaction_began: self.began.as_nanos().cast_signed(),
-            seed: rand::random(),
+            seed: self.running().inputs.seed,
+            total_memory_bytes: self.gateway.statement_limit_bytes(),
             memory_bytes: self.gateway.query_limits.memory_bytes,
             pool: Some(Arc::downgrade(&self.running().memory) as Weak<dyn MemoryPool>),
             // Small transactions of one moment go to one partition, and share its log entries.
             home: Slot::new(open_slot(self.began, 0)).unwrap_or(Slot::FIRST),
             keeps_counts: self.gateway.keeps_counts(),
-            user: self.running().statement.user.clone(),
+            user: self.running().inputs.statement.user.clone(),
         };
         self.changes.follow(&self.gateway.schemas.get()?.newest);
-        let (statement, changes) = (self.running().statement.clone(), mem::take(&mut self.changes));
+        let (statement, changes) = (self.running().inputs.statement.clone(), mem::take(&mut self.changes));
         Ok(Run::new(
             statement.plan.clone(),
             &statement.parameters,
@@ -330,6 +413,9 @@ impl Attempt {
     }
 
     fn counted(&mut self, rows: Vec<Vec<Cell>>) -> Result<Progress, Failure> {
+        if self.is_explicit && !self.options.is_read_only {
+            self.running().digest.add_rows(&rows);
+        }
         let (most, running) = (self.gateway.query_limits.max_rows, self.running());
         running.rows += rows.len() as u64;
         match running.rows <= most {
@@ -352,21 +438,39 @@ impl Attempt {
     }
 
     async fn read(&mut self, reads: Vec<Read>, is_long: bool) -> Result<Vec<Answer>, Failure> {
+        let snapshot = self.snapshot_or_new(self.snapshot).await?;
+        self.snapshot = Some(snapshot);
+        let checked = if self.options.is_read_only {
+            Vec::new()
+        } else {
+            reads.clone()
+        };
+        let answers = self.read_at(snapshot, reads, is_long).await?;
+        for (read, answer) in checked.into_iter().zip(&answers) {
+            self.read_set.add(read, answer);
+        }
+        Ok(answers)
+    }
+
+    async fn read_input(&mut self, reads: Vec<Read>) -> Result<Vec<Answer>, Failure> {
+        let snapshot = self.snapshot_or_new(self.input_snapshot).await?;
+        self.input_snapshot = Some(snapshot);
+        self.read_at(snapshot, reads, true).await
+    }
+
+    async fn snapshot_or_new(&mut self, taken: Option<Snapshot>) -> Result<Snapshot, Failure> {
+        if let Some(snapshot) = taken {
+            return Ok(snapshot);
+        }
         let Options {
             is_read_only, reading, ..
         } = self.options;
-        let Snapshot { at, from, .. } = match self.snapshot {
-            Some(snapshot) => snapshot,
-            None => {
-                let level = if is_read_only { reading.level } else { Level::Strong };
-                *self
-                    .snapshot
-                    .insert(self.gateway.snapshots().of(Reading { level, ..reading }).await?)
-            }
-        };
-        if !is_read_only {
-            reads.iter().for_each(|read| self.read_set.add(read));
-        }
+        let level = if is_read_only { reading.level } else { Level::Strong };
+        Ok(self.gateway.snapshots().of(Reading { level, ..reading }).await?)
+    }
+
+    async fn read_at(&mut self, snapshot: Snapshot, reads: Vec<Read>, is_long: bool) -> Result<Vec<Answer>, Failure> {
+        let Snapshot { at, from, .. } = snapshot;
         let max_bytes = if is_long {
             self.gateway.query_limits.memory_bytes / READ_PART
         } else {
@@ -379,108 +483,6 @@ impl Attempt {
         }
         coordinator.settle(here).await?;
         Ok(step.answers)
-    }
-
-    /// Gives the client's bookmark. It runs to its end, also where its caller goes away.
-    pub async fn commit(mut self: Box<Self>) -> Result<Timestamp, Lost> {
-        if self.deadline.is_some_and(|deadline| Instant::now() >= deadline) {
-            return Err(over_time().into());
-        }
-        if self.changes.is_empty() {
-            return Ok(self
-                .snapshot
-                .map_or(self.options.reading.bookmark, |snapshot| snapshot.at));
-        }
-        let (admission, client, bytes) = (self.gateway.admission.clone(), self.client, self.changes.bytes());
-        let commit = run_to_completion(async move {
-            if bytes <= SHORT_BYTES {
-                return self.write().await;
-            }
-            self.changes_grant = None;
-            let _grant = admission
-                .long_queries
-                .take_with_thread(client, bytes * COPIES / 2)
-                .await
-                .map_err(Failure::from)?;
-            on_own_thread(self.write()).await
-        });
-        commit
-            .await
-            .map_err(|error| Failure::new(code::UNKNOWN_OUTCOME, error))?
-    }
-
-    /// The statement's grant covers the batch.
-    async fn commit_batch(&mut self, changes: Changes, survives_failure: bool) -> Result<BatchOutcome, Failure> {
-        let mut batch = Attempt::new(self.gateway.clone(), self.client, self.options);
-        batch.opened = mem::replace(&mut self.opened, Instant::now());
-        (batch.snapshot, batch.read_set, batch.changes) =
-            (self.snapshot.take(), mem::take(&mut self.read_set), changes);
-        let written = run_to_completion(batch.write()).await;
-        match written.map_err(|error| Failure::new(code::UNKNOWN_OUTCOME, error))? {
-            Ok(bookmark) => {
-                self.options.reading.bookmark = bookmark;
-                Ok(BatchOutcome::Committed)
-            }
-            Err(Lost {
-                failure, deleted_node, ..
-            }) if failure.code == code::OUTDATED => {
-                self.gateway.outcomes().retried.inc();
-                sleep(LAST_PAUSE.mul_f64(rand::random::<f64>() / 4.0)).await;
-                Ok(BatchOutcome::Again { deleted_node })
-            }
-            Err(Lost { failure, .. }) if survives_failure && failure.code != code::UNKNOWN_OUTCOME => {
-                Ok(BatchOutcome::Failed(failure.message))
-            }
-            Err(Lost { failure, .. }) => Err(failure),
-        }
-    }
-
-    async fn write(mut self: Box<Self>) -> Result<Timestamp, Lost> {
-        let (mutation, schema_version) = self.mutation().await?;
-        if mutation.writes.is_empty() && mutation.conditions.is_empty() {
-            return Ok(self
-                .snapshot
-                .map_or(self.options.reading.bookmark, |snapshot| snapshot.at));
-        }
-        let changed = mutation
-            .writes
-            .iter()
-            .filter(|(_, write)| !matches!(write, Write::Create(_)));
-        let keys = changed.map(|(key, _)| key.clone()).take(MAX_QUEUED_KEYS).collect();
-        let commit = Commit {
-            slot: None,
-            place: None,
-            schema_version,
-        };
-        let (coordinator, (writes, conditions, _)) = (&self.gateway.coordinator, to_write(mutation, commit));
-        let committed = match self.snapshot {
-            Some(snapshot) => {
-                let mut transaction = coordinator.resume(snapshot.at, mem::take(&mut self.read_set).into_spans());
-                if self.opened.elapsed() > RENEW_AFTER {
-                    transaction.renew(&writes).await.map_err(Failure::from)?;
-                }
-                transaction.commit(writes).await
-            }
-            None => coordinator.commit_shared(writes, Durability::Quorum).await,
-        };
-        committed.map_err(|error| Lost {
-            deleted_node: match &error {
-                CommitError::ConditionFailed(key) => conditions.iter().find(|end| end.key == *key).map(|end| end.id),
-                _ => None,
-            },
-            failure: error.into(),
-            keys,
-        })
-    }
-}
-
-impl From<Failure> for Lost {
-    fn from(failure: Failure) -> Self {
-        Lost {
-            failure,
-            keys: BTreeSet::new(),
-            deleted_node: None,
-        }
     }
 }
 

@@ -136,7 +136,7 @@ async fn perform(web: &Web, action: Action, named: Named, format: Format, reques
         .map_err(|refusal| refusal_failure(&web.process, &refusal))?;
     if action == Action::Begin {
         web.transactions.check_room()?;
-        session.begin(asked.options)?;
+        session.begin(asked.options, &acting)?;
     }
     if asked.statement.text.trim().is_empty() && action == Action::Run {
         return Err(Failure::new(

@@ -7,6 +7,7 @@ mod laws;
 mod model;
 mod one_phase;
 mod outcomes;
+mod pieces;
 mod prepare;
 mod reading;
 mod refreshing;

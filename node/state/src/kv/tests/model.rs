@@ -80,7 +80,9 @@ impl Model {
                 Answer::Prepare(self.prepare(prepare))
             }
             Command::NoteDigest => Answer::DigestNoted,
-            Command::Ingest(_) | Command::Seal { .. } => unreachable!("a restore is no part of the protocol"),
+            Command::Ingest(_) | Command::Seal { .. } | Command::Stage { .. } => {
+                unreachable!("restores and pieces have tests of their own")
+            }
         }
     }
 

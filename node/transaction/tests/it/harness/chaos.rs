@@ -37,6 +37,7 @@ impl Told {
             Err(CommitError::Broken(cause)) => panic!("broken: {cause}"),
             Err(
                 CommitError::Conflict(_)
+                | CommitError::Locked
                 | CommitError::ConditionFailed(_)
                 | CommitError::Unavailable(_)
                 | CommitError::TooLarge(_)

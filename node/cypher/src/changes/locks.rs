@@ -1,0 +1,64 @@
+//! Tells the caller which keys a transaction has to lock.
+
+use std::collections::BTreeSet;
+use std::mem;
+
+use bytes::Bytes;
+use kotoba_graph::key;
+use kotoba_graph::schema::Schema;
+
+use super::{Changes, Entity};
+use crate::error::Result;
+
+impl Changes {
+    /// Notes that the statement has asked for a lock on an entity.
+    pub(crate) fn lock(&mut self, entity: &Entity) {
+        self.explicit_locks.insert(entity.key());
+    }
+
+    /// Returns the keys of the entities on which a lock was asked for since the last call.
+    pub fn take_explicit_locks(&mut self) -> Vec<Vec<u8>> {
+        mem::take(&mut self.explicit_locks).into_iter().collect()
+    }
+
+    /// Returns the keys that were written since the last call. Labels and index entries are among them.
+    pub fn take_written_keys(&mut self) -> Result<Vec<Vec<u8>>> {
+        let nodes = self.nodes.iter_mut().map(|(id, change)| (Entity::Node(*id), change));
+        let edges = self
+            .edges
+            .values_mut()
+            .map(|(edge, change)| (Entity::Edge(edge.clone()), change));
+        let mut written = Vec::new();
+        for (entity, change) in nodes.chain(edges) {
+            if mem::replace(&mut change.is_reported, true) || change.stored == change.current {
+                continue;
+            }
+            let before = keys_beside_record(&self.schema, &entity, &change.stored)?;
+            let after = keys_beside_record(&self.schema, &entity, &change.current)?;
+            written.extend(before.symmetric_difference(&after).cloned());
+            written.push(entity.key());
+        }
+
+        Ok(written)
+    }
+}
+
+fn keys_beside_record(schema: &Schema, entity: &Entity, record: &Option<Bytes>) -> Result<BTreeSet<Vec<u8>>> {
+    let Some(record) = record else {
+        return Ok(BTreeSet::new());
+    };
+    let mut keys: BTreeSet<Vec<u8>> = match entity {
+        Entity::Node(id) => entity
+            .decode(record)?
+            .labels
+            .iter()
+            .map(|label| key::label(label, *id))
+            .collect(),
+        Entity::Edge(edge) => [edge.locator.in_half(edge.id)].into(),
+    };
+    if !record.is_empty() {
+        let entries = schema.entries(&entity.key(), record)?.into_iter();
+        keys.extend(entries.filter_map(|(_, entry)| Some(entry.ok()??.key)));
+    }
+    Ok(keys)
+}

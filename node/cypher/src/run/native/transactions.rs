@@ -1,0 +1,89 @@
+//! The procedures behind `SHOW TRANSACTIONS` and `TERMINATE TRANSACTIONS`. The caller of the statement asks the members.
+
+use kotoba_graph::value::Properties;
+
+use super::Rows;
+use crate::builtin::{TERMINATION_OUTPUTS, TRANSACTION_OUTPUTS};
+use crate::datum::{Datum, Kinds};
+use crate::error::{ErrorKind, Result};
+use crate::run::context::{Context, lock};
+use crate::run::join::until;
+
+const MAX_IDS: usize = 1_000;
+const MAX_ID_BYTES: usize = 256;
+
+/// Passes one question at a time to the caller.
+#[derive(Default)]
+pub struct TransactionsExchange {
+    /// The ids of the transactions to terminate, if any.
+    pub wanted: Option<Vec<String>>,
+    pub rows: Option<Vec<Properties>>,
+    is_asking: bool,
+}
+
+pub async fn show(context: &Context, ids: &Datum) -> Result<Rows> {
+    let ids = ids_of(ids)?;
+    let mut rows = ask(context, Vec::new()).await;
+    rows.retain(|row| {
+        ids.is_empty()
+            || ids
+                .iter()
+                .any(|id| row.get("transactionId") == Some(&id.as_str().into()))
+    });
+    Ok(columns(rows, TRANSACTION_OUTPUTS))
+}
+
+pub async fn terminate(context: &Context, ids: &Datum) -> Result<Rows> {
+    let ids = ids_of(ids)?;
+    if ids.is_empty() {
+        return Err(ErrorKind::Semantic.error("name a transaction to terminate: SHOW TRANSACTIONS lists their ids"));
+    }
+    Ok(columns(ask(context, ids).await, TERMINATION_OUTPUTS))
+}
+
+fn ids_of(value: &Datum) -> Result<Vec<String>> {
+    if value.is_null() {
+        return Ok(Vec::new());
+    }
+    let ids = value.as_list().unwrap_or(std::slice::from_ref(value));
+    if ids.len() > MAX_IDS || value.size() > MAX_IDS * MAX_ID_BYTES {
+        return Err(ErrorKind::Argument.error(format!("name at most {MAX_IDS} transactions, by their ids")));
+    }
+    let text = |id: &Datum| {
+        id.as_str()
+            .map(str::to_owned)
+            .ok_or_else(|| id.mismatch("a transaction id", Kinds::STRING))
+    };
+    ids.iter().map(text).collect()
+}
+
+async fn ask(context: &Context, terminate: Vec<String>) -> Vec<Properties> {
+    let exchange = || lock(&context.transactions);
+    until(|| (!exchange().is_asking).then_some(())).await;
+    let _turn = Turn(context);
+    *exchange() = TransactionsExchange {
+        wanted: Some(terminate),
+        rows: None,
+        is_asking: true,
+    };
+    until(|| exchange().rows.take()).await
+}
+
+/// Lets the next row ask, also if this row is dropped because of another row's error.
+struct Turn<'a>(&'a Context);
+
+impl Drop for Turn<'_> {
+    fn drop(&mut self) {
+        *lock(&self.0.transactions) = TransactionsExchange::default();
+    }
+}
+
+fn columns(rows: Vec<Properties>, outputs: &str) -> Rows {
+    let cells = |mut row: Properties| {
+        outputs
+            .split_whitespace()
+            .map(|name| row.remove(name).map(Datum::from).unwrap_or_default())
+            .collect()
+    };
+    rows.into_iter().map(cells).collect()
+}

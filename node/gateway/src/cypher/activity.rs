@@ -1,0 +1,198 @@
+//! The open transactions of this member, for `SHOW TRANSACTIONS`, `TERMINATE TRANSACTIONS` and the log of slow statements.
+
+use std::collections::BTreeMap;
+use std::mem;
+use std::net::IpAddr;
+use std::pin::Pin;
+use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
+use std::time::Duration;
+
+use kotoba_graph::cell::properties_memory;
+use kotoba_graph::value::Properties;
+use kotoba_state::kv::TxnId;
+use tokio::time::Instant;
+use tokio_util::sync::CancellationToken;
+
+use super::{Failure, Rights, code};
+use crate::Gateway;
+use crate::admission::ClientId;
+
+/// A longer statement is cut, and larger metadata is left out.
+const MAX_SHOWN_BYTES: usize = 4 << 10;
+
+#[derive(Default)]
+pub struct Activities(Mutex<BTreeMap<TxnId, Arc<Activity>>>);
+
+pub struct Activity {
+    pub id: TxnId,
+    pub client: ClientId,
+    pub address: IpAddr,
+    /// This is empty if the client has not logged in.
+    pub user: String,
+    pub metadata: Properties,
+    pub began: Instant,
+    pub terminated: CancellationToken,
+    slow: Option<Duration>,
+    state: Mutex<State>,
+}
+
+#[derive(Clone)]
+pub struct State {
+    /// The last statement. It stays while the transaction is idle, because it tells who holds a lock.
+    pub statement: String,
+    pub statements: u64,
+    pub is_idle: bool,
+    /// The time at which the transaction last became idle or busy.
+    pub since: Instant,
+    /// The time that the last statement has taken before that.
+    busy: Duration,
+    pub is_closing: bool,
+    pub lock_owner: Option<TxnId>,
+    /// The owner of the lock that it waits for, and the start of that wait.
+    pub blocker: Option<(TxnId, Instant)>,
+}
+
+/// Keeps a transaction listed until it is dropped.
+pub struct Listed {
+    gateway: Arc<Gateway>,
+    pub activity: Arc<Activity>,
+}
+
+impl Listed {
+    pub fn new(gateway: Arc<Gateway>, client: ClientId, rights: &dyn Rights, mut metadata: Properties) -> Self {
+        if properties_memory(&metadata) > MAX_SHOWN_BYTES {
+            metadata.clear();
+        }
+        let began = Instant::now();
+        let activity = Arc::new(Activity {
+            id: gateway.coordinator.next_id(),
+            client,
+            address: rights.address(),
+            user: rights.user().map(|user| user.name).unwrap_or_default(),
+            metadata,
+            began,
+            terminated: CancellationToken::new(),
+            slow: gateway.query_limits.slow,
+            state: Mutex::new(State {
+                statement: String::new(),
+                statements: 0,
+                is_idle: true,
+                since: began,
+                busy: Duration::ZERO,
+                is_closing: false,
+                lock_owner: None,
+                blocker: None,
+            }),
+        });
+        gateway.activities.all().insert(activity.id, activity.clone());
+        Listed { gateway, activity }
+    }
+}
+
+impl Drop for Listed {
+    fn drop(&mut self) {
+        self.gateway.activities.all().remove(&self.activity.id);
+        self.activity.replace_statement("");
+    }
+}
+
+impl Activities {
+    pub fn all(&self) -> MutexGuard<'_, BTreeMap<TxnId, Arc<Activity>>> {
+        self.0.lock().unwrap_or_else(PoisonError::into_inner)
+    }
+}
+
+impl Activity {
+    /// Returns an id of Neo4j's form. No two starts of members have the same incarnation.
+    pub fn name(&self) -> String {
+        format!("neo4j-transaction-{}{:012}", self.id.incarnation, self.id.counter)
+    }
+
+    /// Logs the previous statement if it was slow.
+    pub fn replace_statement(&self, text: &str) {
+        let mut state = self.state();
+        let took = state.statement_time();
+        let end = (0..=text.len().min(MAX_SHOWN_BYTES)).rfind(|end| text.is_char_boundary(*end));
+        let shown = &text[..end.unwrap_or(0)];
+        let statement = mem::replace(&mut state.statement, shown.to_owned());
+        state.statements += 1;
+        state.busy = Duration::ZERO;
+        state.since = Instant::now();
+        drop(state);
+        if self.slow.is_some_and(|slow| took >= slow) && !statement.is_empty() {
+            let (transaction, duration_ms) = (self.name(), took.as_millis() as u64);
+            tracing::info!(
+                transaction,
+                user = self.user,
+                duration_ms,
+                statement,
+                "a statement was slow"
+            );
+        }
+    }
+
+    pub fn set_idle(&self, is_idle: bool) {
+        let mut state = self.state();
+        state.busy = state.statement_time();
+        state.is_idle = is_idle;
+        state.since = Instant::now();
+    }
+
+    pub fn set_lock_owner(&self, owner: TxnId) {
+        self.state().lock_owner = Some(owner);
+    }
+
+    pub fn set_blocker(&self, owner: Option<TxnId>) {
+        let mut state = self.state();
+        let since = state.blocker.map_or_else(Instant::now, |(_, since)| since);
+        state.blocker = owner.map(|owner| (owner, since));
+    }
+
+    /// Returns false if the commit has begun.
+    pub fn terminate(&self) -> bool {
+        let state = self.state();
+        if !state.is_closing {
+            self.terminated.cancel();
+        }
+        !state.is_closing
+    }
+
+    /// A transaction cannot be terminated while it is closing.
+    pub fn set_closing(&self, is_closing: bool) {
+        self.state().is_closing = is_closing;
+    }
+
+    pub fn check(&self) -> Result<(), Failure> {
+        if self.terminated.is_cancelled() {
+            Err(terminated())
+        } else {
+            Ok(())
+        }
+    }
+
+    pub async fn unless_terminated<T>(
+        &self,
+        work: Pin<&mut impl Future<Output = Result<T, Failure>>>,
+    ) -> Result<T, Failure> {
+        self.terminated.run_until_cancelled(work).await.ok_or_else(terminated)?
+    }
+
+    pub fn state(&self) -> MutexGuard<'_, State> {
+        self.state.lock().unwrap_or_else(PoisonError::into_inner)
+    }
+}
+
+impl State {
+    /// The time that the client takes to read the rows does not count.
+    pub fn statement_time(&self) -> Duration {
+        if self.is_idle {
+            self.busy
+        } else {
+            self.busy + self.since.elapsed()
+        }
+    }
+}
+
+fn terminated() -> Failure {
+    Failure::new(code::TERMINATED, "the transaction was ended by TERMINATE TRANSACTIONS")
+}

@@ -1,0 +1,181 @@
+//! Commits the changes of an attempt, or those of one batch of `IN TRANSACTIONS`.
+
+use std::mem;
+use std::time::Duration;
+
+use kotoba_cypher::{BatchOutcome, Changes};
+use kotoba_graph::id::EntityId;
+use kotoba_state::ids::Timestamp;
+use kotoba_state::meta::LEVEL_OF_LARGE_TRANSACTIONS;
+use kotoba_transaction::completion::run_to_completion;
+use kotoba_transaction::lock::{LockSet, Locks};
+use kotoba_transaction::{CommitError, Durability, Writes};
+use tokio::time::{Instant, sleep};
+
+use super::{Attempt, SHORT_BYTES, over_time};
+use crate::admission::{COPIES, on_own_thread};
+use crate::cypher::{Failure, code};
+use crate::operations::{Commit, LAST_PAUSE, to_write};
+
+/// An older transaction is renewed before its commit, which takes one more round.
+const RENEW_AFTER: Duration = Duration::from_secs(5);
+
+/// A commit has failed.
+pub struct Lost {
+    pub failure: Failure,
+    /// After a conflict, this has the attempt and the locks that it should queue for.
+    pub conflict: Option<(Box<Attempt>, LockSet)>,
+    /// A node that no longer exists, although a new relationship starts or ends there.
+    deleted_node: Option<EntityId>,
+}
+
+impl From<Failure> for Lost {
+    fn from(failure: Failure) -> Self {
+        Lost {
+            failure,
+            conflict: None,
+            deleted_node: None,
+        }
+    }
+}
+
+impl Attempt {
+    /// Gives the client's bookmark. It runs to its end, also where its caller goes away.
+    pub async fn commit(mut self: Box<Self>) -> Result<Timestamp, Lost> {
+        if self.deadline.is_some_and(|deadline| Instant::now() >= deadline) {
+            return Err(over_time().into());
+        }
+        if self.changes.is_empty() && self.locking.locks.is_none() {
+            return Ok(self.bookmark_of_reads());
+        }
+        let (admission, client, bytes) = (self.gateway.admission.clone(), self.client, self.changes.bytes());
+        let commit = run_to_completion(async move {
+            if bytes <= SHORT_BYTES {
+                return self.write().await;
+            }
+            self.changes_grant = None;
+            let _grant = admission
+                .long_queries
+                .take_with_thread(client, bytes * COPIES / 2)
+                .await
+                .map_err(Failure::from)?;
+            on_own_thread(self.write()).await
+        });
+        commit
+            .await
+            .map_err(|error| Failure::new(code::UNKNOWN_OUTCOME, error))?
+    }
+
+    fn bookmark_of_reads(&self) -> Timestamp {
+        self.snapshot
+            .map_or(self.options.reading.bookmark, |snapshot| snapshot.at)
+    }
+
+    /// The statement's grant covers the batch.
+    pub(super) async fn commit_batch(
+        &mut self,
+        changes: Changes,
+        survives_failure: bool,
+    ) -> Result<BatchOutcome, Failure> {
+        self.changes = changes;
+        let statement = self.running().inputs.statement.fingerprint;
+        if let Some(wanted) = self.wanted_locks()?
+            && self.lock(wanted, statement).await?
+        {
+            self.forget_work();
+            return Ok(BatchOutcome::Again { deleted_node: None });
+        }
+        let had_locks = self.locking.locks.is_some();
+        let mut batch = Attempt::new(self.gateway.clone(), self.client, self.options, self.activity.clone());
+        mem::swap(&mut batch.opened, &mut self.opened);
+        batch.snapshot = self.snapshot.take();
+        batch.read_set = mem::take(&mut self.read_set);
+        batch.changes = mem::take(&mut self.changes);
+        batch.locking = mem::take(&mut self.locking);
+        batch.locking.note_writer(statement);
+        let written = run_to_completion(batch.write()).await;
+        match written.map_err(|error| Failure::new(code::UNKNOWN_OUTCOME, error))? {
+            Ok(bookmark) => {
+                self.options.reading.bookmark = bookmark;
+                Ok(BatchOutcome::Committed)
+            }
+            Err(Lost {
+                failure,
+                conflict,
+                deleted_node,
+            }) if failure.code == code::OUTDATED => {
+                self.gateway.outcomes().retried.inc();
+                if had_locks || conflict.is_none() || !self.can_lock() {
+                    sleep(LAST_PAUSE.mul_f64(rand::random::<f64>() / 4.0)).await;
+                }
+                if let Some((mut batch, wanted)) = conflict {
+                    match batch.queue_after_conflict(wanted).await {
+                        Ok(()) => self.locking = batch.locking,
+                        Err(failure) if failure.code == code::OUTDATED => {}
+                        Err(failure) => return Err(failure),
+                    }
+                }
+                Ok(BatchOutcome::Again { deleted_node })
+            }
+            Err(Lost { failure, .. }) if survives_failure && failure.code != code::UNKNOWN_OUTCOME => {
+                Ok(BatchOutcome::Failed(failure.message))
+            }
+            Err(Lost { failure, .. }) => Err(failure),
+        }
+    }
+
+    async fn write(mut self: Box<Self>) -> Result<Timestamp, Lost> {
+        if let Some(locks) = self.locking.locks.as_ref().filter(|_| self.locking.is_promised) {
+            locks.confirm_explicit().await.map_err(Failure::from)?;
+        }
+        let (mutation, schema_version) = self.mutation().await?;
+        let written = Vec::from_iter(mutation.writes.keys().cloned());
+        let (writes, conditions, _) = to_write(
+            mutation,
+            Commit {
+                slot: None,
+                place: None,
+                schema_version,
+            },
+        );
+        let error = match self.send(writes).await {
+            Ok(bookmark) => {
+                self.locking.release().await;
+                return Ok(bookmark);
+            }
+            Err(error) => error,
+        };
+        let deleted_node = match &error {
+            CommitError::ConditionFailed(key) => conditions.iter().find(|end| end.key == *key).map(|end| end.id),
+            CommitError::Conflict(_) | CommitError::Locked => None,
+            _ => return Err(Failure::from(error).into()),
+        };
+        let wanted = self.read_set.locks_for_writing(&written);
+        Err(Lost {
+            failure: error.into(),
+            conflict: Some((self, wanted)),
+            deleted_node,
+        })
+    }
+
+    async fn send(&mut self, writes: Writes) -> Result<Timestamp, CommitError> {
+        if writes.writes.is_empty() && writes.conditions.is_empty() {
+            return Ok(self.bookmark_of_reads());
+        }
+        let coordinator = &self.gateway.coordinator;
+        let holder = self.locking.locks.as_ref().map(Locks::holder);
+        let mut transaction = match self.snapshot {
+            Some(snapshot) => coordinator.resume(snapshot.at, self.read_set.spans()),
+            None if holder.is_some() || writes.size_bytes() > SHORT_BYTES => coordinator.begin(),
+            None => return coordinator.commit_shared(writes, Durability::Quorum).await,
+        };
+        transaction.commit_under(holder);
+        if self.gateway.schemas.level() >= LEVEL_OF_LARGE_TRANSACTIONS {
+            transaction.allow_pieces(self.read_set.key_count());
+        }
+        if self.opened.elapsed() > RENEW_AFTER {
+            transaction.renew(&writes).await?;
+        }
+        transaction.commit(writes).await
+    }
+}

@@ -1,0 +1,183 @@
+//! Collects the rows of `SHOW TRANSACTIONS` and `TERMINATE TRANSACTIONS` from all members.
+
+use std::collections::BTreeMap;
+use std::time::Duration;
+
+use futures::future::join_all;
+use kotoba_graph::value::{self, Properties, Value};
+use kotoba_proto::v1::ListTransactionsRequest;
+use kotoba_state::ids::MemberId;
+use kotoba_transaction::message;
+use tokio::time::timeout;
+
+use super::activity::Activity;
+use super::execution::Prepared;
+use crate::Gateway;
+
+/// A member that does not answer in this time is left out.
+const ANSWER_WITHIN: Duration = Duration::from_secs(2);
+/// A member lists this many of its oldest transactions, which fit into one message.
+const MAX_ROWS: usize = 1_500;
+const ID: &str = "transactionId";
+/// These two fields only pass between members.
+const LOCK_OWNER: &str = "lockOwner";
+const BLOCKER: &str = "blocker";
+
+impl Gateway {
+    pub(super) async fn transactions_of_cluster(&self, asker: &Prepared, terminate: Vec<String>) -> Vec<Properties> {
+        let request = ListTransactionsRequest {
+            envelope: None,
+            all_users: asker.is_admin,
+            user: asker.user.as_ref().map(|user| user.name.clone()).unwrap_or_default(),
+            terminate,
+        };
+        let members = Vec::from_iter(self.schemas.catalogue().current_members());
+        let answers = join_all(
+            members
+                .into_iter()
+                .map(|member| self.transactions_of(member, request.clone())),
+        )
+        .await;
+        let missing = if answers.contains(&None) {
+            "Transaction not found. A member did not answer."
+        } else {
+            "Transaction not found."
+        };
+        let rows = Vec::from_iter(answers.into_iter().flatten().flatten());
+        if request.terminate.is_empty() {
+            return with_blockers(rows);
+        }
+        let outcome = |id: &String| {
+            let found = rows.iter().find(|row| text(row, ID) == Some(id)).cloned();
+            found.unwrap_or_else(|| row_of([(ID, id.as_str().into()), ("message", missing.into())]))
+        };
+        request.terminate.iter().map(outcome).collect()
+    }
+
+    async fn transactions_of(&self, member: MemberId, mut request: ListTransactionsRequest) -> Option<Vec<Properties>> {
+        let peers = self.schemas.peers();
+        if member == peers.me() {
+            return Some(self.list_transactions(&request));
+        }
+        request.envelope = peers.envelope(member);
+        let answer = timeout(ANSWER_WITHIN, peers.client(member).ok()?.list_transactions(request)).await;
+        message::decode(&answer.ok()?.ok()?.into_inner().rows).ok()
+    }
+
+    /// Lists or terminates the transactions that this member coordinates.
+    pub fn list_transactions(&self, request: &ListTransactionsRequest) -> Vec<Properties> {
+        let all = Vec::from_iter(self.activities.all().values().cloned());
+        let visible = all
+            .iter()
+            .filter(|activity| request.all_users || activity.user == request.user);
+        if request.terminate.is_empty() {
+            return visible.take(MAX_ROWS).map(|activity| describe(activity)).collect();
+        }
+        let named = visible.filter(|activity| request.terminate.contains(&activity.name()));
+        named.map(|activity| terminate(activity, &request.user)).collect()
+    }
+}
+
+fn terminate(activity: &Activity, by: &str) -> Properties {
+    let message = if activity.terminate() {
+        tracing::info!(
+            transaction = activity.name(),
+            user = activity.user,
+            by,
+            "a transaction was terminated"
+        );
+        "Transaction terminated."
+    } else {
+        "The transaction has begun to commit, and cannot be terminated."
+    };
+    row_of([
+        (ID, Value::String(activity.name())),
+        ("username", activity.user.as_str().into()),
+        ("message", message.into()),
+    ])
+}
+
+fn describe(activity: &Activity) -> Properties {
+    let state = activity.state().clone();
+    let (status, statement_status) = if activity.terminated.is_cancelled() {
+        ("Terminated", "terminated")
+    } else if state.is_closing {
+        ("Closing", "committing")
+    } else if state.blocker.is_some() {
+        ("Blocked", "waiting")
+    } else if state.is_idle {
+        ("Running", "idle")
+    } else {
+        ("Running", "running")
+    };
+    let age = activity.began.elapsed();
+    row_of([
+        ("database", "neo4j".into()),
+        (ID, Value::String(activity.name())),
+        ("currentQueryId", Value::String(format!("query-{}", state.statements))),
+        ("connectionId", Value::String(activity.client.connection_name())),
+        ("clientAddress", Value::String(activity.address.to_string())),
+        ("username", activity.user.as_str().into()),
+        ("currentQuery", state.statement.as_str().into()),
+        (
+            "startTime",
+            Value::String(format!("{:.3}", jiff::Timestamp::now() - age)),
+        ),
+        ("status", status.into()),
+        ("elapsedTime", duration(age)),
+        ("metaData", Value::Map(activity.metadata.clone())),
+        ("currentQueryStatus", statement_status.into()),
+        ("currentQueryElapsedTime", duration(state.statement_time())),
+        (
+            "waitTime",
+            duration(state.blocker.map_or(Duration::ZERO, |(_, since)| since.elapsed())),
+        ),
+        (
+            "idleTime",
+            duration(if state.is_idle {
+                state.since.elapsed()
+            } else {
+                Duration::ZERO
+            }),
+        ),
+        ("memberId", Value::Integer(activity.id.member.0.cast_signed())),
+        (LOCK_OWNER, text_or_null(state.lock_owner)),
+        (BLOCKER, text_or_null(state.blocker.map(|(owner, _)| owner))),
+    ])
+}
+
+/// Names the transaction that each one waits for, if the asker may see it.
+fn with_blockers(mut rows: Vec<Properties>) -> Vec<Properties> {
+    let owner = |row: &Properties| Some((text(row, LOCK_OWNER)?.clone(), text(row, ID)?.clone()));
+    let by_owner = BTreeMap::from_iter(rows.iter().filter_map(owner));
+    for row in &mut rows {
+        if let Some(blocker) = text(row, BLOCKER).and_then(|owner| by_owner.get(owner)) {
+            row.insert("status".to_owned(), Value::String(format!("Blocked by: [{blocker}]")));
+        }
+    }
+    rows
+}
+
+fn row_of<const N: usize>(fields: [(&str, Value); N]) -> Properties {
+    fields.map(|(name, value)| (name.to_owned(), value)).into()
+}
+
+fn text<'a>(row: &'a Properties, field: &str) -> Option<&'a String> {
+    match row.get(field) {
+        Some(Value::String(text)) => Some(text),
+        _ => None,
+    }
+}
+
+fn text_or_null(value: Option<impl ToString>) -> Value {
+    value.map_or(Value::Null, |value| Value::String(value.to_string()))
+}
+
+fn duration(time: Duration) -> Value {
+    Value::Duration(value::Duration {
+        months: 0,
+        days: 0,
+        seconds: time.as_secs().cast_signed(),
+        nanoseconds: time.subsec_millis() * 1_000_000,
+    })
+}

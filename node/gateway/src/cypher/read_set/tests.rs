@@ -1,0 +1,101 @@
+use kotoba_graph::id::{EntityId, Slot};
+use rand::rngs::StdRng;
+use rand::{Rng, SeedableRng};
+
+use super::*;
+
+fn page(more: impl IntoIterator<Item = Read>) -> Answer {
+    Answer::Pairs {
+        pairs: Vec::new(),
+        more: more.into_iter().collect(),
+    }
+}
+
+fn scan(from: u8, to: u8) -> Read {
+    Read::Scan {
+        from: vec![0, 0, b'O', from],
+        to: vec![0, 0, b'O', to],
+        limit: None,
+        keys_only: true,
+    }
+}
+
+fn span(from: u8, to: u8) -> Span {
+    kotoba_transaction::message::span_of(&scan(from, to))
+}
+
+#[test]
+fn the_pages_of_a_scan_make_one_span_that_ends_where_the_reading_ended() {
+    let mut set = ReadSet::default();
+    set.add(scan(0, 9), &page([scan(0, 9)]));
+    assert_eq!(set.spans(), []);
+    set.add(scan(0, 9), &page([scan(3, 9)]));
+    set.add(scan(3, 9), &page([scan(5, 9)]));
+    assert_eq!(set.spans(), [span(0, 5)]);
+    set.add(scan(5, 9), &page([]));
+    assert_eq!(set.spans(), [span(0, 9)]);
+}
+
+#[test]
+fn a_scan_of_slots_covers_once_each_key_that_is_not_left_to_read() {
+    let slot = |number| Slot::new(number).unwrap();
+    let ids = Vec::from_iter((0..60).map(|n| EntityId::for_node_in(slot(n / 6), n.into())));
+    let keys = Vec::from_iter(ids.iter().map(|id| key::label("A", *id)));
+    let has = |scan: &SlotScan, key: &Key| scan.ranges().any(|(from, to)| (from..to).contains(key));
+    for seed in 0..100 {
+        let mut random = StdRng::seed_from_u64(seed);
+        let whole = SlotScan::everywhere(key::label_everywhere("A"), 1, true);
+        let mut left = [(0, 4), (5, 9)]
+            .map(|(first, last)| whole.within(slot(first), slot(last)).unwrap())
+            .to_vec();
+        let mut set = ReadSet::default();
+        set.add(Read::ScanSlots(whole), &page(left.iter().cloned().map(Read::ScanSlots)));
+        while !left.is_empty() {
+            let asked = left.swap_remove(random.random_range(0..left.len()));
+            let last = keys
+                .iter()
+                .filter(|key| has(&asked, key))
+                .nth(random.random_range(0..15));
+            let rest = last.map(|key| asked.continued_after(key).unwrap());
+            set.add(Read::ScanSlots(asked), &page(rest.clone().map(Read::ScanSlots)));
+            left.extend(rest);
+            let spans = set.spans();
+            let covering = |key: &Key| spans.iter().filter(|span| span.contains(key)).count();
+            for (id, key) in ids.iter().zip(&keys) {
+                assert_eq!(
+                    covering(key),
+                    usize::from(!left.iter().any(|scan| has(scan, key))),
+                    "seed {seed}"
+                );
+                assert_eq!(covering(&key::label("B", *id)), 0, "seed {seed}");
+            }
+        }
+        assert_eq!(set.spans().len(), 1, "seed {seed}");
+    }
+}
+
+#[test]
+fn joined_spans_are_bounded_and_cover_every_key() {
+    let keys = Vec::from_iter((0..3 * MAX_SPANS as u64).map(|sequence| key::node(EntityId::for_node(sequence))));
+    let mut set = ReadSet::default();
+    for key in &keys {
+        set.add(Read::Get { key: key.clone() }, &Answer::Value(None));
+    }
+    let spans = set.spans();
+    assert!(spans.len() <= MAX_SPANS);
+    let covered = RangeSet::from_iter(spans.iter().flat_map(Span::ranges).map(|(from, to)| from..to));
+    assert!(keys.iter().all(|key| covered.contains(key)));
+    assert!(covered.iter().all(|range| slot_of(&range.start) == slot_of(&range.end)));
+}
+
+#[test]
+fn a_write_locks_the_range_that_it_falls_into() {
+    let mut set = ReadSet::default();
+    set.add(scan(0, 3), &page([]));
+    set.add(scan(5, 7), &page([]));
+    let written = [1, 9].map(|last| vec![0, 0, b'O', last]);
+    assert_eq!(
+        set.locks_for_writing(&written).exclusive,
+        [Span::Key(written[1].clone()), span(0, 3)]
+    );
+}

@@ -1,0 +1,105 @@
+//! Who sees which transactions, what the log says of them, and how large they may be.
+
+use std::collections::BTreeMap;
+
+use kotoba_graph::value::Value;
+
+use super::{Bolt, Site, chosen_kotoba, map};
+
+#[tokio::test(flavor = "multi_thread")]
+async fn users_see_and_terminate_their_own_transactions_and_admins_all() {
+    let site = Site::closed().await;
+    let [mut writer, mut reader, mut admin] = ["writer", "reader", "admin"].map(|user| site.log_in(user));
+    let users = "SHOW TRANSACTIONS YIELD username ORDER BY username";
+    for ender in ["writer", "admin"] {
+        writer.begin();
+        let terminate = format!(
+            "TERMINATE TRANSACTION {} YIELD message",
+            writer.query("SHOW TRANSACTIONS YIELD transactionId")
+        );
+        assert_eq!(reader.query(users), "'reader'");
+        assert_eq!(admin.query(users), "'admin'; 'writer'");
+        assert_eq!(reader.query(&terminate), "'Transaction not found.'");
+        assert_eq!(writer.query("RETURN 1"), "1");
+        assert_eq!(site.log_in(ender).query(&terminate), "'Transaction terminated.'");
+        assert_eq!(writer.query("RETURN 1"), "Terminated");
+    }
+    assert_eq!(reader.query("MATCH (n) CALL apoc.lock.nodes([n])"), "Forbidden");
+}
+
+async fn with_setting(name: &str, value: &str) -> Site {
+    let mut serve = chosen_kotoba();
+    serve.env(name, value);
+    Site::start(serve, tempfile::tempdir().unwrap()).await
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_slow_statement_is_logged_on_one_line_without_its_parameters() {
+    let site = with_setting("KOTOBA_QUERY_SLOW_MS", "5").await;
+    let parameters = BTreeMap::from([("secret".to_owned(), "hunter2".into())]);
+    let slow = "UNWIND range(1, 300000) AS i\nRETURN count($secret)";
+    Bolt::connect(site.bolt).table(slow, &parameters).unwrap();
+    let log = site.member.log();
+    let line = log
+        .lines()
+        .find(|line| line.contains("a statement was slow"))
+        .expect(&log);
+    assert!(
+        line.contains("RETURN count($secret)") && !log.contains("hunter2"),
+        "{log}"
+    );
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn batches_take_more_rows_than_fit_into_memory_and_find_them_at_one_snapshot() {
+    let site = with_setting("KOTOBA_QUERY_MEMORY_MIB", "48").await;
+    let mut bolt = Bolt::connect(site.bolt);
+    assert_eq!(bolt.query("UNWIND range(1, 300) AS i CREATE (:A)"), "");
+    let rows = format!(
+        "MATCH (a:A) UNWIND range(1, 100) AS i WITH i, '{}' + i AS ballast",
+        "x".repeat(2_000)
+    );
+    let copy = format!("{rows} CALL (i) {{ WITH i WHERE i = 1 CREATE (:A) }}");
+    let refusal = bolt.table(&copy, &BTreeMap::new()).unwrap_err().message;
+    assert!(refusal.contains("CALL { } IN TRANSACTIONS"), "{refusal}");
+    assert_eq!(bolt.query(&format!("{copy} IN TRANSACTIONS RETURN i LIMIT 1")), "1");
+    assert_eq!(bolt.query("MATCH (a:A) RETURN count(a)"), "600");
+    let (_, returned) = bolt
+        .table(&format!("{copy} IN TRANSACTIONS RETURN ballast"), &BTreeMap::new())
+        .unwrap();
+    assert_eq!(returned.len(), 60_000);
+    assert_eq!(bolt.query("MATCH (a:A) RETURN count(a)"), "1200");
+}
+
+#[tokio::test(flavor = "multi_thread")]
+#[ignore = "needs a release build; `make soak PARTS=large-transactions` runs it"]
+async fn large_transactions_commit_with_the_default_settings() {
+    let site = Site::open().await;
+    let mut bolt = Bolt::connect(site.bolt);
+    let row = |id: i64| map([("id", id.into()), ("text", format!("{id:0>200}").as_str().into())]);
+    let rows = BTreeMap::from([("rows".to_owned(), Value::List((0..100_000).map(row).collect()))]);
+    for _ in 0..2 {
+        bolt.table("UNWIND $rows AS row CREATE (n:N) SET n = row", &rows)
+            .unwrap();
+    }
+    for (statement, rows) in [
+        ("MATCH (n:N) SET n.one = 1", ""),
+        ("MATCH (n:N) RETURN sum(n.one)", "200000"),
+        (
+            "CREATE (h:Hub) WITH h MATCH (n:N) WHERE n.id < 50000 CREATE (h)-[:ABCDEFGHIJKLMNOPQRST]->(n)",
+            "",
+        ),
+        (
+            "MATCH (h:Hub) SET h.degree = COUNT { (h)--() } RETURN h.degree",
+            "100000",
+        ),
+        ("MATCH (h:Hub) DETACH DELETE h", ""),
+        ("MATCH (:N)<-[r]-() RETURN count(r)", "0"),
+        (
+            "UNWIND range(1, 100000000) AS i CREATE ()",
+            "TransactionOutOfMemoryError",
+        ),
+    ] {
+        assert_eq!(bolt.query(statement), rows, "{statement}");
+    }
+}

@@ -36,6 +36,7 @@ mod steady;
 mod table;
 mod tls;
 mod traversal;
+mod writers;
 
 use std::path::PathBuf;
 use std::time::Duration;
@@ -70,6 +71,9 @@ struct Args {
     /// A folder with `redis-server` and `falkordb.so`; without it FalkorDB is left out
     #[arg(long)]
     falkordb: Option<PathBuf>,
+    /// A script that runs Neo4j in the foreground, given a folder and a loopback address; without it Neo4j is left out
+    #[arg(long)]
+    neo4j: Option<PathBuf>,
     /// The folder for the members' data, on the disk that is to be measured
     #[arg(long, default_value = "target/bench")]
     data_dir: PathBuf,
@@ -129,6 +133,7 @@ async fn run(args: Args) -> Result<()> {
             etcd: args.etcd,
             postgres: args.postgres,
             falkordb: args.falkordb,
+            neo4j: args.neo4j,
         },
         data_dir: args.data_dir,
         rounds: args.rounds,

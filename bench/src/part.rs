@@ -7,7 +7,7 @@ use crate::report::Report;
 use crate::settings::Settings;
 use crate::{
     backups, bulk, changes, contention, creates, cypher, failover, growth, idle, load, neighbours, open, partitions,
-    recovery, tls, traversal,
+    recovery, tls, traversal, writers,
 };
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, ValueEnum)]
@@ -16,6 +16,8 @@ pub enum Part {
     Creates,
     /// Updates of nodes that many clients share
     Contention,
+    /// Cypher transactions that compete for the same nodes, compared with Neo4j
+    Writers,
     /// Traversals of one to three hops
     Traversal,
     /// Statements over Bolt, compared with PostgreSQL and FalkorDB
@@ -48,10 +50,11 @@ pub enum Part {
 
 impl Part {
     /// The page has its sections in this order.
-    pub const ALL: [Part; 16] = [
+    pub const ALL: [Part; 17] = [
         Part::Cypher,
         Part::Creates,
         Part::Contention,
+        Part::Writers,
         Part::Traversal,
         Part::Failover,
         Part::Changes,
@@ -84,6 +87,7 @@ impl Part {
             Part::Neighbours => neighbours::measure(settings).await,
             Part::Backups => backups::measure(settings).await,
             Part::Tls => tls::measure(settings).await,
+            Part::Writers => writers::measure(settings).await,
             Part::Load => load::measure(settings).await,
         }
     }

@@ -16,6 +16,8 @@ pub struct Programs {
     pub postgres: Option<PathBuf>,
     /// The folder of its server and its module.
     pub falkordb: Option<PathBuf>,
+    /// A script that starts it.
+    pub neo4j: Option<PathBuf>,
 }
 
 #[derive(Clone, Debug)]

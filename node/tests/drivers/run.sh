@@ -2,6 +2,7 @@
 # run.sh DRIVER ADDRESS ADDRESS: installs one of Neo4j's drivers into the cache, and runs its program against two members.
 # PROGRAM names another one for Python. Ends with 77 where the language or the driver cannot be had.
 # run.sh oracle ARGUMENT...: runs the comparison with Neo4j that ../oracle/README.md describes.
+# run.sh script FILE ARGUMENT...: runs any Python program with the driver.
 set -euo pipefail
 here=$(cd "$(dirname "$0")" && pwd)
 driver=$1
@@ -28,6 +29,11 @@ case $driver in
     # The names of case files are relative to the caller's directory.
     cd "$OLDPWD"
     PYTHONPATH=$cache exec timeout 1800 python3 -B -u "$here/../oracle/oracle.py" "$@"
+    ;;
+  script)
+    install env PIP_ROOT_USER_ACTION=ignore python3 -m pip install --quiet --disable-pip-version-check --upgrade --target . 'neo4j==6.*'
+    cd "$OLDPWD"
+    PYTHONPATH=$cache exec timeout 600 python3 -B "$@"
     ;;
   javascript)
     install npm install --silent --no-audit --no-fund --prefix . neo4j-driver@6

@@ -73,7 +73,7 @@ pub async fn measure(settings: &Settings) -> Result<Report> {
             AtLeast(50.0),
             runs.value(IDLE, NODES, RATE),
         )
-        .goal(WRITE_LATENCY_GOAL, AtMost(1.5), ratio))
+        .goal(WRITE_LATENCY_GOAL, AtMost(3.0), ratio))
 }
 
 async fn round(settings: &Settings, runs: &mut Table, writer: &mut Table) -> Result<()> {

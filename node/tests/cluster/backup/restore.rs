@@ -154,7 +154,8 @@ fn a_restore_that_meets_damage_keeps_the_cluster_closed_and_goes_on_behind_a_cra
         std::fs::write(&object, [&[sound[0] ^ 1], &sound[1..]].concat()).unwrap();
 
         let mut target = Cluster::of(3).await;
-        for line in ["backup verify b", "backup drill b", "restore b"] {
+        // After a failed verification, the other two commands would refuse the backup without reading it.
+        for line in ["restore b", "backup drill b", "backup verify b"] {
             refused(command(&target, folder, line), &[name, "is damaged"]).await;
         }
         let closed = "the cluster is closed while the backup";
@@ -185,6 +186,7 @@ fn a_restore_that_meets_damage_keeps_the_cluster_closed_and_goes_on_behind_a_cra
         }
         target.ready().await;
         std::fs::write(&object, sound).unwrap();
+        done(command(&target, folder, "backup verify b")).await;
         source
             .client()
             .execute_operation(create_node("Later", []))

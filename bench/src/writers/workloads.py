@@ -5,6 +5,7 @@ Usage: workloads.py ADDRESS[,ADDRESS...] WORKLOAD MODE CLIENTS SECONDS. The clie
 
 import itertools
 import json
+import logging
 import os
 import random
 import re
@@ -166,6 +167,8 @@ def batches(session: neo4j.Session, clause: str) -> list[float]:
 
 def main() -> None:
     addresses, name, mode, clients, seconds = sys.argv[1:]
+    # The driver would print a warning for each retry.
+    logging.getLogger("neo4j").setLevel(logging.ERROR)
     drivers = [
         neo4j.GraphDatabase.driver(f"bolt://{address}", notifications_min_severity="OFF")
         for address in addresses.split(",")

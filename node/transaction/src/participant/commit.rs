@@ -10,8 +10,8 @@ use std::time::Duration;
 use futures::future::join_all;
 use kotoba_state::ids::Timestamp;
 use kotoba_state::kv::{
-    self as state, Command, Condition, Key, MetIntent, OnePhaseAnswer, Prepare, PrepareAnswer, Refusal, Span, TxnId,
-    intent_of,
+    self as state, Command, Condition, Key, MetIntent, OnePhaseAnswer, Prepare, PrepareAnswer, Refusal, Span, TxnHead,
+    TxnId, intent_of,
 };
 use kotoba_state::store::{Read as View, StoreError};
 use tokio::time::{Instant, sleep};
@@ -26,6 +26,8 @@ use crate::message::{Failure, OnePhase, OnePhaseReply, Refresh, RefreshReply, Re
 
 /// How long a writer waits for others on its keys before it gives way; the client's transaction is then tried again.
 pub(super) const WRITE_WAIT: Duration = Duration::from_secs(1);
+/// Transactions that have intents in other partitions can wait for each other. The younger of two gives way after this time.
+const WAIT_OF_THE_YOUNGER: Duration = Duration::from_millis(100);
 /// Between two looks at an intent that is in the way.
 const LOOK_AGAIN_AFTER: Duration = Duration::from_millis(2);
 /// Most transactions end and are cleared by their coordinator before anyone has to ask how they ended.
@@ -241,8 +243,16 @@ impl PartitionLeader {
             let asked = transaction.clone();
             let foreseen = self.look_at(transaction.size(), move || asked.precheck(view.as_ref()));
             match foreseen.await? {
-                Some(Refusal::Intent { key, .. }) if Instant::now() < deadline => {
-                    self.wait_for_intents_of(vec![key], deadline).await?;
+                Some(Refusal::Intent { key, holder }) if Instant::now() < deadline => {
+                    let gives_way = transaction.gives_way_to(&holder);
+                    let until = if gives_way {
+                        deadline.min(Instant::now() + WAIT_OF_THE_YOUNGER)
+                    } else {
+                        deadline
+                    };
+                    if self.wait_for_intents_of(vec![key.clone()], until).await? == Met::Open && gives_way {
+                        return Ok(Some(Refusal::Intent { key, holder }));
+                    }
                 }
                 Some(refusal) if is_final(&refusal) => return Ok(Some(refusal)),
                 Some(_) | None => return Ok(None),
@@ -252,7 +262,7 @@ impl PartitionLeader {
 
     /// Waits, holding nothing, until no transaction has an intent on the keys; decided ones that stay are cleared. One that
     /// stays open until the deadline is left to the state machine to refuse.
-    pub(super) async fn wait_for_intents_of(&self, keys: Vec<Key>, deadline: Instant) -> Result<(), Failure> {
+    pub(super) async fn wait_for_intents_of(&self, keys: Vec<Key>, deadline: Instant) -> Result<Met, Failure> {
         let mut ask_at = Instant::now() + ASK_AFTER;
         loop {
             let view = self.group.view().map_err(failure)?;
@@ -267,8 +277,11 @@ impl PartitionLeader {
                 Ok::<_, kotoba_state::store::StoreError>(met)
             });
             let met = looking.await?;
-            if met.is_empty() || Instant::now() >= deadline {
-                return Ok(());
+            if met.is_empty() {
+                return Ok(Met::Cleared);
+            }
+            if Instant::now() >= deadline {
+                return Ok(Met::Open);
             }
             if Instant::now() >= ask_at {
                 ask_at = Instant::now() + ASK_AGAIN_AFTER;
@@ -284,6 +297,10 @@ impl PartitionLeader {
 /// What can be judged before it is proposed.
 pub(super) trait Precheck: Send + Sync + 'static {
     fn size(&self) -> Size;
+    /// Returns whether it waits only briefly for the intents of this transaction.
+    fn gives_way_to(&self, _holder: &TxnHead) -> bool {
+        false
+    }
     /// What applying it to this view would refuse it for; nothing where an earlier attempt at it was applied.
     fn precheck(&self, view: &dyn View) -> Result<Option<Refusal>, StoreError>;
 }
@@ -305,6 +322,11 @@ impl Precheck for OnePhase {
 }
 
 impl Precheck for Prepare {
+    fn gives_way_to(&self, holder: &TxnHead) -> bool {
+        // A transaction that has read around the intent would usually fail after the wait anyway.
+        !self.reads.is_empty() && (holder.start_ts, holder.txn) < (self.head.start_ts, self.head.txn)
+    }
+
     fn size(&self) -> Size {
         Size::of_spans(self.writes.len() + self.conditions.len(), &self.reads)
     }

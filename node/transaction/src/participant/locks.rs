@@ -70,6 +70,7 @@ impl PartitionLeader {
             .await?;
         self.wait_for_intents_of(intents.into_iter().map(|met| met.key).collect(), deadline)
             .await
+            .map(drop)
     }
 
     async fn is_unchanged(&self, owner: TxnId, snapshot: Timestamp, spans: Arc<[Span]>) -> Result<bool, Failure> {

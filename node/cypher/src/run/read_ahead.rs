@@ -81,7 +81,7 @@ async fn before_update(context: &Context, update: &Update, used: &[Column], mut 
         Update::Merge { search, .. } if matches!(search.first(), Some(Operator::Expand(Source::Scan(..)))) => {}
         Update::Merge { search, .. } => {
             let searches = join(rows.iter().map(|row| first_match(context, search, row))).await?;
-            // A row without a match goes on with nulls, because what it will create needs no read.
+            // A row without a match continues with nulls, because what it will create needs no read.
             for (row, found) in rows.iter_mut().zip(searches) {
                 if let Some(found) = found {
                     *row = found;

@@ -49,7 +49,7 @@ pub enum Turn {
     Waits {
         blocker: TxnId,
         chain: Vec<TxnId>,
-        /// This is cancelled when the request may be able to go on.
+        /// This is cancelled when the request should be tried again.
         released: CancellationToken,
     },
     /// The request is no longer in the table.

@@ -1,7 +1,7 @@
 //! Runs the statements of a transaction again at a newer snapshot.
 //!
 //! If every statement gives the rows and counters that the client has seen, the client would have sent the same statements
-//! at that snapshot. The transaction can then go on from there. Each statement gets the same time, random numbers and ids again.
+//! at that snapshot. The transaction can then continue from there. Each statement gets the same time, random numbers and ids again.
 
 use std::hash::{BuildHasher, DefaultHasher, Hash, Hasher, RandomState};
 use std::mem;
@@ -29,7 +29,7 @@ static DIGEST_KEYS: LazyLock<RandomState> = LazyLock::new(RandomState::new);
 #[derive(Clone)]
 pub struct Inputs {
     pub statement: Arc<Prepared>,
-    /// Since the epoch.
+    /// The time since the epoch at which the statement began.
     pub began: Duration,
     pub seed: u64,
     /// The sequences of new ids, in the order in which they were granted.

@@ -20,6 +20,7 @@ mod machine;
 mod measure;
 mod members;
 mod neighbours;
+mod neo4j;
 mod open;
 mod operation;
 mod page;
@@ -36,6 +37,7 @@ mod steady;
 mod table;
 mod tls;
 mod traversal;
+mod workload;
 mod writers;
 
 use std::path::PathBuf;

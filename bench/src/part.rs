@@ -7,11 +7,13 @@ use crate::report::Report;
 use crate::settings::Settings;
 use crate::{
     backups, bulk, changes, contention, creates, cypher, failover, growth, idle, load, neighbours, open, partitions,
-    recovery, tls, traversal, writers,
+    recovery, tls, traversal, workload, writers,
 };
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, ValueEnum)]
 pub enum Part {
+    /// Fourteen classes of Cypher statements on a social graph, compared with Neo4j
+    Workload,
     /// Creates, updates, batches, edges and reads, compared with etcd
     Creates,
     /// Updates of nodes that many clients share
@@ -50,7 +52,8 @@ pub enum Part {
 
 impl Part {
     /// The page has its sections in this order.
-    pub const ALL: [Part; 17] = [
+    pub const ALL: [Part; 18] = [
+        Part::Workload,
         Part::Cypher,
         Part::Creates,
         Part::Contention,
@@ -87,6 +90,7 @@ impl Part {
             Part::Neighbours => neighbours::measure(settings).await,
             Part::Backups => backups::measure(settings).await,
             Part::Tls => tls::measure(settings).await,
+            Part::Workload => workload::measure(settings).await,
             Part::Writers => writers::measure(settings).await,
             Part::Load => load::measure(settings).await,
         }

@@ -50,6 +50,7 @@ pub struct Sizes {
     pub degree: u64,
     pub load: u64,
     pub bulk_nodes: u64,
+    pub workload_percent: u64,
 }
 
 #[derive(Args, Clone, Copy, Debug, Default)]
@@ -84,6 +85,9 @@ pub struct SizeArgs {
     /// Bulk: nodes of the graph, which has twice as many relationships [default: 3000000, quick 300000]
     #[arg(long, value_parser = clap::value_parser!(u64).range(200_000..=100_000_000))]
     bulk_nodes: Option<u64>,
+    /// Workload: size of the graph, in percent of 200,000 nodes and 2 million relationships [default: 100, quick 5]
+    #[arg(long, value_parser = clap::value_parser!(u64).range(5..=10_000))]
+    workload_percent: Option<u64>,
 }
 
 impl SizeArgs {
@@ -98,6 +102,7 @@ impl SizeArgs {
             degree,
             load,
             bulk_nodes,
+            workload_percent,
         } = if self.quick { Sizes::QUICK } else { Sizes::WHOLE };
         Sizes {
             kills: self.kills.unwrap_or(kills),
@@ -109,6 +114,7 @@ impl SizeArgs {
             degree: self.degree.unwrap_or(degree),
             load: self.load_rows.unwrap_or(load),
             bulk_nodes: self.bulk_nodes.unwrap_or(bulk_nodes),
+            workload_percent: self.workload_percent.unwrap_or(workload_percent),
         }
     }
 }
@@ -124,6 +130,7 @@ impl Sizes {
         degree: 1_000_000,
         load: 10_000_000,
         bulk_nodes: 3_000_000,
+        workload_percent: 100,
     };
 
     const QUICK: Sizes = Sizes {
@@ -136,6 +143,7 @@ impl Sizes {
         degree: 1_000,
         load: 200_000,
         bulk_nodes: 300_000,
+        workload_percent: 5,
     };
 }
 

@@ -2,7 +2,7 @@
 
 use std::path::Path;
 use std::process::Stdio;
-use std::time::{Duration, Instant};
+use std::time::Duration;
 
 use anyhow::{Context, Result, ensure};
 use tempfile::TempDir;
@@ -10,6 +10,7 @@ use tokio::process::Command;
 
 use crate::goals::Bound::{AtLeast, AtMost};
 use crate::members::Members;
+use crate::neo4j::{self, NEO4J_IP};
 use crate::process::Process;
 use crate::report::Report;
 use crate::settings::Settings;
@@ -21,9 +22,7 @@ const MODES: [&str; 2] = ["execute_write", "auto-commit"];
 const CLIENTS: [u64; 2] = [8, 32];
 const CLAUSES: [&str; 2] = ["SET n.y = 1", "DETACH DELETE n"];
 const BULK_NODES: u64 = 100_000;
-const NEO4J_IP: &str = "127.0.0.76";
-/// The first start downloads Neo4j.
-const NEO4J_STARTS_WITHIN: Duration = Duration::from_secs(600);
+
 /// Neo4j reaches its speed only after its code has been compiled.
 const WARM_UP: Duration = Duration::from_secs(15);
 
@@ -227,16 +226,7 @@ async fn drive(addresses: &str, workload: &str, mode: &str, clients: u64, durati
 }
 
 async fn start_neo4j(script: &Path, folder: &Path) -> Result<Process> {
-    let home = folder.canonicalize()?;
-    let mut process = Process::start(script, &[home.display().to_string(), NEO4J_IP.to_owned()], &home)?;
-    let deadline = Instant::now() + NEO4J_STARTS_WITHIN;
-    while !std::fs::read_to_string(home.join("logs/neo4j.log")).is_ok_and(|log| log.contains("Started.")) {
-        ensure!(
-            !process.has_ended()? && Instant::now() < deadline,
-            "Neo4j has not started"
-        );
-        tokio::time::sleep(Duration::from_millis(100)).await;
-    }
+    let process = neo4j::start(script, folder).await?;
     for workload in ["counter", "import with SET"] {
         drive(NEO4J_IP, workload, MODES[0], CLIENTS[0], WARM_UP).await?;
     }

@@ -1,0 +1,144 @@
+//! The statements of `../shared/workload` and the LDBC reads on Neo4j, on one member and on three.
+
+mod timings;
+
+use std::path::Path;
+use std::process::Stdio;
+
+use anyhow::{Context, Result, ensure};
+use tempfile::TempDir;
+use tokio::process::Command;
+
+use self::timings::{ONE, THREE, Timings};
+use crate::goals::Bound::AtMost;
+use crate::members::Members;
+use crate::neo4j::{self, NEO4J_IP};
+use crate::report::Report;
+use crate::settings::Settings;
+
+const TITLE: &str = "Cypher beside Neo4j";
+const SHARED: &str = "../shared";
+const PARTITIONS: u32 = 16;
+const READS: &str = "^(?!write|fresh|large|grid)";
+
+pub async fn measure(settings: &Settings) -> Result<Report> {
+    let generator = format!("{SHARED}/workload/generate.py");
+    let Some(script) = settings
+        .programs
+        .neo4j
+        .as_ref()
+        .filter(|_| Path::new(&generator).exists())
+    else {
+        return Ok(Report::new(
+            TITLE,
+            "This part was skipped, because it needs Neo4j and the folder `../shared/workload`.",
+        ));
+    };
+    let home = TempDir::new_in(&settings.data_dir)?;
+    let files = home.path().join("import").display().to_string();
+    let scale = settings.sizes.workload_percent as f64 / 100.0;
+    python(&[&generator, &files, "--scale", &scale.to_string()]).await?;
+
+    let _neo4j = neo4j::start(script, home.path()).await?;
+    let neo4j = format!("{NEO4J_IP}:7687");
+    let load_neo4j = async { python(&["bench/src/workload/load.py", SHARED, &files, &neo4j]).await };
+    let (_, one) = tokio::try_join!(load_neo4j, loaded_members(settings, 1, &files))?;
+    let three = loaded_members(settings, 3, &files).await?;
+
+    let addresses = [neo4j.clone(), one.bolt_address(0)?, three.bolt_address(1)?];
+    let rounds = settings.rounds.clamp(3, 10).to_string();
+    let run = async |options: &[&str]| {
+        let command = [
+            "bench/src/workload/measure.py",
+            SHARED,
+            &files,
+            &addresses[0],
+            &addresses[1],
+            &addresses[2],
+            "--rounds",
+            &rounds,
+        ];
+        Timings::parse(&python(&[&command, options].concat()).await?)
+    };
+    eprintln!("  warming up Neo4j");
+    run(&["--only", READS]).await?;
+    let quiet = run(&["--only", "^(?!large|grid)", "--warm-up-ms", "500"]).await?;
+    let busy = run(&["--only", READS, "--warm-up-ms", "0", "--beside-writer"]).await?;
+    let hard = run(&["--only", "^(large|grid)", "--warm-up-ms", "500"]).await?;
+    eprintln!("{}", quiet.classes().text());
+    Ok(report(scale, &quiet, &busy, &hard))
+}
+
+fn report(scale: f64, quiet: &Timings, busy: &Timings, hard: &Timings) -> Report {
+    let about = format!(
+        "Neo4j 5.26 Community, one member and three members hold the same social graph of {:.0} nodes and ten times as \
+         many relationships, and the mini data set of LDBC SNB. These are not LDBC Benchmark Results. One client runs each \
+         statement on the three databases in turns, after a warm-up, and every answer must equal Neo4j's. A time \
+         runs from the first byte sent to the last byte received, and is the median of the rounds. A class has the geometric \
+         mean of its statements. A ratio below 1 means that KotobaDB is faster.",
+        scale * 200_000.0
+    );
+    Report::new(TITLE, &about)
+        .table(&quiet.classes())
+        .heading("Statements", "`../shared/workload/statements.toml` has their texts.")
+        .table(&quiet.statements())
+        .heading(
+            "Beside a writer",
+            "Another client updates a user every 5 ms on each cluster, but not on Neo4j.",
+        )
+        .table(&busy.classes())
+        .heading(
+            "Hard statements",
+            "These need much memory or a good plan. `bench/src/workload/measure.py` has their texts.",
+        )
+        .table(&hard.statements())
+        .goal(
+            "geometric mean of all classes on one member, relative to Neo4j",
+            AtMost(3.5),
+            Some(quiet.mean_ratio(ONE)),
+        )
+        .goal(
+            "reads on three members, relative to 1.2 times one member plus 0.4 ms (worst class)",
+            AtMost(1.0),
+            quiet.cost_of_replicas(),
+        )
+        .goal(
+            "reads on three members beside a writer, relative to the same bound",
+            AtMost(1.0),
+            busy.cost_of_replicas(),
+        )
+        .goal(
+            "slowest path statement on the grid on three members, in ms",
+            AtMost(100.0),
+            hard.slowest("grid", THREE),
+        )
+}
+
+async fn loaded_members(settings: &Settings, count: usize, files: &str) -> Result<Members> {
+    eprintln!("  loading the graph into {count} of KotobaDB's members");
+    let members = Members::start_with_bolt(settings, count, PARTITIONS).await?;
+    let binary = settings.programs.kotoba.display().to_string();
+    python(&[
+        "bench/src/workload/load.py",
+        SHARED,
+        files,
+        &members.bolt_address(0)?,
+        &binary,
+        &members.addresses().join(","),
+    ])
+    .await?;
+    Ok(members)
+}
+
+async fn python(arguments: &[&str]) -> Result<String> {
+    let child = Command::new("python3")
+        .arg("-B")
+        .args(arguments)
+        .stdout(Stdio::piped())
+        .kill_on_drop(true)
+        .spawn()
+        .context("starting python3")?;
+    let output = child.wait_with_output().await?;
+    ensure!(output.status.success(), "{} has failed", arguments[0]);
+    Ok(String::from_utf8(output.stdout)?)
+}

@@ -1,0 +1,116 @@
+//! Sums up the times that `measure.py` prints.
+
+use std::collections::BTreeMap;
+
+use anyhow::Result;
+
+use crate::cell::median;
+use crate::table::Table;
+
+/// The positions of the databases.
+const NEO4J: usize = 0;
+pub const ONE: usize = 1;
+pub const THREE: usize = 2;
+
+type Milliseconds = [f64; 3];
+
+#[derive(Default)]
+struct Statement {
+    runs: u64,
+    rounds: Vec<Milliseconds>,
+}
+
+/// Statements by their class and their name.
+pub struct Timings(BTreeMap<String, BTreeMap<String, Statement>>);
+
+impl Statement {
+    fn time(&self, database: usize) -> f64 {
+        median(self.rounds.iter().map(|round| round[database]))
+    }
+}
+
+fn geometric_mean(values: impl ExactSizeIterator<Item = f64>) -> f64 {
+    let count = values.len() as f64;
+    (values.map(f64::ln).sum::<f64>() / count).exp()
+}
+
+impl Timings {
+    pub fn parse(lines: &str) -> Result<Self> {
+        let mut timings = Timings(BTreeMap::new());
+        for line in lines.lines() {
+            let (class, name, runs, round) = serde_json::from_str(line)?;
+            let statement = timings.0.entry(class).or_default().entry(name).or_default();
+            statement.runs = runs;
+            statement.rounds.push(round);
+        }
+        Ok(timings)
+    }
+
+    fn time(&self, class: &str, database: usize) -> f64 {
+        geometric_mean(self.0[class].values().map(|statement| statement.time(database)))
+    }
+
+    fn ratio(&self, class: &str, database: usize) -> f64 {
+        self.time(class, database) / self.time(class, NEO4J)
+    }
+
+    pub fn mean_ratio(&self, database: usize) -> f64 {
+        geometric_mean(self.0.keys().map(|class| self.ratio(class, database)))
+    }
+
+    pub fn slowest(&self, class: &str, database: usize) -> Option<f64> {
+        self.0
+            .get(class)?
+            .values()
+            .map(|statement| statement.time(database))
+            .reduce(f64::max)
+    }
+
+    /// Compares the reads on three members with what is allowed for them, and returns the worst class.
+    pub fn cost_of_replicas(&self) -> Option<f64> {
+        let reads = self.0.keys().filter(|class| *class != "write");
+        reads
+            .map(|class| self.time(class, THREE) / (1.2 * self.time(class, ONE) + 0.4))
+            .reduce(f64::max)
+    }
+
+    pub fn classes(&self) -> Table {
+        let mut table = Table::new(
+            ["class", "statements"],
+            &["Neo4j ms", "one member, ratio", "three members, ratio"],
+        );
+        for (class, statements) in &self.0 {
+            table.enter(
+                class,
+                statements.len() as u64,
+                [
+                    self.time(class, NEO4J),
+                    self.ratio(class, ONE),
+                    self.ratio(class, THREE),
+                ],
+            );
+        }
+        let count: usize = self.0.values().map(BTreeMap::len).sum();
+        table.enter(
+            "**geometric mean**",
+            count as u64,
+            [f64::NAN, self.mean_ratio(ONE), self.mean_ratio(THREE)],
+        );
+        table
+    }
+
+    pub fn statements(&self) -> Table {
+        let mut table = Table::new(
+            ["statement", "runs per round"],
+            &["Neo4j ms", "one member ms", "three members ms"],
+        );
+        for (class, statements) in &self.0 {
+            for (name, statement) in statements {
+                for round in &statement.rounds {
+                    table.enter(&format!("{class}: {name}"), statement.runs, *round);
+                }
+            }
+        }
+        table
+    }
+}

@@ -93,6 +93,10 @@ pub struct Rules {
     pub un_latches: bool, // a leader shows nothing under an earlier latch, and tells no index while it holds any
     pub un_index: bool,   // a follower must have applied what its leader had, when asked after the query began
     pub un_floor: bool,   // deletions above the snapshot are still there
+    // A statement reads a follower at its own timestamp.
+    pub local_index: bool,    // the follower has applied the read index
+    pub local_latches: bool,  // the leader gives the index only after the earlier latches are gone
+    pub local_after_ts: bool, // the index is asked for after the timestamp was issued
     // read leases: a follower shows the present without asking
     pub lease_index: bool,   // only once it has applied what its leader had
     pub lease_latch: bool,   // a latch waits until leases are back
@@ -165,6 +169,9 @@ impl Rules {
             un_latches: true,
             un_index: true,
             un_floor: true,
+            local_index: true,
+            local_latches: true,
+            local_after_ts: true,
             lease_index: true,
             lease_latch: true,
             lease_prepare: true,
@@ -209,6 +216,8 @@ pub enum Kind {
     Unchanged,
     /// The newest version of one key. Its snapshot is that of the version, or the newest timestamp issued before it began.
     Newest,
+    /// It takes a timestamp, and reads each partition at its leader or at a follower that has applied a read index.
+    Local,
 }
 
 #[derive(Clone, Copy, Debug)]
@@ -681,13 +690,14 @@ impl Model {
         }
         // forget what is only needed while reading
         s.tx[t].seen = 0;
+        s.tx[t].told = [0; P];
         s.tx[t].known = [0; T];
         if self.keys(pr.need_absent).any(|k| s.tx[t].obs[k] != ABSENT) {
             s.tx[t].ph = ACKA;
             return;
         }
         match pr.kind {
-            Kind::Reader | Kind::FReader | Kind::Now | Kind::Unchanged | Kind::Newest => s.tx[t].ph = ACKC,
+            Kind::Reader | Kind::FReader | Kind::Now | Kind::Unchanged | Kind::Newest | Kind::Local => s.tx[t].ph = ACKC,
             Kind::One => s.tx[t].ph = O_SENT,
             Kind::Rw => {
                 let mut ps = self.parts_of(pr.writes);
@@ -892,7 +902,7 @@ impl Model {
     }
 
     fn has_unchanged(&self) -> bool {
-        self.sc.progs.iter().any(|pr| pr.kind == Kind::Unchanged)
+        self.sc.progs.iter().any(|pr| matches!(pr.kind, Kind::Unchanged | Kind::Local))
     }
     fn has_latches(&self, s: &St, p: usize) -> bool {
         self.keys(self.pmask(p)).any(|k| s.latch[k] != 0)
@@ -957,6 +967,29 @@ impl Model {
                 z.tx[t].told[p] = s.entries[p] + 1;
                 self.settle(&mut z, t);
                 out.push((act(ASK_INDEX, t, p), z));
+            }
+        }
+    }
+    /// Adds the steps by which a statement reads followers. An intent that may matter sends it to the leader.
+    fn next_local(&self, s: &St, t: usize, out: &mut Vec<(u16, St)>) {
+        let x = &s.tx[t];
+        for p in (0..self.sc.np).filter(|p| x.rdone >> p & 1 == 0) {
+            let m = self.sc.progs[t].reads & self.pmask(p);
+            let may_ask = x.ph == READ || (x.ph == IDLE && !self.r.local_after_ts);
+            if may_ask && x.told[p] == 0 && !(self.r.local_latches && self.waits_for_latch(s, t, m)) {
+                let mut z = *s;
+                z.tx[t].told[p] = s.entries[p] + 1;
+                out.push((act(ASK_INDEX, t, p), z));
+            }
+            let is_complete = x.told[p] != 0 && (x.told[p] <= s.fentries[p] + 1 || !self.r.local_index);
+            if x.ph != READ || m == 0 || !is_complete || s.fvgc[p] > x.start {
+                continue;
+            }
+            let mut z = *s;
+            if self.keys(m).all(|k| self.eval(s, &s.fkv, t, k, x.start, true).map(|v| z.tx[t].obs[k] = v).is_ok()) {
+                z.tx[t].rdone |= 1 << p;
+                self.finish_reads(&mut z, t);
+                out.push((act(READ_FOLLOWER, t, p), z));
             }
         }
     }
@@ -1026,6 +1059,9 @@ impl Model {
             let pr = self.sc.progs[t];
             let x = &s.tx[t];
             let prim = pr.primary as usize;
+            if pr.kind == Kind::Local {
+                self.next_local(s, t, out);
+            }
             let pend_record = s.rec[t] == NONE || s.rec[t] == PEND;
             match x.ph {
                 IDLE if pr.kind == Kind::Unchanged => {

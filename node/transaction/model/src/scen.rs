@@ -268,6 +268,30 @@ pub fn scenarios() -> Vec<Scen> {
     s.lead_changes = 1;
     s.giveups = false;
     v.push(s);
+    // A statement reads followers at its own timestamp.
+    let mut s = base("local", &[0, 1], A | B, vec![p(Rw, 0, A | B, 0), p(One, 0, B, 1), p(Local, A | B, 0, 0)]);
+    s.followers = true;
+    s.giveups = false;
+    s.pushes = false;
+    v.push(s);
+    let mut s = base("local-leader", &[0, 1], A | B, vec![Prog { dels: B, ..p(Rw, A, A | B, 0) }, p(Local, A | B, 0, 0)]);
+    s.followers = true;
+    s.lead_changes = 1;
+    s.gcs = 1;
+    s.vgcs = 1;
+    v.push(s.clone());
+    s.name = "local-large";
+    s.large = 1;
+    v.push(s);
+    // The keys A, B and C are the entries of one unique value. Two transactions claim it by a condition, and one by a read.
+    let claim = Prog { absent: B | C, ..p(One, 0, A, 0) };
+    let prepared_claim = Prog { absent: A | C, ..p(Rw, 0, B | D, 1) };
+    let read_claim = Prog { need_absent: A | B, ..p(One, A | B, C, 0) };
+    let mut s = base("claims", &[0, 0, 0, 1], 0, vec![claim, prepared_claim, read_claim]);
+    s.stale_start = 0b11;
+    s.lead_changes = 1;
+    v.push(s);
+    v.push(base("claims-delete", &[0, 0, 0, 1], C, vec![claim, prepared_claim, Prog { dels: C, ..p(One, C, C, 0) }]));
     // TSO
     let mut s = base("tso-failover", &[0, 1], A | B, vec![p(Rw, A, A | B, 0), p(Rw, B, B | A, 1), p(Reader, A | B, 0, 0)]);
     s.tso_failover = 1;
@@ -389,6 +413,9 @@ pub fn mutations() -> Vec<Mut> {
         ("unchanged: nothing is shown or told beside a latch", |r| r.un_latches = false),
         ("unchanged: a follower is as far as its leader was", |r| r.un_index = false),
         ("unchanged: no deletion above the snapshot was collected", |r| r.un_floor = false),
+        ("local: the follower has applied the read index", |r| r.local_index = false),
+        ("local: the read index waits for earlier latches", |r| r.local_latches = false),
+        ("local: the read index is asked for after the timestamp", |r| r.local_after_ts = false),
         ("lease: the follower is as far as its leader was", |r| r.lease_index = false),
         ("lease: a latch waits until it is back", |r| r.lease_latch = false),
         ("lease: a Prepare waits until it is back", |r| r.lease_prepare = false),

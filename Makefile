@@ -1,7 +1,7 @@
 # What a person types. `make help` lists it; each target is one line here and a script where it needs more.
 
 .DEFAULT_GOAL := help
-.PHONY: help dev test soak check fix bench release up down generate console clean
+.PHONY: help dev plans test soak check fix bench release up down generate console clean
 
 help: ## List the targets
 	@sed -n 's/^\([a-z-]*\):.*## /  \1\t/p' $(MAKEFILE_LIST) | expand -t 12
@@ -24,6 +24,9 @@ fix: generate ## Format, apply lint suggestions, write generated files
 
 bench: ## Measure against the goals, side by side with etcd, and write bench/RESULTS.md; for example ARGS='--delay-ms 1'
 	scripts/bench.sh $(ARGS)
+
+plans: ## Rewrite the expected query plans in node/cypher/tests/plans
+	KOTOBA_REWRITE_PLANS=1 cargo test --locked -p kotoba-cypher --test it plans::
 
 release: ## Write what people install into dist/: binaries, image archives, the chart, checksums
 	scripts/release.sh

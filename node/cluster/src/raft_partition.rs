@@ -39,11 +39,16 @@ impl PartitionGroup for RaftPartition {
         self.0.applied_index()
     }
 
+    async fn wait_applied(&self, index: u64, deadline: std::time::Instant) {
+        // The caller looks at the applied index in any case.
+        let _ = self.0.wait_applied(index, deadline).await;
+    }
+
     fn write_delay(&self) -> Duration {
         self.0.write_delay()
     }
 
-    fn view(&self) -> Result<Box<dyn Read + Send>, GroupError> {
+    fn view(&self) -> Result<Box<dyn Read + Send + Sync>, GroupError> {
         match self.0.view() {
             Ok(view) => Ok(Box::new(view)),
             Err(error) => Err(GroupError::State(format!("{error:?}"))),

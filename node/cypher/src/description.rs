@@ -6,8 +6,8 @@ use std::fmt::Write as _;
 use kotoba_graph::count::Counted;
 
 use crate::command::SchemaCommand;
-use crate::plan::{Callee, Column, Count, Creation, Hop, Lookup, Operator, Plan, Source, Update};
-use crate::syntax::tree::Direction;
+use crate::plan::{Callee, Column, Count, Creation, Hop, Lookup, Operator, Part, Plan, Source, Update};
+use crate::syntax::tree::{Direction, Selector};
 
 /// A description is as deep as its plan is long, and drivers read it recursively.
 pub const MAX_OPERATORS: usize = 200;
@@ -149,7 +149,12 @@ fn fill_columns(operator: &Operator, columns: &mut BTreeSet<Column>) {
             columns.extend(grouping.aggregates.iter().map(|aggregate| aggregate.column));
         }
         Operator::Distinct(kept) => *columns = kept.iter().copied().collect(),
-        Operator::Expand(source) => columns.extend(source_columns(source)),
+        Operator::Expand(Source::Count(count)) => columns.extend(&count.columns),
+        Operator::Expand(source) => source.parts(&mut |part| {
+            if let Part::Fills(column) = part {
+                columns.insert(column);
+            }
+        }),
         Operator::Update { update, .. } => match update {
             Update::Create(creations) | Update::Merge { create: creations, .. } => {
                 columns.extend(creations.iter().map(|creation| match creation {
@@ -165,24 +170,12 @@ fn fill_columns(operator: &Operator, columns: &mut BTreeSet<Column>) {
     }
 }
 
-fn source_columns(source: &Source) -> Vec<Column> {
-    match source {
-        Source::Unwind(column, _)
-        | Source::Scan(column, _)
-        | Source::ScanInOrder { column, .. }
-        | Source::Lookup(Lookup { column, .. })
-        | Source::Seek { column, .. } => vec![*column],
-        Source::Count(count) => count.columns.clone(),
-        Source::Hop(hop) => vec![hop.edge, hop.to.column],
-        Source::Ends { left, pattern } => vec![left.column, pattern.to.column],
-        Source::Shortest { hop, path, .. } => path.iter().map(|(column, _)| *column).chain([hop.edge]).collect(),
-        Source::Apply { .. } => Vec::new(),
-        Source::Call { outputs, .. } => outputs.iter().map(|(_, column)| *column).collect(),
-    }
-}
-
 fn inner(operator: &Operator) -> Vec<&[Operator]> {
     let update = match operator {
+        Operator::Expand(Source::Join(join)) => return vec![&join.build],
+        Operator::Expand(Source::Paths(search)) => {
+            return search.segments.iter().map(|segment| segment.body.as_slice()).collect();
+        }
         Operator::Expand(Source::Apply { branches, .. }) => return branches.iter().map(Vec::as_slice).collect(),
         Operator::Update {
             update: Update::Batches(batches),
@@ -205,6 +198,7 @@ fn words(operator: &Operator) -> (&'static str, String) {
         Operator::Aggregate(_) => "EagerAggregation",
         Operator::Distinct(_) => "Distinct",
         Operator::Sort { bounds, .. } if bounds.is_empty() => "Sort",
+        Operator::Sort { rank: Some(_), .. } => "PartialTop",
         Operator::Sort { .. } => "Top",
         Operator::Skip(_) => "Skip",
         Operator::Limit(_) => "Limit",
@@ -228,16 +222,19 @@ fn source_words(source: &Source) -> (&'static str, String) {
         Source::Scan(_, None) => ("AllNodesScan", String::new()),
         Source::Scan(_, label) => ("NodeByLabelScan", labelled(label)),
         Source::ScanInOrder { label, .. } => ("NodeScanById", labelled(label)),
-        Source::Lookup(Lookup {
-            of_edges, label, index, ..
-        }) => (
-            if *of_edges {
-                "RelationshipIndexSeek"
-            } else {
-                "NodeIndexSeek"
-            },
-            format!(":{label} by {index}"),
-        ),
+        Source::Match(_) => ("Match", String::new()),
+        Source::Lookup(lookup) => lookup_words(std::slice::from_ref(lookup)),
+        Source::SmallestLookup(lookups) => lookup_words(lookups),
+        Source::Join(_) => ("ValueHashJoin", String::new()),
+        Source::Degree(hop) => ("Degree", arrow(hop)),
+        Source::DistinctEnds(hop) => ("VarLengthExpand(Pruning,BFS)", arrow(hop)),
+        Source::Paths(search) => match search.selector {
+            Some(Selector { count, of_groups }) => (
+                "StatefulShortestPath",
+                format!("SHORTEST {count}{}", if of_groups { " GROUPS" } else { "" }),
+            ),
+            None => ("Repeat(Trail)", String::new()),
+        },
         Source::Count(Count { counted, names, .. }) => (
             match counted {
                 Counted::EdgeTypes => "RelationshipCountFromCountStore",
@@ -270,6 +267,23 @@ fn source_words(source: &Source) -> (&'static str, String) {
             ..
         } => ("ProcedureCall", (*name).to_owned()),
     }
+}
+
+fn lookup_words(lookups: &[Lookup]) -> (&'static str, String) {
+    let details = lookups.iter().map(
+        |Lookup {
+             label, index, order, ..
+         }| {
+            let order = order.map_or("", |order| if order.descends { " DESC" } else { " ASC" });
+            format!(":{label} by {index}{order}")
+        },
+    );
+    let name = if lookups[0].of_edges {
+        "RelationshipIndexSeek"
+    } else {
+        "NodeIndexSeek"
+    };
+    (name, Vec::from_iter(details).join(" or "))
 }
 
 /// In the direction in which it is walked.

@@ -1,4 +1,4 @@
-//! Cypher: a text is parsed, bound into a [`Plan`], and run.
+//! Cypher: a text is parsed, bound into a [`Plan`], optimized, and run.
 //!
 //! Nothing here reads a clock or does I/O. A [`Run`] says what it wants read, its caller reads that at one snapshot and feeds the
 //! answers back. Writes gather in [`Changes`], which the caller commits.
@@ -19,7 +19,9 @@ mod datum;
 mod description;
 mod error;
 mod function;
+mod hashed;
 mod meter;
+mod optimize;
 mod plan;
 mod procedure;
 mod run;
@@ -36,6 +38,7 @@ use kotoba_graph::cell;
 use kotoba_graph::count::Counts;
 use kotoba_graph::schema::Schema;
 pub use meter::MemoryPool;
+pub use optimize::{Planning, Rules};
 pub use plan::{Effect, Plan};
 pub use procedure::{Procedure, Procedures};
 pub use run::{BatchOutcome, Environment, Run, Step, User};
@@ -47,23 +50,19 @@ pub const MAX_PLAN_BYTES: usize = 40 << 20;
 
 /// Parses a statement, checks its names and types, and plans it for a graph without indexes.
 pub fn compile(text: &str, procedures: &Procedures) -> Result<Plan, Error> {
-    compile_for(text, procedures, &Schema::default(), &Counts::default())
+    let planning = Planning {
+        schema: &Schema::default(),
+        labels: &Counts::default(),
+        rules: Rules::default(),
+        max_bytes: MAX_PLAN_BYTES,
+    };
+    compile_for(text, procedures, planning)
 }
 
-/// The same with the indexes of a schema, and the sizes of labels. The plan stays right when they change.
-pub fn compile_for(text: &str, procedures: &Procedures, schema: &Schema, labels: &Counts) -> Result<Plan, Error> {
-    compile_within(text, procedures, schema, labels, MAX_PLAN_BYTES)
-}
-
-/// Compiles as [`compile_for`] does, but fails with [`ErrorKind::Memory`] as soon as the plan exceeds `max_bytes`.
-pub fn compile_within(
-    text: &str,
-    procedures: &Procedures,
-    schema: &Schema,
-    labels: &Counts,
-    max_bytes: usize,
-) -> Result<Plan, Error> {
-    let planned =
-        syntax::parse(text).and_then(|statement| bind::bind(&statement, procedures, schema, labels, max_bytes));
+/// Compiles a statement for the indexes and statistics of a graph. The plan stays correct when they change.
+pub fn compile_for(text: &str, procedures: &Procedures, planning: Planning) -> Result<Plan, Error> {
+    let planned = syntax::parse(text)
+        .and_then(|statement| bind::bind(&statement, procedures, planning.max_bytes))
+        .and_then(|plan| optimize::optimize(plan, planning));
     planned.map_err(|error| error.located_in(text))
 }

@@ -52,6 +52,8 @@ pub struct QueryLimits {
     pub is_memory_fixed: bool,
     /// A Cypher statement that takes at least this long is logged.
     pub slow: Option<Duration>,
+    /// The rules that the optimizer applies to Cypher statements.
+    pub rules: kotoba_cypher::Rules,
 }
 
 impl Default for QueryLimits {
@@ -60,6 +62,7 @@ impl Default for QueryLimits {
             max_rows: 10_000_000,
             memory_bytes: 64 << 20,
             is_memory_fixed: false,
+            rules: kotoba_cypher::Rules::default(),
             slow: Some(Duration::from_secs(1)),
         }
     }

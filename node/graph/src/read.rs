@@ -42,6 +42,15 @@ pub enum Read {
     },
     /// The keys of a [`crate::count::Counted`], counted. Answered by [`Answer::Pairs`] of names and counts. From level 1 on.
     Count(SlotScan),
+    /// About the last `limit` pairs with `from <= key < to`, all in one slot. They are answered in ascending order by
+    /// [`Answer::Pairs`], whose `more` covers the keys below them. This needs format level 2.
+    ScanBack {
+        #[serde(with = "serde_bytes")]
+        from: Vec<u8>,
+        #[serde(with = "serde_bytes")]
+        to: Vec<u8>,
+        limit: usize,
+    },
 }
 
 /// A range of key suffixes in each slot of a span of slots.
@@ -110,7 +119,7 @@ impl Read {
     pub fn single_key(&self) -> Option<&Vec<u8>> {
         match self {
             Read::Get { key } => Some(key),
-            Read::Scan { .. } | Read::ScanSlots(_) | Read::Ends { .. } | Read::Count(_) => None,
+            Read::Scan { .. } | Read::ScanSlots(_) | Read::Ends { .. } | Read::Count(_) | Read::ScanBack { .. } => None,
         }
     }
 
@@ -123,7 +132,7 @@ impl Read {
                 limit: Some(limit),
                 keys_only: true,
             },
-            Read::Get { .. } | Read::Scan { .. } | Read::ScanSlots(_) | Read::Count(_) => self,
+            Read::Get { .. } | Read::Scan { .. } | Read::ScanSlots(_) | Read::Count(_) | Read::ScanBack { .. } => self,
         }
     }
 }

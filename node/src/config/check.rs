@@ -248,6 +248,8 @@ impl QuerySettings {
         Ok(QueryLimits {
             max_rows: self.max_rows.unwrap_or(default.max_rows),
             is_memory_fixed: memory.is_some(),
+            rules: kotoba_cypher::Rules::without(self.disabled_rules.as_deref().unwrap_or_default())
+                .map_err(|problem| Impossible::new("queries.disabled_rules", format!("is invalid: {problem}")))?,
             slow: self
                 .slow_ms
                 .map_or(default.slow, |ms| (ms > 0).then(|| Duration::from_millis(ms))),
@@ -487,6 +489,7 @@ mod tests {
                 "storage.history_retention_s",
             ),
             ("queries.max_rows = 0", "queries.max_rows"),
+            ("queries.disabled_rules = \"joins\"", "queries.disabled_rules"),
             ("queries.memory_mib = 1", "queries.memory_mib"),
             ("log.filter = \"=?=\"", "log.filter"),
         ];

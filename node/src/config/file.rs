@@ -342,6 +342,14 @@ pub struct QuerySettings {
         env = "KOTOBA_QUERY_MAX_ROWS"
     )]
     pub max_rows: Option<u64>,
+    /// Optimizer rules to switch off, separated by commas, or "all". This changes only the speed of statements
+    #[arg(
+        id = "queries.disabled_rules",
+        long = "query-disabled-rules",
+        value_name = "RULES",
+        env = "KOTOBA_QUERY_DISABLED_RULES"
+    )]
+    pub disabled_rules: Option<String>,
     /// Log a Cypher statement that takes at least this long, without its parameters. 0 turns the log off
     #[arg(
         id = "queries.slow_ms",

@@ -187,6 +187,7 @@ impl Config {
             },
             queries: QuerySettings {
                 max_rows: Some(self.queries.max_rows),
+                disabled_rules: Some(self.queries.rules.disabled().join(",")),
                 slow_ms: millis(self.queries.slow.unwrap_or_default()),
                 memory_mib: if self.queries.is_memory_fixed {
                     mebibytes(self.queries.memory_bytes)

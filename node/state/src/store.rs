@@ -78,6 +78,12 @@ pub trait Read {
     /// Keeps what was made of this view, where there is no intent on any of these keys.
     fn keep_extract(&self, _prefix: &[u8], _extract: Extract) {}
 
+    /// Returns a key of a range from which about `count` pairs remain, or none if the whole range has about that few.
+    fn start_of_last(&self, from: &[u8], to: &[u8], count: usize) -> Result<Option<Bytes>, StoreError> {
+        let pairs = self.scan(from, to)?.collect::<Result<Vec<_>, _>>()?;
+        Ok(pairs.into_iter().nth_back(count.saturating_sub(1)).map(|(key, _)| key))
+    }
+
     /// Whether a scan would give nothing.
     fn is_empty(&self, from: &[u8], to: &[u8]) -> Result<bool, StoreError> {
         Ok(self.scan(from, to)?.next().transpose()?.is_none())

@@ -9,10 +9,11 @@ from cluster import FIRST_MEMBERS, Cluster, Member
 from history import History
 from waiting import until
 
-KINDS = ["kill", "kill of all members", "pause", "join", "drain", "kill during the founding", "kill during a join"]
+KINDS = ["kill", "kill of all members", "pause", "lag", "join", "drain", "kill during the founding", "kill during a join"]
 # The short outages end before an election, and the long ones after the member has been suspected.
 OUTAGES_S = [0.0, 0.3, 1.5, 4.0]
 PAUSES_S = [0.3, 1.5, 3.0, 6.0]
+LAG_TURNS = 30
 PARTITION_COUNTS = [3, 4, 8, 16]
 
 
@@ -24,7 +25,7 @@ class Faults:
 
     def round(self) -> list[Callable[[], None]]:
         """Returns every kind of fault in a random order, in which the join precedes the drain."""
-        faults = [self._kill, self._kill, self._kill_all, self._pause, self._pause, self._join, self._drain]
+        faults = [self._kill, self._kill, self._kill_all, self._pause, self._pause, self._lag, self._join, self._drain]
         self._random.shuffle(faults)
         first, second = sorted([faults.index(self._join), faults.index(self._drain)])
         faults[first] = self._join
@@ -59,6 +60,17 @@ class Faults:
         victim.set_paused(True)
         time.sleep(self._random.choice(PAUSES_S))
         victim.set_paused(False)
+        self._history.note_fault("resume", victim.name)
+
+    def _lag(self) -> None:
+        """Lets a member run only in short turns. It serves its clients in each turn, while its followers are behind."""
+        victim = self._random.choice(self._cluster.members)
+        self._history.note_fault("lag", victim.name)
+        for _ in range(LAG_TURNS):
+            victim.set_paused(True)
+            time.sleep(self._random.uniform(0.02, 0.2))
+            victim.set_paused(False)
+            time.sleep(self._random.uniform(0.005, 0.05))
         self._history.note_fault("resume", victim.name)
 
     def _join(self) -> None:

@@ -1,6 +1,7 @@
 //! The outside world of a transaction, each part one narrow trait, so that tests can break it on purpose.
 
 use std::collections::{BTreeMap, BTreeSet};
+use std::sync::Arc;
 use std::time::Duration;
 
 use async_trait::async_trait;
@@ -12,6 +13,7 @@ use kotoba_state::store::Read;
 use tokio::sync::{oneshot, watch};
 
 use crate::message::{Failure, Reply, Request};
+use crate::participant::PartitionLeader;
 use crate::view::ReplicaView;
 
 /// Why a group did not do what was asked.
@@ -46,12 +48,14 @@ pub trait PartitionGroup: Send + Sync + 'static {
     fn is_covered_by_lease(&self) -> bool;
     /// Index of the last applied entry. A view that is opened later contains it, and what was answered before is in it.
     fn applied_index(&self) -> u64;
+    /// Returns when the entry at this index is applied, or at the deadline.
+    async fn wait_applied(&self, index: u64, deadline: std::time::Instant);
     /// How long a large write should wait before it is proposed, so that checkpoints keep up.
     fn write_delay(&self) -> Duration {
         Duration::ZERO
     }
     /// Pins the state as of the last applied entry.
-    fn view(&self) -> Result<Box<dyn Read + Send>, GroupError>;
+    fn view(&self) -> Result<Box<dyn Read + Send + Sync>, GroupError>;
     fn leadership(&self) -> Leadership;
     fn watch_leadership(&self) -> watch::Receiver<Leadership>;
 }
@@ -143,6 +147,10 @@ pub trait Partitions: Send + Sync + 'static {
     fn report_damage(&self, _partition: PartitionId, _member: Option<MemberId>) {}
     /// The replica of a partition that this member has, opened to be read; none where it has none, or it would have to wait.
     fn open_local(&self, _partition: PartitionId, _at: Timestamp) -> Option<ReplicaView> {
+        None
+    }
+    /// Returns this member's replica of a partition.
+    fn local_replica(&self, _partition: PartitionId) -> Option<Arc<PartitionLeader>> {
         None
     }
     /// Asks leaders how far replicas that follow have to have applied the log of each partition to show the present; none where

@@ -106,6 +106,10 @@ pub enum Request {
         piece: u32,
         prepare: Prepare,
     },
+    /// Asks for a read index after a short wait for the commits that are in flight.
+    ReadIndex {
+        at_least: Timestamp,
+    },
 }
 
 /// Whether what was read still holds at a later timestamp.
@@ -195,6 +199,8 @@ pub enum Reply {
     ExplicitLocks(usize),
     /// A large transaction has more pieces to resolve, so the request has to be repeated.
     PartlyResolved,
+    /// It is none if the commits took too long.
+    ReadIndex(Option<u64>),
 }
 
 /// What was read is now.
@@ -261,7 +267,7 @@ pub enum Failure {
 pub fn span_of(read: &Read) -> Span {
     match read {
         Read::Get { key } => Span::Key(key.clone()),
-        Read::Scan { from, to, .. } => Span::Range {
+        Read::Scan { from, to, .. } | Read::ScanBack { from, to, .. } => Span::Range {
             from: from.clone(),
             to: to.clone(),
         },

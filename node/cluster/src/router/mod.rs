@@ -260,6 +260,10 @@ impl Partitions for Router {
         self.damage.note(partition, member.unwrap_or(self.peers.me()));
     }
 
+    fn local_replica(&self, partition: PartitionId) -> Option<Arc<kotoba_transaction::PartitionLeader>> {
+        Some(self.local.get(partition)?.leader)
+    }
+
     fn open_local(&self, partition: PartitionId, at: Timestamp) -> Option<ReplicaView> {
         self.local.get(partition)?.leader.open(at)
     }
@@ -325,6 +329,7 @@ fn may_be_done_twice(request: &Request) -> bool {
         | Request::Close { .. }
         | Request::ReadReplica { .. }
         | Request::ReadNewest { .. }
+        | Request::ReadIndex { .. }
         | Request::ReadLive { .. }
         | Request::Ingest { .. }
         | Request::Seal { .. }

@@ -1,33 +1,27 @@
-//! From the syntax tree to a plan: gives each variable a column and a set of possible types, and orders the steps of each MATCH.
+//! Turns the syntax tree into a logical plan. Each variable gets a column and a set of possible types.
 //!
 //! It refuses only what can never be right. Everything else is an error of the rows that meet it.
 
 mod batches;
 mod call;
-mod counting;
 mod expression;
 mod function;
-mod order;
-mod paging;
 mod pattern;
-mod probe;
 mod projection;
+mod quantified;
 mod scope;
-mod size;
+pub mod size;
 mod update;
 
 use std::collections::BTreeMap;
 use std::mem;
-
-use kotoba_graph::count::Counts;
-use kotoba_graph::schema::Schema;
 
 use self::projection::Grouped;
 use self::scope::{Scope, Type, Variable};
 use self::size::PlanSize;
 use crate::command::SchemaCommand;
 use crate::datum::Kinds;
-use crate::description::MAX_OPERATORS;
+
 use crate::error::{Error, Result};
 use crate::plan::{Column, Effect, Expr, Operator, Plan, Source};
 use crate::procedure::Procedures;
@@ -39,13 +33,7 @@ const MAX_EFFORT: usize = 2_000_000;
 /// What a query returns.
 type Outputs<'a> = Vec<(&'a str, Variable)>;
 
-pub fn bind(
-    statement: &Statement,
-    procedures: &Procedures,
-    schema: &Schema,
-    labels: &Counts,
-    max_bytes: usize,
-) -> Result<Plan> {
+pub fn bind(statement: &Statement, procedures: &Procedures, max_bytes: usize) -> Result<Plan> {
     let (mode, query) = match statement {
         Statement::Query(mode, query) => (*mode, query),
         Statement::Command(command) => return Ok(of_command(command)),
@@ -59,14 +47,7 @@ pub fn bind(
             });
         }
     };
-    let mut plan = of_query(query, mode, procedures, schema, labels, max_bytes)?;
-    if mode != Mode::Run && plan.operator_count() > MAX_OPERATORS {
-        return Err(Error::syntax(
-            0,
-            "StatementTooLong",
-            format!("EXPLAIN and PROFILE show at most {MAX_OPERATORS} operators"),
-        ));
-    }
+    let mut plan = of_query(query, mode, procedures, max_bytes)?;
     if mode == Mode::Explain {
         (plan.writes, plan.has_batches, plan.parameters) = (false, false, Vec::new());
     }
@@ -92,22 +73,13 @@ fn of_command(command: &SchemaCommand) -> Plan {
         weighs_labels: false,
         bytes: 0,
         expressions: 0,
+        columns: 0,
     }
 }
 
-fn of_query(
-    query: &Query,
-    mode: Mode,
-    procedures: &Procedures,
-    schema: &Schema,
-    labels: &Counts,
-    max_bytes: usize,
-) -> Result<Plan> {
+fn of_query(query: &Query, mode: Mode, procedures: &Procedures, max_bytes: usize) -> Result<Plan> {
     let mut binder = Binder {
         procedures,
-        schema,
-        labels,
-        weighs_labels: false,
         batched_updates: 0,
         is_check: false,
         scope: Scope::default(),
@@ -163,17 +135,16 @@ fn of_query(
         command: None,
         has_batches: binder.batched_updates > 0,
         is_check: binder.is_check,
-        weighs_labels: binder.weighs_labels,
+        weighs_labels: false,
         bytes: binder.size.bytes + binder.effort * size_of::<Column>(),
         expressions: binder.size.expressions,
+        columns: binder.columns,
     })
 }
 
 struct Binder<'a> {
     procedures: &'a Procedures,
-    schema: &'a Schema,
-    labels: &'a Counts,
-    weighs_labels: bool,
+
     scope: Scope<'a>,
     columns: usize,
     /// The last name that each column was given.

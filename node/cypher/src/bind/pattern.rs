@@ -1,14 +1,16 @@
-//! The patterns of a MATCH as a graph of columns with conditions on them. `order` makes steps of that.
+//! Binds the patterns of a MATCH into a query graph.
 
 use std::collections::BTreeSet;
 
 use super::Binder;
-use super::order::{Condition, Link, Search, Start};
+
 use super::scope::{Type, Variable};
 use crate::datum::Kinds;
 use crate::error::{Error, Result, quoted};
-use crate::plan::{Column, Expr, Iteration, Operator, Probe};
-use crate::syntax::tree::{self, Comparison, EdgePattern, Element, ExprKind, Labels, Logic, Pattern, Quantifier, Test};
+use crate::plan::{
+    Analysis, Column, Columns, Expr, Iteration, Link, NamedPath, Operator, QueryGraph, Selection, Source, StepFilter,
+};
+use crate::syntax::tree::{self, EdgePattern, Element, ExprKind, Labels, Pattern, Quantifier};
 
 /// The columns of one pattern.
 pub(super) struct Placed {
@@ -29,6 +31,15 @@ impl<'a> Binder<'a> {
         patterns: &'a [Pattern],
         filter: Option<&'a tree::Expr>,
     ) -> Result<(Vec<Operator>, Vec<Placed>)> {
+        let (graph, placed) = self.query_graph(patterns, filter)?;
+        Ok((vec![Operator::Expand(Source::Match(Box::new(graph)))], placed))
+    }
+
+    pub(super) fn query_graph(
+        &mut self,
+        patterns: &'a [Pattern],
+        filter: Option<&'a tree::Expr>,
+    ) -> Result<(QueryGraph, Vec<Placed>)> {
         self.reads = true;
         let (first, at) = (self.columns, patterns[0].start.at);
         // The least that ordering them takes: a pattern that is too long is refused before anything is built for it.
@@ -40,33 +51,72 @@ impl<'a> Binder<'a> {
             .iter()
             .map(|pattern| self.place(pattern, &mut edges))
             .collect::<Result<_>>()?;
-        let mut search = Search::new(first..self.columns);
+        let mut graph = QueryGraph {
+            columns: (first..self.columns).collect(),
+            ..QueryGraph::default()
+        };
+        let mut seen = Columns::new();
+        graph.nodes.extend(
+            placed
+                .iter()
+                .flat_map(|placed| &placed.nodes)
+                .filter(|node| seen.insert(**node)),
+        );
         for (pattern, placed) in patterns.iter().zip(&placed) {
-            let nodes = std::iter::once(&pattern.start).chain(pattern.hops.iter().map(|(_, node)| node));
-            for (node, column) in nodes.zip(&placed.nodes) {
-                self.node_conditions(node, *column, &mut search)?;
+            if pattern.selector.is_some() && (patterns.len() > 1 || pattern.shortest.is_some()) {
+                let message =
+                    "a pattern with SHORTEST or ANY must be the only one in its MATCH, and cannot use shortestPath()";
+                return Err(Error::syntax(pattern.start.at.0, "InvalidClauseComposition", message));
             }
-            for (position, (edge, _)) in pattern.hops.iter().enumerate() {
-                let ends = [placed.nodes[position], placed.nodes[position + 1]];
-                let link = self.link(edge, placed.edges[position], ends, &mut search)?;
-                let shortest = pattern.shortest.map(|kind| (kind, placed.name));
-                search.links.push(Link { shortest, ..link });
-            }
-            search.paths.extend(
-                placed
-                    .name
-                    .map(|column| (column, placed.nodes[0], placed.edges.clone())),
-            );
+            self.add_pattern(pattern, placed, &mut graph)?;
         }
-        filter.map(|filter| self.conjuncts(filter, &mut search)).transpose()?;
-        self.spend(search.effort(), at)?;
-        let steps = search.steps(self.schema, self.labels);
-        self.weighs_labels |= search.weighs_labels;
-        Ok((steps, placed))
+        self.add_conjuncts(filter, &mut graph)?;
+        self.spend(nodes * graph.conditions.len(), at)?;
+        Ok((graph, placed))
+    }
+
+    fn add_pattern(&mut self, pattern: &'a Pattern, placed: &Placed, graph: &mut QueryGraph) -> Result<()> {
+        for (node, column) in pattern.nodes().zip(&placed.nodes) {
+            self.node_conditions(node, *column, graph)?;
+        }
+        for (position, (edge, _)) in pattern.hops.iter().enumerate() {
+            let ends = [placed.nodes[position], placed.nodes[position + 1]];
+            let mut link = self.link(edge, placed.edges[position], ends, graph)?;
+            link.shortest = pattern.shortest;
+            if let Some(inner) = &edge.repeated {
+                let mut repeated = self.repeated(inner)?;
+                // The planner can bind these nodes before it searches the repetitions.
+                let early = match pattern.selector {
+                    Some(_) => vec![placed.nodes[0], placed.nodes[pattern.hops.len()]],
+                    None => graph.nodes.clone(),
+                };
+                self.hoist_conditions(&mut repeated, link.column, &early, graph);
+                link.repeated = Some(Box::new(repeated));
+            }
+            graph.links.push(link);
+        }
+        graph.paths.extend(placed.name.map(|column| NamedPath {
+            column,
+            start: placed.nodes[0],
+            links: placed.edges.clone(),
+        }));
+        self.add_conjuncts(pattern.filter.as_ref(), graph)?;
+        if let Some(selector) = pattern.selector.filter(|_| !pattern.hops.is_empty()) {
+            // A condition on the ends alone keeps all paths between two nodes or none, so it does not affect the selection.
+            let interior = &graph.columns - &Columns::from(graph.ends());
+            let conditions = graph
+                .conditions
+                .extract_if(.., |condition| !condition.needs().is_disjoint(&interior))
+                .collect();
+            graph.selection = Some(Selection { selector, conditions });
+        }
+        Ok(())
     }
 
     fn place(&mut self, pattern: &'a Pattern, used_edges: &mut BTreeSet<Column>) -> Result<Placed> {
-        let is_simple = |(edge, _): &(EdgePattern, Element)| edge.length.is_none_or(|length| length.min <= 1);
+        let is_simple = |(edge, _): &(EdgePattern, Element)| {
+            edge.repeated.is_none() && edge.length.is_none_or(|length| length.min <= 1)
+        };
         if pattern.shortest.is_some() && !matches!(pattern.hops.as_slice(), [hop] if is_simple(hop)) {
             let message = "a shortest path pattern must have exactly one relationship, with a minimum length of 0 or 1";
             return Err(Error::syntax(pattern.start.at.0, "InvalidRelationshipPattern", message));
@@ -81,6 +131,7 @@ impl<'a> Binder<'a> {
             if let Some(name) = edge.element.name.as_ref().filter(|_| pattern.shortest.is_some()) {
                 self.check_new(&name.text, name.at)?;
             }
+            self.declare_groups(edge)?;
             let known = edge
                 .length
                 .map_or(Type::of(Kinds::EDGE), |_| Type::list_of(Kinds::EDGE));
@@ -120,59 +171,23 @@ impl<'a> Binder<'a> {
         }
     }
 
-    /// Binds a condition, and notes which columns of the search it needs.
-    pub(super) fn condition_of(
-        &mut self,
-        search: &Search,
-        subject: Option<Column>,
-        bind: impl FnOnce(&mut Self) -> Result<Expr>,
-    ) -> Result<Condition> {
-        let (since, random_calls) = (self.mentioned.len(), self.random_calls);
-        let expr = bind(self)?;
-        let needs = match self.random_calls > random_calls {
-            // It is drawn once for each whole match.
-            true => search.columns.clone().collect(),
-            false => self.mentioned[since..]
-                .iter()
-                .copied()
-                .chain(subject)
-                .filter(|column| search.columns.contains(column))
-                .collect(),
-        };
-        Ok(Condition { expr, needs })
-    }
-
-    fn node_conditions(&mut self, node: &'a Element, column: Column, search: &mut Search) -> Result<()> {
-        let start = Start {
-            column,
-            is_filtered: node.properties.is_some() || node.filter.is_some(),
-        };
-        if !search.columns.contains(&column) {
-            search
-                .conditions
-                .push(self.condition_of(search, None, |_| Ok(Expr::IsNode(column)))?);
+    fn node_conditions(&mut self, node: &'a Element, column: Column, graph: &mut QueryGraph) -> Result<()> {
+        if !graph.columns.contains(&column) {
+            graph.conditions.push(Expr::IsNode(column));
         }
         for labels in node.labels.iter().flat_map(Labels::conjuncts) {
-            let has_labels = Expr::HasLabels(Box::new(Expr::Column(column)), labels.clone());
-            search
+            graph
                 .conditions
-                .push(self.condition_of(search, Some(column), |_| Ok(has_labels))?);
+                .push(Expr::HasLabels(Box::new(Expr::Column(column)), labels.clone()));
         }
-        search.starts.push(start);
-        self.element_conditions(node, column, search)
+        self.element_conditions(node, column, graph)
     }
 
-    fn element_conditions(&mut self, element: &'a Element, column: Column, search: &mut Search) -> Result<()> {
+    fn element_conditions(&mut self, element: &'a Element, column: Column, graph: &mut QueryGraph) -> Result<()> {
         for (key, value) in entries_of(element)? {
-            search
-                .conditions
-                .push(self.condition_of(search, Some(column), |this| this.has_property(column, key, value))?);
-            self.note_probe(column, key, Probe::Equal, Some(value), search)?;
+            graph.conditions.push(self.has_property(column, key, value)?);
         }
-        element
-            .filter
-            .iter()
-            .try_for_each(|filter| self.conjuncts(filter, search))
+        self.add_conjuncts(element.filter.as_ref(), graph)
     }
 
     fn has_property(&mut self, column: Column, key: &str, value: &'a tree::Expr) -> Result<Expr> {
@@ -182,7 +197,13 @@ impl<'a> Binder<'a> {
         ))
     }
 
-    fn link(&mut self, edge: &'a EdgePattern, column: Column, ends: [Column; 2], search: &mut Search) -> Result<Link> {
+    fn link(
+        &mut self,
+        edge: &'a EdgePattern,
+        column: Column,
+        ends: [Column; 2],
+        graph: &mut QueryGraph,
+    ) -> Result<Link> {
         let names = edge.element.labels.iter().flat_map(Labels::disjuncts).map(Labels::name);
         let types = names.collect::<Option<BTreeSet<String>>>();
         // The keys find edges by their types; any other condition on the type is a filter.
@@ -196,39 +217,36 @@ impl<'a> Binder<'a> {
             length: edge.length,
             each: None,
             shortest: None,
+            repeated: None,
         };
         if edge.length.is_none() {
-            if let Some(has_type) = has_type(column) {
-                search
-                    .conditions
-                    .push(self.condition_of(search, Some(column), |_| Ok(has_type))?);
-            }
-            return self.element_conditions(&edge.element, column, search).map(|()| link);
+            graph.conditions.extend(has_type(column));
+            return self.element_conditions(&edge.element, column, graph).map(|()| link);
         }
         let one = self.column();
-        let Condition { expr, mut needs } = self.condition_of(search, None, |this| {
-            let conditions = has_type(one)
-                .into_iter()
-                .chain(this.conditions_on_one(&edge.element, one)?);
-            Ok(Expr::Logic(Logic::And, conditions.collect()))
-        })?;
-        if matches!(&expr, Expr::Logic(_, conditions) if conditions.is_empty()) {
+        let conditions = has_type(one)
+            .into_iter()
+            .chain(self.conditions_on_one(&edge.element, one)?);
+        let Some(condition) = Expr::all(conditions.collect()) else {
             return Ok(link);
-        }
-        if needs.is_empty() && search.columns.contains(&column) {
-            link.each = Some((one, expr));
+        };
+        if condition.needs().is_disjoint(&graph.columns) && !condition.is_volatile() && graph.columns.contains(&column)
+        {
+            link.each = Some(Box::new(StepFilter {
+                edge: one,
+                node: self.column(),
+                condition,
+            }));
             return Ok(link);
         }
         // It names what is found later, so whole trails are filtered.
-        needs.extend(Some(column).filter(|column| search.columns.contains(column)));
         let over = Iteration {
             column: one,
             list: Expr::Column(column),
-            filter: Some(expr),
+            filter: Some(condition),
             reads_records: true,
         };
-        let expr = Expr::Quantifier(Quantifier::All, Box::new(over));
-        search.conditions.push(Condition { expr, needs });
+        graph.conditions.push(Expr::Quantifier(Quantifier::All, Box::new(over)));
         Ok(link)
     }
 
@@ -248,48 +266,11 @@ impl<'a> Binder<'a> {
         Ok(conditions)
     }
 
-    fn conjuncts(&mut self, filter: &'a tree::Expr, search: &mut Search) -> Result<()> {
-        if let ExprKind::Logic(Logic::And, operands) = &*filter.kind {
-            return operands.iter().try_for_each(|operand| self.conjuncts(operand, search));
-        }
-        let condition = self.condition_of(search, None, |this| this.predicate(filter))?;
-        search.conditions.push(condition);
-        self.note_probes(filter, search)?;
-        let (sides, is_list) = match &*filter.kind {
-            ExprKind::Compare(left, rest) => match rest.as_slice() {
-                [(Comparison::Equal, right)] => (vec![(left, right), (right, left)], false),
-                _ => return Ok(()),
-            },
-            ExprKind::Test(Test::In, left, right) => (vec![(left, right)], true),
-            _ => return Ok(()),
-        };
-        for (subject, ids) in sides {
-            if let Some(column) = self
-                .subject_of_id(subject)
-                .filter(|column| search.columns.contains(column))
-            {
-                // The ids are bound twice, which must not double again with each subquery in them.
-                self.spend(1_000, ids.at)?;
-                let Condition { expr, needs } = self.condition_of(search, None, |this| this.value(ids))?;
-                let expr = if is_list { expr } else { Expr::List(vec![expr]) };
-                search.seeks.push((column, Condition { expr, needs }));
-            }
+    fn add_conjuncts(&mut self, filter: Option<&'a tree::Expr>, graph: &mut QueryGraph) -> Result<()> {
+        if let Some(filter) = filter {
+            graph.conditions.extend(self.predicate(filter)?.into_conjuncts());
         }
         Ok(())
-    }
-
-    /// The column of `n` in `id(n)` or `elementId(n)`.
-    fn subject_of_id(&self, expr: &tree::Expr) -> Option<Column> {
-        let ExprKind::Call {
-            function, arguments, ..
-        } = &*expr.kind
-        else {
-            return None;
-        };
-        match (function.as_str(), &*arguments.first()?.kind) {
-            ("id" | "elementid", ExprKind::Variable(name)) => Some(self.scope.get(name)?.column),
-            _ => None,
-        }
     }
 }
 

@@ -4,7 +4,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::mem;
 
 use super::scope::{Scope, Variable};
-use super::{Binder, Outputs, counting, paging};
+use super::{Binder, Outputs};
 use crate::datum::{Datum, Kinds};
 use crate::error::{Error, Result, quoted};
 use crate::plan::{Aggregate, Column, Expr, Grouping, Operator};
@@ -163,7 +163,7 @@ impl<'a> Binder<'a> {
         let (totals, values) = self.items(items.iter().filter(|item| item.aggregates))?;
         let aggregates = mem::take(&mut self.grouped).aggregates.unwrap_or_default();
         operators.push(Operator::Aggregate(Grouping { keys, aggregates }));
-        counting::use_kept_counts(operators);
+
         operators.extend((!values.is_empty()).then_some(Operator::Project(values)));
         let (mut keys, mut totals) = (key_variables.into_iter(), totals.into_iter());
         let in_order = items
@@ -204,9 +204,11 @@ impl<'a> Binder<'a> {
                 .iter()
                 .map(|(key, descends)| Ok((self.sort_key(key, items)?, *descends)));
             let keys: Vec<_> = keys.collect::<Result<_>>()?;
-            if limit.is_none() || !paging::scan_in_order(operators, &keys) {
-                operators.push(Operator::Sort { keys, bounds });
-            }
+            operators.push(Operator::Sort {
+                keys,
+                bounds,
+                rank: None,
+            });
         }
         operators.extend(
             skipped

@@ -77,6 +77,10 @@ impl<'a> Scope<'a> {
         self.variables.insert(name, variable)
     }
 
+    pub fn remove(&mut self, name: &str) {
+        self.variables.remove(name);
+    }
+
     pub fn replace(&mut self, variables: impl IntoIterator<Item = (&'a str, Variable)>) {
         self.variables = variables.into_iter().collect();
         self.ungrouped.clear();

@@ -1,12 +1,11 @@
 //! Counts the memory of a plan while it is built.
 //!
-//! The length of the text does not bound it. The operand of an index probe or of a search by id is bound twice, so it doubles
-//! with each level of subqueries.
+//! The length of the text does not bound it. The LIMIT of a sort is bound twice, so it doubles with each level of subqueries.
 
 use kotoba_graph::value::Value;
 
 use crate::error::{ErrorKind, Result};
-use crate::plan::{Column, Expr, Operator};
+use crate::plan::{Analysis, Column, Expr, Operator, Part};
 use crate::syntax::tree::{Element, ExprKind, Labels};
 
 /// An expression, or a name, takes about this much beside its text.
@@ -49,7 +48,7 @@ impl PlanSize {
         self.add(count * size_of::<(Column, Expr)>())
     }
 
-    fn add(&mut self, bytes: usize) -> Result<()> {
+    pub fn add(&mut self, bytes: usize) -> Result<()> {
         self.bytes += bytes;
         if self.bytes <= self.max_bytes {
             return Ok(());
@@ -59,6 +58,23 @@ impl PlanSize {
             self.max_bytes >> 20
         )))
     }
+}
+
+/// Estimates the memory of a copy of some operators or of an expression.
+pub fn bytes_of(piece: &impl Analysis) -> usize {
+    let mut bytes = 0;
+    piece.walk(&mut |part| {
+        bytes += match part {
+            Part::Expr(Expr::Property(_, key)) => PART_BYTES + key.len(),
+            Part::Expr(Expr::Map(entries)) => keys_bytes(entries),
+            Part::Expr(Expr::MapProjection(_, _, entries)) => keys_bytes(entries),
+            Part::Expr(Expr::HasLabels(_, labels)) => labels_bytes(labels),
+            Part::Expr(_) => PART_BYTES,
+            Part::Operators(operators) => size_of_val(operators.as_slice()),
+            Part::Reads(_) | Part::Fills(_) => 0,
+        }
+    });
+    bytes
 }
 
 fn text_bytes(kind: &ExprKind) -> usize {

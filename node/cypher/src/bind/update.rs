@@ -292,7 +292,12 @@ fn check_creatable(pattern: &Pattern, needs_direction: bool) -> Result<()> {
     let refuse = |element: &Element, detail, message| Err(Error::syntax(element.at.0, detail, message));
     for node in std::iter::once(&pattern.start).chain(pattern.hops.iter().map(|(_, node)| node)) {
         let mut labels = node.labels.iter().flat_map(Labels::conjuncts);
-        if pattern.shortest.is_some() || node.filter.is_some() || labels.any(|label| label.name().is_none()) {
+        if pattern.shortest.is_some()
+            || pattern.selector.is_some()
+            || pattern.filter.is_some()
+            || node.filter.is_some()
+            || labels.any(|label| label.name().is_none())
+        {
             return refuse(
                 node,
                 "UnexpectedSyntax",
@@ -305,6 +310,7 @@ fn check_creatable(pattern: &Pattern, needs_direction: bool) -> Result<()> {
             element,
             direction,
             length,
+            ..
         },
         _,
     ) in &pattern.hops

@@ -3,6 +3,7 @@
 
 mod arithmetic;
 mod compare;
+mod hash;
 mod kinds;
 mod reference_systems;
 mod shared;
@@ -13,6 +14,7 @@ use std::sync::Arc;
 
 pub use arithmetic::{Arithmetic, calculate, negate};
 pub use compare::{Ordered, compare};
+pub use hash::hash_of;
 pub use kinds::Kinds;
 use kotoba_graph::id::EntityId;
 use kotoba_graph::record::Locator;

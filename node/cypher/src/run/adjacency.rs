@@ -110,6 +110,7 @@ pub fn limited(scan: &Read, pairs: usize) -> Read {
     let mut scan = scan.clone();
     match &mut scan {
         Read::Scan { limit, .. } | Read::ScanSlots(read::SlotScan { limit, .. }) => *limit = Some(pairs),
+        Read::ScanBack { limit, .. } => *limit = pairs,
         Read::Get { .. } | Read::Ends { .. } | Read::Count(_) => {}
     }
     scan

@@ -3,7 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::ops::Range;
 use std::sync::atomic::Ordering::Relaxed;
-use std::sync::atomic::{AtomicIsize, AtomicU64, AtomicUsize};
+use std::sync::atomic::{AtomicBool, AtomicIsize, AtomicU64, AtomicUsize};
 use std::sync::{Arc, Mutex, MutexGuard, OnceLock, PoisonError};
 
 use bytes::Bytes;
@@ -53,6 +53,9 @@ pub struct Context {
     pub changes: Mutex<Changes>,
     pub schema: Arc<Schema>,
     pub keeps_counts: bool,
+    pub scans_backward: bool,
+    /// Whether a tentative condition has failed, so that its original has to be evaluated.
+    pub has_suppressed_error: AtomicBool,
     pub user: Option<User>,
     pub counters: Mutex<Counters>,
     pub batch: Mutex<Exchange>,
@@ -141,6 +144,8 @@ impl Context {
             home: environment.home,
             max_batch_rows: MAX_BATCH_ROWS.min(meter.limit() / SMALL_VALUE_BYTES / plan.expressions.max(1)),
             keeps_counts: environment.keeps_counts,
+            scans_backward: environment.scans_backward,
+            has_suppressed_error: AtomicBool::new(false),
             user: environment.user,
             meter,
         })
@@ -157,6 +162,17 @@ impl Context {
 
     pub async fn work_on(&self, bytes: usize) {
         self.work(1 + bytes / BYTES_PER_UNIT).await;
+    }
+
+    /// Turns an error that a value has caused into none. Errors of the store and of limits remain.
+    pub fn suppress<T>(&self, result: Result<T>) -> Result<Option<T>> {
+        match result {
+            Err(error) if !matches!(error.kind(), ErrorKind::Memory | ErrorKind::Storage) => {
+                self.has_suppressed_error.store(true, Relaxed);
+                Ok(None)
+            }
+            other => other.map(Some),
+        }
     }
 
     /// Whether the fuel was used up.

@@ -2,9 +2,11 @@
 //! side, and gives the rows in the order of its input.
 
 use std::collections::VecDeque;
+use std::sync::Arc;
 
 use super::context::{Context, MAX_BATCH_ROWS};
 use super::cursor::{self, Cursor};
+use super::hash_join::JoinTable;
 use super::join::join;
 use super::{Row, bytes_of};
 use crate::builtin::Native;
@@ -22,6 +24,8 @@ pub struct Expander<'a> {
     context: &'a Context,
     source: &'a Source,
     waiting: VecDeque<Row>,
+    /// This is set when a join has had its first row.
+    join_table: Option<Option<Arc<JoinTable>>>,
     open: VecDeque<Open<'a>>,
     /// For the rows that wait, and those that are ready.
     charge: Charge,
@@ -39,6 +43,7 @@ impl<'a> Expander<'a> {
             context,
             source,
             waiting: VecDeque::new(),
+            join_table: None,
             open: VecDeque::new(),
             charge: context.meter.open(),
         }
@@ -72,7 +77,8 @@ impl<'a> Expander<'a> {
         let (context, source) = (self.context, self.source);
         // Each scan reads the same keys, and each search of paths reads many by itself.
         let side_by_side = match source {
-            Source::Scan(..) | Source::ScanInOrder { .. } | Source::Shortest { .. } => 1,
+            Source::Scan(..) | Source::ScanInOrder { .. } | Source::Shortest { .. } | Source::Paths(_) => 1,
+            Source::DistinctEnds(_) | Source::SmallestLookup(_) => READ_AHEAD,
             // Its rows are not charged before they are taken.
             Source::Call {
                 procedure: Callee::Native(_, Native::Transactions),
@@ -82,7 +88,16 @@ impl<'a> Expander<'a> {
         };
         let rows = Vec::from_iter(self.waiting.drain(..side_by_side.min(self.waiting.len())));
         self.charge.release(bytes_of(&rows));
-        let cursors = join(rows.into_iter().map(|row| cursor::open(context, source, row))).await?;
+        if let (Source::Join(plan), None) = (source, &self.join_table) {
+            self.join_table = Some(Box::pin(JoinTable::build(context, plan)).await?);
+        }
+        let cursors = match (source, &self.join_table) {
+            (Source::Join(plan), Some(Some(table))) => {
+                join(rows.into_iter().map(|row| table.clone().probe(context, plan, row)))
+            }
+            _ => join(rows.into_iter().map(|row| cursor::open(context, source, row))),
+        };
+        let cursors = cursors.await?;
         self.open.extend(cursors.into_iter().map(|cursor| Open {
             cursor: Some(cursor),
             ready: VecDeque::new(),

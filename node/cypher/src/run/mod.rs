@@ -12,6 +12,7 @@ mod cursor;
 mod evaluate;
 mod expand;
 mod group;
+mod hash_join;
 mod join;
 mod native;
 mod output;
@@ -28,7 +29,7 @@ use std::ops::Range;
 use std::sync::{Arc, Weak};
 use std::task::{self, Poll, Waker};
 
-use kotoba_graph::id::Slot;
+use kotoba_graph::id::{EntityId, Slot};
 use kotoba_graph::key::SlotRange;
 use kotoba_graph::limits::check_value;
 use kotoba_graph::read::{Answer, Read};
@@ -72,6 +73,8 @@ pub struct Environment {
     pub home: Slot,
     /// Whether all members answer [`Read::Count`].
     pub keeps_counts: bool,
+    /// Whether all members answer [`Read::ScanBack`].
+    pub scans_backward: bool,
     /// None where the client has not logged in.
     pub user: Option<User>,
 }
@@ -264,6 +267,19 @@ impl Row {
         row.0.extend_from_slice(&self.0);
         row.set(column, value);
         row
+    }
+
+    /// Returns the ids of the edges in these columns, each of which holds one edge or a list.
+    fn edges(&self, columns: &[Column]) -> impl Iterator<Item = EntityId> {
+        let values = columns.iter().flat_map(|column| self.get(*column).as_elements());
+        values.filter_map(|value| match value {
+            Datum::Edge(edge) => Some(edge.id),
+            _ => None,
+        })
+    }
+
+    fn has_edge(&self, columns: &[Column], id: EntityId) -> bool {
+        self.edges(columns).any(|own| own == id)
     }
 
     /// What an operator that holds it has to charge.

@@ -29,7 +29,7 @@ pub struct Pipeline<'a> {
     context: &'a Context,
     stages: Vec<Stage<'a>>,
     /// Until the first operator has taken it.
-    argument: Option<Row>,
+    argument: Option<Vec<Row>>,
     /// If this is set, the first operator takes its rows instead. The number is the identity of its operator.
     batcher: Option<(usize, Box<Batcher<'a>>)>,
 }
@@ -74,9 +74,16 @@ impl<'a> Pipeline<'a> {
         Pipeline {
             context,
             stages: operators.iter().map(stage).collect(),
-            argument: Some(argument),
+            argument: Some(vec![argument]),
             batcher: None,
         }
+    }
+
+    /// Opens operators that treat each row by itself for many rows.
+    pub fn over(context: &'a Context, operators: &'a [Operator], rows: Vec<Row>) -> Self {
+        let mut pipeline = Pipeline::new(context, operators, Row::default());
+        pipeline.argument = Some(rows);
+        pipeline
     }
 
     /// Opens the operators of a whole statement. Its first `IN TRANSACTIONS` feeds the operators after it.
@@ -100,7 +107,7 @@ impl<'a> Pipeline<'a> {
     /// Returns the next rows for the first operator.
     async fn input(&mut self) -> Result<Option<Vec<Row>>> {
         let Some((identity, batcher)) = &mut self.batcher else {
-            return Ok(self.argument.take().map(|row| vec![row]));
+            return Ok(self.argument.take());
         };
         let profile = self.context.profile.as_ref();
         let rows = attributed(profile, *identity, Box::pin(batcher.next()).as_mut()).await?;
@@ -172,7 +179,7 @@ impl<'a> State<'a> {
             Operator::Expand(source) => State::Expand(Expander::new(context, source)),
             Operator::Aggregate(grouping) => State::Aggregate(Groups::new(context, grouping, argument.clone())),
             Operator::Distinct(columns) => State::Distinct(columns, BTreeSet::new()),
-            Operator::Sort { keys, bounds } => State::Sort(Sorter::new(context, keys, bounds)),
+            Operator::Sort { keys, bounds, rank } => State::Sort(Sorter::new(context, keys, bounds, *rank)),
             Operator::Skip(count) => State::Skip(count, None),
             Operator::Limit(count) => State::Limit(count, None),
             Operator::Update { update, prefetch } => State::Update(update, prefetch, Vec::new()),
@@ -207,7 +214,14 @@ impl<'a> Stage<'a> {
             State::Project(values) => drop(join(rows.iter_mut().map(|row| project(context, values, row))).await?),
             State::Expand(expander) => return expander.take(rows),
             State::Aggregate(groups) => return groups.add(rows).await,
-            State::Sort(sorter) => return sorter.add(rows).await,
+            State::Sort(sorter) => {
+                self.has_ended = sorter.add(rows).await?;
+                rows = if self.has_ended {
+                    sorter.finish().await
+                } else {
+                    Vec::new()
+                };
+            }
             State::Distinct(columns, seen) => rows = distinct(context, columns, seen, &mut self.charge, rows).await?,
             State::Skip(count, left) => drop(rows.drain(..counted_off(context, count, left, rows.len()).await?)),
             // It has taken a batch even for a limit of 0, so all writes before it are done.

@@ -53,7 +53,10 @@ impl Profile {
     pub fn note_read(&self, read: &Read, schema: &Schema) {
         let (first, last) = match read {
             Read::ScanSlots(scan) | Read::Count(scan) => (scan.first, scan.last),
-            Read::Get { key } | Read::Scan { from: key, .. } | Read::Ends { of: key, .. } => {
+            Read::Get { key }
+            | Read::Scan { from: key, .. }
+            | Read::ScanBack { from: key, .. }
+            | Read::Ends { of: key, .. } => {
                 let slot = key::slot_of(key).unwrap_or(Slot::FIRST);
                 (slot, slot)
             }

@@ -61,7 +61,11 @@ fn follow<'a>(context: &'a Context, operators: &'a [Operator], mut rows: Vec<Row
 async fn expand(context: &Context, source: &Source, rows: Vec<Row>) -> Result<Vec<Row>> {
     match source {
         Source::Apply { branches, .. } if branches.len() == 1 => follow(context, &branches[0], rows).await,
-        Source::Unwind(..) | Source::Lookup(_) | Source::Seek { .. } | Source::Hop(Hop { length: None, .. }) => {
+        Source::Unwind(..)
+        | Source::Lookup(_)
+        | Source::SmallestLookup(_)
+        | Source::Seek { .. }
+        | Source::Hop(Hop { length: None, .. }) => {
             let mut expander = Expander::new(context, source);
             expander.take(rows)?;
             expander.give(context.batch_rows()).await

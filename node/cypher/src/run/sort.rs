@@ -10,7 +10,7 @@ use super::join::join;
 use crate::datum::Datum;
 use crate::error::Result;
 use crate::meter::Charge;
-use crate::plan::Expr;
+use crate::plan::{Column, Expr};
 
 /// Comparisons of a row, about.
 const UNITS_OF_A_ROW: usize = 4;
@@ -19,6 +19,9 @@ pub struct Sorter<'a> {
     context: &'a Context,
     keys: &'a [(Expr, bool)],
     bounds: &'a [Expr],
+    rank: Option<Column>,
+    /// The number of rows so far that had a rank, and the last rank.
+    ranked: (usize, i64),
     held: Vec<Keyed>,
     charge: Charge,
 }
@@ -39,17 +42,29 @@ impl Keyed {
 }
 
 impl<'a> Sorter<'a> {
-    pub fn new(context: &'a Context, keys: &'a [(Expr, bool)], bounds: &'a [Expr]) -> Self {
+    pub fn new(context: &'a Context, keys: &'a [(Expr, bool)], bounds: &'a [Expr], rank: Option<Column>) -> Self {
         Sorter {
             context,
             keys,
             bounds,
+            rank,
+            ranked: (0, 0),
             held: Vec::new(),
             charge: context.meter.open(),
         }
     }
 
-    pub async fn add(&mut self, rows: Vec<Row>) -> Result<()> {
+    /// Returns true if no later row can be among those that are used.
+    pub async fn add(&mut self, rows: Vec<Row>) -> Result<bool> {
+        // So many rows sort before all that are still to come.
+        let mut settled = 0;
+        for rank in rows.iter().filter_map(|row| row.get(self.rank?).as_integer()) {
+            let (count, last) = self.ranked;
+            if rank > last {
+                settled = count;
+            }
+            self.ranked = (count + 1, rank);
+        }
         let (context, keys) = (self.context, self.keys);
         let keyed = join(rows.into_iter().map(|row| keyed(context, keys, row))).await?;
         self.charge.add(bytes_of(&keyed))?;
@@ -62,7 +77,7 @@ impl<'a> Sorter<'a> {
             self.sort().await;
             self.charge.release(bytes_of(&self.held.split_off(used)));
         }
-        Ok(())
+        Ok(settled >= used.max(1))
     }
 
     pub async fn finish(&mut self) -> Vec<Row> {

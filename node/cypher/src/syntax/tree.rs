@@ -185,6 +185,9 @@ pub enum Assignment {
 pub struct Pattern {
     pub name: Option<Name>,
     pub shortest: Option<Shortest>,
+    pub selector: Option<Selector>,
+    /// The condition in `((a)-->(b) WHERE …)`.
+    pub filter: Option<Expr>,
     pub start: Element,
     /// Each edge with the node to its right.
     pub hops: Vec<(EdgePattern, Element)>,
@@ -194,6 +197,14 @@ pub struct Pattern {
 pub enum Shortest {
     One,
     All,
+}
+
+/// Keeps some shortest paths for each pair of end nodes. `ANY k` may return any paths, so it is `SHORTEST k` too.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct Selector {
+    pub count: usize,
+    /// The count is that of different lengths, and all paths of these lengths are kept.
+    pub of_groups: bool,
 }
 
 /// What stands in the brackets of a node or an edge.
@@ -211,6 +222,14 @@ pub struct EdgePattern {
     pub element: Element,
     pub direction: Direction,
     pub length: Option<Length>,
+    /// If this is set, the hop is a quantified path pattern. Its length counts repetitions, and its element is empty.
+    pub repeated: Option<Box<Pattern>>,
+}
+
+impl Pattern {
+    pub fn nodes(&self) -> impl Iterator<Item = &Element> {
+        std::iter::once(&self.start).chain(self.hops.iter().map(|(_, node)| node))
+    }
 }
 
 /// As seen from the node on the left.

@@ -39,10 +39,17 @@ fn random_statements_give_what_nested_loops_give() {
         }
         for _ in 0..STATEMENTS_OF_A_GRAPH {
             let (text, expected) = random_pair(&graph, &mut random);
-            let outcome;
-            (outcome, changes) = run(&mut memory, &text, changes);
-            assert_eq!(rows_text(&outcome), expected, "seed {seed}: {text}");
-            with_rows += usize::from(!outcome.rows.is_empty());
+            for disabled in ["all", ""] {
+                memory.rules = kotoba_cypher::Rules::without(disabled).unwrap();
+                let outcome;
+                (outcome, changes) = run(&mut memory, &text, changes);
+                assert_eq!(
+                    rows_text(&outcome),
+                    expected,
+                    "seed {seed}, without {disabled:?}: {text}"
+                );
+            }
+            with_rows += usize::from(!expected.is_empty());
         }
     }
     assert!(with_rows > 8_000, "{with_rows}");

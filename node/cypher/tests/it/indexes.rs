@@ -64,9 +64,19 @@ fn search(random: &mut StdRng) -> String {
     };
     let tests = [test("x"), test("y"), test("x")];
     let pattern = ["(e:A)", "()-[e:T]->()", "()-[e:T]-()"].choose(random).unwrap();
+    let order = [
+        "e.i",
+        "e.i",
+        "e.x, e.i LIMIT 3",
+        "e.x DESC, e.i SKIP 1 LIMIT 2",
+        "e.y DESC, e.i LIMIT 1",
+    ]
+    .choose(random)
+    .unwrap();
+    let operator = [" AND ", " AND ", " OR "].choose(random).unwrap();
     format!(
-        "MATCH {pattern} WHERE {} RETURN e.i ORDER BY e.i",
-        tests[..random.random_range(1..=3)].join(" AND ")
+        "MATCH {pattern} WHERE {} RETURN e.i ORDER BY {order}",
+        tests[..random.random_range(1..=3)].join(operator)
     )
 }
 
@@ -77,6 +87,7 @@ fn values_of_every_type_are_found_with_an_index_as_without() {
         let mut random = StdRng::seed_from_u64(seed);
         let mut both = [(); 2].map(|()| (Memory::default(), Changes::default()));
         (both[1].0.page, both[1].0.slots) = (*[2, usize::MAX].choose(&mut random).unwrap(), 4);
+        both[1].0.scans_backward = seed % 5 > 0;
         for number in 0..60 {
             if number == 10 {
                 for place in [

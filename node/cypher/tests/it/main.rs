@@ -11,4 +11,5 @@ mod limits;
 mod memory;
 mod naive;
 mod paging;
+mod plans;
 mod tck;

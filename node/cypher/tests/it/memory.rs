@@ -4,8 +4,8 @@ use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use kotoba_cypher::{
-    BatchOutcome, Cell, Changes, Counters, Description, Environment, Error, Plan, Procedures, Run, SchemaCommand, Step,
-    compile_for,
+    BatchOutcome, Cell, Changes, Counters, Description, Environment, Error, MAX_PLAN_BYTES, Plan, Planning, Procedures,
+    Rules, Run, SchemaCommand, Step, compile_for,
 };
 use kotoba_graph::count::Counts;
 use kotoba_graph::id::Slot;
@@ -31,6 +31,8 @@ pub struct Memory {
     /// New nodes of each transaction go to the next of so many slots.
     pub slots: u16,
     pub keeps_counts: bool,
+    pub scans_backward: bool,
+    pub rules: Rules,
     transactions: u16,
     next_sequence: u64,
 }
@@ -59,6 +61,8 @@ impl Default for Memory {
             max_pauses: usize::MAX,
             slots: 1,
             keeps_counts: true,
+            scans_backward: true,
+            rules: Rules::default(),
             transactions: 0,
             next_sequence: 1,
         }
@@ -82,7 +86,16 @@ impl Memory {
             .keys()
             .filter(|key| matches!(Key::decode(key), Ok(Key::Label { .. })));
         let labels = Vec::from_iter(labels.map(|key| (key.clone().into(), Vec::new().into())));
-        compile_for(text, &self.procedures, &self.schema, &Counts::of_keys(&labels).unwrap())
+        compile_for(
+            text,
+            &self.procedures,
+            Planning {
+                schema: &self.schema,
+                labels: &Counts::of_keys(&labels).unwrap(),
+                rules: self.rules,
+                max_bytes: MAX_PLAN_BYTES,
+            },
+        )
     }
 
     /// An index is online at once.
@@ -129,6 +142,7 @@ impl Memory {
             pool: None,
             home: Slot::new(self.transactions).unwrap(),
             keeps_counts: self.keeps_counts,
+            scans_backward: self.scans_backward,
             user: None,
         };
         let mut outcome = Outcome {
@@ -228,6 +242,23 @@ impl Memory {
                 return Answer::Pairs {
                     more: Vec::from_iter(rest.map(|(last, _)| Read::Count(scan.continued_after(last).unwrap()))),
                     pairs: Counts::of_keys(&keys).unwrap().into_answer(),
+                };
+            }
+            Read::ScanBack { from, to, limit } => {
+                let mut range = self.pairs.range(from.clone()..to.clone()).rev();
+                let last = range.by_ref().take(self.page.min(*limit));
+                let mut pairs: Vec<Pair> = last
+                    .map(|(key, value)| (key.clone().into(), value.clone().into()))
+                    .collect();
+                pairs.reverse();
+                let rest = range.next().map(|_| Read::ScanBack {
+                    from: from.clone(),
+                    to: pairs[0].0.to_vec(),
+                    limit: *limit,
+                });
+                return Answer::Pairs {
+                    pairs,
+                    more: Vec::from_iter(rest),
                 };
             }
             Read::Ends { .. } => panic!("no statement asks for ends"),

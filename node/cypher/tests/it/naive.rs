@@ -33,6 +33,8 @@ struct Hop {
     directions: (bool, bool),
     edge_type: Option<&'static str>,
     length: Option<(usize, usize)>,
+    /// Whether its length is written as a quantified path pattern.
+    is_quantified: bool,
     to: Node,
 }
 
@@ -43,12 +45,18 @@ enum Filter {
     /// The position is within these, as an index can find it.
     Between(&'static str, usize, usize),
     Exists(bool, Pattern),
+    Equal(&'static str, &'static str),
+    Either(&'static str, usize, usize),
+    /// The pattern has more than one match.
+    Several(Pattern),
 }
 
 struct Match {
     is_optional: bool,
     patterns: Vec<Pattern>,
     filter: Option<Filter>,
+    /// The filter stands in a WITH after the MATCH.
+    filters_later: bool,
 }
 
 /// None is null.
@@ -61,7 +69,7 @@ impl Graph {
         let label = self.labels[position]?;
         let mut row = row.clone();
         let fits = *row.entry(node.variable).or_insert(Some(position)) == Some(position);
-        (fits && node.label.is_none_or(|wanted| wanted == label)).then(|| (row, used.clone()))
+        (fits && node.label.is_none_or(|wanted| wanted.contains(label))).then(|| (row, used.clone()))
     }
 
     fn walk(&self, hop: &Hop, from: usize, length: usize, partial: &Partial, found: &mut Vec<Partial>) {
@@ -111,6 +119,11 @@ impl Graph {
             Some(Filter::Between(variable, min, max)) => {
                 row[variable].is_some_and(|position| (*min..=*max).contains(&position))
             }
+            Some(Filter::Equal(one, other)) => row[one].is_some() && row[one] == row[other],
+            Some(Filter::Either(variable, one, max)) => {
+                row[variable].is_some_and(|position| position == *one || position < *max)
+            }
+            Some(Filter::Several(pattern)) => self.matches(std::slice::from_ref(pattern), row).len() > 1,
             Some(Filter::Exists(wanted, pattern)) => {
                 self.matches(std::slice::from_ref(pattern), row).is_empty() != *wanted
             }
@@ -168,7 +181,20 @@ impl Node {
     fn random(random: &mut StdRng) -> Self {
         Node {
             variable: VARIABLES.choose(random).unwrap(),
-            label: *[None, None, None, Some("A"), Some("B")].choose(random).unwrap(),
+            label: *[
+                None,
+                None,
+                None,
+                None,
+                None,
+                Some("A"),
+                Some("A"),
+                Some("B"),
+                Some("B"),
+                Some("A|B"),
+            ]
+            .choose(random)
+            .unwrap(),
         }
     }
 
@@ -186,9 +212,10 @@ impl Pattern {
         let hop = |random: &mut StdRng| Hop {
             directions: *[(true, false), (false, true), (true, true)].choose(random).unwrap(),
             edge_type: *[None, Some("T"), Some("U")].choose(random).unwrap(),
-            length: *[None, None, None, Some((0, 1)), Some((1, 2)), Some((2, 3))]
+            length: *[None, None, None, Some((0, 1)), Some((1, 2)), Some((1, 3)), Some((2, 3))]
                 .choose(random)
                 .unwrap(),
+            is_quantified: random.random_bool(0.3),
             to: Node::random(random),
         };
         Pattern(
@@ -212,6 +239,12 @@ impl Pattern {
                 if hop.directions.0 { "" } else { "<" },
                 if hop.directions.1 { "" } else { ">" },
             );
+            if let Some((min, max)) = hop.length.filter(|_| hop.is_quantified) {
+                return format!(
+                    "{text}((){left}-[{edge_type}]-{right}()){{{min},{max}}}{}",
+                    hop.to.text()
+                );
+            }
             format!("{text}{left}-[{edge_type}{length}]-{right}{}", hop.to.text())
         })
     }
@@ -222,7 +255,17 @@ impl Match {
     fn random(random: &mut StdRng, known: &mut Vec<&'static str>) -> Self {
         let patterns = Vec::from_iter((0..*[1, 1, 2].choose(random).unwrap()).map(|_| Pattern::random(random)));
         known.extend(patterns.iter().flat_map(Pattern::variables));
-        let filter = match random.random_range(0..7) {
+        let filter = match random.random_range(0..11) {
+            4 => Some(Filter::Equal(
+                known.choose(random).unwrap(),
+                known.choose(random).unwrap(),
+            )),
+            5 => Some(Filter::Either(
+                known.choose(random).unwrap(),
+                random.random_range(0..4),
+                random.random_range(0..3),
+            )),
+            6 => Some(Filter::Several(Pattern::random(random))),
             0 => Some(Filter::Less(
                 known.choose(random).unwrap(),
                 known.choose(random).unwrap(),
@@ -238,8 +281,10 @@ impl Match {
             }
             _ => None,
         };
+        let is_optional = random.random_bool(0.3);
         Match {
-            is_optional: random.random_bool(0.3),
+            is_optional,
+            filters_later: !is_optional && random.random(),
             patterns,
             filter,
         }
@@ -248,6 +293,9 @@ impl Match {
     fn text(&self) -> String {
         let filter = match &self.filter {
             None => String::new(),
+            Some(Filter::Equal(one, other)) => format!("WHERE {one}.i = {other}.i"),
+            Some(Filter::Either(variable, one, max)) => format!("WHERE {variable}.i = {one} OR {variable}.i < {max}"),
+            Some(Filter::Several(pattern)) => format!("WHERE COUNT {{ {} }} > 1", pattern.text()),
             Some(Filter::Less(one, other)) => format!("WHERE {one}.i < {other}.i"),
             Some(Filter::Between(variable, min, max)) => match max - min {
                 0 => format!("WHERE {variable}.i = {min}"),
@@ -261,8 +309,9 @@ impl Match {
             ),
         };
         let patterns = Vec::from_iter(self.patterns.iter().map(Pattern::text)).join(", ");
+        let with = if self.filters_later { "WITH *" } else { "" };
         format!(
-            "{}MATCH {patterns} {filter} ",
+            "{}MATCH {patterns} {with} {filter} ",
             if self.is_optional { "OPTIONAL " } else { "" }
         )
     }
@@ -283,6 +332,11 @@ pub fn random_pair(graph: &Graph, random: &mut StdRng) -> (String, String) {
             .entry([x, y].map(|name| row[name].unwrap_or(usize::MAX)))
             .or_default() += 1
     });
+    let is_distinct = random.random_bool(0.3);
+    if is_distinct {
+        groups.values_mut().for_each(|count| *count = 1);
+    }
+    let count = if is_distinct { "max(1)" } else { "count(*)" };
     let shown = |value: usize| {
         if value == usize::MAX {
             "null".to_owned()
@@ -294,7 +348,7 @@ pub fn random_pair(graph: &Graph, random: &mut StdRng) -> (String, String) {
         .iter()
         .map(|([x, y], count)| format!("{}, {}, {count}", shown(*x), shown(*y)));
     (
-        format!("{text}RETURN {x}.i AS x, {y}.i AS y, count(*) ORDER BY x, y"),
+        format!("{text}RETURN {x}.i AS x, {y}.i AS y, {count} ORDER BY x, y"),
         Vec::from_iter(expected).join("; "),
     )
 }

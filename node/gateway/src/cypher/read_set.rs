@@ -42,6 +42,10 @@ impl ReadSet {
             Read::Scan { from, to, .. } => self.add_page(from, to, more),
             Read::Ends { of, .. } => self.add_page(of.clone(), key::end_of(&of), more),
             Read::ScanSlots(scan) => self.add_slots(scan, more),
+            Read::ScanBack { from, to, .. } => match more {
+                [Read::ScanBack { to: start, .. }] => self.add_page(start.clone(), to, &[]),
+                _ => self.add_page(from, to, &[]),
+            },
             // The statement names the keys that matter through `add_counted`.
             Read::Count(_) => self.key_count += Counts::of_answer(pairs).map_or(0, |counts| counts.total() as usize),
         }
@@ -65,7 +69,7 @@ impl ReadSet {
     fn add_slots(&mut self, scan: SlotScan, more: &[Read]) {
         let unread = more.iter().filter_map(|read| match read {
             Read::ScanSlots(rest) => Some(bounds_of(rest)),
-            Read::Get { .. } | Read::Scan { .. } | Read::Ends { .. } | Read::Count(_) => None,
+            Read::Get { .. } | Read::Scan { .. } | Read::Ends { .. } | Read::ScanBack { .. } | Read::Count(_) => None,
         });
         let (unread, asked) = (RangeSet::from_iter(unread), bounds_of(&scan));
         self.scans.entry(scan.range).or_default().extend(unread.gaps(&asked));

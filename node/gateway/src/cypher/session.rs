@@ -188,7 +188,8 @@ impl Session {
                 is_read_only,
                 ..options
             };
-            self.attempt = Some(self.open(self.options, rights.as_ref()));
+            let attempt = self.open(self.options, rights.as_ref());
+            self.attempt = Some(if plan.has_batches { attempt } else { attempt.first() });
         }
         if self.results.len() == MAX_OPEN_RESULTS {
             return Err(invalid(&format!(

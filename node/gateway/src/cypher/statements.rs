@@ -3,7 +3,7 @@
 use std::collections::HashMap;
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 
-use kotoba_cypher::{Error, ErrorKind, MAX_PLAN_BYTES, Plan, Procedures, compile_within};
+use kotoba_cypher::{Error, ErrorKind, MAX_PLAN_BYTES, Plan, Planning, Procedures, compile_for};
 use kotoba_graph::count::Counts;
 use kotoba_state::meta::LEVEL_OF_INDEXES;
 
@@ -86,8 +86,20 @@ impl Gateway {
             return Ok((plan, None));
         }
         let (schema_version, shared_text) = (schema.version, Arc::<str>::from(text));
-        let compile =
-            move |max_bytes| compile_within(&shared_text, &procedures, &schema, &labels, max_bytes).map(Arc::new);
+        let rules = self.query_limits.rules;
+        let compile = move |max_bytes| {
+            compile_for(
+                &shared_text,
+                &procedures,
+                Planning {
+                    schema: &schema,
+                    labels: &labels,
+                    rules,
+                    max_bytes,
+                },
+            )
+            .map(Arc::new)
+        };
         let is_too_large = |error: &Error| error.code() == ErrorKind::Memory.code();
         let mut bytes = (text.len() * BYTES_PER_BYTE).min(MAX_COMPILE_BYTES);
         if text.len() <= SHORT_TEXT_BYTES {

@@ -76,6 +76,12 @@ pub fn without_entity(entry: &[u8]) -> &[u8] {
     &entry[..entry.len().saturating_sub(ID_BYTES)]
 }
 
+/// Returns the beginning of an entry that sorts as its values do. It ends before the hash of any truncated value.
+pub fn ordered_part(entry: &[u8]) -> &[u8] {
+    let values = without_entity(entry);
+    &values[..values.len().min(VALUE_BYTES)]
+}
+
 /// An entry as a [`SlotRange`] has it.
 pub fn without_slot(entry: &[u8]) -> &[u8] {
     entry.get(2..).unwrap_or_default()

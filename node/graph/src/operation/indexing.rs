@@ -28,6 +28,8 @@ pub struct Indexing {
     claims: Vec<(u32, Entry)>,
     /// The keys of claims that the transaction has checked already.
     free: BTreeSet<Vec<u8>>,
+    /// Whether rivals are read.
+    reads_rivals: bool,
     stored_rival: Option<Vec<u8>>,
     waiting: VecDeque<(Wanted, Read)>,
     asked: Vec<(Wanted, Read)>,
@@ -57,6 +59,7 @@ impl Indexing {
             has_entries: false,
             claims: Vec::new(),
             free: BTreeSet::new(),
+            reads_rivals: true,
             stored_rival: None,
             asked: Vec::new(),
         }
@@ -65,6 +68,15 @@ impl Indexing {
     /// Names entries whose rivals the transaction has read without finding any. They are not read again.
     pub fn with_free_claims(self, free: BTreeSet<Vec<u8>>) -> Self {
         Indexing { free, ..self }
+    }
+
+    /// Reads no rivals. The commit must then require that no key begins with one of the [claimed values](Self::claimed_values).
+    pub fn leave_claims_to_commit(&mut self) {
+        self.reads_rivals = false;
+    }
+
+    pub fn claimed_values(&self) -> impl Iterator<Item = &[u8]> {
+        self.claims.iter().map(|(_, entry)| without_entity(&entry.key))
     }
 
     /// After a violation, the key of the stored entry that holds the claimed value, if a stored entry was the cause.
@@ -129,7 +141,7 @@ impl Indexing {
             if let Some(rival) = claimed.insert(without_entity(&entry.key), &entry.key) {
                 return Err(self.taken(position, rival));
             }
-            if !self.free.contains(&entry.key) {
+            if self.reads_rivals && !self.free.contains(&entry.key) {
                 self.waiting.push_back((Wanted::Rivals(position), entry.rivals()));
             }
         }

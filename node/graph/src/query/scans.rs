@@ -72,7 +72,7 @@ pub fn ask_ends(
 /// A scan without its values.
 pub fn keys_only(read: Read) -> Read {
     match read {
-        Read::Get { .. } | Read::Ends { .. } | Read::Count(_) => read,
+        Read::Get { .. } | Read::Ends { .. } | Read::Count(_) | Read::ScanBack { .. } => read,
         Read::Scan { from, to, limit, .. } => Read::Scan {
             from,
             to,
@@ -90,7 +90,7 @@ pub fn keys_only(read: Read) -> Read {
 pub fn first_key(read: &Read) -> Vec<u8> {
     match read {
         Read::Get { key } => key.clone(),
-        Read::Scan { from, .. } | Read::Ends { of: from, .. } => from.clone(),
+        Read::ScanBack { from, .. } | Read::Scan { from, .. } | Read::Ends { of: from, .. } => from.clone(),
         Read::ScanSlots(scan) | Read::Count(scan) => match &scan.after {
             Some(after) => key::successor(after),
             None => scan.range.in_slot(scan.first).0,
@@ -103,7 +103,9 @@ pub fn covers(read: &Read, place: &[u8]) -> bool {
     match read {
         Read::Get { key } => key == place,
         Read::Ends { of, .. } => place.starts_with(of),
-        Read::Scan { from, to, .. } => from.as_slice() <= place && place < to.as_slice(),
+        Read::ScanBack { from, to, .. } | Read::Scan { from, to, .. } => {
+            from.as_slice() <= place && place < to.as_slice()
+        }
         Read::ScanSlots(scan) | Read::Count(scan) => key::slot_of(place).is_ok_and(|slot| {
             let (from, to) = scan.range.in_slot(slot);
             (scan.first..=scan.last).contains(&slot) && from.as_slice() <= place && place < to.as_slice()
@@ -117,7 +119,7 @@ pub fn rest_of(read: Read, place: &[u8]) -> Result<Option<Read>, CursorError> {
         return Ok(Some(read));
     }
     Ok(match read.for_others() {
-        Read::Get { .. } | Read::Ends { .. } | Read::Count(_) => None,
+        Read::Get { .. } | Read::Ends { .. } | Read::Count(_) | Read::ScanBack { .. } => None,
         Read::Scan {
             to, limit, keys_only, ..
         } => {

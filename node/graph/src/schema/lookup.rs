@@ -38,7 +38,8 @@ pub struct Lookup {
     /// They do not overlap. Each with the one slot that it lies in, where that is known.
     pub ranges: Vec<(SlotRange, Option<Slot>)>,
     pub marker: Vec<u8>,
-    is_hashed: bool,
+    /// The entries are spread over all slots.
+    pub is_hashed: bool,
 }
 
 impl Shape {
@@ -54,9 +55,9 @@ impl Shape {
     }
 }
 
-impl Schema {
+impl Rule {
     /// An entity without one of an index's properties has no entry, so there has to be a filter on each.
-    pub fn choose(&self, of_edges: bool, label: &str, filters: &[(&str, Shape)]) -> Option<Choice> {
+    pub fn choice(&self, filters: &[(&str, Shape)]) -> Option<Choice> {
         let shape = |name: &String| {
             filters
                 .iter()
@@ -64,31 +65,42 @@ impl Schema {
                 .map(|(_, shape)| *shape)
                 .max()
         };
-        let choice = |rule: &Rule| {
-            let shapes = rule
-                .definition
-                .properties
+        let shapes = self
+            .definition
+            .properties
+            .iter()
+            .map(shape)
+            .collect::<Option<Vec<_>>>()?;
+        let equal = shapes.iter().take_while(|shape| **shape == Shape::Equal).count();
+        Some(Choice {
+            is_unique: self.definition.kind.is_unique() && equal == shapes.len(),
+            equal,
+            has_range: shapes.get(equal) == Some(&Shape::Range),
+            rule: self.id,
+        })
+    }
+}
+
+impl Schema {
+    pub fn lookup(&self, of_edges: bool, label: &str, filters: &[Filter]) -> Option<Lookup> {
+        let shapes = Vec::from_iter(
+            filters
                 .iter()
-                .map(shape)
-                .collect::<Option<Vec<_>>>()?;
-            let equal = shapes.iter().take_while(|shape| **shape == Shape::Equal).count();
-            Some(Choice {
-                is_unique: rule.definition.kind.is_unique() && equal == shapes.len(),
-                equal,
-                has_range: shapes.get(equal) == Some(&Shape::Range),
-                rule: rule.id,
-            })
-        };
+                .filter_map(|filter| Some((filter.key.as_str(), Shape::of(&filter.test)?))),
+        );
         let fits =
             |rule: &&Rule| rule.is_searched() && rule.definition.of_edges == of_edges && rule.definition.label == label;
-        self.rules.iter().filter(fits).filter_map(choice).max()
+        let best = self
+            .rules
+            .iter()
+            .filter(fits)
+            .filter_map(|rule| rule.choice(&shapes))
+            .max()?;
+        Some(self.lookup_in(self.rule(best.rule)?, filters))
     }
 
-    pub fn lookup(&self, of_edges: bool, label: &str, filters: &[Filter]) -> Option<Lookup> {
-        let shapes = filters
-            .iter()
-            .filter_map(|filter| Some((filter.key.as_str(), Shape::of(&filter.test)?)));
-        let rule = self.rule(self.choose(of_edges, label, &Vec::from_iter(shapes))?.rule)?;
+    /// The filters must imply that every property of the index exists.
+    pub fn lookup_in(&self, rule: &Rule, filters: &[Filter]) -> Lookup {
         let tests = |name: &String| {
             Vec::from_iter(
                 filters
@@ -120,11 +132,11 @@ impl Schema {
         let ranges = Vec::from_iter(prefixes.iter().filter_map(range));
         // In a partition that is asked anyway.
         let slot = self.first_slot(ranges.first().and_then(|(_, slot)| *slot).unwrap_or(Slot::FIRST));
-        Some(Lookup {
+        Lookup {
             ranges,
             marker: marker(slot, rule.id),
             is_hashed,
-        })
+        }
     }
 }
 

@@ -384,6 +384,23 @@ impl Read for Layers {
         (!changed).then_some(kept)
     }
 
+    /// No layer has more than `count` keys from there on.
+    fn start_of_last(&self, from: &[u8], to: &[u8], count: usize) -> Result<Option<Bytes>, StoreError> {
+        if from >= to {
+            return Ok(None);
+        }
+        let skipped = count.saturating_sub(1);
+        let in_file = guarded(|| {
+            let found = self.base.keys.range(from..to)?.nth_back(skipped).transpose()?;
+            Ok(found.map(|(key, _)| Bytes::copy_from_slice(key.value())))
+        })?;
+        Ok(self
+            .memtables()
+            .filter_map(|table| table.nth_key_back(from, to, skipped))
+            .chain(in_file)
+            .max())
+    }
+
     fn extract(&self, prefix: &[u8]) -> Option<Extract> {
         self.adjacency.get(prefix, self.step)
     }

@@ -74,7 +74,10 @@ impl Keyspaces {
     }
 
     /// In key order. The range must not be reversed.
-    fn range<'a>(&'a self, bounds: (Bound<&'a [u8]>, Bound<&'a [u8]>)) -> impl Iterator<Item = (&'a Key, &'a Changes)> {
+    fn range<'a>(
+        &'a self,
+        bounds: (Bound<&'a [u8]>, Bound<&'a [u8]>),
+    ) -> impl DoubleEndedIterator<Item = (&'a Key, &'a Changes)> {
         let first = |bound: &Bound<&[u8]>| match bound {
             Bound::Included(key) | Bound::Excluded(key) => Some(key.first().copied()),
             Bound::Unbounded => None,
@@ -241,6 +244,16 @@ impl Memtable {
     pub fn touches(&self, from: &[u8], to: &[u8]) -> bool {
         let bounds = (Bound::Included(from), Bound::Excluded(to));
         read(&self.table).spaces.range(bounds).next().is_some()
+    }
+
+    /// Counts the keys of all steps. The range must not be reversed.
+    pub fn nth_key_back(&self, from: &[u8], to: &[u8], skipped: usize) -> Option<Bytes> {
+        let bounds = (Bound::Included(from), Bound::Excluded(to));
+        read(&self.table)
+            .spaces
+            .range(bounds)
+            .nth_back(skipped)
+            .map(|(key, _)| Bytes::copy_from_slice(key))
     }
 
     /// What became of a key by a step; none where nothing here changed it.

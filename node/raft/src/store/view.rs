@@ -66,6 +66,10 @@ impl Read for StateView {
         self.layers.keep_extract(prefix, extract);
     }
 
+    fn start_of_last(&self, from: &[u8], to: &[u8], count: usize) -> Result<Option<Bytes>, StoreError> {
+        self.layers.start_of_last(from, to, count)
+    }
+
     fn is_empty(&self, from: &[u8], to: &[u8]) -> Result<bool, StoreError> {
         self.layers.is_empty(from, to)
     }

@@ -96,6 +96,8 @@ impl Op {
 pub enum ConditionKind {
     Exists,
     Absent,
+    /// No key begins with the condition's key. This claims a unique value, and needs format level 2.
+    Vacant,
 }
 
 /// Something that must be true of a key where a transaction commits.
@@ -107,6 +109,23 @@ pub struct Condition {
     /// Set only if every transaction that can make it false reads, on this same partition, a range in which this
     /// transaction leaves an intent; it then needs no refresh at the commit timestamp.
     pub guarded: bool,
+}
+
+impl Condition {
+    /// Returns the keys on which the condition depends.
+    pub fn span(&self) -> Span {
+        match self.kind {
+            ConditionKind::Exists | ConditionKind::Absent => Span::Key(self.key.clone()),
+            ConditionKind::Vacant => {
+                let last = self.key.iter().rposition(|byte| *byte < u8::MAX);
+                let to = last.map(|last| [&self.key[..last], &[self.key[last] + 1]].concat());
+                Span::Range {
+                    from: self.key.clone(),
+                    to: to.unwrap_or_default(),
+                }
+            }
+        }
+    }
 }
 
 /// Puts intents on a partition that is not the primary, after checking everything; all or nothing.

@@ -2,6 +2,7 @@
 //!
 //! Each was removed once, and the model found the anomaly; none is an optimisation.
 
+use std::borrow::Cow;
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
@@ -10,7 +11,8 @@ use super::command::{Condition, ConditionKind, Key, Op, Refusal, TxnHead, TxnId}
 use super::floors::version_floor;
 use super::intents::{self, Intent};
 use super::keys;
-use super::merged::Versions;
+use super::merged::{Merged, Versions};
+use super::scan::ScanLimits;
 use super::span::Span;
 use super::versions::{Stored, Version, newest, newest_uncached, version_at};
 use crate::ids::Timestamp;
@@ -88,7 +90,7 @@ pub(super) fn check(store: &dyn Read, wanted: &Wanted) -> Result<Result<Before, 
         }
     }
     let written: Vec<&Key> = wanted.writes.keys().collect();
-    for condition in wanted.conditions {
+    for condition in on_single_keys(store, wanted.conditions)?.iter() {
         let (newest, foreign) = match written.binary_search(&&condition.key) {
             // Had another transaction an intent there, it would have been refused by now.
             Ok(place) => (before[place].as_ref().map(Newest::of_version), None),
@@ -99,6 +101,35 @@ pub(super) fn check(store: &dyn Read, wanted: &Wanted) -> Result<Result<Before, 
         }
     }
     Ok(Ok(before))
+}
+
+/// Replaces each claim by the conditions that every key in its range with a version or an intent is absent.
+pub(super) fn on_single_keys<'a>(
+    store: &dyn Read,
+    conditions: &'a [Condition],
+) -> Result<Vec<Cow<'a, Condition>>, StoreError> {
+    let mut single = Vec::with_capacity(conditions.len());
+    for condition in conditions {
+        if condition.kind != ConditionKind::Vacant {
+            single.push(Cow::Borrowed(condition));
+            continue;
+        }
+        for (from, to) in condition.span().ranges() {
+            let limits = ScanLimits {
+                pairs: usize::MAX,
+                bytes: usize::MAX,
+            };
+            let mut keys = Merged::open(store, &from, &to, Timestamp(u64::MAX), limits)?;
+            while let Some((key, _)) = keys.next()? {
+                single.push(Cow::Owned(Condition {
+                    key,
+                    kind: ConditionKind::Absent,
+                    guarded: false,
+                }));
+            }
+        }
+    }
+    Ok(single)
 }
 
 /// (a) and (c); what the key holds now.
@@ -224,7 +255,7 @@ pub(super) fn failed(condition: &Condition) -> Refusal {
 pub(super) fn holds(kind: ConditionKind, exists: bool) -> bool {
     match kind {
         ConditionKind::Exists => exists,
-        ConditionKind::Absent => !exists,
+        ConditionKind::Absent | ConditionKind::Vacant => !exists,
     }
 }
 
@@ -232,7 +263,7 @@ pub(super) fn holds(kind: ConditionKind, exists: bool) -> bool {
 pub(super) fn could_falsify(kind: ConditionKind, op: &Op) -> bool {
     match kind {
         ConditionKind::Exists => *op == Op::Delete,
-        ConditionKind::Absent => *op != Op::Delete,
+        ConditionKind::Absent | ConditionKind::Vacant => *op != Op::Delete,
     }
 }
 

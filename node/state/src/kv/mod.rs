@@ -48,7 +48,7 @@ pub use one_phase::would_commit;
 pub use read::{Known, ReadAt, Settled, read_at};
 pub use records::{Unfinished, unfinished};
 pub use refresh::{RefreshOutcome, foreign_intents, refresh};
-pub use scan::{ScanLimits, ScanPage, scan_at};
+pub use scan::{ScanLimits, ScanPage, scan_at, start_of_last};
 pub use span::{ReadSet, SLOT_BYTES, Span, slot_key, slot_of};
 
 #[cfg(test)]

@@ -3,7 +3,7 @@
 use std::collections::BTreeSet;
 
 use super::command::{Condition, Key, Refusal, TxnHead, TxnId};
-use super::conflict::{could_falsify, failed, holds_at, version_between};
+use super::conflict::{could_falsify, failed, holds_at, on_single_keys, version_between};
 use super::floors::version_floor;
 use super::intents::{self, MetIntent};
 use super::keys;
@@ -46,7 +46,7 @@ pub fn refresh(
         return Ok(RefreshOutcome::Refused(Refusal::ReadConflict { key }));
     }
     let mut blocked = foreign_intents(view, head.txn, reads)?;
-    for condition in conditions {
+    for condition in &on_single_keys(view, conditions)? {
         let holds = holds_at(view, condition, commit_ts)?;
         match intents::foreign(view, &condition.key, head.txn)? {
             Some(intent) if !holds || could_falsify(condition.kind, &intent.op) => {

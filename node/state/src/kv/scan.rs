@@ -91,6 +91,15 @@ pub fn scan_at(
     Ok(page)
 }
 
+/// Returns a key of a range from which about `count` versions remain.
+pub fn start_of_last(view: &dyn Read, from: &[u8], to: &[u8], count: usize) -> Result<Key, StoreError> {
+    let (first, end) = keys::versions_in(from, to);
+    match view.start_of_last(&first, &end, count)? {
+        Some(place) => Ok(keys::parse_version(&place)?.0),
+        None => Ok(from.to_vec()),
+    }
+}
+
 /// The page, where it is in memory as one piece and has no intents.
 fn kept_page(
     view: &dyn Read,

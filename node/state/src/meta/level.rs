@@ -24,6 +24,9 @@ pub const LEVEL_OF_CHECKED_CURSORS: u32 = 1;
 pub const LEVEL_OF_ADDRESSES: u32 = 2;
 pub const LEVEL_OF_SCALING: u32 = 2;
 pub const LEVEL_OF_LOCKS: u32 = 2;
+pub const LEVEL_OF_LOCAL_READS: u32 = 2;
+pub const LEVEL_OF_BACKWARD_SCANS: u32 = 2;
+pub const LEVEL_OF_CLAIMS: u32 = 2;
 pub const LEVEL_OF_LARGE_TRANSACTIONS: u32 = 2;
 pub const LEVEL_OF_IMPORTED_USERS: u32 = 2;
 

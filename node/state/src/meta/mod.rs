@@ -37,8 +37,9 @@ pub use command::{Answer, Command, ElectedLeader, FirstMember, FormatError, Plan
 pub use diverged::{Diverged, Evidence};
 pub use holds::Hold;
 pub use level::{
-    LEVEL, LEVEL_OF_ACCESS, LEVEL_OF_ADDRESSES, LEVEL_OF_BACKUPS, LEVEL_OF_CHECKED_CURSORS, LEVEL_OF_IMPORTED_USERS,
-    LEVEL_OF_INDEXES, LEVEL_OF_LARGE_TRANSACTIONS, LEVEL_OF_LOCKS, LEVEL_OF_SCALING, StoredSchema,
+    LEVEL, LEVEL_OF_ACCESS, LEVEL_OF_ADDRESSES, LEVEL_OF_BACKUPS, LEVEL_OF_BACKWARD_SCANS, LEVEL_OF_CHECKED_CURSORS,
+    LEVEL_OF_CLAIMS, LEVEL_OF_IMPORTED_USERS, LEVEL_OF_INDEXES, LEVEL_OF_LARGE_TRANSACTIONS, LEVEL_OF_LOCAL_READS,
+    LEVEL_OF_LOCKS, LEVEL_OF_SCALING, StoredSchema,
 };
 pub use plan::{PlacementInput, PlanKind, WantedPlacement};
 pub use restore::{Restore, RestorePhase, RestoredBackup};

@@ -203,7 +203,12 @@ impl WriteSet {
         if self.bytes > 0 && bytes > MAX_SHARED_BYTES {
             return false;
         }
-        let written = self.hash(writes.writes.keys());
+        // A claim counts as a write of its value, so two claims of one value never share a commit.
+        let claims = writes
+            .conditions
+            .iter()
+            .filter(|condition| condition.kind == ConditionKind::Vacant);
+        let written = self.hash(writes.writes.keys().chain(claims.map(|claim| &claim.key)));
         let required = self.hash(writes.conditions.iter().map(|condition| &condition.key));
         if !self.is_disjoint_from(&written, &required) {
             return false;

@@ -24,17 +24,17 @@ use crate::participant::{KEYS_OF_A_RANGE, SMALL_KEYS, keys_of};
 use crate::view::{Freshness, ReplicaView};
 
 /// How long leaders are read where the replica here was behind: it learns what is committed with the next entry or heartbeat.
-const COOLDOWN: Duration = Duration::from_millis(100);
+pub(super) const COOLDOWN: Duration = Duration::from_millis(100);
 /// Longer than a step takes whose pages are in memory.
-const SLOW: Duration = Duration::from_millis(2);
+pub(super) const SLOW: Duration = Duration::from_millis(2);
 /// What one step gives in place, about; the rest is asked for.
 const STEP_BYTES: usize = 1 << 20;
 /// After how long a view is opened anew: it keeps memory and pages of the file from being used again.
-const HELD_FOR: Duration = Duration::from_secs(1);
+pub(super) const HELD_FOR: Duration = Duration::from_secs(1);
 
 /// With so few partitions all leaders are asked where one has to be: later steps will read from others, and each message costs
 /// more than what is asked in it.
-const FEW_PARTITIONS: usize = 32;
+pub(super) const FEW_PARTITIONS: usize = 32;
 
 /// What one query reads here; what replicas gave it that do not show the present by themselves stands once it is settled.
 #[derive(Default)]
@@ -296,18 +296,18 @@ impl Followed {
 fn slot_of_read(read: &Read) -> Option<u16> {
     match read {
         Read::Get { key } => Some(slot_of(key)),
-        Read::Scan { from, .. } | Read::Ends { of: from, .. } => Some(slot_of(from)),
+        Read::Scan { from, .. } | Read::ScanBack { from, .. } | Read::Ends { of: from, .. } => Some(slot_of(from)),
         Read::ScanSlots(_) | Read::Count(_) => None,
     }
 }
 
 impl LaggingReplicas {
-    fn note(&self, partition: PartitionId, until: Instant) {
+    pub(super) fn note(&self, partition: PartitionId, until: Instant) {
         let mut lagging = self.0.lock().unwrap_or_else(PoisonError::into_inner);
         lagging.insert(partition, until);
     }
 
-    fn contains(&self, partition: PartitionId, now: Instant) -> bool {
+    pub(super) fn contains(&self, partition: PartitionId, now: Instant) -> bool {
         let lagging = self.0.lock().unwrap_or_else(PoisonError::into_inner);
         lagging.get(&partition).is_some_and(|until| now < *until)
     }

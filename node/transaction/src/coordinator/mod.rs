@@ -12,8 +12,10 @@ mod local_reads;
 mod optimistic_snapshot;
 pub mod outcomes;
 mod read;
+mod read_indexes;
 mod recent_latency;
 mod resolve;
+mod statement_reads;
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
@@ -26,6 +28,7 @@ use local_reads::LaggingReplicas;
 pub use local_reads::LocalReads;
 pub use read::{MAX_TRANSACTION_BYTES, ReadFrom, StepAnswers};
 use resolve::{Left, MAX_FORGOTTEN};
+pub use statement_reads::StatementViews;
 use tokio::sync::{Semaphore, mpsc};
 use tokio_util::sync::CancellationToken;
 
@@ -56,6 +59,7 @@ pub struct Coordinator {
     /// Reads at timestamps that were not taken for them, after one had met a change.
     changed: Cooldown,
     lagging: LaggingReplicas,
+    read_indexes: Arc<read_indexes::ReadIndexes>,
     /// Reads in place, after one had to wait for the disk.
     slow_local: Cooldown,
 }
@@ -188,6 +192,7 @@ impl Coordinator {
             member,
             incarnation,
             counter: AtomicU64::new(0),
+            read_indexes: read_indexes::ReadIndexes::new(partitions.clone(), timestamps.clone()),
             timestamps,
             partitions,
             clock,

@@ -16,7 +16,7 @@ use crate::boundary::CallError;
 use crate::message::{Failure, Newest, Reply, Request, span_of};
 
 /// Reads of one partition, each with the position of the read it answers.
-type Routed = BTreeMap<PartitionId, Vec<(usize, Read)>>;
+pub(super) type Routed = BTreeMap<PartitionId, Vec<(usize, Read)>>;
 
 /// What a step of a query gave.
 #[derive(Debug, PartialEq)]
@@ -155,7 +155,7 @@ impl Coordinator {
     }
 
     /// Asks for what is left as it is asked of other members; gives what is still left.
-    async fn ask_most(
+    pub(super) async fn ask_most(
         &self,
         snapshot: Timestamp,
         from: ReadFrom,
@@ -304,7 +304,7 @@ impl Coordinator {
     }
 
     /// Puts a read to those of the partitions that answer it; gives the answer without anything.
-    fn route(&self, read: Read, position: usize, routed: &mut Routed) -> Answer {
+    pub(super) fn route(&self, read: Read, position: usize, routed: &mut Routed) -> Answer {
         let mut put = |partition, read| routed.entry(partition).or_default().push((position, read));
         let read = read.for_others();
         match read {
@@ -312,7 +312,7 @@ impl Coordinator {
                 put(self.partitions.partition_of(slot_of(key)), read);
                 return Answer::Value(None);
             }
-            Read::Scan { ref from, .. } | Read::Ends { of: ref from, .. } => {
+            Read::Scan { ref from, .. } | Read::ScanBack { ref from, .. } | Read::Ends { of: ref from, .. } => {
                 put(self.partitions.partition_of(slot_of(from)), read);
             }
             Read::ScanSlots(ref scan) | Read::Count(ref scan) => {
@@ -340,7 +340,7 @@ fn bytes_of(answers: &[Answer]) -> usize {
 }
 
 /// Notes in the answers what is left: a scan goes on from there, and gets are given back.
-fn deferred(answers: &mut [Answer], left: Routed) -> Vec<Read> {
+pub(super) fn deferred(answers: &mut [Answer], left: Routed) -> Vec<Read> {
     let mut gets = BTreeMap::new();
     for (position, read) in left.into_values().flatten() {
         match &mut answers[position] {
@@ -388,11 +388,16 @@ fn answers_at(snapshot: Timestamp, reply: Reply) -> Result<Vec<Answer>, ReadErro
 }
 
 /// Puts one partition's part into the answer to the whole read.
-fn merge(answer: &mut Answer, part: Answer) {
+pub(super) fn merge(answer: &mut Answer, part: Answer) {
     match (answer, part) {
         (Answer::Pairs { pairs, more }, Answer::Pairs { pairs: new, more: left }) => {
-            pairs.extend(new);
+            // The order of a statement's rows must not depend on which partitions are read in place.
+            let position = new
+                .first()
+                .map_or(0, |(first, _)| pairs.partition_point(|(key, _)| key < first));
+            pairs.splice(position..position, new);
             more.extend(left);
+            more.sort();
         }
         (answer, part) => *answer = part,
     }

@@ -353,7 +353,7 @@ fn is_final(refusal: &Refusal) -> bool {
 /// safe, as a transaction that makes them false reads what is latched here.
 fn read_guards(request: &OnePhase) -> Vec<Span> {
     let required = request.conditions.iter().filter(|condition| !condition.guarded);
-    let required = required.map(|condition| Span::Key(condition.key.clone()));
+    let required = required.map(|condition| condition.span());
     let is_written = |span: &Span| matches!(span, Span::Key(key) if request.writes.contains_key(key));
     let beside = request.reads.iter().cloned().chain(required);
     beside.filter(|span| !is_written(span)).collect()

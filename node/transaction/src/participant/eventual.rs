@@ -125,10 +125,7 @@ impl PartitionLeader {
 
 /// What must not change before the commit: what it read and what it requires.
 fn guards(request: &OnePhase) -> Vec<Span> {
-    let required = request
-        .conditions
-        .iter()
-        .map(|condition| Span::Key(condition.key.clone()));
+    let required = request.conditions.iter().map(|condition| condition.span());
     request.reads.iter().cloned().chain(required).collect()
 }
 

@@ -6,6 +6,7 @@
 mod backup;
 mod close;
 mod commit;
+mod completeness;
 mod eventual;
 mod liveness;
 mod locks;
@@ -34,8 +35,8 @@ use self::commit::PrepareKind;
 use self::liveness::TransactionLiveness;
 use self::proposal_gate::ProposalGate;
 use self::single_flight::{Flight, SingleFlight};
-pub(super) use self::small::{KEYS_OF_A_RANGE, SMALL_KEYS, keys_of};
-use self::small::{Size, SmallReads};
+use self::small::SmallReads;
+pub(super) use self::small::{KEYS_OF_A_RANGE, SMALL_KEYS, Size, keys_of};
 use crate::active::DEADLINE;
 use crate::boundary::{Admission, GroupError, PartitionGroup, Partitions, Timestamps};
 use crate::latch::{LatchError, Latches};
@@ -96,6 +97,7 @@ pub struct PartitionLeader {
     settled_term: AtomicU64,
     liveness: TransactionLiveness,
     small_reads: SmallReads,
+    completeness: Mutex<completeness::Completeness>,
     /// What decided transactions left here, as it is cleared.
     clearing: SingleFlight,
     /// Open transactions that commit above readers, as they are made to.
@@ -129,6 +131,7 @@ impl PartitionLeader {
             settled_term: AtomicU64::new(0),
             liveness: TransactionLiveness::default(),
             small_reads: SmallReads::default(),
+            completeness: Mutex::default(),
             clearing: SingleFlight::default(),
             pushing: SingleFlight::default(),
             max_seen: AtomicU64::new(0),
@@ -209,6 +212,7 @@ impl PartitionLeader {
                 reads,
                 max_bytes,
             } => self.read_replica(snapshot, reads, max_bytes).await,
+            Request::ReadIndex { at_least } => self.read_index_after_commits(at_least).await.map(Reply::ReadIndex),
             Request::GiveUpReadLease => Ok(Reply::ReadLeaseGivenUp),
             Request::ReadLive {
                 snapshot,

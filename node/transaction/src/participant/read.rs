@@ -120,12 +120,7 @@ impl PartitionLeader {
     /// Whether what a transaction read still holds at its commit timestamp.
     pub(super) async fn refresh(&self, refresh: Refresh) -> Result<RefreshReply, Failure> {
         let mut spans = refresh.spans.clone();
-        spans.extend(
-            refresh
-                .conditions
-                .iter()
-                .map(|condition| Span::Key(condition.key.clone())),
-        );
+        spans.extend(refresh.conditions.iter().map(|condition| condition.span()));
         for _ in 0..REFRESH_ROUNDS {
             let term = self.leading_term()?;
             let txn = Some(refresh.head.txn);

@@ -37,7 +37,7 @@ pub fn keys_of(read: &Read) -> usize {
     match read {
         // Neighbours are mostly cached; after a miss the reader counts them as a range.
         Read::Get { .. } | Read::Ends { .. } => 1,
-        Read::Scan { .. } => KEYS_OF_A_RANGE,
+        Read::Scan { .. } | Read::ScanBack { .. } => KEYS_OF_A_RANGE,
         Read::ScanSlots(_) | Read::Count(_) => SMALL_KEYS + 1,
     }
 }
@@ -67,7 +67,7 @@ impl Size {
 
 impl PartitionLeader {
     /// As [`PartitionLeader::look_at`], for a client's read. Large ones take turns; the checks of a commit do not wait for them.
-    pub(super) async fn read_in_turn<T: Send + 'static, E: Debug + Send + 'static>(
+    pub(crate) async fn read_in_turn<T: Send + 'static, E: Debug + Send + 'static>(
         &self,
         size: Size,
         read: impl FnOnce() -> Result<T, E> + Send + 'static,

@@ -151,6 +151,7 @@ impl<'a> Reader<'a> {
             Read::ScanSlots(scan) => self.scan_slots(scan),
             Read::Ends { of, limit } => self.ends(of, *limit),
             Read::Count(scan) => self.count(scan),
+            Read::ScanBack { from, to, limit } => self.scan_back(from, to, *limit),
         }
     }
 
@@ -180,6 +181,30 @@ impl<'a> Reader<'a> {
             pairs,
             more: more.into_iter().collect(),
         })
+    }
+
+    fn scan_back(&mut self, from: &[u8], to: &[u8], limit: usize) -> Result<Answer, StoreError> {
+        let count = limit.clamp(1, DEFAULT_PAIRS);
+        let mut start = state::start_of_last(self.view, from, to, count)?;
+        let bytes_left = self.bytes_left;
+        loop {
+            self.bytes_left = bytes_left;
+            let (pairs, resume) = self.page(&start, to, usize::MAX, false)?;
+            // The answer has to reach the end of the range. A page that does not is left to a later read.
+            if let Some(resume) = resume.filter(|resume| self.blocked.is_empty() && resume.as_slice() < to) {
+                start = resume;
+                continue;
+            }
+            let rest = (from < start.as_slice()).then(|| Read::ScanBack {
+                from: from.to_vec(),
+                to: start,
+                limit,
+            });
+            return Ok(Answer::Pairs {
+                pairs,
+                more: Vec::from_iter(rest),
+            });
+        }
     }
 
     /// The far ends of halves. They are kept until something is written there, where one piece has them all.

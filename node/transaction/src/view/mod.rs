@@ -8,7 +8,7 @@ use kotoba_state::store::{Read as View, StoreError};
 
 /// One view of a replica.
 pub struct ReplicaView {
-    pub(crate) view: Box<dyn View + Send>,
+    pub(crate) view: Box<dyn View + Send + Sync>,
     pub freshness: Freshness,
 }
 

@@ -124,6 +124,29 @@ async fn check(cluster: Arc<Cluster>, reads: fn(&Cluster) -> Arc<Coordinator>) -
     seen
 }
 
+/// Reads as a statement does. It asks for every account many times, so that it waits for lagging replicas.
+async fn check_locally(cluster: Arc<Cluster>, reads: fn(&Cluster) -> Arc<Coordinator>) -> Vec<Seen> {
+    let mut seen = Vec::new();
+    for number in 0..4 * CHECKS {
+        let snapshot = cluster.oracle.issue();
+        let mut views = kotoba_transaction::StatementViews::new(snapshot, ReadFrom::Leaders, true);
+        let asked = vec![accounts(&cluster); if number % 2 == 0 { 1 } else { 8 }].concat();
+        if let Ok(answers) = reads(&cluster)
+            .read_for_statement(&mut views, asked, usize::MAX, false)
+            .await
+        {
+            let balances = answers
+                .into_iter()
+                .take(ACCOUNTS)
+                .map(|answer| balance(value(answer)))
+                .collect();
+            seen.push(Seen::Balances { snapshot, balances });
+        }
+        tokio::task::yield_now().await;
+    }
+    seen
+}
+
 /// Walks from account to account at a timestamp that was not taken for it.
 async fn walk(cluster: Arc<Cluster>, seed: u64, reads: fn(&Cluster) -> Arc<Coordinator>) -> Vec<Seen> {
     let mut rng = StdRng::seed_from_u64(seed);
@@ -171,6 +194,8 @@ async fn run(seed: u64) {
     workers.spawn(walk(cluster.clone(), seed, Cluster::coordinator));
     workers.spawn(walk(cluster.clone(), seed + 1, Cluster::following_coordinator));
     workers.spawn(walk(cluster.clone(), seed + 2, Cluster::leading_coordinator));
+    workers.spawn(check_locally(cluster.clone(), Cluster::leading_coordinator));
+    workers.spawn(check_locally(cluster.clone(), Cluster::following_coordinator));
     let seen: Vec<Seen> = in_chaos(&cluster, seed, workers).await.into_iter().flatten().collect();
     let (mut committed, mut checked, mut walked) = (0, 0, 0);
     for seen in seen {

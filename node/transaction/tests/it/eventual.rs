@@ -114,11 +114,15 @@ impl PartitionGroup for SlowGroup {
         false
     }
 
+    async fn wait_applied(&self, _: u64, _: std::time::Instant) {
+        unreachable!("this group has no followers")
+    }
+
     fn applied_index(&self) -> u64 {
         *self.applied.borrow()
     }
 
-    fn view(&self) -> Result<Box<dyn Read + Send>, GroupError> {
+    fn view(&self) -> Result<Box<dyn Read + Send + Sync>, GroupError> {
         Ok(Box::new(self.store.lock().expect("no test panics with it").clone()))
     }
 

@@ -213,3 +213,34 @@ async fn commits_stay_in_their_group_while_all_are_slow() {
         "the first, if it is alone, and all others: {prepared:?}"
     );
 }
+
+#[tokio::test]
+async fn claims_share_a_commit_unless_they_claim_the_same_value() {
+    let cluster = Cluster::new(2);
+    let coordinator = cluster.coordinator();
+    // Odd and even values lie in different partitions, so some claims are prepared and others are checked at the primary.
+    let entry = |value: usize, owner: &str| cluster.key(value % 2, &format!("value {value}/{owner}"));
+    let claim = |value: usize, owner: usize| {
+        let mut writes = both(&halves(&cluster, owner));
+        writes.writes.extend([put(&entry(value, &owner.to_string()), "")]);
+        writes
+            .conditions
+            .push(condition(&entry(value, ""), ConditionKind::Vacant, false));
+        writes
+    };
+    let writes = (0..2 * MANY).map(|owner| claim(owner % MANY, owner)).collect();
+    let told = commit_behind(&cluster, &coordinator, writes).await;
+    let (first, second) = told.split_at(MANY);
+    assert!(first.iter().all(|one| one.is_ok() && *one == first[0]), "{first:?}");
+    assert!(
+        second
+            .iter()
+            .all(|one| matches!(one, Err(CommitError::ConditionFailed(_)))),
+        "{second:?}"
+    );
+
+    cluster.wrote([delete(&entry(3, "3"))]).await;
+    commit(&coordinator, claim(3, 2 * MANY))
+        .await
+        .expect("the value is free again");
+}

@@ -16,5 +16,6 @@ mod holes_of_reads;
 mod newest;
 mod optimistic_snapshot;
 mod reads;
+mod statement_reads;
 mod updates;
 mod write_delay;

@@ -78,7 +78,17 @@ async fn candidates<'a>(context: &'a Context, arguments: &[Datum], column: Colum
         filters.push(Filter::new(key, Test::Equal(value.to_value().unwrap_or(Value::Null))));
     }
     let nodes = match arguments[0].as_str() {
-        Some(label) => lookup::open(context, column, false, label, &filters, row).await?,
+        Some(label) => {
+            lookup::open(
+                context,
+                column,
+                false,
+                label,
+                context.schema.lookup(false, label, &filters),
+                row,
+            )
+            .await?
+        }
         None => Box::new(nodes::Scan::new(context, column, None, row)),
     };
     let left = arguments[2]

@@ -12,7 +12,7 @@ use crate::error::Result;
 use crate::plan::{End, Hop};
 use crate::run::Row;
 use crate::run::adjacency::Adjacency;
-use crate::run::context::Context;
+use crate::run::context::{Context, MAX_BATCH_ROWS};
 use crate::run::evaluate::holds;
 use crate::run::join::{Boxed, join};
 use crate::syntax::tree::Direction;
@@ -60,14 +60,10 @@ impl Cursor for Edges<'_> {
 
 /// Whether another part of the same MATCH has the edge.
 pub fn is_used(hop: &Hop, row: &Row, id: EntityId) -> bool {
-    let is_it = |value: &Datum| matches!(value, Datum::Edge(edge) if edge.id == id);
-    hop.unlike
-        .iter()
-        .map(|column| row.get(*column))
-        .any(|used| is_it(used) || used.as_list().is_some_and(|list| list.iter().any(is_it)))
+    row.has_edge(&hop.unlike, id)
 }
 
-fn fits(end: End, row: &Row, node: EntityId) -> bool {
+pub fn fits(end: End, row: &Row, node: EntityId) -> bool {
     !end.is_bound || matches!(row.get(end.column), Datum::Node(bound) if *bound == node)
 }
 
@@ -91,18 +87,63 @@ pub fn trail(hop: &Hop, edges: &[Arc<Edge>]) -> Datum {
 }
 
 /// The edges that a trail may take.
-pub async fn passable(context: &Context, hop: &Hop, row: &Row, mut edges: Vec<Arc<Edge>>) -> Result<Vec<Arc<Edge>>> {
+pub async fn passable(
+    context: &Context,
+    hop: &Hop,
+    row: &Row,
+    from: EntityId,
+    mut edges: Vec<Arc<Edge>>,
+) -> Result<Vec<Arc<Edge>>> {
     edges.retain(|edge| !is_used(hop, row, edge.id));
-    let Some((column, condition)) = &hop.each else {
+    let Some(each) = &hop.each else {
         return Ok(edges);
     };
-    let mut rows = Vec::from_iter(edges.iter().map(|edge| row.with(*column, Datum::Edge(edge.clone()))));
-    let passes = join(rows.iter_mut().map(|row| holds(context, condition, row))).await?;
+    let mut rows = Vec::from_iter(edges.iter().map(|edge| {
+        let mut row = row.with(each.edge, Datum::Edge(edge.clone()));
+        row.set(each.node, Datum::Node(edge.other_end(from)));
+        row
+    }));
+    let passes = join(rows.iter_mut().map(|row| holds(context, &each.condition, row))).await?;
     Ok(edges
         .into_iter()
         .zip(passes)
         .filter_map(|(edge, passes)| passes.then_some(edge))
         .collect())
+}
+
+/// Returns the edges that a trail may take from each of some nodes, in the order of the nodes.
+pub async fn passable_of_all(
+    context: &Context,
+    hop: &Hop,
+    row: &Row,
+    open: &mut [(EntityId, Adjacency)],
+) -> Result<Vec<Vec<Arc<Edge>>>> {
+    let size = 4 * MAX_BATCH_ROWS / open.len().max(1);
+    join(
+        open.iter_mut()
+            .map(|(node, adjacency)| next_passable(context, hop, row, *node, adjacency, size)),
+    )
+    .await
+}
+
+async fn next_passable(
+    context: &Context,
+    hop: &Hop,
+    row: &Row,
+    node: EntityId,
+    adjacency: &mut Adjacency,
+    size: usize,
+) -> Result<Vec<Arc<Edge>>> {
+    passable(context, hop, row, node, adjacency.page(context, size).await?).await
+}
+
+pub async fn degree(context: &Context, hop: &Hop, node: EntityId) -> Result<usize> {
+    let mut adjacency = Adjacency::new(context, node, hop.direction, &hop.types, None);
+    let mut degree = 0;
+    while !adjacency.is_done() {
+        degree += adjacency.page(context, degree.min(4 * MAX_BATCH_ROWS)).await?.len();
+    }
+    Ok(degree)
 }
 
 /// One row for each way in which the row's edge, or its list of edges, lies in the pattern.

@@ -12,15 +12,17 @@ use kotoba_graph::record::Locator;
 use kotoba_graph::schema::Lookup;
 use kotoba_graph::value::Value;
 
+use super::index_order::Merge;
 use super::nodes::Scan;
 use super::{Cursor, Opened};
 use crate::changes::{Entity, damaged};
 use crate::datum::{Datum, Edge};
 use crate::error::Result;
-use crate::plan::{Column, Probe};
+use crate::plan::{self, Column, Probe};
 use crate::run::Row;
 use crate::run::adjacency::limited;
 use crate::run::context::{Context, lock};
+use crate::run::evaluate::evaluate;
 use crate::run::join::{Boxed, join};
 
 /// Pages grow by a fixed rule, so that a lookup that is repeated finds them in the cache.
@@ -61,19 +63,49 @@ fn contains_map(value: &Value) -> bool {
     matches!(value, Value::Map(_)) || matches!(value, Value::List(elements) if elements.iter().any(contains_map))
 }
 
+pub async fn open_planned<'a>(context: &'a Context, planned: &'a plan::Lookup, mut row: Row) -> Result<Opened<'a>> {
+    let mut filters = Vec::with_capacity(planned.probes.len());
+    for (key, probe, operand) in &planned.probes {
+        let operand = evaluate(context, operand, &mut row).await?;
+        context.work_on(operand.size()).await;
+        filters.push(Filter::new(key, test(*probe, &operand)));
+    }
+    let index = context
+        .schema
+        .rule(planned.index_id)
+        .filter(|index| index.is_searched());
+    let lookup = index.map(|index| context.schema.lookup_in(index, &filters));
+    if let Some((order, lookup)) = planned.order.zip(lookup.as_ref())
+        && (context.scans_backward || !order.descends)
+        && context.get(lookup.marker.clone()).await?.is_some()
+    {
+        return Ok(Box::new(Merge::new(context, planned, order, lookup, row)));
+    }
+    open(context, planned.column, planned.of_edges, &planned.label, lookup, row).await
+}
+
+pub fn entity_of_entry((key, value): &Pair, of_edges: bool) -> Result<Entity> {
+    let id = key::index::entity_of(key)?;
+    if !of_edges {
+        return Ok(Entity::Node(id));
+    }
+    let locator = Locator::decode(value).map_err(damaged)?;
+    Ok(Entity::Edge(Arc::new(Edge { id, locator })))
+}
+
 pub async fn open<'a>(
     context: &'a Context,
     column: Column,
     of_edges: bool,
     label: &str,
-    filters: &[Filter],
+    lookup: Option<Lookup>,
     row: Row,
 ) -> Result<Opened<'a>> {
     let mut found = Found {
         context,
         column,
         row,
-        lookup: context.schema.lookup(of_edges, label, filters),
+        lookup,
         label: label.to_owned(),
         of_edges,
         scans: Vec::new(),
@@ -136,12 +168,11 @@ impl Found<'_> {
         Ok(())
     }
 
-    fn entity_of(&self, (key, value): &Pair) -> Result<Option<Entity>> {
-        let (id, locator) = match (&self.lookup, self.of_edges) {
-            (Some(_), false) => return Ok(Some(Entity::Node(key::index::entity_of(key)?))),
-            (Some(_), true) => (key::index::entity_of(key)?, Locator::decode(value).map_err(damaged)?),
-            (None, _) => read::edge_of_half(key)?,
-        };
+    fn entity_of(&self, pair: &Pair) -> Result<Option<Entity>> {
+        if self.lookup.is_some() {
+            return entity_of_entry(pair, self.of_edges).map(Some);
+        }
+        let (id, locator) = read::edge_of_half(&pair.0)?;
         Ok((locator.edge_type == self.label).then(|| Entity::Edge(Arc::new(Edge { id, locator }))))
     }
 }

@@ -1,14 +1,16 @@
 //! Cursors: the rows that one row is expanded to, page by page.
 
 mod call;
+mod distinct_ends;
 mod hop;
 mod in_order;
+mod index_order;
 mod lookup;
 mod nodes;
+mod paths;
 mod shortest;
+mod smallest;
 mod trails;
-
-use kotoba_graph::query::Filter;
 
 use super::Row;
 use super::context::{Context, lock};
@@ -19,7 +21,7 @@ use super::pipeline::Pipeline;
 use crate::datum::Datum;
 use crate::error::Result;
 use crate::function::Range;
-use crate::plan::{Column, Expr, Lookup, Operator, Source};
+use crate::plan::{Column, Expr, Operator, Source};
 
 pub trait Cursor: Send {
     /// About so many rows. There may be none although it is not done.
@@ -27,7 +29,7 @@ pub trait Cursor: Send {
     fn is_done(&self) -> bool;
 }
 
-type Opened<'a> = Box<dyn Cursor + 'a>;
+pub type Opened<'a> = Box<dyn Cursor + 'a>;
 
 pub async fn open<'a>(context: &'a Context, source: &'a Source, mut row: Row) -> Result<Opened<'a>> {
     Ok(match source {
@@ -40,7 +42,31 @@ pub async fn open<'a>(context: &'a Context, source: &'a Source, mut row: Row) ->
             };
             Box::new(in_order::ScanInOrder::open(context, *column, label.as_deref(), &least, row).await)
         }
-        Source::Lookup(lookup) => Box::pin(look_up(context, lookup, row)).await?,
+        Source::Match(_) => unreachable!("the optimizer replaces every query graph"),
+        Source::Lookup(planned) => Box::pin(lookup::open_planned(context, planned, row)).await?,
+        Source::SmallestLookup(lookups) => Box::pin(smallest::open(context, lookups, row)).await?,
+        Source::Paths(search) => Box::pin(paths::open(context, search, row)).await?,
+        // A join that has no hash table runs as a nested loop.
+        Source::Join(join) => Box::new(Apply {
+            context,
+            branches: std::slice::from_ref(&join.build),
+            running: None,
+            is_wanting: false,
+            row,
+        }),
+        Source::Degree(hop) => {
+            let degree = match row.get(hop.from) {
+                &Datum::Node(from) => Box::pin(hop::degree(context, hop, from)).await?,
+                _ => 0,
+            };
+            given((degree > 0).then(|| row.with(hop.edge, Datum::Integer(degree as i64))))
+        }
+        Source::DistinctEnds(hop) => match (row.get(hop.from), hop.length) {
+            (&Datum::Node(from), Some(length)) => {
+                Box::new(distinct_ends::DistinctEnds::new(context, hop, from, length, row))
+            }
+            _ => given([]),
+        },
         Source::Count(count) if context.keeps_counts && lock(&context.changes).is_empty() => {
             let counts = Box::pin(counts(context, count.counted, &count.names)).await?;
             let sum = match count.names.is_empty() {
@@ -114,7 +140,7 @@ struct Given<I> {
     is_done: bool,
 }
 
-fn given<'a>(rows: impl IntoIterator<Item = Row, IntoIter: Send + 'a>) -> Opened<'a> {
+pub fn given<'a>(rows: impl IntoIterator<Item = Row, IntoIter: Send + 'a>) -> Opened<'a> {
     Box::new(Given {
         rows: rows.into_iter(),
         is_done: false,
@@ -151,16 +177,6 @@ async fn unwind<'a>(context: &'a Context, column: Column, list: &Expr, mut row: 
         Datum::List(list) => given((0..list.len()).map(move |at| row.with(column, list[at].clone()))),
         single => given([row.with(column, single)]),
     })
-}
-
-async fn look_up<'a>(context: &'a Context, lookup: &Lookup, mut row: Row) -> Result<Opened<'a>> {
-    let mut filters = Vec::with_capacity(lookup.probes.len());
-    for (key, probe, operand) in &lookup.probes {
-        let operand = evaluate(context, operand, &mut row).await?;
-        context.work_on(operand.size()).await;
-        filters.push(Filter::new(key, lookup::test(*probe, &operand)));
-    }
-    lookup::open(context, lookup.column, lookup.of_edges, &lookup.label, &filters, row).await
 }
 
 /// The rows of a subquery, one branch after the other.

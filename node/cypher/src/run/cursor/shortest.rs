@@ -8,7 +8,7 @@ use std::sync::Arc;
 use kotoba_graph::id::EntityId;
 
 use super::Cursor;
-use super::hop::{arrived, passable, trail};
+use super::hop::{arrived, passable_of_all, trail};
 use super::trails::Trails;
 use crate::datum::{Datum, EDGE_BYTES, Edge};
 use crate::error::Result;
@@ -18,7 +18,7 @@ use crate::run::Row;
 use crate::run::adjacency::Adjacency;
 use crate::run::context::{Context, MAX_BATCH_ROWS};
 use crate::run::evaluate::{evaluate, holds};
-use crate::run::join::join;
+
 use crate::syntax::tree::{Direction, Length, Shortest};
 
 const VISIT_BYTES: usize = 128;
@@ -156,8 +156,7 @@ impl Search<'_> {
                 .map(|node| (*node, Adjacency::new(context, *node, side.direction, &hop.types, None)));
             let mut open = Vec::from_iter(open);
             while !open.is_empty() {
-                let size = 4 * MAX_BATCH_ROWS / open.len();
-                let pages = join(open.iter_mut().map(|(_, adjacency)| self.next_edges(adjacency, size))).await?;
+                let pages = passable_of_all(context, hop, &self.row, &mut open).await?;
                 for ((node, _), edges) in open.iter().zip(pages) {
                     for edge in edges
                         .into_iter()
@@ -173,15 +172,5 @@ impl Search<'_> {
         side.frontier = reached.keys().copied().collect();
         side.ways_back.extend(reached);
         Ok(())
-    }
-
-    async fn next_edges(&self, adjacency: &mut Adjacency, size: usize) -> Result<Vec<Arc<Edge>>> {
-        passable(
-            self.context,
-            self.hop,
-            &self.row,
-            adjacency.page(self.context, size).await?,
-        )
-        .await
     }
 }

@@ -54,7 +54,7 @@ impl Open {
         let mut edges = adjacency.page(context, size).await?;
         context.work(edges.len() * (1 + self.edges.len() / 4)).await;
         edges.retain(|edge| self.edges.iter().all(|taken| taken.id != edge.id));
-        passable(context, hop, row, edges).await
+        passable(context, hop, row, self.end, edges).await
     }
 }
 

@@ -6,6 +6,8 @@ mod record;
 
 pub use record::{entries, prefetch, property};
 
+use std::sync::atomic::Ordering::Relaxed;
+
 use super::Row;
 use super::context::Context;
 use super::join::{Boxed, join};
@@ -41,6 +43,19 @@ fn compound<'a>(context: &'a Context, expr: &'a Expr, row: &'a mut Row) -> Boxed
         }
         Expr::HasLabels(subject, labels) => Box::pin(record::has_labels(context, subject, labels, row)),
         Expr::IsNode(column) => Box::pin(std::future::ready(record::is_node(context, row.get(*column)))),
+        Expr::DifferentEdges(left, right) => Box::pin(std::future::ready(Ok(Datum::Boolean(
+            !row.edges(left).any(|id| row.has_edge(right, id)),
+        )))),
+        Expr::Tentative(condition) => Box::pin(async move {
+            Ok(Datum::Boolean(
+                context.suppress(holds(context, condition, row).await)?.unwrap_or(true),
+            ))
+        }),
+        Expr::Recheck(condition) => Box::pin(async move {
+            Ok(Datum::Boolean(
+                !context.has_suppressed_error.load(Relaxed) || holds(context, condition, row).await?,
+            ))
+        }),
         Expr::Record(part, subject) => Box::pin(record::part(context, *part, subject, row)),
         Expr::Index(operands) => Box::pin(operator::index(context, operands, row)),
         Expr::Slice(operands) => Box::pin(operator::slice(context, operands, row)),

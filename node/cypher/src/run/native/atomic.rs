@@ -11,7 +11,7 @@ use crate::run::context::Context;
 use crate::run::evaluate::property;
 use crate::run::pipeline::Pipeline;
 use crate::run::{Row, update};
-use crate::{Procedures, compile_within};
+use crate::{Planning, Procedures, Rules, compile_for};
 
 /// An operation is compiled for each row, without a pause.
 const MAX_OPERATION_BYTES: usize = 4 << 10;
@@ -98,13 +98,13 @@ async fn evaluate_with(context: &Context, expression: &str, value: &Datum) -> Re
         return Err(refusal());
     }
     let text = format!("UNWIND null AS n RETURN ({expression}) AS value");
-    let plan = compile_within(
-        &text,
-        &Procedures::default(),
-        &context.schema,
-        &Counts::default(),
-        MAX_PLAN_BYTES,
-    );
+    let planning = Planning {
+        schema: &context.schema,
+        labels: &Counts::default(),
+        rules: Rules::default(),
+        max_bytes: MAX_PLAN_BYTES,
+    };
+    let plan = compile_for(&text, &Procedures::default(), planning);
     let plan = plan.map_err(|error| failure(&format!("the operation is not valid: {error}")))?;
     context.work_on(plan.bytes).await;
     let ([Operator::Expand(Source::Unwind(column, _)), rest @ ..], [output]) = (&plan.operators[..], &plan.outputs[..])

@@ -228,7 +228,7 @@ impl Parser<'_> {
     /// What follows `{`: a query, or what a MATCH has.
     fn subquery(&mut self, kind: Subquery) -> Result<ExprKind> {
         let outer = mem::take(&mut self.has_aggregate);
-        let query = if self.peek().is("(") || self.ahead(1).is("=") {
+        let query = if self.peek().is("(") || self.ahead(1).is("=") || self.begins_selector() {
             let (at, kind) = (self.place(), self.match_clause(false)?);
             Query {
                 parts: vec![vec![Clause { kind, at }]],

@@ -71,9 +71,11 @@ impl Parser<'_> {
     }
 
     pub(super) fn match_clause(&mut self, is_optional: bool) -> Result<ClauseKind> {
+        let patterns = self.several(Self::pattern)?;
+        self.hints()?;
         Ok(ClauseKind::Match {
             is_optional,
-            patterns: self.several(Self::pattern)?,
+            patterns,
             filter: self.filter()?,
         })
     }

@@ -1,35 +1,160 @@
 //! Patterns of nodes and edges, and conditions on labels.
 
-use super::Parser;
+use super::{DEPTH_OF_A_QUERY, Parser};
 use crate::error::Result;
 use crate::syntax::lexer::{self, Kind};
-use crate::syntax::tree::{Direction, EdgePattern, Element, Labels, Length, Pattern, Shortest};
+use crate::syntax::tree::{Direction, EdgePattern, Element, Labels, Length, Name, Pattern, Selector, Shortest};
 
 impl Parser<'_> {
     pub(super) fn pattern(&mut self) -> Result<Pattern> {
-        let name = self.ahead(1).is("=").then(|| self.name()).transpose()?;
-        self.position += usize::from(name.is_some());
+        let name = self.path_name()?;
+        let selector = self.selector()?;
         let shortest = if self.eat("shortestPath (") {
             Some(Shortest::One)
         } else {
             self.eat("allShortestPaths (").then_some(Shortest::All)
         };
-        let mut brackets = usize::from(shortest.is_some());
-        while self.peek().is("(") && self.ahead(1).is("(") {
-            self.position += 1;
-            brackets += 1;
+        let path = self.path()?;
+        if shortest.is_some() {
+            self.expect(")")?;
         }
-        let (start, mut hops) = (self.node()?, Vec::new());
-        while self.begins_edge(self.position) || (brackets > 0 && !self.peek().is(")")) {
-            hops.push((self.edge()?, self.node()?));
+        if name.is_some() && path.name.is_some() {
+            return Err(self.error("UnsupportedFeature", "a path can have only one variable"));
         }
-        (0..brackets).try_for_each(|_| self.expect(")"))?;
         Ok(Pattern {
-            name,
+            name: name.or(path.name),
             shortest,
-            start,
-            hops,
+            selector,
+            ..path
         })
+    }
+
+    fn path_name(&mut self) -> Result<Option<Name>> {
+        let name = self.ahead(1).is("=").then(|| self.name()).transpose()?;
+        self.position += usize::from(name.is_some());
+        Ok(name)
+    }
+
+    pub(super) fn begins_selector(&self) -> bool {
+        ["ALL", "ANY", "SHORTEST"].iter().any(|word| self.peek().is(word))
+    }
+
+    fn selector(&mut self) -> Result<Option<Selector>> {
+        if !self.begins_selector() {
+            return Ok(None);
+        }
+        let keyword = self.take();
+        let is_shortest = !keyword.is("SHORTEST") && self.eat("SHORTEST");
+        let count = if is_shortest || keyword.is("ALL") {
+            None
+        } else {
+            self.bound()?
+        };
+        let _ = self.eat("PATH") || self.eat("PATHS");
+        let of_groups = keyword.is("ALL") || (keyword.is("SHORTEST") && (self.eat("GROUP") || self.eat("GROUPS")));
+        if count == Some(0) || (keyword.is("SHORTEST") && count.is_none() && !of_groups) {
+            return Err(self.error(
+                "UnexpectedSyntax",
+                "a selector needs a count of at least 1, as in SHORTEST 1",
+            ));
+        }
+        let selector = Selector {
+            count: count.unwrap_or(1),
+            of_groups,
+        };
+        Ok((is_shortest || !keyword.is("ALL")).then_some(selector))
+    }
+
+    /// Parses nodes, edges and quantified path patterns. It adds the nodes that the text omits beside the latter.
+    fn path(&mut self) -> Result<Pattern> {
+        let after_bracket = self.token(self.peek().last + 1);
+        if self.begins_parenthesized_path() && !["+", "*", "{"].iter().any(|symbol| after_bracket.is(symbol)) {
+            return self.nested(1, Self::parenthesized_path);
+        }
+        let start = if self.begins_parenthesized_path() {
+            self.empty_element()
+        } else {
+            self.node()?
+        };
+        let mut hops = Vec::new();
+        loop {
+            if self.begins_edge(self.position) {
+                hops.push((self.edge()?, self.node()?));
+            } else if self.begins_parenthesized_path() {
+                hops.push(self.quantified_path()?);
+            } else {
+                return Ok(Pattern {
+                    name: None,
+                    shortest: None,
+                    selector: None,
+                    filter: None,
+                    start,
+                    hops,
+                });
+            }
+        }
+    }
+
+    fn begins_parenthesized_path(&self) -> bool {
+        self.peek().is("(") && (self.ahead(1).is("(") || (self.ahead(1).is_name() && self.ahead(2).is("=")))
+    }
+
+    fn parenthesized_path(&mut self) -> Result<Pattern> {
+        self.expect("(")?;
+        let name = self.path_name()?;
+        let path = self.path()?;
+        let filter = if path.filter.is_some() {
+            path.filter
+        } else {
+            self.filter()?
+        };
+        self.expect(")")?;
+        Ok(Pattern {
+            name: name.or(path.name),
+            filter,
+            ..path
+        })
+    }
+
+    fn quantified_path(&mut self) -> Result<(EdgePattern, Element)> {
+        let edge = EdgePattern {
+            element: self.empty_element(),
+            direction: Direction::Both,
+            repeated: Some(Box::new(self.nested(DEPTH_OF_A_QUERY, Self::parenthesized_path)?)),
+            length: Some(
+                self.quantifier()?
+                    .ok_or_else(|| self.expected("a quantifier, such as + or {1,3}"))?,
+            ),
+        };
+        let has_node = self.peek().is("(") && !self.begins_parenthesized_path();
+        Ok((edge, if has_node { self.node()? } else { self.empty_element() }))
+    }
+
+    /// Skips planner hints, which have no effect.
+    pub(super) fn hints(&mut self) -> Result<()> {
+        while self.eat("USING") {
+            if self.eat("JOIN ON") {
+                self.several(Self::name)?;
+                continue;
+            }
+            let is_index = ["INDEX", "RANGE INDEX", "TEXT INDEX", "POINT INDEX"]
+                .iter()
+                .any(|words| self.eat(words));
+            if !is_index && !self.eat("SCAN") {
+                return Err(self.expected("INDEX, SCAN or JOIN ON"));
+            }
+            if is_index && !self.ahead(1).is(":") {
+                self.expect("SEEK")?;
+            }
+            self.name()?;
+            self.expect(":")?;
+            self.name()?;
+            if is_index {
+                self.expect("(")?;
+                self.until(")", Self::name)?;
+            }
+        }
+        Ok(())
     }
 
     /// Whether a pattern with an edge begins at this position, and no expression in brackets.
@@ -84,6 +209,7 @@ impl Parser<'_> {
             element,
             direction,
             length,
+            repeated: None,
         })
     }
 

@@ -128,9 +128,9 @@ impl Attempt {
         if let Some(locks) = self.locking.locks.as_ref().filter(|_| self.locking.is_promised) {
             locks.confirm_explicit().await.map_err(Failure::from)?;
         }
-        let (mutation, schema_version) = self.mutation().await?;
+        let (mutation, schema_version, claims) = self.mutation().await?;
         let written = Vec::from_iter(mutation.writes.keys().cloned());
-        let (writes, conditions, _) = to_write(
+        let (mut writes, conditions, _) = to_write(
             mutation,
             Commit {
                 slot: None,
@@ -138,6 +138,9 @@ impl Attempt {
                 schema_version,
             },
         );
+        let has_claims = !claims.is_empty();
+        writes.conditions.extend(claims);
+        self.claims_unread = false;
         let error = match self.send(writes).await {
             Ok(bookmark) => {
                 self.locking.release().await;
@@ -146,6 +149,8 @@ impl Attempt {
             Err(error) => error,
         };
         let deleted_node = match &error {
+            // The next attempt reads the value, and reports who holds it.
+            CommitError::ConditionFailed(_) if has_claims => return Err(Failure::from(error).into()),
             CommitError::ConditionFailed(key) => conditions.iter().find(|end| end.key == *key).map(|end| end.id),
             CommitError::Conflict(_) | CommitError::Locked => None,
             _ => return Err(Failure::from(error).into()),

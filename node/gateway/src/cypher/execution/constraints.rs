@@ -5,11 +5,15 @@ use std::mem;
 use kotoba_cypher::{Claim, Taken};
 use kotoba_graph::operation::{Error as GraphError, Mutation, Step};
 use kotoba_graph::read::{Answer, Read};
+use kotoba_state::kv::{Condition, ConditionKind};
+use kotoba_state::meta::LEVEL_OF_CLAIMS;
 use kotoba_transaction::ReadFrom;
 
 use super::{Attempt, SHORT_READ_BYTES};
 use crate::cypher::{Failure, code};
 
+/// A larger transaction shares no commit anyway.
+const MAX_UNREAD_BYTES: usize = 16 << 10;
 const CLAIMS_PER_READ: usize = 1_024;
 
 impl Attempt {
@@ -18,7 +22,9 @@ impl Attempt {
         let mut claims = self.changes.take_claims()?;
         while !claims.is_empty() {
             let asked = claims.split_off(claims.len().saturating_sub(CLAIMS_PER_READ));
-            let answers = self.read(asked.iter().map(Claim::rivals).collect(), false).await?;
+            let answers = self
+                .read(asked.iter().map(Claim::rivals).collect(), false, &mut None)
+                .await?;
             for (claim, answer) in asked.into_iter().zip(answers) {
                 if answer == Answer::Deferred {
                     claims.push(claim);
@@ -36,14 +42,30 @@ impl Attempt {
     }
 
     /// Returns what the commit writes, including index entries, and the version of the schema that these follow.
-    pub(super) async fn mutation(&mut self) -> Result<(Mutation, u64), Failure> {
+    /// The conditions claim the unique values that were not read. A transaction without reads can share a group commit.
+    pub(super) async fn mutation(&mut self) -> Result<(Mutation, u64, Vec<Condition>), Failure> {
+        self.claims_unread &= self.snapshot.is_none()
+            && self.locking.locks.is_none()
+            && self.changes.bytes() <= MAX_UNREAD_BYTES
+            && self.gateway.schemas.level() >= LEVEL_OF_CLAIMS;
         let schema = self.gateway.schemas.get()?.for_writers;
         let mut indexing = mem::take(&mut self.changes).into_indexing(schema.clone())?;
+        if self.claims_unread {
+            indexing.leave_claims_to_commit();
+        }
         let mut answers = Vec::new();
         loop {
             match indexing.advance(answers) {
-                Ok(Step::Read(reads)) => answers = self.read(reads, false).await?,
-                Ok(Step::Done(mutation)) => return Ok((mutation, schema.version)),
+                Ok(Step::Read(reads)) => answers = self.read(reads, false, &mut None).await?,
+                Ok(Step::Done(mutation)) => {
+                    let unread = indexing.claimed_values().filter(|_| self.claims_unread);
+                    let claims = unread.map(|value| Condition {
+                        key: value.to_vec(),
+                        kind: ConditionKind::Vacant,
+                        guarded: false,
+                    });
+                    return Ok((mutation, schema.version, claims.collect()));
+                }
                 Err(error) => {
                     if let Some(stored_entry) = indexing.stored_rival() {
                         self.confirm_holder(stored_entry.to_vec()).await?;

@@ -22,7 +22,8 @@ use kotoba_graph::id::Slot;
 use kotoba_graph::read::{Answer, Read};
 use kotoba_graph::value::Value;
 use kotoba_proto::cluster::open_slot;
-use kotoba_transaction::LocalReads;
+use kotoba_state::meta::{LEVEL_OF_BACKWARD_SCANS, LEVEL_OF_LOCAL_READS};
+use kotoba_transaction::StatementViews;
 use kotoba_transaction::lock::LockSet;
 use tokio::time::{Instant, timeout};
 
@@ -92,6 +93,8 @@ pub struct Attempt {
     /// This is none if the transaction cannot run again.
     journal: Option<Journal>,
     is_replaying: bool,
+    /// Whether the commit may check new unique values instead of a read. It cannot name the holder of a value.
+    claims_unread: bool,
     activity: Arc<Activity>,
 }
 
@@ -136,8 +139,15 @@ impl Attempt {
             locking: Locking::default(),
             journal: (!options.is_read_only).then(Journal::default),
             is_replaying: false,
+            claims_unread: false,
             activity,
         })
+    }
+
+    /// Marks the first attempt of a statement that is its own transaction.
+    pub fn first(mut self: Box<Self>) -> Box<Self> {
+        self.claims_unread = true;
+        self
     }
 
     pub fn explicit(mut self: Box<Self>) -> Box<Self> {
@@ -299,6 +309,7 @@ impl Attempt {
     async fn steps_until_pause(&mut self) -> Result<Option<Progress>, Failure> {
         let (gateway, is_long) = (self.gateway.clone(), self.running().is_long);
         let (mut run, mut place) = (self.take_run()?, None);
+        let mut views = None;
         let progress = loop {
             let turn = if is_long {
                 gateway.admission.steps.acquire().await.ok()
@@ -315,7 +326,7 @@ impl Attempt {
                     let answers = if run.reads_input_of_batches() {
                         Box::pin(self.read_input(reads)).await?
                     } else {
-                        self.read(reads, is_long).await?
+                        self.read(reads, is_long, &mut views).await?
                     };
                     run.answer(answers)?;
                 }
@@ -336,6 +347,7 @@ impl Attempt {
                     survives_failure,
                 } => {
                     drop(turn);
+                    views = None;
                     let outcome = Box::pin(self.commit_batch(*changes, survives_failure)).await?;
                     let has_ended = !matches!(outcome, BatchOutcome::Again { .. });
                     run.committed(outcome);
@@ -400,6 +412,7 @@ impl Attempt {
             // Small transactions of one moment go to one partition, and share its log entries.
             home: Slot::new(open_slot(self.began, 0)).unwrap_or(Slot::FIRST),
             keeps_counts: self.gateway.keeps_counts(),
+            scans_backward: self.gateway.schemas.level() >= LEVEL_OF_BACKWARD_SCANS,
             user: self.running().inputs.statement.user.clone(),
         };
         self.changes.follow(&self.gateway.schemas.get()?.newest);
@@ -437,7 +450,12 @@ impl Attempt {
         Ok(())
     }
 
-    async fn read(&mut self, reads: Vec<Read>, is_long: bool) -> Result<Vec<Answer>, Failure> {
+    async fn read(
+        &mut self,
+        reads: Vec<Read>,
+        is_long: bool,
+        views: &mut Option<StatementViews>,
+    ) -> Result<Vec<Answer>, Failure> {
         let snapshot = self.snapshot_or_new(self.snapshot).await?;
         self.snapshot = Some(snapshot);
         let checked = if self.options.is_read_only {
@@ -445,7 +463,7 @@ impl Attempt {
         } else {
             reads.clone()
         };
-        let answers = self.read_at(snapshot, reads, is_long).await?;
+        let answers = self.read_at(snapshot, reads, is_long, views).await?;
         for (read, answer) in checked.into_iter().zip(&answers) {
             self.read_set.add(read, answer);
         }
@@ -455,7 +473,7 @@ impl Attempt {
     async fn read_input(&mut self, reads: Vec<Read>) -> Result<Vec<Answer>, Failure> {
         let snapshot = self.snapshot_or_new(self.input_snapshot).await?;
         self.input_snapshot = Some(snapshot);
-        self.read_at(snapshot, reads, true).await
+        self.read_at(snapshot, reads, true, &mut None).await
     }
 
     async fn snapshot_or_new(&mut self, taken: Option<Snapshot>) -> Result<Snapshot, Failure> {
@@ -469,20 +487,27 @@ impl Attempt {
         Ok(self.gateway.snapshots().of(Reading { level, ..reading }).await?)
     }
 
-    async fn read_at(&mut self, snapshot: Snapshot, reads: Vec<Read>, is_long: bool) -> Result<Vec<Answer>, Failure> {
+    async fn read_at(
+        &mut self,
+        snapshot: Snapshot,
+        reads: Vec<Read>,
+        is_long: bool,
+        views: &mut Option<StatementViews>,
+    ) -> Result<Vec<Answer>, Failure> {
         let Snapshot { at, from, .. } = snapshot;
         let max_bytes = if is_long {
             self.gateway.query_limits.memory_bytes / READ_PART
         } else {
             SHORT_READ_BYTES
         };
-        let (coordinator, mut here) = (&self.gateway.coordinator, LocalReads::default());
-        let step = coordinator.read_step(at, from, reads, max_bytes, &mut here).await?;
-        if let Some(lost) = here.take_lost().into_iter().next() {
-            return Err(Failure::new(code::BROKEN, lost));
-        }
-        coordinator.settle(here).await?;
-        Ok(step.answers)
+        let has_read_indexes = self.gateway.schemas.level() >= LEVEL_OF_LOCAL_READS;
+        let opened = views.take().filter(|views| views.snapshot() == at);
+        let views = views.insert(opened.unwrap_or_else(|| StatementViews::new(at, from, has_read_indexes)));
+        Ok(self
+            .gateway
+            .coordinator
+            .read_for_statement(views, reads, max_bytes, is_long)
+            .await?)
     }
 }
 

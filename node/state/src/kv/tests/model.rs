@@ -169,6 +169,7 @@ impl Model {
         let (holds, breaks): (bool, fn(&Op) -> bool) = match kind {
             ConditionKind::Exists => (exists, |op| *op == Op::Delete),
             ConditionKind::Absent => (!exists, |op| *op != Op::Delete),
+            ConditionKind::Vacant => unreachable!("this model claims no ranges"),
         };
         match self.foreign(key, txn) {
             Some(intent) if !holds || breaks(&intent.op) => Some(Refusal::Intent {

@@ -362,6 +362,12 @@ impl PartitionGroup for Replica {
         self.check_leading().is_ok()
     }
 
+    async fn wait_applied(&self, index: u64, deadline: std::time::Instant) {
+        while self.applied_index() < index && std::time::Instant::now() < deadline {
+            tokio::task::yield_now().await;
+        }
+    }
+
     fn applied_index(&self) -> u64 {
         self.group.applied_by(self.number) as u64
     }
@@ -370,7 +376,7 @@ impl PartitionGroup for Replica {
         self.group.lock().write_delay
     }
 
-    fn view(&self) -> Result<Box<dyn Read + Send>, GroupError> {
+    fn view(&self) -> Result<Box<dyn Read + Send + Sync>, GroupError> {
         let entries = self.group.applied_by(self.number);
         let store = match entries == self.group.entries() {
             true => self.group.store(),

@@ -277,6 +277,10 @@ impl Partitions for Route {
         reply.filter(|_| !self.router.loses_an_answer())
     }
 
+    fn local_replica(&self, partition: PartitionId) -> Option<Arc<PartitionLeader>> {
+        self.here(partition).cloned()
+    }
+
     fn open_local(&self, partition: PartitionId, at: Timestamp) -> Option<ReplicaView> {
         self.here(partition)?.open(at)
     }

@@ -1,10 +1,22 @@
-//! What a statement does, with no name left to resolve and no choice left to make.
+//! The plan of a statement: lists of operators in which every name is resolved to a column.
+//!
+//! The binder gives a logical plan, in which each pattern is one [`Source::Match`]. The optimizer replaces these by scans, seeks
+//! and hops. Only the resulting physical plan can run.
+
+mod analysis;
+mod parts;
+mod path_search;
+mod query_graph;
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
 use kotoba_graph::count::Counted;
 
+pub use self::analysis::Analysis;
+pub use self::parts::{Part, PartMut};
+pub use self::path_search::{PathSearch, Segment};
+pub use self::query_graph::{Link, NamedPath, QueryGraph, Repeated, Selection};
 use crate::builtin::Native;
 use crate::command::SchemaCommand;
 use crate::datum::Datum;
@@ -16,6 +28,8 @@ use crate::syntax::tree::{
 
 /// The place of a variable in a row. No two variables of a statement share one, so the row of a subquery holds that of its caller.
 pub type Column = usize;
+
+pub type Columns = BTreeSet<Column>;
 
 /// A statement that can be run, any number of times.
 #[derive(Debug)]
@@ -47,6 +61,8 @@ pub struct Plan {
     pub bytes: usize,
     /// The number of its expressions that are not literals.
     pub(crate) expressions: usize,
+    /// The number of columns.
+    pub(crate) columns: usize,
 }
 
 /// What a statement changes. Clients are told this as the type of the statement.
@@ -59,7 +75,7 @@ pub enum Effect {
 }
 
 /// Each takes the rows of the one before it. The first takes one row: an empty one, or that of a subquery's caller.
-#[derive(Debug)]
+#[derive(Clone, Debug)]
 pub enum Operator {
     Filter(Expr),
     Project(Vec<(Column, Expr)>),
@@ -72,6 +88,8 @@ pub enum Operator {
         keys: Vec<(Expr, bool)>,
         /// Their sum is the number of rows that are used; empty where all are.
         bounds: Vec<Expr>,
+        /// The column of [`IndexOrder::rank`], if the input is in the order of an index.
+        rank: Option<Column>,
     },
     Skip(Expr),
     Limit(Expr),
@@ -83,13 +101,13 @@ pub enum Operator {
     },
 }
 
-#[derive(Debug)]
+#[derive(Clone, Debug)]
 pub struct Grouping {
     pub keys: Vec<(Column, Expr)>,
     pub aggregates: Vec<Aggregate>,
 }
 
-#[derive(Debug)]
+#[derive(Clone, Debug)]
 pub struct Aggregate {
     pub column: Column,
     pub aggregation: Aggregation,
@@ -97,8 +115,10 @@ pub struct Aggregate {
     pub arguments: Vec<Expr>,
 }
 
-#[derive(Debug)]
+#[derive(Clone, Debug)]
 pub enum Source {
+    /// All matches of a pattern. This occurs only in a logical plan.
+    Match(Box<QueryGraph>),
     Unwind(Column, Expr),
     /// The nodes with a label, or all.
     Scan(Column, Option<String>),
@@ -109,6 +129,9 @@ pub enum Source {
         least: Option<Expr>,
     },
     Lookup(Lookup),
+    /// The rows of the lookup that finds the fewest entities.
+    SmallestLookup(Vec<Lookup>),
+    Join(Box<Join>),
     Count(Count),
     /// The nodes, or the edges, with an id of a list.
     Seek {
@@ -117,6 +140,12 @@ pub enum Source {
         finds_edges: bool,
     },
     Hop(Hop),
+    /// One row whose edge column holds the number of the hop's edges, or no row if there are none.
+    Degree(Hop),
+    /// Each end of the hop's trails once. The edge column holds the length of the shortest trail.
+    DistinctEnds(Hop),
+    Paths(Box<PathSearch>),
+
     /// The nodes at the ends of an edge, or of a list of edges, that the row has already.
     Ends {
         left: End,
@@ -141,14 +170,14 @@ pub enum Source {
     },
 }
 
-#[derive(Debug)]
+#[derive(Clone, Debug)]
 pub enum Callee {
     Given(Arc<Procedure>),
     Native(&'static str, Native),
 }
 
 /// The nodes with a label, or the edges of a type, that may pass some tests. Filters behind it test them.
-#[derive(Debug)]
+#[derive(Clone, Debug)]
 pub struct Lookup {
     pub column: Column,
     pub of_edges: bool,
@@ -157,10 +186,30 @@ pub struct Lookup {
     pub probes: Vec<(String, Probe, Expr)>,
     /// The name of the index that was chosen for it.
     pub index: String,
+    pub index_id: u32,
+    pub order: Option<IndexOrder>,
+}
+
+/// A lookup gives its entities in the order of the last property of its index.
+#[derive(Clone, Copy, Debug)]
+pub struct IndexOrder {
+    pub descends: bool,
+    /// A row sorts after all rows that have a smaller number in this column. Rows with a null come first, and may sort anywhere.
+    pub rank: Column,
+}
+
+/// A hash join. It may also give pairs whose keys differ, so a later filter tests the condition.
+#[derive(Clone, Debug)]
+pub struct Join {
+    /// These operators do not depend on the input.
+    pub build: Vec<Operator>,
+    pub columns: Vec<Column>,
+    pub build_keys: Vec<Expr>,
+    pub probe_keys: Vec<Expr>,
 }
 
 /// One row, with a kept count.
-#[derive(Debug)]
+#[derive(Clone, Debug)]
 pub struct Count {
     pub counted: Counted,
     /// Labels or types; empty for all.
@@ -182,7 +231,7 @@ pub enum Probe {
 }
 
 /// An edge of a pattern, or a trail of them, from a node that the row has.
-#[derive(Debug)]
+#[derive(Clone, Debug)]
 pub struct Hop {
     pub from: Column,
     pub to: End,
@@ -194,10 +243,18 @@ pub struct Hop {
     pub length: Option<Length>,
     /// It is walked from the pattern's right to its left.
     pub is_reversed: bool,
-    /// What each edge of a trail has to meet, when it is put into that column.
-    pub each: Option<(Column, Expr)>,
+    pub each: Option<Box<StepFilter>>,
+
     /// The edges that the same MATCH has used already.
     pub unlike: Vec<Column>,
+}
+
+/// A condition on every edge of a trail, and on the node that the edge leads to.
+#[derive(Clone, Debug)]
+pub struct StepFilter {
+    pub edge: Column,
+    pub node: Column,
+    pub condition: Expr,
 }
 
 /// A node that is compared with the column where the row has it already, and else put there.
@@ -207,7 +264,7 @@ pub struct End {
     pub is_bound: bool,
 }
 
-#[derive(Debug)]
+#[derive(Clone, Debug)]
 pub enum Update {
     Create(Vec<Creation>),
     Set(Vec<Assignment>),
@@ -230,7 +287,7 @@ pub enum Update {
 }
 
 /// A subquery that is committed after every so many rows.
-#[derive(Debug)]
+#[derive(Clone, Debug)]
 pub struct Batches {
     pub subquery: Update,
     pub rows: Expr,
@@ -238,7 +295,7 @@ pub struct Batches {
     pub status: Option<Column>,
 }
 
-#[derive(Debug)]
+#[derive(Clone, Debug)]
 pub enum Creation {
     Node {
         column: Column,
@@ -255,13 +312,13 @@ pub enum Creation {
     Path(Column, Expr),
 }
 
-#[derive(Debug)]
+#[derive(Clone, Debug)]
 pub struct Assignment {
     pub target: Expr,
     pub change: Change,
 }
 
-#[derive(Debug)]
+#[derive(Clone, Debug)]
 pub enum Change {
     /// Keys and values. All values are computed before any is stored.
     Entries(Vec<(Expr, Expr)>),
@@ -276,7 +333,7 @@ pub enum Change {
     },
 }
 
-#[derive(Debug)]
+#[derive(Clone, Debug)]
 pub enum Expr {
     Constant(Datum),
     Column(Column),
@@ -293,6 +350,13 @@ pub enum Expr {
     HasLabels(Box<Expr>, Labels),
     /// Whether a column that a pattern takes for a node holds one.
     IsNode(Column),
+    /// Whether the edges in the first columns all differ from those in the second.
+    DifferentEdges(Vec<Column>, Vec<Column>),
+    /// An early copy of a condition that can fail. It is true if the condition fails.
+    Tentative(Box<Expr>),
+    /// The original of a [`Expr::Tentative`] condition. It is evaluated only if such a copy has failed.
+    Recheck(Box<Expr>),
+
     Not(Box<Expr>),
     Negate(Box<Expr>),
     IsNull(Box<Expr>),
@@ -322,7 +386,7 @@ pub enum Expr {
     Subquery(Subquery, Vec<Operator>, Column),
 }
 
-#[derive(Debug)]
+#[derive(Clone, Debug)]
 pub struct Iteration {
     pub column: Column,
     pub list: Expr,
@@ -336,6 +400,36 @@ impl Expr {
         match conditions.len() {
             0 | 1 => conditions.pop(),
             _ => Some(Expr::Logic(Logic::And, conditions)),
+        }
+    }
+
+    pub fn into_conjuncts(self) -> Vec<Expr> {
+        match self {
+            Expr::Logic(Logic::And, operands) => operands.into_iter().flat_map(Expr::into_conjuncts).collect(),
+            other => vec![other],
+        }
+    }
+
+    pub fn as_column(&self) -> Option<Column> {
+        match self {
+            Expr::Column(column) => Some(*column),
+            _ => None,
+        }
+    }
+
+    /// Returns the column of `x` if this is `name(x)`.
+    pub fn argument_of(&self, name: &str) -> Option<Column> {
+        match self {
+            Expr::Function(function, arguments) if function.name == name => arguments.first()?.as_column(),
+            _ => None,
+        }
+    }
+
+    /// Returns the column of `x` and the key if this is `x.key`.
+    pub fn as_property(&self) -> Option<(Column, &str)> {
+        match self {
+            Expr::Property(subject, key) => Some((subject.as_column()?, key)),
+            _ => None,
         }
     }
 

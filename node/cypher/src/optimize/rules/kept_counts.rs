@@ -6,11 +6,25 @@ use std::mem;
 use kotoba_graph::count::Counted;
 
 use crate::function::Aggregation;
+use crate::optimize::{Optimizer, for_each_list};
 use crate::plan::{Aggregate, Column, Count, Expr, Operator, Source};
 use crate::syntax::tree::Direction;
 
+pub(super) fn rewrite(_: &mut Optimizer, statement: &mut Vec<Operator>) {
+    for_each_list(statement, |operators| {
+        if let Some(position) = operators
+            .iter()
+            .position(|operator| matches!(operator, Operator::Aggregate(_)))
+        {
+            let rest = operators.split_off(position + 1);
+            use_kept_counts(operators);
+            operators.extend(rest);
+        }
+    });
+}
+
 /// Replaces operators that do nothing but count.
-pub fn use_kept_counts(operators: &mut Vec<Operator>) {
+fn use_kept_counts(operators: &mut Vec<Operator>) {
     let [sources @ .., Operator::Aggregate(grouping)] = operators.as_slice() else {
         return;
     };

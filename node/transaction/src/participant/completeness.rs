@@ -1,0 +1,98 @@
+//! Tracks up to which timestamp a replica is complete, whether it leads or follows.
+//!
+//! A replica is complete at T if it has a version or an intent for every write that commits at or below T. Suppose that the
+//! leader is asked after T was issued, and that the latches which it held then are gone. Its applied index is then a read index
+//! for T: every replica that has applied that index is complete at T. The model checks this in the scenarios `local*`.
+
+use std::sync::{MutexGuard, PoisonError};
+use std::time::{Duration, Instant};
+
+use kotoba_state::ids::Timestamp;
+use kotoba_state::kv as state;
+use kotoba_state::store::Read as View;
+
+use super::{PartitionLeader, failure};
+use crate::message::Failure;
+
+/// The leader waits so long for commits, and a follower so long for log entries.
+const MAX_WAIT: Duration = Duration::from_millis(10);
+
+#[derive(Clone, Copy, Default)]
+struct ReadIndex {
+    at: Timestamp,
+    index: u64,
+}
+
+#[derive(Default)]
+pub struct Completeness {
+    /// The newest read index that this replica has applied.
+    reached: ReadIndex,
+    newest: ReadIndex,
+}
+
+impl PartitionLeader {
+    pub(super) async fn read_index_after_commits(&self, at_least: Timestamp) -> Result<Option<u64>, Failure> {
+        let term = self.leading_term()?;
+        if self.latches.wait_for_all_earlier(term, MAX_WAIT).await.is_err() {
+            return Ok(None);
+        }
+        self.group.lease_barrier().await.map_err(failure)?;
+        self.note_seen(at_least);
+        Ok((self.leading_term()? == term).then(|| self.group.applied_index()))
+    }
+
+    fn completeness(&self) -> MutexGuard<'_, Completeness> {
+        let mut known = self.completeness.lock().unwrap_or_else(PoisonError::into_inner);
+        if known.newest.at > known.reached.at && known.newest.index <= self.group.applied_index() {
+            known.reached = known.newest;
+        }
+        known
+    }
+
+    /// The timestamp must have been issued before the leader was asked.
+    pub(crate) fn note_read_index(&self, at: Timestamp, index: u64) {
+        let mut known = self.completeness();
+        if at > known.newest.at {
+            known.newest = ReadIndex { at, index };
+        }
+    }
+
+    pub(crate) fn has_read_index(&self, snapshot: Timestamp) -> bool {
+        self.completeness().newest.at >= snapshot
+    }
+
+    /// Waits a moment until the newest read index is applied.
+    pub(crate) async fn catch_up(&self) {
+        let wanted = self.completeness().newest;
+        self.group.wait_applied(wanted.index, Instant::now() + MAX_WAIT).await;
+        let mut known = self.completeness();
+        if wanted.at > known.reached.at && wanted.index <= self.group.applied_index() {
+            known.reached = wanted;
+        }
+    }
+
+    /// Returns a view if this replica is known to be complete at an issued snapshot, and still has its versions.
+    pub(crate) fn open_complete(
+        &self,
+        snapshot: Timestamp,
+        may_be_closed: bool,
+    ) -> Option<Box<dyn View + Send + Sync>> {
+        let reached = self.completeness().reached;
+        let mut is_complete = reached.at >= snapshot && reached.index <= self.group.applied_index();
+        if !is_complete
+            && let Ok(term) = self.leading_term()
+            && self.latches.are_free(term) == Ok(true)
+            && self.group.is_covered_by_lease()
+        {
+            self.note_seen(snapshot);
+            self.note_read_index(snapshot, self.group.applied_index());
+            is_complete = true;
+        }
+        if !is_complete && !may_be_closed {
+            return None;
+        }
+        let view = self.group.view().ok()?;
+        let is_complete = is_complete || state::closed_ts(view.as_ref()).ok()? >= snapshot;
+        (is_complete && state::version_floor(view.as_ref()).ok()? <= snapshot).then_some(view)
+    }
+}

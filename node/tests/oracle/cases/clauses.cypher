@@ -29,7 +29,7 @@ RETURN 1 AS a UNION RETURN 1 AS b
 // Labels are sorted by name.
 CREATE (n:Zeta:Alpha) RETURN labels(n)[0] AS first
 
-// A condition that can fail is tested before the whole pattern has matched.
+// A condition that can fail is tested only after the whole pattern has matched.
 CREATE (:V {v: 1})-[:L]->()
 MATCH (a:V)-[:L]->(:Z) WHERE 1 / (a.v - 1) > 0 RETURN a
 

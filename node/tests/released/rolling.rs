@@ -49,6 +49,8 @@ fn members_of_level_1_are_rolled_to_this_build_and_back_and_finished_under_a_wri
     };
     run(async {
         let mut cluster = Cluster::of(&released.path).await;
+        // A member of this release may write index entries into the wrong partition until its first restart.
+        roll(&mut cluster, &released.path).await;
         // Members of both builds have to maintain this index. `finish` checks its entries.
         cypher(&cluster, INDEX).await.unwrap();
         let clients = Clients::start(&cluster.addresses());

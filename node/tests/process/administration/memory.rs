@@ -100,10 +100,20 @@ impl Small {
     }
 }
 
-/// Returns a statement whose plan would hold the operand two to the power of `levels` times.
-fn nested_ids(operand: &str, levels: usize) -> String {
-    let nest = |inner, level| format!("COUNT {{ MATCH (n{level}) WHERE id(n{level}) = {inner} }}");
-    format!("RETURN {}", (0..levels).fold(operand.to_owned(), nest))
+/// Returns a statement whose plan would hold the operand 512 times, because a sort has a copy of its LIMIT.
+fn nested_limits(operand: &str) -> String {
+    let nest = |inner, _| format!("COUNT {{ RETURN 1 ORDER BY 1 LIMIT {inner} }}");
+    format!("RETURN {}", (0..9).fold(operand.to_owned(), nest))
+}
+
+#[test]
+fn nested_searches_by_id_do_not_double_the_plan() {
+    run(async {
+        let small = Small::start().await;
+        let nest = |inner, level| format!("COUNT {{ MATCH (n{level}) WHERE id(n{level}) = {inner} }}");
+        let count = (0..10).fold(format!("size('{}')", "x".repeat(3_000_000)), nest);
+        assert_eq!(small.ask_everywhere(&format!("RETURN {count}"), 0).await, ["ok"; 3]);
+    });
 }
 
 #[test]
@@ -160,7 +170,7 @@ fn a_plan_that_doubles_with_each_subquery_is_refused() {
             format!("size([{}])", ["$a"; 2_400].join(",")),
         ] {
             small
-                .refuses(&nested_ids(&operand, 10), "the plan of the statement")
+                .refuses(&nested_limits(&operand), "the plan of the statement")
                 .await;
         }
     });
@@ -173,7 +183,7 @@ fn large_plans_of_short_texts_do_not_pile_up_in_the_cache() {
         let mut bolt = Bolt::connect(small.site.bolt);
         for number in 0..70 {
             let operand = format!("size('{number}{}')", "x".repeat(7_000));
-            assert_eq!(bolt.query(&nested_ids(&operand, 10)), "0");
+            assert_eq!(bolt.query(&nested_limits(&operand)), "1");
         }
         assert!(small.site.member.peak_mib() < MEMORY_MIB / 2);
     });

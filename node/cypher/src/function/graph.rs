@@ -5,7 +5,6 @@ use kotoba_graph::id::EntityId;
 use super::{Arguments, Function, length};
 use crate::datum::{Datum, Edge, Kinds, Path};
 use crate::error::Result;
-use crate::plan::Expr;
 
 const ENTITY: &[Kinds] = &[Kinds::ENTITY];
 const EDGE: &[Kinds] = &[Kinds::EDGE];
@@ -80,10 +79,6 @@ pub fn entity_of(id: &Datum) -> Option<EntityId> {
         other => other.as_str()?.parse().ok()?,
     };
     EntityId::from_short(number)
-}
-
-pub fn is_element_id(expr: &Expr) -> bool {
-    matches!(expr, Expr::Function(function, _) if function.name == "elementId")
 }
 
 /// Returns the integer that has the digits of an element id.

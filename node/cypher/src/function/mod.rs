@@ -15,7 +15,7 @@ use std::sync::atomic::{AtomicU64, Ordering};
 
 pub use self::regex::Regex;
 pub use aggregate::{Accumulator, Aggregation};
-pub use graph::{ELEMENT_ID_FORMS, RecordPart, entity_of, is_element_id, numeric_element_id};
+pub use graph::{ELEMENT_ID_FORMS, RecordPart, entity_of, numeric_element_id};
 pub use list::Range;
 pub use math::round_half_up;
 pub use point::field_of_point;

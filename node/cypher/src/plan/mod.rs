@@ -410,6 +410,10 @@ impl Expr {
         }
     }
 
+    pub fn is_element_id(&self) -> bool {
+        matches!(self, Expr::Function(function, _) if function.name == "elementId")
+    }
+
     pub fn as_column(&self) -> Option<Column> {
         match self {
             Expr::Column(column) => Some(*column),

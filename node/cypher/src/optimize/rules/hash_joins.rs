@@ -1,6 +1,5 @@
 //! Joins a part of a pattern by a hash table, if only equalities connect it to the rows so far. The part is then searched once.
 
-use crate::function::is_element_id;
 use crate::optimize::conditions::is_small;
 use crate::plan::{Analysis, Columns, Expr};
 use crate::syntax::tree::Comparison;
@@ -14,7 +13,7 @@ pub fn keys(condition: &Expr, part: &Columns, bound: &Columns) -> Option<(Expr, 
         return None;
     };
     // An element id also equals a number, which has another hash.
-    if is_element_id(left) || is_element_id(right) || !is_small(condition) {
+    if left.is_element_id() || right.is_element_id() || !is_small(condition) {
         return None;
     }
     let reads_only = |side: &Expr, columns: &Columns| {

@@ -4,7 +4,7 @@ use std::cmp::Reverse;
 
 use kotoba_graph::schema::{self, Schema, Shape};
 
-use crate::function::{ELEMENT_ID_FORMS, is_element_id};
+use crate::function::ELEMENT_ID_FORMS;
 use crate::optimize::access::{Merit, Target};
 use crate::optimize::predicates::IndexPredicate;
 use crate::plan::{Column, Expr, Lookup, Probe};
@@ -74,7 +74,7 @@ impl IndexSeek<'_> {
         let probe = |test: &&IndexPredicate| {
             let key = test.key?.to_owned();
             let operand = test.operand.clone();
-            if test.probe == Probe::Equal && is_element_id(&operand) {
+            if test.probe == Probe::Equal && operand.is_element_id() {
                 return Some((key, Probe::In, Expr::Function(&ELEMENT_ID_FORMS, vec![operand])));
             }
             Some((key, test.probe, operand))

@@ -6,7 +6,7 @@ use std::sync::Arc;
 use super::{evaluate, record};
 use crate::datum::{Datum, Kinds, calculate, compare};
 use crate::error::Result;
-use crate::function::{Regex, is_element_id, numeric_element_id};
+use crate::function::{Regex, numeric_element_id};
 use crate::plan::Expr;
 use crate::run::Row;
 use crate::run::context::{Context, lock};
@@ -154,7 +154,7 @@ fn equals((left_expr, left): (&Expr, &Datum), (right_expr, right): (&Expr, &Datu
 /// A call of `elementId()` also equals the number with its digits. Spring Data and neomodel take an element id that
 /// consists of digits for a numeric id, and send it back as an integer.
 fn second_form(expr: &Expr, value: &Datum) -> Option<Datum> {
-    is_element_id(expr).then(|| numeric_element_id(value)).flatten()
+    expr.is_element_id().then(|| numeric_element_id(value)).flatten()
 }
 
 fn is_number(number: Option<&Datum>, value: &Datum) -> bool {

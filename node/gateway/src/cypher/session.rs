@@ -20,6 +20,7 @@ use super::activity::{Activity, Listed};
 use super::contention::Fingerprint;
 use super::execution::{Attempt, Lost, Prepared, Progress};
 use super::memory::NO_CLIENT;
+use super::statements::Planned;
 use super::{Failure, Options, Page, Rights, Statement, Summary, code};
 use crate::Gateway;
 use crate::admission::{ClientId, Grant, UNCOUNTED_BYTES};
@@ -170,7 +171,7 @@ impl Session {
             return Err(Failure::new(code::UNAVAILABLE, reason));
         }
         self.set_idle(false)?;
-        let (plan, plan_grant) = self.gateway.plan(self.client, &statement.text).await?;
+        let Planned { plan, grant, was_short } = self.gateway.plan(self.client, &statement.text).await?;
         if plan.writes {
             rights.may_write()?;
         }
@@ -206,7 +207,8 @@ impl Session {
             user: rights.user(),
             is_admin: rights.is_admin(),
             fingerprint,
-            _plan_grant: plan_grant,
+            _plan_grant: grant,
+            was_short,
             lacked_memory: AtomicBool::new(false),
         });
         self.has_writes |= statement.plan.writes;

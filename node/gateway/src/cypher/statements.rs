@@ -1,6 +1,7 @@
 //! What all sessions of a member share: the plans of recent texts, and the procedures.
 
 use std::collections::HashMap;
+use std::sync::atomic::AtomicBool;
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 
 use kotoba_cypher::{Error, ErrorKind, MAX_PLAN_BYTES, Plan, Planning, Procedures, compile_for};
@@ -33,7 +34,7 @@ pub struct Statements {
 
 #[derive(Default)]
 struct Cache {
-    plans: HashMap<String, Arc<Plan>>,
+    plans: HashMap<String, (Arc<Plan>, Arc<AtomicBool>)>,
     bytes: usize,
     /// The plans use its indexes.
     schema_version: u64,
@@ -42,8 +43,13 @@ struct Cache {
     procedures: Arc<Procedures>,
 }
 
-/// A plan, with its memory if the cache does not hold it.
-type Planned = (Arc<Plan>, Option<Grant>);
+pub struct Planned {
+    pub plan: Arc<Plan>,
+    /// The memory of the plan, if the cache does not hold it.
+    pub grant: Option<Grant>,
+    /// Whether the previous run of this text was short.
+    pub was_short: Arc<AtomicBool>,
+}
 
 impl Gateway {
     /// Replaces the procedures that statements on this member can call.
@@ -59,11 +65,11 @@ impl Gateway {
     }
 
     pub(super) async fn plan(&self, client: ClientId, text: &str) -> Result<Planned, Failure> {
-        let (plan, grant) = self.cached_or_compiled(client, text).await?;
-        if plan.weighs_labels && self.keeps_counts() {
+        let planned = self.cached_or_compiled(client, text).await?;
+        if planned.plan.weighs_labels && self.keeps_counts() {
             self.statements.statistics.renew_if_due(&self.coordinator);
         }
-        Ok((plan, grant))
+        Ok(planned)
     }
 
     async fn cached_or_compiled(&self, client: ClientId, text: &str) -> Result<Planned, Failure> {
@@ -74,16 +80,24 @@ impl Gateway {
                 (cache.plans, cache.bytes, cache.schema_version) = (HashMap::new(), 0, schema.version);
             }
             if !Arc::ptr_eq(&cache.labels, &labels) {
-                cache.plans.retain(|_, plan| !plan.weighs_labels);
+                cache.plans.retain(|_, (plan, _)| !plan.weighs_labels);
                 (cache.bytes, cache.labels) = (
-                    cache.plans.iter().map(|(text, plan)| entry_bytes(text, plan)).sum(),
+                    cache
+                        .plans
+                        .iter()
+                        .map(|(text, (plan, _))| entry_bytes(text, plan))
+                        .sum(),
                     labels.clone(),
                 );
             }
             (cache.plans.get(text).cloned(), cache.procedures.clone())
         };
-        if let Some(plan) = cached {
-            return Ok((plan, None));
+        if let Some((plan, was_short)) = cached {
+            return Ok(Planned {
+                plan,
+                grant: None,
+                was_short,
+            });
         }
         let (schema_version, shared_text) = (schema.version, Arc::<str>::from(text));
         let rules = self.query_limits.rules;
@@ -105,8 +119,13 @@ impl Gateway {
         if text.len() <= SHORT_TEXT_BYTES {
             match compile(SHORT_PLAN_BYTES) {
                 Ok(plan) => {
-                    self.remember(text, &plan, schema_version);
-                    return Ok((plan, None));
+                    let planned = Planned {
+                        plan,
+                        grant: None,
+                        was_short: Arc::default(),
+                    };
+                    self.remember(text, &planned, schema_version);
+                    return Ok(planned);
                 }
                 Err(error) if is_too_large(&error) => bytes = MAX_COMPILE_BYTES,
                 Err(error) => return Err(error.into()),
@@ -119,7 +138,11 @@ impl Gateway {
             match on_own_thread(async move { compile(bytes.min(MAX_PLAN_BYTES)) }).await {
                 Ok(plan) => {
                     let grant = budget.charge(NO_CLIENT, plan.bytes);
-                    return Ok((plan, Some(grant)));
+                    return Ok(Planned {
+                        plan,
+                        grant: Some(grant),
+                        was_short: Arc::default(),
+                    });
                 }
                 Err(error) if is_too_large(&error) && bytes < MAX_PLAN_BYTES => bytes = MAX_COMPILE_BYTES,
                 Err(error) => return Err(error.into()),
@@ -127,7 +150,8 @@ impl Gateway {
         }
     }
 
-    fn remember(&self, text: &str, plan: &Arc<Plan>, schema_version: u64) {
+    fn remember(&self, text: &str, planned: &Planned, schema_version: u64) {
+        let Planned { plan, was_short, .. } = planned;
         let (mut cache, bytes) = (self.cache(), entry_bytes(text, plan));
         // Compiling a short text takes microseconds, so a full cache is simply emptied.
         if cache.bytes + bytes > CACHE_BYTES {
@@ -135,7 +159,7 @@ impl Gateway {
         }
         if cache.schema_version == schema_version {
             cache.bytes += bytes;
-            cache.plans.insert(text.to_owned(), plan.clone());
+            cache.plans.insert(text.to_owned(), (plan.clone(), was_short.clone()));
         }
     }
 

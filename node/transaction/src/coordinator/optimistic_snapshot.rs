@@ -51,6 +51,12 @@ impl Coordinator {
         known.filter(|known| *known >= bookmark)
     }
 
+    /// Returns a timestamp for an optimistic statement, or none if taking a new one costs no round trip.
+    pub fn known_snapshot(&self, bookmark: Timestamp) -> Option<Timestamp> {
+        let known = self.timestamps.recent().filter(|known| *known >= bookmark);
+        known.filter(|_| !self.timestamps.are_free())
+    }
+
     /// Notes whether something had changed.
     pub(super) fn note_change<T>(&self, read: Result<T, ReadError>) -> Result<T, ReadError> {
         if matches!(read, Err(ReadError::Changed)) {

@@ -4,11 +4,12 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::time::Duration;
 
-use kotoba_state::ids::{MemberId, PartitionId, Timestamp};
+use kotoba_state::ids::{MemberId, PartitionId};
 use tokio::time::timeout;
 use tokio_util::sync::CancellationToken;
 
 use crate::boundary::{Partitions, Timestamps};
+use crate::participant::Horizon;
 
 /// After this time the statements ask the leaders for their keys instead.
 pub const ANSWER_WITHIN: Duration = Duration::from_millis(250);
@@ -28,8 +29,8 @@ struct Queue {
 
 #[derive(Default)]
 struct Request {
-    /// This timestamp was issued before the request was sent.
-    at: Timestamp,
+    /// This was taken before the request was sent.
+    horizon: Horizon,
     partitions: BTreeSet<PartitionId>,
     ended: CancellationToken,
 }
@@ -44,48 +45,44 @@ impl ReadIndexes {
     }
 
     /// Returns a token that is cancelled when the local replicas have been told whatever their leader has answered.
-    pub fn ask(
-        self: &Arc<Self>,
-        leader: MemberId,
-        partitions: &[PartitionId],
-        snapshot: Timestamp,
-    ) -> CancellationToken {
+    pub fn ask(self: &Arc<Self>, leader: MemberId, partitions: &[PartitionId], needed: Horizon) -> CancellationToken {
         let mut queues = self.queues();
         let queue = queues.entry(leader).or_insert_with(|| {
             tokio::spawn(self.clone().send_all(leader));
             Queue::default()
         });
         if let Some(sent) = &queue.sent
-            && sent.at >= snapshot
+            && sent.horizon.covers(needed)
             && partitions.iter().all(|partition| sent.partitions.contains(partition))
         {
             return sent.ended.clone();
         }
         let next = queue.next.get_or_insert_default();
-        next.at = next.at.max(snapshot);
+        next.horizon.at = next.horizon.at.max(needed.at);
         next.partitions.extend(partitions);
         next.ended.clone()
     }
 
     async fn send_all(self: Arc<Self>, leader: MemberId) {
-        while let Some((at, partitions)) = self.next_request(leader) {
-            let indexes = timeout(ANSWER_WITHIN, self.partitions.read_indexes(at, &partitions)).await;
+        while let Some((horizon, partitions)) = self.next_request(leader) {
+            let indexes = timeout(ANSWER_WITHIN, self.partitions.read_indexes(horizon.at, &partitions)).await;
             for (partition, index) in partitions.into_iter().zip(indexes.unwrap_or_default()) {
                 if let Some((replica, index)) = self.partitions.local_replica(partition).zip(index) {
-                    replica.note_read_index(at, index);
+                    replica.note_read_index(horizon, index);
                 }
             }
         }
     }
 
     /// Ends the request that was sent, and takes the next one.
-    fn next_request(&self, leader: MemberId) -> Option<(Timestamp, Vec<PartitionId>)> {
+    fn next_request(&self, leader: MemberId) -> Option<(Horizon, Vec<PartitionId>)> {
         let mut queues = self.queues();
         let queue = queues.remove(&leader)?;
         queue.sent.inspect(|sent| sent.ended.cancel());
         let mut request = queue.next?;
-        request.at = request.at.max(self.timestamps.recent().unwrap_or_default());
-        let asked = (request.at, request.partitions.iter().copied().collect());
+        let recent = self.timestamps.recent().unwrap_or_default();
+        request.horizon = Horizon::now(request.horizon.at.max(recent));
+        let asked = (request.horizon, request.partitions.iter().copied().collect());
         queues.insert(
             leader,
             Queue {

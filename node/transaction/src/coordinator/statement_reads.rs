@@ -1,6 +1,9 @@
 //! Reads for a Cypher statement. It reads the replicas of its own member in place, once they are complete at its snapshot.
 //!
 //! The leader answers for a replica that is missing or lags, and for keys that have an undecided intent.
+//!
+//! At an optimistic snapshot, a statement reads the newest versions. A read fails with [`ReadError::Changed`] if one of them is
+//! newer than the snapshot. `optimistic_snapshot.rs` explains why the other reads are current.
 
 use std::collections::BTreeMap;
 use std::mem;
@@ -21,7 +24,7 @@ use super::{Coordinator, ReadError};
 use crate::boundary::{CallError, Partitions};
 use crate::disk_reads::has_read_disk;
 use crate::message::{Reply, Request};
-use crate::participant::{PartitionLeader, Size, keys_of};
+use crate::participant::{Horizon, PartitionLeader, Size, keys_of};
 use crate::view::evaluate;
 
 /// Fewer keys are read sooner at the leader than after a wait for commits that may not concern them.
@@ -29,7 +32,7 @@ const KEYS_WORTH_WAITING: usize = 16;
 
 /// The views that a statement has opened. They keep memory from being freed, so they must not outlive a pause of the statement.
 pub struct StatementViews {
-    snapshot: Timestamp,
+    horizon: Horizon,
     from: ReadFrom,
     /// Whether leaders may be asked for read indexes, which needs format level 2.
     asks_leaders: bool,
@@ -39,12 +42,14 @@ pub struct StatementViews {
 }
 
 impl StatementViews {
-    /// The snapshot must not be optimistic.
     pub fn new(snapshot: Timestamp, from: ReadFrom, has_read_indexes: bool) -> Self {
         StatementViews {
-            snapshot,
+            horizon: match from {
+                ReadFrom::Optimistic => Horizon::now(snapshot),
+                ReadFrom::Leaders | ReadFrom::Replicas => Horizon::at(snapshot),
+            },
             from,
-            asks_leaders: has_read_indexes && from == ReadFrom::Leaders,
+            asks_leaders: has_read_indexes && from != ReadFrom::Replicas,
             views: BTreeMap::new(),
             opened: Instant::now(),
             requests: BTreeMap::new(),
@@ -52,11 +57,11 @@ impl StatementViews {
     }
 
     pub fn snapshot(&self) -> Timestamp {
-        self.snapshot
+        self.horizon.at
     }
 
     fn open(&mut self, replica: &PartitionLeader) -> bool {
-        let view = replica.open_complete(self.snapshot, self.from == ReadFrom::Replicas);
+        let view = replica.open_complete(self.horizon, self.from == ReadFrom::Replicas);
         view.map(|view| self.views.insert(replica.partition, view)).is_some()
     }
 }
@@ -66,6 +71,8 @@ struct Round {
     answers: Vec<Answer>,
     left: Routed,
     damaged: Vec<Damaged>,
+    is_optimistic: bool,
+    has_met_change: bool,
     views: BTreeMap<PartitionId, Box<dyn View + Send + Sync>>,
 }
 
@@ -78,7 +85,7 @@ impl Coordinator {
         max_bytes: usize,
         may_block: bool,
     ) -> Result<Vec<Answer>, ReadError> {
-        let snapshot = views.snapshot;
+        let snapshot = views.snapshot();
         let visits_slots = reads
             .iter()
             .any(|read| matches!(read, Read::ScanSlots(_) | Read::Count(_)));
@@ -98,6 +105,8 @@ impl Coordinator {
             answers,
             left,
             damaged: Vec::new(),
+            is_optimistic: views.from == ReadFrom::Optimistic,
+            has_met_change: false,
             views: mem::take(&mut views.views),
         };
         let began = Instant::now();
@@ -123,6 +132,9 @@ impl Coordinator {
             }
         }
 
+        if round.has_met_change {
+            return Err(ReadError::Changed);
+        }
         let Round {
             mut answers,
             left,
@@ -170,11 +182,11 @@ impl Coordinator {
             }
         }
         closed.retain(|(replica, keys)| !views.open(replica) && *keys >= KEYS_WORTH_WAITING);
-        let snapshot = views.snapshot;
+        let horizon = views.horizon;
         join_all(
             closed
                 .iter()
-                .map(|(replica, _)| self.wait_until_complete(replica, snapshot)),
+                .map(|(replica, _)| self.wait_until_complete(replica, horizon)),
         )
         .await;
         for (replica, _) in closed {
@@ -190,7 +202,7 @@ impl Coordinator {
             let leadership = replica.group.leadership();
             let is_needed = !leadership.leading
                 && !views.requests.contains_key(&replica.partition)
-                && !replica.has_read_index(views.snapshot);
+                && !replica.has_read_index(views.horizon);
             leadership.leader.filter(|_| is_needed).map(|(_, member)| member)
         };
         if replicas.iter().all(|replica| leader_to_ask(replica).is_none()) {
@@ -210,16 +222,17 @@ impl Coordinator {
             }
         }
         for (leader, partitions) in by_leader {
-            let request = self.read_indexes.ask(leader, &partitions, views.snapshot);
+            let request = self.read_indexes.ask(leader, &partitions, views.horizon);
             views
                 .requests
                 .extend(partitions.into_iter().map(|partition| (partition, request.clone())));
         }
     }
 
-    async fn wait_until_complete(&self, replica: &PartitionLeader, snapshot: Timestamp) {
-        if !replica.has_read_index(snapshot) {
-            let at_least = snapshot.max(self.known_issued());
+    async fn wait_until_complete(&self, replica: &PartitionLeader, needed: Horizon) {
+        if !replica.has_read_index(needed) {
+            let horizon = Horizon::now(needed.at.max(self.known_issued()));
+            let at_least = horizon.at;
             let reply = timeout(
                 ANSWER_WITHIN,
                 self.partitions.call(replica.partition, Request::ReadIndex { at_least }),
@@ -228,7 +241,7 @@ impl Coordinator {
             let Ok(Ok(Reply::ReadIndex(Some(index)))) = reply else {
                 return;
             };
-            replica.note_read_index(at_least, index);
+            replica.note_read_index(horizon, index);
         }
         replica.catch_up().await;
     }
@@ -236,6 +249,11 @@ impl Coordinator {
 
 impl Round {
     fn read_in_place(&mut self, partitions: &dyn Partitions, snapshot: Timestamp, mut bytes_left: usize) {
+        let at = if self.is_optimistic {
+            Timestamp(u64::MAX)
+        } else {
+            snapshot
+        };
         for (partition, reads) in &mut self.left {
             let Some(view) = self.views.get(partition) else {
                 continue;
@@ -244,11 +262,12 @@ impl Round {
                 if bytes_left == 0 {
                     return true;
                 }
-                let found = evaluate::one(view.as_ref(), snapshot, read, bytes_left)
+                let found = evaluate::one(view.as_ref(), at, read, bytes_left)
                     .inspect_err(|_| partitions.report_damage(*partition, None));
                 let Some(found) = found.ok().filter(|found| !found.is_blocked) else {
                     return true;
                 };
+                self.has_met_change |= found.since > snapshot;
                 note_damaged(*position, read, &found.answer, &mut self.damaged);
                 bytes_left = bytes_left.saturating_sub(found.answer.bytes());
                 merge(&mut self.answers[*position], found.answer);

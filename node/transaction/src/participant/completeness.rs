@@ -3,7 +3,10 @@
 //! A replica is complete at T if it has a version or an intent for every write that commits at or below T. Suppose that the
 //! leader is asked after T was issued, and that the latches which it held then are gone. Its applied index is then a read index
 //! for T: every replica that has applied that index is complete at T. The model checks this in the scenarios `local*`.
+//!
+//! A statement at an optimistic snapshot does not know T. It needs a read index that was asked for after it began.
 
+use std::sync::atomic::{AtomicU64, Ordering};
 use std::sync::{MutexGuard, PoisonError};
 use std::time::{Duration, Instant};
 
@@ -17,10 +20,48 @@ use crate::message::Failure;
 /// The leader waits so long for commits, and a follower so long for log entries.
 const MAX_WAIT: Duration = Duration::from_millis(10);
 
+/// This orders the beginnings of statements and the requests for read indexes within the process.
+static MOMENTS: AtomicU64 = AtomicU64::new(1);
+
+/// The commits that a reader must see, or that a read index covers.
+#[derive(Clone, Copy, Debug, Default)]
+pub struct Horizon {
+    /// It includes all commits at or below this timestamp.
+    pub at: Timestamp,
+    /// It also includes all commits whose timestamps were issued before this moment.
+    moment: u64,
+}
+
+impl Horizon {
+    pub fn at(at: Timestamp) -> Self {
+        Horizon { at, moment: 0 }
+    }
+
+    /// Returns the horizon of everything that was issued so far. The timestamp must be among that.
+    pub fn now(at: Timestamp) -> Self {
+        let moment = MOMENTS.fetch_add(1, Ordering::SeqCst);
+        Horizon { at, moment }
+    }
+
+    pub fn covers(self, other: Horizon) -> bool {
+        self.at >= other.at && self.moment >= other.moment
+    }
+}
+
 #[derive(Clone, Copy, Default)]
 struct ReadIndex {
-    at: Timestamp,
+    horizon: Horizon,
     index: u64,
+}
+
+impl ReadIndex {
+    fn merge(&mut self, other: ReadIndex) {
+        if !self.horizon.covers(other.horizon) {
+            self.horizon.at = self.horizon.at.max(other.horizon.at);
+            self.horizon.moment = self.horizon.moment.max(other.horizon.moment);
+            self.index = self.index.max(other.index);
+        }
+    }
 }
 
 #[derive(Default)]
@@ -43,22 +84,19 @@ impl PartitionLeader {
 
     fn completeness(&self) -> MutexGuard<'_, Completeness> {
         let mut known = self.completeness.lock().unwrap_or_else(PoisonError::into_inner);
-        if known.newest.at > known.reached.at && known.newest.index <= self.group.applied_index() {
+        if !known.reached.horizon.covers(known.newest.horizon) && known.newest.index <= self.group.applied_index() {
             known.reached = known.newest;
         }
         known
     }
 
-    /// The timestamp must have been issued before the leader was asked.
-    pub(crate) fn note_read_index(&self, at: Timestamp, index: u64) {
-        let mut known = self.completeness();
-        if at > known.newest.at {
-            known.newest = ReadIndex { at, index };
-        }
+    /// The horizon must have been taken before the leader was asked.
+    pub(crate) fn note_read_index(&self, horizon: Horizon, index: u64) {
+        self.completeness().newest.merge(ReadIndex { horizon, index });
     }
 
-    pub(crate) fn has_read_index(&self, snapshot: Timestamp) -> bool {
-        self.completeness().newest.at >= snapshot
+    pub(crate) fn has_read_index(&self, needed: Horizon) -> bool {
+        self.completeness().newest.horizon.covers(needed)
     }
 
     /// Waits a moment until the newest read index is applied.
@@ -66,26 +104,23 @@ impl PartitionLeader {
         let wanted = self.completeness().newest;
         self.group.wait_applied(wanted.index, Instant::now() + MAX_WAIT).await;
         let mut known = self.completeness();
-        if wanted.at > known.reached.at && wanted.index <= self.group.applied_index() {
-            known.reached = wanted;
+        if wanted.index <= self.group.applied_index() {
+            known.reached.merge(wanted);
         }
     }
 
-    /// Returns a view if this replica is known to be complete at an issued snapshot, and still has its versions.
-    pub(crate) fn open_complete(
-        &self,
-        snapshot: Timestamp,
-        may_be_closed: bool,
-    ) -> Option<Box<dyn View + Send + Sync>> {
+    /// Returns a view if this replica is known to be complete up to a horizon, and still has the versions there.
+    pub(crate) fn open_complete(&self, needed: Horizon, may_be_closed: bool) -> Option<Box<dyn View + Send + Sync>> {
+        let snapshot = needed.at;
         let reached = self.completeness().reached;
-        let mut is_complete = reached.at >= snapshot && reached.index <= self.group.applied_index();
+        let mut is_complete = reached.horizon.covers(needed) && reached.index <= self.group.applied_index();
         if !is_complete
             && let Ok(term) = self.leading_term()
             && self.latches.are_free(term) == Ok(true)
             && self.group.is_covered_by_lease()
         {
             self.note_seen(snapshot);
-            self.note_read_index(snapshot, self.group.applied_index());
+            self.note_read_index(needed, self.group.applied_index());
             is_complete = true;
         }
         if !is_complete && !may_be_closed {

@@ -32,6 +32,7 @@ use tokio_util::sync::CancellationToken;
 
 use self::close::CloseRequests;
 use self::commit::PrepareKind;
+pub(crate) use self::completeness::Horizon;
 use self::liveness::TransactionLiveness;
 use self::proposal_gate::ProposalGate;
 use self::single_flight::{Flight, SingleFlight};

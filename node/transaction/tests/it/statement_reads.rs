@@ -4,7 +4,7 @@ use futures::future::join_all;
 use kotoba_graph::read::{Answer, Read};
 use kotoba_state::ids::Timestamp;
 use kotoba_state::kv::Command;
-use kotoba_transaction::{Coordinator, ReadFrom, Request, StatementViews};
+use kotoba_transaction::{Coordinator, ReadError, ReadFrom, Request, StatementViews};
 
 use crate::harness::router::Fate;
 use crate::harness::*;
@@ -48,6 +48,40 @@ async fn a_follower_that_lags_is_not_read() {
             Some(version)
         );
         cluster.group(0).hold_follower();
+    }
+}
+
+#[tokio::test]
+async fn an_optimistic_statement_uses_no_read_index_from_before_it_began() {
+    let cluster = Cluster::new(1);
+    let key = cluster.key(0, "key");
+    let known = cluster.wrote([put(&key, "old")]).await;
+    let reader = cluster.following_coordinator();
+    let read_optimistically = async || {
+        let mut views = StatementViews::new(known, ReadFrom::Optimistic, true);
+        let reading = reader.read_for_statement(&mut views, vec![get(&key)], 200, false);
+        let answers = within("the read did not end", reading).await;
+        answers.map(|mut answers| value(answers.remove(0)))
+    };
+    assert_eq!(read_optimistically().await, Ok(Some("old".to_owned())));
+    cluster.group(0).hold_follower();
+    cluster.wrote([put(&key, "new")]).await;
+    assert_eq!(read_optimistically().await, Err(ReadError::Changed));
+}
+
+#[tokio::test]
+async fn an_optimistic_statement_fails_only_for_a_change_of_what_it_reads() {
+    for member in [Cluster::following_coordinator, Cluster::leading_coordinator] {
+        let cluster = Cluster::new(1);
+        let [stable, changed] = ["stable", "changed"].map(|name| cluster.key(0, name));
+        let known = cluster.wrote([put(&stable, "old"), put(&changed, "old")]).await;
+        cluster.wrote([delete(&changed)]).await;
+        let reader = member(&cluster);
+        let mut views = StatementViews::new(known, ReadFrom::Optimistic, true);
+        for (key, expected) in [(stable, Ok(Some("old".to_owned()))), (changed, Err(ReadError::Changed))] {
+            let answers = reader.read_for_statement(&mut views, vec![get(&key)], 200, false).await;
+            assert_eq!(answers.map(|mut answers| value(answers.remove(0))), expected);
+        }
     }
 }
 

@@ -6,6 +6,7 @@
 mod commit;
 mod constraints;
 mod locking;
+mod optimism;
 mod replay;
 
 use std::collections::BTreeMap;
@@ -29,6 +30,7 @@ use tokio::time::{Instant, timeout};
 
 pub use self::commit::Lost;
 use self::locking::{Locking, lock_timeout};
+use self::optimism::Optimism;
 use self::replay::{Digest, Inputs, Journal};
 use super::activity::Activity;
 use super::contention::Fingerprint;
@@ -59,6 +61,8 @@ pub struct Prepared {
     pub _plan_grant: Option<Grant>,
     /// An attempt has failed because other statements had the memory. The next one queues for all that it may need.
     pub lacked_memory: AtomicBool,
+    /// All statements with the same text share this.
+    pub was_short: Arc<AtomicBool>,
 }
 
 pub enum Progress {
@@ -112,6 +116,9 @@ struct Running {
     is_long: bool,
     memory: Arc<StatementMemory>,
     rows: u64,
+    optimism: Optimism,
+    /// The statement has ended, and has first given the rows that it had held back.
+    done: Option<Progress>,
 }
 
 fn now() -> Duration {
@@ -193,6 +200,8 @@ impl Attempt {
             time_left,
             memory: StatementMemory::new(&self.gateway, self.client),
             rows: 0,
+            optimism: Optimism::default(),
+            done: None,
         });
         Ok(())
     }
@@ -256,6 +265,9 @@ impl Attempt {
             self.journal = None;
             return Ok((self, Progress::Done(counters, None)));
         }
+        if let Some(done) = self.running().done.take() {
+            return Ok((self, done));
+        }
         // The statement counts the changes of its transaction among its own memory.
         self.changes_grant = None;
         if !self.running().is_long
@@ -295,7 +307,11 @@ impl Attempt {
 
     /// None where the statement pauses.
     async fn steps(&mut self) -> Result<Option<Progress>, Failure> {
-        let outcome = self.steps_until_pause().await;
+        let mut outcome = self.steps_until_pause().await;
+        if self.is_optimistic() && !matches!(outcome, Ok(Some(_))) {
+            self.start_over();
+            outcome = Box::pin(self.steps_until_pause()).await;
+        }
         if outcome.is_err()
             && let Some(running) = &self.running
             && let Some(busy) = running.memory.refusal()
@@ -331,8 +347,10 @@ impl Attempt {
                     run.answer(answers)?;
                 }
                 Step::Sequences(count) => run.grant(self.sequences(count).await?),
+                Step::Transactions { .. } | Step::Status if self.is_optimistic() => break None,
                 Step::Transactions { terminate } => {
                     drop(turn);
+                    self.running().optimism.has_side_effects = true;
                     // A termination must not happen twice.
                     self.journal = None;
                     let statement = self.running().inputs.statement.clone();
@@ -340,6 +358,7 @@ impl Attempt {
                 }
                 Step::Status => {
                     drop(turn);
+                    self.running().optimism.has_side_effects = true;
                     run.report((gateway.status)().await);
                 }
                 Step::Commit {
@@ -356,7 +375,15 @@ impl Attempt {
                     }
                 }
                 Step::Paused => break None,
+                Step::Rows(rows) if self.is_optimistic() => {
+                    let optimism = &mut self.running().optimism;
+                    if !optimism.count(&rows) {
+                        break None;
+                    }
+                    optimism.held.extend(rows);
+                }
                 Step::Rows(rows) => {
+                    self.running().optimism.count(&rows);
                     if !self.running().inputs.statement.plan.has_batches {
                         self.running().memory.pause(&mut run)?;
                     }
@@ -374,7 +401,14 @@ impl Attempt {
                     if !self.is_replaying {
                         self.running().wanted = self.wanted_locks()?;
                     }
-                    return self.count_changes().map(|()| Some(done));
+                    self.count_changes()?;
+                    self.note_length();
+                    let held = mem::take(&mut self.running().optimism.held);
+                    if held.is_empty() {
+                        return Ok(Some(done));
+                    }
+                    self.running().done = Some(done);
+                    return self.counted(held).map(Some);
                 }
             }
         };
@@ -477,7 +511,7 @@ impl Attempt {
     }
 
     async fn snapshot_or_new(&mut self, taken: Option<Snapshot>) -> Result<Snapshot, Failure> {
-        if let Some(snapshot) = taken {
+        if let Some(snapshot) = taken.or_else(|| self.optimistic_snapshot()) {
             return Ok(snapshot);
         }
         let Options {

@@ -13,7 +13,7 @@ use crate::plot::Plot;
 use crate::report::Report;
 use crate::results::Reports;
 use crate::table::number;
-use crate::{backups, creates, failover, load};
+use crate::{backups, creates, failover, load, workload};
 
 /// Each statement has its description, and its name in the stored report.
 const STATEMENTS: [(&str, &str); 4] = [
@@ -40,6 +40,7 @@ const GOALS: [(Part, &str); 3] = [
 /// Returns the section in Markdown. It leaves out the figures of parts that were not measured.
 pub fn text(reports: &Reports) -> String {
     let subsections = [
+        reports.get(Part::Workload).map(beside_neo4j),
         reports.get(Part::Cypher).map(statements),
         reports.get(Part::Creates).map(operations),
         goals(reports),
@@ -54,6 +55,21 @@ pub fn text(reports: &Reports) -> String {
 /// Returns the plots that only this section shows. They are drawn from the stored samples.
 pub fn plots(reports: &Reports) -> Vec<Plot> {
     reports.get(Part::Cypher).into_iter().flat_map(stored::plots).collect()
+}
+
+fn beside_neo4j(report: &Report) -> String {
+    let rows = String::from_iter(
+        report
+            .goals
+            .iter()
+            .take(workload::HEADLINE_GOALS)
+            .map(|goal| goal_row(report, goal)),
+    );
+    format!(
+        "\n### Cypher compared with Neo4j\n\n\
+         The section [Cypher beside Neo4j](#cypher-beside-neo4j) has the details.\n\n{GOALS_HEAD}{rows}\n{}\n",
+        workload::stored::bars(report).image()
+    )
 }
 
 fn statements(report: &Report) -> String {

@@ -12,7 +12,7 @@ use crate::report::Report;
 use crate::settings::Settings;
 use crate::table::Table;
 
-const PARTITIONS: [u32; 2] = [16, 64];
+const PARTITIONS: [u32; 2] = [16, 256];
 /// After the load, for its aftermath to end.
 const SETTLE: Duration = Duration::from_secs(5);
 const CPU: &str = "CPU, % of a core";
@@ -35,7 +35,7 @@ pub async fn measure(settings: &Settings) -> Result<Report> {
         .table(&table)
         .goal(
             "CPU use of an idle member with 16 partitions, in % of a core",
-            AtMost(5.0),
+            AtMost(1.0),
             largest(16, CPU),
         )
         .goal(
@@ -44,9 +44,9 @@ pub async fn measure(settings: &Settings) -> Result<Report> {
             largest(16, MEMORY),
         )
         .goal(
-            "CPU use of an idle member with 64 partitions, in % of a core",
-            AtMost(10.0),
-            largest(64, CPU),
+            "CPU use of an idle member with 256 partitions, in % of a core",
+            AtMost(3.0),
+            largest(256, CPU),
         )
         .plot(Plot {
             name: "idle".to_owned(),

@@ -1,6 +1,7 @@
 //! Measures KotobaDB and its peers on this machine, one part after the other, and writes down what came out.
 
 mod backups;
+mod bars;
 mod bulk;
 mod cell;
 mod certificates;

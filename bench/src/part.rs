@@ -14,6 +14,8 @@ use crate::{
 pub enum Part {
     /// Fourteen classes of Cypher statements on a social graph, compared with Neo4j
     Workload,
+    /// The same statements on a graph that is larger than the cache, and a scan on six members
+    Large,
     /// Creates, updates, batches, edges and reads, compared with etcd
     Creates,
     /// Updates of nodes that many clients share
@@ -52,8 +54,9 @@ pub enum Part {
 
 impl Part {
     /// The page has its sections in this order.
-    pub const ALL: [Part; 18] = [
+    pub const ALL: [Part; 19] = [
         Part::Workload,
+        Part::Large,
         Part::Cypher,
         Part::Creates,
         Part::Contention,
@@ -91,6 +94,7 @@ impl Part {
             Part::Backups => backups::measure(settings).await,
             Part::Tls => tls::measure(settings).await,
             Part::Workload => workload::measure(settings).await,
+            Part::Large => workload::large::measure(settings).await,
             Part::Writers => writers::measure(settings).await,
             Part::Load => load::measure(settings).await,
         }

@@ -17,7 +17,7 @@ const SIZE: (u32, u32) = (640, 360);
 const LINEAR_UP_TO: f64 = 50.0;
 /// For the names of the curves to be above them.
 const HEADROOM: f64 = 1.25;
-const COLORS: [RGBColor; 4] = [
+pub const COLORS: [RGBColor; 4] = [
     RGBColor(200, 30, 60),
     RGBColor(40, 90, 200),
     RGBColor(30, 140, 80),

@@ -7,7 +7,7 @@ use anyhow::{Context, Result, ensure};
 
 use crate::part::Part;
 use crate::report::Report;
-use crate::{headlines, page};
+use crate::{headlines, page, workload};
 
 const PAGE: &str = "RESULTS.md";
 const STORED: &str = "results";
@@ -32,6 +32,9 @@ pub fn write_page(folder: &Path, plots: &Path) -> Result<()> {
     std::fs::create_dir_all(plots).context("making the folder of the plots")?;
     for plot in headlines::plots(&reports) {
         plot.write(plots)?;
+    }
+    if let Some(report) = reports.get(Part::Workload) {
+        workload::stored::bars(report).write(plots)?;
     }
     let text = page::text(&reports, &relative_path(folder, plots)?);
     std::fs::write(folder.join(PAGE), text).context("writing RESULTS.md")

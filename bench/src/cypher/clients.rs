@@ -53,12 +53,14 @@ impl Bolt {
             bolt.0.read_u32().await?.to_be_bytes() == version.to_bytes(),
             "the member speaks another Bolt"
         );
-        bolt.exchange(&[(Self::HELLO, vec![Value::Map(BTreeMap::new())])])
-            .await?;
+        let hello = [("user_agent", "kotoba-bench"), ("scheme", "none")];
+        let hello = hello.map(|(key, value)| (key.to_owned(), Value::from(value)));
+        bolt.exchange(&[(Self::HELLO, vec![Value::Map(hello.into())])]).await?;
         Ok(bolt)
     }
 
-    async fn statement(&mut self, text: &str, name: &str, parameter: Value) -> Result<Option<i64>> {
+    /// Returns the last row that is a single integer.
+    pub async fn statement(&mut self, text: &str, name: &str, parameter: Value) -> Result<Option<i64>> {
         let map = |key: &str, value| Value::Map([(key.to_owned(), value)].into());
         let run = vec![text.into(), map(name, parameter), Value::Map(BTreeMap::new())];
         self.exchange(&[(Self::RUN, run), (Self::PULL, vec![map("n", Value::Integer(-1))])])
@@ -76,6 +78,10 @@ impl Bolt {
             bytes.clear();
             while let length @ 1.. = self.0.read_u16().await? {
                 (&mut self.0).take(length.into()).read_to_end(&mut bytes).await?;
+            }
+            // Neo4j sends empty messages to keep a connection alive.
+            if bytes.is_empty() {
+                continue;
             }
             match unpack_message(&bytes)? {
                 (Self::SUCCESS, _) => open -= 1,

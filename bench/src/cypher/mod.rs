@@ -1,6 +1,6 @@
 //! The graph of the walks, asked in Cypher and in SQL by a property that has an index. Every answer is checked.
 
-mod clients;
+pub mod clients;
 pub mod stored;
 
 use std::collections::BTreeSet;

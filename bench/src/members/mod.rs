@@ -96,7 +96,7 @@ impl Members {
         Self::start_all(settings, count, partitions, Vec::new(), true).await
     }
 
-    async fn start_all(
+    pub async fn start_all(
         settings: &Settings,
         count: usize,
         partitions: u32,

@@ -1,5 +1,8 @@
 //! The statements of `../shared/workload` and the LDBC reads on Neo4j, on one member and on three.
 
+pub mod large;
+mod mix;
+pub mod stored;
 mod timings;
 
 use std::path::Path;
@@ -9,25 +12,32 @@ use anyhow::{Context, Result, ensure};
 use tempfile::TempDir;
 use tokio::process::Command;
 
+use self::mix::Mix;
 use self::timings::{ONE, THREE, Timings};
-use crate::goals::Bound::AtMost;
+use crate::goals::Bound::{AtLeast, AtMost};
 use crate::members::Members;
 use crate::neo4j::{self, NEO4J_IP};
 use crate::report::Report;
 use crate::settings::Settings;
+use crate::table::Table;
 
 const TITLE: &str = "Cypher beside Neo4j";
 const SHARED: &str = "../shared";
+const GENERATOR: &str = "../shared/workload/generate.py";
 const PARTITIONS: u32 = 16;
+/// So many of the first goals are repeated among the headlines.
+pub const HEADLINE_GOALS: usize = 5;
+const NAMES: [&str; 3] = ["Neo4j", "one member", "three members"];
+/// Neo4j reaches its rate only after so many samples.
+const WARM_UP_SAMPLES: u32 = 4;
 const READS: &str = "^(?!write|fresh|large|grid)";
 
 pub async fn measure(settings: &Settings) -> Result<Report> {
-    let generator = format!("{SHARED}/workload/generate.py");
     let Some(script) = settings
         .programs
         .neo4j
         .as_ref()
-        .filter(|_| Path::new(&generator).exists())
+        .filter(|_| Path::new(GENERATOR).exists())
     else {
         return Ok(Report::new(
             TITLE,
@@ -37,13 +47,13 @@ pub async fn measure(settings: &Settings) -> Result<Report> {
     let home = TempDir::new_in(&settings.data_dir)?;
     let files = home.path().join("import").display().to_string();
     let scale = settings.sizes.workload_percent as f64 / 100.0;
-    python(&[&generator, &files, "--scale", &scale.to_string()]).await?;
+    python(&[GENERATOR, &files, "--scale", &scale.to_string()]).await?;
 
-    let _neo4j = neo4j::start(script, home.path()).await?;
+    let neo4j_process = [neo4j::start(script, home.path()).await?];
     let neo4j = format!("{NEO4J_IP}:7687");
     let load_neo4j = async { python(&["bench/src/workload/load.py", SHARED, &files, &neo4j]).await };
-    let (_, one) = tokio::try_join!(load_neo4j, loaded_members(settings, 1, &files))?;
-    let three = loaded_members(settings, 3, &files).await?;
+    let (_, one) = tokio::try_join!(load_neo4j, loaded_members(settings, 1, Vec::new(), &files))?;
+    let three = loaded_members(settings, 3, Vec::new(), &files).await?;
 
     let addresses = [neo4j.clone(), one.bolt_address(0)?, three.bolt_address(1)?];
     let rounds = settings.rounds.clamp(3, 10).to_string();
@@ -66,10 +76,29 @@ pub async fn measure(settings: &Settings) -> Result<Report> {
     let busy = run(&["--only", READS, "--warm-up-ms", "0", "--beside-writer"]).await?;
     let hard = run(&["--only", "^(large|grid)", "--warm-up-ms", "500"]).await?;
     eprintln!("{}", quiet.classes().text());
-    Ok(report(scale, &quiet, &busy, &hard))
+
+    // The mix comes last, because it changes each graph in another way.
+    let all_three: Vec<String> = (0..3).map(|number| three.bolt_address(number)).collect::<Result<_>>()?;
+    let databases = [
+        (Mix::connect(&addresses[..1]).await?, &neo4j_process[..]),
+        (Mix::connect(&addresses[1..2]).await?, &one.processes[..]),
+        (Mix::connect(&all_three).await?, &three.processes[..]),
+    ];
+    for _ in 0..WARM_UP_SAMPLES {
+        databases[0].0.sample(&neo4j_process, settings).await?;
+    }
+    let mut rates = Mix::table();
+    for _ in 0..settings.rounds {
+        for (name, (mix, processes)) in NAMES.iter().zip(&databases) {
+            rates.enter(name, mix::CLIENTS.into(), mix.sample(processes, settings).await?);
+        }
+    }
+    eprintln!("{}", rates.text());
+    Ok(report(scale, &quiet, &busy, &hard, &rates))
 }
 
-fn report(scale: f64, quiet: &Timings, busy: &Timings, hard: &Timings) -> Report {
+fn report(scale: f64, quiet: &Timings, busy: &Timings, hard: &Timings, rates: &Table) -> Report {
+    let [neo4j_rate, own_rate, _] = NAMES.map(|name| rates.value(name, mix::CLIENTS.into(), mix::RATE));
     let about = format!(
         "Neo4j 5.26 Community, one member and three members hold the same social graph of {:.0} nodes and ten times as \
          many relationships, and the mini data set of LDBC SNB. These are not LDBC Benchmark Results. One client runs each \
@@ -92,10 +121,32 @@ fn report(scale: f64, quiet: &Timings, busy: &Timings, hard: &Timings) -> Report
             "These need much memory or a good plan. `bench/src/workload/measure.py` has their texts.",
         )
         .table(&hard.statements())
+        .heading("Many clients", mix::ABOUT)
+        .table(rates)
         .goal(
             "geometric mean of all classes on one member, relative to Neo4j",
-            AtMost(3.5),
+            AtMost(0.5),
             Some(quiet.mean_ratio(ONE)),
+        )
+        .goal(
+            "geometric mean of all classes on three members, relative to Neo4j",
+            AtMost(0.7),
+            Some(quiet.mean_ratio(THREE)),
+        )
+        .goal(
+            "worst class on one member, relative to Neo4j",
+            AtMost(2.0),
+            quiet.worst_ratio(ONE),
+        )
+        .goal(
+            "worst class on three members, relative to Neo4j",
+            AtMost(2.0),
+            quiet.worst_ratio(THREE),
+        )
+        .goal(
+            "rate of 32 clients with 10 % writes on one member, relative to Neo4j",
+            AtLeast(1.0),
+            own_rate.zip(neo4j_rate).map(|(own, other)| own / other),
         )
         .goal(
             "reads on three members, relative to 1.2 times one member plus 0.4 ms (worst class)",
@@ -114,9 +165,9 @@ fn report(scale: f64, quiet: &Timings, busy: &Timings, hard: &Timings) -> Report
         )
 }
 
-async fn loaded_members(settings: &Settings, count: usize, files: &str) -> Result<Members> {
+async fn loaded_members(settings: &Settings, count: usize, flags: Vec<String>, files: &str) -> Result<Members> {
     eprintln!("  loading the graph into {count} of KotobaDB's members");
-    let members = Members::start_with_bolt(settings, count, PARTITIONS).await?;
+    let members = Members::start_all(settings, count, PARTITIONS, flags, true).await?;
     let binary = settings.programs.kotoba.display().to_string();
     python(&[
         "bench/src/workload/load.py",

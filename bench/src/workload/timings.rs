@@ -12,7 +12,12 @@ const NEO4J: usize = 0;
 pub const ONE: usize = 1;
 pub const THREE: usize = 2;
 
-type Milliseconds = [f64; 3];
+pub const CLASS_HEADS: [&str; 2] = ["class", "statements"];
+pub const RATIO_OF_ONE: &str = "one member, ratio";
+pub const RATIO_OF_THREE: &str = "three members, ratio";
+
+/// One time for each database.
+type Milliseconds = Vec<f64>;
 
 #[derive(Default)]
 struct Statement {
@@ -58,6 +63,20 @@ impl Timings {
         geometric_mean(self.0.keys().map(|class| self.ratio(class, database)))
     }
 
+    pub fn worst_ratio(&self, database: usize) -> Option<f64> {
+        self.0.keys().map(|class| self.ratio(class, database)).reduce(f64::max)
+    }
+
+    /// Returns the name of each statement, its runs in a round, and its time on the first database.
+    pub fn of_first_database(&self) -> impl Iterator<Item = (String, u64, f64)> {
+        self.0.iter().flat_map(|(class, statements)| {
+            let row = move |(name, statement): (&String, &Statement)| {
+                (format!("{class}: {name}"), statement.runs, statement.time(0))
+            };
+            statements.iter().map(row)
+        })
+    }
+
     pub fn slowest(&self, class: &str, database: usize) -> Option<f64> {
         self.0
             .get(class)?
@@ -75,10 +94,7 @@ impl Timings {
     }
 
     pub fn classes(&self) -> Table {
-        let mut table = Table::new(
-            ["class", "statements"],
-            &["Neo4j ms", "one member, ratio", "three members, ratio"],
-        );
+        let mut table = Table::new(CLASS_HEADS, &["Neo4j ms", RATIO_OF_ONE, RATIO_OF_THREE]);
         for (class, statements) in &self.0 {
             table.enter(
                 class,
@@ -107,7 +123,11 @@ impl Timings {
         for (class, statements) in &self.0 {
             for (name, statement) in statements {
                 for round in &statement.rounds {
-                    table.enter(&format!("{class}: {name}"), statement.runs, *round);
+                    table.enter(
+                        &format!("{class}: {name}"),
+                        statement.runs,
+                        [NEO4J, ONE, THREE].map(|database| round[database]),
+                    );
                 }
             }
         }

@@ -14,6 +14,8 @@ function mostReads(operator: Plan): number {
 
 function Operator({ operator, most }: { operator: Plan; most: number }) {
   const done = work(operator);
+  const { EstimatedRows } = operator.arguments;
+  const estimate = EstimatedRows === undefined ? undefined : Number(EstimatedRows);
   return (
     <li>
       {operator.children.length > 0 && (
@@ -26,6 +28,7 @@ function Operator({ operator, most }: { operator: Plan; most: number }) {
       <div class="operator">
         <b>{operator.operatorType}</b>
         <code>{shortened(operator.arguments.Details ?? "", 200)}</code>
+        {estimate !== undefined && <small>about {counted(estimate, "row")} expected</small>}
         {done && (
           <>
             <small>
@@ -35,7 +38,7 @@ function Operator({ operator, most }: { operator: Plan; most: number }) {
           </>
         )}
       </div>
-      <i class="flow" style={{ width: `${2 + 3 * Math.log10(1 + (done?.rows ?? 0))}px` }} />
+      <i class="flow" style={{ width: `${2 + 3 * Math.log10(1 + (done?.rows ?? estimate ?? 0))}px` }} />
     </li>
   );
 }

@@ -4,10 +4,12 @@ use std::collections::BTreeSet;
 use std::fmt::Write as _;
 
 use kotoba_graph::count::Counted;
+use serde::{Deserialize, Serialize};
 
 use crate::command::SchemaCommand;
-use crate::plan::{Callee, Column, Count, Creation, Hop, Lookup, Operator, Part, Plan, Source, Update};
-use crate::syntax::tree::{Direction, Selector};
+use crate::fragment::Placement;
+use crate::plan::{Callee, Column, Count, Creation, Hop, Lookup, Operator, Part, Plan, Source, Update, identity};
+use crate::syntax::tree::{Direction, Mode, Selector};
 
 /// A description is as deep as its plan is long, and drivers read it recursively.
 pub const MAX_OPERATORS: usize = 200;
@@ -21,6 +23,8 @@ pub struct Description {
     pub details: String,
     /// The names of the variables in its rows, sorted.
     pub identifiers: Vec<String>,
+    /// This is none until the member has statistics.
+    pub estimated_rows: Option<u64>,
     /// None where the plan did not run.
     pub work: Option<Work>,
     /// The operator whose rows it takes, then the last ones of its subqueries.
@@ -30,7 +34,7 @@ pub struct Description {
 }
 
 /// What one operator did.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Work {
     pub rows: u64,
     /// Keys and ranges that were not in the statement's cache.
@@ -39,15 +43,15 @@ pub struct Work {
     pub messages: u64,
 }
 
-/// By which an operator is known while its plan lives.
-pub fn identity(operator: &Operator) -> usize {
-    std::ptr::from_ref(operator).addr()
-}
-
 /// The identity of what reads the records of the result.
 pub const RESULT: usize = 0;
 
 impl Plan {
+    /// Returns whether the statement begins with EXPLAIN or PROFILE.
+    pub fn is_described(&self) -> bool {
+        self.mode != Mode::Run
+    }
+
     /// Asks for the work of each operator that it shows.
     pub(crate) fn describe(&self, work: &mut dyn FnMut(usize) -> Option<Work>) -> Description {
         if let Some(command) = &self.explained_command {
@@ -55,6 +59,7 @@ impl Plan {
                 operator: command_operator(command),
                 details: String::new(),
                 identifiers: Vec::new(),
+                estimated_rows: None,
                 work: None,
                 has_input: false,
                 children: Vec::new(),
@@ -69,10 +74,21 @@ impl Plan {
             operator: "ProduceResults",
             details: self.names.join(", "),
             identifiers: Vec::from_iter(identifiers),
+            estimated_rows: input.as_ref().and_then(|input| input.estimated_rows),
             work: result_work,
             has_input: true,
             children: input.into_iter().collect(),
         }
+    }
+
+    /// Returns the identities of these operators and of their subqueries, in the order in which they are described.
+    pub(crate) fn identities(&self, operators: &[Operator]) -> Vec<usize> {
+        let mut identities = Vec::new();
+        self.chain(operators, &mut BTreeSet::new(), &mut |identity| {
+            identities.push(identity);
+            None
+        });
+        identities
     }
 
     /// Describes a list of operators. `columns` holds the filled columns of its input, and afterwards those of its output.
@@ -98,6 +114,7 @@ impl Plan {
                 operator,
                 details,
                 identifiers: Vec::from_iter(self.identifiers(columns)),
+                estimated_rows: self.estimates.get(&identity(own)).copied(),
                 work: work(identity(own)),
                 has_input,
                 children,
@@ -173,6 +190,10 @@ fn fill_columns(operator: &Operator, columns: &mut BTreeSet<Column>) {
 fn inner(operator: &Operator) -> Vec<&[Operator]> {
     let update = match operator {
         Operator::Expand(Source::Join(join)) => return vec![&join.build],
+        Operator::Expand(Source::Gather(gather)) => return vec![&gather.operators],
+        Operator::Expand(Source::Choice(alternatives)) => {
+            return alternatives.iter().map(|own| own.operators.as_slice()).collect();
+        }
         Operator::Expand(Source::Paths(search)) => {
             return search.segments.iter().map(|segment| segment.body.as_slice()).collect();
         }
@@ -195,6 +216,7 @@ fn words(operator: &Operator) -> (&'static str, String) {
         Operator::Expand(source) => return source_words(source),
         Operator::Filter(_) => "Filter",
         Operator::Project(_) => "Projection",
+        Operator::Aggregate(grouping) if grouping.is_partial => "PartialAggregation",
         Operator::Aggregate(_) => "EagerAggregation",
         Operator::Distinct(_) => "Distinct",
         Operator::Sort { bounds, .. } if bounds.is_empty() => "Sort",
@@ -219,12 +241,20 @@ fn source_words(source: &Source) -> (&'static str, String) {
     let labelled = |label: &Option<String>| label.as_ref().map(|label| format!(":{label}")).unwrap_or_default();
     match source {
         Source::Unwind(..) => ("Unwind", String::new()),
-        Source::Scan(_, None) => ("AllNodesScan", String::new()),
-        Source::Scan(_, label) => ("NodeByLabelScan", labelled(label)),
+        Source::Scan(_, None) | Source::PartitionScan(_, None) => ("AllNodesScan", String::new()),
+        Source::Scan(_, label) | Source::PartitionScan(_, label) => ("NodeByLabelScan", labelled(label)),
+        Source::Gather(gather) => {
+            let Placement { here, elsewhere, .. } = gather.placement;
+            (
+                "Gather",
+                format!("partitions: {here} on this member, {elsewhere} on others"),
+            )
+        }
         Source::ScanInOrder { label, .. } => ("NodeScanById", labelled(label)),
         Source::Match(_) => ("Match", String::new()),
         Source::Lookup(lookup) => lookup_words(std::slice::from_ref(lookup)),
         Source::SmallestLookup(lookups) => lookup_words(lookups),
+        Source::Choice(_) => ("ChoosePlan", String::new()),
         Source::Join(_) => ("ValueHashJoin", String::new()),
         Source::Degree(hop) => ("Degree", arrow(hop)),
         Source::DistinctEnds(hop) => ("VarLengthExpand(Pruning,BFS)", arrow(hop)),
@@ -303,33 +333,35 @@ fn arrow(hop: &Hop) -> String {
 impl Description {
     /// One line for each operator, the result last. A subquery is indented, and stands before its caller.
     pub fn table(&self) -> String {
-        let (mut lines, mut text) = (Vec::new(), String::new());
-        self.lines(0, &mut lines);
-        let width = lines.iter().map(|(name, _)| name.chars().count()).max().unwrap_or(0);
-        if self.work.is_some() {
-            let _ = writeln!(
-                text,
-                "{:width$}  {:>9}  {:>9}  {:>9}",
-                "operator", "rows", "reads", "messages"
+        let mut lines = Vec::new();
+        self.lines(0, self.estimated_rows.is_some(), &mut lines);
+        let mut headings = Vec::from_iter(self.estimated_rows.map(|_| "estimate"));
+        headings.extend(self.work.iter().flat_map(|_| ["rows", "reads", "messages"]));
+        if !headings.is_empty() {
+            lines.insert(
+                0,
+                ("operator".to_owned(), headings.into_iter().map(str::to_owned).collect()),
             );
         }
-        for (name, work) in lines {
-            let _ = match work {
-                Some(Work { rows, reads, messages }) => {
-                    writeln!(text, "{name:width$}  {rows:>9}  {reads:>9}  {messages:>9}")
-                }
-                None => writeln!(text, "{name}"),
-            };
+        let width = lines.iter().map(|(name, _)| name.chars().count()).max().unwrap_or(0);
+        let mut text = String::new();
+        for (name, figures) in lines {
+            let figures = String::from_iter(figures.iter().map(|figure| format!("  {figure:>9}")));
+            let _ = writeln!(text, "{}", format!("{name:width$}{figures}").trim_end());
         }
         text
     }
 
-    fn lines(&self, depth: usize, lines: &mut Vec<(String, Option<Work>)>) {
+    /// `has_estimates` tells whether the table has that column.
+    fn lines(&self, depth: usize, has_estimates: bool, lines: &mut Vec<(String, Vec<String>)>) {
         let subqueries = usize::from(self.has_input);
         for (position, child) in self.children.iter().enumerate() {
-            child.lines(depth + usize::from(position >= subqueries), lines);
+            child.lines(depth + usize::from(position >= subqueries), has_estimates, lines);
         }
         let name = format!("{}{} {}", "  ".repeat(depth), self.operator, self.details);
-        lines.push((name.trim_end().to_owned(), self.work));
+        let estimate = has_estimates.then(|| self.estimated_rows.map(|rows| rows.to_string()).unwrap_or_default());
+        let work = self.work.iter().flat_map(|work| [work.rows, work.reads, work.messages]);
+        let figures = estimate.into_iter().chain(work.map(|figure| figure.to_string()));
+        lines.push((name.trim_end().to_owned(), figures.collect()));
     }
 }

@@ -18,6 +18,7 @@ mod command;
 mod datum;
 mod description;
 mod error;
+mod fragment;
 mod function;
 mod hashed;
 mod meter;
@@ -25,6 +26,7 @@ mod optimize;
 mod plan;
 mod procedure;
 mod run;
+mod statistics;
 mod syntax;
 mod temporal;
 
@@ -34,14 +36,15 @@ pub use command::SchemaCommand;
 pub use datum::Kinds;
 pub use description::{Description, Work};
 pub use error::{Error, ErrorKind};
+pub use fragment::{Fragment, PartialResult, Placement};
 use kotoba_graph::cell;
-use kotoba_graph::count::Counts;
 use kotoba_graph::schema::Schema;
 pub use meter::MemoryPool;
 pub use optimize::{Planning, Rules};
 pub use plan::{Effect, Plan};
 pub use procedure::{Procedure, Procedures};
-pub use run::{BatchOutcome, Environment, Run, Step, User};
+pub use run::{BatchOutcome, Environment, LocalRead, Run, Step, User};
+pub use statistics::{SAMPLE_NODES, Sample, Statistics};
 pub use syntax::MAX_TEXT_BYTES;
 pub use temporal::{Form as TemporalForm, parse as parse_temporal, parse_duration, temporal_text};
 
@@ -52,8 +55,9 @@ pub const MAX_PLAN_BYTES: usize = 40 << 20;
 pub fn compile(text: &str, procedures: &Procedures) -> Result<Plan, Error> {
     let planning = Planning {
         schema: &Schema::default(),
-        labels: &Counts::default(),
+        statistics: &Statistics::default(),
         rules: Rules::default(),
+        placement: Placement::default(),
         max_bytes: MAX_PLAN_BYTES,
     };
     compile_for(text, procedures, planning)

@@ -24,6 +24,9 @@ pub struct Slot(
     u16,
 );
 
+/// The first and the last slot of the whole graph.
+pub const ALL_SLOTS: (Slot, Slot) = (Slot::FIRST, Slot::LAST);
+
 impl Slot {
     pub const FIRST: Slot = Slot(0);
     pub const LAST: Slot = Slot(SLOTS - 1);

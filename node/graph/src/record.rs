@@ -13,7 +13,7 @@ use crate::id::EntityId;
 use crate::value::{Properties, PropertiesRef, Value};
 use crate::{key, limits};
 
-const FORMAT: u8 = 1;
+pub(crate) const FORMAT: u8 = 1;
 
 /// One version of a node.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]

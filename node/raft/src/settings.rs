@@ -37,7 +37,7 @@ pub struct Settings {
     pub lease_reads: bool,
     /// Newest entries that all replicas together keep in memory, so that followers in step are never fed from the disk.
     pub log_cache_bytes: usize,
-    /// Page cache of all state files together.
+    /// The node cache and the page caches of all state files together.
     pub state_cache_bytes: usize,
     /// Replicas this member is meant for; each state file gets its part of the cache when it is opened.
     pub expected_replicas: usize,
@@ -93,12 +93,17 @@ impl Settings {
         }
     }
 
-    /// The cache of one state file.
+    /// The node cache has the larger part of the memory, because the kernel caches the pages of the files too.
+    pub(super) fn node_cache_bytes(&self) -> usize {
+        self.state_cache_bytes / 4 * 3
+    }
+
+    /// The page cache of one state file.
     pub(super) fn file_cache_bytes(&self, open_files: usize) -> usize {
         /// Below this, a B-tree's inner pages are read again and again.
-        const FLOOR: usize = 8 << 20;
+        const FLOOR: usize = 4 << 20;
         let files = self.expected_replicas.max(open_files + 1);
-        (self.state_cache_bytes / files).max(FLOOR)
+        ((self.state_cache_bytes - self.node_cache_bytes()) / files).max(FLOOR)
     }
 }
 

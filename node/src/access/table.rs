@@ -52,7 +52,7 @@ pub const WRITING_STATEMENT: Call = call("Cypher that writes", Need::Write);
 
 pub const IMPERSONATION: Call = call("Impersonation", Need::Admin);
 
-pub const GRPC: [Call; 54] = [
+pub const GRPC: [Call; 55] = [
     call("/kotoba.v1.ClusterService/ExecuteOperation", Need::Write),
     call("/kotoba.v1.ClusterService/ExecuteQuery", Need::Read),
     call("/kotoba.v1.ClusterService/GetHistory", Need::Read),
@@ -99,6 +99,7 @@ pub const GRPC: [Call; 54] = [
     call("/kotoba.v1.PeerService/GetReadIndexes", Need::Member),
     call("/kotoba.v1.PeerService/GetTransaction", Need::Member),
     call("/kotoba.v1.PeerService/ListTransactions", Need::Member),
+    call("/kotoba.v1.PeerService/RunFragment", Need::Member),
     call("/kotoba.v1.PeerService/LeaderStatus", Need::Member),
     call("/kotoba.v1.PeerService/ChangeReplicas", Need::Member),
     call("/kotoba.v1.PeerService/ObserveReplicas", Need::Member),

@@ -258,8 +258,8 @@ pub struct MembershipSettings {
 #[command(next_help_heading = "Storage")]
 #[serde(deny_unknown_fields, default)]
 pub struct StorageSettings {
-    /// Total memory for caching the state files, which hold the graph, in MiB. The default is limited to a quarter of
-    /// memory_mib
+    /// Total memory for caching the graph, in MiB. Three quarters hold nodes and relationships, and the rest holds pages of
+    /// the state files. The default is limited to a quarter of memory_mib
     #[arg(
         id = "storage.state_cache_mib",
         long = "state-cache-mib",

@@ -19,9 +19,9 @@ use kotoba_proto::v1::{
     GetStatusResponse, GetTransactionRequest, GetTransactionResponse, LeaderStatusRequest, ListTransactionsRequest,
     ListTransactionsResponse, MetaAnswer, MetaCommand, NotedDigest, ObserveReplicasRequest, ObserveReplicasResponse,
     ObservedReplica, PartPartition, PartitionRequest, PartitionResponse, PartitionsRequest, PartitionsResponse,
-    PassOnRequest, PassOnResponse, ReadIndexesRequest, ReadIndexesResponse, ReplicaProgress, SavedVote,
-    TakeTimestampsRequest, TakeTimestampsResponse, TellMarkRequest, TellMarkResponse, WriteFenceRequest,
-    WriteFenceResponse,
+    PassOnRequest, PassOnResponse, ReadIndexesRequest, ReadIndexesResponse, ReplicaProgress, RunFragmentRequest,
+    RunFragmentResponse, SavedVote, TakeTimestampsRequest, TakeTimestampsResponse, TellMarkRequest, TellMarkResponse,
+    WriteFenceRequest, WriteFenceResponse,
 };
 use kotoba_raft::{Group, MembershipError, ProposeError};
 use kotoba_state::ids::{GroupId, MemberId, PartitionId, ReplicaId, Timestamp};
@@ -214,6 +214,17 @@ impl PeerService for PeerEndpoint {
             .unwrap_or_default();
         Ok(Response::new(ListTransactionsResponse {
             rows: message::encode(&rows).into(),
+        }))
+    }
+
+    async fn run_fragment(&self, request: Request<RunFragmentRequest>) -> Answer<RunFragmentResponse> {
+        let request = request.into_inner();
+        let result = match self.member(request.envelope.as_ref())?.gateway() {
+            Some(gateway) => gateway.serve_fragment(&request).await,
+            None => None,
+        };
+        Ok(Response::new(RunFragmentResponse {
+            body: result.unwrap_or_default().into(),
         }))
     }
 

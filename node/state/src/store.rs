@@ -4,12 +4,11 @@
 
 use std::collections::BTreeMap;
 use std::ops::Bound;
-use std::sync::{Arc, OnceLock};
+use std::sync::Arc;
 
 use bytes::Bytes;
 
 use crate::ids::Timestamp;
-use crate::kv::NewestVersions;
 
 /// The disk failed or holds something unreadable. The replica stops; nothing is retried.
 #[derive(Debug, thiserror::Error)]
@@ -29,27 +28,54 @@ pub type Pair = (Bytes, Bytes);
 /// Pairs in key order, read lazily.
 pub type Pairs<'a> = Box<dyn Iterator<Item = Result<Pair, StoreError>> + 'a>;
 
-/// The pairs of a range that a store has in memory.
-#[derive(Debug)]
-pub struct CachedRange {
-    /// The first of them, at least.
-    pub pairs: Box<[Pair]>,
-    pub is_whole: bool,
-    /// What follows from them where they are versions, computed on first use.
-    pub newest: OnceLock<Option<NewestVersions>>,
+/// Says which keys an [`Extract`] covers: all those that have the same subject in its scope.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
+pub enum Scope {
+    /// The subject is the whole key.
+    Key,
+    /// In the graph, these are the nodes of one label in a slot, or the entries of one indexed value.
+    WithoutLastId,
+    /// In the graph, these are the edges of one node that have one direction and one type.
+    WithoutLastTwoIds,
+    /// In the graph, the subject is the slot, the kind of key and the node.
+    Head,
+    /// In the graph, the subject is the slot and the kind of key.
+    Group,
 }
 
-impl CachedRange {
-    pub fn new(pairs: impl IntoIterator<Item = Pair>, is_whole: bool) -> Arc<Self> {
-        Arc::new(CachedRange {
-            pairs: pairs.into_iter().collect(),
-            is_whole,
-            newest: OnceLock::new(),
-        })
+impl Scope {
+    pub const ALL: [Scope; 5] = [
+        Scope::Key,
+        Scope::WithoutLastId,
+        Scope::WithoutLastTwoIds,
+        Scope::Head,
+        Scope::Group,
+    ];
+
+    /// Returns none if the key is too short to have a subject in this scope.
+    pub fn subject_of(self, key: &[u8]) -> Option<&[u8]> {
+        const ID_BYTES: usize = 8;
+        const GROUP_BYTES: usize = 3;
+        key.get(
+            ..match self {
+                Scope::Key => key.len(),
+                Scope::WithoutLastId => key.len().checked_sub(ID_BYTES)?,
+                Scope::WithoutLastTwoIds => key.len().checked_sub(2 * ID_BYTES)?,
+                Scope::Head => GROUP_BYTES + ID_BYTES,
+                Scope::Group => GROUP_BYTES,
+            },
+        )
     }
 }
 
-/// What a reader took out of the newest versions of all keys with one beginning, in a form of its own.
+/// Says whether a new [`Extract`] may take the place of others in a full cache.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Admit {
+    ByEvicting,
+    IfThereIsRoom,
+}
+
+/// What a reader took out of the newest versions of some keys, in a form of its own.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Extract {
     pub bytes: Arc<[u8]>,
@@ -65,28 +91,20 @@ pub trait Read {
     /// Pairs with `from <= key < to`, ascending.
     fn scan<'a>(&'a self, from: &[u8], to: &[u8]) -> Result<Pairs<'a>, StoreError>;
 
-    /// What a scan would give, or the first of it, where that is in memory as one piece; the range must not be reversed.
-    fn kept(&self, _from: &[u8], _to: &[u8]) -> Option<Arc<CachedRange>> {
+    /// Returns a cached extract that equals what this view would give.
+    fn extract(&self, _scope: Scope, _subject: &[u8]) -> Option<Extract> {
         None
     }
 
-    /// What was kept of all keys with this beginning, where none of them has been written since, nor an intent on one.
-    fn extract(&self, _prefix: &[u8]) -> Option<Extract> {
-        None
+    /// Caches an extract that was made from this view. None of its keys may have an intent. Returns whether it was cached.
+    fn keep_extract(&self, _scope: Scope, _subject: &[u8], _extract: Extract, _admit: Admit) -> bool {
+        false
     }
-
-    /// Keeps what was made of this view, where there is no intent on any of these keys.
-    fn keep_extract(&self, _prefix: &[u8], _extract: Extract) {}
 
     /// Returns a key of a range from which about `count` pairs remain, or none if the whole range has about that few.
     fn start_of_last(&self, from: &[u8], to: &[u8], count: usize) -> Result<Option<Bytes>, StoreError> {
         let pairs = self.scan(from, to)?.collect::<Result<Vec<_>, _>>()?;
         Ok(pairs.into_iter().nth_back(count.saturating_sub(1)).map(|(key, _)| key))
-    }
-
-    /// Whether a scan would give nothing.
-    fn is_empty(&self, from: &[u8], to: &[u8]) -> Result<bool, StoreError> {
-        Ok(self.scan(from, to)?.next().transpose()?.is_none())
     }
 }
 
@@ -112,31 +130,6 @@ impl Read for MemoryStore {
         let range = (Bound::Included(from.to_vec()), Bound::Excluded(to.to_vec()));
         let pair = |(key, value): (&Vec<u8>, &Vec<u8>)| Ok((key.clone().into(), value.clone().into()));
         Ok(Box::new(self.0.range(range).map(pair)))
-    }
-}
-
-/// A store that keeps so many pairs of each range in memory in which there is something, for tests.
-#[derive(Clone, Debug)]
-pub struct Keeps<S> {
-    pub store: S,
-    pub pairs: usize,
-}
-
-impl<S: Read> Read for Keeps<S> {
-    fn get(&self, key: &[u8]) -> Result<Option<Bytes>, StoreError> {
-        self.store.get(key)
-    }
-
-    fn scan<'a>(&'a self, from: &[u8], to: &[u8]) -> Result<Pairs<'a>, StoreError> {
-        self.store.scan(from, to)
-    }
-
-    fn kept(&self, from: &[u8], to: &[u8]) -> Option<Arc<CachedRange>> {
-        let pairs: Result<Vec<Pair>, StoreError> = self.store.scan(from, to).ok()?.collect();
-        let mut pairs = pairs.ok().filter(|pairs| !pairs.is_empty())?;
-        let is_whole = pairs.len() <= self.pairs;
-        pairs.truncate(self.pairs);
-        Some(CachedRange::new(pairs, is_whole))
     }
 }
 

@@ -19,6 +19,7 @@ pub struct Pace {
     pub membership: MembershipConfig,
     pub integrity: IntegrityConfig,
     pub mark_every: Duration,
+    pub state_cache_bytes: usize,
     /// The members serve clients and Bolt on the default ports.
     pub has_usual_ports: bool,
     /// Each member has a folder of its name in that of the certificates.
@@ -33,6 +34,7 @@ impl Default for Pace {
             membership: MembershipConfig::default(),
             integrity: IntegrityConfig::default(),
             mark_every: MARK_EVERY,
+            state_cache_bytes: 32 << 20,
             has_usual_ports: false,
             security: SecurityConfig::default(),
         }
@@ -99,7 +101,7 @@ impl Pace {
             meta: timing.clone(),
             partition: timing,
             log_cache_bytes: 8 << 20,
-            state_cache_bytes: 32 << 20,
+            state_cache_bytes: self.state_cache_bytes,
             checkpoint_age: Duration::from_millis(300),
             propose_timeout: Duration::from_secs(5),
             barrier_timeout: Duration::from_secs(2),

@@ -137,6 +137,9 @@ impl PeerService for Member {
     ) -> Result<Response<ListTransactionsResponse>, Status> {
         Err(Status::unimplemented("not in this test"))
     }
+    async fn run_fragment(&self, _: Request<RunFragmentRequest>) -> Result<Response<RunFragmentResponse>, Status> {
+        Err(Status::unimplemented("not in this test"))
+    }
     async fn leader_status(&self, _: Request<LeaderStatusRequest>) -> Result<Response<GetStatusResponse>, Status> {
         Err(Status::unimplemented("not in this test"))
     }

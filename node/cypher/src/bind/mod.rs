@@ -23,7 +23,7 @@ use crate::command::SchemaCommand;
 use crate::datum::Kinds;
 
 use crate::error::{Error, Result};
-use crate::plan::{Column, Effect, Expr, Operator, Plan, Source};
+use crate::plan::{Column, Effect, Expr, Liveness, Operator, Plan, Source};
 use crate::procedure::Procedures;
 use crate::syntax::tree::{Clause, ClauseKind, Imports, Mode, Place, Query, Statement};
 
@@ -70,10 +70,14 @@ fn of_command(command: &SchemaCommand) -> Plan {
         command: Some(command.clone()),
         has_batches: false,
         is_check: false,
-        weighs_labels: false,
+        uses_statistics: false,
+        placement: None,
+        fragment: None,
+        estimates: BTreeMap::new(),
         bytes: 0,
         expressions: 0,
         columns: 0,
+        liveness: Liveness::default(),
     }
 }
 
@@ -135,7 +139,11 @@ fn of_query(query: &Query, mode: Mode, procedures: &Procedures, max_bytes: usize
         command: None,
         has_batches: binder.batched_updates > 0,
         is_check: binder.is_check,
-        weighs_labels: false,
+        liveness: Liveness::default(),
+        uses_statistics: false,
+        placement: None,
+        fragment: None,
+        estimates: BTreeMap::new(),
         bytes: binder.size.bytes + binder.effort * size_of::<Column>(),
         expressions: binder.size.expressions,
         columns: binder.columns,

@@ -162,7 +162,11 @@ impl<'a> Binder<'a> {
         (self.grouped.input, self.grouped.aggregates) = (input, Some(Vec::new()));
         let (totals, values) = self.items(items.iter().filter(|item| item.aggregates))?;
         let aggregates = mem::take(&mut self.grouped).aggregates.unwrap_or_default();
-        operators.push(Operator::Aggregate(Grouping { keys, aggregates }));
+        operators.push(Operator::Aggregate(Grouping {
+            keys,
+            aggregates,
+            is_partial: false,
+        }));
 
         operators.extend((!values.is_empty()).then_some(Operator::Project(values)));
         let (mut keys, mut totals) = (key_variables.into_iter(), totals.into_iter());

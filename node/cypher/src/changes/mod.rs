@@ -241,6 +241,17 @@ impl Changes {
         }
     }
 
+    /// Does the same as [`Changes::record`] for a node, without cloning the record.
+    #[inline]
+    pub(crate) fn node_record(&self, id: EntityId) -> Option<Option<&[u8]>> {
+        self.nodes.get(&id).map(|change| change.current.as_deref())
+    }
+
+    /// Returns whether the transaction has created, changed or deleted any edge.
+    pub(crate) fn has_edges(&self) -> bool {
+        !self.edges.is_empty()
+    }
+
     /// Likewise, of an edge of which only the id is known.
     pub(crate) fn edge(&self, id: EntityId) -> Option<Option<Arc<Edge>>> {
         self.edges

@@ -16,7 +16,15 @@ pub enum Relation {
     Unknown,
 }
 
+#[inline]
 pub fn compare(left: &Datum, right: &Datum) -> Relation {
+    match (left, right) {
+        (Datum::Integer(left), Datum::Integer(right)) => Relation::Is(left.cmp(right)),
+        _ => compare_any(left, right),
+    }
+}
+
+fn compare_any(left: &Datum, right: &Datum) -> Relation {
     match (left, right) {
         (Datum::String(left), Datum::String(right)) => Relation::Is(left.as_str().cmp(right)),
         (Datum::Boolean(left), Datum::Boolean(right)) => Relation::Is(left.cmp(right)),
@@ -89,7 +97,18 @@ impl Datum {
             (Datum::List(_) | Datum::Map(_), _) => Some(false),
             (Datum::Other(left), Datum::Other(right)) => left.same(right),
             (Datum::Float(float), _) if float.is_nan() => Some(false),
-            _ => Some(self.ordered(other).is_eq()),
+            _ => Some(self.is_same_key(other)),
+        }
+    }
+
+    /// Returns whether two values belong to the same group.
+    #[inline]
+    pub fn is_same_key(&self, other: &Datum) -> bool {
+        match (self, other) {
+            (Datum::Integer(left), Datum::Integer(right)) => left == right,
+            (Datum::Node(left), Datum::Node(right)) => left == right,
+            (Datum::String(left), Datum::String(right)) => left.as_str() == right.as_str(),
+            _ => self.ordered(other).is_eq(),
         }
     }
 

@@ -90,6 +90,26 @@ impl Datum {
         matches!(self, Datum::Null)
     }
 
+    pub fn is_entity(&self) -> bool {
+        matches!(self, Datum::Node(_) | Datum::Edge(_))
+    }
+
+    #[inline]
+    pub fn as_node(&self) -> Option<EntityId> {
+        match self {
+            Datum::Node(id) => Some(*id),
+            _ => None,
+        }
+    }
+
+    /// Returns the id of an edge, or the ids in a list of edges.
+    pub fn edge_ids(&self) -> impl Iterator<Item = EntityId> {
+        self.as_elements().iter().filter_map(|value| match value {
+            Datum::Edge(edge) => Some(edge.id),
+            _ => None,
+        })
+    }
+
     pub fn as_str(&self) -> Option<&str> {
         match self {
             Datum::String(text) => Some(text),
@@ -145,6 +165,7 @@ impl Datum {
     }
 
     /// Returns true, false or unknown. A list is true unless it is empty.
+    #[inline]
     pub fn truth(&self) -> Result<Option<bool>> {
         match self {
             Datum::Null => Ok(None),
@@ -180,6 +201,7 @@ impl Datum {
         })
     }
 
+    #[inline]
     fn weight(&self) -> Weight {
         let own = Weight::flat(size_of::<Datum>());
         match self {
@@ -194,6 +216,7 @@ impl Datum {
     }
 
     /// The bytes of a copy that shares nothing. Comparing or sending the value is as much work.
+    #[inline]
     pub fn size(&self) -> usize {
         self.weight().size
     }
@@ -204,7 +227,15 @@ impl Datum {
     }
 
     /// Lets a large value that was just made count until it is dropped.
+    #[inline]
     pub fn charged(self, meter: &Arc<Meter>) -> Result<Self> {
+        match self {
+            Datum::Null | Datum::Boolean(_) | Datum::Integer(_) | Datum::Float(_) | Datum::Node(_) => Ok(self),
+            shared => shared.charge_content(meter),
+        }
+    }
+
+    fn charge_content(self, meter: &Arc<Meter>) -> Result<Self> {
         match &self {
             Datum::String(text) => text.charge(meter)?,
             Datum::List(list) => list.charge(meter)?,
@@ -291,7 +322,13 @@ impl From<Value> for Datum {
 }
 
 impl From<&ValueRef<'_>> for Datum {
+    #[inline]
     fn from(value: &ValueRef) -> Self {
-        Value::from(value).into()
+        match *value {
+            ValueRef::Integer(integer) => Datum::Integer(integer),
+            ValueRef::Float(float) => Datum::Float(float),
+            ValueRef::String(text) => text.into(),
+            _ => Value::from(value).into(),
+        }
     }
 }

@@ -9,10 +9,14 @@ use crate::meter::{Charge, Meter};
 /// A smaller value is counted by the list or the operator that holds it.
 const CHARGED_FROM: usize = 1 << 10;
 
-#[derive(Debug)]
 pub struct Shared<T>(Arc<Content<T>>);
 
-#[derive(Debug)]
+impl<T: std::fmt::Debug> std::fmt::Debug for Shared<T> {
+    fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+        self.0.value.fmt(f)
+    }
+}
+
 struct Content<T> {
     value: T,
     weight: Weight,

@@ -1,8 +1,9 @@
 //! Functions that make one value of many rows. All of them pass over nulls.
 
-use std::collections::BTreeSet;
+use hashbrown::HashTable;
+use hashbrown::hash_table::Entry;
 
-use crate::datum::{Arithmetic, Datum, Kinds, Ordered, calculate};
+use crate::datum::{Arithmetic, Datum, Kinds, calculate, hash_of};
 use crate::error::{ErrorKind, Result};
 
 /// A value in a set, beside its own bytes.
@@ -66,19 +67,68 @@ pub struct Accumulator {
     value_bytes: usize,
     /// Where all of them are needed in the end.
     values: Vec<Datum>,
-    seen: BTreeSet<Ordered>,
+    seen: HashTable<Datum>,
 }
 
 impl Accumulator {
+    /// Counts a row for `count(*)`.
+    pub fn count_row(&mut self) {
+        self.count += 1;
+    }
+
     /// Takes the arguments of one row; gives how many bytes it holds more.
-    pub fn add(&mut self, aggregation: Aggregation, is_distinct: bool, arguments: &[Datum]) -> Result<usize> {
-        let Some(value) = arguments.first() else {
-            self.count += 1;
-            return Ok(0);
-        };
-        if value.is_null() || (is_distinct && !self.seen.insert(Ordered(value.clone()))) {
+    #[inline]
+    pub fn add(
+        &mut self,
+        aggregation: Aggregation,
+        is_distinct: bool,
+        value: &Datum,
+        percentile: Option<&Datum>,
+    ) -> Result<usize> {
+        if value.is_null() || (is_distinct && !self.is_new(value)) {
             return Ok(0);
         }
+        if !is_distinct && self.add_number(aggregation, value) {
+            self.count += 1;
+            return Ok(0);
+        }
+        self.add_any(aggregation, is_distinct, value, percentile)
+    }
+
+    fn is_new(&mut self, value: &Datum) -> bool {
+        let found = self
+            .seen
+            .entry(hash_of([value]), |seen| seen.is_same_key(value), |seen| hash_of([seen]));
+        let is_new = matches!(found, Entry::Vacant(_));
+        found.or_insert_with(|| value.clone());
+        is_new
+    }
+
+    /// Handles the most frequent cases in place. Returns false for all others.
+    #[inline]
+    fn add_number(&mut self, aggregation: Aggregation, value: &Datum) -> bool {
+        match (aggregation, &mut self.value, value) {
+            (Aggregation::Count, ..) => {}
+            (Aggregation::Sum, Datum::Integer(sum), Datum::Integer(value)) => match sum.checked_add(*value) {
+                Some(total) => *sum = total,
+                None => return false,
+            },
+            (Aggregation::Sum | Aggregation::Average, Datum::Float(sum), Datum::Float(value)) => *sum += value,
+            (Aggregation::Average, Datum::Float(sum), Datum::Integer(value)) => *sum += *value as f64,
+            (Aggregation::Min, Datum::Integer(least), Datum::Integer(value)) => *least = *value.min(least),
+            (Aggregation::Max, Datum::Integer(greatest), Datum::Integer(value)) => *greatest = *value.max(greatest),
+            _ => return false,
+        }
+        true
+    }
+
+    fn add_any(
+        &mut self,
+        aggregation: Aggregation,
+        is_distinct: bool,
+        value: &Datum,
+        percentile: Option<&Datum>,
+    ) -> Result<usize> {
         let wanted = aggregation.signature().0[0];
         if !value.kind().meets(wanted) {
             return Err(value.mismatch("this aggregation", wanted));
@@ -102,7 +152,7 @@ impl Accumulator {
             }
             _ => {
                 if self.count == 1 {
-                    self.value = arguments.get(1).map(fraction).transpose()?.unwrap_or_default();
+                    self.value = percentile.map(fraction).transpose()?.unwrap_or_default();
                 }
                 bytes += value.uncharged_bytes();
                 self.values.push(value.clone());
@@ -138,6 +188,14 @@ impl Accumulator {
             Aggregation::ContinuousPercentile => self.percentile(true),
             Aggregation::DiscretePercentile => self.percentile(false),
         })
+    }
+
+    /// Returns what a later aggregation combines. See [`Grouping::is_partial`](crate::plan::Grouping::is_partial).
+    pub fn finish_partially(self, aggregation: Aggregation) -> Result<Datum> {
+        match aggregation {
+            Aggregation::Sum | Aggregation::Average => Ok(self.value),
+            _ => self.finish(aggregation),
+        }
     }
 
     fn deviation(&self, divisor: i64) -> Datum {

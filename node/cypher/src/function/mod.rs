@@ -38,7 +38,6 @@ pub fn names() -> impl Iterator<Item = &'static str> {
         .chain(of_binder)
 }
 
-#[derive(Debug)]
 pub struct Function {
     /// As Neo4j spells it; a statement may use any case.
     pub name: &'static str,
@@ -54,6 +53,13 @@ pub struct Function {
     body: Body,
     /// Of the result, where that may be many times the arguments; it is checked before the body runs.
     result_bytes: Option<fn(&Arguments) -> usize>,
+}
+
+/// The digest of a fragment is made of this, so it must not show addresses.
+impl std::fmt::Debug for Function {
+    fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+        write!(f, "{}/{}", self.name, self.takes.len())
+    }
 }
 
 /// What a statement knows of the world.

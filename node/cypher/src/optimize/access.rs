@@ -86,7 +86,7 @@ impl<'a> Target<'a> {
             .labels
             .iter()
             .copied()
-            .min_by_key(|label| planning.labels.of(label));
+            .min_by_key(|label| planning.statistics.labels.of(label));
         (!self.is_edge).then_some(Access::Scan(smallest))
     }
 }

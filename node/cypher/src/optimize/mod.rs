@@ -5,6 +5,7 @@
 
 mod access;
 mod conditions;
+mod cost;
 mod matching;
 mod ordering;
 mod predicates;
@@ -12,24 +13,29 @@ mod rules;
 
 use std::mem;
 
-use kotoba_graph::count::Counts;
 use kotoba_graph::schema::Schema;
 
+use self::cost::CostModel;
 pub use self::rules::Rules;
 use self::rules::{LOGICAL, PHYSICAL, Rewrite, Rule};
 use crate::bind::size::{PlanSize, bytes_of};
 use crate::description::MAX_OPERATORS;
 use crate::error::{Error, Result};
-use crate::plan::{Analysis, Column, Columns, Operator, Part, PartMut, Plan, QueryGraph, Source};
+use crate::fragment::{Fragment, Placement};
+use crate::plan::{Analysis, Column, Columns, Liveness, Operator, Part, PartMut, Plan, QueryGraph, Source};
+use crate::statistics::Statistics;
 use crate::syntax::tree::Mode;
+
+/// This bounds the time that the searches for join orders take in one statement to some tens of milliseconds.
+const MAX_EFFORT: usize = 4_000;
 
 /// Everything beside its text that the plan of a statement depends on.
 #[derive(Clone, Copy)]
 pub struct Planning<'a> {
     pub schema: &'a Schema,
-    /// The number of nodes with each label.
-    pub labels: &'a Counts,
+    pub statistics: &'a Statistics,
     pub rules: Rules,
+    pub placement: Placement,
     /// A larger plan fails with [`ErrorKind::Memory`](crate::ErrorKind::Memory).
     pub max_bytes: usize,
 }
@@ -41,7 +47,11 @@ struct Optimizer<'a> {
     outputs: &'a [Column],
     /// These columns hold a node, an edge or null.
     entities: Columns,
-    weighs_labels: bool,
+    cost_model: CostModel<'a>,
+    /// The searches for join orders may try so many more steps.
+    effort_left: usize,
+    uses_statistics: bool,
+    uses_placement: bool,
 }
 
 pub(crate) fn optimize(mut plan: Plan, planning: Planning) -> Result<Plan> {
@@ -52,15 +62,24 @@ pub(crate) fn optimize(mut plan: Plan, planning: Planning) -> Result<Plan> {
             columns: plan.columns,
             outputs: &plan.outputs,
             entities: Columns::new(),
-            weighs_labels: false,
+            cost_model: CostModel::new(planning),
+            effort_left: MAX_EFFORT,
+            uses_statistics: false,
+            uses_placement: false,
         };
         for_each_graph(&mut plan.operators, |graph| optimizer.note_entities(graph));
         optimizer.apply(&LOGICAL, &mut plan.operators);
         for_each_list(&mut plan.operators, |operators| optimizer.plan_matches(operators));
         optimizer.apply(&PHYSICAL, &mut plan.operators);
         plan.columns = optimizer.columns;
-        plan.weighs_labels = optimizer.weighs_labels;
+        plan.uses_statistics = optimizer.uses_statistics || plan.mode != Mode::Run;
+        plan.placement = optimizer.uses_placement.then_some(planning.placement);
+        if plan.mode != Mode::Run && !planning.statistics.samples.is_empty() && plan.operator_count() <= MAX_OPERATORS {
+            plan.estimates = cost::estimate_rows(&optimizer.cost_model, &plan.operators);
+        }
         plan.bytes += bytes_of(&plan.operators).saturating_sub(logical_bytes);
+        plan.fragment = Fragment::of(&plan);
+        plan.bytes += plan.fragment.as_ref().map_or(0, |own| bytes_of(&own.plan.operators));
         PlanSize::within(planning.max_bytes).add(plan.bytes)?;
     }
     if plan.mode != Mode::Run && plan.operator_count() > MAX_OPERATORS {
@@ -70,6 +89,7 @@ pub(crate) fn optimize(mut plan: Plan, planning: Planning) -> Result<Plan> {
             format!("EXPLAIN and PROFILE show at most {MAX_OPERATORS} operators"),
         ));
     }
+    plan.liveness = Liveness::of(&plan.operators, &plan.outputs, plan.columns);
     Ok(plan)
 }
 
@@ -90,6 +110,11 @@ impl Optimizer<'_> {
                 .chain(&graph.nodes)
                 .filter(|column| graph.columns.contains(column)),
         );
+        for (column, predicates) in predicates::of_graph(graph) {
+            for label in predicates.labels.iter().filter(|_| graph.nodes.contains(&column)) {
+                self.cost_model.note_label(column, label);
+            }
+        }
         for repeated in graph.links.iter().flat_map(|link| &link.repeated) {
             self.note_entities(&repeated.graph);
         }
@@ -104,11 +129,21 @@ impl Optimizer<'_> {
     }
 
     fn plan_matches(&mut self, operators: &mut Vec<Operator>) {
+        let sorted_by = ordering::top(operators).and_then(|top| {
+            let property = top.key.as_property().map(|(column, _)| column);
+            property.or(top.key.argument_of("id"))
+        });
         let mut has_many_rows = false;
         for operator in mem::take(operators) {
             let expands = matches!(operator, Operator::Expand(_));
             match operator {
-                Operator::Expand(Source::Match(graph)) => operators.extend(matching::plan(self, &graph, has_many_rows)),
+                Operator::Expand(Source::Match(graph)) => {
+                    let input = matching::Input {
+                        has_many_rows,
+                        sorted_by: sorted_by.filter(|_| !has_many_rows),
+                    };
+                    operators.extend(matching::plan(self, &graph, input));
+                }
                 other => operators.push(other),
             }
             has_many_rows |= expands;

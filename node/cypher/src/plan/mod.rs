@@ -4,6 +4,7 @@
 //! and hops. Only the resulting physical plan can run.
 
 mod analysis;
+mod liveness;
 mod parts;
 mod path_search;
 mod query_graph;
@@ -14,12 +15,14 @@ use std::sync::Arc;
 use kotoba_graph::count::Counted;
 
 pub use self::analysis::Analysis;
+pub use self::liveness::{Live, Liveness, identity};
 pub use self::parts::{Part, PartMut};
 pub use self::path_search::{PathSearch, Segment};
 pub use self::query_graph::{Link, NamedPath, QueryGraph, Repeated, Selection};
 use crate::builtin::Native;
 use crate::command::SchemaCommand;
 use crate::datum::Datum;
+use crate::fragment::{Fragment, Placement};
 use crate::function::{Aggregation, Function, RecordPart};
 use crate::procedure::Procedure;
 use crate::syntax::tree::{
@@ -55,14 +58,20 @@ pub struct Plan {
     pub has_batches: bool,
     /// It reads all of the graph on purpose, and may take as long as its snapshot lives.
     pub is_check: bool,
-    /// With other sizes of labels it might begin elsewhere.
-    pub weighs_labels: bool,
+    /// Whether other statistics might give another plan.
+    pub uses_statistics: bool,
+    /// The placement that it was planned for, if another one might give another plan.
+    pub placement: Option<Placement>,
+    pub fragment: Option<Fragment>,
+    /// The estimated rows of the operators, by their identities. Only EXPLAIN and PROFILE have them.
+    pub(crate) estimates: BTreeMap<usize, u64>,
     /// An estimate of the memory that the plan takes.
     pub bytes: usize,
     /// The number of its expressions that are not literals.
     pub(crate) expressions: usize,
     /// The number of columns.
     pub(crate) columns: usize,
+    pub(crate) liveness: Liveness,
 }
 
 /// What a statement changes. Clients are told this as the type of the statement.
@@ -105,6 +114,8 @@ pub enum Operator {
 pub struct Grouping {
     pub keys: Vec<(Column, Expr)>,
     pub aggregates: Vec<Aggregate>,
+    /// A later grouping combines the results. An average is therefore left as a sum, and a sum of nothing is null.
+    pub is_partial: bool,
 }
 
 #[derive(Clone, Debug)]
@@ -122,7 +133,11 @@ pub enum Source {
     Unwind(Column, Expr),
     /// The nodes with a label, or all.
     Scan(Column, Option<String>),
-    /// The same by ascending `id()`. Nodes below a number may be left out.
+    /// The same within the slots that a fragment runs for.
+    PartitionScan(Column, Option<String>),
+    /// The rows that a fragment gives for all partitions, in the order of the partitions. Only the first operator can be this.
+    Gather(Box<Gather>),
+    /// The nodes with a label, or all, by ascending `id()`. Nodes below a number may be left out.
     ScanInOrder {
         column: Column,
         label: Option<String>,
@@ -131,6 +146,8 @@ pub enum Source {
     Lookup(Lookup),
     /// The rows of the lookup that finds the fewest entities.
     SmallestLookup(Vec<Lookup>),
+    /// The rows of one of several plans for the same pattern. The first has the lowest estimated cost.
+    Choice(Vec<Alternative>),
     Join(Box<Join>),
     Count(Count),
     /// The nodes, or the edges, with an id of a list.
@@ -171,6 +188,14 @@ pub enum Source {
 }
 
 #[derive(Clone, Debug)]
+pub struct Gather {
+    pub operators: Vec<Operator>,
+    /// The columns that later operators use.
+    pub outputs: Vec<Column>,
+    pub placement: Placement,
+}
+
+#[derive(Clone, Debug)]
 pub enum Callee {
     Given(Arc<Procedure>),
     Native(&'static str, Native),
@@ -198,12 +223,25 @@ pub struct IndexOrder {
     pub rank: Column,
 }
 
+#[derive(Clone, Debug)]
+pub struct Alternative {
+    pub operators: Vec<Operator>,
+    pub cost: f64,
+    pub measure: Option<Measure>,
+}
+
+/// The cost of an alternative is taken to grow with the number of rows that its first operators give.
+#[derive(Clone, Copy, Debug)]
+pub struct Measure {
+    pub operators: usize,
+    pub expected_rows: f64,
+}
+
 /// A hash join. It may also give pairs whose keys differ, so a later filter tests the condition.
 #[derive(Clone, Debug)]
 pub struct Join {
     /// These operators do not depend on the input.
     pub build: Vec<Operator>,
-    pub columns: Vec<Column>,
     pub build_keys: Vec<Expr>,
     pub probe_keys: Vec<Expr>,
 }

@@ -134,13 +134,20 @@ macro_rules! define_parts {
                         visit($Part::Expr(list));
                         visit($Part::Fills(*column));
                     }
-                    Source::Scan(column, _) => visit($Part::Fills(*column)),
+                    Source::Scan(column, _) | Source::PartitionScan(column, _) => visit($Part::Fills(*column)),
+                    Source::Gather(gather) => {
+                        visit($Part::Operators(&$($mut)? gather.operators));
+                        gather.outputs.$iter().map($Part::Reads).for_each(visit);
+                    }
                     Source::ScanInOrder { column, least, .. } => {
                         visit($Part::Fills(*column));
                         least.$iter().map($Part::Expr).for_each(visit);
                     }
                     Source::Lookup(lookup) => lookup.$parts(visit),
                     Source::SmallestLookup(lookups) => lookups.$iter().for_each(|lookup| lookup.$parts(visit)),
+                    Source::Choice(alternatives) => {
+                        alternatives.$iter().for_each(|own| visit($Part::Operators(&$($mut)? own.operators)))
+                    }
                     Source::Join(join) => {
                         visit($Part::Operators(&$($mut)? join.build));
                         join.build_keys.$iter().chain(&$($mut)? join.probe_keys).map($Part::Expr).for_each(visit);

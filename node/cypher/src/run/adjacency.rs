@@ -1,108 +1,431 @@
-//! The edges of one node, page by page, as its transaction sees them. Only their keys are read.
+//! The edges of one node as its transaction sees them, without their records.
+//!
+//! They come from the node cache if possible, and otherwise page by page from ordinary reads. Their order is the same either way.
 
-use std::mem;
-use std::sync::Arc;
+use std::collections::VecDeque;
+use std::ops::Range;
 
 use kotoba_graph::id::EntityId;
 use kotoba_graph::key;
+use kotoba_graph::local::{Halves, HalvesOf, Wanted};
 use kotoba_graph::read::{self, Read};
+use smallvec::SmallVec;
 
-use super::context::{Context, lock};
+use super::context::Context;
 use super::join::join;
-use crate::datum::Edge;
+use super::local::{Section, keys_in};
+use super::packed_edge::{PackedEdge, TypeNumber};
 use crate::error::Result;
+use crate::plan::Hop;
 use crate::syntax::tree::Direction;
 
 /// Most nodes have fewer edges of a kind, and need one round.
 const LEAST_PAGE: usize = 64;
+/// A longer list is not loaded for a reader that may need only its beginning.
+pub const SHORT_LIST: usize = 1_024;
+/// A list of up to this length is cached after a statement has read all of it page by page.
+const LONG_LIST: usize = 1 << 18;
+
+/// Says which edges of a node are wanted.
+pub struct EdgePattern<'a> {
+    direction: Direction,
+    /// An empty list allows all types.
+    types: SmallVec<[(&'a str, TypeNumber); 2]>,
+    uses_cache: bool,
+}
 
 pub struct Adjacency {
-    /// Each with whether it passes over loops, which another one finds too.
-    scans: Vec<(Read, bool)>,
-    created: Vec<Arc<Edge>>,
+    node: EntityId,
+    to: Option<EntityId>,
+    /// The next part is the last one.
+    parts: SmallVec<[Part; 2]>,
+}
+
+struct Part {
+    is_out: bool,
+    /// A loop has both halves at the node, and must be given only once.
+    skips_loops: bool,
+    reach: Reach,
+    edges: Edges,
+}
+
+/// The keys that count as read with a cached list. A pattern without types also depends on the absence of other types.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum Reach {
+    OwnType,
+    EarlierTypes,
+    /// This holds once the list is used up.
+    AllTypes,
+}
+
+enum Edges {
+    Cached {
+        halves: Halves,
+        edge_type: TypeNumber,
+        rest: Range<usize>,
+    },
+    Paged(Box<Pages>),
+}
+
+#[derive(Default)]
+struct Pages {
+    ready: VecDeque<PackedEdge>,
+    unread: Option<Read>,
+    /// This is set if the pages make up one whole list.
+    edge_type: Option<TypeNumber>,
+    count: usize,
+}
+
+impl<'a> EdgePattern<'a> {
+    pub fn new(context: &Context, direction: Direction, types: &'a [String]) -> Self {
+        let numbered = |name: &'a String| (name.as_str(), context.edge_types.number(name));
+        EdgePattern {
+            direction,
+            types: types.iter().map(numbered).collect(),
+            uses_cache: true,
+        }
+    }
+
+    pub fn of(context: &Context, hop: &'a Hop) -> Self {
+        EdgePattern::new(context, hop.direction, &hop.types)
+    }
+
+    /// Matches all edges of a node that is being deleted. Caching them would be of no use.
+    pub fn of_deletion() -> Self {
+        EdgePattern {
+            direction: Direction::Both,
+            types: SmallVec::new(),
+            uses_cache: false,
+        }
+    }
 }
 
 impl Adjacency {
-    /// Edges of these types, or of any; to one node, or to any.
-    pub fn new(
+    /// If `to` is given, edges to other nodes may be left out.
+    pub fn open(
         context: &Context,
+        section: &mut Section,
+        pattern: &EdgePattern,
         node: EntityId,
-        direction: Direction,
-        types: &[String],
         to: Option<EntityId>,
     ) -> Self {
-        let changes = lock(&context.changes);
-        let fits = |edge: &&Arc<Edge>| {
-            let leads_away = match direction {
-                Direction::Out => edge.locator.source == node,
-                Direction::In => edge.locator.target == node,
-                Direction::Both => true,
-            };
-            leads_away && (types.is_empty() || types.contains(&edge.locator.edge_type))
+        let mut adjacency = Adjacency {
+            node,
+            to,
+            parts: SmallVec::new(),
         };
-        let created = changes.created_edges(node).iter().filter(fits).cloned().collect();
-        let mut scans = Vec::new();
-        if !changes.has_created(node) && !to.is_some_and(|to| changes.has_created(to)) {
-            for is_out in [true, false] {
-                if direction != if is_out { Direction::In } else { Direction::Out } {
-                    let named = types.iter().map(|name| Some(name.as_str()));
-                    let ranges = named
-                        .chain(types.is_empty().then_some(None))
-                        .map(|name| scan(node, is_out, name, to));
-                    scans.extend(ranges.map(|scan| (scan, !is_out && direction == Direction::Both)));
-                }
+        let changes = &section.changes;
+        let is_stored =
+            changes.is_empty() || !(changes.has_created(node) || to.is_some_and(|to| changes.has_created(to)));
+        for (is_out, excluded) in [(true, Direction::In), (false, Direction::Out)] {
+            if is_stored && pattern.direction != excluded {
+                adjacency.add_stored(context, section, pattern, is_out);
             }
         }
-        Adjacency { scans, created }
+        if !section.changes.is_empty() {
+            adjacency.add_created(context, section, pattern);
+        }
+        adjacency.parts.reverse();
+        adjacency
+    }
+
+    fn add_stored(&mut self, context: &Context, section: &mut Section, pattern: &EdgePattern, is_out: bool) {
+        let first = self.parts.len();
+        let mut add = |edges| {
+            self.parts.push(Part {
+                is_out,
+                skips_loops: !is_out && pattern.direction == Direction::Both,
+                reach: Reach::OwnType,
+                edges,
+            });
+        };
+        for (name, number) in &pattern.types {
+            add(Edges::of_type(
+                section,
+                list_of(self.node, is_out, name),
+                *number,
+                self.to,
+            ));
+        }
+        if !pattern.types.is_empty() {
+            return;
+        }
+        match pattern
+            .uses_cache
+            .then(|| section.edge_types(self.node, is_out))
+            .flatten()
+        {
+            Some(names) => {
+                for name in &names {
+                    let number = context.edge_types.number(name);
+                    add(Edges::of_type(
+                        section,
+                        list_of(self.node, is_out, name),
+                        number,
+                        self.to,
+                    ));
+                }
+                let parts = &mut self.parts[first..];
+                let is_walked =
+                    self.to.is_none() && parts.iter().all(|part| matches!(part.edges, Edges::Cached { .. }));
+                match parts.split_last_mut().filter(|_| is_walked) {
+                    Some((last, earlier)) => {
+                        earlier.iter_mut().for_each(|part| part.reach = Reach::EarlierTypes);
+                        last.reach = Reach::AllTypes;
+                    }
+                    None => section.list(0, || (keys_in(range_of(self.node, is_out, None, None)), None)),
+                }
+            }
+            None => add(Edges::Paged(Box::new(Pages {
+                unread: Some(keys_in(range_of(self.node, is_out, None, None))),
+                ..Pages::default()
+            }))),
+        }
+    }
+
+    fn add_created(&mut self, context: &Context, section: &mut Section, pattern: &EdgePattern) {
+        let created = section.changes.created_edges(self.node);
+        section.units += created.len() / 4;
+        let fitting = created.iter().filter(|edge| {
+            let leads_away = match pattern.direction {
+                Direction::Out => edge.locator.source == self.node,
+                Direction::In => edge.locator.target == self.node,
+                Direction::Both => true,
+            };
+            let has_type = |(name, _): &(&str, _)| *name == edge.locator.edge_type;
+            leads_away
+                && self.to.is_none_or(|to| edge.other_end(self.node) == to)
+                && (pattern.types.is_empty() || pattern.types.iter().any(has_type))
+        });
+        let ready = VecDeque::from_iter(fitting.map(|edge| context.edge_types.pack(edge.id, &edge.locator)));
+        if !ready.is_empty() {
+            self.parts.push(Part {
+                is_out: true,
+                skips_loops: false,
+                reach: Reach::OwnType,
+                edges: Edges::Paged(Box::new(Pages {
+                    ready,
+                    ..Pages::default()
+                })),
+            });
+        }
+    }
+
+    pub fn node(&self) -> EntityId {
+        self.node
     }
 
     pub fn is_done(&self) -> bool {
-        self.scans.is_empty() && self.created.is_empty()
+        self.parts.is_empty()
     }
 
-    /// About so many edges of each type and direction, or none although there are more. Without a type they may lead to any node.
-    pub async fn page(&mut self, context: &Context, size: usize) -> Result<Vec<Arc<Edge>>> {
-        let scans = mem::take(&mut self.scans);
-        let pages = join(
-            scans
-                .iter()
-                .map(|(scan, _)| context.page(limited(scan, size.max(LEAST_PAGE)))),
-        )
-        .await?;
-        let mut edges = Vec::new();
-        for (page, (_, skips_loops)) in pages.iter().zip(scans) {
-            let (pairs, more) = page.parts()?;
-            self.scans.extend(more.iter().map(|scan| (scan.clone(), skips_loops)));
-            for (key, _) in pairs {
-                let (id, locator) = read::edge_of_half(key)?;
-                if !skips_loops || locator.source != locator.target {
-                    edges.push(Arc::new(Edge { id, locator }));
+    /// Returns whether a part of the edges has to be read.
+    pub fn has_unread(&self) -> bool {
+        self.parts.iter().any(Part::must_read)
+    }
+
+    /// Returns whether the next edge has to be read.
+    pub fn must_read(&self) -> bool {
+        self.parts.last().is_some_and(Part::must_read)
+    }
+
+    /// Gives at most `limit` edges, as far as no read is needed.
+    #[inline]
+    pub fn drain(
+        &mut self,
+        context: &Context,
+        section: &mut Section,
+        mut limit: usize,
+        mut give: impl FnMut(PackedEdge),
+    ) {
+        let node = self.node;
+        let may_be_deleted = section.changes.has_edges();
+        while limit > 0
+            && let Some(part) = self.parts.last_mut()
+        {
+            let skips_loops = part.skips_loops;
+            let changes = &section.changes;
+            let mut offer = |edge: PackedEdge| {
+                let is_skipped = skips_loops && edge.source == edge.target;
+                if !(is_skipped || may_be_deleted && matches!(changes.edge(edge.id), Some(None))) {
+                    give(edge);
                 }
+            };
+            let (count, is_done) = match &mut part.edges {
+                Edges::Cached {
+                    halves,
+                    edge_type,
+                    rest,
+                } => {
+                    let count = limit.min(rest.len());
+                    for position in rest.by_ref().take(count) {
+                        let (far_end, id) = halves.get(position);
+                        let (source, target) = if part.is_out { (node, far_end) } else { (far_end, node) };
+                        let edge_type = *edge_type;
+                        offer(PackedEdge {
+                            id,
+                            source,
+                            target,
+                            edge_type,
+                        });
+                    }
+                    (count, rest.start == rest.end)
+                }
+                Edges::Paged(pages) => {
+                    let count = limit.min(pages.ready.len());
+                    pages.ready.drain(..count).for_each(offer);
+                    (count, pages.ready.is_empty() && pages.unread.is_none())
+                }
+            };
+            limit -= count;
+            section.units += count / 8;
+            part.list_read(context, section, node, self.to, count);
+            if !is_done {
+                return;
             }
+            part.cache_if_long(context, section, node);
+            self.parts.pop();
         }
-        if self.scans.is_empty() {
-            edges.append(&mut self.created);
+    }
+
+    /// Returns the number of the edges that need no read, and skips them.
+    pub fn count(&mut self, context: &Context, section: &mut Section) -> usize {
+        let mut count = 0;
+        while !section.changes.has_edges()
+            && let Some(part) = self.parts.last_mut()
+            && let Edges::Cached { halves, rest, .. } = &mut part.edges
+        {
+            let keys = rest.len();
+            let loops = if part.skips_loops {
+                halves.leading_to(self.node).len()
+            } else {
+                0
+            };
+            count += keys - loops;
+            rest.start = rest.end;
+            part.list_read(context, section, self.node, None, keys);
+            self.parts.pop();
         }
-        context.work(1 + 2 * edges.len()).await;
-        let changes = lock(&context.changes);
-        edges.retain(|edge| !matches!(changes.edge(edge.id), Some(None)));
-        Ok(edges)
+        self.drain(context, section, usize::MAX, |_| count += 1);
+        count
+    }
+
+    /// Reads about so many further edges of each type and direction, in one round. Returns the number of edges.
+    pub async fn read(&mut self, context: &Context, size: usize) -> Result<usize> {
+        let unread = self.parts.iter_mut().filter_map(|part| match &mut part.edges {
+            Edges::Paged(pages) if pages.ready.is_empty() => Some(pages.read(context, size.max(LEAST_PAGE))),
+            Edges::Paged(_) | Edges::Cached { .. } => None,
+        });
+        Ok(join(unread).await?.into_iter().sum())
+    }
+}
+
+impl Edges {
+    fn of_type(section: &mut Section, list: HalvesOf, edge_type: TypeNumber, to: Option<EntityId>) -> Self {
+        let wanted = Wanted {
+            records: false,
+            max_loaded: if to.is_some() { 4 * LEAST_PAGE } else { SHORT_LIST },
+        };
+        match section.halves(list, wanted) {
+            Some(halves) => Edges::Cached {
+                rest: to.map_or(0..halves.len(), |to| halves.leading_to(to)),
+                halves,
+                edge_type,
+            },
+            None => Edges::Paged(Box::new(Pages {
+                unread: Some(keys_in(range_of(list.node, list.is_out, Some(list.edge_type), to))),
+                edge_type: to.is_none().then_some(edge_type),
+                ..Pages::default()
+            })),
+        }
+    }
+}
+
+impl Part {
+    fn must_read(&self) -> bool {
+        matches!(&self.edges, Edges::Paged(pages) if pages.ready.is_empty() && pages.unread.is_some())
+    }
+
+    /// Lists the range of a cached list up to the next edge.
+    #[inline]
+    fn list_read(&self, context: &Context, section: &mut Section, node: EntityId, to: Option<EntityId>, keys: usize) {
+        if let Edges::Cached {
+            halves,
+            edge_type,
+            rest,
+        } = &self.edges
+        {
+            section.list(keys, || {
+                let name = context.edge_types.name(*edge_type);
+                let mut range = range_of(node, self.is_out, Some(&name), to);
+                if self.reach != Reach::OwnType {
+                    let all = range_of(node, self.is_out, None, None);
+                    range.from = all.from;
+                    if self.reach == Reach::AllTypes {
+                        range.to = all.to;
+                    }
+                }
+                if !rest.is_empty() {
+                    let (far_end, edge) = halves.get(rest.start);
+                    let half = if self.is_out { key::out_half } else { key::in_half };
+                    range.to = half(node, &name, far_end, edge);
+                }
+                (keys_in(range), None)
+            });
+        }
+    }
+
+    #[inline]
+    fn cache_if_long(&self, context: &Context, section: &mut Section, node: EntityId) {
+        if let Edges::Paged(pages) = &self.edges
+            && let Some(edge_type) = pages.edge_type
+            && (SHORT_LIST..=LONG_LIST).contains(&pages.count)
+            && section.graph().is_some_and(|graph| graph.is_caching())
+        {
+            let wanted = Wanted {
+                records: false,
+                max_loaded: pages.count + SHORT_LIST,
+            };
+            section.halves(list_of(node, self.is_out, &context.edge_types.name(edge_type)), wanted);
+        }
+    }
+}
+
+impl Pages {
+    async fn read(&mut self, context: &Context, size: usize) -> Result<usize> {
+        let Some(scan) = self.unread.take() else {
+            return Ok(0);
+        };
+        // The first page has a fixed size, so that a repeated read finds it among the statement's answers.
+        let size = if self.count == 0 { LEAST_PAGE } else { size };
+        let page = context.page(limited(&scan, size)).await?;
+        let (pairs, more) = page.parts()?;
+        self.unread = more.first().cloned();
+        self.count += pairs.len();
+        for (key, _) in pairs {
+            let (id, locator) = read::edge_of_half(key)?;
+            self.ready.push_back(context.edge_types.pack(id, &locator));
+        }
+        context.work(1 + 2 * pairs.len()).await;
+        Ok(pairs.len())
+    }
+}
+
+fn list_of(node: EntityId, is_out: bool, edge_type: &str) -> HalvesOf<'_> {
+    HalvesOf {
+        node,
+        is_out,
+        edge_type,
     }
 }
 
 /// Halves are ordered by type and far end, so the edges between two nodes are one short range.
-fn scan(node: EntityId, is_out: bool, edge_type: Option<&str>, to: Option<EntityId>) -> Read {
+fn range_of(node: EntityId, is_out: bool, edge_type: Option<&str>, to: Option<EntityId>) -> key::Range {
     let halves = if is_out { key::out_halves } else { key::in_halves };
     let halves = halves(node, edge_type);
-    let key::Range { from, to } = match edge_type.and(to) {
+    match to {
         Some(to) => halves.leading_to(to),
         None => halves,
-    };
-    Read::Scan {
-        from,
-        to,
-        limit: None,
-        keys_only: true,
     }
 }
 

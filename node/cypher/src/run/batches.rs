@@ -130,10 +130,11 @@ impl<'a> Batcher<'a> {
         while (self.context.meter.fullness() < FIND_UNTIL || self.waiting.len() < self.size)
             && let Some(input) = &mut self.input
         {
-            let Some(rows) = input.next().await? else {
+            let Some(batch) = input.next().await? else {
                 self.input = None;
                 break;
             };
+            let rows = Vec::from_iter(batch.rows());
             self.charge.add(bytes_of(&rows))?;
             self.waiting.extend(rows);
         }

@@ -14,8 +14,12 @@ use kotoba_graph::schema::Schema;
 use kotoba_graph::value::Properties;
 
 use super::batches::Exchange;
+use super::cursor::FragmentExchange;
+use super::fetch::EdgeRecords;
 use super::join::until;
+use super::local::{Local, Section};
 use super::native::transactions::TransactionsExchange;
+use super::packed_edge::EdgeTypes;
 use super::profile::Profile;
 use super::reads::{Promise, Reads};
 use super::virtual_graph::{VirtualGraph, check_is_real};
@@ -31,6 +35,8 @@ use crate::plan::Plan;
 /// Work between two pauses. A unit is one operation on small values, or on [`BYTES_PER_UNIT`] of large ones: about 100 ns.
 const FUEL: isize = 20_000;
 const BYTES_PER_UNIT: usize = 64;
+/// One step of a loop over a column costs at least as much as touching so many bytes.
+const BYTES_OF_A_VALUE: usize = 16;
 const UNITS_OF_A_READ: usize = 10;
 /// The part of the statement's memory that is for answers it may need again.
 const CACHE_PART: usize = 4;
@@ -46,10 +52,14 @@ const MAX_SEQUENCES: u64 = 1_024;
 const MAX_CHANGES_BYTES: usize = 1 << 30;
 
 pub struct Context {
+    pub plan: Arc<Plan>,
     pub meter: Arc<Meter>,
     pub ambient: Ambient,
     pub parameters: Vec<Datum>,
     pub reads: Mutex<Reads>,
+    /// This is locked before `changes`.
+    pub local: Mutex<Local>,
+    pub edge_types: Arc<EdgeTypes>,
     pub changes: Mutex<Changes>,
     pub schema: Arc<Schema>,
     pub keeps_counts: bool,
@@ -59,6 +69,7 @@ pub struct Context {
     pub user: Option<User>,
     pub counters: Mutex<Counters>,
     pub batch: Mutex<Exchange>,
+    pub fragments: Mutex<FragmentExchange>,
     pub profile: Option<Profile>,
     pub sequences: Mutex<Sequences>,
     pub wants_status: Mutex<bool>,
@@ -93,6 +104,25 @@ pub fn lock<T>(mutex: &Mutex<T>) -> MutexGuard<'_, T> {
     mutex.lock().unwrap_or_else(PoisonError::into_inner)
 }
 
+/// Counts the work of a loop over values, so that the loop takes its fuel only now and then.
+pub struct Tally<'a> {
+    context: &'a Context,
+    bytes: usize,
+}
+
+impl Tally<'_> {
+    /// Counts one value of this size. Returns whether it is time to pay.
+    #[inline]
+    pub fn add(&mut self, bytes: usize) -> bool {
+        self.bytes = self.bytes.saturating_add(bytes.max(BYTES_OF_A_VALUE));
+        self.bytes >= FUEL as usize * BYTES_PER_UNIT / 8
+    }
+
+    pub async fn pay(&mut self) {
+        self.context.work_on(std::mem::take(&mut self.bytes)).await;
+    }
+}
+
 /// The answer to a scan.
 pub struct Page(Promise);
 
@@ -107,7 +137,7 @@ impl Page {
 }
 
 impl Context {
-    pub fn new(plan: &Plan, parameters: Vec<Datum>, changes: Changes, environment: Environment) -> Result<Self> {
+    pub fn new(plan: &Arc<Plan>, parameters: Vec<Datum>, changes: Changes, environment: Environment) -> Result<Self> {
         let meter = Meter::new(
             environment.memory_bytes,
             environment.total_memory_bytes,
@@ -116,6 +146,9 @@ impl Context {
         let mut changes_charge = meter.open();
         changes_charge.add(changes.bytes())?;
         Ok(Context {
+            plan: plan.clone(),
+            local: Mutex::default(),
+            edge_types: Arc::default(),
             ambient: Ambient {
                 statement_began: environment.statement_began,
                 transaction_began: environment.transaction_began,
@@ -126,6 +159,11 @@ impl Context {
             schema: changes.schema().clone(),
             changes: Mutex::new(changes),
             batch: Mutex::default(),
+            fragments: Mutex::new(FragmentExchange {
+                is_wanted: false,
+                results: None,
+                slots: environment.slots,
+            }),
             profile: None,
             counters: Mutex::default(),
             sequences: Mutex::default(),
@@ -164,6 +202,13 @@ impl Context {
         self.work(1 + bytes / BYTES_PER_UNIT).await;
     }
 
+    pub fn tally(&self) -> Tally<'_> {
+        Tally {
+            context: self,
+            bytes: 0,
+        }
+    }
+
     /// Turns an error that a value has caused into none. Errors of the store and of limits remain.
     pub fn suppress<T>(&self, result: Result<T>) -> Result<Option<T>> {
         match result {
@@ -192,10 +237,19 @@ impl Context {
         self.largest_record.load(Relaxed)
     }
 
+    #[inline]
+    pub fn note_record(&self, bytes: usize) {
+        if bytes > self.largest_record() {
+            self.largest_record.store(bytes, Relaxed);
+        }
+    }
+
     pub fn take_answers(&self, answers: Vec<Answer>) -> Result<()> {
         let records = answers.iter().filter(|answer| matches!(answer, Answer::Value(_)));
-        self.largest_record
-            .fetch_max(records.map(Answer::bytes).max().unwrap_or(0), Relaxed);
+        self.note_record(records.map(Answer::bytes).max().unwrap_or(0));
+        if let Some(graph) = &mut lock(&self.local).graph {
+            graph.retry_replicas();
+        }
         let bytes = lock(&self.reads).take(answers)?;
         self.fuel.fetch_sub((bytes / BYTES_PER_UNIT) as isize, Relaxed);
         self.meter.set_cached(lock(&self.reads).cached_bytes());
@@ -231,10 +285,25 @@ impl Context {
         };
         let record = match changed {
             Some(record) => record,
-            None => self.get(entity.key()).await?,
+            None => match self.locally(|section| self.local_record(section, entity)).await {
+                Some(record) => Some(record),
+                None => self.get(entity.key()).await?,
+            },
         };
         self.work_on(record.as_ref().map_or(0, Bytes::len)).await;
         Ok(record)
+    }
+
+    fn local_record(&self, section: &mut Section, entity: &Entity) -> Option<Bytes> {
+        match entity {
+            Entity::Node(id) => section.node(*id).map(Bytes::from_owner),
+            Entity::Edge(edge) => {
+                let edge = self.edge_types.pack(edge.id, &edge.locator);
+                EdgeRecords::default()
+                    .get(self, section, edge, false)
+                    .map(Bytes::copy_from_slice)
+            }
+        }
     }
 
     /// Fails if this transaction has deleted the entity. One that [is gone](Self::is_gone) has no labels and no properties.
@@ -252,6 +321,11 @@ impl Context {
         Ok(has_batches && !self.is_deleted(entity) && self.record(entity).await?.is_none())
     }
 
+    /// See [`Run::reads_input_of_batches`](super::Run::reads_input_of_batches).
+    pub fn reads_input_of_batches(&self) -> bool {
+        self.plan.has_batches && !lock(&self.batch).has_begun
+    }
+
     /// Whether the transaction has deleted an entity that it had found.
     pub fn is_deleted(&self, entity: &Entity) -> bool {
         lock(&self.changes).record(entity) == Some(None)
@@ -260,8 +334,7 @@ impl Context {
     /// See [`Changes::write`].
     pub fn write(&self, entity: &Entity, before: Option<Bytes>, after: Option<Bytes>) -> Result<()> {
         check_is_real(entity)?;
-        self.largest_record
-            .fetch_max(after.as_ref().map_or(0, Bytes::len), Relaxed);
+        self.note_record(after.as_ref().map_or(0, Bytes::len));
         let mut changes = lock(&self.changes);
         changes.write(entity, before, after);
         self.charge_changes(&changes)

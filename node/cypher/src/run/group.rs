@@ -1,121 +1,240 @@
-//! Aggregation. Groups come out in the order in which they were met.
+//! Aggregation and DISTINCT, by hash tables. Groups come out in the order in which they were met.
 
-use std::collections::BTreeMap;
 use std::mem;
 
-use super::Row;
-use super::context::Context;
-use super::evaluate::{evaluate, evaluate_all};
-use super::join::join;
-use crate::datum::{Datum, Ordered};
-use crate::error::Result;
-use crate::function::Accumulator;
-use crate::meter::Charge;
-use crate::plan::Grouping;
+use hashbrown::HashTable;
 
-const GROUP_BYTES: usize = 96;
+use super::batch::{Batch, Position, Vector};
+use super::context::{Context, MAX_BATCH_ROWS};
+use super::evaluate::{Evaluator, Values};
+use crate::datum::{Datum, hash_of};
+use crate::error::Result;
+use crate::function::{Accumulator, Aggregation};
+use crate::meter::Charge;
+use crate::plan::{Aggregate, Column, Expr, Grouping};
+
+/// A group takes this much beside the values of its key.
+const GROUP_BYTES: usize = 40;
+
+/// Numbers the distinct keys. Rows with different origins never have the same key.
+struct Keys {
+    width: usize,
+    /// The keys of all groups, one after the other.
+    values: Vec<Datum>,
+    origins: Vec<Position>,
+    /// Each group is listed with its hash.
+    table: HashTable<(u64, usize)>,
+    charge: Charge,
+}
 
 pub struct Groups<'a> {
     context: &'a Context,
     grouping: &'a Grouping,
-    /// The row of the subquery's caller, whose variables outlive the aggregation.
-    argument: Row,
-    positions: BTreeMap<Vec<Ordered>, usize>,
+    /// The rows of the subquery's callers, whose variables outlive the aggregation.
+    callers: Batch,
+    keys: Keys,
+    /// For each aggregate, the accumulators of all groups.
     accumulators: Vec<Vec<Accumulator>>,
     charge: Charge,
 }
 
-/// Of one row: its key, and the arguments of each aggregate.
-type Input = (Vec<Ordered>, Vec<Vec<Datum>>);
+pub struct Distinct<'a> {
+    context: &'a Context,
+    columns: &'a [Column],
+    keys: Keys,
+}
 
-impl<'a> Groups<'a> {
-    pub fn new(context: &'a Context, grouping: &'a Grouping, argument: Row) -> Self {
-        Groups {
-            context,
-            grouping,
-            argument,
-            positions: BTreeMap::new(),
-            accumulators: Vec::new(),
+impl Keys {
+    fn new(context: &Context, width: usize) -> Self {
+        Keys {
+            width,
+            values: Vec::new(),
+            origins: Vec::new(),
+            table: HashTable::new(),
             charge: context.meter.open(),
         }
     }
 
-    pub async fn add(&mut self, rows: Vec<Row>) -> Result<()> {
-        let (context, grouping) = (self.context, self.grouping);
-        for (key, arguments) in join(rows.into_iter().map(|row| input(context, grouping, row))).await? {
-            let size = key
-                .iter()
-                .map(|key| &key.0)
-                .chain(arguments.iter().flatten())
-                .map(Datum::size)
-                .sum();
-            context.work_on(size).await;
-            let position = self.position_of(key)?;
-            let each = self.accumulators[position]
-                .iter_mut()
-                .zip(&grouping.aggregates)
-                .zip(&arguments);
-            for ((accumulator, aggregate), arguments) in each {
-                self.charge
-                    .add(accumulator.add(aggregate.aggregation, aggregate.is_distinct, arguments)?)?;
+    fn len(&self) -> usize {
+        self.origins.len()
+    }
+
+    /// Returns the number of each row's group. New groups get the next numbers.
+    async fn number(&mut self, context: &Context, batch: &Batch, columns: &[Values]) -> Result<Vec<usize>> {
+        let mut groups = Vec::with_capacity(batch.len());
+        let mut work = context.tally();
+        let mut bytes = 0;
+        for row in 0..batch.len() {
+            let key = columns.iter().map(|values| values.get(row));
+            let origin = batch.origin(row);
+            if work.add(key.clone().map(Datum::size).sum()) {
+                work.pay().await;
             }
+            let hash = hash_of(key.clone()) ^ u64::from(origin).wrapping_mul(0x9e37_79b9_7f4a_7c15);
+            let is_same = |&(own_hash, group): &(u64, usize)| {
+                let own = &self.values[group * self.width..][..self.width];
+                own_hash == hash
+                    && self.origins[group] == origin
+                    && own.iter().zip(key.clone()).all(|(own, other)| own.is_same_key(other))
+            };
+            let found = self.table.find(hash, is_same).map(|(_, group)| *group);
+            groups.push(found.unwrap_or(self.len()));
+            if found.is_none() {
+                self.table
+                    .insert_unique(hash, (hash, self.origins.len()), |(hash, _)| *hash);
+                bytes += GROUP_BYTES + key.clone().map(Datum::uncharged_bytes).sum::<usize>();
+                self.values.extend(key.cloned());
+                self.origins.push(origin);
+            }
+        }
+        work.pay().await;
+        self.charge.add(bytes)?;
+        Ok(groups)
+    }
+}
+
+impl<'a> Distinct<'a> {
+    pub fn new(context: &'a Context, columns: &'a [Column]) -> Self {
+        Distinct {
+            context,
+            columns,
+            keys: Keys::new(context, columns.len()),
+        }
+    }
+
+    pub async fn retain_new(&mut self, batch: &mut Batch) -> Result<()> {
+        let rows = batch.positions();
+        let columns = Vec::from_iter(
+            self.columns
+                .iter()
+                .map(|column| Values::of_column(batch, *column, &rows)),
+        );
+        let mut next = self.keys.len();
+        let groups = self.keys.number(self.context, batch, &columns).await?;
+        let mut new = Vec::new();
+        for (row, group) in rows.into_iter().zip(groups) {
+            if group == next {
+                next += 1;
+                new.push(row);
+            }
+        }
+        batch.retain_rows(&new);
+        Ok(())
+    }
+}
+
+impl<'a> Groups<'a> {
+    pub fn new(context: &'a Context, grouping: &'a Grouping, callers: Batch) -> Self {
+        let mut keys = Keys::new(context, grouping.keys.len());
+        // Without keys, every caller has one group even if it has no rows.
+        if grouping.keys.is_empty() {
+            keys.origins = callers.positions();
+        }
+        Groups {
+            context,
+            grouping,
+            callers,
+            keys,
+            accumulators: grouping.aggregates.iter().map(|_| Vec::new()).collect(),
+            charge: context.meter.open(),
+        }
+    }
+
+    pub async fn add(&mut self, batch: &Batch) -> Result<()> {
+        let (context, grouping) = (self.context, self.grouping);
+        let rows = batch.positions();
+        let mut evaluator = Evaluator::of_batch(context, batch);
+        let mut keys = Vec::with_capacity(grouping.keys.len());
+        for (_, key) in &grouping.keys {
+            keys.push(evaluator.values(key, &rows).await?);
+        }
+        let groups = if keys.is_empty() {
+            (0..batch.len()).map(|row| batch.origin(row) as usize).collect()
+        } else {
+            self.keys.number(context, batch, &keys).await?
+        };
+        self.add_accumulators()?;
+        for (aggregate, accumulators) in grouping.aggregates.iter().zip(&mut self.accumulators) {
+            if counts_rows(aggregate, batch) {
+                groups.iter().for_each(|group| accumulators[*group].count_row());
+                context.work(1 + groups.len() / 32).await;
+                continue;
+            }
+            let arguments = evaluator.all_values(&aggregate.arguments, &rows).await?;
+            let mut work = context.tally();
+            let mut bytes = 0;
+            for (row, group) in groups.iter().enumerate() {
+                let value = arguments[0].get(row);
+                if work.add(value.size()) {
+                    work.pay().await;
+                }
+                let fraction = arguments.get(1).map(|fractions| fractions.get(row));
+                bytes += accumulators[*group].add(aggregate.aggregation, aggregate.is_distinct, value, fraction)?;
+            }
+            work.pay().await;
+            self.charge.add(bytes)?;
         }
         Ok(())
     }
 
-    fn position_of(&mut self, key: Vec<Ordered>) -> Result<usize> {
-        if let Some(position) = self.positions.get(&key) {
-            return Ok(*position);
+    fn add_accumulators(&mut self) -> Result<()> {
+        for accumulators in &mut self.accumulators {
+            self.charge
+                .add((self.keys.len() - accumulators.len()) * size_of::<Accumulator>())?;
+            accumulators.resize_with(self.keys.len(), Accumulator::default);
         }
-        let aggregates = &self.grouping.aggregates;
-        let key_bytes: usize = key.iter().map(|Ordered(value)| value.uncharged_bytes()).sum();
-        self.charge
-            .add(GROUP_BYTES + key_bytes + aggregates.len() * size_of::<Accumulator>())?;
-        self.positions.insert(key, self.accumulators.len());
-        self.accumulators
-            .push(aggregates.iter().map(|_| Accumulator::default()).collect());
-        Ok(self.accumulators.len() - 1)
+        Ok(())
     }
 
-    pub async fn finish(&mut self) -> Result<Vec<Row>> {
-        if self.grouping.keys.is_empty() {
-            self.position_of(Vec::new())?;
-        }
+    pub async fn finish(&mut self) -> Result<Vec<Batch>> {
+        self.add_accumulators()?;
+        let (context, grouping) = (self.context, self.grouping);
+        let Keys {
+            width,
+            mut values,
+            origins,
+            ..
+        } = mem::replace(&mut self.keys, Keys::new(context, 0));
+        let mut accumulators = mem::take(&mut self.accumulators);
         self.charge.set(0)?;
-        let mut rows = vec![Row::default(); self.accumulators.len()];
-        for (key, position) in mem::take(&mut self.positions) {
-            let mut row = self.argument.clone();
-            for ((column, _), Ordered(value)) in self.grouping.keys.iter().zip(key) {
-                row.set(*column, value);
+        let mut batches = Vec::new();
+        for (number, origins) in origins.chunks(MAX_BATCH_ROWS).enumerate() {
+            let groups = number * MAX_BATCH_ROWS..number * MAX_BATCH_ROWS + origins.len();
+            let mut batch = self.callers.gather(origins, |_| true);
+            for (index, (column, _)) in grouping.keys.iter().enumerate() {
+                let keys = groups
+                    .clone()
+                    .map(|group| mem::take(&mut values[group * width + index]));
+                batch.set(*column, Vector::Data(keys.collect()));
             }
-            for (aggregate, accumulator) in self
-                .grouping
-                .aggregates
-                .iter()
-                .zip(mem::take(&mut self.accumulators[position]))
-            {
-                row.set(
-                    aggregate.column,
-                    accumulator
-                        .finish(aggregate.aggregation)?
-                        .charged(&self.context.meter)?,
-                );
+            for (aggregate, accumulators) in grouping.aggregates.iter().zip(&mut accumulators) {
+                let finish = |accumulator| {
+                    let accumulator = mem::take::<Accumulator>(accumulator);
+                    let result = match grouping.is_partial {
+                        true => accumulator.finish_partially(aggregate.aggregation)?,
+                        false => accumulator.finish(aggregate.aggregation)?,
+                    };
+                    result.charged(&context.meter)
+                };
+                let results = accumulators[groups.clone()].iter_mut().map(finish);
+                batch.set(aggregate.column, Vector::Data(results.collect::<Result<_>>()?));
             }
-            self.context.work_on(row.bytes()).await;
-            self.charge.add(row.bytes())?;
-            rows[position] = row;
+            let bytes = batch.bytes();
+            context.work_on(bytes).await;
+            self.charge.add(bytes)?;
+            batches.push(batch);
         }
-        self.charge.set(0).map(|()| rows)
+        self.charge.set(0).map(|()| batches)
     }
 }
 
-async fn input(context: &Context, grouping: &Grouping, mut row: Row) -> Result<Input> {
-    let (mut key, mut arguments) = (Vec::with_capacity(grouping.keys.len()), Vec::new());
-    for (_, value) in &grouping.keys {
-        key.push(Ordered(evaluate(context, value, &mut row).await?));
+/// Returns whether an aggregate counts every row of a batch. Packed edges are never null.
+fn counts_rows(aggregate: &Aggregate, batch: &Batch) -> bool {
+    match aggregate.arguments.as_slice() {
+        [] => true,
+        [Expr::Column(column)] if aggregate.aggregation == Aggregation::Count && !aggregate.is_distinct => {
+            matches!(batch.get(*column), Some(Vector::Edges(..)))
+        }
+        _ => false,
     }
-    for aggregate in &grouping.aggregates {
-        arguments.push(evaluate_all(context, &aggregate.arguments, &mut row).await?);
-    }
-    Ok((key, arguments))
 }

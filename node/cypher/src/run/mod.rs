@@ -1,26 +1,30 @@
 //! Runs a plan, as a machine without I/O.
 //!
-//! The operators are `async` functions, and no runtime polls them: [`Run::advance`] does. Rows of a batch are evaluated side by side,
-//! each until it needs a read. When none can go on, all their reads are handed out as one step, so the number of round trips grows
-//! with the depth of a statement and not with its rows.
+//! The operators pass batches of rows to each other, column by column. They are `async` functions, and no runtime polls them:
+//! [`Run::advance`] does. They read the replicas of their own member at once. All other reads of a batch are handed out as one
+//! step, so the number of round trips grows with the depth of a statement and not with its rows.
 
 mod adjacency;
+mod batch;
 mod batches;
 mod context;
 mod counts;
 mod cursor;
 mod evaluate;
 mod expand;
+mod fetch;
 mod group;
-mod hash_join;
 mod join;
+mod local;
 mod native;
 mod output;
+mod packed_edge;
 mod pipeline;
 mod profile;
 mod read_ahead;
 mod reads;
 mod sort;
+mod sweep;
 mod update;
 mod virtual_graph;
 
@@ -32,18 +36,21 @@ use std::task::{self, Poll, Waker};
 use kotoba_graph::id::{EntityId, Slot};
 use kotoba_graph::key::SlotRange;
 use kotoba_graph::limits::check_value;
+use kotoba_graph::local::LocalGraph;
 use kotoba_graph::read::{Answer, Read};
 use kotoba_graph::value::Value;
 
 pub use self::batches::BatchOutcome;
 use self::context::{Context, lock};
 use self::join::Boxed;
+pub use self::local::LocalRead;
 use self::profile::Profile;
 use crate::cell::Cell;
 use crate::changes::{Changes, Counters};
 use crate::datum::{Datum, Map};
 use crate::description::Description;
 use crate::error::{ErrorKind, Result, quoted};
+use crate::fragment::PartialResult;
 use crate::meter::{MemoryPool, Meter};
 use crate::plan::{Column, Plan};
 use crate::syntax::tree::Mode;
@@ -71,6 +78,8 @@ pub struct Environment {
     pub pool: Option<Weak<dyn MemoryPool>>,
     /// Where the first nodes go that the transaction creates; a small one then commits in one partition.
     pub home: Slot,
+    /// The first and the last slot that the plan of a fragment scans.
+    pub slots: (Slot, Slot),
     /// Whether all members answer [`Read::Count`].
     pub keeps_counts: bool,
     /// Whether all members answer [`Read::ScanBack`].
@@ -93,6 +102,10 @@ pub enum Step {
     Rows(Vec<Vec<Cell>>),
     /// Give [`Run::answer`] one answer for each. Gets may be deferred, but not all of them.
     Read(Vec<Read>),
+    /// Give [`Run::open_local`] the graph that can be read without waiting. The statement drops it at its next pause.
+    OpenLocal,
+    /// Give [`Run::gather`] the results of [`Plan::fragment`] for any of the partitions. The statement runs it for the others.
+    Fragment,
     /// Give [`Run::grant`] so many sequences that were never given before.
     Sequences(u64),
     /// Give [`Run::report`] the status of the cluster.
@@ -139,6 +152,14 @@ impl Run {
 
     /// Not to be called again after an error or `Done`.
     pub fn advance(&mut self) -> Result<Step> {
+        let step = self.next_step();
+        if !matches!(step, Ok(Step::Read(_) | Step::OpenLocal | Step::Sequences(_))) {
+            lock(&self.context.local).close();
+        }
+        step
+    }
+
+    fn next_step(&mut self) -> Result<Step> {
         let context = &self.context;
         if let Poll::Ready(ended) = self.work.as_mut().poll(&mut task::Context::from_waker(Waker::noop())) {
             return ended.map(|()| Step::Done(*lock(&context.counters)));
@@ -149,6 +170,10 @@ impl Run {
             commit
         } else if context.refuel() {
             Step::Paused
+        } else if std::mem::take(&mut lock(&context.local).is_wanted) {
+            Step::OpenLocal
+        } else if std::mem::take(&mut lock(&context.fragments).is_wanted) {
+            Step::Fragment
         } else if let Some(count) = lock(&context.sequences).wanted.take() {
             Step::Sequences(count)
         } else if std::mem::take(&mut *lock(&context.wants_status)) {
@@ -165,6 +190,19 @@ impl Run {
         self.context.take_answers(answers)
     }
 
+    /// If `lists_reads` is true, [`Run::take_local_reads`] returns what the statement has read there.
+    pub fn open_local(&mut self, graph: Option<Box<dyn LocalGraph>>, lists_reads: bool) {
+        let mut local = lock(&self.context.local);
+        local.graph = graph;
+        local.is_open = true;
+        local.lists_reads = lists_reads;
+    }
+
+    /// Returns the local reads since the last call. A transaction that writes must call this after every step.
+    pub fn take_local_reads(&mut self) -> Vec<LocalRead> {
+        lock(&self.context.local).take_reads()
+    }
+
     /// Returns the bytes that the statement holds. It asks its pool again before it takes more.
     pub fn trim_memory(&mut self) -> usize {
         self.context.meter.trim()
@@ -174,6 +212,10 @@ impl Run {
     pub fn clear_cache(&mut self) {
         lock(&self.context.reads).clear_cache();
         self.context.meter.set_cached(0);
+    }
+
+    pub fn gather(&mut self, results: Vec<PartialResult>) {
+        lock(&self.context.fragments).results = Some(results);
     }
 
     pub fn grant(&mut self, sequences: Range<u64>) {
@@ -196,7 +238,7 @@ impl Run {
 
     /// Returns whether the current reads find the rows for `IN TRANSACTIONS`. All such reads need one snapshot, and no commit checks them.
     pub fn reads_input_of_batches(&self) -> bool {
-        self.plan.has_batches && !lock(&self.context.batch).has_begun
+        self.context.reads_input_of_batches()
     }
 
     pub fn committed(&mut self, outcome: BatchOutcome) {
@@ -246,7 +288,7 @@ fn parameter(name: &str, value: &Value) -> Result<Datum> {
     }
 }
 
-/// The values of all variables. A column that was never set is null.
+/// One row, for the code that needs one at a time. A column that was never set is null.
 #[derive(Clone, Debug, Default)]
 struct Row(Vec<Datum>);
 
@@ -271,11 +313,7 @@ impl Row {
 
     /// Returns the ids of the edges in these columns, each of which holds one edge or a list.
     fn edges(&self, columns: &[Column]) -> impl Iterator<Item = EntityId> {
-        let values = columns.iter().flat_map(|column| self.get(*column).as_elements());
-        values.filter_map(|value| match value {
-            Datum::Edge(edge) => Some(edge.id),
-            _ => None,
-        })
+        columns.iter().flat_map(|column| self.get(*column).edge_ids())
     }
 
     fn has_edge(&self, columns: &[Column], id: EntityId) -> bool {

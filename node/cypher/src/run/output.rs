@@ -2,20 +2,22 @@
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
+use std::sync::atomic::Ordering::Relaxed;
 
 use kotoba_graph::id::EntityId;
 use kotoba_graph::value::{Properties, Value};
 
+use super::batch::{Batch, Vector};
 use super::context::{Context, lock};
 use super::join::{join, until};
 use super::pipeline::Pipeline;
-use super::{Row, update};
+use super::update;
 use crate::cell::{Cell, EdgeCell, NodeCell, PathCell, properties_memory};
 use crate::changes::Entity;
 use crate::datum::Datum;
 use crate::description::RESULT;
-use crate::error::Result;
-use crate::plan::{Column, Plan};
+use crate::error::{ErrorKind, Result};
+use crate::plan::{Column, Operator, Plan, Source};
 
 /// Rows are handed out in parts of about this size.
 const PART_BYTES: usize = 1 << 20;
@@ -26,18 +28,23 @@ const COPIES_OF_A_ROW: usize = 4;
 
 pub async fn produce(context: Arc<Context>, plan: Arc<Plan>) -> Result<()> {
     let mut pipeline = Pipeline::of_statement(&context, &plan.operators).await?;
-    while let Some(rows) = pipeline.next().await? {
-        let mut rest = if plan.outputs.is_empty() { &[] } else { rows.as_slice() };
+    while let Some(batch) = pipeline.next().await? {
+        if plan.outputs.is_empty() {
+            continue;
+        }
+        let values = values_by_row(&batch, &plan.outputs);
+        let rows = Vec::from_iter(values.chunks(plan.outputs.len()));
+        let mut rest = rows.as_slice();
         context
             .profile
             .iter()
             .for_each(|profile| profile.note_rows(RESULT, rest.len()));
         while !rest.is_empty() {
-            let (count, entities) = next_part(&context, &plan.outputs, rest).await;
+            let (count, entities) = next_part(&context, rest).await;
             let mut records = Records::read(&context, entities).await?;
             let cells = rest[..count]
                 .iter()
-                .map(|row| records.cells(&plan.outputs, row))
+                .map(|row| records.cells(row))
                 .collect::<Result<_>>()?;
             drop(records);
             *lock(&context.output) = Some(cells);
@@ -45,15 +52,33 @@ pub async fn produce(context: Arc<Context>, plan: Arc<Plan>) -> Result<()> {
             rest = &rest[count..];
         }
     }
+    let is_fragment = matches!(
+        plan.operators.first(),
+        Some(Operator::Expand(Source::PartitionScan(..)))
+    );
+    if is_fragment && context.has_suppressed_error.load(Relaxed) {
+        // The original of the condition may come after the fragment, so the whole statement has to see the failure itself.
+        return Err(ErrorKind::Argument.error("a condition of the fragment has failed"));
+    }
     update::check_deleted_nodes(&context).await
 }
 
+/// Returns the values of these columns, one row after the other.
+fn values_by_row(batch: &Batch, columns: &[Column]) -> Vec<Datum> {
+    let vectors: Vec<Option<&Vector>> = columns.iter().map(|column| batch.get(*column)).collect();
+    let row = |position| {
+        vectors
+            .iter()
+            .map(move |vector| vector.map_or(Datum::Null, |vector| vector.value(position)))
+    };
+    (0..batch.len()).flat_map(row).collect()
+}
+
 /// How many of the rows make one part, and their entities.
-async fn next_part(context: &Context, outputs: &[Column], rows: &[Row]) -> (usize, Vec<Entity>) {
+async fn next_part(context: &Context, rows: &[&[Datum]]) -> (usize, Vec<Entity>) {
     let (mut count, mut bytes, mut entities) = (0, 0, BTreeMap::new());
     while count < rows.len() && bytes + entities.len() * context.largest_record() < PART_BYTES {
-        for column in outputs {
-            let value = rows[count].get(*column);
+        for value in rows[count] {
             context.work_on(value.size()).await;
             bytes += value.size();
             note_entities(value, &mut entities);
@@ -156,8 +181,8 @@ impl<'a> Records<'a> {
         Ok(bytes)
     }
 
-    fn cells(&mut self, outputs: &[Column], row: &Row) -> Result<Vec<Cell>> {
-        self.row_bytes = outputs.iter().map(|column| row.get(*column).size()).sum();
+    fn cells(&mut self, row: &[Datum]) -> Result<Vec<Cell>> {
+        self.row_bytes = row.iter().map(Datum::size).sum();
         let meter = &self.context.meter;
         let fits = |bytes| {
             if bytes <= meter.limit() {
@@ -169,7 +194,7 @@ impl<'a> Records<'a> {
         let values_bytes = self.row_bytes;
         fits(values_bytes)?;
         self.reserve(COPIES_OF_A_ROW * values_bytes)?;
-        let cells = outputs.iter().map(|column| self.cell(row.get(*column))).collect();
+        let cells = row.iter().map(|value| self.cell(value)).collect();
         fits(self.row_bytes)?;
         // The cells of a row share an entity that occurs many times, but their encoding does not.
         self.context

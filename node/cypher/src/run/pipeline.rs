@@ -1,35 +1,33 @@
-//! Moves batches of rows through a list of operators. The operator nearest to the result that can go on does, so nothing is read
+//! Moves batches through a list of operators. The operator nearest to the result that can go on does, so nothing is read
 //! before it is needed; and no operator calls another, so a long statement takes no stack.
 
-use std::collections::{BTreeSet, VecDeque};
+use std::collections::VecDeque;
 use std::mem;
 use std::pin::pin;
 use std::sync::atomic::Ordering::Relaxed;
 
+use super::batch::{Batch, Position};
 use super::batches::Batcher;
-use super::context::Context;
-use super::evaluate::{evaluate, filter, row_count};
+use super::context::{Context, MAX_BATCH_ROWS};
+use super::evaluate::{filter, project, row_count};
 use super::expand::Expander;
-use super::group::Groups;
-use super::join::{Boxed, join};
+use super::group::{Distinct, Groups};
+use super::join::Boxed;
 use super::profile::attributed;
 use super::sort::Sorter;
 use super::{Row, bytes_of, update};
-use crate::datum::Ordered;
-use crate::description::identity;
 use crate::error::Result;
 use crate::meter::Charge;
-use crate::plan::{Column, Expr, Operator, Update};
+use crate::plan::{Column, Expr, Live, Operator, Update, identity};
 
 /// An operator's first batch; each is twice the one before. A LIMIT so costs little more than its rows.
 const FIRST_BATCH_ROWS: usize = 16;
-const KEY_BYTES: usize = 48;
 
 pub struct Pipeline<'a> {
     context: &'a Context,
     stages: Vec<Stage<'a>>,
     /// Until the first operator has taken it.
-    argument: Option<Vec<Row>>,
+    argument: Option<Batch>,
     /// If this is set, the first operator takes its rows instead. The number is the identity of its operator.
     batcher: Option<(usize, Box<Batcher<'a>>)>,
 }
@@ -37,10 +35,13 @@ pub struct Pipeline<'a> {
 struct Stage<'a> {
     /// Of its operator.
     identity: usize,
+    live: Live<'a>,
     state: State<'a>,
-    /// Rows that wait for the next operator.
-    ready: VecDeque<Row>,
-    /// For those, and for what the state holds.
+    /// An operator that treats each row by itself passes its batch on here.
+    passing: Option<Batch>,
+    /// The result of an operator that needs all its input.
+    finished: VecDeque<Batch>,
+    /// This covers `finished`, and the input of an update.
     charge: Charge,
     batch_rows: usize,
     /// It takes no more rows.
@@ -51,9 +52,9 @@ enum State<'a> {
     Filter(&'a Expr),
     Project(&'a [(Column, Expr)]),
     Expand(Expander<'a>),
-    Aggregate(Groups<'a>),
-    Distinct(&'a [Column], BTreeSet<Vec<Ordered>>),
-    Sort(Sorter<'a>),
+    Aggregate(Box<Groups<'a>>),
+    Distinct(Box<Distinct<'a>>),
+    Sort(Box<Sorter<'a>>),
     /// With the rows that are left to skip or to give, once that is known.
     Skip(&'a Expr, Option<usize>),
     Limit(&'a Expr, Option<usize>),
@@ -61,87 +62,111 @@ enum State<'a> {
 }
 
 impl<'a> Pipeline<'a> {
-    pub fn new(context: &'a Context, operators: &'a [Operator], argument: Row) -> Self {
+    /// Opens operators for one row.
+    pub fn new(context: &'a Context, operators: &'a [Operator], argument: &Row) -> Self {
+        Pipeline::over(context, operators, Batch::of_row(argument))
+    }
+
+    /// Opens a subquery for many rows at once. The origin of a resulting row is the position of its caller.
+    pub fn for_callers(context: &'a Context, operators: &'a [Operator], mut callers: Batch) -> Self {
+        callers.origins = callers.positions();
+        let batch_rows = callers.len().max(FIRST_BATCH_ROWS);
+        let mut pipeline = Pipeline::over(context, operators, callers);
+        for stage in &mut pipeline.stages {
+            stage.batch_rows = batch_rows;
+        }
+        pipeline
+    }
+
+    pub fn over(context: &'a Context, operators: &'a [Operator], argument: Batch) -> Self {
         context.pipelines.fetch_add(1, Relaxed);
-        let stage = |operator| Stage {
-            identity: identity(operator),
-            state: State::of(context, operator, &argument),
-            ready: VecDeque::new(),
-            charge: context.meter.open(),
-            batch_rows: FIRST_BATCH_ROWS,
-            has_ended: false,
+        let stage = |operator| {
+            let live = context.plan.liveness.after(operator);
+            Stage {
+                identity: identity(operator),
+                live,
+                state: State::of(context, operator, live, &argument),
+                passing: None,
+                finished: VecDeque::new(),
+                charge: context.meter.open(),
+                batch_rows: FIRST_BATCH_ROWS,
+                has_ended: false,
+            }
         };
         Pipeline {
             context,
             stages: operators.iter().map(stage).collect(),
-            argument: Some(vec![argument]),
+            argument: Some(argument),
             batcher: None,
         }
     }
 
-    /// Opens operators that treat each row by itself for many rows.
-    pub fn over(context: &'a Context, operators: &'a [Operator], rows: Vec<Row>) -> Self {
-        let mut pipeline = Pipeline::new(context, operators, Row::default());
-        pipeline.argument = Some(rows);
-        pipeline
+    /// Makes the operators begin with large batches, for a caller that will take all rows.
+    pub fn at_full_size(mut self) -> Self {
+        self.stages
+            .iter_mut()
+            .for_each(|stage| stage.batch_rows = MAX_BATCH_ROWS);
+        self
     }
 
     /// Opens the operators of a whole statement. Its first `IN TRANSACTIONS` feeds the operators after it.
     pub async fn of_statement(context: &'a Context, operators: &'a [Operator]) -> Result<Self> {
+        let open = |operators| Pipeline::over(context, operators, Batch::of_nulls(1));
         for (position, operator) in operators.iter().enumerate() {
             if let Operator::Update {
                 update: Update::Batches(batches),
                 ..
             } = operator
             {
-                let input = Pipeline::new(context, &operators[..position], Row::default());
-                let batcher = Box::pin(Batcher::new(context, batches, Some(input))).await?;
-                let mut rest = Pipeline::new(context, &operators[position + 1..], Row::default());
+                let batcher = Box::pin(Batcher::new(context, batches, Some(open(&operators[..position])))).await?;
+                let mut rest = open(&operators[position + 1..]);
                 rest.batcher = Some((identity(operator), Box::new(batcher)));
                 return Ok(rest);
             }
         }
-        Ok(Pipeline::new(context, operators, Row::default()))
+        Ok(open(operators))
     }
 
     /// Returns the next rows for the first operator.
-    async fn input(&mut self) -> Result<Option<Vec<Row>>> {
+    async fn input(&mut self) -> Result<Option<Batch>> {
         let Some((identity, batcher)) = &mut self.batcher else {
-            return Ok(self.argument.take());
+            return Ok(self.argument.take().filter(|argument| !argument.is_empty()));
         };
         let profile = self.context.profile.as_ref();
         let rows = attributed(profile, *identity, Box::pin(batcher.next()).as_mut()).await?;
         if let Some((profile, rows)) = profile.zip(rows.as_ref()) {
             profile.note_rows(*identity, rows.len());
         }
-        Ok(rows)
+        Ok(rows.map(Batch::of_rows))
     }
 
-    /// The next rows, at least one; none at the end.
-    pub fn next(&mut self) -> Boxed<'_, Result<Option<Vec<Row>>>> {
+    /// Returns the next rows, at least one, or none at the end.
+    pub fn next(&mut self) -> Boxed<'_, Result<Option<Batch>>> {
         Box::pin(async move {
+            let context = self.context;
+            let profile = context.profile.as_ref();
             // The number of stages up to the one that is asked.
-            let (mut level, context, profile) = (self.stages.len(), self.context, self.context.profile.as_ref());
+            let mut level = self.stages.len();
             loop {
-                self.context.work(1).await;
-                let rows = match level.checked_sub(1).map(|at| &mut self.stages[at]) {
+                context.work(1).await;
+                let batch = match level.checked_sub(1).map(|at| &mut self.stages[at]) {
                     None => self.input().await?,
                     Some(stage) => {
-                        let rows = attributed(profile, stage.identity, pin!(stage.give(context))).await?;
-                        profile
-                            .iter()
-                            .for_each(|profile| profile.note_rows(stage.identity, rows.len()));
-                        if rows.is_empty() && !stage.has_ended {
+                        let batch = attributed(profile, stage.identity, pin!(stage.give(context))).await?;
+                        if let Some((profile, batch)) = profile.zip(batch.as_ref()) {
+                            profile.note_rows(stage.identity, batch.len());
+                        }
+                        if batch.is_none() && !stage.has_ended {
                             level -= 1;
                             continue;
                         }
-                        (!rows.is_empty()).then_some(rows)
+                        batch
                     }
                 };
-                match (self.stages.get_mut(level), rows) {
-                    (None, rows) => return Ok(rows),
-                    (Some(stage), Some(rows)) => {
-                        attributed(profile, stage.identity, pin!(stage.take(context, rows))).await?;
+                match (self.stages.get_mut(level), batch) {
+                    (None, batch) => return Ok(batch),
+                    (Some(stage), Some(batch)) => {
+                        attributed(profile, stage.identity, pin!(stage.take(context, batch))).await?;
                         // A LIMIT does not keep the remaining batches from running.
                         if stage.has_ended {
                             while self.input().await?.is_some() {}
@@ -154,10 +179,26 @@ impl<'a> Pipeline<'a> {
         })
     }
 
+    /// Tells that the callers up to this one need no more rows. Returns whether that has left out work that had begun.
+    pub fn skip_through(&mut self, origin: Position) -> bool {
+        let mut has_left_work = false;
+        for stage in &mut self.stages {
+            if let State::Expand(expander) = &mut stage.state
+                && expander.skip_through(origin)
+            {
+                // The next caller probably needs as few rows.
+                stage.batch_rows = FIRST_BATCH_ROWS;
+                has_left_work = true;
+            }
+        }
+        has_left_work
+    }
+
     /// All rows that are left, counted by the charge.
     pub async fn collect(mut self, charge: &mut Charge) -> Result<Vec<Row>> {
         let mut all = Vec::new();
-        while let Some(rows) = self.next().await? {
+        while let Some(batch) = self.next().await? {
+            let rows = Vec::from_iter(batch.rows());
             charge.add(bytes_of(&rows))?;
             all.extend(rows);
         }
@@ -172,14 +213,19 @@ impl Drop for Pipeline<'_> {
 }
 
 impl<'a> State<'a> {
-    fn of(context: &'a Context, operator: &'a Operator, argument: &Row) -> Self {
+    fn of(context: &'a Context, operator: &'a Operator, live: Live<'a>, argument: &Batch) -> Self {
         match operator {
             Operator::Filter(condition) => State::Filter(condition),
             Operator::Project(values) => State::Project(values),
-            Operator::Expand(source) => State::Expand(Expander::new(context, source)),
-            Operator::Aggregate(grouping) => State::Aggregate(Groups::new(context, grouping, argument.clone())),
-            Operator::Distinct(columns) => State::Distinct(columns, BTreeSet::new()),
-            Operator::Sort { keys, bounds, rank } => State::Sort(Sorter::new(context, keys, bounds, *rank)),
+            Operator::Expand(source) => State::Expand(Expander::new(context, source, live)),
+            Operator::Aggregate(grouping) => {
+                let callers = argument.gather(&argument.positions(), |column| live.has(column));
+                State::Aggregate(Box::new(Groups::new(context, grouping, callers)))
+            }
+            Operator::Distinct(columns) => State::Distinct(Box::new(Distinct::new(context, columns))),
+            Operator::Sort { keys, bounds, rank } => {
+                State::Sort(Box::new(Sorter::new(context, keys, bounds, *rank, live)))
+            }
             Operator::Skip(count) => State::Skip(count, None),
             Operator::Limit(count) => State::Limit(count, None),
             Operator::Update { update, prefetch } => State::Update(update, prefetch, Vec::new()),
@@ -188,83 +234,92 @@ impl<'a> State<'a> {
 }
 
 impl<'a> Stage<'a> {
-    /// Empty where it has nothing before it takes more.
-    async fn give(&mut self, context: &'a Context) -> Result<Vec<Row>> {
+    /// Returns none if the stage has nothing before it takes more.
+    async fn give(&mut self, context: &'a Context) -> Result<Option<Batch>> {
+        if let Some(batch) = self.passing.take() {
+            return Ok(Some(batch));
+        }
         let wanted = self.batch_rows.min(context.batch_rows());
-        let rows = match &mut self.state {
+        let batch = match &mut self.state {
             State::Expand(expander) => expander.give(wanted).await?,
-            _ => {
-                // What came as one batch goes on as one.
-                let count = if self.has_ended { wanted } else { usize::MAX };
-                let rows = Vec::from_iter(self.ready.drain(..count.min(self.ready.len())));
-                self.charge.release(bytes_of(&rows));
-                rows
-            }
+            _ => self.take_finished(wanted),
         };
-        if rows.len() >= wanted {
+        if batch.as_ref().is_some_and(|batch| batch.len() >= wanted) {
             self.batch_rows = 2 * wanted;
         }
-        Ok(rows)
+        Ok(batch)
     }
 
-    async fn take(&mut self, context: &'a Context, mut rows: Vec<Row>) -> Result<()> {
-        context.work_on(bytes_of(&rows)).await;
+    fn take_finished(&mut self, wanted: usize) -> Option<Batch> {
+        let front = self.finished.front_mut()?;
+        let batch = front.take_front(wanted);
+        if front.is_empty() {
+            self.finished.pop_front();
+        }
+        self.charge.release(batch.bytes());
+        Some(batch)
+    }
+
+    async fn take(&mut self, context: &'a Context, mut batch: Batch) -> Result<()> {
         match &mut self.state {
-            State::Filter(condition) => rows = filter(context, condition, rows).await?,
-            State::Project(values) => drop(join(rows.iter_mut().map(|row| project(context, values, row))).await?),
-            State::Expand(expander) => return expander.take(rows),
-            State::Aggregate(groups) => return groups.add(rows).await,
-            State::Sort(sorter) => {
-                self.has_ended = sorter.add(rows).await?;
-                rows = if self.has_ended {
-                    sorter.finish().await
-                } else {
-                    Vec::new()
-                };
+            State::Filter(condition) => {
+                let passing = filter(context, condition, &batch).await?;
+                batch.retain_columns(|column| self.live.has(column));
+                batch.retain_rows(&passing);
             }
-            State::Distinct(columns, seen) => rows = distinct(context, columns, seen, &mut self.charge, rows).await?,
-            State::Skip(count, left) => drop(rows.drain(..counted_off(context, count, left, rows.len()).await?)),
+            State::Project(values) => project(context, values, &mut batch).await?,
+            State::Expand(expander) => return expander.take(batch),
+            State::Aggregate(groups) => return groups.add(&batch).await,
+            State::Sort(sorter) => {
+                if sorter.add(batch).await? {
+                    Box::pin(self.end(context)).await?;
+                }
+                return Ok(());
+            }
+            State::Distinct(distinct) => distinct.retain_new(&mut batch).await?,
+            State::Skip(count, left) => drop(batch.take_front(counted_off(context, count, left, batch.len()).await?)),
             // It has taken a batch even for a limit of 0, so all writes before it are done.
             State::Limit(count, left) => {
-                rows.truncate(counted_off(context, count, left, rows.len()).await?);
+                batch = batch.take_front(counted_off(context, count, left, batch.len()).await?);
                 self.has_ended = *left == Some(0);
             }
             State::Update(_, _, held) => {
-                self.charge.add(bytes_of(&rows))?;
+                let rows = Vec::from_iter(batch.rows());
+                let bytes = bytes_of(&rows);
+                context.work_on(bytes).await;
                 held.extend(rows);
-                return Ok(());
+                return self.charge.add(bytes);
             }
         }
-        self.put_ready(rows)
+        batch.retain_columns(|column| self.live.has(column));
+        self.passing = (!batch.is_empty()).then_some(batch);
+        Ok(())
     }
 
     async fn end(&mut self, context: &'a Context) -> Result<()> {
         self.has_ended = true;
-        let rows = match &mut self.state {
+        let batches = match &mut self.state {
             State::Aggregate(groups) => groups.finish().await?,
             State::Sort(sorter) => sorter.finish().await,
-            State::Update(update, prefetch, held) => update::apply(context, update, prefetch, mem::take(held)).await?,
+            State::Update(update, prefetch, held) => {
+                let mut rows = update::apply(context, update, prefetch, mem::take(held))
+                    .await?
+                    .into_iter();
+                let size = context.batch_rows();
+                let next =
+                    || Some(Batch::of_rows(rows.by_ref().take(size).collect())).filter(|batch| !batch.is_empty());
+                std::iter::from_fn(next).collect()
+            }
             // A wrong number is an error without rows, too.
             State::Skip(count, None) | State::Limit(count, None) => return row_count(context, count).await.map(drop),
             _ => return Ok(()),
         };
-        self.charge.set(0)?;
-        self.put_ready(rows)
+        self.finished = batches.into();
+        for batch in &mut self.finished {
+            batch.retain_columns(|column| self.live.has(column));
+        }
+        self.charge.set(self.finished.iter().map(Batch::bytes).sum())
     }
-
-    fn put_ready(&mut self, rows: Vec<Row>) -> Result<()> {
-        self.charge.add(bytes_of(&rows))?;
-        self.ready = rows.into();
-        Ok(())
-    }
-}
-
-pub async fn project(context: &Context, values: &[(Column, Expr)], row: &mut Row) -> Result<()> {
-    for (column, value) in values {
-        let value = evaluate(context, value, row).await?;
-        row.set(*column, value);
-    }
-    Ok(())
 }
 
 /// Takes up to so many rows off those that are left; gives how many.
@@ -275,26 +330,4 @@ async fn counted_off(context: &Context, count: &Expr, left: &mut Option<usize>, 
     };
     *left = Some(before.saturating_sub(rows));
     Ok(before.min(rows))
-}
-
-async fn distinct(
-    context: &Context,
-    columns: &[Column],
-    seen: &mut BTreeSet<Vec<Ordered>>,
-    charge: &mut Charge,
-    rows: Vec<Row>,
-) -> Result<Vec<Row>> {
-    let mut new = Vec::new();
-    for row in rows {
-        let key: Vec<Ordered> = columns.iter().map(|column| Ordered(row.get(*column).clone())).collect();
-        let (size, bytes) = key.iter().fold((0, KEY_BYTES), |(size, bytes), Ordered(value)| {
-            (size + value.size(), bytes + value.uncharged_bytes())
-        });
-        context.work_on(size).await;
-        if seen.insert(key) {
-            charge.add(bytes)?;
-            new.push(row);
-        }
-    }
-    Ok(new)
 }

@@ -41,6 +41,15 @@ impl Profile {
         lock(&self.work).get(&operator).copied().unwrap_or_default()
     }
 
+    /// Adds work that a fragment has done elsewhere.
+    pub fn add(&self, operator: usize, more: Work) {
+        if let Some(work) = lock(&self.work).get_mut(&operator) {
+            work.rows += more.rows;
+            work.reads += more.reads;
+            work.messages += more.messages;
+        }
+    }
+
     pub fn note_rows(&self, operator: usize, rows: usize) {
         if let Some(work) = lock(&self.work)
             .get_mut(&operator)
@@ -70,6 +79,12 @@ impl Profile {
         let messages = partitions.filter(|slot| asked.insert((operator, *slot))).count() as u64;
         if let Some(work) = lock(&self.work).get_mut(&operator) {
             (work.reads, work.messages) = (work.reads + 1, work.messages + messages);
+        }
+    }
+
+    pub fn note_local_reads(&self, reads: usize) {
+        if let Some(work) = lock(&self.work).get_mut(&self.current.load(Relaxed)) {
+            work.reads += reads as u64;
         }
     }
 

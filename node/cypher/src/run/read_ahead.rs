@@ -1,27 +1,53 @@
-//! Fills the cache for a subquery that writes.
+//! Fills the caches for a MERGE, and for a subquery that writes.
 //!
-//! Such a subquery runs for one row after the other, so each of its reads would take a round trip. Its simple reads are
-//! therefore made first for all rows side by side. Nothing is written here, and the rows that are found are dropped.
+//! These run for one row after the other, so each of their remote reads would take a round trip. Their simple reads are
+//! therefore made first for all rows together. Nothing is written here, and the rows that are found are dropped.
 
 use std::sync::atomic::Ordering::Relaxed;
 
 use super::Row;
-use super::adjacency::Adjacency;
-use super::context::Context;
-use super::evaluate::{evaluate_all, filter, prefetch};
-use super::expand::Expander;
+use super::adjacency::EdgePattern;
+use super::batch::Batch;
+use super::context::{Context, MAX_BATCH_ROWS};
+use super::evaluate::{Evaluator, filter, prefetch, project};
+use super::expand::{Expander, runs_for_many_rows};
 use super::join::{Boxed, join};
-use super::pipeline::{Pipeline, project};
+use super::local::Section;
+use super::pipeline::Pipeline;
+use super::sweep::Sweep;
 use crate::changes::Entity;
 use crate::datum::Datum;
 use crate::error::Result;
-use crate::plan::{Column, Expr, Hop, Operator, Source, Update};
-use crate::syntax::tree::Direction;
+use crate::plan::{Column, Expr, Hop, Live, Operator, Source, Update};
 
 pub async fn subquery(context: &Context, operators: &[Operator], rows: &[Row]) {
-    if rows.len() < 2 {
-        return;
+    if is_worthwhile(context, rows).await {
+        quietly(context, follow(context, operators, Batch::of_rows(rows.to_vec()))).await;
     }
+}
+
+pub async fn merge(context: &Context, search: &[Operator], rows: &[Row]) {
+    if is_worthwhile(context, rows).await {
+        quietly(
+            context,
+            Box::pin(first_matches(context, search, Batch::of_rows(rows.to_vec()))),
+        )
+        .await;
+    }
+}
+
+/// Local reads take no round, so reading them twice would only cost time.
+async fn is_worthwhile(context: &Context, rows: &[Row]) -> bool {
+    let is_local = |section: &mut Section| {
+        let mut partitions = context.schema.first_slots();
+        section
+            .graph()
+            .is_some_and(|graph| partitions.all(|slot| graph.has_slot(slot)))
+    };
+    rows.len() > 1 && !context.locally(is_local).await
+}
+
+async fn quietly(context: &Context, reads: Boxed<'_, Result<Batch>>) {
     let mark = |reads_ahead| {
         context
             .profile
@@ -30,90 +56,97 @@ pub async fn subquery(context: &Context, operators: &[Operator], rows: &[Row]) {
     };
     mark(true);
     // An error comes again in its row's turn, unless an earlier row has removed its cause.
-    let _ = follow(context, operators, rows.to_vec()).await;
+    let _ = reads.await;
     mark(false);
 }
 
 /// Returns no rows after an operator that could be expensive, or that has to see the rows of one caller alone.
-fn follow<'a>(context: &'a Context, operators: &'a [Operator], mut rows: Vec<Row>) -> Boxed<'a, Result<Vec<Row>>> {
+fn follow<'a>(context: &'a Context, operators: &'a [Operator], mut batch: Batch) -> Boxed<'a, Result<Batch>> {
     Box::pin(async move {
         for operator in operators {
             match operator {
-                _ if rows.is_empty() => break,
-                Operator::Filter(condition) => rows = filter(context, condition, rows).await?,
-                Operator::Project(values) if values.is_empty() => {}
-                Operator::Project(values) => {
-                    drop(join(rows.iter_mut().map(|row| project(context, values, row))).await?)
+                _ if batch.is_empty() => break,
+                Operator::Filter(condition) => batch.retain_rows(&filter(context, condition, &batch).await?),
+                Operator::Project(values) => project(context, values, &mut batch).await?,
+                Operator::Expand(source) => batch = expand(context, source, batch).await?,
+                Operator::Update { update, prefetch } => {
+                    batch = before_update(context, update, prefetch, batch).await?
                 }
-                Operator::Expand(source) => rows = expand(context, source, rows).await?,
-                Operator::Update { update, prefetch } => rows = before_update(context, update, prefetch, rows).await?,
                 Operator::Aggregate(_)
                 | Operator::Distinct(_)
                 | Operator::Sort { .. }
                 | Operator::Skip(_)
-                | Operator::Limit(_) => rows.clear(),
+                | Operator::Limit(_) => return Ok(Batch::default()),
             }
         }
-        Ok(rows)
+        Ok(batch)
     })
 }
 
-async fn expand(context: &Context, source: &Source, rows: Vec<Row>) -> Result<Vec<Row>> {
+async fn expand(context: &Context, source: &Source, batch: Batch) -> Result<Batch> {
     match source {
-        Source::Apply { branches, .. } if branches.len() == 1 => follow(context, &branches[0], rows).await,
+        Source::Apply { branches, .. } if branches.len() == 1 => follow(context, &branches[0], batch).await,
         Source::Unwind(..)
         | Source::Lookup(_)
         | Source::SmallestLookup(_)
         | Source::Seek { .. }
         | Source::Hop(Hop { length: None, .. }) => {
-            let mut expander = Expander::new(context, source);
-            expander.take(rows)?;
-            expander.give(context.batch_rows()).await
+            let mut expander = Expander::new(context, source, Live::ALL);
+            expander.take(batch)?;
+            Ok(expander.give(context.batch_rows()).await?.unwrap_or_default())
         }
-        _ => Ok(Vec::new()),
+        _ => Ok(Batch::default()),
     }
 }
 
-async fn before_update(context: &Context, update: &Update, used: &[Column], mut rows: Vec<Row>) -> Result<Vec<Row>> {
-    records(context, used, &rows).await?;
+async fn before_update(context: &Context, update: &Update, used: &[Column], batch: Batch) -> Result<Batch> {
+    records(context, used, &Vec::from_iter(batch.rows())).await?;
     match update {
         Update::Create(_) | Update::Set(_) | Update::Batches(_) => {}
-        Update::Delete { targets, .. } => {
-            drop(join(rows.iter_mut().map(|row| before_delete(context, targets, row))).await?)
-        }
-        Update::Subquery { operators, .. } => drop(follow(context, operators, rows.clone()).await?),
-        Update::Merge { search, .. } if matches!(search.first(), Some(Operator::Expand(Source::Scan(..)))) => {}
-        Update::Merge { search, .. } => {
-            let searches = join(rows.iter().map(|row| first_match(context, search, row))).await?;
-            // A row without a match continues with nulls, because what it will create needs no read.
-            for (row, found) in rows.iter_mut().zip(searches) {
-                if let Some(found) = found {
-                    *row = found;
-                }
-            }
-        }
+        Update::Delete { targets, .. } => before_delete(context, targets, &batch).await?,
+        Update::Subquery { operators, .. } => drop(follow(context, operators, batch.clone()).await?),
+        Update::Merge { search, .. } => return first_matches(context, search, batch).await,
     }
-    Ok(rows)
+    Ok(batch)
 }
 
-async fn first_match(context: &Context, search: &[Operator], row: &Row) -> Result<Option<Row>> {
-    let found = Pipeline::new(context, search, row.clone()).next().await?;
-    Ok(found.into_iter().flatten().next())
+/// A row without a match continues with nulls, because what it will create needs no read.
+async fn first_matches(context: &Context, search: &[Operator], batch: Batch) -> Result<Batch> {
+    // All rows share the reads of a scan anyway.
+    if matches!(search.first(), Some(Operator::Expand(Source::Scan(..)))) || !runs_for_many_rows(search) {
+        return Ok(batch);
+    }
+    let mut rows = Vec::from_iter(batch.rows());
+    let mut pipeline = Pipeline::for_callers(context, search, batch).at_full_size();
+    while let Some(found) = pipeline.next().await? {
+        for position in 0..found.len() {
+            rows[found.origin(position) as usize] = found.row(position);
+        }
+        pipeline.skip_through(found.origin(found.len() - 1));
+    }
+    Ok(Batch::of_rows(rows))
 }
 
-async fn before_delete(context: &Context, targets: &[Expr], row: &mut Row) -> Result<()> {
-    for target in evaluate_all(context, targets, row).await? {
-        if let Some(entity) = Entity::of(&target) {
-            context.is_gone(&entity).await?;
-        }
-        if let Datum::Node(node) = target {
-            context.record(&Entity::Node(node)).await?;
-            Adjacency::new(context, node, Direction::Both, &[], None)
-                .page(context, 0)
-                .await?;
-        }
-    }
-    Ok(())
+async fn before_delete(context: &Context, targets: &[Expr], batch: &Batch) -> Result<()> {
+    let columns = Evaluator::of_batch(context, batch)
+        .all_values(targets, &batch.positions())
+        .await?;
+    let targets = Vec::from_iter(columns.iter().flat_map(|values| values.as_slice()));
+    let read = async |entity: Entity| match entity {
+        Entity::Node(_) => context.record(&entity).await.map(drop),
+        Entity::Edge(_) => context.is_gone(&entity).await.map(drop),
+    };
+    join(targets.iter().filter_map(|target| Entity::of(target)).map(read)).await?;
+    // The pages must be those that the deletion of each single node will ask for.
+    let first_page = async |node| {
+        Sweep::new(context, EdgePattern::of_deletion(), vec![node])
+            .page(MAX_BATCH_ROWS)
+            .await
+            .map(drop)
+    };
+    join(targets.into_iter().filter_map(Datum::as_node).map(first_page))
+        .await
+        .map(drop)
 }
 
 /// Reads the records of the entities in these columns in one round.

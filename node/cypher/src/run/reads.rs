@@ -4,6 +4,7 @@ use std::collections::BTreeMap;
 use std::mem;
 use std::sync::{Arc, OnceLock};
 
+use kotoba_graph::id::EntityId;
 use kotoba_graph::read::{self, Answer, Read};
 
 use crate::error::Result;
@@ -22,6 +23,8 @@ pub struct Reads {
     recent_bytes: usize,
     older_bytes: usize,
     generation_bytes: usize,
+    /// The stored nodes of labels that were scanned to their end and have only a few.
+    pub small_labels: BTreeMap<Option<String>, Vec<EntityId>>,
     queued: Vec<(Read, Promise)>,
     handed_out: Vec<(Read, Promise)>,
 }
@@ -34,6 +37,7 @@ impl Reads {
             recent_bytes: 0,
             older_bytes: 0,
             generation_bytes: cache_bytes / 2,
+            small_labels: BTreeMap::new(),
             queued: Vec::new(),
             handed_out: Vec::new(),
         }
@@ -46,6 +50,7 @@ impl Reads {
     pub fn clear_cache(&mut self) {
         self.recent.clear();
         self.older.clear();
+        self.small_labels.clear();
         self.recent_bytes = 0;
         self.older_bytes = 0;
     }

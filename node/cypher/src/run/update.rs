@@ -3,24 +3,23 @@
 use std::collections::BTreeSet;
 use std::mem;
 use std::sync::Arc;
-use std::sync::atomic::Ordering::Relaxed;
 
 use bytes::Bytes;
 use kotoba_graph::id::EntityId;
 use kotoba_graph::record::Locator;
 use kotoba_graph::value::{Properties, Value};
 
-use super::adjacency::Adjacency;
+use super::adjacency::EdgePattern;
 use super::context::{Context, MAX_BATCH_ROWS, lock};
 use super::evaluate::{entries, evaluate, evaluate_all};
 use super::join::{Boxed, join};
 use super::pipeline::Pipeline;
+use super::sweep::Sweep;
 use super::{Row, read_ahead};
 use crate::changes::Entity;
 use crate::datum::{Datum, Edge, Kinds};
 use crate::error::{Error, ErrorKind, Result, quoted};
 use crate::plan::{Assignment, Change, Column, Creation, Expr, Operator, Source, Update};
-use crate::syntax::tree::Direction;
 
 /// Hashing and encoding a small record.
 const UNITS_OF_A_WRITE: usize = 30;
@@ -65,9 +64,9 @@ pub fn apply<'a>(
                     on_create,
                     on_match,
                 } => {
-                    search_ahead(context, search, &batch).await?;
+                    read_ahead::merge(context, search, &batch).await;
                     for mut row in mem::take(&mut batch) {
-                        let mut found = Pipeline::new(context, search, row.clone()).collect(&mut charge).await?;
+                        let mut found = Pipeline::new(context, search, &row).collect(&mut charge).await?;
                         assign(context, on_match, &mut found).await?;
                         if found.is_empty() {
                             create(context, creations, &mut row, true).await?;
@@ -82,7 +81,7 @@ pub fn apply<'a>(
                     returns: true,
                 } => {
                     for row in mem::take(&mut batch) {
-                        batch.extend(Pipeline::new(context, operators, row).collect(&mut charge).await?);
+                        batch.extend(Pipeline::new(context, operators, &row).collect(&mut charge).await?);
                     }
                 }
                 Update::Subquery {
@@ -90,7 +89,7 @@ pub fn apply<'a>(
                     returns: false,
                 } => {
                     for row in &batch {
-                        let mut pipeline = Pipeline::new(context, operators, row.clone());
+                        let mut pipeline = Pipeline::new(context, operators, row);
                         while pipeline.next().await?.is_some() {}
                     }
                 }
@@ -124,27 +123,6 @@ fn only_clause(subquery: &Update) -> Option<(&Update, &[Column])> {
         Update::Merge { .. } | Update::Subquery { .. } | Update::Batches(_) => false,
     };
     is_the_same.then_some((update, prefetch))
-}
-
-/// Searches for all rows of a MERGE side by side, so that each finds its reads in the cache. All rows share the reads of a scan anyway.
-async fn search_ahead(context: &Context, search: &[Operator], rows: &[Row]) -> Result<()> {
-    if rows.len() > 1 && !matches!(search.first(), Some(Operator::Expand(Source::Scan(..)))) {
-        // An error comes again in its row's turn, unless an earlier row has written what it was about.
-        let search = |row: &Row| {
-            let mut pipeline = Pipeline::new(context, search, row.clone());
-            async move { Ok(pipeline.next().await.is_ok()) }
-        };
-        let mark = |reads_ahead| {
-            context
-                .profile
-                .iter()
-                .for_each(|profile| profile.reads_ahead.store(reads_ahead, Relaxed))
-        };
-        mark(true);
-        join(rows.iter().map(search)).await?;
-        mark(false);
-    }
-    Ok(())
 }
 
 async fn create(context: &Context, creations: &[Creation], row: &mut Row, merges: bool) -> Result<()> {
@@ -419,6 +397,12 @@ async fn delete(context: &Context, targets: &[Expr], detach: bool, rows: &mut [R
     }
     for batch in Vec::from_iter(nodes).chunks(context.batch_rows()) {
         join(batch.iter().map(|node| delete_node(context, *node, detach))).await?;
+        let mut sweep = Sweep::new(context, EdgePattern::of_deletion(), batch.to_vec());
+        while detach && !sweep.is_done() {
+            for swept in sweep.page(MAX_BATCH_ROWS).await? {
+                delete_edge(context, context.edge_types.unpack(swept.edge))?;
+            }
+        }
     }
     Ok(())
 }
@@ -446,38 +430,21 @@ async fn delete_node(context: &Context, node: EntityId, detach: bool) -> Result<
         context.write(&entity, Some(before), None)?;
         lock(&context.deleted_alone).extend((!detach).then_some(node));
     }
-    let (mut edges, mut size) = (Adjacency::new(context, node, Direction::Both, &[], None), 0);
-    while detach && !edges.is_done() {
-        edges
-            .page(context, size)
-            .await?
-            .into_iter()
-            .try_for_each(|edge| delete_edge(context, edge))?;
-        size = MAX_BATCH_ROWS;
-    }
     Ok(())
 }
 
 /// A later clause may still delete the edges of a node, so they are looked for when the statement ends.
 pub async fn check_deleted_nodes(context: &Context) -> Result<()> {
     let nodes = mem::take(&mut *lock(&context.deleted_alone));
-    for batch in nodes.chunks(context.batch_rows()) {
-        join(batch.iter().map(|node| check_has_no_edges(context, *node))).await?;
-    }
-    Ok(())
-}
-
-async fn check_has_no_edges(context: &Context, node: EntityId) -> Result<()> {
-    let (mut edges, mut size) = (Adjacency::new(context, node, Direction::Both, &[], None), 0);
-    while !edges.is_done() {
-        if !edges.page(context, size).await?.is_empty() {
-            let id = node.to_short();
+    let mut sweep = Sweep::new(context, EdgePattern::of_deletion(), nodes);
+    while !sweep.is_done() {
+        if let Some(swept) = sweep.page(MAX_BATCH_ROWS).await?.first() {
+            let id = swept.from.to_short();
             let message = format!(
                 "DeleteConnectedNode: node {id} still has relationships: delete them too, or use DETACH DELETE"
             );
             return Err(ErrorKind::Constraint.error(message));
         }
-        size = MAX_BATCH_ROWS;
     }
     Ok(())
 }

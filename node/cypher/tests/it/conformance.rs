@@ -3,6 +3,7 @@
 use kotoba_cypher::{Cell, Error, ErrorKind, Procedures, compile};
 use kotoba_graph::value::Value;
 
+use crate::local::Locality;
 use crate::memory::{Memory, Parameters};
 use crate::tck::{self, Database, Failure, Table};
 
@@ -25,7 +26,11 @@ impl Database for Memory {
 
 #[test]
 fn the_tck_passes() {
-    tck::check(&mut Memory::default());
+    for locality in [Locality::Remote, Locality::Local] {
+        let mut memory = Memory::default();
+        memory.locality = locality;
+        tck::check(&mut memory);
+    }
 }
 
 #[test]

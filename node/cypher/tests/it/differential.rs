@@ -3,12 +3,13 @@
 //! Half of the graphs are partly written by the statement's own transaction, so that stored and changed entities meet. Two of three
 //! are given indexes on the way.
 
-use kotoba_cypher::Changes;
+use kotoba_cypher::{Changes, Placement};
 use rand::SeedableRng;
 use rand::rngs::StdRng;
 use rand::seq::IndexedRandom;
 
 use crate::examples::rows_text;
+use crate::local::Locality;
 use crate::memory::{Memory, Parameters};
 use crate::naive::{Graph, INDEXES, random_pair};
 
@@ -21,6 +22,11 @@ fn random_statements_give_what_nested_loops_give() {
     for seed in 0..GRAPHS {
         let (mut random, mut graph, mut memory) = (StdRng::seed_from_u64(seed), Graph::default(), Memory::default());
         (memory.page, memory.slots) = (*[1, 3, usize::MAX].choose(&mut random).unwrap(), 3);
+        memory.locality = [Locality::Remote, Locality::Mixed, Locality::Local][seed as usize / 3 % 3];
+        memory.placement = Placement {
+            elsewhere: seed as usize / 9 % 2,
+            ..Placement::default()
+        };
         let (mut changes, uncommitted) = (Changes::default(), *[0, 5].choose(&mut random).unwrap());
         let run = |memory: &mut Memory, text: &str, changes| {
             let outcome = memory

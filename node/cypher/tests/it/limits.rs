@@ -103,7 +103,7 @@ fn what_would_take_too_much_memory_is_refused() {
         "UNWIND range(1, 100000000) AS i RETURN i, count(*)",
         "UNWIND range(1, 100000000) AS i WITH DISTINCT i RETURN count(*)",
         "UNWIND range(1, 100000000) AS i CREATE ()",
-        "UNWIND range(1, 100) AS i RETURN range(1, 100000)",
+        "UNWIND range(1, 100) AS i RETURN range(i, 100000)",
         "RETURN reduce(s = 'x', i IN range(1, 60) | s + s)",
         "RETURN reduce(l = [1], i IN range(1, 60) | [l, l])",
         "WITH reduce(s = 'x', i IN range(1, 16) | s + s) AS s RETURN replace(s, 'x', s)",

@@ -8,6 +8,7 @@ mod differential;
 mod examples;
 mod indexes;
 mod limits;
+mod local;
 mod memory;
 mod naive;
 mod paging;

@@ -4,17 +4,20 @@ use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use kotoba_cypher::{
-    BatchOutcome, Cell, Changes, Counters, Description, Environment, Error, MAX_PLAN_BYTES, Plan, Planning, Procedures,
-    Rules, Run, SchemaCommand, Step, compile_for,
+    BatchOutcome, Cell, Changes, Counters, Description, Environment, Error, MAX_PLAN_BYTES, PartialResult, Placement,
+    Plan, Planning, Procedures, Rules, Run, SAMPLE_NODES, SchemaCommand, Statistics, Step, compile_for,
 };
 use kotoba_graph::count::Counts;
+use kotoba_graph::id::ALL_SLOTS;
 use kotoba_graph::id::Slot;
 use kotoba_graph::key;
 use kotoba_graph::key::Key;
 use kotoba_graph::operation::{self, Write};
-use kotoba_graph::read::{Answer, Pair, Read};
+use kotoba_graph::read::{Answer, Pair, Read, edge_of_half};
 use kotoba_graph::schema::{Schema, State};
 use kotoba_graph::value::Value;
+
+use crate::local::{Local, Locality};
 
 pub type Parameters = BTreeMap<String, Value>;
 
@@ -33,6 +36,8 @@ pub struct Memory {
     pub keeps_counts: bool,
     pub scans_backward: bool,
     pub rules: Rules,
+    pub placement: Placement,
+    pub locality: Locality,
     transactions: u16,
     next_sequence: u64,
 }
@@ -63,6 +68,8 @@ impl Default for Memory {
             keeps_counts: true,
             scans_backward: true,
             rules: Rules::default(),
+            locality: Locality::Remote,
+            placement: Placement::default(),
             transactions: 0,
             next_sequence: 1,
         }
@@ -81,21 +88,39 @@ impl Memory {
     }
 
     pub fn compile(&self, text: &str) -> Result<Plan, Error> {
-        let labels = self
-            .pairs
-            .keys()
-            .filter(|key| matches!(Key::decode(key), Ok(Key::Label { .. })));
-        let labels = Vec::from_iter(labels.map(|key| (key.clone().into(), Vec::new().into())));
         compile_for(
             text,
             &self.procedures,
             Planning {
                 schema: &self.schema,
-                labels: &Counts::of_keys(&labels).unwrap(),
+                statistics: &self.statistics(),
                 rules: self.rules,
+                placement: self.placement,
                 max_bytes: MAX_PLAN_BYTES,
             },
         )
+    }
+
+    fn statistics(&self) -> Statistics {
+        let mut statistics = Statistics::default();
+        for key in self.pairs.keys() {
+            let Ok(Key::Label { label, node }) = Key::decode(key) else {
+                continue;
+            };
+            let count = statistics.labels.0.entry(label.clone()).or_default();
+            *count += 1;
+            if *count > SAMPLE_NODES as u64 {
+                continue;
+            }
+            let sample = statistics.samples.entry(label).or_default();
+            sample.add_node(self.pairs[&key::node(node)].clone().into());
+            for (is_out, range) in [(true, key::out_halves(node, None)), (false, key::in_halves(node, None))] {
+                for (half, _) in self.pairs.range(range.from..range.to) {
+                    sample.add_edges(&edge_of_half(half).unwrap().1.edge_type, is_out, 1);
+                }
+            }
+        }
+        statistics
     }
 
     /// An index is online at once.
@@ -129,10 +154,33 @@ impl Memory {
         &mut self,
         plan: Plan,
         parameters: &Parameters,
+        changes: Changes,
+    ) -> Result<(Outcome, Changes), Error> {
+        self.transactions = (self.transactions + 1) % self.slots;
+        self.run_for(ALL_SLOTS, Arc::new(plan), parameters, changes)
+    }
+
+    /// Runs a fragment for some partitions of a few slots each. The statement is left to run it for the others.
+    fn run_fragments(&mut self, plan: &Arc<Plan>, parameters: &Parameters) -> Vec<PartialResult> {
+        let partitions = [(0, 0), (2, 2), (3, 9), (2_000, Slot::LAST.number())];
+        let run = |(first, last)| {
+            let slots = (Slot::new(first).unwrap(), Slot::new(last).unwrap());
+            let (outcome, _) = self.run_for(slots, plan.clone(), parameters, Changes::default()).ok()?;
+            let mut result = PartialResult::new(slots).with_rows(outcome.rows)?;
+            outcome.description.iter().for_each(|own| result.add_work(own));
+            (!outcome.is_given_up).then_some(result)
+        };
+        partitions.into_iter().rev().filter_map(run).collect()
+    }
+
+    fn run_for(
+        &mut self,
+        slots: (Slot, Slot),
+        plan: Arc<Plan>,
+        parameters: &Parameters,
         mut changes: Changes,
     ) -> Result<(Outcome, Changes), Error> {
         changes.follow(&self.schema);
-        self.transactions = (self.transactions + 1) % self.slots;
         let environment = Environment {
             statement_began: 1_700_000_000_123_456_789,
             transaction_began: 1_700_000_000_000_000_000,
@@ -141,6 +189,7 @@ impl Memory {
             total_memory_bytes: self.memory_bytes,
             pool: None,
             home: Slot::new(self.transactions).unwrap(),
+            slots,
             keeps_counts: self.keeps_counts,
             scans_backward: self.scans_backward,
             user: None,
@@ -149,7 +198,7 @@ impl Memory {
             names: plan.names.clone(),
             ..Outcome::default()
         };
-        let (mut run, mut pauses) = (Run::new(Arc::new(plan), parameters, changes, environment)?, 0);
+        let (mut run, mut pauses) = (Run::new(plan.clone(), parameters, changes, environment)?, 0);
         loop {
             match run.advance()? {
                 Step::Rows(rows) => outcome.rows.extend(rows),
@@ -165,6 +214,16 @@ impl Memory {
                     }
                     run.answer(answers)?;
                 }
+                Step::OpenLocal if self.locality == Locality::Remote => run.open_local(None, false),
+                Step::OpenLocal => {
+                    let graph = Local {
+                        pairs: Arc::new(self.pairs.clone()),
+                        locality: self.locality,
+                        reads: self.next_sequence as usize + outcome.rounds,
+                    };
+                    run.open_local(Some(Box::new(graph)), false);
+                }
+                Step::Fragment => run.gather(self.run_fragments(&plan.fragment.as_ref().unwrap().plan, parameters)),
                 Step::Sequences(count) => {
                     self.next_sequence += count;
                     run.grant(self.next_sequence - count..self.next_sequence);
@@ -227,6 +286,8 @@ impl Memory {
             ),
             Read::ScanSlots(scan) => {
                 let keys = self.pairs.range(scan.ranges().next().unwrap().0..).map(|(key, _)| key);
+                let last = scan.last.number().to_be_bytes();
+                let keys = keys.take_while(move |key| key[..2] <= last[..]);
                 let suffixes = scan.range.suffix_from.as_slice()..scan.range.suffix_to.as_slice();
                 (
                     &scan.limit,

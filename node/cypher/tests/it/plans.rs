@@ -6,7 +6,7 @@
 use std::fs;
 use std::path::Path;
 
-use kotoba_cypher::Rules;
+use kotoba_cypher::{Placement, Rules};
 
 use crate::examples::rows_text;
 use crate::memory::Memory;
@@ -37,6 +37,14 @@ fn plans_are_those_of_the_files() {
     for file in fs::read_dir(Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/plans")).unwrap() {
         let path = file.unwrap().path();
         let mut memory = Memory::default();
+        if path.ends_with("fragments.txt") {
+            memory.placement = Placement {
+                here: 1,
+                elsewhere: 3,
+                threads: 1,
+            };
+            memory.slots = 4;
+        }
         let mut cases = Vec::new();
         for case in fs::read_to_string(&path).unwrap().trim_end().split("\n\n") {
             let Some((statement, _)) = case.split_once("\n----") else {

@@ -48,6 +48,8 @@ pub struct Admission {
     pub short_queries: Arc<Budget>,
     /// Long queries take turns on half of the processors, a step at a time; that also bounds what they ask of other members.
     pub(crate) steps: Semaphore,
+    /// The number of permits of `steps`.
+    pub(crate) parallel_steps: usize,
     /// The number of explicit transactions that are open.
     pub transactions: Arc<Budget>,
     /// The most memory that one request may take. It is above the capacity of `requests`, where such a request runs alone.
@@ -94,6 +96,7 @@ impl Admission {
                 "queries: run fewer at once, or spread them over the members",
             ),
             steps: Semaphore::new(processors.div_ceil(2)),
+            parallel_steps: processors.div_ceil(2),
             transactions: budget("transactions", MAX_OPEN_TRANSACTIONS, 0, "open transactions"),
             max_request_bytes: memory_bytes / 8 * 3,
         }

@@ -63,26 +63,11 @@ impl Listed {
         if properties_memory(&metadata) > MAX_SHOWN_BYTES {
             metadata.clear();
         }
-        let began = Instant::now();
         let activity = Arc::new(Activity {
-            id: gateway.coordinator.next_id(),
-            client,
             address: rights.address(),
             user: rights.user().map(|user| user.name).unwrap_or_default(),
             metadata,
-            began,
-            terminated: CancellationToken::new(),
-            slow: gateway.query_limits.slow,
-            state: Mutex::new(State {
-                statement: String::new(),
-                statements: 0,
-                is_idle: true,
-                since: began,
-                busy: Duration::ZERO,
-                is_closing: false,
-                lock_owner: None,
-                blocker: None,
-            }),
+            ..Activity::anonymous(&gateway, client)
         });
         gateway.activities.all().insert(activity.id, activity.clone());
         Listed { gateway, activity }
@@ -103,6 +88,30 @@ impl Activities {
 }
 
 impl Activity {
+    pub fn anonymous(gateway: &Gateway, client: ClientId) -> Self {
+        let began = Instant::now();
+        Activity {
+            id: gateway.coordinator.next_id(),
+            client,
+            address: IpAddr::from([0; 4]),
+            user: String::new(),
+            metadata: Properties::new(),
+            began,
+            terminated: CancellationToken::new(),
+            slow: gateway.query_limits.slow,
+            state: Mutex::new(State {
+                statement: String::new(),
+                statements: 0,
+                is_idle: true,
+                since: began,
+                busy: Duration::ZERO,
+                is_closing: false,
+                lock_owner: None,
+                blocker: None,
+            }),
+        }
+    }
+
     /// Returns an id of Neo4j's form. No two starts of members have the same incarnation.
     pub fn name(&self) -> String {
         format!("neo4j-transaction-{}{:012}", self.id.incarnation, self.id.counter)

@@ -9,6 +9,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::mem;
 use std::ops::Range;
 
+use kotoba_cypher::LocalRead;
 use kotoba_graph::count::Counts;
 use kotoba_graph::key::{self, SlotRange};
 use kotoba_graph::read::{Answer, Read, SlotScan};
@@ -31,6 +32,26 @@ pub struct ReadSet {
 }
 
 impl ReadSet {
+    /// A statement may repeat a local read many times, so the keys count only if they are new.
+    pub fn add_local(&mut self, LocalRead { read, rest, keys }: LocalRead) {
+        let is_known = match &read {
+            Read::Get { key } => self.keys.contains(key),
+            Read::Scan { from, to, .. } => self.ranges.get(from).is_some_and(|known| *to <= known.end),
+            _ => false,
+        };
+        if !is_known {
+            self.key_count += keys.saturating_sub(1);
+            let pairs = Vec::new();
+            self.add(
+                read,
+                &Answer::Pairs {
+                    pairs,
+                    more: Vec::from_iter(rest),
+                },
+            );
+        }
+    }
+
     pub fn add(&mut self, read: Read, answer: &Answer) {
         let (pairs, more): (&[_], &[_]) = match answer {
             Answer::Pairs { pairs, more } => (pairs, more),

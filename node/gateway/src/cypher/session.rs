@@ -199,8 +199,17 @@ impl Session {
         }
         self.activity()?.replace_statement(&statement.text);
         let fingerprint = Fingerprint::of(&statement.text);
-        let (number, names, Statement { parameters, bytes, .. }) = (self.statements, plan.names.clone(), statement);
+        let (
+            number,
+            names,
+            Statement {
+                text,
+                parameters,
+                bytes,
+            },
+        ) = (self.statements, plan.names.clone(), statement);
         let statement = Arc::new(Prepared {
+            text: plan.fragment.is_some().then_some(text),
             plan,
             parameters,
             bytes,
@@ -339,7 +348,7 @@ impl Session {
                 return Ok(());
             }
             Progress::Batch => return self.confirm_rights().await,
-            Progress::Done(counters, description) => (counters, description),
+            Progress::Done(counters, description) => (counters, description.map(|description| *description)),
         };
         let bookmark = match !self.is_in_transaction() && self.options.is_read_only {
             true => Some(self.commit_attempt().await.map_err(|lost| lost.failure)?),

@@ -4,18 +4,17 @@ use std::collections::HashMap;
 use std::sync::atomic::AtomicBool;
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 
-use kotoba_cypher::{Error, ErrorKind, MAX_PLAN_BYTES, Plan, Planning, Procedures, compile_for};
-use kotoba_graph::count::Counts;
+use kotoba_cypher::{Error, ErrorKind, MAX_PLAN_BYTES, Placement, Plan, Planning, Procedures, Statistics, compile_for};
 use kotoba_state::meta::LEVEL_OF_INDEXES;
 
 use super::Failure;
 use super::memory::NO_CLIENT;
-use super::statistics::Statistics;
+use super::statistics::Sampler;
 use crate::Gateway;
 use crate::admission::{ClientId, Grant, on_own_thread};
 
 /// A longer text has its data inside, and will not come again. It is compiled on a thread of its own.
-const SHORT_TEXT_BYTES: usize = 8 << 10;
+pub(super) const SHORT_TEXT_BYTES: usize = 8 << 10;
 /// A short text whose plan is larger is treated like a long one.
 const SHORT_PLAN_BYTES: usize = 1 << 20;
 /// The memory of all cached plans together.
@@ -29,7 +28,7 @@ const MAX_COMPILE_BYTES: usize = 64 << 20;
 #[derive(Default)]
 pub struct Statements {
     cache: Mutex<Cache>,
-    statistics: Arc<Statistics>,
+    sampler: Arc<Sampler>,
 }
 
 #[derive(Default)]
@@ -38,8 +37,8 @@ struct Cache {
     bytes: usize,
     /// The plans use its indexes.
     schema_version: u64,
-    /// And these sizes.
-    labels: Arc<Counts>,
+    /// The plans use these statistics.
+    statistics: Arc<Statistics>,
     procedures: Arc<Procedures>,
 }
 
@@ -66,33 +65,61 @@ impl Gateway {
 
     pub(super) async fn plan(&self, client: ClientId, text: &str) -> Result<Planned, Failure> {
         let planned = self.cached_or_compiled(client, text).await?;
-        if planned.plan.weighs_labels && self.keeps_counts() {
-            self.statements.statistics.renew_if_due(&self.coordinator);
+        if !planned.plan.uses_statistics || !self.keeps_counts() {
+            return Ok(planned);
         }
+        let sampler = &self.statements.sampler;
+        if planned.plan.is_described() && Box::pin(sampler.renew_if_quick(&self.coordinator)).await {
+            drop(planned);
+            return Box::pin(self.cached_or_compiled(client, text)).await;
+        }
+        sampler.renew_if_due(&self.coordinator);
         Ok(planned)
     }
 
+    /// Plans a short text the way a member does that lacks some partitions.
+    pub(super) fn plan_for_peer(&self, text: &str) -> Option<Plan> {
+        let procedures = self.cache().procedures.clone();
+        let planning = Planning {
+            schema: &self.schemas.get().ok()?.newest,
+            statistics: &self.statements.sampler.statistics(),
+            rules: self.query_limits.rules,
+            placement: Placement {
+                elsewhere: 1,
+                ..Placement::default()
+            },
+            max_bytes: SHORT_PLAN_BYTES,
+        };
+        let plan = compile_for(text, &procedures, planning).ok()?;
+        if plan.uses_statistics {
+            self.statements.sampler.renew_if_due(&self.coordinator);
+        }
+        Some(plan)
+    }
+
     async fn cached_or_compiled(&self, client: ClientId, text: &str) -> Result<Planned, Failure> {
-        let (schema, labels) = (self.schemas.get()?.newest, self.statements.statistics.labels());
+        let (schema, statistics) = (self.schemas.get()?.newest, self.statements.sampler.statistics());
         let (cached, procedures) = {
             let mut cache = self.cache();
             if cache.schema_version < schema.version {
                 (cache.plans, cache.bytes, cache.schema_version) = (HashMap::new(), 0, schema.version);
             }
-            if !Arc::ptr_eq(&cache.labels, &labels) {
-                cache.plans.retain(|_, (plan, _)| !plan.weighs_labels);
-                (cache.bytes, cache.labels) = (
+            if !Arc::ptr_eq(&cache.statistics, &statistics) {
+                cache.plans.retain(|_, (plan, _)| !plan.uses_statistics);
+                (cache.bytes, cache.statistics) = (
                     cache
                         .plans
                         .iter()
                         .map(|(text, (plan, _))| entry_bytes(text, plan))
                         .sum(),
-                    labels.clone(),
+                    statistics.clone(),
                 );
             }
             (cache.plans.get(text).cloned(), cache.procedures.clone())
         };
-        if let Some((plan, was_short)) = cached {
+        if let Some((plan, was_short)) = cached
+            && plan.placement.is_none_or(|planned_for| planned_for == self.placement())
+        {
             return Ok(Planned {
                 plan,
                 grant: None,
@@ -100,15 +127,16 @@ impl Gateway {
             });
         }
         let (schema_version, shared_text) = (schema.version, Arc::<str>::from(text));
-        let rules = self.query_limits.rules;
+        let (rules, placement) = (self.query_limits.rules, self.placement());
         let compile = move |max_bytes| {
             compile_for(
                 &shared_text,
                 &procedures,
                 Planning {
                     schema: &schema,
-                    labels: &labels,
+                    statistics: &statistics,
                     rules,
+                    placement,
                     max_bytes,
                 },
             )
@@ -159,7 +187,8 @@ impl Gateway {
         }
         if cache.schema_version == schema_version {
             cache.bytes += bytes;
-            cache.plans.insert(text.to_owned(), (plan.clone(), was_short.clone()));
+            let replaced = cache.plans.insert(text.to_owned(), (plan.clone(), was_short.clone()));
+            cache.bytes -= replaced.map_or(0, |(plan, _)| entry_bytes(text, &plan));
         }
     }
 

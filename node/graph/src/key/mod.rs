@@ -22,7 +22,7 @@ use std::fmt::Write as _;
 
 pub use range::{
     Range, SlotRange, end_of, in_halves, in_halves_begin, label_everywhere, labels_everywhere, labels_in,
-    nodes_everywhere, out_halves, out_halves_begin, out_halves_everywhere, successor,
+    nodes_everywhere, out_halves, out_halves_begin, out_halves_everywhere, put_halves_begin, successor, with_type,
 };
 
 use crate::id::{EntityId, Slot};
@@ -111,6 +111,14 @@ pub fn node(id: EntityId) -> Vec<u8> {
     key
 }
 
+/// Returns the same key as [`node`], without an allocation.
+pub fn node_inline(id: EntityId) -> [u8; HEAD_BYTES] {
+    let mut key = [Kind::Node.byte(); HEAD_BYTES];
+    key[..2].copy_from_slice(&id.slot().number().to_be_bytes());
+    key[PREFIX_BYTES..].copy_from_slice(&id.number().to_be_bytes());
+    key
+}
+
 /// The key that finds an edge from its id.
 pub fn locator(edge: EntityId) -> Vec<u8> {
     let mut key = prefix(edge.slot(), Kind::Locator, ID_BYTES);
@@ -155,6 +163,8 @@ pub fn receipt(slot: Slot, client: [u8; 16], sequence: u64) -> Vec<u8> {
 
 const PREFIX_BYTES: usize = 3;
 const ID_BYTES: usize = 8;
+/// The slot, the kind and the node with which the key of a node or a half begins.
+pub const HEAD_BYTES: usize = PREFIX_BYTES + ID_BYTES;
 
 /// The beginning of a key, with room for its fields.
 fn prefix(slot: Slot, kind: Kind, fields: usize) -> Vec<u8> {

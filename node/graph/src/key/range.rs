@@ -2,7 +2,7 @@
 
 use serde::{Deserialize, Serialize};
 
-use super::{ID_BYTES, Kind, bytes, prefix};
+use super::{HEAD_BYTES, Kind, bytes, prefix};
 use crate::id::{EntityId, Slot};
 
 /// The range `from <= key < to`, within one slot.
@@ -64,12 +64,26 @@ fn all_with(beginning: Vec<u8>) -> Range {
 
 fn halves_begin(kind: Kind, node: EntityId, edge_type: Option<&str>) -> Vec<u8> {
     let type_bytes = edge_type.map_or(0, bytes::text_bytes);
-    let mut beginning = prefix(node.slot(), kind, ID_BYTES + type_bytes);
-    beginning.extend(node.number().to_be_bytes());
-    if let Some(edge_type) = edge_type {
-        bytes::put_text(&mut beginning, edge_type);
-    }
+    let mut beginning = Vec::with_capacity(HEAD_BYTES + type_bytes);
+    put_halves_begin(&mut beginning, node, matches!(kind, Kind::Out), edge_type);
     beginning
+}
+
+/// Appends the beginning of a node's out halves or in halves to a buffer.
+pub fn put_halves_begin(key: &mut Vec<u8>, node: EntityId, is_out: bool, edge_type: Option<&str>) {
+    key.extend(node.slot().number().to_be_bytes());
+    key.push(if is_out { Kind::Out } else { Kind::In }.byte());
+    key.extend(node.number().to_be_bytes());
+    if let Some(edge_type) = edge_type {
+        bytes::put_text(key, edge_type);
+    }
+}
+
+/// Narrows the beginning of all out halves or in halves of a node to those of one type.
+pub fn with_type(beginning: &[u8], edge_type: &str) -> Vec<u8> {
+    let mut key = beginning.to_vec();
+    bytes::put_text(&mut key, edge_type);
+    key
 }
 
 /// All nodes with a label.

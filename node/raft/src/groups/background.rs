@@ -22,6 +22,8 @@ const REWRITE_LOOK: Duration = Duration::from_secs(1);
 const BUSY_DIRTY_BYTES: usize = 8 << 20;
 /// Looks within the age at which a state is due, at least.
 const LOOKS_PER_AGE: u32 = 4;
+/// The most looks within that age while no state has changes.
+const IDLE_LOOKS_PER_AGE: usize = 16;
 
 /// Makes each state durable when it is due. One at a time: the disk has one head, and the memory of one commit is enough.
 /// States that have waited for half their time go early, so that the checkpoints of all partitions do not fall together and
@@ -31,7 +33,12 @@ pub async fn checkpoint(registry: Arc<Registry>, settings: Settings, disk_space:
     let mut compact_at = Instant::now();
     let mut replicas = Vec::new();
     loop {
-        tokio::time::sleep(until_next_look(settings.checkpoint_age, replicas.len())).await;
+        let is_dirty = |replica: &LocalReplica| replica.state.dirty_bytes() > 0;
+        let looks = match replicas.iter().any(is_dirty) {
+            true => replicas.len(),
+            false => replicas.len().min(IDLE_LOOKS_PER_AGE),
+        };
+        tokio::time::sleep(until_next_look(settings.checkpoint_age, looks)).await;
         replicas = registry.all();
         let policy = CheckpointPolicy {
             dirty_bytes: settings.checkpoint_dirty_bytes,

@@ -7,6 +7,7 @@ mod error;
 mod rebuild;
 mod slots;
 mod stopped;
+mod timer;
 
 use std::collections::BTreeMap;
 use std::fs;
@@ -19,6 +20,7 @@ pub use error::{OpenError, RebuildError, RetireError, StartError};
 use kotoba_proto::v1::raft_service_server::RaftServiceServer;
 use kotoba_state::ids::{GroupId, MemberId, ReplicaId};
 use kotoba_state::machine::StateMachine;
+use prometheus_client::metrics::gauge::ConstGauge;
 pub use stopped::{StoppedDisk, StoppedReplica};
 use tokio::sync::{Semaphore, mpsc};
 use tokio::time::Instant;
@@ -33,7 +35,7 @@ use crate::group::{Group, Parts, ROOM_BYTES};
 use crate::lock::sync_directory;
 use crate::log::{LogStore, ReplicaLogHandle};
 use crate::settings::Settings;
-use crate::store::{FileSettings, ReplicaState, StateError};
+use crate::store::{FileSettings, NodeCacheBudget, ReplicaState, StateError};
 use crate::transport::{LinkFilter, PeerAddresses, RaftEndpoint, Registry, Transport, TransportConfig};
 use crate::types::ReplicaKey;
 
@@ -83,6 +85,7 @@ struct Inner {
     transport: Arc<Transport>,
     endpoint: Arc<RaftEndpoint>,
     registry: Arc<Registry>,
+    node_cache_budget: Arc<NodeCacheBudget>,
     slots: Slots,
     counters: Arc<Counters>,
     byte_budget: Arc<Semaphore>,
@@ -104,6 +107,7 @@ impl Groups {
         let (link_up, links_up) = mpsc::channel(LINK_HINTS);
         let (link_lost, links_lost) = mpsc::channel(LINK_HINTS);
         let registry = Arc::new(Registry::default());
+        let node_cache_budget = NodeCacheBudget::new(config.settings.node_cache_bytes());
         let transport = Arc::new(Transport::new(TransportConfig {
             cluster_id: cluster_id.clone(),
             member: config.member_id,
@@ -131,6 +135,7 @@ impl Groups {
             transport,
             endpoint: Arc::new(endpoint),
             registry,
+            node_cache_budget,
             slots: Slots::default(),
             counters,
             byte_budget: Arc::new(Semaphore::new(ROOM_BYTES)),
@@ -138,6 +143,7 @@ impl Groups {
             tasks: TaskTracker::new(),
             closed: CancellationToken::new(),
         };
+        inner.spawn(timer::run(inner.registry.clone(), inner.settings.clone()));
         inner.spawn(background::reset_backoff(inner.registry.clone(), links_up));
         inner.spawn(campaign::campaign(
             inner.registry.clone(),
@@ -271,6 +277,11 @@ impl Groups {
     /// Registers what was counted since the start.
     pub fn register(&self, registry: &mut prometheus_client::registry::Registry) {
         self.inner.counters.register(registry);
+        registry.register(
+            "node_cache_bytes",
+            "Memory in use by the cache of nodes and relationships, whose limit is three quarters of state_cache_mib",
+            ConstGauge::new(self.inner.node_cache_budget.used_bytes() as u64),
+        );
     }
 
     /// What was applied and is not in the state files yet.
@@ -367,6 +378,7 @@ impl Inner {
     fn file_settings(&self) -> FileSettings {
         FileSettings {
             cache_bytes: self.settings.file_cache_bytes(self.registry.all().len()),
+            node_cache_budget: self.node_cache_budget.clone(),
             disk_space: self.disk_space.clone(),
         }
     }

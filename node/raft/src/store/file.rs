@@ -16,6 +16,7 @@ use redb::{
 use super::copy_on_write::CopyOnWrite;
 use super::error::StateError;
 use super::memtable::{Changed, Memtable, Step};
+use super::node_cache::NodeCacheBudget;
 use super::sorted::{Content, write_sorted};
 use crate::codec;
 use crate::disk_space::DiskSpace;
@@ -58,8 +59,9 @@ impl Applied {
 /// What state files are opened with.
 #[derive(Clone)]
 pub struct FileSettings {
-    /// Of each file: pages, and the ranges in front of them.
+    /// Each file caches so many bytes of its pages.
     pub cache_bytes: usize,
+    pub node_cache_budget: Arc<NodeCacheBudget>,
     pub disk_space: Arc<dyn DiskSpace>,
 }
 
@@ -68,15 +70,11 @@ impl FileSettings {
     pub fn of_a_test() -> Self {
         FileSettings {
             cache_bytes: 1 << 20,
+            node_cache_budget: NodeCacheBudget::new(1 << 20),
             disk_space: Arc::new(()),
         }
     }
 }
-
-/// The part of a file's cache that is for ranges.
-const PART_OF_RANGES: usize = 4;
-/// The part that is for what readers took out of it.
-const PART_OF_EXTRACTS: usize = 16;
 
 /// An open state file. Dropped while obsolete, it deletes itself: its readers are gone then.
 pub struct StateFile {
@@ -87,8 +85,7 @@ pub struct StateFile {
     obsolete: AtomicBool,
     /// As of the last transaction.
     content: AtomicU64,
-    range_cache_bytes: usize,
-    extract_cache_bytes: usize,
+    node_cache_budget: Arc<NodeCacheBudget>,
 }
 
 impl StateFile {
@@ -147,7 +144,14 @@ impl StateFile {
     pub fn open_unchanged(path: &Path, key: ReplicaKey, cache_bytes: usize) -> Result<Self, StateError> {
         let backend = File::open(path).and_then(CopyOnWrite::new);
         let backend = backend.map_err(StateError::file(path, "opened"))?;
-        let file = Self::on_backend(backend, path, cache_bytes, Patience::default(), true);
+        let file = Self::on_backend(
+            backend,
+            path,
+            cache_bytes,
+            NodeCacheBudget::new(0),
+            Patience::default(),
+            true,
+        );
         let file = file.map_err(StateError::database(path, "opened"))?;
         file.check(key)?;
         Ok(file)
@@ -157,20 +161,26 @@ impl StateFile {
     fn new(file: File, path: &Path, settings: &FileSettings, is_checked: bool) -> Result<Self, DatabaseError> {
         let patience = Patience::default();
         let backend = FileRetryingNoSpace::new(file, settings.disk_space.clone(), patience.clone());
-        Self::on_backend(backend, path, settings.cache_bytes, patience, is_checked)
+        Self::on_backend(
+            backend,
+            path,
+            settings.cache_bytes,
+            settings.node_cache_budget.clone(),
+            patience,
+            is_checked,
+        )
     }
 
     fn on_backend(
         backend: impl StorageBackend,
         path: &Path,
         cache_bytes: usize,
+        node_cache_budget: Arc<NodeCacheBudget>,
         patience: Patience,
         is_checked: bool,
     ) -> Result<Self, DatabaseError> {
-        let range_cache_bytes = cache_bytes / PART_OF_RANGES;
-        let extract_cache_bytes = cache_bytes / PART_OF_EXTRACTS;
         let database = Builder::new()
-            .set_cache_size(cache_bytes - range_cache_bytes - extract_cache_bytes)
+            .set_cache_size(cache_bytes)
             .set_check_integrity_on_open(is_checked)
             .create_with_backend(backend)?;
         Ok(StateFile {
@@ -179,8 +189,7 @@ impl StateFile {
             patience,
             obsolete: AtomicBool::new(false),
             content: AtomicU64::new(0),
-            range_cache_bytes,
-            extract_cache_bytes,
+            node_cache_budget,
         })
     }
 
@@ -245,13 +254,8 @@ impl StateFile {
         self.content.load(Ordering::Relaxed)
     }
 
-    /// For ranges of keys that were read lately.
-    pub fn range_cache_bytes(&self) -> usize {
-        self.range_cache_bytes
-    }
-
-    pub fn extract_cache_bytes(&self) -> usize {
-        self.extract_cache_bytes
+    pub fn node_cache_budget(&self) -> &Arc<NodeCacheBudget> {
+        &self.node_cache_budget
     }
 
     pub fn path(&self) -> PathBuf {

@@ -7,15 +7,14 @@ use std::panic::{AssertUnwindSafe, catch_unwind};
 use std::sync::Arc;
 
 use bytes::{Bytes, BytesMut};
-use kotoba_state::store::{CachedRange, Extract, Pair, Pairs, Read, StoreError};
+use kotoba_state::store::{Admit, Extract, Pair, Pairs, Read, Scope, StoreError};
 use redb::ReadableTable;
 
-use super::adjacency_cache::AdjacencyCache;
 use super::error::StateError;
 use super::file::{PinnedKeys, StateFile};
 use super::memtable::{Below, Change, Memtable, Scan, Step};
+use super::node_cache::NodeCache;
 use super::pins::Pin;
-use super::range_cache::{Generation, Range, RangeCache};
 
 /// The state as of one step; clones share it.
 #[derive(Clone)]
@@ -24,7 +23,7 @@ pub struct Layers {
     /// Complete: nothing is written to it any more.
     frozen: Option<Arc<Memtable>>,
     base: Arc<Base>,
-    adjacency: Arc<AdjacencyCache>,
+    cache: Arc<NodeCache>,
     step: Step,
 }
 
@@ -33,8 +32,6 @@ pub struct Base {
     // Before the file: a table of a closed database reads nothing.
     keys: PinnedKeys,
     spaces: Keyspaces,
-    ranges: Arc<RangeCache>,
-    generation: Generation,
     file: Arc<StateFile>,
 }
 
@@ -127,37 +124,23 @@ impl Keyspace {
 
 impl Base {
     pub fn pin(file: Arc<StateFile>) -> Result<Arc<Self>, StateError> {
-        let ranges = Arc::new(RangeCache::new(file.range_cache_bytes()));
-        Self::pin_with(None, ranges, 0, file)
+        Self::pin_with(None, file)
     }
 
     /// The same file behind a checkpoint of these changes.
     pub fn next(&self, changes: &Memtable, step: Step) -> Result<Arc<Self>, StateError> {
         let mut deleted_in = BTreeSet::new();
-        let generation = changes.with_all(step, |changes| {
-            let mut changed = Vec::new();
+        changes.with_all(step, |changes| {
             for (key, change) in changes {
                 if change.is_none() {
                     deleted_in.extend(key.first());
                 }
-                changed.push(key);
             }
-            self.ranges.advance(&changed)
         });
-        Self::pin_with(
-            Some((&self.spaces, deleted_in)),
-            self.ranges.clone(),
-            generation,
-            self.file.clone(),
-        )
+        Self::pin_with(Some((&self.spaces, deleted_in)), self.file.clone())
     }
 
-    fn pin_with(
-        before: Option<(&Keyspaces, BTreeSet<u8>)>,
-        ranges: Arc<RangeCache>,
-        generation: Generation,
-        file: Arc<StateFile>,
-    ) -> Result<Arc<Self>, StateError> {
+    fn pin_with(before: Option<(&Keyspaces, BTreeSet<u8>)>, file: Arc<StateFile>) -> Result<Arc<Self>, StateError> {
         let keys = file.keys()?;
         let spaces = match catch_unwind(AssertUnwindSafe(|| Keyspaces::of(&keys, before))) {
             Ok(spaces) => spaces.map_err(StateError::database(&file.path(), "read"))?,
@@ -168,13 +151,7 @@ impl Base {
                 });
             }
         };
-        Ok(Arc::new(Base {
-            keys,
-            spaces,
-            ranges,
-            generation,
-            file,
-        }))
+        Ok(Arc::new(Base { keys, spaces, file }))
     }
 
     pub fn file(&self) -> &Arc<StateFile> {
@@ -200,36 +177,6 @@ impl Base {
         if !self.spaces.may_have_any(from, to) {
             return Ok(Box::new(std::iter::empty()));
         }
-        let Bound::Excluded(end) = to else {
-            return self.read(from, to);
-        };
-        if let Some(kept) = self.kept(from, end).filter(|kept| kept.is_whole) {
-            return Ok(Box::new(
-                (0..kept.pairs.len()).map(move |at| Ok(kept.pairs[at].clone())),
-            ));
-        }
-        let mut pairs = self.read(from, to)?.peekable();
-        // Empty ranges are not cached: each create looks at a new one.
-        Ok(match pairs.peek() {
-            Some(_) => Box::new(
-                self.ranges
-                    .watch(Range::new(from, end), self.generation, Box::new(pairs)),
-            ),
-            None => Box::new(std::iter::empty()),
-        })
-    }
-
-    fn kept(&self, from: &[u8], end: &[u8]) -> Option<Arc<CachedRange>> {
-        self.ranges.get(from, end, self.generation)
-    }
-
-    /// Whether it has no key in a range.
-    fn is_empty(&self, from: &[u8], end: &[u8]) -> Result<bool, StoreError> {
-        let to = Bound::Excluded(end);
-        Ok(!self.spaces.may_have_any(from, to) || self.scan(from, to)?.next().transpose()?.is_none())
-    }
-
-    fn read(&self, from: &[u8], to: Bound<&[u8]>) -> Result<Pairs<'_>, StoreError> {
         let bounds = (Bound::Included(from), to);
         let range = guarded(|| self.keys.range(bounds))?;
         Ok(Box::new(pairs_of(range)))
@@ -256,7 +203,7 @@ fn guarded<T>(read: impl FnOnce() -> Result<T, redb::StorageError>) -> Result<T,
     }
 }
 
-/// In one piece of memory, which may be kept as well.
+/// In one piece of memory.
 fn pair(key: &[u8], value: &[u8]) -> Pair {
     let mut both = BytesMut::with_capacity(key.len() + value.len());
     both.extend_from_slice(key);
@@ -270,7 +217,7 @@ impl Layers {
         Layers {
             recent: Arc::default(),
             frozen: None,
-            adjacency: Arc::new(AdjacencyCache::new(base.file.extract_cache_bytes())),
+            cache: NodeCache::new(base.file.node_cache_budget()),
             base,
             step: 0,
         }
@@ -294,13 +241,13 @@ impl Layers {
     }
 
     pub fn put(&self, key: &[u8], change: Change, below: Below) {
-        self.adjacency.note_written(key, self.step);
+        self.cache.note_written(key, self.step);
         self.recent.put(self.step, key, change, below);
     }
 
     /// For the writer of this step: what it has written there already is not kept, and what it writes there later ends it.
-    pub fn keep_extract_of_step_before(&self, prefix: &[u8], extract: Extract) {
-        self.adjacency.put(prefix, extract, self.step - 1);
+    pub fn keep_extract_of_step_before(&self, scope: Scope, subject: &[u8], extract: Extract, admit: Admit) -> bool {
+        self.cache.put(scope, subject, extract, self.step - 1, admit)
     }
 
     /// Whether only the file can tell that it does not have a key.
@@ -378,12 +325,6 @@ impl Read for Layers {
         self.merge(from, Bound::Excluded(to))
     }
 
-    fn kept(&self, from: &[u8], to: &[u8]) -> Option<Arc<CachedRange>> {
-        let kept = self.base.kept(from, to)?;
-        let changed = self.memtables().any(|table| table.touches(from, to));
-        (!changed).then_some(kept)
-    }
-
     /// No layer has more than `count` keys from there on.
     fn start_of_last(&self, from: &[u8], to: &[u8], count: usize) -> Result<Option<Bytes>, StoreError> {
         if from >= to {
@@ -401,19 +342,12 @@ impl Read for Layers {
             .max())
     }
 
-    fn extract(&self, prefix: &[u8]) -> Option<Extract> {
-        self.adjacency.get(prefix, self.step)
+    fn extract(&self, scope: Scope, subject: &[u8]) -> Option<Extract> {
+        self.cache.get(scope, subject, self.step)
     }
 
-    fn keep_extract(&self, prefix: &[u8], extract: Extract) {
-        self.adjacency.put(prefix, extract, self.step);
-    }
-
-    fn is_empty(&self, from: &[u8], to: &[u8]) -> Result<bool, StoreError> {
-        if from < to && self.memtables().any(|table| table.touches(from, to)) {
-            return Ok(self.scan(from, to)?.next().transpose()?.is_none());
-        }
-        self.base.is_empty(from, to)
+    fn keep_extract(&self, scope: Scope, subject: &[u8], extract: Extract, admit: Admit) -> bool {
+        self.cache.put(scope, subject, extract, self.step, admit)
     }
 }
 

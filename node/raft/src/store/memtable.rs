@@ -240,12 +240,6 @@ impl Memtable {
         read(&self.table).spaces.get(key).is_some()
     }
 
-    /// Whether it says anything of a range, at whatever step. The range must not be reversed.
-    pub fn touches(&self, from: &[u8], to: &[u8]) -> bool {
-        let bounds = (Bound::Included(from), Bound::Excluded(to));
-        read(&self.table).spaces.range(bounds).next().is_some()
-    }
-
     /// Counts the keys of all steps. The range must not be reversed.
     pub fn nth_key_back(&self, from: &[u8], to: &[u8], skipped: usize) -> Option<Bytes> {
         let bounds = (Bound::Included(from), Bound::Excluded(to));

@@ -1,9 +1,6 @@
 //! The state of each replica: one redb file that is written at checkpoints, and memtables for what came since; for these the
 //! log stands when the power fails.
 
-mod adjacency_cache;
-#[cfg(test)]
-mod adjacency_cache_tests;
 mod copy_on_write;
 mod error;
 mod file;
@@ -13,11 +10,13 @@ mod machine;
 mod memtable;
 #[cfg(test)]
 mod model_tests;
+mod node_cache;
+#[cfg(test)]
+mod node_cache_tests;
 #[cfg(test)]
 mod partition_tests;
 mod pins;
 mod policy;
-mod range_cache;
 mod replay;
 mod replica;
 mod rewrite;
@@ -29,13 +28,13 @@ mod spool;
 #[cfg(test)]
 mod tests;
 mod transaction;
-mod two_generation_cache;
 mod view;
 
 pub use error::StateError;
 pub use file::{Applied, FileSettings, StateFile};
 pub use generation::ReplicaDirectory;
 pub use machine::ReplicaStore;
+pub use node_cache::NodeCacheBudget;
 pub use policy::{CheckpointPolicy, SLOWDOWN_BYTES};
 pub use replay::Replay;
 pub use replica::ReplicaState;

@@ -200,52 +200,13 @@ fn same(view: &StateView, model: &Model) -> TestCaseResult {
             .range(from.to_vec()..to.to_vec())
             .map(|(k, v)| (k.clone(), v.clone()))
             .collect();
-        prop_assert_eq!(view.is_empty(&from, &to).unwrap(), expected.is_empty());
-        prop_assert_eq!(pairs(view.scan(&from, &to).unwrap()), expected.clone());
-        // Behind the scan more ranges are in memory than before it.
-        if let Some(kept) = view.kept(&from, &to) {
-            let first = pairs(Box::new(kept.pairs.iter().cloned().map(Ok)));
-            prop_assert!(kept.is_whole || first.len() < expected.len());
-            prop_assert!(expected.into_iter().take(first.len()).eq(first));
-        }
+        prop_assert_eq!(pairs(view.scan(&from, &to).unwrap()), expected);
     }
     for key in (1..3).flat_map(|space| (0..12).map(move |key| vec![space, key])) {
         let found = view.get(&key).unwrap();
         prop_assert_eq!(found.as_deref(), model.get(&key).map(Vec::as_slice));
     }
     Ok(())
-}
-
-#[tokio::test(flavor = "multi_thread")]
-async fn a_range_that_was_read_is_in_memory_until_something_is_written_there() {
-    let mut world = World::new().await;
-    let write = |key| {
-        let edit = Edit {
-            space: 1,
-            key,
-            value: Some(key),
-        };
-        Step::Apply(vec![vec![edit]])
-    };
-    tokio::task::block_in_place(|| {
-        let mut take = |step| {
-            if let Step::Apply(entries) = &step {
-                let written = entries[0].iter().map(|edit| (edit.key(), vec![edit.key]));
-                world.model.extend(written);
-            }
-            world.take(step).unwrap();
-            let view = world.state.view().unwrap();
-            let keys = |(from, to): ([u8; 2], [u8; 2])| view.kept(&from, &to).map(|kept| kept.pairs.len());
-            // As `same` has read them.
-            (keys(([1, 2], [1, 4])), keys(([1, 5], [2, 5])))
-        };
-        take(write(3));
-        take(write(7));
-        assert_eq!(take(Step::Checkpoint), (Some(1), Some(1)));
-        assert_eq!(take(write(2)), (None, Some(1)), "a memtable has more");
-        assert_eq!(take(Step::Checkpoint), (Some(2), Some(1)), "it was read anew");
-        assert_eq!(take(write(9)), (Some(2), None));
-    });
 }
 
 proptest! {

@@ -5,8 +5,8 @@ use std::sync::Arc;
 
 use kotoba_state::ids::{GroupId, MemberId, ReplicaId, Timestamp};
 use kotoba_state::kv::{
-    Command as PartitionCommand, CommitOnePhase, Condition, ConditionKind, Decided, HEAD_BYTES, Key, Op,
-    PartitionMachine, Prepare, TxnHead, TxnId,
+    Command as PartitionCommand, CommitOnePhase, Condition, ConditionKind, Decided, Key, Op, PartitionMachine, Prepare,
+    TxnHead, TxnId,
 };
 use kotoba_state::machine::{EntryPosition, StateMachine};
 use kotoba_state::store::MemoryStore;
@@ -17,6 +17,8 @@ use super::{FileSettings, ReplicaState};
 use crate::log::{LogStore, ReplicaLogHandle};
 use crate::types::{Command, Entry, LeaderId, LogId, Payload, ReplicaKey};
 
+/// The length of the key of a node.
+const HEAD_BYTES: usize = 11;
 const KEY: ReplicaKey = ReplicaKey {
     group: GroupId::Meta,
     replica: ReplicaId(1),

@@ -3,10 +3,9 @@
 
 use std::cell::RefCell;
 use std::collections::BTreeSet;
-use std::sync::Arc;
 
 use bytes::Bytes;
-use kotoba_state::store::{CachedRange, Extract, Pairs, Read, StoreError, Write};
+use kotoba_state::store::{Admit, Extract, Pairs, Read, Scope, StoreError, Write};
 
 use super::layers::Layers;
 use super::memtable::{Below, Change, Step};
@@ -57,16 +56,12 @@ impl Read for Transaction {
         self.layers.scan(from, to)
     }
 
-    fn kept(&self, from: &[u8], to: &[u8]) -> Option<Arc<CachedRange>> {
-        self.layers.kept(from, to)
+    fn extract(&self, scope: Scope, subject: &[u8]) -> Option<Extract> {
+        self.layers.extract(scope, subject)
     }
 
-    fn extract(&self, prefix: &[u8]) -> Option<Extract> {
-        self.layers.extract(prefix)
-    }
-
-    fn keep_extract(&self, prefix: &[u8], extract: Extract) {
-        self.layers.keep_extract_of_step_before(prefix, extract);
+    fn keep_extract(&self, scope: Scope, subject: &[u8], extract: Extract, admit: Admit) -> bool {
+        self.layers.keep_extract_of_step_before(scope, subject, extract, admit)
     }
 }
 

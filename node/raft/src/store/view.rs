@@ -3,7 +3,7 @@
 use std::sync::Arc;
 
 use bytes::Bytes;
-use kotoba_state::store::{CachedRange, Extract, Pairs, Read, StoreError};
+use kotoba_state::store::{Admit, Extract, Pairs, Read, Scope, StoreError};
 
 use super::file::Applied;
 use super::layers::Layers;
@@ -54,23 +54,15 @@ impl Read for StateView {
         self.layers.scan(from, to)
     }
 
-    fn kept(&self, from: &[u8], to: &[u8]) -> Option<Arc<CachedRange>> {
-        self.layers.kept(from, to)
+    fn extract(&self, scope: Scope, subject: &[u8]) -> Option<Extract> {
+        self.layers.extract(scope, subject)
     }
 
-    fn extract(&self, prefix: &[u8]) -> Option<Extract> {
-        self.layers.extract(prefix)
-    }
-
-    fn keep_extract(&self, prefix: &[u8], extract: Extract) {
-        self.layers.keep_extract(prefix, extract);
+    fn keep_extract(&self, scope: Scope, subject: &[u8], extract: Extract, admit: Admit) -> bool {
+        self.layers.keep_extract(scope, subject, extract, admit)
     }
 
     fn start_of_last(&self, from: &[u8], to: &[u8], count: usize) -> Result<Option<Bytes>, StoreError> {
         self.layers.start_of_last(from, to, count)
-    }
-
-    fn is_empty(&self, from: &[u8], to: &[u8]) -> Result<bool, StoreError> {
-        self.layers.is_empty(from, to)
     }
 }

@@ -171,6 +171,9 @@ fn operator(description: &Description) -> Metadata {
         ("identifiers", Value::List(identifiers.collect())),
         ("children", Value::List(children.collect())),
     ]);
+    if let Some(rows) = description.estimated_rows {
+        arguments.extend(of([("EstimatedRows", Value::Float(rows as f64))]));
+    }
     if let Some(work) = description.work {
         let [rows, reads, messages] =
             [work.rows, work.reads, work.messages].map(|count| Value::Integer(count.cast_signed()));

@@ -6,7 +6,6 @@ use std::borrow::Cow;
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
-use super::HEAD_BYTES;
 use super::command::{Condition, ConditionKind, Key, Op, Refusal, TxnHead, TxnId};
 use super::floors::version_floor;
 use super::intents::{self, Intent};
@@ -14,9 +13,9 @@ use super::keys;
 use super::merged::{Merged, Versions};
 use super::scan::ScanLimits;
 use super::span::Span;
-use super::versions::{Stored, Version, newest, newest_uncached, version_at};
+use super::versions::{Stored, Version, newest, stored_at, version_at};
 use crate::ids::Timestamp;
-use crate::store::{Extract, Read, StoreError};
+use crate::store::{Admit, Extract, Read, Scope, StoreError};
 
 /// A refusal by a rule; none if all is well.
 pub type Checked = Result<Option<Refusal>, StoreError>;
@@ -164,35 +163,32 @@ fn check_read(store: &dyn Read, txn: TxnId, start_ts: Timestamp, span: &Span) ->
 }
 
 /// The newest version of a key, and another transaction's intent on it. That a key exists, and bears no intent, is kept in mind:
-/// each new edge asks it of both its nodes. Of a whole key nothing else is kept.
+/// each new edge asks it of both its nodes. Readers, too, cache a key only if it exists.
 fn newest_and_foreign(
     store: &dyn Read,
     key: &[u8],
     txn: TxnId,
 ) -> Result<(Option<Newest>, Option<Intent>), StoreError> {
-    // The store takes a shorter key for the beginning of others.
-    let has_head = key.len() >= HEAD_BYTES;
-    if has_head && let Some(Extract { since, .. }) = store.extract(key) {
+    if let Some(Extract { since, .. }) = store.extract(Scope::Key, key) {
         let newest = Newest {
             commit_ts: since,
             exists: true,
         };
         return Ok((Some(newest), None));
     }
-    let stored = newest_uncached(store, key)?;
+    let stored = stored_at(store, key, Timestamp(u64::MAX))?;
     let intent = intents::intent_of(store, key)?;
     if let Some(Stored {
         commit_ts,
         value: Some(_),
     }) = &stored
         && intent.is_none()
-        && has_head
     {
         let exists = Extract {
             bytes: Arc::default(),
             since: *commit_ts,
         };
-        store.keep_extract(key, exists);
+        store.keep_extract(Scope::Key, key, exists, Admit::ByEvicting);
     }
     let foreign = intent.filter(|intent| intent.head.txn != txn);
     Ok((stored.as_ref().map(Newest::of_stored), foreign))

@@ -5,7 +5,7 @@
 
 use super::command::TxnId;
 use super::ordered::{
-    AFTER_ALL_TIMESTAMPS, newest_first_bytes, put_key, put_newest_first, take_head, take_key, take_newest_first,
+    AFTER_ALL_TIMESTAMPS, newest_first_bytes, put_key, put_newest_first, take_key, take_newest_first,
 };
 use crate::ids::{MemberId, Timestamp};
 use crate::store::StoreError;
@@ -115,15 +115,12 @@ pub(super) fn intents_in(from: &[u8], to: &[u8]) -> Bounds {
     (intent(from), intent(to))
 }
 
-/// By so many bytes of a user key it is told apart which others are read with it: in the graph the slot, the kind and the node.
-pub const HEAD_BYTES: usize = 11;
-
-/// The head of the user key that a place of a version or an intent is of; none for other places, and where the key is shorter.
-pub fn head_of(place: &[u8]) -> Option<[u8; HEAD_BYTES]> {
-    let (space, rest) = place.split_first()?;
+/// Returns the user key if a place holds a version or an intent.
+pub fn user_key_of(place: &[u8]) -> Option<Vec<u8>> {
+    let (space, mut rest) = place.split_first()?;
     match *space {
-        VERSION => take_head(rest),
-        INTENT => rest.first_chunk().copied(),
+        VERSION => take_key(&mut rest),
+        INTENT => Some(rest.to_vec()),
         _ => None,
     }
 }

@@ -18,7 +18,6 @@ mod intents;
 mod keys;
 mod live;
 mod merged;
-mod newest;
 mod one_phase;
 mod ordered;
 mod prepare;
@@ -41,9 +40,8 @@ pub use digest::{DigestScan, NotedDigest, StateDigest, digest, digest_by_scan, n
 pub use floors::{Droppable, Floors, closed_ts, droppable, record_floor, version_floor};
 pub use history::{HistoryAt, KeptVersions, history_at};
 pub use intents::{Intent, MetIntent, expired_intents, has_intents, intent_of};
-pub use keys::{HEAD_BYTES, head_of};
+pub use keys::user_key_of;
 pub use live::{LivePage, LivePair, live_at};
-pub use newest::NewestVersions;
 pub use one_phase::would_commit;
 pub use read::{Known, ReadAt, Settled, read_at};
 pub use records::{Unfinished, unfinished};

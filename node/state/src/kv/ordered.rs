@@ -59,25 +59,6 @@ pub(super) fn take_key(input: &mut &[u8]) -> Option<Vec<u8>> {
     }
 }
 
-/// The first bytes of a key; none where it has fewer, or where they are not what `put_key` writes.
-pub(super) fn take_head<const BYTES: usize>(mut input: &[u8]) -> Option<[u8; BYTES]> {
-    let (mut head, mut taken) = ([0; BYTES], 0);
-    while taken < BYTES {
-        let byte = take_byte(&mut input)?;
-        if byte != 0 {
-            head[taken] = byte;
-            taken += 1;
-            continue;
-        }
-        let code = take_byte(&mut input)?;
-        taken += usize::from(if code > LONG_RUN { RUN - code } else { code });
-        if code < LONG_RUN && taken < BYTES {
-            return None;
-        }
-    }
-    Some(head)
-}
-
 /// Later timestamps first: the inverted number of its bytes, then these, inverted.
 pub(super) fn put_newest_first(out: &mut Vec<u8>, at: Timestamp) {
     let zeros = at.0.leading_zeros() / 8;
@@ -154,7 +135,6 @@ mod tests {
             let bytes = place(&key, at);
             let behind = &mut &bytes[bytes.len() - newest_first_bytes(Timestamp(at))..];
             prop_assert_eq!(take_newest_first(behind), Some(Timestamp(at)));
-            prop_assert_eq!(take_head::<3>(&bytes), key.first_chunk().copied());
             let input = &mut &*bytes;
             prop_assert_eq!((take_key(input), take_newest_first(input)), (Some(key), Some(Timestamp(at))));
             prop_assert!(input.is_empty());

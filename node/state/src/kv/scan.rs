@@ -6,7 +6,6 @@ use super::command::Key;
 use super::intents::{Intent, MetIntent};
 use super::keys;
 use super::merged::{Found, Merged};
-use super::newest::KeptAt;
 use super::read::{Known, Seen, see, value};
 use super::span::after;
 use super::versions::Stored;
@@ -54,9 +53,6 @@ pub fn scan_at(
         true => Bytes::new(),
         false => value.clone(),
     };
-    if let Some(page) = kept_page(view, from, to, snapshot, limits, taken)? {
-        return Ok(page);
-    }
     let mut merged = Merged::open(view, from, to, snapshot, limits)?;
     let mut page = ScanPage::default();
     let mut bytes = 0;
@@ -97,58 +93,6 @@ pub fn start_of_last(view: &dyn Read, from: &[u8], to: &[u8], count: usize) -> R
     match view.start_of_last(&first, &end, count)? {
         Some(place) => Ok(keys::parse_version(&place)?.0),
         None => Ok(from.to_vec()),
-    }
-}
-
-/// The page, where it is in memory as one piece and has no intents.
-fn kept_page(
-    view: &dyn Read,
-    from: &[u8],
-    to: &[u8],
-    snapshot: Timestamp,
-    limits: ScanLimits,
-    taken: impl Fn(&Bytes) -> Bytes,
-) -> Result<Option<ScanPage>, StoreError> {
-    let Some(kept) = KeptAt::find(view, &keys::versions_in(from, to), snapshot) else {
-        return Ok(None);
-    };
-    let Some(page) = ScanPage::of_kept(&kept, limits, taken) else {
-        return Ok(None);
-    };
-    let (first, end) = keys::intents_in(from, page.resume.as_deref().unwrap_or(to));
-    Ok(view.is_empty(&first, &end)?.then_some(page))
-}
-
-impl ScanPage {
-    /// Where no intent is in the range; none where what is in memory does not fill a page.
-    fn of_kept(kept: &KeptAt, limits: ScanLimits, taken: impl Fn(&Bytes) -> Bytes) -> Option<Self> {
-        let newest = kept.get();
-        let (all, mut fitting, mut bytes) = (newest.pairs(), 0, 0);
-        while fitting < limits.pairs
-            && bytes < limits.bytes
-            && let Some((key, value)) = all.get(fitting)
-        {
-            fitting += 1;
-            bytes += key.len() + value.len();
-        }
-        let is_full = fitting >= limits.pairs || bytes >= limits.bytes;
-        let since = newest.since_of_first(fitting);
-        // What is deleted behind the last pair of a full page is not looked at.
-        let ends_here = kept.is_whole() && fitting == all.len() && (!is_full || since == newest.since());
-        let (resume, since) = match ends_here {
-            true => (None, newest.since()),
-            false if is_full => (Some(after(&all[..fitting].last()?.0)), since),
-            false => return None,
-        };
-        Some(ScanPage {
-            pairs: all[..fitting]
-                .iter()
-                .map(|(key, value)| (key.clone(), taken(value)))
-                .collect(),
-            blocked: Vec::new(),
-            resume,
-            since,
-        })
     }
 }
 

@@ -7,7 +7,6 @@ use bytes::Bytes;
 use super::command::{Key, Op, TxnId};
 use super::digest::StateDigest;
 use super::keys::{self, Bounds};
-use super::newest::KeptAt;
 use crate::ids::Timestamp;
 use crate::store::{Read, StoreError, Write};
 
@@ -129,14 +128,6 @@ pub(super) fn version_at(store: &dyn Read, key: &[u8], at: Timestamp) -> Result<
 /// As [`version_at`], for a reader.
 pub(super) fn stored_at(store: &dyn Read, key: &[u8], at: Timestamp) -> Result<Option<Stored>, StoreError> {
     let versions = keys::versions_of(key);
-    if let Some(kept) = KeptAt::find(store, &versions, at) {
-        let newest = kept.get();
-        let value = newest.pairs().first().map(|(_, value)| value.clone());
-        return Ok(Some(Stored {
-            commit_ts: newest.since(),
-            value,
-        }));
-    }
     let found = find_at(store, key, &versions, at)?;
     found
         .map(|(commit_ts, bytes)| Stored::of_bytes(commit_ts, &bytes))
@@ -158,8 +149,6 @@ fn find_at(
         let (place, bytes) = pair?;
         let commit_ts = keys::timestamp_behind(&place, start)?;
         if commit_ts <= at {
-            // Most keys have one version: a store that sees the end of them may keep them in mind.
-            pairs.next();
             return Ok(Some((commit_ts, bytes)));
         }
     }
@@ -168,16 +157,6 @@ fn find_at(
         return Ok(None);
     };
     Ok(Some((keys::timestamp_behind(&place, start)?, bytes)))
-}
-
-/// The newest version of a key, read so that the store caches nothing: a load asks this once of millions of nodes, and would evict
-/// what readers use.
-pub(super) fn newest_uncached(store: &dyn Read, key: &[u8]) -> Result<Option<Stored>, StoreError> {
-    let (start, end) = keys::versions_of(key);
-    let first = store.scan(&start, &end)?.next().transpose()?;
-    first
-        .map(|(place, bytes)| Stored::of_bytes(keys::timestamp_behind(&place, &start)?, &bytes))
-        .transpose()
 }
 
 pub(super) fn newest(store: &dyn Read, key: &[u8]) -> Result<Option<Version>, StoreError> {

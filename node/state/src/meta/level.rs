@@ -4,7 +4,7 @@
 //! |---|---|
 //! | 0 | the first release, which does not know of levels |
 //! | 1 | the commands `RaiseLevel` and `SetSchema` with their rows; keys of indexes; cursors with a checksum; holds and restores; users |
-//! | 2 | the commands `AnnounceAddresses`, `SetScale`, `InitializeScale` and `Plan`, with their rows; the change `AddUsers`; advisory locks; the command `Stage`. This level is not released, so every new format belongs to it |
+//! | 2 | the commands `AnnounceAddresses`, `SetScale`, `InitializeScale` and `Plan`, with their rows; the change `AddUsers`; advisory locks; the command `Stage`; the call `RunFragment`. This level is not released, so every new format belongs to it |
 
 use std::collections::BTreeSet;
 
@@ -26,6 +26,7 @@ pub const LEVEL_OF_SCALING: u32 = 2;
 pub const LEVEL_OF_LOCKS: u32 = 2;
 pub const LEVEL_OF_LOCAL_READS: u32 = 2;
 pub const LEVEL_OF_BACKWARD_SCANS: u32 = 2;
+pub const LEVEL_OF_FRAGMENTS: u32 = 2;
 pub const LEVEL_OF_CLAIMS: u32 = 2;
 pub const LEVEL_OF_LARGE_TRANSACTIONS: u32 = 2;
 pub const LEVEL_OF_IMPORTED_USERS: u32 = 2;

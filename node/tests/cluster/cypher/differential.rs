@@ -1,17 +1,42 @@
-//! Random statements against the naive evaluator, while partitions move to a new member and indexes come and go.
+//! Random statements against the naive evaluator, while partitions move, indexes come and go, and another client writes.
 
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, AtomicUsize, Ordering};
 
 use super::bolt::Bolt;
-use super::comparison::{compare, cycle_indexes};
-use crate::cluster::Cluster;
+use super::comparison::{compare, cycle_indexes, query};
+use crate::cluster::{Cluster, PARTITIONS};
+use crate::settings::Pace;
 use crate::wait::{ensure, run, until};
+
+/// These change a property that no random statement reads.
+const WRITES: [&str; 2] = [
+    "MATCH (n) WITH n ORDER BY rand() LIMIT 1 SET n.noise = rand()",
+    "MATCH ()-[r]->() WITH r ORDER BY rand() LIMIT 1 SET r.noise = rand()",
+];
 
 #[test]
 fn random_statements_give_what_nested_loops_give_while_partitions_move() {
+    compare_while_partitions_move(Pace::default().state_cache_bytes);
+}
+
+#[test]
+fn random_statements_give_the_same_with_a_tiny_node_cache() {
+    compare_while_partitions_move(8 << 10);
+}
+
+#[test]
+fn random_statements_give_the_same_without_a_node_cache() {
+    compare_while_partitions_move(0);
+}
+
+fn compare_while_partitions_move(state_cache_bytes: usize) {
     run(async {
-        let mut cluster = Cluster::of(3).await;
+        let pace = Pace {
+            state_cache_bytes,
+            ..Pace::default()
+        };
+        let mut cluster = Cluster::with(pace, 3, PARTITIONS).await;
         let shared = Arc::new((AtomicUsize::new(0), AtomicBool::new(false)));
         let (bolt, of_client) = (Bolt::connect(cluster.bolt(2)), shared.clone());
         let client =
@@ -20,6 +45,16 @@ fn random_statements_give_what_nested_loops_give_while_partitions_move() {
         let indexer = tokio::task::spawn_blocking(move || {
             while !of_client.1.load(Ordering::Relaxed) {
                 cycle_indexes(&mut bolt);
+            }
+        });
+        let (mut bolt, of_client) = (Bolt::connect(cluster.bolt(1)), shared.clone());
+        let writer = tokio::task::spawn_blocking(move || {
+            for write in WRITES
+                .iter()
+                .cycle()
+                .take_while(|_| !of_client.1.load(Ordering::Relaxed))
+            {
+                query(&mut bolt, write);
             }
         });
         let pairs = || shared.0.load(Ordering::Relaxed);
@@ -37,7 +72,7 @@ fn random_statements_give_what_nested_loops_give_while_partitions_move() {
         }
         let meanwhile = pairs() - before;
         shared.1.store(true, Ordering::Relaxed);
-        client.await.and(indexer.await).unwrap();
+        client.await.and(indexer.await).and(writer.await).unwrap();
         assert!(meanwhile > 0);
     });
 }

@@ -14,7 +14,7 @@ use crate::wait::run;
 const QUERY: &str = "POST /db/neo4j/query/v2";
 const JSON: &str = "content-type: application/json\r\n";
 
-fn post(address: SocketAddr, path: &str, body: Value) -> Answer {
+pub fn post(address: SocketAddr, path: &str, body: Value) -> Answer {
     send(address, &format!("{QUERY}{path}"), JSON, &body.to_string())
 }
 

@@ -9,6 +9,7 @@ mod constraints;
 mod counts;
 mod differential;
 pub mod drivers;
+mod fragments;
 pub mod http;
 mod index_repair;
 mod indexes;

@@ -8,6 +8,7 @@ mod commit;
 mod commit_queues;
 mod copies;
 mod group_commit;
+mod local_graph;
 mod local_reads;
 mod optimistic_snapshot;
 pub mod outcomes;

@@ -32,8 +32,8 @@ const KEYS_WORTH_WAITING: usize = 16;
 
 /// The views that a statement has opened. They keep memory from being freed, so they must not outlive a pause of the statement.
 pub struct StatementViews {
-    horizon: Horizon,
-    from: ReadFrom,
+    pub(super) horizon: Horizon,
+    pub(super) from: ReadFrom,
     /// Whether leaders may be asked for read indexes, which needs format level 2.
     asks_leaders: bool,
     views: BTreeMap<PartitionId, Box<dyn View + Send + Sync>>,

@@ -3,6 +3,7 @@
 use bytes::Bytes;
 use kotoba_graph::count::{Counts, KEYS_AT_ONCE};
 use kotoba_graph::key;
+use kotoba_graph::local::Wanted;
 use kotoba_graph::query::PAGE_PAIRS;
 use kotoba_graph::read::{Answer, Pair, Read, SlotScan};
 use kotoba_state::ids::Timestamp;
@@ -10,18 +11,19 @@ use kotoba_state::kv::{
     self as state, HistoryAt, KeptVersions, Known, MetIntent, ReadAt, ScanLimits, ScanPage, history_at, read_at,
     scan_at,
 };
-use kotoba_state::store::{Extract, Read as View, StoreError};
+use kotoba_state::store::{Admit, Extract, Read as View, Scope, StoreError};
 
 use crate::message::Newest;
 use crate::view::Found;
+use crate::view::cached::CacheReader;
 
 /// Bytes of one request's answer, with room for its frame below the limit of a message between members.
 const MAX_ANSWER_BYTES: usize = 4 << 20;
 /// Pairs of one scan where the reader names no limit.
 const DEFAULT_PAIRS: usize = 1_024;
-/// Far ends of one node that are taken out and kept as one piece, in pages; of more, each page is read anew.
-const PAGES_OF_ENDS: usize = 16;
-/// Likewise, keys of one slot whose count is kept.
+/// So many far ends of one node are given as one answer. A node with more is read page by page.
+const MAX_ENDS: usize = 16 * PAGE_PAIRS;
+/// Keys of one slot whose count is kept.
 const KEYS_OF_A_COUNT: usize = 32_768;
 
 /// What came of evaluating a request.
@@ -112,6 +114,7 @@ struct Reader<'a> {
     since: Timestamp,
     /// Of far ends that were not kept and had to be taken out.
     cold_pages: usize,
+    cache: CacheReader,
 }
 
 impl<'a> Reader<'a> {
@@ -124,6 +127,7 @@ impl<'a> Reader<'a> {
             bytes_left: max_bytes.clamp(1, MAX_ANSWER_BYTES),
             since: Timestamp(0),
             cold_pages: 0,
+            cache: CacheReader::new(),
         }
     }
 
@@ -156,6 +160,14 @@ impl<'a> Reader<'a> {
     }
 
     fn get(&mut self, key: &[u8]) -> Result<Option<Bytes>, StoreError> {
+        if key::is_node(key)
+            && let Some(Extract { bytes, since }) = self.cache.node(self.view, key)
+            && since <= self.snapshot
+        {
+            self.since = self.since.max(since);
+            self.spend(bytes.len());
+            return Ok(Some(Bytes::from_owner(bytes)));
+        }
         match read_at(self.view, key, self.snapshot, self.known)? {
             ReadAt::Value { value, since } => {
                 self.since = self.since.max(since);
@@ -207,58 +219,40 @@ impl<'a> Reader<'a> {
         }
     }
 
-    /// The far ends of halves. They are kept until something is written there, where one piece has them all.
+    /// Returns the far ends of the halves with a prefix, from the node cache if they fit into it.
     fn ends(&mut self, of: &[u8], limit: usize) -> Result<Answer, StoreError> {
-        if let Some(Extract { bytes, since }) = self.view.extract(of)
-            && since <= self.snapshot
-        {
-            self.since = self.since.max(since);
-            self.spend(bytes.len());
-            return Ok(Answer::Ends(bytes));
-        }
-        let to = key::end_of(of);
-        // A reader that asks for a whole page wants them all.
-        let pairs = match limit < PAGE_PAIRS {
-            true => limit,
-            false => PAGES_OF_ENDS * PAGE_PAIRS,
+        let wanted = Wanted {
+            records: false,
+            // A reader that asks for a whole page wants them all.
+            max_loaded: if limit < PAGE_PAIRS { limit } else { MAX_ENDS },
         };
-        let page = self.newest_keys(of, &to, pairs)?;
-        self.cold_pages = 1 + page.pairs.len() / PAGE_PAIRS;
-        // Mostly nothing is newer than the snapshot; else it is read at that.
-        if !page.blocked.is_empty() || page.since > self.snapshot {
-            return self.scan(of, &to, Some(limit), true);
+        let cached = self.cached_ends(of, wanted);
+        self.cold_pages = self.cache.loaded_keys.div_ceil(PAGE_PAIRS);
+        match cached {
+            Some((ends, since)) if since <= self.snapshot => {
+                self.since = self.since.max(since);
+                self.spend(ends.len());
+                Ok(Answer::Ends(ends.into()))
+            }
+            _ => self.scan(of, &key::end_of(of), Some(limit), true),
         }
-        self.since = self.since.max(page.since);
-        if let Some(from) = page.resume {
-            self.spend(page.pairs.iter().map(|(key, _)| key.len()).sum());
-            let (limit, keys_only) = (Some(limit), true);
-            let rest = Read::Scan {
-                from,
-                to,
-                limit,
-                keys_only,
-            };
-            return Ok(Answer::Pairs {
-                pairs: page.pairs,
-                more: vec![rest],
-            });
-        }
-        let ends = key::far_ends_of(page.pairs.iter().map(|(key, _)| key)).map_err(StoreError::new)?;
-        let extract = Extract {
-            bytes: ends.into(),
-            since: page.since,
-        };
-        self.view.keep_extract(of, extract.clone());
-        self.spend(extract.bytes.len());
-        Ok(Answer::Ends(extract.bytes))
     }
 
-    fn newest_keys(&self, from: &[u8], to: &[u8], pairs: usize) -> Result<ScanPage, StoreError> {
-        let limits = ScanLimits {
-            pairs,
-            bytes: self.bytes_left,
-        };
-        scan_at(self.view, from, to, Timestamp(u64::MAX), limits, true, &Known::new())
+    fn cached_ends(&mut self, of: &[u8], wanted: Wanted) -> Option<(Vec<u8>, Timestamp)> {
+        if of.len() > key::HEAD_BYTES {
+            let (halves, since) = self.cache.halves(self.view, of, wanted)?;
+            let ends = (0..halves.len()).map(|position| halves.get(position).0.number().to_be_bytes());
+            return (halves.len() <= MAX_ENDS).then(|| (Vec::from_iter(ends).into_flattened(), since));
+        }
+        let (types, mut since) = self.cache.edge_types(self.view, of)?;
+        let mut all = Vec::new();
+        for edge_type in types {
+            let (ends, own_since) = self.cached_ends(&key::with_type(of, &edge_type), wanted)?;
+            all.extend(ends);
+            since = since.max(own_since);
+            (all.len() <= MAX_ENDS * size_of::<u64>()).then_some(())?;
+        }
+        Some((all, since))
     }
 
     /// Slot after slot, until enough keys were read, or the names fill the answer.
@@ -287,7 +281,7 @@ impl<'a> Reader<'a> {
 
     /// With the page that was read for it, unless it was kept.
     fn count_slot(&mut self, from: &[u8], to: &[u8], is_whole: bool) -> Result<(Counts, Option<ScanPage>), StoreError> {
-        if let Some(Extract { bytes, since }) = self.view.extract(from).filter(|_| is_whole)
+        if let Some(Extract { bytes, since }) = self.view.extract(Scope::Group, from).filter(|_| is_whole)
             && since <= self.snapshot
             && let Some(counts) = Counts::decode(&bytes)
         {
@@ -308,7 +302,8 @@ impl<'a> Reader<'a> {
         let counts = Counts::of_keys(&page.pairs).map_err(StoreError::new)?;
         if is_newest && is_whole && page.resume.is_none() {
             let (bytes, since) = (counts.encode().into(), page.since);
-            self.view.keep_extract(from, Extract { bytes, since });
+            self.view
+                .keep_extract(Scope::Group, from, Extract { bytes, since }, Admit::ByEvicting);
         }
         Ok((counts, Some(page)))
     }

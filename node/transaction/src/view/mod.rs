@@ -1,5 +1,6 @@
 //! Reads from one view of a local replica, for participants and coordinators alike. Nothing here waits or sends.
 
+pub mod cached;
 pub mod evaluate;
 
 use kotoba_graph::read::{Answer, Read};

@@ -52,14 +52,14 @@ impl<'a> MatchPlanner<'a, '_> {
                 .filter_map(|node| self.predicates.get(node))
                 .map(|own| own.labels.len())
                 .sum();
-            self.optimizer.weighs_labels |= labels * self.graph.nodes.len() > 1;
+            self.optimizer.uses_statistics |= labels * self.graph.nodes.len() > 1;
         }
         Some((component, step))
     }
 
     fn priority(&self, step: &Step, filtered: &Columns) -> Priority {
         match step {
-            Step::Follow(position) => {
+            Step::Follow(position) | Step::FollowBackward(position) => {
                 let link = &self.graph.links[*position];
                 Priority::Follow {
                     has_edge: self.has(link.column),
@@ -82,7 +82,7 @@ impl<'a> MatchPlanner<'a, '_> {
     }
 
     fn scanned_nodes(&self, access: &Access) -> u64 {
-        let labels = self.optimizer.planning.labels;
+        let labels = &self.optimizer.planning.statistics.labels;
         match access {
             Access::Scan(label) => label.map_or_else(|| labels.total(), |label| labels.of(label)),
             Access::Union(branches) => branches.iter().map(|branch| self.scanned_nodes(branch)).sum(),

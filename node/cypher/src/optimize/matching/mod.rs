@@ -3,19 +3,21 @@
 //! The connected components of the pattern are searched one after the other. Each condition is tested as soon as its
 //! variables are bound.
 
+mod anchors;
 mod components;
 mod greedy;
+mod join_order;
 mod paths;
 
 use std::collections::BTreeSet;
 use std::mem;
 
 use self::components::Component;
-use super::Optimizer;
 use super::access::{Access, Merit, Target};
 use super::conditions::is_copyable;
 use super::predicates::{self, ByEntity};
 use super::rules::{Rule, hash_joins};
+use super::{Optimizer, Planning};
 use crate::plan::{Analysis, Column, Columns, End, Expr, Hop, Join, Link, Operator, QueryGraph, Source};
 use crate::syntax::tree::Labels;
 
@@ -30,6 +32,7 @@ struct MatchPlanner<'a, 'p> {
     progress: Progress,
     /// The operators are those of the build side of a hash join.
     builds_join: bool,
+    input: Input,
     operators: Vec<Operator>,
 }
 
@@ -40,6 +43,7 @@ struct Progress {
     followed: BTreeSet<usize>,
 }
 
+#[derive(Clone)]
 struct Condition<'a> {
     expr: &'a Expr,
     needs: Columns,
@@ -56,10 +60,19 @@ enum Step<'a> {
     },
     /// Follows the link at this position.
     Follow(usize),
+    /// Follows it from its right end, even if its left end is bound too.
+    FollowBackward(usize),
 }
 
-/// `has_many_rows` tells whether the input may have more than one row.
-pub(super) fn plan(optimizer: &mut Optimizer, graph: &QueryGraph, has_many_rows: bool) -> Vec<Operator> {
+/// What is known about the operators around a pattern.
+#[derive(Clone, Copy, Default)]
+pub(super) struct Input {
+    pub has_many_rows: bool,
+    /// A sort with a limit follows, whose first key is of this variable. Starting there may make the sort end early.
+    pub sorted_by: Option<Column>,
+}
+
+pub(super) fn plan(optimizer: &mut Optimizer, graph: &QueryGraph, input: Input) -> Vec<Operator> {
     let predicates = predicates::of_graph(graph);
     let conditions = graph.conditions.iter().map(|expr| Condition {
         expr,
@@ -87,13 +100,14 @@ pub(super) fn plan(optimizer: &mut Optimizer, graph: &QueryGraph, has_many_rows:
             followed: BTreeSet::new(),
         },
         builds_join: false,
+        input,
         operators: Vec::new(),
     };
     planner.add_filters();
     if let Some(selection) = &graph.selection {
         planner.add_selection(selection);
     } else {
-        planner.add_components(has_many_rows);
+        planner.add_components();
         planner.add_shortest_paths();
     }
     assert!(
@@ -145,7 +159,8 @@ impl<'a> MatchPlanner<'a, '_> {
         steps
     }
 
-    fn add_components(&mut self, mut has_many_rows: bool) {
+    fn add_components(&mut self) {
+        let mut has_many_rows = self.input.has_many_rows;
         let components = components::of(self.graph);
         while let Some((component, first)) = self.best_step(&components) {
             if !(has_many_rows && self.add_hash_join(component, &first)) {
@@ -156,9 +171,40 @@ impl<'a> MatchPlanner<'a, '_> {
     }
 
     fn add_component(&mut self, component: &Component) {
+        if self.is_worth_costing(component) {
+            self.optimizer.uses_statistics = true;
+            let Planning { statistics, rules, .. } = self.optimizer.planning;
+            if !statistics.samples.is_empty()
+                && let Some(order) = self.cheapest_order(component, None)
+            {
+                let may_choose = rules.has(Rule::Anchors) && !self.input.has_many_rows;
+                if !(may_choose && self.add_choice(component, &order)) {
+                    order.steps.iter().for_each(|step| self.add_step(step));
+                }
+                return;
+            }
+        }
         while let Some((_, step)) = self.best_step(std::slice::from_ref(component)) {
             self.add_step(&step);
         }
+    }
+
+    /// Returns whether there is more than one reasonable order, and no sort can profit from the greedy one.
+    fn is_worth_costing(&mut self, component: &Component) -> bool {
+        let first = self.best_step(std::slice::from_ref(component));
+        let has_options = match first {
+            Some((_, Step::Find { column, access, .. }))
+                if self.input.sorted_by == Some(column) && access.merit() < Merit::Few =>
+            {
+                false
+            }
+            Some((_, Step::Find { access, .. })) => {
+                !component.links.is_empty() || matches!(access.merit(), Merit::WholeIndex | Merit::Range)
+            }
+            Some(_) => component.links.len() > 1 || component.nodes.iter().all(|node| self.has(*node)),
+            None => false,
+        };
+        has_options && self.optimizer.planning.rules.has(Rule::JoinOrder)
     }
 
     /// Returns false if the component has to be searched for each row, or if that is cheap.
@@ -196,7 +242,6 @@ impl<'a> MatchPlanner<'a, '_> {
         self.builds_join = false;
         let join = Join {
             build: mem::replace(&mut self.operators, operators),
-            columns: self.progress.bound.iter().copied().collect(),
             build_keys,
             probe_keys,
         };
@@ -228,6 +273,10 @@ impl<'a> MatchPlanner<'a, '_> {
                 access.operator(*column, *is_edge)
             }
             Step::Follow(position) => Operator::Expand(self.follow(*position)),
+            Step::FollowBackward(position) if self.graph.links[*position].length.is_none() => {
+                Operator::Expand(Source::Hop(self.hop_from(*position, true)))
+            }
+            Step::FollowBackward(position) => Operator::Expand(self.follow(*position)),
         };
         self.operators.push(operator);
         self.add_filters();
@@ -268,8 +317,11 @@ impl<'a> MatchPlanner<'a, '_> {
     }
 
     fn hop(&mut self, position: usize) -> Hop {
+        self.hop_from(position, !self.has(self.graph.links[position].ends[0]))
+    }
+
+    fn hop_from(&mut self, position: usize, is_reversed: bool) -> Hop {
         let link = &self.graph.links[position];
-        let is_reversed = !self.has(link.ends[0]);
         let [from, to] = oriented(link.ends, is_reversed);
         let unlike = self.unlike(link);
         self.progress.followed.insert(position);

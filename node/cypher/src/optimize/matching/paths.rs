@@ -1,7 +1,7 @@
 //! Plans `shortestPath()`, quantified path patterns, and patterns with a selector.
 
 use super::components::Component;
-use super::{MatchPlanner, Step, oriented, plan};
+use super::{Input, MatchPlanner, Step, oriented, plan};
 use crate::optimize::access::Merit;
 use crate::optimize::conditions::is_copyable;
 use crate::plan::{Analysis, Column, Columns, End, Expr, Hop, Link, Operator, PathSearch, Segment, Selection, Source};
@@ -71,7 +71,7 @@ impl MatchPlanner<'_, '_> {
         if let Some(repeated) = &link.repeated {
             let mut graph = repeated.graph.clone();
             graph.columns.remove(&entry);
-            segment.body = plan(self.optimizer, &graph, false);
+            segment.body = plan(self.optimizer, &graph, Input::default());
             segment.edges.extend(graph.links.iter().map(|link| link.column));
             if is_reversed {
                 segment.edges.reverse();

@@ -85,6 +85,7 @@ fn sum_of_degrees(optimizer: &mut Optimizer, operators: &mut Vec<Operator>) -> O
     let grouping = Grouping {
         keys: Vec::new(),
         aggregates: vec![sum(total, &hop)],
+        is_partial: false,
     };
     operators.splice(
         position..,

@@ -1,13 +1,15 @@
-//! The optimizer's rules. Each has a file with its name.
+//! The optimizer's rules. Each has a file with its name, here or in `matching`.
 
 mod degree_counts;
 mod distinct_ends;
 mod filter_pushdown;
-pub mod hash_joins;
+pub mod fragments;
+pub(super) mod hash_joins;
 mod id_order;
 mod index_order;
 pub mod index_seeks;
 mod kept_counts;
+mod late_projection;
 mod path_conditions;
 pub mod smallest_index;
 pub mod union_seeks;
@@ -25,11 +27,15 @@ pub(super) enum Rule {
     SmallestIndex,
     UnionSeeks,
     HashJoins,
+    JoinOrder,
+    Anchors,
     KeptCounts,
     DegreeCounts,
     DistinctEnds,
     IdOrder,
     IndexOrder,
+    LateProjection,
+    Fragments,
 }
 
 const NAMES: &[(Rule, &str)] = &[
@@ -40,11 +46,15 @@ const NAMES: &[(Rule, &str)] = &[
     (Rule::SmallestIndex, "smallest_index"),
     (Rule::UnionSeeks, "union_seeks"),
     (Rule::HashJoins, "hash_joins"),
+    (Rule::JoinOrder, "join_order"),
+    (Rule::Anchors, "anchors"),
     (Rule::KeptCounts, "kept_counts"),
     (Rule::DegreeCounts, "degree_counts"),
     (Rule::DistinctEnds, "distinct_ends"),
     (Rule::IdOrder, "id_order"),
     (Rule::IndexOrder, "index_order"),
+    (Rule::LateProjection, "late_projection"),
+    (Rule::Fragments, "fragments"),
 ];
 
 /// Rewrites all operators of a statement.
@@ -57,12 +67,14 @@ pub(super) const LOGICAL: [(Rule, Rewrite); 3] = [
     (Rule::UnusedPaths, unused_paths::rewrite),
 ];
 
-pub(super) const PHYSICAL: [(Rule, Rewrite); 5] = [
+pub(super) const PHYSICAL: [(Rule, Rewrite); 7] = [
     (Rule::KeptCounts, kept_counts::rewrite),
     (Rule::DegreeCounts, degree_counts::rewrite),
     (Rule::DistinctEnds, distinct_ends::rewrite),
     (Rule::IdOrder, id_order::rewrite),
     (Rule::IndexOrder, index_order::rewrite),
+    (Rule::LateProjection, late_projection::rewrite),
+    (Rule::Fragments, fragments::rewrite),
 ];
 
 /// The set of rules that the optimizer applies. By default it applies all.

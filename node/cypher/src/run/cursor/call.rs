@@ -1,14 +1,16 @@
 //! The rows of a procedure.
 
+use kotoba_graph::id::ALL_SLOTS;
 use kotoba_graph::query::{Filter, Test};
 use kotoba_graph::value::Value;
 
-use super::{Cursor, Opened, given, lookup, nodes};
+use super::{Cursor, Opened, given, lookup, scan};
 use crate::builtin::Native;
 use crate::datum::{Datum, Kinds};
 use crate::error::{ErrorKind, Result, quoted};
 use crate::plan::{Callee, Column};
 use crate::procedure::Procedure;
+use crate::run::batch::Batch;
 use crate::run::context::Context;
 use crate::run::evaluate::entries;
 use crate::run::join::Boxed;
@@ -26,7 +28,7 @@ pub async fn open<'a>(
         Callee::Native(name, native) => {
             native::check(name, &mut arguments)?;
             if *native == Native::Candidates {
-                return candidates(context, &arguments, outputs[0].1, row).await;
+                return candidates(context, &arguments, outputs[0].1).await;
             }
             native::results(context, *native, &arguments).await?
         }
@@ -66,7 +68,7 @@ fn results_of(procedure: &Procedure, arguments: &[Datum]) -> Result<Vec<Vec<Datu
 }
 
 /// The arguments are a label, properties and a limit.
-async fn candidates<'a>(context: &'a Context, arguments: &[Datum], column: Column, row: Row) -> Result<Opened<'a>> {
+async fn candidates<'a>(context: &'a Context, arguments: &[Datum], column: Column) -> Result<Opened<'a>> {
     let mut filters = Vec::new();
     for (key, value) in entries(context, &arguments[1]).await?.iter() {
         if value.is_null() {
@@ -85,11 +87,10 @@ async fn candidates<'a>(context: &'a Context, arguments: &[Datum], column: Colum
                 false,
                 label,
                 context.schema.lookup(false, label, &filters),
-                row,
             )
             .await?
         }
-        None => Box::new(nodes::Scan::new(context, column, None, row)),
+        None => Box::new(scan::Scan::new(context, column, None, ALL_SLOTS)),
     };
     let left = arguments[2]
         .as_integer()
@@ -104,10 +105,9 @@ struct Limited<'a> {
 }
 
 impl Cursor for Limited<'_> {
-    fn page(&mut self, size: usize) -> Boxed<'_, Result<Vec<Row>>> {
+    fn page(&mut self, size: usize) -> Boxed<'_, Result<Batch>> {
         Box::pin(async move {
-            let mut rows = self.rows.page(size).await?;
-            rows.truncate(self.left);
+            let rows = self.rows.page(size).await?.take_front(self.left);
             self.left -= rows.len();
             Ok(rows)
         })

@@ -3,26 +3,29 @@
 //! The start is an end only if a cycle without a repeated edge leads back to it. Without a direction, such a cycle exists if
 //! two nodes that were reached through different edges of the start are connected.
 
-use std::collections::VecDeque;
 use std::mem;
 
 use hashbrown::hash_map::Entry;
 use kotoba_graph::id::EntityId;
 
 use super::Cursor;
-use super::hop::{arrived, passable_of_all};
+use super::trail::{fits, passable};
 use crate::datum::Datum;
 use crate::error::Result;
 use crate::hashed::HashMap;
 use crate::meter::Charge;
 use crate::plan::Hop;
 use crate::run::Row;
-use crate::run::adjacency::Adjacency;
+use crate::run::adjacency::EdgePattern;
+use crate::run::batch::{Batch, Vector};
 use crate::run::context::Context;
 use crate::run::join::Boxed;
+use crate::run::sweep::Sweep;
 use crate::syntax::tree::{Direction, Length};
 
 const VISIT_BYTES: usize = 64;
+/// Most edges lead to known nodes, so a page looks at more edges than it needs rows.
+const LEAST_EDGES: usize = 256;
 
 pub struct DistinctEnds<'a> {
     context: &'a Context,
@@ -31,11 +34,12 @@ pub struct DistinctEnds<'a> {
     start: EntityId,
     max_length: usize,
     visited: HashMap<EntityId, Visit>,
-    /// The distance of the nodes in `level` and `open`.
+    /// The distance of the nodes whose edges are being swept.
     depth: usize,
-    level: VecDeque<EntityId>,
-    open: Vec<(EntityId, Adjacency)>,
-    next_level: VecDeque<EntityId>,
+    /// The visits of those nodes. The start has none.
+    level: Vec<Option<Visit>>,
+    sweep: Sweep<'a>,
+    next_level: Vec<(EntityId, Visit)>,
     /// The length of the shortest known trail from the start to itself.
     cycle: Option<usize>,
     has_given_start: bool,
@@ -59,9 +63,13 @@ impl<'a> DistinctEnds<'a> {
             max_length: length.max,
             visited: HashMap::default(),
             depth: 0,
-            level: (length.max > 0).then_some(start).into_iter().collect(),
-            open: Vec::new(),
-            next_level: VecDeque::new(),
+            level: vec![None],
+            sweep: Sweep::new(
+                context,
+                EdgePattern::of(context, hop),
+                Vec::from_iter((length.max > 0).then_some(start)),
+            ),
+            next_level: Vec::new(),
             cycle: (length.min == 0).then_some(0),
             has_given_start: false,
             is_done: false,
@@ -69,12 +77,8 @@ impl<'a> DistinctEnds<'a> {
         }
     }
 
-    fn row(&self, node: EntityId, length: usize) -> Option<Row> {
-        arrived(self.hop, &self.row, node, || Datum::Integer(length as i64))
-    }
-
-    /// Notes an edge from the current level. Returns whether its far end is new.
-    fn visit(&mut self, from: Option<Visit>, edge: EntityId, to: EntityId) -> bool {
+    /// Notes an edge from the current level. Returns the visit of its far end if that is new.
+    fn visit(&mut self, from: Option<Visit>, edge: EntityId, to: EntityId) -> Option<Visit> {
         let is_directed = self.hop.direction != Direction::Both;
         let visit = Visit {
             depth: self.depth + 1,
@@ -85,63 +89,60 @@ impl<'a> DistinctEnds<'a> {
             Entry::Occupied(other) => {
                 (!is_directed && other.get().first_edge != visit.first_edge).then_some(visit.depth + other.get().depth)
             }
-            Entry::Vacant(place) => {
-                place.insert(visit);
-                return true;
-            }
+            Entry::Vacant(place) => return Some(*place.insert(visit)),
         };
         self.cycle = cycle
             .filter(|length| *length <= self.max_length)
             .into_iter()
             .chain(self.cycle)
             .min();
-        false
+        None
     }
 
-    async fn next_rows(&mut self, size: usize) -> Result<Vec<Row>> {
-        let mut open = mem::take(&mut self.open);
-        let nodes = self
-            .level
-            .drain(..size.saturating_sub(open.len()).min(self.level.len()));
-        open.extend(nodes.map(|node| {
-            (
-                node,
-                Adjacency::new(self.context, node, self.hop.direction, &self.hop.types, None),
-            )
-        }));
-        let pages = passable_of_all(self.context, self.hop, &self.row, &mut open).await?;
-        let mut rows = Vec::new();
-        for ((node, _), edges) in open.iter().zip(pages) {
-            let from = self.visited.get(node).copied();
-            for edge in edges {
-                let to = edge.other_end(*node);
-                if self.visit(from, edge.id, to) {
-                    self.next_level.push_back(to);
-                    rows.extend(self.row(to, self.depth + 1));
-                }
+    async fn next_rows(&mut self, size: usize) -> Result<Batch> {
+        let swept = self.sweep.page(size.max(LEAST_EDGES)).await?;
+        let edges = passable(self.context, self.hop, &self.row, swept).await?;
+        self.context.work(edges.len() / 2).await;
+        let mut found = Vec::new();
+        for swept in edges {
+            let from = self.level[swept.position];
+            if let Some(visit) = self.visit(from, swept.edge.id, swept.to()) {
+                self.next_level.push((swept.to(), visit));
+                found.push((swept.to(), visit.depth));
             }
         }
         self.charge.set(self.visited.len() * VISIT_BYTES)?;
-        open.retain(|(_, adjacency)| !adjacency.is_done());
-        self.open = open;
 
-        if self.open.is_empty() && self.level.is_empty() {
+        if self.sweep.is_done() {
             if let Some(length) = self.cycle
                 && !mem::replace(&mut self.has_given_start, true)
             {
-                rows.extend(self.row(self.start, length));
+                found.push((self.start, length));
             }
-            self.level = mem::take(&mut self.next_level);
+            let (nodes, visits) = self
+                .next_level
+                .drain(..)
+                .map(|(node, visit)| (node, Some(visit)))
+                .unzip();
+            self.sweep = Sweep::new(self.context, EdgePattern::of(self.context, self.hop), nodes);
+            self.level = visits;
             self.depth += 1;
             self.is_done = self.level.is_empty() || self.depth >= self.max_length;
         }
-        self.is_done |= self.hop.to.is_bound && !rows.is_empty();
-        Ok(rows)
+        found.retain(|(node, _)| fits(self.hop.to, &self.row, *node));
+        self.is_done |= self.hop.to.is_bound && !found.is_empty();
+        let (ends, lengths) = found
+            .into_iter()
+            .map(|(node, length)| (Datum::Node(node), Datum::Integer(length as i64)))
+            .unzip();
+        let mut batch = Batch::of_column(self.hop.to.column, ends);
+        batch.set(self.hop.edge, Vector::Data(lengths));
+        Ok(batch)
     }
 }
 
 impl Cursor for DistinctEnds<'_> {
-    fn page(&mut self, size: usize) -> Boxed<'_, Result<Vec<Row>>> {
+    fn page(&mut self, size: usize) -> Boxed<'_, Result<Batch>> {
         Box::pin(self.next_rows(size))
     }
 

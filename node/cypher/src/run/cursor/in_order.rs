@@ -9,13 +9,13 @@ use kotoba_graph::read::Read;
 use kotoba_graph::short_id;
 
 use super::Cursor;
-use super::nodes::node_of;
+use super::scan::node_of;
 use crate::datum::Datum;
 use crate::error::Result;
 use crate::meter::Charge;
 use crate::plan::Column;
-use crate::run::Row;
 use crate::run::adjacency::limited;
+use crate::run::batch::Batch;
 use crate::run::context::{Context, lock};
 use crate::run::join::{Boxed, join};
 
@@ -27,7 +27,6 @@ pub struct ScanInOrder<'a> {
     context: &'a Context,
     column: Column,
     label: Option<&'a str>,
-    row: Row,
     unread: Vec<Unread>,
     /// By their short ids.
     found: BTreeSet<(u64, EntityId)>,
@@ -43,7 +42,7 @@ struct Unread {
 }
 
 impl<'a> ScanInOrder<'a> {
-    pub async fn open(context: &'a Context, column: Column, label: Option<&'a str>, least: &Datum, row: Row) -> Self {
+    pub async fn open(context: &'a Context, column: Column, label: Option<&'a str>, least: &Datum) -> Self {
         let least = match *least {
             Datum::Integer(least) => least.max(0).cast_unsigned(),
             Datum::Float(least) => least as u64,
@@ -67,7 +66,6 @@ impl<'a> ScanInOrder<'a> {
             context,
             column,
             label,
-            row,
             unread: unread.collect(),
             found: changes.added_nodes(label).map(|node| (node.to_short(), node)).collect(),
             charge: context.meter.open(),
@@ -113,13 +111,14 @@ impl<'a> ScanInOrder<'a> {
 }
 
 impl Cursor for ScanInOrder<'_> {
-    fn page(&mut self, size: usize) -> Boxed<'_, Result<Vec<Row>>> {
+    fn page(&mut self, size: usize) -> Boxed<'_, Result<Batch>> {
         Box::pin(async move {
             while self.read(size).await? {}
             let nodes = std::iter::from_fn(|| self.found.pop_first()).take(size);
-            Ok(nodes
-                .map(|(_, node)| self.row.with(self.column, Datum::Node(node)))
-                .collect())
+            Ok(Batch::of_column(
+                self.column,
+                nodes.map(|(_, node)| Datum::Node(node)).collect(),
+            ))
         })
     }
 

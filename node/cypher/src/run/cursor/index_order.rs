@@ -15,8 +15,8 @@ use crate::datum::Datum;
 use crate::error::Result;
 use crate::meter::Charge;
 use crate::plan::{IndexOrder, Lookup};
-use crate::run::Row;
 use crate::run::adjacency::limited;
+use crate::run::batch::{Batch, Vector};
 use crate::run::context::{Context, lock};
 use crate::run::join::{Boxed, join};
 
@@ -26,7 +26,6 @@ pub struct Merge<'a> {
     context: &'a Context,
     lookup: &'a Lookup,
     order: IndexOrder,
-    row: Row,
     /// The entities that the transaction has written.
     own: Vec<Entity>,
     /// The rest of each slot.
@@ -39,13 +38,7 @@ pub struct Merge<'a> {
 }
 
 impl<'a> Merge<'a> {
-    pub fn new(
-        context: &'a Context,
-        lookup: &'a Lookup,
-        order: IndexOrder,
-        entries: &schema::Lookup,
-        row: Row,
-    ) -> Self {
+    pub fn new(context: &'a Context, lookup: &'a Lookup, order: IndexOrder, entries: &schema::Lookup) -> Self {
         let slots: Vec<Slot> = if entries.is_hashed {
             std::iter::successors(Some(Slot::FIRST), |slot| slot.next()).collect()
         } else {
@@ -72,7 +65,6 @@ impl<'a> Merge<'a> {
             context,
             lookup,
             order,
-            row,
             own,
             unread,
             found: BTreeMap::new(),
@@ -112,16 +104,18 @@ impl<'a> Merge<'a> {
         Ok(!scans.is_empty())
     }
 
-    async fn next_rows(&mut self, size: usize) -> Result<Vec<Row>> {
+    async fn next_rows(&mut self, size: usize) -> Result<Batch> {
         if !self.own.is_empty() {
             let own = self.own.drain(self.own.len().saturating_sub(size)..);
-            return Ok(own
-                .map(|entity| self.row.with(self.lookup.column, entity.into_datum()))
-                .collect());
+            return Ok(Batch::of_column(
+                self.lookup.column,
+                own.map(Entity::into_datum).collect(),
+            ));
         }
         while self.read(size).await? {}
-        let mut rows = Vec::new();
-        while rows.len() < size {
+        let mut entities = Vec::new();
+        let mut ranks = Vec::new();
+        while entities.len() < size {
             let next = if self.order.descends {
                 self.found.pop_last()
             } else {
@@ -133,16 +127,17 @@ impl<'a> Merge<'a> {
             self.charge.release(ENTRY_BYTES + entry.len());
             let previous = mem::replace(&mut self.ranked_value, ordered_part(&entry).to_vec());
             self.rank += i64::from(previous != self.ranked_value);
-            let mut row = self.row.with(self.order.rank, Datum::Integer(self.rank));
-            row.set(self.lookup.column, entity.into_datum());
-            rows.push(row);
+            entities.push(entity.into_datum());
+            ranks.push(Datum::Integer(self.rank));
         }
-        Ok(rows)
+        let mut batch = Batch::of_column(self.lookup.column, entities);
+        batch.set(self.order.rank, Vector::Data(ranks));
+        Ok(batch)
     }
 }
 
 impl Cursor for Merge<'_> {
-    fn page(&mut self, size: usize) -> Boxed<'_, Result<Vec<Row>>> {
+    fn page(&mut self, size: usize) -> Boxed<'_, Result<Batch>> {
         Box::pin(self.next_rows(size))
     }
 

@@ -5,7 +5,9 @@
 use std::collections::VecDeque;
 use std::sync::Arc;
 
+use kotoba_graph::id::ALL_SLOTS;
 use kotoba_graph::key;
+use kotoba_graph::local::Ids;
 use kotoba_graph::query::{Filter, Test};
 use kotoba_graph::read::{self, Pair, Read, SlotScan};
 use kotoba_graph::record::Locator;
@@ -13,7 +15,7 @@ use kotoba_graph::schema::Lookup;
 use kotoba_graph::value::Value;
 
 use super::index_order::Merge;
-use super::nodes::Scan;
+use super::scan::Scan;
 use super::{Cursor, Opened};
 use crate::changes::{Entity, damaged};
 use crate::datum::{Datum, Edge};
@@ -21,9 +23,11 @@ use crate::error::Result;
 use crate::plan::{self, Column, Probe};
 use crate::run::Row;
 use crate::run::adjacency::limited;
+use crate::run::batch::Batch;
 use crate::run::context::{Context, lock};
 use crate::run::evaluate::evaluate;
 use crate::run::join::{Boxed, join};
+use crate::run::local::Section;
 
 /// Pages grow by a fixed rule, so that a lookup that is repeated finds them in the cache.
 const FIRST_PAGE: usize = 16;
@@ -34,7 +38,6 @@ const SCANS_AT_ONCE: usize = 256;
 pub struct Found<'a> {
     context: &'a Context,
     column: Column,
-    row: Row,
     /// None where the edges of this type are scanned.
     lookup: Option<Lookup>,
     label: String,
@@ -77,11 +80,12 @@ pub async fn open_planned<'a>(context: &'a Context, planned: &'a plan::Lookup, m
     let lookup = index.map(|index| context.schema.lookup_in(index, &filters));
     if let Some((order, lookup)) = planned.order.zip(lookup.as_ref())
         && (context.scans_backward || !order.descends)
-        && context.get(lookup.marker.clone()).await?.is_some()
+        && (context.locally(|section| section.has_key(&lookup.marker)).await
+            || context.get(lookup.marker.clone()).await?.is_some())
     {
-        return Ok(Box::new(Merge::new(context, planned, order, lookup, row)));
+        return Ok(Box::new(Merge::new(context, planned, order, lookup)));
     }
-    open(context, planned.column, planned.of_edges, &planned.label, lookup, row).await
+    open(context, planned.column, planned.of_edges, &planned.label, lookup).await
 }
 
 pub fn entity_of_entry((key, value): &Pair, of_edges: bool) -> Result<Entity> {
@@ -99,12 +103,10 @@ pub async fn open<'a>(
     of_edges: bool,
     label: &str,
     lookup: Option<Lookup>,
-    row: Row,
 ) -> Result<Opened<'a>> {
     let mut found = Found {
         context,
         column,
-        row,
         lookup,
         label: label.to_owned(),
         of_edges,
@@ -114,6 +116,9 @@ pub async fn open<'a>(
     };
     if let Some(marker) = found.lookup.as_ref().map(|lookup| lookup.marker.clone()) {
         found.open_ranges().await;
+        if context.locally(|section| section.has_key(&marker)).await {
+            return Ok(Box::new(found));
+        }
         let first = found.scans.iter().cloned().chain([Read::Get { key: marker.clone() }]);
         join(first.map(|read| context.page(read))).await?;
         if context.get(marker).await?.is_some() {
@@ -121,7 +126,7 @@ pub async fn open<'a>(
         }
     }
     if !of_edges {
-        return Ok(Box::new(Scan::new(context, column, Some(label), found.row)));
+        return Ok(Box::new(Scan::new(context, column, Some(label), ALL_SLOTS)));
     }
     found.lookup = None;
     found.scans = vec![Read::ScanSlots(SlotScan::everywhere(
@@ -154,7 +159,28 @@ impl Found<'_> {
     async fn read(&mut self) -> Result<()> {
         let (context, scans) = (self.context, std::mem::take(&mut self.scans));
         self.page_keys = (4 * self.page_keys).min(LAST_PAGE);
-        for page in join(scans.into_iter().map(|scan| context.page(scan))).await? {
+        let is_unique = !self.of_edges && self.lookup.as_ref().is_some_and(|lookup| lookup.is_hashed);
+        let cached = |section: &mut Section| {
+            Vec::from_iter(
+                scans
+                    .iter()
+                    .map(|scan| is_unique.then(|| holders_of_value(section, scan)).flatten()),
+            )
+        };
+        let cached = context.locally(cached).await;
+        let uncached = scans.into_iter().zip(&cached).filter(|(_, ids)| ids.is_none());
+        let mut pages = join(uncached.map(|(scan, _)| context.page(scan))).await?.into_iter();
+        for ids in cached {
+            if let Some(ids) = ids {
+                let changes = lock(&context.changes);
+                self.found.extend(
+                    ids.iter()
+                        .filter(|id| changes.node_record(*id).is_none())
+                        .map(Entity::Node),
+                );
+                continue;
+            }
+            let page = pages.next().expect("every scan without cached ids has a page");
             let (pairs, more) = page.parts()?;
             self.scans.extend(more.iter().map(|scan| limited(scan, self.page_keys)));
             context.work(pairs.len()).await;
@@ -177,16 +203,29 @@ impl Found<'_> {
     }
 }
 
+/// Returns the nodes that have one value of a unique index, if a scan asks for exactly those and they are local.
+///
+/// Such a scan covers one prefix. A scan of a range of values covers all slots, and so is of another kind.
+fn holders_of_value(section: &mut Section, scan: &Read) -> Option<Ids> {
+    let Read::Scan { from, to, .. } = scan else {
+        return None;
+    };
+    let ids = (*to == key::end_of(from)).then(|| section.ids(from)).flatten()?;
+    section.list(1, || (scan.clone(), None));
+    Some(ids)
+}
+
 impl Cursor for Found<'_> {
-    fn page(&mut self, size: usize) -> Boxed<'_, Result<Vec<Row>>> {
+    fn page(&mut self, size: usize) -> Boxed<'_, Result<Batch>> {
         Box::pin(async move {
             if self.found.len() < size && !self.scans.is_empty() {
                 self.read().await?;
             }
             let entities = self.found.drain(..size.min(self.found.len()));
-            Ok(entities
-                .map(|entity| self.row.with(self.column, entity.into_datum()))
-                .collect())
+            Ok(Batch::of_column(
+                self.column,
+                entities.map(Entity::into_datum).collect(),
+            ))
         })
     }
 

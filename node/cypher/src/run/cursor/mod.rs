@@ -1,18 +1,26 @@
-//! Cursors: the rows that one row is expanded to, page by page.
+//! Cursors: sources that search for each input row by itself, and give its rows page by page.
 
 mod call;
+mod choice;
 mod distinct_ends;
-mod hop;
+mod ends;
+mod gather;
 mod in_order;
 mod index_order;
 mod lookup;
-mod nodes;
 mod paths;
+mod scan;
+mod seek;
 mod shortest;
 mod smallest;
+mod trail;
 mod trails;
 
+use kotoba_graph::id::ALL_SLOTS;
+
+pub use self::gather::FragmentExchange;
 use super::Row;
+use super::batch::Batch;
 use super::context::{Context, lock};
 use super::counts::counts;
 use super::evaluate::{evaluate, evaluate_all};
@@ -21,31 +29,43 @@ use super::pipeline::Pipeline;
 use crate::datum::Datum;
 use crate::error::Result;
 use crate::function::Range;
-use crate::plan::{Column, Expr, Operator, Source};
+use crate::plan::{Column, Expr, Live, Operator, Source};
 
 pub trait Cursor: Send {
-    /// About so many rows. There may be none although it is not done.
-    fn page(&mut self, size: usize) -> Boxed<'_, Result<Vec<Row>>>;
+    /// About so many rows. There may be none although it is not done. The columns of the input row may be left out.
+    fn page(&mut self, size: usize) -> Boxed<'_, Result<Batch>>;
     fn is_done(&self) -> bool;
 }
 
 pub type Opened<'a> = Box<dyn Cursor + 'a>;
 
-pub async fn open<'a>(context: &'a Context, source: &'a Source, mut row: Row) -> Result<Opened<'a>> {
+pub async fn open<'a>(context: &'a Context, source: &'a Source, live: Live<'a>, mut row: Row) -> Result<Opened<'a>> {
     Ok(match source {
         Source::Unwind(column, list) => unwind(context, *column, list, row).await?,
-        Source::Scan(column, label) => Box::new(nodes::Scan::new(context, *column, label.as_deref(), row)),
+        Source::Scan(column, label) => Box::new(scan::Scan::new(context, *column, label.as_deref(), ALL_SLOTS)),
+        Source::PartitionScan(column, label) => {
+            let slots = lock(&context.fragments).slots;
+            Box::new(scan::Scan::new(context, *column, label.as_deref(), slots))
+        }
+        Source::Gather(planned) => Box::new(Box::pin(gather::Gathering::open(context, planned)).await?),
         Source::ScanInOrder { column, label, least } => {
             let least = match least {
                 Some(least) => evaluate(context, least, &mut row).await?,
                 None => Datum::Null,
             };
-            Box::new(in_order::ScanInOrder::open(context, *column, label.as_deref(), &least, row).await)
+            Box::new(in_order::ScanInOrder::open(context, *column, label.as_deref(), &least).await)
         }
         Source::Match(_) => unreachable!("the optimizer replaces every query graph"),
         Source::Lookup(planned) => Box::pin(lookup::open_planned(context, planned, row)).await?,
         Source::SmallestLookup(lookups) => Box::pin(smallest::open(context, lookups, row)).await?,
         Source::Paths(search) => Box::pin(paths::open(context, search, row)).await?,
+        Source::Choice(alternatives) => Box::new(Apply {
+            context,
+            branches: std::slice::from_ref(Box::pin(choice::cheapest(context, alternatives, &row)).await?),
+            running: None,
+            is_wanting: false,
+            row,
+        }),
         // A join that has no hash table runs as a nested loop.
         Source::Join(join) => Box::new(Apply {
             context,
@@ -54,13 +74,7 @@ pub async fn open<'a>(context: &'a Context, source: &'a Source, mut row: Row) ->
             is_wanting: false,
             row,
         }),
-        Source::Degree(hop) => {
-            let degree = match row.get(hop.from) {
-                &Datum::Node(from) => Box::pin(hop::degree(context, hop, from)).await?,
-                _ => 0,
-            };
-            given((degree > 0).then(|| row.with(hop.edge, Datum::Integer(degree as i64))))
-        }
+        Source::Degree(_) => unreachable!("degrees are counted for whole batches"),
         Source::DistinctEnds(hop) => match (row.get(hop.from), hop.length) {
             (&Datum::Node(from), Some(length)) => {
                 Box::new(distinct_ends::DistinctEnds::new(context, hop, from, length, row))
@@ -92,14 +106,15 @@ pub async fn open<'a>(context: &'a Context, source: &'a Source, mut row: Row) ->
         } => {
             let ids = evaluate(context, ids, &mut row).await?;
             context.work_on(ids.size()).await;
-            Box::new(nodes::Seek::new(context, *column, &ids, *finds_edges, row))
+            Box::new(seek::Seek::new(context, *column, &ids, *finds_edges))
         }
         Source::Hop(hop) => match (row.get(hop.from), hop.length) {
-            (&Datum::Node(from), None) => Box::new(hop::Edges::new(context, hop, from, row)),
-            (&Datum::Node(from), Some(length)) => Box::new(trails::Trails::new(context, hop, from, length, row)),
+            (&Datum::Node(from), Some(length)) => {
+                Box::new(trails::Trails::new(context, hop, from, length, row, live.has(hop.edge)))
+            }
             _ => given([]),
         },
-        Source::Ends { left, pattern } => given(hop::ends(context, *left, pattern, &row)?),
+        Source::Ends { left, pattern } => given(ends::rows(context, *left, pattern, &row)?),
         Source::Shortest {
             hop,
             kind,
@@ -135,14 +150,16 @@ pub async fn open<'a>(context: &'a Context, source: &'a Source, mut row: Row) ->
 }
 
 /// Rows that need no read.
-struct Given<I> {
-    rows: I,
+struct Given<I, F> {
+    items: I,
+    into_batch: F,
     is_done: bool,
 }
 
 pub fn given<'a>(rows: impl IntoIterator<Item = Row, IntoIter: Send + 'a>) -> Opened<'a> {
     Box::new(Given {
-        rows: rows.into_iter(),
+        items: rows.into_iter(),
+        into_batch: Batch::of_rows,
         is_done: false,
     })
 }
@@ -153,11 +170,20 @@ fn given_counted<'a>(context: &Context, rows: Vec<Row>) -> Result<Opened<'a>> {
     Ok(given(rows.into_iter().inspect(move |row| charge.release(row.bytes()))))
 }
 
-impl<I: Iterator<Item = Row> + Send> Cursor for Given<I> {
-    fn page(&mut self, size: usize) -> Boxed<'_, Result<Vec<Row>>> {
-        let rows = Vec::from_iter(self.rows.by_ref().take(size));
-        self.is_done = rows.len() < size;
-        Box::pin(std::future::ready(Ok(rows)))
+/// Returns a cursor over the values of one column.
+fn values<'a>(column: Column, values: impl IntoIterator<Item = Datum, IntoIter: Send + 'a>) -> Opened<'a> {
+    Box::new(Given {
+        items: values.into_iter(),
+        into_batch: move |values| Batch::of_column(column, values),
+        is_done: false,
+    })
+}
+
+impl<I: Iterator + Send, F: Fn(Vec<I::Item>) -> Batch + Send> Cursor for Given<I, F> {
+    fn page(&mut self, size: usize) -> Boxed<'_, Result<Batch>> {
+        let batch = (self.into_batch)(self.items.by_ref().take(size).collect());
+        self.is_done = batch.len() < size;
+        Box::pin(std::future::ready(Ok(batch)))
     }
 
     fn is_done(&self) -> bool {
@@ -170,12 +196,12 @@ async fn unwind<'a>(context: &'a Context, column: Column, list: &Expr, mut row: 
         && function.name == "range"
     {
         let range = Range::of(&evaluate_all(context, arguments, &mut row).await?)?;
-        return Ok(given(range.map(move |value| row.with(column, value))));
+        return Ok(values(column, range));
     }
     Ok(match evaluate(context, list, &mut row).await? {
         Datum::Null => given([]),
-        Datum::List(list) => given((0..list.len()).map(move |at| row.with(column, list[at].clone()))),
-        single => given([row.with(column, single)]),
+        Datum::List(list) => values(column, (0..list.len()).map(move |at| list[at].clone())),
+        single => values(column, [single]),
     })
 }
 
@@ -191,23 +217,23 @@ struct Apply<'a> {
 }
 
 impl Cursor for Apply<'_> {
-    fn page(&mut self, size: usize) -> Boxed<'_, Result<Vec<Row>>> {
+    fn page(&mut self, size: usize) -> Boxed<'_, Result<Batch>> {
         Box::pin(async move {
-            let mut rows = Vec::new();
+            let mut rows = Batch::default();
             while rows.len() < size && !self.is_done() {
                 match &mut self.running {
                     Some(pipeline) => match pipeline.next().await? {
-                        Some(more) => rows.extend(more),
+                        Some(more) => rows.append(more),
                         None => self.running = None,
                     },
                     None => {
                         let branch = self.branches.split_off_first();
-                        self.running = branch.map(|branch| Pipeline::new(self.context, branch, self.row.clone()));
+                        self.running = branch.map(|branch| Pipeline::new(self.context, branch, &self.row));
                     }
                 }
             }
             if std::mem::take(&mut self.is_wanting) && rows.is_empty() {
-                rows.push(self.row.clone());
+                rows = Batch::of_nulls(1);
             }
             Ok(rows)
         })

@@ -1,27 +1,30 @@
 //! Shortest paths: breadth first from both ends. Where no path of the least length meets the conditions of the MATCH, longer trails
 //! are tried, one length after the other.
 
-use std::collections::BTreeMap;
 use std::mem;
-use std::sync::Arc;
 
+use hashbrown::hash_map::Entry;
 use kotoba_graph::id::EntityId;
+use smallvec::SmallVec;
 
 use super::Cursor;
-use super::hop::{arrived, passable_of_all, trail};
+use super::trail::{arrived, passable, trail};
 use super::trails::Trails;
-use crate::datum::{Datum, EDGE_BYTES, Edge};
+use crate::datum::Datum;
 use crate::error::Result;
+use crate::hashed::{HashMap, HashSet};
 use crate::meter::Charge;
 use crate::plan::{Column, Expr, Hop};
 use crate::run::Row;
-use crate::run::adjacency::Adjacency;
+use crate::run::adjacency::EdgePattern;
 use crate::run::context::{Context, MAX_BATCH_ROWS};
 use crate::run::evaluate::{evaluate, holds};
+use crate::run::packed_edge::PackedEdge;
+use crate::run::sweep::Sweep;
 
 use crate::syntax::tree::{Direction, Length, Shortest};
 
-const VISIT_BYTES: usize = 128;
+const WAY_BYTES: usize = 128;
 
 pub struct Search<'a> {
     pub context: &'a Context,
@@ -33,7 +36,7 @@ pub struct Search<'a> {
 }
 
 /// Edges by node.
-type Ways = BTreeMap<EntityId, Vec<Arc<Edge>>>;
+type Ways = HashMap<EntityId, SmallVec<[PackedEdge; 1]>>;
 
 /// The search from one end.
 struct Side {
@@ -47,7 +50,7 @@ impl Side {
     fn at(node: EntityId, direction: Direction) -> Self {
         Side {
             direction,
-            ways_back: Ways::from([(node, Vec::new())]),
+            ways_back: Ways::from_iter([(node, SmallVec::new())]),
             frontier: vec![node],
         }
     }
@@ -71,7 +74,7 @@ impl Search<'_> {
         while let Some((node, edges)) = stack.pop().filter(|_| !self.has_enough(&found)) {
             self.context.work(1 + edges.len()).await;
             if edges.len() == least {
-                let row = arrived(self.hop, &self.row, node, || trail(self.hop, &edges));
+                let row = arrived(self.hop, &self.row, node, || trail(self.context, self.hop, &edges));
                 self.offer(Vec::from_iter(row), &mut found, &mut charge).await?;
             }
             let onward = ways.get(&node).into_iter().flatten();
@@ -86,10 +89,13 @@ impl Search<'_> {
                 from,
                 Length { min: edges, max: edges },
                 self.row.clone(),
+                true,
             );
             while !trails.is_done() && !self.has_enough(&found) {
-                self.offer(trails.page(MAX_BATCH_ROWS).await?, &mut found, &mut charge)
-                    .await?;
+                let page = trails.page(MAX_BATCH_ROWS).await?;
+                let rows =
+                    (0..page.len()).map(|position| self.row.with(self.hop.edge, page.value(self.hop.edge, position)));
+                self.offer(rows.collect(), &mut found, &mut charge).await?;
             }
             longest = trails.longest;
         }
@@ -133,9 +139,9 @@ impl Search<'_> {
             if length == max || side.frontier.is_empty() {
                 return Ok(None);
             }
-            self.widen(side, charge).await?;
+            self.widen(side, other, charge).await?;
             length += 1;
-            met.extend(side.frontier.iter().filter(|node| other.ways_back.contains_key(node)));
+            met.extend(side.frontier.iter().filter(|node| other.ways_back.contains_key(*node)));
         }
         let mut ways = far.ways_back;
         while let Some(node) = met.pop() {
@@ -147,30 +153,36 @@ impl Search<'_> {
         Ok(Some((length, ways)))
     }
 
-    /// Takes one step from all nodes of the frontier.
-    async fn widen(&self, side: &mut Side, charge: &mut Charge) -> Result<()> {
-        let (context, hop, mut reached) = (self.context, self.hop, Ways::new());
-        for nodes in mem::take(&mut side.frontier).chunks(context.batch_rows()) {
-            let open = nodes
-                .iter()
-                .map(|node| (*node, Adjacency::new(context, *node, side.direction, &hop.types, None)));
-            let mut open = Vec::from_iter(open);
-            while !open.is_empty() {
-                let pages = passable_of_all(context, hop, &self.row, &mut open).await?;
-                for ((node, _), edges) in open.iter().zip(pages) {
-                    for edge in edges
-                        .into_iter()
-                        .filter(|edge| !side.ways_back.contains_key(&edge.other_end(*node)))
-                    {
-                        charge.add(VISIT_BYTES + EDGE_BYTES)?;
-                        reached.entry(edge.other_end(*node)).or_default().push(edge);
+    /// Takes one step from all nodes of the frontier. If one path will do, the step ends at the first node of the other side.
+    async fn widen(&self, side: &mut Side, other: &Side, charge: &mut Charge) -> Result<()> {
+        let (context, hop) = (self.context, self.hop);
+        let needs_one_way = self.kind == Shortest::One && self.filter.is_none();
+        let pattern = EdgePattern::new(context, side.direction, &hop.types);
+        let mut sweep = Sweep::new(context, pattern, mem::take(&mut side.frontier));
+        let mut reached = HashSet::default();
+        while !sweep.is_done() {
+            let edges = passable(context, hop, &self.row, sweep.page(MAX_BATCH_ROWS / 4).await?).await?;
+            context.work(edges.len()).await;
+            let mut ways = 0;
+            for swept in edges {
+                let node = swept.to();
+                match side.ways_back.entry(node) {
+                    Entry::Vacant(place) => {
+                        place.insert([swept.edge].into());
+                        side.frontier.push(node);
+                        if !needs_one_way {
+                            reached.insert(node);
+                        } else if other.ways_back.contains_key(&node) {
+                            return Ok(());
+                        }
                     }
+                    Entry::Occupied(known) if reached.contains(&node) => known.into_mut().push(swept.edge),
+                    Entry::Occupied(_) => continue,
                 }
-                open.retain(|(_, adjacency)| !adjacency.is_done());
+                ways += 1;
             }
+            charge.add(ways * WAY_BYTES)?;
         }
-        side.frontier = reached.keys().copied().collect();
-        side.ways_back.extend(reached);
         Ok(())
     }
 }

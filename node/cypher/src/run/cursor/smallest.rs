@@ -6,16 +6,17 @@ use super::{Cursor, Opened, lookup};
 use crate::error::Result;
 use crate::meter::Charge;
 use crate::plan::Lookup;
+use crate::run::Row;
+use crate::run::batch::Batch;
 use crate::run::context::Context;
 use crate::run::join::{Boxed, join};
-use crate::run::{Row, bytes_of};
 
 /// If every index has more entries, the first one is read.
 const MAX_COUNTED: usize = 1_000;
 
 struct Contender<'a> {
     cursor: Opened<'a>,
-    counted: Vec<Row>,
+    counted: Batch,
     charge: Charge,
 }
 
@@ -28,7 +29,7 @@ pub async fn open<'a>(context: &'a Context, lookups: &'a [Lookup], row: Row) -> 
     .await?;
     let mut contenders = Vec::from_iter(cursors.into_iter().map(|cursor| Contender {
         cursor,
-        counted: Vec::new(),
+        counted: Batch::default(),
         charge: context.meter.open(),
     }));
     loop {
@@ -52,14 +53,14 @@ pub async fn open<'a>(context: &'a Context, lookups: &'a [Lookup], row: Row) -> 
 impl Contender<'_> {
     async fn count(&mut self) -> Result<()> {
         let rows = self.cursor.page(self.counted.len().max(16)).await?;
-        self.charge.add(bytes_of(&rows))?;
-        self.counted.extend(rows);
+        self.charge.add(rows.bytes())?;
+        self.counted.append(rows);
         Ok(())
     }
 }
 
 impl Cursor for Contender<'_> {
-    fn page(&mut self, size: usize) -> Boxed<'_, Result<Vec<Row>>> {
+    fn page(&mut self, size: usize) -> Boxed<'_, Result<Batch>> {
         if self.counted.is_empty() {
             return self.cursor.page(size);
         }

@@ -1,15 +1,42 @@
-//! Expressions that go through a list: comprehensions, quantifiers and `reduce`.
+//! Expressions that go through a list: comprehensions, quantifiers and `reduce`. They run for one row at a time.
 
-use super::{evaluate, holds, prefetch};
+use super::{Evaluator, Input, Values, evaluate, holds, prefetch};
 use crate::datum::Datum;
 use crate::error::Result;
 use crate::plan::{Column, Expr, Iteration};
 use crate::run::Row;
+use crate::run::batch::Position;
 use crate::run::context::Context;
+use crate::run::join::{Boxed, join};
 use crate::syntax::tree::Quantifier;
 
 /// Elements whose records are read together. Every row of a batch does the same beside it.
 const READ_AHEAD: usize = 32;
+
+impl Evaluator<'_> {
+    /// The rows of a batch run side by side, so that they share their rounds of reads.
+    pub(super) async fn iterate(&mut self, expr: &Expr, rows: &[Position]) -> Result<Values> {
+        let context = self.context;
+        match &mut self.input {
+            Input::Row(row) => Ok(Values::One(for_row(context, expr, row).await?.charged(&context.meter)?)),
+            Input::Batch(batch) => {
+                let run = async |mut row| for_row(context, expr, &mut row).await?.charged(&context.meter);
+                Ok(Values::of(
+                    join(rows.iter().map(|row| run(batch.row(*row as usize)))).await?,
+                ))
+            }
+        }
+    }
+}
+
+fn for_row<'a>(context: &'a Context, expr: &'a Expr, row: &'a mut Row) -> Boxed<'a, Result<Datum>> {
+    match expr {
+        Expr::Comprehension(over, value) => Box::pin(comprehension(context, over, value.as_deref(), row)),
+        Expr::Quantifier(kind, over) => Box::pin(quantifier(context, *kind, over, row)),
+        Expr::Reduce { total, over, values } => Box::pin(reduce(context, *total, over, values, row)),
+        other => Box::pin(evaluate(context, other, row)),
+    }
+}
 
 struct Elements<'a> {
     over: &'a Iteration,
@@ -52,7 +79,7 @@ impl<'a> Elements<'a> {
     }
 }
 
-pub async fn comprehension(context: &Context, over: &Iteration, value: Option<&Expr>, row: &mut Row) -> Result<Datum> {
+async fn comprehension(context: &Context, over: &Iteration, value: Option<&Expr>, row: &mut Row) -> Result<Datum> {
     let Some(mut elements) = Elements::of(context, over, row).await? else {
         return Ok(Datum::Null);
     };
@@ -65,7 +92,7 @@ pub async fn comprehension(context: &Context, over: &Iteration, value: Option<&E
     Ok(values.into())
 }
 
-pub async fn quantifier(context: &Context, quantifier: Quantifier, over: &Iteration, row: &mut Row) -> Result<Datum> {
+async fn quantifier(context: &Context, quantifier: Quantifier, over: &Iteration, row: &mut Row) -> Result<Datum> {
     let (Some(mut elements), Some(condition)) = (Elements::of(context, over, row).await?, &over.filter) else {
         return Ok(Datum::Null);
     };
@@ -83,7 +110,7 @@ pub async fn quantifier(context: &Context, quantifier: Quantifier, over: &Iterat
     Ok((!has_unknown).then_some(truth).into())
 }
 
-pub async fn reduce(
+async fn reduce(
     context: &Context,
     total: Column,
     over: &Iteration,

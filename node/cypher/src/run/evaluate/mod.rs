@@ -1,92 +1,82 @@
-//! The value of an expression for one row. The row is borrowed mutably, as comprehensions keep their variables in it.
+//! Evaluates expressions column by column: each part of an expression runs once for all selected rows of a batch.
+//!
+//! The clauses that write, and the expressions that loop over a list, evaluate one row at a time. They use the same code, with
+//! that row as the input.
 
+mod call;
+mod conditional;
 mod iterate;
 mod operator;
 mod record;
+mod subquery;
+mod values;
 
-pub use record::{entries, prefetch, property};
-
-use std::sync::atomic::Ordering::Relaxed;
-
+pub use self::record::{entries, prefetch, property};
+pub use self::values::Values;
 use super::Row;
+use super::batch::{Batch, Position, Vector};
 use super::context::Context;
-use super::join::{Boxed, join};
-use super::pipeline::Pipeline;
-use crate::datum::{Datum, Kinds, Map, Path};
+use super::fetch::KeptRecord;
+use super::join::Boxed;
+use crate::datum::{Datum, Map, Path, negate};
 use crate::error::{ErrorKind, Result};
-use crate::function::{Arguments, Function};
-use crate::plan::{Column, Expr, Operator};
-use crate::syntax::tree::Subquery;
+use crate::plan::{Column, Expr};
 
-pub async fn evaluate(context: &Context, expr: &Expr, row: &mut Row) -> Result<Datum> {
-    match expr {
-        Expr::Constant(constant) => Ok(constant.clone()),
-        Expr::Column(column) => Ok(row.get(*column).clone()),
-        Expr::Parameter(position) => Ok(context.parameters[*position].clone()),
-        _ => {
-            context.work(1).await;
-            compound(context, expr, row).await?.charged(&context.meter)
-        }
-    }
+pub struct Evaluator<'a> {
+    context: &'a Context,
+    input: Input<'a>,
+    /// The records that were fetched for the nodes of a column, by row.
+    records: Vec<(Column, Vec<KeptRecord>)>,
 }
 
-fn compound<'a>(context: &'a Context, expr: &'a Expr, row: &'a mut Row) -> Boxed<'a, Result<Datum>> {
-    match expr {
-        Expr::Constant(_) | Expr::Column(_) | Expr::Parameter(_) => Box::pin(evaluate(context, expr, row)),
-        Expr::List(elements) => Box::pin(async move { Ok(evaluate_all(context, elements, row).await?.into()) }),
-        Expr::Map(entries) => Box::pin(map(context, entries, row)),
-        Expr::MapProjection(subject, all, entries) => {
-            Box::pin(record::projection(context, subject, *all, entries, row))
-        }
-        Expr::Property(subject, key) => {
-            Box::pin(async move { record::property(context, &evaluate(context, subject, row).await?, key).await })
-        }
-        Expr::HasLabels(subject, labels) => Box::pin(record::has_labels(context, subject, labels, row)),
-        Expr::IsNode(column) => Box::pin(std::future::ready(record::is_node(context, row.get(*column)))),
-        Expr::DifferentEdges(left, right) => Box::pin(std::future::ready(Ok(Datum::Boolean(
-            !row.edges(left).any(|id| row.has_edge(right, id)),
-        )))),
-        Expr::Tentative(condition) => Box::pin(async move {
-            Ok(Datum::Boolean(
-                context.suppress(holds(context, condition, row).await)?.unwrap_or(true),
-            ))
-        }),
-        Expr::Recheck(condition) => Box::pin(async move {
-            Ok(Datum::Boolean(
-                !context.has_suppressed_error.load(Relaxed) || holds(context, condition, row).await?,
-            ))
-        }),
-        Expr::Record(part, subject) => Box::pin(record::part(context, *part, subject, row)),
-        Expr::Index(operands) => Box::pin(operator::index(context, operands, row)),
-        Expr::Slice(operands) => Box::pin(operator::slice(context, operands, row)),
-        Expr::Not(operand) => Box::pin(async move {
-            Ok(evaluate(context, operand, row)
-                .await?
-                .truth()?
-                .map(|truth| !truth)
-                .into())
-        }),
-        Expr::Negate(operand) => Box::pin(async move { crate::datum::negate(&evaluate(context, operand, row).await?) }),
-        Expr::IsNull(operand) => {
-            Box::pin(async move { Ok(Datum::Boolean(evaluate(context, operand, row).await?.is_null())) })
-        }
-        Expr::Logic(logic, operands) => Box::pin(operator::logic(context, *logic, operands, row)),
-        Expr::Compare(first, rest) => Box::pin(operator::comparison(context, first, rest, row)),
-        Expr::Arithmetic(first, rest) => Box::pin(operator::arithmetic(context, first, rest, row)),
-        Expr::Test(test, operands) => Box::pin(operator::test(context, *test, operands, row)),
-        Expr::Case {
-            subject,
-            branches,
-            otherwise,
-        } => Box::pin(case(context, subject.as_deref(), branches, otherwise, row)),
-        Expr::Coalesce(values) => Box::pin(coalesce(context, values, row)),
-        Expr::Function(function, arguments) => Box::pin(call(context, function, arguments, row)),
-        Expr::Comprehension(over, value) => Box::pin(iterate::comprehension(context, over, value.as_deref(), row)),
-        Expr::Quantifier(quantifier, over) => Box::pin(iterate::quantifier(context, *quantifier, over, row)),
-        Expr::Reduce { total, over, values } => Box::pin(iterate::reduce(context, *total, over, values, row)),
-        Expr::Path(start, edges) => Box::pin(std::future::ready(Ok(path(row, *start, edges)))),
-        Expr::Subquery(kind, operators, column) => Box::pin(subquery(context, *kind, operators, *column, row)),
+enum Input<'a> {
+    Batch(&'a Batch),
+    /// The row is borrowed mutably, because loops keep their variables in it.
+    Row(&'a mut Row),
+}
+
+const ONLY_ROW: &[Position] = &[0];
+
+/// Returns the positions of the rows for which a condition is true.
+pub async fn filter(context: &Context, condition: &Expr, batch: &Batch) -> Result<Vec<Position>> {
+    let mut rows = batch.positions();
+    let truths = Evaluator::of_batch(context, batch).values(condition, &rows).await?;
+    let mut kept = 0;
+    for index in 0..rows.len() {
+        rows[kept] = rows[index];
+        kept += usize::from(truths.get(index).truth()? == Some(true));
     }
+    rows.truncate(kept);
+    Ok(rows)
+}
+
+/// A value may read the columns of the values before it.
+pub async fn project(context: &Context, values: &[(Column, Expr)], batch: &mut Batch) -> Result<()> {
+    let rows = batch.positions();
+    let mut records = Vec::new();
+    for (column, value) in values {
+        let vector = match value.as_column().and_then(|source| batch.get(source)) {
+            Some(vector) => vector.clone(),
+            None => {
+                let mut evaluator = Evaluator::of_batch(context, batch);
+                evaluator.records = records;
+                let values = evaluator.values(value, &rows).await?;
+                records = evaluator.records;
+                Vector::Data(values.into_vec(rows.len()))
+            }
+        };
+        batch.set(*column, vector);
+    }
+    Ok(())
+}
+
+pub async fn evaluate(context: &Context, expr: &Expr, row: &mut Row) -> Result<Datum> {
+    let mut evaluator = Evaluator {
+        context,
+        input: Input::Row(row),
+        records: Vec::new(),
+    };
+    Ok(evaluator.evaluate(expr, ONLY_ROW).await?.take(0))
 }
 
 pub async fn evaluate_all(context: &Context, exprs: &[Expr], row: &mut Row) -> Result<Vec<Datum>> {
@@ -101,14 +91,6 @@ pub async fn holds(context: &Context, condition: &Expr, row: &mut Row) -> Result
     Ok(evaluate(context, condition, row).await?.truth()? == Some(true))
 }
 
-pub async fn filter(context: &Context, condition: &Expr, mut rows: Vec<Row>) -> Result<Vec<Row>> {
-    let mut passes = join(rows.iter_mut().map(|row| holds(context, condition, row)))
-        .await?
-        .into_iter();
-    rows.retain(|_| passes.next() == Some(true));
-    Ok(rows)
-}
-
 /// Of SKIP or LIMIT.
 pub async fn row_count(context: &Context, count: &Expr) -> Result<usize> {
     let refuse = |detail| ErrorKind::Syntax.error(format!("{detail}: SKIP and LIMIT take an integer of 0 or more"));
@@ -116,110 +98,176 @@ pub async fn row_count(context: &Context, count: &Expr) -> Result<usize> {
     usize::try_from(count.ok_or_else(|| refuse("InvalidArgumentType"))?).map_err(|_| refuse("NegativeIntegerArgument"))
 }
 
-async fn map(context: &Context, entries: &[(String, Expr)], row: &mut Row) -> Result<Datum> {
-    let mut map = Map::new();
-    for (key, value) in entries {
-        map.insert(key.clone(), evaluate(context, value, row).await?);
-    }
-    Ok(map.into())
-}
-
-async fn case(
-    context: &Context,
-    subject: Option<&Expr>,
-    branches: &[(Expr, Expr)],
-    otherwise: &Expr,
-    row: &mut Row,
-) -> Result<Datum> {
-    let subject = match subject {
-        Some(subject) => Some(evaluate(context, subject, row).await?),
-        None => None,
-    };
-    for (when, then) in branches {
-        let when = evaluate(context, when, row).await?;
-        context.work_on(when.size()).await;
-        if subject
-            .as_ref()
-            .map_or_else(|| when.truth(), |subject| Ok(subject.same(&when)))?
-            == Some(true)
-        {
-            return evaluate(context, then, row).await;
+impl<'a> Evaluator<'a> {
+    pub fn of_batch(context: &'a Context, batch: &'a Batch) -> Self {
+        Evaluator {
+            context,
+            input: Input::Batch(batch),
+            records: Vec::new(),
         }
     }
-    evaluate(context, otherwise, row).await
-}
 
-async fn coalesce(context: &Context, values: &[Expr], row: &mut Row) -> Result<Datum> {
-    for value in values {
-        match evaluate(context, value, row).await? {
-            Datum::Null => {}
-            value => return Ok(value),
+    /// Returns the values of an expression for the rows at these positions. There must be at least one position.
+    ///
+    /// A batch may meet larger records than any before it. If their values do not fit into memory together, it is split.
+    pub async fn values(&mut self, expr: &Expr, rows: &[Position]) -> Result<Values> {
+        match self.evaluate(expr, rows).await {
+            Err(error) if error.kind() == ErrorKind::Memory && rows.len() > self.context.batch_rows() => {
+                let mut values = Vec::with_capacity(rows.len());
+                for part in rows.chunks(self.context.batch_rows()) {
+                    values.extend(Box::pin(self.values(expr, part)).await?.into_vec(part.len()));
+                }
+                Ok(Values::Many(values))
+            }
+            values => values,
         }
     }
-    Ok(Datum::Null)
-}
 
-async fn call(context: &Context, function: &Function, arguments: &[Expr], row: &mut Row) -> Result<Datum> {
-    let mut values = evaluate_all(context, arguments, row).await?;
-    for (value, takes) in values.iter_mut().zip(function.takes) {
-        if *takes == Kinds::KEYED && matches!(value, Datum::Node(_) | Datum::Edge(_)) {
-            let properties = entries(context, value).await?.into_owned();
-            *value = properties.into();
+    pub async fn all_values(&mut self, exprs: &[Expr], rows: &[Position]) -> Result<Vec<Values>> {
+        let mut values = Vec::with_capacity(exprs.len());
+        for expr in exprs {
+            values.push(self.values(expr, rows).await?);
         }
+        Ok(values)
     }
-    let values = &values;
-    let (arguments, size) = (
-        Arguments {
-            values,
-            ambient: &context.ambient,
-        },
-        values.iter().map(Datum::size).sum(),
-    );
-    context.work_on(size).await;
-    let bytes = function.result_bytes(&arguments);
-    if bytes > 0 {
-        context.meter.check(bytes)?;
-        context.work_on(bytes).await;
-    }
-    function.call(&arguments)
-}
 
-fn path(row: &Row, start: Column, parts: &[Column]) -> Datum {
-    let parts = parts.iter().map(|part| row.get(*part));
-    let edges = parts
-        .flat_map(|part| part.as_list().unwrap_or(std::slice::from_ref(part)))
-        .map(|edge| match edge {
-            Datum::Edge(edge) => Some(edge.clone()),
-            _ => None,
-        });
-    match (row.get(start), edges.collect()) {
-        (&Datum::Node(start), Some(edges)) => Path { start, edges }.into(),
-        _ => Datum::Null,
-    }
-}
-
-async fn subquery(
-    context: &Context,
-    kind: Subquery,
-    operators: &[Operator],
-    column: Column,
-    row: &Row,
-) -> Result<Datum> {
-    let mut pipeline = Pipeline::new(context, operators, row.clone());
-    let (mut count, mut values, mut charge) = (0, Vec::new(), context.meter.open());
-    while let Some(rows) = pipeline.next().await? {
-        match kind {
-            Subquery::Exists => return Ok(Datum::Boolean(true)),
-            Subquery::Count => count += rows.len() as i64,
-            Subquery::Collect => {
-                charge.add(rows.iter().map(|row| row.get(column).uncharged_bytes()).sum())?;
-                values.extend(rows.iter().map(|row| row.get(column).clone()));
+    async fn evaluate(&mut self, expr: &Expr, rows: &[Position]) -> Result<Values> {
+        match expr {
+            Expr::Constant(constant) => Ok(Values::One(constant.clone())),
+            Expr::Column(column) => Ok(self.column(*column, rows)),
+            Expr::Parameter(position) => Ok(Values::One(self.context.parameters[*position].clone())),
+            _ => {
+                self.context.work(1).await;
+                self.compound(expr, rows).await
             }
         }
     }
-    Ok(match kind {
-        Subquery::Exists => Datum::Boolean(false),
-        Subquery::Count => Datum::Integer(count),
-        Subquery::Collect => values.into(),
-    })
+
+    async fn evaluate_all(&mut self, exprs: &[Expr], rows: &[Position]) -> Result<Vec<Values>> {
+        let mut values = Vec::with_capacity(exprs.len());
+        for expr in exprs {
+            values.push(self.evaluate(expr, rows).await?);
+        }
+        Ok(values)
+    }
+
+    fn column(&self, column: Column, rows: &[Position]) -> Values {
+        match &self.input {
+            Input::Batch(batch) => Values::of_column(batch, column, rows),
+            Input::Row(row) => Values::One(row.get(column).clone()),
+        }
+    }
+
+    fn columns(&self, columns: &[Column], rows: &[Position]) -> Vec<Values> {
+        columns.iter().map(|column| self.column(*column, rows)).collect()
+    }
+
+    fn compound<'s>(&'s mut self, expr: &'s Expr, rows: &'s [Position]) -> Boxed<'s, Result<Values>> {
+        let context = self.context;
+        match expr {
+            Expr::Constant(_) | Expr::Column(_) | Expr::Parameter(_) => Box::pin(self.evaluate(expr, rows)),
+            Expr::List(elements) => Box::pin(async move {
+                let elements = self.evaluate_all(elements, rows).await?;
+                let list = |row| Ok(elements.iter().map(|values| values.get(row).clone()).collect());
+                values::compute(context, &elements, |_| size_of_val(elements.as_slice()), list).await
+            }),
+            Expr::Map(entries) => Box::pin(self.map(entries, rows)),
+            Expr::MapProjection(subject, takes_all, entries) => {
+                Box::pin(self.map_projection(subject, *takes_all, entries, rows))
+            }
+            Expr::Property(subject, key) => Box::pin(self.property(subject, key, rows)),
+            Expr::HasLabels(subject, labels) => Box::pin(self.has_labels(subject, labels, rows)),
+            Expr::IsNode(column) => Box::pin(async move {
+                let values = self.column(*column, rows);
+                values::map(context, values, |value| record::is_node(context, value)).await
+            }),
+            Expr::DifferentEdges(left, right) => Box::pin(self.different_edges(left, right, rows)),
+            Expr::Tentative(condition) => Box::pin(self.tentative(condition, rows)),
+            Expr::Recheck(condition) => Box::pin(self.recheck(condition, rows)),
+            Expr::Record(part, subject) => Box::pin(self.record_part(*part, subject, rows)),
+            Expr::Index(operands) => Box::pin(self.index(operands, rows)),
+            Expr::Slice(operands) => Box::pin(self.slice(operands, rows)),
+            Expr::Not(operand) => self.unary(operand, rows, |value| Ok(value.truth()?.map(|truth| !truth).into())),
+            Expr::Negate(operand) => self.unary(operand, rows, negate),
+            Expr::IsNull(operand) => self.unary(operand, rows, |value| Ok(Datum::Boolean(value.is_null()))),
+            Expr::Logic(logic, operands) => Box::pin(self.logic(*logic, operands, rows)),
+            Expr::Compare(first, rest) => Box::pin(self.comparison(first, rest, rows)),
+            Expr::Arithmetic(first, rest) => Box::pin(self.arithmetic(first, rest, rows)),
+            Expr::Test(test, operands) => Box::pin(self.test(*test, operands, rows)),
+            Expr::Case {
+                subject,
+                branches,
+                otherwise,
+            } => Box::pin(self.case(subject.as_deref(), branches, otherwise, rows)),
+            Expr::Coalesce(values) => Box::pin(self.coalesce(values, rows)),
+            Expr::Function(function, arguments) => Box::pin(self.call(function, arguments, rows)),
+            Expr::Comprehension(..) | Expr::Quantifier(..) | Expr::Reduce { .. } => Box::pin(self.iterate(expr, rows)),
+            Expr::Path(start, edges) => Box::pin(self.path(*start, edges, rows)),
+            Expr::Subquery(kind, operators, column) => Box::pin(self.subquery(*kind, operators, *column, rows)),
+        }
+    }
+
+    fn unary<'s>(
+        &'s mut self,
+        operand: &'s Expr,
+        rows: &'s [Position],
+        function: impl Fn(&Datum) -> Result<Datum> + Send + Sync + 's,
+    ) -> Boxed<'s, Result<Values>> {
+        Box::pin(async move { values::map(self.context, self.evaluate(operand, rows).await?, function).await })
+    }
+
+    async fn map(&mut self, entries: &[(String, Expr)], rows: &[Position]) -> Result<Values> {
+        let mut columns = Vec::with_capacity(entries.len());
+        for (_, value) in entries {
+            columns.push(self.evaluate(value, rows).await?);
+        }
+        let map = |row| {
+            let values = entries.iter().zip(&columns);
+            Ok(Map::from_iter(values.map(|((key, _), values)| (key.clone(), values.get(row).clone()))).into())
+        };
+        values::compute(self.context, &columns, |_| 64 * entries.len(), map).await
+    }
+
+    async fn different_edges(&mut self, left: &[Column], right: &[Column], rows: &[Position]) -> Result<Values> {
+        let batch = match &self.input {
+            Input::Batch(batch) => batch,
+            Input::Row(row) => {
+                return Ok(Values::One(Datum::Boolean(
+                    !row.edges(left).any(|id| row.has_edge(right, id)),
+                )));
+            }
+        };
+        let mut sides = [(left, Vec::new()), (right, Vec::new())];
+        let mut results = Vec::with_capacity(rows.len());
+        for row in rows {
+            for (columns, ids) in &mut sides {
+                ids.clear();
+                let vectors = columns.iter().filter_map(|column| batch.get(*column));
+                vectors.for_each(|edges| edges.edge_ids(*row as usize, ids));
+            }
+            let [(_, left), (_, right)] = &sides;
+            self.context.work(1 + left.len() * right.len() / 64).await;
+            results.push(Datum::Boolean(!left.iter().any(|id| right.contains(id))));
+        }
+        Ok(Values::Many(results))
+    }
+
+    async fn path(&mut self, start: Column, parts: &[Column], rows: &[Position]) -> Result<Values> {
+        let mut operands = self.columns(parts, rows);
+        operands.push(self.column(start, rows));
+        let (parts, start) = operands.split_at(parts.len());
+        let path = |row| {
+            let parts = parts.iter().map(|part| part.get(row));
+            let values = parts.flat_map(|part| part.as_list().unwrap_or(std::slice::from_ref(part)));
+            let edges = values.map(|edge| match edge {
+                Datum::Edge(edge) => Some(edge.clone()),
+                _ => None,
+            });
+            Ok(match start[0].get(row).as_node().zip(edges.collect()) {
+                Some((start, edges)) => Path { start, edges }.into(),
+                None => Datum::Null,
+            })
+        };
+        values::compute(self.context, &operands, |row| values::size_at(parts, row), path).await
+    }
 }

@@ -3,25 +3,143 @@
 use std::cmp::Ordering;
 use std::sync::Arc;
 
-use super::{evaluate, record};
+use super::conditional::Narrowing;
+use super::values::{compute, runs, size_at};
+use super::{Evaluator, Values, record};
 use crate::datum::{Datum, Kinds, calculate, compare};
 use crate::error::Result;
 use crate::function::{Regex, numeric_element_id};
 use crate::plan::Expr;
-use crate::run::Row;
+use crate::run::batch::Position;
 use crate::run::context::{Context, lock};
-use crate::syntax::tree::{Arithmetic, Comparison, Logic, Test};
+use crate::run::join::join;
+use crate::syntax::tree::{Arithmetic, Comparison, Test};
 
 const KEPT_REGEXES: usize = 4;
 const UNITS_OF_COMPILING: usize = 5_000;
 
-pub async fn index(context: &Context, [subject, index]: &[Expr; 2], row: &mut Row) -> Result<Datum> {
-    match (
-        evaluate(context, subject, row).await?,
-        evaluate(context, index, row).await?,
-    ) {
+impl Evaluator<'_> {
+    async fn both(&mut self, left: &Expr, right: &Expr, rows: &[Position]) -> Result<[Values; 2]> {
+        Ok([self.evaluate(left, rows).await?, self.evaluate(right, rows).await?])
+    }
+
+    pub(super) async fn index(&mut self, [subject, index]: &[Expr; 2], rows: &[Position]) -> Result<Values> {
+        let context = self.context;
+        let operands = self.both(subject, index, rows).await?;
+        let [subjects, indexes] = &operands;
+        if !subjects.as_slice().iter().any(Datum::is_entity) {
+            return compute(
+                context,
+                &operands,
+                |_| 0,
+                |row| element(subjects.get(row), indexes.get(row)),
+            )
+            .await;
+        }
+        let of_row = async |row| match (subjects.get(row), indexes.get(row)) {
+            (subject, Datum::String(key)) if subject.is_entity() => record::property(context, subject, key).await,
+            (subject, index) => element(subject, index),
+        };
+        Ok(Values::of(join((0..runs(&operands)).map(of_row)).await?))
+    }
+
+    pub(super) async fn slice(&mut self, operands: &[Expr; 3], rows: &[Position]) -> Result<Values> {
+        let operands = self.evaluate_all(operands, rows).await?;
+        let part = |row| part_of([0, 1, 2].map(|index| operands[index].get(row)));
+        let work = |row| part(row).ok().flatten().map_or(0, size_of_val);
+        compute(self.context, &operands, work, |row| {
+            Ok(part(row)?.map_or(Datum::Null, |part| part.to_vec().into()))
+        })
+        .await
+    }
+
+    /// `a < b < c` is `a < b AND b < c`.
+    pub(super) async fn comparison(
+        &mut self,
+        first: &Expr,
+        rest: &[(Comparison, Expr)],
+        rows: &[Position],
+    ) -> Result<Values> {
+        if let [(comparison, second)] = rest {
+            let operands = self.both(first, second, rows).await?;
+            return compare_all(self.context, *comparison, [first, second], &operands).await;
+        }
+        let mut open = Narrowing::new(rows, Datum::Boolean(true));
+        let mut left_expr = first;
+        let mut left = self.evaluate(first, rows).await?;
+        for (comparison, right_expr) in rest {
+            let operands = [left, self.evaluate(right_expr, &open.rows).await?];
+            let truths = compare_all(self.context, *comparison, [left_expr, right_expr], &operands).await?;
+            let mut next_left = Vec::new();
+            open.retain(|place, _, total| {
+                let truth = truths.get(place).truth()?;
+                if truth != Some(true) {
+                    *total = truth.into();
+                }
+                next_left.extend((truth != Some(false)).then(|| operands[1].get(place).clone()));
+                Ok(truth != Some(false))
+            })?;
+            if open.is_done() {
+                break;
+            }
+            left_expr = right_expr;
+            left = Values::of(next_left);
+        }
+        Ok(open.finish())
+    }
+
+    pub(super) async fn arithmetic(
+        &mut self,
+        first: &Expr,
+        rest: &[(Arithmetic, Expr)],
+        rows: &[Position],
+    ) -> Result<Values> {
+        let mut total = self.evaluate(first, rows).await?;
+        for (operator, operand) in rest {
+            let operands = [total, self.evaluate(operand, rows).await?];
+            let result = |row| calculate(*operator, operands[0].get(row), operands[1].get(row));
+            total = compute(self.context, &operands, |row| size_at(&operands, row), result).await?;
+        }
+        Ok(total)
+    }
+
+    pub(super) async fn test(&mut self, test: Test, [left, right]: &[Expr; 2], rows: &[Position]) -> Result<Values> {
+        let context = self.context;
+        let operands = self.both(left, right, rows).await?;
+        let [values, others] = &operands;
+        let work = |row| size_at(&operands, row);
+        let holds: fn(&str, &str) -> bool = match test {
+            Test::In => {
+                return compute(context, &operands, work, |row| {
+                    Ok(is_in(left, values.get(row), others.get(row)).into())
+                })
+                .await;
+            }
+            Test::Matches => {
+                let mut results = Vec::with_capacity(runs(&operands));
+                for row in 0..runs(&operands) {
+                    context.work_on(work(row)).await;
+                    results.push(matches(context, values.get(row), others.get(row)).await?.into());
+                }
+                return Ok(Values::of(results));
+            }
+            Test::StartsWith => |text, part| text.starts_with(part),
+            Test::EndsWith => |text, part| text.ends_with(part),
+            Test::Contains => |text, part| text.contains(part),
+        };
+        let result = |row| {
+            let texts = values.get(row).as_str().zip(others.get(row).as_str());
+            Ok(texts.map(|(text, part)| holds(text, part)).into())
+        };
+        compute(context, &operands, work, result).await
+    }
+}
+
+/// The subject must not be an entity if the index is a string.
+fn element(subject: &Datum, index: &Datum) -> Result<Datum> {
+    match (subject, index) {
         (Datum::Null, _) | (_, Datum::Null) => Ok(Datum::Null),
-        (Datum::List(list), Datum::Integer(index)) => {
+        (Datum::List(list), &Datum::Integer(index)) => {
             let position = usize::try_from(if index < 0 { index + list.len() as i64 } else { index });
             Ok(position
                 .ok()
@@ -30,18 +148,18 @@ pub async fn index(context: &Context, [subject, index]: &[Expr; 2], row: &mut Ro
                 .unwrap_or_default())
         }
         (Datum::List(_), index) => Err(index.mismatch("the index of a list", Kinds::INTEGER)),
-        (subject, Datum::String(key)) => record::property(context, &subject, &key).await,
+        (subject, Datum::String(key)) => record::field(subject, key),
         (subject, key) if subject.kind().meets(Kinds::KEYED) => Err(key.mismatch("the key of a map", Kinds::STRING)),
         (subject, _) => Err(subject.mismatch("an index", Kinds::LIST | Kinds::KEYED)),
     }
 }
 
-pub async fn slice(context: &Context, operands: &[Expr; 3], row: &mut Row) -> Result<Datum> {
-    let values = super::evaluate_all(context, operands, row).await?;
-    if values.iter().any(Datum::is_null) {
-        return Ok(Datum::Null);
+/// Returns the elements of a slice, or none if an operand is null.
+fn part_of(operands: [&Datum; 3]) -> Result<Option<&[Datum]>> {
+    if operands.iter().any(|operand| operand.is_null()) {
+        return Ok(None);
     }
-    let list = values[0].as_elements();
+    let list = operands[0].as_elements();
     let position = |bound: &Datum| {
         let index = bound
             .as_truncated_integer()
@@ -49,80 +167,56 @@ pub async fn slice(context: &Context, operands: &[Expr; 3], row: &mut Row) -> Re
         let length = list.len() as i64;
         Result::<usize>::Ok((if index < 0 { index + length } else { index }).clamp(0, length) as usize)
     };
-    let part = list
-        .get(position(&values[1])?..position(&values[2])?)
-        .unwrap_or_default();
-    context.work_on(size_of_val(part)).await;
-    Ok(part.to_vec().into())
+    Ok(Some(
+        list.get(position(operands[1])?..position(operands[2])?)
+            .unwrap_or_default(),
+    ))
 }
 
-pub async fn logic(context: &Context, logic: Logic, operands: &[Expr], row: &mut Row) -> Result<Datum> {
-    let mut total = Some(logic == Logic::And);
-    for operand in operands {
-        total = match (logic, evaluate(context, operand, row).await?.truth()?) {
-            (Logic::And, Some(false)) => return Ok(Datum::Boolean(false)),
-            (Logic::Or, Some(true)) => return Ok(Datum::Boolean(true)),
-            (_, None) => None,
-            (Logic::Xor, Some(truth)) => total.map(|total| total != truth),
-            (Logic::And | Logic::Or, Some(_)) => total,
-        };
-    }
-    Ok(total.into())
-}
-
-/// `a < b < c` is `a < b AND b < c`.
-pub async fn comparison(context: &Context, first: &Expr, rest: &[(Comparison, Expr)], row: &mut Row) -> Result<Datum> {
-    let (mut left, mut total) = (evaluate(context, first, row).await?, Some(true));
-    let mut left_expr = first;
-    for (comparison, right_expr) in rest {
-        let right = evaluate(context, right_expr, row).await?;
-        context.work_on(left.size().min(right.size())).await;
-        let truth = match comparison {
-            Comparison::Equal => equals((left_expr, &left), (right_expr, &right)),
-            Comparison::NotEqual => equals((left_expr, &left), (right_expr, &right)).map(|same| !same),
-            Comparison::Less => compare(&left, &right).holds(Ordering::is_lt),
-            Comparison::LessOrEqual => compare(&left, &right).holds(Ordering::is_le),
-            Comparison::Greater => compare(&left, &right).holds(Ordering::is_gt),
-            Comparison::GreaterOrEqual => compare(&left, &right).holds(Ordering::is_ge),
-        };
-        if truth == Some(false) {
-            return Ok(Datum::Boolean(false));
+async fn compare_all(
+    context: &Context,
+    comparison: Comparison,
+    exprs: [&Expr; 2],
+    operands: &[Values; 2],
+) -> Result<Values> {
+    let [left, right] = operands;
+    let has_element_id = exprs.iter().any(|expr| expr.is_element_id());
+    let is_equal = |left: &Datum, right: &Datum| {
+        if has_element_id {
+            equals((exprs[0], left), (exprs[1], right))
+        } else {
+            left.same(right)
         }
-        left_expr = right_expr;
-        left = right;
-        total = total.and(truth);
-    }
-    Ok(total.into())
+    };
+    let truth = |row| {
+        let (left, right) = (left.get(row), right.get(row));
+        Ok(Datum::from(match comparison {
+            Comparison::Equal => is_equal(left, right),
+            Comparison::NotEqual => is_equal(left, right).map(|same| !same),
+            Comparison::Less => compare(left, right).holds(Ordering::is_lt),
+            Comparison::LessOrEqual => compare(left, right).holds(Ordering::is_le),
+            Comparison::Greater => compare(left, right).holds(Ordering::is_gt),
+            Comparison::GreaterOrEqual => compare(left, right).holds(Ordering::is_ge),
+        }))
+    };
+    compute(
+        context,
+        operands,
+        |row| left.get(row).size().min(right.get(row).size()),
+        truth,
+    )
+    .await
 }
 
-pub async fn arithmetic(context: &Context, first: &Expr, rest: &[(Arithmetic, Expr)], row: &mut Row) -> Result<Datum> {
-    let mut total = evaluate(context, first, row).await?;
-    for (operator, operand) in rest {
-        let operand = evaluate(context, operand, row).await?;
-        context.work_on(total.size() + operand.size()).await;
-        total = calculate(*operator, &total, &operand)?.charged(&context.meter)?;
-    }
-    Ok(total)
-}
-
-pub async fn test(context: &Context, test: Test, operands: &[Expr; 2], row: &mut Row) -> Result<Datum> {
-    let left = evaluate(context, &operands[0], row).await?;
-    let right = evaluate(context, &operands[1], row).await?;
-    context.work_on(left.size() + right.size()).await;
-    Ok(Datum::Boolean(match (test, left.as_str().zip(right.as_str())) {
-        (Test::In, _) => return Ok(is_in(&operands[0], &left, &right).into()),
-        (Test::Matches, None) if left.as_str().is_some() && !right.is_null() => {
-            return Err(right.mismatch("=~", Kinds::STRING));
-        }
-        (_, None) => return Ok(Datum::Null),
-        (Test::StartsWith, Some((text, part))) => text.starts_with(part),
-        (Test::EndsWith, Some((text, part))) => text.ends_with(part),
-        (Test::Contains, Some((text, part))) => text.contains(part),
-        (Test::Matches, Some((text, pattern))) => {
+async fn matches(context: &Context, text: &Datum, pattern: &Datum) -> Result<Option<bool>> {
+    match (text.as_str(), pattern.as_str()) {
+        (Some(text), Some(pattern)) => {
             let regex = regex(context, pattern).await?;
-            regex.matches(text, |units| context.work(units)).await?
+            regex.matches(text, |units| context.work(units)).await.map(Some)
         }
-    }))
+        (Some(_), None) if !pattern.is_null() => Err(pattern.mismatch("=~", Kinds::STRING)),
+        _ => Ok(None),
+    }
 }
 
 fn is_in(expr: &Expr, value: &Datum, list: &Datum) -> Option<bool> {

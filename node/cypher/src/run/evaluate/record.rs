@@ -2,44 +2,223 @@
 
 use std::borrow::Cow;
 
+use kotoba_graph::pick;
+use kotoba_graph::record::RecordRef;
 use kotoba_graph::value::Value;
 
-use super::evaluate;
-use crate::changes::Entity;
+use super::conditional::Narrowing;
+use super::values::compute;
+use super::{Evaluator, Input, Values};
+use crate::changes::{Entity, damaged};
 use crate::datum::{Datum, Kinds, Map};
 use crate::error::{ErrorKind, Result, quoted};
 use crate::function::{RecordPart, field_of_point};
-use crate::plan::Expr;
-use crate::run::Row;
+use crate::plan::{Column, Expr};
+use crate::run::batch::{Position, Vector};
 use crate::run::context::Context;
+use crate::run::fetch::{self, KeptRecords};
 use crate::run::join::join;
 use crate::syntax::tree::Labels;
 use crate::temporal::field_of;
 
-/// Brings the records of the entities among these values into the cache, in one round.
-pub async fn prefetch(context: &Context, values: &[Datum]) -> Result<()> {
-    let entities = Vec::from_iter(values.iter().filter_map(Entity::of));
-    if entities.len() > 1 {
-        join(
-            entities
+impl Evaluator<'_> {
+    pub(super) async fn property(&mut self, subject: &Expr, key: &str, rows: &[Position]) -> Result<Values> {
+        let context = self.context;
+        if let Input::Batch(batch) = self.input
+            && let Some(Vector::Edges(edges, _)) = subject.as_column().and_then(|column| batch.get(column))
+        {
+            let edges = Vec::from_iter(rows.iter().map(|row| edges[*row as usize]));
+            let mut found = fetch::of_edges(context, &edges, |record| edge_property(record, key)).await?;
+            let unpack = |index: &usize| Datum::Edge(context.edge_types.unpack(edges[*index]));
+            let missed = Vec::from_iter(found.missed.iter().map(unpack));
+            found.complete(join(missed.iter().map(|edge| property(context, edge, key))).await?);
+            return Ok(Values::of(found.values));
+        }
+        let subjects = self.evaluate(subject, rows).await?;
+        self.property_of(subject.as_column(), &subjects, key, rows).await
+    }
+
+    async fn property_of(
+        &mut self,
+        column: Option<Column>,
+        subjects: &Values,
+        key: &str,
+        rows: &[Position],
+    ) -> Result<Values> {
+        let context = self.context;
+        let of_node = |record: &[u8]| node_property(record, key);
+        let of_other = |value: &Datum| (!value.is_entity()).then(|| field(value, key));
+        let mut found = self.fetch(column, subjects, rows, of_node, of_other).await?;
+        if !found.missed.is_empty() {
+            let missed = found
+                .missed
                 .iter()
-                .map(|entity| async move { context.record(entity).await.map(drop) }),
+                .map(|index| property(context, subjects.get(*index), key));
+            found.complete(join(missed).await?);
+        }
+        Ok(Values::of(found.values))
+    }
+
+    pub(super) async fn has_labels(&mut self, subject: &Expr, labels: &Labels, rows: &[Position]) -> Result<Values> {
+        let context = self.context;
+        let subjects = self.evaluate(subject, rows).await?;
+        let of_node = |record: &[u8]| Ok(Datum::Boolean(has_labels(record, labels)?));
+        let of_other = |value: &Datum| match value {
+            Datum::Node(_) => None,
+            Datum::Null => Some(Ok(Datum::Null)),
+            Datum::Edge(edge) => Some(Ok(Datum::Boolean(labels.matches(&[&edge.locator.edge_type])))),
+            other => Some(Err(other.mismatch("a test of labels", Kinds::ENTITY))),
+        };
+        let mut found = self
+            .fetch(subject.as_column(), &subjects, rows, of_node, of_other)
+            .await?;
+        if !found.missed.is_empty() {
+            let test = async |node| {
+                context
+                    .record(&node)
+                    .await?
+                    .map_or(Ok(Datum::Boolean(false)), |record| of_node(&record))
+            };
+            let missed = found.missed.iter().filter_map(|index| Entity::of(subjects.get(*index)));
+            found.complete(join(missed.map(test)).await?);
+        }
+        Ok(Values::of(found.values))
+    }
+
+    /// Applies functions to the subjects as far as no round is needed. The records of a column are fetched once for all its uses.
+    async fn fetch(
+        &mut self,
+        column: Option<Column>,
+        subjects: &Values,
+        rows: &[Position],
+        of_node: impl Fn(&[u8]) -> Result<Datum> + Send + Sync,
+        of_other: impl Fn(&Datum) -> Option<Result<Datum>> + Send + Sync,
+    ) -> Result<fetch::Fetched> {
+        let kept = match (&self.input, column, subjects) {
+            (Input::Batch(batch), Some(column), Values::Many(_)) => {
+                let index = self.records.iter().position(|(own, _)| *own == column);
+                let index = index.unwrap_or_else(|| {
+                    self.records.push((column, vec![None; batch.len()]));
+                    self.records.len() - 1
+                });
+                Some(KeptRecords {
+                    by_row: &mut self.records[index].1,
+                    rows,
+                })
+            }
+            _ => None,
+        };
+        fetch::of_nodes(self.context, subjects.as_slice(), kept, of_node, of_other).await
+    }
+
+    pub(super) async fn map_projection(
+        &mut self,
+        subject: &Expr,
+        takes_all: bool,
+        named: &[(String, Option<Expr>)],
+        rows: &[Position],
+    ) -> Result<Values> {
+        let context = self.context;
+        let subjects = self.evaluate(subject, rows).await?;
+        let mut open = Narrowing::new(rows, Datum::Null);
+        open.retain(|place, _, _| Ok(!subjects.get(place).is_null()))?;
+        if open.is_done() {
+            return Ok(open.finish());
+        }
+        let subjects = Values::of(open.indexes.iter().map(|index| subjects.get(*index).clone()).collect());
+        let mut operands = Vec::with_capacity(named.len() + 1);
+        operands.push(if takes_all {
+            let all =
+                async |subject| Datum::from(entries(context, subject).await?.into_owned()).charged(&context.meter);
+            Values::of(join(subjects.as_slice().iter().map(all)).await?)
+        } else {
+            Values::One(Datum::Null)
+        });
+        for (key, value) in named {
+            operands.push(match value {
+                Some(value) => self.evaluate(value, &open.rows).await?,
+                None => {
+                    self.property_of(subject.as_column(), &subjects, key, &open.rows)
+                        .await?
+                }
+            });
+        }
+        let map = |place| {
+            let mut map = match operands[0].get(place) {
+                Datum::Map(all) => Map::clone(all),
+                _ => Map::new(),
+            };
+            let values = named.iter().zip(&operands[1..]);
+            map.extend(values.map(|((key, _), values)| (key.clone(), values.get(place).clone())));
+            Ok(map.into())
+        };
+        let mut maps = compute(
+            context,
+            &operands,
+            |place| operands[0].get(place).size() + 64 * named.len(),
+            map,
         )
         .await?;
+        open.retain(|place, _, result| {
+            *result = maps.take(place);
+            Ok(false)
+        })?;
+        Ok(open.finish())
+    }
+
+    pub(super) async fn record_part(&mut self, part: RecordPart, subject: &Expr, rows: &[Position]) -> Result<Values> {
+        let context = self.context;
+        let subjects = self.evaluate(subject, rows).await?;
+        let of = async |subject| part_of(context, part, subject).await?.charged(&context.meter);
+        Ok(Values::of(join(subjects.as_slice().iter().map(of)).await?))
+    }
+}
+
+/// Brings the records of the entities among these values into a cache, in one round.
+pub async fn prefetch(context: &Context, values: &[Datum]) -> Result<()> {
+    if values.iter().filter(|value| value.is_entity()).count() > 1 {
+        let skip = |value: &Datum| (!value.is_entity()).then_some(Ok(Datum::Null));
+        let found = fetch::of_nodes(context, values, None, |_| Ok(Datum::Null), skip).await?;
+        let missed = found.missed.iter().filter_map(|index| Entity::of(&values[*index]));
+        join(missed.map(async |entity| context.record(&entity).await.map(drop))).await?;
     }
     Ok(())
 }
 
 pub async fn property(context: &Context, subject: &Datum, key: &str) -> Result<Datum> {
-    if let Some(entity) = Entity::of(subject) {
-        let record = context.live_record(&entity).await?;
-        return Ok(entity
-            .decode(&record)?
-            .properties
-            .get(key)
-            .map(Datum::from)
-            .unwrap_or_default());
+    let value = match Entity::of(subject) {
+        Some(node @ Entity::Node(_)) => node_property(&context.live_record(&node).await?, key),
+        Some(edge @ Entity::Edge(_)) => edge_property(&context.live_record(&edge).await?, key),
+        None => field(subject, key),
+    };
+    value?.charged(&context.meter)
+}
+
+#[inline]
+fn node_property(record: &[u8], key: &str) -> Result<Datum> {
+    Ok(pick::node_property(record, key)
+        .map_err(damaged)?
+        .as_ref()
+        .map_or(Datum::Null, Datum::from))
+}
+
+#[inline]
+fn edge_property(record: &[u8], key: &str) -> Result<Datum> {
+    Ok(pick::edge_property(record, key)
+        .map_err(damaged)?
+        .as_ref()
+        .map_or(Datum::Null, Datum::from))
+}
+
+fn has_labels(record: &[u8], labels: &Labels) -> Result<bool> {
+    match labels {
+        Labels::Name(name) => pick::has_label(record, name).map_err(damaged),
+        _ => Ok(labels.matches(&RecordRef::of_node(record).map_err(damaged)?.labels)),
     }
+}
+
+/// Returns an entry of a map, or a field of a point or a temporal value.
+pub fn field(subject: &Datum, key: &str) -> Result<Datum> {
     let field = match (subject, subject.as_other()) {
         (Datum::Null, _) => return Ok(Datum::Null),
         (Datum::Map(map), _) => return Ok(map.get(key).cloned().unwrap_or_default()),
@@ -75,44 +254,6 @@ pub async fn entries<'a>(context: &Context, subject: &'a Datum) -> Result<Cow<'a
     }
 }
 
-pub async fn projection(
-    context: &Context,
-    subject: &Expr,
-    takes_all: bool,
-    named: &[(String, Option<Expr>)],
-    row: &mut Row,
-) -> Result<Datum> {
-    let subject = evaluate(context, subject, row).await?;
-    if subject.is_null() {
-        return Ok(subject);
-    }
-    let mut map = if takes_all {
-        entries(context, &subject).await?.into_owned()
-    } else {
-        Map::new()
-    };
-    for (key, value) in named {
-        let value = match value {
-            Some(value) => evaluate(context, value, row).await?,
-            None => property(context, &subject, key).await?,
-        };
-        map.insert(key.clone(), value);
-    }
-    Ok(map.into())
-}
-
-pub async fn has_labels(context: &Context, subject: &Expr, labels: &Labels, row: &mut Row) -> Result<Datum> {
-    Ok(Datum::Boolean(match evaluate(context, subject, row).await? {
-        Datum::Null => return Ok(Datum::Null),
-        Datum::Edge(edge) => labels.matches(&[&edge.locator.edge_type]),
-        Datum::Node(id) => match context.record(&Entity::Node(id)).await? {
-            Some(record) => labels.matches(&Entity::Node(id).decode(&record)?.labels),
-            None => false,
-        },
-        other => return Err(other.mismatch("a test of labels", Kinds::ENTITY)),
-    }))
-}
-
 pub fn is_node(context: &Context, value: &Datum) -> Result<Datum> {
     match value {
         Datum::Null => Ok(Datum::Null),
@@ -121,12 +262,12 @@ pub fn is_node(context: &Context, value: &Datum) -> Result<Datum> {
     }
 }
 
-pub async fn part(context: &Context, part: RecordPart, subject: &Expr, row: &mut Row) -> Result<Datum> {
-    let (subject, (takes, _)) = (evaluate(context, subject, row).await?, part.signature());
+async fn part_of(context: &Context, part: RecordPart, subject: &Datum) -> Result<Datum> {
+    let (takes, _) = part.signature();
     if !subject.kind().meets(takes) {
         return Err(subject.mismatch(&format!("{part:?}()").to_lowercase(), takes));
     }
-    Ok(match (part, Entity::of(&subject)) {
+    Ok(match (part, Entity::of(subject)) {
         _ if subject.is_null() => Datum::Null,
         (RecordPart::Labels, Some(node)) => {
             let record = context.live_record(&node).await?;
@@ -137,11 +278,11 @@ pub async fn part(context: &Context, part: RecordPart, subject: &Expr, row: &mut
             .cid
             .to_string()
             .into(),
-        (RecordPart::Keys, _) => entries(context, &subject)
+        (RecordPart::Keys, _) => entries(context, subject)
             .await?
             .keys()
             .map(|key| Datum::from(key.as_str()))
             .collect(),
-        _ => entries(context, &subject).await?.into_owned().into(),
+        _ => entries(context, subject).await?.into_owned().into(),
     })
 }

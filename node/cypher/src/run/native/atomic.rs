@@ -1,7 +1,5 @@
 //! `apoc.lock.*`, and `apoc.atomic.*`, which lock an entity and change one of its properties.
 
-use kotoba_graph::count::Counts;
-
 use crate::builtin::Atomic;
 use crate::changes::Entity;
 use crate::datum::Datum;
@@ -11,6 +9,7 @@ use crate::run::context::Context;
 use crate::run::evaluate::property;
 use crate::run::pipeline::Pipeline;
 use crate::run::{Row, update};
+use crate::statistics::Statistics;
 use crate::{Planning, Procedures, Rules, compile_for};
 
 /// An operation is compiled for each row, without a pause.
@@ -99,8 +98,9 @@ async fn evaluate_with(context: &Context, expression: &str, value: &Datum) -> Re
     }
     let text = format!("UNWIND null AS n RETURN ({expression}) AS value");
     let planning = Planning {
+        placement: crate::Placement::default(),
         schema: &context.schema,
-        labels: &Counts::default(),
+        statistics: &Statistics::default(),
         rules: Rules::default(),
         max_bytes: MAX_PLAN_BYTES,
     };
@@ -114,11 +114,10 @@ async fn evaluate_with(context: &Context, expression: &str, value: &Datum) -> Re
     if plan.writes || !plan.parameters.is_empty() {
         return Err(refusal());
     }
-    let rows = Pipeline::new(context, rest, Row::default().with(*column, value.clone()))
+    let rows = Pipeline::new(context, rest, &Row::default().with(*column, value.clone()))
         .next()
         .await?;
-    let row = rows.into_iter().flatten().next().ok_or_else(refusal)?;
-    Ok(row.get(*output).clone())
+    Ok(rows.ok_or_else(refusal)?.value(*output, 0))
 }
 
 fn entity_of(value: &Datum) -> Result<Entity> {

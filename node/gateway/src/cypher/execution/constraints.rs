@@ -9,7 +9,8 @@ use kotoba_state::kv::{Condition, ConditionKind};
 use kotoba_state::meta::LEVEL_OF_CLAIMS;
 use kotoba_transaction::ReadFrom;
 
-use super::{Attempt, SHORT_READ_BYTES};
+use super::Attempt;
+use super::reads::SHORT_READ_BYTES;
 use crate::cypher::{Failure, code};
 
 /// A larger transaction shares no commit anyway.

@@ -5,8 +5,10 @@
 
 mod commit;
 mod constraints;
+mod fragments;
 mod locking;
 mod optimism;
+mod reads;
 mod replay;
 
 use std::collections::BTreeMap;
@@ -19,12 +21,10 @@ use std::time::{Duration, SystemTime};
 use kotoba_cypher::{
     BatchOutcome, Cell, Changes, Counters, Description, Environment, MemoryPool, Plan, Run, Step, User,
 };
-use kotoba_graph::id::Slot;
-use kotoba_graph::read::{Answer, Read};
+use kotoba_graph::id::{ALL_SLOTS, Slot};
 use kotoba_graph::value::Value;
 use kotoba_proto::cluster::open_slot;
-use kotoba_state::meta::{LEVEL_OF_BACKWARD_SCANS, LEVEL_OF_LOCAL_READS};
-use kotoba_transaction::StatementViews;
+use kotoba_state::meta::LEVEL_OF_BACKWARD_SCANS;
 use kotoba_transaction::lock::LockSet;
 use tokio::time::{Instant, timeout};
 
@@ -37,21 +37,20 @@ use super::contention::Fingerprint;
 use super::memory::StatementMemory;
 use super::read_set::ReadSet;
 use super::{Failure, Options, code};
+use crate::Gateway;
 use crate::admission::{ClientId, Grant, UNCOUNTED_BYTES, on_own_thread};
 use crate::snapshot::Snapshot;
-use crate::{Gateway, Level, Reading};
 
 /// Parameters or changes of more bytes take milliseconds to convert, and are given a thread.
 const SHORT_BYTES: usize = 256 << 10;
-/// What one round of reads may give, of a short statement; of a long one this part of its memory.
-const SHORT_READ_BYTES: usize = 1 << 20;
-const READ_PART: usize = 8;
 /// For a statement that checks the whole graph.
 const CHECK_WITHIN: Duration = Duration::from_secs(600);
 
 /// A statement that is ready to run, more than once if need be.
 pub struct Prepared {
     pub plan: Arc<Plan>,
+    /// This is kept only if the plan has a fragment, which other members plan again.
+    pub text: Option<String>,
     pub parameters: BTreeMap<String, Value>,
     pub bytes: usize,
     pub user: Option<User>,
@@ -71,7 +70,7 @@ pub enum Progress {
     Batch,
     /// The statement starts over, because it had to wait for a lock. Its rows so far are void.
     Again,
-    Done(Counters, Option<Description>),
+    Done(Counters, Option<Box<Description>>),
 }
 
 pub struct Attempt {
@@ -86,6 +85,8 @@ pub struct Attempt {
     deadline: Option<Instant>,
     /// Taken at the first read.
     snapshot: Option<Snapshot>,
+    /// If the attempt runs a fragment, these are the first and the last slot of its partition.
+    fragment_slots: Option<(Slot, Slot)>,
     read_set: ReadSet,
     /// While no statement has them.
     changes: Changes,
@@ -116,6 +117,8 @@ struct Running {
     is_long: bool,
     memory: Arc<StatementMemory>,
     rows: u64,
+    /// How often the statement has opened its local replicas.
+    local_turns: usize,
     optimism: Optimism,
     /// The statement has ended, and has first given the rows that it had held back.
     done: Option<Progress>,
@@ -138,6 +141,7 @@ impl Attempt {
             opened: Instant::now(),
             deadline: options.timeout.and_then(|timeout| Instant::now().checked_add(timeout)),
             snapshot: None,
+            fragment_slots: None,
             read_set: ReadSet::default(),
             changes: Changes::default(),
             changes_grant: None,
@@ -200,6 +204,7 @@ impl Attempt {
             time_left,
             memory: StatementMemory::new(&self.gateway, self.client),
             rows: 0,
+            local_turns: 0,
             optimism: Optimism::default(),
             done: None,
         });
@@ -334,17 +339,25 @@ impl Attempt {
             };
             let step = run.advance()?;
             run.take_counted().for_each(|range| self.read_set.add_counted(range));
+            run.take_local_reads()
+                .into_iter()
+                .for_each(|read| self.read_set.add_local(read));
+            if matches!(step, Step::Read(_) | Step::OpenLocal) && !is_long && place.is_none() {
+                place = Some(gateway.admission.short_queries.take(self.client, 1).await?);
+            }
             match step {
+                Step::OpenLocal => self.open_local(&mut run, &mut views).await?,
                 Step::Read(reads) => {
-                    if !is_long && place.is_none() {
-                        place = Some(gateway.admission.short_queries.take(self.client, 1).await?);
-                    }
                     let answers = if run.reads_input_of_batches() {
                         Box::pin(self.read_input(reads)).await?
                     } else {
                         self.read(reads, is_long, &mut views).await?
                     };
                     run.answer(answers)?;
+                }
+                Step::Fragment => {
+                    drop(turn);
+                    run.gather(Box::pin(self.run_fragments()).await?);
                 }
                 Step::Sequences(count) => run.grant(self.sequences(count).await?),
                 Step::Transactions { .. } | Step::Status if self.is_optimistic() => break None,
@@ -390,7 +403,7 @@ impl Attempt {
                     break Some(self.counted(rows)?);
                 }
                 Step::Done(counters) => {
-                    let done = Progress::Done(counters, run.description());
+                    let done = Progress::Done(counters, run.description().map(Box::new));
                     self.changes = run.into_changes();
                     self.running().memory.release();
                     self.running().digest.add_counters(&counters);
@@ -445,6 +458,7 @@ impl Attempt {
             pool: Some(Arc::downgrade(&self.running().memory) as Weak<dyn MemoryPool>),
             // Small transactions of one moment go to one partition, and share its log entries.
             home: Slot::new(open_slot(self.began, 0)).unwrap_or(Slot::FIRST),
+            slots: self.fragment_slots.unwrap_or(ALL_SLOTS),
             keeps_counts: self.gateway.keeps_counts(),
             scans_backward: self.gateway.schemas.level() >= LEVEL_OF_BACKWARD_SCANS,
             user: self.running().inputs.statement.user.clone(),
@@ -482,66 +496,6 @@ impl Attempt {
             self.changes_grant = Some(budget.try_take(self.client, bytes).ok_or_else(|| budget.refuse())?);
         }
         Ok(())
-    }
-
-    async fn read(
-        &mut self,
-        reads: Vec<Read>,
-        is_long: bool,
-        views: &mut Option<StatementViews>,
-    ) -> Result<Vec<Answer>, Failure> {
-        let snapshot = self.snapshot_or_new(self.snapshot).await?;
-        self.snapshot = Some(snapshot);
-        let checked = if self.options.is_read_only {
-            Vec::new()
-        } else {
-            reads.clone()
-        };
-        let answers = self.read_at(snapshot, reads, is_long, views).await?;
-        for (read, answer) in checked.into_iter().zip(&answers) {
-            self.read_set.add(read, answer);
-        }
-        Ok(answers)
-    }
-
-    async fn read_input(&mut self, reads: Vec<Read>) -> Result<Vec<Answer>, Failure> {
-        let snapshot = self.snapshot_or_new(self.input_snapshot).await?;
-        self.input_snapshot = Some(snapshot);
-        self.read_at(snapshot, reads, true, &mut None).await
-    }
-
-    async fn snapshot_or_new(&mut self, taken: Option<Snapshot>) -> Result<Snapshot, Failure> {
-        if let Some(snapshot) = taken.or_else(|| self.optimistic_snapshot()) {
-            return Ok(snapshot);
-        }
-        let Options {
-            is_read_only, reading, ..
-        } = self.options;
-        let level = if is_read_only { reading.level } else { Level::Strong };
-        Ok(self.gateway.snapshots().of(Reading { level, ..reading }).await?)
-    }
-
-    async fn read_at(
-        &mut self,
-        snapshot: Snapshot,
-        reads: Vec<Read>,
-        is_long: bool,
-        views: &mut Option<StatementViews>,
-    ) -> Result<Vec<Answer>, Failure> {
-        let Snapshot { at, from, .. } = snapshot;
-        let max_bytes = if is_long {
-            self.gateway.query_limits.memory_bytes / READ_PART
-        } else {
-            SHORT_READ_BYTES
-        };
-        let has_read_indexes = self.gateway.schemas.level() >= LEVEL_OF_LOCAL_READS;
-        let opened = views.take().filter(|views| views.snapshot() == at);
-        let views = views.insert(opened.unwrap_or_else(|| StatementViews::new(at, from, has_read_indexes)));
-        Ok(self
-            .gateway
-            .coordinator
-            .read_for_statement(views, reads, max_bytes, is_long)
-            .await?)
     }
 }
 

@@ -48,6 +48,7 @@ impl Attempt {
         let reading = self.options.reading;
         let is_possible = self.options.is_read_only
             && !self.is_explicit
+            && running.inputs.statement.plan.fragment.is_none()
             && reading.level == Level::Strong
             && reading.as_of.is_none()
             && self.gateway.schemas.level() >= LEVEL_OF_LOCAL_READS;

@@ -6,7 +6,7 @@ use proptest::sample::Index;
 
 use super::model::Model;
 use super::*;
-use crate::store::{Keeps, Read};
+use crate::store::Read;
 
 const KEYS: [&str; 6] = ["aa", "ab", "b\0", "b\0\u{1}", "ca", "cb"];
 const TXNS: u64 = 8;
@@ -277,16 +277,9 @@ fn log() -> impl Strategy<Value = Vec<Command>> {
     })
 }
 
-/// Compares everything a reader can see at a snapshot, whether or not the store has it in memory.
+/// Compares everything a reader can see at a snapshot.
 fn same_reads(partition: &Partition, model: &Model, snapshot: u64) {
-    same_reads_of(&partition.store, model, snapshot);
-    for pairs in [1, 4, usize::MAX] {
-        let store = partition.store.clone();
-        same_reads_of(&Keeps { store, pairs }, model, snapshot);
-    }
-}
-
-fn same_reads_of(view: &dyn Read, model: &Model, snapshot: u64) {
+    let view: &dyn Read = &partition.store;
     let limits = ScanLimits {
         pairs: 100,
         bytes: 1 << 20,

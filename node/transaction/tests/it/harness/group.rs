@@ -11,7 +11,7 @@ use async_trait::async_trait;
 use kotoba_state::ids::{MemberId, ReplicaId};
 use kotoba_state::kv::{Answer, Command, PartitionMachine};
 use kotoba_state::machine::{EntryPosition, Leadership, StateMachine};
-use kotoba_state::store::{Keeps, MemoryStore, Read};
+use kotoba_state::store::{MemoryStore, Read};
 use kotoba_transaction::{GroupError, PartitionGroup};
 use rand::rngs::StdRng;
 use rand::{Rng, SeedableRng};
@@ -20,8 +20,6 @@ use tokio::sync::{oneshot, watch};
 use super::gate::Gate;
 
 pub const REPLICAS: usize = 2;
-/// Of a range, as if it were in memory.
-const PAIRS_KEPT: usize = 8;
 
 /// Which proposals a rule is about.
 pub type Matches = Box<dyn Fn(&Command) -> bool + Send>;
@@ -382,10 +380,7 @@ impl PartitionGroup for Replica {
             true => self.group.store(),
             false => self.group.store_at(entries),
         };
-        Ok(Box::new(Keeps {
-            store,
-            pairs: PAIRS_KEPT,
-        }))
+        Ok(Box::new(store))
     }
 
     fn leadership(&self) -> Leadership {

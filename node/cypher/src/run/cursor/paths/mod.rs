@@ -9,13 +9,14 @@ use std::sync::Arc;
 
 use kotoba_graph::id::EntityId;
 
-use super::hop::fits;
+use super::trail::fits;
 use super::{Opened, given, given_counted, shortest};
 use crate::datum::{Datum, EDGE_BYTES, Edge};
 use crate::error::Result;
 use crate::meter::Charge;
-use crate::plan::PathSearch;
+use crate::plan::{Column, PathSearch};
 use crate::run::Row;
+use crate::run::batch::{Batch, Vector};
 use crate::run::context::Context;
 use crate::run::pipeline::Pipeline;
 use crate::syntax::tree::Shortest;
@@ -83,6 +84,14 @@ impl Repetition {
 }
 
 impl Search<'_> {
+    /// Returns the input row once for each of these nodes.
+    fn batch_of(&self, column: Column, nodes: impl Iterator<Item = EntityId>) -> Batch {
+        let nodes = Vec::from_iter(nodes.map(Datum::Node));
+        let mut batch = Batch::of_row(&self.row).gather(&vec![0; nodes.len()], |_| true);
+        batch.set(column, Vector::Data(nodes));
+        batch
+    }
+
     /// Finds the repetitions of a segment that begin at each of these nodes.
     async fn repetitions(
         &self,
@@ -91,13 +100,10 @@ impl Search<'_> {
     ) -> Result<BTreeMap<EntityId, Vec<Arc<Repetition>>>> {
         let segment = &self.plan.segments[position];
         let mut found = BTreeMap::from_iter(nodes.into_iter().map(|node| (node, Vec::new())));
-        let rows = found
-            .keys()
-            .map(|node| self.row.with(segment.entry, Datum::Node(*node)))
-            .collect();
-        let mut pipeline = Pipeline::over(self.context, &segment.body, rows);
-        while let Some(rows) = pipeline.next().await? {
-            for row in rows {
+        let entries = self.batch_of(segment.entry, found.keys().copied());
+        let mut pipeline = Pipeline::over(self.context, &segment.body, entries).at_full_size();
+        while let Some(batch) = pipeline.next().await? {
+            for row in batch.rows() {
                 let (&Datum::Node(entry), &Datum::Node(end)) = (row.get(segment.entry), row.get(segment.exit)) else {
                     continue;
                 };

@@ -10,11 +10,10 @@ use std::sync::Arc;
 use kotoba_graph::id::EntityId;
 
 use super::{Repetition, Search};
-use crate::datum::Datum;
 use crate::error::Result;
 use crate::hashed::HashMap;
 use crate::meter::Charge;
-use crate::run::cursor::hop::fits;
+use crate::run::cursor::trail::fits;
 use crate::run::evaluate::filter;
 
 pub const START: usize = 0;
@@ -161,17 +160,10 @@ impl ProductGraph {
         places.retain(|(_, place)| {
             place.repetitions >= segment.bounds().min && fits(segment.end, &search.row, place.node)
         });
-        if let Some(condition) = &segment.end_filter {
-            let rows = places
-                .iter()
-                .map(|(_, place)| search.row.with(segment.end.column, Datum::Node(place.node)))
-                .collect();
-            let mut passing = filter(search.context, condition, rows).await?.into_iter().peekable();
-            places.retain(|(_, place)| {
-                passing
-                    .next_if(|row| matches!(row.get(segment.end.column), Datum::Node(node) if *node == place.node))
-                    .is_some()
-            });
+        if let Some(condition) = segment.end_filter.as_ref().filter(|_| !places.is_empty()) {
+            let ends = search.batch_of(segment.end.column, places.iter().map(|(_, place)| place.node));
+            let passing = filter(search.context, condition, &ends).await?;
+            places = passing.into_iter().map(|position| places[position as usize]).collect();
         }
         for (from, Place { node, .. }) in places {
             self.add(

@@ -8,8 +8,9 @@ use super::{Repetition, Search};
 use crate::error::Result;
 use crate::meter::Charge;
 use crate::run::Row;
+use crate::run::batch::Batch;
 use crate::run::cursor::Cursor;
-use crate::run::cursor::hop::fits;
+use crate::run::cursor::trail::fits;
 use crate::run::join::Boxed;
 
 type Trail = Vec<Arc<Repetition>>;
@@ -68,8 +69,8 @@ impl<'a> Repeat<'a> {
 }
 
 impl Cursor for Repeat<'_> {
-    fn page(&mut self, size: usize) -> Boxed<'_, Result<Vec<Row>>> {
-        Box::pin(self.next_rows(size))
+    fn page(&mut self, size: usize) -> Boxed<'_, Result<Batch>> {
+        Box::pin(async move { self.next_rows(size).await.map(Batch::of_rows) })
     }
 
     fn is_done(&self) -> bool {

@@ -11,10 +11,10 @@ use super::{Repetition, Search};
 use crate::error::Result;
 use crate::hashed::HashSet;
 use crate::run::Row;
+use crate::run::batch::Batch;
 use crate::run::cursor::Cursor;
-use crate::run::evaluate::holds;
+use crate::run::evaluate::{evaluate, holds};
 use crate::run::join::Boxed;
-use crate::run::pipeline::project;
 use crate::syntax::tree::Selector;
 
 const SUFFIX_BYTES: usize = 64;
@@ -165,7 +165,10 @@ impl<'a> Selected<'a> {
     async fn accepted(&self, path: &[Arc<Repetition>]) -> Result<Option<Row>> {
         let Search { context, plan, .. } = self.search;
         let mut row = self.search.row_of(path);
-        project(context, plan.path.as_slice(), &mut row).await?;
+        if let Some((column, path)) = &plan.path {
+            let path = evaluate(context, path, &mut row).await?;
+            row.set(*column, path);
+        }
         match &plan.filter {
             Some(filter) if !holds(context, filter, &mut row).await? => Ok(None),
             _ => Ok(Some(row)),
@@ -189,8 +192,8 @@ fn avoids(transition: &Transition, used: &HashSet<EntityId>) -> bool {
 }
 
 impl Cursor for Selected<'_> {
-    fn page(&mut self, size: usize) -> Boxed<'_, Result<Vec<Row>>> {
-        Box::pin(self.next_rows(size))
+    fn page(&mut self, size: usize) -> Boxed<'_, Result<Batch>> {
+        Box::pin(async move { self.next_rows(size).await.map(Batch::of_rows) })
     }
 
     fn is_done(&self) -> bool {

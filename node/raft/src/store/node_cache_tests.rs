@@ -5,10 +5,10 @@ use std::sync::Arc;
 
 use kotoba_state::ids::{GroupId, MemberId, ReplicaId, Timestamp};
 use kotoba_state::kv::{
-    Command as PartitionCommand, CommitOnePhase, Decided, HEAD_BYTES, Key, Known, Op, PartitionMachine, Prepare,
-    ScanLimits, TxnHead, TxnId, scan_at,
+    Command as PartitionCommand, CommitOnePhase, Decided, Key, Known, Op, PartitionMachine, Prepare, ScanLimits,
+    TxnHead, TxnId, scan_at,
 };
-use kotoba_state::store::{Extract, Read};
+use kotoba_state::store::{Admit, Extract, Read, Scope};
 use proptest::prelude::*;
 use proptest::test_runner::TestCaseResult;
 
@@ -21,6 +21,7 @@ const KEY: ReplicaKey = ReplicaKey {
     group: GroupId::Meta,
     replica: ReplicaId(1),
 };
+const HEAD_BYTES: usize = 11;
 const NODES: u8 = 3;
 const EDGES: u8 = 3;
 const TERM: u64 = 1;
@@ -175,6 +176,10 @@ impl World {
             }
             Step::Collect => {
                 let floor = self.tick();
+                self.apply(&PartitionCommand::RecordFloor {
+                    floor,
+                    max_records: 100,
+                });
                 self.apply(&PartitionCommand::VersionFloor {
                     floor,
                     max_versions: 100,
@@ -216,11 +221,11 @@ fn same(view: &StateView) -> Result<usize, TestCaseError> {
     for node in 0..NODES {
         let prefix = prefix(node);
         let now = extract(view, &prefix);
-        if let Some(kept) = view.extract(&prefix) {
+        if let Some(kept) = view.extract(Scope::Head, &prefix) {
             prop_assert_eq!(Some(kept), now);
             found += 1;
         } else if let Some(now) = now {
-            view.keep_extract(&prefix, now);
+            view.keep_extract(Scope::Head, &prefix, now, Admit::ByEvicting);
         }
     }
     Ok(found)
@@ -262,6 +267,23 @@ async fn what_is_kept_stays_until_something_is_written_there() {
     assert_eq!(found(resolve), 2);
     assert_eq!(found(Step::Checkpoint), 3);
     assert_eq!(found(Step::Install), 0, "it is another state");
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_view_from_before_a_collection_does_not_use_an_entry_that_lacks_the_tombstone() {
+    let mut world = World::new().await;
+    let steps = [
+        Step::Commit(vec![(0, 1, true)]),
+        Step::Commit(vec![(0, 1, false)]),
+        Step::Pin,
+        Step::Collect,
+    ];
+    for step in steps {
+        tokio::task::block_in_place(|| world.take(step)).unwrap();
+    }
+    let since = |view: &StateView| view.extract(Scope::Head, &prefix(0)).map(|extract| extract.since);
+    assert_eq!(since(&world.state.view().unwrap()), Some(Timestamp(0)));
+    assert_eq!(since(&world.pinned[0]), None);
 }
 
 proptest! {

@@ -1,0 +1,97 @@
+//! Many clients that read and write the social graph.
+
+use std::sync::Arc;
+
+use anyhow::{Result, ensure};
+use kotoba_drive::Work;
+use rand::Rng;
+use tokio::sync::Mutex;
+
+use crate::cypher::clients::Bolt;
+use crate::measure::{Drive, sample};
+use crate::process::Process;
+use crate::settings::Settings;
+use crate::table::Table;
+
+pub const CLIENTS: u16 = 32;
+pub const RATE: &str = "per second";
+pub const ABOUT: &str = "Each client picks a random user for every statement. Of the statements, 40 % read the user, 30 % \
+    list the user's friends, 20 % find the newest stories of these friends, 5 % update the user, and 5 % create a \
+    node with a relationship from the user. On three members the clients are spread over all members.";
+
+/// Each statement comes with its percentage.
+const STATEMENTS: [(u32, &str); 5] = [
+    (40, "MATCH (u:User {id: $user}) RETURN u.firstName, u.lastName, u.age"),
+    (
+        30,
+        "MATCH (:User {id: $user})-[k:FRIEND]-(f:User) WHERE f.age > 30 RETURN f.id, f.firstName, k.since",
+    ),
+    (
+        20,
+        "MATCH (:User {id: $user})-[:FRIEND]-(f)-[:WROTE]->(s:Story) \
+         RETURN f.id, s.id, s.created ORDER BY s.created DESC LIMIT 10",
+    ),
+    (5, "MATCH (u:User {id: $user}) SET u.visits = coalesce(u.visits, 0) + 1"),
+    (
+        5,
+        "MATCH (u:User {id: $user}) CREATE (u)-[:NOTED]->(:Note {text: 'seen'})",
+    ),
+];
+
+pub struct Mix {
+    connections: Vec<Mutex<Bolt>>,
+    users: i64,
+}
+
+impl Mix {
+    pub fn table() -> Table {
+        Table::new(["database", "clients"], &[RATE, "p50 ms", "p99 ms", "CPU µs"])
+    }
+
+    pub async fn connect(addresses: &[String]) -> Result<Arc<Self>> {
+        let mut connections = Vec::new();
+        for address in addresses.iter().cycle().take(CLIENTS.into()) {
+            connections.push(Mutex::new(Bolt::connect(address).await?));
+        }
+        let count = "MATCH (:User) RETURN count(*)";
+        let users = connections[0].get_mut().statement(count, "user", 0.into()).await?;
+        Ok(Arc::new(Mix {
+            connections,
+            users: users.unwrap_or_default(),
+        }))
+    }
+
+    /// Returns the values of a row of [`Mix::table`].
+    pub async fn sample(self: &Arc<Self>, processes: &[Process], settings: &Settings) -> Result<[f64; 4]> {
+        let sample = sample(self, Drive::closed(CLIENTS), processes, settings).await?;
+        ensure!(
+            sample.errors == 0,
+            "{} statements of the mix have failed",
+            sample.errors
+        );
+        Ok([sample.per_s, sample.p50_ms, sample.p99_ms, sample.cpu_us])
+    }
+}
+
+impl Work for Mix {
+    type Kind = ();
+    type Error = String;
+
+    fn draw(&self) {}
+
+    async fn once(&self, client: usize, (): ()) -> Result<(), String> {
+        let (drawn, user) = (
+            rand::rng().random_range(0..100),
+            rand::rng().random_range(0..self.users),
+        );
+        let mut total = 0;
+        let found = STATEMENTS.iter().find(|(percent, _)| {
+            total += percent;
+            drawn < total
+        });
+        let (_, text) = found.ok_or("the percentages do not add up to 100")?;
+        let mut connection = self.connections[client].lock().await;
+        let answer = connection.statement(text, "user", user.into()).await;
+        answer.map(drop).map_err(|error| error.to_string())
+    }
+}

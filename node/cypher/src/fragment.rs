@@ -1,0 +1,175 @@
+//! A fragment is the first part of a plan, which runs once for each partition.
+//!
+//! Operators never travel between members. The other member plans the same text, and runs its own fragment only if that has
+//! the same digest. The only format is therefore [`PartialResult`].
+
+use std::collections::BTreeMap;
+use std::sync::Arc;
+
+use kotoba_graph::id::{EntityId, Slot};
+use kotoba_graph::record::Locator;
+use kotoba_graph::value::Value;
+use serde::{Deserialize, Serialize};
+
+use crate::cell::{Cell, EdgeCell};
+use crate::datum::{Datum, Edge, Map, Path};
+use crate::description::{Description, Work};
+use crate::plan::{Liveness, Operator, Plan, Source};
+use crate::syntax::tree::Mode;
+
+/// Where the partitions are, as seen from the member that plans a statement. By default no plan gets a fragment.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub struct Placement {
+    /// The number of partitions that have a replica on this member.
+    pub here: usize,
+    pub elsewhere: usize,
+    /// The number of fragments that this member can run at the same time.
+    pub threads: usize,
+}
+
+#[derive(Debug)]
+pub struct Fragment {
+    /// This scans the slots that [`Environment::slots`](crate::Environment::slots) names.
+    pub plan: Arc<Plan>,
+    pub digest: [u8; 32],
+}
+
+/// What a fragment has given for one partition.
+#[derive(Debug, Serialize, Deserialize)]
+pub struct PartialResult {
+    /// The first and the last slot of the partition.
+    pub(crate) slots: (Slot, Slot),
+    pub(crate) rows: Vec<Vec<Field>>,
+    /// The work of each operator under PROFILE, in the order in which they are described.
+    pub(crate) work: Vec<Work>,
+    memory: usize,
+}
+
+/// A value whose nodes and edges have no records.
+#[derive(Debug, Serialize, Deserialize)]
+pub(crate) enum Field {
+    Value(Value),
+    List(Vec<Field>),
+    Map(BTreeMap<String, Field>),
+    Node(EntityId),
+    Edge(EntityId, Box<Locator>),
+    Path(EntityId, Vec<(EntityId, Locator)>),
+}
+
+impl Fragment {
+    /// Returns the fragment of a plan that begins with [`Source::Gather`].
+    pub(crate) fn of(whole: &Plan) -> Option<Self> {
+        let Operator::Expand(Source::Gather(gather)) = whole.operators.first()? else {
+            return None;
+        };
+        let (operators, outputs) = (gather.operators.clone(), gather.outputs.clone());
+        let digest = blake3::hash(format!("{operators:?}{outputs:?}{:?}", whole.parameters).as_bytes());
+        let plan = Plan {
+            liveness: Liveness::of(&operators, &outputs, whole.columns),
+            operators,
+            outputs,
+            parameters: whole.parameters.clone(),
+            names: Vec::new(),
+            variables: BTreeMap::new(),
+            estimates: BTreeMap::new(),
+            explained_command: None,
+            command: None,
+            fragment: None,
+            ..*whole
+        };
+        (whole.mode != Mode::Explain).then(|| Fragment {
+            plan: Arc::new(plan),
+            digest: digest.into(),
+        })
+    }
+}
+
+impl PartialResult {
+    pub fn new(slots: (Slot, Slot)) -> Self {
+        PartialResult {
+            slots,
+            rows: Vec::new(),
+            work: Vec::new(),
+            memory: 0,
+        }
+    }
+
+    /// Returns about how much memory the rows take.
+    pub fn memory(&self) -> usize {
+        self.memory
+    }
+
+    /// Returns none if the rows hold an entity that exists only in the fragment's run.
+    pub fn with_rows(mut self, rows: Vec<Vec<Cell>>) -> Option<Self> {
+        for row in rows {
+            let fields: Vec<Field> = row.into_iter().map(Field::of).collect::<Option<_>>()?;
+            self.memory += size_of::<Vec<Field>>() + fields.iter().map(Field::memory).sum::<usize>();
+            self.rows.push(fields);
+        }
+        Some(self)
+    }
+
+    /// Takes the description that the fragment's run has given.
+    pub fn add_work(&mut self, result: &Description) {
+        for child in &result.children {
+            self.add_work(child);
+            self.work.extend(child.work);
+        }
+    }
+}
+
+impl Field {
+    fn of(cell: Cell) -> Option<Self> {
+        let real = |id: EntityId| id.virtual_number().is_none().then_some(id);
+        let locator = |edge: &EdgeCell| Locator {
+            edge_type: edge.edge_type.clone(),
+            source: edge.source,
+            target: edge.target,
+        };
+        Some(match cell {
+            Cell::Value(value) => Field::Value(value),
+            Cell::List(cells) => Field::List(cells.into_iter().map(Field::of).collect::<Option<_>>()?),
+            Cell::Map(entries) => {
+                let entries = entries.into_iter().map(|(key, cell)| Some((key, Field::of(cell)?)));
+                Field::Map(entries.collect::<Option<_>>()?)
+            }
+            Cell::Node(node) => Field::Node(real(node.id)?),
+            Cell::Edge(edge) => Field::Edge(real(edge.id)?, Box::new(locator(&edge))),
+            Cell::Path(path) => {
+                let edges = path.hops.iter().map(|(edge, _)| Some((real(edge.id)?, locator(edge))));
+                Field::Path(real(path.start.id)?, edges.collect::<Option<_>>()?)
+            }
+        })
+    }
+
+    fn memory(&self) -> usize {
+        let of_locator = |locator: &Locator| size_of::<(EntityId, Locator)>() + locator.edge_type.len();
+        let inside = match self {
+            Field::Value(Value::String(text)) => text.len(),
+            Field::Value(Value::Bytes(bytes)) => bytes.len(),
+            Field::Value(_) | Field::Node(_) => 0,
+            Field::List(fields) => fields.iter().map(Field::memory).sum(),
+            Field::Map(entries) => entries.iter().map(|(key, field)| key.len() + 2 * field.memory()).sum(),
+            Field::Edge(_, locator) => of_locator(locator),
+            Field::Path(_, edges) => edges.iter().map(|(_, locator)| of_locator(locator)).sum(),
+        };
+        size_of::<Field>() + inside
+    }
+}
+
+impl From<Field> for Datum {
+    fn from(field: Field) -> Self {
+        let edge = |(id, locator)| Arc::new(Edge { id, locator });
+        match field {
+            Field::Value(value) => value.into(),
+            Field::List(fields) => fields.into_iter().map(Datum::from).collect(),
+            Field::Map(entries) => Map::from_iter(entries.into_iter().map(|(key, field)| (key, field.into()))).into(),
+            Field::Node(id) => Datum::Node(id),
+            Field::Edge(id, locator) => Datum::Edge(edge((id, *locator))),
+            Field::Path(start, edges) => {
+                let edges = edges.into_iter().map(edge).collect();
+                Path { start, edges }.into()
+            }
+        }
+    }
+}

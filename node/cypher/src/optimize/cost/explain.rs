@@ -1,0 +1,104 @@
+//! Estimates the rows of each operator of a physical plan, for EXPLAIN and PROFILE.
+
+use std::collections::BTreeMap;
+
+use super::selectivity::length_of;
+use super::{CostModel, Edges, Estimate, HopShape};
+use crate::datum::Datum;
+use crate::plan::{Expr, Hop, Operator, Source, Update, identity};
+
+/// Returns the estimates by the identities of the operators.
+pub fn estimate_rows(model: &CostModel, operators: &[Operator]) -> BTreeMap<usize, u64> {
+    let mut walk = Walk {
+        model,
+        rows: BTreeMap::new(),
+    };
+    walk.follow(operators, Estimate::default());
+    walk.rows
+}
+
+struct Walk<'m, 'p> {
+    model: &'m CostModel<'p>,
+    rows: BTreeMap<usize, u64>,
+}
+
+impl Walk<'_, '_> {
+    fn follow<'a>(&mut self, operators: &'a [Operator], mut estimate: Estimate<'a>) -> Estimate<'a> {
+        let callers = estimate.rows;
+        for operator in operators {
+            let rows = estimate.rows;
+            match operator {
+                Operator::Filter(condition) => self.model.filter(&mut estimate, condition),
+                Operator::Expand(source) => estimate = self.expand(source, estimate),
+                Operator::Aggregate(grouping) if grouping.keys.is_empty() => estimate.rows = callers,
+                Operator::Aggregate(_) => estimate.rows = (rows * callers).sqrt().min(rows),
+                Operator::Sort { bounds, .. } if !bounds.is_empty() => {
+                    estimate.rows = rows.min(callers * bounds.iter().map(count_of).sum::<f64>());
+                }
+                Operator::Limit(count) => estimate.rows = rows.min(callers * count_of(count)),
+                Operator::Update {
+                    update: Update::Merge { search: inner, .. } | Update::Subquery { operators: inner, .. },
+                    ..
+                } => drop(self.follow(inner, estimate.clone())),
+                Operator::Project(_)
+                | Operator::Distinct(_)
+                | Operator::Sort { .. }
+                | Operator::Skip(_)
+                | Operator::Update { .. } => {}
+            }
+            self.rows.insert(identity(operator), estimate.rows.round() as u64);
+        }
+        estimate
+    }
+
+    fn expand<'a>(&mut self, source: &'a Source, mut estimate: Estimate<'a>) -> Estimate<'a> {
+        match source {
+            Source::Unwind(_, list) => estimate.rows *= length_of(list),
+            Source::Hop(hop) => self.model.hop(&mut estimate, shape_of(hop)),
+            Source::DistinctEnds(hop) => {
+                let most = estimate.rows * self.model.nodes(self.model.label(hop.to.column));
+                self.model.hop(&mut estimate, shape_of(hop));
+                estimate.rows = estimate.rows.min(most);
+            }
+            Source::Gather(gather) => estimate = self.follow(&gather.operators, estimate),
+            // The filter after the join accounts for its keys.
+            Source::Join(join) => estimate.rows *= self.follow(&join.build, Estimate::default()).rows,
+            Source::Apply { branches, is_optional } => {
+                let ends = Vec::from_iter(branches.iter().map(|branch| self.follow(branch, estimate.clone())));
+                let least = if *is_optional { estimate.rows } else { 0.0 };
+                let rows = ends.iter().map(|end| end.rows).sum::<f64>().max(least);
+                estimate = ends.into_iter().next().unwrap_or(estimate);
+                estimate.rows = rows;
+            }
+            Source::Choice(alternatives) => {
+                let ends = alternatives
+                    .iter()
+                    .map(|alternative| self.follow(&alternative.operators, estimate.clone()));
+                estimate = Vec::from_iter(ends).swap_remove(0);
+            }
+            _ => self.model.find(&mut estimate, source),
+        }
+        estimate
+    }
+}
+
+fn shape_of(hop: &Hop) -> HopShape<'_> {
+    HopShape {
+        from: hop.from,
+        to: hop.to.column,
+        is_into: hop.to.is_bound,
+        edges: Edges {
+            direction: hop.direction,
+            types: &hop.types,
+        },
+        length: hop.length,
+    }
+}
+
+/// Returns the value of SKIP or LIMIT, or a usual one.
+fn count_of(count: &Expr) -> f64 {
+    match count {
+        Expr::Constant(Datum::Integer(count)) => *count as f64,
+        _ => 100.0,
+    }
+}

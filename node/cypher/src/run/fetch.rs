@@ -1,0 +1,209 @@
+//! Computes a value from the record of each of many entities, as far as the records are local.
+//!
+//! The caller reads the remaining records in one round.
+
+use std::sync::Arc;
+
+use kotoba_graph::id::EntityId;
+use kotoba_graph::key;
+use kotoba_graph::local::{Halves, HalvesOf, Wanted};
+use kotoba_graph::read::Read;
+
+use super::adjacency::SHORT_LIST;
+use super::batch::Position;
+use super::context::Context;
+use super::local::Section;
+use super::packed_edge::{PackedEdge, TypeNumber};
+use crate::datum::Datum;
+use crate::error::Result;
+
+/// A larger record is not held for the other expressions of an operator.
+const MAX_KEPT_BYTES: usize = 2 << 10;
+/// Picking from a record takes one unit of fuel for so many of its bytes.
+const BYTES_PER_UNIT: usize = 256;
+
+#[derive(Default)]
+pub struct Fetched {
+    pub values: Vec<Datum>,
+    /// The values at these indexes are still null.
+    pub missed: Vec<usize>,
+}
+
+pub type KeptRecord = Option<Arc<[u8]>>;
+
+/// The records that were fetched for one column of a batch.
+pub struct KeptRecords<'a> {
+    pub by_row: &'a mut [KeptRecord],
+    /// The row of each subject.
+    pub rows: &'a [Position],
+}
+
+impl Fetched {
+    fn of(count: usize) -> Self {
+        Fetched {
+            values: Vec::with_capacity(count),
+            missed: Vec::new(),
+        }
+    }
+
+    /// Takes the values for the indexes that were missed.
+    pub fn complete(&mut self, values: Vec<Datum>) {
+        for (index, value) in self.missed.drain(..).zip(values) {
+            self.values[index] = value;
+        }
+    }
+
+    #[inline]
+    fn push(&mut self, context: &Context, value: Option<Result<Datum>>) -> Result<()> {
+        if value.is_none() {
+            self.missed.push(self.values.len());
+        }
+        self.values
+            .push(value.unwrap_or(Ok(Datum::Null))?.charged(&context.meter)?);
+        Ok(())
+    }
+}
+
+/// `of_other` is applied to the subjects that are not nodes, and returns none to miss one.
+pub async fn of_nodes(
+    context: &Context,
+    subjects: &[Datum],
+    mut kept: Option<KeptRecords<'_>>,
+    of_record: impl Fn(&[u8]) -> Result<Datum>,
+    of_other: impl Fn(&Datum) -> Option<Result<Datum>>,
+) -> Result<Fetched> {
+    let mut found = Fetched::of(subjects.len());
+    if !subjects.iter().any(|subject| subject.as_node().is_some()) {
+        context.work(subjects.len() / 4).await;
+        subjects
+            .iter()
+            .try_for_each(|subject| found.push(context, of_other(subject)))?;
+        return Ok(found);
+    }
+    let mut fill = |section: &mut Section, found: &mut Fetched| {
+        let mut previous = None;
+        while found.values.len() < subjects.len() && !section.is_spent() {
+            let index = found.values.len();
+            let Some(node) = subjects[index].as_node() else {
+                previous = None;
+                found.push(context, of_other(&subjects[index]))?;
+                continue;
+            };
+            // After a hop, the rows of one node follow each other.
+            if previous == Some(node) {
+                found.values.push(found.values[index - 1].clone());
+                continue;
+            }
+            let place = kept.as_mut().map(|kept| &mut kept.by_row[kept.rows[index] as usize]);
+            let value = from_node(section, node, place, &of_record);
+            previous = value.is_some().then_some(node);
+            found.push(context, value)?;
+        }
+        Result::<()>::Ok(())
+    };
+    while found.values.len() < subjects.len() {
+        context.locally(|section| fill(section, &mut found)).await?;
+    }
+    Ok(found)
+}
+
+#[inline]
+fn from_node(
+    section: &mut Section,
+    node: EntityId,
+    place: Option<&mut KeptRecord>,
+    of_record: impl Fn(&[u8]) -> Result<Datum>,
+) -> Option<Result<Datum>> {
+    if let Some(Some(record)) = &place {
+        section.units += 1;
+        return Some(of_record(record));
+    }
+    if let Some(changed) = section.changes.node_record(node) {
+        let record = changed?;
+        section.units += 1 + record.len() / BYTES_PER_UNIT;
+        return Some(of_record(record));
+    }
+    let record = section.node(node)?;
+    section.units += record.len() / BYTES_PER_UNIT;
+    let value = of_record(&record);
+    if let Some(place) = place.filter(|_| record.len() <= MAX_KEPT_BYTES) {
+        *place = Some(record);
+    }
+    Some(value)
+}
+
+pub async fn of_edges(
+    context: &Context,
+    edges: &[PackedEdge],
+    of_record: impl Fn(&[u8]) -> Result<Datum>,
+) -> Result<Fetched> {
+    let mut found = Fetched::of(edges.len());
+    let mut records = EdgeRecords::default();
+    while found.values.len() < edges.len() {
+        let fill = |section: &mut Section| {
+            while found.values.len() < edges.len() && !section.is_spent() {
+                let rest = &edges[found.values.len()..];
+                let has_sibling = rest.get(1).is_some_and(|next| next.source == rest[0].source);
+                let record = records.get(context, section, rest[0], has_sibling);
+                section.units += 1 + record.map_or(0, <[u8]>::len) / BYTES_PER_UNIT;
+                found.push(context, record.map(&of_record))?;
+            }
+            Result::<()>::Ok(())
+        };
+        context.locally(fill).await?;
+    }
+    Ok(found)
+}
+
+/// Finds the records of edges, which are cached with the other out halves of their source. It remembers the last such list.
+#[derive(Default)]
+pub struct EdgeRecords {
+    edge_type: Option<(TypeNumber, Arc<str>)>,
+    list: Option<(EntityId, Option<Halves>)>,
+}
+
+impl EdgeRecords {
+    /// Returns the stored record of an edge that the transaction has not changed.
+    ///
+    /// `has_sibling` tells that the next edge has the same source. Otherwise a list is loaded only if the cache will keep it.
+    pub fn get(
+        &mut self,
+        context: &Context,
+        section: &mut Section,
+        edge: PackedEdge,
+        has_sibling: bool,
+    ) -> Option<&[u8]> {
+        if section.changes.edge(edge.id).is_some() || edge.id.virtual_number().is_some() {
+            return None;
+        }
+        if self
+            .edge_type
+            .as_ref()
+            .is_none_or(|(number, _)| *number != edge.edge_type)
+        {
+            self.edge_type = Some((edge.edge_type, context.edge_types.name(edge.edge_type)));
+            self.list = None;
+        }
+        let (_, edge_type) = self.edge_type.as_ref()?;
+        if self.list.as_ref().is_none_or(|(source, _)| *source != edge.source) {
+            let is_worth_loading = has_sibling || section.graph()?.is_caching();
+            let list = HalvesOf {
+                node: edge.source,
+                is_out: true,
+                edge_type,
+            };
+            let wanted = Wanted {
+                records: true,
+                max_loaded: if is_worth_loading { SHORT_LIST } else { 0 },
+            };
+            self.list = Some((edge.source, section.halves(list, wanted)));
+        }
+        let record = self.list.as_ref()?.1.as_ref()?.record(edge.target, edge.id)?;
+        context.note_record(record.len());
+        section.list(1, || {
+            let key = key::out_half(edge.source, edge_type, edge.target, edge.id);
+            (Read::Get { key }, None)
+        });
+        Some(record)
+    }
+}

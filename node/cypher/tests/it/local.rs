@@ -1,0 +1,100 @@
+//! A local graph over the pairs of a [`Memory`](crate::memory::Memory). It can refuse a part of the reads, as a member does.
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::sync::Arc;
+
+use kotoba_graph::id::{EntityId, Slot};
+use kotoba_graph::key;
+use kotoba_graph::local::{Halves, HalvesOf, Ids, LocalGraph, Wanted};
+use kotoba_graph::read::{Pair, edge_of_half};
+
+/// Scans find only so many slots here.
+const LOCAL_SLOTS: u16 = 8;
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Locality {
+    /// Every read takes a round.
+    Remote,
+    /// Every third local read has no answer.
+    Mixed,
+    Local,
+}
+
+pub struct Local {
+    pub pairs: Arc<BTreeMap<Vec<u8>, Vec<u8>>>,
+    pub locality: Locality,
+    pub reads: usize,
+}
+
+impl Local {
+    fn with_prefix(&mut self, prefix: &[u8]) -> Option<Vec<Pair>> {
+        self.reads += 1;
+        let pairs = self
+            .pairs
+            .range(prefix.to_vec()..)
+            .take_while(|(key, _)| key.starts_with(prefix));
+        let answers = self.locality == Locality::Local || !self.reads.is_multiple_of(3);
+        answers.then(|| {
+            pairs
+                .map(|(key, value)| (key.clone().into(), value.clone().into()))
+                .collect()
+        })
+    }
+}
+
+fn begin(node: EntityId, is_out: bool, edge_type: Option<&str>) -> Vec<u8> {
+    let mut prefix = Vec::new();
+    key::put_halves_begin(&mut prefix, node, is_out, edge_type);
+    prefix
+}
+
+impl LocalGraph for Local {
+    fn node(&mut self, id: EntityId) -> Option<Arc<[u8]>> {
+        Some(Arc::from(&self.with_prefix(&key::node(id))?.pop()?.1[..]))
+    }
+
+    fn halves(&mut self, list: HalvesOf, wanted: Wanted) -> Option<Halves> {
+        let prefix = begin(list.node, list.is_out, Some(list.edge_type));
+        let pairs = self
+            .with_prefix(&prefix)
+            .filter(|pairs| pairs.len() <= wanted.max_loaded)?;
+        Halves::pack(&prefix, &pairs, wanted.records)
+    }
+
+    fn edge_types(&mut self, node: EntityId, is_out: bool) -> Option<Vec<String>> {
+        let pairs = self.with_prefix(&begin(node, is_out, None))?;
+        let types = pairs.iter().map(|(key, _)| edge_of_half(key).unwrap().1.edge_type);
+        Some(Vec::from_iter(BTreeSet::from_iter(types)))
+    }
+
+    fn ids(&mut self, prefix: &[u8]) -> Option<Ids> {
+        // Going through thousands of empty slots would make the tests slow.
+        if prefix[..2] >= LOCAL_SLOTS.to_be_bytes()[..] {
+            return None;
+        }
+        Ids::pack(prefix, &self.with_prefix(prefix)?)
+    }
+
+    fn has_key(&mut self, key: &[u8]) -> bool {
+        self.with_prefix(key).is_some_and(|pairs| !pairs.is_empty())
+    }
+
+    fn has_slot(&mut self, slot: Slot) -> bool {
+        slot.number()
+            < if self.locality == Locality::Local {
+                LOCAL_SLOTS
+            } else {
+                2
+            }
+    }
+
+    fn is_caching(&self) -> bool {
+        true
+    }
+
+    fn take_loaded_keys(&mut self) -> usize {
+        0
+    }
+
+    fn retry_replicas(&mut self) {}
+}

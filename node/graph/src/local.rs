@@ -1,0 +1,195 @@
+//! Reads that a member answers at once from its own replicas, and the packed forms in which it caches their answers.
+//!
+//! The forms exist only in memory, so they are no format.
+
+use std::ops::Range;
+use std::sync::Arc;
+
+use crate::id::{EntityId, Slot};
+use crate::read::Pair;
+
+const ID_BYTES: usize = 8;
+const HALF_BYTES: usize = 2 * ID_BYTES;
+const OFFSET_BYTES: usize = 4;
+/// A list of halves begins with its length and a flag for its records.
+const HEADER_BYTES: usize = 5;
+
+/// The graph at one snapshot, as far as it can be read without waiting.
+///
+/// A method returns none if it has no answer: the data is on another member, a transaction is writing it, a version is newer than
+/// the snapshot, or a list is too long. The caller then uses an ordinary [`Read`](crate::read::Read).
+pub trait LocalGraph: Send {
+    /// Returns the record of a node that exists. It has been compared with its content id.
+    fn node(&mut self, id: EntityId) -> Option<Arc<[u8]>>;
+
+    fn halves(&mut self, list: HalvesOf, wanted: Wanted) -> Option<Halves>;
+
+    /// Returns at least all types of a node's outgoing or incoming edges, in ascending order.
+    fn edge_types(&mut self, node: EntityId, is_out: bool) -> Option<Vec<String>>;
+
+    /// Returns the ids of all keys that consist of this prefix and one id.
+    fn ids(&mut self, prefix: &[u8]) -> Option<Ids>;
+
+    /// Returns true if the key is known to exist.
+    fn has_key(&mut self, key: &[u8]) -> bool;
+
+    /// Returns whether reads in this slot can have an answer.
+    fn has_slot(&mut self, slot: Slot) -> bool;
+
+    /// Returns false once the cache has had no room for what this reader has loaded.
+    fn is_caching(&self) -> bool;
+
+    /// Returns about how many keys were read from the store since the last call. A cache hit reads none.
+    fn take_loaded_keys(&mut self) -> usize;
+
+    /// Tells that an ordinary read has ended. More replicas may be readable now.
+    fn retry_replicas(&mut self);
+}
+
+/// Names the edges of one node that have one direction and one type.
+#[derive(Clone, Copy, Debug)]
+pub struct HalvesOf<'a> {
+    pub node: EntityId,
+    pub is_out: bool,
+    pub edge_type: &'a str,
+}
+
+#[derive(Clone, Copy, Debug)]
+pub struct Wanted {
+    /// Only out halves have records.
+    pub records: bool,
+    /// A longer list is given only if it is cached already.
+    pub max_loaded: usize,
+}
+
+/// Ids in ascending order.
+#[derive(Clone, Debug)]
+pub struct Ids(pub Arc<[u8]>);
+
+/// The far ends and the ids of some edges in ascending order, and possibly their records.
+#[derive(Clone, Debug)]
+pub struct Halves(pub Arc<[u8]>);
+
+fn id_at(bytes: &[u8], at: usize) -> EntityId {
+    let number = bytes[at..].first_chunk().map(|id| u64::from_be_bytes(*id));
+    number
+        .and_then(EntityId::from_number)
+        .expect("ids are checked when they are packed")
+}
+
+fn number_at(bytes: &[u8], at: usize) -> usize {
+    u32::from_le_bytes(*bytes[at..].first_chunk().expect("the list was packed here")) as usize
+}
+
+/// Returns what follows the prefix of a key, if that is exactly so many ids.
+fn ids_of(key: &[u8], prefix_bytes: usize, count: usize) -> Option<&[u8]> {
+    let ids = key.get(prefix_bytes..).filter(|ids| ids.len() == count * ID_BYTES)?;
+    let is_id = |id: &[u8; ID_BYTES]| EntityId::from_number(u64::from_be_bytes(*id)).is_some();
+    ids.as_chunks().0.iter().all(is_id).then_some(ids)
+}
+
+impl Ids {
+    /// Returns none if a key has another form.
+    pub fn pack(prefix: &[u8], pairs: &[Pair]) -> Option<Self> {
+        let mut bytes = Vec::with_capacity(pairs.len() * ID_BYTES);
+        for (key, _) in pairs {
+            bytes.extend_from_slice(ids_of(key, prefix.len(), 1)?);
+        }
+        Some(Ids(bytes.into()))
+    }
+
+    pub fn iter(&self) -> impl ExactSizeIterator<Item = EntityId> {
+        self.0.chunks_exact(ID_BYTES).map(|id| id_at(id, 0))
+    }
+}
+
+impl Halves {
+    /// Returns none if a key has another form.
+    pub fn pack(prefix: &[u8], pairs: &[Pair], with_records: bool) -> Option<Self> {
+        let mut bytes = Vec::with_capacity(HEADER_BYTES + pairs.len() * HALF_BYTES);
+        bytes.extend(u32::try_from(pairs.len()).ok()?.to_le_bytes());
+        bytes.push(u8::from(with_records));
+        for (key, _) in pairs {
+            bytes.extend_from_slice(ids_of(key, prefix.len(), 2)?);
+        }
+        if with_records {
+            let mut offset = bytes.len() + (pairs.len() + 1) * OFFSET_BYTES;
+            for length in pairs.iter().map(|(_, record)| record.len()).chain([0]) {
+                bytes.extend(u32::try_from(offset).ok()?.to_le_bytes());
+                offset += length;
+            }
+            pairs.iter().for_each(|(_, record)| bytes.extend_from_slice(record));
+        }
+        Some(Halves(bytes.into()))
+    }
+
+    pub fn len(&self) -> usize {
+        number_at(&self.0, 0)
+    }
+
+    pub fn is_empty(&self) -> bool {
+        self.len() == 0
+    }
+
+    pub fn has_records(&self) -> bool {
+        self.0[HEADER_BYTES - 1] != 0
+    }
+
+    /// Returns the far end and the id of an edge.
+    pub fn get(&self, position: usize) -> (EntityId, EntityId) {
+        let at = HEADER_BYTES + position * HALF_BYTES;
+        (id_at(&self.0, at), id_at(&self.0, at + ID_BYTES))
+    }
+
+    /// Returns the positions of the edges that lead to a node.
+    pub fn leading_to(&self, node: EntityId) -> Range<usize> {
+        let far_end = |half: &[u8; HALF_BYTES]| (u128::from_be_bytes(*half) >> 64) as u64;
+        let halves = self.keys();
+        let start = halves.partition_point(|half| far_end(half) < node.number());
+        start..start + halves[start..].partition_point(|half| far_end(half) == node.number())
+    }
+
+    /// Returns none if the list has no such edge, or no records.
+    pub fn record(&self, far_end: EntityId, edge: EntityId) -> Option<&[u8]> {
+        let wanted = u128::from(far_end.number()) << 64 | u128::from(edge.number());
+        let found = self
+            .keys()
+            .binary_search_by_key(&wanted, |half| u128::from_be_bytes(*half));
+        let position = found.ok().filter(|_| self.has_records())?;
+        let at = HEADER_BYTES + self.len() * HALF_BYTES + position * OFFSET_BYTES;
+        Some(&self.0[number_at(&self.0, at)..number_at(&self.0, at + OFFSET_BYTES)])
+    }
+
+    fn keys(&self) -> &[[u8; HALF_BYTES]] {
+        &self.0[HEADER_BYTES..].as_chunks().0[..self.len()]
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::key;
+
+    #[test]
+    fn packed_halves_give_their_edges_and_records() {
+        let id = |number| EntityId::from_number(number).unwrap();
+        let prefix = key::out_halves_begin(id(1), Some("T"));
+        let pair = |(far, edge): (u64, u64)| {
+            let key = key::out_half(id(1), "T", id(far), id(edge));
+            (key.into(), vec![edge as u8; edge as usize].into())
+        };
+        let pairs = [(2, 9), (4, 0), (4, 3), (7, 1)].map(pair);
+        let halves = Halves::pack(&prefix, &pairs, true).unwrap();
+        assert_eq!((halves.len(), halves.get(2)), (4, (id(4), id(3))));
+        assert_eq!(
+            [1, 4, 7, 8].map(|far| halves.leading_to(id(far))),
+            [0..0, 1..3, 3..4, 4..4]
+        );
+        assert_eq!(halves.record(id(4), id(3)), Some(&[3; 3][..]));
+        assert_eq!(halves.record(id(7), id(1)), Some(&[1][..]));
+        assert_eq!(halves.record(id(4), id(1)), None);
+        let without_records = Halves::pack(&prefix, &pairs, false).unwrap();
+        assert_eq!(without_records.record(id(4), id(3)), None);
+        assert!(Halves::pack(&prefix[1..], &pairs, false).is_none());
+    }
+}

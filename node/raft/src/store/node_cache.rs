@@ -1,0 +1,327 @@
+//! The node cache. It holds what readers derive from the newest versions of some keys, such as a node's record or its edges.
+//!
+//! An entry stays until one of its keys is written, or until it is evicted. The writer removes the entry before its step is
+//! published. The cache stands above all layers of a state, so a hit reads nothing else.
+
+use std::hash::BuildHasher;
+use std::sync::atomic::Ordering::Relaxed;
+use std::sync::atomic::{AtomicBool, AtomicUsize};
+use std::sync::{Arc, Mutex, RwLock, Weak};
+
+use foldhash::fast::RandomState;
+use hashbrown::HashTable;
+use kotoba_state::kv::user_key_of;
+use kotoba_state::store::{Admit, Extract, Scope};
+use smallvec::SmallVec;
+
+use super::memtable::Step;
+use crate::lock::{lock, read, write};
+
+/// The last write of a subject is remembered by its hash in a table of this size. A collision only causes a miss.
+const WRITE_MARKS: usize = 1_024;
+/// An entry takes about this much beside its subject and its bytes, including its share of the free buckets.
+const ENTRY_BYTES: usize = 128;
+/// One entry may take at most this part of the budget.
+const LARGEST_PART: usize = 16;
+/// An eviction frees at least this part of the budget, so that few insertions have to evict.
+const EVICTED_PART: usize = 1_024;
+
+/// The memory that the caches of all replicas of a member share.
+pub struct NodeCacheBudget {
+    limit: usize,
+    used: AtomicUsize,
+    caches: Mutex<Vec<Weak<NodeCache>>>,
+}
+
+/// The entries of one replica's state.
+pub struct NodeCache {
+    budget: Arc<NodeCacheBudget>,
+    hasher: RandomState,
+    bytes: AtomicUsize,
+    table: RwLock<Table>,
+}
+
+struct Table {
+    entries: HashTable<Entry>,
+    /// The last step that wrote a subject with each hash.
+    written: Box<[Step]>,
+    /// The bucket at which the CLOCK algorithm continues.
+    hand: usize,
+}
+
+struct Entry {
+    scope: Scope,
+    subject: SmallVec<[u8; 24]>,
+    extract: Extract,
+    /// Views of this step and of later ones would give the same extract.
+    valid_from: Step,
+    is_used: AtomicBool,
+}
+
+impl NodeCacheBudget {
+    pub fn new(limit: usize) -> Arc<Self> {
+        Arc::new(NodeCacheBudget {
+            limit,
+            used: AtomicUsize::new(0),
+            caches: Mutex::default(),
+        })
+    }
+
+    pub fn used_bytes(&self) -> usize {
+        self.used.load(Relaxed)
+    }
+
+    fn try_take(&self, bytes: usize) -> bool {
+        let grown = |used: usize| (used + bytes <= self.limit).then_some(used + bytes);
+        self.used.fetch_update(Relaxed, Relaxed, grown).is_ok()
+    }
+
+    /// The caller must hold no lock of a cache.
+    fn evict(&self, bytes: usize) {
+        let largest = {
+            let caches = lock(&self.caches);
+            let live = caches.iter().filter_map(Weak::upgrade);
+            live.max_by_key(|cache| cache.bytes.load(Relaxed))
+        };
+        if let Some(cache) = largest {
+            cache.evict(bytes + self.limit / EVICTED_PART);
+        }
+    }
+}
+
+impl NodeCache {
+    pub fn new(budget: &Arc<NodeCacheBudget>) -> Arc<Self> {
+        let cache = Arc::new(NodeCache {
+            budget: budget.clone(),
+            hasher: RandomState::default(),
+            bytes: AtomicUsize::new(0),
+            table: RwLock::new(Table {
+                entries: HashTable::new(),
+                written: vec![0; WRITE_MARKS].into(),
+                hand: 0,
+            }),
+        });
+        let mut caches = lock(&budget.caches);
+        caches.retain(|cache| cache.strong_count() > 0);
+        caches.push(Arc::downgrade(&cache));
+        cache
+    }
+
+    /// Returns the extract that a view of this step would give.
+    pub fn get(&self, scope: Scope, subject: &[u8], step: Step) -> Option<Extract> {
+        let hash = self.hash(scope, subject);
+        let table = read(&self.table);
+        let entry = table.entries.find(hash, |entry| entry.is_of(scope, subject))?;
+        if !entry.is_used.load(Relaxed) {
+            entry.is_used.store(true, Relaxed);
+        }
+        (entry.valid_from <= step).then(|| entry.extract.clone())
+    }
+
+    /// Caches an extract of a view of this step, unless a later step has written one of its keys.
+    pub fn put(&self, scope: Scope, subject: &[u8], extract: Extract, step: Step, admit: Admit) -> bool {
+        let mut entry = Entry {
+            scope,
+            subject: SmallVec::from_slice(subject),
+            extract,
+            valid_from: step,
+            is_used: AtomicBool::new(false),
+        };
+        let bytes = entry.bytes();
+        if bytes > self.budget.limit / LARGEST_PART || !self.reserve(bytes, admit) {
+            return false;
+        }
+        let hash = self.hash(scope, subject);
+        // The check and the insertion need the lock that a removal takes. Otherwise a stale entry could stay.
+        let mut table = write(&self.table);
+        entry.valid_from = table.written[mark_of(hash)];
+        if entry.valid_from > step {
+            self.release(bytes);
+            return false;
+        }
+        self.remove(&mut table, hash, scope, subject);
+        let rehash = |entry: &Entry| self.hash(entry.scope, &entry.subject);
+        table.entries.insert_unique(hash, entry, rehash);
+        true
+    }
+
+    /// Removes the entries that cover a place. The step that writes there must not be published yet.
+    pub fn note_written(&self, place: &[u8], step: Step) {
+        let Some(key) = user_key_of(place) else {
+            return;
+        };
+        let mut table = write(&self.table);
+        for scope in Scope::ALL {
+            if let Some(subject) = scope.subject_of(&key) {
+                let hash = self.hash(scope, subject);
+                table.written[mark_of(hash)] = step;
+                self.remove(&mut table, hash, scope, subject);
+            }
+        }
+    }
+
+    fn remove(&self, table: &mut Table, hash: u64, scope: Scope, subject: &[u8]) {
+        if let Ok(found) = table.entries.find_entry(hash, |entry| entry.is_of(scope, subject)) {
+            self.release(found.remove().0.bytes());
+        }
+    }
+
+    /// Evicts entries that were not used since the hand last passed them.
+    fn evict(&self, bytes: usize) {
+        let mut table = write(&self.table);
+        let Table { entries, hand, .. } = &mut *table;
+        let mut freed = 0;
+        while freed < bytes && !entries.is_empty() {
+            *hand = (*hand + 1) % entries.num_buckets();
+            if let Ok(bucket) = entries.get_bucket_entry(*hand)
+                && !bucket.get().is_used.swap(false, Relaxed)
+            {
+                freed += bucket.remove().0.bytes();
+            }
+        }
+        if entries.len() < entries.num_buckets() / 4 {
+            entries.shrink_to_fit(|entry| self.hash(entry.scope, &entry.subject));
+        }
+        self.release(freed);
+    }
+
+    fn reserve(&self, bytes: usize, admit: Admit) -> bool {
+        let mut is_reserved = self.budget.try_take(bytes);
+        if !is_reserved && admit == Admit::ByEvicting {
+            self.budget.evict(bytes);
+            is_reserved = self.budget.try_take(bytes);
+        }
+        if is_reserved {
+            self.bytes.fetch_add(bytes, Relaxed);
+        }
+        is_reserved
+    }
+
+    fn release(&self, bytes: usize) {
+        self.bytes.fetch_sub(bytes, Relaxed);
+        self.budget.used.fetch_sub(bytes, Relaxed);
+    }
+
+    fn hash(&self, scope: Scope, subject: &[u8]) -> u64 {
+        self.hasher.hash_one((scope as u8, subject))
+    }
+}
+
+impl Drop for NodeCache {
+    fn drop(&mut self) {
+        self.release(self.bytes.load(Relaxed));
+    }
+}
+
+impl Entry {
+    fn is_of(&self, scope: Scope, subject: &[u8]) -> bool {
+        self.scope == scope && *self.subject == *subject
+    }
+
+    fn bytes(&self) -> usize {
+        ENTRY_BYTES + self.subject.len() + self.extract.bytes.len()
+    }
+}
+
+/// The table of entries uses the lowest and the highest bits of a hash.
+fn mark_of(hash: u64) -> usize {
+    (hash >> 32) as usize % WRITE_MARKS
+}
+
+#[cfg(test)]
+mod tests {
+    use kotoba_state::ids::Timestamp;
+
+    use super::*;
+
+    fn extract(bytes: usize) -> Extract {
+        Extract {
+            bytes: vec![0; bytes].into(),
+            since: Timestamp(1),
+        }
+    }
+
+    /// Returns the place of an intent on a key.
+    fn place(key: &[u8]) -> Vec<u8> {
+        [&[3], key].concat()
+    }
+
+    fn put(cache: &NodeCache, number: u32, admit: Admit) -> bool {
+        cache.put(Scope::Key, &number.to_be_bytes(), extract(100), 0, admit)
+    }
+
+    fn has(cache: &NodeCache, number: u32) -> bool {
+        cache.get(Scope::Key, &number.to_be_bytes(), 0).is_some()
+    }
+
+    #[test]
+    fn an_entry_serves_all_steps_between_two_writes() {
+        let cache = NodeCache::new(&NodeCacheBudget::new(1 << 20));
+        let known = |step| cache.get(Scope::Key, b"key", step).is_some();
+        cache.note_written(&place(b"key"), 3);
+        assert!(cache.put(Scope::Key, b"key", extract(1), 5, Admit::ByEvicting));
+        assert_eq!([2, 3, 5, 9].map(known), [false, true, true, true]);
+        cache.note_written(&place(b"key"), 10);
+        assert_eq!([5, 9, 10].map(known), [false; 3]);
+    }
+
+    #[test]
+    fn an_extract_of_a_view_from_before_a_write_is_refused() {
+        let budget = NodeCacheBudget::new(1 << 20);
+        let cache = NodeCache::new(&budget);
+        cache.note_written(&place(b"key"), 10);
+        assert!(!cache.put(Scope::Key, b"key", extract(1), 9, Admit::ByEvicting));
+        assert_eq!(cache.get(Scope::Key, b"key", 10), None);
+        assert_eq!(budget.used_bytes(), 0);
+    }
+
+    #[test]
+    fn a_write_removes_its_subject_in_every_scope_and_no_other() {
+        let cache = NodeCache::new(&NodeCacheBudget::new(1 << 20));
+        let [written, other] = [[1; 30], [2; 30]];
+        for scope in Scope::ALL {
+            for key in [&written, &other] {
+                cache.put(scope, scope.subject_of(key).unwrap(), extract(1), 0, Admit::ByEvicting);
+            }
+        }
+        cache.note_written(&place(&written), 1);
+        for scope in Scope::ALL {
+            let is_cached = |key: &[u8; 30]| cache.get(scope, scope.subject_of(key).unwrap(), 1).is_some();
+            assert_eq!([&written, &other].map(is_cached), [false, true], "{scope:?}");
+        }
+    }
+
+    #[test]
+    fn replicas_share_the_budget_and_used_entries_stay() {
+        let budget = NodeCacheBudget::new(50_000);
+        let caches = [NodeCache::new(&budget), NodeCache::new(&budget)];
+        for cache in &caches {
+            for number in 0..2_000 {
+                assert!(put(cache, number, Admit::ByEvicting));
+                assert!(has(cache, 0), "the first entry is used all the time");
+                assert!(budget.used_bytes() <= 50_000);
+            }
+        }
+        for cache in &caches {
+            let kept = (0..2_000).filter(|number| has(cache, *number)).count();
+            assert!(kept > 90, "{kept}");
+        }
+        drop(caches);
+        assert_eq!(budget.used_bytes(), 0);
+    }
+
+    #[test]
+    fn a_scan_evicts_nothing() {
+        let cache = NodeCache::new(&NodeCacheBudget::new(50_000));
+        let kept = Vec::from_iter((0..2_000).filter(|number| put(&cache, *number, Admit::IfThereIsRoom)));
+        assert_eq!(kept, Vec::from_iter(0..215));
+        assert!(kept.iter().all(|number| has(&cache, *number)));
+    }
+
+    #[test]
+    fn an_extract_that_would_evict_many_is_refused() {
+        let cache = NodeCache::new(&NodeCacheBudget::new(16_000));
+        let is_kept = |bytes| cache.put(Scope::Key, b"key", extract(bytes), 0, Admit::ByEvicting);
+        assert_eq!([500, 1_000].map(is_kept), [true, false]);
+    }
+}

@@ -1,0 +1,78 @@
+//! The first part of a plan runs on the members that have the partitions.
+
+use serde_json::{Value, json};
+
+use super::bolt::Bolt;
+use super::comparison::query;
+use super::http::post;
+use crate::cluster::{Cluster, PARTITIONS};
+use crate::wait::run;
+
+const STATEMENTS: [(&str, &str); 5] = [
+    (
+        "MATCH (n:N) RETURN count(n.i), sum(n.i), avg(n.i), max(toUpper(n.s))",
+        "200, 20100, 100.5, 'X'",
+    ),
+    (
+        "MATCH (n:N) WITH n ORDER BY -n.i LIMIT 2 RETURN collect(n.i)",
+        "[200, 199]",
+    ),
+    ("MATCH (:N)-[r:T]->() WITH DISTINCT r.k AS k RETURN sum(k)", "3"),
+    ("MATCH (n:N) WHERE n.i % 100 = 7 RETURN sum(DISTINCT n.i)", "114"),
+    ("MATCH (n:N) RETURN sum(1 / (n.i - 150))", "ArithmeticError"),
+];
+
+/// Returns the first operator of this type in a plan.
+fn operator<'a>(plan: &'a Value, name: &str) -> Option<&'a Value> {
+    if plan["operatorType"].as_str()?.starts_with(name) {
+        return Some(plan);
+    }
+    plan["children"]
+        .as_array()?
+        .iter()
+        .find_map(|child| operator(child, name))
+}
+
+#[test]
+fn a_member_without_replicas_sends_fragments_and_needs_none_of_them() {
+    run(async {
+        let mut cluster = Cluster::of(3).await;
+        let gateway = cluster.add().await;
+        cluster.join(gateway, 1).await.unwrap();
+        cluster.ready().await;
+        let mut bolt = Bolt::connect(cluster.bolt(gateway));
+        // The constraint spreads the nodes over the partitions.
+        assert_eq!(
+            query(&mut bolt, "CREATE CONSTRAINT FOR (n:N) REQUIRE n.u IS UNIQUE"),
+            ""
+        );
+        let create = "UNWIND range(1, 200) AS i CREATE (:N {u: i, i: i, s: 'x'})-[:T {k: i % 3}]->()";
+        assert_eq!(query(&mut bolt, create), "");
+
+        // A partition that the gateway reads itself shares its partial row with its neighbours.
+        let profile = json!({"statement": format!("PROFILE {}", STATEMENTS[0].0)});
+        let plan = post(cluster.host(gateway).addresses.http, "", profile).body["profiledQueryPlan"].take();
+        let rows = |name| operator(&plan, name).map(|found| found["records"].clone());
+        assert_eq!(rows("PartialAggregation"), Some(json!(PARTITIONS)), "{plan}");
+        assert_eq!(rows("NodeByLabelScan"), Some(json!(200)), "{plan}");
+        assert!(
+            plan.to_string().contains("partitions: 0 on this member, 4 on others"),
+            "{plan}"
+        );
+
+        let check = |bolt: &mut Bolt| {
+            for (statement, expected) in STATEMENTS {
+                assert_eq!(query(bolt, statement), expected, "{statement}");
+            }
+        };
+        check(&mut bolt);
+        cluster.lead_all_from(1).await;
+        check(&mut bolt);
+        cluster.crash(1).await;
+        check(&mut bolt);
+
+        bolt.begin();
+        assert_eq!(bolt.query("CREATE (:N {i: 1000})"), "");
+        assert_eq!(bolt.query("MATCH (n:N) RETURN sum(n.i)"), "21100");
+    });
+}

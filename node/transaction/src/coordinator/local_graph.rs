@@ -1,0 +1,167 @@
+//! Gives a statement direct access to the node caches of the replicas on its member.
+//!
+//! A replica is read only if it is known to be complete for the statement. Nothing here waits for that or asks a leader.
+//! An ordinary read of the statement does so, and the replica is tried again afterwards.
+
+use std::mem;
+use std::sync::Arc;
+
+use kotoba_graph::id::{EntityId, SLOTS, Slot};
+use kotoba_graph::key;
+use kotoba_graph::local::{Halves, HalvesOf, Ids, LocalGraph, Wanted};
+use kotoba_state::ids::Timestamp;
+use kotoba_state::kv::slot_of;
+use kotoba_state::store::Read as View;
+use tokio::time::Instant;
+
+use super::local_reads::{COOLDOWN, SLOW};
+use super::{Coordinator, ReadFrom, StatementViews};
+use crate::disk_reads::has_read_disk;
+use crate::participant::Horizon;
+use crate::view::cached::CacheReader;
+
+/// A long statement opens its replicas again after each pause. It may evict cached entries only in its first turns.
+const EVICTING_TURNS: usize = 16;
+
+struct LocalReplicas {
+    coordinator: Arc<Coordinator>,
+    horizon: Horizon,
+    from: ReadFrom,
+    /// Whether the statement has a thread of its own, on which it may wait for the disk.
+    may_block: bool,
+    /// For each slot, the position of its partition in `views` plus one. It is zero if the partition has not been tried.
+    positions: Vec<u16>,
+    views: Vec<Option<Box<dyn View + Send + Sync>>>,
+    reader: CacheReader,
+    prefix: Vec<u8>,
+}
+
+impl Coordinator {
+    /// Returns the graph at the snapshot of a statement. It pins views, so it must not outlive a pause of the statement.
+    pub fn local_graph(
+        self: &Arc<Self>,
+        views: &StatementViews,
+        may_block: bool,
+        earlier_turns: usize,
+    ) -> Box<dyn LocalGraph> {
+        let mut reader = CacheReader::new();
+        reader.may_load = may_block || !self.slow_local.at(Instant::now());
+        if earlier_turns >= EVICTING_TURNS {
+            reader.stop_evicting();
+        }
+        Box::new(LocalReplicas {
+            coordinator: self.clone(),
+            horizon: views.horizon,
+            from: views.from,
+            may_block,
+            positions: vec![0; SLOTS.into()],
+            views: Vec::new(),
+            reader,
+            prefix: Vec::new(),
+        })
+    }
+}
+
+impl LocalReplicas {
+    fn position_of(&mut self, slot: u16) -> usize {
+        if self.positions[usize::from(slot)] == 0 {
+            self.open(slot);
+        }
+        usize::from(self.positions[usize::from(slot)]) - 1
+    }
+
+    #[cold]
+    fn open(&mut self, slot: u16) {
+        let partitions = self.coordinator.partitions();
+        let partition = partitions.partition_of(slot);
+        let replica = partitions.local_replica(partition);
+        let view = replica.and_then(|replica| replica.open_complete(self.horizon, self.from == ReadFrom::Replicas));
+        let position = self.views.len();
+        self.views.push(view);
+        let (first, last) = partitions.slots_of(partition);
+        self.positions[usize::from(first)..=usize::from(last)].fill(position as u16 + 1);
+    }
+
+    /// Returns what a reader finds in the replica of a key, if that is not newer than the snapshot.
+    fn read<T>(
+        &mut self,
+        key: &[u8],
+        read: impl Fn(&mut CacheReader, &dyn View) -> Option<(T, Timestamp)>,
+    ) -> Option<T> {
+        let position = self.position_of(slot_of(key));
+        let view = self.views[position].as_deref()?;
+        let found = if self.may_block || !self.reader.may_load {
+            read(&mut self.reader, view)
+        } else {
+            // Only a load is timed, because reading the clock costs as much as a hit.
+            self.reader.may_load = false;
+            let cached = read(&mut self.reader, view);
+            self.reader.may_load = true;
+            cached.or_else(|| {
+                let began = Instant::now();
+                let loaded = read(&mut self.reader, view);
+                if began.elapsed() > SLOW && has_read_disk() {
+                    self.coordinator.slow_local.until(Instant::now() + COOLDOWN);
+                    self.reader.may_load = false;
+                }
+                loaded
+            })
+        };
+        found
+            .filter(|(_, since)| *since <= self.horizon.at)
+            .map(|(found, _)| found)
+    }
+}
+
+impl LocalGraph for LocalReplicas {
+    fn node(&mut self, id: EntityId) -> Option<Arc<[u8]>> {
+        let key = key::node_inline(id);
+        self.read(&key, |reader, view| {
+            reader.node(view, &key).map(|extract| (extract.bytes, extract.since))
+        })
+    }
+
+    fn halves(&mut self, list: HalvesOf, wanted: Wanted) -> Option<Halves> {
+        let mut prefix = mem::take(&mut self.prefix);
+        prefix.clear();
+        key::put_halves_begin(&mut prefix, list.node, list.is_out, Some(list.edge_type));
+        let halves = self.read(&prefix, |reader, view| reader.halves(view, &prefix, wanted));
+        self.prefix = prefix;
+        halves
+    }
+
+    fn edge_types(&mut self, node: EntityId, is_out: bool) -> Option<Vec<String>> {
+        let mut head = Vec::with_capacity(key::HEAD_BYTES);
+        key::put_halves_begin(&mut head, node, is_out, None);
+        self.read(&head, |reader, view| reader.edge_types(view, &head))
+    }
+
+    fn ids(&mut self, prefix: &[u8]) -> Option<Ids> {
+        self.read(prefix, |reader, view| reader.ids(view, prefix))
+    }
+
+    fn has_key(&mut self, key: &[u8]) -> bool {
+        let found = self.read(key, |reader, view| Some(((), reader.exists_since(view, key)?)));
+        found.is_some()
+    }
+
+    fn has_slot(&mut self, slot: Slot) -> bool {
+        let position = self.position_of(slot.number());
+        self.views[position].is_some()
+    }
+
+    fn is_caching(&self) -> bool {
+        !self.reader.has_met_full_cache
+    }
+
+    fn take_loaded_keys(&mut self) -> usize {
+        mem::take(&mut self.reader.loaded_keys)
+    }
+
+    fn retry_replicas(&mut self) {
+        if self.views.iter().any(Option::is_none) {
+            self.views.clear();
+            self.positions.fill(0);
+        }
+    }
+}

@@ -1,0 +1,203 @@
+//! Reads the newest state of nodes and edges through the node cache, and fills that cache.
+//!
+//! A result is none if the keys have an intent, cannot be packed, or are damaged. An ordinary read then deals with them.
+
+use std::sync::Arc;
+
+use kotoba_graph::key::{self, HEAD_BYTES};
+use kotoba_graph::local::{Halves, Ids, Wanted};
+use kotoba_graph::read::edge_of_half;
+use kotoba_graph::sound;
+use kotoba_state::ids::Timestamp;
+use kotoba_state::kv::{Known, ReadAt, ScanLimits, ScanPage, read_at, scan_at};
+use kotoba_state::store::{Admit, Extract, Read as View, Scope};
+
+const NEWEST: Timestamp = Timestamp(u64::MAX);
+/// One reader evicts other entries for so many of its own. After that it takes only free room, so a scan cannot empty the cache.
+const MAX_EVICTIONS: usize = 2_048;
+const MAX_IDS: usize = 16_384;
+const MAX_TYPES: usize = 256;
+/// A list may have so many bytes for each half that the reader is willing to load.
+const BYTES_PER_HALF: usize = 512;
+const MAX_LIST_BYTES: usize = 32 << 20;
+/// A larger record is not cached, because a few of them would evict many nodes.
+const MAX_RECORD_BYTES: usize = 64 << 10;
+/// A seek costs about as much as reading so many keys in order.
+const KEYS_PER_SEEK: usize = 6;
+
+/// The state of one reader.
+pub struct CacheReader {
+    /// If this is false, only cached extracts are given.
+    pub may_load: bool,
+    pub loaded_keys: usize,
+    pub has_met_full_cache: bool,
+    evictions: usize,
+}
+
+/// In place of a list, the cache may hold the number of halves that the list is known to exceed. No packed list is that short.
+fn exceeded_length(extract: &Extract) -> Option<usize> {
+    Some(u32::from_le_bytes((*extract.bytes).try_into().ok()?) as usize)
+}
+
+impl CacheReader {
+    pub fn new() -> Self {
+        CacheReader {
+            may_load: true,
+            loaded_keys: 0,
+            has_met_full_cache: false,
+            evictions: 0,
+        }
+    }
+
+    /// Returns the record of a node. A commit that only checks the node's existence caches an empty extract.
+    pub fn node(&mut self, view: &dyn View, key: &[u8]) -> Option<Extract> {
+        let cached = view
+            .extract(Scope::Key, key)
+            .filter(|extract| !extract.bytes.is_empty());
+        cached.or_else(|| self.load_value(view, key))
+    }
+
+    /// Returns since when a key has had its value.
+    pub fn exists_since(&mut self, view: &dyn View, key: &[u8]) -> Option<Timestamp> {
+        let extract = view.extract(Scope::Key, key).or_else(|| self.load_value(view, key));
+        Some(extract?.since)
+    }
+
+    fn load_value(&mut self, view: &dyn View, key: &[u8]) -> Option<Extract> {
+        self.begin_seek()?;
+        let ReadAt::Value { value, since } = read_at(view, key, NEWEST, &Known::new()).ok()? else {
+            return None;
+        };
+        let value = value.filter(|value| sound::check(key, value).is_ok())?;
+        self.loaded_keys += KEYS_PER_SEEK + value.len() / 256;
+        let bytes = Arc::from(&value[..]);
+        if value.len() > MAX_RECORD_BYTES {
+            return Some(Extract { bytes, since });
+        }
+        Some(self.keep(view, Scope::Key, key, bytes, since))
+    }
+
+    /// Returns the [`Halves`] with a prefix that names a node, a direction and a type.
+    pub fn halves(&mut self, view: &dyn View, prefix: &[u8], wanted: Wanted) -> Option<(Halves, Timestamp)> {
+        let cached = view.extract(Scope::WithoutLastTwoIds, prefix);
+        let is_cached = cached.is_some();
+        if let Some(extract) = cached {
+            if let Some(exceeded) = exceeded_length(&extract) {
+                (exceeded < wanted.max_loaded).then_some(())?;
+            } else {
+                let halves = Halves(extract.bytes);
+                if halves.has_records() || !wanted.records {
+                    return Some((halves, extract.since));
+                }
+                (halves.len() <= wanted.max_loaded).then_some(())?;
+            }
+        }
+        (wanted.max_loaded > 0).then_some(())?;
+        let limits = ScanLimits {
+            pairs: wanted.max_loaded,
+            bytes: MAX_LIST_BYTES.min(wanted.max_loaded.saturating_mul(BYTES_PER_HALF)),
+        };
+        let page = self.load_range(view, prefix, limits, !wanted.records)?;
+        if page.resume.is_some() {
+            if !is_cached {
+                let exceeded = u32::try_from(wanted.max_loaded).ok()?.to_le_bytes();
+                self.keep(view, Scope::WithoutLastTwoIds, prefix, Arc::new(exceeded), page.since);
+            }
+            return None;
+        }
+        if wanted.records {
+            self.loaded_keys += page.pairs.len() * KEYS_PER_SEEK / 2;
+            let is_sound = page.pairs.iter().all(|(key, record)| sound::check(key, record).is_ok());
+            is_sound.then_some(())?;
+        }
+        let halves = Halves::pack(prefix, &page.pairs, wanted.records)?;
+        self.keep(view, Scope::WithoutLastTwoIds, prefix, halves.0.clone(), page.since);
+        Some((halves, page.since))
+    }
+
+    /// Returns the types of the halves with a prefix that names a node and a direction.
+    ///
+    /// The timestamp covers only the types that are missing. Later writes of a listed type cannot change that it is listed.
+    pub fn edge_types(&mut self, view: &dyn View, head: &[u8]) -> Option<(Vec<String>, Timestamp)> {
+        debug_assert_eq!(head.len(), HEAD_BYTES);
+        if let Some(extract) = view.extract(Scope::Head, head) {
+            return Some((postcard::from_bytes(&extract.bytes).ok()?, extract.since));
+        }
+        let limits = ScanLimits {
+            pairs: 1,
+            bytes: usize::MAX,
+        };
+        let end = key::end_of(head);
+        let mut types = Vec::new();
+        let mut since = Timestamp(0);
+        let mut next = Some(head.to_vec());
+        while let Some(from) = next {
+            self.begin_seek().filter(|()| types.len() < MAX_TYPES)?;
+            let page = scan_at(view, &from, &end, NEWEST, limits, true, &Known::new()).ok()?;
+            page.blocked.is_empty().then_some(())?;
+            since = since.max(page.since);
+            next = page.resume;
+            if let Some((key, _)) = page.pairs.first() {
+                types.push(edge_of_half(key).ok()?.1.edge_type);
+                let end_of_type = key::end_of(Scope::WithoutLastTwoIds.subject_of(key)?);
+                next = next.map(|_| end_of_type);
+            }
+        }
+        self.keep(
+            view,
+            Scope::Head,
+            head,
+            postcard::to_allocvec(&types).ok()?.into(),
+            since,
+        );
+        Some((types, since))
+    }
+
+    pub fn ids(&mut self, view: &dyn View, prefix: &[u8]) -> Option<(Ids, Timestamp)> {
+        if let Some(extract) = view.extract(Scope::WithoutLastId, prefix) {
+            return exceeded_length(&extract)
+                .is_none()
+                .then_some((Ids(extract.bytes), extract.since));
+        }
+        let limits = ScanLimits {
+            pairs: MAX_IDS,
+            bytes: MAX_LIST_BYTES / 8,
+        };
+        let page = self.load_range(view, prefix, limits, true)?;
+        if page.resume.is_some() {
+            self.keep(view, Scope::WithoutLastId, prefix, Arc::new([0; 4]), page.since);
+            return None;
+        }
+        let ids = Ids::pack(prefix, &page.pairs)?;
+        self.keep(view, Scope::WithoutLastId, prefix, ids.0.clone(), page.since);
+        Some((ids, page.since))
+    }
+
+    fn load_range(&mut self, view: &dyn View, prefix: &[u8], limits: ScanLimits, keys_only: bool) -> Option<ScanPage> {
+        self.begin_seek()?;
+        let end = key::end_of(prefix);
+        let page = scan_at(view, prefix, &end, NEWEST, limits, keys_only, &Known::new()).ok()?;
+        self.loaded_keys += page.pairs.len();
+        page.blocked.is_empty().then_some(page)
+    }
+
+    fn begin_seek(&mut self) -> Option<()> {
+        self.may_load.then(|| self.loaded_keys += KEYS_PER_SEEK)
+    }
+
+    fn keep(&mut self, view: &dyn View, scope: Scope, subject: &[u8], bytes: Arc<[u8]>, since: Timestamp) -> Extract {
+        let extract = Extract { bytes, since };
+        if !view.keep_extract(scope, subject, extract.clone(), Admit::IfThereIsRoom) {
+            self.evictions += 1;
+            let is_kept = self.evictions <= MAX_EVICTIONS
+                && view.keep_extract(scope, subject, extract.clone(), Admit::ByEvicting);
+            self.has_met_full_cache |= !is_kept;
+        }
+        extract
+    }
+
+    /// Makes the reader take only free room.
+    pub fn stop_evicting(&mut self) {
+        self.evictions = MAX_EVICTIONS;
+    }
+}

@@ -14,6 +14,11 @@ const OFFSET_BYTES: usize = 4;
 /// A list of halves begins with its length and a flag for its records.
 const HEADER_BYTES: usize = 5;
 
+/// Prefetching is best for so many nodes at a time. They then stay in the processor's cache until they are used.
+pub const PREFETCHED_NODES: usize = 256;
+/// Prefetching fewer nodes gains nothing.
+pub const MIN_PREFETCHED_NODES: usize = 32;
+
 /// The graph at one snapshot, as far as it can be read without waiting.
 ///
 /// A method returns none if it has no answer: the data is on another member, a transaction is writing it, a version is newer than
@@ -23,6 +28,12 @@ pub trait LocalGraph: Send {
     fn node(&mut self, id: EntityId) -> Option<Arc<[u8]>>;
 
     fn halves(&mut self, list: HalvesOf, wanted: Wanted) -> Option<Halves>;
+
+    /// Tells that the records of these nodes will be asked for next. This only makes those calls faster.
+    fn prefetch_nodes(&mut self, _nodes: &[EntityId]) {}
+
+    /// Does the same for the halves of these nodes.
+    fn prefetch_halves(&mut self, _nodes: &[EntityId], _is_out: bool, _edge_type: &str) {}
 
     /// Returns at least all types of a node's outgoing or incoming edges, in ascending order.
     fn edge_types(&mut self, node: EntityId, is_out: bool) -> Option<Vec<String>>;

@@ -102,8 +102,19 @@ impl<'a> Input<'a> {
     }
 
     /// Reads an unsigned integer of variable length.
-    #[inline]
+    #[inline(always)]
     fn number(&mut self) -> Option<u64> {
+        match self.0.split_first()? {
+            (&byte, rest) if byte < 0x80 => {
+                self.0 = rest;
+                Some(byte.into())
+            }
+            _ => self.long_number(),
+        }
+    }
+
+    #[inline]
+    fn long_number(&mut self) -> Option<u64> {
         let mut number = 0;
         let mut shift = 0;
         loop {

@@ -96,6 +96,9 @@ pub trait Read {
         None
     }
 
+    /// Tells that the extracts of some subjects will be asked for soon. The subjects follow each other, and have the same length.
+    fn prefetch_extracts(&self, _scope: Scope, _subjects: &[u8], _length: usize) {}
+
     /// Caches an extract that was made from this view. None of its keys may have an intent. Returns whether it was cached.
     fn keep_extract(&self, _scope: Scope, _subject: &[u8], _extract: Extract, _admit: Admit) -> bool {
         false

@@ -7,7 +7,7 @@ use std::ops::Range;
 
 use kotoba_graph::id::EntityId;
 use kotoba_graph::key;
-use kotoba_graph::local::{Halves, HalvesOf, Wanted};
+use kotoba_graph::local::{Halves, HalvesOf, MIN_PREFETCHED_NODES, Wanted};
 use kotoba_graph::read::{self, Read};
 use smallvec::SmallVec;
 
@@ -88,6 +88,18 @@ impl<'a> EdgePattern<'a> {
 
     pub fn of(context: &Context, hop: &'a Hop) -> Self {
         EdgePattern::new(context, hop.direction, &hop.types)
+    }
+
+    /// Tells that the edges of these nodes will be opened next.
+    pub fn prefetch(&self, section: &mut Section, nodes: &[EntityId]) {
+        let Some(graph) = section.graph().filter(|_| nodes.len() >= MIN_PREFETCHED_NODES) else {
+            return;
+        };
+        for (is_out, excluded) in [(true, Direction::In), (false, Direction::Out)] {
+            for (name, _) in self.types.iter().filter(|_| self.direction != excluded) {
+                graph.prefetch_halves(nodes, is_out, name);
+            }
+        }
     }
 
     /// Matches all edges of a node that is being deleted. Caching them would be of no use.

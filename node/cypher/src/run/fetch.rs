@@ -6,7 +6,7 @@ use std::sync::Arc;
 
 use kotoba_graph::id::EntityId;
 use kotoba_graph::key;
-use kotoba_graph::local::{Halves, HalvesOf, Wanted};
+use kotoba_graph::local::{Halves, HalvesOf, MIN_PREFETCHED_NODES, PREFETCHED_NODES, Wanted};
 use kotoba_graph::read::Read;
 
 use super::adjacency::SHORT_LIST;
@@ -82,6 +82,7 @@ pub async fn of_nodes(
     }
     let mut fill = |section: &mut Section, found: &mut Fetched| {
         let mut previous = None;
+        let mut prefetched = 0;
         while found.values.len() < subjects.len() && !section.is_spent() {
             let index = found.values.len();
             let Some(node) = subjects[index].as_node() else {
@@ -94,6 +95,13 @@ pub async fn of_nodes(
                 found.values.push(found.values[index - 1].clone());
                 continue;
             }
+            let is_kept = kept
+                .as_ref()
+                .is_some_and(|kept| kept.by_row[kept.rows[index] as usize].is_some());
+            if index >= prefetched && !is_kept {
+                prefetched = subjects.len().min(index + PREFETCHED_NODES);
+                prefetch(section, &subjects[index..prefetched]);
+            }
             let place = kept.as_mut().map(|kept| &mut kept.by_row[kept.rows[index] as usize]);
             let value = from_node(section, node, place, &of_record);
             previous = value.is_some().then_some(node);
@@ -105,6 +113,15 @@ pub async fn of_nodes(
         context.locally(|section| fill(section, &mut found)).await?;
     }
     Ok(found)
+}
+
+fn prefetch(section: &mut Section, subjects: &[Datum]) {
+    if let Some(graph) = section.graph().filter(|_| subjects.len() >= MIN_PREFETCHED_NODES) {
+        let mut nodes = Vec::with_capacity(subjects.len());
+        nodes.extend(subjects.iter().filter_map(Datum::as_node));
+        nodes.dedup();
+        graph.prefetch_nodes(&nodes);
+    }
 }
 
 #[inline]

@@ -3,6 +3,7 @@
 use std::collections::VecDeque;
 
 use kotoba_graph::id::EntityId;
+use kotoba_graph::local::PREFETCHED_NODES;
 
 use super::adjacency::{Adjacency, EdgePattern};
 use super::context::Context;
@@ -114,6 +115,11 @@ impl<'a> Sweep<'a> {
         while found.len() < size && !section.is_spent() {
             if self.frontier.is_empty() || self.frontier.must_read() {
                 let has_room = self.frontier.len() < size.min(self.context.batch_rows());
+                if has_room && self.opened.is_multiple_of(PREFETCHED_NODES) {
+                    let waiting = self.waiting.as_slice();
+                    self.pattern
+                        .prefetch(section, &waiting[..waiting.len().min(PREFETCHED_NODES)]);
+                }
                 let Some(node) = has_room.then(|| self.waiting.next()).flatten() else {
                     return;
                 };

@@ -346,6 +346,10 @@ impl Read for Layers {
         self.cache.get(scope, subject, self.step)
     }
 
+    fn prefetch_extracts(&self, scope: Scope, subjects: &[u8], length: usize) {
+        self.cache.prefetch(scope, subjects.chunks_exact(length));
+    }
+
     fn keep_extract(&self, scope: Scope, subject: &[u8], extract: Extract, admit: Admit) -> bool {
         self.cache.put(scope, subject, extract, self.step, admit)
     }

@@ -25,6 +25,8 @@ const ENTRY_BYTES: usize = 128;
 const LARGEST_PART: usize = 16;
 /// An eviction frees at least this part of the budget, so that few insertions have to evict.
 const EVICTED_PART: usize = 1_024;
+/// These bytes of an extract lie in the cache lines that follow its reference count.
+const PREFETCHED_OFFSETS: [usize; 4] = [48, 112, 176, 240];
 
 /// The memory that the caches of all replicas of a member share.
 pub struct NodeCacheBudget {
@@ -116,6 +118,29 @@ impl NodeCache {
             entry.is_used.store(true, Relaxed);
         }
         (entry.valid_from <= step).then(|| entry.extract.clone())
+    }
+
+    /// Brings entries into the processor's cache.
+    ///
+    /// A lookup waits for main memory three times in a row. Here each of these steps is a loop over all subjects, so that the
+    /// processor waits for many of them at the same time.
+    pub fn prefetch<'a>(&self, scope: Scope, subjects: impl Iterator<Item = &'a [u8]>) {
+        let hashes = Vec::from_iter(subjects.map(|subject| self.hash(scope, subject)));
+        let table = read(&self.table);
+        let mut entries = Vec::with_capacity(hashes.len());
+        entries.extend(hashes.iter().filter_map(|hash| table.entries.iter_hash(*hash).next()));
+        let mut sum = 0;
+        for entry in &entries {
+            sum ^= entry.extract.bytes.len() ^ entry.subject.len() ^ usize::from(entry.is_used.load(Relaxed));
+        }
+        for entry in &entries {
+            let bytes = &entry.extract.bytes;
+            sum ^= Arc::strong_count(bytes);
+            for offset in PREFETCHED_OFFSETS {
+                sum ^= usize::from(*bytes.get(offset.min(bytes.len().wrapping_sub(1))).unwrap_or(&0));
+            }
+        }
+        std::hint::black_box(sum);
     }
 
     /// Caches an extract of a view of this step, unless a later step has written one of its keys.

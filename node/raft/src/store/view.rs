@@ -58,6 +58,10 @@ impl Read for StateView {
         self.layers.extract(scope, subject)
     }
 
+    fn prefetch_extracts(&self, scope: Scope, subjects: &[u8], length: usize) {
+        self.layers.prefetch_extracts(scope, subjects, length);
+    }
+
     fn keep_extract(&self, scope: Scope, subject: &[u8], extract: Extract, admit: Admit) -> bool {
         self.layers.keep_extract(scope, subject, extract, admit)
     }

@@ -11,7 +11,7 @@ use kotoba_graph::key;
 use kotoba_graph::local::{Halves, HalvesOf, Ids, LocalGraph, Wanted};
 use kotoba_state::ids::Timestamp;
 use kotoba_state::kv::slot_of;
-use kotoba_state::store::Read as View;
+use kotoba_state::store::{Read as View, Scope};
 use tokio::time::Instant;
 
 use super::local_reads::{COOLDOWN, SLOW};
@@ -34,6 +34,8 @@ struct LocalReplicas {
     views: Vec<Option<Box<dyn View + Send + Sync>>>,
     reader: CacheReader,
     prefix: Vec<u8>,
+    /// For each view, the subjects to prefetch. Only the buffers are kept between calls.
+    prefetched: Vec<Vec<u8>>,
 }
 
 impl Coordinator {
@@ -58,6 +60,7 @@ impl Coordinator {
             views: Vec::new(),
             reader,
             prefix: Vec::new(),
+            prefetched: Vec::new(),
         })
     }
 }
@@ -80,6 +83,25 @@ impl LocalReplicas {
         self.views.push(view);
         let (first, last) = partitions.slots_of(partition);
         self.positions[usize::from(first)..=usize::from(last)].fill(position as u16 + 1);
+    }
+
+    /// `put_subject` must append the same number of bytes for every node.
+    fn prefetch(&mut self, scope: Scope, nodes: &[EntityId], put_subject: impl Fn(&mut Vec<u8>, EntityId)) {
+        let mut length = 0;
+        for node in nodes.iter().filter(|node| node.virtual_number().is_none()) {
+            let position = self.position_of(node.slot().number());
+            self.prefetched.resize_with(self.views.len(), Vec::new);
+            let subjects = &mut self.prefetched[position];
+            let before = subjects.len();
+            put_subject(subjects, *node);
+            length = subjects.len() - before;
+        }
+        for (view, subjects) in self.views.iter().zip(&mut self.prefetched) {
+            if let Some(view) = view.as_ref().filter(|_| !subjects.is_empty()) {
+                view.prefetch_extracts(scope, subjects, length);
+            }
+            subjects.clear();
+        }
     }
 
     /// Returns what a reader finds in the replica of a key, if that is not newer than the snapshot.
@@ -128,6 +150,18 @@ impl LocalGraph for LocalReplicas {
         let halves = self.read(&prefix, |reader, view| reader.halves(view, &prefix, wanted));
         self.prefix = prefix;
         halves
+    }
+
+    fn prefetch_nodes(&mut self, nodes: &[EntityId]) {
+        self.prefetch(Scope::Key, nodes, |subjects, node| {
+            subjects.extend(key::node_inline(node))
+        });
+    }
+
+    fn prefetch_halves(&mut self, nodes: &[EntityId], is_out: bool, edge_type: &str) {
+        self.prefetch(Scope::WithoutLastTwoIds, nodes, |subjects, node| {
+            key::put_halves_begin(subjects, node, is_out, Some(edge_type));
+        });
     }
 
     fn edge_types(&mut self, node: EntityId, is_out: bool) -> Option<Vec<String>> {

@@ -1,6 +1,7 @@
 //! Follows one edge of a pattern from the nodes of a batch.
 
 use kotoba_graph::id::EntityId;
+use kotoba_graph::local::{MIN_PREFETCHED_NODES, PREFETCHED_NODES};
 
 use super::{Expansion, Found};
 use crate::datum::Datum;
@@ -25,6 +26,8 @@ pub struct Hops<'a> {
     keeps_ends: bool,
     /// The first input row that has not been opened.
     next_row: usize,
+    /// The lists of the input rows before this one have been prefetched.
+    prefetched: usize,
     frontier: Frontier<Position>,
 }
 
@@ -44,6 +47,7 @@ impl<'a> Hops<'a> {
             keeps_edges: live.has(hop.edge),
             keeps_ends: live.has(hop.to.column) && !hop.to.is_bound,
             next_row: 0,
+            prefetched: 0,
             frontier: Frontier::default(),
         }
     }
@@ -92,6 +96,12 @@ impl<'a> Hops<'a> {
             }
             let row = self.next_row;
             self.next_row += 1;
+            if row >= self.prefetched && input.len() - row >= MIN_PREFETCHED_NODES {
+                self.prefetched = input.len().min(row + PREFETCHED_NODES);
+                let mut nodes = Vec::from_iter((row..self.prefetched).filter_map(|row| starts?.node(row)));
+                nodes.dedup();
+                self.pattern.prefetch(section, &nodes);
+            }
             let to = target_of(row);
             let Some(from) = starts
                 .and_then(|starts| starts.node(row))
@@ -136,6 +146,7 @@ impl<'a> Hops<'a> {
 impl Expansion for Hops<'_> {
     fn start(&mut self) {
         self.next_row = 0;
+        self.prefetched = 0;
     }
 
     fn next<'s>(&'s mut self, input: &'s Batch, wanted: usize) -> Boxed<'s, Result<Option<Found>>> {

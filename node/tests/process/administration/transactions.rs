@@ -60,9 +60,12 @@ async fn batches_take_more_rows_than_fit_into_memory_and_find_them_at_one_snapsh
         "x".repeat(2_000)
     );
     let copy = format!("{rows} CALL (i) {{ WITH i WHERE i = 1 CREATE (:A) }}");
-    let refusal = bolt.table(&copy, &BTreeMap::new()).unwrap_err().message;
+    // Rows keep only the variables that are used later.
+    let uses_ballast = "RETURN left(ballast, 1) LIMIT 1";
+    let whole = bolt.table(&format!("{copy} {uses_ballast}"), &BTreeMap::new());
+    let refusal = whole.unwrap_err().message;
     assert!(refusal.contains("CALL { } IN TRANSACTIONS"), "{refusal}");
-    assert_eq!(bolt.query(&format!("{copy} IN TRANSACTIONS RETURN i LIMIT 1")), "1");
+    assert_eq!(bolt.query(&format!("{copy} IN TRANSACTIONS {uses_ballast}")), "'x'");
     assert_eq!(bolt.query("MATCH (a:A) RETURN count(a)"), "600");
     let (_, returned) = bolt
         .table(&format!("{copy} IN TRANSACTIONS RETURN ballast"), &BTreeMap::new())

@@ -122,6 +122,7 @@ test("a profile is drawn with its rows, reads and messages; the schema with its 
     "PROFILE MATCH (p:Person)-[:PROGRAMMED]->(m) CALL (m) { MATCH (m)<-[:DESIGNED]-(d) RETURN d } RETURN p.name, d.name",
   );
   await shows(result(page), /NodeByLabelScan[^]*8 rows · \d+ reads? · \d+ messages?[^]*ProduceResults/);
+  await shows(result(page), /NodeByLabelScan[^]*about 8 rows expected/);
   await picture(page, "plan");
   await page.getByRole("link", { name: "Schema" }).click();
   await shows(page.getByRole("region", { name: "Indexes" }), /by_name\s+range\s+Person\(name\)\s+online/);

@@ -213,14 +213,7 @@ pub fn far_end(key: &[u8]) -> Result<Option<(bool, EntityId)>, Error> {
     Ok(Some((outgoing, take_id(&mut ends)?)))
 }
 
-/// The nodes that halves lead to, side by side.
-pub fn far_ends_of<K: AsRef<[u8]>>(halves: impl Iterator<Item = K>) -> Result<Vec<u8>, Error> {
-    let far_end = |key: K| Ok(far_end(key.as_ref())?.ok_or(Error::Malformed)?.1.number().to_be_bytes());
-    let ends: Result<Vec<_>, Error> = halves.map(far_end).collect();
-    Ok(ends?.into_flattened())
-}
-
-/// What [`far_ends_of`] gave.
+/// Reads the ids of the nodes that halves lead to, which stand side by side.
 pub fn far_ends(ends: &[u8]) -> impl Iterator<Item = Result<EntityId, Error>> {
     let (whole, rest) = ends.as_chunks::<ID_BYTES>();
     let cut = (!rest.is_empty()).then_some(Err(Error::Malformed));

@@ -94,8 +94,8 @@ impl Store {
         let whole = self.answer_one(read.clone().for_others(), LARGE);
         match whole {
             Answer::Pairs { pairs, more } if more.is_empty() && pairs.len() <= paging.page => {
-                let halves = pairs.iter().map(|(key, _)| key);
-                Answer::Ends(key::far_ends_of(halves).unwrap().into())
+                let ends = pairs.iter().map(|(key, _)| key::far_end(key).unwrap().unwrap().1);
+                Answer::Ends(ends.flat_map(|end| end.number().to_be_bytes()).collect())
             }
             _ => self.answer_one(read.for_others(), paging),
         }

@@ -54,6 +54,8 @@ fn a_member_without_replicas_sends_fragments_and_needs_none_of_them() {
         let plan = post(cluster.host(gateway).addresses.http, "", profile).body["profiledQueryPlan"].take();
         let rows = |name| operator(&plan, name).map(|found| found["records"].clone());
         assert_eq!(rows("PartialAggregation"), Some(json!(PARTITIONS)), "{plan}");
+        let scan = operator(&plan, "NodeByLabelScan").unwrap();
+        assert_eq!(scan["arguments"]["EstimatedRows"], 200.0, "{plan}");
         assert_eq!(rows("NodeByLabelScan"), Some(json!(200)), "{plan}");
         assert!(
             plan.to_string().contains("partitions: 0 on this member, 4 on others"),

@@ -184,6 +184,9 @@ fn operator(description: &Description) -> Value {
         "identifiers": description.identifiers,
     });
     own["children"] = description.children.iter().map(operator).collect();
+    if let Some(rows) = description.estimated_rows {
+        own["arguments"]["EstimatedRows"] = (rows as f64).into();
+    }
     if let Some(work) = description.work {
         (own["records"], own["dbHits"]) = (work.rows.into(), work.reads.into());
         own["arguments"]["Messages"] = work.messages.into();

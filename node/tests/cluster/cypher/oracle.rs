@@ -71,9 +71,15 @@ fn random_case(seed: u64) -> String {
     }
     for step in 0..CHANGES_PER_GRAPH {
         statements.push(graph.change(&mut random));
-        statements.extend((0..step / 2).map(|_| random_pair(&graph, &mut random).0));
+        let queries = std::iter::repeat_with(|| random_pair(&graph, &mut random).0);
+        statements.extend(queries.filter(|query| !mixes_kinds_of_repetition(query)).take(step / 2));
     }
     statements.join("\n")
+}
+
+/// Neo4j refuses a pattern that has both a quantified path and a relationship of variable length.
+fn mixes_kinds_of_repetition(query: &str) -> bool {
+    query.contains("){") && query.contains("..")
 }
 
 /// A Neo4j server, which is killed when this is dropped.

@@ -1,5 +1,7 @@
-//! Moves batches through a list of operators. The operator nearest to the result that can go on does, so nothing is read
-//! before it is needed; and no operator calls another, so a long statement takes no stack.
+//! Moves batches through a list of operators.
+//!
+//! Of the operators that can continue, the one nearest to the result runs first, so nothing is read before it is needed.
+//! No operator calls another, so a long statement needs no deep stack.
 
 use std::collections::VecDeque;
 use std::mem;

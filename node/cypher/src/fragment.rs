@@ -75,6 +75,7 @@ impl Fragment {
             explained_command: None,
             command: None,
             fragment: None,
+            reads_widely: false,
             ..*whole
         };
         (whole.mode != Mode::Explain).then(|| Fragment {

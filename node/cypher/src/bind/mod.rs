@@ -62,6 +62,7 @@ fn of_command(command: &SchemaCommand) -> Plan {
         parameters: Vec::new(),
         names: Vec::new(),
         reads: false,
+        reads_widely: false,
         writes,
         effect: if writes { Effect::ChangesSchema } else { Effect::Reads },
         variables: BTreeMap::new(),
@@ -127,6 +128,7 @@ fn of_query(query: &Query, mode: Mode, procedures: &Procedures, max_bytes: usize
         parameters: parameters.into_iter().map(|(name, _)| name).collect(),
         names,
         reads: binder.reads,
+        reads_widely: false,
         writes: binder.updates > 0,
         effect: if binder.updates > 0 {
             Effect::Writes

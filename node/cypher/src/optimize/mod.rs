@@ -72,6 +72,7 @@ pub(crate) fn optimize(mut plan: Plan, planning: Planning) -> Result<Plan> {
         for_each_list(&mut plan.operators, |operators| optimizer.plan_matches(operators));
         optimizer.apply(&PHYSICAL, &mut plan.operators);
         plan.columns = optimizer.columns;
+        plan.reads_widely = plan.operators.has_operator(Operator::reads_widely);
         plan.uses_statistics = optimizer.uses_statistics || plan.mode != Mode::Run;
         plan.placement = optimizer.uses_placement.then_some(planning.placement);
         if plan.mode != Mode::Run && !planning.statistics.samples.is_empty() && plan.operator_count() <= MAX_OPERATORS {

@@ -34,27 +34,37 @@ pub trait Analysis {
         found
     }
 
+    fn has_operator(&self, test: impl Fn(&Operator) -> bool) -> bool {
+        let mut found = false;
+        self.walk(&mut |part| found = found || matches!(part, Part::Operators(own) if own.iter().any(&test)));
+        found
+    }
+
     fn has_subquery(&self) -> bool {
         self.has_expr(|expr| matches!(expr, Expr::Subquery(..)))
     }
 
     /// Returns whether it matters how often this runs, because it draws a random number or calls a procedure.
     fn is_volatile(&self) -> bool {
-        let mut found = false;
-        self.walk(&mut |part| {
-            found |= match part {
-                Part::Expr(Expr::Function(function, _)) => function.is_random(),
-                Part::Operators(operators) => operators.iter().any(Operator::is_call),
-                _ => false,
-            }
-        });
-        found
+        self.has_operator(Operator::is_call)
+            || self.has_expr(|expr| matches!(expr, Expr::Function(function, _) if function.is_random()))
     }
 }
 
 impl Operator {
     pub fn is_call(&self) -> bool {
         matches!(self, Operator::Expand(Source::Call { .. }))
+    }
+
+    pub fn reads_widely(&self) -> bool {
+        match self {
+            Operator::Expand(Source::Hop(hop)) => !hop.to.is_bound,
+            Operator::Expand(source) => matches!(
+                source,
+                Source::Scan(..) | Source::DistinctEnds(_) | Source::Paths(_) | Source::Shortest { .. }
+            ),
+            _ => false,
+        }
     }
 }
 

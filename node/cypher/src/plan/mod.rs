@@ -43,6 +43,8 @@ pub struct Plan {
     /// Of the result; none where the statement returns nothing.
     pub names: Vec<String>,
     pub reads: bool,
+    /// Whether it scans or follows edges, and so probably reads most partitions.
+    pub reads_widely: bool,
     /// Whether running the plan writes. This is false under EXPLAIN.
     pub writes: bool,
     /// What the statement does, or would do without EXPLAIN.

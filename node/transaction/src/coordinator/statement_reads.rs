@@ -155,6 +155,23 @@ impl Coordinator {
         Ok(answers)
     }
 
+    /// Asks for the read indexes of all local followers, and waits for the answers.
+    ///
+    /// A statement can then read them through the node cache from its first step, which is much faster than an ordinary read.
+    pub async fn prepare_followers(&self, views: &mut StatementViews) {
+        let all = self.partitions.all();
+        if !views.asks_leaders || all.len() > FEW_PARTITIONS {
+            return;
+        }
+        let followers = all
+            .into_iter()
+            .filter_map(|partition| self.partitions.local_replica(partition));
+        self.ask_for_indexes(views, followers.collect());
+        for request in views.requests.values() {
+            request.cancelled().await;
+        }
+    }
+
     /// Opens as many local replicas of these partitions as it can. Each partition comes with the number of keys to be read.
     async fn open_views(&self, views: &mut StatementViews, wanted: Vec<(PartitionId, usize)>) {
         if views.opened.elapsed() > HELD_FOR {

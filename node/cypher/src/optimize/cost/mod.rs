@@ -193,7 +193,9 @@ impl<'p> CostModel<'p> {
         }
         if hop.is_into {
             // An edge leads to a given node with a chance that grows with that node's degree.
-            let all_edges = degrees::total(statistics, None, back).max(self.nodes(None));
+            // The samples can miss all edges of a rare type.
+            let fewer_nodes = self.nodes(self.label(hop.from)).min(self.nodes(self.label(hop.to)));
+            let all_edges = degrees::total(statistics, None, back).max(fewer_nodes);
             rows *= (self.degree(estimate, hop.to, back) / all_edges).min(1.0);
         } else {
             estimate.reached_over.insert(hop.to, back);

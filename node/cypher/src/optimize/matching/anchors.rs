@@ -26,13 +26,12 @@ impl<'a> MatchPlanner<'a, '_> {
         if !is_plain || self.builds_join || graph.links.is_empty() {
             return false;
         }
-        let first_of_best = match &*best.steps[0] {
-            Step::Find { column, .. } => *column,
-            Step::Follow(_) | Step::FollowBackward(_) => return false,
-        };
+        if !matches!(&*best.steps[0], Step::Find { .. }) {
+            return false;
+        }
         let mut orders = vec![best.clone()];
         for step in self.steps(component, &self.progress) {
-            if matches!(&step, Step::Find { column, access, .. } if *column != first_of_best && is_anchor(access)) {
+            if matches!(&step, Step::Find { access, .. } if is_anchor(access)) {
                 orders.extend(self.cheapest_order(component, Some(step)));
             }
         }
@@ -93,7 +92,7 @@ fn is_anchor(access: &Access) -> bool {
     access.merit() >= Merit::Range
 }
 
-fn is_single(step: &Step) -> bool {
+pub(super) fn is_single(step: &Step) -> bool {
     matches!(step, Step::Find { access, .. } if access.merit() == Merit::Single)
 }
 

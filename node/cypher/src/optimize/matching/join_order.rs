@@ -6,6 +6,7 @@
 use std::collections::BTreeMap;
 use std::rc::Rc;
 
+use super::anchors::is_single;
 use super::components::Component;
 use super::{MatchPlanner, Progress, Step, is_label_test, oriented};
 use crate::optimize::access::{Access, Merit};
@@ -31,7 +32,8 @@ pub(super) struct Order<'a> {
 }
 
 impl<'a> MatchPlanner<'a, '_> {
-    /// Returns the cheapest order, or none if the search would take too long. It begins with `first` if that is given.
+    /// Returns the cheapest order, or none if the search would take too long. It begins with `first` if that is given,
+    /// and follows a link of that entity before any other.
     pub(super) fn cheapest_order(&mut self, component: &Component, first: Option<Step<'a>>) -> Option<Order<'a>> {
         if component.links.len() > MAX_LINKS {
             return None;
@@ -41,6 +43,10 @@ impl<'a> MatchPlanner<'a, '_> {
             rows: Vec::new(),
             estimate: Estimate::default(),
             progress: self.progress.clone(),
+        };
+        let anchor = match &first {
+            Some(Step::Find { column, .. }) => Some(*column),
+            _ => None,
         };
         let mut open = vec![first.map_or_else(|| start.clone(), |first| self.extended(&start, first))];
         let mut best: Option<Order> = None;
@@ -53,7 +59,12 @@ impl<'a> MatchPlanner<'a, '_> {
                 {
                     continue;
                 }
-                let steps = self.candidates(component, &order.progress);
+                let mut steps = self.candidates(component, &order.progress);
+                if let Some(anchor) = anchor.filter(|_| order.progress.followed == self.progress.followed)
+                    && steps.iter().any(|step| self.follows_from(step, anchor))
+                {
+                    steps.retain(|step| is_single(step) || self.follows_from(step, anchor));
+                }
                 self.optimizer.effort_left = self.optimizer.effort_left.checked_sub(steps.len())?;
                 if steps.is_empty() {
                     best = Some(order);
@@ -85,6 +96,16 @@ impl<'a> MatchPlanner<'a, '_> {
         let scans = Vec::from_iter(steps.iter().filter_map(scan_instead));
         steps.extend(scans);
         steps
+    }
+
+    fn follows_from(&self, step: &Step, anchor: Column) -> bool {
+        match step {
+            Step::Find { .. } => false,
+            Step::Follow(position) | Step::FollowBackward(position) => {
+                let link = &self.graph.links[*position];
+                link.column == anchor || link.ends.contains(&anchor)
+            }
+        }
     }
 
     fn extended(&self, order: &Order<'a>, mut step: Step<'a>) -> Order<'a> {

@@ -34,6 +34,9 @@ impl Attempt {
         let running = self.running();
         let (is_long, earlier_turns) = (running.is_long, running.local_turns);
         running.local_turns += weight;
+        if earlier_turns == 0 && running.inputs.statement.plan.reads_widely {
+            self.gateway.coordinator.prepare_followers(views).await;
+        }
         let graph = self.gateway.coordinator.local_graph(views, is_long, earlier_turns);
         run.open_local(Some(graph), !self.options.is_read_only && !is_input);
         Ok(())

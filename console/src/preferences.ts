@@ -5,6 +5,8 @@ import { computed, effect, signal } from "@preact/signals";
 const HISTORY_ENTRIES = 200;
 /** A longer statement has its data inside, and would fill the browser's storage. */
 const KEPT_CHARACTERS = 10_000;
+/** As in `CREATE USER`, `ALTER CURRENT USER` and `:param`. It must not reach the disk. */
+const PASSWORD = /\bpassword\s*(from\s*|=>\s*)?['"]/i;
 
 /** Follows other tabs. Where the browser refuses storage, it lasts as long as the page. */
 function stored<T>(name: string, fallback: T) {
@@ -38,6 +40,8 @@ export const history = stored<string[]>("history", []);
 export const saved = stored<{ name: string; text: string }[]>("saved", []);
 export const styles = stored<Style[]>("styles", []);
 export const metLabels = stored<string[]>("labels", []);
+/** The sample graph was created from this browser, and its examples have not been hidden. */
+export const wantsExamples = stored("examples", false);
 export const theme = stored<"light" | "dark" | "system">("theme", "system");
 
 const system = matchMedia("(prefers-color-scheme: dark)");
@@ -47,6 +51,6 @@ export const isDark = computed(() => (theme.value === "system" ? isSystemDark.va
 effect(() => void (document.documentElement.style.colorScheme = isDark.value ? "dark" : "light"));
 
 export function remember(text: string) {
-  if (text.length > KEPT_CHARACTERS) return;
+  if (text.length > KEPT_CHARACTERS || PASSWORD.test(text)) return;
   history.value = [text, ...history.value.filter((other) => other !== text)].slice(0, HISTORY_ENTRIES);
 }

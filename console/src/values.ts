@@ -34,7 +34,7 @@ export function text(value: unknown): string {
   return typeof value === "string" ? value : literal(value);
 }
 
-function literal(value: unknown): string {
+export function literal(value: unknown): string {
   if (typeof value === "string") return JSON.stringify(value);
   if (typeof value === "number") return float(value);
   if (typeof value !== "object" || value === null) return String(value);

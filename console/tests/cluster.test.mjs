@@ -2,7 +2,7 @@
 
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { host, kill, kotoba, member, open, picture, query, run, shows, until } from "./rig.mjs";
+import { host, kill, kotoba, member, open, picture, query, result, run, shows, until } from "./rig.mjs";
 
 const peers = [0, 1, 2].map((number) => `${host}:${7600 + number}`);
 const members = [0, 1, 2].map((number) => member(number, "--peers", peers.join()));
@@ -60,5 +60,5 @@ test("when its member is killed the page says so, and goes on by another", async
   await picture(page, "cluster");
   await page.getByRole("link", { name: "Query" }).click();
   await run(page, "MATCH (k:Kept) SET k.seen = true RETURN k.name");
-  await shows(region(page, "Result"), /1 property set[^]*still here/);
+  await shows(result(page), /1 property set[^]*still here/);
 });

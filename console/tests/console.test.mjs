@@ -3,10 +3,9 @@
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { test } from "node:test";
-import { button, dev, open, picture, query, run, settled, shows, until } from "./rig.mjs";
+import { button, canvas, dev, open, picture, query, result, run, settled, shows, until } from "./rig.mjs";
 
 const address = await dev();
-const result = (page) => page.getByRole("region", { name: "Result" });
 const selection = (page) => page.getByRole("region", { name: "Selection" });
 
 async function saved(page, name) {
@@ -15,15 +14,32 @@ async function saved(page, name) {
 }
 
 async function middle(page) {
-  const { x, y, width, height } = await page.locator("canvas").boundingBox();
+  const { x, y, width, height } = await canvas(page).boundingBox();
   return [x + width / 2, y + height / 2];
 }
 
 test("the first visit leads to a graph and a query, and loads nothing from elsewhere", async (t) => {
   const page = await open(t, address);
+  await shows(result(page), /This graph is empty/);
+  await run(page, ":play movies");
+  await shows(page.locator(".stream"), /:play movies[^]*This graph is empty[^]*This graph is empty/);
+  assert.deepEqual(await query("MATCH (n) RETURN count(n)"), [[0]]);
   await button(page, "Create a sample graph").click();
   await shows(result(page), /17 nodes, 21 relationships/);
-  await run(page, "MATCH (p:Person)-[r]->(other)\nWHERE p.born > 1700\nRETURN p, r, other");
+  // The older offer is still on the page, and must not create the sample again.
+  await button(page, "Create a sample graph").click();
+  await shows(page.locator(".stream"), /17 nodes, 21 relationships[^]*17 nodes, 21 relationships/);
+  assert.deepEqual(await query("MATCH (n) RETURN count(n)"), [[17]]);
+  for (const [example, answer] of [
+    ["Who sails whose boat?", /4 rows/],
+    ["Who has built the most?", /Teo Marrick\s+2/],
+    ["What links Mira to Bea?", /8 nodes, 7 relationships/],
+    ["Who was born after $year?", /3 rows[^]*Ilya Fenwright\s+1983/],
+  ]) {
+    await button(page, example).click();
+    await shows(result(page), answer);
+  }
+  await run(page, "MATCH (p:Person)-[r]->(other)\nWHERE p.born > 1900\nRETURN p, r, other");
   await shows(result(page), /21 rows/);
   await settled(page);
   await picture(page, "graph");
@@ -37,12 +53,12 @@ test("the first visit leads to a graph and a query, and loads nothing from elsew
   await page.locator("aside").getByRole("button", { name: "Person" }).first().click();
   await shows(result(page), /8 nodes, 4 relationships/);
 
-  await page.getByRole("textbox", { name: "Parameters" }).fill("{born: 1815}");
+  await page.getByRole("textbox", { name: "Parameters" }).fill("{born: 1961}");
   await run(
     page,
     "MATCH (p {born: $born}) RETURN p.name AS name, 9007199254740993 AS big, 1.0 AS one, date('1833-06-05') AS day",
   );
-  await shows(result(page).getByRole("table"), /Ada Lovelace\s+9007199254740993\s+1\.0\s+1833-06-05/);
+  await shows(result(page).getByRole("table"), /Mira Tolvane\s+9007199254740993\s+1\.0\s+1833-06-05/);
   await picture(page, "table");
   await button(page, "JSON").click();
   await button(page, "Copy").click();
@@ -75,7 +91,7 @@ test("the editor completes names, and shows an error at its place", async (t) =>
   await editor.fill("");
   for (const [typed, offered] of [
     ["MATCH (p:Per", "Person"],
-    [")-[:PROG", "PROGRAMMED"],
+    [")-[:SAI", "SAILS"],
     ["]->() RETURN p.bo", "born"],
     [", toUp", "toUpper"],
     [", coll", "collect"],
@@ -84,11 +100,19 @@ test("the editor completes names, and shows an error at its place", async (t) =>
     await shows(page.getByRole("option", { selected: true }), new RegExp(`^${offered}`));
     await page.keyboard.press("Tab");
   }
-  assert.equal(await editor.innerText(), "MATCH (p:Person)-[:PROGRAMMED]->() RETURN p.born, toUpper, collect");
+  assert.equal(await editor.innerText(), "MATCH (p:Person)-[:SAILS]->() RETURN p.born, toUpper, collect");
   assert.deepEqual(await page.locator(".token-keyword").allInnerTexts(), ["MATCH", "RETURN"]);
 
+  await editor.fill("");
+  await page.keyboard.type("USE neo4j LOAD CSV WITH HEADERS FROM $url AS row FIELDT");
+  await shows(page.getByRole("option", { selected: true }), /^FIELDTERMINATOR/);
+  await page.keyboard.press("Tab");
+  await page.keyboard.type(" $end insert (user) FINISH");
+  const keywords = "USE LOAD CSV WITH HEADERS FROM AS FIELDTERMINATOR insert FINISH".split(" ");
+  await until(async () => assert.deepEqual(await page.locator(".token-keyword").allInnerTexts(), keywords));
+
   await run(page, "RETURN ';' AS a; // one;\nMATCH (p {name: '👩‍💻'})\nRETURN '👩', missing, p");
-  await shows(page.getByRole("alert"), /SyntaxError[^]*missing[^]*\(line 3\)[^]*before it: 1 statement/);
+  await shows(result(page).getByRole("alert"), /SyntaxError[^]*missing[^]*\(line 3\)[^]*before it: 1 statement/);
   assert.equal(await page.locator(".cm-lintRange-error").innerText(), "missing");
   await picture(page, "error");
 });
@@ -106,7 +130,7 @@ test("a cancelled statement ends at the member and writes nothing", async (t) =>
   await until(async () => assert.ok((await held()) > 0));
   const began = Date.now();
   await button(page, "Cancel").click();
-  await shows(page.getByRole("alert"), /Cancelled/);
+  await shows(result(page).getByRole("alert"), /Cancelled/);
   await until(async () => assert.equal(await held(), 0));
   assert.ok(Date.now() - began < 15_000, "it ran into its timeout");
   await run(page, "MATCH (n:Never) RETURN count(n) AS never");
@@ -119,21 +143,21 @@ test("a profile is drawn with its rows, reads and messages; the schema with its 
   await shows(result(page), /1 index added/);
   await run(
     page,
-    "PROFILE MATCH (p:Person)-[:PROGRAMMED]->(m) CALL (m) { MATCH (m)<-[:DESIGNED]-(d) RETURN d } RETURN p.name, d.name",
+    "PROFILE MATCH (p:Person)-[:SAILS]->(m) CALL (m) { MATCH (m)<-[:BUILT]-(d) RETURN d } RETURN p.name, d.name",
   );
   await shows(result(page), /NodeByLabelScan[^]*8 rows · \d+ reads? · \d+ messages?[^]*ProduceResults/);
   await shows(result(page), /NodeByLabelScan[^]*about 8 rows expected/);
   await picture(page, "plan");
   await page.getByRole("link", { name: "Schema" }).click();
   await shows(page.getByRole("region", { name: "Indexes" }), /by_name\s+range\s+Person\(name\)\s+online/);
-  await shows(page.getByRole("group", { name: "Legend" }), /Machine\s+5[^]*Person\s+8/);
+  await shows(page.getByRole("group", { name: "Legend" }), /Boat\s+5[^]*Person\s+8/);
   await settled(page);
   await picture(page, "schema");
 });
 
 test("history, saved queries and styles outlive the page; all works by keyboard, dark and narrow", async (t) => {
   const page = await open(t, address, { colorScheme: "dark", viewport: { width: 390, height: 800 } });
-  const text = "MATCH (p:Person {born: 1815}) RETURN p";
+  const text = "MATCH (p:Person {born: 1961}) RETURN p";
   await run(page, text);
   await shows(result(page), /1 node,/);
   for (const key of ["Tab", "Tab", "Enter"]) await page.keyboard.press(key);
@@ -143,11 +167,11 @@ test("history, saved queries and styles outlive the page; all works by keyboard,
     async () => (await page.keyboard.press("Tab"), assert.equal(await page.locator("canvas:focus").count(), 1)),
   );
   await page.keyboard.press("ArrowRight");
-  await shows(selection(page), /Ada Lovelace/);
+  await shows(selection(page), /Mira Tolvane/);
   await page.keyboard.press("Enter");
   await shows(result(page), /3 nodes, 2 relationships/);
   await page.keyboard.press("0");
-  await page.getByRole("group", { name: "Legend" }).getByRole("button", { name: "Person" }).press("Enter");
+  await result(page).getByRole("group", { name: "Legend" }).getByRole("button", { name: "Person" }).press("Enter");
   await page.getByLabel("Colour").fill("#ff0000");
   await page.getByLabel("Caption").selectOption("born");
   await settled(page);
@@ -157,7 +181,7 @@ test("history, saved queries and styles outlive the page; all works by keyboard,
   await page.reload();
   await shows(page.getByRole("list", { name: "Saved" }), /Ada/);
   await settled(page);
-  const colours = await page.locator("canvas").evaluate((canvas) => {
+  const colours = await canvas(page).evaluate((canvas) => {
     const pixels = new Uint32Array(canvas.getContext("2d").getImageData(0, 0, canvas.width, canvas.height).data.buffer);
     return { corner: pixels[0], hasRed: pixels.includes(0xff0000ff) };
   });
@@ -203,7 +227,7 @@ test("markup, controls and formulas stay text on the page and in files", async (
   const json = (await saved(page, "Save JSON")).toString();
   assert.deepEqual([JSON.parse(json)[0].all, /[\u202e\u001b]/.test(json)], [properties, false]);
   await run(page, "MATCH (n {__isNode__: true}) CALL apoc.util.validate(true, n.name, []) RETURN n");
-  await shows(page.getByRole("alert"), /<script>alert\(2\)/);
+  await shows(result(page).getByRole("alert"), /<script>alert\(2\)/);
   await isInert();
 });
 
@@ -223,7 +247,7 @@ async function longestPause(t) {
   });
   await run(page, "MATCH (a:Many)-[r]->(b) RETURN a, r, b");
   await shows(result(page), /5,000 nodes, 7,498 relationships/);
-  await page.locator("canvas").press("ArrowRight");
+  await canvas(page).press("ArrowRight");
   const [x, y] = await middle(page);
   await page.mouse.move(x, y);
   await page.mouse.down();

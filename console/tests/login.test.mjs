@@ -2,7 +2,7 @@
 
 import { execFileSync } from "node:child_process";
 import { test } from "node:test";
-import { button, dev, host, kotoba, open, picture, run, shows } from "./rig.mjs";
+import { button, dev, host, kotoba, open, picture, result, run, shows } from "./rig.mjs";
 
 const address = await dev("--members", "1");
 for (const [name, role] of [
@@ -27,9 +27,9 @@ test("a user logs in, has the rights of the role, and logs out", async (test) =>
   await picture(page, "login");
   await logIn(page, "bob", "password of bob");
   await run(page, "CREATE (:Person)");
-  await shows(page.locator(".result"), /needs the role writer/);
+  await shows(result(page), /needs the role writer/);
   await run(page, "RETURN 6 * 7 AS answer");
-  await shows(page.locator(".result"), /42/);
+  await shows(result(page), /42/);
   await picture(page, "logged-in");
   await button(page, "Log out bob").click();
   await button(page, "Log in").waitFor();

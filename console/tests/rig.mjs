@@ -107,21 +107,32 @@ export function shows(locator, pattern) {
   return until(async () => assert.match(await locator.innerText(), pattern));
 }
 
+/** The newest result. */
+export function result(page) {
+  return page.getByRole("region", { name: "Result" }).first();
+}
+
+/** The first of that name, which is in the newest result if each has one. */
 export function button(page, name) {
-  return page.getByRole("button", { name, exact: true });
+  return page.getByRole("button", { name, exact: true }).first();
 }
 
 /** Replaces the text of the editor, and runs it. */
 export async function run(page, text) {
-  await page.locator(".result > :not(p.empty)").first().waitFor();
+  await page.locator(".stream:has(*):not(:has(.frame[aria-busy=true]))").waitFor();
   await page.getByRole("textbox", { name: "Cypher" }).focus();
   await page.keyboard.press("Control+a");
   await page.keyboard.insertText(text);
   await page.keyboard.press("Control+Enter");
 }
 
+/** The first that is shown, which is the newest. */
+export function canvas(page) {
+  return page.locator("canvas:visible").first();
+}
+
 export function settled(page) {
-  return page.locator("canvas[aria-busy=false]:visible").waitFor();
+  return canvas(page).and(page.locator("[aria-busy=false]")).waitFor();
 }
 
 export async function picture(page, name) {

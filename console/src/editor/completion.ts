@@ -2,9 +2,10 @@
 
 import type { Completion, CompletionContext, CompletionResult } from "@codemirror/autocomplete";
 import { syntaxTree } from "@codemirror/language";
+import { parameters } from "../query/parameters";
 import { functions, labels, procedures, sampled, types } from "../schema/names";
 import { printable, quoted } from "../text";
-import { KEYWORDS } from "./language";
+import { COMMANDS, KEYWORDS, SOFT_KEYWORDS } from "./language";
 
 function names(detail: string, all: string[]): Completion[] {
   return [...new Set(all)].map((name) => ({ label: printable(name), apply: quoted(name), detail }));
@@ -33,6 +34,8 @@ export function complete(context: CompletionContext): CompletionResult | null {
     );
   const offer = (options: Completion[], { from } = word) => ({ from, options });
 
+  if (/(^|;|^:.*\n)\s*:$/.test(before)) return offer(words("command", COMMANDS), { ...word, from: word.from - 1 });
+  if (before.endsWith("$")) return offer(names("parameter", [...parameters.value.keys()]));
   if (/[:|]$/.test(before) && bracket === "[")
     return offer(
       names(
@@ -54,5 +57,5 @@ export function complete(context: CompletionContext): CompletionResult | null {
   }
   if (word.text.length < 2 && !context.explicit) return null;
   if (bracket === "{" && /[{,]\s*$/.test(before)) return offer([...properties(), ...words("", KEYWORDS)]);
-  return offer([...words("", KEYWORDS), ...words("function", functions.value)]);
+  return offer([...words("", [...KEYWORDS, ...SOFT_KEYWORDS]), ...words("function", functions.value)]);
 }

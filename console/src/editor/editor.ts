@@ -50,7 +50,7 @@ export class Editor {
           defaultKeymap: false,
           interactionDelay: 0,
         }),
-        placeholder("Ctrl+Enter runs; Tab completes; Ctrl+Up goes back in the history"),
+        placeholder("Ctrl+Enter runs; Tab completes; Ctrl+Up goes back in the history; :help lists the commands"),
         [cypher, lineNumbers(), undo(), bracketMatching(), closeBrackets(), highlightSpecialChars()],
       ],
     });
@@ -66,6 +66,12 @@ export class Editor {
       changes: { from: 0, to: this.view.state.doc.length, insert },
       selection: { anchor: insert.length },
     });
+  }
+
+  /** Shows a text that may write, and so waits to be run. */
+  offer(text: string) {
+    this.text = text;
+    this.view.focus();
   }
 
   /** Before a run. */

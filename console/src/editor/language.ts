@@ -1,12 +1,20 @@
-// Cypher as far as the editor knows it: its tokens, and where statements end.
+// Cypher as far as the editor knows it: its tokens and their colours.
 
 import { HighlightStyle, StreamLanguage, syntaxHighlighting } from "@codemirror/language";
 import { tags } from "@lezer/highlight";
 
 export const KEYWORDS =
-  `ALL AND AS ASC BY CALL CASE CONSTRAINT CONSTRAINTS CONTAINS CREATE DELETE DESC DETACH DISTINCT DROP ELSE END ENDS EXISTS
-  EXPLAIN FALSE FOR FOREACH IF IN INDEX INDEXES IS LIMIT MATCH MERGE NOT NULL ON OPTIONAL OR ORDER PROFILE REMOVE REQUIRE RETURN SET
-  SHOW SKIP STARTS THEN TRANSACTIONS TRUE UNION UNIQUE UNWIND WHEN WHERE WITH XOR YIELD`.split(/\s+/);
+  `ALL ALTER AND AS ASC ASCENDING BY CALL CASE CONCURRENT CONSTRAINT CONSTRAINTS CONTAINS CREATE CSV DATABASE DATABASES DELETE
+  DESC DESCENDING DETACH DISTINCT DROP EACH ELSE END ENDS EXISTS EXPLAIN FALSE FIELDTERMINATOR FINISH FOR FOREACH FULLTEXT FUNCTIONS
+  HEADERS IF IN INDEX INDEXES INSERT IS LIMIT LOAD MATCH MERGE NODETACH NORMALIZED NOT NULL OF OFFSET ON OPTIONAL OPTIONS OR ORDER
+  PROCEDURES PROFILE REMOVE REQUIRE RETURN SET SHORTEST SHOW SKIP STARTS TERMINATE THEN TRANSACTIONS TRUE TYPED UNION UNIQUE UNWIND USE
+  USING WHEN WHERE WITH XOR YIELD`.split(/\s+/);
+/** People also name variables so, as in `AS user`. These words count as keywords only in capitals. */
+export const SOFT_KEYWORDS =
+  `ANY BOOLEAN BREAK CHANGE CONTINUE CURRENT DATE DATETIME DURATION ERROR FAIL FLOAT FROM GROUPS INTEGER KEY LIST LOCAL LOOKUP MAP
+  NODE PASSWORD PATH PATHS POINT RANGE RELATIONSHIP REPORT REQUIRED ROW ROWS SETTINGS STATUS STRING TEXT TIME USER USERS VECTOR
+  ZONED`.split(/\s+/);
+export const COMMANDS = [":clear", ":help", ":param", ":params", ":play", ":schema", ":sysinfo", ":use"];
 
 const WORD = /^[\p{L}_][\p{L}\d_]*/u;
 /** What opens a token that may span lines: the pattern of its rest up to its end, and its kind. */
@@ -30,10 +38,13 @@ const tokens = StreamLanguage.define<{ open: string }>({
     if (stream.match(/^\/\/.*/)) return "comment";
     if (stream.match(/^\$[\p{L}\d_]+/u)) return "atom";
     if (stream.match(/^\d+(\.\d+)?(e-?\d+)?/i)) return "number";
+    if (stream.sol() && COMMANDS.includes(stream.string.match(/^:\w+/)?.[0] ?? ""))
+      return (stream.match(/^:\w+/), "keyword");
     const before = stream.string[stream.pos - 1];
     if (!stream.match(WORD)) return (stream.next(), null);
     if (before === ":") return "typeName";
-    if (before !== "." && KEYWORDS.includes(stream.current().toUpperCase())) return "keyword";
+    const word = stream.current();
+    if (before !== "." && (KEYWORDS.includes(word.toUpperCase()) || SOFT_KEYWORDS.includes(word))) return "keyword";
     return stream.peek() === "(" ? "macroName" : null;
   },
   languageData: { commentTokens: { line: "//" }, closeBrackets: { brackets: ["(", "[", "{", "'", '"'] } },
@@ -44,17 +55,3 @@ export const cypher = [
   tokens,
   syntaxHighlighting(HighlightStyle.define(kinds.map((kind) => ({ tag: tags[kind], class: `token-${kind}` })))),
 ];
-
-/** Each with the offset where it begins. A statement ends at a `;` that is in no string, no name and no comment. */
-export function statements(script: string): { start: number; text: string }[] {
-  const token = /(\/\/.*|\/\*[^]*?\*\/)|'(?:[^'\\]|\\[^])*'?|"(?:[^"\\]|\\[^])*"?|`[^`]*`?|\w+|\S/g;
-  const found = [];
-  let start: number | undefined;
-  for (const { 0: text, 1: comment, index } of script.matchAll(token)) {
-    if (text !== ";" && !comment) start ??= index;
-    if (text !== ";" || start === undefined) continue;
-    found.push({ start, text: script.slice(start, index) });
-    start = undefined;
-  }
-  return start === undefined ? found : [...found, { start, text: script.slice(start) }];
-}

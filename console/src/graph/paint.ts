@@ -1,22 +1,22 @@
 // Draws a graph on a canvas. Arrows and words appear once few enough things are in sight, which keeps thousands smooth.
 
 import type { ZoomTransform } from "d3-zoom";
-import { shortened } from "../text";
 import type { Graph, GraphEdge, GraphNode } from "./model";
+import { FEW_NODES } from "./sizes";
+import { Space } from "./space";
 import { captionOf, colourOf } from "./style";
+import { type Measure, placeWords, type Point, type Words } from "./words";
 
 export const RADIUS = 16;
 const DETAILED_NODES = 400;
 const DETAILED_EDGES = 600;
 /** A canvas strokes many short paths much faster than one long one. */
 const EDGES_PER_PATH = 64;
+const FONT = "system-ui, sans-serif";
 const LIGHT = { paper: "#ffffff", line: "#a9b1bd", ink: "#1c2330", quiet: "#5d6778" };
 const DARK = { paper: "#171b22", line: "#525c6c", ink: "#e4e8ef", quiet: "#9aa4b5" };
 
 export type Selection = GraphNode | GraphEdge | undefined;
-type Point = [x: number, y: number];
-/** What words cover: one line high, around its middle. */
-type Box = { x: number; y: number; width: number };
 type Context = CanvasRenderingContext2D;
 
 export interface Scene {
@@ -52,7 +52,9 @@ export function paint(context: Context, scene: Scene) {
     graph.edges.filter((edge) => isInSight(edge.source, edge.target)),
   ];
   const radius = Math.max(1.5, RADIUS * view.k);
-  const isDetailed = radius >= 5 && edges.length <= DETAILED_EDGES;
+  // A few nodes are laid out further apart, so their words have room while the discs are smaller.
+  const isLegible = radius >= (graph.nodes.length <= FEW_NODES ? 3 : 5);
+  const isDetailed = isLegible && edges.length <= DETAILED_EDGES;
 
   context.strokeStyle = context.fillStyle = colours.line;
   context.lineWidth = isDetailed ? 1.25 : 1 / ratio;
@@ -69,21 +71,32 @@ export function paint(context: Context, scene: Scene) {
     context.stroke();
   }
 
+  if (!isLegible || nodes.length > DETAILED_NODES) return;
+  const centreOf = ({ x, y }: GraphNode) => view.apply([x, y]);
+  const { captions, types } = placeWords(
+    new Space(width, height, view),
+    measuring(context),
+    radius,
+    nodes.map((node) => ({ centre: centreOf(node), caption: captionOf(node) })),
+    (isDetailed ? edges : []).map((edge) => ({
+      from: centreOf(edge.source),
+      middle: view.apply(middleOf(edge)),
+      to: centreOf(edge.target),
+      type: edge.type,
+    })),
+  );
   Object.assign(context, {
     textAlign: "center",
     textBaseline: "middle",
     lineJoin: "round",
-    lineWidth: 4,
+    lineWidth: 3,
     strokeStyle: colours.paper,
   });
-  const taken: Box[] = [];
-  Object.assign(context, { font: "12px system-ui, sans-serif", fillStyle: colours.ink });
-  if (radius >= 5 && nodes.length <= DETAILED_NODES) {
-    for (const node of nodes)
-      write(context, taken, captionOf(node), [view.applyX(node.x), view.applyY(node.y) + radius + 10], 0);
-  }
-  Object.assign(context, { font: "10px system-ui, sans-serif", fillStyle: colours.quiet });
-  if (isDetailed && edges.length <= DETAILED_EDGES / 4) edges.forEach((edge) => typeOn(context, taken, view, edge));
+  // A line that shone through would make a dash of each underscore.
+  context.fillStyle = colours.paper;
+  for (const words of types) turned(context, words, () => context.fillRect(-words.width / 2, -2, words.width, 4));
+  write(context, types, colours.quiet);
+  write(context, captions, colours.ink);
 }
 
 function disc(context: Context, [x, y]: Point, radius: number, colour: string) {
@@ -127,30 +140,34 @@ function arrow(context: Context, view: ZoomTransform, edge: GraphEdge) {
   context.fill();
 }
 
-/** Along the edge, upright, and only where it fits. */
-function typeOn(context: Context, taken: Box[], view: ZoomTransform, edge: GraphEdge) {
-  const [dx, dy, words] = [edge.target.x - edge.source.x, edge.target.y - edge.source.y, shortened(edge.type, 24)];
-  const isLoop = edge.source === edge.target;
-  if (!isLoop && context.measureText(words).width > (Math.hypot(dx, dy) - 2.5 * RADIUS) * view.k) return;
-  write(context, taken, words, view.apply(middleOf(edge)), isLoop ? 0 : Math.atan(dy / dx));
+/** Measures each text once and in one size, because a change of the font is slow. */
+function measuring(context: Context): Measure {
+  const widths = new Map<string, number>();
+  context.font = `10px ${FONT}`;
+  return (text, size) => {
+    if (!widths.has(text)) widths.set(text, context.measureText(text).width);
+    return (widths.get(text)! * size) / 10;
+  };
 }
 
-/** Words that would cover others are left out, until the user zooms in. */
-function write(context: Context, taken: Box[], words: string, [x, y]: Point, angle: number) {
-  const width = context.measureText(words).width;
-  // Slanted words are a row of small boxes.
-  const count = angle === 0 ? 1 : Math.ceil(width / 10);
-  const boxes = Array.from({ length: count }, (_, at) => {
-    const along = ((at + 0.5) / count - 0.5) * width;
-    return { x: x + along * Math.cos(angle), y: y + along * Math.sin(angle), width: width / count };
-  });
-  const overlap = (a: Box, b: Box) => Math.abs(a.y - b.y) < 11 && Math.abs(a.x - b.x) < (a.width + b.width) / 2;
-  if (boxes.some((box) => taken.some((other) => overlap(box, other)))) return;
-  taken.push(...boxes);
+function write(context: Context, all: Words[], colour: string) {
+  context.fillStyle = colour;
+  for (const ownSize of new Set(all.map(({ size }) => size))) {
+    context.font = `${ownSize}px ${FONT}`;
+    for (const words of all.filter(({ size }) => size === ownSize)) {
+      turned(context, words, () => {
+        context.strokeText(words.text, 0, 0);
+        context.fillText(words.text, 0, 0);
+      });
+    }
+  }
+}
+
+/** Draws with the origin in the middle of the words, and along them. */
+function turned(context: Context, { x, y, angle }: Words, draw: () => void) {
   context.save();
   context.translate(x, y);
   context.rotate(angle);
-  context.strokeText(words, 0, 0);
-  context.fillText(words, 0, 0);
+  draw();
   context.restore();
 }

@@ -1,4 +1,5 @@
 // A graph on a canvas, with its layout, the mouse and the keyboard.
+// Out of sight it has no worker and no pixels, so that earlier results cost nothing but their rows.
 
 import { effect, signal } from "@preact/signals";
 import { drag } from "d3-drag";
@@ -17,6 +18,10 @@ const DIRECTIONS: Record<string, [number, number]> = {
 };
 /** How far beside a small thing a click still hits it, in pixels. */
 const TOLERANCE = 7;
+/** What captions, the legend and the buttons need around the nodes, in pixels. */
+const MARGINS = { width: 120, height: 136 };
+/** How far a layout moves nodes: from nothing, after an addition, and hardly at all. */
+const HEAT = { first: 1, grown: 0.5, resumed: 0.05 };
 
 declare const trustedTypes:
   { createPolicy(name: string, rules: object): { createScriptURL(url: string): string } } | undefined;
@@ -27,10 +32,14 @@ const LAYOUT = (
 
 export class Stage {
   readonly selected = signal<Selection>(undefined);
-  private readonly worker = new Worker(LAYOUT);
   private readonly zoom = zoom<HTMLCanvasElement, unknown>().scaleExtent([0.01, 4]);
   private readonly resizes = new ResizeObserver(() => this.resize());
+  private readonly sight = new IntersectionObserver((entries) => this.see(entries.at(-1)!.isIntersecting));
   private readonly effects: (() => void)[];
+  private worker: Worker | undefined;
+  private isInSight = false;
+  /** The heat of a layout that has not settled yet. */
+  private heat: number | undefined;
   private view = zoomIdentity;
   /** The view keeps all nodes in sight, until the user moves it. */
   private follows = true;
@@ -43,7 +52,10 @@ export class Stage {
     private readonly graph: Graph,
     private readonly open: (node: GraphNode) => void,
   ) {
-    this.worker.onmessage = ({ data }) => this.place(data);
+    // The wheel scrolls the page until the user has clicked the graph. A pinch comes as the wheel with Ctrl.
+    this.zoom.filter((event: MouseEvent) =>
+      event.type === "wheel" ? event.ctrlKey || document.activeElement === canvas : !event.ctrlKey && !event.button,
+    );
     this.zoom.on("zoom", ({ transform, sourceEvent }) => {
       this.view = transform;
       this.follows &&= !sourceEvent;
@@ -61,15 +73,17 @@ export class Stage {
           !event.ctrlKey && !event.metaKey && !event.altKey && this.press(event.key) && event.preventDefault(),
       );
     this.resizes.observe(canvas);
+    this.sight.observe(canvas);
     this.effects = [
-      effect(() => this.lay(graph.version.value === 0 ? 1 : 0.5)),
+      effect(() => this.lay(graph.version.value === 0 ? HEAT.first : HEAT.grown)),
       effect(() => this.repaint(isDark.value, styles.value, this.selected.value)),
     ];
   }
 
   close() {
     this.effects.forEach((end) => end());
-    this.worker.terminate();
+    this.worker?.terminate();
+    this.sight.disconnect();
     this.resizes.disconnect();
     cancelAnimationFrame(this.frame);
     select(this.canvas).on(".drag .zoom click dblclick keydown", null);
@@ -78,12 +92,7 @@ export class Stage {
   fit() {
     const [xs, ys] = [this.graph.nodes.map(({ x }) => x), this.graph.nodes.map(({ y }) => y)];
     const [left, right, top, bottom] = [Math.min(...xs), Math.max(...xs), Math.min(...ys), Math.max(...ys)];
-    // Captions, the legend and the buttons need a margin.
-    const scale = Math.min(
-      1.4,
-      Math.max(40, this.width - 130) / (right - left + 1),
-      Math.max(40, this.height - 150) / (bottom - top + 1),
-    );
+    const scale = Math.min(1.4, this.room.width / (right - left + 1), this.room.height / (bottom - top + 1));
     const view = zoomIdentity
       .translate(this.width / 2, this.height / 2)
       .scale(scale)
@@ -97,20 +106,39 @@ export class Stage {
     select(this.canvas).call(this.zoom.scaleBy, factor);
   }
 
+  private get room() {
+    return { width: Math.max(40, this.width - MARGINS.width), height: Math.max(40, this.height - MARGINS.height) };
+  }
+
+  private see(isInSight: boolean) {
+    this.isInSight = isInSight;
+    if (isInSight) {
+      this.resize();
+      if (this.heat !== undefined) this.lay(this.heat);
+    } else {
+      this.worker?.terminate();
+      this.worker = undefined;
+      this.canvas.width = this.canvas.height = 0;
+    }
+  }
+
   private ask(request: Request) {
     this.canvas.ariaBusy = "true";
+    this.worker ??= Object.assign(new Worker(LAYOUT), {
+      onmessage: ({ data }: MessageEvent<Progress>) => this.place(data),
+    });
     this.worker.postMessage(request);
   }
 
   private lay(heat: number) {
-    const nodes = this.graph.nodes.map(({ x, y, isPinned }) => ({ x, y, isPinned }));
+    this.heat = this.worker ? heat : Math.max(heat, this.heat ?? 0);
+    if (!this.isInSight) return;
     const distinct = this.graph.edges.filter(({ source, target, rank }) => source !== target && rank === 0);
-    // Few nodes have room for long words on their edges.
     this.ask({
-      nodes,
+      nodes: this.graph.nodes.map(({ x, y, isPinned }) => ({ x, y, isPinned })),
       edges: distinct.map(({ source, target }) => [source.index, target.index]),
-      heat,
-      length: nodes.length <= 50 ? 105 : 60,
+      heat: this.heat,
+      aspect: Math.max(0.5, Math.min(3, this.room.width / this.room.height)),
     });
   }
 
@@ -118,6 +146,7 @@ export class Stage {
     for (const node of this.graph.nodes.slice(0, places.length / 2)) {
       if (!node.isPinned) [node.x, node.y] = [places[2 * node.index], places[2 * node.index + 1]];
     }
+    if (isSettled) this.heat = undefined;
     this.canvas.ariaBusy = String(!isSettled);
     if (this.follows) this.fit();
     this.repaint();
@@ -125,7 +154,7 @@ export class Stage {
 
   private resize() {
     // A view that is hidden has no size.
-    if (this.canvas.clientWidth === 0 || this.canvas.clientHeight === 0) return;
+    if (!this.isInSight || this.canvas.clientWidth === 0 || this.canvas.clientHeight === 0) return;
     [this.width, this.height] = [this.canvas.clientWidth, this.canvas.clientHeight];
     [this.canvas.width, this.canvas.height] = [this.width * devicePixelRatio, this.height * devicePixelRatio];
     if (this.follows) this.fit();
@@ -134,6 +163,7 @@ export class Stage {
 
   /** The arguments are what an effect watches. */
   private repaint(..._causes: unknown[]) {
+    if (!this.isInSight) return;
     this.frame ||= requestAnimationFrame(() => {
       const { graph, view, width, height } = this;
       this.frame = 0;
@@ -160,6 +190,7 @@ export class Stage {
       .on("drag", ({ subject: { node }, x, y }) => {
         [node.x, node.y] = this.view.invert([x, y]);
         [node.isPinned, this.follows] = [true, false];
+        if (!this.worker) this.lay(HEAT.resumed);
         this.ask({ pin: node.index, x: node.x, y: node.y });
         this.repaint();
       });

@@ -126,7 +126,6 @@ export function ResultView({ result, milliseconds }: { result: Result; milliseco
       )}
       {(tab.value === "Table" || tab.value === "JSON") && <Rows result={result} asJson={tab.value === "JSON"} />}
       {tab.value === "Plan" && plan && <PlanView root={plan} />}
-      {tabs.length === 0 && <p class="empty">Done.</p>}
     </>
   );
 }

@@ -1,17 +1,30 @@
-// Labels and types, each with a statement that shows it; saved queries; the history.
+// Labels and types, each with a statement that shows it; examples for the sample; saved queries; the history.
 
 import { colourOf } from "../graph/style";
-import { history, saved } from "../preferences";
+import { history, saved, wantsExamples } from "../preferences";
 import { labels, types } from "../schema/names";
 import { grouped, quoted, shortened } from "../text";
 import { editor, show } from "./runner";
+import { examples } from "./sample";
 
 const SHOWN_NAMES = 200;
 
-/** It may write, so it waits to be run. */
-function recall(text: string) {
-  editor.text = text;
-  editor.view.focus();
+function Examples() {
+  if (examples.value.length === 0) return null;
+  return (
+    <>
+      <h2>
+        Try <button onClick={() => (wantsExamples.value = false)}>Hide</button>
+      </h2>
+      <ul aria-label="Try">
+        {examples.value.map(({ name, text }) => (
+          <li>
+            <button onClick={() => show(text)}>{name}</button>
+          </li>
+        ))}
+      </ul>
+    </>
+  );
 }
 
 export function Sidebar() {
@@ -34,11 +47,12 @@ export function Sidebar() {
           </button>
         ))}
       </div>
+      <Examples />
       <h2>Saved</h2>
       <ul aria-label="Saved">
         {saved.value.map((query) => (
           <li>
-            <button onClick={() => recall(query.text)}>{shortened(query.name, 80)}</button>
+            <button onClick={() => editor.offer(query.text)}>{shortened(query.name, 80)}</button>
             <button
               aria-label={`Delete ${shortened(query.name, 80)}`}
               onClick={() => (saved.value = saved.value.filter((other) => other !== query))}
@@ -52,7 +66,7 @@ export function Sidebar() {
       <ul aria-label="History" class="code">
         {history.value.slice(0, 30).map((text) => (
           <li>
-            <button onClick={() => recall(text)}>{shortened(text, 80)}</button>
+            <button onClick={() => editor.offer(text)}>{shortened(text, 80)}</button>
           </li>
         ))}
       </ul>

@@ -1,13 +1,14 @@
-// The view that asks: the editor above its result, beside the sidebar.
+// The view that asks: the editor above its results, beside the sidebar.
 
 import { useSignal } from "@preact/signals";
 import { useEffect, useRef } from "preact/hooks";
 import { saved } from "../preferences";
 import { readNames } from "../schema/names";
-import { ResultView } from "./result";
-import { editor, outcome, OVERVIEW, parameters, runEditor, show } from "./runner";
-import { SAMPLE } from "./sample";
+import { frames } from "./frames";
+import { parameterField } from "./parameters";
+import { editor, OVERVIEW, runEditor, running, show } from "./runner";
 import { Sidebar } from "./sidebar";
+import { Stream } from "./stream";
 
 function Save() {
   const [isNaming, field] = [useSignal(false), useRef<HTMLInputElement>(null)];
@@ -27,48 +28,19 @@ function Save() {
   );
 }
 
-function Welcome() {
-  const create = async () => {
-    await show(SAMPLE);
-    if (outcome.value?.kind === "done") await show(OVERVIEW);
-  };
-  return (
-    <div class="empty">
-      <h2>This graph is empty</h2>
-      <p>
-        Write a CREATE above, load files with <code>kotoba load</code>, or begin with a few people and their machines.
-      </p>
-      <button class="primary" onClick={create}>
-        Create a sample graph
-      </button>
-    </div>
-  );
-}
-
-function Outcome() {
-  const now = outcome.value;
-  if (!now || now.kind === "running") return <p class="empty">Running…</p>;
-  if (now.kind === "done")
-    return now.text === OVERVIEW && now.result.rows.length === 0 ? <Welcome /> : <ResultView key={now} {...now} />;
-  return (
-    <div class="failure" role="alert">
-      <h2>{now.title}</h2>
-      <pre>{now.message}</pre>
-    </div>
-  );
-}
-
-/** Hidden, it keeps its result. */
+/** Hidden, it keeps its results. */
 export function QueryView({ isHidden }: { isHidden: boolean }) {
-  const [place, now] = [useRef<HTMLDivElement>(null), outcome.value];
+  const [place, now] = [useRef<HTMLDivElement>(null), running.value];
   useEffect(() => {
     place.current!.append(editor.view.dom);
     editor.view.focus();
+    // What was asked before a login has failed, or was the result of another user.
+    frames.value = [];
     show(OVERVIEW)
       .then(readNames)
       .catch(() => {});
   }, []);
-  const cancel = () => now?.kind === "running" && now.cancel();
+  const cancel = () => now?.cancel();
   return (
     <main
       class="query"
@@ -78,25 +50,19 @@ export function QueryView({ isHidden }: { isHidden: boolean }) {
       <section class="asking" aria-label="Statement">
         <div ref={place} />
         <div class="bar">
-          <button
-            class="primary"
-            title={now?.kind === "running" ? "Escape" : "Ctrl+Enter"}
-            onClick={() => (now?.kind === "running" ? cancel() : runEditor())}
-          >
-            {now?.kind === "running" ? "Cancel" : "Run"}
+          <button class="primary" title={now ? "Escape" : "Ctrl+Enter"} onClick={() => (now ? cancel() : runEditor())}>
+            {now ? "Cancel" : "Run"}
           </button>
           <Save />
           <input
             class="parameters code"
             aria-label="Parameters"
             placeholder="Parameters, as {name: 'Ada'}"
-            onInput={(event) => (parameters.value = event.currentTarget.value)}
+            onInput={(event) => (parameterField.value = event.currentTarget.value)}
           />
         </div>
       </section>
-      <section class="result" aria-label="Result">
-        <Outcome />
-      </section>
+      <Stream />
       <Sidebar />
     </main>
   );

@@ -1,0 +1,90 @@
+// The commands that begin with a colon. Those of Neo4j Browser and of the shell that the console lacks say what to do
+// instead. They end a script, because what follows may rely on them, as on `:begin`.
+
+import { records } from "../database";
+import { quoted, shortened } from "../text";
+import { literal } from "../values";
+import { type Frame, frames, type Outcome } from "./frames";
+import { assign, parameters, Refusal } from "./parameters";
+
+const HELP: [string, string][] = [
+  [":param NAME => VALUE", "sets $NAME to any expression, for all later statements"],
+  [":param {a: 1, b: 2}", "sets several parameters"],
+  [":params", "lists the parameters"],
+  [":params clear", "forgets them"],
+  [":clear", "closes all results"],
+  [":schema, :sysinfo", "opens the schema, or the cluster"],
+  [":play", "offers a sample graph, if the database is empty"],
+];
+const NO_TRANSACTIONS = "In the console each statement is its own transaction. For longer ones use kotoba shell.";
+const HINTS = new Map([
+  [":begin", NO_TRANSACTIONS],
+  [":commit", NO_TRANSACTIONS],
+  [":rollback", NO_TRANSACTIONS],
+  [":source", "The console reads no files. Paste the statements here, or use :source in kotoba shell."],
+  [":history", "The history is in the sidebar. Ctrl+Up and Ctrl+Down go through it."],
+  [":style", "A label's button in the legend of a graph sets its colour and its caption."],
+  [
+    ":server",
+    "The header names the member that this page asks, and has the button to log out. :sysinfo shows the cluster.",
+  ],
+  [":dbs", "SHOW DATABASES lists the databases."],
+]);
+
+/** Gives no outcome where the command has nothing to show. The frame is the one in which it runs. */
+export async function runCommand(line: string, frame: Frame, cancel: AbortSignal): Promise<Outcome | undefined> {
+  const typed = line.match(/^:[^\s{]*/)![0];
+  const [name, argument] = [typed.toLowerCase(), line.slice(typed.length).trim()];
+  switch (name) {
+    case ":param":
+    case ":params":
+      // Neo4j Browser clears them with an empty map.
+      if (/^(clear|\{\s*\})$/i.test(argument)) parameters.value = new Map();
+      else if (argument !== "" && argument !== "list") await assign(argument, cancel);
+      return listParameters();
+    case ":help":
+    case ":?":
+      return { kind: "note", message: "Statements end with a semicolon, and commands with their line.", entries: HELP };
+    case ":clear":
+      frames.value = frames.value.filter((other) => other === frame);
+      return undefined;
+    case ":schema":
+    case ":sysinfo":
+      location.hash = name === ":schema" ? "schema" : "cluster";
+      return undefined;
+    case ":play":
+    case ":guide":
+      return play();
+    case ":use":
+      return use(argument.replaceAll("`", "").toLowerCase());
+    default:
+      throw new Refusal(HINTS.get(name) ?? `${shortened(typed, 40)} is no command of the console. :help lists them.`);
+  }
+}
+
+function listParameters(): Outcome {
+  const entries = [...parameters.value].map(([name, value]): [string, string] => [
+    shortened(`$${quoted(name)}`, 100),
+    shortened(literal(value), 1_000),
+  ]);
+  const message = entries.length > 0 ? "These parameters are sent with each statement." : "No parameter is set.";
+  return { kind: "note", message, entries };
+}
+
+async function play(): Promise<Outcome> {
+  if ((await records("MATCH (n) RETURN 1 AS one LIMIT 1")).length === 0) return { kind: "welcome" };
+  return {
+    kind: "note",
+    message:
+      "The console has no guides, and offers its sample graph only in an empty database. " +
+      "Click a label or a type in the sidebar to see what this one holds. :help lists the commands.",
+  };
+}
+
+function use(database: string): Outcome {
+  if (["", "neo4j", "kotoba"].includes(database))
+    return { kind: "note", message: "Statements run in the database neo4j." };
+  if (database === "system")
+    throw new Refusal("The console stays in neo4j. Begin a statement with USE system instead.");
+  throw new Refusal("A cluster has one graph, in the database neo4j, and the console always uses that.");
+}

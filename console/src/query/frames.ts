@@ -1,0 +1,61 @@
+// The stream of results, newest first. It is bounded in their number, and in the memory that their rows take.
+
+import { type Signal, signal } from "@preact/signals";
+import type { Result } from "../database";
+import type { Notification } from "./notifications";
+
+const MAX_FRAMES = 20;
+/** For the rows of all results but the one that was run last, which is always kept. */
+const KEPT_BYTES = 50_000_000;
+
+export type Outcome =
+  | { kind: "running"; cancel: () => void }
+  | { kind: "done"; result: Result; milliseconds: number; notifications: Notification[] }
+  | { kind: "failed"; title: string; message: string }
+  /** The answer of a command. Each entry is a piece of code and what it stands for. */
+  | { kind: "note"; message: string; entries?: [string, string][] }
+  /** The database is empty, and the sample is offered. */
+  | { kind: "welcome" }
+  /** The rows were dropped to save memory. */
+  | { kind: "released" };
+
+export interface Frame {
+  readonly id: number;
+  /** The statements and commands, as they were typed. */
+  readonly text: string;
+  readonly outcome: Signal<Outcome>;
+  /** An estimate of what its rows take. */
+  bytes: number;
+}
+
+export const frames = signal<Frame[]>([]);
+let nextId = 0;
+
+/** The frame has no rows until it is run. */
+export function addFrame(text: string): Frame {
+  const frame = { id: nextId++, text, outcome: signal<Outcome>({ kind: "released" }), bytes: 0 };
+  frames.value = [frame, ...frames.value].slice(0, MAX_FRAMES);
+  return frame;
+}
+
+export function closeFrame(frame: Frame) {
+  frames.value = frames.value.filter((other) => other !== frame);
+}
+
+/** Gives a frame its outcome, and releases the rows of the others that no longer fit. */
+export function finish(frame: Frame, outcome: Outcome) {
+  frame.outcome.value = outcome;
+  frame.bytes = outcome.kind === "done" ? bytesOf(outcome.result.rows) : 0;
+  let left = KEPT_BYTES;
+  for (const other of frames.value.filter((other) => other !== frame)) {
+    if (other.bytes <= left) left -= other.bytes;
+    else [other.outcome.value, other.bytes] = [{ kind: "released" }, 0];
+  }
+}
+
+function bytesOf(value: unknown): number {
+  if (typeof value === "string") return 16 + 2 * value.length;
+  if (typeof value !== "object" || value === null) return 16;
+  if (ArrayBuffer.isView(value)) return 64 + value.byteLength;
+  return (Array.isArray(value) ? value : Object.values(value)).reduce((sum: number, part) => sum + bytesOf(part), 64);
+}

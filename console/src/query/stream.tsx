@@ -1,0 +1,115 @@
+// The frames, one below the other: each with its script, its buttons and its outcome.
+
+import { useEffect, useRef } from "preact/hooks";
+import { wantsExamples } from "../preferences";
+import { shortened } from "../text";
+import { closeFrame, type Frame, frames } from "./frames";
+import { Notifications } from "./notifications";
+import { ResultView } from "./result";
+import { editor, OVERVIEW, runFrame, running, show } from "./runner";
+import { SAMPLE } from "./sample";
+
+function Welcome({ frame }: { frame: Frame }) {
+  const create = async () => {
+    const created = await show(SAMPLE);
+    if (created?.outcome.value.kind !== "done") return;
+    wantsExamples.value = true;
+    [frame, created].forEach(closeFrame);
+    await show(OVERVIEW);
+  };
+  return (
+    <div class="empty">
+      <h2>This graph is empty</h2>
+      <p>
+        Write a CREATE above, load files with <code>kotoba load</code>, or begin with a few people and their boats.
+      </p>
+      <button class="primary" disabled={running.value !== undefined} onClick={create}>
+        Create a sample graph
+      </button>
+    </div>
+  );
+}
+
+function Outcome({ frame }: { frame: Frame }) {
+  const now = frame.outcome.value;
+  switch (now.kind) {
+    case "running":
+      return <p class="empty">Running…</p>;
+    case "released":
+      return <p class="empty">These rows were dropped to save memory.</p>;
+    case "welcome":
+      return <Welcome frame={frame} />;
+    case "done":
+      return (
+        <>
+          <ResultView key={now} result={now.result} milliseconds={now.milliseconds} />
+          <Notifications all={now.notifications} />
+        </>
+      );
+    case "note":
+      return (
+        <div class="note">
+          <p role="status">{now.message}</p>
+          <dl>
+            {now.entries?.map(([code, meaning]) => (
+              <>
+                <dt class="code">{code}</dt>
+                <dd>{meaning}</dd>
+              </>
+            ))}
+          </dl>
+        </div>
+      );
+    case "failed":
+      return (
+        <div class="failure" role="alert">
+          <h2>{now.title}</h2>
+          <pre>{now.message}</pre>
+        </div>
+      );
+  }
+}
+
+function FrameView({ frame }: { frame: Frame }) {
+  const now = frame.outcome.value;
+  const close = () => {
+    if (now.kind === "running") now.cancel();
+    closeFrame(frame);
+    editor.view.focus();
+  };
+  return (
+    <article class="frame card" aria-busy={now.kind === "running"}>
+      <div class="script">
+        <button class="code" title="Edit" onClick={() => editor.offer(frame.text)}>
+          {shortened(frame.text, 300)}
+        </button>
+        <button aria-disabled={running.value !== undefined} onClick={() => runFrame(frame)}>
+          Run again
+        </button>
+        <button aria-label="Close" title="Close" onClick={close}>
+          ✕
+        </button>
+      </div>
+      <div class="result" role="region" aria-label="Result">
+        <Outcome frame={frame} />
+      </div>
+    </article>
+  );
+}
+
+export function Stream() {
+  const [stream, seen] = [useRef<HTMLDivElement>(null), useRef(-1)];
+  const newest = frames.value[0]?.id ?? -1;
+  useEffect(() => {
+    if (newest > seen.current) stream.current!.scrollTop = 0;
+    seen.current = Math.max(seen.current, newest);
+  }, [newest]);
+  return (
+    <div class="stream" ref={stream}>
+      {frames.value.map((frame) => (
+        <FrameView key={frame.id} frame={frame} />
+      ))}
+      {frames.value.length === 0 && <p class="empty">Results appear here. :help lists the commands.</p>}
+    </div>
+  );
+}

@@ -3,7 +3,7 @@
 set -euo pipefail
 cd "$(dirname "$0")/.."
 
-parts=(model faults fuzz conformance oracle histories large-moves large-transactions kubernetes oldest-kubernetes backups large-graph neighbours)
+parts=(model faults fuzz conformance oracle programs histories large-moves large-transactions kubernetes oldest-kubernetes backups large-graph neighbours)
 
 soak_model() {
   model() {
@@ -38,6 +38,11 @@ soak_conformance() {
 
 soak_oracle() {
   ignored_tests --nocapture cypher::oracle::
+}
+
+soak_programs() {
+  scripts/build-release.sh bin kotoba
+  node/tests/programs/run.sh bin/kotoba
 }
 
 soak_histories() {

@@ -1,0 +1,1 @@
+CREATE (:Human {name: 'Ada', year: 1815})-[:MET]->(:Human {name: 'Charles', year: 1791});

@@ -1,0 +1,13 @@
+<project>
+  <modelVersion>4.0.0</modelVersion>
+  <groupId>kotoba</groupId>
+  <artifactId>neo4j-migrations</artifactId>
+  <version>0</version>
+  <dependencies>
+    <dependency>
+      <groupId>eu.michael-simons.neo4j</groupId>
+      <artifactId>neo4j-migrations</artifactId>
+      <version>2.17.3</version>
+    </dependency>
+  </dependencies>
+</project>

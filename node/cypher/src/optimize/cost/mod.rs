@@ -199,6 +199,8 @@ impl<'p> CostModel<'p> {
             rows *= (self.degree(estimate, hop.to, back) / all_edges).min(1.0);
         } else {
             estimate.reached_over.insert(hop.to, back);
+            // The start now occurs once for each of these edges, so a start without them has no further weight.
+            estimate.reached_over.entry(hop.from).or_insert(hop.edges);
         }
         estimate.add(cost, rows);
     }

@@ -9,13 +9,14 @@ use anyhow::Context;
 use kotoba_state::meta::FirstMember;
 use tokio::time::sleep;
 
-use crate::config::{BoltSettings, DEFAULT_BOLT_PORT, DEFAULT_PEER_PORT, ListenSettings, Settings};
+use crate::config::{BoltSettings, DEFAULT_BOLT_PORT, DEFAULT_PEER_PORT, ImportSettings, ListenSettings, Settings};
 use crate::listen::raise_open_files;
 use crate::member::{FoundError, FoundingRequest};
 use crate::run::{Member, ended_by_signal};
 
 const READY_WITHIN: Duration = Duration::from_secs(30);
 const LOOK_AGAIN_AFTER: Duration = Duration::from_millis(20);
+const IMPORT_DIRECTORY: &str = "./import";
 /// Zones of the members in turn.
 const ZONES: [&str; 3] = ["zone-a", "zone-b", "zone-c"];
 
@@ -24,6 +25,7 @@ pub async fn run(
     count: u8,
     first: SocketAddr,
     allowed_origins: Vec<String>,
+    import: ImportSettings,
     kept: Option<PathBuf>,
 ) -> anyhow::Result<()> {
     raise_open_files();
@@ -35,6 +37,10 @@ pub async fn run(
         let settings = Settings {
             bolt: BoltSettings {
                 allowed_origins: Some(allowed_origins.clone()),
+            },
+            import: ImportSettings {
+                dir: import.dir.clone().or(Some(IMPORT_DIRECTORY.to_owned())),
+                urls: import.urls.clone(),
             },
             ..settings(number, count, first, &data_dir)
         };

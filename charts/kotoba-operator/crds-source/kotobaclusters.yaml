@@ -326,6 +326,40 @@ spec:
                       it. If false, they are available only through a port-forward. Default false.
                     nullable: true
                     type: boolean
+                  importUrls:
+                    description: |-
+                      Prefixes of the URLs that every client may read with LOAD CSV and apoc.load.json, for example
+                      https://data.example.com/public/. By default, no URL is allowed.
+                    items:
+                      maxLength: 500
+                      pattern: ^https?://[\]\[a-zA-Z0-9._:-]+(/[^,?#\s]*)?$
+                      type: string
+                    maxItems: 64
+                    type: array
+                  importVolume:
+                    description: |-
+                      A volume whose files every client may read with LOAD CSV and apoc.load.json, as file:///NAME. All members mount
+                      it read-only. By default, statements can read no files.
+                    nullable: true
+                    properties:
+                      kind:
+                        description: |-
+                          ConfigMap or PersistentVolumeClaim. A claim needs the access mode ReadOnlyMany or ReadWriteMany if the members
+                          run on several Kubernetes nodes.
+                        enum:
+                        - ConfigMap
+                        - PersistentVolumeClaim
+                        type: string
+                      name:
+                        description: Name of the object, which is in the namespace of the cluster.
+                        maxLength: 253
+                        minLength: 1
+                        pattern: ^[a-z0-9]([-.a-z0-9]*[a-z0-9])?$
+                        type: string
+                    required:
+                    - kind
+                    - name
+                    type: object
                   logCacheMib:
                     description: |-
                       Memory for the newest Raft log entries, in MiB. The leader sends these entries to followers without reading the

@@ -9,7 +9,7 @@ pub const HANDSHAKE_BYTES: usize = 20;
 pub struct Version(pub u8, pub u8);
 
 /// The newest first. No driver speaks 5.5.
-const SPOKEN: [Version; 9] = [
+const SPOKEN: [Version; 12] = [
     Version(5, 8),
     Version(5, 7),
     Version(5, 6),
@@ -19,6 +19,9 @@ const SPOKEN: [Version; 9] = [
     Version(5, 1),
     Version(5, 0),
     Version(4, 4),
+    Version(4, 3),
+    Version(4, 2),
+    Version(4, 1),
 ];
 
 /// How values are written.
@@ -49,6 +52,11 @@ impl Version {
     /// Before, HELLO holds the login.
     pub fn has_logon(self) -> bool {
         self >= Version(5, 1)
+    }
+
+    /// Older drivers fail if the counters of a summary say whether they contain updates.
+    pub fn has_update_flags(self) -> bool {
+        self >= Version(4, 4)
     }
 
     /// A summary then tells the outcome as a status of GQL.

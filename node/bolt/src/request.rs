@@ -77,10 +77,11 @@ impl Request {
             }
             (0x66, [Map(context), _, extra]) => Request::Route {
                 context: take(context),
-                extra: if let Map(extra) = extra {
-                    take(extra)
-                } else {
-                    Metadata::new()
+                extra: match extra {
+                    Map(extra) => take(extra),
+                    // In Bolt 4.3, this field is the name of the database.
+                    name @ Value::String(_) => Metadata::from([("db".to_owned(), name.clone())]),
+                    _ => Metadata::new(),
                 },
             },
             (0x54, [_]) => Request::Telemetry,

@@ -108,5 +108,6 @@ fn the_first_proposal_that_is_spoken_wins() {
         negotiate(&[[0, 0, 5, 5], [0, 2, 4, 4], [0, 0, 0, 3]]),
         Some(Version(4, 4))
     );
-    assert_eq!(negotiate(&[[0, 0, 3, 4], [0, 0, 0, 0]]), None);
+    assert_eq!(negotiate(&[[0, 0, 1, 4], [0, 0, 0, 4]]), Some(Version(4, 1)));
+    assert_eq!(negotiate(&[[0, 0, 0, 4], [0, 0, 0, 3]]), None);
 }

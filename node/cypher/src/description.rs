@@ -6,7 +6,7 @@ use std::fmt::Write as _;
 use kotoba_graph::count::Counted;
 use serde::{Deserialize, Serialize};
 
-use crate::command::SchemaCommand;
+use crate::command::Command;
 use crate::fragment::Placement;
 use crate::plan::{Callee, Column, Count, Creation, Hop, Lookup, Operator, Part, Plan, Source, Update, identity};
 use crate::syntax::tree::{Direction, Mode, Selector};
@@ -145,15 +145,16 @@ impl Plan {
     }
 }
 
-fn command_operator(command: &SchemaCommand) -> &'static str {
+fn command_operator(command: &Command) -> &'static str {
     match command {
-        SchemaCommand::Create { definition, .. } if definition.kind.is_constraint() => "CreateConstraint",
-        SchemaCommand::Create { .. } => "CreateIndex",
-        SchemaCommand::Drop {
+        Command::Create { definition, .. } if definition.kind.is_constraint() => "CreateConstraint",
+        Command::Create { .. } | Command::CreateLookupIndex { .. } => "CreateIndex",
+        Command::User(_) => "AdministrationCommand",
+        Command::Drop {
             is_constraint: true, ..
         } => "DropConstraint",
-        SchemaCommand::Drop { .. } => "DropIndex",
-        SchemaCommand::Await { .. } | SchemaCommand::Repair { .. } => "ProcedureCall",
+        Command::Drop { .. } => "DropIndex",
+        Command::Await { .. } | Command::Repair { .. } => "ProcedureCall",
     }
 }
 
@@ -293,9 +294,9 @@ fn source_words(source: &Source) -> (&'static str, String) {
             ..
         } => ("ProcedureCall", given.name.clone()),
         Source::Call {
-            procedure: Callee::Native(name, _),
+            procedure: Callee::Native { builtin, .. },
             ..
-        } => ("ProcedureCall", (*name).to_owned()),
+        } => ("ProcedureCall", builtin.name.to_owned()),
     }
 }
 

@@ -82,9 +82,19 @@ impl Error {
 
     /// Refuses one of Neo4j's administration commands.
     pub(crate) fn administration(message: &str) -> Self {
-        let mut error = ErrorKind::Syntax.error(message);
-        error.0.code = "Neo.ClientError.Statement.UnsupportedAdministrationCommand";
-        error
+        ErrorKind::Syntax
+            .error(message)
+            .with_code("Neo.ClientError.Statement.UnsupportedAdministrationCommand")
+    }
+
+    pub(crate) fn with_code(mut self, code: &'static str) -> Self {
+        self.0.code = code;
+        self
+    }
+
+    /// Returns whether a limit or the store has caused the error, and not the statement or its data.
+    pub(crate) fn is_of_system(&self) -> bool {
+        matches!(self.kind(), ErrorKind::Memory | ErrorKind::Storage)
     }
 
     /// An error in the text. `detail` is openCypher's word for it.
@@ -97,7 +107,12 @@ impl Error {
         self
     }
 
-    /// Adds the line and the column, and shows the place.
+    pub(crate) fn moved_to(mut self, offset: usize) -> Self {
+        self.0.offset = Some(offset);
+        self
+    }
+
+    /// Adds the line and the column, and shows the place. No part of a command for users is repeated.
     pub(crate) fn located_in(mut self, text: &str) -> Self {
         let Some((before, behind)) = self.0.offset.and_then(|offset| text.split_at_checked(offset)) else {
             return self;
@@ -105,14 +120,33 @@ impl Error {
         let line = before.matches('\n').count() + 1;
         let left = before.rsplit('\n').next().unwrap_or_default();
         let (column, offset) = (left.chars().count(), before.chars().count());
+        let place = format!("line {line}, column {} (offset: {offset})", column + 1);
+        if may_have_password(text) {
+            if self.0.code == ErrorKind::Syntax.code() {
+                "the command is not valid: write SET PASSWORD 'TEXT' or SET PASSWORD $NAME after the name of the user"
+                    .clone_into(&mut self.0.message);
+            }
+            self.0.message += &format!(" ({place})");
+            return self;
+        }
         let right = behind.lines().next().unwrap_or_default().chars().take(SHOWN_CHARACTERS);
         let shown = left.chars().skip(column.saturating_sub(SHOWN_CHARACTERS)).chain(right);
         let shown: String = shown.map(|c| if c.is_control() { ' ' } else { c }).collect();
         let indent = " ".repeat(column.min(SHOWN_CHARACTERS) + 1);
-        let place = format!("line {line}, column {} (offset: {offset})", column + 1);
         self.0.message += &format!(" ({place})\n\"{shown}\"\n{indent}^");
         self
     }
+}
+
+/// Recognizes a command for users by its first words, because the text may not parse.
+fn may_have_password(text: &str) -> bool {
+    let head = text.split(['\'', '"', '(']).next().unwrap_or_default();
+    let words = Vec::from_iter(head.split_whitespace().take(100))
+        .join(" ")
+        .to_uppercase()
+        + " ";
+    let beginnings = ["CREATE USER ", "REPLACE USER ", "ALTER USER ", "ALTER CURRENT USER "];
+    beginnings.iter().any(|beginning| words.contains(beginning))
 }
 
 impl fmt::Display for Error {

@@ -74,6 +74,7 @@ impl Fragment {
             estimates: BTreeMap::new(),
             explained_command: None,
             command: None,
+            mentions: Vec::new(),
             fragment: None,
             reads_widely: false,
             ..*whole

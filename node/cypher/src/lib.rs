@@ -11,6 +11,7 @@
 //! | row | the data of all variables; the binder gives each variable a column of it |
 //! | edge | what Cypher, and so every message to its users, calls a relationship |
 
+mod apoc;
 mod bind;
 mod builtin;
 mod changes;
@@ -21,6 +22,7 @@ mod error;
 mod fragment;
 mod function;
 mod hashed;
+mod mention;
 mod meter;
 mod optimize;
 mod plan;
@@ -32,18 +34,19 @@ mod temporal;
 
 pub use cell::{Cell, EdgeCell, NodeCell, PathCell};
 pub use changes::{Changes, Claim, Counters, Taken};
-pub use command::SchemaCommand;
+pub use command::{Argument, Command, Password, UserCommand};
 pub use datum::Kinds;
 pub use description::{Description, Work};
 pub use error::{Error, ErrorKind};
 pub use fragment::{Fragment, PartialResult, Placement};
 use kotoba_graph::cell;
 use kotoba_graph::schema::Schema;
+pub use mention::{Mention, Mentioned, Position};
 pub use meter::MemoryPool;
 pub use optimize::{Planning, Rules};
 pub use plan::{Effect, Plan};
 pub use procedure::{Procedure, Procedures};
-pub use run::{BatchOutcome, Environment, LocalRead, Run, Step, User};
+pub use run::{BatchOutcome, Environment, Handle, LocalRead, Reply, Request, Run, Step, TextRequest, User};
 pub use statistics::{SAMPLE_NODES, Sample, Statistics};
 pub use syntax::MAX_TEXT_BYTES;
 pub use temporal::{Form as TemporalForm, parse as parse_temporal, parse_duration, temporal_text};
@@ -65,8 +68,19 @@ pub fn compile(text: &str, procedures: &Procedures) -> Result<Plan, Error> {
 
 /// Compiles a statement for the indexes and statistics of a graph. The plan stays correct when they change.
 pub fn compile_for(text: &str, procedures: &Procedures, planning: Planning) -> Result<Plan, Error> {
+    compile_nested(text, procedures, planning, None)
+}
+
+fn compile_nested(
+    text: &str,
+    procedures: &Procedures,
+    planning: Planning,
+    nesting: Option<&bind::Nesting>,
+) -> Result<Plan, Error> {
     let planned = syntax::parse(text)
-        .and_then(|statement| bind::bind(&statement, procedures, planning.max_bytes))
+        .and_then(|statement| bind::bind(&statement, procedures, planning.max_bytes, nesting))
         .and_then(|plan| optimize::optimize(plan, planning));
-    planned.map_err(|error| error.located_in(text))
+    let mut plan = planned.map_err(|error| error.located_in(text))?;
+    plan.mentions.iter_mut().for_each(|mention| mention.locate(text));
+    Ok(plan)
 }

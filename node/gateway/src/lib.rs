@@ -27,6 +27,7 @@ use kotoba_cluster::catalogue::client::MetaClient;
 use kotoba_cluster::catalogue::local::LocalCatalogue;
 use kotoba_cluster::catalogue::sequences::Sequences;
 use kotoba_graph::value::Properties;
+use kotoba_import::Sources;
 use kotoba_transaction::{ClosedSnapshots, Coordinator, Outcomes};
 pub use operations::{Numbered, OperationError, OperationRequest};
 pub use queries::{PARTS_IN_FLIGHT, Part, QueryError, QueryLimits, QueryRequest, RowBatch};
@@ -50,6 +51,9 @@ pub struct Gateway {
     contention: cypher::Contention,
     activities: cypher::Activities,
     statements: cypher::Statements,
+    names: cypher::KnownNames,
+    /// What `LOAD CSV` may read.
+    sources: Sources,
     status: Box<dyn Fn() -> BoxFuture<'static, Properties> + Send + Sync>,
 }
 
@@ -75,6 +79,8 @@ impl Gateway {
             contention: cypher::Contention::default(),
             activities: cypher::Activities::default(),
             statements: cypher::Statements::default(),
+            names: cypher::KnownNames::default(),
+            sources: Sources::default(),
             status: Box::new(|| Box::pin(async { Properties::new() })),
         }
     }
@@ -83,6 +89,10 @@ impl Gateway {
     pub fn with_status(self, status: impl Fn() -> BoxFuture<'static, Properties> + Send + Sync + 'static) -> Self {
         let status = Box::new(status);
         Gateway { status, ..self }
+    }
+
+    pub fn with_sources(self, sources: Sources) -> Self {
+        Gateway { sources, ..self }
     }
 
     /// How the transactions of this member's clients ended.

@@ -314,6 +314,21 @@ impl Caller {
         Ok(())
     }
 
+    /// Checks a password of this caller's user. A wrong one counts like a failed login.
+    pub async fn confirm_password(&self, password: &str, call: Call) -> Result<(), Refusal> {
+        let login = Login::password(self.name(), password);
+        let identified = self.authorizer.identify(self.connection.clone(), login, call).await?;
+        identified.user().map(drop).ok_or(Refusal::NoLogin)
+    }
+
+    pub fn process(&self) -> &Arc<Process> {
+        &self.authorizer.process
+    }
+
+    pub fn cluster_has_logins(&self) -> bool {
+        self.anonymous != Role::Admin
+    }
+
     pub fn remote(&self) -> std::net::IpAddr {
         self.connection.remote
     }

@@ -50,6 +50,10 @@ pub const STATEMENT: Call = call("Cypher", Need::Read);
 /// Over any protocol, where the plan writes or changes the schema.
 pub const WRITING_STATEMENT: Call = call("Cypher that writes", Need::Write);
 
+/// These write their own lines in the audit log, which name the change.
+pub const USER_COMMAND: Call = quiet("Cypher about users", Need::Admin);
+pub const OWN_PASSWORD: Call = quiet("ALTER CURRENT USER", Need::Read);
+
 pub const IMPERSONATION: Call = call("Impersonation", Need::Admin);
 
 pub const GRPC: [Call; 55] = [

@@ -6,7 +6,7 @@ use std::path::{Path, PathBuf};
 use clap::Args;
 use kotoba_cli::CliError;
 
-use crate::config::ListenSettings;
+use crate::config::{ImportSettings, ListenSettings};
 use crate::listen::ListenError;
 
 /// Enough to see zones, moves and failures; more members in one process only share its CPU.
@@ -37,6 +37,8 @@ pub struct DevArgs {
     /// Keep the data in ~/.local/share/kotoba/dev
     #[arg(long, conflicts_with = "data_dir")]
     pub keep: bool,
+    #[command(flatten)]
+    pub import: ImportSettings,
 }
 
 impl DevArgs {
@@ -62,7 +64,7 @@ pub(super) async fn run(args: DevArgs) -> Result<(), CliError> {
         .map_err(|problem| CliError::Usage(format!("--address {problem}")))?;
     let home = |name| std::env::var_os(name).map(PathBuf::from);
     let kept = args.kept_data_dir(home("XDG_DATA_HOME").as_deref(), home("HOME").as_deref())?;
-    crate::dev::run(args.members, args.address, args.allowed_origins, kept)
+    crate::dev::run(args.members, args.address, args.allowed_origins, args.import, kept)
         .await
         .map_err(|error| match error.downcast::<ListenError>() {
             Ok(taken) => taken.chosen_by("address").into(),
@@ -80,6 +82,7 @@ mod tests {
             members: 3,
             address: ([127, 0, 0, 1], 7600).into(),
             allowed_origins: Vec::new(),
+            import: Default::default(),
             data_dir: None,
             keep,
         }

@@ -136,6 +136,7 @@ impl Settings {
             reserve_bytes: reserve.unwrap_or(DEFAULT_RESERVE_BYTES),
             volume: Arc::new(FileSystem),
             queries: self.queries.into_config()?,
+            sources: self.import.into_config()?,
             raft: kotoba_raft::Settings { lease_reads, ..raft },
             log: self.log.into_config()?,
             mark_every: MARK_EVERY,
@@ -256,6 +257,18 @@ impl QuerySettings {
             memory_bytes: memory.map_or(default.memory_bytes, |bytes| {
                 usize::try_from(bytes).unwrap_or(usize::MAX)
             }),
+        })
+    }
+}
+
+impl super::ImportSettings {
+    fn into_config(self) -> Result<kotoba_import::Sources, Impossible> {
+        let directory = self.dir.filter(|dir| !dir.is_empty()).map(Into::into);
+        let mut prefixes = self.urls.unwrap_or_default();
+        prefixes.retain(|prefix| !prefix.is_empty());
+        kotoba_import::Sources::new(directory, &prefixes).map_err(|prefix| {
+            let problem = format!("has {prefix:?}, which must be http:// or https://, a host, and optionally a path");
+            Impossible::new("import.urls", problem)
         })
     }
 }

@@ -52,6 +52,8 @@ pub struct Settings {
     #[command(flatten)]
     pub queries: QuerySettings,
     #[command(flatten)]
+    pub import: ImportSettings,
+    #[command(flatten)]
     pub log: LogSettings,
 }
 
@@ -376,6 +378,31 @@ pub struct QuerySettings {
         env = "KOTOBA_LEASE_READS"
     )]
     pub lease_reads: Option<bool>,
+}
+
+#[derive(Clone, Debug, Default, PartialEq, Args, Deserialize, Serialize)]
+#[command(next_help_heading = "LOAD CSV")]
+#[serde(deny_unknown_fields, default)]
+pub struct ImportSettings {
+    /// Directory whose files every client may read with LOAD CSV and apoc.load.json, as file:///NAME. If it is empty,
+    /// statements can read no files, except that `kotoba dev` uses ./import
+    #[arg(
+        id = "import.dir",
+        long = "import-dir",
+        value_name = "DIR",
+        env = "KOTOBA_IMPORT_DIR"
+    )]
+    pub dir: Option<String>,
+    /// Prefixes of the URLs that every client may read with LOAD CSV and apoc.load.json, for example
+    /// https://data.example.com/public/
+    #[arg(
+        id = "import.urls",
+        long = "import-urls",
+        value_name = "URL",
+        env = "KOTOBA_IMPORT_URLS",
+        value_delimiter = ','
+    )]
+    pub urls: Option<Vec<String>>,
 }
 
 #[derive(Clone, Debug, Default, PartialEq, Args, Deserialize, Serialize)]

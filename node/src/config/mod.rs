@@ -18,11 +18,12 @@ use std::time::Duration;
 
 pub use check::Impossible;
 pub use file::{
-    AdvertiseSettings, BoltSettings, ListenSettings, LogFormat, LogSettings, MembershipSettings, QuerySettings,
-    Settings, StorageSettings,
+    AdvertiseSettings, BoltSettings, ImportSettings, ListenSettings, LogFormat, LogSettings, MembershipSettings,
+    QuerySettings, Settings, StorageSettings,
 };
 pub use kotoba_cluster::catalogue::membership::MembershipConfig;
 use kotoba_gateway::QueryLimits;
+use kotoba_import::Sources;
 use kotoba_transaction::clock::WallClock;
 pub use place::{Place, SettingsError, into_config};
 pub use security::{AccessSettings, AnonymousRole, Audited, SecurityConfig, TlsSettings};
@@ -83,6 +84,8 @@ pub struct Config {
     pub processors: usize,
     /// What one query may take.
     pub queries: QueryLimits,
+    /// What `LOAD CSV` may read.
+    pub sources: Sources,
     /// Intervals and bounds of consensus and of the stores.
     pub raft: kotoba_raft::Settings,
     pub log: LogConfig,
@@ -195,6 +198,15 @@ impl Config {
                     Some(0)
                 },
                 lease_reads: Some(self.raft.lease_reads),
+            },
+            import: ImportSettings {
+                dir: Some(
+                    self.sources
+                        .directory()
+                        .map(|path| path.display().to_string())
+                        .unwrap_or_default(),
+                ),
+                urls: Some(self.sources.prefixes()),
             },
             log: LogSettings {
                 filter: Some(self.log.filter),

@@ -2,6 +2,7 @@
 
 use clap::{Arg, Args, Command};
 
+use super::Config;
 use super::file::Settings;
 
 /// One setting.
@@ -23,6 +24,16 @@ pub fn rows() -> Vec<Row> {
         .get_arguments()
         .filter_map(|argument| row(argument, &defaults))
         .collect()
+}
+
+/// Returns each setting with the value that it has in a configuration.
+pub fn values_of(config: &Config) -> Vec<(Row, String)> {
+    let values = toml::Table::try_from(config.clone().into_settings()).unwrap_or_default();
+    let with_value = |row: Row| {
+        let value = value_of(&values, &row.key).map(|value| value.as_str().map_or(value.to_string(), str::to_owned));
+        (row, value.unwrap_or_default())
+    };
+    rows().into_iter().map(with_value).collect()
 }
 
 /// The flag of a key, and its variable.

@@ -20,6 +20,7 @@ use tonic::{Request, Response, Status};
 use super::authorized::{caller_of, refusal_status};
 use super::client::{Answer, ClientEndpoint};
 use super::leaving;
+use crate::access::table::Call;
 use crate::access::{Caller, Refusal, as_meant, is_own_hash};
 use crate::member::role_message;
 
@@ -147,7 +148,7 @@ impl ClientEndpoint {
         Ok(())
     }
 
-    async fn hash(&self, caller: &Caller, password: &str) -> Result<PasswordHash, Status> {
+    pub(super) async fn hash(&self, caller: &Caller, password: &str) -> Result<PasswordHash, Status> {
         self.check_private(caller)?;
         if !PASSWORD_LENGTH.contains(&as_meant(password).chars().count()) {
             let (least, most) = PASSWORD_LENGTH.into_inner();
@@ -166,7 +167,18 @@ impl ClientEndpoint {
     }
 
     async fn change(&self, extensions: &Extensions, change: AccessChange, detail: &str) -> Result<(), Status> {
-        let (running, (caller, call)) = (self.member()?, caller_of(extensions)?.clone());
+        let (caller, call) = caller_of(extensions)?.clone();
+        self.change_as(caller, call, change, detail).await
+    }
+
+    pub(super) async fn change_as(
+        &self,
+        caller: Caller,
+        call: Call,
+        change: AccessChange,
+        detail: &str,
+    ) -> Result<(), Status> {
+        let running = self.member()?;
         if running.catalogue.get().level < LEVEL_OF_ACCESS {
             return Err(status(Kind::Refused, NOT_FINISHED));
         }

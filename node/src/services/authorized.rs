@@ -6,7 +6,9 @@ use std::task::{Context, Poll};
 
 use futures::future::{BoxFuture, Either};
 use futures::{Stream, StreamExt};
+use kotoba_cypher::UserCommand;
 use kotoba_gateway::cypher::{Failure, Rights, code};
+use kotoba_graph::value::{Properties, Value};
 use kotoba_proto::error::{status, to_status};
 use kotoba_proto::v1::ErrorDetail;
 use kotoba_proto::v1::error_detail::Kind;
@@ -174,5 +176,21 @@ impl Rights for Caller {
             let confirmed = Caller::confirm(self, call).await;
             confirmed.map_err(|refusal| Failure::new(code::FORBIDDEN, refusal))
         })
+    }
+
+    fn settings(&self) -> Vec<Vec<Value>> {
+        super::settings::rows(self)
+    }
+
+    fn users(&self) -> BoxFuture<'_, Result<Vec<Vec<Value>>, Failure>> {
+        Box::pin(super::user_commands::list(self))
+    }
+
+    fn change_user<'a>(
+        &'a self,
+        command: &'a UserCommand,
+        parameters: &'a Properties,
+    ) -> BoxFuture<'a, Result<bool, Failure>> {
+        Box::pin(super::user_commands::run(self, command, parameters))
     }
 }

@@ -19,7 +19,9 @@ mod metered;
 mod peer;
 mod peer_port;
 mod raft;
+mod settings;
 mod upgrade;
+mod user_commands;
 mod web;
 
 #[doc(hidden)]

@@ -5,6 +5,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use kotoba_cluster::catalogue::membership::MembershipConfig;
+use kotoba_import::Sources;
 use kotoba_node::config::{Config, IntegrityConfig, MARK_EVERY, SecurityConfig, Settings, Timing};
 use kotoba_raft::{GroupSettings, Settings as RaftSettings};
 
@@ -24,6 +25,7 @@ pub struct Pace {
     pub has_usual_ports: bool,
     /// Each member has a folder of its name in that of the certificates.
     pub security: SecurityConfig,
+    pub sources: Sources,
 }
 
 impl Default for Pace {
@@ -37,6 +39,7 @@ impl Default for Pace {
             state_cache_bytes: 32 << 20,
             has_usual_ports: false,
             security: SecurityConfig::default(),
+            sources: Sources::default(),
         }
     }
 }
@@ -47,6 +50,14 @@ impl Pace {
         Pace {
             snapshot_every_entries: 20,
             kept_entries: 5,
+            ..Pace::default()
+        }
+    }
+
+    /// Statements may read the files in a directory, and the URLs with these prefixes.
+    pub fn with_imports(directory: &Path, prefixes: &[String]) -> Self {
+        Pace {
+            sources: Sources::new(Some(directory.to_owned()), prefixes).unwrap(),
             ..Pace::default()
         }
     }
@@ -83,6 +94,7 @@ impl Pace {
                 tls_dir: self.security.tls_dir.as_ref().map(|all| all.join(name)),
                 ..self.security.clone()
             },
+            sources: self.sources.clone(),
             raft: self.raft(),
             link_filter: Some(links.clone()),
             ..Settings::default().into_config().unwrap()

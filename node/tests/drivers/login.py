@@ -21,7 +21,7 @@ login = (USER, os.environ["KOTOBA_PASSWORD"])
 with GraphDatabase.driver(URI, auth=login) as driver:
     print(driver.execute_query("MATCH (n) RETURN count(n)").records[0][0], "nodes")
     shown = driver.execute_query("SHOW CURRENT USER").records[0].data()
-    assert shown == {"user": USER, "roles": ["reader"]}, shown
+    assert (shown["user"], shown["roles"]) == (USER, ["reader"]), shown
 refused(Forbidden, login, "CREATE ()")
 refused(AuthError, None, "RETURN 1")
 refused(AuthError, (USER, "a guess"), "RETURN 1")

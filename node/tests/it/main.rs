@@ -8,7 +8,7 @@ use std::process::Command;
 use serde::Deserialize;
 
 /// Each crate, without `kotoba-`, and those of ours that it uses. docs/architecture.md draws the same.
-const ARROWS: [(&str, &[&str]); 21] = [
+const ARROWS: [(&str, &[&str]); 22] = [
     ("testing", &[]),
     ("temporal", &[]),
     ("tls", &[]),
@@ -16,6 +16,7 @@ const ARROWS: [(&str, &[&str]); 21] = [
     ("graph", &["temporal"]),
     ("state", &[]),
     ("drive", &[]),
+    ("import", &["tls"]),
     ("cypher", &["graph", "temporal"]),
     ("bolt", &["graph"]),
     ("wire", &["graph", "proto"]),
@@ -24,13 +25,13 @@ const ARROWS: [(&str, &[&str]); 21] = [
     ("cluster", &["graph", "proto", "raft", "state", "tls", "transaction"]),
     (
         "gateway",
-        &["cluster", "cypher", "graph", "proto", "state", "transaction"],
+        &["cluster", "cypher", "graph", "import", "proto", "state", "transaction"],
     ),
     ("backup", &["graph", "proto", "state", "tls"]),
     (
         "cli",
         &[
-            "backup", "bolt", "drive", "graph", "proto", "state", "temporal", "tls", "wire",
+            "backup", "bolt", "drive", "graph", "import", "proto", "state", "temporal", "tls", "wire",
         ],
     ),
     (
@@ -43,6 +44,7 @@ const ARROWS: [(&str, &[&str]); 21] = [
             "cypher",
             "gateway",
             "graph",
+            "import",
             "proto",
             "raft",
             "state",

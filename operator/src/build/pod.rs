@@ -7,9 +7,10 @@ use std::collections::BTreeMap;
 
 use k8s_openapi::api::core::v1::{
     Affinity, Capabilities, ConfigMapVolumeSource, Container, ContainerPort, EnvVar, EnvVarSource, HTTPGetAction,
-    KeyToPath, Lifecycle, LifecycleHandler, ObjectFieldSelector, PodAffinityTerm, PodAntiAffinity, PodSecurityContext,
-    PodSpec, PodTemplateSpec, Probe, ResourceRequirements, SeccompProfile, SecretVolumeSource, SecurityContext,
-    SleepAction, TopologySpreadConstraint, Volume, VolumeMount, WeightedPodAffinityTerm,
+    KeyToPath, Lifecycle, LifecycleHandler, ObjectFieldSelector, PersistentVolumeClaimVolumeSource, PodAffinityTerm,
+    PodAntiAffinity, PodSecurityContext, PodSpec, PodTemplateSpec, Probe, ResourceRequirements, SeccompProfile,
+    SecretVolumeSource, SecurityContext, SleepAction, TopologySpreadConstraint, Volume, VolumeMount,
+    WeightedPodAffinityTerm,
 };
 use k8s_openapi::apimachinery::pkg::api::resource::Quantity;
 use k8s_openapi::apimachinery::pkg::apis::meta::v1::ObjectMeta;
@@ -18,6 +19,7 @@ use kotoba_tls::files::{CA, CLIENTS, MEMBER};
 
 use super::{config_map, selector};
 use crate::crd::Finalize;
+use crate::crd::{ImportVolume, ImportVolumeKind};
 use crate::names::{
     BOLT_PORT, CLIENT_PORT, CONTAINER, DATA_DIRECTORY, DATA_VOLUME, HTTP_PORT, PEER_PORT, RECIPE_ANNOTATION,
     RESTART_ANNOTATION, TLS_DIRECTORY, TLS_VOLUME,
@@ -28,6 +30,8 @@ use crate::validate::ValidatedCluster;
 
 const CONFIG_DIRECTORY: &str = "/etc/kotoba";
 const CONFIG_VOLUME: &str = "config";
+const IMPORT_DIRECTORY: &str = "/import";
+const IMPORT_VOLUME: &str = "kotoba-import";
 /// The user of the image; the same number owns the files on the disk.
 const USER: i64 = 65532;
 /// Time to hand leaders over and close the stores before the kubelet kills the process.
@@ -46,6 +50,12 @@ pub(super) fn template(
         .env
         .get_or_insert_default()
         .extend(security.into_iter().map(|(name, text)| value(name, text)));
+    let import = cluster.config.import_volume.as_ref().map(import_volume);
+    if import.is_some() {
+        let mounts = member.volume_mounts.get_or_insert_default();
+        mounts.push(mount(IMPORT_VOLUME, IMPORT_DIRECTORY, true));
+    }
+    let volumes = [config_volume(cluster), tls_volume(cluster, &[MEMBER, CLIENTS], true)];
     let spec = PodSpec {
         service_account_name: Some(cluster.name.name.clone()),
         automount_service_account_token: Some(false),
@@ -55,10 +65,7 @@ pub(super) fn template(
         topology_spread_constraints: Some(vec![spread_over_zones(cluster)]),
         affinity: Some(apart_on_hosts(cluster)),
         containers: vec![member],
-        volumes: Some(vec![
-            config_volume(cluster),
-            tls_volume(cluster, &[MEMBER, CLIENTS], true),
-        ]),
+        volumes: Some(volumes.into_iter().chain(import).collect()),
         ..PodSpec::default()
     };
     cluster.overlay.lay_over(PodTemplateSpec {
@@ -148,6 +155,15 @@ fn environment(cluster: &ValidatedCluster) -> Vec<EnvVar> {
         value("KOTOBA_DUAL_STACK", "true".to_owned()),
     ];
     variables.extend(settings.map(|(variable, setting)| value(variable, as_typed(&setting))));
+    if cluster.config.import_volume.is_some() {
+        variables.push(value("KOTOBA_IMPORT_DIR", IMPORT_DIRECTORY.to_owned()));
+    }
+    if !cluster.config.import_urls.is_empty() {
+        variables.push(value(
+            "KOTOBA_IMPORT_URLS",
+            as_typed(&cluster.config.import_urls.join(",")),
+        ));
+    }
     if cluster.update.finalize == Finalize::Manual {
         variables.push(value("KOTOBA_UPGRADE_WINDOW_S", "0".to_owned()));
     }
@@ -266,6 +282,31 @@ pub(super) fn mount(volume: &str, path: &str, read_only: bool) -> VolumeMount {
         mount_path: path.to_owned(),
         read_only: read_only.then_some(true),
         ..VolumeMount::default()
+    }
+}
+
+/// A ConfigMap that is missing must not keep the members from starting.
+fn import_volume(ImportVolume { kind, name }: &ImportVolume) -> Volume {
+    let volume = Volume {
+        name: IMPORT_VOLUME.to_owned(),
+        ..Volume::default()
+    };
+    match kind {
+        ImportVolumeKind::ConfigMap => Volume {
+            config_map: Some(ConfigMapVolumeSource {
+                name: name.clone(),
+                optional: Some(true),
+                ..ConfigMapVolumeSource::default()
+            }),
+            ..volume
+        },
+        ImportVolumeKind::PersistentVolumeClaim => Volume {
+            persistent_volume_claim: Some(PersistentVolumeClaimVolumeSource {
+                claim_name: name.clone(),
+                read_only: Some(true),
+            }),
+            ..volume
+        },
     }
 }
 

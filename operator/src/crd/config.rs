@@ -45,6 +45,20 @@ pub struct Config {
     )]
     pub allowed_origins: Vec<String>,
 
+    /// Prefixes of the URLs that every client may read with LOAD CSV and apoc.load.json, for example
+    /// https://data.example.com/public/. By default, no URL is allowed.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    #[schemars(
+        length(max = 64),
+        inner(length(max = 500), pattern(r"^https?://[\]\[a-zA-Z0-9._:-]+(/[^,?#\s]*)?$"))
+    )]
+    pub import_urls: Vec<String>,
+
+    /// A volume whose files every client may read with LOAD CSV and apoc.load.json, as file:///NAME. All members mount
+    /// it read-only. By default, statements can read no files.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub import_volume: Option<ImportVolume>,
+
     /// Length of one heartbeat interval for failure detection, in milliseconds. Default 1000.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     #[schemars(range(min = 10, max = 60000))]
@@ -116,6 +130,24 @@ pub struct Config {
     /// Format of the log: Text, or Json for log collectors. Default Text.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub log_format: Option<LogFormat>,
+}
+
+/// The object that holds the files for LOAD CSV.
+#[derive(JsonSchema, Clone, Debug, PartialEq, Eq, Deserialize, Serialize)]
+pub struct ImportVolume {
+    /// ConfigMap or PersistentVolumeClaim. A claim needs the access mode ReadOnlyMany or ReadWriteMany if the members
+    /// run on several Kubernetes nodes.
+    pub kind: ImportVolumeKind,
+
+    /// Name of the object, which is in the namespace of the cluster.
+    #[schemars(length(min = 1, max = 253), pattern(r"^[a-z0-9]([-.a-z0-9]*[a-z0-9])?$"))]
+    pub name: String,
+}
+
+#[derive(JsonSchema, Clone, Copy, Debug, PartialEq, Eq, Deserialize, Serialize)]
+pub enum ImportVolumeKind {
+    ConfigMap,
+    PersistentVolumeClaim,
 }
 
 /// How the log is written.

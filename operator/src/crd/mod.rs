@@ -18,7 +18,7 @@ pub use backup::{
     KotobaBackupSpec, KotobaBackupStatus,
 };
 pub use conditions::{ConditionStatus, ConditionType, set_conditions, truth_of};
-pub use config::{Config, LogFormat, Number};
+pub use config::{Config, ImportVolume, ImportVolumeKind, LogFormat, Number};
 pub use network::{Expose, ExposeType, IpFamilyPolicy, NetworkPolicyOptions, ServiceOptions, limits_sources};
 pub use security::{Access, ClientTlsMode, ClientsTls, MemberTls, PasswordChange, Role, SecuritySummary, Tls, User};
 pub use spec::{

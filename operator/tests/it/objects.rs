@@ -2,7 +2,7 @@
 
 use k8s_openapi::apimachinery::pkg::util::intstr::IntOrString;
 use kotoba_operator::build::{Objects, build};
-use kotoba_operator::crd::{ReclaimPolicy, WhenUnsatisfiable};
+use kotoba_operator::crd::{ImportVolume, ImportVolumeKind, ReclaimPolicy, WhenUnsatisfiable};
 use kotoba_operator::plan::plan;
 use serde::Serialize;
 
@@ -135,7 +135,7 @@ fn whatever_of_a_spec_changes_the_pod_changes_its_recipe() {
         (template, recipe)
     };
     let (pod, recipe) = template(|_| {});
-    let changes: [fn(&mut kotoba_operator::validate::ValidatedCluster); 9] = [
+    let changes: [fn(&mut kotoba_operator::validate::ValidatedCluster); 11] = [
         |cluster| {
             let typed = serde_json::json!({ "spec": { "priorityClassName": "high" } });
             cluster.overlay = kotoba_operator::overlay::Overlay::check(typed.as_object().unwrap()).unwrap();
@@ -148,6 +148,8 @@ fn whatever_of_a_spec_changes_the_pod_changes_its_recipe() {
         |cluster| cluster.topology.when_unsatisfiable = WhenUnsatisfiable::DoNotSchedule,
         |cluster| cluster.config.state_cache_mib = Some(1024),
         |cluster| cluster.config.log_filter = Some("debug".into()),
+        |cluster| cluster.config.import_urls = vec!["https://data.example/".into()],
+        |cluster| cluster.config.import_volume = Some(files_to_import()),
     ];
     for (number, change) in changes.into_iter().enumerate() {
         let (changed_pod, changed_recipe) = template(change);
@@ -161,6 +163,43 @@ fn whatever_of_a_spec_changes_the_pod_changes_its_recipe() {
     ] {
         assert_eq!(template(change), (pod.clone(), recipe.clone()));
     }
+}
+
+fn files_to_import() -> ImportVolume {
+    ImportVolume {
+        kind: ImportVolumeKind::PersistentVolumeClaim,
+        name: "files".into(),
+    }
+}
+
+#[test]
+fn the_import_volume_is_mounted_read_only_at_the_import_directory() {
+    let mut scene = scene::read("spec replicas=3");
+    scene.cluster.config.import_volume = Some(files_to_import());
+    let plan = plan(&scene.cluster, &scene.observed);
+    let set = build(&scene.cluster, &scene.observed, &plan, &platform()).stateful_set;
+    let pod = set.spec.unwrap().template.spec.unwrap();
+    let member = &pod.containers[0];
+    let variable = member
+        .env
+        .iter()
+        .flatten()
+        .find(|variable| variable.name == "KOTOBA_IMPORT_DIR");
+    let directory = variable.unwrap().value.as_ref().unwrap();
+    let mount = member
+        .volume_mounts
+        .iter()
+        .flatten()
+        .find(|mount| mount.mount_path == *directory)
+        .unwrap();
+    assert_eq!(mount.read_only, Some(true));
+    let volume = pod
+        .volumes
+        .iter()
+        .flatten()
+        .find(|volume| volume.name == mount.name)
+        .unwrap();
+    assert_eq!(volume.persistent_volume_claim.as_ref().unwrap().claim_name, "files");
 }
 
 /// docs/settings.md is written from the code of the database.

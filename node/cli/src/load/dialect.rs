@@ -4,6 +4,8 @@ use std::sync::LazyLock;
 
 use clap::Args;
 use encoding_rs::Encoding;
+pub(super) use kotoba_import::rows::Quote;
+use kotoba_import::rows::{self, Style};
 use kotoba_proto::value::ValueType;
 use regex::bytes::Regex;
 
@@ -48,19 +50,23 @@ pub(super) struct Dialect {
     pub id_type: Option<ValueType>,
 }
 
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) enum Quote {
-    /// Quotes are ordinary characters.
-    None,
-    Character(u8),
-}
-
 /// How text becomes fields; decided.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) struct Format {
     pub delimiter: u8,
     pub array_delimiter: char,
     pub quote: Quote,
+}
+
+impl From<Format> for rows::Format {
+    fn from(Format { delimiter, quote, .. }: Format) -> Self {
+        let style = Style::Spreadsheet;
+        rows::Format {
+            delimiter,
+            quote,
+            style,
+        }
+    }
 }
 
 /// As RFC 4180 has it.

@@ -1,5 +1,6 @@
 //! Why a load stopped, and why a row cannot be loaded. Both name the file and the line, since that is what a person must fix.
 
+use kotoba_import::rows::Problem;
 use std::io;
 use std::path::PathBuf;
 use std::sync::Arc;
@@ -206,4 +207,17 @@ pub enum RowError {
     /// A limit that the members hold to.
     #[error("{0}")]
     Limit(String),
+}
+
+/// These messages name the flags that help.
+impl From<Problem> for RowError {
+    fn from(problem: Problem) -> Self {
+        match problem {
+            Problem::NotUtf8 => RowError::NotUtf8,
+            Problem::NotClosed(beginning) => RowError::NotClosed(beginning),
+            Problem::BehindQuote(beginning) => RowError::BehindQuote(beginning),
+            Problem::TooLong(bytes) => RowError::TooLong(bytes),
+            Problem::TooWide(fields) => RowError::TooWide(fields),
+        }
+    }
 }

@@ -13,8 +13,8 @@ use kotoba_proto::v1::{FindNodes, ListValue, PropertyFilter, Value, row};
 use super::error::LoadError;
 use super::layout::EdgeLayout;
 use super::plan::Source;
-use super::rows::Next;
 use crate::search::PAGE_ROWS;
+use kotoba_import::rows::Next;
 
 const MAX_LOOKED_UP: usize = 100_000;
 /// So many ids of at most so many bytes fit into one filter.

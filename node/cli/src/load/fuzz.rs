@@ -7,7 +7,7 @@ use csv::StringRecord;
 
 use super::dialect::Dialect;
 use super::plan::Plan;
-use super::rows::Next;
+use kotoba_import::rows::Next;
 
 /// Reads a file as one of relationships and as one of nodes. Returns the number of nodes that it would load.
 pub fn read_file(path: &Path) -> Option<usize> {

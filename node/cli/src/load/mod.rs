@@ -23,7 +23,6 @@ mod plan;
 mod progress;
 pub(super) mod read_back;
 mod reader;
-mod rows;
 mod sender;
 mod sink;
 mod sort;

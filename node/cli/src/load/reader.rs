@@ -19,9 +19,9 @@ use super::ids::{Ids, Index, Ordinal};
 use super::layout::{EdgeLayout, NodeLayout};
 use super::limits;
 use super::plan::Source;
-use super::rows::Next;
 use super::sort::BucketSort;
 use super::table::Table;
+use kotoba_import::rows::Next;
 
 /// Relationships beyond this are sorted in a temporary file.
 const SORT_MEMORY_BYTES: usize = 64 << 20;
@@ -160,7 +160,7 @@ impl Phase {
             let next = rows.next(&mut record);
             let (line, parsed) = match next.map_err(|source| table.input.unreadable(source))? {
                 Next::End => break,
-                Next::Bad { line, problem } => (line, Err(problem)),
+                Next::Bad { line, problem } => (line, Err(problem.into())),
                 Next::Row { line } if record == *table.header => match is_first && !table.has_header {
                     // Each part of a table that was written in parts may have its header.
                     true => continue,

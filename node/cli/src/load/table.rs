@@ -12,7 +12,7 @@ use super::error::{LayoutError, LoadError};
 use super::field::Notation;
 use super::input::Input;
 use super::layout::Column;
-use super::rows::{Next, Rows};
+use kotoba_import::rows::{Next, Rows};
 
 /// The names of the columns.
 pub(super) type Header = StringRecord;
@@ -72,7 +72,7 @@ impl Table {
             skip_lines: Some(self.skipped_lines),
             ..Dialect::default()
         };
-        let mut rows = Rows::new(self.input.text(self.encoding, count)?, self.format);
+        let mut rows = Rows::new(self.input.text(self.encoding, count)?, self.format.into());
         begin(&self.input, &mut rows, &known)?;
         if self.has_header {
             read_header(&self.input, &mut rows)?;
@@ -109,7 +109,7 @@ impl Table {
 
 fn open(input: &Input, dialect: &Dialect) -> Result<(FileRows, Format, u16), LoadError> {
     let text = input.text(dialect.encoding, &Arc::default())?;
-    let mut rows = Rows::new(text, Format::default());
+    let mut rows = Rows::new(text, Format::default().into());
     let (format, skipped_lines) = begin(input, &mut rows, dialect)?;
     Ok((rows, format, skipped_lines))
 }
@@ -126,7 +126,7 @@ fn begin(input: &Input, rows: &mut FileRows, dialect: &Dialect) -> Result<(Forma
     let (format, passed_over) = dialect
         .decide(beginning)
         .map_err(|problem| input.misunderstood(problem))?;
-    rows.begin(format, passed_over);
+    rows.begin(format.into(), passed_over);
     Ok((format, skipped_lines))
 }
 
@@ -134,7 +134,7 @@ fn read_header(input: &Input, rows: &mut FileRows) -> Result<Header, LoadError> 
     let mut header = Header::new();
     match rows.next(&mut header).map_err(|source| input.unreadable(source))? {
         Next::Row { .. } => Ok(join_options(&header)),
-        Next::Bad { problem, .. } => Err(input.misunderstood(LayoutError::Header(problem))),
+        Next::Bad { problem, .. } => Err(input.misunderstood(LayoutError::Header(problem.into()))),
         Next::End => Err(input.misunderstood(LayoutError::Empty)),
     }
 }

@@ -50,6 +50,9 @@ impl<'a, W: Write> Printer<'a, W> {
             Some(Value::String(plan)) => printable_lines(plan),
             _ => String::new(),
         };
+        for description in summary.into_iter().flat_map(notifications) {
+            eprintln!("note: {}", printable(description));
+        }
         match (summary, io::stdout().is_terminal()) {
             (Some(summary), true) => below += &self.footer(summary),
             (_, true) => {}
@@ -112,6 +115,18 @@ impl<W: Write> Rows for Printer<'_, W> {
             }
         }
     }
+}
+
+fn notifications(summary: &Metadata) -> impl Iterator<Item = &str> {
+    let all = match summary.get("notifications") {
+        Some(Value::List(all)) => all.as_slice(),
+        _ => &[],
+    };
+    all.iter()
+        .filter_map(|notification| match field(Some(notification), "description") {
+            Some(Value::String(description)) => Some(description.as_str()),
+            _ => None,
+        })
 }
 
 fn counted(count: i64, things: &str) -> String {

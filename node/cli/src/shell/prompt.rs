@@ -44,6 +44,12 @@ pub async fn converse(shell: &mut Shell<'_, impl Write>) -> Result<(), CliError>
             Err(ReadlineError::Eof) => return Ok(()),
             Err(error) => return Err(io::Error::other(error).into()),
         };
+        if is_word_to_leave(&typed) {
+            return Ok(());
+        }
+        if !has_password(&typed) {
+            editor.add_history_entry(&typed).map_err(io::Error::other)?;
+        }
         if let Some(path) = &history
             && let Err(error) = editor.append_history(path)
         {
@@ -62,11 +68,21 @@ pub async fn converse(shell: &mut Shell<'_, impl Write>) -> Result<(), CliError>
     }
 }
 
+fn is_word_to_leave(typed: &str) -> bool {
+    let word = typed.trim().trim_end_matches(';');
+    word.eq_ignore_ascii_case("exit") || word.eq_ignore_ascii_case("quit")
+}
+
+/// Such a statement is kept out of the history.
+fn has_password(typed: &str) -> bool {
+    let typed = typed.to_lowercase();
+    typed.contains("password") && (typed.contains("user") || typed.starts_with(":param"))
+}
+
 fn editor() -> rustyline::Result<Editor<Assistant, FileHistory>> {
     let config = Config::builder()
         .max_history_size(HISTORY_ENTRIES)?
         .history_ignore_space(true)
-        .auto_add_history(true)
         .completion_type(CompletionType::List);
     let mut editor = Editor::with_config(config.build())?;
     editor.set_helper(Some(Assistant(Names::default())));
@@ -103,7 +119,8 @@ impl Completer for Assistant {
 
 impl Validator for Assistant {
     fn validate(&self, context: &mut ValidationContext) -> rustyline::Result<ValidationResult> {
-        Ok(match complete_length(context.input()) == context.input().len() {
+        let input = context.input();
+        Ok(match is_word_to_leave(input) || complete_length(input) == input.len() {
             true => ValidationResult::Valid(None),
             false => ValidationResult::Incomplete,
         })

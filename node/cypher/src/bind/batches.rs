@@ -9,6 +9,7 @@ use crate::syntax::tree::{self, ClauseKind, OnError, Place};
 
 /// Neo4j's.
 const DEFAULT_ROWS: i64 = 1_000;
+const DEFAULT_CONCURRENCY: i64 = 4;
 
 impl<'a> Binder<'a> {
     /// Whether a query may end with it.
@@ -26,6 +27,17 @@ impl<'a> Binder<'a> {
         if batches.status.is_some() && batches.on_error == OnError::Fail {
             return refuse("REPORT STATUS needs ON ERROR CONTINUE or ON ERROR BREAK");
         }
+        let concurrency = match &batches.concurrency {
+            Some(count) => self.row_count(count)?,
+            None => Expr::Constant(Datum::Integer(if batches.is_concurrent {
+                DEFAULT_CONCURRENCY
+            } else {
+                1
+            })),
+        };
+        if matches!(concurrency, Expr::Constant(Datum::Integer(0))) {
+            return refuse("the number of CONCURRENT TRANSACTIONS must be at least 1");
+        }
         let rows = batches.rows.as_ref().map(|rows| self.row_count(rows)).transpose()?;
         let mut inner = Vec::new();
         let is_conclusive = self.clause(call, at, &mut inner)?;
@@ -34,12 +46,14 @@ impl<'a> Binder<'a> {
             reading => Update::Subquery {
                 operators: reading.into_iter().collect(),
                 returns: true,
+                is_counted: true,
             },
         };
         self.updates += 1;
         self.batched_updates = self.updates;
         let batches = Batches {
             subquery,
+            concurrency,
             rows: rows.unwrap_or(Expr::Constant(Datum::Integer(DEFAULT_ROWS))),
             on_error: batches.on_error,
             status: batches

@@ -1,32 +1,19 @@
 //! Calls of procedures.
 
 use std::collections::BTreeMap;
-use std::sync::{Arc, LazyLock};
+use std::sync::Arc;
 
 use super::scope::{Scope, Type, Variable};
 use super::{Binder, Purpose, optionally, update};
-use crate::builtin::{BUILTINS, Body, Builtin, Native};
+use crate::builtin::{Body, Builtin, Mode};
 use crate::datum::{Datum, Kinds};
 use crate::error::{Error, ErrorKind, Result, quoted};
 use crate::plan::{Callee, Column, Expr, Operator, Source};
 use crate::procedure::Procedure;
-use crate::syntax::parse;
-use crate::syntax::tree::{Call, Name, Place, Query, Statement, Yields};
+use crate::syntax::tree::{Call, LoadCsv, Name, Place, Query, Yields};
 
 /// The operators of a call, and the names and columns of what it yields.
 type Called = (Vec<Operator>, Vec<(String, Column)>);
-
-/// Of the built-in procedures that are written in Cypher, by their names.
-static BODIES: LazyLock<BTreeMap<&str, Query>> = LazyLock::new(|| {
-    let parsed = |builtin: &Builtin| match builtin.body {
-        Body::Cypher(text) => match parse(text) {
-            Ok(Statement::Query(_, query)) => Some((builtin.name, query)),
-            other => panic!("{} is no query: {:?}", builtin.name, other.err()),
-        },
-        Body::Native(_) => None,
-    };
-    BUILTINS.iter().filter_map(parsed).collect()
-});
 
 /// A procedure as its caller sees it.
 struct Signature {
@@ -71,6 +58,25 @@ impl<'a> Binder<'a> {
         Ok(is_void)
     }
 
+    pub(super) fn load_csv(&mut self, load: &'a LoadCsv, operators: &mut Vec<Operator>) -> Result<()> {
+        let builtin = Builtin::procedure("kotoba.readCsv").expect("the catalogue has it");
+        let arguments = vec![
+            self.checked(&load.url, "LOAD CSV", Kinds::STRING)?,
+            Expr::Constant(Datum::Boolean(load.has_headers)),
+            Expr::Constant(load.delimiter.as_str().into()),
+        ];
+        let known = if load.has_headers {
+            Type::of(Kinds::MAP)
+        } else {
+            Type::of(Kinds::LIST)
+        };
+        let columns = [self.declare(&load.variable, known)?, self.column(), self.column()];
+        self.csv_columns = Some([columns[1], columns[2]]);
+        let outputs = columns.into_iter().enumerate().collect();
+        operators.extend(self.invocation(Origin::Builtin(builtin), arguments, outputs, load.variable.at)?);
+        Ok(())
+    }
+
     fn procedure(&self, name: &Name) -> Result<Signature> {
         let given = self.procedures.get(&name.text).map(|given| Signature {
             name: given.name.clone(),
@@ -84,14 +90,14 @@ impl<'a> Binder<'a> {
             inputs: builtin
                 .inputs
                 .iter()
-                .map(|(name, kinds)| ((*name).to_owned(), *kinds))
+                .map(|input| (input.name.clone(), input.kinds))
                 .collect(),
-            required: builtin.required,
-            outputs: builtin.outputs().map(str::to_owned).collect(),
+            required: builtin.required_inputs(),
+            outputs: builtin.output_names().map(str::to_owned).collect(),
             origin: Origin::Builtin(builtin),
         };
         let message = || format!("ProcedureNotFound: there is no procedure {}", quoted(&name.text));
-        let found = given.or_else(|| Builtin::named(&name.text).map(builtin));
+        let found = given.or_else(|| Builtin::procedure(&name.text).map(builtin));
         found.ok_or_else(|| ErrorKind::ProcedureNotFound.error(message()).at(name.at.0))
     }
 
@@ -130,62 +136,89 @@ impl<'a> Binder<'a> {
     fn invocation(
         &mut self,
         origin: Origin,
-        arguments: Vec<Expr>,
+        mut arguments: Vec<Expr>,
         outputs: Vec<(usize, Column)>,
         at: Place,
     ) -> Result<Vec<Operator>> {
-        let procedure = match origin {
-            Origin::Given(given) => Callee::Given(given),
-            Origin::Builtin(Builtin {
-                name,
-                body: Body::Native(native),
-                ..
-            }) => Callee::Native(name, *native),
-            Origin::Builtin(builtin) => return self.inline(builtin, arguments, &outputs, at),
+        let call = |procedure, arguments, outputs| {
+            vec![Operator::Expand(Source::Call {
+                procedure,
+                arguments,
+                outputs,
+            })]
         };
-        self.is_check |= matches!(procedure, Callee::Native(_, Native::CheckIndexes));
-        let writes = matches!(
-            procedure,
-            Callee::Native(_, Native::CreateEdge | Native::Lock | Native::Atomic(_))
-        );
-        self.updates += usize::from(writes);
-        let operators = vec![Operator::Expand(Source::Call {
-            procedure,
-            arguments,
-            outputs,
-        })];
-        Ok(if writes {
-            vec![update::subquery(operators, true)]
+        let builtin = match origin {
+            Origin::Given(given) => return Ok(call(Callee::Given(given), arguments, outputs)),
+            Origin::Builtin(builtin) => builtin,
+        };
+        self.add_defaults(builtin, &mut arguments)?;
+        let updates = self.updates;
+        let operators = match builtin.body {
+            Body::Cypher(text) => self.inline(builtin, builtin.query(text), arguments, &outputs, at)?,
+            _ => {
+                self.is_check |= builtin.name == "kotoba.checkIndexes";
+                self.calls_batches |= builtin.name.starts_with("apoc.periodic.");
+                self.reads |= matches!(builtin.mode, Mode::Read | Mode::Write);
+                self.updates += usize::from(matches!(builtin.mode, Mode::Write | Mode::Schema));
+                let depth = self.nesting.map_or(0, |nesting| nesting.depth);
+                call(Callee::Native { builtin, depth }, arguments, outputs)
+            }
+        };
+        Ok(if self.updates > updates {
+            vec![update::subquery(operators, !builtin.outputs.is_empty(), false)]
         } else {
             operators
         })
+    }
+
+    pub(super) fn add_defaults(&mut self, builtin: &'static Builtin, arguments: &mut Vec<Expr>) -> Result<()> {
+        for (_, default) in builtin.inputs[arguments.len()..]
+            .iter()
+            .flat_map(|input| &input.default)
+        {
+            arguments.push(self.in_body(Scope::default(), default.at, |this| this.value(default))?);
+        }
+        Ok(())
+    }
+
+    /// Binds a part of a built-in function or procedure, which sees only these variables.
+    pub(super) fn in_body<T>(
+        &mut self,
+        scope: Scope<'a>,
+        at: Place,
+        bind: impl FnOnce(&mut Self) -> Result<T>,
+    ) -> Result<T> {
+        self.inlined_bodies += 1;
+        let bound = self.in_inner_scope(at, |this| {
+            this.scope = scope;
+            bind(this)
+        });
+        self.inlined_bodies -= 1;
+        bound.map_err(|error| error.moved_to(at.0))
     }
 
     /// A procedure that is written in Cypher becomes a subquery.
     fn inline(
         &mut self,
         builtin: &'static Builtin,
+        query: &'static Query,
         arguments: Vec<Expr>,
         outputs: &[(usize, Column)],
         at: Place,
     ) -> Result<Vec<Operator>> {
         self.spend(1_000, at)?;
-        let (updates, mut variables, mut values) = (self.updates, BTreeMap::new(), Vec::new());
-        let arguments = arguments
-            .into_iter()
-            .chain(std::iter::repeat_with(|| Expr::Constant(Datum::Null)));
-        for ((name, kinds), argument) in builtin.inputs.iter().zip(arguments) {
-            let (column, known) = (self.column(), Type::of(*kinds));
-            variables.insert(*name, Variable { column, known });
+        let (mut variables, mut values) = (BTreeMap::new(), Vec::new());
+        for (input, argument) in builtin.inputs.iter().zip(arguments) {
+            let (column, known) = (self.column(), Type::of(input.kinds));
+            variables.insert(input.name.as_str(), Variable { column, known });
             values.push((column, argument));
         }
-        let (mut body, returned) = self.in_inner_scope(at, |this| {
-            this.scope = Scope::of(variables);
+        let (mut body, returned) = self.in_body(Scope::of(variables), at, |this| {
             this.scope.keep_all();
-            this.query(&BODIES[builtin.name], Purpose::Call)
+            this.query(query, Purpose::Call)
         })?;
         debug_assert!(
-            builtin.outputs().eq(returned.iter().map(|(name, _)| *name)),
+            builtin.output_names().eq(returned.iter().map(|(name, _)| *name)),
             "{}",
             builtin.name
         );
@@ -194,7 +227,10 @@ impl<'a> Binder<'a> {
             .map(|(position, column)| (*column, Expr::Column(returned[*position].1.column)));
         body.insert(0, Operator::Project(values));
         body.push(Operator::Project(copies.collect()));
-        Ok(self.applied(vec![body], false, updates, !returned.is_empty()))
+        Ok(vec![Operator::Expand(Source::Apply {
+            branches: vec![body],
+            is_optional: false,
+        })])
     }
 
     fn inputs(&mut self, call: &'a Call, procedure: &Signature) -> Result<Vec<Expr>> {

@@ -6,7 +6,8 @@ use super::scope::{Type, Variable};
 use super::{Binder, Purpose, mismatch};
 use crate::datum::{Datum, Kinds};
 use crate::error::{Error, ErrorKind, Result};
-use crate::function::Function;
+use crate::function::{Function, IS_NORMALIZED};
+use crate::mention::Mentioned;
 use crate::plan::{Expr, Iteration, Operator};
 use crate::syntax::tree::{self, Arithmetic, ExprKind, Name, Pattern, Place, Query, Shortest, Subquery, Test};
 
@@ -28,9 +29,12 @@ impl<'a> Binder<'a> {
         let at = expr.at;
         match &*expr.kind {
             ExprKind::Literal(value) => Ok(literal(value)),
-            ExprKind::Variable(name) => self
-                .variable(name, at)
-                .map(|found| (Expr::Column(found.column), found.known)),
+            ExprKind::Variable(name) => match self.variable(name, at) {
+                Ok(found) => Ok((Expr::Column(found.column), found.known)),
+                Err(error) => special_float(name)
+                    .map(|float| literal(&Value::Float(float)))
+                    .ok_or(error),
+            },
             ExprKind::Parameter(name) => Ok((self.parameter(name), Type::ANY)),
             ExprKind::List(elements) => self.list(elements),
             ExprKind::Map(entries) => self.map(entries),
@@ -70,11 +74,23 @@ impl<'a> Binder<'a> {
     fn condition(&mut self, expr: &'a tree::Expr) -> Result<Typed> {
         boolean(match &*expr.kind {
             ExprKind::HasLabels(subject, labels) => {
-                let subject = self.checked(subject, "a test of labels", Kinds::ENTITY)?;
+                let (subject, known) = self.typed(subject, "a test of labels", Kinds::ENTITY)?;
+                match known.kinds {
+                    Kinds::NODE => self.mention_labels(Mentioned::Label, labels, expr.at),
+                    Kinds::EDGE => self.mention_labels(Mentioned::RelationshipType, labels, expr.at),
+                    _ => {}
+                }
                 Expr::HasLabels(self.dereference(subject), labels.clone())
             }
             ExprKind::Not(operand) => Expr::Not(Box::new(self.predicate(operand)?)),
             ExprKind::IsNull(operand) => Expr::IsNull(Box::new(self.value(operand)?)),
+            ExprKind::IsTyped(operand, wanted) => {
+                Expr::IsTyped(Box::new(self.value(operand)?), Box::new(wanted.clone()))
+            }
+            ExprKind::IsNormalized(operand, form) => Expr::Function(
+                &IS_NORMALIZED,
+                vec![self.value(operand)?, Expr::Constant((*form).into())],
+            ),
             ExprKind::Logic(logic, operands) => Expr::Logic(
                 *logic,
                 operands
@@ -206,10 +222,13 @@ impl<'a> Binder<'a> {
                 .error(format!("InvalidArgumentType: {kinds} has no properties"))
                 .at(subject.at.0));
         }
+        if kinds == Kinds::NODE || kinds == Kinds::EDGE {
+            self.mention(Mentioned::PropertyKey, key, subject.at);
+        }
         Ok((Expr::Property(self.dereference(bound), key.to_owned()), Type::ANY))
     }
 
-    pub(super) fn index(&mut self, subject: &'a tree::Expr, index: &'a tree::Expr) -> Result<Typed> {
+    fn index(&mut self, subject: &'a tree::Expr, index: &'a tree::Expr) -> Result<Typed> {
         let subject = self.value(subject)?;
         Ok((
             Expr::Index(Box::new([*self.dereference(subject), self.value(index)?])),
@@ -391,6 +410,13 @@ impl<'a> Binder<'a> {
         };
         Ok((Expr::Subquery(kind, operators, column), Type::of(kinds)))
     }
+}
+
+/// These words are literals only where no variable has their name.
+fn special_float(name: &str) -> Option<f64> {
+    let floats = [("NaN", f64::NAN), ("Inf", f64::INFINITY), ("Infinity", f64::INFINITY)];
+    let found = floats.into_iter().find(|(word, _)| word.eq_ignore_ascii_case(name));
+    found.map(|(_, float)| float)
 }
 
 fn literal(value: &Value) -> Typed {

@@ -1,14 +1,17 @@
 //! Calls of functions, those that aggregate too.
 
+use std::collections::BTreeMap;
 use std::mem;
 
 use super::Binder;
 use super::expression::Typed;
-use super::scope::Type;
-use crate::datum::Kinds;
+use super::scope::{Scope, Type, Variable};
+use crate::apoc::AGGREGATES_OF_APOC;
+use crate::builtin::{Body, Builtin, Mode};
+use crate::datum::{Datum, Kinds};
 use crate::error::{Error, Result, quoted};
 use crate::function::{Aggregation, Function, RecordPart};
-use crate::plan::{Aggregate, Expr};
+use crate::plan::{Aggregate, Expr, Iteration};
 use crate::syntax::tree::{self, ExprKind, Place};
 
 impl<'a> Binder<'a> {
@@ -24,6 +27,11 @@ impl<'a> Binder<'a> {
             return self.aggregate(aggregation, is_distinct, at, |this| {
                 this.arguments(name, takes, takes.len(), arguments, at)
             });
+        }
+        if name.starts_with(AGGREGATES_OF_APOC)
+            && let Some(builtin) = Builtin::function(name)
+        {
+            return self.builtin(builtin, is_distinct, arguments, at);
         }
         if is_distinct {
             return Err(Error::syntax(
@@ -45,7 +53,12 @@ impl<'a> Binder<'a> {
                     Type::ANY,
                 ))
             }
-            ("apoc.any.property", [subject, key]) => self.index(subject, key),
+            ("linenumber" | "file", []) => {
+                let column = self
+                    .csv_columns
+                    .map(|[line, file]| if name == "file" { file } else { line });
+                Ok((column.map_or(Expr::Constant(Datum::Null), Expr::Column), Type::ANY))
+            }
             ("exists", [subject]) => Ok((self.exists(subject)?, Type::of(Kinds::BOOLEAN))),
             _ => {
                 let unknown = || {
@@ -55,12 +68,73 @@ impl<'a> Binder<'a> {
                         format!("there is no function {}", quoted(name)),
                     )
                 };
-                let function = Function::named(name).ok_or_else(unknown)?;
+                let Some(function) = Function::named(name) else {
+                    let builtin = Builtin::function(name).filter(|builtin| !matches!(builtin.body, Body::Language));
+                    return self.builtin(builtin.ok_or_else(unknown)?, false, arguments, at);
+                };
                 self.random_calls += usize::from(function.is_random());
                 let arguments = self.arguments(name, function.takes, function.required, arguments, at)?;
                 Ok((Expr::Function(function, arguments), Type::of(function.gives)))
             }
         }
+    }
+
+    /// Binds a function whose signature is in the catalogue.
+    fn builtin(
+        &mut self,
+        builtin: &'static Builtin,
+        is_distinct: bool,
+        arguments: &'a [tree::Expr],
+        at: Place,
+    ) -> Result<Typed> {
+        let bind_arguments = |this: &mut Self| {
+            let takes = Vec::from_iter(builtin.inputs.iter().map(|input| input.kinds));
+            let mut bound = this.arguments(builtin.name, &takes, builtin.required_inputs(), arguments, at)?;
+            this.add_defaults(builtin, &mut bound).map(|()| bound)
+        };
+        let value = match &builtin.body {
+            Body::Function(function) => Expr::Function(function, bind_arguments(self)?),
+            Body::Cypher(text) if builtin.mode == Mode::Aggregate => {
+                let row = |this: &mut Self| Ok(vec![Expr::List(bind_arguments(this)?)]);
+                let (rows, _) = self.aggregate(Aggregation::Collect, is_distinct, at, row)?;
+                self.inline_expression(builtin.expression(text), vec![("rows", rows)], at)?
+            }
+            Body::Cypher(text) => {
+                let names = builtin.inputs.iter().map(|input| input.name.as_str());
+                let inputs = names.zip(bind_arguments(self)?).collect();
+                self.inline_expression(builtin.expression(text), inputs, at)?
+            }
+            Body::Procedure(_) | Body::Language => unreachable!("such an entry is not looked up here"),
+        };
+        Ok((value, Type::of(builtin.outputs[0].kinds)))
+    }
+
+    /// Each input that is not a column yet is computed once, as in `[x IN [input] | body][0]`.
+    fn inline_expression(&mut self, body: &'a tree::Expr, inputs: Vec<(&'a str, Expr)>, at: Place) -> Result<Expr> {
+        self.spend(100, at)?;
+        let mut variables = BTreeMap::new();
+        let mut computed = Vec::new();
+        for (name, input) in inputs {
+            let column = input.as_column().unwrap_or_else(|| {
+                let column = self.column();
+                computed.push((column, input));
+                column
+            });
+            let known = Type::ANY;
+            variables.insert(name, Variable { column, known });
+        }
+        let mut value = self.in_body(Scope::of(variables), at, |this| this.value(body))?;
+        for (column, input) in computed.into_iter().rev() {
+            let over = Iteration {
+                column,
+                list: Expr::List(vec![input]),
+                filter: None,
+                reads_records: false,
+            };
+            let list = Expr::Comprehension(Box::new(over), Some(Box::new(value)));
+            value = Expr::Index(Box::new([list, Expr::Constant(Datum::Integer(0))]));
+        }
+        Ok(value)
     }
 
     fn exists(&mut self, subject: &'a tree::Expr) -> Result<Expr> {

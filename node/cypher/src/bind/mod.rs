@@ -6,6 +6,7 @@ mod batches;
 mod call;
 mod expression;
 mod function;
+mod mentions;
 mod pattern;
 mod projection;
 mod quantified;
@@ -19,10 +20,11 @@ use std::mem;
 use self::projection::Grouped;
 use self::scope::{Scope, Type, Variable};
 use self::size::PlanSize;
-use crate::command::SchemaCommand;
-use crate::datum::Kinds;
+use crate::command::Command;
+use crate::datum::{Kinds, Map};
 
 use crate::error::{Error, Result};
+use crate::mention::Mention;
 use crate::plan::{Column, Effect, Expr, Liveness, Operator, Plan, Source};
 use crate::procedure::Procedures;
 use crate::syntax::tree::{Clause, ClauseKind, Imports, Mode, Place, Query, Statement};
@@ -33,7 +35,20 @@ const MAX_EFFORT: usize = 2_000_000;
 /// What a query returns.
 type Outputs<'a> = Vec<(&'a str, Variable)>;
 
-pub fn bind(statement: &Statement, procedures: &Procedures, max_bytes: usize) -> Result<Plan> {
+/// What a statement in a string gets from the procedure that runs it.
+pub struct Nesting<'a> {
+    pub variables: &'a Map,
+    pub parameters: &'a Map,
+    /// The number of statements that enclose it.
+    pub depth: usize,
+}
+
+pub fn bind(
+    statement: &Statement,
+    procedures: &Procedures,
+    max_bytes: usize,
+    nesting: Option<&Nesting>,
+) -> Result<Plan> {
     let (mode, query) = match statement {
         Statement::Query(mode, query) => (*mode, query),
         Statement::Command(command) => return Ok(of_command(command)),
@@ -47,15 +62,17 @@ pub fn bind(statement: &Statement, procedures: &Procedures, max_bytes: usize) ->
             });
         }
     };
-    let mut plan = of_query(query, mode, procedures, max_bytes)?;
+    let mut plan = of_query(query, mode, procedures, max_bytes, nesting)?;
     if mode == Mode::Explain {
         (plan.writes, plan.has_batches, plan.parameters) = (false, false, Vec::new());
+        plan.needs_implicit_transaction = false;
     }
     Ok(plan)
 }
 
-fn of_command(command: &SchemaCommand) -> Plan {
-    let writes = !matches!(command, SchemaCommand::Await { .. });
+fn of_command(command: &Command) -> Plan {
+    // The rights for a command about users are checked when it runs.
+    let writes = !matches!(command, Command::Await { .. } | Command::User(_));
     Plan {
         operators: Vec::new(),
         outputs: Vec::new(),
@@ -64,12 +81,17 @@ fn of_command(command: &SchemaCommand) -> Plan {
         reads: false,
         reads_widely: false,
         writes,
-        effect: if writes { Effect::ChangesSchema } else { Effect::Reads },
+        effect: match command {
+            Command::Await { .. } => Effect::Reads,
+            _ => Effect::ChangesSchema,
+        },
         variables: BTreeMap::new(),
         explained_command: None,
         mode: Mode::Run,
         command: Some(command.clone()),
         has_batches: false,
+        needs_implicit_transaction: false,
+        mentions: Vec::new(),
         is_check: false,
         uses_statistics: false,
         placement: None,
@@ -82,9 +104,20 @@ fn of_command(command: &SchemaCommand) -> Plan {
     }
 }
 
-fn of_query(query: &Query, mode: Mode, procedures: &Procedures, max_bytes: usize) -> Result<Plan> {
+fn of_query(
+    query: &Query,
+    mode: Mode,
+    procedures: &Procedures,
+    max_bytes: usize,
+    nesting: Option<&Nesting>,
+) -> Result<Plan> {
     let mut binder = Binder {
         procedures,
+        nesting,
+        mentions: Vec::new(),
+        inlined_bodies: 0,
+        csv_columns: None,
+        calls_batches: false,
         batched_updates: 0,
         is_check: false,
         scope: Scope::default(),
@@ -100,6 +133,7 @@ fn of_query(query: &Query, mode: Mode, procedures: &Procedures, max_bytes: usize
         effort: 0,
         size: PlanSize::within(max_bytes),
     };
+    let given = binder.declare_given_variables();
     let (operators, outputs) = match (query.parts.len(), query.parts[0].as_slice()) {
         (
             1,
@@ -123,7 +157,7 @@ fn of_query(query: &Query, mode: Mode, procedures: &Procedures, max_bytes: usize
     let (names, outputs) = outputs.into_iter().unzip();
     let variables = binder.variables.into_iter().filter(|_| mode != Mode::Run);
     Ok(Plan {
-        operators,
+        operators: given.into_iter().chain(operators).collect(),
         outputs,
         parameters: parameters.into_iter().map(|(name, _)| name).collect(),
         names,
@@ -139,7 +173,9 @@ fn of_query(query: &Query, mode: Mode, procedures: &Procedures, max_bytes: usize
         explained_command: None,
         mode,
         command: None,
-        has_batches: binder.batched_updates > 0,
+        has_batches: binder.batched_updates > 0 || binder.calls_batches,
+        needs_implicit_transaction: binder.batched_updates > 0,
+        mentions: binder.mentions,
         is_check: binder.is_check,
         liveness: Liveness::default(),
         uses_statistics: false,
@@ -154,7 +190,14 @@ fn of_query(query: &Query, mode: Mode, procedures: &Procedures, max_bytes: usize
 
 struct Binder<'a> {
     procedures: &'a Procedures,
-
+    nesting: Option<&'a Nesting<'a>>,
+    mentions: Vec<Mention>,
+    /// The number of built-in bodies that are being bound. Their text is not the user's.
+    inlined_bodies: usize,
+    /// The columns with the line and the file of the last `LOAD CSV`.
+    csv_columns: Option<[Column; 2]>,
+    /// Whether a procedure commits batches.
+    calls_batches: bool,
     scope: Scope<'a>,
     columns: usize,
     /// The last name that each column was given.
@@ -194,7 +237,21 @@ impl<'a> Binder<'a> {
         self.columns - 1
     }
 
+    /// Returns the operator that fills the variables of a statement in a string.
+    fn declare_given_variables(&mut self) -> Option<Operator> {
+        let mut values = Vec::new();
+        for (name, value) in self.nesting?.variables {
+            let (column, known) = (self.column(), Type::ANY);
+            self.scope.insert(name, Variable { column, known });
+            values.push((column, Expr::Constant(value.clone())));
+        }
+        (!values.is_empty()).then_some(Operator::Project(values))
+    }
+
     fn parameter(&mut self, name: &str) -> Expr {
+        if let Some(value) = self.nesting.and_then(|nesting| nesting.parameters.get(name)) {
+            return Expr::Constant(value.clone());
+        }
         let next = self.parameters.len();
         Expr::Parameter(*self.parameters.entry(name.to_owned()).or_insert(next))
     }
@@ -278,7 +335,7 @@ impl<'a> Binder<'a> {
     fn applied(&self, branches: Vec<Vec<Operator>>, is_optional: bool, updates: usize, returns: bool) -> Vec<Operator> {
         let operators = vec![Operator::Expand(Source::Apply { branches, is_optional })];
         match self.updates > updates || !returns {
-            true => vec![update::subquery(operators, returns)],
+            true => vec![update::subquery(operators, returns, true)],
             false => operators,
         }
     }
@@ -331,7 +388,9 @@ impl<'a> Binder<'a> {
                 patterns,
                 filter,
             } => {
-                let (steps, _) = self.match_patterns(patterns, filter.as_ref())?;
+                let (graph, placed) = self.query_graph(patterns, filter.as_ref())?;
+                self.note_cartesian_product(&graph, &placed, at);
+                let steps = vec![Operator::Expand(Source::Match(Box::new(graph)))];
                 operators.extend(optionally(steps, *is_optional));
             }
             ClauseKind::Unwind(list, name) => {
@@ -349,6 +408,7 @@ impl<'a> Binder<'a> {
                 query,
                 ..
             } => return self.subquery_call(query, imports, *is_optional, at, operators),
+            ClauseKind::LoadCsv(load) => self.load_csv(load, operators)?,
             ClauseKind::Call(call) => return self.call(call, operators),
             ClauseKind::Return(_) | ClauseKind::Finish => return Ok(true),
             _ => {

@@ -5,12 +5,14 @@ use std::collections::BTreeSet;
 use super::Binder;
 
 use super::scope::{Type, Variable};
-use crate::datum::Kinds;
+use crate::datum::{Datum, Kinds};
 use crate::error::{Error, Result, quoted};
+use crate::function::{Function, HAS_DYNAMIC_LABELS, RecordPart};
+use crate::mention::Mentioned;
 use crate::plan::{
     Analysis, Column, Columns, Expr, Iteration, Link, NamedPath, Operator, QueryGraph, Selection, Source, StepFilter,
 };
-use crate::syntax::tree::{self, EdgePattern, Element, ExprKind, Labels, Pattern, Quantifier};
+use crate::syntax::tree::{self, DynamicLabels, EdgePattern, Element, ExprKind, Labels, Pattern, Quantifier};
 
 /// The columns of one pattern.
 pub(super) struct Placed {
@@ -180,11 +182,35 @@ impl<'a> Binder<'a> {
                 .conditions
                 .push(Expr::HasLabels(Box::new(Expr::Column(column)), labels.clone()));
         }
+        node.labels
+            .iter()
+            .for_each(|labels| self.mention_labels(Mentioned::Label, labels, node.at));
+        let labels = Expr::Record(RecordPart::Labels, Box::new(Expr::Column(column)));
+        graph.conditions.extend(self.dynamic_conditions(node, &labels)?);
         self.element_conditions(node, column, graph)
+    }
+
+    /// `own` gives the labels or the type of the element.
+    fn dynamic_conditions(&mut self, element: &'a Element, own: &Expr) -> Result<Vec<Expr>> {
+        let condition = |dynamic: &'a DynamicLabels| {
+            let wanted = self.checked(&dynamic.names, "a label", Kinds::STRING | Kinds::LIST)?;
+            let is_any = Expr::Constant(Datum::Boolean(dynamic.is_any));
+            Ok(Expr::Function(&HAS_DYNAMIC_LABELS, vec![own.clone(), wanted, is_any]))
+        };
+        element.dynamic_labels.iter().map(condition).collect()
+    }
+
+    fn dynamic_types(&mut self, edge: &'a Element, column: Column) -> Result<Vec<Expr>> {
+        if edge.dynamic_labels.is_empty() {
+            return Ok(Vec::new());
+        }
+        let function = Function::named("type").expect("the language has this function");
+        self.dynamic_conditions(edge, &Expr::Function(function, vec![Expr::Column(column)]))
     }
 
     fn element_conditions(&mut self, element: &'a Element, column: Column, graph: &mut QueryGraph) -> Result<()> {
         for (key, value) in entries_of(element)? {
+            self.mention(Mentioned::PropertyKey, key, element.at);
             graph.conditions.push(self.has_property(column, key, value)?);
         }
         self.add_conjuncts(element.filter.as_ref(), graph)
@@ -204,6 +230,9 @@ impl<'a> Binder<'a> {
         ends: [Column; 2],
         graph: &mut QueryGraph,
     ) -> Result<Link> {
+        if let Some(types) = &edge.element.labels {
+            self.mention_labels(Mentioned::RelationshipType, types, edge.element.at);
+        }
         let names = edge.element.labels.iter().flat_map(Labels::disjuncts).map(Labels::name);
         let types = names.collect::<Option<BTreeSet<String>>>();
         // The keys find edges by their types; any other condition on the type is a filter.
@@ -221,11 +250,13 @@ impl<'a> Binder<'a> {
         };
         if edge.length.is_none() {
             graph.conditions.extend(has_type(column));
+            graph.conditions.extend(self.dynamic_types(&edge.element, column)?);
             return self.element_conditions(&edge.element, column, graph).map(|()| link);
         }
         let one = self.column();
         let conditions = has_type(one)
             .into_iter()
+            .chain(self.dynamic_types(&edge.element, one)?)
             .chain(self.conditions_on_one(&edge.element, one)?);
         let Some(condition) = Expr::all(conditions.collect()) else {
             return Ok(link);

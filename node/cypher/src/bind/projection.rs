@@ -69,8 +69,11 @@ impl<'a> Binder<'a> {
         needs_names: bool,
         operators: &mut Vec<Operator>,
     ) -> Result<Outputs<'a>> {
-        let starred: Outputs = self.scope.own().filter(|_| projection.has_star).collect();
-        check_names(&starred, &projection.items, needs_names)?;
+        check_names(&projection.items, needs_names)?;
+        // An item replaces the variable of its name.
+        let replaced = BTreeSet::from_iter(projection.items.iter().map(|item| item.name.as_str()));
+        let is_starred = |(name, _): &(&str, Variable)| projection.has_star && !replaced.contains(name);
+        let starred: Outputs = self.scope.own().filter(is_starred).collect();
         self.in_inner_scope(at, |this| {
             let is_grouped = projection.items.iter().any(|item| item.aggregates);
             let variables = match is_grouped {
@@ -249,7 +252,7 @@ impl<'a> Binder<'a> {
     }
 }
 
-fn check_names(starred: &Outputs, items: &[Item], needs_names: bool) -> Result<()> {
+fn check_names(items: &[Item], needs_names: bool) -> Result<()> {
     let mut names = BTreeSet::new();
     for item in items {
         let Item { name, value, .. } = item;
@@ -260,7 +263,7 @@ fn check_names(starred: &Outputs, items: &[Item], needs_names: bool) -> Result<(
                 "this expression needs a name: add AS",
             ));
         }
-        if !names.insert(name) || starred.binary_search_by_key(&name.as_str(), |(name, _)| name).is_ok() {
+        if !names.insert(name) {
             let message = format!("two columns are named {}", quoted(name));
             return Err(Error::syntax(value.at.0, "ColumnNameConflict", message));
         }

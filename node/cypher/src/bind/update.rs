@@ -14,9 +14,13 @@ use crate::syntax::tree::{
     self, Clause, ClauseKind, Direction, EdgePattern, Element, ExprKind, Labels, Name, Pattern, Place,
 };
 
-pub(super) fn subquery(operators: Vec<Operator>, returns: bool) -> Operator {
+pub(super) fn subquery(operators: Vec<Operator>, returns: bool, is_counted: bool) -> Operator {
     Operator::Update {
-        update: Update::Subquery { operators, returns },
+        update: Update::Subquery {
+            operators,
+            returns,
+            is_counted,
+        },
         prefetch: Vec::new(),
     }
 }
@@ -122,12 +126,8 @@ impl<'a> Binder<'a> {
                 Some(name) => self.declare(name, Type::of(Kinds::EDGE))?,
                 None => self.column(),
             });
-            creations.push(created_edge(
-                edge,
-                edges[position],
-                [nodes[position], nodes[position + 1]],
-                properties,
-            ));
+            let ends = [nodes[position], nodes[position + 1]];
+            creations.push(self.edge_creation(edge, edges[position], ends, properties)?);
         }
         if let Some(name) = &pattern.name {
             creations.push(Creation::Path(
@@ -156,10 +156,46 @@ impl<'a> Binder<'a> {
         let first_new = self.columns;
         let column = self.element(node, Type::of(Kinds::NODE))?;
         match column >= first_new {
-            true => creations.push(created_node(node, column, properties)),
+            true => creations.push(self.node_creation(node, column, properties)?),
             false => check_bare(node)?,
         }
         Ok(column)
+    }
+
+    fn dynamic_labels(&mut self, element: &'a Element) -> Result<Vec<Expr>> {
+        let all = element.dynamic_labels.iter();
+        all.map(|dynamic| self.checked(&dynamic.names, "a label", Kinds::STRING | Kinds::LIST))
+            .collect()
+    }
+
+    fn node_creation(&mut self, node: &'a Element, column: Column, properties: Option<Expr>) -> Result<Creation> {
+        let labels = node.labels.iter().flat_map(Labels::conjuncts);
+        Ok(Creation::Node {
+            column,
+            labels: labels.filter_map(Labels::name).collect(),
+            dynamic_labels: self.dynamic_labels(node)?,
+            properties,
+        })
+    }
+
+    fn edge_creation(
+        &mut self,
+        edge: &'a EdgePattern,
+        column: Column,
+        [left, right]: [Column; 2],
+        properties: Option<Expr>,
+    ) -> Result<Creation> {
+        Ok(Creation::Edge {
+            column,
+            edge_type: edge.element.labels.as_ref().and_then(Labels::name).unwrap_or_default(),
+            dynamic_type: self.dynamic_labels(&edge.element)?.pop(),
+            ends: if edge.direction == Direction::In {
+                [right, left]
+            } else {
+                [left, right]
+            },
+            properties,
+        })
     }
 
     fn properties(&mut self, element: &'a Element) -> Result<Option<Expr>> {
@@ -181,18 +217,17 @@ impl<'a> Binder<'a> {
         let nodes = std::iter::once(&pattern.start).chain(pattern.hops.iter().map(|(_, node)| node));
         for (node, column) in nodes.zip(&placed.nodes) {
             match *column >= first_new && created.insert(*column) {
-                true => creations.push(created_node(node, *column, self.properties(node)?)),
+                true => {
+                    let properties = self.properties(node)?;
+                    creations.push(self.node_creation(node, *column, properties)?);
+                }
                 false => check_bare(node)?,
             }
         }
         for (position, (edge, _)) in pattern.hops.iter().enumerate() {
             let ends = [placed.nodes[position], placed.nodes[position + 1]];
-            creations.push(created_edge(
-                edge,
-                placed.edges[position],
-                ends,
-                self.properties(&edge.element)?,
-            ));
+            let properties = self.properties(&edge.element)?;
+            creations.push(self.edge_creation(edge, placed.edges[position], ends, properties)?);
         }
         creations.extend(placed.name.map(|column| Creation::Path(column, placed.path())));
         Ok((search, creations))
@@ -281,8 +316,12 @@ impl<'a> Binder<'a> {
             this.clauses(body, Purpose::Call)
         })?;
         Ok(Update::Subquery {
-            operators: vec![Operator::Expand(Source::Unwind(column, list)), subquery(body, false)],
+            operators: vec![
+                Operator::Expand(Source::Unwind(column, list)),
+                subquery(body, false, true),
+            ],
             returns: false,
+            is_counted: true,
         })
     }
 }
@@ -297,6 +336,7 @@ fn check_creatable(pattern: &Pattern, needs_direction: bool) -> Result<()> {
             || pattern.filter.is_some()
             || node.filter.is_some()
             || labels.any(|label| label.name().is_none())
+            || node.dynamic_labels.iter().any(|dynamic| dynamic.is_any)
         {
             return refuse(
                 node,
@@ -322,7 +362,10 @@ fn check_creatable(pattern: &Pattern, needs_direction: bool) -> Result<()> {
                 "a relationship to be created cannot have a variable length or a WHERE condition",
             );
         }
-        if !matches!(element.labels, Some(Labels::Name(_))) {
+        if !matches!(
+            (&element.labels, element.dynamic_labels.len()),
+            (Some(Labels::Name(_)), 0) | (None, 1)
+        ) {
             return refuse(
                 element,
                 "NoSingleRelationshipType",
@@ -343,34 +386,8 @@ fn check_creatable(pattern: &Pattern, needs_direction: bool) -> Result<()> {
 /// Of a node that exists already.
 fn check_bare(node: &Element) -> Result<()> {
     let message = "this node is already declared, so it cannot be given labels or properties here: use SET";
-    match node.labels.is_none() && node.properties.is_none() {
+    match node.labels.is_none() && node.dynamic_labels.is_empty() && node.properties.is_none() {
         true => Ok(()),
         false => Err(Error::syntax(node.at.0, "VariableAlreadyBound", message)),
-    }
-}
-
-fn created_node(node: &Element, column: Column, properties: Option<Expr>) -> Creation {
-    Creation::Node {
-        column,
-        labels: node
-            .labels
-            .iter()
-            .flat_map(Labels::conjuncts)
-            .filter_map(Labels::name)
-            .collect(),
-        properties,
-    }
-}
-
-fn created_edge(edge: &EdgePattern, column: Column, [left, right]: [Column; 2], properties: Option<Expr>) -> Creation {
-    Creation::Edge {
-        column,
-        edge_type: edge.element.labels.as_ref().and_then(Labels::name).unwrap_or_default(),
-        ends: if edge.direction == Direction::In {
-            [right, left]
-        } else {
-            [left, right]
-        },
-        properties,
     }
 }

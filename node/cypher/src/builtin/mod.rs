@@ -1,321 +1,192 @@
-//! The procedures that every cluster has: those of Neo4j and of APOC that its tools call, and a few of our own.
+//! The catalogue of all functions and procedures. `SHOW` and the reference manual are made from it.
 //!
-//! Most are written in Cypher, and are bound in the place of their call. Their inputs are variables.
+//! It is read from the `.cypher` files here and in `apoc/`, whose format `entry.rs` describes. An entry that has a body
+//! in Cypher is bound in the place of its call. The other entries find their code by name in a [`Group`].
 
-use kotoba_graph::count::Counted;
+mod entry;
 
+use std::collections::BTreeMap;
+use std::fmt;
+use std::sync::{LazyLock, OnceLock};
+
+use crate::apoc;
 use crate::datum::Kinds;
+use crate::function::{Function, NativeFunction};
+use crate::run::{NativeProcedure, PROCEDURES};
+use crate::syntax::tree::{Expr, Query, Statement};
+use crate::syntax::{parse, parse_expression};
 
-#[derive(Debug)]
+/// One file of the catalogue, with the code of its entries.
+pub struct Group {
+    pub entries: &'static str,
+    pub functions: &'static [NativeFunction],
+    pub procedures: &'static [(&'static str, NativeProcedure)],
+}
+
 pub struct Builtin {
     pub name: &'static str,
-    pub inputs: &'static [(&'static str, Kinds)],
-    /// Of the inputs; the others are null where they are missing.
-    pub required: usize,
-    /// Divided by blanks.
-    outputs: &'static str,
+    /// The heading under which the manual lists it.
+    pub category: &'static str,
+    pub signature: String,
+    pub description: String,
+    pub mode: Mode,
+    pub inputs: Vec<Field>,
+    /// A function has one output, which has no name.
+    pub outputs: Vec<Field>,
     pub body: Body,
+    query: OnceLock<Query>,
+    expression: OnceLock<Expr>,
 }
 
-#[derive(Clone, Copy, Debug)]
+/// An input or an output.
+pub struct Field {
+    pub name: String,
+    pub type_name: String,
+    pub kinds: Kinds,
+    pub is_optional: bool,
+    /// The text and the tree of the value that stands for a missing argument.
+    pub default: Option<(String, Expr)>,
+}
+
+/// The modes of procedures are those of Neo4j.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Mode {
+    Function,
+    /// The body is an expression over `rows`, which is a list of the arguments of each row.
+    Aggregate,
+    /// The procedure does not use the graph.
+    Default,
+    Dbms,
+    Read,
+    Write,
+    Schema,
+}
+
 pub enum Body {
     Cypher(&'static str),
-    Native(Native),
+    Function(Function),
+    Procedure(NativeProcedure),
+    /// The binder or a table in `function/` implements it.
+    Language,
 }
 
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Native {
-    Atomic(Atomic),
-    Candidates,
-    CheckIndexes,
-    Constraints,
-    Counts(Counted),
-    CreateEdge,
-    CurrentUser,
-    Functions,
-    Indexes,
-    Lock,
-    Procedures,
-    Status,
-    Terminate,
-    Transactions,
-    Validate,
-    VirtualEdge,
-    VirtualNode,
+/// Both maps have the names in lower case.
+#[derive(Default)]
+struct Catalogue {
+    functions: BTreeMap<String, Builtin>,
+    procedures: BTreeMap<String, Builtin>,
 }
 
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Atomic {
-    Add,
-    Concat,
-    Insert,
-    Remove,
-    Subtract,
-    Update,
-}
-
-pub const TRANSACTION_OUTPUTS: &str = "database transactionId currentQueryId connectionId clientAddress username \
-    currentQuery startTime status elapsedTime metaData currentQueryStatus currentQueryElapsedTime waitTime idleTime memberId";
-pub const TERMINATION_OUTPUTS: &str = "transactionId username message";
-const ATOMIC_OUTPUTS: &str = "container property oldValue newValue";
-pub const STATUS_OUTPUTS: &str = "clusterId memberId leaderId isHealthy findings members partitions moves";
-const CONFIG: (&str, Kinds) = ("config", Kinds::MAP);
-const CONTAINER: (&str, Kinds) = ("container", Kinds::ANY);
-const PROPERTY: (&str, Kinds) = ("propertyName", Kinds::STRING);
-/// This input is accepted and ignored, because a change under a lock needs no second attempt.
-const RETRIES: (&str, Kinds) = ("retryAttempts", Kinds::INTEGER);
-const IDS: (&str, Kinds) = ("ids", Kinds::STRING.or(Kinds::LIST));
-
-pub const BUILTINS: &[Builtin] = &[
-    cypher(
-        "db.labels",
-        "label",
-        "CALL kotoba.labelCounts() YIELD label RETURN label",
-    ),
-    cypher(
-        "db.relationshipTypes",
-        "relationshipType",
-        "CALL kotoba.relationshipCounts() YIELD type RETURN type AS relationshipType",
-    ),
-    cypher("db.propertyKeys", "propertyKey", include_str!("property_keys.cypher")),
-    cypher(
-        "db.schema.nodeTypeProperties",
-        "nodeType nodeLabels propertyName propertyTypes mandatory",
-        include_str!("node_type_properties.cypher"),
-    ),
-    cypher(
-        "db.schema.relTypeProperties",
-        "relType propertyName propertyTypes mandatory",
-        include_str!("rel_type_properties.cypher"),
-    ),
-    native(
-        "db.indexes",
-        "id name state populationPercent type entityType labelsOrTypes properties indexProvider owningConstraint lastRead readCount trackedSince options failureMessage createStatement",
-        Native::Indexes,
-    ),
-    native(
-        "db.constraints",
-        "id name type entityType labelsOrTypes properties ownedIndex propertyType options createStatement",
-        Native::Constraints,
-    ),
-    cypher(
-        "db.info",
-        "id name creationDate",
-        "RETURN null AS id, 'neo4j' AS name, null AS creationDate",
-    ),
-    cypher("db.ping", "success", "RETURN true AS success"),
-    cypher(
-        "db.create.setNodeVectorProperty",
-        "",
-        "SET node[key] = [x IN vector | toFloat(x)]",
-    )
-    .taking(
-        3,
-        &[("node", Kinds::NODE), ("key", Kinds::STRING), ("vector", Kinds::LIST)],
-    ),
-    cypher(
-        "db.create.setRelationshipVectorProperty",
-        "",
-        "SET relationship[key] = [x IN vector | toFloat(x)]",
-    )
-    .taking(
-        3,
-        &[
-            ("relationship", Kinds::EDGE),
-            ("key", Kinds::STRING),
-            ("vector", Kinds::LIST),
-        ],
-    ),
-    // Tools choose their statements by this version.
-    cypher(
-        "dbms.components",
-        "name versions edition",
-        "RETURN 'Neo4j Kernel' AS name, ['5.26.0'] AS versions, 'community' AS edition",
-    ),
-    cypher(
-        "dbms.databases",
-        "name type aliases access currentStatus default home",
-        "RETURN 'neo4j' AS name, 'standard' AS type, ['kotoba'] AS aliases, 'read-write' AS access, 'online' AS currentStatus, true AS default, true AS home",
-    ),
-    // Neo4j has no column `user`. It remains for the statements that were written for earlier releases.
-    cypher(
-        "dbms.showCurrentUser",
-        "username roles flags user",
-        "CALL kotoba.currentUser() YIELD user, roles RETURN user AS username, roles, [] AS flags, user",
-    ),
-    native("dbms.procedures", "name signature", Native::Procedures),
-    native("dbms.functions", "name", Native::Functions),
-    native("apoc.atomic.add", ATOMIC_OUTPUTS, Native::Atomic(Atomic::Add))
-        .taking(3, &[CONTAINER, PROPERTY, ("number", Kinds::NUMBER), RETRIES]),
-    native("apoc.atomic.concat", ATOMIC_OUTPUTS, Native::Atomic(Atomic::Concat))
-        .taking(3, &[CONTAINER, PROPERTY, ("string", Kinds::STRING), RETRIES]),
-    native("apoc.atomic.insert", ATOMIC_OUTPUTS, Native::Atomic(Atomic::Insert)).taking(
-        4,
-        &[
-            CONTAINER,
-            PROPERTY,
-            ("position", Kinds::INTEGER),
-            ("value", Kinds::ANY),
-            RETRIES,
-        ],
-    ),
-    native("apoc.atomic.remove", ATOMIC_OUTPUTS, Native::Atomic(Atomic::Remove))
-        .taking(3, &[CONTAINER, PROPERTY, ("position", Kinds::INTEGER), RETRIES]),
-    native("apoc.atomic.subtract", ATOMIC_OUTPUTS, Native::Atomic(Atomic::Subtract))
-        .taking(3, &[CONTAINER, PROPERTY, ("number", Kinds::NUMBER), RETRIES]),
-    native("apoc.atomic.update", ATOMIC_OUTPUTS, Native::Atomic(Atomic::Update))
-        .taking(3, &[CONTAINER, PROPERTY, ("operation", Kinds::STRING), RETRIES]),
-    cypher(
-        "apoc.create.addLabels",
-        "node",
-        "UNWIND nodes AS node SET node:$(labels) RETURN node",
-    )
-    .taking(2, &[("nodes", Kinds::NODE.or(Kinds::LIST)), ("labels", Kinds::LIST)]),
-    cypher(
-        "apoc.create.node",
-        "node",
-        "CREATE (node) SET node:$(labels), node += props RETURN node",
-    )
-    .taking(2, &[("labels", Kinds::LIST), ("props", Kinds::MAP)]),
-    native("apoc.create.relationship", "rel", Native::CreateEdge).taking(
-        4,
-        &[
-            ("from", Kinds::NODE),
-            ("relType", Kinds::STRING),
-            ("props", Kinds::MAP),
-            ("to", Kinds::NODE),
-        ],
-    ),
-    native("apoc.create.vNode", "node", Native::VirtualNode)
-        .taking(2, &[("labels", Kinds::LIST), ("props", Kinds::MAP)]),
-    native("apoc.create.vRelationship", "rel", Native::VirtualEdge).taking(
-        4,
-        &[
-            ("from", Kinds::NODE),
-            ("relType", Kinds::STRING),
-            ("props", Kinds::MAP),
-            ("to", Kinds::NODE),
-        ],
-    ),
-    native("apoc.lock.all", "", Native::Lock).taking(2, &[("nodes", Kinds::LIST), ("rels", Kinds::LIST)]),
-    native("apoc.lock.nodes", "", Native::Lock).taking(1, &[("nodes", Kinds::LIST)]),
-    native("apoc.lock.rels", "", Native::Lock).taking(1, &[("rels", Kinds::LIST)]),
-    cypher("apoc.merge.node", "node", include_str!("merge_node.cypher")).taking(
-        2,
-        &[
-            ("labels", Kinds::LIST),
-            ("identProps", Kinds::MAP),
-            ("onCreateProps", Kinds::MAP),
-            ("onMatchProps", Kinds::MAP),
-        ],
-    ),
-    cypher(
-        "apoc.merge.relationship",
-        "rel",
-        include_str!("merge_relationship.cypher"),
-    )
-    .taking(
-        5,
-        &[
-            ("startNode", Kinds::NODE),
-            ("relType", Kinds::STRING),
-            ("identProps", Kinds::MAP),
-            ("onCreateProps", Kinds::MAP),
-            ("endNode", Kinds::NODE),
-            ("onMatchProps", Kinds::MAP),
-        ],
-    ),
-    cypher("apoc.refactor.mergeNodes", "node", include_str!("merge_nodes.cypher"))
-        .taking(1, &[("nodes", Kinds::LIST), CONFIG]),
-    cypher(
-        "apoc.meta.data",
-        "label property count unique index existence type array sample left right other otherLabels elementType",
-        include_str!("meta_data.cypher"),
-    )
-    .taking(0, &[CONFIG]),
-    cypher(
-        "apoc.meta.graph",
-        "nodes relationships",
-        include_str!("meta_graph.cypher"),
-    )
-    .taking(0, &[CONFIG]),
-    cypher(
-        "apoc.schema.nodes",
-        "name label properties status type size valuesSelectivity",
-        include_str!("schema_nodes.cypher"),
-    )
-    .taking(0, &[CONFIG]),
-    cypher(
-        "apoc.schema.properties.distinct",
-        "value",
-        "CALL kotoba.candidates(label, {}) YIELD node RETURN collect(DISTINCT node[key]) AS value",
-    )
-    .taking(2, &[("label", Kinds::STRING), ("key", Kinds::STRING)]),
-    native("apoc.util.validate", "", Native::Validate).taking(
-        2,
-        &[
-            ("predicate", Kinds::BOOLEAN),
-            ("message", Kinds::STRING),
-            ("params", Kinds::LIST),
-        ],
-    ),
-    // The nodes with a label that may have these properties, by an index where there is one; the caller tests them.
-    native("kotoba.candidates", "node", Native::Candidates).taking(
-        2,
-        &[
-            ("label", Kinds::STRING),
-            ("properties", Kinds::MAP),
-            ("limit", Kinds::INTEGER),
-        ],
-    ),
-    native(
-        "kotoba.checkIndexes",
-        "name entries missing surplus",
-        Native::CheckIndexes,
-    ),
-    native("kotoba.currentUser", "user roles", Native::CurrentUser),
-    native(
-        "kotoba.relationshipCounts",
-        "type count",
-        Native::Counts(Counted::EdgeTypes),
-    ),
-    native("kotoba.labelCounts", "label count", Native::Counts(Counted::Labels)),
-    native("kotoba.status", STATUS_OUTPUTS, Native::Status),
-    native("kotoba.terminateTransactions", TERMINATION_OUTPUTS, Native::Terminate).taking(1, &[IDS]),
-    native("kotoba.transactions", TRANSACTION_OUTPUTS, Native::Transactions).taking(0, &[IDS]),
+const OWN_GROUPS: [Group; 2] = [
+    Group::in_cypher(include_str!("functions.cypher")),
+    Group {
+        procedures: PROCEDURES,
+        ..Group::in_cypher(include_str!("procedures.cypher"))
+    },
 ];
 
-const fn cypher(name: &'static str, outputs: &'static str, text: &'static str) -> Builtin {
-    Builtin {
-        name,
-        inputs: &[],
-        required: 0,
-        outputs,
-        body: Body::Cypher(text),
+static CATALOGUE: LazyLock<Catalogue> = LazyLock::new(|| {
+    let mut catalogue = Catalogue::default();
+    for builtin in OWN_GROUPS.iter().chain(apoc::GROUPS).flat_map(entry::read_all) {
+        let table = match builtin.mode {
+            Mode::Function | Mode::Aggregate => &mut catalogue.functions,
+            _ => &mut catalogue.procedures,
+        };
+        table.insert(builtin.name.to_lowercase(), builtin);
     }
-}
+    catalogue
+});
 
-const fn native(name: &'static str, outputs: &'static str, native: Native) -> Builtin {
-    Builtin {
-        body: Body::Native(native),
-        ..cypher(name, outputs, "")
+impl Group {
+    pub const fn in_cypher(entries: &'static str) -> Self {
+        Group {
+            entries,
+            functions: &[],
+            procedures: &[],
+        }
     }
 }
 
 impl Builtin {
-    const fn taking(self, required: usize, inputs: &'static [(&'static str, Kinds)]) -> Self {
-        Builtin {
-            inputs,
-            required,
-            ..self
+    pub fn function(name: &str) -> Option<&'static Builtin> {
+        CATALOGUE.functions.get(&name.to_lowercase())
+    }
+
+    pub fn procedure(name: &str) -> Option<&'static Builtin> {
+        CATALOGUE.procedures.get(&name.to_lowercase())
+    }
+
+    pub fn functions() -> impl Iterator<Item = &'static Builtin> {
+        CATALOGUE.functions.values()
+    }
+
+    pub fn procedures() -> impl Iterator<Item = &'static Builtin> {
+        CATALOGUE.procedures.values()
+    }
+
+    pub fn required_inputs(&self) -> usize {
+        self.inputs.iter().filter(|input| !input.is_optional).count()
+    }
+
+    pub fn output_names(&self) -> impl Iterator<Item = &str> {
+        self.outputs.iter().map(|output| output.name.as_str())
+    }
+
+    /// Returns the body of a procedure that is written in Cypher.
+    pub fn query(&self, text: &str) -> &Query {
+        self.query.get_or_init(|| match parse(text) {
+            Ok(Statement::Query(_, query)) => query,
+            other => panic!("the body of {} is not a query: {:?}", self.name, other.err()),
+        })
+    }
+
+    /// Returns the body of a function that is written in Cypher.
+    pub fn expression(&self, text: &str) -> &Expr {
+        self.expression.get_or_init(|| {
+            parse_expression(text).unwrap_or_else(|error| panic!("the body of {} is not valid: {error}", self.name))
+        })
+    }
+}
+
+/// The digest of a fragment is made of this, so it must not show addresses.
+impl fmt::Debug for Builtin {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.write_str(self.name)
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::{Procedures, compile};
+
+    fn call_of(builtin: &Builtin) -> String {
+        let arguments = Vec::from_iter((0..builtin.required_inputs()).map(|number| format!("$p{number}")));
+        format!("{}({})", builtin.name, arguments.join(", "))
+    }
+
+    #[test]
+    fn every_entry_of_the_catalogue_can_be_planned() {
+        // The argument of exists() has to be a property or a pattern.
+        let functions = Builtin::functions().filter(|function| function.name != "exists");
+        let statements = functions
+            .map(|function| format!("RETURN {}", call_of(function)))
+            .chain(Builtin::procedures().map(|procedure| format!("CALL {}", call_of(procedure))));
+        let failure = |text: String| Some(format!("{text}: {}", compile(&text, &Procedures::default()).err()?));
+        let failures = Vec::from_iter(statements.filter_map(failure));
+        assert!(failures.is_empty(), "{}", failures.join("\n"));
+    }
+
+    #[test]
+    fn the_catalogue_has_every_function_and_procedure_of_the_code() {
+        let groups = || OWN_GROUPS.iter().chain(apoc::GROUPS);
+        let natives = groups().flat_map(|group| group.functions).map(|native| native.name);
+        for name in crate::function::names().chain(natives) {
+            assert!(Builtin::function(name).is_some(), "{name}");
         }
-    }
-
-    pub fn named(name: &str) -> Option<&'static Builtin> {
-        BUILTINS.iter().find(|builtin| builtin.name.eq_ignore_ascii_case(name))
-    }
-
-    pub fn outputs(&self) -> impl Iterator<Item = &'static str> + use<> {
-        self.outputs.split_whitespace()
+        for (name, _) in groups().flat_map(|group| group.procedures) {
+            let body = Builtin::procedure(name).map(|builtin| &builtin.body);
+            assert!(matches!(body, Some(Body::Procedure(_))), "{name}");
+        }
     }
 }

@@ -65,9 +65,22 @@ pub struct Counters {
     pub indexes_removed: u64,
     pub constraints_added: u64,
     pub constraints_removed: u64,
+    /// This counts changes of users.
+    pub system_updates: u64,
 }
 
 impl Counters {
+    /// Adds the changes of the graph.
+    pub(crate) fn add(&mut self, other: Counters) {
+        self.nodes_created += other.nodes_created;
+        self.nodes_deleted += other.nodes_deleted;
+        self.relationships_created += other.relationships_created;
+        self.relationships_deleted += other.relationships_deleted;
+        self.properties_set += other.properties_set;
+        self.labels_added += other.labels_added;
+        self.labels_removed += other.labels_removed;
+    }
+
     /// Those that are not zero, by Neo4j's names.
     pub fn named(&self) -> impl Iterator<Item = (&'static str, u64)> + use<> {
         let all = [
@@ -82,6 +95,7 @@ impl Counters {
             ("indexes-removed", self.indexes_removed),
             ("constraints-added", self.constraints_added),
             ("constraints-removed", self.constraints_removed),
+            ("system-updates", self.system_updates),
         ];
         all.into_iter().filter(|(_, count)| *count > 0)
     }

@@ -12,6 +12,7 @@ use super::Datum;
 pub struct Kinds(u16);
 
 impl Kinds {
+    pub const NONE: Kinds = Kinds(0);
     pub const BOOLEAN: Kinds = Kinds(1);
     pub const INTEGER: Kinds = Kinds(1 << 1);
     pub const FLOAT: Kinds = Kinds(1 << 2);

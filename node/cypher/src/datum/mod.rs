@@ -8,6 +8,7 @@ mod kinds;
 mod reference_systems;
 mod shared;
 mod text;
+mod value_type;
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
@@ -22,6 +23,7 @@ use kotoba_graph::value::{Value, ValueRef};
 pub use reference_systems::{SYSTEMS, name_of_system};
 pub use shared::Shared;
 use shared::Weight;
+pub use value_type::{BaseType, ValueType};
 
 use crate::error::{Error, ErrorKind, Result};
 use crate::meter::Meter;
@@ -138,6 +140,33 @@ impl Datum {
             Datum::List(list) => Some(list),
             _ => None,
         }
+    }
+
+    /// Returns the entries of a map. Any other value has none.
+    pub fn as_entries(&self) -> &Map {
+        static EMPTY: Map = Map::new();
+        match self {
+            Datum::Map(map) => map,
+            _ => &EMPTY,
+        }
+    }
+
+    /// Returns the labels or types that a string or a list of strings names.
+    pub fn as_names(&self) -> Result<Vec<&str>> {
+        let values = self.as_list().unwrap_or(std::slice::from_ref(self));
+        let refusal = |value: &Datum| value.mismatch("a label or a type", Kinds::STRING);
+        values
+            .iter()
+            .map(|value| value.as_str().ok_or_else(|| refusal(value)))
+            .collect()
+    }
+
+    pub fn map_of<const N: usize>(entries: [(&str, Datum); N]) -> Self {
+        Map::from(entries.map(|(key, value)| (key.to_owned(), value))).into()
+    }
+
+    pub fn of_count(count: usize) -> Self {
+        Datum::Integer(count as i64)
     }
 
     /// Returns the elements of a list. Where a list is expected, null has no elements, and any other value is a list of one.

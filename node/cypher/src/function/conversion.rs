@@ -2,7 +2,7 @@
 
 use super::Function;
 use super::string::is_whitespace;
-use crate::datum::{Datum, Kinds};
+use crate::datum::{Datum, Kinds, ValueType};
 use crate::error::{ErrorKind, Result, quoted};
 
 /// A conversion returns `None` for a value that is an error.
@@ -18,6 +18,10 @@ const ZEROS: [u32; 37] = [
 ];
 
 pub const FUNCTIONS: &[Function] = &[
+    Function::new("valueType", &[Kinds::ANY], Kinds::STRING, |a| {
+        Ok(ValueType::of(a.values).to_string().into())
+    })
+    .seeing_nulls(),
     Function::new("toBoolean", ANY, Kinds::BOOLEAN, |a| {
         strictly("toBoolean", a.get(0), boolean)
     }),

@@ -115,3 +115,15 @@ fn of_path(arguments: &Arguments, part: fn(&Path) -> Result<Datum>) -> Result<Da
         _ => Ok(Datum::Null),
     }
 }
+
+/// This tests `:$(labels)`. It takes the labels of an entity, the wanted ones, and whether one of them is enough.
+pub static HAS_DYNAMIC_LABELS: Function = Function::new("a dynamic label", &[Kinds::ANY; 3], Kinds::BOOLEAN, |a| {
+    let wanted = a.get(1).as_names()?;
+    let has = |name: &&str| a.get(0).as_elements().iter().any(|own| own.as_str() == Some(name));
+    Ok(Datum::Boolean(if a.is_true(2) {
+        wanted.iter().any(has)
+    } else {
+        wanted.iter().all(has)
+    }))
+})
+.seeing_nulls();

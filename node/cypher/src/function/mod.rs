@@ -1,11 +1,11 @@
 //! The functions of the language, each one row of a table: its name, what it takes and gives, and its body.
 
 mod aggregate;
-mod apoc;
 mod conversion;
 mod graph;
 mod list;
 mod math;
+mod normal_form;
 mod point;
 mod regex;
 mod string;
@@ -13,21 +13,25 @@ mod time;
 
 use std::sync::atomic::{AtomicU64, Ordering};
 
-pub use self::regex::Regex;
+pub use self::regex::{Regex, Searcher};
 pub use aggregate::{Accumulator, Aggregation};
-pub use graph::{ELEMENT_ID_FORMS, RecordPart, entity_of, numeric_element_id};
+pub use graph::{ELEMENT_ID_FORMS, HAS_DYNAMIC_LABELS, RecordPart, entity_of, numeric_element_id};
 pub use list::Range;
 pub use math::round_half_up;
+pub use normal_form::IS_NORMALIZED;
 pub use point::field_of_point;
 
-use crate::datum::{Datum, Kinds};
+use crate::builtin::Field;
+use crate::datum::{Datum, Kinds, Map};
 use crate::error::{ErrorKind, Result};
+use crate::meter::Meter;
 
 type Body = fn(&Arguments) -> Result<Datum>;
 
-/// Of all that a statement can call, aggregations and what the binder knows itself included.
+/// Returns the names of the functions of the language itself.
+#[cfg(test)]
 pub fn names() -> impl Iterator<Item = &'static str> {
-    let of_binder = ["apoc.any.property", "coalesce", "exists"];
+    let of_binder = ["coalesce", "exists", "file", "linenumber"];
     let others = aggregate::NAMED
         .map(|(name, _)| name)
         .into_iter()
@@ -46,8 +50,8 @@ pub struct Function {
     /// Of the arguments; the others are optional.
     pub required: usize,
     pub gives: Kinds,
-    /// Else a null among the arguments makes the result null, and the body is not run.
-    sees_nulls: bool,
+    /// A null among so many of the first arguments makes the result null, and the body is not run.
+    strict_arguments: usize,
     /// The body is also run for an argument of a wrong type, unless the binder has refused it.
     sees_wrong_types: bool,
     body: Body,
@@ -76,16 +80,53 @@ pub struct Ambient {
 pub struct Arguments<'a> {
     pub values: &'a [Datum],
     pub ambient: &'a Ambient,
+    pub meter: &'a Meter,
+}
+
+/// The code of a function whose signature is in the catalogue.
+pub struct NativeFunction {
+    pub name: &'static str,
+    sees_nulls: bool,
+    body: Body,
+}
+
+impl NativeFunction {
+    /// The function returns null if a required argument is null.
+    pub const fn strict(name: &'static str, body: Body) -> Self {
+        NativeFunction {
+            name,
+            sees_nulls: false,
+            body,
+        }
+    }
+
+    pub const fn seeing_nulls(name: &'static str, body: Body) -> Self {
+        NativeFunction {
+            name,
+            sees_nulls: true,
+            body,
+        }
+    }
 }
 
 impl Function {
+    /// The catalogue lives as long as the process, so the types of the inputs are never freed.
+    pub fn of_signature(native: &NativeFunction, inputs: &[Field], gives: Kinds) -> Self {
+        let takes = Vec::from_iter(inputs.iter().map(|input| input.kinds)).leak();
+        let required = inputs.iter().filter(|input| !input.is_optional).count();
+        Function {
+            strict_arguments: if native.sees_nulls { 0 } else { required },
+            ..Function::new(native.name, takes, gives, native.body)
+        }
+    }
+
     const fn new(name: &'static str, takes: &'static [Kinds], gives: Kinds, body: Body) -> Self {
         Function {
             name,
             takes,
             required: takes.len(),
             gives,
-            sees_nulls: false,
+            strict_arguments: usize::MAX,
             sees_wrong_types: false,
             body,
             result_bytes: None,
@@ -97,8 +138,10 @@ impl Function {
     }
 
     const fn seeing_nulls(self) -> Self {
-        let sees_nulls = true;
-        Function { sees_nulls, ..self }
+        Function {
+            strict_arguments: 0,
+            ..self
+        }
     }
 
     const fn seeing_wrong_types(self) -> Self {
@@ -119,11 +162,11 @@ impl Function {
 
     fn all() -> impl Iterator<Item = &'static Function> {
         let tables = [
-            apoc::FUNCTIONS,
             conversion::FUNCTIONS,
             graph::FUNCTIONS,
             list::FUNCTIONS,
             math::FUNCTIONS,
+            normal_form::FUNCTIONS,
             point::FUNCTIONS,
             string::FUNCTIONS,
             time::FUNCTIONS,
@@ -151,7 +194,7 @@ impl Function {
         if !self.sees_wrong_types {
             self.check(arguments)?;
         }
-        match !self.sees_nulls && arguments.values.iter().any(Datum::is_null) {
+        match arguments.values.iter().take(self.strict_arguments).any(Datum::is_null) {
             true => Ok(Datum::Null),
             false => (self.body)(arguments),
         }
@@ -160,11 +203,11 @@ impl Function {
 
 /// An optional argument that is missing reads as empty, or as zero.
 impl Arguments<'_> {
-    fn get(&self, at: usize) -> &Datum {
+    pub fn get(&self, at: usize) -> &Datum {
         self.values.get(at).unwrap_or(&Datum::Null)
     }
 
-    fn text(&self, at: usize) -> &str {
+    pub fn text(&self, at: usize) -> &str {
         self.get(at).as_str().unwrap_or_default()
     }
 
@@ -172,8 +215,20 @@ impl Arguments<'_> {
         self.get(at).as_float().unwrap_or_default()
     }
 
-    fn list(&self, at: usize) -> &[Datum] {
+    pub fn list(&self, at: usize) -> &[Datum] {
         self.get(at).as_list().unwrap_or_default()
+    }
+
+    pub fn integer(&self, at: usize) -> i64 {
+        self.get(at).as_truncated_integer().unwrap_or_default()
+    }
+
+    pub fn is_true(&self, at: usize) -> bool {
+        matches!(self.get(at), Datum::Boolean(true))
+    }
+
+    pub fn map(&self, at: usize) -> &Map {
+        self.get(at).as_entries()
     }
 
     /// A length or a position.

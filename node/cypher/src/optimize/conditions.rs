@@ -19,7 +19,7 @@ impl Optimizer<'_> {
             Expr::HasLabels(subject, _) => !self.is_entity(subject),
             Expr::Not(operand) => self.condition_can_fail(operand),
             Expr::Logic(_, operands) => operands.iter().any(|operand| self.condition_can_fail(operand)),
-            Expr::IsNull(operand) => self.value_can_fail(operand),
+            Expr::IsNull(operand) | Expr::IsTyped(operand, _) => self.value_can_fail(operand),
             Expr::Compare(first, rest) => {
                 self.value_can_fail(first) || rest.iter().any(|(_, operand)| self.value_can_fail(operand))
             }

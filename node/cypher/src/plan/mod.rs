@@ -19,11 +19,12 @@ pub use self::liveness::{Live, Liveness, identity};
 pub use self::parts::{Part, PartMut};
 pub use self::path_search::{PathSearch, Segment};
 pub use self::query_graph::{Link, NamedPath, QueryGraph, Repeated, Selection};
-use crate::builtin::Native;
-use crate::command::SchemaCommand;
-use crate::datum::Datum;
+use crate::builtin::Builtin;
+use crate::command::Command;
+use crate::datum::{Datum, ValueType};
 use crate::fragment::{Fragment, Placement};
 use crate::function::{Aggregation, Function, RecordPart};
+use crate::mention::Mention;
 use crate::procedure::Procedure;
 use crate::syntax::tree::{
     Arithmetic, Comparison, Direction, Labels, Length, Logic, Mode, OnError, Quantifier, Shortest, Subquery, Test,
@@ -52,12 +53,15 @@ pub struct Plan {
     /// The names of the columns that hold variables. Only EXPLAIN and PROFILE have them.
     pub(crate) variables: BTreeMap<Column, String>,
     /// The schema command that EXPLAIN describes instead of running it.
-    pub(crate) explained_command: Option<SchemaCommand>,
+    pub(crate) explained_command: Option<Command>,
     pub(crate) mode: Mode,
     /// In the place of operators.
-    pub command: Option<SchemaCommand>,
-    /// It commits parts of its work, and so cannot be repeated, or be part of a transaction.
+    pub command: Option<Command>,
+    /// It commits parts of its work, and so cannot be repeated.
     pub has_batches: bool,
+    /// It has `IN TRANSACTIONS`, which an explicit transaction refuses. Batches of a procedure are allowed there.
+    pub needs_implicit_transaction: bool,
+    pub mentions: Vec<Mention>,
     /// It reads all of the graph on purpose, and may take as long as its snapshot lives.
     pub is_check: bool,
     /// Whether other statistics might give another plan.
@@ -200,7 +204,11 @@ pub struct Gather {
 #[derive(Clone, Debug)]
 pub enum Callee {
     Given(Arc<Procedure>),
-    Native(&'static str, Native),
+    Native {
+        builtin: &'static Builtin,
+        /// The number of statements in strings that enclose the call.
+        depth: usize,
+    },
 }
 
 /// The nodes with a label, or the edges of a type, that may pass some tests. Filters behind it test them.
@@ -322,6 +330,8 @@ pub enum Update {
     Subquery {
         operators: Vec<Operator>,
         returns: bool,
+        /// Neo4j does not count the writes of a procedure.
+        is_counted: bool,
     },
     Batches(Box<Batches>),
 }
@@ -331,6 +341,8 @@ pub enum Update {
 pub struct Batches {
     pub subquery: Update,
     pub rows: Expr,
+    /// So many batches may be committing at the same time.
+    pub concurrency: Expr,
     pub on_error: OnError,
     pub status: Option<Column>,
 }
@@ -340,11 +352,15 @@ pub enum Creation {
     Node {
         column: Column,
         labels: Vec<String>,
+        /// Each of these gives more labels.
+        dynamic_labels: Vec<Expr>,
         properties: Option<Expr>,
     },
     Edge {
         column: Column,
         edge_type: String,
+        /// If this is set, it gives the type instead.
+        dynamic_type: Option<Expr>,
         /// The source and the target.
         ends: [Column; 2],
         properties: Option<Expr>,
@@ -400,6 +416,7 @@ pub enum Expr {
     Not(Box<Expr>),
     Negate(Box<Expr>),
     IsNull(Box<Expr>),
+    IsTyped(Box<Expr>, Box<ValueType>),
     Logic(Logic, Vec<Expr>),
     Compare(Box<Expr>, Vec<(Comparison, Expr)>),
     Arithmetic(Box<Expr>, Vec<(Arithmetic, Expr)>),

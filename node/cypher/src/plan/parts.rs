@@ -37,6 +37,7 @@ macro_rules! define_parts {
                     | Expr::Not(operand)
                     | Expr::Negate(operand)
                     | Expr::IsNull(operand)
+                    | Expr::IsTyped(operand, _)
                     | Expr::Tentative(operand)
                     | Expr::Recheck(operand)
                     | Expr::Record(_, operand) => visit($Part::Expr(operand)),
@@ -264,6 +265,7 @@ macro_rules! define_parts {
                     Update::Subquery { operators, .. } => visit($Part::Operators(operators)),
                     Update::Batches(batches) => {
                         visit($Part::Expr(&$($mut)? batches.rows));
+                        visit($Part::Expr(&$($mut)? batches.concurrency));
                         batches.subquery.$parts(visit);
                         batches.status.into_iter().map($Part::Fills).for_each(visit);
                     }
@@ -274,8 +276,12 @@ macro_rules! define_parts {
         impl Creation {
             fn $parts<'a>(&'a $($mut)? self, visit: &mut dyn FnMut($Part<'a>)) {
                 let (column, value) = match self {
-                    Creation::Node { column, properties, .. } => (column, properties.$iter().next()),
-                    Creation::Edge { column, ends, properties, .. } => {
+                    Creation::Node { column, dynamic_labels, properties, .. } => {
+                        dynamic_labels.$iter().for_each(|labels| visit($Part::Expr(labels)));
+                        (column, properties.$iter().next())
+                    }
+                    Creation::Edge { column, dynamic_type, ends, properties, .. } => {
+                        dynamic_type.$iter().for_each(|name| visit($Part::Expr(name)));
                         ends.$iter().for_each(|end| visit($Part::Reads(end)));
                         (column, properties.$iter().next())
                     }

@@ -1,12 +1,15 @@
 //! `CALL { } IN TRANSACTIONS`. The rows are found at one snapshot. Each batch reads at a snapshot of its own, and is committed.
 
+mod concurrent;
+
 use std::collections::VecDeque;
 
 use kotoba_graph::id::EntityId;
 
+use self::concurrent::Concurrency;
 use super::context::{Context, lock};
 use super::evaluate::row_count;
-use super::join::until;
+use super::join::{Boxed, until};
 use super::pipeline::Pipeline;
 use super::{Row, Step, bytes_of, update};
 use crate::datum::{Datum, Map};
@@ -58,13 +61,14 @@ pub struct Batcher<'a> {
     charge: Charge,
     size: usize,
     is_broken: bool,
+    concurrency: Concurrency,
 }
 
 /// Runs a later `IN TRANSACTIONS` of a statement, whose rows were all found already.
 pub async fn run(context: &Context, batches: &Batches, rows: Vec<Row>) -> Result<Vec<Row>> {
     let mut batcher = Batcher::new(context, batches, None).await?;
     let (mut output, mut charge) = (Vec::new(), context.meter.open());
-    end_transaction(context, batches, false).await?;
+    end_transaction(context, Ending::Discard).await?;
     for batch in rows.chunks(batcher.size) {
         let rows = batcher.run_batch(batch).await?;
         charge.add(bytes_of(&rows).saturating_sub(bytes_of(batch)))?;
@@ -88,13 +92,18 @@ impl<'a> Batcher<'a> {
             charge: context.meter.open(),
             size,
             is_broken: false,
+            concurrency: Concurrency::new(row_count(context, &batches.concurrency).await?),
         })
     }
 
     /// Returns rows of batches that have ended, or none after the last one.
     pub async fn next(&mut self) -> Result<Option<Vec<Row>>> {
         if self.ready.is_empty() && self.has_work() {
-            self.run_batches().await?;
+            let ran = self.run_batches().await;
+            if ran.is_err() {
+                self.abandon_started().await;
+            }
+            ran?;
         }
         let count = self.ready.len().min(self.context.batch_rows());
         let rows = Vec::from_iter(self.ready.drain(..count));
@@ -108,7 +117,7 @@ impl<'a> Batcher<'a> {
 
     async fn run_batches(&mut self) -> Result<()> {
         // What later clauses have read is no part of the next batch.
-        end_transaction(self.context, self.batches, false).await?;
+        end_transaction(self.context, Ending::Discard).await?;
 
         while self.has_work() && (self.ready.is_empty() || self.context.meter.fullness() < HOLD_UNTIL) {
             if self.input.is_some() && self.waiting.len() < self.size {
@@ -116,16 +125,23 @@ impl<'a> Batcher<'a> {
                 continue;
             }
             let batch = Vec::from_iter(self.waiting.drain(..self.size.min(self.waiting.len())));
-            let rows = self.run_batch(&batch).await?;
-            self.charge.release(bytes_of(&batch));
-            self.charge.add(bytes_of(&rows))?;
-            self.ready.extend(rows);
+            if let Some(batch) = self.try_concurrently(batch).await? {
+                let rows = self.run_batch(&batch).await?;
+                self.make_ready(&batch, rows)?;
+            }
         }
+        self.finish_started(0).await
+    }
+
+    fn make_ready(&mut self, batch: &[Row], rows: Vec<Row>) -> Result<()> {
+        self.charge.release(bytes_of(batch));
+        self.charge.add(bytes_of(&rows))?;
+        self.ready.extend(rows);
         Ok(())
     }
 
     async fn find_rows(&mut self) -> Result<()> {
-        lock(&self.context.batch).has_begun = false;
+        begin_input(self.context);
 
         while (self.context.meter.fullness() < FIND_UNTIL || self.waiting.len() < self.size)
             && let Some(input) = &mut self.input
@@ -138,9 +154,7 @@ impl<'a> Batcher<'a> {
             self.charge.add(bytes_of(&rows))?;
             self.waiting.extend(rows);
         }
-        end_transaction(self.context, self.batches, false).await?;
-        lock(&self.context.batch).has_begun = true;
-        Ok(())
+        end_input(self.context).await
     }
 
     async fn run_batch(&mut self, batch: &[Row]) -> Result<Vec<Row>> {
@@ -148,8 +162,15 @@ impl<'a> Batcher<'a> {
             self.context.work(batch.len()).await;
             None
         } else {
-            Some(run_one(self.context, self.batches, batch).await?)
+            let survives_failure = self.batches.on_error != OnError::Fail;
+            let (context, subquery) = (self.context, &self.batches.subquery);
+            let work = || update::apply(context, subquery, &[], batch.to_vec());
+            Some(commit_batch(context, survives_failure, work).await?)
         };
+        Ok(self.rows_after(batch, outcome))
+    }
+
+    fn rows_after(&mut self, batch: &[Row], outcome: Option<Outcome>) -> Vec<Row> {
         let status = status(outcome.as_ref());
         self.is_broken |= self.batches.on_error == OnError::Break && matches!(outcome, Some(Err(_)));
         let mut rows = outcome
@@ -158,28 +179,44 @@ impl<'a> Batcher<'a> {
         if let Some(column) = self.batches.status {
             rows.iter_mut().for_each(|row| row.set(column, status.clone()));
         }
-        Ok(rows)
+        rows
     }
 }
 
-/// Its rows, or why it has failed where the statement goes on.
-type Outcome = std::result::Result<Vec<Row>, String>;
+/// Makes the statement read at the snapshot at which it finds the rows for its batches.
+pub fn begin_input(context: &Context) {
+    lock(&context.batch).has_begun = false;
+}
 
-async fn run_one(context: &Context, batches: &Batches, rows: &[Row]) -> Result<Outcome> {
+pub async fn end_input(context: &Context) -> Result<()> {
+    end_transaction(context, Ending::Discard).await?;
+    lock(&context.batch).has_begun = true;
+    Ok(())
+}
+
+/// The result of a batch, or why it has failed where the statement goes on.
+type Outcome<T = Vec<Row>> = std::result::Result<T, String>;
+
+/// Runs some work in a transaction of its own. It runs again if it loses to another transaction.
+pub async fn commit_batch<'a, T>(
+    context: &Context,
+    survives_failure: bool,
+    work: impl Fn() -> Boxed<'a, Result<T>>,
+) -> Result<std::result::Result<T, String>> {
     let counters = *lock(&context.counters);
     loop {
-        let ran = async {
-            let rows = update::apply(context, &batches.subquery, &[], rows.to_vec()).await?;
-            update::check_deleted_nodes(context).await.map(|()| rows)
+        let ran = match work().await {
+            Ok(result) => update::check_deleted_nodes(context).await.map(|()| result),
+            failed => failed,
         };
-        let outcome = match ran.await {
-            Ok(rows) => match end_transaction(context, batches, true).await? {
-                BatchOutcome::Committed => return Ok(Ok(rows)),
+        let outcome = match ran {
+            Ok(result) => match end_transaction(context, Ending::Commit { survives_failure }).await? {
+                BatchOutcome::Committed => return Ok(Ok(result)),
                 other => other,
             },
-            Err(error) if batches.on_error == OnError::Fail => return Err(error),
+            Err(error) if !survives_failure => return Err(error),
             Err(error) => {
-                end_transaction(context, batches, false).await?;
+                end_transaction(context, Ending::Discard).await?;
                 BatchOutcome::Failed(error.to_string())
             }
         };
@@ -192,11 +229,22 @@ async fn run_one(context: &Context, batches: &Batches, rows: &[Row]) -> Result<O
     }
 }
 
-async fn end_transaction(context: &Context, batches: &Batches, commits: bool) -> Result<BatchOutcome> {
+enum Ending {
+    Discard,
+    Commit { survives_failure: bool },
+}
+
+async fn end_transaction(context: &Context, ending: Ending) -> Result<BatchOutcome> {
     let changes = context.begin_anew()?;
-    lock(&context.batch).wanted = Some(Step::Commit {
-        changes: if commits { Box::new(changes) } else { Box::default() },
-        survives_failure: batches.on_error != OnError::Fail,
+    lock(&context.batch).wanted = Some(match ending {
+        Ending::Discard => Step::Commit {
+            changes: Box::default(),
+            survives_failure: false,
+        },
+        Ending::Commit { survives_failure } => Step::Commit {
+            changes: Box::new(changes),
+            survives_failure,
+        },
     });
     Ok(until(|| lock(&context.batch).outcome.take()).await)
 }

@@ -22,6 +22,7 @@ use super::native::transactions::TransactionsExchange;
 use super::packed_edge::EdgeTypes;
 use super::profile::Profile;
 use super::reads::{Promise, Reads};
+use super::request::RequestExchange;
 use super::virtual_graph::{VirtualGraph, check_is_real};
 use super::{Environment, User};
 use crate::cell::Cell;
@@ -75,6 +76,7 @@ pub struct Context {
     pub wants_status: Mutex<bool>,
     pub status: OnceLock<Properties>,
     pub transactions: Mutex<TransactionsExchange>,
+    pub requests: Mutex<RequestExchange>,
     /// See [`Run::take_counted`](super::Run::take_counted).
     pub counted: Mutex<BTreeSet<SlotRange>>,
     /// Rows of the result that were not taken yet.
@@ -170,6 +172,7 @@ impl Context {
             wants_status: Mutex::default(),
             status: OnceLock::new(),
             transactions: Mutex::default(),
+            requests: Mutex::default(),
             counted: Mutex::default(),
             output: Mutex::default(),
             deleted_alone: Mutex::default(),
@@ -212,7 +215,7 @@ impl Context {
     /// Turns an error that a value has caused into none. Errors of the store and of limits remain.
     pub fn suppress<T>(&self, result: Result<T>) -> Result<Option<T>> {
         match result {
-            Err(error) if !matches!(error.kind(), ErrorKind::Memory | ErrorKind::Storage) => {
+            Err(error) if !error.is_of_system() => {
                 self.has_suppressed_error.store(true, Relaxed);
                 Ok(None)
             }
@@ -384,9 +387,10 @@ impl Context {
 
     pub async fn new_node(&self, labels: &[String], properties: &Properties) -> EntityId {
         let sequence = self.sequence().await;
-        let has_label = |label: &str| labels.iter().any(|own| own == label);
         if !self.schema.rules.is_empty()
-            && let Some(slot) = self.schema.home_of(has_label, &properties.into())
+            && let Some(slot) = self
+                .schema
+                .home_of(labels.iter().map(String::as_str), &properties.into())
         {
             return EntityId::for_node_in(slot, sequence);
         }

@@ -17,12 +17,15 @@ mod group;
 mod join;
 mod local;
 mod native;
+mod nested;
 mod output;
 mod packed_edge;
 mod pipeline;
+mod procedure;
 mod profile;
 mod read_ahead;
 mod reads;
+mod request;
 mod sort;
 mod sweep;
 mod update;
@@ -40,13 +43,23 @@ use kotoba_graph::local::LocalGraph;
 use kotoba_graph::read::{Answer, Read};
 use kotoba_graph::value::Value;
 
+pub(crate) use self::adjacency::EdgePattern;
 pub use self::batches::BatchOutcome;
-use self::context::{Context, lock};
-use self::join::Boxed;
+pub(crate) use self::batches::{begin_input, commit_batch, end_input};
+pub(crate) use self::context::{Context, lock};
+pub(crate) use self::evaluate::{entries, prefetch, property};
+pub(crate) use self::join::Boxed;
 pub use self::local::LocalRead;
+pub(crate) use self::native::PROCEDURES;
+pub(crate) use self::nested::Nested;
+pub(crate) use self::procedure::{Invocation, NativeProcedure};
 use self::profile::Profile;
+pub use self::request::{Handle, Reply, Request, TextRequest};
+pub(crate) use self::sweep::Sweep;
+pub(crate) use self::update::{create_edge, properties_of, set_property};
 use crate::cell::Cell;
 use crate::changes::{Changes, Counters};
+use crate::command::missing_parameter;
 use crate::datum::{Datum, Map};
 use crate::description::Description;
 use crate::error::{ErrorKind, Result, quoted};
@@ -114,6 +127,8 @@ pub enum Step {
     Transactions {
         terminate: Vec<String>,
     },
+    /// Give [`Run::reply`] the reply. If the request fails, so does the statement.
+    Request(Request),
     /// Commit these changes with what was read, and read at a new snapshot from now on; then tell [`Run::committed`].
     Commit {
         changes: Box<Changes>,
@@ -180,6 +195,8 @@ impl Run {
             Step::Status
         } else if let Some(terminate) = lock(&context.transactions).wanted.take() {
             Step::Transactions { terminate }
+        } else if let Some(request) = lock(&context.requests).wanted.take() {
+            Step::Request(request)
         } else {
             context.profile.iter().for_each(Profile::end_round);
             Step::Read(lock(&context.reads).hand_out())
@@ -231,6 +248,10 @@ impl Run {
         lock(&self.context.transactions).rows = Some(rows);
     }
 
+    pub fn reply(&mut self, reply: Reply) {
+        lock(&self.context.requests).reply = Some(reply);
+    }
+
     /// Returns the keys whose number the statement has used since the last call. A [`Read::Count`] covers more than these.
     pub fn take_counted(&mut self) -> impl Iterator<Item = SlotRange> + use<> {
         std::mem::take(&mut *lock(&self.context.counted)).into_iter()
@@ -261,10 +282,7 @@ impl Plan {
     /// Whether all parameters that it uses are given.
     pub fn check(&self, parameters: &BTreeMap<String, Value>) -> Result<()> {
         match self.parameters.iter().find(|name| !parameters.contains_key(*name)) {
-            Some(name) => Err(ErrorKind::ParameterMissing.error(format!(
-                "MissingParameter: no value was given for the parameter {}",
-                quoted(name)
-            ))),
+            Some(name) => Err(missing_parameter(name)),
             None => Ok(()),
         }
     }

@@ -1,5 +1,6 @@
 //! The clauses that write. Each takes its rows one after the other, so a row sees what those before it wrote.
 
+use std::borrow::Cow;
 use std::collections::BTreeSet;
 use std::mem;
 use std::sync::Arc;
@@ -46,8 +47,13 @@ pub fn apply<'a>(
                 output.append(&mut batch);
                 continue;
             }
-            if let Update::Subquery { operators, .. } = update {
+            let mut uncounted_from = None;
+            if let Update::Subquery {
+                operators, is_counted, ..
+            } = update
+            {
                 read_ahead::subquery(context, operators, &batch).await;
+                uncounted_from = (!is_counted).then(|| *lock(&context.counters));
             }
             match update {
                 Update::Batches(_) => unreachable!("they take all rows at once, above"),
@@ -79,6 +85,7 @@ pub fn apply<'a>(
                 Update::Subquery {
                     operators,
                     returns: true,
+                    ..
                 } => {
                     for row in mem::take(&mut batch) {
                         batch.extend(Pipeline::new(context, operators, &row).collect(&mut charge).await?);
@@ -87,12 +94,16 @@ pub fn apply<'a>(
                 Update::Subquery {
                     operators,
                     returns: false,
+                    ..
                 } => {
                     for row in &batch {
                         let mut pipeline = Pipeline::new(context, operators, row);
                         while pipeline.next().await?.is_some() {}
                     }
                 }
+            }
+            if let Some(counters) = uncounted_from {
+                *lock(&context.counters) = counters;
             }
             output.append(&mut batch);
         }
@@ -104,6 +115,7 @@ fn only_clause(subquery: &Update) -> Option<(&Update, &[Column])> {
     let Update::Subquery {
         operators,
         returns: false,
+        is_counted: true,
     } = subquery
     else {
         return None;
@@ -131,10 +143,16 @@ async fn create(context: &Context, creations: &[Creation], row: &mut Row, merges
             Creation::Node {
                 column,
                 labels,
+                dynamic_labels,
                 properties,
             } => {
+                let mut labels = Cow::from(labels);
+                for names in dynamic_labels {
+                    let names = evaluate(context, names, row).await?;
+                    labels.to_mut().extend(names.as_names()?.into_iter().map(str::to_owned));
+                }
                 let properties = new_properties(context, properties.as_ref(), row, merges).await?;
-                let id = context.new_node(labels, &properties).await;
+                let id = context.new_node(&labels, &properties).await;
                 insert(context, &Entity::Node(id), labels.iter().cloned().collect(), properties).await?;
                 lock(&context.counters).nodes_created += 1;
                 (column, Datum::Node(id))
@@ -142,9 +160,14 @@ async fn create(context: &Context, creations: &[Creation], row: &mut Row, merges
             Creation::Edge {
                 column,
                 edge_type,
+                dynamic_type,
                 ends,
                 properties,
             } => {
+                let edge_type = match dynamic_type {
+                    Some(name) => &single_type(&evaluate(context, name, row).await?)?,
+                    None => edge_type,
+                };
                 let properties = new_properties(context, properties.as_ref(), row, merges).await?;
                 let ends = ends.map(|column| row.get(column));
                 (column, create_edge(context, edge_type, ends, properties).await?)
@@ -154,6 +177,13 @@ async fn create(context: &Context, creations: &[Creation], row: &mut Row, merges
         row.set(*column, value);
     }
     Ok(())
+}
+
+fn single_type(names: &Datum) -> Result<String> {
+    match names.as_names()?[..] {
+        [name] => Ok(name.to_owned()),
+        _ => Err(ErrorKind::Argument.error("a relationship to be created must have exactly one type")),
+    }
 }
 
 pub async fn create_edge(
@@ -292,13 +322,11 @@ fn is_name_of_lock(key: &str) -> bool {
     key.starts_with('_') && key.trim_matches('_').eq_ignore_ascii_case("lock")
 }
 
-/// Sets one property for a procedure. Neo4j does not count such a write.
+/// Sets one property for a procedure.
 pub async fn set_property(context: &Context, entity: &Entity, key: &str, value: &Datum) -> Result<()> {
     let before = context.live_record(entity).await?;
     let values = [(key.to_owned(), property_value(key, value)?)].into();
-    let counters = *lock(&context.counters);
     let after = changed(context, entity, &before, &Change::Entries(Vec::new()), values)?;
-    *lock(&context.counters) = counters;
     write(context, entity, Some(before), after).await
 }
 

@@ -16,3 +16,8 @@ pub fn parse(text: &str) -> Result<tree::Statement> {
     }
     parser::Parser::new(text, lexer::tokens(text)?).statement()
 }
+
+/// Parses a text that is one expression.
+pub fn parse_expression(text: &str) -> Result<tree::Expr> {
+    parser::Parser::new(text, lexer::tokens(text)?).only_expression()
+}

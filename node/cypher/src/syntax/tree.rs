@@ -2,8 +2,9 @@
 
 use kotoba_graph::value::Value;
 
-use crate::command::SchemaCommand;
+use crate::command::Command;
 pub use crate::datum::Arithmetic;
+use crate::datum::ValueType;
 
 /// An offset in the text. All are equal, so that two expressions compare by what they say.
 #[derive(Clone, Copy, Debug)]
@@ -23,8 +24,8 @@ pub struct Name {
 
 pub enum Statement {
     Query(Mode, Query),
-    Command(SchemaCommand),
-    ExplainedCommand(SchemaCommand),
+    Command(Command),
+    ExplainedCommand(Command),
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -80,11 +81,23 @@ pub enum ClauseKind {
         batches: Option<Box<Batches>>,
     },
     Call(Box<Call>),
+    LoadCsv(Box<LoadCsv>),
+}
+
+#[derive(Debug, PartialEq)]
+pub struct LoadCsv {
+    pub has_headers: bool,
+    pub url: Expr,
+    pub variable: Name,
+    pub delimiter: String,
 }
 
 /// `IN TRANSACTIONS`.
 #[derive(Debug, PartialEq)]
 pub struct Batches {
+    pub is_concurrent: bool,
+    /// The number in `IN 4 CONCURRENT TRANSACTIONS`.
+    pub concurrency: Option<Expr>,
     pub rows: Option<Expr>,
     pub on_error: OnError,
     pub status: Option<Name>,
@@ -212,9 +225,18 @@ pub struct Selector {
 pub struct Element {
     pub name: Option<Name>,
     pub labels: Option<Labels>,
+    /// The element needs these beside `labels`.
+    pub dynamic_labels: Vec<DynamicLabels>,
     pub properties: Option<Expr>,
     pub filter: Option<Expr>,
     pub at: Place,
+}
+
+/// `$(names)`, `$all(names)` or `$any(names)`.
+#[derive(Debug, PartialEq)]
+pub struct DynamicLabels {
+    pub names: Expr,
+    pub is_any: bool,
 }
 
 #[derive(Debug, PartialEq)]
@@ -324,6 +346,9 @@ pub enum ExprKind {
     Not(Expr),
     Negate(Expr),
     IsNull(Expr),
+    IsTyped(Expr, ValueType),
+    /// With the name of the normal form.
+    IsNormalized(Expr, &'static str),
     Logic(Logic, Vec<Expr>),
     Compare(Expr, Vec<(Comparison, Expr)>),
     Arithmetic(Expr, Vec<(Arithmetic, Expr)>),

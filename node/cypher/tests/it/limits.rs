@@ -163,9 +163,14 @@ fn what_would_never_end_pauses() {
 
 #[test]
 fn no_damage_to_a_statement_makes_it_panic() {
-    let texts = include_str!("examples.txt")
-        .lines()
-        .filter(|line| !line.is_empty() && !line.starts_with('#'));
+    let files = [
+        include_str!("examples.txt"),
+        include_str!("../../../tests/oracle/cases/syntax.cypher"),
+        include_str!("../../../tests/oracle/cases/apoc-values.cypher"),
+        include_str!("../../../tests/oracle/cases/apoc-graph.cypher"),
+    ];
+    let lines = files.into_iter().flat_map(str::lines);
+    let texts = lines.filter(|line| !line.is_empty() && !line.starts_with(['#', '/', ':']));
     let texts: Vec<Vec<&str>> = texts
         .map(|line| {
             line.split(" =>")

@@ -2,10 +2,11 @@
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
+use std::time::Duration;
 
 use kotoba_cypher::{
-    BatchOutcome, Cell, Changes, Counters, Description, Environment, Error, MAX_PLAN_BYTES, PartialResult, Placement,
-    Plan, Planning, Procedures, Rules, Run, SAMPLE_NODES, SchemaCommand, Statistics, Step, compile_for,
+    BatchOutcome, Cell, Changes, Command, Counters, Description, Environment, Error, MAX_PLAN_BYTES, PartialResult,
+    Placement, Plan, Planning, Procedures, Reply, Request, Rules, Run, SAMPLE_NODES, Statistics, Step, compile_for,
 };
 use kotoba_graph::count::Counts;
 use kotoba_graph::id::ALL_SLOTS;
@@ -124,12 +125,14 @@ impl Memory {
     }
 
     /// An index is online at once.
-    fn change_schema(&mut self, command: &SchemaCommand) {
-        let SchemaCommand::Create { name, definition, .. } = command else {
+    fn change_schema(&mut self, command: &Command) {
+        let Command::Create { name, definition, .. } = command else {
             panic!("only members run {command:?}");
         };
+        let parameters = Parameters::new();
+        let name = name.as_ref().map(|name| name.resolve(&parameters).unwrap());
         let schema = Arc::make_mut(&mut self.schema);
-        let name = schema.create(name.as_deref(), definition).unwrap();
+        let name = schema.create(name, definition).unwrap();
         schema.set_state(schema.named(&name).unwrap().id, State::Online);
         let verdicts = self
             .pairs
@@ -229,6 +232,13 @@ impl Memory {
                     run.grant(self.next_sequence - count..self.next_sequence);
                 }
                 Step::Transactions { .. } => run.report_transactions(Vec::new()),
+                Step::Request(request) => run.reply(match request {
+                    Request::Settings | Request::Users => Reply::Rows(Vec::new()),
+                    Request::StartCommit(_) => Reply::Succeeded(false),
+                    Request::RenewInput | Request::Sleep(_) | Request::Command(_) => Reply::Done,
+                    Request::Elapsed => Reply::Elapsed(Duration::ZERO),
+                    other => panic!("only members answer {other:?}"),
+                }),
                 Step::Status => run.report(Default::default()),
                 Step::Commit { changes, .. } => {
                     self.commit(*changes);

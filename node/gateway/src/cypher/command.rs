@@ -2,10 +2,11 @@
 
 use std::time::Duration;
 
-use kotoba_cypher::{Counters, ErrorKind, SchemaCommand};
+use kotoba_cypher::{Command, Counters, ErrorKind};
 use kotoba_graph::limits::shortened;
 use kotoba_graph::schema::{Definition, Refusal, Rule, Schema, State};
-use kotoba_state::meta::LEVEL_OF_INDEXES;
+use kotoba_graph::value::Properties;
+use kotoba_state::meta::{LEVEL_OF_INDEXES, LEVEL_OF_LARGE_SCHEMAS};
 use tokio::time::Instant;
 
 use super::{Failure, code};
@@ -17,25 +18,27 @@ const INDEX_WITHIN: Duration = Duration::from_secs(2);
 const LONGEST_WAIT: Duration = Duration::from_secs(3_600);
 
 impl Gateway {
-    pub(super) async fn run_command(&self, command: &SchemaCommand) -> Result<Counters, Failure> {
+    pub(super) async fn run_command(&self, command: &Command, parameters: &Properties) -> Result<Counters, Failure> {
         let mut counters = Counters::default();
         match command {
-            SchemaCommand::Create {
+            Command::Create {
                 name,
                 definition,
                 if_not_exists,
             } => {
-                let count = u64::from(self.create_rule(name.as_deref(), definition, *if_not_exists).await?);
+                let name = name.as_ref().map(|name| name.resolve(parameters)).transpose()?;
+                let count = u64::from(self.create_rule(name, definition, *if_not_exists).await?);
                 match definition.kind.is_constraint() {
                     true => counters.constraints_added = count,
                     false => counters.indexes_added = count,
                 }
             }
-            SchemaCommand::Drop {
+            Command::Drop {
                 name,
                 is_constraint,
                 if_exists,
             } => {
+                let name = name.resolve(parameters)?;
                 match self.change_schema(|schema| schema.drop(name, *is_constraint)).await? {
                     Ok(()) if *is_constraint => counters.constraints_removed = 1,
                     Ok(()) => counters.indexes_removed = 1,
@@ -47,8 +50,14 @@ impl Gateway {
                 self.wait_for_schema(self.request_timeout, |schema| (schema.fenced >= version).then_some(()))
                     .await?;
             }
-            SchemaCommand::Await { name, within } => self.await_indexes(name.as_deref(), *within).await?,
-            SchemaCommand::Repair { name } => self.repair_index(name).await?,
+            Command::CreateLookupIndex { if_not_exists: true } => {}
+            Command::CreateLookupIndex { if_not_exists: false } => {
+                let message = "labels and types can always be looked up: add IF NOT EXISTS to ignore this";
+                return Err(Failure::new(code::INDEX_EXISTS, message));
+            }
+            Command::User(_) => unreachable!("the rights of the client run these"),
+            Command::Await { name, within } => self.await_indexes(name.as_deref(), *within).await?,
+            Command::Repair { name } => self.repair_index(name).await?,
         }
         Ok(counters)
     }
@@ -60,13 +69,19 @@ impl Gateway {
         definition: &Definition,
         if_not_exists: bool,
     ) -> Result<bool, Failure> {
+        let is_level_low = self.schemas.level() < LEVEL_OF_LARGE_SCHEMAS;
         let create = |schema: &mut Schema| {
+            let before = (is_level_low && schema.needs_level_2_for(definition)).then(|| schema.clone());
             let (name, is_new) = match schema.create(name, definition) {
+                Ok(_) if before.is_some() => {
+                    *schema = before.unwrap_or_default();
+                    return Err(needs_level_2());
+                }
                 Ok(name) => (name, true),
                 Err(
                     Refusal::Equivalent { name } | Refusal::OtherName { name, .. } | Refusal::NameTaken { name, .. },
                 ) if if_not_exists => (name, false),
-                Err(refusal) => return Err(refusal),
+                Err(refusal) => return Err(refusal.into()),
             };
             let rule = schema.named(&name).expect("the rule was created or found above");
             Ok((rule.id, is_new))
@@ -192,6 +207,12 @@ fn settled_state(schema: &Schema, id: u32) -> Option<Option<State>> {
         Some(rule) if is_pending(schema, rule) => None,
         rule => Some(rule.map(|rule| rule.state.clone())),
     }
+}
+
+fn needs_level_2() -> Failure {
+    let message = "constraints on types, and more than 256 indexes and constraints, cannot be used until the upgrade \
+        is finished: see `kotoba upgrade status`";
+    Failure::new(code::LEVEL_TOO_LOW, message)
 }
 
 fn not_created(reason: &str) -> Failure {

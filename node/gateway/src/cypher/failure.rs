@@ -46,6 +46,7 @@ pub mod code {
     pub const UNAUTHORIZED: &str = "Neo.ClientError.Security.Unauthorized";
     pub const FORBIDDEN: &str = "Neo.ClientError.Security.Forbidden";
     pub const RATE_LIMIT: &str = "Neo.ClientError.Security.AuthenticationRateLimit";
+    pub const EXTERNAL_RESOURCE: &str = "Neo.ClientError.Statement.ExternalResourceFailed";
     pub const DATABASE_NOT_FOUND: &str = "Neo.ClientError.Database.DatabaseNotFound";
 }
 

@@ -8,8 +8,10 @@ mod command;
 mod contention;
 mod execution;
 mod failure;
+mod import;
 mod listing;
 mod memory;
+mod notifications;
 mod read_set;
 mod session;
 mod statements;
@@ -22,9 +24,11 @@ pub(crate) use activity::Activities;
 pub(crate) use contention::Contention;
 pub use failure::{Failure, code};
 use futures::future::BoxFuture;
-use kotoba_cypher::{Cell, Counters, Description, User};
+use kotoba_cypher::{Cell, Counters, Description, User, UserCommand};
 use kotoba_graph::value::Value;
 use kotoba_state::ids::Timestamp;
+pub(crate) use notifications::KnownNames;
+pub use notifications::Notification;
 pub use session::Session;
 pub(crate) use statements::Statements;
 
@@ -55,6 +59,19 @@ pub trait Rights: Send + Sync {
 
     /// Is asked before rows are given and before a commit.
     fn confirm(&self, writes: bool) -> BoxFuture<'_, Result<(), Failure>>;
+
+    /// Returns the rows of `kotoba.settings` that the client may see.
+    fn settings(&self) -> Vec<Vec<Value>>;
+
+    /// Returns the name and the role of each user, if the client may see them.
+    fn users(&self) -> BoxFuture<'_, Result<Vec<Vec<Value>>, Failure>>;
+
+    /// Runs a command if the client may do so. Returns whether it has changed anything.
+    fn change_user<'a>(
+        &'a self,
+        command: &'a UserCommand,
+        parameters: &'a BTreeMap<String, Value>,
+    ) -> BoxFuture<'a, Result<bool, Failure>>;
 }
 
 /// What a client asks of a transaction.
@@ -65,6 +82,9 @@ pub struct Options {
     pub reading: Reading,
     /// Of the whole transaction. A statement has the time of a request at most.
     pub timeout: Option<Duration>,
+    /// The client has chosen the database `system`, which has no graph.
+    pub is_on_system: bool,
+    pub wants_notifications: bool,
 }
 
 impl Default for Options {
@@ -78,6 +98,8 @@ impl Default for Options {
                 max_staleness: None,
             },
             timeout: None,
+            is_on_system: false,
+            wants_notifications: false,
         }
     }
 }
@@ -104,4 +126,5 @@ pub struct Summary {
     pub writes: bool,
     /// Of a statement that was its own transaction.
     pub bookmark: Option<Timestamp>,
+    pub notifications: Vec<Notification>,
 }

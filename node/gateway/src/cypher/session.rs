@@ -11,7 +11,7 @@ use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::Duration;
 
-use kotoba_cypher::{Cell, Effect};
+use kotoba_cypher::{Cell, Command, Effect, ErrorKind, Plan};
 use kotoba_graph::value::Properties;
 use kotoba_state::ids::Timestamp;
 use tokio::time::Instant;
@@ -176,7 +176,9 @@ impl Session {
             rights.may_write()?;
         }
         plan.check(&statement.parameters)?;
-        if self.is_in_transaction() && plan.has_batches {
+        let in_force = self.attempt.as_ref().filter(|_| self.is_in_transaction());
+        check_place(&plan, in_force.map_or(options, |attempt| attempt.options()))?;
+        if self.is_in_transaction() && plan.needs_implicit_transaction {
             let message = "a query with CALL { … } IN TRANSACTIONS can only be executed in an implicit transaction, \
                 but tried to execute in an explicit transaction: use session.run";
             return Err(Failure::new(code::IMPLICIT_ONLY, message));
@@ -197,7 +199,10 @@ impl Session {
                 "a transaction has at most {MAX_OPEN_RESULTS} open results: read or discard some"
             )));
         }
-        self.activity()?.replace_statement(&statement.text);
+        self.activity()?.replace_statement(match &plan.command {
+            Some(Command::User(command)) => command.shown_text(),
+            _ => &statement.text,
+        });
         let fingerprint = Fingerprint::of(&statement.text);
         let (
             number,
@@ -215,6 +220,7 @@ impl Session {
             bytes,
             user: rights.user(),
             is_admin: rights.is_admin(),
+            rights: Some(rights.clone()),
             fingerprint,
             _plan_grant: grant,
             was_short,
@@ -277,6 +283,10 @@ impl Session {
         let began = Instant::now();
         let produced = match !self.is_in_transaction() && !self.options.is_read_only {
             true => self.write_and_commit().await,
+            false if statement.plan.has_batches => {
+                let limit = self.gateway.query_limits.memory_bytes / 2;
+                self.run_until_held(limit).await.map_err(retry::partly_committed)
+            }
             false if statement.plan.writes => {
                 self.run_until_held(HELD_BACK_BYTES.min(self.gateway.query_limits.memory_bytes / 4))
                     .await
@@ -338,6 +348,7 @@ impl Session {
         let (activity, is_seen) = (self.activity()?, self.last()?.is_seen);
         let advancing = pin!(self.attempt.take().ok_or_else(ended)?.advance(is_seen));
         let (attempt, progress) = activity.unless_terminated(advancing).await?;
+        let (wants_notifications, has_written) = (attempt.options().wants_notifications, attempt.has_written());
         self.attempt = Some(attempt);
         let (counters, description) = match progress {
             Progress::Rows(rows) if keeps_rows => return self.hold(rows),
@@ -354,8 +365,15 @@ impl Session {
             true => Some(self.commit_attempt().await.map_err(|lost| lost.failure)?),
             false => None,
         };
+        let plan = self.last()?.statement.plan.clone();
+        let notifications = if wants_notifications && !plan.mentions.is_empty() {
+            self.gateway.notifications(self.client, &plan, has_written).await
+        } else {
+            Vec::new()
+        };
         let held = self.last()?;
         held.summary = Some(Summary {
+            notifications,
             counters,
             description,
             changes_schema: held.statement.plan.effect == Effect::ChangesSchema,
@@ -447,6 +465,19 @@ impl Held {
             summary: None,
         }
     }
+}
+
+/// Refuses a statement that does not fit its database or its access mode.
+fn check_place(plan: &Plan, options: Options) -> Result<(), Failure> {
+    if options.is_on_system && (plan.reads || plan.writes) {
+        let message = "the database `system` has no graph: use the database `neo4j`";
+        return Err(Failure::new(ErrorKind::Semantic.code(), message));
+    }
+    if options.is_read_only && matches!(plan.command, Some(Command::User(_))) {
+        let message = "the statement changes a user, but its transaction is read-only";
+        return Err(Failure::new(code::ACCESS_MODE, message));
+    }
+    Ok(())
 }
 
 fn invalid(message: &str) -> Failure {

@@ -4,7 +4,9 @@ use std::collections::HashMap;
 use std::sync::atomic::AtomicBool;
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 
-use kotoba_cypher::{Error, ErrorKind, MAX_PLAN_BYTES, Placement, Plan, Planning, Procedures, Statistics, compile_for};
+use kotoba_cypher::{
+    Command, Error, ErrorKind, MAX_PLAN_BYTES, Placement, Plan, Planning, Procedures, Statistics, compile_for,
+};
 use kotoba_state::meta::LEVEL_OF_INDEXES;
 
 use super::Failure;
@@ -180,6 +182,10 @@ impl Gateway {
 
     fn remember(&self, text: &str, planned: &Planned, schema_version: u64) {
         let Planned { plan, was_short, .. } = planned;
+        // Such a text can contain a password.
+        if matches!(plan.command, Some(Command::User(_))) {
+            return;
+        }
         let (mut cache, bytes) = (self.cache(), entry_bytes(text, plan));
         // Compiling a short text takes microseconds, so a full cache is simply emptied.
         if cache.bytes + bytes > CACHE_BYTES {

@@ -130,6 +130,9 @@ impl Gateway {
             schema,
             rule,
         };
+        if !removes && next_slot == 0 && fill.has_no_subjects().await? {
+            return Ok(Some(Next::State(State::Online)));
+        }
         while let Some(first) = Slot::new(next_slot) {
             if began.elapsed() > TURN {
                 let state = if removes {

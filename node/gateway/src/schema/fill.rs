@@ -33,6 +33,17 @@ enum Added {
 }
 
 impl Fill<'_> {
+    /// Programs create their indexes before their data. One read then takes the place of a read for each part of the slots.
+    pub async fn has_no_subjects(&self) -> Result<bool, CommitError> {
+        let mut scans = vec![self.rule.subjects(Slot::FIRST, Slot::LAST, 1)];
+        while let Some((_, found)) = self.next_page(&mut scans).await? {
+            if !found.is_empty() {
+                return Ok(false);
+            }
+        }
+        Ok(true)
+    }
+
     /// Stops at the first entity that breaks the rule.
     pub async fn add(&self, first: Slot, last: Slot) -> Result<Option<Violation>, CommitError> {
         let mut scans = vec![self.rule.subjects(first, last, PAGE_KEYS)];

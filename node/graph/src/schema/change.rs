@@ -2,12 +2,17 @@
 
 use std::collections::BTreeSet;
 
+use super::by_label::ByLabel;
 use super::{Definition, Kind, Rule, Schema, State};
 use crate::key;
 use crate::limits::{MAX_NAME_BYTES, shortened};
 
 /// Every member reads all of them whenever the catalogue changes.
-const MAX_RULES: usize = 256;
+const MAX_RULES: usize = 10_000;
+/// The members of the releases before format level 2 allow only so many.
+const MAX_RULES_OF_LEVEL_1: usize = 256;
+/// Every change proposes the whole schema, which must fit into one log entry.
+const MAX_ENCODED_BYTES: usize = 2 << 20;
 const MAX_PROPERTIES: usize = 16;
 
 /// Why the schema stays as it is.
@@ -22,10 +27,10 @@ pub enum Refusal {
     #[error("there is no {} called {name:?}; add IF EXISTS to ignore this", if *is_constraint { "constraint" } else { "standalone index" })]
     Missing { name: String, is_constraint: bool },
     #[error(
-        "an index or a constraint must have 1 to {MAX_PROPERTIES} different properties, and each name must have 1 to {MAX_NAME_BYTES} bytes"
+        "an index or a constraint must have 1 to {MAX_PROPERTIES} different properties, or one if it requires a type, and each name must have 1 to {MAX_NAME_BYTES} bytes"
     )]
     Invalid,
-    #[error("a graph has at most {MAX_RULES} indexes and constraints: drop some")]
+    #[error("a graph has at most {MAX_RULES} indexes and constraints, whose names take at most 2 MiB: drop some")]
     TooMany,
 }
 
@@ -36,6 +41,7 @@ impl Schema {
         let Definition { label, properties, .. } = definition;
         let is_name = |text: &String| (1..=MAX_NAME_BYTES).contains(&text.len());
         if !properties.iter().chain([&name, label]).all(is_name)
+            || matches!(definition.kind, Kind::Typed(_)) && properties.len() > 1
             || !(1..=MAX_PROPERTIES).contains(&properties.len())
             || BTreeSet::from_iter(properties).len() < properties.len()
         {
@@ -57,10 +63,11 @@ impl Schema {
                 (false, _) => Refusal::OtherName { name, is_constraint },
             });
         }
-        if self.rules.len() >= MAX_RULES {
+        if self.rules.len() >= MAX_RULES || self.encode().len() > MAX_ENCODED_BYTES {
             return Err(Refusal::TooMany);
         }
         (self.version, self.last_id) = (self.version + 1, self.last_id + 1);
+        self.by_label = ByLabel::default();
         self.rules.push(Rule {
             id: self.last_id,
             name: name.clone(),
@@ -122,7 +129,13 @@ impl Schema {
 
     /// Its entries are gone.
     pub fn forget(&mut self, id: u32) {
+        self.by_label = ByLabel::default();
         self.rules.retain(|rule| rule.id != id);
+    }
+
+    /// Returns whether one more rule would make a schema that the releases before format level 2 cannot use.
+    pub fn needs_level_2_for(&self, definition: &Definition) -> bool {
+        self.rules.len() >= MAX_RULES_OF_LEVEL_1 || matches!(definition.kind, Kind::Typed(_))
     }
 
     /// The fences and markers of the versions that are not fenced yet, each with whether it is put or deleted.
@@ -144,7 +157,8 @@ impl Schema {
 impl Definition {
     /// A unique constraint has an index of its own.
     fn serves_as(&self, wanted: &Definition) -> bool {
-        let does_the_same = self.kind == wanted.kind || (self.kind.is_unique() && wanted.kind == Kind::Range);
+        let does_the_same = std::mem::discriminant(&self.kind) == std::mem::discriminant(&wanted.kind)
+            || (self.kind.is_unique() && wanted.kind == Kind::Range);
         does_the_same
             && (self.of_edges, &self.label, &self.properties) == (wanted.of_edges, &wanted.label, &wanted.properties)
     }

@@ -1,6 +1,6 @@
 //! From a record to its entries, and to the constraints that it breaks.
 
-use super::{Rule, Schema};
+use super::{Kind, Rule, Schema};
 use crate::id::{EntityId, Slot};
 use crate::key::index::{Prefix, entity_of, without_entity};
 use crate::key::{self, Key};
@@ -52,31 +52,32 @@ impl Schema {
                 locator: Some(locator),
             },
         };
-        let applies = |rule: &&Rule| match &subject.locator {
-            Some(locator) => rule.definition.of_edges && rule.definition.label == locator.edge_type,
-            None => !rule.definition.of_edges && subject.record.labels.contains(&rule.definition.label.as_str()),
+        let mut rules = match &subject.locator {
+            Some(locator) => Vec::from_iter(self.rules_of(true, &locator.edge_type)),
+            None => Vec::from_iter(
+                subject
+                    .record
+                    .labels
+                    .iter()
+                    .flat_map(|label| self.rules_of(false, label)),
+            ),
         };
-        let rules = self.rules.iter().filter(|rule| rule.is_maintained()).filter(applies);
+        rules.sort_by_key(|rule| rule.id);
+        let rules = rules.into_iter().filter(|rule| rule.is_maintained());
         Ok(rules.map(|rule| (rule, self.entry(rule, &subject))).collect())
     }
 
     /// The entity whose record a key holds, where a rule may apply to it.
     pub fn has_rules_for(&self, key: &[u8]) -> Option<(EntityId, Option<Locator>)> {
-        let mut kept = self
-            .rules
-            .iter()
-            .filter(|rule| rule.is_maintained())
-            .map(|rule| &rule.definition)
-            .peekable();
-        kept.peek()?;
+        self.rules.first()?;
         match Key::decode(key).ok()? {
-            Key::Node(id) if kept.any(|rule| !rule.of_edges) => Some((id, None)),
+            Key::Node(id) if self.has_rules_for_nodes() => Some((id, None)),
             Key::Out {
                 source,
                 edge_type,
                 target,
                 edge,
-            } if kept.any(|rule| rule.of_edges && rule.label == edge_type) => Some((
+            } if self.rules_of(true, &edge_type).any(Rule::is_maintained) => Some((
                 edge,
                 Some(Locator {
                     edge_type,
@@ -90,6 +91,19 @@ impl Schema {
 
     fn entry(&self, rule: &Rule, subject: &Subject) -> Result<Option<Entry>, Violation> {
         let kind = rule.definition.kind;
+        if let (Kind::Typed(types), [property]) = (kind, &rule.definition.properties[..])
+            && subject
+                .record
+                .properties
+                .get(property)
+                .is_some_and(|value| !types.allows(value))
+        {
+            let (subject, label) = rule.subject(subject.id);
+            return Err(Violation(format!(
+                "{subject} with {label} has the property `{property}` of a wrong type: it must be {types} (constraint {:?})",
+                rule.name
+            )));
+        }
         let values = match rule.values(&subject.record.properties) {
             Err(missing) if kind.requires_properties() => return Err(rule.lacks(subject.id, missing)),
             Ok(values) if kind.has_entries() => values,
@@ -109,23 +123,12 @@ impl Schema {
     }
 
     /// The slot of the first unique entry of a new node. A node that lives there is created in one partition.
-    pub fn home_of(&self, has_label: impl Fn(&str) -> bool, properties: &PropertiesRef) -> Option<Slot> {
-        let is_unique =
-            |rule: &&Rule| rule.is_enforced() && rule.definition.kind.is_unique() && !rule.definition.of_edges;
-        let mut rules = self
-            .rules
-            .iter()
-            .filter(is_unique)
-            .filter(|rule| has_label(&rule.definition.label));
-        rules.find_map(|rule| {
-            Some(
-                rule.values(properties)
-                    .ok()?
-                    .iter()
-                    .fold(rule.prefix(), Prefix::and)
-                    .hashed_slot(),
-            )
-        })
+    pub fn home_of<'l>(&self, labels: impl IntoIterator<Item = &'l str>, properties: &PropertiesRef) -> Option<Slot> {
+        let rules = labels.into_iter().flat_map(|label| self.rules_of(false, label));
+        let unique = rules.filter(|rule| rule.is_enforced() && rule.definition.kind.is_unique());
+        let with_values = unique.filter_map(|rule| Some((rule, rule.values(properties).ok()?)));
+        let (rule, values) = with_values.min_by_key(|(rule, _)| rule.id)?;
+        Some(values.iter().fold(rule.prefix(), Prefix::and).hashed_slot())
     }
 }
 

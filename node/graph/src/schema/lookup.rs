@@ -88,12 +88,9 @@ impl Schema {
                 .iter()
                 .filter_map(|filter| Some((filter.key.as_str(), Shape::of(&filter.test)?))),
         );
-        let fits =
-            |rule: &&Rule| rule.is_searched() && rule.definition.of_edges == of_edges && rule.definition.label == label;
         let best = self
-            .rules
-            .iter()
-            .filter(fits)
+            .rules_of(of_edges, label)
+            .filter(|rule| rule.is_searched())
             .filter_map(|rule| rule.choice(&shapes))
             .max()?;
         Some(self.lookup_in(self.rule(best.rule)?, filters))

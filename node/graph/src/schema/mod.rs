@@ -3,15 +3,19 @@
 //! Every change of the rules is a new version. A writer commits only where the fence of the next version is absent, so once
 //! a version's fences are written all later commits follow its rules.
 
+mod by_label;
 mod change;
 mod entry;
 mod lookup;
+mod property_types;
 
 pub use change::Refusal;
 pub use entry::{Entry, Violation};
 pub use lookup::{Choice, Lookup, Shape};
+pub use property_types::{PropertyTypes, SCALAR_TYPES, scalar_type_of};
 use serde::{Deserialize, Serialize};
 
+use self::by_label::ByLabel;
 use crate::id::Slot;
 use crate::record;
 
@@ -22,11 +26,14 @@ pub struct Schema {
     pub version: u64,
     /// The fences and markers of all versions up to this one are written.
     pub fenced: u64,
+    /// They are in the order of their ids. Whoever adds or removes one must reset `by_label`.
     pub rules: Vec<Rule>,
     last_id: u32,
     /// Of the partitions behind the first, ascending.
     #[serde(skip)]
     later_slots: Vec<Slot>,
+    #[serde(skip)]
+    by_label: ByLabel,
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -59,6 +66,8 @@ pub enum Kind {
     /// Unique, and the properties exist.
     Key,
     Exists,
+    /// The property has one of these types if it exists. This needs format level 2.
+    Typed(PropertyTypes),
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -80,7 +89,7 @@ pub enum State {
 
 impl Kind {
     pub fn is_constraint(self) -> bool {
-        matches!(self, Kind::Unique | Kind::Key | Kind::Exists)
+        matches!(self, Kind::Unique | Kind::Key | Kind::Exists | Kind::Typed(_))
     }
 
     pub fn is_unique(self) -> bool {
@@ -88,7 +97,7 @@ impl Kind {
     }
 
     pub fn has_entries(self) -> bool {
-        self != Kind::Exists
+        !matches!(self, Kind::Exists | Kind::Typed(_))
     }
 
     fn requires_properties(self) -> bool {
@@ -132,7 +141,8 @@ impl Schema {
     }
 
     pub fn rule(&self, id: u32) -> Option<&Rule> {
-        self.rules.iter().find(|rule| rule.id == id)
+        let position = self.rules.binary_search_by_key(&id, |rule| rule.id);
+        position.ok().map(|position| &self.rules[position])
     }
 
     /// Finds a rule that is enforced.
@@ -147,7 +157,9 @@ impl Schema {
         Schema {
             version: self.fenced,
             rules: self.rules.iter().filter(|rule| !is_new(rule)).cloned().collect(),
-            ..self.clone()
+            later_slots: self.later_slots.clone(),
+            by_label: ByLabel::default(),
+            ..*self
         }
     }
 

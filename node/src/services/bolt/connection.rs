@@ -13,12 +13,13 @@ use std::time::Duration;
 
 use kotoba_bolt::{Answer, HANDSHAKE_BYTES, MAGIC, Metadata, Packer, Request, Version, footprint, is_reset};
 use kotoba_gateway::admission::{ClientId, Grant, on_own_thread};
-use kotoba_gateway::cypher::{Failure, Session, Statement, code};
+use kotoba_gateway::cypher::{Failure, Options, Session, Statement, code};
 use kotoba_graph::value::Value;
 use tokio::io::{AsyncRead, AsyncReadExt, AsyncWrite, AsyncWriteExt};
 use tokio::time::{Instant, timeout, timeout_at};
 
 use super::inbox::{Inbox, Message, Received};
+use super::notifications::Filter;
 use super::outbox::{Outbox, RECEIVE_TIMEOUT_S};
 use super::{Bolt, metadata, route};
 use crate::access::table::{BOLT, Call, STATEMENT};
@@ -39,6 +40,7 @@ const COUNTED_FROM: usize = 64 << 10;
 const IN_PLACE_BYTES: usize = 64 << 10;
 /// For the last frame of a WebSocket.
 const CLOSE_WITHIN: Duration = Duration::from_secs(1);
+const ROUTING_CALL: &str = "CALL dbms.routing.getRoutingTable(";
 const NOT_BOLT: &[u8] =
     b"HTTP/1.1 400 Bad Request\r\nconnection: close\r\n\r\nThis port speaks Bolt: connect with bolt:// or neo4j://\n";
 
@@ -71,6 +73,9 @@ struct Peer {
     /// From the first statement on: a member that starts has no gateway yet.
     session: Option<Session>,
     database: &'static str,
+    /// The notifications that the connection wants, and those that its present transaction wants.
+    default_filter: Filter,
+    filter: Filter,
     /// For the parameters of statements that are open.
     grants: Vec<Grant>,
     out: Outbox,
@@ -116,6 +121,8 @@ pub async fn serve(
         state: State::Connected,
         session: None,
         database: "",
+        default_filter: Filter::default(),
+        filter: Filter::default(),
         grants: Vec::new(),
         out: Outbox::new(Box::new(writer), Packer::new(version.dialect())),
     };
@@ -152,7 +159,7 @@ async fn handshake(stream: &mut Box<dyn Transport>) -> io::Result<Version> {
     let version = Version::negotiate(proposals);
     stream.write_all(&version.map_or([0; 4], Version::to_bytes)).await?;
     stream.flush().await?;
-    version.ok_or_else(|| io::Error::other("the client speaks neither Bolt 4.4 nor 5"))
+    version.ok_or_else(|| io::Error::other("the client speaks no version of Bolt from 4.1 to 5.8"))
 }
 
 impl Peer {
@@ -226,7 +233,8 @@ impl Peer {
                 let caller = self.admit(BOLT).await?;
                 self.database = metadata::database(&extra)?;
                 self.session()?.set_metadata(metadata::of_transaction(&extra));
-                self.session()?.begin(metadata::options(&extra)?, &caller)?;
+                let options = self.options(&extra)?;
+                self.session()?.begin(options, &caller)?;
                 return Ok(self.named_database().into_iter().collect());
             }
             (
@@ -321,6 +329,7 @@ impl Peer {
     }
 
     async fn hello(&mut self, extra: &Metadata) -> Result<Metadata, Failure> {
+        self.default_filter = self.default_filter.overridden_by(extra);
         let id = self.client.connection_name();
         let hints = metadata::of([("connection.recv_timeout_seconds", RECEIVE_TIMEOUT_S.into())]);
         let mut answer = metadata::of([
@@ -337,6 +346,32 @@ impl Peer {
             false => self.log_in(extra).await?,
         }
         Ok(answer)
+    }
+
+    /// Reads the options of a transaction. A statement inside one has none of its own.
+    fn options(&mut self, extra: &Metadata) -> Result<Options, Failure> {
+        if !self.is_in_transaction() {
+            self.filter = self.default_filter.overridden_by(extra);
+        }
+        Ok(Options {
+            wants_notifications: self.filter.allows_any(),
+            ..metadata::options(extra)?
+        })
+    }
+
+    /// Before Bolt 4.3, a driver asks for the routing table by a procedure. It gets a statement that returns the table.
+    fn routing_statement(&self, statement: Statement) -> Result<Statement, Failure> {
+        let context = match statement.parameters.get("context") {
+            Some(Value::Map(context)) => context.clone(),
+            _ => Metadata::new(),
+        };
+        let database = statement.parameters.get("database").cloned().unwrap_or(Value::Null);
+        let table = self.routing_table(&context, &metadata::of([("db", database)]))?;
+        Ok(Statement {
+            text: "RETURN $rt.ttl AS ttl, $rt.servers AS servers".to_owned(),
+            parameters: table,
+            bytes: 0,
+        })
     }
 
     fn is_in_transaction(&self) -> bool {
@@ -360,6 +395,10 @@ impl Peer {
             self.impersonated = metadata::impersonated(extra)?;
         }
         self.admit(BOLT).await?;
+        self.routing_table(context, extra)
+    }
+
+    fn routing_table(&self, context: &Metadata, extra: &Metadata) -> Result<Metadata, Failure> {
         let catalogue = self.process.running().map(|running| running.catalogue.get());
         let own = route::Own {
             config: &self.process.config,
@@ -380,11 +419,15 @@ impl Peer {
             self.database = metadata::database(extra)?;
         }
         let caller = Arc::new(self.admit(STATEMENT).await?);
+        let options = self.options(extra)?;
+        let statement = if statement.text.starts_with(ROUTING_CALL) {
+            self.routing_statement(statement)?
+        } else {
+            statement
+        };
         let (session, out) = self.session_and_outbox()?;
         session.set_metadata(metadata::of_transaction(extra));
-        let (number, names) = out
-            .keep_alive_during(session.run(statement, metadata::options(extra)?, caller))
-            .await?;
+        let (number, names) = out.keep_alive_during(session.run(statement, options, caller)).await?;
         let names = Value::List(names.into_iter().map(Value::String).collect());
         let mut answer = metadata::of([("fields", names), ("t_first", metadata::milliseconds(began.elapsed()))]);
         answer.extend(is_in_transaction.then(|| ("qid".to_owned(), Value::Integer(number.cast_signed()))));
@@ -414,7 +457,10 @@ impl Peer {
                         .map_err(|error| Failure::new(code::TERMINATED, error))?;
                 }
             }
-            if let Some(summary) = page.summary {
+            if let Some(mut summary) = page.summary {
+                summary
+                    .notifications
+                    .retain(|notification| self.filter.allows(notification));
                 return Ok(metadata::summary(summary, self.version, self.database, began.elapsed()));
             }
         }

@@ -9,12 +9,15 @@ use kotoba_graph::limits::shortened;
 use kotoba_graph::value::Value;
 use kotoba_state::ids::Timestamp;
 
+use super::notifications;
 use crate::access::Login;
 
 /// Older drivers want the beginning, and JavaScript's has a pattern for the rest.
 pub const SERVER: &str = concat!("Neo4j/5.26.0+kotoba-", env!("CARGO_PKG_VERSION"));
-/// All name the one database of a cluster; the first is the default of most tools.
-const DATABASES: [&str; 2] = ["neo4j", "kotoba"];
+/// The first two name the one database of a cluster, and the first is the default of most tools.
+const DATABASES: [&str; 3] = ["neo4j", "kotoba", SYSTEM];
+/// Tools send SHOW and the commands for users to this database.
+pub const SYSTEM: &str = "system";
 const BOOKMARK_PREFIX: &str = "kotoba:";
 
 pub fn of<const N: usize>(entries: [(&str, Value); N]) -> Metadata {
@@ -83,6 +86,7 @@ pub fn database(extra: &Metadata) -> Result<&'static str, Failure> {
 pub fn options(extra: &Metadata) -> Result<Options, Failure> {
     let mut options = Options {
         is_read_only: text(extra, "mode") == Some("r"),
+        is_on_system: text(extra, "db").is_some_and(|name| name.eq_ignore_ascii_case(SYSTEM)),
         ..Options::default()
     };
     if let Some(&Value::Integer(milliseconds @ 1..)) = extra.get("tx_timeout") {
@@ -135,7 +139,12 @@ pub fn summary(summary: Summary, version: Version, database: &str, took: Duratio
         .map(|(name, count)| (name.to_owned(), Value::Integer(count.cast_signed())));
     let mut counters: Metadata = counters.collect();
     if !counters.is_empty() {
-        counters.insert("contains-updates".to_owned(), true.into());
+        let flag = if summary.counters.system_updates > 0 {
+            "contains-system-updates"
+        } else {
+            "contains-updates"
+        };
+        counters.extend(version.has_update_flags().then(|| (flag.to_owned(), true.into())));
         metadata.insert("stats".to_owned(), Value::Map(counters));
     }
     metadata.extend(summary.bookmark.map(|at| ("bookmark".to_owned(), bookmark(at))));
@@ -157,7 +166,14 @@ pub fn summary(summary: Summary, version: Version, database: &str, took: Duratio
             ("gql_status", status.into()),
             ("status_description", description.into()),
         ]);
-        metadata.insert("statuses".to_owned(), Value::List(vec![Value::Map(status)]));
+        let others = summary.notifications.iter().map(notifications::as_status);
+        metadata.insert(
+            "statuses".to_owned(),
+            Value::List(std::iter::once(status).chain(others).map(Value::Map).collect()),
+        );
+    } else if !summary.notifications.is_empty() {
+        let all = summary.notifications.iter().map(notifications::as_map).map(Value::Map);
+        metadata.insert("notifications".to_owned(), Value::List(all.collect()));
     }
     metadata
 }

@@ -4,6 +4,7 @@
 mod connection;
 mod inbox;
 pub(super) mod metadata;
+mod notifications;
 mod outbox;
 mod route;
 mod websocket;

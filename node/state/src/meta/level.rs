@@ -30,6 +30,8 @@ pub const LEVEL_OF_FRAGMENTS: u32 = 2;
 pub const LEVEL_OF_CLAIMS: u32 = 2;
 pub const LEVEL_OF_LARGE_TRANSACTIONS: u32 = 2;
 pub const LEVEL_OF_IMPORTED_USERS: u32 = 2;
+/// More than 256 indexes and constraints, and constraints on types.
+pub const LEVEL_OF_LARGE_SCHEMAS: u32 = 2;
 
 /// The definitions of indexes and constraints, in the graph's own form.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]

@@ -102,3 +102,35 @@ fn a_relationship_that_two_batches_delete_is_counted_once() {
         }
     });
 }
+
+#[test]
+fn concurrent_batches_that_change_the_same_nodes_lose_nothing() {
+    run(async {
+        let cluster = Cluster::of(3).await;
+        let mut bolt = Bolt::connect(cluster.bolt(1));
+        bolt.query("CREATE CONSTRAINT FOR (n:Counter) REQUIRE n.id IS UNIQUE");
+        let text = "UNWIND range(1, 600) AS i CALL (i) {
+              MERGE (c:Counter {id: i / 25}) SET c.n = coalesce(c.n, 0) + 1 CREATE (:Event {i: i}) RETURN i AS done
+            } IN 4 CONCURRENT TRANSACTIONS OF 10 ROWS RETURN count(DISTINCT done), count(*)";
+        assert_eq!(bolt.query(text), "600, 600");
+        assert_eq!(bolt.query("MATCH (c:Counter) RETURN count(*), sum(c.n)"), "25, 600");
+        assert_eq!(
+            bolt.query("MATCH (e:Event) RETURN count(*), count(DISTINCT e.i)"),
+            "600, 600"
+        );
+    });
+}
+
+#[test]
+fn a_concurrent_batch_that_fails_is_reported_and_the_others_commit() {
+    run(async {
+        let cluster = Cluster::of(1).await;
+        let mut bolt = Bolt::connect(cluster.bolt(1));
+        bolt.query("CREATE CONSTRAINT FOR (n:A) REQUIRE n.id IS UNIQUE");
+        let text = "UNWIND [1, 2, 3, 1, 4, 5] AS id CALL (id) { CREATE (:A {id: id}) }
+            IN 3 CONCURRENT TRANSACTIONS OF 1 ROW ON ERROR CONTINUE REPORT STATUS AS s
+            RETURN count(*), collect(CASE WHEN NOT s.committed THEN id END)";
+        assert_eq!(bolt.query(text), "6, [1]");
+        assert_eq!(bolt.query("MATCH (n:A) RETURN n.id ORDER BY n.id"), "1; 2; 3; 4; 5");
+    });
+}

@@ -145,3 +145,45 @@ fn a_value_that_was_freed_or_taken_after_the_snapshot_gives_a_transient_error() 
         assert_eq!(last_word(&one.ask(COMMIT, &[]).unwrap_err()), "Outdated");
     });
 }
+
+/// Neo4j Community has no such constraints, so the oracle cannot judge them.
+#[test]
+fn a_constraint_on_a_type_holds_for_old_and_new_values() {
+    run(async {
+        let cluster = Cluster::of(1).await;
+        let mut bolt = Bolt::connect(cluster.bolt(1));
+        let create = "CREATE CONSTRAINT typed FOR (n:T) REQUIRE n.v IS :: INTEGER | LIST<STRING NOT NULL>";
+        bolt.query("CREATE (:T {v: 1.5}), (:Other {v: 1.5})");
+        assert_eq!(bolt.query(create), "ConstraintCreationFailed");
+        bolt.query("MATCH (n:T) SET n.v = 1");
+        assert_eq!(bolt.query(create), "");
+        assert_eq!(
+            bolt.query("SHOW CONSTRAINTS YIELD type, propertyType"),
+            "'NODE_PROPERTY_TYPE', 'INTEGER | LIST<STRING NOT NULL>'"
+        );
+        for allowed in [
+            "CREATE (:T)",
+            "CREATE (:T {v: 2})",
+            "CREATE (:T {v: ['a']})",
+            "CREATE (:T {v: []})",
+        ] {
+            assert_eq!(bolt.query(allowed), "", "{allowed}");
+        }
+        for refused in [
+            "CREATE (:T {v: 'a'})",
+            "CREATE (:T {v: [1]})",
+            "MATCH (n:T {v: 1}) SET n.v = 1.0",
+            "MATCH (n:Other) SET n:T",
+        ] {
+            assert_eq!(bolt.query(refused), VIOLATED, "{refused}");
+        }
+        assert_eq!(
+            bolt.query("CREATE CONSTRAINT FOR ()-[r:R]-() REQUIRE r.on IS :: DATE"),
+            ""
+        );
+        assert_eq!(bolt.query("CREATE ()-[:R {on: '2020-01-01'}]->()"), VIOLATED);
+        assert_eq!(bolt.query("CREATE ()-[:R {on: date('2020-01-01')}]->()"), "");
+        assert_eq!(bolt.query("DROP CONSTRAINT typed"), "");
+        assert_eq!(bolt.query("CREATE (:T {v: 'a'})"), "");
+    });
+}

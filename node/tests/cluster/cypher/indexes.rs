@@ -247,3 +247,22 @@ fn typed_requests_and_loads_keep_indexes_and_search_by_them() {
         );
     });
 }
+
+#[test]
+fn hundreds_of_indexes_are_created_one_after_the_other_and_each_is_kept() {
+    run(async {
+        let cluster = Cluster::of(1).await;
+        let mut bolt = Bolt::connect(cluster.bolt(1));
+        for number in 0..300 {
+            assert_eq!(bolt.query(&format!("CREATE INDEX FOR (n:L{number}) ON (n.key)")), "");
+        }
+        bolt.query("CALL db.awaitIndexes()");
+        assert_eq!(
+            bolt.query("SHOW RANGE INDEXES YIELD state RETURN state, count(*)"),
+            "'ONLINE', 300"
+        );
+        bolt.query("UNWIND range(0, 299) AS number CREATE (:$('L' + number):L0 {key: number})");
+        assert_eq!(bolt.query("MATCH (n:L299 {key: 299}) RETURN count(n)"), "1");
+        assert_eq!(bolt.query("MATCH (n:L0) WHERE n.key >= 100 RETURN count(n)"), "200");
+    });
+}

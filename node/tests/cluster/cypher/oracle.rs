@@ -21,6 +21,7 @@ const CHANGES_PER_GRAPH: usize = 14;
 /// The first start downloads Neo4j.
 const NEO4J_STARTS_WITHIN: Duration = Duration::from_secs(900);
 const NEO4J_BOLT_PORT: u16 = 7687;
+const IMPORT_DIRECTORY: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/tests/oracle/import");
 
 #[test]
 fn the_cases_give_the_recorded_answers_of_neo4j() {
@@ -44,7 +45,11 @@ fn a_running_neo4j_gives_the_recorded_answers_and_agrees_on_random_statements() 
 
 fn check_on_a_new_cluster(cases: Option<&Path>) {
     let runtime = Runtime::new().unwrap();
-    let cluster = runtime.block_on(Cluster::with(Pace::default(), 1, 2));
+    let cluster = runtime.block_on(Cluster::with(
+        Pace::with_imports(Path::new(IMPORT_DIRECTORY), &[]),
+        1,
+        2,
+    ));
     oracle("check", cluster.bolt(1), cases);
 }
 
@@ -93,8 +98,9 @@ impl Neo4j {
     fn start(home: &Path) -> Option<Self> {
         let script = kotoba_testing::shared("peers/neo4j.sh")?;
         let ip = Addresses::any().client.ip();
+        let mut command = Command::new(concat!(env!("CARGO_MANIFEST_DIR"), "/tests/oracle/neo4j.sh"));
         let mut neo4j = Neo4j {
-            process: Command::new(script).arg(home).arg(ip.to_string()).spawn().unwrap(),
+            process: command.arg(script).arg(home).arg(ip.to_string()).spawn().unwrap(),
             bolt: SocketAddr::new(ip, NEO4J_BOLT_PORT),
         };
         let log = home.join("logs/neo4j.log");

@@ -4,6 +4,7 @@ mod command;
 mod matrix;
 mod protocols;
 mod tls;
+mod users;
 
 use std::path::{Path, PathBuf};
 use std::time::SystemTime;

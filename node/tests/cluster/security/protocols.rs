@@ -13,7 +13,7 @@ use crate::request::{Answer, send};
 use crate::wait::{ensure, run, until};
 
 /// Each writes, however little it looks like it.
-const WRITES: [&str; 7] = [
+const WRITES: [&str; 11] = [
     "CREATE ()",
     "MATCH (n:Absent) SET n.a = 1",
     "CALL { CREATE () } RETURN 1 AS one",
@@ -21,9 +21,13 @@ const WRITES: [&str; 7] = [
     "FOREACH (i IN [1] | CREATE ())",
     "UNWIND [1] AS i CALL { CREATE () } IN TRANSACTIONS",
     "CREATE INDEX IF NOT EXISTS FOR (n:Person) ON (n.name)",
+    "CALL apoc.cypher.doIt('CREATE ()', {})",
+    "CALL apoc.do.when(true, 'CREATE ()')",
+    "CALL apoc.periodic.iterate('RETURN 1 AS one', 'CREATE ()', {})",
+    "CALL apoc.schema.assert({}, {}, false)",
 ];
 
-fn bolt(secured: &Secured, user: &str, password: &str) -> Result<Bolt, String> {
+pub fn bolt(secured: &Secured, user: &str, password: &str) -> Result<Bolt, String> {
     let mut bolt = Bolt::open(secured.cluster.bolt(1));
     bolt.ask(HELLO, &[map([])]).unwrap();
     let token = [

@@ -5,9 +5,11 @@
 
 mod classes;
 mod matcher;
+mod searcher;
 mod translate;
 
 use self::matcher::Matcher;
+pub use self::searcher::Searcher;
 use self::translate::{LineEnd, translate};
 use crate::error::{Error, ErrorKind, Result, quoted};
 

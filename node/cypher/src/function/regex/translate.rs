@@ -91,9 +91,10 @@ impl Translator<'_> {
             match character {
                 '(' => {
                     let before = self.flags;
+                    let captures = !self.rest.starts_with('?') || self.rest.starts_with("?<");
                     if self.group_header()? {
                         outer_flags.push(before);
-                        output += "(?:";
+                        output += if captures { "(" } else { "(?:" };
                     }
                 }
                 ')' => {

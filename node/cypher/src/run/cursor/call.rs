@@ -4,33 +4,40 @@ use kotoba_graph::id::ALL_SLOTS;
 use kotoba_graph::query::{Filter, Test};
 use kotoba_graph::value::Value;
 
-use super::{Cursor, Opened, given, lookup, scan};
-use crate::builtin::Native;
+use super::{Opened, given, lookup, scan};
+use crate::builtin::Body;
 use crate::datum::{Datum, Kinds};
 use crate::error::{ErrorKind, Result, quoted};
 use crate::plan::{Callee, Column};
 use crate::procedure::Procedure;
-use crate::run::batch::Batch;
+use crate::run::Row;
 use crate::run::context::Context;
 use crate::run::evaluate::entries;
-use crate::run::join::Boxed;
-use crate::run::{Row, native};
+use crate::run::procedure::{Invocation, Running};
 
-pub async fn open<'a>(
+/// `kotoba.candidates` reads so many nodes at a time.
+const PAGE_NODES: usize = 256;
+
+pub fn open<'a>(
     context: &'a Context,
     procedure: &Callee,
-    mut arguments: Vec<Datum>,
+    arguments: Vec<Datum>,
     outputs: &'a [(usize, Column)],
     row: Row,
 ) -> Result<Opened<'a>> {
     let results = match procedure {
         Callee::Given(given) => results_of(given, &arguments)?,
-        Callee::Native(name, native) => {
-            native::check(name, &mut arguments)?;
-            if *native == Native::Candidates {
-                return candidates(context, &arguments, outputs[0].1).await;
-            }
-            native::results(context, *native, &arguments).await?
+        Callee::Native { builtin, depth } => {
+            let Body::Procedure(native) = builtin.body else {
+                unreachable!("the binder inlines all other procedures")
+            };
+            return Ok(Box::new(Running::new(
+                context,
+                (builtin, native),
+                *depth,
+                arguments,
+                outputs,
+            )?));
         }
     };
     Ok(given(results.into_iter().map(move |result| {
@@ -68,7 +75,8 @@ fn results_of(procedure: &Procedure, arguments: &[Datum]) -> Result<Vec<Vec<Datu
 }
 
 /// The arguments are a label, properties and a limit.
-async fn candidates<'a>(context: &'a Context, arguments: &[Datum], column: Column) -> Result<Opened<'a>> {
+pub async fn candidates(call: &Invocation<'_>) -> Result<()> {
+    let (context, arguments, column) = (call.context, &call.arguments, 0);
     let mut filters = Vec::new();
     for (key, value) in entries(context, &arguments[1]).await?.iter() {
         if value.is_null() {
@@ -79,7 +87,7 @@ async fn candidates<'a>(context: &'a Context, arguments: &[Datum], column: Colum
         }
         filters.push(Filter::new(key, Test::Equal(value.to_value().unwrap_or(Value::Null))));
     }
-    let nodes = match arguments[0].as_str() {
+    let mut nodes = match arguments[0].as_str() {
         Some(label) => {
             lookup::open(
                 context,
@@ -92,28 +100,16 @@ async fn candidates<'a>(context: &'a Context, arguments: &[Datum], column: Colum
         }
         None => Box::new(scan::Scan::new(context, column, None, ALL_SLOTS)),
     };
-    let left = arguments[2]
+    let mut left = arguments[2]
         .as_integer()
         .and_then(|limit| limit.try_into().ok())
         .unwrap_or(usize::MAX);
-    Ok(Box::new(Limited { rows: nodes, left }))
-}
-
-struct Limited<'a> {
-    rows: Opened<'a>,
-    left: usize,
-}
-
-impl Cursor for Limited<'_> {
-    fn page(&mut self, size: usize) -> Boxed<'_, Result<Batch>> {
-        Box::pin(async move {
-            let rows = self.rows.page(size).await?.take_front(self.left);
-            self.left -= rows.len();
-            Ok(rows)
-        })
+    while left > 0 && !nodes.is_done() {
+        let page = nodes.page(left.min(PAGE_NODES)).await?.take_front(left).take(column);
+        left -= page.len();
+        for node in page {
+            call.give([node]).await?;
+        }
     }
-
-    fn is_done(&self) -> bool {
-        self.left == 0 || self.rows.is_done()
-    }
+    Ok(())
 }

@@ -18,6 +18,7 @@ mod trails;
 
 use kotoba_graph::id::ALL_SLOTS;
 
+pub use self::call::candidates;
 pub use self::gather::FragmentExchange;
 use super::Row;
 use super::batch::Batch;
@@ -144,7 +145,7 @@ pub async fn open<'a>(context: &'a Context, source: &'a Source, live: Live<'a>, 
             outputs,
         } => {
             let arguments = evaluate_all(context, arguments, &mut row).await?;
-            Box::pin(call::open(context, procedure, arguments, outputs, row)).await?
+            call::open(context, procedure, arguments, outputs, row)?
         }
     })
 }

@@ -41,6 +41,7 @@ impl Evaluator<'_> {
             let arguments = Arguments {
                 values: &values,
                 ambient: &context.ambient,
+                meter: &context.meter,
             };
             if tally.add(BYTES_OF_A_CALL + values.iter().map(Datum::size).sum::<usize>()) {
                 tally.pay().await;

@@ -190,6 +190,13 @@ impl<'a> Evaluator<'a> {
             Expr::Not(operand) => self.unary(operand, rows, |value| Ok(value.truth()?.map(|truth| !truth).into())),
             Expr::Negate(operand) => self.unary(operand, rows, negate),
             Expr::IsNull(operand) => self.unary(operand, rows, |value| Ok(Datum::Boolean(value.is_null()))),
+            Expr::IsTyped(operand, wanted) => Box::pin(async move {
+                let values = self.values(operand, rows).await?;
+                let bytes = values.as_slice().iter().map(Datum::size).sum();
+                self.context.work_on(bytes).await;
+                let is_typed = |value| Datum::Boolean(wanted.contains(value));
+                Ok(Values::of(values.as_slice().iter().map(is_typed).collect()))
+            }),
             Expr::Logic(logic, operands) => Box::pin(self.logic(*logic, operands, rows)),
             Expr::Compare(first, rest) => Box::pin(self.comparison(first, rest, rows)),
             Expr::Arithmetic(first, rest) => Box::pin(self.arithmetic(first, rest, rows)),

@@ -4,7 +4,6 @@ use std::collections::VecDeque;
 
 use super::hop::MAX_OPEN;
 use super::{Expansion, Found};
-use crate::builtin::Native;
 use crate::error::Result;
 use crate::meter::Charge;
 use crate::plan::{Callee, Live, Source};
@@ -76,9 +75,9 @@ impl<'a> Cursors<'a> {
             | Source::Paths(_)
             | Source::Choice(_) => 1,
             Source::DistinctEnds(_) | Source::SmallestLookup(_) => READ_AHEAD,
-            // Its rows are not charged before they are taken.
+            // A procedure may hold a file or much memory while it runs.
             Source::Call {
-                procedure: Callee::Native(_, Native::Transactions),
+                procedure: Callee::Native { .. },
                 ..
             } => 1,
             _ => wanted.min(MAX_OPEN),

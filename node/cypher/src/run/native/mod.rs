@@ -1,116 +1,120 @@
-//! The bodies of the built-in procedures that Cypher cannot express.
+//! The code of the procedures in `builtin/procedures.cypher` that Cypher cannot express.
 
-mod atomic;
+mod catalogue;
 mod check;
+mod csv;
 mod rules;
 pub mod transactions;
-mod validate;
-mod virtual_entities;
 
 use std::collections::BTreeSet;
+use std::time::Duration;
 
 use kotoba_graph::count::Counted;
 
-use super::context::{Context, lock};
+use super::context::lock;
 use super::counts::counts;
+use super::cursor::candidates;
 use super::join::until;
-use super::update;
-use crate::builtin::{BUILTINS, Builtin, Native, STATUS_OUTPUTS};
-use crate::datum::{Datum, Kinds};
+use super::procedure::{Invocation, NativeProcedure};
+use super::request::Request;
+use crate::command::Command;
+use crate::datum::Datum;
 use crate::error::Result;
-use crate::function;
 
 type Rows = Vec<Vec<Datum>>;
 
-/// Adds nulls for the arguments that are missing.
-pub fn check(name: &str, arguments: &mut Vec<Datum>) -> Result<()> {
-    let inputs = Builtin::named(name).map_or(&[][..], |builtin| builtin.inputs);
-    arguments.resize(inputs.len(), Datum::Null);
-    match arguments
-        .iter()
-        .zip(inputs)
-        .find(|(argument, (_, kinds))| !argument.kind().meets(*kinds))
-    {
-        Some((argument, (input, kinds))) => Err(argument.mismatch(&format!("{input} of {name}()"), *kinds)),
-        None => Ok(()),
+pub const PROCEDURES: &[(&str, NativeProcedure)] = &[
+    ("db.awaitIndex", |call| Box::pin(await_indexes(call))),
+    ("db.awaitIndexes", |call| Box::pin(await_indexes(call))),
+    ("db.constraints", |call| {
+        Box::pin(call.give_all(rules::constraints(&call.context.schema)))
+    }),
+    ("db.indexes", |call| {
+        Box::pin(call.give_all(rules::indexes(&call.context.schema)))
+    }),
+    ("dbms.functions", |call| Box::pin(catalogue::functions(call))),
+    ("dbms.procedures", |call| Box::pin(catalogue::procedures(call))),
+    ("kotoba.candidates", |call| Box::pin(candidates(call))),
+    ("kotoba.checkIndexes", |call| Box::pin(check_indexes(call))),
+    ("kotoba.currentUser", |call| Box::pin(current_user(call))),
+    ("kotoba.labelCounts", |call| {
+        Box::pin(counts_by_name(call, Counted::Labels))
+    }),
+    ("kotoba.readCsv", |call| Box::pin(csv::read(call))),
+    ("kotoba.relationshipCounts", |call| {
+        Box::pin(counts_by_name(call, Counted::EdgeTypes))
+    }),
+    ("kotoba.settings", |call| Box::pin(settings(call))),
+    ("kotoba.status", |call| Box::pin(status(call))),
+    ("kotoba.terminateTransactions", |call| {
+        Box::pin(transactions::terminate(call))
+    }),
+    ("kotoba.transactions", |call| Box::pin(transactions::show(call))),
+    ("kotoba.users", |call| Box::pin(users(call))),
+];
+
+async fn await_indexes(call: &Invocation<'_>) -> Result<()> {
+    let name = (call.arguments.len() > 1).then(|| call.text(0)).transpose()?;
+    let seconds = call.arguments.last().and_then(Datum::as_integer).unwrap_or_default();
+    let command = Command::Await {
+        name: name.map(str::to_owned),
+        within: Duration::from_secs(seconds.unsigned_abs()),
+    };
+    call.context.ask(Request::Command(Box::new(command))).await;
+    Ok(())
+}
+
+async fn check_indexes(call: &Invocation<'_>) -> Result<()> {
+    call.give_all(check::all(call.context).await?).await
+}
+
+async fn counts_by_name(call: &Invocation<'_>, counted: Counted) -> Result<()> {
+    for (name, count) in counts(call.context, counted, &BTreeSet::new()).await?.0 {
+        call.give([name.into(), Datum::Integer(count.cast_signed())]).await?;
     }
-}
-
-pub async fn results(context: &Context, native: Native, arguments: &[Datum]) -> Result<Rows> {
-    Ok(match (native, arguments) {
-        (Native::Counts(counted), _) => counts_by_name(context, counted).await?,
-        (Native::Atomic(operation), _) => vec![Box::pin(atomic::change(context, operation, arguments)).await?],
-        (Native::Lock, lists) => {
-            atomic::lock_all(context, lists).await?;
-            vec![Vec::new()]
-        }
-        (Native::Transactions, _) => transactions::show(context, &arguments[0]).await?,
-        (Native::Terminate, _) => transactions::terminate(context, &arguments[0]).await?,
-        (Native::Status, _) => vec![status(context).await],
-        (Native::Indexes, _) => rules::indexes(&context.schema),
-        (Native::Constraints, _) => rules::constraints(&context.schema),
-        (Native::CheckIndexes, _) => check::all(context).await?,
-        (Native::CurrentUser, _) => vec![match &context.user {
-            Some(user) => vec![user.name.as_str().into(), vec![Datum::from(user.role.as_str())].into()],
-            None => vec![Datum::Null, Vec::<Datum>::new().into()],
-        }],
-        (Native::Procedures, _) => BUILTINS
-            .iter()
-            .map(|builtin| vec![builtin.name.into(), signature(builtin).into()])
-            .collect(),
-        (Native::Functions, _) => function::names().map(|name| vec![name.into()]).collect(),
-        (Native::CreateEdge, [source, edge_type, properties, target]) => {
-            let name = edge_type
-                .as_str()
-                .ok_or_else(|| edge_type.mismatch("a relationship's type", Kinds::STRING))?;
-            let properties = update::properties_of(context, properties).await?;
-            vec![vec![
-                update::create_edge(context, name, [source, target], properties).await?,
-            ]]
-        }
-        (Native::Validate, [Datum::Boolean(true), message, parameters]) => {
-            context.work_on(message.size() + parameters.size()).await;
-            let format = message.as_str().unwrap_or_default();
-            return Err(validate::failure(format, parameters.as_elements()));
-        }
-        (Native::VirtualNode, [labels, properties]) => {
-            vec![vec![virtual_entities::node(context, labels, properties).await?]]
-        }
-        (Native::VirtualEdge, [source, edge_type, properties, target]) => {
-            vec![vec![
-                virtual_entities::edge(context, edge_type, [source, target], properties).await?,
-            ]]
-        }
-        (Native::Validate, _) => vec![Vec::new()],
-        (Native::Candidates | Native::CreateEdge | Native::VirtualEdge | Native::VirtualNode, _) => {
-            unreachable!("candidates are a cursor, and arguments are complete")
-        }
-    })
-}
-
-async fn counts_by_name(context: &Context, counted: Counted) -> Result<Rows> {
-    let row = |(name, count): (String, u64)| vec![name.into(), Datum::Integer(count.cast_signed())];
-    Ok(counts(context, counted, &BTreeSet::new())
-        .await?
-        .0
-        .into_iter()
-        .map(row)
-        .collect())
+    Ok(())
 }
 
 /// A statement asks once, however often it calls.
-async fn status(context: &Context) -> Vec<Datum> {
+async fn status(call: &Invocation<'_>) -> Result<()> {
+    let context = call.context;
     *lock(&context.wants_status) = context.status.get().is_none();
     let status = until(|| context.status.get()).await;
     let output = |name| status.get(name).cloned().map(Datum::from).unwrap_or_default();
-    STATUS_OUTPUTS.split(' ').map(output).collect()
+    let row = Vec::from_iter(call.builtin.output_names().map(output));
+    call.give(row).await
 }
 
-fn signature(builtin: &Builtin) -> String {
-    let inputs = Vec::from_iter(builtin.inputs.iter().map(|(name, _)| *name)).join(", ");
-    format!(
-        "{}({inputs}) :: ({})",
-        builtin.name,
-        Vec::from_iter(builtin.outputs()).join(", ")
-    )
+async fn current_user(call: &Invocation<'_>) -> Result<()> {
+    let row = match &call.context.user {
+        Some(user) => user_row(user.name.as_str().into(), vec![user.role.as_str().into()]),
+        None => user_row(Datum::Null, Vec::new()),
+    };
+    call.give(row).await
+}
+
+async fn users(call: &Invocation<'_>) -> Result<()> {
+    for user in call.context.ask(Request::Users).await.into_rows() {
+        let mut values = user.into_iter().map(Datum::from);
+        let row = user_row(values.next().unwrap_or_default(), values.collect());
+        call.give(row).await?;
+    }
+    Ok(())
+}
+
+/// No user has to change a password, is suspended, or has a home database.
+fn user_row(name: Datum, roles: Vec<Datum>) -> [Datum; 5] {
+    let no = || Datum::Boolean(false);
+    [name, roles.into(), no(), no(), Datum::Null]
+}
+
+async fn settings(call: &Invocation<'_>) -> Result<()> {
+    let names = call.arguments[0].as_elements();
+    for setting in call.context.ask(Request::Settings).await.into_rows() {
+        let row = Vec::from_iter(setting.into_iter().map(Datum::from));
+        if names.is_empty() || names.iter().any(|name| name.as_str() == row[0].as_str()) {
+            call.give(row).await?;
+        }
+    }
+    Ok(())
 }

@@ -52,6 +52,8 @@ pub fn constraints(schema: &Schema) -> Rows {
             (Kind::Exists, true) => "RELATIONSHIP_PROPERTY_EXISTENCE",
             (Kind::Key, false) => "NODE_KEY",
             (Kind::Key, true) => "RELATIONSHIP_KEY",
+            (Kind::Typed(_), false) => "NODE_PROPERTY_TYPE",
+            (Kind::Typed(_), true) => "RELATIONSHIP_PROPERTY_TYPE",
             (_, false) => "UNIQUENESS",
             (_, true) => "RELATIONSHIP_UNIQUENESS",
         };
@@ -62,7 +64,11 @@ pub fn constraints(schema: &Schema) -> Rows {
         };
         let mut row = vec![Datum::Integer(rule.id.into()), rule.name.as_str().into(), name.into()];
         row.extend(subject(&rule.definition));
-        row.extend([index, Datum::Null, options(kind), statement(rule).into()]);
+        let property_type = match kind {
+            Kind::Typed(types) => types.to_string().into(),
+            _ => Datum::Null,
+        };
+        row.extend([index, property_type, options(kind), statement(rule).into()]);
         row
     };
     listed(schema)
@@ -82,7 +88,7 @@ fn index_type(kind: Kind) -> &'static str {
     match kind {
         Kind::Text => "TEXT",
         Kind::Point => "POINT",
-        Kind::Range | Kind::Unique | Kind::Key | Kind::Exists => "RANGE",
+        Kind::Range | Kind::Unique | Kind::Key | Kind::Exists | Kind::Typed(_) => "RANGE",
     }
 }
 
@@ -90,7 +96,7 @@ fn provider(kind: Kind) -> &'static str {
     match kind {
         Kind::Text => "text-2.0",
         Kind::Point => "point-1.0",
-        Kind::Range | Kind::Unique | Kind::Key | Kind::Exists => "range-1.0",
+        Kind::Range | Kind::Unique | Kind::Key | Kind::Exists | Kind::Typed(_) => "range-1.0",
     }
 }
 
@@ -131,6 +137,7 @@ fn statement(Rule { name, definition, .. }: &Rule) -> String {
         Kind::Unique => "UNIQUE",
         Kind::Key => "KEY",
         Kind::Exists => "NOT NULL",
+        Kind::Typed(types) => &format!(":: {types}"),
         index => {
             return format!(
                 "CREATE {} INDEX {name} FOR {subject} ON ({properties})",

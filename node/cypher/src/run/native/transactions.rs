@@ -3,11 +3,11 @@
 use kotoba_graph::value::Properties;
 
 use super::Rows;
-use crate::builtin::{TERMINATION_OUTPUTS, TRANSACTION_OUTPUTS};
 use crate::datum::{Datum, Kinds};
 use crate::error::{ErrorKind, Result};
 use crate::run::context::{Context, lock};
 use crate::run::join::until;
+use crate::run::procedure::Invocation;
 
 const MAX_IDS: usize = 1_000;
 const MAX_ID_BYTES: usize = 256;
@@ -21,24 +21,24 @@ pub struct TransactionsExchange {
     is_asking: bool,
 }
 
-pub async fn show(context: &Context, ids: &Datum) -> Result<Rows> {
-    let ids = ids_of(ids)?;
-    let mut rows = ask(context, Vec::new()).await;
+pub async fn show(call: &Invocation<'_>) -> Result<()> {
+    let ids = ids_of(&call.arguments[0])?;
+    let mut rows = ask(call.context, Vec::new()).await;
     rows.retain(|row| {
         ids.is_empty()
             || ids
                 .iter()
                 .any(|id| row.get("transactionId") == Some(&id.as_str().into()))
     });
-    Ok(columns(rows, TRANSACTION_OUTPUTS))
+    call.give_all(columns(rows, call)).await
 }
 
-pub async fn terminate(context: &Context, ids: &Datum) -> Result<Rows> {
-    let ids = ids_of(ids)?;
+pub async fn terminate(call: &Invocation<'_>) -> Result<()> {
+    let ids = ids_of(&call.arguments[0])?;
     if ids.is_empty() {
         return Err(ErrorKind::Semantic.error("name a transaction to terminate: SHOW TRANSACTIONS lists their ids"));
     }
-    Ok(columns(ask(context, ids).await, TERMINATION_OUTPUTS))
+    call.give_all(columns(ask(call.context, ids).await, call)).await
 }
 
 fn ids_of(value: &Datum) -> Result<Vec<String>> {
@@ -78,10 +78,10 @@ impl Drop for Turn<'_> {
     }
 }
 
-fn columns(rows: Vec<Properties>, outputs: &str) -> Rows {
+fn columns(rows: Vec<Properties>, call: &Invocation) -> Rows {
     let cells = |mut row: Properties| {
-        outputs
-            .split_whitespace()
+        call.builtin
+            .output_names()
             .map(|name| row.remove(name).map(Datum::from).unwrap_or_default())
             .collect()
     };

@@ -5,6 +5,7 @@ use std::mem;
 use kotoba_graph::value::Value;
 
 use super::{DEPTH_OF_A_QUERY, Parser};
+use crate::apoc::AGGREGATES_OF_APOC;
 use crate::error::Result;
 use crate::function::Aggregation;
 use crate::syntax::lexer::{self, Kind};
@@ -35,7 +36,7 @@ impl Parser<'_> {
             Kind::String => ExprKind::Literal(Value::String(lexer::string(self.take())?)),
             Kind::Word | Kind::Escaped => self.word()?,
             _ if self.eat("-") => self.number(true)?,
-            _ if self.eat("$") => self.parameter()?,
+            _ if self.eat("$") => ExprKind::Parameter(self.parameter_name()?),
             _ if self.eat("[") => self.list()?,
             _ if self.eat("{") => ExprKind::Map(self.until("}", Self::entry)?),
             _ if self.begins_pattern(self.position) => self.pattern_expression()?,
@@ -57,11 +58,11 @@ impl Parser<'_> {
         }))
     }
 
-    fn parameter(&mut self) -> Result<ExprKind> {
-        Ok(ExprKind::Parameter(match self.peek().kind {
+    pub(super) fn parameter_name(&mut self) -> Result<String> {
+        Ok(match self.peek().kind {
             Kind::Integer => self.take().text.to_owned(),
             _ => self.name()?.text,
-        }))
+        })
     }
 
     fn entry(&mut self) -> Result<(String, Expr)> {
@@ -115,11 +116,56 @@ impl Parser<'_> {
     fn function_call(&mut self) -> Result<ExprKind> {
         let function = self.dotted_name()?.text.to_lowercase();
         self.expect("(")?;
-        self.has_aggregate |= Aggregation::named(&function).is_some();
+        self.has_aggregate |= Aggregation::named(&function).is_some() || function.starts_with(AGGREGATES_OF_APOC);
+        if function == "trim" && self.has_trim_source() {
+            return self.trim_from();
+        }
+        let is_distinct = self.eat("DISTINCT");
+        // Before anything but an expression, ALL is a variable or a quantifier.
+        if self.peek().is("ALL")
+            && (self.ahead(1).kind != Kind::Symbol || self.ahead(1).is("$"))
+            && !self.ahead(1).is("IN")
+            && !self.ahead(1).is("IS")
+        {
+            self.take();
+        }
+        let argument = |this: &mut Self| {
+            let (at, is_last) = (this.place(), this.ahead(1).is(")"));
+            let form = (function == "normalize" && is_last)
+                .then(|| this.normal_form())
+                .flatten();
+            form.map_or_else(|| this.expression(), |form| Ok(ExprKind::Literal(form.into()).at(at)))
+        };
+        let arguments = self.until(")", argument)?;
         Ok(ExprKind::Call {
             function,
-            is_distinct: self.eat("DISTINCT"),
-            arguments: self.until(")", Self::expression)?,
+            is_distinct,
+            arguments,
+        })
+    }
+
+    /// A variable or a property may be named `from`, too.
+    fn has_trim_source(&self) -> bool {
+        let is_keyword = |position: usize| {
+            let (before, after) = (self.token(position - 1), self.token(position + 1));
+            let begins_value = after.kind != Kind::Symbol || after.is("$") || after.is("(");
+            self.token(position).is("FROM") && !before.is(".") && begins_value
+        };
+        self.positions_in_bracket().any(is_keyword)
+    }
+
+    /// Parses the arguments of `trim(LEADING 'x' FROM text)`.
+    fn trim_from(&mut self) -> Result<ExprKind> {
+        let sides = [("LEADING", "ltrim"), ("TRAILING", "rtrim"), ("BOTH", "btrim")];
+        let (_, function) = sides.into_iter().find(|(word, _)| self.eat(word)).unwrap_or(sides[2]);
+        let characters = (!self.peek().is("FROM")).then(|| self.expression()).transpose()?;
+        self.expect("FROM")?;
+        let text = self.expression()?;
+        self.expect(")")?;
+        Ok(ExprKind::Call {
+            function: function.to_owned(),
+            is_distinct: false,
+            arguments: std::iter::once(text).chain(characters).collect(),
         })
     }
 
@@ -147,24 +193,6 @@ impl Parser<'_> {
         let value = self.behind(":", Self::expression)?;
         let value = value.unwrap_or_else(|| ExprKind::Variable(name.text.clone()).at(name.at));
         Ok(Some((name.text, Some(value))))
-    }
-
-    fn case(&mut self) -> Result<ExprKind> {
-        let subject = (!self.peek().is("WHEN")).then(|| self.expression()).transpose()?;
-        let mut branches = Vec::new();
-        while branches.is_empty() || self.peek().is("WHEN") {
-            self.expect("WHEN")?;
-            let condition = self.expression()?;
-            self.expect("THEN")?;
-            branches.push((condition, self.expression()?));
-        }
-        let otherwise = self.behind("ELSE", Self::expression)?;
-        self.expect("END")?;
-        Ok(ExprKind::Case {
-            subject,
-            branches,
-            otherwise,
-        })
     }
 
     fn reduce(&mut self) -> Result<ExprKind> {
@@ -211,11 +239,18 @@ impl Parser<'_> {
 
     /// Whether the bracket that was just opened has this symbol outside of inner brackets.
     fn bracket_holds(&self, symbol: &str) -> bool {
-        let (mut position, end) = (self.position, self.token(self.position - 1).last);
-        while position < end && !self.token(position).is(symbol) {
-            position = self.token(position).last + 1;
-        }
-        position < end
+        self.positions_in_bracket()
+            .any(|position| self.token(position).is(symbol))
+    }
+
+    /// Returns the positions from here to the end of the enclosing bracket, without those inside inner brackets.
+    pub(super) fn positions_in_bracket(&self) -> impl Iterator<Item = usize> {
+        let is_inside = |position: &usize| {
+            let token = self.token(*position);
+            token.kind != Kind::End && ![")", "]", "}"].iter().any(|bracket| token.is(bracket))
+        };
+        std::iter::successors(Some(self.position), |position| Some(self.token(*position).last + 1))
+            .take_while(is_inside)
     }
 
     fn pattern_comprehension(&mut self) -> Result<ExprKind> {

@@ -7,14 +7,9 @@ use kotoba_graph::value::Value;
 use super::{DEPTH_OF_A_QUERY, Parser};
 use crate::error::{Error, Result};
 use crate::syntax::tree::{
-    Assignment, Batches, Call, Clause, ClauseKind, Expr, ExprKind, Imports, Item, OnError, Projection, Query, Yields,
+    Assignment, Batches, Call, Clause, ClauseKind, Expr, ExprKind, Imports, Item, LoadCsv, OnError, Projection, Query,
+    Yields,
 };
-
-/// Statements of Neo4j that are told apart from mistakes.
-const UNSUPPORTED: [(&str, &str); 2] = [
-    ("USE", "USE is not supported: a cluster has one database"),
-    ("LOAD", "LOAD CSV is not supported: `kotoba load` reads files"),
-];
 
 impl Parser<'_> {
     pub(super) fn query(&mut self) -> Result<Query> {
@@ -31,6 +26,7 @@ impl Parser<'_> {
     }
 
     fn clauses(&mut self) -> Result<Vec<Clause>> {
+        self.use_clause()?;
         let mut clauses = Vec::new();
         loop {
             let at = self.place();
@@ -43,9 +39,6 @@ impl Parser<'_> {
     }
 
     fn clause(&mut self) -> Result<Option<ClauseKind>> {
-        if let Some((_, message)) = UNSUPPORTED.iter().find(|(word, _)| self.peek().is(word)) {
-            return Err(self.error("UnsupportedFeature", message));
-        }
         let is_optional = self.eat("OPTIONAL");
         Ok(Some(if self.eat("MATCH") {
             self.match_clause(is_optional)?
@@ -65,9 +58,34 @@ impl Parser<'_> {
             ClauseKind::Return(self.projection()?)
         } else if self.eat("FINISH") {
             ClauseKind::Finish
+        } else if self.eat("LOAD CSV") {
+            self.load_csv()?
+        } else if self.peek().is("ORDER") && self.ahead(1).is("BY")
+            || ["SKIP", "OFFSET", "LIMIT"].iter().any(|word| self.peek().is(word))
+        {
+            ClauseKind::With(self.with_modifiers(false, true, Vec::new())?)
         } else {
             return self.update();
         }))
+    }
+
+    fn load_csv(&mut self) -> Result<ClauseKind> {
+        let has_headers = self.eat("WITH HEADERS");
+        self.expect("FROM")?;
+        let url = self.expression()?;
+        self.expect("AS")?;
+        let variable = self.name()?;
+        let delimiter = match self.behind("FIELDTERMINATOR", Self::atom)?.map(|text| *text.kind) {
+            None => ",".to_owned(),
+            Some(ExprKind::Literal(Value::String(text))) if text.len() == 1 => text,
+            Some(_) => return Err(self.error("InvalidArgumentValue", "FIELDTERMINATOR takes one character of ASCII")),
+        };
+        Ok(ClauseKind::LoadCsv(Box::new(LoadCsv {
+            has_headers,
+            url,
+            variable,
+            delimiter,
+        })))
     }
 
     pub(super) fn match_clause(&mut self, is_optional: bool) -> Result<ClauseKind> {
@@ -85,7 +103,7 @@ impl Parser<'_> {
     }
 
     fn update(&mut self) -> Result<Option<ClauseKind>> {
-        Ok(Some(if self.eat("CREATE") {
+        Ok(Some(if self.eat("CREATE") || self.eat("INSERT") {
             ClauseKind::Create(self.several(Self::pattern)?)
         } else if self.eat("MERGE") {
             self.merge()?
@@ -181,11 +199,11 @@ impl Parser<'_> {
     }
 
     fn labels_item(&mut self, adds: bool) -> Result<Option<Assignment>> {
-        if !self.ahead(1).is(":") {
+        if !(self.ahead(1).is(":") || self.ahead(1).is("IS")) {
             return Ok(None);
         }
         let (variable, mut labels) = (self.name()?, Vec::new());
-        while self.eat(":") {
+        while self.eat(":") || self.eat("IS") {
             labels.push(match self.eat("$ (") || self.eat("$ all (") {
                 true => {
                     let computed = self.expression()?;
@@ -208,6 +226,10 @@ impl Parser<'_> {
         if !has_star {
             name_map_projections(&mut items);
         }
+        self.with_modifiers(is_distinct, has_star, items)
+    }
+
+    fn with_modifiers(&mut self, is_distinct: bool, has_star: bool, items: Vec<Item>) -> Result<Box<Projection>> {
         let order = self.behind("ORDER BY", |this| this.several(Self::sort_item))?;
         let skips = self.eat("SKIP") || self.eat("OFFSET");
         Ok(Box::new(Projection {
@@ -262,11 +284,18 @@ impl Parser<'_> {
             is_optional,
             imports,
             query,
-            batches: self.behind("IN TRANSACTIONS", Self::batches)?,
+            batches: self.behind("IN", Self::batches)?,
         })
     }
 
     fn batches(&mut self) -> Result<Box<Batches>> {
+        let has_count = !(self.peek().is("TRANSACTIONS") || self.peek().is("CONCURRENT"));
+        let concurrency = has_count.then(|| self.expression()).transpose()?;
+        let is_concurrent = self.eat("CONCURRENT");
+        if has_count && !is_concurrent {
+            return Err(self.expected("CONCURRENT"));
+        }
+        self.expect("TRANSACTIONS")?;
         let (mut rows, mut on_error, mut status) = (None, OnError::Fail, None);
         loop {
             if self.eat("OF") {
@@ -285,7 +314,13 @@ impl Parser<'_> {
             } else if self.eat("REPORT STATUS AS") {
                 status = Some(self.name()?);
             } else {
-                return Ok(Box::new(Batches { rows, on_error, status }));
+                return Ok(Box::new(Batches {
+                    is_concurrent,
+                    concurrency,
+                    rows,
+                    on_error,
+                    status,
+                }));
             }
         }
     }

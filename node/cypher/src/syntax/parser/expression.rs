@@ -29,11 +29,11 @@ enum Infix {
     Compare(Comparison),
     Arithmetic(Arithmetic),
     Test(Test),
-    IsNull,
-    IsNotNull,
+    /// The operator has a right side of another kind, which follows `IS` or `::`.
+    Predicate,
 }
 
-const OPERATORS: [(&str, Level, Infix); 24] = [
+const OPERATORS: [(&str, Level, Infix); 22] = [
     ("OR", Level::Or, Infix::Logic(Logic::Or)),
     ("XOR", Level::Xor, Infix::Logic(Logic::Xor)),
     ("AND", Level::And, Infix::Logic(Logic::And)),
@@ -49,8 +49,6 @@ const OPERATORS: [(&str, Level, Infix); 24] = [
     ("ENDS WITH", Level::Test, Infix::Test(Test::EndsWith)),
     ("CONTAINS", Level::Test, Infix::Test(Test::Contains)),
     ("=~", Level::Test, Infix::Test(Test::Matches)),
-    ("IS NULL", Level::Test, Infix::IsNull),
-    ("IS NOT NULL", Level::Test, Infix::IsNotNull),
     ("+", Level::Sum, Infix::Arithmetic(Arithmetic::Add)),
     ("||", Level::Sum, Infix::Arithmetic(Arithmetic::Add)),
     ("-", Level::Sum, Infix::Arithmetic(Arithmetic::Subtract)),
@@ -97,6 +95,9 @@ impl Parser<'_> {
 
     fn infix(&mut self, level: Level) -> Option<(Level, Infix)> {
         let first = self.peek();
+        if Level::Test > level && (first.is("IS") || first.is(":") && self.ahead(1).is(":")) {
+            return Some((Level::Test, Infix::Predicate));
+        }
         let begins = |words: &str| words.split(' ').next().is_some_and(|word| first.is(word));
         let mut stronger = OPERATORS.iter().filter(|(words, own, _)| *own > level && begins(words));
         let (_, level, infix) = stronger.find(|(words, ..)| self.eat(words))?;
@@ -126,10 +127,53 @@ impl Parser<'_> {
             Infix::Compare(operator) => ExprKind::Compare(left, vec![(operator, self.above(level)?)]),
             Infix::Arithmetic(operator) => ExprKind::Arithmetic(left, vec![(operator, self.above(level)?)]),
             Infix::Test(test) => ExprKind::Test(test, left, self.above(level)?),
-            Infix::IsNull => ExprKind::IsNull(left),
-            Infix::IsNotNull => ExprKind::Not(ExprKind::IsNull(left).at(at)),
+            Infix::Predicate => self.predicate(left)?,
         };
         Ok(kind.at(at))
+    }
+
+    /// Parses what begins with `IS` or `::`.
+    fn predicate(&mut self, left: Expr) -> Result<ExprKind> {
+        if self.eat_type_operator() {
+            return Ok(ExprKind::IsTyped(left, self.value_type()?));
+        }
+        self.expect("IS")?;
+        let (at, is_negated) = (left.at, self.eat("NOT"));
+        let kind = if self.eat("NULL") {
+            ExprKind::IsNull(left)
+        } else if self.eat(": :") || self.eat("TYPED") {
+            ExprKind::IsTyped(left, self.value_type()?)
+        } else if self.peek().is("NORMALIZED") || self.ahead(1).is("NORMALIZED") {
+            let form = self.normal_form().unwrap_or("NFC");
+            self.expect("NORMALIZED")?;
+            ExprKind::IsNormalized(left, form)
+        } else if is_negated {
+            return Err(self.expected("NULL, NORMALIZED, or :: and a type"));
+        } else {
+            ExprKind::HasLabels(left, self.static_labels()?)
+        };
+        Ok(if is_negated { ExprKind::Not(kind.at(at)) } else { kind })
+    }
+
+    pub(super) fn normal_form(&mut self) -> Option<&'static str> {
+        ["NFC", "NFD", "NFKC", "NFKD"].into_iter().find(|form| self.eat(form))
+    }
+
+    /// Returns whether an operator follows that compares or tests the value before it.
+    pub(super) fn begins_comparison(&self) -> bool {
+        let compares = |(words, level, _): &(&str, Level, Infix)| {
+            let are_next = words.split(' ').enumerate().all(|(at, word)| self.ahead(at).is(word));
+            matches!(level, Level::Comparison | Level::Test) && are_next
+        };
+        // A variable may have the name of such an operator.
+        let is_variable = self.ahead(1).is("THEN") || self.ahead(1).is(".");
+        !is_variable && (self.peek().is("IS") || self.peek().is(":") || OPERATORS.iter().any(compares))
+    }
+
+    /// Parses one operator with its right side.
+    pub(super) fn comparison_with(&mut self, left: Expr) -> Result<Expr> {
+        let (level, infix) = self.infix(Level::Not).ok_or_else(|| self.expected("a comparison"))?;
+        self.nested(0, |this| this.new_operation(left, level, infix))
     }
 
     fn prefix(&mut self, level: Level) -> Result<Expr> {
@@ -155,8 +199,8 @@ impl Parser<'_> {
                 ExprKind::Property(left, self.name()?.text).at(at)
             } else if self.eat("[") {
                 self.index(left)?.at(at)
-            } else if self.eat(":") {
-                ExprKind::HasLabels(left, self.labels(!self.ends_at_bar)?).at(at)
+            } else if !self.ahead(1).is(":") && self.eat(":") {
+                ExprKind::HasLabels(left, self.static_labels()?).at(at)
             } else {
                 return Ok(left);
             };

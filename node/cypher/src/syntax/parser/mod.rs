@@ -2,15 +2,17 @@
 
 mod administration;
 mod atom;
+mod case;
 mod clause;
 mod expression;
 mod pattern;
 mod schema;
 mod show;
 mod transactions;
+mod value_type;
 
 use super::lexer::{Kind, Token};
-use super::tree::{Mode, Name, Place, Statement};
+use super::tree::{DynamicLabels, Expr, Mode, Name, Place, Statement};
 use crate::error::{Error, Result, quoted};
 
 /// Binder and evaluator recurse as deep as the tree is.
@@ -27,6 +29,8 @@ pub struct Parser<'a> {
     has_aggregate: bool,
     /// A `|` ends the expression, and is no part of a condition on labels.
     ends_at_bar: bool,
+    /// The dynamic labels of the label expression that is being parsed.
+    dynamic_labels: Vec<DynamicLabels>,
 }
 
 impl<'a> Parser<'a> {
@@ -38,6 +42,7 @@ impl<'a> Parser<'a> {
             depth: 0,
             has_aggregate: false,
             ends_at_bar: false,
+            dynamic_labels: Vec::new(),
         }
     }
 
@@ -51,8 +56,15 @@ impl<'a> Parser<'a> {
             Mode::Run
         };
         self.options();
-        self.refuse_administration()?;
-        let statement = match self.schema_command()? {
+        self.use_clause()?;
+        let command = match self.user_command()? {
+            Some(command) => Some(command),
+            None => {
+                self.refuse_administration()?;
+                self.schema_command()?
+            }
+        };
+        let statement = match command {
             Some(_) if mode == Mode::Profile => {
                 return Err(Error::syntax(
                     0,
@@ -71,6 +83,14 @@ impl<'a> Parser<'a> {
             Kind::End => Ok(statement),
             _ if is_ended => Err(self.expected("the end: send one statement at a time")),
             _ => Err(self.expected("a clause or the end")),
+        }
+    }
+
+    pub fn only_expression(mut self) -> Result<Expr> {
+        let expression = self.expression()?;
+        match self.peek().kind {
+            Kind::End => Ok(expression),
+            _ => Err(self.expected("the end")),
         }
     }
 

@@ -1,9 +1,16 @@
 //! Patterns of nodes and edges, and conditions on labels.
 
+use std::mem;
+
 use super::{DEPTH_OF_A_QUERY, Parser};
 use crate::error::Result;
 use crate::syntax::lexer::{self, Kind};
-use crate::syntax::tree::{Direction, EdgePattern, Element, Labels, Length, Name, Pattern, Selector, Shortest};
+use crate::syntax::tree::{
+    Direction, DynamicLabels, EdgePattern, Element, Labels, Length, Name, Pattern, Selector, Shortest,
+};
+
+/// This holds the place of a dynamic label while its label expression is parsed.
+const DYNAMIC: Labels = Labels::All(Vec::new());
 
 impl Parser<'_> {
     pub(super) fn pattern(&mut self) -> Result<Pattern> {
@@ -161,7 +168,9 @@ impl Parser<'_> {
     pub(super) fn begins_pattern(&self, position: usize) -> bool {
         let open = self.token(position);
         let behind_name = self.token(position + 1 + usize::from(self.token(position + 1).is_name()));
-        let is_node = [")", ":", "{", "$", "WHERE"].iter().any(|word| behind_name.is(word));
+        let is_node = [")", ":", "{", "$", "WHERE", "IS"]
+            .iter()
+            .any(|word| behind_name.is(word));
         open.is("(") && is_node && self.begins_edge(open.last + 1) && self.ends_edge(open.last + 1)
     }
 
@@ -248,6 +257,7 @@ impl Parser<'_> {
         Element {
             name: None,
             labels: None,
+            dynamic_labels: Vec::new(),
             properties: None,
             filter: None,
             at: self.place(),
@@ -256,11 +266,58 @@ impl Parser<'_> {
 
     fn element_head(&mut self) -> Result<Element> {
         let mut element = self.empty_element();
-        if self.peek().is_name() && !self.peek().is("WHERE") {
+        let begins_labels = self.peek().is("IS") && self.ahead(1).is_name() && !self.ahead(1).is("WHERE");
+        if self.peek().is_name() && !self.peek().is("WHERE") && !begins_labels {
             element.name = Some(self.name()?);
         }
-        element.labels = self.behind(":", |this| this.labels(true))?;
+        if self.eat(":") || self.eat("IS") {
+            let outer = (mem::take(&mut self.ends_at_bar), mem::take(&mut self.dynamic_labels));
+            let labels = self.labels();
+            self.ends_at_bar = outer.0;
+            element.dynamic_labels = mem::replace(&mut self.dynamic_labels, outer.1);
+            element.labels = self.without_dynamic(labels?, element.dynamic_labels.len())?;
+        }
         Ok(element)
+    }
+
+    /// Removes the places of so many dynamic labels.
+    fn without_dynamic(&self, labels: Labels, count: usize) -> Result<Option<Labels>> {
+        if count == 0 {
+            return Ok(Some(labels));
+        }
+        let all = match labels {
+            Labels::All(all) if !all.is_empty() => all,
+            one => vec![one],
+        };
+        let (places, others): (Vec<_>, Vec<_>) = all.into_iter().partition(|labels| *labels == DYNAMIC);
+        if places.len() < count {
+            let message =
+                "a dynamic label can be combined with others only by & or a colon: use $any() for alternatives";
+            return Err(self.error("UnsupportedFeature", message));
+        }
+        Ok((!others.is_empty()).then(|| joined(others, Labels::All)))
+    }
+
+    /// Parses the labels of a condition.
+    pub(super) fn static_labels(&mut self) -> Result<Labels> {
+        let before = self.dynamic_labels.len();
+        let labels = self.labels()?;
+        if self.dynamic_labels.len() > before {
+            let message =
+                "a dynamic label is allowed only in a pattern, in SET and in REMOVE: write `$label IN labels(n)`";
+            return Err(self.error("UnexpectedSyntax", message));
+        }
+        Ok(labels)
+    }
+
+    /// In `[x IN list WHERE x:A|B | x.name]`, only the last bar ends the condition.
+    pub(super) fn bar_continues_condition(&self) -> bool {
+        /// The search for a later bar must not take quadratic time.
+        const MAX_DISTANCE: usize = 256;
+        let begins_value = [":", ".", "(", "{", "["].iter().any(|symbol| self.ahead(2).is(symbol));
+        let mut later = self.positions_in_bracket().skip(1).take(MAX_DISTANCE);
+        self.peek().is("|")
+            && (!self.ends_at_bar || !begins_value && later.any(|position| self.token(position).is("|")))
     }
 
     fn element_tail(&mut self, element: &mut Element, bracket: &str) -> Result<()> {
@@ -272,9 +329,9 @@ impl Parser<'_> {
     }
 
     /// What follows a colon.
-    pub(super) fn labels(&mut self, takes_bar: bool) -> Result<Labels> {
+    fn labels(&mut self) -> Result<Labels> {
         let mut any = vec![self.all_labels()?];
-        while takes_bar && self.eat("|") {
+        while self.bar_continues_condition() && self.eat("|") {
             self.eat(":");
             any.push(self.all_labels()?);
         }
@@ -283,7 +340,7 @@ impl Parser<'_> {
 
     fn all_labels(&mut self) -> Result<Labels> {
         let mut all = vec![self.label()?];
-        while self.eat("&") || self.eat(":") {
+        while self.eat("&") || (!self.ahead(1).is(":") && self.eat(":")) {
             all.push(self.label()?);
         }
         Ok(joined(all, Labels::All))
@@ -295,8 +352,16 @@ impl Parser<'_> {
         } else if self.eat("%") {
             Ok(Labels::Wildcard)
         } else if self.eat("(") {
-            let labels = self.nested(1, |this| this.labels(true))?;
+            let outer = mem::take(&mut self.ends_at_bar);
+            let labels = self.nested(1, Self::labels)?;
+            self.ends_at_bar = outer;
             self.expect(")").map(|()| labels)
+        } else if self.eat("$") {
+            let is_any = !self.eat("all") && self.eat("any");
+            self.expect("(")?;
+            let names = self.expression()?;
+            self.dynamic_labels.push(DynamicLabels { names, is_any });
+            self.expect(")").map(|()| DYNAMIC)
         } else {
             Ok(Labels::Name(self.name()?.text))
         }

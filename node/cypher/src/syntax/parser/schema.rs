@@ -6,8 +6,9 @@ use kotoba_graph::schema::{Definition, Kind};
 use kotoba_graph::value::Value;
 
 use super::Parser;
-use crate::command::SchemaCommand;
+use crate::command::{Argument, Command};
 use crate::error::{Error, Result};
+use crate::syntax::lexer;
 use crate::syntax::tree::{ExprKind, Labels};
 
 const INDEXES: [(&str, Kind); 4] = [
@@ -16,12 +17,12 @@ const INDEXES: [(&str, Kind); 4] = [
     ("CREATE TEXT INDEX", Kind::Text),
     ("CREATE POINT INDEX", Kind::Point),
 ];
-const OTHER_INDEXES: [&str; 3] = ["CREATE FULLTEXT INDEX", "CREATE VECTOR INDEX", "CREATE LOOKUP INDEX"];
+const OTHER_INDEXES: [&str; 2] = ["CREATE FULLTEXT INDEX", "CREATE VECTOR INDEX"];
 /// Neo4j's default.
 const AWAIT_SECONDS: i64 = 300;
 
 impl Parser<'_> {
-    pub(super) fn schema_command(&mut self) -> Result<Option<SchemaCommand>> {
+    pub(super) fn schema_command(&mut self) -> Result<Option<Command>> {
         // A path may have such a name.
         if self.ahead(2).is("=") {
             return Ok(None);
@@ -30,27 +31,30 @@ impl Parser<'_> {
             return self.create_rule(Some(*kind)).map(Some);
         }
         if OTHER_INDEXES.iter().any(|words| self.eat(words)) {
-            return Err(self.error(
-                "UnsupportedFeature",
-                "full-text and vector indexes are not supported, and labels do not need a lookup index",
-            ));
+            return Err(self.error("UnsupportedFeature", "full-text and vector indexes are not supported"));
         }
+        let start = self.position;
         Ok(Some(if self.eat("CREATE CONSTRAINT") {
             self.create_rule(None)?
+        } else if self.eat("CREATE LOOKUP INDEX") {
+            self.create_lookup_index()?
         } else if self.eat("DROP") {
             let is_constraint = self.eat("CONSTRAINT");
             if !is_constraint {
                 self.expect("INDEX")?;
             }
-            SchemaCommand::Drop {
-                name: self.name()?.text,
+            Command::Drop {
+                name: self.name_argument()?,
                 is_constraint,
                 if_exists: self.eat("IF EXISTS"),
             }
-        } else if self.eat("CALL db . awaitIndexes") {
-            self.wait(false)?
-        } else if self.eat("CALL db . awaitIndex") {
-            self.wait(true)?
+        } else if self.eat("CALL db . awaitIndexes") || self.eat("CALL db . awaitIndex") {
+            // As a command, the wait is not bound by the time limit of a statement. Any other use is a call.
+            let wait = self.wait(self.token(self.position - 1).is("awaitIndex"))?;
+            if wait.is_none() {
+                self.position = start;
+            }
+            return Ok(wait);
         } else if self.eat("CALL kotoba . repairIndex") {
             self.repair()?
         } else {
@@ -58,10 +62,26 @@ impl Parser<'_> {
         }))
     }
 
-    /// An index of a kind, or a constraint.
-    fn create_rule(&mut self, index: Option<Kind>) -> Result<SchemaCommand> {
+    fn rule_name(&mut self) -> Result<Option<Argument>> {
         let is_unnamed = ["FOR", "ON"].iter().any(|word| self.peek().is(word)) || self.ahead(1).is("NOT");
-        let name = (!is_unnamed).then(|| self.name()).transpose()?.map(|name| name.text);
+        (!is_unnamed).then(|| self.name_argument()).transpose()
+    }
+
+    fn create_lookup_index(&mut self) -> Result<Command> {
+        self.rule_name()?;
+        let if_not_exists = self.eat("IF NOT EXISTS");
+        self.expect("FOR")?;
+        self.pattern()?;
+        self.expect("ON")?;
+        self.eat("EACH");
+        self.expression()?;
+        self.behind("OPTIONS", Self::expression)?;
+        Ok(Command::CreateLookupIndex { if_not_exists })
+    }
+
+    /// An index of a kind, or a constraint.
+    fn create_rule(&mut self, index: Option<Kind>) -> Result<Command> {
+        let name = self.rule_name()?;
         let if_not_exists = self.eat("IF NOT EXISTS");
         self.expect("FOR")?;
         let (variable, label, of_edges) = self.subject()?;
@@ -92,7 +112,7 @@ impl Parser<'_> {
             label,
             properties,
         };
-        Ok(SchemaCommand::Create {
+        Ok(Command::Create {
             name,
             definition,
             if_not_exists,
@@ -121,13 +141,20 @@ impl Parser<'_> {
     }
 
     fn requirement(&mut self) -> Result<Kind> {
+        if self.eat_type_operator() {
+            let message = "a property can be required to be a scalar, a LIST<scalar NOT NULL>, or a union of these";
+            let types = self.value_type()?.to_property_types();
+            return types
+                .map(Kind::Typed)
+                .ok_or_else(|| self.error("InvalidArgumentType", message));
+        }
         self.expect("IS")?;
         let _entity = self.eat("NODE") || self.eat("RELATIONSHIP") || self.eat("REL");
         let kinds = [("UNIQUE", Kind::Unique), ("KEY", Kind::Key), ("NOT NULL", Kind::Exists)];
         let found = kinds.into_iter().find(|(words, _)| self.eat(words));
         found
             .map(|(_, kind)| kind)
-            .ok_or_else(|| self.expected("UNIQUE, NODE KEY or NOT NULL"))
+            .ok_or_else(|| self.expected("UNIQUE, NODE KEY, NOT NULL, or :: and a type"))
     }
 
     /// An argument that is not a literal is returned as null.
@@ -140,10 +167,10 @@ impl Parser<'_> {
         Ok(literals.collect())
     }
 
-    fn repair(&mut self) -> Result<SchemaCommand> {
+    fn repair(&mut self) -> Result<Command> {
         let at = self.place();
         match self.literal_arguments()?.as_slice() {
-            [Value::String(name)] => Ok(SchemaCommand::Repair { name: name.clone() }),
+            [Value::String(name)] => Ok(Command::Repair { name: name.clone() }),
             _ => {
                 let message = "write kotoba.repairIndex('name'), without parameters";
                 Err(Error::syntax(at.0, "InvalidArgumentType", message))
@@ -151,19 +178,16 @@ impl Parser<'_> {
         }
     }
 
-    fn wait(&mut self, is_named: bool) -> Result<SchemaCommand> {
-        let at = self.place();
+    fn wait(&mut self, is_named: bool) -> Result<Option<Command>> {
         let (name, seconds) = match (is_named, self.literal_arguments()?.as_slice()) {
             (false, []) => (None, AWAIT_SECONDS),
             (false, [Value::Integer(seconds)]) => (None, *seconds),
             (true, [Value::String(name)]) => (Some(name.clone()), AWAIT_SECONDS),
             (true, [Value::String(name), Value::Integer(seconds)]) => (Some(name.clone()), *seconds),
-            _ => {
-                let message = "write db.awaitIndexes(300) or db.awaitIndex('name', 300), without parameters";
-                return Err(Error::syntax(at.0, "InvalidArgumentType", message));
-            }
+            _ => return Ok(None),
         };
         let within = Duration::from_secs(seconds.unsigned_abs());
-        Ok(SchemaCommand::Await { name, within })
+        let is_alone = self.peek().kind == lexer::Kind::End || self.peek().is(";");
+        Ok(is_alone.then_some(Command::Await { name, within }))
     }
 }

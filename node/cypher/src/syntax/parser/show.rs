@@ -4,18 +4,21 @@ use kotoba_graph::value::Value;
 
 use super::Parser;
 use crate::builtin::Builtin;
+use crate::command::Argument;
 use crate::error::Result;
 use crate::syntax::tree::{
-    Call, Clause, ClauseKind, Expr, ExprKind, Item, Logic, Name, Place, Projection, Query, Test, Yields,
+    Arithmetic, Call, Clause, ClauseKind, Expr, ExprKind, Item, Logic, Name, Place, Projection, Query, Test, Yields,
 };
 
-const SHOWN: [(&[&str], &str); 6] = [
+const SHOWN: [(&[&str], &str); 8] = [
     (&["INDEXES", "INDEX"], "db.indexes"),
     (&["CONSTRAINTS", "CONSTRAINT"], "db.constraints"),
     (&["DATABASES", "DATABASE"], "dbms.databases"),
     (&["PROCEDURES", "PROCEDURE"], "dbms.procedures"),
     (&["FUNCTIONS", "FUNCTION"], "dbms.functions"),
     (&["CURRENT USER"], "kotoba.currentUser"),
+    (&["USERS", "USER"], "kotoba.users"),
+    (&["SETTINGS", "SETTING"], "kotoba.settings"),
 ];
 /// Words before INDEXES and CONSTRAINTS, each with the column that has to contain it.
 const FILTERS: [(&str, &str); 15] = [
@@ -39,17 +42,40 @@ const FILTERS: [(&str, &str); 15] = [
 impl Parser<'_> {
     pub(super) fn show(&mut self) -> Result<Query> {
         let at = self.place();
-        let _any = self.eat("ALL") || self.eat("HOME") || self.eat("DEFAULT");
+        self.eat("ALL");
         let contains = |(word, column): &(&str, &str)| {
             let word = ExprKind::Literal(Value::from(*word)).at(at);
             ExprKind::Test(Test::Contains, variable(column, at), word).at(at)
         };
-        let filters = Vec::from_iter(FILTERS.iter().filter(|(word, _)| self.eat(word)).map(contains));
+        let mut filters = Vec::from_iter(FILTERS.iter().filter(|(word, _)| self.eat(word)).map(contains));
+        if self.eat("HOME") || self.eat("DEFAULT") {
+            filters.push(variable("default", at));
+        } else if self.eat("BUILT IN") {
+            filters.push(variable("isBuiltIn", at));
+        } else if self.eat("USER DEFINED") {
+            filters.push(ExprKind::Not(variable("isBuiltIn", at)).at(at));
+        }
         let shown = SHOWN.iter().find(|(words, _)| words.iter().any(|word| self.eat(word)));
-        let builtin = shown.and_then(|(_, procedure)| Builtin::named(procedure));
+        let builtin = shown.and_then(|(_, procedure)| Builtin::procedure(procedure));
         let builtin = builtin.ok_or_else(|| {
-            self.expected("INDEXES, CONSTRAINTS, DATABASES, PROCEDURES, FUNCTIONS, TRANSACTIONS or CURRENT USER")
+            self.expected(
+                "INDEXES, CONSTRAINTS, DATABASES, PROCEDURES, FUNCTIONS, SETTINGS, TRANSACTIONS, USERS or CURRENT USER",
+            )
         })?;
+        let mut arguments = Vec::new();
+        match builtin.name {
+            _ if self.is_after_ids() => {}
+            "dbms.databases" => filters.push(self.is_database_named(at)?),
+            "kotoba.settings" => arguments.push(self.transaction_ids()?),
+            // Every user may call every procedure, and each checks its rights when it runs.
+            "dbms.procedures" | "dbms.functions" => {
+                self.expect("EXECUTABLE")?;
+                if self.eat("BY") && !self.eat("CURRENT USER") {
+                    self.name()?;
+                }
+            }
+            _ => {}
+        }
         let name = |text: &str| Name {
             text: text.to_owned(),
             at,
@@ -57,16 +83,16 @@ impl Parser<'_> {
         let call = Call {
             is_optional: false,
             procedure: name(builtin.name),
-            arguments: Some(Vec::new()),
-            yields: Yields::Named(builtin.outputs().map(|output| (name(output), None)).collect()),
+            arguments: Some(arguments),
+            yields: Yields::Named(builtin.output_names().map(|output| (name(output), None)).collect()),
             filter: (!filters.is_empty()).then(|| ExprKind::Logic(Logic::And, filters).at(at)),
         };
         let mut yielded = self
             .behind("YIELD", Self::projection)?
-            .unwrap_or_else(|| columns(builtin.outputs(), at));
+            .unwrap_or_else(|| columns(builtin.output_names(), at));
         yielded.filter = self.filter()?;
         let all = builtin
-            .outputs()
+            .output_names()
             .map(|output| -> &str { output })
             .filter(|_| yielded.has_star);
         let all = columns(all.chain(yielded.items.iter().map(|item| item.name.as_str())), at);
@@ -80,6 +106,16 @@ impl Parser<'_> {
             parts: vec![clauses.map(|kind| Clause { kind, at }).into()],
             is_distinct: false,
         })
+    }
+
+    /// Parses the name of a database, and returns the condition that a row has this name or alias.
+    fn is_database_named(&mut self, at: Place) -> Result<Expr> {
+        let wanted = match self.name_argument()? {
+            Argument::Literal(name) => ExprKind::Literal(name.to_lowercase().as_str().into()),
+            Argument::Parameter(name) => ExprKind::Parameter(name),
+        };
+        let names = ExprKind::Arithmetic(variable("aliases", at), vec![(Arithmetic::Add, variable("name", at))]);
+        Ok(ExprKind::Test(Test::In, wanted.at(at), names.at(at)).at(at))
     }
 }
 

@@ -2,7 +2,7 @@
 
 use super::Parser;
 use super::show::columns;
-use crate::builtin::{TERMINATION_OUTPUTS, TRANSACTION_OUTPUTS};
+use crate::builtin::Builtin;
 use crate::error::Result;
 use crate::syntax::lexer::Kind;
 use crate::syntax::tree::{Call, Clause, ClauseKind, Expr, ExprKind, Name, Query, Yields};
@@ -39,14 +39,15 @@ impl Parser<'_> {
         let at = self.place();
         let shows = self.take().is("SHOW");
         self.take();
-        let (procedure, outputs) = if shows {
-            ("kotoba.transactions", TRANSACTION_OUTPUTS)
+        let procedure = if shows {
+            "kotoba.transactions"
         } else {
-            ("kotoba.terminateTransactions", TERMINATION_OUTPUTS)
+            "kotoba.terminateTransactions"
         };
         let outputs = Vec::from_iter(
-            outputs
-                .split_whitespace()
+            Builtin::procedure(procedure)
+                .into_iter()
+                .flat_map(Builtin::output_names)
                 .filter(|output| !names.iter().any(|name| name == output)),
         );
         let name = |text: &str| Name {
@@ -77,14 +78,14 @@ impl Parser<'_> {
         Ok([ClauseKind::Call(Box::new(call)), ClauseKind::With(yielded)])
     }
 
-    fn is_after_ids(&self) -> bool {
+    pub(super) fn is_after_ids(&self) -> bool {
         self.peek().kind == Kind::End
             || ["YIELD", "WHERE", "RETURN", ";"]
                 .iter()
                 .any(|word| self.peek().is(word))
     }
 
-    fn transaction_ids(&mut self) -> Result<Expr> {
+    pub(super) fn transaction_ids(&mut self) -> Result<Expr> {
         let at = self.place();
         let mut ids = self.several(Self::expression)?;
         Ok(if ids.len() == 1 {

@@ -86,17 +86,10 @@ impl Attempt {
             return Ok(BatchOutcome::Again { deleted_node: None });
         }
         let had_locks = self.locking.locks.is_some();
-        let mut batch = Attempt::new(self.gateway.clone(), self.client, self.options, self.activity.clone());
-        mem::swap(&mut batch.opened, &mut self.opened);
-        batch.snapshot = self.snapshot.take();
-        batch.read_set = mem::take(&mut self.read_set);
-        batch.changes = mem::take(&mut self.changes);
-        batch.locking = mem::take(&mut self.locking);
-        batch.locking.note_writer(statement);
-        let written = run_to_completion(batch.write()).await;
+        let written = run_to_completion(self.take_batch().write()).await;
         match written.map_err(|error| Failure::new(code::UNKNOWN_OUTCOME, error))? {
             Ok(bookmark) => {
-                self.options.reading.bookmark = bookmark;
+                self.options.reading.bookmark = self.options.reading.bookmark.max(bookmark);
                 Ok(BatchOutcome::Committed)
             }
             Err(Lost {
@@ -121,6 +114,50 @@ impl Attempt {
                 Ok(BatchOutcome::Failed(failure.message))
             }
             Err(Lost { failure, .. }) => Err(failure),
+        }
+    }
+
+    /// Moves the work so far into an attempt of its own.
+    fn take_batch(&mut self) -> Box<Attempt> {
+        let mut batch = Attempt::new(self.gateway.clone(), self.client, self.options, self.activity.clone());
+        mem::swap(&mut batch.opened, &mut self.opened);
+        batch.snapshot = self.snapshot.take();
+        batch.read_set = mem::take(&mut self.read_set);
+        batch.changes = mem::take(&mut self.changes);
+        batch.locking = mem::take(&mut self.locking);
+        batch.locking.note_writer(self.running().inputs.statement.fingerprint);
+        batch
+    }
+
+    /// Commits a batch of `IN CONCURRENT TRANSACTIONS` on a thread of its own. Returns false if the batch needs locks.
+    pub(super) fn start_commit(&mut self, changes: Changes) -> Result<bool, Failure> {
+        self.changes = changes;
+        if self.locking.locks.is_some() || self.wanted_locks()?.is_some() {
+            self.forget_work();
+            return Ok(false);
+        }
+        let batch = self.take_batch();
+        let written = async move { batch.write().await.map_err(|lost| lost.failure) };
+        self.started_commits.push_back(tokio::spawn(on_own_thread(written)));
+        Ok(true)
+    }
+
+    /// Returns whether the oldest started batch is committed. If not, it runs again, and meets a lasting failure then.
+    pub(super) async fn finish_commit(&mut self) -> Result<bool, Failure> {
+        let oldest = self
+            .started_commits
+            .pop_front()
+            .expect("a statement waits only for what it has started");
+        match oldest
+            .await
+            .map_err(|error| Failure::new(code::UNKNOWN_OUTCOME, error))?
+        {
+            Ok(bookmark) => {
+                self.options.reading.bookmark = self.options.reading.bookmark.max(bookmark);
+                Ok(true)
+            }
+            Err(failure) if failure.code == code::UNKNOWN_OUTCOME => Err(failure),
+            Err(_) => Ok(false),
         }
     }
 

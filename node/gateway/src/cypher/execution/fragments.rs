@@ -119,6 +119,7 @@ impl Gateway {
             bytes: 0,
             user: None,
             is_admin: false,
+            rights: None,
             fingerprint: Fingerprint::of(&job.text),
             _plan_grant: None,
             lacked_memory: AtomicBool::new(false),

@@ -10,8 +10,9 @@ mod locking;
 mod optimism;
 mod reads;
 mod replay;
+mod requests;
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, VecDeque};
 use std::mem;
 use std::ops::Range;
 use std::sync::atomic::{AtomicBool, Ordering};
@@ -19,24 +20,27 @@ use std::sync::{Arc, Weak};
 use std::time::{Duration, SystemTime};
 
 use kotoba_cypher::{
-    BatchOutcome, Cell, Changes, Counters, Description, Environment, MemoryPool, Plan, Run, Step, User,
+    BatchOutcome, Cell, Changes, Counters, Description, Environment, MemoryPool, Plan, Request, Run, Step, User,
 };
 use kotoba_graph::id::{ALL_SLOTS, Slot};
 use kotoba_graph::value::Value;
 use kotoba_proto::cluster::open_slot;
+use kotoba_state::ids::Timestamp;
 use kotoba_state::meta::LEVEL_OF_BACKWARD_SCANS;
 use kotoba_transaction::lock::LockSet;
+use tokio::task::JoinHandle;
 use tokio::time::{Instant, timeout};
 
 pub use self::commit::Lost;
 use self::locking::{Locking, lock_timeout};
 use self::optimism::Optimism;
 use self::replay::{Digest, Inputs, Journal};
+pub use self::requests::read_alone;
 use super::activity::Activity;
 use super::contention::Fingerprint;
 use super::memory::StatementMemory;
 use super::read_set::ReadSet;
-use super::{Failure, Options, code};
+use super::{Failure, Options, Rights, code};
 use crate::Gateway;
 use crate::admission::{ClientId, Grant, UNCOUNTED_BYTES, on_own_thread};
 use crate::snapshot::Snapshot;
@@ -55,6 +59,8 @@ pub struct Prepared {
     pub bytes: usize,
     pub user: Option<User>,
     pub is_admin: bool,
+    /// This is none for a fragment, and for a statement of the member itself.
+    pub rights: Option<Arc<dyn Rights>>,
     pub fingerprint: Fingerprint,
     /// The memory of a plan that is too large for the cache.
     pub _plan_grant: Option<Grant>,
@@ -94,6 +100,8 @@ pub struct Attempt {
     running: Option<Running>,
     /// The snapshot at which the rows of `IN TRANSACTIONS` are found.
     input_snapshot: Option<Snapshot>,
+    /// The commits of concurrent batches that the statement has not waited for yet.
+    started_commits: VecDeque<JoinHandle<Result<Timestamp, Failure>>>,
     locking: Locking,
     /// This is none if the transaction cannot run again.
     journal: Option<Journal>,
@@ -147,6 +155,7 @@ impl Attempt {
             changes_grant: None,
             running: None,
             input_snapshot: None,
+            started_commits: VecDeque::new(),
             locking: Locking::default(),
             journal: (!options.is_read_only).then(Journal::default),
             is_replaying: false,
@@ -180,6 +189,13 @@ impl Attempt {
                 code::ACCESS_MODE,
                 "the statement writes, but its transaction is read-only",
             ));
+        }
+        if statement.plan.has_batches && self.is_explicit {
+            if !self.changes.is_empty() || self.locking.locks.is_some() {
+                let message = "a transaction that has written cannot run batches: commit it first";
+                return Err(Failure::new(code::IMPLICIT_ONLY, message));
+            }
+            self.journal = None;
         }
         let time_left = match &statement.plan.command {
             Some(_) if statement.plan.writes && !self.changes.is_empty() => {
@@ -265,9 +281,10 @@ impl Attempt {
     }
 
     async fn advance_anywhere(mut self: Box<Self>) -> Result<(Box<Self>, Progress), Failure> {
-        if let Some(command) = &self.running().inputs.statement.clone().plan.command {
-            let counters = Box::pin(self.gateway.run_command(command)).await?;
-            self.journal = None;
+        if self.running().inputs.statement.plan.command.is_some() {
+            let statement = self.running().inputs.statement.clone();
+            let command = statement.plan.command.as_ref().expect("it was tested above");
+            let counters = Box::pin(self.run_command(command, &statement)).await?;
             return Ok((self, Progress::Done(counters, None)));
         }
         if let Some(done) = self.running().done.take() {
@@ -302,6 +319,14 @@ impl Attempt {
             }
         })
         .await
+    }
+
+    pub fn has_written(&self) -> bool {
+        !self.changes.is_empty()
+    }
+
+    pub fn options(&self) -> Options {
+        self.options
     }
 
     fn running(&mut self) -> &mut Running {
@@ -360,7 +385,7 @@ impl Attempt {
                     run.gather(Box::pin(self.run_fragments()).await?);
                 }
                 Step::Sequences(count) => run.grant(self.sequences(count).await?),
-                Step::Transactions { .. } | Step::Status if self.is_optimistic() => break None,
+                Step::Transactions { .. } | Step::Status | Step::Request(_) if self.is_optimistic() => break None,
                 Step::Transactions { terminate } => {
                     drop(turn);
                     self.running().optimism.has_side_effects = true;
@@ -373,6 +398,17 @@ impl Attempt {
                     drop(turn);
                     self.running().optimism.has_side_effects = true;
                     run.report((gateway.status)().await);
+                }
+                Step::Request(request) => {
+                    drop(turn);
+                    // A request can take long, and views must not be held meanwhile.
+                    (views, place) = (None, None);
+                    self.running().optimism.has_side_effects = true;
+                    let ends_batch = matches!(request, Request::FinishCommit);
+                    run.reply(Box::pin(self.reply_to(request)).await?);
+                    if ends_batch {
+                        break Some(Progress::Batch);
+                    }
                 }
                 Step::Commit {
                     changes,

@@ -141,7 +141,7 @@ impl Backoff {
 }
 
 /// A driver must not repeat the statement.
-fn partly_committed(Failure { code, message }: Failure) -> Failure {
+pub(super) fn partly_committed(Failure { code, message }: Failure) -> Failure {
     let code = if code.starts_with("Neo.TransientError.") {
         code::PARTLY_COMMITTED
     } else {

@@ -8,7 +8,7 @@ use axum::response::{IntoResponse, Response};
 use bytes::Bytes;
 use kotoba_cypher::{Cell, Counters, Description};
 use kotoba_gateway::admission::{Budget, ClientId, Grant, UNCOUNTED_BYTES};
-use kotoba_gateway::cypher::{Failure, Summary, code};
+use kotoba_gateway::cypher::{Failure, Notification, Summary, code};
 use kotoba_proto::MAX_MESSAGE_BYTES;
 use kotoba_state::ids::Timestamp;
 use serde_json::{Value, json};
@@ -76,6 +76,12 @@ Failure::new(code::TOO_LARGE, format!("the answer {cause}: {advice}"))
                     "queryPlan"
                 },
                 root,
+            );
+        }
+        if !summary.notifications.is_empty() {
+            self.add(
+                "notifications",
+                summary.notifications.iter().map(notification).collect(),
             );
         }
         summary.bookmark.into_iter().for_each(|at| self.bookmark(at));
@@ -174,6 +180,18 @@ fn counters(counters: &Counters) -> Value {
         "constraintsRemoved": counters.constraints_removed,
         "containsSystemUpdates": false,
         "systemUpdates": 0,
+    })
+}
+
+fn notification(notification: &Notification) -> serde_json::Value {
+    let position = notification.position;
+    serde_json::json!({
+        "code": notification.code,
+        "title": notification.title,
+        "description": notification.description,
+        "severity": notification.severity,
+        "category": notification.category,
+        "position": {"offset": position.offset, "line": position.line, "column": position.column},
     })
 }
 

@@ -104,7 +104,7 @@ async fn perform(web: &Web, action: Action, named: Named, format: Format, reques
     if web.process.clients_cancel.is_cancelled() {
         return Err(Failure::new(code::UNAVAILABLE, "this member is stopping"));
     }
-    metadata::database(&metadata::of([("db", named.database.as_str().into())]))?;
+    let database = metadata::database(&metadata::of([("db", named.database.as_str().into())]))?;
     let Open {
         mut session,
         mut impersonated,
@@ -120,7 +120,9 @@ async fn perform(web: &Web, action: Action, named: Named, format: Format, reques
     if action == Action::Rollback {
         return Ok(answer);
     }
-    let asked = request::read(request, client, admission).await?;
+    let mut asked = request::read(request, client, admission).await?;
+    asked.options.is_on_system = database == metadata::SYSTEM;
+    asked.options.wants_notifications = true;
     if named.transaction.is_none() {
         impersonated.clone_from(&asked.impersonated);
     } else if asked.impersonated.is_some() && asked.impersonated != impersonated {

@@ -1,0 +1,126 @@
+//! `apoc.coll.*`.
+
+use std::cmp::Ordering;
+use std::collections::{BTreeMap, BTreeSet};
+
+use crate::builtin::Group;
+use crate::datum::{Arithmetic, Datum, Kinds, Ordered, calculate};
+use crate::error::Result;
+use crate::function::{Arguments, NativeFunction};
+
+pub const GROUP: Group = Group {
+    entries: include_str!("coll.cypher"),
+    functions: FUNCTIONS,
+    procedures: &[],
+};
+
+const FUNCTIONS: &[NativeFunction] = &[
+    NativeFunction::strict("apoc.coll.dropDuplicateNeighbors", |a| {
+        let mut list = a.list(0).to_vec();
+        list.dedup_by(|one, other| one.is_same_key(other));
+        Ok(list.into())
+    }),
+    NativeFunction::seeing_nulls("apoc.coll.flatten", |a| {
+        a.meter.check(a.get(0).size())?;
+        let mut flat = Vec::new();
+        flatten(a.list(0), if a.is_true(1) { usize::MAX } else { 1 }, &mut flat);
+        Ok(flat.into())
+    }),
+    NativeFunction::seeing_nulls("apoc.coll.frequencies", frequencies),
+    NativeFunction::seeing_nulls("apoc.coll.indexOf", |a| {
+        let position = a.list(0).iter().position(|element| element.is_same_key(a.get(1)));
+        Ok(position.map_or(Datum::Integer(-1), Datum::of_count))
+    }),
+    NativeFunction::strict("apoc.coll.max", |a| Ok(extreme(a.list(0), Ordering::Greater))),
+    NativeFunction::strict("apoc.coll.min", |a| Ok(extreme(a.list(0), Ordering::Less))),
+    NativeFunction::seeing_nulls("apoc.coll.removeAll", remove_all),
+    NativeFunction::strict("apoc.coll.runningTotal", running_total),
+    NativeFunction::seeing_nulls("apoc.coll.sort", |a| {
+        let mut list = a.list(0).to_vec();
+        list.sort_by(Datum::ordered);
+        Ok(list.into())
+    }),
+    NativeFunction::seeing_nulls("apoc.coll.sortMulti", sort_multi),
+    NativeFunction::strict("apoc.coll.toSet", |a| Ok(distinct(a.list(0)).into())),
+];
+
+pub(super) fn distinct(list: &[Datum]) -> Vec<Datum> {
+    let mut seen = BTreeSet::new();
+    let is_new = |value: &Datum| seen.insert(Ordered(value.clone()));
+    list.iter().cloned().filter(is_new).collect()
+}
+
+fn flatten(list: &[Datum], levels: usize, flat: &mut Vec<Datum>) {
+    for element in list {
+        match element.as_list().filter(|_| levels > 0) {
+            Some(inner) => flatten(inner, levels - 1, flat),
+            None => flat.push(element.clone()),
+        }
+    }
+}
+
+fn frequencies(arguments: &Arguments) -> Result<Datum> {
+    let mut counts = BTreeMap::<Ordered, usize>::new();
+    for value in arguments.list(0) {
+        *counts.entry(Ordered(value.clone())).or_default() += 1;
+    }
+    let entry = |item: Datum| {
+        let count = Datum::of_count(counts[&Ordered(item.clone())]);
+        Datum::map_of([("item", item), ("count", count)])
+    };
+    arguments.meter.check(counts.len() * entry_bytes())?;
+    Ok(distinct(arguments.list(0)).into_iter().map(entry).collect())
+}
+
+fn entry_bytes() -> usize {
+    Datum::map_of([("item", Datum::Null), ("count", Datum::Null)]).size()
+}
+
+fn extreme(list: &[Datum], wanted: Ordering) -> Datum {
+    let values = list.iter().filter(|value| !value.is_null());
+    let best = values.reduce(|best, value| if value.ordered(best) == wanted { value } else { best });
+    best.cloned().unwrap_or_default()
+}
+
+fn remove_all(arguments: &Arguments) -> Result<Datum> {
+    let Some(list) = arguments.get(0).as_list() else {
+        return Ok(Datum::Null);
+    };
+    let removed = BTreeSet::from_iter(arguments.list(1).iter().cloned().map(Ordered));
+    let stays = |value: &Datum| !removed.contains(&Ordered(value.clone()));
+    Ok(list.iter().cloned().filter(stays).collect())
+}
+
+fn running_total(arguments: &Arguments) -> Result<Datum> {
+    let mut total = Datum::Integer(0);
+    let mut totals = Vec::new();
+    for value in arguments.list(0) {
+        if value.as_float().is_none() {
+            return Err(value.mismatch("apoc.coll.runningTotal()", Kinds::NUMBER));
+        }
+        total = calculate(Arithmetic::Add, &total, value)?;
+        totals.push(total.clone());
+    }
+    Ok(totals.into())
+}
+
+fn sort_multi(arguments: &Arguments) -> Result<Datum> {
+    let keys = arguments.list(1).iter().filter_map(Datum::as_str);
+    let keys = Vec::from_iter(keys.map(|key| key.strip_prefix('^').map_or((key, false), |name| (name, true))));
+    let compare = |one: &Datum, other: &Datum| {
+        let by_key = keys.iter().map(|(key, ascends)| {
+            let values = [one, other].map(|map| map.as_entries().get(*key).filter(|value| !value.is_null()));
+            let ordering = match values {
+                [Some(one), Some(other)] => one.ordered(other),
+                [one, other] => one.is_some().cmp(&other.is_some()),
+            };
+            if *ascends { ordering } else { ordering.reverse() }
+        });
+        by_key.fold(Ordering::Equal, Ordering::then)
+    };
+    let mut list = arguments.list(0).to_vec();
+    list.sort_by(compare);
+    let limit = usize::try_from(arguments.integer(2)).unwrap_or(usize::MAX);
+    let skip = usize::try_from(arguments.integer(3)).unwrap_or(0);
+    Ok(list.into_iter().skip(skip).take(limit).collect())
+}

@@ -1,0 +1,129 @@
+// [APOC: creating and changing]
+
+// FUNCTION apoc.create.uuid() :: STRING
+// Is another name for `randomUUID`.
+randomUUID()
+
+// FUNCTION apoc.create.vNode(labels :: LIST<STRING>, props = {} :: MAP) :: NODE
+// Returns a virtual node. It has a negative id, is not stored, and cannot be changed.
+head(COLLECT { CALL apoc.create.vNode(labels, props) YIELD node RETURN node })
+
+// FUNCTION apoc.create.vRelationship(from :: NODE, relType :: STRING, props :: MAP, to :: NODE) :: RELATIONSHIP
+// Returns a virtual relationship between two nodes, which can be stored or virtual.
+head(COLLECT { CALL apoc.create.vRelationship(from, relType, props, to) YIELD rel RETURN rel })
+
+// DEFAULT apoc.create.vNode(labels :: LIST<STRING>, props :: MAP) :: (node :: NODE)
+// Returns a virtual node. It has a negative id, is not stored, and cannot be changed.
+
+// DEFAULT apoc.create.vRelationship(from :: NODE, relType :: STRING, props :: MAP,
+//   to :: NODE) :: (rel :: RELATIONSHIP)
+// Returns a virtual relationship between two nodes, which can be stored or virtual.
+
+// WRITE apoc.create.node(labels :: LIST<STRING>, props :: MAP) :: (node :: NODE)
+// Creates a node with the given labels and properties.
+CREATE (node:$(labels)) SET node += coalesce(props, {}) RETURN node
+
+// WRITE apoc.create.nodes(labels :: LIST<STRING>, props :: LIST<MAP>) :: (node :: NODE)
+// Creates a node with the given labels for each map of properties.
+UNWIND props AS properties CREATE (node:$(labels)) SET node += properties RETURN node
+
+// WRITE apoc.create.relationship(from :: NODE, relType :: STRING, props :: MAP,
+//   to :: NODE) :: (rel :: RELATIONSHIP)
+// Creates a relationship with the given type and properties.
+
+// WRITE apoc.create.addLabels(nodes :: ANY, labels :: LIST<STRING>) :: (node :: NODE)
+// Adds labels to nodes, which are given as in `apoc.nodes.get`.
+CALL apoc.nodes.get(nodes) YIELD node
+SET node:$(labels)
+RETURN node
+
+// WRITE apoc.create.removeLabels(nodes :: ANY, labels :: LIST<STRING>) :: (node :: NODE)
+// Removes labels from nodes.
+CALL apoc.nodes.get(nodes) YIELD node
+REMOVE node:$(labels)
+RETURN node
+
+// WRITE apoc.create.setLabels(nodes :: ANY, labels :: LIST<STRING>) :: (node :: NODE)
+// Replaces the labels of nodes.
+CALL apoc.nodes.get(nodes) YIELD node
+REMOVE node:$(apoc.coll.removeAll(labels(node), labels))
+SET node:$(labels)
+RETURN node
+
+// WRITE apoc.create.setProperty(nodes :: ANY, key :: STRING, value :: ANY) :: (node :: NODE)
+// Sets a property of nodes.
+CALL apoc.nodes.get(nodes) YIELD node
+SET node[key] = value
+RETURN node
+
+// WRITE apoc.create.setProperties(nodes :: ANY, keys :: LIST<STRING>, values :: LIST<ANY>) :: (node :: NODE)
+// Sets several properties of nodes.
+CALL apoc.nodes.get(nodes) YIELD node
+SET node += apoc.map.fromLists(keys, values)
+RETURN node
+
+// WRITE apoc.create.removeProperties(nodes :: ANY, keys :: LIST<STRING>) :: (node :: NODE)
+// Removes properties from nodes.
+CALL apoc.nodes.get(nodes) YIELD node
+SET node += apoc.map.fromPairs([key IN keys | [key, null]])
+RETURN node
+
+// WRITE apoc.create.setRelProperty(rels :: ANY, key :: STRING, value :: ANY) :: (rel :: RELATIONSHIP)
+// Sets a property of relationships.
+CALL apoc.nodes.rels(rels) YIELD rel
+SET rel[key] = value
+RETURN rel
+
+// WRITE apoc.create.setRelProperties(rels :: ANY, keys :: LIST<STRING>,
+//   values :: LIST<ANY>) :: (rel :: RELATIONSHIP)
+// Sets several properties of relationships.
+CALL apoc.nodes.rels(rels) YIELD rel
+SET rel += apoc.map.fromLists(keys, values)
+RETURN rel
+
+// WRITE apoc.create.removeRelProperties(rels :: ANY, keys :: LIST<STRING>) :: (rel :: RELATIONSHIP)
+// Removes properties from relationships.
+CALL apoc.nodes.rels(rels) YIELD rel
+SET rel += apoc.map.fromPairs([key IN keys | [key, null]])
+RETURN rel
+
+// WRITE apoc.merge.node(labels :: LIST<STRING>, identProps :: MAP, onCreateProps = {} :: MAP,
+//   onMatchProps = {} :: MAP) :: (node :: NODE)
+// Finds the nodes that have the labels and `identProps`, and sets `onMatchProps` on them. If there are none, it
+// creates a node and also sets `onCreateProps`.
+CALL (labels, identProps) {
+  CALL kotoba.candidates(labels[0], identProps) YIELD node
+  WHERE all(label IN labels WHERE label IN labels(node)) AND all(key IN keys(identProps) WHERE node[key] = identProps[key])
+  RETURN collect(node) AS found
+}
+CALL (*) {
+  UNWIND found AS node
+  SET node += coalesce(onMatchProps, {})
+  RETURN node
+  UNION ALL
+  WITH found WHERE found = []
+  CREATE (node) SET node:$(labels), node += identProps, node += coalesce(onCreateProps, {})
+  RETURN node
+}
+RETURN node
+
+// WRITE apoc.merge.relationship(startNode :: NODE, relType :: STRING, identProps :: MAP, onCreateProps :: MAP,
+//   endNode :: NODE, onMatchProps = {} :: MAP) :: (rel :: RELATIONSHIP)
+// Finds the relationships between two nodes that have the type and `identProps`, and sets `onMatchProps` on them. If
+// there are none, it creates a relationship and also sets `onCreateProps`.
+CALL (startNode, relType, identProps, endNode) {
+  MATCH (startNode)-[rel]->(endNode)
+  WHERE type(rel) = relType AND all(key IN coalesce(keys(identProps), []) WHERE rel[key] = identProps[key])
+  RETURN collect(rel) AS found
+}
+CALL (*) {
+  UNWIND found AS rel
+  SET rel += coalesce(onMatchProps, {})
+  RETURN rel
+  UNION ALL
+  WITH found WHERE found = []
+  CALL apoc.create.relationship(startNode, relType, identProps, endNode) YIELD rel
+  SET rel += coalesce(onCreateProps, {})
+  RETURN rel
+}
+RETURN rel

@@ -1,0 +1,77 @@
+//! APOC's filters of relationships, such as `KNOWS>|<LIKES|NEAR`.
+
+use std::sync::Arc;
+
+use kotoba_graph::id::EntityId;
+
+use crate::datum::Edge;
+use crate::error::Result;
+use crate::run::{Context, EdgePattern, Sweep};
+use crate::syntax::tree::Direction;
+
+const PAGE_EDGES: usize = 1_024;
+
+/// The types that are followed in each direction. No edge passes in two of them.
+pub struct EdgeFilter(Vec<(Direction, Vec<String>)>);
+
+impl EdgeFilter {
+    pub fn parse(text: &str) -> Self {
+        // Each direction has the named types, or none if it takes all.
+        let (mut outgoing, mut incoming) = (Some(Vec::new()), Some(Vec::new()));
+        for part in text.split('|') {
+            let name = part.replace(['<', '>', ':', '`'], "").trim().to_owned();
+            for (types, other_sign) in [(&mut outgoing, '<'), (&mut incoming, '>')] {
+                match types {
+                    _ if part.contains(other_sign) => {}
+                    _ if name.is_empty() => *types = None,
+                    Some(types) if !types.contains(&name) => types.push(name.clone()),
+                    _ => {}
+                }
+            }
+        }
+        let by_direction = if outgoing == incoming {
+            vec![(Direction::Both, outgoing)]
+        } else {
+            vec![(Direction::Out, outgoing), (Direction::In, incoming)]
+        };
+        let followed = by_direction
+            .into_iter()
+            .filter(|(_, types)| types.as_ref().is_none_or(|types| !types.is_empty()));
+        EdgeFilter(
+            followed
+                .map(|(direction, types)| (direction, types.unwrap_or_default()))
+                .collect(),
+        )
+    }
+
+    pub fn edges_of<'a>(&'a self, context: &'a Context, node: EntityId) -> Edges<'a> {
+        let sweep = |(direction, types): &'a (Direction, Vec<String>)| {
+            Sweep::new(context, EdgePattern::new(context, *direction, types), vec![node])
+        };
+        Edges {
+            context,
+            sweeps: self.0.iter().rev().map(sweep).collect(),
+        }
+    }
+}
+
+pub struct Edges<'a> {
+    context: &'a Context,
+    /// The next one is the last.
+    sweeps: Vec<Sweep<'a>>,
+}
+
+impl Edges<'_> {
+    /// Returns some edges, each with the node at its other end, or none after the last one.
+    pub async fn next(&mut self) -> Result<Option<Vec<(Arc<Edge>, EntityId)>>> {
+        self.sweeps.pop_if(|sweep| sweep.is_done());
+        let Some(sweep) = self.sweeps.last_mut() else {
+            return Ok(None);
+        };
+        let page = sweep.page(PAGE_EDGES).await?;
+        let unpacked = page
+            .iter()
+            .map(|swept| (self.context.edge_types.unpack(swept.edge), swept.to()));
+        Ok(Some(unpacked.collect()))
+    }
+}

@@ -1,0 +1,45 @@
+// [APOC: conversion and JSON]
+
+// FUNCTION apoc.convert.fromJsonList(list :: STRING, path = '' :: STRING,
+//   pathOptions = null :: LIST<STRING>) :: LIST<ANY>
+// Parses a JSON array. `path` selects a part of the document, as in `$.items[*].name`. `pathOptions` is ignored.
+
+// FUNCTION apoc.convert.fromJsonMap(map :: STRING, path = '' :: STRING, pathOptions = null :: LIST<STRING>) :: MAP
+// Parses a JSON object. `path` is as in `apoc.convert.fromJsonList`.
+
+// FUNCTION apoc.convert.toJson(value :: ANY) :: STRING
+// Writes a value as JSON, with the keys of maps in sorted order.
+head(COLLECT { CALL kotoba.toJson(value) YIELD json RETURN json })
+
+// FUNCTION apoc.convert.toList(value :: ANY) :: LIST<ANY>
+// Returns a list unchanged, and null for any other value.
+CASE WHEN value IS :: LIST<ANY> THEN value END
+
+// FUNCTION apoc.convert.toMap(map :: ANY) :: MAP
+// Returns the properties of a node, a relationship or a map, and null for any other value.
+apoc.any.properties(map)
+
+// FUNCTION apoc.convert.toSet(list :: ANY) :: LIST<ANY>
+// Returns the distinct values of a list, and null for any other value.
+apoc.coll.toSet(apoc.convert.toList(list))
+
+// FUNCTION apoc.convert.toSortedJsonMap(value :: ANY, ignoreCase = true :: BOOLEAN) :: STRING
+// Writes the properties of a node, a relationship or a map as JSON. The keys are sorted with regard to case.
+apoc.convert.toJson(properties(value))
+
+// DEFAULT apoc.load.json(url :: STRING, path = '' :: STRING, config = {} :: MAP) :: (value :: MAP)
+// Returns a row for each object of a JSON file or of its outermost array. It reads only [the places that `LOAD CSV`
+// may read](../load-csv.md#allowing-files-and-urls). `path` is as in `apoc.convert.fromJsonList`, and `config` is
+// ignored.
+CALL apoc.load.jsonParams(url, {}, null, path) YIELD value RETURN value
+
+// DEFAULT apoc.load.jsonArray(url :: STRING, path = '' :: STRING, config = {} :: MAP) :: (value :: ANY)
+// Returns a row for each object of a JSON array in a file. Any other array is returned as one row.
+
+// DEFAULT apoc.load.jsonParams(url :: STRING, headers :: MAP, payload :: STRING, path = '' :: STRING,
+//   config = {} :: MAP) :: (value :: MAP)
+// Works like `apoc.load.json`, and sends HTTP headers. A payload is sent with `POST`, unless the entry `method` of the
+// headers names another method.
+
+// READ kotoba.toJson(value :: ANY) :: (json :: STRING)
+// Does the work of `apoc.convert.toJson`.

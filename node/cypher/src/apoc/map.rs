@@ -1,0 +1,90 @@
+//! `apoc.map.*`.
+
+use std::collections::BTreeSet;
+
+use super::{failure, text_of};
+use crate::builtin::Group;
+use crate::datum::{Datum, Map};
+use crate::error::{Result, quoted};
+use crate::function::{Arguments, NativeFunction};
+
+pub const GROUP: Group = Group {
+    entries: include_str!("map.cypher"),
+    functions: FUNCTIONS,
+    procedures: &[],
+};
+
+const FUNCTIONS: &[NativeFunction] = &[
+    NativeFunction::strict("apoc.map.flatten", |a| {
+        let mut flat = Map::new();
+        flatten(a, a.map(0), "", &mut flat, &mut 0)?;
+        Ok(flat.into())
+    }),
+    NativeFunction::seeing_nulls("apoc.map.fromLists", |a| {
+        if a.list(0).len() != a.list(1).len() {
+            return Err(failure("the lists of keys and of values must have the same length"));
+        }
+        let keys = a.list(0).iter().map(text_of);
+        Ok(Map::from_iter(keys.zip(a.list(1).iter().cloned())).into())
+    }),
+    NativeFunction::seeing_nulls("apoc.map.fromPairs", |a| {
+        let entry = |pair: &Datum| {
+            let (key, rest) = pair.as_elements().split_first()?;
+            Some((text_of(key), rest.first().cloned().unwrap_or_default()))
+        };
+        Ok(Map::from_iter(a.list(0).iter().filter_map(entry)).into())
+    }),
+    NativeFunction::strict("apoc.map.get", |a| match a.map(0).get(a.text(1)) {
+        Some(value) => Ok(value.clone()),
+        None if a.get(2).is_null() && a.is_true(3) => Err(failure(format!("the map has no key {}", quoted(a.text(1))))),
+        None => Ok(a.get(2).clone()),
+    }),
+    NativeFunction::seeing_nulls("apoc.map.merge", |a| {
+        let mut merged = a.map(0).clone();
+        merged.extend(a.map(1).clone());
+        Ok(merged.into())
+    }),
+    NativeFunction::strict("apoc.map.removeKeys", |a| {
+        let keys = a.list(1).iter().filter_map(Datum::as_str).collect();
+        let is_recursive = matches!(a.map(2).get("recursive"), Some(Datum::Boolean(true)));
+        a.meter.check(if is_recursive { a.get(0).size() } else { 0 })?;
+        Ok(without(a.get(0), &keys, is_recursive))
+    }),
+];
+
+/// The keys repeat their prefixes, so `bytes` counts them.
+fn flatten(arguments: &Arguments, map: &Map, prefix: &str, flat: &mut Map, bytes: &mut usize) -> Result<()> {
+    for (key, value) in map {
+        *bytes += size_of::<(String, Datum)>() + prefix.len() + key.len();
+        arguments.meter.check(*bytes)?;
+        match value {
+            Datum::Map(inner) => flatten(
+                arguments,
+                inner,
+                &[prefix, key, arguments.text(1)].concat(),
+                flat,
+                bytes,
+            )?,
+            _ => drop(flat.insert([prefix, key].concat(), value.clone())),
+        }
+    }
+    Ok(())
+}
+
+fn without(value: &Datum, keys: &BTreeSet<&str>, is_recursive: bool) -> Datum {
+    let inner = |value: &Datum| {
+        if is_recursive {
+            without(value, keys, true)
+        } else {
+            value.clone()
+        }
+    };
+    match value {
+        Datum::Map(map) => {
+            let kept = map.iter().filter(|(key, _)| !keys.contains(key.as_str()));
+            Map::from_iter(kept.map(|(key, value)| (key.clone(), inner(value)))).into()
+        }
+        Datum::List(list) => list.iter().map(inner).collect(),
+        other => other.clone(),
+    }
+}

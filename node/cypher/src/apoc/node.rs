@@ -1,0 +1,29 @@
+//! `apoc.node.*`, `apoc.nodes.*` and other functions of single entities.
+
+use super::edge_filter::EdgeFilter;
+use crate::builtin::Group;
+use crate::datum::Datum;
+use crate::error::Result;
+use crate::run::{Invocation, NativeProcedure};
+
+pub const GROUP: Group = Group {
+    entries: include_str!("node.cypher"),
+    functions: &[],
+    procedures: PROCEDURES,
+};
+
+const PROCEDURES: &[(&str, NativeProcedure)] = &[("kotoba.relationships", |call| Box::pin(relationships(call)))];
+
+async fn relationships(call: &Invocation<'_>) -> Result<()> {
+    let Some(node) = call.arguments[0].as_node() else {
+        return Ok(());
+    };
+    let filter = EdgeFilter::parse(call.arguments[1].as_str().unwrap_or_default());
+    let mut edges = filter.edges_of(call.context, node);
+    while let Some(page) = edges.next().await? {
+        for (edge, other) in page {
+            call.give([Datum::Edge(edge), Datum::Node(other)]).await?;
+        }
+    }
+    Ok(())
+}

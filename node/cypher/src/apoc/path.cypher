@@ -1,0 +1,45 @@
+// [APOC: paths]
+
+// FUNCTION apoc.path.combine(path1 :: PATH, path2 :: PATH) :: PATH
+// Joins two paths, of which the second begins where the first ends.
+coalesce(apoc.path.create(nodes(path1)[0], relationships(path1) + relationships(path2)), path1, path2)
+
+// FUNCTION apoc.path.create(startNode :: NODE, rels = [] :: LIST<RELATIONSHIP>) :: PATH
+// Makes a path of a node and the relationships that follow it.
+
+// FUNCTION apoc.path.elements(path :: PATH) :: LIST<ANY>
+// Returns the nodes and relationships of a path, in turns.
+apoc.coll.flatten(apoc.coll.zip(nodes(path), relationships(path)))[..-1]
+
+// FUNCTION apoc.path.slice(path :: PATH, offset = 0 :: INTEGER, length = -1 :: INTEGER) :: PATH
+// Returns the part of a path that begins after `offset` relationships and has `length` of them, or all if that is
+// negative.
+apoc.path.create(nodes(path)[offset], relationships(path)[offset..][..CASE WHEN length < 0 THEN length(path) ELSE length END])
+
+// READ apoc.path.expandConfig(startNode :: ANY, config :: MAP) :: (path :: PATH)
+// Returns the paths from some nodes. `config` takes `minLevel`, `maxLevel`, `relationshipFilter`, `labelFilter`,
+// `sequence`, `beginSequenceAtStart`, `uniqueness`, `bfs`, `filterStartNode`, `limit`, `optional`, `endNodes`,
+// `terminatorNodes`, `allowlistNodes` and `denylistNodes`.
+
+// READ apoc.path.expand(startNode :: ANY, relFilter :: STRING, labelFilter :: STRING, minDepth :: INTEGER,
+//   maxDepth :: INTEGER) :: (path :: PATH)
+// Returns the paths from some nodes, as `apoc.path.expandConfig` does.
+CALL apoc.path.expandConfig(
+  startNode, {relationshipFilter: relFilter, labelFilter: labelFilter, minLevel: minDepth, maxLevel: maxDepth}
+) YIELD path
+RETURN path
+
+// READ apoc.path.spanningTree(startNode :: ANY, config :: MAP) :: (path :: PATH)
+// Returns one path to each node that `apoc.path.expandConfig` can reach.
+
+// READ apoc.path.subgraphNodes(startNode :: ANY, config :: MAP) :: (node :: NODE)
+// Returns each node that `apoc.path.expandConfig` can reach.
+
+// READ apoc.path.subgraphAll(startNode :: ANY, config :: MAP) :: (nodes :: LIST<NODE>,
+//   relationships :: LIST<RELATIONSHIP>)
+// Returns the nodes of `apoc.path.subgraphNodes`, and all relationships between them.
+
+// READ apoc.algo.dijkstra(startNode :: NODE, endNode :: NODE, relTypesAndDirections :: STRING,
+//   weightPropertyName :: STRING, defaultWeight = NaN :: FLOAT, numberOfWantedPaths = 1 :: INTEGER) :: (path :: PATH,
+//   weight :: FLOAT)
+// Returns the paths between two nodes that have the smallest sum of a property. Weights must not be negative.

@@ -1,0 +1,161 @@
+// [APOC: refactoring]
+
+// WRITE apoc.refactor.mergeNodes(nodes :: LIST<NODE>, config = {} :: MAP) :: (node :: NODE)
+// Moves the labels, properties and relationships of all nodes to the first node, and deletes the other nodes.
+// `properties` in `config` says what happens to a property that several nodes have, as in `kotoba.mergeProperties`.
+// `mergeRels: true` merges moved relationships that have the same type and ends.
+WITH nodes[0] AS node, coalesce(config.properties, 'overwrite') AS way, coalesce(config.mergeRels, false) AS merges
+CALL (nodes, node, way, merges) {
+  UNWIND nodes AS other
+  WITH DISTINCT other WHERE other <> node
+  CALL (node, other, way, merges) {
+    WITH kotoba.mergeProperties(node, other, way) AS merged
+    SET node:$(labels(other)), node += merged
+    MATCH (other)-[old]-()
+    WITH old, [one IN [startNode(old), endNode(old)] | CASE one WHEN other THEN node ELSE one END] AS ends
+    CALL (*) {
+      WITH old WHERE merges
+      CALL apoc.merge.relationship(ends[0], type(old), {}, properties(old), ends[1]) YIELD rel
+      FINISH
+    }
+    CALL (*) {
+      WITH old WHERE NOT merges
+      CALL apoc.create.relationship(ends[0], type(old), properties(old), ends[1]) YIELD rel
+      FINISH
+    }
+    DELETE old
+  }
+  DELETE other
+}
+RETURN node
+
+// WRITE apoc.refactor.mergeRelationships(rels :: LIST<RELATIONSHIP>, config = {} :: MAP) :: (rel :: RELATIONSHIP)
+// Moves the properties of relationships with the same ends to the first one, and deletes the others. `properties` in
+// `config` is as in `apoc.refactor.mergeNodes`.
+WITH rels[0] AS rel
+CALL (rels, rel, config) {
+  UNWIND rels AS other
+  WITH DISTINCT other WHERE other <> rel
+  CALL apoc.util.validate(
+    startNode(other) <> startNode(rel) OR endNode(other) <> endNode(rel),
+    'only relationships with the same start and end nodes can be merged'
+  )
+  SET rel += kotoba.mergeProperties(rel, other, coalesce(config.properties, 'overwrite'))
+  DELETE other
+}
+RETURN rel
+
+// FUNCTION kotoba.mergeProperties(first :: MAP, second :: MAP, way :: STRING | MAP) :: MAP
+// Merges two maps. For a key of both, `overwrite` keeps the second value, `discard` keeps the first, and `combine`
+// makes a list of the distinct values. `way` can also be a map from keys or regular expressions to these words.
+
+// WRITE apoc.refactor.setType(rel :: RELATIONSHIP, newType :: STRING) :: (input :: INTEGER, output :: RELATIONSHIP,
+//   error :: STRING)
+// Replaces a relationship by one of another type.
+CALL apoc.create.relationship(startNode(rel), newType, properties(rel), endNode(rel)) YIELD rel AS output
+DELETE rel
+RETURN id(rel) AS input, output, null AS error
+
+// WRITE apoc.refactor.to(rel :: RELATIONSHIP, endNode :: NODE) :: (input :: INTEGER, output :: RELATIONSHIP,
+//   error :: STRING)
+// Replaces a relationship by one with another end node.
+CALL apoc.create.relationship(startNode(rel), type(rel), properties(rel), endNode) YIELD rel AS output
+DELETE rel
+RETURN id(rel) AS input, output, null AS error
+
+// WRITE apoc.refactor.from(rel :: RELATIONSHIP, newNode :: NODE) :: (input :: INTEGER, output :: RELATIONSHIP,
+//   error :: STRING)
+// Replaces a relationship by one with another start node.
+CALL apoc.create.relationship(newNode, type(rel), properties(rel), endNode(rel)) YIELD rel AS output
+DELETE rel
+RETURN id(rel) AS input, output, null AS error
+
+// WRITE apoc.refactor.invert(rel :: RELATIONSHIP) :: (input :: INTEGER, output :: RELATIONSHIP, error :: STRING)
+// Replaces a relationship by one in the other direction.
+CALL apoc.create.relationship(endNode(rel), type(rel), properties(rel), startNode(rel)) YIELD rel AS output
+DELETE rel
+RETURN id(rel) AS input, output, null AS error
+
+// WRITE apoc.refactor.cloneNodes(nodes :: LIST<NODE>, withRelationships = false :: BOOLEAN,
+//   skipProperties = [] :: LIST<STRING>) :: (input :: INTEGER, output :: NODE, error :: STRING)
+// Copies nodes, optionally with their relationships and without some properties.
+UNWIND nodes AS node
+CALL apoc.create.node(labels(node), apoc.map.removeKeys(node, skipProperties)) YIELD node AS output
+CALL (node, output, withRelationships) {
+  MATCH (node)-[rel]-() WHERE withRelationships
+  WITH rel, [one IN [startNode(rel), endNode(rel)] | CASE one WHEN node THEN output ELSE one END] AS ends
+  CALL apoc.create.relationship(ends[0], type(rel), properties(rel), ends[1]) YIELD rel AS copy
+  FINISH
+}
+RETURN id(node) AS input, output, null AS error
+
+// WRITE apoc.refactor.extractNode(rels :: ANY, labels :: LIST<STRING>, outType :: STRING,
+//   inType :: STRING) :: (input :: INTEGER, output :: NODE, error :: STRING)
+// Replaces each relationship by a node with its properties, and by two relationships.
+CALL apoc.nodes.rels(rels) YIELD rel
+CALL apoc.create.node(labels, properties(rel)) YIELD node AS output
+WITH rel, output, startNode(rel) AS source, endNode(rel) AS target
+CREATE (source)-[:$(inType)]->(output)-[:$(outType)]->(target)
+DELETE rel
+RETURN id(rel) AS input, output, null AS error
+
+// WRITE apoc.refactor.normalizeAsBoolean(entity :: ANY, propertyKey :: STRING, trueValues :: LIST<ANY>,
+//   falseValues :: LIST<ANY>)
+// Sets a property to true or false if it has one of the given values, and otherwise removes it.
+SET entity[propertyKey] = CASE WHEN entity[propertyKey] IN trueValues THEN true WHEN entity[propertyKey] IN falseValues THEN false END
+
+// WRITE apoc.refactor.categorize(sourceKey :: STRING, type :: STRING, outgoing :: BOOLEAN, label :: STRING,
+//   targetKey :: STRING, copiedKeys :: LIST<STRING>, batchSize :: INTEGER)
+// Replaces a property of all nodes by a relationship to a node for each of its values. It runs in the caller's
+// transaction, so `batchSize` is ignored.
+MATCH (node) WHERE node[sourceKey] IS NOT NULL
+CALL apoc.merge.node([label], apoc.map.fromPairs([[targetKey, node[sourceKey]]])) YIELD node AS category
+SET category += apoc.map.merge(apoc.any.properties(node, copiedKeys), category)
+SET node += apoc.map.fromPairs([key IN copiedKeys + sourceKey | [key, null]])
+WITH CASE WHEN outgoing THEN node ELSE category END AS source, CASE WHEN outgoing THEN category ELSE node END AS target
+CREATE (source)-[:$(type)]->(target)
+
+// WRITE apoc.refactor.rename.label(oldLabel :: STRING, newLabel :: STRING,
+//   nodes = [] :: LIST<NODE>) :: (batches :: INTEGER, total :: INTEGER, timeTaken :: INTEGER,
+//   committedOperations :: INTEGER, failedOperations :: INTEGER, failedBatches :: INTEGER, retries :: INTEGER,
+//   errorMessages :: MAP, batch :: MAP, operations :: MAP)
+// Renames a label of the given nodes, or of all. It commits in batches, like `apoc.periodic.iterate`.
+CALL apoc.periodic.iterate(
+  CASE WHEN size(nodes) > 0
+    THEN 'UNWIND $given AS node WITH node WHERE $old IN labels(node) RETURN node'
+    ELSE 'CALL kotoba.candidates($old, {}) YIELD node RETURN node'
+  END,
+  'REMOVE node:$($old) SET node:$($new)',
+  {params: {given: nodes, old: oldLabel, new: newLabel}}
+) YIELD batches, total, timeTaken, committedOperations, failedOperations, failedBatches, retries, errorMessages, batch, operations
+RETURN batches, total, timeTaken, committedOperations, failedOperations, failedBatches, retries, errorMessages, batch, operations
+
+// WRITE apoc.refactor.rename.nodeProperty(oldName :: STRING, newName :: STRING, nodes = [] :: LIST<NODE>,
+//   config = {} :: MAP) :: (batches :: INTEGER, total :: INTEGER, timeTaken :: INTEGER, committedOperations :: INTEGER,
+//   failedOperations :: INTEGER, failedBatches :: INTEGER, retries :: INTEGER, errorMessages :: MAP, batch :: MAP,
+//   operations :: MAP)
+// Renames a property of the given nodes, or of all. It commits in batches, like `apoc.periodic.iterate`.
+CALL apoc.periodic.iterate(
+  CASE WHEN size(nodes) > 0
+    THEN 'UNWIND $given AS node WITH node WHERE node[$old] IS NOT NULL RETURN node'
+    ELSE 'MATCH (node) WHERE node[$old] IS NOT NULL RETURN node'
+  END,
+  'WITH node, node[$old] AS value REMOVE node[$old] SET node[$new] = value',
+  {params: {given: nodes, old: oldName, new: newName}, batchSize: config.batchSize}
+) YIELD batches, total, timeTaken, committedOperations, failedOperations, failedBatches, retries, errorMessages, batch, operations
+RETURN batches, total, timeTaken, committedOperations, failedOperations, failedBatches, retries, errorMessages, batch, operations
+
+// WRITE apoc.refactor.rename.type(oldType :: STRING, newType :: STRING, rels = [] :: LIST<RELATIONSHIP>,
+//   config = {} :: MAP) :: (batches :: INTEGER, total :: INTEGER, timeTaken :: INTEGER, committedOperations :: INTEGER,
+//   failedOperations :: INTEGER, failedBatches :: INTEGER, retries :: INTEGER, errorMessages :: MAP, batch :: MAP,
+//   operations :: MAP)
+// Changes the type of the given relationships, or of all. It commits in batches, like `apoc.periodic.iterate`.
+CALL apoc.periodic.iterate(
+  CASE WHEN size(rels) > 0
+    THEN 'UNWIND $given AS rel WITH rel WHERE type(rel) = $old RETURN rel'
+    ELSE 'MATCH ()-[rel:$($old)]->() RETURN rel'
+  END,
+  'CALL apoc.refactor.setType(rel, $new) YIELD output FINISH',
+  {params: {given: rels, old: oldType, new: newType}, batchSize: config.batchSize}
+) YIELD batches, total, timeTaken, committedOperations, failedOperations, failedBatches, retries, errorMessages, batch, operations
+RETURN batches, total, timeTaken, committedOperations, failedOperations, failedBatches, retries, errorMessages, batch, operations

@@ -1,0 +1,84 @@
+//! `apoc.schema.*`.
+
+use kotoba_graph::schema::{Definition, Kind};
+
+use crate::builtin::Group;
+use crate::command::{Argument, Command};
+use crate::datum::Datum;
+use crate::error::Result;
+use crate::run::{Invocation, NativeProcedure, Request};
+
+pub const GROUP: Group = Group {
+    entries: include_str!("schema.cypher"),
+    functions: &[],
+    procedures: PROCEDURES,
+};
+
+const PROCEDURES: &[(&str, NativeProcedure)] = &[("apoc.schema.assert", |call| Box::pin(assert(call)))];
+
+/// All commands run before the first row is given, so a LIMIT cannot leave some of them out.
+async fn assert(call: &Invocation<'_>) -> Result<()> {
+    let mut wanted = definitions(&call.arguments[0], Kind::Range)?;
+    wanted.extend(definitions(&call.arguments[1], Kind::Unique)?);
+    let drops = matches!(call.arguments[2], Datum::Boolean(true));
+    let run = |command| call.context.ask(Request::Command(Box::new(command)));
+    let mut rows = Vec::new();
+    for rule in call.context.schema.rules.iter().filter(|rule| rule.is_enforced()) {
+        call.context.work(wanted.len()).await;
+        let is_wanted = wanted.extract_if(.., |wanted| *wanted == rule.definition).count() > 0;
+        if is_wanted || !drops {
+            rows.push(row(&rule.definition, "KEPT"));
+            continue;
+        }
+        run(Command::Drop {
+            name: Argument::Literal(rule.name.clone()),
+            is_constraint: rule.definition.kind.is_constraint(),
+            if_exists: true,
+        })
+        .await;
+        rows.push(row(&rule.definition, "DROPPED"));
+    }
+    for definition in wanted {
+        rows.push(row(&definition, "CREATED"));
+        run(Command::Create {
+            name: None,
+            definition,
+            if_not_exists: true,
+        })
+        .await;
+    }
+    call.give_all(rows).await
+}
+
+/// Each label has a list of properties, or of lists of properties.
+fn definitions(by_label: &Datum, kind: Kind) -> Result<Vec<Definition>> {
+    let mut definitions = Vec::new();
+    for (label, listed) in by_label.as_entries() {
+        for properties in listed.as_elements() {
+            definitions.push(Definition {
+                kind,
+                of_edges: false,
+                label: label.clone(),
+                properties: properties.as_names()?.into_iter().map(str::to_owned).collect(),
+            });
+        }
+    }
+    Ok(definitions)
+}
+
+fn row(definition: &Definition, action: &str) -> Vec<Datum> {
+    let keys = Vec::from_iter(definition.properties.iter().map(|key| Datum::from(key.as_str())));
+    let key = if let [key] = &keys[..] {
+        key.clone()
+    } else {
+        Datum::Null
+    };
+    let is_unique = Datum::Boolean(definition.kind.is_unique());
+    vec![
+        definition.label.as_str().into(),
+        key,
+        keys.into(),
+        is_unique,
+        action.into(),
+    ]
+}

@@ -1,0 +1,137 @@
+// [APOC: strings]
+
+// FUNCTION apoc.text.base64Decode(text :: STRING) :: STRING
+// Decodes Base64 into a string.
+
+// FUNCTION apoc.text.base64Encode(text :: STRING) :: STRING
+// Encodes a string in Base64.
+
+// FUNCTION apoc.text.camelCase(text :: STRING) :: STRING
+// Joins the words of a string, as in `fooBar`.
+apoc.text.decapitalize(apoc.text.upperCamelCase(text))
+
+// FUNCTION apoc.text.capitalize(text :: STRING) :: STRING
+// Converts the first character to upper case.
+toUpper(left(text, 1)) + substring(text, 1)
+
+// FUNCTION apoc.text.capitalizeAll(text :: STRING) :: STRING
+// Converts the first character of each word to upper case.
+apoc.text.join([word IN split(text, ' ') | apoc.text.capitalize(word)], ' ')
+
+// FUNCTION apoc.text.clean(text :: STRING) :: STRING
+// Keeps only letters and digits, in lower case and without accents. German umlauts become `ae`, `oe` and `ue`.
+apoc.text.replace(
+  normalize(
+    reduce(result = toLower(text), pair IN [['ä', 'ae'], ['ö', 'oe'], ['ü', 'ue'], ['ß', 'ss']] | replace(result, pair[0], pair[1])),
+    NFD
+  ),
+  '[^\\p{L}\\p{N}]+', ''
+)
+
+// FUNCTION apoc.text.compareCleaned(text1 :: STRING, text2 :: STRING) :: BOOLEAN
+// Returns true if two strings are equal after `apoc.text.clean`.
+coalesce(apoc.text.clean(text1) = apoc.text.clean(text2), false)
+
+// FUNCTION apoc.text.decapitalize(text :: STRING) :: STRING
+// Converts the first character to lower case.
+toLower(left(text, 1)) + substring(text, 1)
+
+// FUNCTION apoc.text.distance(text1 :: STRING, text2 :: STRING) :: INTEGER
+// Is another name for `apoc.text.levenshteinDistance`.
+apoc.text.levenshteinDistance(text1, text2)
+
+// FUNCTION apoc.text.format(text :: STRING, params :: LIST<ANY>, language = 'en' :: STRING) :: STRING
+// Formats values as `apoc.util.validate` does. `language` is ignored.
+
+// FUNCTION apoc.text.fuzzyMatch(text1 :: STRING, text2 :: STRING) :: BOOLEAN
+// Returns true if two strings differ in at most two characters, or fewer if the first is short.
+apoc.text.levenshteinDistance(text1, text2) <= CASE WHEN size(text1) < 3 THEN 0 WHEN size(text1) < 5 THEN 1 ELSE 2 END
+
+// FUNCTION apoc.text.indexOf(text :: STRING, lookup :: STRING, from = 0 :: INTEGER, to = -1 :: INTEGER) :: INTEGER
+// Returns the position of the first occurrence of a string between two positions, or -1.
+CASE WHEN text IS NOT NULL THEN coalesce(head(apoc.text.indexesOf(text, lookup, from, to)), -1) END
+
+// FUNCTION apoc.text.indexesOf(text :: STRING, lookup :: STRING, from = 0 :: INTEGER, to = -1 :: INTEGER) :: LIST<ANY>
+// Returns the positions of all occurrences of a string between two positions.
+
+// FUNCTION apoc.text.jaroWinklerDistance(text1 :: STRING, text2 :: STRING) :: FLOAT
+// Returns the Jaro-Winkler distance, which is 0.0 for equal strings.
+
+// FUNCTION apoc.text.join(texts :: LIST<STRING>, delimiter :: STRING) :: STRING
+// Joins strings with a delimiter.
+
+// FUNCTION apoc.text.levenshteinDistance(text1 :: STRING, text2 :: STRING) :: INTEGER
+// Returns the number of insertions, deletions and replacements that turn one string into the other.
+
+// FUNCTION apoc.text.levenshteinSimilarity(text1 :: STRING, text2 :: STRING) :: FLOAT
+// Returns a similarity from 0.0 to 1.0 that is computed from the Levenshtein distance.
+1.0 - toFloat(apoc.text.levenshteinDistance(text1, text2)) / apoc.coll.max([size(text1), size(text2), 1])
+
+// FUNCTION apoc.text.lpad(text :: STRING, count :: INTEGER, delimiter = ' ' :: STRING) :: STRING
+// Pads a string on the left to a length.
+apoc.text.repeat(left(delimiter, 1), count - size(text)) + text
+
+// FUNCTION apoc.text.phonetic(text :: STRING) :: STRING
+// Returns the Soundex codes of the words of a string.
+
+// FUNCTION apoc.text.random(length :: INTEGER, valid = 'A-Za-z0-9' :: STRING) :: STRING
+// Returns a random string of letters and digits from a character class. It is not fit for secrets.
+apoc.text.join(
+  apoc.coll.randomItems(
+    split(apoc.text.replace('ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789', '[^' + valid + ']', ''), ''),
+    length, true
+  ),
+  ''
+)
+
+// FUNCTION apoc.text.regexGroups(text :: STRING, regex :: STRING) :: LIST<ANY>
+// Returns a list for each match of a regular expression, with the match and its groups.
+
+// FUNCTION apoc.text.regreplace(text :: STRING, regex :: STRING, replacement :: STRING) :: STRING
+// Is another name for `apoc.text.replace`.
+apoc.text.replace(text, regex, replacement)
+
+// FUNCTION apoc.text.repeat(item :: STRING, count :: INTEGER) :: STRING
+// Repeats a string.
+
+// FUNCTION apoc.text.replace(text :: STRING, regex :: STRING, replacement :: STRING) :: STRING
+// Replaces each match of a regular expression. `$1` in the replacement stands for the first group.
+
+// FUNCTION apoc.text.rpad(text :: STRING, count :: INTEGER, delimiter = ' ' :: STRING) :: STRING
+// Pads a string on the right to a length.
+text + apoc.text.repeat(left(delimiter, 1), count - size(text))
+
+// FUNCTION apoc.text.slug(text :: STRING, delimiter = '-' :: STRING) :: STRING
+// Joins the words of a string with a delimiter.
+apoc.text.join(apoc.text.split(trim(text), '[^\\p{L}0-9_]+', -1), delimiter)
+
+// FUNCTION apoc.text.snakeCase(text :: STRING) :: STRING
+// Joins the words of a string, as in `foo-bar`.
+replace(toLower(apoc.text.toUpperCase(text)), '_', '-')
+
+// FUNCTION apoc.text.sorensenDiceSimilarity(text1 :: STRING, text2 :: STRING, languageTag = 'en' :: STRING) :: FLOAT
+// Returns the share of the pairs of letters that two strings have in common. `languageTag` is ignored.
+
+// FUNCTION apoc.text.split(text :: STRING, regex :: STRING, limit = 0 :: INTEGER) :: LIST<ANY>
+// Splits a string at the matches of a regular expression, into at most `limit` parts if that is positive. With a limit
+// of 0, empty parts at the end are left out.
+
+// FUNCTION apoc.text.swapCase(text :: STRING) :: STRING
+// Exchanges upper and lower case.
+apoc.text.join([c IN split(text, '') | CASE c WHEN toUpper(c) THEN toLower(c) ELSE toUpper(c) END], '')
+
+// FUNCTION apoc.text.toUpperCase(text :: STRING) :: STRING
+// Joins the words of a string, as in `FOO_BAR`.
+toUpper(apoc.text.join(
+  [word IN apoc.text.split(apoc.text.replace(text, '(\\p{Ll})(\\p{Lu})', '$1 $2'), '[^\\p{L}0-9]+') WHERE word <> ''], '_'
+))
+
+// FUNCTION apoc.text.upperCamelCase(text :: STRING) :: STRING
+// Joins the words of a string, as in `FooBar`.
+apoc.text.join([word IN apoc.text.split(toLower(text), '[^\\p{L}0-9]+') | apoc.text.capitalize(word)], '')
+
+// FUNCTION apoc.text.urldecode(text :: STRING) :: STRING
+// Decodes a value of a URL's query.
+
+// FUNCTION apoc.text.urlencode(text :: STRING) :: STRING
+// Encodes a string as a value of a URL's query.

@@ -1,0 +1,210 @@
+//! `apoc.text.*`. Positions and lengths count code points.
+
+use data_encoding::{BASE64, BASE64_NOPAD};
+use regex::Captures;
+
+use super::java_format::formatted;
+use super::{failure, text_of};
+use crate::builtin::Group;
+use crate::datum::Datum;
+use crate::error::Result;
+use crate::function::{Arguments, NativeFunction, Searcher};
+
+pub const GROUP: Group = Group {
+    entries: include_str!("text.cypher"),
+    functions: FUNCTIONS,
+    procedures: &[],
+};
+
+/// A comparison of two strings cannot pause, so the product of their lengths is bounded.
+const MAX_COMPARED_PAIRS: usize = 1 << 26;
+/// A short string in a list takes about so much.
+const PIECE_BYTES: usize = 128;
+
+const FUNCTIONS: &[NativeFunction] = &[
+    NativeFunction::strict("apoc.text.base64Decode", |a| {
+        let bytes = BASE64_NOPAD.decode(a.text(0).trim_end_matches('=').as_bytes());
+        let bytes = bytes.map_err(|error| failure(format!("the text is not Base64: {error}")))?;
+        Ok(String::from_utf8_lossy(&bytes).as_ref().into())
+    }),
+    NativeFunction::strict("apoc.text.base64Encode", |a| {
+        Ok(BASE64.encode(a.text(0).as_bytes()).into())
+    }),
+    NativeFunction::strict("apoc.text.format", |a| Ok(formatted(a.text(0), a.list(1))?.into())),
+    NativeFunction::strict("apoc.text.indexesOf", indexes_of),
+    NativeFunction::strict("apoc.text.jaroWinklerDistance", |a| {
+        Ok(Datum::Float(1.0 - compared(a, strsim::jaro_winkler)?))
+    }),
+    NativeFunction::strict("apoc.text.join", |a| {
+        a.meter.check(
+            a.get(0)
+                .size()
+                .saturating_add(a.list(0).len().saturating_mul(a.text(1).len())),
+        )?;
+        Ok(Vec::from_iter(a.list(0).iter().map(text_of)).join(a.text(1)).into())
+    }),
+    NativeFunction::strict("apoc.text.levenshteinDistance", |a| {
+        Ok(Datum::of_count(compared(a, strsim::levenshtein)?))
+    }),
+    NativeFunction::strict("apoc.text.phonetic", |a| {
+        let words = a.text(0).split(|c: char| !c.is_ascii_alphanumeric());
+        Ok(String::from_iter(words.map(soundex)).into())
+    }),
+    NativeFunction::seeing_nulls("apoc.text.regexGroups", regex_groups),
+    NativeFunction::strict("apoc.text.repeat", |a| {
+        let count = usize::try_from(a.integer(1)).unwrap_or(0);
+        a.meter.check(count.saturating_mul(a.text(0).len()))?;
+        Ok(a.text(0).repeat(count).into())
+    }),
+    NativeFunction::strict("apoc.text.replace", replace),
+    NativeFunction::strict("apoc.text.sorensenDiceSimilarity", |a| {
+        Ok(Datum::Float(strsim::sorensen_dice(
+            &a.text(0).to_uppercase(),
+            &a.text(1).to_uppercase(),
+        )))
+    }),
+    NativeFunction::strict("apoc.text.split", split),
+    NativeFunction::strict("apoc.text.urldecode", |a| {
+        let text = a.text(0).replace('+', " ");
+        Ok(percent_encoding::percent_decode_str(&text)
+            .decode_utf8_lossy()
+            .as_ref()
+            .into())
+    }),
+    NativeFunction::strict("apoc.text.urlencode", |a| {
+        a.meter.check(3 * a.text(0).len())?;
+        Ok(String::from_iter(form_urlencoded::byte_serialize(a.text(0).as_bytes())).into())
+    }),
+];
+
+fn compared<T>(arguments: &Arguments, compare: fn(&str, &str) -> T) -> Result<T> {
+    let (one, other) = (arguments.text(0), arguments.text(1));
+    if one.len().saturating_mul(other.len()) > MAX_COMPARED_PAIRS {
+        return Err(failure(
+            "the strings are too long to compare: each should have at most 8,000 bytes",
+        ));
+    }
+    Ok(compare(one, other))
+}
+
+/// Occurrences may overlap.
+fn indexes_of(arguments: &Arguments) -> Result<Datum> {
+    let (text, wanted) = (arguments.text(0), arguments.text(1));
+    compared(arguments, |_, _| ())?;
+    let from = usize::try_from(arguments.integer(2)).unwrap_or(0);
+    let to = usize::try_from(arguments.integer(3)).unwrap_or(usize::MAX);
+    let places = text.char_indices().enumerate().take(to).skip(from);
+    let found = places.filter(|(_, (offset, _))| text[*offset..].starts_with(wanted));
+    arguments.meter.check(found.clone().count() * size_of::<Datum>())?;
+    Ok(found.map(|(position, _)| Datum::of_count(position)).collect())
+}
+
+/// American Soundex, in which `h` and `w` do not separate two consonants of the same group.
+fn soundex(word: &str) -> String {
+    const GROUPS: &[u8; 26] = b"0123012-02245501262301-202";
+    let mut letters = word
+        .bytes()
+        .filter(u8::is_ascii_alphabetic)
+        .map(|letter| letter.to_ascii_uppercase());
+    let Some(first) = letters.next() else {
+        return String::new();
+    };
+    let group_of = |letter: u8| GROUPS[usize::from(letter - b'A')];
+    let mut code = String::from(char::from(first));
+    let mut previous = group_of(first);
+    for group in letters.map(group_of).filter(|group| *group != b'-') {
+        if group != previous && group != b'0' {
+            code.push(group.into());
+        }
+        previous = group;
+    }
+    format!("{code:0<4.4}")
+}
+
+fn regex_groups(arguments: &Arguments) -> Result<Datum> {
+    let (Some(text), Some(pattern)) = (arguments.get(0).as_str(), arguments.get(1).as_str()) else {
+        return Ok(Vec::new().into());
+    };
+    let mut bytes = 0;
+    let groups = |captures: Captures| {
+        let texts = captures.iter().map(|group| group.map(|group| group.as_str()));
+        bytes += texts
+            .clone()
+            .map(|text| PIECE_BYTES + text.map_or(0, str::len))
+            .sum::<usize>();
+        arguments.meter.check(bytes)?;
+        Ok(Datum::from_iter(
+            texts.map(|text| text.map(Datum::from).unwrap_or_default()),
+        ))
+    };
+    Searcher::for_text(pattern, text)?
+        .regex
+        .captures_iter(text)
+        .map(groups)
+        .collect()
+}
+
+fn replace(arguments: &Arguments) -> Result<Datum> {
+    let text = arguments.text(0);
+    let mut result = String::new();
+    let mut copied = 0;
+    for captures in Searcher::for_text(arguments.text(1), text)?.regex.captures_iter(text) {
+        let whole = captures.get_match();
+        result += &text[copied..whole.start()];
+        append_replacement(arguments, &captures, &mut result)?;
+        copied = whole.end();
+    }
+    Ok((result + &text[copied..]).into())
+}
+
+/// In Java, `$1` stands for a group, and a backslash quotes the next character.
+fn append_replacement(arguments: &Arguments, captures: &Captures, result: &mut String) -> Result<()> {
+    let mut characters = arguments.text(2).chars().peekable();
+    while let Some(character) = characters.next() {
+        match character {
+            '\\' => result.extend(characters.next()),
+            '$' => {
+                let mut group = None;
+                // A group's number has as many digits as still name a group.
+                while let Some(digit) = characters.peek().and_then(|digit| digit.to_digit(10))
+                    && let longer = group.unwrap_or(0) * 10 + digit as usize
+                    && longer < captures.len()
+                {
+                    group = Some(longer);
+                    characters.next();
+                }
+                let missing = || failure(r"the replacement names no group after a $: write \$ for the character");
+                *result += captures
+                    .get(group.ok_or_else(missing)?)
+                    .map_or("", |group| group.as_str());
+                arguments.meter.check(result.len())?;
+            }
+            other => result.push(other),
+        }
+    }
+    arguments.meter.check(result.len())
+}
+
+fn split(arguments: &Arguments) -> Result<Datum> {
+    let (text, limit) = (arguments.text(0), arguments.integer(2));
+    let searcher = Searcher::for_text(arguments.text(1), text)?;
+    let most_cuts = usize::try_from(limit.saturating_sub(1)).unwrap_or(usize::MAX);
+    // An empty match at the beginning gives no empty part.
+    let cuts = searcher
+        .regex
+        .find_iter(text)
+        .filter(|cut| cut.end() > 0)
+        .take(most_cuts);
+    let mut parts = Vec::new();
+    let mut start = 0;
+    for cut in cuts {
+        arguments.meter.check(text.len() + parts.len() * PIECE_BYTES)?;
+        parts.push(&text[start..cut.start()]);
+        start = cut.end();
+    }
+    parts.push(&text[start..]);
+    while limit == 0 && !text.is_empty() && parts.last() == Some(&"") {
+        parts.pop();
+    }
+    Ok(parts.into_iter().map(Datum::from).collect())
+}

@@ -1,0 +1,224 @@
+// [The database]
+
+// READ db.labels() :: (label :: STRING)
+// Lists the labels that are in use.
+CALL kotoba.labelCounts() YIELD label RETURN label
+
+// READ db.relationshipTypes() :: (relationshipType :: STRING)
+// Lists the relationship types that are in use.
+CALL kotoba.relationshipCounts() YIELD type RETURN type AS relationshipType
+
+// READ db.propertyKeys() :: (propertyKey :: STRING)
+// Lists the property keys in a sample of up to 1,000 nodes per label and their outgoing relationships. A rare key can
+// be missing.
+WITH COLLECT { CALL db.labels() YIELD label RETURN label } AS labels
+// The null stands for a sample of all nodes, which finds nodes without a label.
+UNWIND labels + [null] AS label
+CALL kotoba.candidates(label, {}, 1000) YIELD node
+CALL (node) {
+  RETURN node AS entity
+  UNION ALL
+  MATCH (node)-[rel]->()
+  RETURN rel AS entity LIMIT 1000
+}
+UNWIND keys(entity) AS propertyKey
+RETURN DISTINCT propertyKey ORDER BY propertyKey
+
+// READ db.schema.nodeTypeProperties() :: (nodeType :: STRING, nodeLabels :: LIST<STRING>, propertyName :: STRING,
+//   propertyTypes :: LIST<STRING>, mandatory :: BOOLEAN)
+// Lists the properties and their types for each combination of labels. It samples up to 1,000 nodes per label.
+// `mandatory` is true if every sampled node has the property. Nodes without properties have one row, whose
+// `propertyName` is null.
+WITH COLLECT { CALL db.labels() YIELD label RETURN label } AS labels
+// The null stands for a sample of all nodes, which finds nodes without a label.
+UNWIND labels + [null] AS label
+CALL kotoba.candidates(label, {}, 1000) YIELD node
+WITH labels(node) AS nodeLabels, collect(DISTINCT node) AS nodes
+CALL (nodes) {
+  UNWIND nodes AS node
+  UNWIND keys(node) AS key
+  WITH key, count(*) AS count, collect(DISTINCT kotoba.propertyType(node[key])) AS types
+  RETURN collect({key: key, count: count, types: COLLECT { UNWIND types AS type RETURN type ORDER BY type }}) AS properties
+}
+UNWIND CASE properties WHEN [] THEN [{count: 0}] ELSE properties END AS property
+RETURN reduce(text = '', label IN nodeLabels | text + ':`' + label + '`') AS nodeType, nodeLabels, property.key AS propertyName,
+  property.types AS propertyTypes, property.count = size(nodes) AS mandatory
+
+// READ db.schema.relTypeProperties() :: (relType :: STRING, propertyName :: STRING, propertyTypes :: LIST<STRING>,
+//   mandatory :: BOOLEAN)
+// Lists the properties and their types for each relationship type. It samples up to 1,000 nodes per label, and up to
+// 100 outgoing relationships per node.
+WITH COLLECT { CALL db.labels() YIELD label RETURN label } AS labels
+// The null stands for a sample of all nodes, which finds nodes without a label.
+UNWIND labels + [null] AS label
+CALL kotoba.candidates(label, {}, 1000) YIELD node
+CALL (node) { MATCH (node)-[rel]->() RETURN rel LIMIT 100 }
+WITH type(rel) AS relType, collect(DISTINCT rel) AS rels
+CALL (rels) {
+  UNWIND rels AS rel
+  UNWIND keys(rel) AS key
+  WITH key, count(*) AS count, collect(DISTINCT kotoba.propertyType(rel[key])) AS types
+  RETURN collect({key: key, count: count, types: COLLECT { UNWIND types AS type RETURN type ORDER BY type }}) AS properties
+}
+UNWIND CASE properties WHEN [] THEN [{count: 0}] ELSE properties END AS property
+RETURN ':`' + relType + '`' AS relType, property.key AS propertyName, property.types AS propertyTypes,
+  property.count = size(rels) AS mandatory
+
+// READ db.schema.visualization() :: (nodes :: LIST<NODE>, relationships :: LIST<RELATIONSHIP>)
+// Returns a virtual node for each label, with its indexes and constraints, and a virtual relationship for each type
+// that connects two labels. It samples up to 1,000 nodes per label.
+CALL apoc.meta.graph() YIELD nodes AS labels, relationships AS types
+CALL (labels) {
+  UNWIND [label IN labels | label.name] AS name
+  CALL apoc.create.vNode([name], {
+    name: name,
+    indexes: COLLECT {
+      CALL db.indexes() YIELD entityType, labelsOrTypes, properties, owningConstraint
+      WHERE entityType = 'NODE' AND labelsOrTypes = [name] AND owningConstraint IS NULL
+      RETURN apoc.text.join(properties, ',')
+    },
+    constraints: COLLECT {
+      CALL db.constraints() YIELD entityType, labelsOrTypes, createStatement
+      WHERE entityType = 'NODE' AND labelsOrTypes = [name]
+      RETURN createStatement
+    }
+  }) YIELD node
+  RETURN collect(node) AS nodes
+}
+WITH nodes, types, apoc.map.groupBy(nodes, 'name') AS byName
+RETURN nodes, [
+  rel IN types | apoc.create.vRelationship(byName[startNode(rel).name], type(rel), {name: type(rel)}, byName[endNode(rel).name])
+] AS relationships
+
+// DEFAULT db.indexes() :: (id :: INTEGER, name :: STRING, state :: STRING, populationPercent :: FLOAT, type :: STRING,
+//   entityType :: STRING, labelsOrTypes :: LIST<STRING>, properties :: LIST<STRING>, indexProvider :: STRING,
+//   owningConstraint :: STRING, lastRead :: ANY, readCount :: INTEGER, trackedSince :: ANY, options :: MAP,
+//   failureMessage :: STRING, createStatement :: STRING)
+// Lists the [indexes](../indexes.md), like `SHOW INDEXES`.
+
+// DEFAULT db.constraints() :: (id :: INTEGER, name :: STRING, type :: STRING, entityType :: STRING,
+//   labelsOrTypes :: LIST<STRING>, properties :: LIST<STRING>, ownedIndex :: STRING, propertyType :: STRING,
+//   options :: MAP, createStatement :: STRING)
+// Lists the [constraints](../indexes.md), like `SHOW CONSTRAINTS`.
+
+// DEFAULT db.awaitIndex(indexName :: STRING, timeOutSeconds = 300 :: INTEGER)
+// Waits until an index is online.
+
+// DEFAULT db.awaitIndexes(timeOutSeconds = 300 :: INTEGER)
+// Waits until all indexes are online.
+
+// DEFAULT db.info() :: (id :: STRING, name :: STRING, creationDate :: STRING)
+// Returns the name of the database, which is always `neo4j`. The other columns are null.
+RETURN null AS id, 'neo4j' AS name, null AS creationDate
+
+// DEFAULT db.ping() :: (success :: BOOLEAN)
+// Returns true. Clients use it to test a connection.
+RETURN true AS success
+
+// WRITE db.create.setNodeVectorProperty(node :: NODE, key :: STRING, vector :: LIST<FLOAT>)
+// Sets a property of a node to a list of floats.
+SET node[key] = [x IN vector | toFloat(x)]
+
+// WRITE db.create.setRelationshipVectorProperty(relationship :: RELATIONSHIP, key :: STRING, vector :: LIST<FLOAT>)
+// Sets a property of a relationship to a list of floats.
+SET relationship[key] = [x IN vector | toFloat(x)]
+
+// [The server]
+
+// DBMS dbms.components() :: (name :: STRING, versions :: LIST<STRING>, edition :: STRING)
+// Returns the Neo4j version that KotobaDB reports to tools, which choose their statements by that version.
+RETURN 'Neo4j Kernel' AS name, ['5.26.0'] AS versions, 'community' AS edition
+
+// DBMS dbms.databases() :: (name :: STRING, type :: STRING, aliases :: LIST<STRING>, access :: STRING,
+//   currentStatus :: STRING, default :: BOOLEAN, home :: BOOLEAN, address :: STRING, role :: STRING, writer :: BOOLEAN,
+//   requestedStatus :: STRING, statusMessage :: STRING, constituents :: LIST<STRING>)
+// Describes the database and `system`, like `SHOW DATABASES`.
+CALL kotoba.settings(['server.bolt.advertised_address']) YIELD value AS address
+UNWIND ['neo4j', 'system'] AS name
+WITH name, address, name = 'neo4j' AS isGraph
+RETURN name, CASE WHEN isGraph THEN 'standard' ELSE 'system' END AS type, [alias IN ['kotoba'] WHERE isGraph] AS aliases,
+  'read-write' AS access, 'online' AS currentStatus, isGraph AS default, isGraph AS home, address, 'primary' AS role,
+  true AS writer, 'online' AS requestedStatus, '' AS statusMessage, [] AS constituents
+
+// DBMS dbms.showCurrentUser() :: (username :: STRING, roles :: LIST<STRING>, flags :: LIST<STRING>, user :: STRING)
+// Returns the name and the roles of the current user. `flags` is always empty, and `user` is the same as `username`.
+CALL kotoba.currentUser() YIELD user, roles RETURN user AS username, roles, [] AS flags, user
+
+// DBMS dbms.procedures() :: (name :: STRING, signature :: STRING, description :: STRING, mode :: STRING,
+//   worksOnSystem :: BOOLEAN, argumentDescription :: LIST<MAP>, returnDescription :: LIST<MAP>, admin :: BOOLEAN,
+//   rolesExecution :: ANY, rolesBoostedExecution :: ANY, isDeprecated :: BOOLEAN, deprecatedBy :: STRING,
+//   option :: MAP, category :: STRING)
+// Lists the procedures, like `SHOW PROCEDURES`.
+
+// DBMS dbms.functions() :: (name :: STRING, category :: STRING, description :: STRING, signature :: STRING,
+//   isBuiltIn :: BOOLEAN, argumentDescription :: LIST<MAP>, returnDescription :: STRING, aggregating :: BOOLEAN,
+//   rolesExecution :: ANY, rolesBoostedExecution :: ANY, isDeprecated :: BOOLEAN, deprecatedBy :: STRING)
+// Lists the functions, like `SHOW FUNCTIONS`.
+
+// DBMS dbms.listConfig(searchString = '' :: STRING) :: (name :: STRING, description :: STRING, value :: STRING,
+//   dynamic :: BOOLEAN, defaultValue :: STRING, startupValue :: STRING, explicitlySet :: BOOLEAN,
+//   validValues :: STRING)
+// Lists the settings whose names contain a string, like `SHOW SETTINGS`.
+CALL kotoba.settings()
+YIELD name, description, value, isDynamic, defaultValue, startupValue, isExplicitlySet, validValues
+WHERE toLower(name) CONTAINS toLower(searchString)
+RETURN name, description, value, isDynamic AS dynamic, defaultValue, startupValue, isExplicitlySet AS explicitlySet, validValues
+
+// DBMS dbms.clientConfig() :: (name :: STRING, description :: STRING, value :: STRING, dynamic :: BOOLEAN,
+//   defaultValue :: STRING, startupValue :: STRING, explicitlySet :: BOOLEAN, validValues :: STRING)
+// Lists the settings that tools for Neo4j ask for, under their names in Neo4j.
+CALL dbms.listConfig() YIELD name, description, value, dynamic, defaultValue, startupValue, explicitlySet, validValues
+WHERE split(name, '.')[0] IN ['client', 'dbms', 'server']
+RETURN name, description, value, dynamic, defaultValue, startupValue, explicitlySet, validValues
+
+// DBMS dbms.queryJmx(query :: STRING) :: (name :: STRING, description :: STRING, attributes :: MAP)
+// Returns no rows, because there is no Java runtime. `cypher-shell` calls it for `:sysinfo`.
+UNWIND [] AS name RETURN name, null AS description, null AS attributes
+
+// [KotobaDB procedures]
+
+// READ kotoba.candidates(label :: STRING, properties :: MAP, limit = null :: INTEGER) :: (node :: NODE)
+// Returns the nodes with a label that may have the given properties, and uses an index if one fits. The result can
+// contain nodes with other values, so the caller must still test the properties.
+
+// READ kotoba.checkIndexes() :: (name :: STRING, entries :: INTEGER, missing :: INTEGER, surplus :: INTEGER)
+// Compares each index with the graph. It returns the number of entries, of missing entries and of surplus entries.
+
+// DBMS kotoba.currentUser() :: (user :: STRING, roles :: LIST<STRING>, passwordChangeRequired :: BOOLEAN,
+//   suspended :: BOOLEAN, home :: STRING)
+// Returns the name and the roles of the current user, like `SHOW CURRENT USER`.
+
+// DBMS kotoba.users() :: (user :: STRING, roles :: LIST<STRING>, passwordChangeRequired :: BOOLEAN,
+//   suspended :: BOOLEAN, home :: STRING)
+// Lists the users, like `SHOW USERS`. It needs the role `admin`.
+
+// DBMS kotoba.settings(names = null :: STRING | LIST<STRING>) :: (name :: STRING, value :: STRING,
+//   isDynamic :: BOOLEAN, defaultValue :: STRING, description :: STRING, startupValue :: STRING,
+//   isExplicitlySet :: BOOLEAN, validValues :: STRING, isDeprecated :: BOOLEAN)
+// Lists the [settings](../settings.md) of the member, like `SHOW SETTINGS`. Only an admin sees more than those of
+// `dbms.clientConfig`.
+
+// DEFAULT kotoba.readCsv(url :: STRING, hasHeaders = false :: BOOLEAN, delimiter = ',' :: STRING) :: (row :: ANY,
+//   line :: INTEGER, file :: STRING)
+// Returns the rows of a CSV file, like [`LOAD CSV`](../load-csv.md).
+
+// READ kotoba.relationshipCounts() :: (type :: STRING, count :: INTEGER)
+// Returns the number of relationships for each type.
+
+// READ kotoba.labelCounts() :: (label :: STRING, count :: INTEGER)
+// Returns the number of nodes for each label.
+
+// DBMS kotoba.status() :: (clusterId :: ANY, memberId :: ANY, leaderId :: ANY, isHealthy :: BOOLEAN,
+//   findings :: LIST<ANY>, members :: LIST<MAP>, partitions :: LIST<MAP>, moves :: LIST<MAP>)
+// Returns the state of the cluster: its health, members, partitions and moves.
+
+// DBMS kotoba.terminateTransactions(ids :: STRING | LIST<STRING>) :: (transactionId :: STRING, username :: STRING,
+//   message :: STRING)
+// Ends transactions, as `TERMINATE TRANSACTIONS` does.
+
+// DBMS kotoba.transactions(ids = null :: STRING | LIST<STRING>) :: (database :: STRING, transactionId :: STRING,
+//   currentQueryId :: STRING, connectionId :: STRING, clientAddress :: STRING, username :: STRING,
+//   currentQuery :: STRING, startTime :: STRING, status :: STRING, elapsedTime :: DURATION, metaData :: MAP,
+//   currentQueryStatus :: STRING, currentQueryElapsedTime :: DURATION, waitTime :: DURATION, idleTime :: DURATION,
+//   memberId :: ANY)
+// Returns the open transactions of the cluster, as `SHOW TRANSACTIONS` does.

@@ -1,0 +1,93 @@
+//! Runs a statement that a procedure was given as a string. It shares the transaction, the memory and the fuel of its caller.
+
+use super::Row;
+use super::context::Context;
+use super::pipeline::Pipeline;
+use super::procedure::Invocation;
+use crate::bind::Nesting;
+use crate::datum::Map;
+use crate::error::Result;
+use crate::plan::Plan;
+use crate::syntax::tree::Mode;
+use crate::{MAX_PLAN_BYTES, Placement, Planning, Procedures, Rules, Statistics, compile_nested};
+
+/// Each level takes some of the stack.
+const MAX_DEPTH: usize = 4;
+/// A text is compiled without a pause.
+const MAX_TEXT_BYTES: usize = 64 << 10;
+/// Compiling a short text takes about so many units of fuel.
+const UNITS_OF_COMPILING: usize = 300;
+
+pub struct Nested {
+    pub plan: Plan,
+}
+
+pub struct NestedRows<'a> {
+    plan: &'a Plan,
+    pipeline: Pipeline<'a>,
+}
+
+impl Nested {
+    /// The values of the variables and the parameters become constants of the plan.
+    pub async fn compile(call: &Invocation<'_>, text: &str, variables: &Map, parameters: &Map) -> Result<Self> {
+        if call.depth >= MAX_DEPTH {
+            return Err(call.failure(format!("statements in strings nest at most {MAX_DEPTH} levels")));
+        }
+        if text.len() > MAX_TEXT_BYTES {
+            return Err(call.failure(format!("the statement is longer than {} KiB", MAX_TEXT_BYTES >> 10)));
+        }
+        let context = call.context;
+        context.work(UNITS_OF_COMPILING + 4 * text.len()).await;
+        let planning = Planning {
+            schema: &context.schema,
+            statistics: &Statistics::default(),
+            rules: Rules::default(),
+            placement: Placement::default(),
+            max_bytes: MAX_PLAN_BYTES.min(context.meter.limit()),
+        };
+        let nesting = Nesting {
+            variables,
+            parameters,
+            depth: call.depth + 1,
+        };
+        let plan = compile_nested(text, &Procedures::default(), planning, Some(&nesting));
+        let plan = plan
+            .and_then(|plan| plan.check(&Default::default()).map(|()| plan))
+            .map_err(|error| {
+                if error.is_of_system() {
+                    error
+                } else {
+                    call.failure(error)
+                }
+            })?;
+        if plan.command.is_some() || plan.has_batches || plan.mode != Mode::Run {
+            return Err(
+                call.failure("the statement cannot be a command, have batches, or begin with EXPLAIN or PROFILE")
+            );
+        }
+        Ok(Nested { plan })
+    }
+
+    pub fn rows<'a>(&'a self, context: &'a Context) -> NestedRows<'a> {
+        NestedRows {
+            plan: &self.plan,
+            pipeline: Pipeline::new(context, &self.plan.operators, &Row::default()),
+        }
+    }
+}
+
+impl NestedRows<'_> {
+    /// Returns some rows by the names of their columns, or none at the end. A statement without `RETURN` has no rows.
+    pub async fn next(&mut self) -> Result<Option<Vec<Map>>> {
+        while let Some(batch) = self.pipeline.next().await? {
+            let columns = || self.plan.names.iter().zip(&self.plan.outputs);
+            let row = |position| {
+                Map::from_iter(columns().map(|(name, column)| (name.clone(), batch.value(*column, position))))
+            };
+            if !self.plan.outputs.is_empty() {
+                return Ok(Some((0..batch.len()).map(row).collect()));
+            }
+        }
+        Ok(None)
+    }
+}

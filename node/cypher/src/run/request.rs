@@ -1,0 +1,104 @@
+//! What procedures ask of the caller of their statement, because the statement itself does no I/O.
+
+use std::any::Any;
+use std::sync::Arc;
+use std::time::Duration;
+
+use kotoba_graph::value::Value;
+
+use super::context::{Context, lock};
+use super::join::until;
+use crate::changes::Changes;
+use crate::command::Command;
+
+/// An open file of the caller. It is closed when the statement drops its handle.
+pub type Handle = Arc<dyn Any + Send + Sync>;
+
+#[derive(Debug)]
+pub enum Request {
+    /// The reply is [`Reply::Opened`].
+    OpenCsv {
+        url: String,
+        delimiter: u8,
+    },
+    /// The reply has the next rows, or none at the end. An empty field without quotes is null.
+    ReadCsv(Handle),
+    /// The reply is [`Reply::Text`].
+    ReadText(Box<TextRequest>),
+    /// The reply has the rows of `kotoba.settings`.
+    Settings,
+    /// The reply has a name and a role for each user.
+    Users,
+    Command(Box<Command>),
+    Sleep(Duration),
+    /// Find the rows for the next batches at a new snapshot.
+    RenewInput,
+    /// Begin to commit a batch, and read at a new snapshot. If this does not succeed, the batch is discarded.
+    StartCommit(Box<Changes>),
+    /// Wait for the oldest commit that was started. If this does not succeed, nothing of its batch was applied.
+    FinishCommit,
+    /// The reply is [`Reply::Elapsed`].
+    Elapsed,
+}
+
+#[derive(Debug)]
+pub struct TextRequest {
+    pub url: String,
+    pub headers: Vec<(String, String)>,
+    pub payload: Option<String>,
+    pub max_bytes: usize,
+}
+
+#[derive(Debug)]
+pub enum Reply {
+    Done,
+    Succeeded(bool),
+    Opened {
+        handle: Handle,
+        name: String,
+    },
+    Rows(Vec<Vec<Value>>),
+    Text(String),
+    /// The time since the statement began.
+    Elapsed(Duration),
+}
+
+impl Reply {
+    pub(crate) fn into_rows(self) -> Vec<Vec<Value>> {
+        match self {
+            Reply::Rows(rows) => rows,
+            _ => unreachable!("the reply fits its request"),
+        }
+    }
+}
+
+/// Passes one request at a time to the caller.
+#[derive(Default)]
+pub struct RequestExchange {
+    pub wanted: Option<Request>,
+    pub reply: Option<Reply>,
+    is_asking: bool,
+}
+
+/// Lets the next row ask, also if this row is dropped because of another row's error.
+struct Turn<'a>(&'a Context);
+
+impl Context {
+    pub async fn ask(&self, request: Request) -> Reply {
+        let exchange = || lock(&self.requests);
+        until(|| (!exchange().is_asking).then_some(())).await;
+        let _turn = Turn(self);
+        *exchange() = RequestExchange {
+            wanted: Some(request),
+            reply: None,
+            is_asking: true,
+        };
+        until(|| exchange().reply.take()).await
+    }
+}
+
+impl Drop for Turn<'_> {
+    fn drop(&mut self) {
+        *lock(&self.0.requests) = RequestExchange::default();
+    }
+}

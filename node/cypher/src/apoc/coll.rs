@@ -46,8 +46,8 @@ const FUNCTIONS: &[NativeFunction] = &[
 
 pub(super) fn distinct(list: &[Datum]) -> Vec<Datum> {
     let mut seen = BTreeSet::new();
-    let is_new = |value: &Datum| seen.insert(Ordered(value.clone()));
-    list.iter().cloned().filter(is_new).collect()
+    let is_new = |value: &&Datum| seen.insert(Ordered((*value).clone()));
+    list.iter().filter(is_new).cloned().collect()
 }
 
 fn flatten(list: &[Datum], levels: usize, flat: &mut Vec<Datum>) {
@@ -87,8 +87,8 @@ fn remove_all(arguments: &Arguments) -> Result<Datum> {
         return Ok(Datum::Null);
     };
     let removed = BTreeSet::from_iter(arguments.list(1).iter().cloned().map(Ordered));
-    let stays = |value: &Datum| !removed.contains(&Ordered(value.clone()));
-    Ok(list.iter().cloned().filter(stays).collect())
+    let stays = |value: &&Datum| !removed.contains(&Ordered((*value).clone()));
+    Ok(list.iter().filter(stays).cloned().collect())
 }
 
 fn running_total(arguments: &Arguments) -> Result<Datum> {

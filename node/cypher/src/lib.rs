@@ -11,7 +11,6 @@
 //! | row | the data of all variables; the binder gives each variable a column of it |
 //! | edge | what Cypher, and so every message to its users, calls a relationship |
 
-mod apoc;
 mod bind;
 mod builtin;
 mod changes;
@@ -75,7 +74,7 @@ fn compile_nested(
     text: &str,
     procedures: &Procedures,
     planning: Planning,
-    nesting: Option<&bind::Nesting>,
+    nesting: Option<&plan::Nesting>,
 ) -> Result<Plan, Error> {
     let planned = syntax::parse(text)
         .and_then(|statement| bind::bind(&statement, procedures, planning.max_bytes, nesting))

@@ -5,7 +5,7 @@ use std::sync::Arc;
 
 use super::scope::{Scope, Type, Variable};
 use super::{Binder, Purpose, optionally, update};
-use crate::builtin::{Body, Builtin, Mode};
+use crate::builtin::{Builtin, Mode};
 use crate::datum::{Datum, Kinds};
 use crate::error::{Error, ErrorKind, Result, quoted};
 use crate::plan::{Callee, Column, Expr, Operator, Source};
@@ -154,8 +154,8 @@ impl<'a> Binder<'a> {
         self.add_defaults(builtin, &mut arguments)?;
         let updates = self.updates;
         let operators = match builtin.body {
-            Body::Cypher(text) => self.inline(builtin, builtin.query(text), arguments, &outputs, at)?,
-            _ => {
+            Some(text) => self.inline(builtin, super::bodies::query(text), arguments, &outputs, at)?,
+            None => {
                 self.is_check |= builtin.name == "kotoba.checkIndexes";
                 self.calls_batches |= builtin.name.starts_with("apoc.periodic.");
                 self.reads |= matches!(builtin.mode, Mode::Read | Mode::Write);
@@ -172,9 +172,10 @@ impl<'a> Binder<'a> {
     }
 
     pub(super) fn add_defaults(&mut self, builtin: &'static Builtin, arguments: &mut Vec<Expr>) -> Result<()> {
-        for (_, default) in builtin.inputs[arguments.len()..]
-            .iter()
-            .flat_map(|input| &input.default)
+        let missing = builtin.inputs[arguments.len()..].iter();
+        for default in missing
+            .filter_map(|input| input.default.as_deref())
+            .map(super::bodies::expression)
         {
             arguments.push(self.in_body(Scope::default(), default.at, |this| this.value(default))?);
         }

@@ -6,12 +6,12 @@ use std::mem;
 use super::Binder;
 use super::expression::Typed;
 use super::scope::{Scope, Type, Variable};
-use crate::apoc::AGGREGATES_OF_APOC;
-use crate::builtin::{Body, Builtin, Mode};
+use crate::builtin::{AGGREGATES_OF_APOC, Builtin, Mode};
 use crate::datum::{Datum, Kinds};
 use crate::error::{Error, Result, quoted};
 use crate::function::{Aggregation, Function, RecordPart};
 use crate::plan::{Aggregate, Expr, Iteration};
+use crate::run::native_function;
 use crate::syntax::tree::{self, ExprKind, Place};
 
 impl<'a> Binder<'a> {
@@ -69,7 +69,9 @@ impl<'a> Binder<'a> {
                     )
                 };
                 let Some(function) = Function::named(name) else {
-                    let builtin = Builtin::function(name).filter(|builtin| !matches!(builtin.body, Body::Language));
+                    let has_code =
+                        |builtin: &&Builtin| builtin.body.is_some() || native_function(builtin.name).is_some();
+                    let builtin = Builtin::function(name).filter(has_code);
                     return self.builtin(builtin.ok_or_else(unknown)?, false, arguments, at);
                 };
                 self.random_calls += usize::from(function.is_random());
@@ -92,19 +94,21 @@ impl<'a> Binder<'a> {
             let mut bound = this.arguments(builtin.name, &takes, builtin.required_inputs(), arguments, at)?;
             this.add_defaults(builtin, &mut bound).map(|()| bound)
         };
-        let value = match &builtin.body {
-            Body::Function(function) => Expr::Function(function, bind_arguments(self)?),
-            Body::Cypher(text) if builtin.mode == Mode::Aggregate => {
+        let value = match builtin.body.map(super::bodies::expression) {
+            None => {
+                let function = native_function(builtin.name).expect("the caller has looked for its code");
+                Expr::Function(function, bind_arguments(self)?)
+            }
+            Some(body) if builtin.mode == Mode::Aggregate => {
                 let row = |this: &mut Self| Ok(vec![Expr::List(bind_arguments(this)?)]);
                 let (rows, _) = self.aggregate(Aggregation::Collect, is_distinct, at, row)?;
-                self.inline_expression(builtin.expression(text), vec![("rows", rows)], at)?
+                self.inline_expression(body, vec![("rows", rows)], at)?
             }
-            Body::Cypher(text) => {
+            Some(body) => {
                 let names = builtin.inputs.iter().map(|input| input.name.as_str());
                 let inputs = names.zip(bind_arguments(self)?).collect();
-                self.inline_expression(builtin.expression(text), inputs, at)?
+                self.inline_expression(body, inputs, at)?
             }
-            Body::Procedure(_) | Body::Language => unreachable!("such an entry is not looked up here"),
         };
         Ok((value, Type::of(builtin.outputs[0].kinds)))
     }

@@ -3,6 +3,7 @@
 //! It refuses only what can never be right. Everything else is an error of the rows that meet it.
 
 mod batches;
+mod bodies;
 mod call;
 mod expression;
 mod function;
@@ -21,11 +22,11 @@ use self::projection::Grouped;
 use self::scope::{Scope, Type, Variable};
 use self::size::PlanSize;
 use crate::command::Command;
-use crate::datum::{Kinds, Map};
+use crate::datum::Kinds;
 
 use crate::error::{Error, Result};
 use crate::mention::Mention;
-use crate::plan::{Column, Effect, Expr, Liveness, Operator, Plan, Source};
+use crate::plan::{Column, Effect, Expr, Liveness, Nesting, Operator, Plan, Source};
 use crate::procedure::Procedures;
 use crate::syntax::tree::{Clause, ClauseKind, Imports, Mode, Place, Query, Statement};
 
@@ -34,14 +35,6 @@ const MAX_EFFORT: usize = 2_000_000;
 
 /// What a query returns.
 type Outputs<'a> = Vec<(&'a str, Variable)>;
-
-/// What a statement in a string gets from the procedure that runs it.
-pub struct Nesting<'a> {
-    pub variables: &'a Map,
-    pub parameters: &'a Map,
-    /// The number of statements that enclose it.
-    pub depth: usize,
-}
 
 pub fn bind(
     statement: &Statement,

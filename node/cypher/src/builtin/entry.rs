@@ -11,12 +11,8 @@
 //!
 //! The first word is the mode. The files are part of the program, so a mistake in them is a bug.
 
-use std::sync::OnceLock;
-
-use super::{Body, Builtin, Field, Group, Mode};
+use super::{Builtin, Field, Mode};
 use crate::datum::Kinds;
-use crate::function::Function;
-use crate::syntax::parse_expression;
 
 const MODES: [(&str, Mode); 7] = [
     ("FUNCTION", Mode::Function),
@@ -35,19 +31,19 @@ impl Mode {
     }
 }
 
-pub fn read_all(group: &Group) -> Vec<Builtin> {
+pub fn read_all(file: &'static str) -> Vec<Builtin> {
     let mut category = "";
     let mut builtins = Vec::new();
-    for text in group.entries.trim_end().split("\n\n") {
+    for text in file.trim_end().split("\n\n") {
         match text.strip_prefix("// [") {
             Some(heading) => category = heading.trim_end_matches(']'),
-            None => builtins.push(read(text, category, group)),
+            None => builtins.push(read(text, category)),
         }
     }
     builtins
 }
 
-fn read(text: &'static str, category: &'static str, group: &Group) -> Builtin {
+fn read(text: &'static str, category: &'static str) -> Builtin {
     let mut header = Vec::new();
     let mut rest = text;
     while let Some(comment) = rest.strip_prefix("// ") {
@@ -69,17 +65,6 @@ fn read(text: &'static str, category: &'static str, group: &Group) -> Builtin {
         Mode::Function | Mode::Aggregate => vec![field(&format!(" :: {outputs}"))],
         _ => fields(outputs.trim_matches(['(', ')'])),
     };
-    let body = match mode {
-        _ if !rest.is_empty() => Body::Cypher(rest),
-        Mode::Function | Mode::Aggregate => match group.functions.iter().find(|native| native.name == name) {
-            Some(native) => Body::Function(Function::of_signature(native, &inputs, outputs[0].kinds)),
-            None => Body::Language,
-        },
-        _ => match group.procedures.iter().find(|(own, _)| *own == name) {
-            Some((_, native)) => Body::Procedure(*native),
-            None => panic!("{name} has no code"),
-        },
-    };
     Builtin {
         name,
         category,
@@ -88,9 +73,7 @@ fn read(text: &'static str, category: &'static str, group: &Group) -> Builtin {
         mode,
         inputs,
         outputs,
-        body,
-        query: OnceLock::new(),
-        expression: OnceLock::new(),
+        body: Some(rest).filter(|body| !body.is_empty()),
     }
 }
 
@@ -112,13 +95,12 @@ fn field(text: &str) -> Field {
     let (declaration, type_name) = text.split_once(" :: ").expect("a field has a type");
     let (name, default) = declaration.split_once(" = ").unzip();
     let name = name.unwrap_or(declaration);
-    let parsed = |text: &str| (text.to_owned(), parse_expression(text).expect("the default is valid"));
     Field {
         name: name.trim_end_matches('?').to_owned(),
         type_name: type_name.to_owned(),
         kinds: type_name.split(" | ").map(kinds_of).fold(Kinds::NONE, Kinds::or),
         is_optional: default.is_some() || name.ends_with('?'),
-        default: default.map(parsed),
+        default: default.map(str::to_owned),
     }
 }
 

@@ -1,27 +1,39 @@
 //! The catalogue of all functions and procedures. `SHOW` and the reference manual are made from it.
 //!
-//! It is read from the `.cypher` files here and in `apoc/`, whose format `entry.rs` describes. An entry that has a body
-//! in Cypher is bound in the place of its call. The other entries find their code by name in a [`Group`].
+//! It is read from the `.cypher` files here and in `run/apoc`, whose format `entry.rs` describes. An entry that has a body
+//! in Cypher is bound in the place of its call. The code of the other entries is found by their names.
 
 mod entry;
 
 use std::collections::BTreeMap;
 use std::fmt;
-use std::sync::{LazyLock, OnceLock};
+use std::sync::LazyLock;
 
-use crate::apoc;
 use crate::datum::Kinds;
-use crate::function::{Function, NativeFunction};
-use crate::run::{NativeProcedure, PROCEDURES};
-use crate::syntax::tree::{Expr, Query, Statement};
-use crate::syntax::{parse, parse_expression};
 
-/// One file of the catalogue, with the code of its entries.
-pub struct Group {
-    pub entries: &'static str,
-    pub functions: &'static [NativeFunction],
-    pub procedures: &'static [(&'static str, NativeProcedure)],
-}
+/// The names of APOC's aggregating functions begin like this.
+pub const AGGREGATES_OF_APOC: &str = "apoc.agg.";
+
+const FILES: &[&str] = &[
+    include_str!("functions.cypher"),
+    include_str!("procedures.cypher"),
+    include_str!("../run/apoc/agg.cypher"),
+    include_str!("../run/apoc/atomic.cypher"),
+    include_str!("../run/apoc/coll.cypher"),
+    include_str!("../run/apoc/create.cypher"),
+    include_str!("../run/apoc/cypher.cypher"),
+    include_str!("../run/apoc/date.cypher"),
+    include_str!("../run/apoc/json.cypher"),
+    include_str!("../run/apoc/map.cypher"),
+    include_str!("../run/apoc/meta.cypher"),
+    include_str!("../run/apoc/node.cypher"),
+    include_str!("../run/apoc/path.cypher"),
+    include_str!("../run/apoc/periodic.cypher"),
+    include_str!("../run/apoc/refactor.cypher"),
+    include_str!("../run/apoc/schema.cypher"),
+    include_str!("../run/apoc/text.cypher"),
+    include_str!("../run/apoc/util.cypher"),
+];
 
 pub struct Builtin {
     pub name: &'static str,
@@ -33,9 +45,8 @@ pub struct Builtin {
     pub inputs: Vec<Field>,
     /// A function has one output, which has no name.
     pub outputs: Vec<Field>,
-    pub body: Body,
-    query: OnceLock<Query>,
-    expression: OnceLock<Expr>,
+    /// The body, if it is written in Cypher.
+    pub body: Option<&'static str>,
 }
 
 /// An input or an output.
@@ -44,8 +55,8 @@ pub struct Field {
     pub type_name: String,
     pub kinds: Kinds,
     pub is_optional: bool,
-    /// The text and the tree of the value that stands for a missing argument.
-    pub default: Option<(String, Expr)>,
+    /// The expression that stands for a missing argument.
+    pub default: Option<String>,
 }
 
 /// The modes of procedures are those of Neo4j.
@@ -62,14 +73,6 @@ pub enum Mode {
     Schema,
 }
 
-pub enum Body {
-    Cypher(&'static str),
-    Function(Function),
-    Procedure(NativeProcedure),
-    /// The binder or a table in `function/` implements it.
-    Language,
-}
-
 /// Both maps have the names in lower case.
 #[derive(Default)]
 struct Catalogue {
@@ -77,17 +80,9 @@ struct Catalogue {
     procedures: BTreeMap<String, Builtin>,
 }
 
-const OWN_GROUPS: [Group; 2] = [
-    Group::in_cypher(include_str!("functions.cypher")),
-    Group {
-        procedures: PROCEDURES,
-        ..Group::in_cypher(include_str!("procedures.cypher"))
-    },
-];
-
 static CATALOGUE: LazyLock<Catalogue> = LazyLock::new(|| {
     let mut catalogue = Catalogue::default();
-    for builtin in OWN_GROUPS.iter().chain(apoc::GROUPS).flat_map(entry::read_all) {
+    for builtin in FILES.iter().copied().flat_map(entry::read_all) {
         let table = match builtin.mode {
             Mode::Function | Mode::Aggregate => &mut catalogue.functions,
             _ => &mut catalogue.procedures,
@@ -96,16 +91,6 @@ static CATALOGUE: LazyLock<Catalogue> = LazyLock::new(|| {
     }
     catalogue
 });
-
-impl Group {
-    pub const fn in_cypher(entries: &'static str) -> Self {
-        Group {
-            entries,
-            functions: &[],
-            procedures: &[],
-        }
-    }
-}
 
 impl Builtin {
     pub fn function(name: &str) -> Option<&'static Builtin> {
@@ -130,21 +115,6 @@ impl Builtin {
 
     pub fn output_names(&self) -> impl Iterator<Item = &str> {
         self.outputs.iter().map(|output| output.name.as_str())
-    }
-
-    /// Returns the body of a procedure that is written in Cypher.
-    pub fn query(&self, text: &str) -> &Query {
-        self.query.get_or_init(|| match parse(text) {
-            Ok(Statement::Query(_, query)) => query,
-            other => panic!("the body of {} is not a query: {:?}", self.name, other.err()),
-        })
-    }
-
-    /// Returns the body of a function that is written in Cypher.
-    pub fn expression(&self, text: &str) -> &Expr {
-        self.expression.get_or_init(|| {
-            parse_expression(text).unwrap_or_else(|error| panic!("the body of {} is not valid: {error}", self.name))
-        })
     }
 }
 
@@ -178,15 +148,9 @@ mod tests {
     }
 
     #[test]
-    fn the_catalogue_has_every_function_and_procedure_of_the_code() {
-        let groups = || OWN_GROUPS.iter().chain(apoc::GROUPS);
-        let natives = groups().flat_map(|group| group.functions).map(|native| native.name);
-        for name in crate::function::names().chain(natives) {
+    fn the_catalogue_has_every_function_of_the_language() {
+        for name in crate::function::names() {
             assert!(Builtin::function(name).is_some(), "{name}");
-        }
-        for (name, _) in groups().flat_map(|group| group.procedures) {
-            let body = Builtin::procedure(name).map(|builtin| &builtin.body);
-            assert!(matches!(body, Some(Body::Procedure(_))), "{name}");
         }
     }
 }

@@ -21,6 +21,7 @@ pub use self::path_search::{PathSearch, Segment};
 pub use self::query_graph::{Link, NamedPath, QueryGraph, Repeated, Selection};
 use crate::builtin::Builtin;
 use crate::command::Command;
+use crate::datum::Map;
 use crate::datum::{Datum, ValueType};
 use crate::fragment::{Fragment, Placement};
 use crate::function::{Aggregation, Function, RecordPart};
@@ -34,6 +35,14 @@ use crate::syntax::tree::{
 pub type Column = usize;
 
 pub type Columns = BTreeSet<Column>;
+
+/// What a statement in a string gets from the procedure that runs it.
+pub struct Nesting<'a> {
+    pub variables: &'a Map,
+    pub parameters: &'a Map,
+    /// The number of statements that enclose it.
+    pub depth: usize,
+}
 
 /// A statement that can be run, any number of times.
 #[derive(Debug)]

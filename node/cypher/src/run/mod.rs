@@ -5,6 +5,7 @@
 //! step, so the number of round trips grows with the depth of a statement and not with its rows.
 
 mod adjacency;
+mod apoc;
 mod batch;
 mod batches;
 mod context;
@@ -43,20 +44,20 @@ use kotoba_graph::local::LocalGraph;
 use kotoba_graph::read::{Answer, Read};
 use kotoba_graph::value::Value;
 
-pub(crate) use self::adjacency::EdgePattern;
+use self::adjacency::EdgePattern;
 pub use self::batches::BatchOutcome;
-pub(crate) use self::batches::{begin_input, commit_batch, end_input};
-pub(crate) use self::context::{Context, lock};
-pub(crate) use self::evaluate::{entries, prefetch, property};
-pub(crate) use self::join::Boxed;
+use self::batches::{begin_input, commit_batch, end_input};
+use self::context::{Context, lock};
+use self::evaluate::{entries, prefetch, property};
+use self::join::Boxed;
 pub use self::local::LocalRead;
-pub(crate) use self::native::PROCEDURES;
-pub(crate) use self::nested::Nested;
-pub(crate) use self::procedure::{Invocation, NativeProcedure};
+pub(crate) use self::native::native_function;
+use self::nested::Nested;
+use self::procedure::{Invocation, NativeProcedure};
 use self::profile::Profile;
 pub use self::request::{Handle, Reply, Request, TextRequest};
-pub(crate) use self::sweep::Sweep;
-pub(crate) use self::update::{create_edge, properties_of, set_property};
+use self::sweep::Sweep;
+use self::update::{create_edge, properties_of, set_property};
 use crate::cell::Cell;
 use crate::changes::{Changes, Counters};
 use crate::command::missing_parameter;

@@ -5,7 +5,6 @@ use kotoba_graph::query::{Filter, Test};
 use kotoba_graph::value::Value;
 
 use super::{Opened, given, lookup, scan};
-use crate::builtin::Body;
 use crate::datum::{Datum, Kinds};
 use crate::error::{ErrorKind, Result, quoted};
 use crate::plan::{Callee, Column};
@@ -13,6 +12,7 @@ use crate::procedure::Procedure;
 use crate::run::Row;
 use crate::run::context::Context;
 use crate::run::evaluate::entries;
+use crate::run::native::native_procedure;
 use crate::run::procedure::{Invocation, Running};
 
 /// `kotoba.candidates` reads so many nodes at a time.
@@ -28,9 +28,7 @@ pub fn open<'a>(
     let results = match procedure {
         Callee::Given(given) => results_of(given, &arguments)?,
         Callee::Native { builtin, depth } => {
-            let Body::Procedure(native) = builtin.body else {
-                unreachable!("the binder inlines all other procedures")
-            };
+            let native = native_procedure(builtin.name).expect("the binder inlines all other procedures");
             return Ok(Box::new(Running::new(
                 context,
                 (builtin, native),

@@ -59,7 +59,7 @@ fn described(fields: &[Field]) -> Datum {
             ("description", "".into()),
             ("isDeprecated", NO),
         ];
-        let default = field.default.iter().map(|(text, _)| ("default", text.as_str().into()));
+        let default = field.default.iter().map(|text| ("default", text.as_str().into()));
         let all = entries.into_iter().chain(default);
         Datum::from(Map::from_iter(all.map(|(key, value)| (key.to_owned(), value))))
     };

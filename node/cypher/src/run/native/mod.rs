@@ -2,6 +2,7 @@
 
 mod catalogue;
 mod check;
+mod code;
 mod csv;
 mod rules;
 pub mod transactions;
@@ -11,6 +12,7 @@ use std::time::Duration;
 
 use kotoba_graph::count::Counted;
 
+pub use self::code::{Group, native_function, native_procedure};
 use super::context::lock;
 use super::counts::counts;
 use super::cursor::candidates;
@@ -23,7 +25,7 @@ use crate::error::Result;
 
 type Rows = Vec<Vec<Datum>>;
 
-pub const PROCEDURES: &[(&str, NativeProcedure)] = &[
+const PROCEDURES: &[(&str, NativeProcedure)] = &[
     ("db.awaitIndex", |call| Box::pin(await_indexes(call))),
     ("db.awaitIndexes", |call| Box::pin(await_indexes(call))),
     ("db.constraints", |call| {

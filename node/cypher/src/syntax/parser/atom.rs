@@ -5,7 +5,7 @@ use std::mem;
 use kotoba_graph::value::Value;
 
 use super::{DEPTH_OF_A_QUERY, Parser};
-use crate::apoc::AGGREGATES_OF_APOC;
+use crate::builtin::AGGREGATES_OF_APOC;
 use crate::error::Result;
 use crate::function::Aggregation;
 use crate::syntax::lexer::{self, Kind};

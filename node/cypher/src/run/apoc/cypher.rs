@@ -1,12 +1,12 @@
 //! The procedures that run a statement which is given as a string.
 
-use crate::builtin::{Group, Mode};
+use crate::builtin::Mode;
 use crate::datum::{Datum, Map};
 use crate::error::Result;
+use crate::run::native::Group;
 use crate::run::{Invocation, NativeProcedure, Nested, entries};
 
 pub const GROUP: Group = Group {
-    entries: include_str!("cypher.cypher"),
     functions: &[],
     procedures: PROCEDURES,
 };

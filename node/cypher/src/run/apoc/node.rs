@@ -1,13 +1,12 @@
 //! `apoc.node.*`, `apoc.nodes.*` and other functions of single entities.
 
 use super::edge_filter::EdgeFilter;
-use crate::builtin::Group;
 use crate::datum::Datum;
 use crate::error::Result;
+use crate::run::native::Group;
 use crate::run::{Invocation, NativeProcedure};
 
 pub const GROUP: Group = Group {
-    entries: include_str!("node.cypher"),
     functions: &[],
     procedures: PROCEDURES,
 };

@@ -2,12 +2,11 @@
 
 use kotoba_graph::value::Value;
 
-use crate::builtin::Group;
 use crate::datum::Datum;
 use crate::function::NativeFunction;
+use crate::run::native::Group;
 
 pub const GROUP: Group = Group {
-    entries: include_str!("meta.cypher"),
     functions: FUNCTIONS,
     procedures: &[],
 };

@@ -8,16 +8,15 @@ use serde::de::{self, DeserializeSeed, MapAccess, SeqAccess, Visitor};
 use serde_json::json;
 
 use super::{failure, text_of};
-use crate::builtin::Group;
 use crate::changes::Entity;
 use crate::datum::{Datum, Kinds, Map};
 use crate::error::{Result, quoted};
 use crate::function::{Arguments, NativeFunction, field_of_point};
 use crate::meter::Meter;
+use crate::run::native::Group;
 use crate::run::{Boxed, Context, Invocation, NativeProcedure, Reply, Request, TextRequest, entries};
 
 pub const GROUP: Group = Group {
-    entries: include_str!("json.cypher"),
     functions: FUNCTIONS,
     procedures: PROCEDURES,
 };

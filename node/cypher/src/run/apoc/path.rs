@@ -9,15 +9,14 @@ use super::dijkstra::dijkstra;
 use super::edge_filter::EdgeFilter;
 use super::expander::Expander;
 use super::failure;
-use crate::builtin::Group;
 use crate::datum::{Datum, EDGE_BYTES, Edge, Path};
 use crate::error::Result;
 use crate::function::{Arguments, NativeFunction};
 use crate::meter::Charge;
+use crate::run::native::Group;
 use crate::run::{Context, Invocation, NativeProcedure};
 
 pub const GROUP: Group = Group {
-    entries: include_str!("path.cypher"),
     functions: FUNCTIONS,
     procedures: PROCEDURES,
 };

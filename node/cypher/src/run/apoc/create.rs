@@ -7,14 +7,13 @@ use kotoba_graph::id::EntityId;
 use kotoba_graph::record::Locator;
 use kotoba_graph::value::Value;
 
-use crate::builtin::Group;
 use crate::changes::Entity;
 use crate::datum::{Datum, Edge, Kinds};
 use crate::error::Result;
+use crate::run::native::Group;
 use crate::run::{Context, Invocation, NativeProcedure, create_edge, lock, properties_of};
 
 pub const GROUP: Group = Group {
-    entries: include_str!("create.cypher"),
     functions: &[],
     procedures: PROCEDURES,
 };

@@ -1,14 +1,13 @@
 //! `apoc.lock.*`, and `apoc.atomic.*`, which lock an entity and change one of its properties.
 
 use super::failure;
-use crate::builtin::Group;
 use crate::changes::Entity;
 use crate::datum::{Datum, Map};
 use crate::error::{Result, quoted};
+use crate::run::native::Group;
 use crate::run::{Invocation, NativeProcedure, Nested, property, set_property};
 
 pub const GROUP: Group = Group {
-    entries: include_str!("atomic.cypher"),
     functions: &[],
     procedures: PROCEDURES,
 };

@@ -7,14 +7,13 @@ use sha2::Digest;
 
 use super::java_format::formatted;
 use super::{failure, text_of};
-use crate::builtin::Group;
 use crate::datum::Datum;
 use crate::error::Result;
 use crate::function::{Arguments, NativeFunction};
+use crate::run::native::Group;
 use crate::run::{Invocation, NativeProcedure, Request};
 
 pub const GROUP: Group = Group {
-    entries: include_str!("util.cypher"),
     functions: FUNCTIONS,
     procedures: PROCEDURES,
 };

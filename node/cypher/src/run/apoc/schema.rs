@@ -2,14 +2,13 @@
 
 use kotoba_graph::schema::{Definition, Kind};
 
-use crate::builtin::Group;
 use crate::command::{Argument, Command};
 use crate::datum::Datum;
 use crate::error::Result;
+use crate::run::native::Group;
 use crate::run::{Invocation, NativeProcedure, Request};
 
 pub const GROUP: Group = Group {
-    entries: include_str!("schema.cypher"),
     functions: &[],
     procedures: PROCEDURES,
 };

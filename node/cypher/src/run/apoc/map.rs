@@ -3,13 +3,12 @@
 use std::collections::BTreeSet;
 
 use super::{failure, text_of};
-use crate::builtin::Group;
 use crate::datum::{Datum, Map};
 use crate::error::{Result, quoted};
 use crate::function::{Arguments, NativeFunction};
+use crate::run::native::Group;
 
 pub const GROUP: Group = Group {
-    entries: include_str!("map.cypher"),
     functions: FUNCTIONS,
     procedures: &[],
 };

@@ -3,13 +3,12 @@
 use std::cmp::Ordering;
 use std::collections::{BTreeMap, BTreeSet};
 
-use crate::builtin::Group;
 use crate::datum::{Arithmetic, Datum, Kinds, Ordered, calculate};
 use crate::error::Result;
 use crate::function::{Arguments, NativeFunction};
+use crate::run::native::Group;
 
 pub const GROUP: Group = Group {
-    entries: include_str!("coll.cypher"),
     functions: FUNCTIONS,
     procedures: &[],
 };

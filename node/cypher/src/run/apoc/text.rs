@@ -5,13 +5,12 @@ use regex::Captures;
 
 use super::java_format::formatted;
 use super::{failure, text_of};
-use crate::builtin::Group;
 use crate::datum::Datum;
 use crate::error::Result;
 use crate::function::{Arguments, NativeFunction, Searcher};
+use crate::run::native::Group;
 
 pub const GROUP: Group = Group {
-    entries: include_str!("text.cypher"),
     functions: FUNCTIONS,
     procedures: &[],
 };

@@ -2,14 +2,13 @@
 
 use std::collections::{BTreeMap, VecDeque};
 
-use crate::builtin::Group;
 use crate::changes::Counters;
 use crate::datum::{Datum, Map};
 use crate::error::Result;
+use crate::run::native::Group;
 use crate::run::{Invocation, NativeProcedure, Nested, Reply, Request, begin_input, commit_batch, end_input, lock};
 
 pub const GROUP: Group = Group {
-    entries: include_str!("periodic.cypher"),
     functions: &[],
     procedures: PROCEDURES,
 };

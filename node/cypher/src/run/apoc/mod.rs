@@ -1,7 +1,8 @@
 //! The functions and procedures of APOC, Neo4j's standard library, with a pair of files for each group.
 //!
-//! The `.cypher` file has the signatures and descriptions, and the bodies that Cypher can express. The `.rs` file has the
-//! other bodies. The behaviour follows the answers of APOC 5.26, which `node/tests/oracle` records.
+//! The `.cypher` file is part of the catalogue in `builtin`. It has the signatures and descriptions, and the bodies that
+//! Cypher can express. The `.rs` file has the other bodies. The behaviour follows the answers of APOC 5.26, which
+//! `node/tests/oracle` records.
 
 mod atomic;
 mod coll;
@@ -24,15 +25,11 @@ mod schema;
 mod text;
 mod util;
 
-use crate::builtin::Group;
 use crate::datum::Datum;
 use crate::error::{Error, ErrorKind};
-
-/// The names of the aggregating functions begin like this.
-pub const AGGREGATES_OF_APOC: &str = "apoc.agg.";
+use crate::run::native::Group;
 
 pub const GROUPS: &[Group] = &[
-    Group::in_cypher(include_str!("agg.cypher")),
     atomic::GROUP,
     coll::GROUP,
     create::GROUP,

@@ -6,14 +6,13 @@ use kotoba_temporal::{DAY, SECOND};
 
 use super::date_pattern::{format, parse};
 use super::failure;
-use crate::builtin::Group;
 use crate::datum::Datum;
 use crate::error::{Result, quoted};
 use crate::function::{Arguments, NativeFunction};
+use crate::run::native::Group;
 use crate::temporal::{Moment, Zone};
 
 pub const GROUP: Group = Group {
-    entries: include_str!("date.cypher"),
     functions: FUNCTIONS,
     procedures: &[],
 };

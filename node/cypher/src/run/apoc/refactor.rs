@@ -2,13 +2,12 @@
 
 use super::coll::distinct;
 use super::failure;
-use crate::builtin::Group;
 use crate::datum::Datum;
 use crate::error::Result;
 use crate::function::{Arguments, NativeFunction, Searcher};
+use crate::run::native::Group;
 
 pub const GROUP: Group = Group {
-    entries: include_str!("refactor.cypher"),
     functions: FUNCTIONS,
     procedures: &[],
 };

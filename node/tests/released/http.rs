@@ -61,16 +61,23 @@ fn routes(address: SocketAddr) -> BTreeSet<String> {
 }
 
 fn functions_and_procedures(address: SocketAddr) -> BTreeSet<String> {
-    let mut facts = BTreeSet::new();
-    for statement in [
-        "SHOW FUNCTIONS YIELD name RETURN 'function ' + name",
-        "SHOW PROCEDURES YIELD signature RETURN 'procedure ' + signature",
-    ] {
+    let rows_of = |statement: &str| -> Vec<Value> {
         let body = json!({"statement": statement}).to_string();
         let answer = send(address, &format!("POST {QUERY}"), PLAIN, &body).body;
         let rows = answer["data"]["values"].as_array();
-        for row in rows.unwrap_or_else(|| panic!("{statement}: {answer}")) {
-            facts.insert(row[0].as_str().unwrap().to_owned());
+        rows.unwrap_or_else(|| panic!("{statement}: {answer}")).clone()
+    };
+    let functions = rows_of("SHOW FUNCTIONS YIELD name").into_iter();
+    let mut facts = BTreeSet::from_iter(functions.map(|row| format!("function {}", row[0].as_str().unwrap())));
+    for row in rows_of("SHOW PROCEDURES YIELD name, argumentDescription, returnDescription") {
+        let [inputs, columns] = [&row[1], &row[2]].map(|fields| {
+            let fields = fields.as_array().unwrap().iter();
+            Vec::from_iter(fields.map(|field| field["name"].as_str().unwrap()))
+        });
+        let call = format!("procedure {}({})", row[0].as_str().unwrap(), inputs.join(", "));
+        // A procedure may gain columns at its end, so each beginning of its columns is a fact.
+        for length in columns.len().min(1)..=columns.len() {
+            facts.insert(format!("{call} :: ({})", columns[..length].join(", ")));
         }
     }
     facts

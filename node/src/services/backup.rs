@@ -15,7 +15,7 @@ use kotoba_proto::v1::{
 };
 use kotoba_state::ids::Timestamp;
 use kotoba_state::kv::{LivePair, slot_of};
-use kotoba_state::meta::{self, Catalogue, Command, Hold, LEVEL_OF_BACKUPS, RestoredBackup};
+use kotoba_state::meta::{self, Catalogue, Command, Hold, LEVEL_OF_BACKUPS, LEVEL_OF_LARGE_SCHEMAS, RestoredBackup};
 use kotoba_state::placement::SLOTS;
 use kotoba_transaction::{CallError, Failure, Partitions, Reply, Timestamps};
 use tonic::{Request, Response, Status};
@@ -94,8 +94,8 @@ impl BackupService for ClientEndpoint {
 
     async fn begin_restore(&self, request: Request<BeginRestoreRequest>) -> Answer<BeginRestoreResponse> {
         let running = self.serving()?;
-        let backup = restored_backup(request.into_inner())?;
         let catalogue = running.catalogue.get();
+        let backup = restored_backup(request.into_inner(), catalogue.level)?;
         if catalogue.level < LEVEL_OF_BACKUPS {
             let text = "this cluster still writes the format of an earlier release: restore into a new one, or see `kotoba upgrade status`";
             // A new cluster gets its level a moment after its founding.
@@ -199,7 +199,7 @@ async fn hold(running: &MemberRuntime, backup: &str, snapshot: Timestamp) -> Res
     propose(running, Command::Hold { backup, hold, now_ms }).await
 }
 
-fn restored_backup(request: BeginRestoreRequest) -> Result<RestoredBackup, Status> {
+fn restored_backup(request: BeginRestoreRequest, level: u32) -> Result<RestoredBackup, Status> {
     let invalid = |text: &str| status(Kind::Invalid, text);
     let snapshot = request.snapshot.unwrap_or_default();
     check_id(&snapshot.backup_id)?;
@@ -211,6 +211,12 @@ fn restored_backup(request: BeginRestoreRequest) -> Result<RestoredBackup, Statu
     let schema = schema.and_then(|bytes| Schema::decode(&bytes, &[]).ok()?.unbuilt().ok());
     let schema =
         schema.ok_or_else(|| invalid("the indexes of the backup cannot be read: is it of a later release?"))?;
+    if level < LEVEL_OF_LARGE_SCHEMAS && schema.needs_level_2() {
+        let message = "the backup has constraints on types, or more than 256 indexes and constraints, so it can be \
+            restored only after the upgrade is finished: see `kotoba upgrade status`";
+        // A new cluster gets its level a moment after its founding.
+        return Err(status(Kind::Transient, message));
+    }
     let digest = request.digest.as_ref().try_into();
     Ok(RestoredBackup {
         id: snapshot.backup_id,
@@ -282,4 +288,43 @@ fn of_call(error: CallError) -> Status {
         ) => Kind::Transient,
     };
     status(kind, error.to_string())
+}
+
+#[cfg(test)]
+mod tests {
+    use kotoba_graph::schema::{self, Definition, PropertyTypes};
+
+    use super::*;
+
+    #[test]
+    fn a_schema_of_level_2_is_not_restored_at_level_1() {
+        let request_with = |kind: schema::Kind, count: usize| {
+            let mut schema = Schema::default();
+            for number in 0..count {
+                let definition = Definition {
+                    kind,
+                    of_edges: false,
+                    label: format!("L{number}"),
+                    properties: vec!["p".to_owned()],
+                };
+                schema.create(None, &definition).unwrap();
+            }
+            let mut request = BeginRestoreRequest {
+                schema: schema.encode().into(),
+                digest: vec![0; 32].into(),
+                ..BeginRestoreRequest::default()
+            };
+            let snapshot = request.snapshot.get_or_insert_default();
+            (snapshot.backup_id, snapshot.cluster_id) = ("backup".to_owned(), "cluster".to_owned());
+            request
+        };
+        assert!(restored_backup(request_with(schema::Kind::Range, 256), 1).is_ok());
+        for (kind, count) in [
+            (schema::Kind::Range, 257),
+            (schema::Kind::Typed(PropertyTypes::default()), 1),
+        ] {
+            assert!(restored_backup(request_with(kind, count), 1).is_err());
+            assert!(restored_backup(request_with(kind, count), 2).is_ok());
+        }
+    }
 }

@@ -71,9 +71,9 @@ impl Gateway {
     ) -> Result<bool, Failure> {
         let is_level_low = self.schemas.level() < LEVEL_OF_LARGE_SCHEMAS;
         let create = |schema: &mut Schema| {
-            let before = (is_level_low && schema.needs_level_2_for(definition)).then(|| schema.clone());
+            let before = is_level_low.then(|| schema.clone());
             let (name, is_new) = match schema.create(name, definition) {
-                Ok(_) if before.is_some() => {
+                Ok(_) if is_level_low && schema.needs_level_2() => {
                     *schema = before.unwrap_or_default();
                     return Err(needs_level_2());
                 }

@@ -133,9 +133,10 @@ impl Schema {
         self.rules.retain(|rule| rule.id != id);
     }
 
-    /// Returns whether one more rule would make a schema that the releases before format level 2 cannot use.
-    pub fn needs_level_2_for(&self, definition: &Definition) -> bool {
-        self.rules.len() >= MAX_RULES_OF_LEVEL_1 || matches!(definition.kind, Kind::Typed(_))
+    /// Returns whether the releases before format level 2 cannot use this schema.
+    pub fn needs_level_2(&self) -> bool {
+        let is_typed = |rule: &Rule| matches!(rule.definition.kind, Kind::Typed(_));
+        self.rules.len() > MAX_RULES_OF_LEVEL_1 || self.rules.iter().any(is_typed)
     }
 
     /// The fences and markers of the versions that are not fenced yet, each with whether it is put or deleted.

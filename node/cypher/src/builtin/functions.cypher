@@ -409,7 +409,15 @@
 // Returns true if a point lies inside a bounding box or on its border. Points of different coordinate systems give
 // null.
 
-// [KotobaDB functions]
+// [Vectors]
+
+// FUNCTION vector.similarity.cosine(a :: LIST<FLOAT>, b :: LIST<FLOAT>) :: FLOAT
+// Returns (1 + cos) / 2 for the angle between two vectors. The vectors are lists of numbers of the same length, which
+// are rounded to 32 bits. A vector of zeros is an error.
+
+// FUNCTION vector.similarity.euclidean(a :: LIST<FLOAT>, b :: LIST<FLOAT>) :: FLOAT
+// Returns 1 / (1 + d²) for the distance d between two vectors. The vectors are lists of numbers of the same length,
+// which are rounded to 32 bits.
 
 // [LOAD CSV]
 

@@ -116,12 +116,10 @@ RETURN null AS id, 'neo4j' AS name, null AS creationDate
 RETURN true AS success
 
 // WRITE db.create.setNodeVectorProperty(node :: NODE, key :: STRING, vector :: LIST<FLOAT>)
-// Sets a property of a node to a list of floats.
-SET node[key] = [x IN vector | toFloat(x)]
+// Sets a property of a node to a vector, whose elements are rounded to 32 bits.
 
 // WRITE db.create.setRelationshipVectorProperty(relationship :: RELATIONSHIP, key :: STRING, vector :: LIST<FLOAT>)
-// Sets a property of a relationship to a list of floats.
-SET relationship[key] = [x IN vector | toFloat(x)]
+// Sets a property of a relationship to a vector, whose elements are rounded to 32 bits.
 
 // [The server]
 

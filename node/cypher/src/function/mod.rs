@@ -10,6 +10,7 @@ mod point;
 mod regex;
 mod string;
 mod time;
+mod vector;
 
 use std::sync::atomic::{AtomicU64, Ordering};
 
@@ -20,6 +21,7 @@ pub use list::Range;
 pub use math::round_half_up;
 pub use normal_form::IS_NORMALIZED;
 pub use point::field_of_point;
+pub use vector::{VECTOR_RULE, vector_element};
 
 use crate::builtin::Field;
 use crate::datum::{Datum, Kinds, Map};
@@ -170,6 +172,7 @@ impl Function {
             point::FUNCTIONS,
             string::FUNCTIONS,
             time::FUNCTIONS,
+            vector::FUNCTIONS,
         ];
         tables.into_iter().flatten()
     }

@@ -19,9 +19,12 @@ use super::cursor::candidates;
 use super::join::until;
 use super::procedure::{Invocation, NativeProcedure};
 use super::request::Request;
+use super::update::set_property;
+use crate::changes::Entity;
 use crate::command::Command;
 use crate::datum::Datum;
 use crate::error::Result;
+use crate::function::{VECTOR_RULE, vector_element};
 
 type Rows = Vec<Vec<Datum>>;
 
@@ -30,6 +33,10 @@ const PROCEDURES: &[(&str, NativeProcedure)] = &[
     ("db.awaitIndexes", |call| Box::pin(await_indexes(call))),
     ("db.constraints", |call| {
         Box::pin(call.give_all(rules::constraints(&call.context.schema)))
+    }),
+    ("db.create.setNodeVectorProperty", |call| Box::pin(set_vector(call))),
+    ("db.create.setRelationshipVectorProperty", |call| {
+        Box::pin(set_vector(call))
     }),
     ("db.indexes", |call| {
         Box::pin(call.give_all(rules::indexes(&call.context.schema)))
@@ -64,6 +71,21 @@ async fn await_indexes(call: &Invocation<'_>) -> Result<()> {
     };
     call.context.ask(Request::Command(Box::new(command))).await;
     Ok(())
+}
+
+/// Like `SET`, this does nothing to a null entity.
+async fn set_vector(call: &Invocation<'_>) -> Result<()> {
+    let Some(entity) = Entity::of(&call.arguments[0]) else {
+        return Ok(());
+    };
+    let elements = call.arguments[2].as_elements();
+    let rounded: Option<Datum> = elements
+        .iter()
+        .map(|element| vector_element(element).map(Datum::Float))
+        .collect();
+    let invalid = || call.failure(format!("the list is not a vector: {VECTOR_RULE}"));
+    let vector = rounded.filter(|_| !elements.is_empty()).ok_or_else(invalid)?;
+    set_property(call.context, &entity, call.text(1)?, &vector).await
 }
 
 async fn check_indexes(call: &Invocation<'_>) -> Result<()> {

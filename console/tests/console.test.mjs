@@ -145,7 +145,7 @@ test("a profile is drawn with its rows, reads and messages; the schema with its 
     page,
     "PROFILE MATCH (p:Person)-[:SAILS]->(m) CALL (m) { MATCH (m)<-[:BUILT]-(d) RETURN d } RETURN p.name, d.name",
   );
-  await shows(result(page), /NodeByLabelScan[^]*8 rows · \d+ reads? · \d+ messages?[^]*ProduceResults/);
+  await shows(result(page), /NodeByLabelScan[^]*8 rows · [\d,]+ reads? · \d+ messages?[^]*ProduceResults/);
   await shows(result(page), /NodeByLabelScan[^]*about 8 rows expected/);
   await picture(page, "plan");
   await page.getByRole("link", { name: "Schema" }).click();

@@ -140,11 +140,10 @@ impl Error {
 
 /// Recognizes a command for users by its first words, because the text may not parse.
 fn may_have_password(text: &str) -> bool {
-    let head = text.split(['\'', '"', '(']).next().unwrap_or_default();
-    let words = Vec::from_iter(head.split_whitespace().take(100))
-        .join(" ")
-        .to_uppercase()
-        + " ";
+    const EXAMINED_CHARACTERS: usize = 64 << 10;
+    let beginning = String::from_iter(text.chars().take(EXAMINED_CHARACTERS));
+    let head = beginning.split(['\'', '"', '(']).next().unwrap_or_default();
+    let words = Vec::from_iter(head.split_whitespace()).join(" ").to_uppercase() + " ";
     let beginnings = ["CREATE USER ", "REPLACE USER ", "ALTER USER ", "ALTER CURRENT USER "];
     beginnings.iter().any(|beginning| words.contains(beginning))
 }

@@ -194,7 +194,7 @@ pub async fn end_input(context: &Context) -> Result<()> {
     Ok(())
 }
 
-/// The result of a batch, or why it has failed where the statement goes on.
+/// A batch gives its result, or the message of a failure after which the statement continues.
 type Outcome<T = Vec<Row>> = std::result::Result<T, String>;
 
 /// Runs some work in a transaction of its own. It runs again if it loses to another transaction.

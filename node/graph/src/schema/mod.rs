@@ -26,7 +26,7 @@ pub struct Schema {
     pub version: u64,
     /// The fences and markers of all versions up to this one are written.
     pub fenced: u64,
-    /// They are in the order of their ids. Whoever adds or removes one must reset `by_label`.
+    /// The rules are sorted by id. Code that adds or removes a rule must reset `by_label`.
     pub rules: Vec<Rule>,
     last_id: u32,
     /// Of the partitions behind the first, ascending.

@@ -1,10 +1,9 @@
 //! A real S3 server, SeaweedFS, on the host's end of the self-made Kubernetes' bridge, where its pods reach it.
 
-use std::net::{IpAddr, SocketAddr};
+use std::net::SocketAddr;
 use std::time::Duration;
 
 use anyhow::{Context, Result, ensure};
-use kube::config::Kubeconfig;
 use serde_json::json;
 use tokio::io::{AsyncReadExt, AsyncWriteExt};
 use tokio::net::TcpStream;
@@ -34,7 +33,7 @@ pub async fn start(trial: &Trial) -> Result<Option<S3>> {
         kotoba_testing::missing("SeaweedFS could not be installed, so the backups go to a volume");
         return Ok(None);
     }
-    let Some(host) = host_address(trial)?.filter(|host| !host.is_loopback()) else {
+    let Some(host) = trial.platform.host_address()? else {
         kotoba_testing::unsupported(
             "the pods cannot reach an S3 server on this machine, so the backups go to a volume",
         );
@@ -95,12 +94,4 @@ async fn make_bucket(filer: u16) -> Result<()> {
     let answer = String::from_utf8_lossy(&answer);
     ensure!(answer.contains(" 201 "), "no bucket was made: {answer}");
     Ok(())
-}
-
-/// The API server of the self-made Kubernetes runs on the host.
-fn host_address(trial: &Trial) -> Result<Option<IpAddr>> {
-    let clusters = Kubeconfig::read_from(&trial.platform.kubeconfig)?.clusters;
-    let server = clusters.into_iter().find_map(|named| named.cluster?.server);
-    let address = server.and_then(|url| url.strip_prefix("https://")?.parse::<SocketAddr>().ok());
-    Ok(address.filter(|_| trial.platform.is_ours()).map(|address| address.ip()))
 }

@@ -6,10 +6,12 @@ mod given;
 mod kind;
 mod namespaces;
 
+use std::net::{IpAddr, SocketAddr};
 use std::path::{Path, PathBuf};
 use std::time::Duration;
 
 use anyhow::{Result, bail};
+use kube::config::Kubeconfig;
 
 use crate::process::Program;
 use crate::say::say;
@@ -50,6 +52,15 @@ pub enum Start {
 const ENGINE_LIMIT: Duration = Duration::from_secs(20);
 
 impl Platform {
+    /// Returns the address at which pods reach this machine. The API server of the self-made Kubernetes listens there.
+    pub fn host_address(&self) -> Result<Option<IpAddr>> {
+        let clusters = Kubeconfig::read_from(&self.kubeconfig)?.clusters;
+        let server = clusters.into_iter().find_map(|named| named.cluster?.server);
+        let address = server.and_then(|url| url.strip_prefix("https://")?.parse::<SocketAddr>().ok());
+        let host = address.map(|address| address.ip());
+        Ok(host.filter(|host| self.is_ours() && !host.is_loopback()))
+    }
+
     /// Finds out what this machine can do, and brings a Kubernetes up.
     pub async fn start(settings: &Settings) -> Result<Start> {
         if let Some(kubeconfig) = &settings.given_kubeconfig {

@@ -412,6 +412,11 @@ pub const ALL: &[Step] = &[
         "a backup and a recovery include the users",
         life::backups::with_users
     ),
+    life_step!(
+        "import",
+        "LOAD CSV reads a mounted ConfigMap and an allowed URL",
+        life::import::file_and_url
+    ),
     step!("uninstall", "the operator goes, the CRD stays", 4, removal::operator),
 ];
 

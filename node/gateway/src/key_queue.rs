@@ -7,7 +7,7 @@
 //! Only speed hangs on it: clients of other members stand in lines of their own, and conflicts are found by the commit as ever.
 
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
-use std::pin::pin;
+use std::pin::Pin;
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::time::Duration;
 
@@ -146,8 +146,7 @@ impl Drop for Entry {
 }
 
 /// Does what the place at the front was waited for; gives it up where that takes too long.
-pub async fn at_front<T>(front: &mut Option<QueueGuard>, work: impl Future<Output = T>) -> T {
-    let mut work = pin!(work);
+pub async fn at_front<T>(front: &mut Option<QueueGuard>, mut work: Pin<&mut impl Future<Output = T>>) -> T {
     if let Some(held) = front {
         if let Ok(done) = timeout_at(held.until, &mut work).await {
             return done;
@@ -226,6 +225,7 @@ mod tests {
         let soon = Instant::now() + AT_FRONT_FOR / 2;
         assert!(key_queue.enqueue(keys("a"), soon).await.is_none());
         let (end, ended) = oneshot::channel::<()>();
+        let ended = std::pin::pin!(ended);
         let slow = at_front(&mut first, ended);
         let (slow, second) = tokio::join!(slow, async {
             let second = key_queue.enqueue(keys("a"), later()).await;

@@ -1,6 +1,7 @@
 //! Operations: one request is one transaction, tried again while it conflicts and the time allows; one that lost stands in line.
 
 use std::collections::BTreeSet;
+use std::pin::pin;
 use std::sync::Arc;
 use std::time::Duration;
 
@@ -236,7 +237,7 @@ impl Gateway {
         match batch.advance(Vec::new())? {
             Step::Read(reads) => {
                 self.wait_in_queue(&reads, standing).await?;
-                let work = self.read_and_commit(class, batch, reads, request, commit, &mut standing.locks);
+                let work = pin!(self.read_and_commit(class, batch, reads, request, commit, &mut standing.locks));
                 at_front(&mut standing.front, work).await
             }
             Step::Done(mutation) => {

@@ -5,6 +5,7 @@
 pub mod backups;
 pub mod copies;
 pub mod founding;
+pub mod import;
 pub mod logins;
 pub mod long_waits;
 pub mod resource;

@@ -5,7 +5,7 @@
 
 use std::future::poll_fn;
 use std::io;
-use std::pin::pin;
+use std::pin::{Pin, pin};
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::task::Poll;
@@ -175,9 +175,12 @@ impl Peer {
         }
         self.out.begin_request();
         let is_committing = self.session.as_ref().map(Session::is_committing).unwrap_or_default();
-        let outcome = match is_logged_in {
-            true => interruptible(self.handle(received), inbox.interrupted(), &is_committing).await,
-            false => Some(self.handle(received).await),
+        let outcome = {
+            let handling = pin!(self.handle(received));
+            match is_logged_in {
+                true => interruptible(handling, inbox.interrupted(), &is_committing).await,
+                false => Some(handling.await),
+            }
         };
         match outcome.unwrap_or_else(|| {
             Err(Failure::new(
@@ -270,7 +273,7 @@ impl Peer {
             (State::Ready, Request::Commit) => {
                 self.admit(BOLT).await?;
                 let (session, out) = self.session_and_outbox()?;
-                let committed = out.keep_alive_during(session.commit()).await?;
+                let committed = out.keep_alive_during(pin!(session.commit())).await?;
                 return Ok(metadata::of([("bookmark", metadata::bookmark(committed))]));
             }
             (State::Ready, Request::Rollback) => self.reset(State::Ready),
@@ -427,7 +430,9 @@ impl Peer {
         };
         let (session, out) = self.session_and_outbox()?;
         session.set_metadata(metadata::of_transaction(extra));
-        let (number, names) = out.keep_alive_during(session.run(statement, options, caller)).await?;
+        let (number, names) = out
+            .keep_alive_during(pin!(session.run(statement, options, caller)))
+            .await?;
         let names = Value::List(names.into_iter().map(Value::String).collect());
         let mut answer = metadata::of([("fields", names), ("t_first", metadata::milliseconds(began.elapsed()))]);
         answer.extend(is_in_transaction.then(|| ("qid".to_owned(), Value::Integer(number.cast_signed()))));
@@ -445,7 +450,7 @@ impl Peer {
         let (began, mut left) = (Instant::now(), rows.map_or(usize::MAX, |rows| rows as usize));
         while left > 0 {
             let (session, out) = self.session_and_outbox()?;
-            let page = out.keep_alive_during(session.pull(result, left)).await?;
+            let page = out.keep_alive_during(pin!(session.pull(result, left))).await?;
             left -= page.rows.len();
             for row in page.rows.iter().filter(|_| !discards) {
                 self.requests.query_rows.inc();
@@ -477,11 +482,11 @@ async fn anywhere<T: Send + 'static>(is_short: bool, work: impl FnOnce() -> T + 
 
 /// None where the interrupt came first. It waits for a commit, whose outcome the client has to hear.
 async fn interruptible<T>(
-    work: impl Future<Output = T>,
+    mut work: Pin<&mut impl Future<Output = T>>,
     interrupt: impl Future<Output = ()>,
     is_committing: &AtomicBool,
 ) -> Option<T> {
-    let (mut work, mut interrupt, mut is_interrupted) = (pin!(work), pin!(interrupt), false);
+    let (mut interrupt, mut is_interrupted) = (pin!(interrupt), false);
     poll_fn(|context| {
         if let Poll::Ready(outcome) = work.as_mut().poll(context) {
             return Poll::Ready(Some(outcome));

@@ -1,7 +1,7 @@
 //! The answers of a connection that have not been sent yet.
 
 use std::io;
-use std::pin::pin;
+use std::pin::Pin;
 use std::time::Duration;
 
 use kotoba_bolt::{Answer, Packer};
@@ -55,8 +55,9 @@ impl Outbox {
     }
 
     /// Awaits the work, and shows the client meanwhile that the member is alive.
-    pub async fn keep_alive_during<T>(&mut self, work: impl Future<Output = T>) -> T {
-        let mut work = pin!(work);
+    ///
+    /// The caller pins the work. The future of a statement is large, and passing it by value would copy it twice.
+    pub async fn keep_alive_during<T>(&mut self, mut work: Pin<&mut impl Future<Output = T>>) -> T {
         loop {
             if let Ok(outcome) = timeout_at(self.silent_since + KEEP_ALIVE_EVERY, &mut work).await {
                 return outcome;

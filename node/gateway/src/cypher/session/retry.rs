@@ -1,6 +1,7 @@
 //! Repeats a transaction that has lost to another one. A driver would wait a second for that, or not repeat it at all.
 
 use std::collections::BTreeSet;
+use std::pin::pin;
 use std::sync::Arc;
 use std::time::Duration;
 
@@ -51,7 +52,7 @@ impl Session {
         );
         let mut front = None;
         loop {
-            let Err(Lost { failure, conflict, .. }) = at_front(&mut front, self.finish_and_commit()).await else {
+            let Err(Lost { failure, conflict, .. }) = at_front(&mut front, pin!(self.finish_and_commit())).await else {
                 return Ok(());
             };
             if failure.code != code::OUTDATED || !backoff.wait().await {

@@ -10,17 +10,23 @@ here=$(cd "$(dirname "$0")" && pwd)
 # shellcheck source=../../../scripts/needs.sh
 source "$here/../../../scripts/needs.sh"
 
-all=(mcp-neo4j-cypher spring-data-neo4j neo4j-migrations jdbc graphql cognee neomodel cypher-shell bolt-4 cartography)
+all=(
+  mcp-neo4j-cypher spring-data-neo4j neo4j-migrations jdbc graphql cognee neomodel cypher-shell bolt-4 cartography
+  graphiti llama-index langchain-neo4j neo4j-graphrag mem0 mcp-neo4j-memory lightrag
+)
 cache=${KOTOBA_CACHE:-$HOME/.cache/kotoba}/programs
 start_timeout_s=60
 # The slowest check creates 3,713 indexes, which takes Neo4j about three minutes.
 check_timeout_s=900
 
 export DO_NOT_TRACK=1 TELEMETRY_DISABLED=1 OTEL_SDK_DISABLED=true
+export GRAPHITI_TELEMETRY_ENABLED=false MEM0_TELEMETRY=False LANGSMITH_TRACING=false
 # Otherwise, importing cognee makes LiteLLM download a price list.
 export LITELLM_LOCAL_MODEL_COST_MAP=True
 # These keep cognee from logging into the home directory, and from burying a failure in its log.
 export COGNEE_LOG_FILE=false LOG_LEVEL=CRITICAL
+# This keeps mem0's files in the folder of its check, instead of the home directory.
+export MEM0_DIR=mem0
 
 # install PROGRAM: installs the program into its folder of the cache, unless the same versions are already there.
 install() (

@@ -1,20 +1,26 @@
-"""Uses neomodel's models, and its script that derives models from a database."""
+"""Uses neomodel's models, and its searches, and its script that derives models from a database."""
 
 import subprocess
 from datetime import UTC, datetime
 
 from neo4j.exceptions import ClientError
 from neomodel import (
+    ArrayProperty,
     DateTimeNeo4jFormatProperty,
+    FloatProperty,
+    FulltextIndex,
     IntegerProperty,
     Q,
     RelationshipTo,
     StringProperty,
     StructuredNode,
     StructuredRel,
+    VectorIndex,
     db,
 )
 from neomodel.exceptions import UniqueProperty
+from neomodel.semantic_filters import FulltextFilter, VectorFilter
+from searches import DIMENSIONS, QUESTION, TEXTS, YEARS, best, bm25_scores, cosine_scores, embed, same_ranking
 from steps import ADDRESS, contains, raises, run, same
 
 URL = f"bolt://neo4j:any@{ADDRESS}"
@@ -30,6 +36,18 @@ class Person(StructuredNode):
     age = IntegerProperty(index=True)
     seen = DateTimeNeo4jFormatProperty()
     knows = RelationshipTo("Person", "KNOWS", model=Knows)
+
+
+class Cites(StructuredRel):
+    remark = StringProperty(fulltext_index=FulltextIndex(analyzer="english", eventually_consistent=True))
+    position = ArrayProperty(FloatProperty(), vector_index=VectorIndex(dimensions=2, similarity_function="euclidean"))
+
+
+class Note(StructuredNode):
+    text = StringProperty(fulltext_index=FulltextIndex())
+    embedding = ArrayProperty(FloatProperty(), vector_index=VectorIndex(dimensions=DIMENSIONS))
+    year = IntegerProperty()
+    cites = RelationshipTo("Note", "CITES", model=Cites)
 
 
 def the_schema_can_be_installed_twice() -> None:
@@ -93,6 +111,38 @@ def models_are_derived_from_the_database() -> None:
     )
 
 
+def search_indexes_can_be_installed_twice() -> None:
+    db.install_labels(Note)
+    db.install_labels(Note)
+    db.cypher_query("CALL db.awaitIndexes()")
+    indexes = [index for index in db.list_indexes() if index["type"] in ["FULLTEXT", "VECTOR"]]
+    same(
+        sorted((index["type"], index["entityType"], index["properties"]) for index in indexes),
+        [
+            ("FULLTEXT", "NODE", ["text"]),
+            ("FULLTEXT", "RELATIONSHIP", ["remark"]),
+            ("VECTOR", "NODE", ["embedding"]),
+            ("VECTOR", "RELATIONSHIP", ["position"]),
+        ],
+    )
+
+
+def nodes_are_found_by_their_vectors() -> None:
+    for text, year in YEARS.items():
+        Note(text=text, year=year, embedding=embed(text)).save()
+    nearest = best(cosine_scores(QUESTION, TEXTS), 4)
+    found = Note.nodes.filter(vector_filter=VectorFilter(4, "embedding", embed(QUESTION))).all()
+    same_ranking([(note.text, score) for note, score in found], nearest)
+    found = Note.nodes.filter(vector_filter=VectorFilter(4, "embedding", embed(QUESTION)), year__lt=1900).all()
+    old = {text: score for text, score in nearest.items() if YEARS[text] < 1900}
+    same_ranking([(note.text, score) for note, score in found], old)
+
+
+def nodes_are_found_by_their_words() -> None:
+    found = Note.nodes.filter(fulltext_filter=FulltextFilter(QUESTION, "text", topk=2)).all()
+    same_ranking([(note.text, score) for note, score in found], best(bm25_scores(QUESTION, TEXTS), 2))
+
+
 def the_database_is_cleared() -> None:
     db.clear_neo4j_database(clear_constraints=True, clear_indexes=True)
     same([len(Person.nodes), db.list_constraints(), db.list_indexes(exclude_token_lookup=True)], [0, [], []])
@@ -106,5 +156,8 @@ run(
     a_duplicate_is_refused_by_its_statement,
     a_second_database_is_refused_as_in_the_community_edition,
     models_are_derived_from_the_database,
+    search_indexes_can_be_installed_twice,
+    nodes_are_found_by_their_vectors,
+    nodes_are_found_by_their_words,
     the_database_is_cleared,
 )

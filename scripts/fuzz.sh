@@ -7,7 +7,7 @@ set -euo pipefail
 if [[ -n ${RUSTC_WORKSPACE_WRAPPER:-} ]]; then
   case ${CARGO_CRATE_NAME:-} in
     kotoba_cypher | kotoba_bolt | kotoba_graph | kotoba_temporal | kotoba_proto | kotoba_backup | kotoba_import | \
-      kotoba_cli | kotoba_node | fuzz)
+      kotoba_search | kotoba_cli | kotoba_node | fuzz)
       exec "$@" -Cpasses=sancov-module -Cllvm-args=-sanitizer-coverage-{level=3,inline-8bit-counters,pc-table,trace-compares}
       ;;
     *) exec "$@" ;;

@@ -33,6 +33,7 @@ mod process;
 mod recovery;
 mod report;
 mod results;
+mod search;
 mod settings;
 mod steady;
 mod table;

@@ -7,7 +7,7 @@ use crate::report::Report;
 use crate::settings::Settings;
 use crate::{
     backups, bulk, changes, contention, creates, cypher, failover, growth, idle, load, neighbours, open, partitions,
-    recovery, tls, traversal, workload, writers,
+    recovery, search, tls, traversal, workload, writers,
 };
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, ValueEnum)]
@@ -16,6 +16,8 @@ pub enum Part {
     Workload,
     /// The same statements on a graph that is larger than the cache, and a scan on six members
     Large,
+    /// Vector and full-text search, compared with Neo4j
+    Search,
     /// Creates, updates, batches, edges and reads, compared with etcd
     Creates,
     /// Updates of nodes that many clients share
@@ -54,9 +56,10 @@ pub enum Part {
 
 impl Part {
     /// The page has its sections in this order.
-    pub const ALL: [Part; 19] = [
+    pub const ALL: [Part; 20] = [
         Part::Workload,
         Part::Large,
+        Part::Search,
         Part::Cypher,
         Part::Creates,
         Part::Contention,
@@ -95,6 +98,7 @@ impl Part {
             Part::Tls => tls::measure(settings).await,
             Part::Workload => workload::measure(settings).await,
             Part::Large => workload::large::measure(settings).await,
+            Part::Search => search::measure(settings).await,
             Part::Writers => writers::measure(settings).await,
             Part::Load => load::measure(settings).await,
         }

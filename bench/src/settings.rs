@@ -51,6 +51,7 @@ pub struct Sizes {
     pub load: u64,
     pub bulk_nodes: u64,
     pub workload_percent: u64,
+    pub search_rows: u64,
 }
 
 #[derive(Args, Clone, Copy, Debug, Default)]
@@ -88,6 +89,9 @@ pub struct SizeArgs {
     /// Workload: size of the graph, in percent of 200,000 nodes and 2 million relationships [default: 100, quick 5]
     #[arg(long, value_parser = clap::value_parser!(u64).range(5..=10_000))]
     workload_percent: Option<u64>,
+    /// Search: rows of each index; the largest one has ten times as many [default: 100000, quick 5000]
+    #[arg(long, value_parser = clap::value_parser!(u64).range(2_000..=10_000_000))]
+    search_rows: Option<u64>,
 }
 
 impl SizeArgs {
@@ -103,6 +107,7 @@ impl SizeArgs {
             load,
             bulk_nodes,
             workload_percent,
+            search_rows,
         } = if self.quick { Sizes::QUICK } else { Sizes::WHOLE };
         Sizes {
             kills: self.kills.unwrap_or(kills),
@@ -115,6 +120,7 @@ impl SizeArgs {
             load: self.load_rows.unwrap_or(load),
             bulk_nodes: self.bulk_nodes.unwrap_or(bulk_nodes),
             workload_percent: self.workload_percent.unwrap_or(workload_percent),
+            search_rows: self.search_rows.unwrap_or(search_rows),
         }
     }
 }
@@ -131,6 +137,7 @@ impl Sizes {
         load: 10_000_000,
         bulk_nodes: 3_000_000,
         workload_percent: 100,
+        search_rows: 100_000,
     };
 
     const QUICK: Sizes = Sizes {
@@ -144,6 +151,7 @@ impl Sizes {
         load: 200_000,
         bulk_nodes: 300_000,
         workload_percent: 5,
+        search_rows: 5_000,
     };
 }
 

@@ -61,6 +61,14 @@ impl Bolt {
 
     /// Returns the last row that is a single integer.
     pub async fn statement(&mut self, text: &str, name: &str, parameter: Value) -> Result<Option<i64>> {
+        let rows = self.rows(text, name, parameter).await?;
+        Ok(rows.iter().rev().find_map(|row| match row[..] {
+            [Value::Integer(integer)] => Some(integer),
+            _ => None,
+        }))
+    }
+
+    pub async fn rows(&mut self, text: &str, name: &str, parameter: Value) -> Result<Vec<Vec<Value>>> {
         let map = |key: &str, value| Value::Map([(key.to_owned(), value)].into());
         let run = vec![text.into(), map(name, parameter), Value::Map(BTreeMap::new())];
         self.exchange(&[(Self::RUN, run), (Self::PULL, vec![map("n", Value::Integer(-1))])])
@@ -68,8 +76,8 @@ impl Bolt {
     }
 
     /// Sends all at once, as drivers do.
-    async fn exchange(&mut self, requests: &[(u8, Vec<Value>)]) -> Result<Option<i64>> {
-        let (mut bytes, mut open, mut answer) = (Vec::new(), requests.len(), None);
+    async fn exchange(&mut self, requests: &[(u8, Vec<Value>)]) -> Result<Vec<Vec<Value>>> {
+        let (mut bytes, mut open, mut rows) = (Vec::new(), requests.len(), Vec::new());
         requests
             .iter()
             .for_each(|(tag, fields)| self.1.message(*tag, fields, &mut bytes));
@@ -85,17 +93,15 @@ impl Bolt {
             }
             match unpack_message(&bytes)? {
                 (Self::SUCCESS, _) => open -= 1,
-                (Self::RECORD, fields) => {
-                    if let [Value::List(cells)] = fields.as_slice()
-                        && let [Value::Integer(integer)] = cells.as_slice()
-                    {
-                        answer = Some(*integer);
+                (Self::RECORD, mut fields) => {
+                    if let Some(Value::List(cells)) = fields.pop() {
+                        rows.push(cells);
                     }
                 }
                 (_, fields) => bail!("{fields:?}"),
             }
         }
-        Ok(answer)
+        Ok(rows)
     }
 }
 

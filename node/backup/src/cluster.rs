@@ -112,6 +112,7 @@ async fn open(calls: &BackupCalls, tag: &str, progress: &dyn Progress) -> Result
         );
     }
     Ok(Head {
+        level: opened.level.max(crate::manifest::FIRST_LEVEL),
         id: snapshot.backup_id,
         cluster_id: snapshot.cluster_id,
         restored_from: Some(opened.restored_from_cluster_id).filter(|id| !id.is_empty()),

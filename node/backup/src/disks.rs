@@ -95,6 +95,7 @@ pub async fn back_up_disks(
     }
     let now = jiff::Timestamp::now();
     let head = Head {
+        level: catalogue.level.max(crate::manifest::FIRST_LEVEL),
         id: Head::new_id(now),
         cluster_id: disks.cluster_id.clone(),
         restored_from: catalogue.restored_from().map(str::to_owned),

@@ -18,9 +18,8 @@ pub const BEGUN: &str = "begun.json";
 /// This file says why the last verification has failed.
 pub const FAILED: &str = "failed-verification.txt";
 const FORMAT: u32 = 1;
-/// The format level that a build must read to restore what this build saves. It is lower than [`LEVEL`] for as long as a
-/// backup holds nothing of a later level, so that a backup taken during an upgrade can be restored after a rollback.
-const LEVEL_OF_CONTENTS: u32 = 1;
+/// Backups exist from this format level on.
+pub(crate) const FIRST_LEVEL: u32 = 1;
 const BEFORE_CHECKSUM: &str = r#"{"checksum":""#;
 const BEFORE_CONTENT: &str = r#"","content":"#;
 const END: &str = "}\n";
@@ -29,6 +28,9 @@ const TIME_IN_ID: &str = "%Y%m%dT%H%M%SZ";
 /// What is known when a backup begins.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Head {
+    /// A cluster needs this format level to restore the backup. It is the level of the saved cluster, so a backup that is
+    /// taken during an upgrade can be restored after a rollback.
+    pub level: u32,
     pub id: String,
     pub cluster_id: String,
     /// The cluster whose backup was restored into this one. Backups of earlier releases do not record it.
@@ -90,8 +92,6 @@ pub struct Hash(pub [u8; 32]);
 #[derive(Serialize, Deserialize)]
 struct Versioned<T> {
     format: u32,
-    /// Of the pairs.
-    level: u32,
     #[serde(flatten)]
     content: T,
 }
@@ -203,7 +203,6 @@ fn from_base64<'de, D: Deserializer<'de>>(deserializer: D) -> Result<Vec<u8>, D:
 pub fn encode(content: &impl Serialize) -> Vec<u8> {
     let versioned = Versioned {
         format: FORMAT,
-        level: LEVEL_OF_CONTENTS,
         content,
     };
     with_checksum(&serde_json::to_string(&versioned).expect("every field has a JSON form"))
@@ -225,7 +224,9 @@ pub enum Unreadable {
 
 pub fn decode<T: DeserializeOwned>(bytes: &[u8]) -> Result<T, Unreadable> {
     #[derive(Deserialize)]
-    struct Anything {}
+    struct Level {
+        level: u32,
+    }
     let checked = || {
         let inner = str::from_utf8(bytes)
             .ok()?
@@ -235,8 +236,8 @@ pub fn decode<T: DeserializeOwned>(bytes: &[u8]) -> Result<T, Unreadable> {
         (checksum == String::from(Hash::of(content.as_bytes()))).then_some(content)
     };
     let content = checked().ok_or(Unreadable::Damaged)?;
-    let versions: Versioned<Anything> = serde_json::from_str(content).map_err(|_| Unreadable::OfLaterRelease)?;
-    if versions.format > FORMAT || versions.level > LEVEL {
+    let versions: Versioned<Level> = serde_json::from_str(content).map_err(|_| Unreadable::OfLaterRelease)?;
+    if versions.format > FORMAT || versions.content.level > LEVEL {
         return Err(Unreadable::OfLaterRelease);
     }
     serde_json::from_str(content).map_err(|_| Unreadable::Damaged)

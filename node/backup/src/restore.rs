@@ -56,6 +56,7 @@ pub async fn restore(
         objects: manifest.objects.len() as u32,
         next_sequence: manifest.head.next_sequence,
         schema: manifest.head.schema.clone().into(),
+        level: manifest.head.level,
     };
     let partition_count = calls.begin_restore(request).await?.partition_count;
     if !(1..=MAX_PARTITIONS).contains(&partition_count) {

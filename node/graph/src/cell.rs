@@ -61,6 +61,19 @@ impl From<Value> for Cell {
 }
 
 impl Cell {
+    /// Returns none if it contains a node, an edge or a path.
+    pub fn into_value(self) -> Option<Value> {
+        Some(match self {
+            Cell::Value(value) => value,
+            Cell::List(cells) => Value::List(cells.into_iter().map(Cell::into_value).collect::<Option<_>>()?),
+            Cell::Map(entries) => {
+                let entry = |(key, cell): (String, Cell)| Some((key, cell.into_value()?));
+                Value::Map(entries.into_iter().map(entry).collect::<Option<_>>()?)
+            }
+            Cell::Node(_) | Cell::Edge(_) | Cell::Path(_) => return None,
+        })
+    }
+
     /// Returns about how many bytes it takes on a wire.
     pub fn bytes(&self) -> usize {
         self.weigh(0)

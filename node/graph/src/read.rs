@@ -51,6 +51,10 @@ pub enum Read {
         to: Vec<u8>,
         limit: usize,
     },
+    /// Searches the entries of a vector or full-text index. The crate `kotoba-search` defines the question and its replies.
+    ///
+    /// It is answered by [`Answer::Pairs`], whose values are the replies for disjoint spans of slots. This needs format level 2.
+    Search { entries: SlotScan, question: Bytes },
 }
 
 /// A range of key suffixes in each slot of a span of slots.
@@ -119,7 +123,7 @@ impl Read {
     pub fn single_key(&self) -> Option<&Vec<u8>> {
         match self {
             Read::Get { key } => Some(key),
-            Read::Scan { .. } | Read::ScanSlots(_) | Read::Ends { .. } | Read::Count(_) | Read::ScanBack { .. } => None,
+            _ => None,
         }
     }
 
@@ -132,7 +136,7 @@ impl Read {
                 limit: Some(limit),
                 keys_only: true,
             },
-            Read::Get { .. } | Read::Scan { .. } | Read::ScanSlots(_) | Read::Count(_) | Read::ScanBack { .. } => self,
+            _ => self,
         }
     }
 }

@@ -2,6 +2,8 @@
 //!
 //! One format byte, then postcard. A reader refuses a format it does not know, so that a rolling upgrade can
 //! write a new one only when every member reads it. The bytes of format 1 are frozen by a test.
+//!
+//! Format 2 differs only in its [packed lists](PackedFloats). A commit converts to it from format level 2 on.
 
 use std::collections::BTreeSet;
 
@@ -10,13 +12,18 @@ use serde::{Deserialize, Serialize};
 use crate::block::{edge_block, node_block};
 use crate::cid::VersionCid;
 use crate::id::EntityId;
-use crate::value::{Properties, PropertiesRef, Value};
+use crate::value::{PackedFloats, Properties, PropertiesRef, Value, ValueRef};
 use crate::{key, limits};
 
 pub(crate) const FORMAT: u8 = 1;
+pub(crate) const PACKED_FORMAT: u8 = 2;
+/// The record of a node or an edge ends with its content id.
+const CID_BYTES: usize = 32;
+/// A shorter record cannot have a list that is worth packing.
+const MIN_BYTES_TO_PACK: usize = 160;
 
 /// One version of a node.
-#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Serialize)]
 pub struct NodeRecord {
     pub labels: BTreeSet<String>,
     /// Invariant: none is null.
@@ -25,7 +32,7 @@ pub struct NodeRecord {
 }
 
 /// One version of an edge; its type and ends are in its key.
-#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Serialize)]
 pub struct EdgeRecord {
     /// Invariant: none is null.
     pub properties: Properties,
@@ -55,9 +62,9 @@ pub struct Locator {
 pub enum Error {
     #[error("a record is empty")]
     Empty,
-    #[error("a record has format {0}, this version reads format {FORMAT}: upgrade this member")]
+    #[error("a record has format {0}, this version reads formats {FORMAT} and {PACKED_FORMAT}: upgrade this member")]
     UnknownFormat(u8),
-    #[error("a record of format {FORMAT} is malformed")]
+    #[error("a record is malformed")]
     Malformed(#[source] postcard::Error),
     #[error("a record has {0} bytes too many")]
     TooLong(usize),
@@ -84,7 +91,12 @@ impl NodeRecord {
     }
 
     pub fn decode(bytes: &[u8]) -> Result<Self, Error> {
-        decode(bytes)
+        let record = RecordRef::of_node(bytes)?;
+        Ok(NodeRecord {
+            labels: record.labels.into_iter().map(str::to_owned).collect(),
+            properties: (&record.properties).into(),
+            cid: record.cid,
+        })
     }
 }
 
@@ -126,7 +138,11 @@ impl EdgeRecord {
     }
 
     pub fn decode(bytes: &[u8]) -> Result<Self, Error> {
-        decode(bytes)
+        let record = RecordRef::of_edge(bytes)?;
+        Ok(EdgeRecord {
+            properties: (&record.properties).into(),
+            cid: record.cid,
+        })
     }
 }
 
@@ -150,6 +166,42 @@ impl Locator {
     }
 }
 
+/// Converts the value of a key to format 2. Returns none unless it is a record with a long list of floats.
+pub fn pack(key: &[u8], value: &[u8]) -> Option<Vec<u8>> {
+    if value.len() < MIN_BYTES_TO_PACK {
+        return None;
+    }
+    let is_node = key::is_node(key);
+    let record = match is_node {
+        true => RecordRef::of_node(value).ok()?,
+        false if key::is_out_half(key) => RecordRef::of_edge(value).ok()?,
+        false => return None,
+    };
+    let mut buffers = vec![Vec::new(); record.properties.iter().len()];
+    let mut properties = record.properties;
+    let mut has_packed = false;
+    for (value, buffer) in properties.values_mut().zip(&mut buffers) {
+        if let ValueRef::List(list) = value
+            && let Some(floats) = PackedFloats::of(list, buffer)
+        {
+            *value = ValueRef::Floats(floats);
+            has_packed = true;
+        }
+    }
+    let mut bytes = match is_node {
+        _ if !has_packed => return None,
+        true => encode(&(record.labels, properties, record.cid)),
+        false => encode(&(properties, record.cid)),
+    };
+    bytes[0] = PACKED_FORMAT;
+    Some(bytes)
+}
+
+/// Returns the content id at the end of a record. It tells whether two records of any formats have the same content.
+pub fn cid_bytes(record: &[u8]) -> Option<&[u8; CID_BYTES]> {
+    record.last_chunk()
+}
+
 fn without_nulls(properties: Properties) -> Properties {
     properties
         .into_iter()
@@ -168,7 +220,7 @@ fn encode(record: &impl Serialize) -> Vec<u8> {
 
 fn decode<'a, T: Deserialize<'a>>(bytes: &'a [u8]) -> Result<T, Error> {
     let (format, body) = bytes.split_first().ok_or(Error::Empty)?;
-    if *format != FORMAT {
+    if ![FORMAT, PACKED_FORMAT].contains(format) {
         return Err(Error::UnknownFormat(*format));
     }
     match postcard::take_from_bytes(body).map_err(Error::Malformed)? {
@@ -210,6 +262,48 @@ mod tests {
         assert_eq!(printable(&record().encode()), format!("01{fields}{digest}"));
     }
 
+    fn with_list(elements: impl Iterator<Item = f64>) -> (Vec<u8>, NodeRecord) {
+        let id = EntityId::for_node(1);
+        let list = Value::List(elements.map(Value::Float).collect());
+        let properties = Properties::from([("e".to_owned(), list), ("z".to_owned(), Value::Bytes(vec![7]))]);
+        (key::node(id), NodeRecord::new(id, BTreeSet::new(), properties).unwrap())
+    }
+
+    #[test]
+    fn format_2_is_frozen() {
+        for (element, head, bytes) in [(1.5, "0140", "0000c03f"), (0.1, "008001", "9a9999999999b93f")] {
+            let (key, record) = with_list([element; 16].into_iter());
+            let plain = record.encode();
+            let cid = printable(cid_bytes(&plain).unwrap());
+            let expected = format!("020002016510{head}{}017a050107{cid}", bytes.repeat(16));
+            assert_eq!(printable(&pack(&key, &plain).unwrap()), expected);
+        }
+    }
+
+    #[test]
+    fn a_packed_list_keeps_its_bits_and_its_content_id() {
+        for odd in [-0.0, f64::NAN, -f64::NAN, f64::INFINITY, 1e300, 1e-320, 0.1] {
+            let (key, record) = with_list((0..20).map(f64::from).chain([odd]));
+            let plain = record.encode();
+            let packed = pack(&key, &plain).unwrap();
+            crate::sound::check(&key, &packed).unwrap();
+            assert_eq!(cid_bytes(&packed), cid_bytes(&plain));
+            assert_eq!(NodeRecord::decode(&packed).unwrap().encode(), plain);
+            let picked = crate::pick::node_property(&packed, "z").unwrap();
+            assert_eq!(picked, Some(ValueRef::Bytes(&[7])));
+        }
+    }
+
+    #[test]
+    fn a_record_without_a_long_list_of_floats_keeps_format_1() {
+        let (key, short) = with_list((0..15).map(f64::from));
+        let (_, mut mixed) = with_list((0..40).map(f64::from));
+        if let Some(Value::List(list)) = mixed.properties.get_mut("e") {
+            list.push(Value::Integer(1));
+        }
+        assert_eq!([short, mixed].map(|record| pack(&key, &record.encode())), [None, None]);
+    }
+
     #[test]
     fn records_come_back_and_hold_no_null() {
         let record = record();
@@ -240,11 +334,11 @@ mod tests {
     #[test]
     fn an_unknown_format_says_what_to_do() {
         let mut bytes = record().encode();
-        bytes[0] = 2;
+        bytes[0] = 3;
         let error = NodeRecord::decode(&bytes).unwrap_err();
         assert_eq!(
             error.to_string(),
-            "a record has format 2, this version reads format 1: upgrade this member"
+            "a record has format 3, this version reads formats 1 and 2: upgrade this member"
         );
     }
 

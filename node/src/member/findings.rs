@@ -31,6 +31,9 @@ pub async fn check(status: &GetStatusResponse, process: &Process) -> CheckHealth
     health
         .findings
         .extend(of_admission(MemberId(status.member_id), &process.admission));
+    health
+        .findings
+        .extend(of_search_cache(MemberId(status.member_id), process));
     health.findings.extend(process.security_findings());
     health
 }
@@ -173,6 +176,16 @@ fn of_admission(me: MemberId, admission: &Admission) -> impl Iterator<Item = Str
         let is_recent = budget.usage().last_refusal?.elapsed() < Duration::from_secs(60);
         let refusal = budget.terms.refusal;
         is_recent.then(|| format!("member {me} has refused requests in the last minute, busy with {refusal}"))
+    })
+}
+
+fn of_search_cache(me: MemberId, process: &Process) -> Option<String> {
+    let refusal = process.running()?.groups.last_search_without_room()?;
+    (refusal.elapsed() < Duration::from_secs(600)).then(|| {
+        format!(
+            "the vector and full-text indexes of member {me} do not fit into its cache, so its searches are slow: \
+             raise storage.state_cache_mib, or add members"
+        )
     })
 }
 

@@ -51,6 +51,7 @@ impl BackupService for ClientEndpoint {
                 timestamp: snapshot.0,
             }),
             is_held: catalogue.level >= LEVEL_OF_BACKUPS,
+            level: catalogue.level,
             partition_count: partition_count(&catalogue),
             next_sequence: catalogue.counters.next_sequence,
             schema: catalogue.schema.bytes.clone().into(),
@@ -211,9 +212,9 @@ fn restored_backup(request: BeginRestoreRequest, level: u32) -> Result<RestoredB
     let schema = schema.and_then(|bytes| Schema::decode(&bytes, &[]).ok()?.unbuilt().ok());
     let schema =
         schema.ok_or_else(|| invalid("the indexes of the backup cannot be read: is it of a later release?"))?;
-    if level < LEVEL_OF_LARGE_SCHEMAS && schema.needs_level_2() {
-        let message = "the backup has constraints on types, or more than 256 indexes and constraints, so it can be \
-            restored only after the upgrade is finished: see `kotoba upgrade status`";
+    if level.max(LEVEL_OF_BACKUPS) < request.level || level < LEVEL_OF_LARGE_SCHEMAS && schema.needs_level_2() {
+        let message = "the backup needs a higher format level than this cluster has, so it can be restored only after \
+            the upgrade is finished: see `kotoba upgrade status`";
         // A new cluster gets its level a moment after its founding.
         return Err(status(Kind::Transient, message));
     }
@@ -302,7 +303,7 @@ mod tests {
             let mut schema = Schema::default();
             for number in 0..count {
                 let definition = Definition {
-                    kind,
+                    kind: kind.clone(),
                     of_edges: false,
                     label: format!("L{number}"),
                     properties: vec!["p".to_owned()],
@@ -319,11 +320,19 @@ mod tests {
             request
         };
         assert!(restored_backup(request_with(schema::Kind::Range, 256), 1).is_ok());
+        let of_level_2 = || BeginRestoreRequest {
+            level: 2,
+            ..request_with(schema::Kind::Range, 0)
+        };
+        assert_eq!(
+            [1, 2].map(|level| restored_backup(of_level_2(), level).is_ok()),
+            [false, true]
+        );
         for (kind, count) in [
             (schema::Kind::Range, 257),
             (schema::Kind::Typed(PropertyTypes::default()), 1),
         ] {
-            assert!(restored_backup(request_with(kind, count), 1).is_err());
+            assert!(restored_backup(request_with(kind.clone(), count), 1).is_err());
             assert!(restored_backup(request_with(kind, count), 2).is_ok());
         }
     }

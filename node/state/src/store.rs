@@ -2,6 +2,7 @@
 //!
 //! One keyspace per replica. The first byte of a key is its space; each state machine owns its spaces.
 
+use std::any::Any;
 use std::collections::BTreeMap;
 use std::ops::Bound;
 use std::sync::Arc;
@@ -83,6 +84,26 @@ pub struct Extract {
     pub since: Timestamp,
 }
 
+/// The third byte of the keys whose writes a [`SearchCache`] notes. In the graph, these are the entries of search indexes.
+pub const SEARCH_KIND: u8 = b'X';
+
+/// What readers have built for one search index, in a form of their own.
+#[derive(Clone)]
+pub struct Built {
+    pub value: Arc<dyn Any + Send + Sync>,
+    pub bytes: usize,
+}
+
+/// The memory that all views of one replica share for their searches.
+pub trait SearchCache {
+    /// Returns the last step that has written a version or an intent of [`SEARCH_KIND`] in a slot. It can be a step that
+    /// no view shows yet.
+    fn last_write(&self, slot: u16) -> u64;
+
+    /// Lets one reader at a time replace what is kept for an index. The old value stays if there is no room for the new one.
+    fn update(&self, index: u32, change: &mut dyn FnMut(Option<&Built>) -> Option<Built>);
+}
+
 /// One consistent view of a store.
 pub trait Read {
     /// The value of a key.
@@ -102,6 +123,11 @@ pub trait Read {
     /// Caches an extract that was made from this view. None of its keys may have an intent. Returns whether it was cached.
     fn keep_extract(&self, _scope: Scope, _subject: &[u8], _extract: Extract, _admit: Admit) -> bool {
         false
+    }
+
+    /// Returns the replica's cache for searches, and the step that this view shows.
+    fn search_cache(&self) -> Option<(&dyn SearchCache, u64)> {
+        None
     }
 
     /// Returns a key of a range from which about `count` pairs remain, or none if the whole range has about that few.

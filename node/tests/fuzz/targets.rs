@@ -4,11 +4,15 @@
 
 use kotoba_bolt::{Dechunker, Packer, Piece, Reply, Request, Version, footprint, unpack_message};
 use kotoba_cypher::{Procedures, compile};
+use kotoba_graph::id::{EntityId, Slot};
+use kotoba_graph::schema::{Analyzer, Indexed, Method};
+use kotoba_search::{Ask, Builder, Rows};
 
 pub type Target = fn(&[u8]);
 
-pub const ALL: [(&str, Target); 5] = [
+pub const ALL: [(&str, Target); 6] = [
     ("cypher", cypher),
+    ("search", search),
     ("bolt", bolt),
     ("query-api", kotoba_node::services::fuzz::read_body),
     ("load", load),
@@ -18,6 +22,36 @@ pub const ALL: [(&str, Target); 5] = [
 fn cypher(input: &[u8]) {
     if let Err(error) = compile(&String::from_utf8_lossy(input), &Procedures::default()) {
         assert!(error.code().starts_with("Neo.ClientError."), "{error}");
+    }
+}
+
+/// The input is both the text of a row and the query that searches it.
+fn search(input: &[u8]) {
+    let text = String::from_utf8_lossy(input);
+    let analyzer = Analyzer::ALL[input.len() % Analyzer::ALL.len()];
+    let (mut rows, mut builder) = (Rows::default(), Builder::new(Method::Text(analyzer)));
+    builder.add(
+        &mut rows,
+        EntityId::for_node(1),
+        [0; 16],
+        &[],
+        Indexed::Text(vec![vec![&text]]),
+    );
+    builder.finish(&mut rows);
+    let Ok(query) = kotoba_search::text::parse(&text, &["text".to_owned()], analyzer) else {
+        return;
+    };
+    let answer = |ask| {
+        rows.answer(Slot::FIRST..=Slot::LAST, &[], &ask)
+            .expect("a parsed query can be answered")
+    };
+    if let kotoba_search::Reply::Statistics(statistics) = answer(Ask::Statistics(query.clone())) {
+        answer(Ask::Matches {
+            query,
+            statistics,
+            after: None,
+            limit: 1,
+        });
     }
 }
 

@@ -8,7 +8,7 @@ use std::process::Command;
 use serde::Deserialize;
 
 /// Each crate, without `kotoba-`, and those of ours that it uses. docs/architecture.md draws the same.
-const ARROWS: [(&str, &[&str]); 22] = [
+const ARROWS: [(&str, &[&str]); 23] = [
     ("testing", &[]),
     ("temporal", &[]),
     ("tls", &[]),
@@ -17,11 +17,12 @@ const ARROWS: [(&str, &[&str]); 22] = [
     ("state", &[]),
     ("drive", &[]),
     ("import", &["tls"]),
-    ("cypher", &["graph", "temporal"]),
+    ("search", &["graph"]),
+    ("cypher", &["graph", "search", "temporal"]),
     ("bolt", &["graph"]),
     ("wire", &["graph", "proto"]),
     ("raft", &["proto", "state", "tls"]),
-    ("transaction", &["graph", "state"]),
+    ("transaction", &["graph", "search", "state"]),
     ("cluster", &["graph", "proto", "raft", "state", "tls", "transaction"]),
     (
         "gateway",

@@ -84,6 +84,9 @@ fn put_value(out: &mut BytesMut, value: &ValueRef) {
             };
             return put_message(out, 8, put);
         }
+        ValueRef::Floats(floats) => {
+            return put_value(out, &ValueRef::List(floats.iter().map(ValueRef::Float).collect()));
+        }
         ValueRef::Map(entries) => return put_message(out, 9, |out| put_entries(out, 1, entries)),
         ValueRef::Null => Kind::Null(v1::NullValue {}),
         ValueRef::Boolean(boolean) => Kind::Boolean(*boolean),

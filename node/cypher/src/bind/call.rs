@@ -24,7 +24,7 @@ struct Signature {
     origin: Origin,
 }
 
-enum Origin {
+pub(super) enum Origin {
     Given(Arc<Procedure>),
     Builtin(&'static Builtin),
 }
@@ -133,7 +133,7 @@ impl<'a> Binder<'a> {
     }
 
     /// `outputs` are the positions of those that are used, and their columns.
-    fn invocation(
+    pub(super) fn invocation(
         &mut self,
         origin: Origin,
         mut arguments: Vec<Expr>,

@@ -12,6 +12,7 @@ mod pattern;
 mod projection;
 mod quantified;
 mod scope;
+mod search;
 pub mod size;
 mod update;
 
@@ -379,11 +380,16 @@ impl<'a> Binder<'a> {
             ClauseKind::Match {
                 is_optional,
                 patterns,
+                search,
                 filter,
             } => {
+                let mut steps = match search {
+                    Some(search) => self.search(search, patterns)?,
+                    None => Vec::new(),
+                };
                 let (graph, placed) = self.query_graph(patterns, filter.as_ref())?;
                 self.note_cartesian_product(&graph, &placed, at);
-                let steps = vec![Operator::Expand(Source::Match(Box::new(graph)))];
+                steps.push(Operator::Expand(Source::Match(Box::new(graph))));
                 operators.extend(optionally(steps, *is_optional));
             }
             ClauseKind::Unwind(list, name) => {

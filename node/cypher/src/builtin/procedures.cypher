@@ -115,11 +115,45 @@ RETURN null AS id, 'neo4j' AS name, null AS creationDate
 // Returns true. Clients use it to test a connection.
 RETURN true AS success
 
+// [Search]
+
 // WRITE db.create.setNodeVectorProperty(node :: NODE, key :: STRING, vector :: LIST<FLOAT>)
 // Sets a property of a node to a vector, whose elements are rounded to 32 bits.
 
 // WRITE db.create.setRelationshipVectorProperty(relationship :: RELATIONSHIP, key :: STRING, vector :: LIST<FLOAT>)
 // Sets a property of a relationship to a vector, whose elements are rounded to 32 bits.
+
+// WRITE db.create.setVectorProperty(node :: NODE, key :: STRING, vector :: LIST<FLOAT>) :: (node :: NODE)
+// Does the same as `db.create.setNodeVectorProperty`, and returns the node. Older programs call it.
+CALL db.create.setNodeVectorProperty(node, key, vector) RETURN node
+
+// READ db.index.vector.queryNodes(indexName :: STRING, numberOfNearestNeighbours :: INTEGER, query :: ANY) ::
+//   (node :: NODE, score :: FLOAT)
+// Returns the nodes of a [vector index](../search.md#vector-search) that are nearest to a vector, the nearest first.
+
+// READ db.index.vector.queryRelationships(indexName :: STRING, numberOfNearestNeighbours :: INTEGER, query :: ANY) ::
+//   (relationship :: RELATIONSHIP, score :: FLOAT)
+// Does the same for an index of relationships.
+
+// SCHEMA db.index.vector.createNodeIndex(indexName :: STRING, label :: STRING, propertyKey :: STRING,
+//   vectorDimension :: INTEGER, vectorSimilarityFunction :: STRING)
+// Creates an index, like `CREATE VECTOR INDEX`. Older programs call it.
+
+// READ db.index.fulltext.queryNodes(indexName :: STRING, queryString :: STRING, options = {} :: MAP) ::
+//   (node :: NODE, score :: FLOAT)
+// Returns the nodes of a [full-text index](../search.md#full-text-search) that match a query, the best first. The options
+// are `skip`, `limit` and `analyzer`.
+
+// READ db.index.fulltext.queryRelationships(indexName :: STRING, queryString :: STRING, options = {} :: MAP) ::
+//   (relationship :: RELATIONSHIP, score :: FLOAT)
+// Does the same for an index of relationships.
+
+// READ db.index.fulltext.listAvailableAnalyzers() :: (analyzer :: STRING, description :: STRING,
+//   stopwords :: LIST<STRING>)
+// Lists the analyzers of full-text indexes.
+
+// READ db.index.fulltext.awaitEventuallyConsistentIndexRefresh()
+// Returns at once, because every index is always up to date.
 
 // [The server]
 
@@ -189,6 +223,10 @@ UNWIND [] AS name RETURN name, null AS description, null AS attributes
 // DBMS kotoba.users() :: (user :: STRING, roles :: LIST<STRING>, passwordChangeRequired :: BOOLEAN,
 //   suspended :: BOOLEAN, home :: STRING)
 // Lists the users, like `SHOW USERS`. It needs the role `admin`.
+
+// READ kotoba.searchVectors(index :: STRING, limit :: INTEGER, vector :: ANY, filters :: LIST<ANY>,
+//   ofRelationships :: BOOLEAN) :: (entity :: ANY, score :: FLOAT)
+// Runs a [`SEARCH`](../search.md#filters) clause. A filter is a list such as `['year', '>=', 2020]`.
 
 // DBMS kotoba.settings(names = null :: STRING | LIST<STRING>) :: (name :: STRING, value :: STRING,
 //   isDynamic :: BOOLEAN, defaultValue :: STRING, description :: STRING, startupValue :: STRING,

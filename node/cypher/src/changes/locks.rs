@@ -30,12 +30,12 @@ impl Changes {
             .map(|(edge, change)| (Entity::Edge(edge.clone()), change));
         let mut written = Vec::new();
         for (entity, change) in nodes.chain(edges) {
-            if mem::replace(&mut change.is_reported, true) || change.stored == change.current {
+            if mem::replace(&mut change.is_reported, true) || change.is_void() {
                 continue;
             }
             let before = keys_beside_record(&self.schema, &entity, &change.stored)?;
             let after = keys_beside_record(&self.schema, &entity, &change.current)?;
-            written.extend(before.symmetric_difference(&after).cloned());
+            written.extend(before.symmetric_difference(&after).map(|(key, _)| key.clone()));
             written.push(entity.key());
         }
 
@@ -43,22 +43,36 @@ impl Changes {
     }
 }
 
-fn keys_beside_record(schema: &Schema, entity: &Entity, record: &Option<Bytes>) -> Result<BTreeSet<Vec<u8>>> {
+/// Each key comes with the part of its value that can change.
+fn keys_beside_record(
+    schema: &Schema,
+    entity: &Entity,
+    record: &Option<Bytes>,
+) -> Result<BTreeSet<(Vec<u8>, Vec<u8>)>> {
     let Some(record) = record else {
         return Ok(BTreeSet::new());
     };
-    let mut keys: BTreeSet<Vec<u8>> = match entity {
+    let mut keys: BTreeSet<_> = match entity {
         Entity::Node(id) => entity
             .decode(record)?
             .labels
             .iter()
-            .map(|label| key::label(label, *id))
+            .map(|label| (key::label(label, *id), Vec::new()))
             .collect(),
-        Entity::Edge(edge) => [edge.locator.in_half(edge.id)].into(),
+        Entity::Edge(edge) => [(edge.locator.in_half(edge.id), Vec::new())].into(),
     };
     if !record.is_empty() {
         let entries = schema.entries(&entity.key(), record)?.into_iter();
-        keys.extend(entries.filter_map(|(_, entry)| Some(entry.ok()??.key)));
+        for (rule, entry) in entries {
+            let Ok(Some(entry)) = entry else { continue };
+            // The entry of a search index keeps its key when it changes, so its digest has to tell.
+            let digest = if rule.definition.search().is_some() {
+                entry.value
+            } else {
+                Vec::new()
+            };
+            keys.insert((entry.key, digest));
+        }
     }
     Ok(keys)
 }

@@ -51,6 +51,17 @@ struct Change {
     is_reported: bool,
 }
 
+impl Change {
+    fn is_void(&self) -> bool {
+        has_same_content(&self.stored, &self.current)
+    }
+}
+
+/// A stored record can have packed lists, so equal contents need not have equal bytes.
+fn has_same_content(one: &Option<Bytes>, other: &Option<Bytes>) -> bool {
+    one.as_deref().map(record::cid_bytes) == other.as_deref().map(record::cid_bytes)
+}
+
 /// What one statement did, as Neo4j counts it.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct Counters {
@@ -239,6 +250,15 @@ impl Changes {
         entries.map(|(_, entity)| entity.clone())
     }
 
+    /// Returns the stored nodes or edges that the transaction has changed or deleted, in ascending order.
+    pub(crate) fn changed_stored_ids(&self, of_edges: bool) -> Vec<EntityId> {
+        let if_stored = |id: &EntityId, change: &Change| change.stored.as_ref().map(|_| *id);
+        match of_edges {
+            true => Vec::from_iter(self.edges.iter().filter_map(|(id, (_, change))| if_stored(id, change))),
+            false => Vec::from_iter(self.nodes.iter().filter_map(|(id, change)| if_stored(id, change))),
+        }
+    }
+
     /// Those that were created or changed, and are not deleted.
     pub(crate) fn live_edges(&self) -> impl Iterator<Item = &Arc<Edge>> {
         self.edges
@@ -331,7 +351,7 @@ impl Changes {
         let replaced = std::mem::replace(&mut change.current, after.clone());
         change.is_reported = false;
         // Programs for Neo4j take a lock by setting a property and removing it again.
-        if after.is_some() && replaced.is_some() && after == change.stored && replaced != after {
+        if after.is_some() && replaced.is_some() && change.is_void() && !has_same_content(&replaced, &after) {
             self.lock(entity);
         }
         for (record, adds) in [(replaced, false), (after, true)] {
@@ -363,7 +383,7 @@ impl Changes {
     fn into_mutation(self) -> Result<Mutation> {
         let (mut writes, mut ends) = (BTreeMap::new(), BTreeSet::new());
         let node = |record: &Option<Bytes>| record.as_deref().map(NodeRecord::decode).transpose().map_err(damaged);
-        for (id, change) in self.nodes.iter().filter(|(_, change)| change.stored != change.current) {
+        for (id, change) in self.nodes.iter().filter(|(_, change)| !change.is_void()) {
             let mut overlay = Overlay::default();
             overlay.load_node(*id, node(&change.stored)?);
             match node(&change.current)? {
@@ -372,11 +392,7 @@ impl Changes {
             }
             writes.extend(overlay.writes());
         }
-        for (id, (edge, change)) in self
-            .edges
-            .into_iter()
-            .filter(|(_, (_, change))| change.stored != change.current)
-        {
+        for (id, (edge, change)) in self.edges.into_iter().filter(|(_, (_, change))| !change.is_void()) {
             let (mut overlay, locator) = (Overlay::default(), edge.locator.clone());
             match change
                 .current

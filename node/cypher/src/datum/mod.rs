@@ -357,6 +357,7 @@ impl From<&ValueRef<'_>> for Datum {
             ValueRef::Integer(integer) => Datum::Integer(integer),
             ValueRef::Float(float) => Datum::Float(float),
             ValueRef::String(text) => text.into(),
+            ValueRef::Floats(floats) => floats.iter().map(Datum::Float).collect(),
             _ => Value::from(value).into(),
         }
     }

@@ -21,7 +21,7 @@ pub use list::Range;
 pub use math::round_half_up;
 pub use normal_form::IS_NORMALIZED;
 pub use point::field_of_point;
-pub use vector::{VECTOR_RULE, vector_element};
+pub use vector::{VECTOR_RULE, vector_elements};
 
 use crate::builtin::Field;
 use crate::datum::{Datum, Kinds, Map};

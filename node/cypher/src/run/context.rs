@@ -23,6 +23,7 @@ use super::packed_edge::EdgeTypes;
 use super::profile::Profile;
 use super::reads::{Promise, Reads};
 use super::request::RequestExchange;
+use super::search::Searches;
 use super::virtual_graph::{VirtualGraph, check_is_real};
 use super::{Environment, User};
 use crate::cell::Cell;
@@ -77,6 +78,7 @@ pub struct Context {
     pub status: OnceLock<Properties>,
     pub transactions: Mutex<TransactionsExchange>,
     pub requests: Mutex<RequestExchange>,
+    pub searches: Mutex<Searches>,
     /// See [`Run::take_counted`](super::Run::take_counted).
     pub counted: Mutex<BTreeSet<SlotRange>>,
     /// Rows of the result that were not taken yet.
@@ -173,6 +175,7 @@ impl Context {
             status: OnceLock::new(),
             transactions: Mutex::default(),
             requests: Mutex::default(),
+            searches: Mutex::default(),
             counted: Mutex::default(),
             output: Mutex::default(),
             deleted_alone: Mutex::default(),

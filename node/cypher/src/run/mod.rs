@@ -27,6 +27,7 @@ mod profile;
 mod read_ahead;
 mod reads;
 mod request;
+mod search;
 mod sort;
 mod sweep;
 mod update;

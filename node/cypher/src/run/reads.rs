@@ -91,6 +91,9 @@ impl Reads {
                 Answer::Pairs { pairs, .. } => pairs.len(),
                 Answer::Value(_) | Answer::Ends(_) => 0,
             };
+            if let Read::Search { question, .. } = &read {
+                bytes += question.len();
+            }
             bytes += ANSWER_BYTES + pairs * PAIR_BYTES + answer.bytes();
             promise.get_or_init(|| answer);
         }

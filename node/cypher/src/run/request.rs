@@ -30,6 +30,10 @@ pub enum Request {
     /// The reply has a name and a role for each user.
     Users,
     Command(Box<Command>),
+    /// Wait until the index with this name is built. This does not succeed if there is no such index.
+    AwaitIndex(String),
+    /// End the statement, because its snapshot or its schema is older than the index with this name.
+    RefuseSnapshot(String),
     Sleep(Duration),
     /// Find the rows for the next batches at a new snapshot.
     RenewInput,

@@ -55,6 +55,7 @@ pub enum ClauseKind {
     Match {
         is_optional: bool,
         patterns: Vec<Pattern>,
+        search: Option<Box<Search>>,
         filter: Option<Expr>,
     },
     Unwind(Expr, Name),
@@ -127,6 +128,17 @@ pub struct Call {
     pub arguments: Option<Vec<Expr>>,
     pub yields: Yields,
     pub filter: Option<Expr>,
+}
+
+/// `SEARCH n IN (VECTOR INDEX name FOR vector WHERE filter LIMIT limit) SCORE AS score`.
+#[derive(Debug, PartialEq)]
+pub struct Search {
+    pub variable: Name,
+    pub index: Expr,
+    pub vector: Expr,
+    pub filter: Option<Expr>,
+    pub limit: Expr,
+    pub score: Option<Name>,
 }
 
 #[derive(Debug, PartialEq)]

@@ -333,6 +333,7 @@ impl Memory {
                 };
             }
             Read::Ends { .. } => panic!("no statement asks for ends"),
+            Read::Search { .. } => panic!("only members answer searches"),
         };
         let limit = limit.expect("every scan has a limit").min(self.page);
         let has_values = match &read {

@@ -2,10 +2,10 @@
 
 use std::time::Duration;
 
-use kotoba_cypher::{Command, Counters, ErrorKind};
+use kotoba_cypher::{Cell, Command, Counters, ErrorKind};
 use kotoba_graph::limits::shortened;
-use kotoba_graph::schema::{Definition, Refusal, Rule, Schema, State};
-use kotoba_graph::value::Properties;
+use kotoba_graph::schema::{Definition, Kind, Refusal, Rule, Schema, State};
+use kotoba_graph::value::{Properties, Value};
 use kotoba_state::meta::{LEVEL_OF_INDEXES, LEVEL_OF_LARGE_SCHEMAS};
 use tokio::time::Instant;
 
@@ -25,6 +25,7 @@ impl Gateway {
                 name,
                 definition,
                 if_not_exists,
+                ..
             } => {
                 let name = name.as_ref().map(|name| name.resolve(parameters)).transpose()?;
                 let count = u64::from(self.create_rule(name, definition, *if_not_exists).await?);
@@ -124,6 +125,15 @@ impl Gateway {
         }
     }
 
+    /// Waits for the index of a search. Returns false if a current catalogue does not have it.
+    pub(super) async fn await_searched_index(&self, name: &str) -> Result<bool, Failure> {
+        // The statement then still has the time to say what it has waited for.
+        match self.await_indexes(Some(name), self.request_timeout / 10 * 9).await {
+            Err(failure) if failure.code == code::INDEX_NOT_FOUND => Ok(false),
+            awaited => awaited.map(|()| true),
+        }
+    }
+
     async fn repair_index(&self, name: &str) -> Result<(), Failure> {
         let id = self.find_rule(name).await?;
         let message = match self.repair_rule(id).await? {
@@ -144,7 +154,7 @@ impl Gateway {
     }
 
     /// Brings this member's copy of the schema up to date.
-    async fn refresh_schema(&self) -> Result<(), Failure> {
+    pub(super) async fn refresh_schema(&self) -> Result<(), Failure> {
         if self.schemas.level() >= LEVEL_OF_INDEXES {
             self.schemas.change(|_| ()).await?;
         }
@@ -192,6 +202,37 @@ impl Gateway {
     }
 }
 
+/// Applies the value behind `OPTIONS` to a command that creates a vector or full-text index.
+pub(super) fn configure(mut command: Command, options: Option<Cell>) -> Result<Command, Failure> {
+    let invalid = |message: &str| Failure::new(code::INVALID_ARGUMENTS, message);
+    let Command::Create {
+        definition: Definition {
+            kind: Kind::Search(search),
+            ..
+        },
+        ..
+    } = &mut command
+    else {
+        return Ok(command);
+    };
+    let Some(Value::Map(options)) = options.and_then(Cell::into_value) else {
+        return Err(invalid("OPTIONS must be a map"));
+    };
+    for (name, value) in options {
+        match (name.to_lowercase().as_str(), value) {
+            ("indexconfig", Value::Map(config)) => {
+                for (name, value) in config {
+                    search.configure(&name, &value).map_err(|problem| invalid(&problem))?;
+                }
+            }
+            // It chooses among Neo4j's implementations.
+            ("indexprovider", _) => {}
+            _ => return Err(invalid("OPTIONS must have the form {indexConfig: {...}}")),
+        }
+    }
+    Ok(command)
+}
+
 /// A rule that has failed is enforced up to its fence.
 fn is_pending(schema: &Schema, rule: &Rule) -> bool {
     match rule.state {
@@ -210,7 +251,7 @@ fn settled_state(schema: &Schema, id: u32) -> Option<Option<State>> {
 }
 
 fn needs_level_2() -> Failure {
-    let message = "constraints on types, and more than 256 indexes and constraints, cannot be used until the upgrade \
+    let message = "vector and full-text indexes, constraints on types, and more than 256 indexes and constraints, cannot be used until the upgrade \
         is finished: see `kotoba upgrade status`";
     Failure::new(code::LEVEL_TOO_LOW, message)
 }

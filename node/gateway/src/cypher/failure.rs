@@ -29,6 +29,7 @@ pub mod code {
     pub const TERMINATED: &str = "Neo.ClientError.Transaction.Terminated";
     pub const INVALID_BOOKMARK: &str = "Neo.ClientError.Transaction.InvalidBookmark";
     pub const ACCESS_MODE: &str = "Neo.ClientError.Statement.AccessMode";
+    pub const INVALID_ARGUMENTS: &str = "Neo.ClientError.General.InvalidArguments";
     pub const INVALID_REQUEST: &str = "Neo.ClientError.Request.Invalid";
     pub const IMPLICIT_ONLY: &str = "Neo.DatabaseError.Transaction.TransactionStartFailed";
     pub const PARTLY_COMMITTED: &str = "Neo.DatabaseError.Statement.ExecutionFailed";

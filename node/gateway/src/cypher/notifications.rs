@@ -125,7 +125,7 @@ impl Gateway {
             return false;
         }
         let began = Instant::now();
-        let Ok(Ok(rows)) = timeout(within, read_alone(self, client, text, MAX_NAMES)).await else {
+        let Ok(Ok(rows)) = timeout(within, read_alone(self, client, text, Default::default(), MAX_NAMES)).await else {
             return false;
         };
         let is_complete = rows.len() < MAX_NAMES;

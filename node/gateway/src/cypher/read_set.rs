@@ -21,6 +21,8 @@ use rangemap::RangeSet;
 const MAX_SPANS: usize = 32_768;
 /// The slot and the kind of a key. There are half as many of them as spans may be.
 const PREFIX_BYTES: usize = 3;
+/// A search does not tell how many entries it covers.
+const KEYS_OF_A_SEARCH: usize = 1_024;
 
 #[derive(Debug, Default)]
 pub struct ReadSet {
@@ -67,6 +69,10 @@ impl ReadSet {
                 [Read::ScanBack { to: start, .. }] => self.add_page(start.clone(), to, &[]),
                 _ => self.add_page(from, to, &[]),
             },
+            Read::Search { entries, .. } => {
+                self.key_count += KEYS_OF_A_SEARCH;
+                self.add_slots(entries, &[]);
+            }
             // The statement names the keys that matter through `add_counted`.
             Read::Count(_) => self.key_count += Counts::of_answer(pairs).map_or(0, |counts| counts.total() as usize),
         }
@@ -90,7 +96,12 @@ impl ReadSet {
     fn add_slots(&mut self, scan: SlotScan, more: &[Read]) {
         let unread = more.iter().filter_map(|read| match read {
             Read::ScanSlots(rest) => Some(bounds_of(rest)),
-            Read::Get { .. } | Read::Scan { .. } | Read::Ends { .. } | Read::ScanBack { .. } | Read::Count(_) => None,
+            Read::Get { .. }
+            | Read::Scan { .. }
+            | Read::Ends { .. }
+            | Read::ScanBack { .. }
+            | Read::Count(_)
+            | Read::Search { .. } => None,
         });
         let (unread, asked) = (RangeSet::from_iter(unread), bounds_of(&scan));
         self.scans.entry(scan.range).or_default().extend(unread.gaps(&asked));

@@ -41,6 +41,8 @@ pub struct Session {
     rights: Option<Arc<dyn Rights>>,
     /// A statement that writes has begun, and is not committed yet.
     has_writes: bool,
+    /// The last statement has begun again because its snapshot was outdated.
+    was_outdated: bool,
     attempt: Option<Box<Attempt>>,
     options: Options,
     /// By the numbers of their statements. Only the last may be without its summary.
@@ -75,6 +77,7 @@ impl Session {
             transaction: None,
             rights: None,
             has_writes: false,
+            was_outdated: false,
             attempt: None,
             options: Options::default(),
             results: BTreeMap::new(),
@@ -227,6 +230,7 @@ impl Session {
             lacked_memory: AtomicBool::new(false),
         });
         self.has_writes |= statement.plan.writes;
+        self.was_outdated = false;
         self.rights = Some(rights);
         self.attempt.as_mut().ok_or_else(ended)?.start(statement.clone())?;
         self.statements += 1;
@@ -274,7 +278,8 @@ impl Session {
         })
     }
 
-    /// A statement that lacked memory begins once more, if it is its own transaction and its client has seen nothing of it.
+    /// A statement that lacked memory, or whose snapshot is older than the index it searches, begins once more. It has to be
+    /// its own transaction, and its client must have seen nothing of it.
     async fn produce_rows(&mut self) -> Result<(), Failure> {
         let statement = self.last()?.statement.clone();
         let lacked_memory = || statement.lacked_memory.load(Ordering::Relaxed);
@@ -293,7 +298,10 @@ impl Session {
             }
             false => self.step(true).await,
         };
-        if produced.is_err() && can_repeat && lacked_memory() {
+        let is_outdated = self.options.is_read_only
+            && produced.as_ref().is_err_and(|failure| failure.code == code::OUTDATED)
+            && !mem::replace(&mut self.was_outdated, true);
+        if produced.is_err() && can_repeat && (lacked_memory() || is_outdated) {
             self.options.timeout = self
                 .options
                 .timeout

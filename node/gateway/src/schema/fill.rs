@@ -1,6 +1,6 @@
 //! Writes the entries of what was there before an index, and deletes those that are dropped or wrong, a page in each transaction.
 //!
-//! A page needs no read set. A writer that changes an indexed value deletes the old entry, whether it is there or not, so the two
+//! A page needs no read set. A writer that changes an indexed value deletes or replaces the old entry, whether it is there or not, so the two
 //! conflict on that key; a writer that changes anything else is not in the way.
 
 use std::collections::BTreeMap;
@@ -35,7 +35,7 @@ enum Added {
 impl Fill<'_> {
     /// Programs create their indexes before their data. One read then takes the place of a read for each part of the slots.
     pub async fn has_no_subjects(&self) -> Result<bool, CommitError> {
-        let mut scans = vec![self.rule.subjects(Slot::FIRST, Slot::LAST, 1)];
+        let mut scans = self.rule.subjects(Slot::FIRST, Slot::LAST, 1);
         while let Some((_, found)) = self.next_page(&mut scans).await? {
             if !found.is_empty() {
                 return Ok(false);
@@ -46,7 +46,7 @@ impl Fill<'_> {
 
     /// Stops at the first entity that breaks the rule.
     pub async fn add(&self, first: Slot, last: Slot) -> Result<Option<Violation>, CommitError> {
-        let mut scans = vec![self.rule.subjects(first, last, PAGE_KEYS)];
+        let mut scans = self.rule.subjects(first, last, PAGE_KEYS);
         while let Some((_, found)) = self.next_page(&mut scans).await? {
             let mut gets = Vec::new();
             for (key, _) in found {
@@ -160,7 +160,7 @@ impl Fill<'_> {
         let missing = entries
             .iter()
             .zip(stored)
-            .filter(|(_, stored)| *stored == Answer::Value(None));
+            .filter(|(entry, stored)| !matches!(stored, Answer::Value(Some(value)) if *value == entry.value));
         self.commit(
             snapshot,
             missing

@@ -171,6 +171,10 @@ impl Block {
             ValueRef::Bytes(bytes) => self.bytes(bytes),
             ValueRef::Link(cid) => self.link(*cid),
             ValueRef::List(values) => self.list(values),
+            ValueRef::Floats(floats) => {
+                self.head(LIST, floats.count() as u64);
+                floats.iter().for_each(|float| self.float(float));
+            }
             ValueRef::Map(entries) => self.map(entries),
             ValueRef::Date(date) => self.special("date", &[date.days]),
             ValueRef::LocalTime(time) => self.special("local_time", &[time.nanoseconds as i64]),

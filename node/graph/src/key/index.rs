@@ -4,6 +4,7 @@
 //! |---|---|---|---|
 //! | `P` entry | the first of its entity's partition | index, values, entity | empty; of an edge its locator |
 //! | `U` entry of a unique index | by the hash of its values | the same | the same |
+//! | `X` entry of a search index, from format level 2 on | that of its entity | index, entity | a digest of the indexed values; of an edge also its locator |
 //! | `S` marker: the index is complete | the first of each partition | 0, index | empty |
 //! | `S` fence: no writer with an older schema commits here | the first of each partition | 1, version | empty |
 
@@ -13,6 +14,7 @@ use crate::value::Value;
 
 pub(super) const PROPERTY: u8 = b'P';
 pub(super) const UNIQUE: u8 = b'U';
+pub const SEARCH: u8 = b'X';
 pub(super) const SCHEMA: u8 = b'S';
 
 /// The bytes of a longer value are cut here, and a hash of them all follows.
@@ -28,6 +30,11 @@ impl Prefix {
     pub fn of(index: u32, is_unique: bool) -> Self {
         let kind = if is_unique { UNIQUE } else { PROPERTY };
         Prefix([&[kind][..], &index.to_be_bytes()].concat())
+    }
+
+    /// Returns the prefix of all entries of a vector or full-text index.
+    pub fn of_search(index: u32) -> Self {
+        Prefix([&[SEARCH][..], &index.to_be_bytes()].concat())
     }
 
     /// Of those whose next property has this value.

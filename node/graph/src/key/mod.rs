@@ -10,7 +10,7 @@
 //! | `I` in half, in the target's slot | target, type, source, edge | empty |
 //! | `L` label index, in the node's slot | label, node | empty |
 //! | `R` receipt, in a slot that the request writes | client, sequence | [`crate::receipt::Receipt`] |
-//! | `P`, `U`, `S` | see [`index`] | |
+//! | `P`, `U`, `X`, `S` | see [`index`] | |
 
 mod bytes;
 pub mod index;
@@ -183,11 +183,22 @@ pub fn slot_of(key: &[u8]) -> Result<Slot, Error> {
 /// Whether a key stands for a part of the graph. The others are derived from those, or last for minutes: no backup holds them.
 pub fn is_of_graph(key: &[u8]) -> bool {
     let kind = key.get(2).copied().unwrap_or_default();
-    ![Kind::Receipt.byte(), index::PROPERTY, index::UNIQUE, index::SCHEMA].contains(&kind)
+    ![
+        Kind::Receipt.byte(),
+        index::PROPERTY,
+        index::UNIQUE,
+        index::SEARCH,
+        index::SCHEMA,
+    ]
+    .contains(&kind)
 }
 
 pub fn is_node(key: &[u8]) -> bool {
     key.get(2) == Some(&Kind::Node.byte())
+}
+
+pub fn is_out_half(key: &[u8]) -> bool {
+    key.get(2) == Some(&Kind::Out.byte())
 }
 
 /// Every edge has one.

@@ -114,14 +114,16 @@ impl Indexing {
             let before = of(self.stored.get(key).map(Bytes::as_ref))?
                 .into_iter()
                 .filter_map(|(_, entry)| entry.ok().flatten());
-            let mut before = Vec::from_iter(before.map(|entry| entry.key));
+            let mut before = Vec::from_iter(before);
             for (rule, entry) in of(write.value().map(Vec::as_slice))? {
                 let Some(entry) = entry.or_else(|broken| if rule.is_enforced() { Err(broken) } else { Ok(None) })?
                 else {
                     continue;
                 };
-                if let Some(unchanged) = before.iter().position(|key| *key == entry.key) {
-                    before.swap_remove(unchanged);
+                // An entry of a search index keeps its key when its values change.
+                if let Some(position) = before.iter().position(|old| old.key == entry.key)
+                    && before.swap_remove(position).value == entry.value
+                {
                     continue;
                 }
                 let put = if matches!(write, Write::Create(_)) {
@@ -133,7 +135,7 @@ impl Indexing {
                 self.claims
                     .extend((rule.is_enforced() && rule.definition.kind.is_unique()).then_some((rule.id, entry)));
             }
-            entries.extend(before.into_iter().map(|key| (key, Write::Delete)));
+            entries.extend(before.into_iter().map(|old| (old.key, Write::Delete)));
         }
         self.mutation.writes.append(&mut entries);
         let mut claimed = BTreeMap::new();

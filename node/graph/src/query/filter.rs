@@ -55,7 +55,8 @@ impl Filter {
 }
 
 impl Test {
-    fn holds(&self, value: &Value) -> bool {
+    /// The value must not be null.
+    pub fn holds(&self, value: &Value) -> bool {
         let is = |bound: &Value, accept: fn(Ordering) -> bool| value.compared(bound).is_some_and(accept);
         match self {
             Test::Equal(wanted) => value.equals(wanted),

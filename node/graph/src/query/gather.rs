@@ -297,9 +297,11 @@ impl Gather {
     /// A scan with the length of its next page.
     fn page_of(&self, scan: Read, pairs: usize, remaining: Remaining) -> Read {
         let pairs = match &scan {
-            Read::Scan { keys_only: true, .. } | Read::Ends { .. } | Read::Count(_) | Read::ScanBack { .. } => {
-                PAGE_PAIRS
-            }
+            Read::Scan { keys_only: true, .. }
+            | Read::Ends { .. }
+            | Read::Count(_)
+            | Read::ScanBack { .. }
+            | Read::Search { .. } => PAGE_PAIRS,
             Read::ScanSlots(scan) if scan.keys_only => PAGE_PAIRS,
             Read::ScanSlots(_) => self.pace.pairs_per_partition(pairs),
             Read::Scan { .. } | Read::Get { .. } => pairs,

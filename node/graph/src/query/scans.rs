@@ -72,7 +72,7 @@ pub fn ask_ends(
 /// A scan without its values.
 pub fn keys_only(read: Read) -> Read {
     match read {
-        Read::Get { .. } | Read::Ends { .. } | Read::Count(_) | Read::ScanBack { .. } => read,
+        Read::Get { .. } | Read::Ends { .. } | Read::Count(_) | Read::ScanBack { .. } | Read::Search { .. } => read,
         Read::Scan { from, to, limit, .. } => Read::Scan {
             from,
             to,
@@ -91,7 +91,7 @@ pub fn first_key(read: &Read) -> Vec<u8> {
     match read {
         Read::Get { key } => key.clone(),
         Read::ScanBack { from, .. } | Read::Scan { from, .. } | Read::Ends { of: from, .. } => from.clone(),
-        Read::ScanSlots(scan) | Read::Count(scan) => match &scan.after {
+        Read::ScanSlots(scan) | Read::Count(scan) | Read::Search { entries: scan, .. } => match &scan.after {
             Some(after) => key::successor(after),
             None => scan.range.in_slot(scan.first).0,
         },
@@ -106,10 +106,11 @@ pub fn covers(read: &Read, place: &[u8]) -> bool {
         Read::ScanBack { from, to, .. } | Read::Scan { from, to, .. } => {
             from.as_slice() <= place && place < to.as_slice()
         }
-        Read::ScanSlots(scan) | Read::Count(scan) => key::slot_of(place).is_ok_and(|slot| {
-            let (from, to) = scan.range.in_slot(slot);
-            (scan.first..=scan.last).contains(&slot) && from.as_slice() <= place && place < to.as_slice()
-        }),
+        Read::ScanSlots(scan) | Read::Count(scan) | Read::Search { entries: scan, .. } => key::slot_of(place)
+            .is_ok_and(|slot| {
+                let (from, to) = scan.range.in_slot(slot);
+                (scan.first..=scan.last).contains(&slot) && from.as_slice() <= place && place < to.as_slice()
+            }),
     }
 }
 
@@ -119,7 +120,7 @@ pub fn rest_of(read: Read, place: &[u8]) -> Result<Option<Read>, CursorError> {
         return Ok(Some(read));
     }
     Ok(match read.for_others() {
-        Read::Get { .. } | Read::Ends { .. } | Read::Count(_) | Read::ScanBack { .. } => None,
+        Read::Get { .. } | Read::Ends { .. } | Read::Count(_) | Read::ScanBack { .. } | Read::Search { .. } => None,
         Read::Scan {
             to, limit, keys_only, ..
         } => {

@@ -41,7 +41,9 @@ impl Schema {
             let mut maps = <[BTreeMap<String, Vec<usize>>; 2]>::default();
             for (position, Rule { definition, .. }) in self.rules.iter().enumerate() {
                 let map = &mut maps[usize::from(definition.of_edges)];
-                map.entry(definition.label.clone()).or_default().push(position);
+                for label in definition.labels() {
+                    map.entry(label.clone()).or_default().push(position);
+                }
             }
             maps
         };

@@ -3,7 +3,7 @@
 use std::collections::BTreeSet;
 
 use super::by_label::ByLabel;
-use super::{Definition, Kind, Rule, Schema, State};
+use super::{Definition, Kind, Rule, Schema, Search, State};
 use crate::key;
 use crate::limits::{MAX_NAME_BYTES, shortened};
 
@@ -14,6 +14,7 @@ const MAX_RULES_OF_LEVEL_1: usize = 256;
 /// Every change proposes the whole schema, which must fit into one log entry.
 const MAX_ENCODED_BYTES: usize = 2 << 20;
 const MAX_PROPERTIES: usize = 16;
+const MAX_LABELS: usize = 16;
 
 /// Why the schema stays as it is.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
@@ -27,7 +28,7 @@ pub enum Refusal {
     #[error("there is no {} called {name:?}; add IF EXISTS to ignore this", if *is_constraint { "constraint" } else { "standalone index" })]
     Missing { name: String, is_constraint: bool },
     #[error(
-        "an index or a constraint must have 1 to {MAX_PROPERTIES} different properties, or one if it requires a type, and each name must have 1 to {MAX_NAME_BYTES} bytes"
+        "an index or a constraint must have 1 to {MAX_PROPERTIES} different properties, or one if it requires a type, and at most {MAX_LABELS} different labels; each name must have 1 to {MAX_NAME_BYTES} bytes"
     )]
     Invalid,
     #[error("a graph has at most {MAX_RULES} indexes and constraints, whose names take at most 2 MiB: drop some")]
@@ -38,9 +39,12 @@ impl Schema {
     /// Gives the name of the new rule.
     pub fn create(&mut self, name: Option<&str>, definition: &Definition) -> Result<String, Refusal> {
         let name = name.map_or_else(|| definition.default_name(), str::to_owned);
-        let Definition { label, properties, .. } = definition;
+        let properties = &definition.properties;
+        let labels = BTreeSet::from_iter(definition.labels());
         let is_name = |text: &String| (1..=MAX_NAME_BYTES).contains(&text.len());
-        if !properties.iter().chain([&name, label]).all(is_name)
+        if !properties.iter().chain(definition.labels()).chain([&name]).all(is_name)
+            || labels.len() > MAX_LABELS
+            || labels.len() < definition.labels().count()
             || matches!(definition.kind, Kind::Typed(_)) && properties.len() > 1
             || !(1..=MAX_PROPERTIES).contains(&properties.len())
             || BTreeSet::from_iter(properties).len() < properties.len()
@@ -135,8 +139,8 @@ impl Schema {
 
     /// Returns whether the releases before format level 2 cannot use this schema.
     pub fn needs_level_2(&self) -> bool {
-        let is_typed = |rule: &Rule| matches!(rule.definition.kind, Kind::Typed(_));
-        self.rules.len() > MAX_RULES_OF_LEVEL_1 || self.rules.iter().any(is_typed)
+        let is_new = |rule: &Rule| matches!(rule.definition.kind, Kind::Typed(_) | Kind::Search(_));
+        self.rules.len() > MAX_RULES_OF_LEVEL_1 || self.rules.iter().any(is_new)
     }
 
     /// The fences and markers of the versions that are not fenced yet, each with whether it is put or deleted.
@@ -161,7 +165,9 @@ impl Definition {
         let does_the_same = std::mem::discriminant(&self.kind) == std::mem::discriminant(&wanted.kind)
             || (self.kind.is_unique() && wanted.kind == Kind::Range);
         does_the_same
-            && (self.of_edges, &self.label, &self.properties) == (wanted.of_edges, &wanted.label, &wanted.properties)
+            && self.search().map(Search::is_of_vectors) == wanted.search().map(Search::is_of_vectors)
+            && self.labels().eq(wanted.labels())
+            && (self.of_edges, &self.properties) == (wanted.of_edges, &wanted.properties)
     }
 
     fn default_name(&self) -> String {

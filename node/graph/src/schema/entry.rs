@@ -1,6 +1,6 @@
 //! From a record to its entries, and to the constraints that it breaks.
 
-use super::{Kind, Rule, Schema};
+use super::{Digest, Kind, Rule, Schema};
 use crate::id::{EntityId, Slot};
 use crate::key::index::{Prefix, entity_of, without_entity};
 use crate::key::{self, Key};
@@ -15,7 +15,7 @@ const RIVALS: usize = 8;
 #[derive(Clone, Debug, PartialEq)]
 pub struct Entry {
     pub key: Vec<u8>,
-    /// Of an edge its locator.
+    /// An entry of a search index begins with its [`Digest`]. An entry of an edge ends with its locator.
     pub value: Vec<u8>,
     /// Of the indexed properties.
     pub values: Vec<Value>,
@@ -63,6 +63,7 @@ impl Schema {
             ),
         };
         rules.sort_by_key(|rule| rule.id);
+        rules.dedup_by_key(|rule| rule.id);
         let rules = rules.into_iter().filter(|rule| rule.is_maintained());
         Ok(rules.map(|rule| (rule, self.entry(rule, &subject))).collect())
     }
@@ -90,7 +91,15 @@ impl Schema {
     }
 
     fn entry(&self, rule: &Rule, subject: &Subject) -> Result<Option<Entry>, Violation> {
-        let kind = rule.definition.kind;
+        let kind = &rule.definition.kind;
+        let locator = || subject.locator.as_ref().map(Locator::encode).unwrap_or_default();
+        if let Kind::Search(_) = kind {
+            return Ok(rule.definition.indexed(&subject.record).map(|indexed| Entry {
+                key: rule.prefix().entry(subject.id.slot(), subject.id),
+                value: [&indexed.digest()[..], &locator()].concat(),
+                values: Vec::new(),
+            }));
+        }
         if let (Kind::Typed(types), [property]) = (kind, &rule.definition.properties[..])
             && subject
                 .record
@@ -117,7 +126,7 @@ impl Schema {
         };
         Ok(Some(Entry {
             key: prefix.entry(slot, subject.id),
-            value: subject.locator.as_ref().map(Locator::encode).unwrap_or_default(),
+            value: locator(),
             values,
         }))
     }
@@ -134,7 +143,10 @@ impl Schema {
 
 impl Rule {
     pub(super) fn prefix(&self) -> Prefix {
-        Prefix::of(self.id, self.definition.kind.is_unique())
+        match &self.definition.kind {
+            Kind::Search(_) => Prefix::of_search(self.id),
+            kind => Prefix::of(self.id, kind.is_unique()),
+        }
     }
 
     /// Or the first property that is missing.
@@ -146,23 +158,29 @@ impl Rule {
     }
 
     /// Finds the entities that it may apply to in some slots; see [`Rule::record_key`].
-    pub fn subjects(&self, first: Slot, last: Slot, limit: usize) -> Read {
-        let range = match self.definition.of_edges {
-            true => key::out_halves_everywhere(),
-            false => key::label_everywhere(&self.definition.label),
+    ///
+    /// There is one read for each label, so a node can be found more than once.
+    pub fn subjects(&self, first: Slot, last: Slot, limit: usize) -> Vec<Read> {
+        let ranges = match self.definition.of_edges {
+            true => vec![key::out_halves_everywhere()],
+            false => Vec::from_iter(self.definition.labels().map(|label| key::label_everywhere(label))),
         };
-        Read::ScanSlots(SlotScan {
+        let scan = |range| SlotScan {
             first,
             last,
             ..SlotScan::everywhere(range, limit, true)
-        })
+        };
+        ranges.into_iter().map(scan).map(Read::ScanSlots).collect()
     }
 
     /// Of a key that was found so; none for an edge of another type.
     pub fn record_key(&self, found: &[u8]) -> Result<Option<Vec<u8>>, read::Error> {
         match Key::decode(found)? {
             Key::Label { node, .. } => Ok(Some(key::node(node))),
-            Key::Out { edge_type, .. } => Ok((edge_type == self.definition.label).then(|| found.to_vec())),
+            Key::Out { edge_type, .. } => {
+                let is_indexed = self.definition.labels().any(|label| *label == edge_type);
+                Ok(is_indexed.then(|| found.to_vec()))
+            }
             _ => Err(read::Error::foreign(found)),
         }
     }
@@ -182,7 +200,11 @@ impl Rule {
         if !self.definition.of_edges {
             return Ok(key::node(id));
         }
-        let locator = Locator::decode(value).map_err(|_| read::Error::foreign(entry))?;
+        let locator = match self.definition.kind {
+            Kind::Search(_) => value.get(size_of::<Digest>()..).unwrap_or_default(),
+            _ => value,
+        };
+        let locator = Locator::decode(locator).map_err(|_| read::Error::foreign(entry))?;
         Ok(locator.out_half(id))
     }
 

@@ -58,6 +58,9 @@ impl Shape {
 impl Rule {
     /// An entity without one of an index's properties has no entry, so there has to be a filter on each.
     pub fn choice(&self, filters: &[(&str, Shape)]) -> Option<Choice> {
+        if self.definition.search().is_some() {
+            return None;
+        }
         let shape = |name: &String| {
             filters
                 .iter()

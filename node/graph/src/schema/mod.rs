@@ -8,11 +8,14 @@ mod change;
 mod entry;
 mod lookup;
 mod property_types;
+mod search;
+mod search_options;
 
 pub use change::Refusal;
 pub use entry::{Entry, Violation};
 pub use lookup::{Choice, Lookup, Shape};
 pub use property_types::{PropertyTypes, SCALAR_TYPES, scalar_type_of};
+pub use search::{Analyzer, Digest, Indexed, MAX_DIMENSIONS, Method, Search, Similarity};
 use serde::{Deserialize, Serialize};
 
 use self::by_label::ByLabel;
@@ -56,8 +59,8 @@ pub struct Definition {
     pub properties: Vec<String>,
 }
 
-/// The three kinds of index differ in name alone.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+/// The first three kinds differ in name alone.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub enum Kind {
     Range,
     Text,
@@ -68,6 +71,8 @@ pub enum Kind {
     Exists,
     /// The property has one of these types if it exists. This needs format level 2.
     Typed(PropertyTypes),
+    /// A vector or full-text index. This needs format level 2.
+    Search(Box<Search>),
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -88,19 +93,19 @@ pub enum State {
 }
 
 impl Kind {
-    pub fn is_constraint(self) -> bool {
+    pub fn is_constraint(&self) -> bool {
         matches!(self, Kind::Unique | Kind::Key | Kind::Exists | Kind::Typed(_))
     }
 
-    pub fn is_unique(self) -> bool {
+    pub fn is_unique(&self) -> bool {
         matches!(self, Kind::Unique | Kind::Key)
     }
 
-    pub fn has_entries(self) -> bool {
+    pub fn has_entries(&self) -> bool {
         !matches!(self, Kind::Exists | Kind::Typed(_))
     }
 
-    fn requires_properties(self) -> bool {
+    fn requires_properties(&self) -> bool {
         matches!(self, Kind::Key | Kind::Exists)
     }
 }

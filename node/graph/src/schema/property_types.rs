@@ -59,6 +59,7 @@ impl PropertyTypes {
                     .fold(self.lists, |fitting, element| fitting & bit_of(element))
                     != 0
             }
+            ValueRef::Floats(_) => self.lists & bit_of(&ValueRef::Float(0.0)) != 0,
             scalar => self.scalars & bit_of(scalar) != 0,
         }
     }

@@ -1,19 +1,19 @@
 //! Values as they lie in stored bytes: what is only looked at, or passed on, is not copied.
 
-use serde::Deserialize;
+use serde::{Deserialize, Serialize};
 
-use super::{Date, DateTime, Duration, LocalDateTime, LocalTime, Point, Properties, Time, Value};
+use super::{Date, DateTime, Duration, LocalDateTime, LocalTime, PackedFloats, Point, Properties, Time, Value};
 use crate::cid::VersionCid;
 
 /// A [`Value`] that was not copied. Its variants are in the same order, which is part of the stored form.
-#[derive(Clone, Debug, PartialEq, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub enum ValueRef<'a> {
     Null,
     Boolean(bool),
     Integer(i64),
     Float(f64),
     String(&'a str),
-    Bytes(&'a [u8]),
+    Bytes(#[serde(with = "serde_bytes")] &'a [u8]),
     Link(VersionCid),
     List(#[serde(borrow)] Vec<ValueRef<'a>>),
     Map(#[serde(borrow)] PropertiesRef<'a>),
@@ -24,10 +24,12 @@ pub enum ValueRef<'a> {
     DateTime(DateTime),
     Duration(Duration),
     Point(Point),
+    /// Only a property of a record of format 2 has this form.
+    Floats(#[serde(borrow)] PackedFloats<'a>),
 }
 
 /// Properties, or the entries of a map, in the order of their keys.
-#[derive(Clone, Debug, PartialEq, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub struct PropertiesRef<'a>(#[serde(borrow)] Vec<(&'a str, ValueRef<'a>)>);
 
 impl<'a> PropertiesRef<'a> {
@@ -39,12 +41,23 @@ impl<'a> PropertiesRef<'a> {
     pub fn iter(&self) -> impl ExactSizeIterator<Item = &(&'a str, ValueRef<'a>)> {
         self.0.iter()
     }
+
+    pub(crate) fn values_mut(&mut self) -> impl Iterator<Item = &mut ValueRef<'a>> {
+        self.0.iter_mut().map(|(_, value)| value)
+    }
 }
 
 impl<'a> From<&'a Properties> for PropertiesRef<'a> {
     fn from(properties: &'a Properties) -> Self {
         let entry = |(key, value): (&'a String, &'a Value)| (key.as_str(), value.into());
         PropertiesRef(properties.iter().map(entry).collect())
+    }
+}
+
+impl From<&PropertiesRef<'_>> for Properties {
+    fn from(properties: &PropertiesRef<'_>) -> Self {
+        let entry = |(key, value): &(&str, ValueRef)| ((*key).to_owned(), value.into());
+        properties.iter().map(entry).collect()
     }
 }
 
@@ -82,10 +95,7 @@ impl From<&ValueRef<'_>> for Value {
             ValueRef::Bytes(bytes) => Value::Bytes(bytes.to_vec()),
             ValueRef::Link(cid) => Value::Link(*cid),
             ValueRef::List(values) => Value::List(values.iter().map(Value::from).collect()),
-            ValueRef::Map(entries) => {
-                let entry = |(key, value): &(&str, ValueRef)| ((*key).to_owned(), value.into());
-                Value::Map(entries.iter().map(entry).collect())
-            }
+            ValueRef::Map(entries) => Value::Map(entries.into()),
             ValueRef::Date(date) => Value::Date(*date),
             ValueRef::LocalTime(time) => Value::LocalTime(*time),
             ValueRef::Time(time) => Value::Time(*time),
@@ -93,6 +103,7 @@ impl From<&ValueRef<'_>> for Value {
             ValueRef::DateTime(time) => Value::DateTime(time.clone()),
             ValueRef::Duration(duration) => Value::Duration(*duration),
             ValueRef::Point(point) => Value::Point(*point),
+            ValueRef::Floats(floats) => Value::List(floats.iter().map(Value::Float).collect()),
         }
     }
 }

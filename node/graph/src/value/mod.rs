@@ -8,12 +8,14 @@ mod compare;
 mod depth;
 mod order;
 mod ordered_bytes;
+mod packed;
 mod temporal;
 pub mod zone;
 
 use std::collections::BTreeMap;
 
 pub use borrowed::{PropertiesRef, ValueRef};
+pub use packed::PackedFloats;
 use serde::{Deserialize, Serialize};
 pub use temporal::{
     Date, DateTime, Duration, LocalDateTime, LocalTime, MAX_DAYS, MAX_OFFSET_SECONDS, MAX_SECONDS, NANOSECONDS_PER_DAY,

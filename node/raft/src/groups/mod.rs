@@ -35,7 +35,7 @@ use crate::group::{Group, Parts, ROOM_BYTES};
 use crate::lock::sync_directory;
 use crate::log::{LogStore, ReplicaLogHandle};
 use crate::settings::Settings;
-use crate::store::{FileSettings, NodeCacheBudget, ReplicaState, StateError};
+use crate::store::{CacheBudget, FileSettings, ReplicaState, StateError};
 use crate::transport::{LinkFilter, PeerAddresses, RaftEndpoint, Registry, Transport, TransportConfig};
 use crate::types::ReplicaKey;
 
@@ -85,7 +85,7 @@ struct Inner {
     transport: Arc<Transport>,
     endpoint: Arc<RaftEndpoint>,
     registry: Arc<Registry>,
-    node_cache_budget: Arc<NodeCacheBudget>,
+    cache_budget: Arc<CacheBudget>,
     slots: Slots,
     counters: Arc<Counters>,
     byte_budget: Arc<Semaphore>,
@@ -107,7 +107,7 @@ impl Groups {
         let (link_up, links_up) = mpsc::channel(LINK_HINTS);
         let (link_lost, links_lost) = mpsc::channel(LINK_HINTS);
         let registry = Arc::new(Registry::default());
-        let node_cache_budget = NodeCacheBudget::new(config.settings.node_cache_bytes());
+        let cache_budget = CacheBudget::new(config.settings.node_cache_bytes());
         let transport = Arc::new(Transport::new(TransportConfig {
             cluster_id: cluster_id.clone(),
             member: config.member_id,
@@ -135,7 +135,7 @@ impl Groups {
             transport,
             endpoint: Arc::new(endpoint),
             registry,
-            node_cache_budget,
+            cache_budget,
             slots: Slots::default(),
             counters,
             byte_budget: Arc::new(Semaphore::new(ROOM_BYTES)),
@@ -280,8 +280,18 @@ impl Groups {
         registry.register(
             "node_cache_bytes",
             "Memory in use by the cache of nodes and relationships, whose limit is three quarters of state_cache_mib",
-            ConstGauge::new(self.inner.node_cache_budget.used_bytes() as u64),
+            ConstGauge::new(self.inner.cache_budget.node_bytes() as u64),
         );
+        registry.register(
+            "search_cache_bytes",
+            "Memory in use by vector and full-text indexes, whose limit is half of state_cache_mib",
+            ConstGauge::new(self.inner.cache_budget.search_bytes() as u64),
+        );
+    }
+
+    /// Returns when a search last found no room in the cache for its index.
+    pub fn last_search_without_room(&self) -> Option<std::time::Instant> {
+        self.inner.cache_budget.last_refusal()
     }
 
     /// What was applied and is not in the state files yet.
@@ -378,7 +388,7 @@ impl Inner {
     fn file_settings(&self) -> FileSettings {
         FileSettings {
             cache_bytes: self.settings.file_cache_bytes(self.registry.all().len()),
-            node_cache_budget: self.node_cache_budget.clone(),
+            cache_budget: self.cache_budget.clone(),
             disk_space: self.disk_space.clone(),
         }
     }

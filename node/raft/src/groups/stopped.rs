@@ -15,7 +15,7 @@ use openraft::RaftLogReader;
 
 use super::{REPLICAS, log_owner, parse_directory};
 use crate::log::{LOG_DIRECTORY, LogStore};
-use crate::store::{FileSettings, NodeCacheBudget, Replay, ReplicaDirectory, StateFile, StateView};
+use crate::store::{CacheBudget, FileSettings, Replay, ReplicaDirectory, StateFile, StateView};
 use crate::types::ReplicaKey;
 
 /// Of each state file, and of the log: all replicas of several disks are open at once.
@@ -107,7 +107,7 @@ impl StoppedDisk {
             Err(_) if log.as_ref().is_some_and(|log| !log.is_purged()) => {
                 let settings = FileSettings {
                     cache_bytes: CACHE_BYTES,
-                    node_cache_budget: NodeCacheBudget::new(0),
+                    cache_budget: CacheBudget::new(0),
                     disk_space: Arc::new(()),
                 };
                 StateFile::create(&self.scratch.join(name), key, &settings)?

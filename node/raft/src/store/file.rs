@@ -16,7 +16,7 @@ use redb::{
 use super::copy_on_write::CopyOnWrite;
 use super::error::StateError;
 use super::memtable::{Changed, Memtable, Step};
-use super::node_cache::NodeCacheBudget;
+use super::search_cache::CacheBudget;
 use super::sorted::{Content, write_sorted};
 use crate::codec;
 use crate::disk_space::DiskSpace;
@@ -61,7 +61,7 @@ impl Applied {
 pub struct FileSettings {
     /// Each file caches so many bytes of its pages.
     pub cache_bytes: usize,
-    pub node_cache_budget: Arc<NodeCacheBudget>,
+    pub cache_budget: Arc<CacheBudget>,
     pub disk_space: Arc<dyn DiskSpace>,
 }
 
@@ -70,7 +70,7 @@ impl FileSettings {
     pub fn of_a_test() -> Self {
         FileSettings {
             cache_bytes: 1 << 20,
-            node_cache_budget: NodeCacheBudget::new(1 << 20),
+            cache_budget: CacheBudget::new(1 << 20),
             disk_space: Arc::new(()),
         }
     }
@@ -85,7 +85,7 @@ pub struct StateFile {
     obsolete: AtomicBool,
     /// As of the last transaction.
     content: AtomicU64,
-    node_cache_budget: Arc<NodeCacheBudget>,
+    cache_budget: Arc<CacheBudget>,
 }
 
 impl StateFile {
@@ -148,7 +148,7 @@ impl StateFile {
             backend,
             path,
             cache_bytes,
-            NodeCacheBudget::new(0),
+            CacheBudget::new(0),
             Patience::default(),
             true,
         );
@@ -165,7 +165,7 @@ impl StateFile {
             backend,
             path,
             settings.cache_bytes,
-            settings.node_cache_budget.clone(),
+            settings.cache_budget.clone(),
             patience,
             is_checked,
         )
@@ -175,7 +175,7 @@ impl StateFile {
         backend: impl StorageBackend,
         path: &Path,
         cache_bytes: usize,
-        node_cache_budget: Arc<NodeCacheBudget>,
+        cache_budget: Arc<CacheBudget>,
         patience: Patience,
         is_checked: bool,
     ) -> Result<Self, DatabaseError> {
@@ -189,7 +189,7 @@ impl StateFile {
             patience,
             obsolete: AtomicBool::new(false),
             content: AtomicU64::new(0),
-            node_cache_budget,
+            cache_budget,
         })
     }
 
@@ -254,8 +254,8 @@ impl StateFile {
         self.content.load(Ordering::Relaxed)
     }
 
-    pub fn node_cache_budget(&self) -> &Arc<NodeCacheBudget> {
-        &self.node_cache_budget
+    pub fn cache_budget(&self) -> &Arc<CacheBudget> {
+        &self.cache_budget
     }
 
     pub fn path(&self) -> PathBuf {

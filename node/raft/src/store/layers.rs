@@ -7,7 +7,8 @@ use std::panic::{AssertUnwindSafe, catch_unwind};
 use std::sync::Arc;
 
 use bytes::{Bytes, BytesMut};
-use kotoba_state::store::{Admit, Extract, Pair, Pairs, Read, Scope, StoreError};
+use kotoba_state::kv::user_key_of;
+use kotoba_state::store::{self, Admit, Extract, Pair, Pairs, Read, Scope, StoreError};
 use redb::ReadableTable;
 
 use super::error::StateError;
@@ -15,6 +16,7 @@ use super::file::{PinnedKeys, StateFile};
 use super::memtable::{Below, Change, Memtable, Scan, Step};
 use super::node_cache::NodeCache;
 use super::pins::Pin;
+use super::search_cache::SearchCache;
 
 /// The state as of one step; clones share it.
 #[derive(Clone)]
@@ -24,6 +26,7 @@ pub struct Layers {
     frozen: Option<Arc<Memtable>>,
     base: Arc<Base>,
     cache: Arc<NodeCache>,
+    search_cache: Arc<SearchCache>,
     step: Step,
 }
 
@@ -217,7 +220,8 @@ impl Layers {
         Layers {
             recent: Arc::default(),
             frozen: None,
-            cache: NodeCache::new(base.file.node_cache_budget()),
+            cache: NodeCache::new(base.file.cache_budget().nodes()),
+            search_cache: SearchCache::new(base.file.cache_budget()),
             base,
             step: 0,
         }
@@ -241,7 +245,10 @@ impl Layers {
     }
 
     pub fn put(&self, key: &[u8], change: Change, below: Below) {
-        self.cache.note_written(key, self.step);
+        if let Some(user_key) = user_key_of(key) {
+            self.cache.note_written(&user_key, self.step);
+            self.search_cache.note_written(&user_key, self.step);
+        }
         self.recent.put(self.step, key, change, below);
     }
 
@@ -344,6 +351,10 @@ impl Read for Layers {
 
     fn extract(&self, scope: Scope, subject: &[u8]) -> Option<Extract> {
         self.cache.get(scope, subject, self.step)
+    }
+
+    fn search_cache(&self) -> Option<(&dyn store::SearchCache, u64)> {
+        Some((&*self.search_cache, self.step))
     }
 
     fn prefetch_extracts(&self, scope: Scope, subjects: &[u8], length: usize) {

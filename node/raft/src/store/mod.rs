@@ -22,6 +22,7 @@ mod replica;
 mod rewrite;
 #[cfg(test)]
 mod rewrite_tests;
+mod search_cache;
 pub mod snapshot;
 mod sorted;
 mod spool;
@@ -34,8 +35,8 @@ pub use error::StateError;
 pub use file::{Applied, FileSettings, StateFile};
 pub use generation::ReplicaDirectory;
 pub use machine::ReplicaStore;
-pub use node_cache::NodeCacheBudget;
 pub use policy::{CheckpointPolicy, SLOWDOWN_BYTES};
 pub use replay::Replay;
 pub use replica::ReplicaState;
+pub use search_cache::CacheBudget;
 pub use view::StateView;

@@ -10,7 +10,6 @@ use std::sync::{Arc, Mutex, RwLock, Weak};
 
 use foldhash::fast::RandomState;
 use hashbrown::HashTable;
-use kotoba_state::kv::user_key_of;
 use kotoba_state::store::{Admit, Extract, Scope};
 use smallvec::SmallVec;
 
@@ -76,6 +75,23 @@ impl NodeCacheBudget {
     fn try_take(&self, bytes: usize) -> bool {
         let grown = |used: usize| (used + bytes <= self.limit).then_some(used + bytes);
         self.used.fetch_update(Relaxed, Relaxed, grown).is_ok()
+    }
+
+    /// Takes memory for another cache. Returns false if too little can be evicted.
+    pub(super) fn take_by_evicting(&self, bytes: usize) -> bool {
+        // One eviction takes from one cache. A second round makes up for what readers have added meanwhile.
+        let evictions = 2 * lock(&self.caches).len();
+        for _ in 0..evictions {
+            if self.try_take(bytes) {
+                return true;
+            }
+            self.evict((self.used_bytes() + bytes).saturating_sub(self.limit));
+        }
+        self.try_take(bytes)
+    }
+
+    pub(super) fn give_back(&self, bytes: usize) {
+        self.used.fetch_sub(bytes, Relaxed);
     }
 
     /// The caller must hold no lock of a cache.
@@ -170,14 +186,11 @@ impl NodeCache {
         true
     }
 
-    /// Removes the entries that cover a place. The step that writes there must not be published yet.
-    pub fn note_written(&self, place: &[u8], step: Step) {
-        let Some(key) = user_key_of(place) else {
-            return;
-        };
+    /// Removes the entries that cover a key. The step that writes it must not be published yet.
+    pub fn note_written(&self, key: &[u8], step: Step) {
         let mut table = write(&self.table);
         for scope in Scope::ALL {
-            if let Some(subject) = scope.subject_of(&key) {
+            if let Some(subject) = scope.subject_of(key) {
                 let hash = self.hash(scope, subject);
                 table.written[mark_of(hash)] = step;
                 self.remove(&mut table, hash, scope, subject);
@@ -224,7 +237,7 @@ impl NodeCache {
 
     fn release(&self, bytes: usize) {
         self.bytes.fetch_sub(bytes, Relaxed);
-        self.budget.used.fetch_sub(bytes, Relaxed);
+        self.budget.give_back(bytes);
     }
 
     fn hash(&self, scope: Scope, subject: &[u8]) -> u64 {
@@ -266,11 +279,6 @@ mod tests {
         }
     }
 
-    /// Returns the place of an intent on a key.
-    fn place(key: &[u8]) -> Vec<u8> {
-        [&[3], key].concat()
-    }
-
     fn put(cache: &NodeCache, number: u32, admit: Admit) -> bool {
         cache.put(Scope::Key, &number.to_be_bytes(), extract(100), 0, admit)
     }
@@ -283,10 +291,10 @@ mod tests {
     fn an_entry_serves_all_steps_between_two_writes() {
         let cache = NodeCache::new(&NodeCacheBudget::new(1 << 20));
         let known = |step| cache.get(Scope::Key, b"key", step).is_some();
-        cache.note_written(&place(b"key"), 3);
+        cache.note_written(b"key", 3);
         assert!(cache.put(Scope::Key, b"key", extract(1), 5, Admit::ByEvicting));
         assert_eq!([2, 3, 5, 9].map(known), [false, true, true, true]);
-        cache.note_written(&place(b"key"), 10);
+        cache.note_written(b"key", 10);
         assert_eq!([5, 9, 10].map(known), [false; 3]);
     }
 
@@ -294,7 +302,7 @@ mod tests {
     fn an_extract_of_a_view_from_before_a_write_is_refused() {
         let budget = NodeCacheBudget::new(1 << 20);
         let cache = NodeCache::new(&budget);
-        cache.note_written(&place(b"key"), 10);
+        cache.note_written(b"key", 10);
         assert!(!cache.put(Scope::Key, b"key", extract(1), 9, Admit::ByEvicting));
         assert_eq!(cache.get(Scope::Key, b"key", 10), None);
         assert_eq!(budget.used_bytes(), 0);
@@ -309,7 +317,7 @@ mod tests {
                 cache.put(scope, scope.subject_of(key).unwrap(), extract(1), 0, Admit::ByEvicting);
             }
         }
-        cache.note_written(&place(&written), 1);
+        cache.note_written(&written, 1);
         for scope in Scope::ALL {
             let is_cached = |key: &[u8; 30]| cache.get(scope, scope.subject_of(key).unwrap(), 1).is_some();
             assert_eq!([&written, &other].map(is_cached), [false, true], "{scope:?}");

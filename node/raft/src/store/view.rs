@@ -3,7 +3,7 @@
 use std::sync::Arc;
 
 use bytes::Bytes;
-use kotoba_state::store::{Admit, Extract, Pairs, Read, Scope, StoreError};
+use kotoba_state::store::{Admit, Extract, Pairs, Read, Scope, SearchCache, StoreError};
 
 use super::file::Applied;
 use super::layers::Layers;
@@ -56,6 +56,10 @@ impl Read for StateView {
 
     fn extract(&self, scope: Scope, subject: &[u8]) -> Option<Extract> {
         self.layers.extract(scope, subject)
+    }
+
+    fn search_cache(&self) -> Option<(&dyn SearchCache, u64)> {
+        self.layers.search_cache()
     }
 
     fn prefetch_extracts(&self, scope: Scope, subjects: &[u8], length: usize) {

@@ -27,6 +27,7 @@ pub const LEVEL_OF_LOCKS: u32 = 2;
 pub const LEVEL_OF_LOCAL_READS: u32 = 2;
 pub const LEVEL_OF_BACKWARD_SCANS: u32 = 2;
 pub const LEVEL_OF_FRAGMENTS: u32 = 2;
+pub const LEVEL_OF_PACKED_LISTS: u32 = 2;
 pub const LEVEL_OF_CLAIMS: u32 = 2;
 pub const LEVEL_OF_LARGE_TRANSACTIONS: u32 = 2;
 pub const LEVEL_OF_IMPORTED_USERS: u32 = 2;

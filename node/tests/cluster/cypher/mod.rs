@@ -20,6 +20,7 @@ mod notifications;
 mod oracle;
 mod protocol;
 mod replay;
+mod search;
 mod shell;
 mod status;
 #[path = "../../../cypher/tests/it/tck/mod.rs"]

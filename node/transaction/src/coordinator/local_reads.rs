@@ -297,7 +297,7 @@ fn slot_of_read(read: &Read) -> Option<u16> {
     match read {
         Read::Get { key } => Some(slot_of(key)),
         Read::Scan { from, .. } | Read::ScanBack { from, .. } | Read::Ends { of: from, .. } => Some(slot_of(from)),
-        Read::ScanSlots(_) | Read::Count(_) => None,
+        Read::ScanSlots(_) | Read::Count(_) | Read::Search { .. } => None,
     }
 }
 

@@ -315,13 +315,17 @@ impl Coordinator {
             Read::Scan { ref from, .. } | Read::ScanBack { ref from, .. } | Read::Ends { of: ref from, .. } => {
                 put(self.partitions.partition_of(slot_of(from)), read);
             }
-            Read::ScanSlots(ref scan) | Read::Count(ref scan) => {
+            Read::ScanSlots(ref scan) | Read::Count(ref scan) | Read::Search { entries: ref scan, .. } => {
                 for partition in self.partitions.all() {
                     let (first, last) = self.partitions.slots_of(partition);
                     let slots = Slot::new(first).zip(Slot::new(last));
                     if let Some(part) = slots.and_then(|(first, last)| scan.within(first, last)) {
-                        match read {
+                        match &read {
                             Read::Count(_) => put(partition, Read::Count(part)),
+                            Read::Search { question, .. } => {
+                                let (entries, question) = (part, question.clone());
+                                put(partition, Read::Search { entries, question });
+                            }
                             _ => put(partition, Read::ScanSlots(part)),
                         }
                     }

@@ -97,6 +97,7 @@ impl Coordinator {
             .collect();
         let wanted = left
             .iter()
+            .filter(|(_, reads)| reads.iter().any(|(_, read)| can_read_in_place(read)))
             .map(|(partition, reads)| (*partition, reads.iter().map(|(_, read)| keys_of(read)).sum()))
             .collect();
         self.open_views(views, wanted).await;
@@ -264,6 +265,11 @@ impl Coordinator {
     }
 }
 
+/// Searches go to the leaders. Each index is then in memory only once, and the partitions are searched in parallel.
+fn can_read_in_place(read: &Read) -> bool {
+    !matches!(read, Read::Search { .. })
+}
+
 impl Round {
     fn read_in_place(&mut self, partitions: &dyn Partitions, snapshot: Timestamp, mut bytes_left: usize) {
         let at = if self.is_optimistic {
@@ -276,7 +282,7 @@ impl Round {
                 continue;
             };
             reads.retain(|(position, read)| {
-                if bytes_left == 0 {
+                if bytes_left == 0 || !can_read_in_place(read) {
                     return true;
                 }
                 let found = evaluate::one(view.as_ref(), at, read, bytes_left)

@@ -16,6 +16,7 @@ use kotoba_state::store::{Admit, Extract, Read as View, Scope, StoreError};
 use crate::message::Newest;
 use crate::view::Found;
 use crate::view::cached::CacheReader;
+use crate::view::search::search;
 
 /// Bytes of one request's answer, with room for its frame below the limit of a message between members.
 const MAX_ANSWER_BYTES: usize = 4 << 20;
@@ -156,6 +157,13 @@ impl<'a> Reader<'a> {
             Read::Ends { of, limit } => self.ends(of, *limit),
             Read::Count(scan) => self.count(scan),
             Read::ScanBack { from, to, limit } => self.scan_back(from, to, *limit),
+            Read::Search { entries, question } => {
+                let searched = search(self.view, self.snapshot, self.known, entries, question)?;
+                self.since = self.since.max(searched.since);
+                self.blocked.extend(searched.blocked);
+                self.spend(searched.answer.bytes());
+                Ok(searched.answer)
+            }
         }
     }
 

@@ -2,6 +2,7 @@
 
 pub mod cached;
 pub mod evaluate;
+mod search;
 
 use kotoba_graph::read::{Answer, Read};
 use kotoba_state::ids::Timestamp;

@@ -1,6 +1,6 @@
 //! `apoc.schema.*`.
 
-use kotoba_graph::schema::{Definition, Kind};
+use kotoba_graph::schema::{Definition, Kind, Rule};
 
 use crate::command::{Argument, Command};
 use crate::datum::Datum;
@@ -22,7 +22,9 @@ async fn assert(call: &Invocation<'_>) -> Result<()> {
     let drops = matches!(call.arguments[2], Datum::Boolean(true));
     let run = |command| call.context.ask(Request::Command(Box::new(command)));
     let mut rows = Vec::new();
-    for rule in call.context.schema.rules.iter().filter(|rule| rule.is_enforced()) {
+    // As in Neo4j, vector and full-text indexes are left alone.
+    let is_managed = |rule: &&Rule| rule.is_enforced() && rule.definition.search().is_none();
+    for rule in call.context.schema.rules.iter().filter(is_managed) {
         call.context.work(wanted.len()).await;
         let is_wanted = wanted.extract_if(.., |wanted| *wanted == rule.definition).count() > 0;
         if is_wanted || !drops {
@@ -42,6 +44,7 @@ async fn assert(call: &Invocation<'_>) -> Result<()> {
         run(Command::Create {
             name: None,
             definition,
+            options: None,
             if_not_exists: true,
         })
         .await;
@@ -55,7 +58,7 @@ fn definitions(by_label: &Datum, kind: Kind) -> Result<Vec<Definition>> {
     for (label, listed) in by_label.as_entries() {
         for properties in listed.as_elements() {
             definitions.push(Definition {
-                kind,
+                kind: kind.clone(),
                 of_edges: false,
                 label: label.clone(),
                 properties: properties.as_names()?.into_iter().map(str::to_owned).collect(),

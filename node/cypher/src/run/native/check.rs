@@ -2,9 +2,9 @@
 //! holds beyond those that are found is surplus.
 
 use kotoba_graph::id::Slot;
-use kotoba_graph::key;
-use kotoba_graph::read;
+use kotoba_graph::key::{self, Key};
 use kotoba_graph::schema::Rule;
+use kotoba_graph::{pick, read};
 
 use super::Rows;
 use crate::datum::Datum;
@@ -51,7 +51,7 @@ async fn count_entries(context: &Context, rule: &Rule) -> Result<i64> {
 
 /// How many are found, and how many are missing.
 async fn look_for_entries(context: &Context, rule: &Rule) -> Result<(i64, i64)> {
-    let (mut found, mut missing, mut scans) = (0, 0, vec![rule.subjects(Slot::FIRST, Slot::LAST, PAGE_KEYS)]);
+    let (mut found, mut missing, mut scans) = (0, 0, rule.subjects(Slot::FIRST, Slot::LAST, PAGE_KEYS));
     while let Some(scan) = scans.pop() {
         let page = context.page(scan).await?;
         let (mut pairs, more) = page.parts()?;
@@ -72,6 +72,15 @@ async fn look_for_entries(context: &Context, rule: &Rule) -> Result<(i64, i64)> 
     Ok((found, missing))
 }
 
+/// A node with several labels of an index counts only under the first of them.
+fn is_found_under_earlier_label(rule: &Rule, subject: &[u8], record: &[u8]) -> Result<bool> {
+    let Key::Label { label, .. } = Key::decode(subject)? else {
+        return Ok(false);
+    };
+    let mut earlier = rule.definition.labels().take_while(|earlier| **earlier != label);
+    Ok(earlier.any(|earlier| pick::has_label(record, earlier).unwrap_or(false)))
+}
+
 /// None where it needs none.
 async fn has_entry(context: &Context, rule: &Rule, subject: &[u8]) -> Result<Option<bool>> {
     let Some(key) = rule.record_key(subject)? else {
@@ -81,13 +90,16 @@ async fn has_entry(context: &Context, rule: &Rule, subject: &[u8]) -> Result<Opt
         key: key::printable(&key),
     };
     let record = context.get(key.clone()).await?.ok_or_else(missing)?;
+    if is_found_under_earlier_label(rule, subject, &record)? {
+        return Ok(None);
+    }
     let own = context
         .schema
         .entries(&key, &record)?
         .into_iter()
         .find(|(own, _)| own.id == rule.id);
     Ok(match own.map(|(_, entry)| entry) {
-        Some(Ok(Some(entry))) => Some(context.get(entry.key).await?.is_some()),
+        Some(Ok(Some(entry))) => Some(context.get(entry.key).await?.is_some_and(|value| value == entry.value)),
         Some(Err(_)) => Some(false),
         Some(Ok(None)) | None => None,
     })

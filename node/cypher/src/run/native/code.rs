@@ -5,8 +5,8 @@ use std::sync::LazyLock;
 
 use crate::builtin::Builtin;
 use crate::function::{Function, NativeFunction};
-use crate::run::apoc;
 use crate::run::procedure::NativeProcedure;
+use crate::run::{apoc, search};
 
 /// The code for one file of the catalogue.
 pub struct Group {
@@ -31,7 +31,12 @@ static FUNCTIONS: LazyLock<BTreeMap<&str, Function>> = LazyLock::new(|| {
 
 static PROCEDURES: LazyLock<BTreeMap<&str, NativeProcedure>> = LazyLock::new(|| {
     let of_apoc = apoc::GROUPS.iter().flat_map(|group| group.procedures);
-    super::PROCEDURES.iter().chain(of_apoc).copied().collect()
+    super::PROCEDURES
+        .iter()
+        .chain(search::PROCEDURES)
+        .chain(of_apoc)
+        .copied()
+        .collect()
 });
 
 /// The name must be spelled as in the catalogue.

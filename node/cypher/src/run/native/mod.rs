@@ -24,7 +24,7 @@ use crate::changes::Entity;
 use crate::command::Command;
 use crate::datum::Datum;
 use crate::error::Result;
-use crate::function::{VECTOR_RULE, vector_element};
+use crate::function::{VECTOR_RULE, vector_elements};
 
 type Rows = Vec<Vec<Datum>>;
 
@@ -78,13 +78,12 @@ async fn set_vector(call: &Invocation<'_>) -> Result<()> {
     let Some(entity) = Entity::of(&call.arguments[0]) else {
         return Ok(());
     };
-    let elements = call.arguments[2].as_elements();
-    let rounded: Option<Datum> = elements
-        .iter()
-        .map(|element| vector_element(element).map(Datum::Float))
-        .collect();
     let invalid = || call.failure(format!("the list is not a vector: {VECTOR_RULE}"));
-    let vector = rounded.filter(|_| !elements.is_empty()).ok_or_else(invalid)?;
+    let elements = vector_elements(call.arguments[2].as_elements()).ok_or_else(invalid)?;
+    let vector = elements
+        .into_iter()
+        .map(|element| Datum::Float(element.into()))
+        .collect();
     set_property(call.context, &entity, call.text(1)?, &vector).await
 }
 

@@ -1,7 +1,8 @@
 //! The rows of SHOW INDEXES and SHOW CONSTRAINTS, in Neo4j's words.
 
 use kotoba_graph::id::SLOTS;
-use kotoba_graph::schema::{Definition, Kind, Rule, Schema, State};
+use kotoba_graph::schema::{Definition, Kind, Rule, Schema, Search, State};
+use kotoba_graph::value::{Properties, Value};
 
 use super::Rows;
 use crate::datum::{Datum, Map};
@@ -24,15 +25,15 @@ pub fn indexes(schema: &Schema) -> Rows {
             state.into(),
             Datum::Float(percent),
         ];
-        row.push(index_type(rule.definition.kind).into());
+        row.push(index_type(&rule.definition.kind).into());
         row.extend(subject(&rule.definition));
         row.extend([
-            provider(rule.definition.kind).into(),
+            provider(&rule.definition.kind).into(),
             owner,
             Datum::Null,
             Datum::Null,
             Datum::Null,
-            options(rule.definition.kind),
+            options(&rule.definition.kind),
             "".into(),
             statement(rule).into(),
         ]);
@@ -46,7 +47,7 @@ pub fn indexes(schema: &Schema) -> Rows {
 
 pub fn constraints(schema: &Schema) -> Rows {
     let row = |rule: &Rule| {
-        let Definition { kind, of_edges, .. } = rule.definition;
+        let Definition { kind, of_edges, .. } = &rule.definition;
         let name = match (kind, of_edges) {
             (Kind::Exists, false) => "NODE_PROPERTY_EXISTENCE",
             (Kind::Exists, true) => "RELATIONSHIP_PROPERTY_EXISTENCE",
@@ -84,56 +85,91 @@ fn listed(schema: &Schema) -> impl Iterator<Item = &Rule> {
     rules.into_iter()
 }
 
-fn index_type(kind: Kind) -> &'static str {
+fn index_type(kind: &Kind) -> &'static str {
     match kind {
         Kind::Text => "TEXT",
         Kind::Point => "POINT",
+        Kind::Search(search) if search.is_of_vectors() => "VECTOR",
+        Kind::Search(_) => "FULLTEXT",
         Kind::Range | Kind::Unique | Kind::Key | Kind::Exists | Kind::Typed(_) => "RANGE",
     }
 }
 
-fn provider(kind: Kind) -> &'static str {
+fn provider(kind: &Kind) -> &'static str {
     match kind {
         Kind::Text => "text-2.0",
         Kind::Point => "point-1.0",
+        Kind::Search(search) if search.is_of_vectors() => "vector-2.0",
+        Kind::Search(_) => "fulltext-1.0",
         Kind::Range | Kind::Unique | Kind::Key | Kind::Exists | Kind::Typed(_) => "range-1.0",
     }
 }
 
 /// A constraint without an index has no options.
-fn options(kind: Kind) -> Datum {
+fn options(kind: &Kind) -> Datum {
     if !kind.has_entries() {
         return Datum::Null;
     }
+    let config = match kind {
+        Kind::Search(search) => search.config(),
+        _ => Properties::new(),
+    };
     let entries: [(String, Datum); 2] = [
-        ("indexConfig".to_owned(), Map::new().into()),
+        ("indexConfig".to_owned(), Value::Map(config).into()),
         ("indexProvider".to_owned(), provider(kind).into()),
     ];
     Map::from(entries).into()
 }
 
 fn subject(definition: &Definition) -> [Datum; 3] {
-    let list = |names: &[String]| names.iter().map(|name| Datum::from(name.as_str())).collect();
     let entity = if definition.of_edges { "RELATIONSHIP" } else { "NODE" };
     [
         entity.into(),
-        list(std::slice::from_ref(&definition.label)),
-        list(&definition.properties),
+        definition.labels().map(|label| Datum::from(label.as_str())).collect(),
+        definition
+            .properties
+            .iter()
+            .map(|name| Datum::from(name.as_str()))
+            .collect(),
     ]
+}
+
+/// The strings are names of our own, which need no escapes.
+fn config_text(search: &Search) -> String {
+    let entry = |(name, value): (String, Value)| match value {
+        Value::Boolean(boolean) => format!("`{name}`: {boolean}"),
+        Value::Integer(integer) => format!("`{name}`: {integer}"),
+        Value::String(text) => format!("`{name}`: '{text}'"),
+        _ => unreachable!("an option has one of the types above"),
+    };
+    Vec::from_iter(search.config().into_iter().map(entry)).join(",")
 }
 
 /// What creates it again.
 fn statement(Rule { name, definition, .. }: &Rule) -> String {
     let escaped = |name: &String| format!("`{}`", name.replace('`', "``"));
-    let (name, label) = (escaped(name), escaped(&definition.label));
+    let (name, label) = (
+        escaped(name),
+        Vec::from_iter(definition.labels().map(escaped)).join("|"),
+    );
     let (variable, subject) = if definition.of_edges {
         ("r", format!("()-[r:{label}]-()"))
     } else {
         ("n", format!("(n:{label})"))
     };
     let property = |key| format!("{variable}.{}", escaped(key));
-    let properties = Vec::from_iter(definition.properties.iter().map(property)).join(", ");
-    let requirement = match definition.kind {
+    let listed = Vec::from_iter(definition.properties.iter().map(property));
+    let properties = listed.join(", ");
+    let requirement = match &definition.kind {
+        kind @ Kind::Search(search) => {
+            let on = match &listed[..] {
+                _ if !search.is_of_vectors() => format!("EACH [{properties}]"),
+                [vector, filters @ ..] if !filters.is_empty() => format!("({vector}) WITH [{}]", filters.join(", ")),
+                _ => format!("({properties})"),
+            };
+            let (kind, config) = (index_type(kind), config_text(search));
+            return format!("CREATE {kind} INDEX {name} FOR {subject} ON {on} OPTIONS {{indexConfig: {{{config}}}}}");
+        }
         Kind::Unique => "UNIQUE",
         Kind::Key => "KEY",
         Kind::Exists => "NOT NULL",

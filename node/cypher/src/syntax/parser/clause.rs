@@ -5,10 +5,11 @@ use std::collections::BTreeMap;
 use kotoba_graph::value::Value;
 
 use super::{DEPTH_OF_A_QUERY, Parser};
+use crate::command::Argument;
 use crate::error::{Error, Result};
 use crate::syntax::tree::{
     Assignment, Batches, Call, Clause, ClauseKind, Expr, ExprKind, Imports, Item, LoadCsv, OnError, Projection, Query,
-    Yields,
+    Search, Yields,
 };
 
 impl Parser<'_> {
@@ -91,11 +92,42 @@ impl Parser<'_> {
     pub(super) fn match_clause(&mut self, is_optional: bool) -> Result<ClauseKind> {
         let patterns = self.several(Self::pattern)?;
         self.hints()?;
+        let mut search = self.behind("SEARCH", Self::search)?;
+        let filter = self.filter()?;
+        if search.is_none() {
+            search = self.behind("SEARCH", Self::search)?;
+        }
         Ok(ClauseKind::Match {
             is_optional,
             patterns,
-            filter: self.filter()?,
+            search,
+            filter,
         })
+    }
+
+    fn search(&mut self) -> Result<Box<Search>> {
+        let variable = self.name()?;
+        for words in ["IN", "(", "VECTOR INDEX"] {
+            self.expect(words)?;
+        }
+        let at = self.place();
+        let index = match self.name_argument()? {
+            Argument::Literal(name) => ExprKind::Literal(name.as_str().into()),
+            Argument::Parameter(name) => ExprKind::Parameter(name),
+        };
+        self.expect("FOR")?;
+        let (vector, filter) = (self.expression()?, self.filter()?);
+        self.expect("LIMIT")?;
+        let limit = self.expression()?;
+        self.expect(")")?;
+        Ok(Box::new(Search {
+            variable,
+            index: index.at(at),
+            vector,
+            filter,
+            limit,
+            score: self.behind("SCORE AS", Self::name)?,
+        }))
     }
 
     pub(super) fn filter(&mut self) -> Result<Option<Expr>> {

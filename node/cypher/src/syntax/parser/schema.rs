@@ -2,7 +2,7 @@
 
 use std::time::Duration;
 
-use kotoba_graph::schema::{Definition, Kind};
+use kotoba_graph::schema::{Definition, Kind, Search};
 use kotoba_graph::value::Value;
 
 use super::Parser;
@@ -17,7 +17,6 @@ const INDEXES: [(&str, Kind); 4] = [
     ("CREATE TEXT INDEX", Kind::Text),
     ("CREATE POINT INDEX", Kind::Point),
 ];
-const OTHER_INDEXES: [&str; 2] = ["CREATE FULLTEXT INDEX", "CREATE VECTOR INDEX"];
 /// Neo4j's default.
 const AWAIT_SECONDS: i64 = 300;
 
@@ -27,15 +26,16 @@ impl Parser<'_> {
         if self.ahead(2).is("=") {
             return Ok(None);
         }
-        if let Some((_, kind)) = INDEXES.iter().find(|(words, _)| self.eat(words)) {
-            return self.create_rule(Some(*kind)).map(Some);
-        }
-        if OTHER_INDEXES.iter().any(|words| self.eat(words)) {
-            return Err(self.error("UnsupportedFeature", "full-text and vector indexes are not supported"));
+        if let Some((_, kind)) = INDEXES.into_iter().find(|(words, _)| self.eat(words)) {
+            return self.create_rule(Some(kind)).map(Some);
         }
         let start = self.position;
         Ok(Some(if self.eat("CREATE CONSTRAINT") {
             self.create_rule(None)?
+        } else if self.eat("CREATE VECTOR INDEX") {
+            self.create_search_index(Search::of_vectors())?
+        } else if self.eat("CREATE FULLTEXT INDEX") {
+            self.create_search_index(Search::of_texts())?
         } else if self.eat("CREATE LOOKUP INDEX") {
             self.create_lookup_index()?
         } else if self.eat("DROP") {
@@ -84,20 +84,9 @@ impl Parser<'_> {
         let name = self.rule_name()?;
         let if_not_exists = self.eat("IF NOT EXISTS");
         self.expect("FOR")?;
-        let (variable, label, of_edges) = self.subject()?;
+        let (variable, label, of_edges) = self.subject(None)?;
         self.expect(if index.is_some() { "ON" } else { "REQUIRE" })?;
-        let property = |this: &mut Self| {
-            let subject = this.name()?;
-            if subject.text != variable {
-                return Err(Error::syntax(
-                    subject.at.0,
-                    "UndefinedVariable",
-                    "this variable must be the one that is declared after FOR",
-                ));
-            }
-            this.expect(".")?;
-            Ok(this.name()?.text)
-        };
+        let property = |this: &mut Self| this.property_of(&variable);
         let properties = if self.eat("(") {
             self.until(")", property)?
         } else {
@@ -115,19 +104,85 @@ impl Parser<'_> {
         Ok(Command::Create {
             name,
             definition,
+            options: None,
             if_not_exists,
         })
     }
 
-    /// The variable, the label or type, and whether it is an edge's.
-    fn subject(&mut self) -> Result<(String, String, bool)> {
+    fn create_search_index(&mut self, mut search: Search) -> Result<Command> {
+        let name = self.rule_name()?;
+        let if_not_exists = self.eat("IF NOT EXISTS");
+        self.expect("FOR")?;
+        let (variable, label, of_edges) = self.subject(Some(&mut search.more_labels))?;
+        self.expect("ON")?;
+        let property = |this: &mut Self| this.property_of(&variable);
+        let mut properties = Vec::new();
+        if search.is_of_vectors() {
+            let has_parentheses = self.eat("(");
+            properties.push(property(self)?);
+            if has_parentheses {
+                self.expect(")")?;
+            }
+        } else {
+            self.expect("EACH")?;
+        }
+        if !search.is_of_vectors() || self.eat("WITH") {
+            self.expect("[")?;
+            properties.extend(self.until("]", property)?);
+        }
+        let options = self.behind("OPTIONS", |this| {
+            let start = this.peek().offset;
+            this.expression()?;
+            let last = this.token(this.position - 1);
+            Ok(this.text[start..last.offset + last.text.len()].to_owned())
+        })?;
+        let definition = Definition {
+            kind: Kind::Search(Box::new(search)),
+            of_edges,
+            label,
+            properties,
+        };
+        Ok(Command::Create {
+            name,
+            definition,
+            options,
+            if_not_exists,
+        })
+    }
+
+    fn property_of(&mut self, variable: &str) -> Result<String> {
+        let subject = self.name()?;
+        if subject.text != variable {
+            let message = "this variable must be the one that is declared after FOR";
+            return Err(Error::syntax(subject.at.0, "UndefinedVariable", message));
+        }
+        self.expect(".")?;
+        Ok(self.name()?.text)
+    }
+
+    /// Returns the variable, the label or type, and whether it is an edge's. Alternatives are allowed if they have a place.
+    fn subject(&mut self, more_labels: Option<&mut Vec<String>>) -> Result<(String, String, bool)> {
         let (at, mut pattern) = (self.place(), self.pattern()?);
         let (element, of_edges) = match pattern.hops.pop() {
             None => (pattern.start, false),
             Some((edge, _)) => (edge.element, true),
         };
-        match (element.name, element.labels) {
-            (Some(name), Some(Labels::Name(label)))
+        let name_of = |labels| match labels {
+            Labels::Name(name) => Some(name),
+            _ => None,
+        };
+        let label = match (element.labels, more_labels) {
+            (Some(Labels::Any(alternatives)), Some(more_labels)) => {
+                let names: Option<Vec<String>> = alternatives.into_iter().map(name_of).collect();
+                let mut names = names.into_iter().flatten();
+                let first = names.next();
+                more_labels.extend(names);
+                first
+            }
+            (labels, _) => labels.and_then(name_of),
+        };
+        match (element.name, label) {
+            (Some(name), Some(label))
                 if pattern.hops.is_empty() && element.properties.is_none() && element.filter.is_none() =>
             {
                 Ok((name.text, label, of_edges))

@@ -96,7 +96,15 @@ impl Parser<'_> {
             .map(|output| -> &str { output })
             .filter(|_| yielded.has_star);
         let all = columns(all.chain(yielded.items.iter().map(|item| item.name.as_str())), at);
-        let returned = self.behind("RETURN", Self::projection)?.unwrap_or(all);
+        let returned = match self.behind("RETURN", Self::projection)? {
+            // Here a star keeps the order of the yielded columns.
+            Some(returned) if returned.has_star && returned.items.is_empty() => Box::new(Projection {
+                has_star: false,
+                items: all.items,
+                ..*returned
+            }),
+            returned => returned.unwrap_or(all),
+        };
         let clauses = [
             ClauseKind::Call(Box::new(call)),
             ClauseKind::With(yielded),

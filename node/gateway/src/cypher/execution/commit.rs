@@ -173,6 +173,7 @@ impl Attempt {
                 slot: None,
                 place: None,
                 schema_version,
+                level: self.gateway.schemas.level(),
             },
         );
         let has_claims = !claims.is_empty();

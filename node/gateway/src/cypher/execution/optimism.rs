@@ -25,6 +25,8 @@ pub struct Optimism {
     /// The run has acted outside the graph, so it must not be repeated.
     pub has_side_effects: bool,
     pub has_started_over: bool,
+    /// A search reads a whole index, so nearly every write would make it start over.
+    pub has_searched: bool,
 }
 
 impl Optimism {
@@ -85,6 +87,7 @@ impl Attempt {
         let is_short = !running.is_long
             && optimism.row_bytes <= MAX_HELD_BYTES
             && !optimism.has_side_effects
+            && !optimism.has_searched
             && !optimism.has_started_over;
         running.inputs.statement.was_short.store(is_short, Relaxed);
     }

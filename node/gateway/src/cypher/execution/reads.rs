@@ -49,6 +49,9 @@ impl Attempt {
         views: &mut Option<StatementViews>,
     ) -> Result<Vec<Answer>, Failure> {
         let snapshot = self.snapshot().await?;
+        if let Some(running) = &mut self.running {
+            running.optimism.has_searched |= reads.iter().any(|read| matches!(read, Read::Search { .. }));
+        }
         let checked = if self.options.is_read_only {
             Vec::new()
         } else {

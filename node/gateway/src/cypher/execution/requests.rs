@@ -3,13 +3,17 @@
 use std::sync::Arc;
 use std::sync::atomic::AtomicBool;
 
-use kotoba_cypher::{Cell, Command, Counters, Reply, Request};
+use futures::future::BoxFuture;
+use kotoba_cypher::{Cell, Command, Counters, ErrorKind, Reply, Request};
+use kotoba_graph::limits::shortened;
+use kotoba_graph::value::Properties;
 use tokio::time::sleep;
 
 use super::{Attempt, Prepared, Progress, now};
 use crate::Gateway;
 use crate::admission::ClientId;
 use crate::cypher::activity::Activity;
+use crate::cypher::command::configure;
 use crate::cypher::contention::Fingerprint;
 use crate::cypher::import::read_csv;
 use crate::cypher::{Failure, Options, Rights, code};
@@ -27,6 +31,8 @@ impl Attempt {
                 self.run_command(&command, &statement).await?;
                 Reply::Done
             }
+            Request::AwaitIndex(name) => Reply::Succeeded(self.gateway.await_searched_index(&name).await?),
+            Request::RefuseSnapshot(index) => return Err(self.older_than_index(&index).await),
             Request::Sleep(time) => {
                 sleep(time).await;
                 Reply::Done
@@ -44,6 +50,16 @@ impl Attempt {
     /// A command takes effect at once, so its transaction cannot run again.
     pub(super) async fn run_command(&mut self, command: &Command, statement: &Prepared) -> Result<Counters, Failure> {
         self.journal = None;
+        let configured;
+        let command = match command {
+            Command::Create {
+                options: Some(text), ..
+            } => {
+                configured = configure(command.clone(), self.evaluate(text, statement).await?)?;
+                &configured
+            }
+            _ => command,
+        };
         let Command::User(command) = command else {
             return self.gateway.run_command(command, &statement.parameters).await;
         };
@@ -52,6 +68,29 @@ impl Attempt {
             system_updates: has_changed.into(),
             ..Counters::default()
         })
+    }
+
+    /// Evaluates an expression with the parameters of a statement.
+    fn evaluate(&self, expression: &str, statement: &Prepared) -> BoxFuture<'static, Result<Option<Cell>, Failure>> {
+        let (gateway, client) = (self.gateway.clone(), self.client);
+        let (text, parameters) = (format!("RETURN {expression} AS value"), statement.parameters.clone());
+        Box::pin(async move {
+            let rows = read_alone(&gateway, client, &text, parameters, 1).await?;
+            Ok(rows.into_iter().flatten().next())
+        })
+    }
+
+    async fn older_than_index(&mut self, name: &str) -> Failure {
+        let name = shortened(name);
+        if self.options.reading.as_of.is_some() {
+            let message = format!("the index {name:?} did not exist at the time that is read: read a later time");
+            return Failure::new(ErrorKind::ProcedureFailed.code(), message);
+        }
+        if let Err(failure) = self.gateway.refresh_schema().await {
+            return failure;
+        }
+        let message = format!("the transaction began before the index {name:?} was built: run it again");
+        Failure::new(code::OUTDATED, message)
     }
 }
 
@@ -72,9 +111,11 @@ pub async fn read_alone(
     gateway: &Arc<Gateway>,
     client: ClientId,
     text: &str,
+    parameters: Properties,
     most: usize,
 ) -> Result<Vec<Vec<Cell>>, Failure> {
     let planned = gateway.plan(client, text).await?;
+    planned.plan.check(&parameters)?;
     let options = Options {
         is_read_only: true,
         ..Options::default()
@@ -84,7 +125,7 @@ pub async fn read_alone(
     attempt.start(Arc::new(Prepared {
         plan: planned.plan,
         text: None,
-        parameters: Default::default(),
+        parameters,
         bytes: 0,
         user: None,
         is_admin: false,

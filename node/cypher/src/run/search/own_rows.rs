@@ -1,0 +1,70 @@
+//! The rows of the entities that the transaction has created or changed.
+
+use std::collections::BTreeMap;
+
+use kotoba_graph::id::Slot;
+use kotoba_graph::key::index::Prefix;
+use kotoba_graph::record::cid_bytes;
+use kotoba_graph::schema::{Method, Rule};
+use kotoba_search::{Builder, Rows};
+
+use crate::changes::Entity;
+use crate::error::Result;
+use crate::meter::Charge;
+use crate::run::context::{Context, lock};
+
+/// Building a row takes about as long as touching its record so many times.
+const BUILD_COST: usize = 16;
+
+/// The rows are kept for each index, so a statement that alternates between searching and writing builds each row once.
+#[derive(Default)]
+pub(super) struct OwnRows(BTreeMap<u32, (Rows, Charge)>);
+
+impl OwnRows {
+    pub async fn of(context: &Context, rule: &Rule, method: Method) -> Result<Rows> {
+        let records = {
+            let changes = lock(&context.changes);
+            let entities = changes.indexed(&Prefix::of_search(rule.id).range(&[]));
+            Vec::from_iter(entities.filter_map(|entity| Some((changes.record(&entity)??, entity))))
+        };
+        if records.is_empty() {
+            return Ok(Rows::default());
+        }
+        context.work(records.len()).await;
+        // These rows never meet stored ones, so a part of the content id can serve as their digest.
+        let digest_of = |record: &[u8]| cid_bytes(record).and_then(|cid| cid.first_chunk().copied());
+        let names = records
+            .iter()
+            .map(|(record, entity)| (entity.id(), digest_of(record).unwrap_or_default()));
+        let names = Vec::from_iter(names);
+
+        let kept = lock(&context.searches)
+            .own_rows
+            .0
+            .get(&rule.id)
+            .map(|(rows, _)| rows.clone());
+        let (mut rows, mut builder) = (kept.unwrap_or_default(), Builder::new(method));
+        rows.remove_wasteful();
+        for position in rows.set_live(Slot::FIRST..=Slot::LAST, &names) {
+            let ((record, entity), (id, digest)) = (&records[position], names[position]);
+            context.work_on(BUILD_COST * record.len()).await;
+            let locator = match entity {
+                Entity::Node(_) => Vec::new(),
+                Entity::Edge(edge) => edge.locator.encode(),
+            };
+            if let Some(values) = rule.definition.indexed(&entity.decode(record)?) {
+                builder.add(&mut rows, id, digest, &locator, values);
+            }
+        }
+        builder.finish(&mut rows);
+
+        lock(&context.searches).own_rows.0.remove(&rule.id);
+        let mut charge = context.meter.open();
+        charge.add(rows.bytes())?;
+        lock(&context.searches)
+            .own_rows
+            .0
+            .insert(rule.id, (rows.clone(), charge));
+        Ok(rows)
+    }
+}

@@ -1,0 +1,204 @@
+//! The definitions of vector and full-text indexes, and the values that they take from a record. These need format level 2.
+
+use std::collections::BTreeMap;
+
+use serde::{Deserialize, Serialize};
+
+use super::{Definition, Kind};
+use crate::record::RecordRef;
+use crate::value::{Value, ValueRef};
+
+pub const MAX_DIMENSIONS: u16 = 4_096;
+
+/// This identifies the indexed values of an entity. An entry begins with it.
+pub type Digest = [u8; 16];
+
+/// What a search index has beside the fields of every [`Definition`].
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Search {
+    /// An entity is indexed if it has the label of the definition, or one of these.
+    pub more_labels: Vec<String>,
+    pub method: Method,
+    /// These options of Neo4j are shown as they were given, and have no effect.
+    pub unused_options: BTreeMap<String, UnusedOption>,
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub enum Method {
+    /// The first property is the vector. A search can filter by the others.
+    Vector {
+        dimensions: Option<u16>,
+        similarity: Similarity,
+    },
+    Text(Analyzer),
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub enum Similarity {
+    Cosine,
+    Euclidean,
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub enum Analyzer {
+    StandardNoStopWords,
+    Standard,
+    StandardFolding,
+    English,
+    Cjk,
+    Simple,
+    Whitespace,
+    Keyword,
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub enum UnusedOption {
+    Boolean(bool),
+    Integer(i64),
+}
+
+/// The values that an entity has in a search index.
+#[derive(Debug, PartialEq)]
+pub enum Indexed<'a> {
+    Vector {
+        elements: Vec<f32>,
+        /// There is one for each further property. It is null if the property is missing.
+        filter_values: Vec<Value>,
+    },
+    /// These are the strings of each property.
+    Text(Vec<Vec<&'a str>>),
+}
+
+impl Definition {
+    pub fn search(&self) -> Option<&Search> {
+        match &self.kind {
+            Kind::Search(search) => Some(search),
+            _ => None,
+        }
+    }
+
+    /// Returns its labels or types. Only a search index can have several.
+    pub fn labels(&self) -> impl Iterator<Item = &String> {
+        let more = self.search().into_iter().flat_map(|search| &search.more_labels);
+        std::iter::once(&self.label).chain(more)
+    }
+
+    /// Returns what a search index takes from a record, or none if the record has nothing for it. Labels are not tested.
+    pub fn indexed<'a>(&self, record: &RecordRef<'a>) -> Option<Indexed<'a>> {
+        let mut values = self.properties.iter().map(|name| record.properties.get(name));
+        match self.search()?.method {
+            Method::Vector { dimensions, similarity } => {
+                let elements = numbers_of(values.next()??)?;
+                let fits = dimensions.is_none_or(|dimensions| elements.len() == usize::from(dimensions));
+                (fits && similarity.accepts(&elements)).then(|| Indexed::Vector {
+                    elements,
+                    filter_values: values.map(|value| value.map_or(Value::Null, Value::from)).collect(),
+                })
+            }
+            Method::Text(_) => {
+                let texts = Vec::from_iter(values.map(|value| value.and_then(strings_of).unwrap_or_default()));
+                let has_text = texts.iter().any(|strings| !strings.is_empty());
+                has_text.then_some(Indexed::Text(texts))
+            }
+        }
+    }
+}
+
+impl Similarity {
+    /// Returns whether an index can hold this vector.
+    pub fn accepts(self, elements: &[f32]) -> bool {
+        let has_direction = || elements.iter().any(|element| *element != 0.0);
+        (1..=MAX_DIMENSIONS.into()).contains(&elements.len())
+            && elements.iter().all(|element| element.is_finite())
+            && (self == Similarity::Euclidean || has_direction())
+    }
+}
+
+impl Indexed<'_> {
+    pub fn digest(&self) -> Digest {
+        let bytes = match self {
+            Indexed::Vector {
+                elements,
+                filter_values,
+            } => {
+                let elements = Vec::from_iter(elements.iter().map(|element| element.to_le_bytes()));
+                postcard::to_extend(&(elements.len(), filter_values), elements.into_flattened())
+            }
+            Indexed::Text(texts) => postcard::to_allocvec(texts),
+        };
+        let hash = blake3::hash(&bytes.expect("a vector takes every byte"));
+        *hash.as_bytes().first_chunk().expect("a hash has 32 bytes")
+    }
+}
+
+fn numbers_of(value: &ValueRef) -> Option<Vec<f32>> {
+    let number = |element: &ValueRef| match *element {
+        ValueRef::Float(float) => Some(float as f32),
+        ValueRef::Integer(integer) => Some(integer as f64 as f32),
+        _ => None,
+    };
+    match value {
+        ValueRef::Floats(floats) => Some(floats.iter().map(|float| float as f32).collect()),
+        ValueRef::List(list) => list.iter().map(number).collect(),
+        _ => None,
+    }
+}
+
+fn strings_of<'a>(value: &ValueRef<'a>) -> Option<Vec<&'a str>> {
+    let string = |value: &ValueRef<'a>| match value {
+        ValueRef::String(text) => Some(*text),
+        _ => None,
+    };
+    match value {
+        ValueRef::List(list) => list.iter().map(string).collect(),
+        value => Some(vec![string(value)?]),
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use std::collections::BTreeSet;
+
+    use super::*;
+    use crate::id::{EntityId, Slot};
+    use crate::key::{self, printable};
+    use crate::record::NodeRecord;
+    use crate::schema::Schema;
+    use crate::value::Properties;
+
+    #[test]
+    fn the_forms_of_definitions_and_entries_are_frozen() {
+        let mut schema = Schema::default();
+        for (name, mut search) in [("v", Search::of_vectors()), ("t", Search::of_texts())] {
+            search.more_labels.push("B".to_owned());
+            search.unused_options = BTreeMap::from([("o".to_owned(), UnusedOption::Integer(1))]);
+            let definition = Definition {
+                kind: Kind::Search(Box::new(search)),
+                of_edges: false,
+                label: "A".to_owned(),
+                properties: vec!["e".to_owned(), "s".to_owned()],
+            };
+            schema.create(Some(name), &definition).unwrap();
+        }
+        assert!(schema.needs_level_2());
+
+        let id = EntityId::for_node_in(Slot::new(3).unwrap(), 9);
+        let vector = Value::List(vec![Value::Integer(1), Value::Float(0.5)]);
+        let properties = Properties::from([("e".to_owned(), vector), ("s".to_owned(), "text".into())]);
+        let labels = BTreeSet::from(["A".to_owned(), "B".to_owned()]);
+        let record = NodeRecord::new(id, labels, properties).unwrap().encode();
+        let mut forms = vec![printable(&schema.encode())];
+        for (_, entry) in schema.entries(&key::node(id), &record).unwrap() {
+            let entry = entry.unwrap().unwrap();
+            assert!(!key::is_of_graph(&entry.key));
+            forms.push(format!("{} {}", printable(&entry.key), printable(&entry.value)));
+        }
+        let frozen = [
+            "010200020101760701014200000001016f0102000141020165017300000102\
+             017407010142010001016f0102000141020165017300000202",
+            "000358000000010018000000000009 cc229cbbf6d01ca8df2f14b241500fd5",
+            "000358000000020018000000000009 425a20b5fe93b1e5293cd011ffafa959",
+        ];
+        assert_eq!(forms, frozen);
+    }
+}

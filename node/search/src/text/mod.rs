@@ -1,0 +1,22 @@
+//! Full-text search with Lucene's classic query syntax and its BM25 scores.
+//!
+//! A search has two rounds. The first sums [`Statistics`] over the live rows of all partitions, and the second scores with
+//! them. A score therefore depends only on the snapshot.
+
+mod analyzer;
+mod automaton;
+mod lexer;
+mod parser;
+mod phrase;
+mod postings;
+mod query;
+mod score;
+mod statistics;
+
+pub use analyzer::stop_words;
+pub use parser::parse;
+pub(crate) use postings::{Texts, TextsBuilder};
+pub use query::Query;
+pub(crate) use score::matches;
+pub use statistics::Statistics;
+pub(crate) use statistics::statistics;

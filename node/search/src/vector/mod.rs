@@ -1,0 +1,149 @@
+//! The vectors of a segment, and the search for the nearest ones.
+
+mod codes;
+mod distance;
+
+use std::collections::BTreeMap;
+
+use fixedbitset::FixedBitSet;
+use kotoba_graph::query::Test;
+use kotoba_graph::schema::{Indexed, Similarity};
+use kotoba_graph::value::Value;
+
+use self::codes::Codes;
+pub use self::distance::{Vector, score};
+use crate::best::{Best, Hit};
+use crate::rows::Visible;
+use crate::segment::Content;
+
+/// Up to so many dimensions, codes are too coarse to help.
+const MAX_EXACT_DIMENSIONS: usize = 64;
+/// Up to so many rows, preparing a query for the codes takes longer than comparing the floats.
+const MAX_EXACT_ROWS: usize = 32;
+
+/// A structure over vectors of one length. A graph index would be another implementation.
+trait Neighbours: Send + Sync {
+    /// Offers the allowed rows that may be near the query, each with the least squared distance that it is likely to have.
+    fn offer_candidates(&self, query: &Vector, allowed: &FixedBitSet, offer: &mut dyn FnMut(usize, f64));
+
+    fn bytes(&self) -> usize;
+}
+
+pub(crate) struct Vectors {
+    by_dimensions: BTreeMap<usize, Box<dyn Neighbours>>,
+    /// This has a column for each filter property, with a value for each row.
+    filter_values: Vec<Vec<Value>>,
+}
+
+pub(crate) struct VectorsBuilder {
+    similarity: Similarity,
+    by_dimensions: BTreeMap<usize, Vec<(usize, Vector)>>,
+    filter_values: Vec<Vec<Value>>,
+}
+
+struct Exact {
+    similarity: Similarity,
+    rows: Vec<(usize, Vector)>,
+}
+
+impl VectorsBuilder {
+    pub fn new(similarity: Similarity) -> Self {
+        VectorsBuilder {
+            similarity,
+            by_dimensions: BTreeMap::new(),
+            filter_values: Vec::new(),
+        }
+    }
+
+    /// Returns the bytes that the row takes until the segment is finished.
+    pub fn add(&mut self, row: usize, values: Indexed) -> usize {
+        let Indexed::Vector {
+            elements,
+            filter_values,
+        } = values
+        else {
+            unreachable!("the values come from the definition of this index");
+        };
+        let bytes = size_of_val(&elements[..]) + filter_values.iter().map(bytes_of).sum::<usize>();
+        self.filter_values.resize_with(filter_values.len(), Vec::new);
+        for (column, value) in self.filter_values.iter_mut().zip(filter_values) {
+            column.push(value);
+        }
+        let same_length = self.by_dimensions.entry(elements.len()).or_default();
+        same_length.push((row, Vector::new(elements)));
+        bytes
+    }
+
+    pub fn finish(self) -> Vectors {
+        let similarity = self.similarity;
+        let structure = |(dimensions, rows): (usize, Vec<(usize, Vector)>)| -> (usize, Box<dyn Neighbours>) {
+            if dimensions <= MAX_EXACT_DIMENSIONS || rows.len() <= MAX_EXACT_ROWS {
+                (dimensions, Box::new(Exact { similarity, rows }))
+            } else {
+                (dimensions, Box::new(Codes::new(similarity, dimensions, &rows)))
+            }
+        };
+        Vectors {
+            by_dimensions: self.by_dimensions.into_iter().map(structure).collect(),
+            filter_values: self.filter_values,
+        }
+    }
+}
+
+impl Vectors {
+    pub fn bytes(&self) -> usize {
+        let structures: usize = self.by_dimensions.values().map(|structure| structure.bytes()).sum();
+        structures + self.filter_values.iter().flatten().map(bytes_of).sum::<usize>()
+    }
+}
+
+fn bytes_of(value: &Value) -> usize {
+    let content = match value {
+        Value::String(text) => text.len(),
+        Value::Bytes(bytes) => bytes.len(),
+        Value::List(elements) => elements.iter().map(bytes_of).sum(),
+        Value::Map(entries) => entries.iter().map(|(key, value)| key.len() + 2 * bytes_of(value)).sum(),
+        _ => 0,
+    };
+    size_of::<Value>() + content
+}
+
+impl Neighbours for Exact {
+    fn offer_candidates(&self, query: &Vector, allowed: &FixedBitSet, offer: &mut dyn FnMut(usize, f64)) {
+        for (row, vector) in self.rows.iter().filter(|(row, _)| allowed.contains(*row)) {
+            offer(*row, vector.squared_distance(query, self.similarity));
+        }
+    }
+
+    fn bytes(&self) -> usize {
+        let bytes = |row: &(usize, Vector)| size_of_val(row) + size_of_val(row.1.elements());
+        self.rows.iter().map(bytes).sum()
+    }
+}
+
+pub(crate) fn nearest(visible: Vec<Visible>, query: &[f32], filters: &[(usize, Test)], limit: usize) -> Vec<Hit> {
+    let (mut best, query) = (Best::new(limit), Vector::new(query.to_vec()));
+    for Visible { segment, mut rows } in visible {
+        let Content::Vectors(vectors) = &segment.content else {
+            continue;
+        };
+        let Some(structure) = vectors.by_dimensions.get(&query.elements().len()) else {
+            continue;
+        };
+        for (position, test) in filters {
+            let column = vectors.filter_values.get(*position).map_or(&[][..], Vec::as_slice);
+            let holds = |row: &usize| {
+                column
+                    .get(*row)
+                    .is_some_and(|value| !matches!(value, Value::Null) && test.holds(value))
+            };
+            let mut passing = FixedBitSet::with_capacity(rows.len());
+            rows.ones().filter(holds).for_each(|row| passing.insert(row));
+            rows = std::borrow::Cow::Owned(passing);
+        }
+        if !rows.is_clear() {
+            structure.offer_candidates(&query, &rows, &mut |row, bound| best.offer(bound, segment, row));
+        }
+    }
+    best.into_hits()
+}

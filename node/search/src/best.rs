@@ -42,6 +42,10 @@ impl<'a> Best<'a> {
         }
     }
 
+    pub fn worst_rank(&self) -> f64 {
+        self.worst_rank
+    }
+
     #[inline]
     pub fn offer(&mut self, rank: f64, segment: &'a Segment, row: usize) {
         if rank <= self.worst_rank {

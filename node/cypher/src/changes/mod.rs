@@ -57,7 +57,7 @@ impl Change {
     }
 }
 
-/// A stored record can have packed lists, so equal contents need not have equal bytes.
+/// An older record has no packed lists, so equal contents need not have equal bytes.
 fn has_same_content(one: &Option<Bytes>, other: &Option<Bytes>) -> bool {
     one.as_deref().map(record::cid_bytes) == other.as_deref().map(record::cid_bytes)
 }
@@ -162,6 +162,8 @@ impl Entity {
             Entity::Node(id) => NodeRecord::new(*id, labels, properties)?.encode(),
             Entity::Edge(edge) => EdgeRecord::new(edge.id, &edge.locator, properties)?.encode(),
         };
+        // A statement decodes a changed record several times. The commit encodes it again for the cluster's format level.
+        let record = record::pack(&self.key(), &record).unwrap_or(record);
         Ok(record.into_boxed_slice().into())
     }
 

@@ -173,6 +173,7 @@ impl Block {
             ValueRef::List(values) => self.list(values),
             ValueRef::Floats(floats) => {
                 self.head(LIST, floats.count() as u64);
+                self.0.reserve(floats.count() * (1 + size_of::<f64>()));
                 floats.iter().for_each(|float| self.float(float));
             }
             ValueRef::Map(entries) => self.map(entries),
@@ -211,12 +212,17 @@ impl Block {
         }
     }
 
+    #[inline]
     fn float(&mut self, float: f64) {
-        if float.is_finite() {
-            self.0.push(FLOAT64);
-            self.0.extend(float.to_be_bytes());
-            return;
+        if !float.is_finite() {
+            return self.special_float(float);
         }
+        let mut bytes = [FLOAT64; 1 + size_of::<f64>()];
+        bytes[1..].copy_from_slice(&float.to_be_bytes());
+        self.0.extend_from_slice(&bytes);
+    }
+
+    fn special_float(&mut self, float: f64) {
         self.special_head("float", 1);
         if float.is_nan() {
             // All NaNs are one value: their sign and payload mean nothing to a user.

@@ -11,6 +11,8 @@ use super::query::{Occurrence, Pattern, Query, Term};
 
 const MAX_TEXT_BYTES: usize = 64 << 10;
 const MAX_TERMS: usize = 4_096;
+/// The time to match a phrase grows with the square of its length.
+const MAX_PHRASE_TERMS: usize = 256;
 const MAX_DEPTH: usize = 32;
 /// Each of these may have to walk all terms of the index.
 const MAX_PATTERNS: usize = 64;
@@ -200,6 +202,9 @@ impl<'a> Parser<'a> {
 
     fn phrase(&mut self, fields: &[usize], text: &str, slop: u32) -> Parsed {
         let terms = self.terms_of(text, fields)?;
+        if terms.len() > MAX_PHRASE_TERMS {
+            return Err(self.mistake("a phrase can have at most 256 terms"));
+        }
         let phrase = |property: &usize| Query::Phrase {
             property: *property,
             terms: terms.clone(),
@@ -307,6 +312,7 @@ mod tests {
         for (text, limit) in [
             ("(".repeat(10_000), "32 deep"),
             ("x ".repeat(2_049), "4096 terms"),
+            (format!("\"{}\"", "x ".repeat(257)), "256 terms"),
             ("x~ ".repeat(65), "64 wildcards"),
             ("x".repeat(65) + "~", "64 characters"),
             ("*a".to_owned() + &"?".repeat(30), "too complex"),

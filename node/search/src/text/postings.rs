@@ -6,6 +6,8 @@ use kotoba_graph::schema::{Analyzer, Indexed};
 use super::analyzer::analyze;
 
 const ROW_BITS: u32 = 12;
+/// Lucene stores a length in one byte. Above this length, only four leading bits of the excess remain.
+const EXACT_LENGTHS: u32 = 24;
 
 pub(crate) struct Texts {
     pub(super) fields: Vec<Field>,
@@ -17,6 +19,8 @@ pub(super) struct Field {
     pub dictionary: fst::Map<Vec<u8>>,
     /// This has the number of terms in each row.
     pub lengths: Vec<u32>,
+    /// Scores use these, so that they equal those of Lucene.
+    pub rounded_lengths: Vec<f32>,
     /// This says where the postings and the positions of each term begin. One more pair marks the end.
     starts: Vec<(u32, u32)>,
     postings: Vec<Posting>,
@@ -45,7 +49,7 @@ impl Texts {
         let bytes = |field: &Field| {
             size_of::<Field>()
                 + field.dictionary.as_fst().size()
-                + size_of_val(&field.lengths[..])
+                + 2 * size_of_val(&field.lengths[..])
                 + size_of_val(&field.starts[..])
                 + size_of_val(&field.postings[..])
                 + field.positions.len()
@@ -181,6 +185,12 @@ impl TermBuilder {
     }
 }
 
+fn rounded_length(length: u32) -> f32 {
+    let excess = length.saturating_sub(EXACT_LENGTHS);
+    let lost_bits = (u32::BITS - excess.leading_zeros()).saturating_sub(4);
+    (length - excess + (excess >> lost_bits << lost_bits)) as f32
+}
+
 impl FieldBuilder {
     fn finish(self) -> Field {
         let mut terms = Vec::from_iter(self.terms);
@@ -191,6 +201,7 @@ impl FieldBuilder {
         let dictionary = dictionary.map_data(|bytes| bytes[..].to_vec());
         let mut field = Field {
             dictionary: dictionary.expect("the bytes are the same"),
+            rounded_lengths: self.lengths.iter().copied().map(rounded_length).collect(),
             lengths: self.lengths,
             starts: Vec::with_capacity(terms.len() + 1),
             postings: Vec::with_capacity(terms.iter().map(|(_, term)| term.postings.len()).sum()),

@@ -17,8 +17,6 @@ use crate::segment::Content;
 /// These are Lucene's parameters of BM25.
 const K1: f64 = 1.2;
 const B: f64 = 0.75;
-/// Lucene stores a length in one byte. Above this length, only four leading bits of the excess remain.
-const EXACT_LENGTHS: u32 = 24;
 
 pub(crate) fn matches(
     visible: &[Visible],
@@ -53,7 +51,10 @@ pub(crate) fn matches(
         scorer.score(query, 1.0, &mut |row, score| {
             // Scores have 32 bits, as in Neo4j.
             let rank = -f64::from((score as f32).min(f32::MAX));
-            if rows.contains(row) && after.is_none_or(|after| (after.rank, after.id) < (rank, segment.ids[row])) {
+            if rank <= best.worst_rank()
+                && rows.contains(row)
+                && after.is_none_or(|after| (after.rank, after.id) < (rank, segment.ids[row]))
+            {
                 best.offer(rank, segment, row);
             }
         });
@@ -84,7 +85,7 @@ impl Bm25<'_> {
 
     #[inline]
     fn score(&self, weight: f64, row: usize, frequency: f64) -> f64 {
-        let length = f64::from(stored_length(self.field.lengths[row]));
+        let length = f64::from(self.field.rounded_lengths[row]);
         weight * frequency / (frequency + K1 * (1.0 - B) + self.per_length * length)
     }
 
@@ -98,13 +99,6 @@ impl Bm25<'_> {
             );
         }
     }
-}
-
-#[inline]
-fn stored_length(length: u32) -> u32 {
-    let excess = length.saturating_sub(EXACT_LENGTHS);
-    let lost_bits = (u32::BITS - excess.leading_zeros()).saturating_sub(4);
-    length - excess + (excess >> lost_bits << lost_bits)
 }
 
 /// The sums of the scores of several clauses.

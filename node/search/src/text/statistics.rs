@@ -38,6 +38,15 @@ pub(super) struct Similar {
     pub rows: u64,
 }
 
+impl PropertyCounts {
+    fn of(lengths: impl Iterator<Item = u32>) -> Self {
+        lengths.fold(PropertyCounts::default(), |counts, length| PropertyCounts {
+            rows: counts.rows + u64::from(length > 0),
+            terms: counts.terms + u64::from(length),
+        })
+    }
+}
+
 impl Statistics {
     pub fn add(&mut self, other: Statistics) {
         for (property, counts) in other.properties {
@@ -111,10 +120,14 @@ pub(crate) fn statistics(visible: &[Visible], query: &Query) -> Statistics {
         let are_all_live = rows.is_full();
         for (property, field) in texts.fields.iter().enumerate() {
             let counts = statistics.properties.entry(property).or_default();
-            for length in rows.ones().map(|row| field.lengths[row]) {
-                counts.rows += u64::from(length > 0);
-                counts.terms += u64::from(length);
-            }
+            // Few rows are dead, and a sum over all rows is fast.
+            let (all, dead) = (
+                field.lengths.iter().copied(),
+                rows.zeroes().map(|row| field.lengths[row]),
+            );
+            let (all, dead) = (PropertyCounts::of(all), PropertyCounts::of(dead));
+            counts.rows += all.rows - dead.rows;
+            counts.terms += all.terms - dead.terms;
             by_property.entry(property).or_default().push(Counted {
                 field,
                 rows,

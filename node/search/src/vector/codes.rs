@@ -1,82 +1,95 @@
 //! Stores one bit for each dimension of a vector, by the method RaBitQ. Nothing is trained.
 //!
-//! A vector is split into its distance from the centre of the segment, which is kept, and its direction from there, which is
-//! quantised. The library sees only directions of length 1, so its 16-bit corrections suit vectors of any scale.
+//! A vector is split into its distance from the centre of the segment, which is kept, and its direction from there. The
+//! direction is rotated, and only the signs of its elements remain. A query keeps four bits of each element, so an inner
+//! product takes a few bit counts.
 
-use diskann_quantization::CompressIntoWith;
-use diskann_quantization::algorithms::transforms::{TargetDim, TransformKind};
-use diskann_quantization::alloc::{GlobalAllocator, Poly, ScopedAllocator};
-use diskann_quantization::bits::BitTranspose;
-use diskann_quantization::distances::MathematicalResult;
-use diskann_quantization::spherical::{
-    CompensatedSquaredL2, DataMut, DataRef, Query, QueryRef, SphericalQuantizer, SupportedMetric,
-};
-use diskann_utils::{Reborrow, ReborrowMut};
 use diskann_wide::Architecture;
-use diskann_wide::arch::{Target1, Target2, dispatch1};
+use diskann_wide::arch::{Target1, dispatch1};
 use fixedbitset::FixedBitSet;
 use kotoba_graph::schema::Similarity;
-use rand::SeedableRng;
-use rand::rngs::StdRng;
 
-use super::{Neighbours, Vector};
+use super::rotation::rotate;
+use super::{Neighbours, Offer, Vector};
 
 /// The estimate of a cosine has a standard deviation of about 0.75 / √dimensions. A bound allows for two of them.
 const COSINE_MARGIN: f64 = 1.5;
 /// A vector that is so many times longer than the median is left out of the centre, which it would pull away from all others.
 const OUTLIER_FACTOR: f64 = 8.0;
+const WORD_BITS: usize = u64::BITS as usize;
 const QUERY_BITS: usize = 4;
+/// An element of a query becomes a level from 0 to 15, and this level stands for zero.
+const MIDDLE_LEVEL: f32 = 7.5;
 
 pub(super) struct Codes {
     similarity: Similarity,
     centre: Vec<f64>,
-    quantizer: SphericalQuantizer,
-    /// This has the row and the distance from the centre for each code.
-    rows: Vec<(u16, f64)>,
-    codes: Vec<u8>,
+    heads: Vec<Head>,
+    /// The codes follow each other. A bit is set for a positive element.
+    signs: Vec<u64>,
+}
+
+/// What is kept of a vector beside its signs.
+struct Head {
+    row: u16,
+    positive_elements: u16,
+    /// This is the reciprocal of the direction's inner product with its own signs. It makes the estimate unbiased.
+    correction: f32,
+    /// This is the distance from the centre.
+    radius: f64,
 }
 
 impl Codes {
     pub fn new(similarity: Similarity, dimensions: usize, vectors: &[(usize, Vector)]) -> Self {
-        let origin = Poly::broadcast(0.0, dimensions, GlobalAllocator).expect("the allocator has memory");
-        let rotation = TransformKind::DoubleHadamard {
-            target_dim: TargetDim::Same,
-        };
-        let mut random = StdRng::seed_from_u64(0);
-        let metric = SupportedMetric::SquaredL2;
-        let quantizer = SphericalQuantizer::generate(origin, 1.0, rotation, metric, None, &mut random, GlobalAllocator);
-        let mut this = Codes {
+        let mut codes = Codes {
             similarity,
             centre: centre_of(similarity, dimensions, vectors),
-            quantizer: quantizer.expect("the dimensions and the norm are positive"),
-            rows: Vec::with_capacity(vectors.len()),
-            codes: Vec::new(),
+            heads: Vec::with_capacity(vectors.len()),
+            signs: Vec::with_capacity(vectors.len() * dimensions.div_ceil(WORD_BITS)),
         };
-        let code_bytes = DataRef::<1>::canonical_bytes(dimensions);
-        let mut codes = vec![0; code_bytes * vectors.len()];
-        for ((row, vector), code) in vectors.iter().zip(codes.chunks_exact_mut(code_bytes)) {
-            let (radius, direction) = this.split(vector);
-            let code = DataMut::<1>::from_canonical_back_mut(code, dimensions).expect("the length is canonical");
-            this.quantizer
-                .compress_into_with(&direction[..], code, ScopedAllocator::global())
-                .expect("a direction is finite");
-            this.rows.push((*row as u16, radius));
+        for (row, vector) in vectors {
+            let (radius, direction) = codes.split(vector);
+            let words = direction.as_chunks().0.iter();
+            let first_word = codes.signs.len();
+            codes
+                .signs
+                .extend(words.map(|elements| word_of(elements, |element| element > 0.0)));
+            let own_product: f32 = direction.iter().map(|element| element.abs()).sum();
+            codes.heads.push(Head {
+                row: *row as u16,
+                positive_elements: codes.signs[first_word..]
+                    .iter()
+                    .map(|word| word.count_ones() as u16)
+                    .sum(),
+                correction: if radius > 0.0 { own_product.recip() } else { 0.0 },
+                radius,
+            });
         }
-        Codes { codes, ..this }
+        codes
     }
 
-    /// Returns the distance of a vector from the centre, and its direction. The centre itself has a direction of zeros.
+    /// Returns the distance of a vector from the centre, and its rotated direction, which fills whole words.
+    ///
+    /// The direction has the length 1 whatever the scale of the vector is. That of the centre itself is zero.
     fn split(&self, vector: &Vector) -> (f64, Vec<f32>) {
         let scale = scale_of(self.similarity, vector);
         let pairs = vector.elements().iter().zip(&self.centre);
         let offset = Vec::from_iter(pairs.map(|(element, centre)| f64::from(*element) * scale - centre));
         let radius = offset.iter().map(|element| element * element).sum::<f64>().sqrt();
         let inverse = if radius > 0.0 { radius.recip() } else { 0.0 };
-        (
-            radius,
-            offset.iter().map(|element| (element * inverse) as f32).collect(),
-        )
+        let mut direction = vec![0.0; offset.len().next_multiple_of(WORD_BITS)];
+        for (scaled, element) in direction.iter_mut().zip(offset) {
+            *scaled = (element * inverse) as f32;
+        }
+        rotate(&mut direction);
+        (radius, direction)
     }
+}
+
+#[inline]
+fn word_of<T: Copy>(elements: &[T; WORD_BITS], is_set: impl Fn(T) -> bool) -> u64 {
+    let bits = elements.iter().enumerate();
+    bits.fold(0, |word, (bit, element)| word | u64::from(is_set(*element)) << bit)
 }
 
 fn scale_of(similarity: Similarity, vector: &Vector) -> f64 {
@@ -105,64 +118,80 @@ fn centre_of(similarity: Similarity, dimensions: usize, vectors: &[(usize, Vecto
 }
 
 impl Neighbours for Codes {
-    fn offer_candidates(&self, query: &Vector, allowed: &FixedBitSet, offer: &mut dyn FnMut(usize, f64)) {
+    fn offer_candidates(&self, query: &Vector, allowed: &FixedBitSet, offer: &mut Offer) {
         let (radius, direction) = self.split(query);
-        let mut code = Query::<QUERY_BITS, BitTranspose, _>::new_in(direction.len(), GlobalAllocator)
-            .expect("the allocator has memory");
-        self.quantizer
-            .compress_into_with(&direction[..], code.reborrow_mut(), ScopedAllocator::global())
-            .expect("a direction is finite");
+        let largest = direction
+            .iter()
+            .fold(f32::MIN_POSITIVE, |largest, element| element.abs().max(largest));
+        let levels_per_unit = MIDDLE_LEVEL / largest.max(f32::EPSILON);
+        let level_of = |element: &f32| (element * levels_per_unit + MIDDLE_LEVEL + 0.5) as u8;
+        let levels = Vec::from_iter(direction.iter().map(level_of));
+        let planes_of = |levels| std::array::from_fn(|bit| word_of(levels, |level: u8| level >> bit & 1 == 1));
+        let sum_of_levels: u32 = levels.iter().copied().map(u32::from).sum();
         let scan = Scan {
             codes: self,
-            query: code.reborrow(),
-            radius,
             allowed,
+            planes: levels.as_chunks().0.iter().map(planes_of).collect(),
+            sum: sum_of_levels as f32 - MIDDLE_LEVEL * levels.len() as f32,
+            step: levels_per_unit.recip(),
+            radius,
         };
         dispatch1(scan, offer);
     }
 
     fn bytes(&self) -> usize {
-        // The quantizer holds its origin and two lists of signs.
-        size_of_val(&self.rows[..]) + self.codes.len() + size_of_val(&self.centre[..]) * 5 / 2
+        size_of_val(&self.heads[..]) + size_of_val(&self.signs[..]) + size_of_val(&self.centre[..])
     }
 }
 
-/// The loop over all codes. It is compiled for each set of instructions, and the processor's best one runs.
+/// The loop over all codes for one query. It is compiled for each set of instructions, and the processor's best one runs.
 struct Scan<'a> {
     codes: &'a Codes,
-    query: QueryRef<'a, QUERY_BITS, BitTranspose>,
-    radius: f64,
     allowed: &'a FixedBitSet,
+    /// For each word of a code, this has a word for each bit of the query's levels.
+    planes: Vec<[u64; QUERY_BITS]>,
+    /// This is the sum of the query's elements, in steps from one level to the next.
+    sum: f32,
+    step: f32,
+    radius: f64,
 }
 
-impl<A: Architecture> Target1<A, (), &mut (dyn FnMut(usize, f64) + '_)> for Scan<'_>
-where
-    CompensatedSquaredL2:
-        for<'a> Target2<A, MathematicalResult<f32>, QueryRef<'a, QUERY_BITS, BitTranspose>, DataRef<'a, 1>>,
-{
+impl<A: Architecture> Target1<A, (), &mut Offer<'_>> for Scan<'_> {
     #[inline(always)]
-    fn run(self, architecture: A, offer: &mut (dyn FnMut(usize, f64) + '_)) {
-        let dimensions = self.codes.centre.len();
-        let estimator = CompensatedSquaredL2::new(dimensions);
-        let margin = COSINE_MARGIN / (dimensions as f64).sqrt();
-        let codes = self.codes.codes.chunks_exact(DataRef::<1>::canonical_bytes(dimensions));
-        for (&(row, radius), code) in self.codes.rows.iter().zip(codes) {
-            if !self.allowed.contains(row.into()) {
+    fn run(self, _: A, offer: &mut Offer) {
+        let margin = COSINE_MARGIN / (self.codes.centre.len() as f64).sqrt();
+        let mut worst_wanted = f64::INFINITY;
+        for (head, signs) in self
+            .codes
+            .heads
+            .iter()
+            .zip(self.codes.signs.chunks_exact(self.planes.len()))
+        {
+            if !self.allowed.contains(head.row.into()) {
                 continue;
             }
-            let code = DataRef::<1>::from_canonical_back(code, dimensions).expect("the length is canonical");
-            let estimate = estimator.run(architecture, self.query, code);
-            let between_directions = estimate.expect("both have the same dimensions").into_inner();
-            let largest_cosine = 1.0 - f64::from(between_directions) / 2.0 + margin;
-            let bound = radius * radius + self.radius * self.radius - 2.0 * radius * self.radius * largest_cosine;
-            offer(row.into(), bound);
+            let mut counts = [0; QUERY_BITS];
+            for (signs, planes) in signs.iter().zip(&self.planes) {
+                for bit in 0..QUERY_BITS {
+                    counts[bit] += u64::from((signs & planes[bit]).count_ones());
+                }
+            }
+            let levels = (counts[0] + 2 * counts[1] + 4 * counts[2] + 8 * counts[3]) as i32;
+            let sum_where_positive = levels as f32 - MIDDLE_LEVEL * f32::from(head.positive_elements);
+            let cosine = (2.0 * sum_where_positive - self.sum) * self.step * head.correction;
+            let (own, other) = (head.radius, self.radius);
+            let bound = own * own + other * other - 2.0 * own * other * (f64::from(cosine) + margin);
+            if bound <= worst_wanted {
+                worst_wanted = offer(head.row.into(), bound);
+            }
         }
     }
 }
 
 #[cfg(test)]
 mod tests {
-    use rand::Rng;
+    use rand::rngs::StdRng;
+    use rand::{Rng, SeedableRng};
 
     use super::*;
 
@@ -184,6 +213,7 @@ mod tests {
                 "{bound} is useless for {exact}"
             );
             wrong += usize::from(bound > exact * (1.0 + 1e-9));
+            f64::INFINITY
         };
         Codes::new(similarity, DIMENSIONS, &vectors).offer_candidates(&query, &allowed, &mut compare);
         wrong as f64 / vectors.len() as f64

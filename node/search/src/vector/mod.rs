@@ -2,6 +2,7 @@
 
 mod codes;
 mod distance;
+mod rotation;
 
 use std::collections::BTreeMap;
 
@@ -21,10 +22,13 @@ const MAX_EXACT_DIMENSIONS: usize = 64;
 /// Up to so many rows, preparing a query for the codes takes longer than comparing the floats.
 const MAX_EXACT_ROWS: usize = 32;
 
+/// This takes a row with its bound, and returns the highest bound that is still of interest.
+type Offer<'a> = dyn FnMut(usize, f64) -> f64 + 'a;
+
 /// A structure over vectors of one length. A graph index would be another implementation.
 trait Neighbours: Send + Sync {
     /// Offers the allowed rows that may be near the query, each with the least squared distance that it is likely to have.
-    fn offer_candidates(&self, query: &Vector, allowed: &FixedBitSet, offer: &mut dyn FnMut(usize, f64));
+    fn offer_candidates(&self, query: &Vector, allowed: &FixedBitSet, offer: &mut Offer);
 
     fn bytes(&self) -> usize;
 }
@@ -109,7 +113,7 @@ fn bytes_of(value: &Value) -> usize {
 }
 
 impl Neighbours for Exact {
-    fn offer_candidates(&self, query: &Vector, allowed: &FixedBitSet, offer: &mut dyn FnMut(usize, f64)) {
+    fn offer_candidates(&self, query: &Vector, allowed: &FixedBitSet, offer: &mut Offer) {
         for (row, vector) in self.rows.iter().filter(|(row, _)| allowed.contains(*row)) {
             offer(*row, vector.squared_distance(query, self.similarity));
         }
@@ -142,7 +146,10 @@ pub(crate) fn nearest(visible: Vec<Visible>, query: &[f32], filters: &[(usize, T
             rows = std::borrow::Cow::Owned(passing);
         }
         if !rows.is_clear() {
-            structure.offer_candidates(&query, &rows, &mut |row, bound| best.offer(bound, segment, row));
+            structure.offer_candidates(&query, &rows, &mut |row, bound| {
+                best.offer(bound, segment, row);
+                best.worst_rank()
+            });
         }
     }
     best.into_hits()

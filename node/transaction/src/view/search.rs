@@ -3,7 +3,6 @@
 //! The replica's cache holds rows for the newest versions of the entries. A search first brings the cache up to its own view. It
 //! then corrects a private copy for the slots in which its snapshot sees something else.
 
-use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use bytes::Bytes;
@@ -21,8 +20,6 @@ use kotoba_state::store::{self, Built, Pair, Read as View, SearchCache, StoreErr
 const _: () = assert!(store::SEARCH_KIND == key::index::SEARCH);
 
 const NEWEST: Timestamp = Timestamp(u64::MAX);
-/// A slot takes about so much memory in the map of scans.
-const SCAN_BYTES: usize = 40;
 
 pub struct Searched {
     pub answer: Answer,
@@ -38,13 +35,41 @@ struct Cached {
     definition: Definition,
     rows: Rows,
     /// The live rows of these slots are exactly those of their newest entries. The live rows of other slots mean nothing.
-    scans: BTreeMap<Slot, Scan>,
+    scans: Scans,
 }
 
 #[derive(Clone, Copy)]
 struct Scan {
     step: u64,
     since: Timestamp,
+}
+
+/// This maps slots to their scans. It is an array, because every search looks at all slots of the partition.
+#[derive(Clone, Default)]
+struct Scans {
+    first_slot: usize,
+    scans: Vec<Option<Scan>>,
+}
+
+impl Scans {
+    fn get(&self, slot: Slot) -> Option<Scan> {
+        *self
+            .scans
+            .get(usize::from(slot.number()).checked_sub(self.first_slot)?)?
+    }
+
+    fn set(&mut self, slot: Slot, scan: Option<Scan>) {
+        let slot = usize::from(slot.number());
+        if self.scans.is_empty() {
+            self.first_slot = slot;
+        } else if slot < self.first_slot {
+            self.scans.splice(..0, vec![None; self.first_slot - slot]);
+            self.first_slot = slot;
+        }
+        let position = slot - self.first_slot;
+        self.scans.resize(self.scans.len().max(position + 1), None);
+        self.scans[position] = scan;
+    }
 }
 
 /// The answer covers only the first of the slots if much has to be built. It then has the read for the others.
@@ -67,16 +92,17 @@ pub fn search(
         Some((cache, step)) => loader.update_cache(cache, question.index, step)?,
         None => (loader.empty(), entries.last),
     };
+    let cache = view.search_cache();
     let holds = |slot: Slot, scan: &Scan| {
         let is_unchanged =
             |(cache, step): (&dyn SearchCache, u64)| cache.last_write(slot.number()) <= scan.step.min(step);
-        scan.since <= snapshot && view.search_cache().is_some_and(is_unchanged)
+        scan.since <= snapshot && cache.is_some_and(is_unchanged)
     };
 
     let (mut rows, mut builder) = (cached.rows.clone(), Builder::new(loader.method));
     let (mut since, mut blocked) = (Timestamp(0), Vec::new());
     for slot in slots(entries.first, last) {
-        if let Some(scan) = cached.scans.get(&slot).filter(|scan| holds(slot, scan)) {
+        if let Some(scan) = cached.scans.get(slot).filter(|scan| holds(slot, scan)) {
             since = since.max(scan.since);
             continue;
         }
@@ -140,7 +166,7 @@ impl Loader<'_> {
         Arc::new(Cached {
             definition: self.definition.clone(),
             rows: Rows::default(),
-            scans: BTreeMap::new(),
+            scans: Scans::default(),
         })
     }
 
@@ -159,7 +185,7 @@ impl Loader<'_> {
             let advanced = outcome.insert(self.advance(&kept, cache, step));
             advanced.as_ref().ok().map(|(cached, _)| Built {
                 value: cached.clone(),
-                bytes: cached.rows.bytes() + SCAN_BYTES * cached.scans.len(),
+                bytes: cached.rows.bytes() + size_of_val(&cached.scans.scans[..]),
             })
         });
         outcome.expect("the cache has called the closure")
@@ -168,7 +194,7 @@ impl Loader<'_> {
     fn advance(&self, kept: &Cached, cache: &dyn SearchCache, step: u64) -> Result<(Arc<Cached>, Slot), StoreError> {
         let (mut cached, mut builder, mut last) = (kept.clone(), Builder::new(self.method), self.entries.last);
         for slot in cached.rows.remove_wasteful() {
-            cached.scans.remove(&slot);
+            cached.scans.set(slot, None);
         }
         for slot in slots(self.entries.first, last) {
             if !is_due(&cached, slot, cache, step) {
@@ -176,12 +202,9 @@ impl Loader<'_> {
             }
             let loaded = self.load(slot, NEWEST, &Known::new(), &mut cached.rows, &mut builder)?;
             // An outdated entry is no damage here, because writers stop keeping the entries of an index that is dropped.
-            if loaded.blocked.is_empty() && loaded.outdated_entry.is_none() {
-                let since = loaded.since;
-                cached.scans.insert(slot, Scan { step, since });
-            } else {
-                cached.scans.remove(&slot);
-            }
+            let is_complete = loaded.blocked.is_empty() && loaded.outdated_entry.is_none();
+            let since = loaded.since;
+            cached.scans.set(slot, is_complete.then_some(Scan { step, since }));
             if builder.has_built_enough() {
                 last = slot;
                 break;
@@ -258,5 +281,5 @@ impl Loader<'_> {
 /// Returns whether the cache lacks the newest entries of a slot, and a view of this step has them.
 fn is_due(cached: &Cached, slot: Slot, cache: &dyn SearchCache, step: u64) -> bool {
     let written = cache.last_write(slot.number());
-    written <= step && cached.scans.get(&slot).is_none_or(|scan| scan.step < written)
+    written <= step && cached.scans.get(slot).is_none_or(|scan| scan.step < written)
 }

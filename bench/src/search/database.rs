@@ -80,7 +80,7 @@ impl Database {
         for _ in 0..rounds {
             times.push(self.ask_all(search, questions).await?.1);
         }
-        Ok(median(times.into_iter()))
+        Ok(median(times))
     }
 
     /// Does the same while another client writes 100 times a second.

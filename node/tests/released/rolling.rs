@@ -57,10 +57,19 @@ fn members_of_level_1_are_rolled_to_this_build_and_back_and_finished_under_a_wri
         roll(&mut cluster, &this_build()).await;
         upgrade(&cluster, "status", "\"can_go_back\":true").await;
         upgrade(&cluster, "status", "\"level\":1").await;
+        let refusal = cypher(&cluster, "CREATE VECTOR INDEX FOR (n:Chunk) ON n.e")
+            .await
+            .unwrap_err();
+        assert!(refusal.contains("kotoba upgrade status"), "{refusal}");
+        // The released build could neither read nor restore this list if it were packed.
+        cypher(&cluster, "CREATE (:Chunk {e: [i IN range(1, 99) | i / 2.0]})")
+            .await
+            .unwrap();
         let store = tempfile::tempdir().unwrap();
         let rows_before_backup = clients.written.lock().unwrap().rows.len() as u64;
         back_up(&cluster, store.path());
         roll(&mut cluster, &released.path).await;
+        cypher(&cluster, "MATCH (n:Chunk) RETURN n.e").await.unwrap();
 
         finish(&mut cluster, clients).await;
         let said = cluster.refused(0, &released.path).await;

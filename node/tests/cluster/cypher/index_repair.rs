@@ -138,6 +138,26 @@ fn misplaced_missing_and_stale_entries_are_repaired_beside_a_writer() {
 }
 
 #[test]
+fn a_search_entry_with_a_wrong_digest_fails_the_search_until_it_is_repaired() {
+    run(async {
+        let cluster = Cluster::of(1).await;
+        let mut bolt = Bolt::connect(cluster.bolt(1));
+        bolt.query("CREATE FULLTEXT INDEX t FOR (n:A) ON EACH [n.t]");
+        bolt.query("CALL db.awaitIndexes()");
+        bolt.query("CREATE (:A {t: 'word'})");
+        let store = Store::of(&cluster);
+        let (entry, _) = store.entries("t").await.pop().unwrap();
+        store.write(entry, Op::Put(vec![0; 16])).await;
+        let search = "CALL db.index.fulltext.queryNodes('t', 'word') YIELD node RETURN node.t";
+        let message = bolt.table(search, &Default::default()).unwrap_err().message;
+        assert!(message.contains("kotoba index check"), "{message}");
+        assert_eq!(bolt.query(CHECK), "1, 1, 1");
+        assert_eq!(bolt.query("CALL kotoba.repairIndex('t')"), "");
+        assert_eq!(bolt.query(search), "'word'");
+    });
+}
+
+#[test]
 fn a_repair_names_the_duplicates_that_a_missing_entry_has_let_in() {
     run(async {
         let cluster = Cluster::of(1).await;

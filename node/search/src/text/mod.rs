@@ -12,6 +12,7 @@ mod postings;
 mod query;
 mod score;
 mod statistics;
+mod words;
 
 pub use analyzer::stop_words;
 pub use parser::parse;

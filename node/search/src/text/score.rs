@@ -7,7 +7,7 @@ use fst::{Automaton, IntoStreamer, Streamer};
 
 use super::automaton::RegexAutomaton;
 use super::phrase;
-use super::postings::Field;
+use super::postings::{Field, Posting};
 use super::query::{Occurrence, Pattern, Query, Term};
 use super::statistics::Statistics;
 use crate::best::{Best, Hit};
@@ -48,7 +48,7 @@ pub(crate) fn matches(
             statistics,
             automata: &automata,
         };
-        scorer.score(query, 1.0, &mut |row, score| {
+        let mut offer = |row: usize, score: f64| {
             // Scores have 32 bits, as in Neo4j.
             let rank = -f64::from((score as f32).min(f32::MAX));
             if rank <= best.worst_rank()
@@ -57,28 +57,36 @@ pub(crate) fn matches(
             {
                 best.offer(rank, segment, row);
             }
-        });
+        };
+        match scorer.words_of(query) {
+            Some(words) => {
+                // A later page does not want the best rows, so it can skip nothing.
+                let wanted = if after.is_some() { usize::MAX } else { limit };
+                scorer.score_words(&words, rows, wanted).give_all(&mut offer);
+            }
+            None => scorer.score(query, 1.0, &mut offer),
+        }
     }
     Ok(best.into_hits())
 }
 
 /// Scores the rows of one segment, whether they are live or not.
-struct Scorer<'a> {
+pub(super) struct Scorer<'a> {
     fields: &'a [Field],
-    rows: usize,
+    pub rows: usize,
     statistics: &'a Statistics,
     automata: &'a BTreeMap<&'a str, RegexAutomaton>,
 }
 
 /// What BM25 knows about one property.
-struct Bm25<'a> {
+pub(super) struct Bm25<'a> {
     field: &'a Field,
     rows: f64,
     per_length: f64,
 }
 
 impl Bm25<'_> {
-    fn idf(&self, rows_with_term: u64) -> f64 {
+    pub fn idf(&self, rows_with_term: u64) -> f64 {
         let count = rows_with_term as f64;
         ((self.rows - count + 0.5) / (count + 0.5)).ln_1p()
     }
@@ -89,26 +97,32 @@ impl Bm25<'_> {
         weight * frequency / (frequency + K1 * (1.0 - B) + self.per_length * length)
     }
 
+    pub fn postings(&self, text: &str) -> &[Posting] {
+        let term = self.field.dictionary.get(text);
+        term.map_or(&[], |term| self.field.postings(term))
+    }
+
+    #[inline]
+    pub fn score_posting(&self, weight: f64, posting: Posting) -> f64 {
+        self.score(weight, posting.row(), posting.frequency().into())
+    }
+
     #[inline]
     fn score_term(&self, text: &str, weight: f64, mut give: impl FnMut(usize, f64)) {
-        let term = self.field.dictionary.get(text);
-        for posting in term.map_or(&[][..], |term| self.field.postings(term)) {
-            give(
-                posting.row(),
-                self.score(weight, posting.row(), posting.frequency().into()),
-            );
+        for posting in self.postings(text) {
+            give(posting.row(), self.score_posting(weight, *posting));
         }
     }
 }
 
 /// The sums of the scores of several clauses.
-struct Sums {
-    scores: Vec<f64>,
-    matched: FixedBitSet,
+pub(super) struct Sums {
+    pub scores: Vec<f64>,
+    pub matched: FixedBitSet,
 }
 
 impl Sums {
-    fn new(rows: usize) -> Self {
+    pub fn new(rows: usize) -> Self {
         Sums {
             scores: vec![0.0; rows],
             matched: FixedBitSet::with_capacity(rows),
@@ -116,7 +130,7 @@ impl Sums {
     }
 
     #[inline]
-    fn add(&mut self, row: usize, score: f64) {
+    pub fn add(&mut self, row: usize, score: f64) {
         self.scores[row] += score;
         self.matched.insert(row);
     }
@@ -128,7 +142,7 @@ impl Sums {
 
 impl Scorer<'_> {
     /// Returns none if no live row has a term in the property.
-    fn bm25(&self, property: usize) -> Option<Bm25<'_>> {
+    pub fn bm25(&self, property: usize) -> Option<Bm25<'_>> {
         let counts = self
             .statistics
             .properties
@@ -141,7 +155,7 @@ impl Scorer<'_> {
         })
     }
 
-    fn rows_with(&self, term: &Term) -> u64 {
+    pub fn rows_with(&self, term: &Term) -> u64 {
         self.statistics.terms.get(term).copied().unwrap_or_default()
     }
 
@@ -238,7 +252,7 @@ impl Scorer<'_> {
         let mut excluded = FixedBitSet::with_capacity(self.rows);
         for clause in clauses {
             match clause {
-                // Most of the time goes here, so this case avoids a call for each row.
+                // This common case avoids an indirect call for each row.
                 (Occurrence::Optional, Query::Term(term)) => {
                     self.score_term(term, boost, |row, score| sums.add(row, score))
                 }

@@ -267,16 +267,16 @@ struct History {
 }
 
 impl History {
-    fn start(cluster: &Cluster, members: u64) -> Self {
+    fn start(cluster: &Cluster, members: u64, seed: u64) -> Self {
         let progress = Arc::new(Progress::default());
-        let start_client = |seed: u64| {
+        let start_client = |number: u64| {
             let (mut client, progress) = (
-                Client::new(cluster.bolt(1 + seed % members.min(2)), seed),
+                Client::new(cluster.bolt(1 + number % members.min(2)), 100 * seed + number),
                 progress.clone(),
             );
             spawn_blocking(move || {
                 while !progress.has_ended.load(Relaxed) {
-                    let outcome = match seed {
+                    let outcome = match number {
                         0 | 1 => client.write(),
                         _ => client.round().map(|found| {
                             progress.rounds.fetch_add(1, Relaxed);
@@ -341,22 +341,20 @@ async fn assert_entries_fit(cluster: &Cluster) {
     blocking(cluster, |client| assert_eq!(query(&mut client.bolt, CHECK), "5, 0, 0")).await;
 }
 
-fn compare_through_faults_and_a_restore(cycles: usize, rounds: u64) {
+fn compare_through_faults_and_a_restore(seed: u64, rounds: u64) {
     run(async {
         let mut cluster = cluster_with_indexes(Pace::default(), 3, PARTITIONS).await;
-        let history = History::start(&cluster, 3);
-        for _ in 0..cycles {
-            history.go_on_for(rounds).await;
-            cluster.crash(3).await;
-            history.go_on_for(rounds).await;
-            cluster.start(3).await;
-            cluster.ready().await;
-            let member = cluster.add().await;
-            cluster.join(member, 1).await.unwrap();
-            cluster.ready().await;
-            assert!(cluster.rebalance(1).await > 0);
-            cluster.balanced().await;
-        }
+        let history = History::start(&cluster, 3, seed);
+        history.go_on_for(rounds).await;
+        cluster.crash(3).await;
+        history.go_on_for(rounds).await;
+        cluster.start(3).await;
+        cluster.ready().await;
+        let member = cluster.add().await;
+        cluster.join(member, 1).await.unwrap();
+        cluster.ready().await;
+        assert!(cluster.rebalance(1).await > 0);
+        cluster.balanced().await;
         history.go_on_for(rounds).await;
         history.end().await;
         assert_entries_fit(&cluster).await;
@@ -367,7 +365,7 @@ fn compare_through_faults_and_a_restore(cycles: usize, rounds: u64) {
             let output = ended(kotoba(cluster, folder.path(), command.split(' '))).await;
             assert!(output.status.success(), "{}", stderr(&output));
         }
-        let history = History::start(&target, 1);
+        let history = History::start(&target, 1, seed);
         history.go_on_for(rounds).await;
         history.end().await;
         assert_entries_fit(&target).await;
@@ -376,21 +374,23 @@ fn compare_through_faults_and_a_restore(cycles: usize, rounds: u64) {
 
 #[test]
 fn searches_equal_the_naive_evaluator_through_a_crash_moves_and_a_restore() {
-    compare_through_faults_and_a_restore(1, 15);
+    compare_through_faults_and_a_restore(0, 15);
 }
 
 #[test]
 #[ignore = "takes long: make soak runs it"]
 fn searches_equal_the_naive_evaluator_through_many_crashes_and_moves() {
-    compare_through_faults_and_a_restore(3, 200);
+    for seed in 1..=5 {
+        compare_through_faults_and_a_restore(seed, 40);
+    }
 }
 
 #[test]
 fn searches_equal_the_naive_evaluator_while_old_versions_are_collected() {
     run(async {
         let cluster = cluster_with_indexes(Pace::default(), 1, 1).await;
-        for _ in 0..2 {
-            let history = History::start(&cluster, 1);
+        for seed in 0..2 {
+            let history = History::start(&cluster, 1, seed);
             history.go_on_for(30).await;
             history.end().await;
             cluster.forget_the_past().await;
@@ -406,7 +406,7 @@ fn searches_are_right_if_their_indexes_do_not_fit_into_the_cache() {
             ..Pace::default()
         };
         let cluster = cluster_with_indexes(pace, 1, PARTITIONS).await;
-        let history = History::start(&cluster, 1);
+        let history = History::start(&cluster, 1, 0);
         history.go_on_for(15).await;
         history.end().await;
         let health = ended(kotoba(&cluster, ".".as_ref(), ["health"])).await;

@@ -175,7 +175,7 @@ impl Loader<'_> {
         let mut outcome = None;
         cache.update(index, &mut |built| {
             let kept = built.and_then(|built| built.value.clone().downcast::<Cached>().ok());
-            // A restore gives the ids of indexes anew.
+            // After a restore, the same id can belong to another index.
             let kept = kept.filter(|kept| kept.definition == *self.definition);
             let kept = kept.unwrap_or_else(|| self.empty());
             if !slots(self.entries.first, self.entries.last).any(|slot| is_due(&kept, slot, cache, step)) {

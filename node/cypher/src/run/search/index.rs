@@ -18,7 +18,7 @@ use crate::run::join::{join, until};
 use crate::run::procedure::Invocation;
 use crate::run::request::{self, Request};
 
-/// A partition answers the searches of one step in one request, whose time this bounds.
+/// A partition answers the searches of one step in one request. This limit keeps that request short.
 const MAX_SEARCHES_AT_ONCE: usize = 8;
 
 /// What the searches of one statement share.

@@ -670,6 +670,93 @@ spec:
                   time, provided that the API server accepts the new pod.
                 type: object
                 x-kubernetes-preserve-unknown-fields: true
+              readReplicas:
+                description: Groups of read replicas, with at most 16 read replicas in all. They do not count in `replicas`.
+                items:
+                  description: A group of read replicas. Each holds a copy of the whole graph, serves reads from it, and never votes.
+                  properties:
+                    name:
+                      description: Name of the group. Its pods and its Service are named CLUSTER-read-NAME.
+                      maxLength: 45
+                      minLength: 1
+                      pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?$
+                      type: string
+                    podTemplate:
+                      description: Additions to the pod of each read replica. If this field is set, it is used instead of spec.podTemplate.
+                      type: object
+                      x-kubernetes-preserve-unknown-fields: true
+                    region:
+                      description: |-
+                        Region in which the pods run, as the label topology.regionKey of the Kubernetes nodes names it. By default they
+                        may run in any region.
+                      maxLength: 63
+                      minLength: 1
+                      nullable: true
+                      pattern: ^[-_.A-Za-z0-9]+$
+                      type: string
+                    replicas:
+                      default: 1
+                      description: Number of read replicas in the group. Lowering it deletes pods and their disks at once. Default 1.
+                      format: int32
+                      maximum: 16.0
+                      minimum: 0.0
+                      type: integer
+                    resources:
+                      description: 'CPU and memory of each read replica. Default: spec.resources.'
+                      nullable: true
+                      properties:
+                        limits:
+                          additionalProperties:
+                            maxLength: 32
+                            minimum: 0.0
+                            pattern: ^\+?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))(([KMGTPE]i)|[numkMGTPE]|([eE](\+|-)?[0-9]+))?$
+                            x-kubernetes-int-or-string: true
+                          default: {}
+                          description: The maximum resources that a member may use. By default there is no limit.
+                          maxProperties: 10
+                          type: object
+                        requests:
+                          additionalProperties:
+                            maxLength: 32
+                            minimum: 0.0
+                            pattern: ^\+?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))(([KMGTPE]i)|[numkMGTPE]|([eE](\+|-)?[0-9]+))?$
+                            x-kubernetes-int-or-string: true
+                          default: {}
+                          description: |-
+                            The resources that the scheduler reserves for a member. If a resource has a limit but no request, the limit is
+                            requested. If it has neither, the request is 100m for cpu, and the size of the caches plus 192Mi for memory,
+                            which is 768Mi by default.
+                          maxProperties: 10
+                          type: object
+                      type: object
+                      x-kubernetes-validations:
+                      - message: 'resources.requests cannot be above resources.limits: lower the request, raise the limit, or name the limit alone, and as much is requested'
+                        rule: '!has(self.requests) || !has(self.limits) || [''cpu'', ''memory''].all(name, !(name in self.requests) || !(name in self.limits) || string(self.requests[name]) in [''100m'', ''256Mi''] || quantity(string(self.requests[name])).compareTo(quantity(string(self.limits[name]))) <= 0)'
+                    storage:
+                      description: The disk of each read replica.
+                      nullable: true
+                      properties:
+                        size:
+                          description: 'Size of the disk, which has to hold the whole graph. Raising it enlarges the disks. Default: spec.storage.size.'
+                          maxLength: 32
+                          minLength: 1
+                          nullable: true
+                          type: string
+                        storageClassName:
+                          description: 'Storage class of the disk. It applies when the group is created. Default: spec.storage.storageClassName.'
+                          maxLength: 253
+                          minLength: 1
+                          nullable: true
+                          type: string
+                      type: object
+                  required:
+                  - name
+                  type: object
+                maxItems: 16
+                type: array
+                x-kubernetes-list-map-keys:
+                - name
+                x-kubernetes-list-type: map
               replacement:
                 default:
                   afterSeconds: 1800
@@ -930,8 +1017,25 @@ spec:
                 default:
                   whenUnsatisfiable: ScheduleAnyway
                   zoneKey: topology.kubernetes.io/zone
-                description: How members are spread over zones.
+                description: How members are spread over zones and regions.
                 properties:
+                  regionKey:
+                    description: Label of the Kubernetes nodes that names their region. Default topology.kubernetes.io/region.
+                    maxLength: 317
+                    minLength: 1
+                    nullable: true
+                    type: string
+                  regions:
+                    description: |-
+                      Three or more regions, each of which holds a copy of every partition. The leaders stand in the first region that
+                      works. The order can be changed, but the set of regions cannot. By default, the cluster ignores regions.
+                    items:
+                      maxLength: 63
+                      minLength: 1
+                      pattern: ^[-_.A-Za-z0-9]+$
+                      type: string
+                    maxItems: 7
+                    type: array
                   whenUnsatisfiable:
                     default: ScheduleAnyway
                     description: |-
@@ -948,6 +1052,13 @@ spec:
                     minLength: 1
                     type: string
                 type: object
+                x-kubernetes-validations:
+                - message: topology.regions needs at least three regions, because one of two would hold the majority, and its loss would stop the cluster. With two regions, keep the members in one with podTemplate.spec.nodeSelector, and put spec.readReplicas into the other
+                  rule: '!has(self.regions) || size(self.regions) >= 3'
+                - message: topology.regions names a region twice
+                  rule: '!has(self.regions) || self.regions.all(region, size(self.regions.filter(other, other == region)) == 1)'
+                - message: the set of topology.regions is fixed when the cluster is made, because volumes cannot move; only their order can change. For other regions, restore a backup into a new cluster
+                  rule: has(self.regions) == has(oldSelf.regions) && (!has(self.regions) || (size(self.regions) == size(oldSelf.regions) && self.regions.all(region, region in oldSelf.regions)))
               update:
                 default:
                   minReadySeconds: 10
@@ -983,6 +1094,10 @@ spec:
               rule: '!has(self.replicationFactor) || self.replicationFactor <= self.replicas || (has(self.autoScale) && self.autoScale)'
             - message: partitions is fixed when the cluster is made
               rule: has(self.partitions) == has(oldSelf.partitions) && (!has(self.partitions) || self.partitions == oldSelf.partitions)
+            - message: replicas cannot be below the number of topology.regions, because each region needs a member
+              rule: '!has(self.topology) || !has(self.topology.regions) || size(self.topology.regions) <= self.replicas'
+            - message: 'each of topology.regions needs a copy of every partition, and none may hold half of the copies: set replicationFactor to at least the number of regions, and not to 4 with three regions'
+              rule: '!has(self.topology) || !has(self.topology.regions) || (has(self.replicationFactor) && !(has(self.autoScale) && self.autoScale) ? self.replicationFactor >= size(self.topology.regions) && (self.replicationFactor != 4 || size(self.topology.regions) == 4) : size(self.topology.regions) <= 3)'
             - message: 'the database would let any login in: set spec.access, name the networks of your clients in expose.sourceRanges, or set expose.openToAll to true'
               rule: '!has(self.expose) || self.expose.openToAll || (has(self.access) && self.access.anonymous == ''None'') || (has(self.expose.sourceRanges) && size(self.expose.sourceRanges) > 0 && self.expose.sourceRanges.all(range, !range.endsWith(''/0'')))'
           status:
@@ -1618,6 +1733,8 @@ spec:
           rule: size(self.metadata.name) <= 40
         - message: 'the name must start with a letter and have only lower-case letters, digits and ''-'': services are named after it'
           rule: self.metadata.name.matches('^[a-z]([-a-z0-9]*[a-z0-9])?$')
+        - message: 'the name of the cluster and that of a group in readReplicas may have at most 46 characters together: names of pods are made from them'
+          rule: '!has(self.spec.readReplicas) || self.spec.readReplicas.all(group, size(self.metadata.name) + size(group.name) <= 46)'
         - message: replicas cannot change while the database is being founded; wait for the condition Initialized
           rule: self.spec.replicas == oldSelf.spec.replicas || !has(self.status) || !has(self.status.bootstrap) || has(self.status.clusterId)
         - message: status.clusterId is written once and never changes

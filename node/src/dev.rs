@@ -36,6 +36,7 @@ pub async fn run(
     for number in 0..count {
         let settings = Settings {
             bolt: BoltSettings {
+                inside_names: None,
                 allowed_origins: Some(allowed_origins.clone()),
             },
             import: ImportSettings {

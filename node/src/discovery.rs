@@ -3,7 +3,7 @@
 //! A process with an empty disk asks all the addresses it was given. If one belongs to a cluster, it joins that. If all of
 //! them answer and none belongs to one, the process with the smallest disk id founds it with all of them. While one does
 //! not answer it waits: a lost disk among running members must not found a second cluster. An embedded member without peers
-//! is alone, and founds at once.
+//! is alone, and founds at once. A read replica takes no part in a founding, and joins afterwards.
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
@@ -102,9 +102,16 @@ async fn step(process: &Arc<Process>) -> Result<(), String> {
     {
         return join(process, member, &me).await;
     }
+    if me.read_replica {
+        let silent = silent.first().map(|reason| format!("; {reason}")).unwrap_or_default();
+        return Err(format!(
+            "a read replica needs a running cluster, and none of --peers belongs to one{silent}"
+        ));
+    }
     if let Some(reason) = silent.first() {
         return Err(format!("{reason}; all peers must be up for the first start"));
     }
+    known.retain(|_, answer| !answer.read_replica);
     if known.keys().next() != Some(&me.disk_id) {
         return Err("another of the peers founds the cluster".to_owned());
     }
@@ -123,8 +130,11 @@ async fn ask(process: &Process, address: &str) -> Result<WhoAmIResponse, String>
 }
 
 async fn join(process: &Process, member: &WhoAmIResponse, me: &WhoAmIResponse) -> Result<(), String> {
-    let channel =
-        lazy_channel(&process.connector, &member.client_address, ASK_TIMEOUT).map_err(|error| error.to_string())?;
+    let address = match me.read_replica {
+        true => &member.peer_address,
+        false => &member.client_address,
+    };
+    let channel = lazy_channel(&process.connector, address, ASK_TIMEOUT).map_err(|error| error.to_string())?;
     let request = JoinClusterRequest {
         peer_address: me.peer_address.clone(),
         client_address: me.client_address.clone(),
@@ -133,13 +143,15 @@ async fn join(process: &Process, member: &WhoAmIResponse, me: &WhoAmIResponse) -
         name: me.name.clone(),
         version: me.version.clone(),
     };
-    let answer = ClusterServiceClient::new(channel).join_cluster(request).await;
-    let joined = answer.map_err(|status| {
-        format!(
-            "{} does not accept this member: {}",
-            member.client_address,
-            reason(&status)
-        )
+    let answer = match me.read_replica {
+        true => AdminServiceClient::new(channel).join_as_read_replica(request).await,
+        false => ClusterServiceClient::new(channel).join_cluster(request).await,
+    };
+    let joined = answer.map_err(|status| match status.code() {
+        tonic::Code::Unimplemented => {
+            format!("{address} runs a release without read replicas: upgrade the cluster first")
+        }
+        _ => format!("{address} does not accept this member: {}", reason(&status)),
     })?;
     info!(
         member = joined.into_inner().member_id,

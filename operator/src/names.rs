@@ -15,6 +15,10 @@ pub const BOLT_PORT: i32 = 7687;
 pub const CLUSTER_LABEL: &str = "kotoba.dev/cluster";
 /// On the pods of backups, drills and restores: their cluster. With the label above, services would send clients to them.
 pub const JOB_OF_LABEL: &str = "kotoba.dev/job-of";
+/// On read replicas: their cluster. With the first label, the client Service and the disruption budget would select them.
+pub const READ_REPLICA_OF_LABEL: &str = "kotoba.dev/read-replica-of";
+/// On read replicas: the name of their group in the spec.
+pub const READ_GROUP_LABEL: &str = "kotoba.dev/read-group";
 /// On jobs and their pods: the uid of the resource that they work for.
 pub const OWNER_LABEL: &str = "kotoba.dev/owner-uid";
 /// On jobs and their pods: backup, drill or restore.
@@ -86,6 +90,36 @@ impl ClusterName {
     /// The headless service that gives each pod a DNS name.
     pub fn peer_service(&self) -> String {
         format!("{}-peers", self.name)
+    }
+
+    /// The headless service that gives each read replica a DNS name. Their NetworkPolicy has the same name.
+    pub fn read_peer_service(&self) -> String {
+        format!("{}-read", self.name)
+    }
+
+    /// The StatefulSet and the client service of a group of read replicas.
+    pub fn read_group(&self, group: &str) -> String {
+        format!("{}-read-{group}", self.name)
+    }
+
+    pub fn read_replica_address(&self, pod: &str, port: i32) -> String {
+        format!("{pod}.{}.{}.svc:{port}", self.read_peer_service(), self.namespace)
+    }
+
+    /// Selects all read replicas of the cluster.
+    pub fn read_selector(&self) -> BTreeMap<String, String> {
+        BTreeMap::from([(READ_REPLICA_OF_LABEL.to_owned(), self.name.clone())])
+    }
+
+    /// Returns the host names by which pods can dial a service in the cluster's namespace.
+    pub fn hosts_of(&self, service: &str) -> [String; 4] {
+        let namespace = &self.namespace;
+        [
+            service.to_owned(),
+            format!("{service}.{namespace}"),
+            format!("{service}.{namespace}.svc"),
+            format!("{service}.{namespace}.svc.cluster.local"),
+        ]
     }
 
     /// The service for clients outside Kubernetes.

@@ -51,7 +51,7 @@ impl Recipe {
             template: TEMPLATE,
             image: image.to_owned(),
             image_pull_policy: cluster.image_pull_policy,
-            topology: cluster.topology.clone(),
+            topology: cluster.topology.of_pods(),
             restart: cluster.restart.clone(),
             config: cluster.config.clone(),
             compute,

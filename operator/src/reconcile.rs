@@ -14,10 +14,10 @@ use kube::{Client, Resource, ResourceExt};
 
 use crate::admin::Admin;
 use crate::apply::{
-    self, Applied, Refusals, StepOutcome, apply_objects, apply_secrets, change_access, disown_claims, grow_claims,
-    mark_claims, perform, write_status,
+    self, Applied, Refusals, StepOutcome, apply_objects, apply_read_replicas, apply_secrets, change_access,
+    disown_claims, grow_claims, mark_claims, perform, write_status,
 };
-use crate::build::{build, secrets};
+use crate::build::{build, read_replicas, secrets};
 use crate::crd::{KotobaCluster, KotobaClusterStatus};
 use crate::lease::{self, Leadership};
 use crate::metrics::{Metrics, PassResult};
@@ -311,8 +311,17 @@ async fn apply(
     let step = plan.step.as_ref().filter(|step| refusals.allow(step, observed));
     let performed = perform(client, &context.admin, &valid.name, observed, version, step).await?;
     let (applied, version) = performed;
+    let mut read_replica_failures = Vec::new();
+    if plan.read_replicas.applies_objects {
+        still_leading(context)?;
+        let objects = read_replicas::build(valid, observed, plan, &context.platform);
+        let changes = &plan.read_replicas.changes;
+        let applying = apply_read_replicas(client, &context.admin, &valid.name, observed, &objects, changes);
+        read_replica_failures = Box::pin(applying).await?;
+    }
     let applied = Applied {
         refusals,
+        read_replica_failures,
         growth_refusals,
         set_is_unseen,
         wrote_secrets,

@@ -10,6 +10,7 @@ pub mod encoded;
 pub mod error;
 pub mod pulse;
 mod request;
+mod status;
 pub mod terminal;
 pub mod value;
 

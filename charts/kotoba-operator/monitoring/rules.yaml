@@ -11,7 +11,9 @@ groups:
           summary: "{{ $value }} members of {{ $labels.cluster }} have failed"
           description: "They have been silent for longer than membership.failure_timeout_ms. `kotoba health` names them: are their processes running, and is the network between them up?"
       - alert: KotobaMemberMissing
-        expr: max by (namespace, cluster) (kotoba_total_nodes) > count by (namespace, cluster) (kotoba_build_info)
+        expr: |
+          max by (namespace, cluster) ((kotoba_total_nodes + kotoba_read_replicas) or kotoba_total_nodes)
+          > count by (namespace, cluster) (kotoba_build_info)
         for: 10m
         labels: {severity: warning}
         annotations:

@@ -31,7 +31,9 @@ spec:
       path: /metrics
       interval: {{ .Values.monitoring.podMonitor.interval }}
       relabelings:
-        - sourceLabels: [__meta_kubernetes_pod_label_kotoba_dev_cluster]
+        # A pod has one of these labels: the first on a voting member, the second on a read replica.
+        - sourceLabels: [__meta_kubernetes_pod_label_kotoba_dev_cluster, __meta_kubernetes_pod_label_kotoba_dev_read_replica_of]
+          separator: ""
           targetLabel: cluster
 {{- end }}
 {{- if .Values.monitoring.serviceMonitor.enabled }}

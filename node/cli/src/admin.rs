@@ -8,8 +8,8 @@ use kotoba_proto::calls::CallChannel;
 use kotoba_proto::v1::admin_service_client::AdminServiceClient;
 use kotoba_proto::v1::{
     BootstrapRequest, BootstrapResponse, CancelDrainRequest, DrainRequest, FinishUpgradeRequest, MemberProgress,
-    RebalanceRequest, RebalanceResponse, RemoveMemberRequest, ScaleRequest, ScaleResponse, WhoAmIRequest,
-    WhoAmIResponse,
+    RebalanceRequest, RebalanceResponse, RemoveMemberRequest, ScaleRequest, ScaleResponse, SetRegionsRequest,
+    WhoAmIRequest, WhoAmIResponse,
 };
 use tonic::{Response, Status};
 
@@ -49,6 +49,11 @@ impl Admin {
     pub(super) async fn scale(&self, request: ScaleRequest) -> Result<ScaleResponse, ClusterError> {
         let mut client = self.client.clone();
         self.within_deadline(client.scale(request)).await
+    }
+
+    pub(super) async fn set_regions(&self, request: SetRegionsRequest) -> Result<(), ClusterError> {
+        let mut client = self.client.clone();
+        self.within_deadline(client.set_regions(request)).await.map(drop)
     }
 
     pub(super) async fn finish_upgrade(&self) -> Result<(), ClusterError> {

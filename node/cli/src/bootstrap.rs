@@ -66,6 +66,12 @@ fn first_members(members: &[(&str, WhoAmIResponse)], cluster_id: &str) -> Result
             );
             return Err(CliError::Refused(message));
         }
+        if answer.read_replica {
+            return Err(CliError::Usage(format!(
+                "{address} is a read replica, which cannot found a cluster: name only voting members, and give the read \
+                 replica their addresses with --peers"
+            )));
+        }
         if let Some((first, _)) = members[..index]
             .iter()
             .find(|(_, other)| other.disk_id == answer.disk_id)

@@ -27,8 +27,10 @@ pub(super) async fn run(
     let cluster = client.connect()?;
     let mut health = cluster.check_health().await?;
     if health.is_healthy {
-        let members = cluster.get_status().await?.members;
-        let others = members.iter().filter(|member| member.state() != MemberState::Removed);
+        let status = cluster.get_status().await?;
+        let others = status
+            .all_members()
+            .filter(|member| member.state() != MemberState::Removed);
         health.findings.extend(
             join_all(others.map(|member| warnings_of(member, client)))
                 .await

@@ -33,6 +33,7 @@ mod property;
 mod query;
 mod reader;
 mod rebalance;
+mod region;
 mod sample;
 mod scale;
 mod search;
@@ -127,6 +128,8 @@ pub enum Command {
     Bench(bench::BenchArgs),
     #[command(subcommand)]
     Member(member::MemberCommand),
+    #[command(subcommand)]
+    Region(region::RegionCommand),
     Rebalance(rebalance::RebalanceArgs),
     Scale(scale::ScaleArgs),
     #[command(subcommand)]
@@ -175,6 +178,7 @@ impl Command {
             Command::Restore(args) => backup::run_restore(args, client, output).await,
             Command::Bench(args) => bench::run(args, client, output).await,
             Command::Member(command) => member::run(command, client, output).await,
+            Command::Region(command) => region::run(command, client, output).await,
             Command::Rebalance(args) => rebalance::run(args, client, output).await,
             Command::Scale(args) => scale::run(args, client, output).await,
             Command::Index(command) => query::index::run(command, client, output).await,

@@ -5,7 +5,7 @@ mod leaving;
 use std::io::Write;
 
 use clap::{Args, Subcommand};
-use kotoba_proto::v1::{MemberHealth, MemberState, MemberStatus};
+use kotoba_proto::v1::{GetStatusResponse, MemberHealth, MemberState, MemberStatus};
 
 use crate::output::{Output, Record};
 use crate::{CliError, ClientArgs};
@@ -28,7 +28,7 @@ pub enum MemberCommand {
   kotoba member cancel-drain 4
   kotoba rebalance                                     to give it replicas again")]
     CancelDrain(CancelDrainArgs),
-    /// Permanently remove a drained member, or a failed member that has no replicas left
+    /// Permanently remove a drained member, a failed member that has no replicas left, or a read replica
     #[command(after_help = "Examples:
   kotoba member drain 4
   kotoba member remove 4")]
@@ -61,10 +61,7 @@ pub(super) async fn run(
     match command {
         MemberCommand::List(ListArgs {}) => {
             let status = client.connect()?.get_status().await?;
-            let records = status
-                .members
-                .iter()
-                .map(|member| record(member, status.leader_member_id));
+            let records = status.all_members().map(|member| record(member, &status));
             Ok(output.records(records)?)
         }
         MemberCommand::Drain(args) => leaving::drain(&args, client, output).await,
@@ -74,7 +71,7 @@ pub(super) async fn run(
 }
 
 /// One member as people and programs see it.
-pub(super) fn record(member: &MemberStatus, leader_member_id: u64) -> Record {
+pub(super) fn record(member: &MemberStatus, status: &GetStatusResponse) -> Record {
     Record::new()
         .field("id", member.id)
         .field("name", member.name.as_str())
@@ -83,7 +80,8 @@ pub(super) fn record(member: &MemberStatus, leader_member_id: u64) -> Record {
         .field("zone", member.zone.as_str())
         .field("replicas", member.replicas)
         .field("leaders", member.leaders)
-        .field_as("meta_voter", member.meta_voter, meta_role(member, leader_member_id))
+        .field_as("meta_voter", member.meta_voter, meta_role(member, status))
+        .json_only("read_replica", status.is_read_replica(member.id))
         .field("client_address", member.client_address.as_str())
         .field("peer_address", member.peer_address.as_str())
         .field_as("disk_available_bytes", member.disk_available_bytes, room(member))
@@ -100,8 +98,9 @@ fn room(member: &MemberStatus) -> String {
     }
 }
 
-fn meta_role(member: &MemberStatus, leader_member_id: u64) -> &'static str {
-    match (member.id == leader_member_id, member.meta_voter) {
+fn meta_role(member: &MemberStatus, status: &GetStatusResponse) -> &'static str {
+    match (member.id == status.leader_member_id, member.meta_voter) {
+        _ if status.is_read_replica(member.id) => "read replica",
         (true, _) => "leader",
         (false, true) => "voter",
         (false, false) => "learner",

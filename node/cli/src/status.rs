@@ -8,7 +8,7 @@ use kotoba_proto::v1::{GetStatusResponse, MoveStatus, PartitionStatus, ReplicaRo
 use serde_json::{Value, json};
 
 use crate::output::{Format, Output, Record};
-use crate::{CliError, ClientArgs, member, table};
+use crate::{CliError, ClientArgs, member, region, table};
 
 /// Show the state of the members, of replication and of partition moves
 #[derive(Debug, Args)]
@@ -49,11 +49,13 @@ fn print(status: &GetStatusResponse, partitions: bool, output: &mut Output<impl 
         return output.either(&to_json(status), "");
     }
     output.either(&Value::Null, &table::pairs(summary(status)))?;
-    let members = status
-        .members
-        .iter()
-        .map(|one| member::record(one, status.leader_member_id).only(&OF_A_MEMBER));
-    section("Members", members, output)?;
+    let brief = |one| member::record(one, status).only(&OF_A_MEMBER);
+    section("Members", status.members.iter().map(brief), output)?;
+    let read_replicas = status.read_replicas.iter().flat_map(|replica| &replica.member);
+    section("Read replicas", read_replicas.map(brief), output)?;
+    if status.regions.iter().any(|region| region.position > 0) {
+        section("Regions", status.regions.iter().map(region::record), output)?;
+    }
     if partitions {
         section("Partitions", status.partitions.iter().map(partition_record), output)?;
     }
@@ -225,10 +227,11 @@ fn to_json(status: &GetStatusResponse) -> Value {
     let stats = status.membership.unwrap_or_default();
     let health = status.replication.clone().unwrap_or_default();
     let rebalance = status.rebalance.clone().unwrap_or_default();
-    let members = status
-        .members
-        .iter()
-        .map(|one| member::record(one, status.leader_member_id).to_json());
+    let members = status.members.iter().map(|one| member::record(one, status).to_json());
+    let read_replicas = status.read_replicas.iter().filter_map(|replica| {
+        let record = member::record(replica.member.as_ref()?, status);
+        Some(record.field("partitions_in_sync", replica.partitions_in_sync).to_json())
+    });
     json!({
         "cluster_id": status.cluster_id,
         "member_id": status.member_id,
@@ -269,6 +272,8 @@ fn to_json(status: &GetStatusResponse) -> Value {
             "waiting_for": rebalance.waiting_for,
         },
         "members": members.collect::<Value>(),
+        "read_replicas": read_replicas.collect::<Value>(),
+        "regions": status.regions.iter().map(|one| region::record(one).to_json()).collect::<Value>(),
         "partitions": status.partitions.iter().map(|one| partition_record(one).to_json()).collect::<Value>(),
         "moves": status.moves.iter().map(|one| move_record(one).to_json()).collect::<Value>(),
     })

@@ -56,7 +56,7 @@ pub const OWN_PASSWORD: Call = quiet("ALTER CURRENT USER", Need::Read);
 
 pub const IMPERSONATION: Call = call("Impersonation", Need::Admin);
 
-pub const GRPC: [Call; 55] = [
+pub const GRPC: [Call; 57] = [
     call("/kotoba.v1.ClusterService/ExecuteOperation", Need::Write),
     call("/kotoba.v1.ClusterService/ExecuteQuery", Need::Read),
     call("/kotoba.v1.ClusterService/GetHistory", Need::Read),
@@ -86,6 +86,8 @@ pub const GRPC: [Call; 55] = [
     BOOTSTRAP,
     call("/kotoba.v1.AdminService/Rebalance", Need::Admin),
     call("/kotoba.v1.AdminService/Scale", Need::Admin),
+    call("/kotoba.v1.AdminService/SetRegions", Need::Admin),
+    call("/kotoba.v1.AdminService/JoinAsReadReplica", Need::Admin),
     call("/kotoba.v1.AdminService/Drain", Need::Admin),
     call("/kotoba.v1.AdminService/CancelDrain", Need::Admin),
     call("/kotoba.v1.AdminService/RemoveMember", Need::Admin),

@@ -8,6 +8,7 @@ use std::time::Duration;
 
 use kotoba_cluster::catalogue::membership::MembershipConfig;
 use kotoba_gateway::QueryLimits;
+use kotoba_state::meta::check_region_name;
 use kotoba_transaction::clock::SystemClock;
 use tracing_subscriber::EnvFilter;
 
@@ -27,6 +28,9 @@ const LEAST_MEMORY_MIB: u64 = 256;
 const MOST_MIB: u64 = 1 << 20;
 /// Intervals of detection: below, the log of changes would be nothing but health; above, no member is ever missed.
 const INTERVAL_MS: RangeInclusive<u64> = 10..=60_000;
+/// Every member keeps the inside names of all others in its catalogue.
+const MAX_INSIDE_NAMES: usize = 16;
+const MAX_HOST_BYTES: usize = 253;
 const DAY_MS: u64 = 24 * 3_600 * 1_000;
 const YEAR_S: u64 = 365 * 24 * 3_600;
 
@@ -114,12 +118,15 @@ impl Settings {
             bolt_listen,
             http_open_to_all: self.listen.http_open_to_all.unwrap_or_default(),
             allowed_origins: origins(self.bolt.allowed_origins)?,
+            inside_names: inside_names(self.bolt.inside_names)?,
             max_connections: max_connections.map_or(DEFAULT_MAX_CONNECTIONS, |most| {
                 usize::try_from(most).unwrap_or(usize::MAX)
             }),
             peer_advertise,
             client_advertise,
             zone: self.zone.unwrap_or_default(),
+            region: region(self.region)?,
+            is_read_replica: self.read_replica.unwrap_or_default(),
             name: self.node_id.unwrap_or_default(),
             peers,
             security: SecurityConfig::of(self.tls, self.access)?,
@@ -331,6 +338,32 @@ fn peers(typed: Option<Vec<String>>, own_client_address: &str) -> Result<Vec<Str
 
 fn has_ipv6() -> bool {
     TcpListener::bind((Ipv6Addr::UNSPECIFIED, 0)).is_ok()
+}
+
+fn region(typed: Option<String>) -> Result<String, Impossible> {
+    let region = typed.unwrap_or_default();
+    if !region.is_empty() {
+        check_region_name(&region).map_err(|problem| Impossible::new("region", format!("{region:?} {problem}")))?;
+    }
+    Ok(region)
+}
+
+fn inside_names(typed: Option<Vec<String>>) -> Result<Vec<String>, Impossible> {
+    let impossible = |problem: String| Err(Impossible::new("bolt.inside_names", problem));
+    let names = Vec::from_iter(typed.into_iter().flatten().filter(|name| !name.is_empty()));
+    let is_host = |name: &&String| {
+        let is_allowed = |byte: u8| byte.is_ascii_alphanumeric() || b"-_.".contains(&byte);
+        name.len() <= MAX_HOST_BYTES && name.bytes().all(is_allowed)
+    };
+    if let Some(name) = names.iter().find(|name| !is_host(name)) {
+        return impossible(format!(
+            "has {name:?}, which is not a host name: write it without a scheme and a port"
+        ));
+    }
+    match names.len() <= MAX_INSIDE_NAMES {
+        true => Ok(names),
+        false => impossible(format!("has more than {MAX_INSIDE_NAMES} names")),
+    }
 }
 
 fn origins(typed: Option<Vec<String>>) -> Result<Vec<String>, Impossible> {

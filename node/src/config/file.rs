@@ -21,6 +21,13 @@ pub struct Settings {
     /// Failure zone of this member. The replicas of a partition are placed in different zones if possible
     #[arg(long, value_name = "ZONE", env = "KOTOBA_ZONE")]
     pub zone: Option<String>,
+    /// Region of this member. A region is a group of zones that are a few milliseconds apart
+    #[arg(long, value_name = "REGION", env = "KOTOBA_REGION")]
+    pub region: Option<String>,
+    /// Run as a read replica, which holds a copy of the whole graph and never votes. A data directory keeps the purpose
+    /// with which it joined its cluster
+    #[arg(long, value_name = "BOOL", env = "KOTOBA_READ_REPLICA", num_args = 0..=1, default_missing_value = "true")]
+    pub read_replica: Option<bool>,
     /// Display name of this member. It is not the member id, which the cluster assigns
     #[arg(long, value_name = "NAME", env = "KOTOBA_NODE_ID")]
     pub node_id: Option<String>,
@@ -190,6 +197,16 @@ pub struct BoltSettings {
         value_delimiter = ','
     )]
     pub allowed_origins: Option<Vec<String>>,
+    /// Host names of a Service or load balancer whose clients can also reach the members directly. A driver that dials
+    /// one of them is sent the addresses of the members
+    #[arg(
+        id = "bolt.inside_names",
+        long = "inside-names",
+        value_name = "HOST",
+        env = "KOTOBA_INSIDE_NAMES",
+        value_delimiter = ','
+    )]
+    pub inside_names: Option<Vec<String>>,
 }
 
 #[derive(Clone, Debug, Default, PartialEq, Args, Deserialize, Serialize)]

@@ -57,6 +57,8 @@ pub struct Config {
     pub http_open_to_all: bool,
     /// As browsers write them: in lower case, and without a default port.
     pub allowed_origins: Vec<String>,
+    /// Host names whose clients can also reach the members directly.
+    pub inside_names: Vec<String>,
     /// Connections of clients; more are refused.
     pub max_connections: usize,
     /// host:port that other members reach; kept in the catalogue, so a name is better than an IP.
@@ -64,6 +66,9 @@ pub struct Config {
     /// host:port that clients reach.
     pub client_advertise: String,
     pub zone: String,
+    /// This is empty if none was named.
+    pub region: String,
+    pub is_read_replica: bool,
     /// A label for people, from `--node-id`; never an id.
     pub name: String,
     /// Peer addresses of a hand-made cluster (this member's own may be among them); empty under an operator.
@@ -107,6 +112,14 @@ pub enum BoltListen {
 }
 
 impl Config {
+    /// Returns the zone as the catalogue stores it, which is `REGION/ZONE` for a member with a region.
+    pub fn full_zone(&self) -> String {
+        match self.region.is_empty() {
+            true => self.zone.clone(),
+            false => format!("{}/{}", self.region, self.zone),
+        }
+    }
+
     pub fn bolt_address(&self) -> Option<SocketAddr> {
         let client = self.client_listen;
         // Below those lie the ports of the same members' probes.
@@ -148,6 +161,8 @@ impl Config {
             access,
             data_dir: Some(self.data_dir),
             zone: Some(self.zone),
+            region: Some(self.region),
+            read_replica: Some(self.is_read_replica),
             node_id: Some(self.name),
             peers: Some(self.peers),
             request_timeout_ms: millis(self.timing.request_timeout),
@@ -168,6 +183,7 @@ impl Config {
             },
             bolt: BoltSettings {
                 allowed_origins: Some(self.allowed_origins),
+                inside_names: Some(self.inside_names),
             },
             membership: MembershipSettings {
                 heartbeat_interval_ms: millis(self.membership.heartbeat_interval),

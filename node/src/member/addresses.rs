@@ -45,6 +45,7 @@ pub(super) fn own(config: &Config) -> ServiceAddresses {
     ServiceAddresses {
         bolt: bolt.and_then(|bound| advertised(config, bound, BOLT_BELOW_CLIENT)),
         http: advertised(config, config.http_listen, HTTP_BELOW_CLIENT),
+        inside_names: config.inside_names.clone(),
     }
 }
 

@@ -11,7 +11,7 @@ use kotoba_cluster::catalogue::local::LocalCatalogue;
 use kotoba_cluster::catalogue::short_members::ShortMembers;
 use kotoba_raft::{Group, GroupObservation};
 use kotoba_state::ids::{MemberId, PartitionId, ReplicaId, Timestamp};
-use kotoba_state::meta::ReplicaRole;
+use kotoba_state::meta::{Catalogue, ReplicaRole};
 use kotoba_transaction::clock::WallClock;
 use kotoba_transaction::{Admission, Failure};
 use tokio_util::sync::CancellationToken;
@@ -94,7 +94,7 @@ fn voters(catalogue: &LocalCatalogue, partition: PartitionId) -> BTreeSet<Member
         .flat_map(|row| row.replicas.values());
     let voters = replicas.filter(|replica| match replica.role {
         ReplicaRole::Voter => true,
-        ReplicaRole::Learner | ReplicaRole::Retiring => false,
+        ReplicaRole::Learner | ReplicaRole::Retiring | ReplicaRole::Reader => false,
     });
     voters.map(|replica| replica.member).collect()
 }
@@ -138,7 +138,7 @@ pub async fn watch(running: Arc<MemberRuntime>, space: Arc<Space>, interval: Dur
 async fn transfer_leadership(running: &MemberRuntime, short: &BTreeSet<MemberId>) {
     let groups = running.groups.list().into_iter();
     for group in groups.filter(|group| group.leadership().leading) {
-        if let Some(successor) = successor_with_space(&group, short) {
+        if let Some(successor) = successor_with_space(&group, &running.catalogue.get(), short) {
             // Whether it worked is seen at the next look.
             let transferred = group.transfer_leader(successor).await;
             info!(group = %group.observe().group, to = %successor, ?transferred, "a leader moves away from a full disk");
@@ -147,10 +147,10 @@ async fn transfer_leadership(running: &MemberRuntime, short: &BTreeSet<MemberId>
 }
 
 /// As for a planned end, among the members that have space.
-fn successor_with_space(group: &Group, short: &BTreeSet<MemberId>) -> Option<ReplicaId> {
+fn successor_with_space(group: &Group, catalogue: &Catalogue, short: &BTreeSet<MemberId>) -> Option<ReplicaId> {
     let seen: GroupObservation = group.observe();
     let has_room = |replica: &ReplicaId| seen.members.get(replica).is_some_and(|member| !short.contains(member));
-    successors(&seen).into_iter().rfind(has_room)
+    successors(&seen, catalogue).into_iter().rfind(has_room)
 }
 
 #[cfg(test)]

@@ -259,7 +259,7 @@ impl Watcher {
                 }
             }
         }
-        Ok(self.may_take_part(others.len()))
+        Ok(self.may_take_part(&others))
     }
 
     async fn tell_one(&self, member: MemberId, address: &str, own: &History) -> Reply {
@@ -287,12 +287,13 @@ impl Watcher {
         }
     }
 
-    fn may_take_part(&self, others: usize) -> bool {
-        if self.heard.len() >= others {
+    fn may_take_part(&self, others: &BTreeMap<MemberId, String>) -> bool {
+        let catalogue = self.running.catalogue.get();
+        let mut awaited = others.keys().filter(|member| !catalogue.is_read_replica(**member));
+        if awaited.all(|member| self.heard.contains(member)) {
             return true;
         }
         let waited = self.began.elapsed();
-        let catalogue = self.running.catalogue.get();
         let is_alone = !catalogue.members.is_empty()
             && !catalogue
                 .members

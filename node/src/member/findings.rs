@@ -16,7 +16,7 @@ use kotoba_state::ids::MemberId;
 use kotoba_state::meta::SAFE_REPLICATION_FACTOR;
 use kotoba_state::meta::driver::zones_to_even_out;
 
-use super::Process;
+use super::{Process, regions};
 use crate::disk_space::Mib;
 
 /// A process that takes no part in its cluster, but says why, does so by then.
@@ -35,6 +35,10 @@ pub async fn check(status: &GetStatusResponse, process: &Process) -> CheckHealth
         .findings
         .extend(of_search_cache(MemberId(status.member_id), process));
     health.findings.extend(process.security_findings());
+    let zone_refusal = process
+        .running()
+        .and_then(|running| running.zone_refusal.borrow().clone());
+    health.findings.extend(zone_refusal);
     health
 }
 
@@ -63,6 +67,7 @@ fn judge(status: &GetStatusResponse, refused: &Refused) -> CheckHealthResponse {
                 .to_owned(),
         );
     }
+    findings.extend(regions::faults(status));
     let open_restore = status.restore.iter().filter(|restore| restore.state() != State::Done);
     findings.extend(open_restore.map(|restore| restore.message.clone()));
     let members = status.members.iter();
@@ -75,12 +80,13 @@ fn judge(status: &GetStatusResponse, refused: &Refused) -> CheckHealthResponse {
             what_to_do_first(status)
         )),
     }
-    let crowded = of_meta_voters(status);
+    let crowded = of_meta_voters(status).filter(|_| !regions::has_order(status));
     // A leader of an earlier release never moves the vote, and a rolling upgrade that waits for health must still reach it.
     let is_spreading = crowded.is_some() && status.version == env!("CARGO_PKG_VERSION");
     let is_healthy = replication.is_healthy && status.linearizable && findings.is_empty() && !is_spreading;
     findings.extend(crowded);
     findings.extend(of_redundancy(status));
+    findings.extend(regions::warnings(status));
     CheckHealthResponse {
         is_healthy,
         failed_nodes_count: replication.failed_nodes_count,

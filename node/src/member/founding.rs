@@ -74,6 +74,11 @@ impl Process {
             self.wait_until_founded().await?;
             return Ok(assignment.member);
         }
+        if self.config.is_read_replica {
+            return Err(FoundError::Invalid(
+                "this process is a read replica, which cannot found a cluster: name only voting members".to_owned(),
+            ));
+        }
         let mut plan = plan(&self.disk_id(), request)?;
         let levels = try_join_all(
             plan.others
@@ -164,6 +169,7 @@ fn plan(disk_id: &str, request: FoundingRequest) -> Result<Plan, FoundError> {
                 meta_replica_id: id(at),
                 peers: peers.iter().map(wire_address).collect(),
                 fence: 0,
+                read_replica: false,
             };
             (member.peer_address.clone(), request)
         });

@@ -52,6 +52,16 @@ pub enum IdentityError {
         "this disk holds member {member} of cluster {cluster_id}, and cannot be used for another member; to make it a new member, remove its data directory"
     )]
     Foreign { cluster_id: String, member: MemberId },
+    #[error(
+        "this data directory belongs to a read replica, and cannot become a voting member: start it with --read-replica, or \
+         use an empty data directory"
+    )]
+    IsReadReplica,
+    #[error(
+        "this data directory belongs to a voting member, and cannot become a read replica: start it without --read-replica, or \
+         use an empty data directory"
+    )]
+    IsVotingMember,
     #[error("this disk is {actual}, not {asked}: the call was meant for another one")]
     OtherDisk { actual: String, asked: String },
     #[error(
@@ -74,6 +84,8 @@ struct Record {
     /// The fence: a build that does not read this format level does not start here.
     #[serde(default)]
     level: u32,
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    read_replica: bool,
 }
 
 /// Membership of a cluster, once given and never changed.
@@ -148,6 +160,7 @@ impl Identity {
             disk_id,
             assignment: None,
             removed: false,
+            read_replica: false,
         };
         let mut identity = Identity { path, record };
         identity.write(identity.record.clone())?;
@@ -160,6 +173,19 @@ impl Identity {
 
     pub fn assignment(&self) -> Option<&Assignment> {
         self.record.assignment.as_ref()
+    }
+
+    /// Makes this the disk of a read replica or of a voting member. A disk that belongs to a cluster keeps its purpose.
+    pub fn set_purpose(&mut self, read_replica: bool) -> Result<(), IdentityError> {
+        match (self.record.read_replica, self.record.assignment.is_some()) {
+            (purpose, _) if purpose == read_replica => Ok(()),
+            (true, true) => Err(IdentityError::IsReadReplica),
+            (false, true) => Err(IdentityError::IsVotingMember),
+            (_, false) => self.write(Record {
+                read_replica,
+                ..self.record.clone()
+            }),
+        }
     }
 
     /// Binds this disk to a member; the same assignment again is fine, another one is refused.

@@ -1,12 +1,14 @@
 //! A planned end: every group that is led here gets another leader first, so that clients do not wait for an election. What others
 //! would wait for when this member is gone is ended as well.
 
+use std::cmp::Reverse;
 use std::sync::atomic::Ordering;
 use std::time::Duration;
 
 use futures::future::join_all;
 use kotoba_raft::{Group, GroupObservation};
 use kotoba_state::ids::ReplicaId;
+use kotoba_state::meta::Catalogue;
 use tokio::time::{Instant, timeout_at};
 use tracing::info;
 
@@ -26,8 +28,9 @@ impl MemberRuntime {
             .list()
             .into_iter()
             .filter(|group| group.leadership().leading);
+        let catalogue = self.catalogue.get();
         let moves: Vec<_> = led
-            .map(|group| timeout_at(deadline, transfer_leadership(group)))
+            .map(|group| timeout_at(deadline, transfer_leadership(group, &catalogue)))
             .collect();
         let count = moves.len();
         let done = join_all(moves).await.into_iter().filter(Result::is_ok).count();
@@ -43,9 +46,9 @@ impl MemberRuntime {
 }
 
 /// Returns when another replica leads; never where there is none that could.
-async fn transfer_leadership(group: Group) {
+async fn transfer_leadership(group: Group, catalogue: &Catalogue) {
     let mut leadership = group.watch_leadership();
-    let best_last = successors(&group.observe());
+    let best_last = successors(&group.observe(), catalogue);
     for successor in best_last.into_iter().rev() {
         // Whether it worked is seen in the leadership; one that is not reached is passed over.
         if group.transfer_leader(successor).await.is_ok() {
@@ -55,12 +58,16 @@ async fn transfer_leadership(group: Group) {
     let _ = leadership.wait_for(|known| !known.leading).await;
 }
 
-/// Voters that were heard from a moment ago, the one with the most of the log last: one that is silent could not lead.
-pub(super) fn successors(seen: &GroupObservation) -> Vec<ReplicaId> {
+/// Voters that were heard from a moment ago, since one that is silent could not lead. The last is the one in the earliest region
+/// with the most of the log.
+pub(super) fn successors(seen: &GroupObservation, catalogue: &Catalogue) -> Vec<ReplicaId> {
     let voters = seen.voters.iter().flatten().filter(|voter| **voter != seen.replica);
     let known = voters.filter_map(|voter| Some((*voter, seen.progress.get(voter)?)));
     let heard = known.filter(|(_, progress)| progress.silent_ms.is_some_and(|silent| silent <= HEARD_WITHIN_MS));
     let mut heard: Vec<_> = heard.collect();
-    heard.sort_by_key(|(_, progress)| progress.matched_index);
+    heard.sort_by_key(|(voter, progress)| {
+        let rank = seen.members.get(voter).map(|member| catalogue.region_rank(*member));
+        (Reverse(rank), progress.matched_index)
+    });
     heard.into_iter().map(|(voter, _)| voter).collect()
 }

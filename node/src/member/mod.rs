@@ -10,6 +10,7 @@ mod founding;
 pub mod identity;
 mod leadership_transfer;
 mod ready;
+mod regions;
 mod removed;
 pub mod replicas;
 mod report;
@@ -19,6 +20,7 @@ mod scrub;
 mod security;
 pub mod status;
 mod upgrade;
+mod zone;
 
 use std::path::PathBuf;
 use std::sync::{Arc, Mutex, MutexGuard, OnceLock, PoisonError};
@@ -120,7 +122,8 @@ impl Process {
         let directory = Directory::open(&config.data_dir)?;
         let audit = Audit::open(config.security.audit_file.clone()).map_err(OpenError::Audit)?;
         let certificates = security::load_certificates(&config, audit.clone())?;
-        let identity = Identity::open(directory.path(), || uuid::Uuid::new_v4().to_string())?;
+        let mut identity = Identity::open(directory.path(), || uuid::Uuid::new_v4().to_string())?;
+        identity.set_purpose(config.is_read_replica)?;
         let marks = Marks::open(directory.path())?;
         let cancel = CancellationToken::new();
         let space = Space::open(directory.path(), config.volume.clone(), config.reserve_bytes);

@@ -40,6 +40,9 @@ impl MemberRuntime {
         let member = catalogue.members.get(&self.me).ok_or("waiting for the catalogue")?;
         match member.state {
             MemberState::Active | MemberState::Draining => {}
+            MemberState::Joining if member.is_read_replica => {
+                return Err("joining: this read replica is copying the graph".to_owned());
+            }
             MemberState::Joining => return Err("joining: catching up with the meta group".to_owned()),
             MemberState::Removed => return Err("this member was removed from the cluster".to_owned()),
         }

@@ -39,8 +39,10 @@ pub async fn watch(running: Arc<MemberRuntime>, process: Arc<Process>) {
             () = process.member_cancel.cancelled() => return,
             changed = changes.changed() => if changed.is_err() { return },
             () = sleep(ASK_EVERY), if waits => {},
-            () = sleep(ASK_UNTOLD_EVERY), if holds_nothing => {
-                if was_removed(&running, &process).await {
+            () = sleep(ASK_UNTOLD_EVERY), if holds_nothing || process.config.is_read_replica => {
+                // A read replica is removed with all its copies, perhaps while it cannot be reached.
+                let is_forgotten = running.last_observed.borrow().elapsed() >= ASK_UNTOLD_EVERY;
+                if (holds_nothing || is_forgotten) && was_removed(&running, &process).await {
                     return process.remove().await;
                 }
             }

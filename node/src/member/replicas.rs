@@ -92,7 +92,7 @@ impl ReplicaReconciler {
             let diverged = catalogue.diverged.get(replica);
             let diverged = diverged.filter(|row| row.to_rebuild && !self.is_postponed(*replica));
             complete &= match placed.role {
-                ReplicaRole::Voter | ReplicaRole::Learner => match diverged {
+                ReplicaRole::Voter | ReplicaRole::Learner | ReplicaRole::Reader => match diverged {
                     Some(row) => self.rebuild(row, partition, *replica).await,
                     None => self.run_replica(partition, *replica).await,
                 },
@@ -201,6 +201,7 @@ async fn found(partition: &Partition, group: &Group) -> bool {
     let voters = partition
         .replicas
         .iter()
+        .filter(|(_, placed)| placed.role != ReplicaRole::Reader)
         .map(|(replica, placed)| (*replica, placed.member))
         .collect();
     group.initialize(voters).await.is_ok()

@@ -21,7 +21,7 @@ pub async fn of(process: Weak<Process>) -> Properties {
     let status = status::gather(&running).await;
     let health = findings::check(&status, &process).await;
     let catalogue = running.catalogue.get();
-    let members = status.members.iter().filter(|one| one.state() != MemberState::Removed);
+    let members = status.all_members().filter(|one| one.state() != MemberState::Removed);
     map([
         ("clusterId", Value::String(status.cluster_id.clone())),
         ("memberId", number(status.member_id)),
@@ -41,6 +41,7 @@ fn member(member: &MemberStatus, catalogue: &Catalogue, own: &Config) -> Value {
         ("id", number(member.id)),
         ("name", member.name.as_str().into()),
         ("zone", member.zone.as_str().into()),
+        ("isReadReplica", row.is_some_and(|row| row.is_read_replica).into()),
         ("version", member.version.as_str().into()),
         ("state", word(member.state().as_str_name())),
         ("health", word(member.health().as_str_name())),

@@ -30,7 +30,7 @@ use super::copies::{self, Gate};
 use super::identity::Assignment;
 use super::replicas::{ReplicaReconciler, ServePartition};
 use super::scrub::Scrubber;
-use super::{Process, addresses, damage, founding, removed, restore};
+use super::{Process, addresses, damage, founding, removed, restore, zone};
 use crate::config::Config;
 use crate::disk_space::Space;
 use crate::member::status;
@@ -90,6 +90,10 @@ pub struct MemberRuntime {
     pub short: Arc<ShortMembers>,
     /// Holds until the catalogue has one.
     pub anonymous: Role,
+    /// When the meta leader last asked for this member's replicas.
+    pub last_observed: watch::Sender<Instant>,
+    /// Why the catalogue does not accept the region of this member's settings.
+    pub zone_refusal: watch::Sender<Option<String>>,
     gateway: OnceLock<Arc<Gateway>>,
 }
 
@@ -178,6 +182,8 @@ impl MemberRuntime {
             space: process.space.clone(),
             short: Arc::default(),
             anonymous: process.config.security.anonymous.into(),
+            last_observed: watch::Sender::new(Instant::now()),
+            zone_refusal: watch::Sender::new(None),
             gateway: OnceLock::new(),
         }
     }
@@ -266,7 +272,10 @@ impl MemberRuntime {
                 Ok(incarnation) => {
                     self.recover(COME_UP_STEP).await;
                     self.open_gateway(incarnation, &process);
-                    let announce = addresses::announce(self.clone(), addresses::own(&process.config));
+                    let announce = futures::future::join(
+                        addresses::announce(self.clone(), addresses::own(&process.config)),
+                        zone::announce(self.clone(), &process.config),
+                    );
                     process.member_cancel.run_until_cancelled(announce).await;
                     return;
                 }

@@ -11,10 +11,12 @@ use kotoba_proto::calls::CallChannel;
 use kotoba_proto::v1::peer_service_client::PeerServiceClient;
 use kotoba_proto::v1::{
     self, ClusterStats, GetStatusResponse, LeaderStatusRequest, MemberHealth, MemberStatus, MoveStatus,
-    PartitionStatus, RebalanceStatus, ReplicaStatus, ReplicationHealth, ScaleStatus,
+    PartitionStatus, ReadReplicaStatus, RebalanceStatus, ReplicaStatus, ReplicationHealth, ScaleStatus,
 };
 use kotoba_state::ids::{MemberId, PartitionId};
-use kotoba_state::meta::driver::{LeaderView, Observed, is_drained, upgrade, why_member_waits, why_not_begin};
+use kotoba_state::meta::driver::{
+    LeaderView, Observed, is_drained, partitions_in_sync, upgrade, why_member_waits, why_not_begin,
+};
 use kotoba_state::meta::{
     Catalogue, Health, LEVEL_OF_SCALING, Member, MemberState, Move, MoveStep, Partition, ReplicaRole,
 };
@@ -56,7 +58,8 @@ pub fn from_leader(running: &MemberRuntime, observation: &Observation) -> GetSta
         meta_membership_log_id: observation.meta.membership_log_id.clone(),
         ..build(running, &observation.partitions, Some(&meta), &leaders)
     };
-    for member in &mut status.members {
+    let read_replicas = status.read_replicas.iter_mut().flat_map(|replica| &mut replica.member);
+    for member in status.members.iter_mut().chain(read_replicas) {
         if let Some(answer) = observation.members.get(&MemberId(member.id)) {
             member.disk_available_bytes = answer.disk_available_bytes;
             member.disk_full = answer.disk_full;
@@ -98,17 +101,22 @@ fn build(
         .values()
         .map(|partition| partition_status(partition, &catalogue, observed, leaders))
         .collect();
+    let (read_replicas, voting): (Vec<_>, Vec<_>) =
+        catalogue.members.values().partition(|member| member.is_read_replica);
+    let member_status = |member: &Member| member_status(member, &catalogue, observed, meta, leaders);
+    let read_replica_status = |member: &Member| ReadReplicaStatus {
+        member: Some(member_status(member)),
+        partitions_in_sync: count(partitions_in_sync(&catalogue, observed, member.id)),
+    };
     GetStatusResponse {
         cluster_id: running.cluster_id.clone(),
         member_id: running.me.0,
         leader_member_id: running.meta_client.leader().map_or(0, |leader| leader.0),
         membership: Some(stats(&catalogue)),
         replication: Some(replication(&catalogue, observed, &partitions)),
-        members: catalogue
-            .members
-            .values()
-            .map(|member| member_status(member, &catalogue, observed, meta, leaders))
-            .collect(),
+        members: voting.into_iter().map(member_status).collect(),
+        read_replicas: read_replicas.into_iter().map(read_replica_status).collect(),
+        regions: super::regions::status(&catalogue, observed, meta, leaders),
         partitions,
         moves: catalogue
             .moves
@@ -168,7 +176,11 @@ fn partition_status(
     leaders: &BTreeMap<PartitionId, MemberId>,
 ) -> PartitionStatus {
     let view = observed.get(&partition.id).and_then(Option::as_ref);
-    let replicas = partition.replicas.iter().map(|(id, replica)| ReplicaStatus {
+    let of_voting_members = partition
+        .replicas
+        .iter()
+        .filter(|(_, replica)| replica.role != ReplicaRole::Reader);
+    let replicas = of_voting_members.map(|(id, replica)| ReplicaStatus {
         replica_id: id.0,
         member_id: replica.member.0,
         role: role(replica.role).into(),
@@ -246,7 +258,7 @@ fn stats(catalogue: &Catalogue) -> ClusterStats {
     let current: Vec<&Member> = catalogue
         .members
         .values()
-        .filter(|member| member.state != MemberState::Removed)
+        .filter(|member| member.state != MemberState::Removed && !member.is_read_replica)
         .collect();
     let with_health = |health: Health| count(current.iter().filter(|member| member.health == health).count());
     let settings = catalogue.settings.as_ref();
@@ -293,7 +305,7 @@ fn replication(catalogue: &Catalogue, observed: &Observed, partitions: &[Partiti
 }
 
 fn is_failed(member: &Member) -> bool {
-    member.health == Health::Failed && member.state != MemberState::Removed
+    member.health == Health::Failed && member.state != MemberState::Removed && !member.is_read_replica
 }
 
 pub fn member_state(state: MemberState) -> v1::MemberState {
@@ -315,12 +327,12 @@ fn health_of(health: Health) -> MemberHealth {
 
 fn role(role: ReplicaRole) -> v1::ReplicaRole {
     match role {
-        ReplicaRole::Learner => v1::ReplicaRole::Learner,
+        ReplicaRole::Learner | ReplicaRole::Reader => v1::ReplicaRole::Learner,
         ReplicaRole::Voter => v1::ReplicaRole::Voter,
         ReplicaRole::Retiring => v1::ReplicaRole::Retiring,
     }
 }
 
-fn count(number: usize) -> u32 {
+pub(super) fn count(number: usize) -> u32 {
     u32::try_from(number).unwrap_or(u32::MAX)
 }

@@ -33,7 +33,7 @@ fn members(registry: &mut Registry, catalogue: &Catalogue) {
     let current: Vec<&Member> = catalogue
         .members
         .values()
-        .filter(|member| member.state != MemberState::Removed)
+        .filter(|member| member.state != MemberState::Removed && !member.is_read_replica)
         .collect();
     let count = |is: &dyn Fn(&Member) -> bool| current.iter().filter(|member| is(member)).count();
     let (total, active) = (current.len(), count(&|member| member.health == Health::Alive));
@@ -70,6 +70,16 @@ fn members(registry: &mut Registry, catalogue: &Catalogue) {
             "meta_voters",
             "Number of members that vote in the meta group",
             count(&|member| member.meta_voter),
+        ),
+        (
+            "read_replicas",
+            "Number of read replicas. The other numbers of members do not include them",
+            catalogue.read_replicas().count(),
+        ),
+        (
+            "serving_read_replicas",
+            "Number of read replicas that have copied the graph and are alive",
+            catalogue.read_replicas().filter(|member| member.is_serving()).count(),
         ),
         (
             "partitions",
@@ -154,6 +164,17 @@ fn observed(registry: &mut Registry, status: &kotoba_proto::v1::GetStatusRespons
             "quorum_critical_partitions",
             "Number of partitions that one more failure would stop. Only the meta leader reports it",
             as_gauge(replication.quorum_critical_partitions.len()),
+        ),
+        (
+            "critical_regions",
+            "Number of regions in the order whose loss would stop the cluster. Only the meta leader reports it",
+            as_gauge(
+                status
+                    .regions
+                    .iter()
+                    .filter(|region| region.position > 0 && !region.can_be_lost)
+                    .count(),
+            ),
         ),
     ];
     for (name, help, value) in rows {

@@ -3,22 +3,28 @@
 use std::sync::Arc;
 use std::time::Duration;
 
+use kotoba_graph::limits::shortened;
 use kotoba_proto::error::status;
 use kotoba_proto::v1::admin_service_server::AdminService;
 use kotoba_proto::v1::error_detail::Kind;
 use kotoba_proto::v1::scale_request::ReplicationFactor as Requested;
 use kotoba_proto::v1::{
     Assignment, BootstrapRequest, BootstrapResponse, CancelDrainRequest, CancelDrainResponse, DrainRequest,
-    DrainResponse, FinishUpgradeRequest, FinishUpgradeResponse, PlannedMove, RebalanceRequest, RebalanceResponse,
-    RemoveMemberRequest, RemoveMemberResponse, ScaleRequest, ScaleResponse, WhoAmIRequest, WhoAmIResponse,
+    DrainResponse, FinishUpgradeRequest, FinishUpgradeResponse, JoinClusterRequest, JoinClusterResponse, PlannedMove,
+    RebalanceRequest, RebalanceResponse, RemoveMemberRequest, RemoveMemberResponse, ScaleRequest, ScaleResponse,
+    SetRegionsRequest, SetRegionsResponse, WhoAmIRequest, WhoAmIResponse,
 };
 use kotoba_state::ids::MemberId;
-use kotoba_state::meta::{Answer, Command, FirstMember, LEVEL, LEVEL_OF_SCALING, ReplicationFactor};
+use kotoba_state::meta::{
+    Answer, Command, FirstMember, LEVEL, LEVEL_OF_REGIONS, LEVEL_OF_SCALING, ReplicationFactor, check_region_name,
+};
+use kotoba_state::placement::MAX_REPLICATION_FACTOR;
 use tonic::{Request, Response, Status};
 
 use crate::member::runtime::MemberRuntime;
 use crate::member::{FoundError, FoundingRequest, Process};
 use crate::services::client::not_running;
+use crate::services::joining::{self, Purpose};
 use crate::services::leaving;
 
 const PLAN_TIMEOUT: Duration = Duration::from_secs(10);
@@ -95,6 +101,36 @@ impl AdminService for AdminEndpoint {
         Ok(Response::new(ScaleResponse {
             replication_factor: running.catalogue.get().replication_factor(),
         }))
+    }
+
+    async fn set_regions(&self, request: Request<SetRegionsRequest>) -> Result<Response<SetRegionsResponse>, Status> {
+        let running = self.process.running().ok_or_else(|| not_running(&self.process))?;
+        let order = request.into_inner().order;
+        if order.len() > MAX_REPLICATION_FACTOR as usize {
+            let message = format!("an order has at most {MAX_REPLICATION_FACTOR} regions");
+            return Err(status(Kind::Invalid, message));
+        }
+        for name in &order {
+            check_region_name(name)
+                .map_err(|problem| status(Kind::Invalid, format!("{:?} {problem}", shortened(name))))?;
+        }
+        if running.catalogue.get().level < LEVEL_OF_REGIONS {
+            return Err(status(
+                Kind::Refused,
+                "regions can be ordered only after the upgrade is finished: see `kotoba upgrade status`",
+            ));
+        }
+        leaving::propose(&running, &Command::SetRegions { order }).await?;
+        Ok(Response::new(SetRegionsResponse {}))
+    }
+
+    async fn join_as_read_replica(
+        &self,
+        request: Request<JoinClusterRequest>,
+    ) -> Result<Response<JoinClusterResponse>, Status> {
+        let running = self.process.running().ok_or_else(|| not_running(&self.process))?;
+        let joined = joining::join(&self.process, &running, request.into_inner(), Purpose::ReadReplica).await?;
+        Ok(Response::new(joined))
     }
 
     async fn finish_upgrade(
@@ -179,7 +215,8 @@ pub fn who_am_i(process: &Process) -> WhoAmIResponse {
         version: env!("CARGO_PKG_VERSION").to_owned(),
         peer_address: config.peer_advertise.clone(),
         client_address: config.client_advertise.clone(),
-        zone: config.zone.clone(),
+        zone: config.full_zone(),
+        read_replica: config.is_read_replica,
         name: config.name.clone(),
         ready: process.ready().is_ok(),
         readable_level: LEVEL,

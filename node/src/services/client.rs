@@ -4,7 +4,6 @@ use std::pin::Pin;
 use std::sync::Arc;
 
 use futures::{Stream, StreamExt, stream};
-use kotoba_cluster::peers::level::{check_level, readable_level};
 use kotoba_gateway::admission::on_own_thread;
 use kotoba_gateway::{Gateway, OperationError, PARTS_IN_FLIGHT, QueryError, QueryRequest, Subject, kind_of_refusal};
 use kotoba_graph::query::Row;
@@ -20,7 +19,7 @@ use kotoba_proto::v1::{
     JoinClusterResponse, LeaveClusterRequest, LeaveClusterResponse, Query, SubscribeEventsRequest, Version, query,
 };
 use kotoba_state::ids::{MemberId, Timestamp};
-use kotoba_state::meta::{Answer as MetaAnswer, Command};
+use kotoba_state::meta::Command;
 use kotoba_state::placement::VIRTUAL_NODES;
 use kotoba_transaction::ReadError;
 use kotoba_transaction::completion::run_to_completion;
@@ -31,20 +30,15 @@ use tonic::{Code, Request, Response, Status};
 
 use super::admitted::{busy, client_of};
 use super::authorized::{caller_of, while_authorized};
+use super::joining::{self, Purpose};
 use super::{convert, cypher, events, home_slots, leaving};
 use crate::member::findings;
 use crate::member::runtime::MemberRuntime;
 use crate::member::{NO_MAJORITY, Process, status as cluster_status};
 
-/// A join is logged by then, or the joiner asks again.
-const JOIN_TIMEOUT: std::time::Duration = std::time::Duration::from_secs(10);
-const LEVEL_TIMEOUT: std::time::Duration = std::time::Duration::from_secs(1);
-
 /// A subscriber that has lost its role is let go within this time.
 const JUDGED_EVERY: std::time::Duration = std::time::Duration::from_secs(10);
 
-/// Of each name and address of a member: every status repeats them.
-const MAX_MEMBER_TEXT_BYTES: usize = 512;
 /// The versions of one answer, stored and as messages.
 const HISTORY_BYTES: usize = 16 << 20;
 
@@ -194,51 +188,8 @@ impl ClusterService for ClientEndpoint {
 
     async fn join_cluster(&self, request: Request<JoinClusterRequest>) -> Answer<JoinClusterResponse> {
         let running = self.member()?;
-        let request = request.into_inner();
-        if request.disk_id.is_empty() || request.peer_address.is_empty() || request.client_address.is_empty() {
-            return Err(status(
-                Kind::Invalid,
-                "a join needs disk_id, peer_address and client_address",
-            ));
-        }
-        check_lengths(&request)?;
-        // A process that does not answer now is asked by the driver, before it is given its identity.
-        if let level @ 1.. = running.catalogue.get().level {
-            match readable_level(&self.process.connector, &request.peer_address, LEVEL_TIMEOUT).await {
-                Ok(readable) => {
-                    check_level(&request.peer_address, readable, level)
-                        .map_err(|reason| status(Kind::Refused, reason))?;
-                }
-                // Without a certificate of this cluster it would be joining for ever.
-                Err(reason) if self.process.members_require_tls() => {
-                    let message = format!("{} is not reached over TLS: {reason}", request.peer_address);
-                    return Err(status(Kind::Transient, message));
-                }
-                Err(_) => {}
-            }
-        }
-        let command = Command::Join {
-            disk_id: request.disk_id,
-            peer_address: request.peer_address,
-            client_address: request.client_address,
-            zone: request.zone,
-            name: request.name,
-            version: request.version,
-        };
-        match running.meta_client.propose(&command, JOIN_TIMEOUT).await {
-            Ok(MetaAnswer::Joined {
-                cluster_id,
-                member,
-                state,
-            }) => Ok(Response::new(JoinClusterResponse {
-                cluster_id,
-                member_id: member.0,
-                state: cluster_status::member_state(state).into(),
-            })),
-            Ok(MetaAnswer::Refused(reason)) => Err(status(Kind::Refused, reason)),
-            Ok(other) => Err(Status::internal(format!("the join was answered {other:?}"))),
-            Err(error) => Err(status(Kind::NoLeader, error.to_string())),
-        }
+        let joined = joining::join(&self.process, &running, request.into_inner(), Purpose::Voting).await?;
+        Ok(Response::new(joined))
     }
 
     async fn leave_cluster(&self, request: Request<LeaveClusterRequest>) -> Answer<LeaveClusterResponse> {
@@ -308,27 +259,6 @@ fn begun_in_place<T>(
         }
         part
     })
-}
-
-fn check_lengths(join: &JoinClusterRequest) -> Result<(), Status> {
-    let texts = [
-        ("peer_address", &join.peer_address),
-        ("client_address", &join.client_address),
-        ("zone", &join.zone),
-        ("disk_id", &join.disk_id),
-        ("name", &join.name),
-        ("version", &join.version),
-    ];
-    match texts.iter().find(|(_, text)| text.len() > MAX_MEMBER_TEXT_BYTES) {
-        Some((field, text)) => Err(status(
-            Kind::Invalid,
-            format!(
-                "{field} has {} bytes: give it at most {MAX_MEMBER_TEXT_BYTES}",
-                text.len()
-            ),
-        )),
-        None => Ok(()),
-    }
 }
 
 pub(super) fn with_route<T>(route: Option<MetadataValue<Ascii>>, answer: T) -> Response<T> {

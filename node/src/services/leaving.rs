@@ -41,7 +41,7 @@ fn kind_of_refusal(running: &MemberRuntime, command: &Command) -> Kind {
 /// How far a member is, from the leader where that can be reached.
 pub async fn progress(running: &Arc<MemberRuntime>, id: MemberId) -> Result<MemberProgress, Status> {
     let seen = cluster_status::gather(running).await;
-    let member = seen.members.iter().find(|member| member.id == id.0);
+    let member = seen.all_members().find(|member| member.id == id.0);
     let member = member.ok_or_else(|| status(Kind::NotFound, format!("there is no member {id}")))?;
     Ok(of_status(member, seen.linearizable))
 }

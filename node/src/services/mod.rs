@@ -14,6 +14,7 @@ mod failures;
 mod footprint;
 mod health;
 mod home_slots;
+mod joining;
 mod leaving;
 mod metered;
 mod peer;

@@ -30,6 +30,7 @@ use kotoba_state::meta::LEVEL;
 use kotoba_transaction::{Failure, message};
 use tonic::{Request, Response, Status};
 
+use super::joining::other_purpose;
 use crate::member::Process;
 use crate::member::copies::marks::History;
 use crate::member::identity::{Assignment, PeerAddress};
@@ -82,6 +83,9 @@ impl PeerService for PeerEndpoint {
 
     async fn assign(&self, request: Request<AssignRequest>) -> Answer<AssignResponse> {
         let request = request.into_inner();
+        if request.read_replica != self.process.config.is_read_replica {
+            return Err(Status::failed_precondition(other_purpose(request.read_replica)));
+        }
         let assignment = Assignment {
             cluster_id: request.cluster_id,
             member: MemberId(request.member_id),
@@ -293,6 +297,7 @@ impl PeerService for PeerEndpoint {
         let running = self.member(request.envelope.as_ref())?;
         let full = request.full_member_ids.into_iter().map(MemberId);
         running.short.tell(full.collect());
+        running.last_observed.send_replace(std::time::Instant::now());
         let capacity = running.space.reading();
         let groups = running.groups.clone();
         let observe = move || {

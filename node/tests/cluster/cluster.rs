@@ -37,9 +37,18 @@ struct Place {
     data_dir: PathBuf,
     addresses: Addresses,
     zone: &'static str,
+    options: StartOptions,
     volume: Arc<TestVolume>,
     clock: Arc<TestClock>,
     crashes: usize,
+}
+
+/// The flags with which a member is started.
+#[derive(Clone, Default)]
+pub struct StartOptions {
+    pub region: &'static str,
+    pub is_read_replica: bool,
+    pub peers: Vec<String>,
 }
 
 /// Members by their numbers, which are their member ids too: the founders come first, the others join in order.
@@ -77,9 +86,16 @@ impl Cluster {
     }
 
     pub async fn with(pace: Pace, count: u64, partitions: u32) -> Self {
+        Self::in_regions(pace, &vec![""; count as usize], partitions).await
+    }
+
+    /// A cluster with one member for each entry, which names its region. It has no order yet.
+    pub async fn in_regions(pace: Pace, regions: &[&'static str], partitions: u32) -> Self {
         let mut cluster = Self::empty(pace);
-        for _ in 0..count {
-            cluster.add().await;
+        for region in regions {
+            let number = cluster.new_place();
+            cluster.options(number).region = region;
+            cluster.start(number).await;
         }
         let request = FoundingRequest {
             partition_count: partitions,
@@ -97,6 +113,24 @@ impl Cluster {
         number
     }
 
+    /// Starts a read replica that joins by itself, and waits until it serves.
+    pub async fn add_read_replica(&mut self, region: &'static str) -> u64 {
+        let number = self.new_place();
+        *self.options(number) = StartOptions {
+            region,
+            is_read_replica: true,
+            peers: vec![self.host(1).addresses.peer.to_string()],
+        };
+        self.start(number).await;
+        self.ready().await;
+        number
+    }
+
+    /// The flags for the next start of a member.
+    pub fn options(&mut self, number: u64) -> &mut StartOptions {
+        &mut self.places.get_mut(&number).unwrap().options
+    }
+
     /// Room for one more process, with a disk that a test may fill.
     pub fn new_place(&mut self) -> u64 {
         let number = self.places.len() as u64 + 1;
@@ -107,6 +141,7 @@ impl Cluster {
                 false => Addresses::any(),
             },
             zone: ZONES[(number as usize - 1) % ZONES.len()],
+            options: StartOptions::default(),
             volume: Arc::default(),
             clock: Arc::default(),
             crashes: 0,
@@ -130,6 +165,9 @@ impl Cluster {
             volume: place.volume.clone(),
             clock: place.clock.clone(),
             reserve_bytes: RESERVE_BYTES,
+            region: place.options.region.to_owned(),
+            is_read_replica: place.options.is_read_replica,
+            peers: place.options.peers.clone(),
             ..self
                 .pace
                 .config(&place.data_dir, &format!("member-{number}"), place.zone, &self.links)
@@ -352,7 +390,7 @@ impl Cluster {
         let request = JoinClusterRequest {
             peer_address: process.config.peer_advertise.clone(),
             client_address: process.config.client_advertise.clone(),
-            zone: process.config.zone.clone(),
+            zone: process.config.full_zone(),
             disk_id: process.disk_id(),
             name: process.config.name.clone(),
             version: String::new(),
@@ -455,7 +493,7 @@ fn first_member(host: &Host) -> FirstMember {
     FirstMember {
         peer_address: config.peer_advertise.clone(),
         client_address: config.client_advertise.clone(),
-        zone: config.zone.clone(),
+        zone: config.full_zone(),
         disk_id: host.process.disk_id(),
         name: config.name.clone(),
         meta_voter: false,

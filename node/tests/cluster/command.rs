@@ -20,6 +20,28 @@ pub fn kotoba<S: AsRef<OsStr>>(cluster: &Cluster, folder: &Path, arguments: impl
     command
 }
 
+/// Runs a command line against a cluster. Returns what it printed if it succeeded, and else its output and its errors.
+pub async fn outcome_of(cluster: &Cluster, line: &str) -> Result<String, String> {
+    let output = ended(kotoba(cluster, Path::new("."), line.split(' '))).await;
+    let printed = String::from_utf8_lossy(&output.stdout).into_owned();
+    match output.status.success() {
+        true => Ok(printed),
+        false => Err(printed + &stderr(&output)),
+    }
+}
+
+/// Waits until `kotoba health` has the given verdict, and prints these words.
+pub async fn health_says(cluster: &Cluster, is_healthy: bool, words: &str) {
+    until(words, || async {
+        match outcome_of(cluster, "health").await {
+            Ok(printed) if is_healthy && printed.contains(words) => Ok(()),
+            Err(printed) if !is_healthy && printed.contains(words) => Ok(()),
+            other => Err(other),
+        }
+    })
+    .await;
+}
+
 /// Runs a command to its end.
 pub async fn ended(mut command: Command) -> Output {
     end_of(command.spawn().unwrap()).await

@@ -143,6 +143,14 @@ pub trait Partitions: Send + Sync + 'static {
     fn holders(&self, _partition: PartitionId) -> Vec<MemberId> {
         Vec::new()
     }
+    /// Returns a member of this member's region that has a copy of a partition.
+    fn holder_nearby(&self, _partition: PartitionId) -> Option<MemberId> {
+        None
+    }
+    /// Returns whether a round trip to a leader, or from a leader to its majority, may take tens of milliseconds.
+    fn may_be_far_from_leaders(&self) -> bool {
+        false
+    }
     /// Tells that the copy of a partition on a member, or on this one, is not what was written, so that it is rebuilt.
     fn report_damage(&self, _partition: PartitionId, _member: Option<MemberId>) {}
     /// The replica of a partition that this member has, opened to be read; none where it has none, or it would have to wait.

@@ -2,7 +2,11 @@
 //!
 //! Closing is one small log entry per partition. It is done on demand and shared by this member's readers: without such reads
 //! nothing is closed.
+//!
+//! Far from the leaders, a round of closing takes longer than a read at the leaders would. Such a member hands out a snapshot
+//! only once its own replicas have it, and goes on renewing it for a while after the last reader.
 
+use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::time::Duration;
 
@@ -25,6 +29,12 @@ const MAX_ROUNDS: usize = 3;
 const WAIT_FOR_NEWER: Duration = Duration::from_millis(250);
 /// How long a reader with a bookmark waits for a recent snapshot. After that, it reads what its replicas already have.
 const WAIT_FOR_RECENT: Duration = Duration::from_secs(1);
+/// How long a round waits for this member's replicas. The leaders answer for a replica that is slower.
+const WAIT_FOR_REPLICAS: Duration = Duration::from_millis(500);
+/// A slow round extends the limits above by at most this much.
+const MAX_ALLOWANCE: Duration = Duration::from_millis(700);
+/// How long after its last reader a member far from the leaders goes on renewing its snapshot.
+const KEEP_RENEWING_FOR: Duration = Duration::from_secs(60);
 
 /// A snapshot that every partition has closed.
 #[derive(Clone, Copy, Debug)]
@@ -32,6 +42,8 @@ pub struct ClosedSnapshot {
     pub at: Timestamp,
     /// When it was the present: everything acknowledged before is in it.
     taken: Instant,
+    /// The time that the round took, on a member far from the leaders. The snapshot may be older by that much.
+    allowance: Duration,
 }
 
 /// The newest closed snapshot of this member.
@@ -41,12 +53,22 @@ pub struct ClosedSnapshots {
     newest: Mutex<Option<ClosedSnapshot>>,
     /// Held while a timestamp is closed: one round at a time.
     turn: tokio::sync::Mutex<()>,
+    last_reader: Mutex<Instant>,
+    is_kept_renewed: AtomicBool,
 }
 
 impl ClosedSnapshot {
     /// At most how old it is.
     pub fn staleness(&self) -> Duration {
         self.taken.elapsed()
+    }
+
+    fn is_fresh(&self) -> bool {
+        self.staleness() <= FRESH_FOR + self.allowance
+    }
+
+    fn renew_at(&self) -> Instant {
+        self.taken + RENEW_AFTER + self.allowance
     }
 }
 
@@ -57,21 +79,26 @@ impl ClosedSnapshots {
             partitions,
             newest: Mutex::default(),
             turn: tokio::sync::Mutex::default(),
+            last_reader: Mutex::new(Instant::now()),
+            is_kept_renewed: AtomicBool::new(false),
         })
     }
 
     /// A snapshot of the last second; where partitions have no leader, an older one up to the given bound.
     pub async fn take(self: &Arc<Self>, max_staleness: Duration) -> Result<ClosedSnapshot, CallError> {
+        if self.partitions.may_be_far_from_leaders() {
+            self.keep_renewing();
+        }
         let old = self.newest();
         match old {
-            Some(newest) if newest.staleness() <= FRESH_FOR.min(max_staleness) => {
-                if newest.staleness() >= RENEW_AFTER {
+            Some(newest) if newest.is_fresh() && newest.staleness() <= max_staleness => {
+                if Instant::now() >= newest.renew_at() {
                     self.renew_in_background();
                 }
                 Ok(newest)
             }
-            Some(older) if older.staleness() + WAIT_FOR_NEWER <= max_staleness => {
-                match timeout(WAIT_FOR_NEWER, self.renew(older.at)).await {
+            Some(older) if older.staleness() + WAIT_FOR_NEWER + older.allowance <= max_staleness => {
+                match timeout(WAIT_FOR_NEWER + older.allowance, self.renew(older.at)).await {
                     Ok(Ok(newer)) => Ok(newer),
                     Ok(Err(_)) | Err(_) => Ok(older),
                 }
@@ -102,7 +129,7 @@ impl ClosedSnapshots {
     ///
     /// If the result is below `wanted`, a newer snapshot is on its way.
     pub async fn reaching(self: &Arc<Self>, wanted: Timestamp, max_staleness: Duration) -> Option<ClosedSnapshot> {
-        if self.newest().is_none_or(|newest| newest.staleness() > FRESH_FOR) {
+        if self.newest().is_none_or(|newest| !newest.is_fresh()) {
             // This round goes on if the reader stops waiting, so a slow round still serves later readers.
             self.renew_in_background();
         }
@@ -125,6 +152,26 @@ impl ClosedSnapshots {
         }
     }
 
+    /// Renews the snapshot until the readers have stayed away, or a round fails. The next reader starts it again.
+    fn keep_renewing(self: &Arc<Self>) {
+        *self.last_reader() = Instant::now();
+        if self.is_kept_renewed.swap(true, Ordering::AcqRel) {
+            return;
+        }
+        let snapshots = self.clone();
+        tokio::spawn(async move {
+            while snapshots.last_reader().elapsed() < KEEP_RENEWING_FOR {
+                let newest = snapshots.newest();
+                tokio::time::sleep_until(newest.map_or_else(Instant::now, |newest| newest.renew_at())).await;
+                let before = newest.map_or(Timestamp(0), |newest| newest.at);
+                if snapshots.renew(before).await.is_err() {
+                    break;
+                }
+            }
+            snapshots.is_kept_renewed.store(false, Ordering::Release);
+        });
+    }
+
     /// Closes everywhere, unless another reader has meanwhile.
     async fn renew(&self, than: Timestamp) -> Result<ClosedSnapshot, CallError> {
         let _turn = self.turn.lock().await;
@@ -141,9 +188,28 @@ impl ClosedSnapshots {
         for answer in self.partitions.call_all(requests).await {
             answer?;
         }
-        let closed = ClosedSnapshot { at, taken };
+        let mut allowance = Duration::ZERO;
+        if self.partitions.may_be_far_from_leaders() {
+            self.wait_for_replicas(at).await;
+            allowance = taken.elapsed().min(MAX_ALLOWANCE);
+        }
+        let closed = ClosedSnapshot { at, taken, allowance };
         *self.newest_mut() = Some(closed);
         Ok(closed)
+    }
+
+    async fn wait_for_replicas(&self, at: Timestamp) {
+        let deadline = Instant::now() + WAIT_FOR_REPLICAS;
+        for partition in self.partitions.all() {
+            if let Some(replica) = self.partitions.local_replica(partition) {
+                // A reader of a replica that is behind or damaged goes to the leader.
+                let _ = replica.wait_for_closed(at, deadline).await;
+            }
+        }
+    }
+
+    fn last_reader(&self) -> MutexGuard<'_, Instant> {
+        self.last_reader.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
     fn newest(&self) -> Option<ClosedSnapshot> {
@@ -171,6 +237,7 @@ mod tests {
     struct Slow {
         rounds_ms: Mutex<Vec<u64>>,
         issued: AtomicU64,
+        is_far: bool,
     }
 
     #[async_trait]
@@ -196,6 +263,10 @@ mod tests {
             None
         }
 
+        fn may_be_far_from_leaders(&self) -> bool {
+            self.is_far
+        }
+
         fn partition_of(&self, _: u16) -> PartitionId {
             PartitionId(0)
         }
@@ -209,12 +280,36 @@ mod tests {
         }
     }
 
-    fn snapshots(rounds_ms: &[u64]) -> Arc<ClosedSnapshots> {
-        let slow = Arc::new(Slow {
+    fn slow(rounds_ms: &[u64], is_far: bool) -> Arc<Slow> {
+        Arc::new(Slow {
             rounds_ms: Mutex::new(rounds_ms.iter().rev().copied().collect()),
             issued: AtomicU64::new(0),
-        });
+            is_far,
+        })
+    }
+
+    fn snapshots(rounds_ms: &[u64]) -> Arc<ClosedSnapshots> {
+        let slow = slow(rounds_ms, false);
         ClosedSnapshots::new(slow.clone(), slow)
+    }
+
+    #[tokio::test(start_paused = true)]
+    async fn an_occasional_reader_far_from_the_leaders_waits_only_once_and_closing_ends_after_it_has_left() {
+        let far = slow(&[450; 1_000], true);
+        let snapshots = ClosedSnapshots::new(far.clone(), far.clone());
+        let bound = Duration::from_secs(10);
+        snapshots.take(bound).await.unwrap();
+        for pause_ms in [100, 1_300, 5_050, 30_700] {
+            tokio::time::sleep(Duration::from_millis(pause_ms)).await;
+            let began = Instant::now();
+            let closed = snapshots.take(bound).await.unwrap();
+            assert_eq!(began.elapsed(), Duration::ZERO);
+            assert!(closed.staleness() < Duration::from_secs(2), "{:?}", closed.staleness());
+        }
+        tokio::time::sleep(2 * KEEP_RENEWING_FOR).await;
+        let rounds = far.issued.load(Ordering::SeqCst);
+        tokio::time::sleep(KEEP_RENEWING_FOR).await;
+        assert_eq!(far.issued.load(Ordering::SeqCst), rounds);
     }
 
     async fn take(rounds_ms: &[u64]) -> Result<ClosedSnapshot, CallError> {

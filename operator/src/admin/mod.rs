@@ -115,6 +115,26 @@ impl Admin {
         .await
     }
 
+    pub async fn set_regions(&self, target: &Target, order: Vec<String>) -> Result<v1::SetRegionsResponse, CallError> {
+        call(self, target, Port::Peer, async |channel| {
+            let mut client = v1::admin_service_client::AdminServiceClient::new(channel);
+            client.set_regions(v1::SetRegionsRequest { order }).await
+        })
+        .await
+    }
+
+    pub async fn join_as_read_replica(
+        &self,
+        target: &Target,
+        request: v1::JoinClusterRequest,
+    ) -> Result<v1::JoinClusterResponse, CallError> {
+        call(self, target, Port::Peer, async |channel| {
+            let mut client = v1::admin_service_client::AdminServiceClient::new(channel);
+            client.join_as_read_replica(request).await
+        })
+        .await
+    }
+
     pub async fn drain(&self, target: &Target, member_id: u64) -> Result<v1::DrainResponse, CallError> {
         call(self, target, Port::Peer, async |channel| {
             let mut client = v1::admin_service_client::AdminServiceClient::new(channel);

@@ -18,6 +18,8 @@ pub struct Applied {
     pub wrote_secrets: bool,
     /// Why a user or the policy was not changed.
     pub access_failure: Option<String>,
+    /// What Kubernetes or the database did not accept for the read replicas.
+    pub read_replica_failures: Vec<String>,
 }
 
 /// How the one step of the plan went.
@@ -47,6 +49,7 @@ pub enum Done {
     Scaled {
         factor: u32,
     },
+    RegionsOrdered,
     DrainStarted {
         slot: u32,
         member_id: u64,

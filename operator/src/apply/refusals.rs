@@ -41,6 +41,7 @@ impl Refusals {
             Step::RecreateStatefulSet(_) => !self.of_pods,
             Step::Rebalance { .. }
             | Step::Scale(_)
+            | Step::OrderRegions(_)
             | Step::Drain(_)
             | Step::CancelDrain(_)
             | Step::Remove(_)

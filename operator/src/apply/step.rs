@@ -12,7 +12,7 @@ use crate::admin::{Admin, CallError};
 use crate::crd::{Bootstrap, BootstrapState, KotobaClusterStatus};
 use crate::names::ClusterName;
 use crate::observe::{Observed, Process, target};
-use crate::plan::{BootstrapStep, Candidate, JoinStep, MemberStep, ScaleStep, Step};
+use crate::plan::{BootstrapStep, Candidate, JoinStep, MemberStep, OrderStep, ScaleStep, Step};
 
 /// Performs the step; gives how it went, and the resource version after the writes that it needed.
 pub async fn perform(
@@ -47,6 +47,7 @@ pub async fn perform(
         }
         Some(Step::Rebalance { through }) => Ok((of_step(rebalance(admin, name, observed, *through).await), version)),
         Some(Step::Scale(step)) => Ok((of_step(scale(admin, name, observed, step).await), version)),
+        Some(Step::OrderRegions(step)) => Ok((of_step(order_regions(admin, name, observed, step).await), version)),
         Some(Step::Drain(step)) => {
             let version = record_leaving(client, name, observed, version, step.member_id).await?;
             Ok((of_step(drain(admin, name, observed, step).await), version))
@@ -130,15 +131,7 @@ async fn join(admin: &Admin, name: &ClusterName, observed: &Observed, step: &Joi
         Err(process) => return no_target(name, step.through, &process),
     };
     let candidate = &step.candidate;
-    let request = v1::JoinClusterRequest {
-        peer_address: candidate.peer_address.clone(),
-        client_address: candidate.client_address.clone(),
-        zone: candidate.zone.clone(),
-        disk_id: candidate.disk_id.clone(),
-        name: candidate.name.clone(),
-        version: candidate.version.clone(),
-    };
-    match admin.join(&target, request).await {
+    match admin.join(&target, join_request(candidate)).await {
         Ok(answer) => StepOutcome::Done(Done::Joined {
             slot: step.slot,
             member_id: answer.member_id,
@@ -180,6 +173,20 @@ async fn scale(admin: &Admin, name: &ClusterName, observed: &Observed, step: &Sc
     }
 }
 
+async fn order_regions(admin: &Admin, name: &ClusterName, observed: &Observed, step: &OrderStep) -> StepOutcome {
+    let target = match target(name, observed, step.through) {
+        Ok(target) => target,
+        Err(process) => return no_target(name, step.through, &process),
+    };
+    match admin.set_regions(&target, step.order.clone()).await {
+        Ok(_) => StepOutcome::Done(Done::RegionsOrdered),
+        Err(error) if error.is_refusal() => {
+            StepOutcome::Refused(format!("the database does not accept spec.topology.regions: {error}"))
+        }
+        Err(error) => failed("order the regions", &error),
+    }
+}
+
 async fn drain(admin: &Admin, name: &ClusterName, observed: &Observed, step: &MemberStep) -> StepOutcome {
     let target = match target(name, observed, step.through) {
         Ok(target) => target,
@@ -216,6 +223,17 @@ async fn remove(admin: &Admin, name: &ClusterName, observed: &Observed, step: &M
     match admin.remove_member(&target, member_id).await {
         Ok(_) => StepOutcome::Done(Done::Removing { slot, member_id }),
         Err(error) => failed(&format!("remove {}", name.pod(slot)), &error),
+    }
+}
+
+pub(super) fn join_request(candidate: &Candidate) -> v1::JoinClusterRequest {
+    v1::JoinClusterRequest {
+        peer_address: candidate.peer_address.clone(),
+        client_address: candidate.client_address.clone(),
+        zone: candidate.zone.clone(),
+        disk_id: candidate.disk_id.clone(),
+        name: candidate.name.clone(),
+        version: candidate.version.clone(),
     }
 }
 

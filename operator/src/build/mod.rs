@@ -9,6 +9,7 @@ pub mod job;
 mod network_policy;
 mod peer_service;
 mod pod;
+pub mod read_replicas;
 pub mod secrets;
 mod service_account;
 mod stateful_set;

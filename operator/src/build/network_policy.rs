@@ -9,7 +9,7 @@ use k8s_openapi::apimachinery::pkg::apis::meta::v1::LabelSelector;
 use k8s_openapi::apimachinery::pkg::util::intstr::IntOrString;
 
 use super::{metadata, selector};
-use crate::names::{BOLT_PORT, CLIENT_PORT, HTTP_PORT, JOB_OF_LABEL, OPERATOR, PEER_PORT};
+use crate::names::{BOLT_PORT, CLIENT_PORT, HTTP_PORT, JOB_OF_LABEL, OPERATOR, PEER_PORT, READ_REPLICA_OF_LABEL};
 use crate::validate::ValidatedCluster;
 
 pub(super) fn build(cluster: &ValidatedCluster, operator_namespace: Option<&str>) -> NetworkPolicy {
@@ -17,11 +17,21 @@ pub(super) fn build(cluster: &ValidatedCluster, operator_namespace: Option<&str>
         pod_selector: Some(selector(cluster)),
         ..NetworkPolicyPeer::default()
     };
+    let read_replicas = (!cluster.read_groups.is_empty()).then(|| NetworkPolicyPeer {
+        pod_selector: Some(matching(READ_REPLICA_OF_LABEL, &cluster.name.name)),
+        ..NetworkPolicyPeer::default()
+    });
     let clients = cluster.network_policy.clients.clone();
     // The operator asks for the status on the port for clients.
     let own_ports = [PEER_PORT].into_iter().chain(clients.is_some().then_some(CLIENT_PORT));
     let mut ingress = vec![NetworkPolicyIngressRule {
-        from: Some([own_pods].into_iter().chain(operator_namespace.map(operator)).collect()),
+        from: Some(
+            [own_pods]
+                .into_iter()
+                .chain(read_replicas)
+                .chain(operator_namespace.map(operator))
+                .collect(),
+        ),
         ports: Some(own_ports.map(port).collect()),
     }];
     if clients.is_some() {

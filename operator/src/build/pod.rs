@@ -7,19 +7,19 @@ use std::collections::BTreeMap;
 
 use k8s_openapi::api::core::v1::{
     Affinity, Capabilities, ConfigMapVolumeSource, Container, ContainerPort, EnvVar, EnvVarSource, HTTPGetAction,
-    KeyToPath, Lifecycle, LifecycleHandler, ObjectFieldSelector, PersistentVolumeClaimVolumeSource, PodAffinityTerm,
-    PodAntiAffinity, PodSecurityContext, PodSpec, PodTemplateSpec, Probe, ResourceRequirements, SeccompProfile,
-    SecretVolumeSource, SecurityContext, SleepAction, TopologySpreadConstraint, Volume, VolumeMount,
-    WeightedPodAffinityTerm,
+    KeyToPath, Lifecycle, LifecycleHandler, NodeAffinity, NodeSelector, NodeSelectorRequirement, NodeSelectorTerm,
+    ObjectFieldSelector, PersistentVolumeClaimVolumeSource, PodAffinityTerm, PodAntiAffinity, PodSecurityContext,
+    PodSpec, PodTemplateSpec, Probe, ResourceRequirements, SeccompProfile, SecretVolumeSource, SecurityContext,
+    SleepAction, TopologySpreadConstraint, Volume, VolumeMount, WeightedPodAffinityTerm,
 };
 use k8s_openapi::apimachinery::pkg::api::resource::Quantity;
-use k8s_openapi::apimachinery::pkg::apis::meta::v1::ObjectMeta;
+use k8s_openapi::apimachinery::pkg::apis::meta::v1::{LabelSelector, ObjectMeta};
 use k8s_openapi::apimachinery::pkg::util::intstr::IntOrString;
 use kotoba_tls::files::{CA, CLIENTS, MEMBER};
 
 use super::{config_map, selector};
 use crate::crd::Finalize;
-use crate::crd::{ImportVolume, ImportVolumeKind};
+use crate::crd::{ImportVolume, ImportVolumeKind, WhenUnsatisfiable};
 use crate::names::{
     BOLT_PORT, CLIENT_PORT, CONTAINER, DATA_DIRECTORY, DATA_VOLUME, HTTP_PORT, PEER_PORT, RECIPE_ANNOTATION,
     RESTART_ANNOTATION, TLS_DIRECTORY, TLS_VOLUME,
@@ -39,17 +39,45 @@ const TERMINATION_GRACE_S: i64 = 60;
 /// Kubernetes takes a pod out of its services while it stops it, not before: the member serves this much longer.
 const PRE_STOP_S: i64 = 2;
 
+/// What differs between the pods of voting members and those of a group of read replicas.
+pub(super) struct PodGroup {
+    pub labels: BTreeMap<String, String>,
+    /// Selects the pods that should keep apart from each other.
+    pub selector: LabelSelector,
+    /// The headless service that gives the pods their names.
+    pub peer_service: String,
+    /// The pods run only in these regions, unless the list is empty.
+    pub regions: Vec<String>,
+    /// The Service whose clients are sent the addresses of the members.
+    pub inside_service: Option<String>,
+}
+
+impl PodGroup {
+    /// Without regions, drivers keep to the client Service.
+    pub fn of_members(cluster: &ValidatedCluster) -> Self {
+        let regions = cluster.topology.of_pods().regions;
+        PodGroup {
+            labels: cluster.name.labels(),
+            selector: selector(cluster),
+            peer_service: cluster.name.peer_service(),
+            inside_service: (!regions.is_empty()).then(|| cluster.name.name.clone()),
+            regions,
+        }
+    }
+}
+
 pub(super) fn template(
     cluster: &ValidatedCluster,
+    group: &PodGroup,
     recipe: &Recipe,
     platform: &Platform,
-    security: Vec<(&'static str, String)>,
+    variables: Vec<(&'static str, String)>,
 ) -> PodTemplateSpec {
-    let mut member = container(cluster, recipe);
+    let mut member = container(cluster, group, recipe);
     member
         .env
         .get_or_insert_default()
-        .extend(security.into_iter().map(|(name, text)| value(name, text)));
+        .extend(variables.into_iter().map(|(name, text)| value(name, text)));
     let import = cluster.config.import_volume.as_ref().map(import_volume);
     if import.is_some() {
         let mounts = member.volume_mounts.get_or_insert_default();
@@ -62,15 +90,18 @@ pub(super) fn template(
         enable_service_links: Some(false),
         termination_grace_period_seconds: Some(TERMINATION_GRACE_S),
         security_context: Some(pod_security(platform)),
-        topology_spread_constraints: Some(vec![spread_over_zones(cluster)]),
-        affinity: Some(apart_on_hosts(cluster)),
+        topology_spread_constraints: Some(spread(cluster, group)),
+        affinity: Some(Affinity {
+            node_affinity: in_regions(cluster, group),
+            ..apart_on_hosts(group)
+        }),
         containers: vec![member],
         volumes: Some(volumes.into_iter().chain(import).collect()),
         ..PodSpec::default()
     };
     cluster.overlay.lay_over(PodTemplateSpec {
         metadata: Some(ObjectMeta {
-            labels: Some(cluster.name.labels()),
+            labels: Some(group.labels.clone()),
             annotations: Some(annotations(cluster, recipe)),
             ..ObjectMeta::default()
         }),
@@ -87,14 +118,14 @@ fn annotations(cluster: &ValidatedCluster, recipe: &Recipe) -> BTreeMap<String, 
     restart.chain([recipe]).collect()
 }
 
-fn container(cluster: &ValidatedCluster, recipe: &Recipe) -> Container {
+fn container(cluster: &ValidatedCluster, group: &PodGroup, recipe: &Recipe) -> Container {
     let config_file = format!("{CONFIG_DIRECTORY}/{}", config_map::FILE_NAME);
     Container {
         name: CONTAINER.to_owned(),
         image: Some(recipe.image.clone()),
         image_pull_policy: Some(cluster.image_pull_policy.as_str().to_owned()),
         args: Some(vec!["serve".to_owned(), "--config".to_owned(), config_file]),
-        env: Some(environment(cluster)),
+        env: Some(environment(cluster, group)),
         ports: Some(vec![
             port("client", CLIENT_PORT),
             port("peer", PEER_PORT),
@@ -126,7 +157,7 @@ fn container(cluster: &ValidatedCluster, recipe: &Recipe) -> Container {
 /// Name and addresses, made from the pod's name by the kubelet; and the settings of `spec.config`, which are here and not
 /// in the settings file so that a bad one reaches only the pod that is made anew with it. The zone is not among them: a pod cannot see its
 /// node's labels, so the operator tells it to the database.
-fn environment(cluster: &ValidatedCluster) -> Vec<EnvVar> {
+fn environment(cluster: &ValidatedCluster, group: &PodGroup) -> Vec<EnvVar> {
     let pod_name = EnvVarSource {
         field_ref: Some(ObjectFieldSelector {
             api_version: Some("v1".to_owned()),
@@ -134,11 +165,7 @@ fn environment(cluster: &ValidatedCluster) -> Vec<EnvVar> {
         }),
         ..EnvVarSource::default()
     };
-    let host = format!(
-        "$(POD_NAME).{}.{}.svc",
-        cluster.name.peer_service(),
-        cluster.name.namespace
-    );
+    let host = format!("$(POD_NAME).{}.{}.svc", group.peer_service, cluster.name.namespace);
     let settings = cluster.config.variables().into_iter();
     let mut variables = vec![
         EnvVar {
@@ -163,6 +190,9 @@ fn environment(cluster: &ValidatedCluster) -> Vec<EnvVar> {
             "KOTOBA_IMPORT_URLS",
             as_typed(&cluster.config.import_urls.join(",")),
         ));
+    }
+    if let Some(service) = &group.inside_service {
+        variables.push(value("KOTOBA_INSIDE_NAMES", cluster.name.hosts_of(service).join(",")));
     }
     if cluster.update.finalize == Finalize::Manual {
         variables.push(value("KOTOBA_UPGRADE_WINDOW_S", "0".to_owned()));
@@ -224,21 +254,46 @@ pub(super) fn container_security() -> SecurityContext {
     }
 }
 
-fn spread_over_zones(cluster: &ValidatedCluster) -> TopologySpreadConstraint {
-    TopologySpreadConstraint {
+fn spread(cluster: &ValidatedCluster, group: &PodGroup) -> Vec<TopologySpreadConstraint> {
+    let over_zones = TopologySpreadConstraint {
         max_skew: 1,
         topology_key: cluster.topology.zone_key.clone(),
         when_unsatisfiable: cluster.topology.when_unsatisfiable.as_str().to_owned(),
-        label_selector: Some(selector(cluster)),
+        label_selector: Some(group.selector.clone()),
         ..TopologySpreadConstraint::default()
-    }
+    };
+    // A volume stays in the region of its first pod, so a pod has to wait for a region that has no room.
+    let over_regions = (group.regions.len() > 1).then(|| TopologySpreadConstraint {
+        topology_key: cluster.topology.region_key().to_owned(),
+        when_unsatisfiable: WhenUnsatisfiable::DoNotSchedule.as_str().to_owned(),
+        min_domains: i32::try_from(group.regions.len()).ok(),
+        ..over_zones.clone()
+    });
+    [over_zones].into_iter().chain(over_regions).collect()
+}
+
+fn in_regions(cluster: &ValidatedCluster, group: &PodGroup) -> Option<NodeAffinity> {
+    let term = NodeSelectorTerm {
+        match_expressions: Some(vec![NodeSelectorRequirement {
+            key: cluster.topology.region_key().to_owned(),
+            operator: "In".to_owned(),
+            values: Some(group.regions.clone()),
+        }]),
+        ..NodeSelectorTerm::default()
+    };
+    (!group.regions.is_empty()).then(|| NodeAffinity {
+        required_during_scheduling_ignored_during_execution: Some(NodeSelector {
+            node_selector_terms: vec![term],
+        }),
+        ..NodeAffinity::default()
+    })
 }
 
 /// Preferred, not required: on a Kubernetes of one node a cluster of three must still start.
-fn apart_on_hosts(cluster: &ValidatedCluster) -> Affinity {
+fn apart_on_hosts(group: &PodGroup) -> Affinity {
     let term = PodAffinityTerm {
         topology_key: "kubernetes.io/hostname".to_owned(),
-        label_selector: Some(selector(cluster)),
+        label_selector: Some(group.selector.clone()),
         ..PodAffinityTerm::default()
     };
     Affinity {

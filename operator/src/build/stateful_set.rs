@@ -6,6 +6,8 @@
 //! takes that back only where there is a pod, so that disks went although the resource said Retain
 //! (kubernetes/enhancements#2440). Deleting a disk is the operator's decision alone.
 
+use std::collections::BTreeMap;
+
 use k8s_openapi::api::apps::v1::{
     StatefulSet, StatefulSetPersistentVolumeClaimRetentionPolicy, StatefulSetSpec, StatefulSetUpdateStrategy,
 };
@@ -38,6 +40,7 @@ pub(super) fn build(cluster: &ValidatedCluster, observed: &Observed, plan: &Plan
         }),
         template: pod::template(
             cluster,
+            &pod::PodGroup::of_members(cluster),
             &recipe(cluster, observed),
             platform,
             security(cluster, observed, plan),
@@ -59,7 +62,7 @@ pub(super) fn build(cluster: &ValidatedCluster, observed: &Observed, plan: &Plan
 }
 
 /// What a member goes by until it has the catalogue, which holds these things from then on: so they are not in the recipe.
-fn security(cluster: &ValidatedCluster, observed: &Observed, plan: &Plan) -> Vec<(&'static str, String)> {
+pub(super) fn security(cluster: &ValidatedCluster, observed: &Observed, plan: &Plan) -> Vec<(&'static str, String)> {
     let is_required = plan.member_tls != MemberTls::Offered;
     // A cluster that cannot have users yet would refuse all its clients.
     let anonymous = cluster
@@ -129,9 +132,17 @@ pub(super) fn image<'a>(cluster: &'a ValidatedCluster, observed: &'a Observed) -
 fn claim_template(cluster: &ValidatedCluster, observed: &Observed) -> PersistentVolumeClaim {
     let existing = observed.stateful_set.as_ref().and_then(|set| set.claim_size.clone());
     let size = existing.unwrap_or_else(|| cluster.storage_size.clone());
+    claim(cluster, cluster.name.selector(), size)
+}
+
+pub(super) fn claim(
+    cluster: &ValidatedCluster,
+    labels: BTreeMap<String, String>,
+    size: String,
+) -> PersistentVolumeClaim {
     let own = ObjectMeta {
         name: Some(DATA_VOLUME.to_owned()),
-        labels: Some(cluster.name.selector()),
+        labels: Some(labels),
         ..ObjectMeta::default()
     };
     PersistentVolumeClaim {

@@ -22,11 +22,13 @@ pub enum ConditionType {
     TlsReady,
     AccessControlled,
     DeletionProtected,
+    SurvivesRegionLoss,
+    ReadReplicasReady,
 }
 
 impl ConditionType {
     /// All of them, in the order they are shown in.
-    pub const ALL: [ConditionType; 17] = [
+    pub const ALL: [ConditionType; 19] = [
         ConditionType::Ready,
         ConditionType::Available,
         ConditionType::Progressing,
@@ -44,6 +46,8 @@ impl ConditionType {
         ConditionType::TlsReady,
         ConditionType::AccessControlled,
         ConditionType::DeletionProtected,
+        ConditionType::SurvivesRegionLoss,
+        ConditionType::ReadReplicasReady,
     ];
 
     pub fn as_str(self) -> &'static str {
@@ -65,6 +69,8 @@ impl ConditionType {
             ConditionType::TlsReady => "TLSReady",
             ConditionType::AccessControlled => "AccessControlled",
             ConditionType::DeletionProtected => "DeletionProtected",
+            ConditionType::SurvivesRegionLoss => "SurvivesRegionLoss",
+            ConditionType::ReadReplicasReady => "ReadReplicasReady",
         }
     }
 }

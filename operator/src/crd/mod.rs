@@ -7,6 +7,7 @@ mod backup;
 mod conditions;
 mod config;
 mod network;
+mod read_replicas;
 mod security;
 mod spec;
 mod status;
@@ -20,6 +21,7 @@ pub use backup::{
 pub use conditions::{ConditionStatus, ConditionType, set_conditions, truth_of};
 pub use config::{Config, ImportVolume, ImportVolumeKind, LogFormat, Number};
 pub use network::{Expose, ExposeType, IpFamilyPolicy, NetworkPolicyOptions, ServiceOptions, limits_sources};
+pub use read_replicas::{ReadReplicaStorage, ReadReplicas};
 pub use security::{Access, ClientTlsMode, ClientsTls, MemberTls, PasswordChange, Role, SecuritySummary, Tls, User};
 pub use spec::{
     Finalize, KotobaCluster, KotobaClusterSpec, PullPolicy, Reclaim, ReclaimPolicy, Replacement, ReplacementMode,

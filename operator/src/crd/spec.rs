@@ -11,7 +11,7 @@ use serde_json::{Map, Value, json};
 use super::templates::free_object;
 use super::{
     Access, BootstrapOptions, ClaimTemplate, Config, DisruptionBudgetOptions, Expose, KotobaClusterStatus,
-    NetworkPolicyOptions, ServiceAccountOptions, ServiceOptions, Tls,
+    NetworkPolicyOptions, ReadReplicas, ServiceAccountOptions, ServiceOptions, Tls,
 };
 
 /// The schema of an amount: what Kubernetes reads as a quantity, and is not below zero.
@@ -77,6 +77,8 @@ fn quantity_schema() -> Value {
         .message("the name must have at most 40 characters: names of pods and volumes are made from it"),
     validation = Rule::new("self.metadata.name.matches('^[a-z]([-a-z0-9]*[a-z0-9])?$')")
         .message("the name must start with a letter and have only lower-case letters, digits and '-': services are named after it"),
+    validation = Rule::new("!has(self.spec.readReplicas) || self.spec.readReplicas.all(group, size(self.metadata.name) + size(group.name) <= 46)")
+        .message("the name of the cluster and that of a group in readReplicas may have at most 46 characters together: names of pods are made from them"),
     validation = Rule::new("self.spec.replicas == oldSelf.spec.replicas || !has(self.status) || !has(self.status.bootstrap) || has(self.status.clusterId)")
         .message("replicas cannot change while the database is being founded; wait for the condition Initialized"),
     validation = Rule::new("!has(oldSelf.status) || !has(oldSelf.status.clusterId) || (has(self.status) && has(self.status.clusterId) && self.status.clusterId == oldSelf.status.clusterId)")
@@ -92,6 +94,10 @@ fn quantity_schema() -> Value {
         .message("replicationFactor cannot be above replicas, because each copy needs a member of its own: lower replicationFactor first, or raise replicas"),
     validation = Rule::new("has(self.partitions) == has(oldSelf.partitions) && (!has(self.partitions) || self.partitions == oldSelf.partitions)")
         .message("partitions is fixed when the cluster is made"),
+    validation = Rule::new("!has(self.topology) || !has(self.topology.regions) || size(self.topology.regions) <= self.replicas")
+        .message("replicas cannot be below the number of topology.regions, because each region needs a member"),
+    validation = Rule::new("!has(self.topology) || !has(self.topology.regions) || (has(self.replicationFactor) && !(has(self.autoScale) && self.autoScale) ? self.replicationFactor >= size(self.topology.regions) && (self.replicationFactor != 4 || size(self.topology.regions) == 4) : size(self.topology.regions) <= 3)")
+        .message("each of topology.regions needs a copy of every partition, and none may hold half of the copies: set replicationFactor to at least the number of regions, and not to 4 with three regions"),
     validation = Rule::new("!has(self.expose) || self.expose.openToAll || (has(self.access) && self.access.anonymous == 'None') || (has(self.expose.sourceRanges) && size(self.expose.sourceRanges) > 0 && self.expose.sourceRanges.all(range, !range.endsWith('/0')))")
         .message("the database would let any login in: set spec.access, name the networks of your clients in expose.sourceRanges, or set expose.openToAll to true")
 )]
@@ -143,9 +149,14 @@ pub struct KotobaClusterSpec {
     #[serde(default)]
     pub config: Config,
 
-    /// How members are spread over zones.
+    /// How members are spread over zones and regions.
     #[serde(default)]
     pub topology: Topology,
+
+    /// Groups of read replicas, with at most 16 read replicas in all. They do not count in `replicas`.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    #[schemars(length(max = 16), extend("x-kubernetes-list-type" = "map", "x-kubernetes-list-map-keys" = ["name"]))]
+    pub read_replicas: Vec<ReadReplicas>,
 
     /// How pods are recreated when the image, the resources or the settings change.
     #[serde(default)]
@@ -396,9 +407,17 @@ pub struct Resources {
     pub limits: BTreeMap<String, IntOrString>,
 }
 
-/// How members are spread over zones.
+/// How members are spread over zones and regions.
 #[derive(KubeSchema, Clone, Debug, PartialEq, Deserialize, Serialize)]
 #[serde(rename_all = "camelCase")]
+#[x_kube(
+    validation = Rule::new("!has(self.regions) || size(self.regions) >= 3")
+        .message("topology.regions needs at least three regions, because one of two would hold the majority, and its loss would stop the cluster. With two regions, keep the members in one with podTemplate.spec.nodeSelector, and put spec.readReplicas into the other"),
+    validation = Rule::new("!has(self.regions) || self.regions.all(region, size(self.regions.filter(other, other == region)) == 1)")
+        .message("topology.regions names a region twice"),
+    validation = Rule::new("has(self.regions) == has(oldSelf.regions) && (!has(self.regions) || (size(self.regions) == size(oldSelf.regions) && self.regions.all(region, region in oldSelf.regions)))")
+        .message("the set of topology.regions is fixed when the cluster is made, because volumes cannot move; only their order can change. For other regions, restore a backup into a new cluster")
+)]
 pub struct Topology {
     /// Label of the Kubernetes nodes that names their zone. Default topology.kubernetes.io/zone.
     #[serde(default = "default_zone_key")]
@@ -409,6 +428,43 @@ pub struct Topology {
     /// DoNotSchedule, no pod is scheduled if the Kubernetes nodes have no zone label. Default ScheduleAnyway.
     #[serde(default)]
     pub when_unsatisfiable: WhenUnsatisfiable,
+
+    /// Three or more regions, each of which holds a copy of every partition. The leaders stand in the first region that
+    /// works. The order can be changed, but the set of regions cannot. By default, the cluster ignores regions.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    #[schemars(length(max = 7), inner(length(min = 1, max = 63), pattern(r"^[-_.A-Za-z0-9]+$")))]
+    pub regions: Vec<String>,
+
+    /// Label of the Kubernetes nodes that names their region. Default topology.kubernetes.io/region.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[schemars(length(min = 1, max = 317))]
+    pub region_key: Option<String>,
+}
+
+impl Topology {
+    pub fn region_key(&self) -> &str {
+        self.region_key.as_deref().unwrap_or("topology.kubernetes.io/region")
+    }
+
+    /// Returns what the pods of the members depend on. The order of the regions is not part of that.
+    pub fn of_pods(&self) -> Topology {
+        let mut regions = self.regions.clone();
+        regions.sort();
+        Topology {
+            region_key: self.region_key.clone().filter(|_| !regions.is_empty()),
+            regions,
+            ..self.clone()
+        }
+    }
+
+    /// Returns the zone of a Kubernetes node as the database stores it, which is `REGION/ZONE` in a cluster with regions.
+    pub fn zone_of(&self, labels: &BTreeMap<String, String>) -> String {
+        let label = |key: &str| labels.get(key).cloned().unwrap_or_default();
+        match self.regions.is_empty() {
+            true => label(&self.zone_key),
+            false => format!("{}/{}", label(self.region_key()), label(&self.zone_key)),
+        }
+    }
 }
 
 impl Default for Topology {
@@ -416,6 +472,8 @@ impl Default for Topology {
         Topology {
             zone_key: default_zone_key(),
             when_unsatisfiable: WhenUnsatisfiable::default(),
+            regions: Vec::new(),
+            region_key: None,
         }
     }
 }

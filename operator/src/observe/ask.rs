@@ -6,11 +6,12 @@ use futures::StreamExt;
 use kotoba_proto::v1;
 
 use super::{
-    Catalogue, Database, Identity, Member, Membership, Observed, Policy, Process, Rebalance, RemovedMember, StoredUser,
+    Catalogue, Database, HostState, Identity, Member, Membership, Observed, Pod, Policy, Process, ReadReplica,
+    Rebalance, Region, RemovedMember, StoredUser,
 };
 use crate::admin::{Admin, Target};
 use crate::crd::{ClientTlsMode, Health, MemberState, RecoveryState, RecoveryStatus, Role, UpgradeSummary};
-use crate::names::ClusterName;
+use crate::names::{ClusterName, PEER_PORT};
 use crate::validate::ValidatedCluster;
 
 /// Processes of one cluster that are asked at the same time.
@@ -27,10 +28,42 @@ pub async fn ask_database(admin: &Admin, cluster: &ValidatedCluster, mut observe
         None => Database::NotAsked,
         Some(cluster_id) => ask_status(admin, name, &observed, &cluster_id).await,
     };
+    ask_read_replicas(admin, name, &mut observed).await;
     if cluster.security.access.is_some() {
         observed.users = ask_users(admin, name, &observed).await;
     }
     observed
+}
+
+/// A pod that is ready is a member, and one on a lost Kubernetes node would only delay the pass. Neither is asked.
+async fn ask_read_replicas(admin: &Admin, name: &ClusterName, observed: &mut Observed) {
+    let tls = &observed.secrets.client;
+    let asking = observed
+        .read_replicas
+        .slots
+        .iter_mut()
+        .map(|(pod_name, slot)| async move {
+            let is_reachable = |pod: &&Pod| pod.host.as_ref().is_some_and(|host| host.state == HostState::Ready);
+            let pod = slot
+                .pod
+                .as_ref()
+                .filter(|pod| pod.running && !pod.ready)
+                .filter(is_reachable);
+            let Some(ip) = pod.and_then(|pod| pod.ip.clone()) else {
+                return;
+            };
+            let target = Target {
+                namespace: name.namespace.clone(),
+                pod: pod_name.clone(),
+                ip,
+                tls: tls.clone(),
+            };
+            slot.process = match admin.who_am_i(&target).await {
+                Ok(answer) => process(&name.read_replica_address(pod_name, PEER_PORT), answer),
+                Err(error) => Process::Silent(error.to_string()),
+            };
+        });
+    futures::future::join_all(asking).await;
 }
 
 async fn ask_users(admin: &Admin, name: &ClusterName, observed: &Observed) -> Option<BTreeMap<String, StoredUser>> {
@@ -79,7 +112,7 @@ async fn ask_processes(admin: &Admin, name: &ClusterName, observed: &mut Observe
         let process = match target(name, seen, slot) {
             Err(process) => *process,
             Ok(target) => match admin.who_am_i(&target).await {
-                Ok(answer) => process(name, slot, answer),
+                Ok(answer) => process(&name.peer_address(slot), answer),
                 Err(error) => Process::Silent(error.to_string()),
             },
         };
@@ -120,8 +153,8 @@ pub fn target(name: &ClusterName, observed: &Observed, slot: u32) -> Result<Targ
 
 /// Checks that the right pod answered: its IP may have been given to another one since it was read
 /// (FoundationDB/fdb-kubernetes-operator#1912 lost data by believing a stale address).
-fn process(name: &ClusterName, slot: u32, answer: v1::WhoAmIResponse) -> Process {
-    if answer.peer_address != name.peer_address(slot) {
+fn process(peer_address: &str, answer: v1::WhoAmIResponse) -> Process {
+    if answer.peer_address != peer_address {
         return Process::Silent(format!("its address answers as {:?}", answer.peer_address));
     }
     let membership = match answer.assignment() {
@@ -175,6 +208,11 @@ async fn ask_status(admin: &Admin, name: &ClusterName, observed: &Observed, clus
 }
 
 fn catalogue(slot: u32, answer: v1::GetStatusResponse) -> Catalogue {
+    let is_removed = |listed: &&v1::MemberStatus| listed.state() == v1::MemberState::Removed;
+    let removed = Vec::from_iter(answer.all_members().filter(is_removed).map(|listed| RemovedMember {
+        id: listed.id,
+        disk_id: listed.disk_id.clone(),
+    }));
     let replication = answer.replication.unwrap_or_default();
     let stats = answer.membership.unwrap_or_default();
     let rebalance = answer.rebalance.unwrap_or_default();
@@ -187,13 +225,10 @@ fn catalogue(slot: u32, answer: v1::GetStatusResponse) -> Catalogue {
         in_sync < stats.replication_factor && in_sync as usize >= voters
     };
     let being_copied = answer.partitions.iter().filter(is_being_copied).count();
-    let is_removed = |listed: &&v1::MemberStatus| listed.state() == v1::MemberState::Removed;
-    let removed = answer.members.iter().filter(is_removed).map(|listed| RemovedMember {
-        id: listed.id,
-        disk_id: listed.disk_id.clone(),
-    });
     Catalogue {
-        removed: removed.collect(),
+        removed,
+        regions: answer.regions.into_iter().filter_map(region).collect(),
+        read_replicas: answer.read_replicas.into_iter().filter_map(read_replica).collect(),
         replication_factor: stats.replication_factor,
         is_factor_automatic: answer.scale.is_some_and(|scale| scale.is_replication_factor_automatic),
         can_scale: answer.scale.is_some(),
@@ -222,6 +257,25 @@ fn catalogue(slot: u32, answer: v1::GetStatusResponse) -> Catalogue {
             waiting_for: rebalance.waiting_for,
         },
     }
+}
+
+/// Returns none for a region that the order does not name.
+fn region(listed: v1::RegionStatus) -> Option<Region> {
+    (listed.position > 0).then_some(Region {
+        name: listed.name,
+        is_lost: listed.members_alive == 0,
+        can_be_lost: listed.can_be_lost,
+        is_home: listed.is_home,
+    })
+}
+
+fn read_replica(listed: v1::ReadReplicaStatus) -> Option<ReadReplica> {
+    let status = listed.member?;
+    Some(ReadReplica {
+        peer_address: status.peer_address.clone(),
+        member: member(status)?,
+        partitions_in_sync: listed.partitions_in_sync,
+    })
 }
 
 /// A member as listed; none for one that is no member any more.

@@ -9,6 +9,7 @@ mod objects;
 mod owners;
 mod pod;
 mod read;
+mod read_replicas;
 mod refused;
 mod secrets;
 mod unbound;
@@ -26,6 +27,7 @@ pub use ask::{ask_database, target};
 pub use jobs::{Backups, Run, SeenJob, read_jobs};
 pub use owners::{is_orphan_of, owns_claims, takes_along};
 pub use read::{read_kubernetes, serving_recipe};
+pub use read_replicas::{ReadReplicaObjects, ReadSet};
 pub use secrets::{Origin, Secrets, SeenSecret, password_digest};
 
 /// What is there now.
@@ -46,6 +48,7 @@ pub struct Observed {
     /// By name. Only asked for where the spec has users, and members require TLS.
     pub users: Option<BTreeMap<String, StoredUser>>,
     pub backups: Backups,
+    pub read_replicas: ReadReplicaObjects,
     /// Only looked for until a recovery is done.
     pub restore_job: Option<SeenJob>,
     /// Kubernetes can give a running pod other CPU and memory. Only asked for where a pod could use it.
@@ -195,7 +198,7 @@ pub enum ResizeState {
 #[derive(Clone, Debug, Default, PartialEq)]
 pub struct Host {
     pub name: String,
-    /// Its zone label; empty where it has none.
+    /// Its zone label, after its region label in a cluster with regions; empty where it has none.
     pub zone: String,
     pub state: HostState,
 }
@@ -357,6 +360,27 @@ pub struct Catalogue {
     pub restore: Option<RecoveryStatus>,
     /// None from a release without users.
     pub policy: Option<Policy>,
+    /// The regions of the database's order, in that order.
+    pub regions: Vec<Region>,
+    /// The read replicas that are not removed. They are not among `members`, but removed ones are among `removed`.
+    pub read_replicas: Vec<ReadReplica>,
+}
+
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub struct Region {
+    pub name: String,
+    /// None of its voting members is heard from.
+    pub is_lost: bool,
+    pub can_be_lost: bool,
+    /// The leader of the meta group is there.
+    pub is_home: bool,
+}
+
+#[derive(Clone, Debug, PartialEq)]
+pub struct ReadReplica {
+    pub member: Member,
+    pub peer_address: String,
+    pub partitions_in_sync: u32,
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -410,6 +434,13 @@ pub struct Member {
     /// What its replicas take on its disk, and what more they may take; 0 where that is not known.
     pub data_bytes: u64,
     pub room_bytes: u64,
+}
+
+impl Member {
+    /// Returns the part of its zone that names its region.
+    pub fn region(&self) -> Option<&str> {
+        Some(self.zone.split_once('/')?.0)
+    }
 }
 
 #[derive(Clone, Debug, Default, PartialEq)]

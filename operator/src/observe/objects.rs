@@ -16,7 +16,7 @@ use crate::names::CLUSTER_LABEL;
 use crate::validate::ValidatedCluster;
 
 /// What bears a name.
-enum Bearer {
+pub(super) enum Bearer {
     Nothing,
     /// An object of this cluster, by its uid. An orphan counts too: the next apply gives it this cluster as its owner.
     Own(String),
@@ -25,7 +25,10 @@ enum Bearer {
 }
 
 impl Bearer {
-    fn of<K: Resource<DynamicType = ()>>(found: Option<&impl ResourceExt>, cluster: &ValidatedCluster) -> Self {
+    pub(super) fn of<K: Resource<DynamicType = ()>>(
+        found: Option<&impl ResourceExt>,
+        cluster: &ValidatedCluster,
+    ) -> Self {
         let Some(object) = found else {
             return Bearer::Nothing;
         };
@@ -36,14 +39,14 @@ impl Bearer {
         }
     }
 
-    fn own(&self) -> Option<String> {
+    pub(super) fn own(&self) -> Option<String> {
         match self {
             Bearer::Own(uid) => Some(uid.clone()),
             Bearer::Nothing | Bearer::Other(_) => None,
         }
     }
 
-    fn other(&self) -> Option<String> {
+    pub(super) fn other(&self) -> Option<String> {
         match self {
             Bearer::Other(object) => Some(object.clone()),
             Bearer::Nothing | Bearer::Own(_) => None,
@@ -90,7 +93,7 @@ pub(super) async fn read(client: &Client, cluster: &ValidatedCluster) -> Result<
     Ok((taken.filter_map(|(bearer, _)| bearer.other()).collect(), optional))
 }
 
-async fn bearer<K>(client: &Client, cluster: &ValidatedCluster, name: &str) -> Result<Bearer, Error>
+pub(super) async fn bearer<K>(client: &Client, cluster: &ValidatedCluster, name: &str) -> Result<Bearer, Error>
 where
     K: Resource<Scope = NamespaceResourceScope, DynamicType = ()> + Clone + std::fmt::Debug + DeserializeOwned,
 {

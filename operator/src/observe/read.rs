@@ -17,7 +17,7 @@ use super::owners::{owns_claims, takes_along};
 use super::pod::{of_pod, recipe};
 use super::refused::refused_pods;
 use super::{Claim, Host, HostState, NotedDisk, Observed, Slot, StatefulSet};
-use crate::crd::{KotobaClusterStatus, RecoveryState};
+use crate::crd::{KotobaClusterStatus, RecoveryState, Topology};
 use crate::names::{ClusterName, DATA_VOLUME, DISK_ANNOTATION, MEMBER_ANNOTATION, PROTECTION_ANNOTATION};
 use crate::platform::Platform;
 use crate::recipe::Recipe;
@@ -49,8 +49,8 @@ pub async fn read_kubernetes(
         list::<PersistentVolumeClaim>(client, name),
     )?;
     let hosts = match platform.hides_nodes {
-        true => hosts_by_pods(&pods, &cluster.topology.zone_key),
-        false => hosts(client, &pods, &claims, &cluster.topology.zone_key).await?,
+        true => hosts_by_pods(&pods, &cluster.topology),
+        false => hosts(client, &pods, &claims, &cluster.topology).await?,
     };
     let stateful_set = stateful_set.as_ref().map(of_stateful_set);
     let mut slots = slots(cluster, &pods, &claims, &hosts);
@@ -68,6 +68,7 @@ pub async fn read_kubernetes(
         secrets: Box::pin(super::secrets::read(client, cluster)).await?,
         backups: Box::pin(read_backups(client, name)).await,
         restore_job,
+        read_replicas: Box::pin(super::read_replicas::read(client, cluster, platform)).await?,
         resizes_pods: could_resize(stateful_set.as_ref(), &slots) && resizes_pods(client).await?,
         is_namespace_protected: match cluster.is_protected {
             true => is_namespace_protected(client, &name.namespace).await,
@@ -126,11 +127,11 @@ async fn resizes_pods(client: &Client) -> Result<bool, Error> {
 }
 
 /// Every Kubernetes node that runs one of the pods, or has one of the volumes.
-async fn hosts(
+pub(super) async fn hosts(
     client: &Client,
     pods: &[KubePod],
     claims: &[PersistentVolumeClaim],
-    zone_key: &str,
+    topology: &Topology,
 ) -> Result<BTreeMap<String, Host>, Error> {
     let of_pod = |pod: &KubePod| pod.spec.as_ref()?.node_name.clone();
     let of_claim = |claim: &PersistentVolumeClaim| claim.annotations().get(SELECTED_NODE).cloned();
@@ -145,7 +146,7 @@ async fn hosts(
             .get_opt(&name)
             .await
             .map_err(|source| get_error::<Node>(&name, source))?;
-        let host = of_node(&name, found.as_ref(), zone_key);
+        let host = of_node(&name, found.as_ref(), topology);
         Ok::<_, Error>((name, host))
     });
     read.buffer_unordered(NODES_AT_ONCE).try_collect().await
@@ -153,11 +154,11 @@ async fn hosts(
 
 /// Without the right to read Kubernetes nodes each counts as ready, and its zone is known only where Kubernetes copies that label
 /// to the pods.
-fn hosts_by_pods(pods: &[KubePod], zone_key: &str) -> BTreeMap<String, Host> {
+pub(super) fn hosts_by_pods(pods: &[KubePod], topology: &Topology) -> BTreeMap<String, Host> {
     let host = |pod: &KubePod| {
         Some(Host {
             name: pod.spec.as_ref()?.node_name.clone()?,
-            zone: pod.labels().get(zone_key).cloned().unwrap_or_default(),
+            zone: topology.zone_of(pod.labels()),
             state: HostState::Ready,
         })
     };
@@ -167,16 +168,14 @@ fn hosts_by_pods(pods: &[KubePod], zone_key: &str) -> BTreeMap<String, Host> {
         .collect()
 }
 
-fn of_node(name: &str, node: Option<&Node>, zone_key: &str) -> Host {
+fn of_node(name: &str, node: Option<&Node>, topology: &Topology) -> Host {
     let conditions = node
         .and_then(|node| node.status.as_ref()?.conditions.as_deref())
         .unwrap_or_default();
     let ready = conditions.iter().find(|condition| condition.type_ == "Ready");
     Host {
         name: name.to_owned(),
-        zone: node
-            .and_then(|node| node.labels().get(zone_key).cloned())
-            .unwrap_or_default(),
+        zone: node.map(|node| topology.zone_of(node.labels())).unwrap_or_default(),
         state: node.map_or(HostState::Gone, |node| {
             state_of_node(node, ready.map(|condition| condition.status.as_str()))
         }),
@@ -246,7 +245,11 @@ fn slots(
     slots
 }
 
-fn of_claim(claim: &PersistentVolumeClaim, cluster: &ValidatedCluster, hosts: &BTreeMap<String, Host>) -> Claim {
+pub(super) fn of_claim(
+    claim: &PersistentVolumeClaim,
+    cluster: &ValidatedCluster,
+    hosts: &BTreeMap<String, Host>,
+) -> Claim {
     let status = claim.status.as_ref();
     let phase = status.and_then(|status| status.phase.as_deref());
     let selected = claim.annotations().get(SELECTED_NODE).and_then(|name| hosts.get(name));

@@ -147,6 +147,12 @@ pub fn hosts(cluster: &ValidatedCluster, observed: &Observed) -> Vec<String> {
         .flat_map(|service| domains.iter().map(move |domain| format!("{service}.{domain}")));
     let mut hosts = Vec::from_iter([name.name.as_str(), "localhost", "127.0.0.1", "::1"].map(str::to_owned));
     hosts.extend(inside.chain(cluster.security.clients.names.iter().cloned()));
+    for group in &cluster.read_groups {
+        hosts.extend(name.hosts_of(&group.object_name));
+    }
+    if !cluster.read_groups.is_empty() {
+        hosts.push(format!("*.{}.{namespace}.svc", name.read_peer_service()));
+    }
     hosts.extend(cluster.expose.as_ref().and_then(|expose| expose.host.clone()));
     hosts.extend(
         observed

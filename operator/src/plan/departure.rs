@@ -132,6 +132,7 @@ fn why_not(
     too_few(cluster, catalogue, places)
         .or_else(|| too_full(places, cluster))
         .or_else(|| too_little_room(cluster, catalogue, places))
+        .or_else(|| super::regions::too_few_regions(cluster, catalogue, places))
         .or_else(|| too_few_zones(cluster, catalogue, places, member))
         .map(|message| (Predicate::ScaleInRefused, message))
         .or_else(|| joining(catalogue, member))

@@ -7,7 +7,7 @@
 //! cluster when its volume is lost (openraft#1535, bitnami/charts#901).
 
 use super::growth::{copied_disk, identity_conflict};
-use super::{Activity, BootstrapStep, Candidate, Next, Predicate, Step, candidate, scale};
+use super::{Activity, BootstrapStep, Candidate, Next, Predicate, Step, candidate, regions, scale};
 use crate::observe::{Claim, Observed, Process};
 use crate::validate::ValidatedCluster;
 
@@ -134,8 +134,9 @@ fn found_when_all_answer(cluster: &ValidatedCluster, observed: &Observed, slots:
             Activity::Bootstrapping,
             Predicate::PodsStarting,
             format!(
-                "the database is founded when all {slots} pods answer: {}",
-                missing.join("; ")
+                "the database is founded when all {slots} pods answer: {}{}",
+                missing.join("; "),
+                regions::founding_advice(cluster, observed)
             ),
         ),
     }

@@ -8,7 +8,7 @@ use std::collections::BTreeMap;
 
 use super::{
     Activity, ClaimStep, JoinStep, Next, Occupant, Places, PodStep, Predicate, Step, candidate, departure, occupant,
-    replacement, roll, scale, volumes,
+    regions, replacement, roll, scale, volumes,
 };
 use crate::crd::{Health, MemberState, ReclaimPolicy, ReplacementMode};
 use crate::names::REPLACE_ANNOTATION;
@@ -55,6 +55,9 @@ fn change(
         .is_some_and(|wait| wait.predicate == Predicate::ScaleInRefused);
     let change = scale
         .filter(|_| change.is_rest() || is_scale_in_refused)
+        .unwrap_or(change);
+    let change = regions::next(cluster, catalogue)
+        .filter(|order| change.is_rest() || (order.step.is_some() && change.step.is_none()))
         .unwrap_or(change);
     let is_refused = change.waits.as_ref().is_some_and(|wait| wait.predicate.needs_person());
     let roll = || roll::next(cluster, observed, catalogue, places, slots).filter(|roll| roll.step.is_some());

@@ -13,7 +13,9 @@ mod growth;
 mod marks;
 mod occupant;
 mod places;
+mod read_replicas;
 mod recovery;
+mod regions;
 mod replacement;
 mod roll;
 mod scale;
@@ -29,6 +31,7 @@ pub use certificates::{CertificateStep, hosts, is_due, users_certificate};
 pub use drift::{Drift, drift};
 pub use occupant::{Occupant, occupant};
 pub use places::{Places, seen_in};
+pub use read_replicas::{ReadReplicaChange, ReadReplicaPlan};
 pub use recovery::{RestoreJob, recovery_status};
 pub use scale::{SAFE_COPIES, applied_scale};
 pub use volumes::ClaimGrowth;
@@ -73,6 +76,7 @@ pub struct Plan {
     pub certificates: CertificateStep,
     pub member_tls: MemberTls,
     pub access: AccessPlan,
+    pub read_replicas: ReadReplicaPlan,
     /// The scheme of the addresses that drivers are given.
     pub bolt_scheme: &'static str,
     pub activity: Activity,
@@ -107,6 +111,7 @@ pub enum Step {
     },
     /// The replication factor changes.
     Scale(ScaleStep),
+    OrderRegions(OrderStep),
     /// Everything is moved off a member.
     Drain(MemberStep),
     /// The member stays.
@@ -127,6 +132,13 @@ pub struct ScaleStep {
     pub through: u32,
     /// None stands for a factor that follows the members.
     pub factor: Option<u32>,
+}
+
+/// The order of regions, which is set through the member in the slot `through`.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct OrderStep {
+    pub through: u32,
+    pub order: Vec<String>,
 }
 
 /// About one member, through the member in the slot `through`.
@@ -280,8 +292,16 @@ pub fn plan(cluster: &ValidatedCluster, observed: &Observed) -> Plan {
         CertificateStep::Impossible(..) => RECHECK_AT_REST,
         _ => RECHECK_WHILE_MOVING,
     };
+    let is_closed = recovery::is_closed(cluster, observed);
+    let read_replicas = read_replicas::plan(cluster, observed, hold_objects, is_closed);
+    let is_waiting = read_replicas.applies_objects && !cluster.suspend && read_replicas::is_waiting(cluster, observed);
+    let for_read_replicas = match is_waiting || !read_replicas.changes.is_empty() {
+        true => RECHECK_WHILE_MOVING,
+        false => RECHECK_AT_REST,
+    };
     Plan {
         slots,
+        read_replicas,
         member_tls: certificates::member_tls(observed, &certificates),
         certificates,
         access,
@@ -294,10 +314,12 @@ pub fn plan(cluster: &ValidatedCluster, observed: &Observed) -> Plan {
             true => 0,
             false => slots,
         },
-        is_closed: recovery::is_closed(cluster, observed),
+        is_closed,
         restore_job: recovery::job(cluster, observed),
         hold_objects,
-        recheck_after: recheck_after(&next, observed, slots).min(for_security),
+        recheck_after: recheck_after(&next, observed, slots)
+            .min(for_security)
+            .min(for_read_replicas),
         activity: next.activity,
         step: next.step,
         waits: next.waits,

@@ -44,6 +44,8 @@ pub enum Predicate {
     ScaleInRefused,
     /// The release of the database cannot change the replication factor.
     CopiesRefused,
+    /// The database cannot have regions yet.
+    RegionsRefused,
     /// A backup is to be restored, and the disks hold data.
     DisksNotEmpty,
     Restoring,
@@ -52,7 +54,7 @@ pub enum Predicate {
 
 impl Predicate {
     /// All of them, so that a name leads to the rule.
-    pub const ALL: [Predicate; 28] = [
+    pub const ALL: [Predicate; 29] = [
         Predicate::NameTaken,
         Predicate::PodsStarting,
         Predicate::ForeignData,
@@ -78,6 +80,7 @@ impl Predicate {
         Predicate::RemovedDisk,
         Predicate::ScaleInRefused,
         Predicate::CopiesRefused,
+        Predicate::RegionsRefused,
         Predicate::DisksNotEmpty,
         Predicate::Restoring,
         Predicate::RestoreFailed,
@@ -110,6 +113,7 @@ impl Predicate {
             Predicate::Suspended => "Suspended",
             Predicate::ScaleInRefused => "ScaleInRefused",
             Predicate::CopiesRefused => "CopiesRefused",
+            Predicate::RegionsRefused => "RegionsRefused",
             Predicate::DisksNotEmpty => "DisksNotEmpty",
             Predicate::Restoring => "Restoring",
             Predicate::RestoreFailed => "RestoreFailed",
@@ -132,6 +136,7 @@ impl Predicate {
             | Predicate::DisksNotEmpty
             | Predicate::RestoreFailed
             | Predicate::CopiesRefused
+            | Predicate::RegionsRefused
             | Predicate::ScaleInRefused => true,
             Predicate::PodsStarting
             | Predicate::DatabaseSilent

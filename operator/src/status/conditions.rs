@@ -5,7 +5,7 @@ use k8s_openapi::apimachinery::pkg::apis::meta::v1::Condition;
 use super::verdict::Verdict;
 use super::volumes;
 use super::{REFUSED, View};
-use super::{connection, copies, hosts, operation, progress, protection, security, stuck};
+use super::{connection, copies, hosts, operation, progress, protection, read_replicas, regions, security, stuck};
 use crate::apply::{Done, StepOutcome};
 use crate::crd::{ConditionStatus, ConditionType, Health, MemberState, MemberSummary, RecoveryState};
 use crate::observe::Catalogue;
@@ -39,6 +39,12 @@ pub(super) fn all(view: &View<'_>) -> Vec<Condition> {
             ConditionType::TlsReady => security::tls_ready(view),
             ConditionType::AccessControlled => security::access_controlled(view),
             ConditionType::DeletionProtected => protection::deletion_protected(view)?,
+            ConditionType::SurvivesRegionLoss if view.cluster.topology.regions.is_empty() => return None,
+            ConditionType::SurvivesRegionLoss => match observed_catalogue(view) {
+                Some(catalogue) => regions::survives_region_loss(catalogue),
+                None => unobserved(view),
+            },
+            ConditionType::ReadReplicasReady => read_replicas::ready(view)?,
         })
     };
     ConditionType::ALL
@@ -175,10 +181,11 @@ fn progressing(view: &View<'_>) -> Verdict {
         .unwrap_or_else(|| doing(view));
     if let Some(wait) = waits.filter(|wait| wait.predicate.needs_person()) {
         let reason = match wait.predicate {
-            told
-            @ (Predicate::ScaleInRefused | Predicate::CopiesRefused | Predicate::Paused | Predicate::Suspended) => {
-                told.as_str()
-            }
+            told @ (Predicate::ScaleInRefused
+            | Predicate::CopiesRefused
+            | Predicate::RegionsRefused
+            | Predicate::Paused
+            | Predicate::Suspended) => told.as_str(),
             Predicate::NameTaken
             | Predicate::PodsStarting
             | Predicate::ForeignData
@@ -270,6 +277,12 @@ fn doing(view: &View<'_>) -> String {
             format!("partitions are being rebalanced in {moves} moves")
         }
         StepOutcome::Done(Done::Scaled { factor }) => format!("the replication factor is now {factor}"),
+        StepOutcome::Done(Done::RegionsOrdered) => {
+            format!(
+                "the order of regions is now {}",
+                view.cluster.topology.regions.join(", ")
+            )
+        }
         StepOutcome::Done(Done::DrainStarted { slot, member_id }) => {
             format!("everything is moved off member {member_id} ({})", pod(*slot))
         }

@@ -11,6 +11,8 @@ mod notices;
 mod operation;
 mod progress;
 mod protection;
+mod read_replicas;
+mod regions;
 mod security;
 mod stuck;
 mod verdict;
@@ -290,6 +292,7 @@ fn leaving(view: &View<'_>) -> Vec<i64> {
             Step::Bootstrap(_)
             | Step::Rebalance { .. }
             | Step::Scale(_)
+            | Step::OrderRegions(_)
             | Step::CancelDrain(_)
             | Step::Remove(_)
             | Step::DeleteClaim(_)

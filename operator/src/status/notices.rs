@@ -62,11 +62,11 @@ const fn coming(from: From, transition: Transition) -> Transition {
     Transition { from, ..transition }
 }
 
-const TRANSITIONS: [Transition; 27] = {
+const TRANSITIONS: [Transition; 28] = {
     use ConditionStatus::{False, True};
     use ConditionType::{
         Available, BackupFresh, Balanced, ClusterIdConsistent, Degraded, DeletionProtected, Exposed, Initialized,
-        Progressing, QuorumAtRisk, Restorable, VolumesHealthy,
+        Progressing, QuorumAtRisk, Restorable, SurvivesRegionLoss, VolumesHealthy,
     };
     use Severity::{Normal, Warning};
     [
@@ -101,6 +101,7 @@ const TRANSITIONS: [Transition; 27] = {
         transition((Degraded, True, None), Warning, "Degraded"),
         transition((QuorumAtRisk, True, Some("QuorumCritical")), Warning, "QuorumAtRisk"),
         transition((QuorumAtRisk, True, Some(TOO_FEW_COPIES)), Normal, TOO_FEW_COPIES),
+        transition((SurvivesRegionLoss, False, Some("RegionLost")), Warning, "RegionLost"),
         transition((DeletionProtected, False, None), Warning, "NamespaceUnprotected"),
         transition((Exposed, True, Some("OpenToAll")), Warning, "OpenToAll"),
         transition((BackupFresh, True, Some("Failing")), Warning, "BackupFailing"),

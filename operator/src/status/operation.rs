@@ -53,6 +53,7 @@ fn phase(view: &View<'_>) -> &'static str {
         (Some(Step::Join(_)), _) => "JoinMember",
         (Some(Step::Rebalance { .. }), _) => "StartMoves",
         (Some(Step::Scale(_)), _) => "SetReplicationFactor",
+        (Some(Step::OrderRegions(_)), _) => "OrderRegions",
         (Some(Step::Drain(_)), _) => "DrainMember",
         (Some(Step::CancelDrain(_)), _) => "KeepMember",
         (Some(Step::Remove(_)), _) => "RemoveMember",
@@ -73,7 +74,7 @@ fn phase_of_wait(predicate: Predicate) -> &'static str {
         Predicate::Draining => "DrainMember",
         Predicate::PodsStopping => "StopPod",
         Predicate::ResizePending => "ResizePod",
-        Predicate::ScaleInRefused | Predicate::CopiesRefused => "Refused",
+        Predicate::ScaleInRefused | Predicate::CopiesRefused | Predicate::RegionsRefused => "Refused",
         Predicate::Restoring => "RestoreBackup",
         Predicate::NameTaken
         | Predicate::ForeignData
@@ -105,7 +106,13 @@ fn target(view: &View<'_>) -> Option<String> {
         Some(Step::DeleteClaim(step)) => step.slot,
         Some(Step::DeletePod(step)) => step.slot,
         Some(Step::ResizePod(step)) => step.slot,
-        Some(Step::Bootstrap(_) | Step::Rebalance { .. } | Step::Scale(_) | Step::RecreateStatefulSet(_)) => {
+        Some(
+            Step::Bootstrap(_)
+            | Step::Rebalance { .. }
+            | Step::Scale(_)
+            | Step::OrderRegions(_)
+            | Step::RecreateStatefulSet(_),
+        ) => {
             return None;
         }
         None => return draining(view).map(|member| member.slot.clone()),

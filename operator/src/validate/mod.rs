@@ -3,6 +3,7 @@
 //! The API server has checked most of this by the CRD's rules. It is checked again because an older CRD may
 //! still be installed; a wrong value must become a condition here, never a half-made cluster.
 
+mod read_replicas;
 mod security;
 
 use k8s_openapi::apimachinery::pkg::apis::meta::v1::OwnerReference;
@@ -11,6 +12,7 @@ use k8s_openapi::jiff::Timestamp;
 use kube::{Resource, ResourceExt};
 use std::collections::{BTreeMap, BTreeSet};
 
+pub use self::read_replicas::ReadGroup;
 pub use self::security::Security;
 use crate::crd::{
     Access, AppliedScale, ClaimTemplate, Config, Expose, KotobaCluster, Metadata, NetworkPolicyOptions, PullPolicy,
@@ -73,6 +75,7 @@ pub struct ValidatedCluster {
     /// Settings of the database.
     pub config: Config,
     pub topology: Topology,
+    pub read_groups: Vec<ReadGroup>,
     /// Another text than before asks for all pods to be made anew.
     pub restart: Option<String>,
     /// What becomes of disks that are no longer used.
@@ -141,6 +144,8 @@ pub enum Invalid {
     OpenToAll,
     #[error("spec.{0}")]
     Security(String),
+    #[error("spec.readReplicas: {0}")]
+    ReadReplicas(String),
 }
 
 impl ValidatedCluster {
@@ -192,6 +197,7 @@ pub fn validate(cluster: &KotobaCluster, default_image: Option<&str>) -> Result<
         has_disruption_budget: spec.disruption_budget.enabled,
         service_account: spec.service_account.metadata.clone(),
         topology: spec.topology.clone(),
+        read_groups: read_replicas::groups_of(spec, &name_of(cluster)?)?,
         restart: cluster.annotations().get(RESTART_ANNOTATION).cloned(),
         reclaim: spec.storage.reclaim.clone(),
         update: spec.update.clone(),

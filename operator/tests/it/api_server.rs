@@ -262,6 +262,7 @@ impl Store {
             "pods" | "persistentvolumeclaims" => self.edit(&key.0, &key.2, |object| {
                 object["metadata"]["deletionTimestamp"] = json!("2026-01-01T00:00:00Z");
             }),
+            "statefulsets" | "services" if key.2.starts_with("g-read") => self.delete(&key.0, &key.2),
             "statefulsets" => {
                 assert_eq!(policy, "Orphan", "a StatefulSet is deleted with its pods");
                 self.delete(&key.0, &key.2);

@@ -152,6 +152,38 @@ fn what_is_fixed_at_the_start_cannot_be_edited_added_or_removed() {
 }
 
 #[test]
+fn regions_that_could_not_be_lost_are_refused_and_only_their_order_can_change() {
+    let spec = |replicas: u32, regions: &str| json!({ "replicas": replicas, "topology": { "regions": Vec::from_iter(regions.split(' ')) } });
+    let with_copies = |copies: u32, regions: &str| {
+        let mut spec = spec(5, regions);
+        spec["replicationFactor"] = json!(copies);
+        spec
+    };
+    for accepted in [spec(3, "a b c"), with_copies(5, "a b c"), with_copies(4, "a b c d")] {
+        created(&cluster(accepted)).unwrap();
+    }
+    for (refused, reason) in [
+        (spec(3, "a b"), "put spec.readReplicas into the other"),
+        (spec(3, "a b a"), "twice"),
+        (spec(2, "a b c"), "each region needs a member"),
+        (spec(4, "a b c d"), "at least the number of regions"),
+        (with_copies(2, "a b c"), "at least the number of regions"),
+        (with_copies(4, "a b c"), "half of the copies"),
+    ] {
+        let message = refusal(created(&cluster(refused)));
+        assert!(message.contains(reason), "{message}");
+    }
+    let (old, without) = (
+        running(spec(3, "a b c")),
+        running(json!({ "replicas": 3, "topology": {} })),
+    );
+    edited(&old, &running(spec(3, "c a b"))).unwrap();
+    for (old, new) in [(&old, &running(spec(3, "a b d"))), (&old, &without), (&without, &old)] {
+        assert!(refusal(edited(old, new)).contains("only their order can change"));
+    }
+}
+
+#[test]
 fn storage_grows_and_does_not_shrink() {
     let sized = |size: &str| running(json!({ "storage": { "size": size } }));
     edited(&sized("10Gi"), &sized("20Gi")).unwrap();

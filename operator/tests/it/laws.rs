@@ -64,6 +64,7 @@ fn kind(step: &Step) -> &'static str {
         Step::Join(_) => "Join",
         Step::Rebalance { .. } => "Rebalance",
         Step::Scale(_) => "Scale",
+        Step::OrderRegions(_) => "OrderRegions",
         Step::Drain(_) => "Drain",
         Step::CancelDrain(_) => "CancelDrain",
         Step::Remove(_) => "Remove",

@@ -50,6 +50,7 @@ fn outcome(given: &str) -> String {
                 member_id: 9,
             }),
             Some(Step::Rebalance { .. }) => StepOutcome::Done(Done::RebalanceStarted { moves: 4 }),
+            Some(Step::OrderRegions(_)) => StepOutcome::Done(Done::RegionsOrdered),
             Some(Step::Scale(step)) => StepOutcome::Done(Done::Scaled {
                 factor: step.factor.unwrap_or(3),
             }),
@@ -135,6 +136,7 @@ fn step_text(step: Option<&Step>) -> String {
                 .map_or(String::new(), |member| format!(", in place of member {member}"))
         ),
         Some(Step::Rebalance { through }) => format!("rebalance through g-{through}"),
+        Some(Step::OrderRegions(step)) => format!("order the regions {:?}", step.order),
         Some(Step::Scale(step)) => format!("set the replication factor to {:?}", step.factor),
         Some(Step::Drain(step)) => format!(
             "drain member {} of g-{} through g-{}",

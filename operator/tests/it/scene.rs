@@ -89,6 +89,7 @@ pub fn cluster(replicas: u32) -> ValidatedCluster {
         service_account: Default::default(),
         config: Config::default(),
         topology: Topology::default(),
+        read_groups: Vec::new(),
         restart: None,
         reclaim: Reclaim::default(),
         update: Update::default(),
@@ -343,6 +344,9 @@ fn database(words: &Words<'_>, rest: &str) -> Database {
         return Database::Silent(why.to_owned());
     }
     Database::Answered(Catalogue {
+        read_replicas: Vec::new(),
+        regions: Vec::new(),
+
         policy: None,
         upgrade: None,
         restore: None,

@@ -10,7 +10,7 @@ use kotoba_operator::admin::{Admin, Route};
 use kotoba_operator::crd::{ConditionStatus, ConditionType, KotobaCluster, KotobaClusterStatus, truth_of};
 use kotoba_operator::lease::Leadership;
 use kotoba_operator::metrics::Metrics;
-use kotoba_operator::names::{CLUSTER_LABEL, ClusterName};
+use kotoba_operator::names::{CLUSTER_LABEL, ClusterName, PEER_PORT, READ_REPLICA_OF_LABEL};
 use kotoba_operator::platform::Platform;
 use kotoba_operator::reclaim::reclaim_disks;
 use kotoba_operator::reconcile::{Context, Ending, Error, reconcile};
@@ -75,11 +75,12 @@ impl World {
     }
 
     fn put_nodes(&mut self) {
-        for (node, zone) in [("node-0", "a"), ("node-1", "b"), ("node-2", "c")] {
+        for (node, region, zone) in [("node-0", "eu", "a"), ("node-1", "us", "b"), ("node-2", "ap", "c")] {
+            let labels = json!({ "topology.kubernetes.io/region": region, "topology.kubernetes.io/zone": zone });
             let object = json!({
                 "apiVersion": "v1",
                 "kind": "Node",
-                "metadata": { "name": node, "labels": { "topology.kubernetes.io/zone": zone } },
+                "metadata": { "name": node, "labels": labels },
             });
             self.api
                 .store()
@@ -319,6 +320,7 @@ impl World {
         if !self.object("kotobaclusters", "g")["status"]["security"]["passwordsAwaitedSince"].is_null() {
             self.let_time_pass(5);
         }
+        self.run_read_replicas().await;
         let Some(set) = self.api.store().get("statefulsets", "g").cloned() else {
             return;
         };
@@ -328,7 +330,7 @@ impl World {
             let pod = self.name.pod(slot);
             self.make_claim(&pod, &set);
             self.make_pod(&pod, slot, &set);
-            self.start_process(&pod, slot).await;
+            self.start_process(&pod, &self.name.peer_address(slot)).await;
             self.report_readiness(&pod);
         }
         self.own_claims(&set);
@@ -341,6 +343,35 @@ impl World {
                 "replicas": replicas,
             });
         });
+    }
+
+    /// Starts the pods of the read replicas. Those that no StatefulSet wants are deleted, and their claims too unless it retains them.
+    async fn run_read_replicas(&mut self) {
+        let is_of_readers = |object: &Value| !object["metadata"]["labels"][READ_REPLICA_OF_LABEL].is_null();
+        let sets = self.api.store().all("statefulsets");
+        let (mut wanted, mut retains) = (Vec::new(), false);
+        for set in sets.iter().filter(|set| is_of_readers(set)) {
+            retains |= set["spec"]["persistentVolumeClaimRetentionPolicy"]["whenScaled"] == "Retain";
+            for slot in 0..u32::try_from(set["spec"]["replicas"].as_u64().unwrap()).unwrap() {
+                let pod = format!("{}-{slot}", set["metadata"]["name"].as_str().unwrap());
+                self.make_claim(&pod, set);
+                self.make_pod(&pod, slot, set);
+                self.start_process(&pod, &self.name.read_replica_address(&pod, PEER_PORT))
+                    .await;
+                self.report_readiness(&pod);
+                wanted.push(pod);
+            }
+        }
+        let pods = self.api.store().all("pods");
+        for pod in pods.iter().filter(|pod| is_of_readers(pod)) {
+            let pod = pod["metadata"]["name"].as_str().unwrap().to_owned();
+            if !wanted.contains(&pod) {
+                self.delete_pod(&pod);
+                if !retains {
+                    self.delete_claim(&pod);
+                }
+            }
+        }
     }
 
     /// Pods that were told to stop have stopped; claims that no pod uses any more go.
@@ -419,7 +450,7 @@ impl World {
             "kind": "PersistentVolumeClaim",
             "metadata": {
                 "name": claim,
-                "labels": { CLUSTER_LABEL: "g" },
+                "labels": set["spec"]["selector"]["matchLabels"],
                 "creationTimestamp": "2026-01-01T00:00:01Z",
                 "annotations": { "volume.kubernetes.io/storage-provisioner": "a.test" },
             },
@@ -456,7 +487,7 @@ impl World {
             "kind": "Pod",
             "metadata": {
                 "name": pod,
-                "labels": { CLUSTER_LABEL: "g" },
+                "labels": set["spec"]["selector"]["matchLabels"],
                 "annotations": template["metadata"]["annotations"],
                 "creationTimestamp": "2020-01-01T00:00:00Z",
             },
@@ -475,7 +506,7 @@ impl World {
     }
 
     /// The process opens the disk that the pod's claim gives it.
-    async fn start_process(&self, pod: &str, slot: u32) {
+    async fn start_process(&self, pod: &str, peer_address: &str) {
         let runs = self
             .api
             .store()
@@ -486,7 +517,7 @@ impl World {
         }
         let known = self.ports.lock().unwrap().contains_key(pod);
         if !known {
-            let address = self.database.serve(pod, &self.name.peer_address(slot)).await;
+            let address = self.database.serve(pod, peer_address).await;
             self.ports.lock().unwrap().insert(pod.into(), address.port());
         }
         let claim = format!("data-{pod}");

@@ -100,6 +100,10 @@ pub(super) fn on_predicate(predicate: Predicate) -> OnPredicate {
             "spec.replicas was lowered, and the cluster cannot shrink to that size now",
             "set spec.replicas back, or fix what the message names",
         ),
+        Predicate::RegionsRefused => (
+            "the spec names regions, and the database cannot have them before its upgrade is finished",
+            "upgrade the database and run `kotoba upgrade finish`",
+        ),
         Predicate::CopiesRefused => (
             "the number of copies was edited, and the database cannot change it before its upgrade is finished",
             "upgrade the database and run `kotoba upgrade finish`, or take the edit back",
@@ -161,6 +165,12 @@ pub(super) fn on_condition(type_: ConditionType) -> OnCondition {
             "`kubectl explain kotobacluster.spec.access` says how users are named",
         ),
         ConditionType::DeletionProtected => ("protected from deletion", ConditionStatus::True, ""),
+        ConditionType::SurvivesRegionLoss => (
+            "able to lose a region",
+            ConditionStatus::True,
+            "`kotoba region list` shows the members and leaders of each region",
+        ),
+        ConditionType::ReadReplicasReady => ("served by all its read replicas", ConditionStatus::True, ""),
     };
     OnCondition { question, good, to_do }
 }

@@ -2,8 +2,9 @@ use std::sync::{Arc, Mutex};
 
 use kotoba_proto::v1::admin_service_server::{AdminService, AdminServiceServer};
 use kotoba_proto::v1::{
-    BootstrapRequest, BootstrapResponse, CancelDrainResponse, DrainResponse, RebalanceRequest, RebalanceResponse,
-    RemoveMemberRequest, RemoveMemberResponse, ScaleRequest, ScaleResponse, WhoAmIRequest, WhoAmIResponse,
+    BootstrapRequest, BootstrapResponse, CancelDrainResponse, DrainResponse, JoinClusterRequest, JoinClusterResponse,
+    RebalanceRequest, RebalanceResponse, RemoveMemberRequest, RemoveMemberResponse, ScaleRequest, ScaleResponse,
+    SetRegionsRequest, SetRegionsResponse, WhoAmIRequest, WhoAmIResponse,
 };
 use serde_json::json;
 use tonic::transport::Server;
@@ -53,6 +54,17 @@ struct Member {
 impl AdminService for Member {
     async fn scale(&self, _: tonic::Request<ScaleRequest>) -> Result<Response<ScaleResponse>, Status> {
         Err(Status::unimplemented("the plugin does not scale"))
+    }
+
+    async fn set_regions(&self, _: tonic::Request<SetRegionsRequest>) -> Result<Response<SetRegionsResponse>, Status> {
+        Err(Status::unimplemented("the plugin does not order regions"))
+    }
+
+    async fn join_as_read_replica(
+        &self,
+        _: tonic::Request<JoinClusterRequest>,
+    ) -> Result<Response<JoinClusterResponse>, Status> {
+        Err(Status::unimplemented("the plugin adds no read replicas"))
     }
 
     async fn drain(&self, request: tonic::Request<DrainRequest>) -> Result<Response<DrainResponse>, Status> {

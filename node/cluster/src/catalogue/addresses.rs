@@ -39,6 +39,11 @@ impl PeerAddresses for AddressBook {
         known.or_else(|| self.first.get(&member).cloned())
     }
 
+    fn is_read_replica(&self, member: MemberId) -> bool {
+        let catalogue = self.catalogue.get();
+        catalogue.is_some_and(|catalogue| catalogue.get().is_read_replica(member))
+    }
+
     fn members(&self) -> Vec<MemberId> {
         let catalogue = self.catalogue.get().map(LocalCatalogue::get);
         catalogue.map_or_else(Vec::new, |catalogue| catalogue.members.keys().copied().collect())

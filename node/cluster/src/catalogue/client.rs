@@ -65,14 +65,22 @@ impl MetaClient {
     /// Like [`Self::propose`], for a caller that relies on the local catalogue afterwards.
     pub async fn propose_and_follow(&self, command: &Command, within: Duration) -> Result<Committed, MetaError> {
         let deadline = Instant::now() + within;
+        let (answer, index) = self.commit(command, within).await?;
+        let is_visible = self.catalogue.wait_for_index(index, deadline).await;
+        Ok(Committed { answer, is_visible })
+    }
+
+    /// Applies a command, and returns its answer and its index in the log. It does not wait for the local catalogue, which gets
+    /// nothing while the link to the meta leader is cut.
+    pub async fn commit(&self, command: &Command, within: Duration) -> Result<(Answer, u64), MetaError> {
+        let deadline = Instant::now() + within;
         let body = command.encode_at(self.now_ms());
         let mut search = None;
         while Instant::now() < deadline {
             for member in self.candidates() {
                 if let Some((answer, index)) = self.propose_to(member, &body).await {
                     let answer = Answer::decode(&answer).map_err(|cause| MetaError::Answer(cause.to_string()))?;
-                    let is_visible = self.catalogue.wait_for_index(index, deadline).await;
-                    return Ok(Committed { answer, is_visible });
+                    return Ok((answer, index));
                 }
             }
             search.get_or_insert_with(|| self.search()).pause().await;
@@ -83,6 +91,10 @@ impl MetaClient {
     /// The member that leads the meta group, as far as this one knows.
     pub fn leader(&self) -> Option<MemberId> {
         self.meta.leadership().leader.map(|(_, member)| member)
+    }
+
+    pub fn has_regions(&self) -> bool {
+        self.catalogue.get().has_regions()
     }
 
     pub fn is_leader(&self) -> bool {

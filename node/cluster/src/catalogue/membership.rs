@@ -33,6 +33,11 @@ impl Default for MembershipConfig {
 }
 
 impl MembershipConfig {
+    /// Returns how long a member has to be alive before leaders return to its region. That is a minute by default.
+    pub fn settled_after(&self) -> Duration {
+        self.failure_timeout * 4
+    }
+
     /// Silence after which a member is suspected.
     pub fn suspect_after(&self) -> Duration {
         self.heartbeat_interval * self.max_missed_heartbeats

@@ -91,7 +91,8 @@ impl Sequences {
 }
 
 async fn lease(meta: MetaClient, count: u64) -> Block {
-    match meta.propose(&Command::LeaseSequences { count }, LEASE_TIMEOUT).await? {
+    let (answer, _) = meta.commit(&Command::LeaseSequences { count }, LEASE_TIMEOUT).await?;
+    match answer {
         Answer::Sequences { from, to } if to <= USABLE_SEQUENCES && to - from >= count => Ok(from..to),
         other => Err(SequenceError::Refused(format!("{other:?}"))),
     }

@@ -141,9 +141,30 @@ impl Router {
         candidates
     }
 
-    /// The voters in turn, so that followers have their part of the reads.
+    /// Returns the voters that are well in this member's region. Without an order of regions there are none.
+    fn voters_nearby(&self, partition: PartitionId) -> Vec<MemberId> {
+        let catalogue = self.catalogue.get();
+        let Some(me) = catalogue
+            .members
+            .get(&self.peers.me())
+            .filter(|_| catalogue.has_regions())
+        else {
+            return Vec::new();
+        };
+        let mut voters = self.candidates(partition);
+        voters.retain(|voter| {
+            let member = catalogue.members.get(voter);
+            member.is_some_and(|member| member.is_well() && member.region() == me.region())
+        });
+        voters
+    }
+
+    /// The voters in turn, so that followers have their part of the reads. Those of this member's region are preferred.
     fn any_voter(&self, partition: PartitionId) -> Option<MemberId> {
-        let candidates = self.candidates(partition);
+        let mut candidates = self.voters_nearby(partition);
+        if candidates.is_empty() {
+            candidates = self.candidates(partition);
+        }
         let turn = self.turn.fetch_add(1, Ordering::Relaxed);
         candidates.get(turn % candidates.len().max(1)).copied()
     }
@@ -254,6 +275,15 @@ impl Partitions for Router {
 
     fn holders(&self, partition: PartitionId) -> Vec<MemberId> {
         self.candidates(partition)
+    }
+
+    fn holder_nearby(&self, partition: PartitionId) -> Option<MemberId> {
+        self.voters_nearby(partition).first().copied()
+    }
+
+    fn may_be_far_from_leaders(&self) -> bool {
+        let catalogue = self.catalogue.get();
+        catalogue.has_regions() || catalogue.is_read_replica(self.peers.me())
     }
 
     fn report_damage(&self, partition: PartitionId, member: Option<MemberId>) {

@@ -19,6 +19,8 @@ use crate::peers::clients::{DialError, PeerClients};
 const PATIENCE: Duration = Duration::from_millis(10);
 /// Beyond, the oracle asks all.
 const ANSWERED_WITHIN: Duration = Duration::from_millis(50);
+/// The same limit in a cluster with regions, whose voters may be 100 ms apart.
+const ANSWERED_ACROSS_REGIONS_WITHIN: Duration = Duration::from_millis(300);
 /// Of so many voters two are a majority.
 const MOST_VOTERS: usize = 3;
 
@@ -61,7 +63,11 @@ impl Votes {
             self.ask(second).await
         };
         let answer = select_ok([self.ask(first).boxed(), late.boxed()]);
-        let ((answered, vote), _) = timeout(ANSWERED_WITHIN, answer).await.ok()?.ok()?;
+        let within = match self.meta.has_regions() {
+            true => ANSWERED_ACROSS_REGIONS_WITHIN,
+            false => ANSWERED_WITHIN,
+        };
+        let ((answered, vote), _) = timeout(within, answer).await.ok()?.ok()?;
         self.preferred.store(answered.0, Ordering::Relaxed);
         Some(vote)
     }

@@ -30,6 +30,10 @@ pub trait PeerAddresses: Send + Sync + 'static {
     fn members(&self) -> Vec<MemberId> {
         Vec::new()
     }
+
+    fn is_read_replica(&self, _member: MemberId) -> bool {
+        false
+    }
 }
 
 /// Cuts links on purpose: in tests, and while a member may not take part yet.

@@ -49,7 +49,9 @@ pub struct Peer {
 pub struct Transport {
     config: TransportConfig,
     peers: Mutex<Peers>,
-    pub snapshots: Semaphore,
+    snapshots: Semaphore,
+    /// Read replicas have turns of their own, so that a slow one delays no repair.
+    snapshots_for_read_replicas: Semaphore,
     pub snapshot_pace: Arc<RateLimiter>,
     tasks: TaskTracker,
     closed: CancellationToken,
@@ -69,8 +71,17 @@ impl Transport {
             config,
             peers: Mutex::default(),
             snapshots: Semaphore::new(MAX_SNAPSHOTS_SENT),
+            snapshots_for_read_replicas: Semaphore::new(MAX_SNAPSHOTS_SENT),
             tasks: TaskTracker::new(),
             closed: CancellationToken::new(),
+        }
+    }
+
+    /// Returns the turns that a snapshot for a member waits for.
+    pub fn snapshot_turns(&self, to: MemberId) -> &Semaphore {
+        match self.config.addresses.is_read_replica(to) {
+            true => &self.snapshots_for_read_replicas,
+            false => &self.snapshots,
         }
     }
 

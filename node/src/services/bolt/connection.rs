@@ -18,9 +18,10 @@ use kotoba_graph::value::Value;
 use tokio::io::{AsyncRead, AsyncReadExt, AsyncWrite, AsyncWriteExt};
 use tokio::time::{Instant, timeout, timeout_at};
 
+use super::consistency::Choice;
 use super::inbox::{Inbox, Message, Received};
 use super::notifications::Filter;
-use super::outbox::{Outbox, RECEIVE_TIMEOUT_S};
+use super::outbox::{Outbox, RECEIVE_TIMEOUT_S, RECEIVE_TIMEOUT_WITH_REGIONS_S};
 use super::{Bolt, metadata, route};
 use crate::access::table::{BOLT, Call, STATEMENT};
 use crate::access::{Authorizer, Caller, Login, Refusal};
@@ -76,6 +77,8 @@ struct Peer {
     /// The notifications that the connection wants, and those that its present transaction wants.
     default_filter: Filter,
     filter: Filter,
+    /// What the driver's address says about its transactions in READ mode.
+    consistency: Choice,
     /// For the parameters of statements that are open.
     grants: Vec<Grant>,
     out: Outbox,
@@ -123,6 +126,7 @@ pub async fn serve(
         database: "",
         default_filter: Filter::default(),
         filter: Filter::default(),
+        consistency: Choice::default(),
         grants: Vec::new(),
         out: Outbox::new(Box::new(writer), Packer::new(version.dialect())),
     };
@@ -333,8 +337,16 @@ impl Peer {
 
     async fn hello(&mut self, extra: &Metadata) -> Result<Metadata, Failure> {
         self.default_filter = self.default_filter.overridden_by(extra);
+        if let Some(Value::Map(context)) = extra.get("routing") {
+            self.consistency = Choice::of_address(context)?;
+        }
         let id = self.client.connection_name();
-        let hints = metadata::of([("connection.recv_timeout_seconds", RECEIVE_TIMEOUT_S.into())]);
+        let running = self.process.running();
+        let receive_timeout_s = match running.is_some_and(|running| running.catalogue.get().has_regions()) {
+            true => RECEIVE_TIMEOUT_WITH_REGIONS_S,
+            false => RECEIVE_TIMEOUT_S,
+        };
+        let hints = metadata::of([("connection.recv_timeout_seconds", receive_timeout_s.into())]);
         let mut answer = metadata::of([
             ("server", metadata::SERVER.into()),
             ("connection_id", Value::String(id)),
@@ -356,10 +368,13 @@ impl Peer {
         if !self.is_in_transaction() {
             self.filter = self.default_filter.overridden_by(extra);
         }
-        Ok(Options {
-            wants_notifications: self.filter.allows_any(),
-            ..metadata::options(extra)?
-        })
+        let mut options = metadata::options(extra)?;
+        if options.is_read_only {
+            options.reading = self.consistency.apply_to(options.reading);
+        }
+        options.reading = Choice::of_transaction(extra)?.apply_to(options.reading);
+        options.wants_notifications = self.filter.allows_any();
+        Ok(options)
     }
 
     /// Before Bolt 4.3, a driver asks for the routing table by a procedure. It gets a statement that returns the table.
@@ -402,17 +417,20 @@ impl Peer {
     }
 
     fn routing_table(&self, context: &Metadata, extra: &Metadata) -> Result<Metadata, Failure> {
-        let catalogue = self.process.running().map(|running| running.catalogue.get());
+        let running = self.process.running();
         let own = route::Own {
             config: &self.process.config,
             port: self.port,
+            id: running.as_ref().map(|running| running.me),
+            meta_leader: running.as_ref().and_then(|running| running.meta_client.leader()),
         };
-        Ok(route::table(
-            metadata::text(context, "address"),
-            &own,
-            &catalogue.unwrap_or_default(),
-            metadata::database(extra)?,
-        ))
+        let driver = route::Driver {
+            dialled: metadata::text(context, "address"),
+            region: metadata::text(context, "region"),
+            reads_nearby: Choice::of_address(context)?.is_weak(),
+        };
+        let catalogue = running.map(|running| running.catalogue.get()).unwrap_or_default();
+        Ok(route::table(&driver, &own, &catalogue, metadata::database(extra)?))
     }
 
     async fn run(&mut self, statement: Statement, extra: &Metadata) -> Result<Metadata, Failure> {

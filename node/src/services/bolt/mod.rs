@@ -2,6 +2,7 @@
 //! WebSocket on that port or the HTTP port.
 
 mod connection;
+mod consistency;
 mod inbox;
 pub(super) mod metadata;
 mod notifications;

@@ -10,7 +10,10 @@ use tokio::time::{Instant, timeout, timeout_at};
 
 /// Drivers are told to give a connection up if they receive nothing for this long while they wait for an answer.
 pub const RECEIVE_TIMEOUT_S: i64 = 120;
-const KEEP_ALIVE_EVERY: Duration = Duration::from_secs(5);
+/// A lost region closes no connection, so its drivers turn to another region only after this time. Some drivers also apply the
+/// limit to sending a message, so a shorter one would fail large parameters on a slow link.
+pub const RECEIVE_TIMEOUT_WITH_REGIONS_S: i64 = 10;
+const KEEP_ALIVE_EVERY: Duration = Duration::from_secs(2);
 /// Between two messages, an empty chunk means nothing.
 const EMPTY_CHUNK: [u8; 2] = [0, 0];
 const WRITE_WITHIN: Duration = Duration::from_secs(60);

@@ -1,66 +1,137 @@
-//! The routing table of `neo4j://`. Every member reads, writes and routes.
+//! The routing table of `neo4j://`. Every member can read, write and route, and the table says which do it fastest.
 //!
 //! A driver names the address that its application gave it, whichever member it asks. If that is or was the address of a
-//! member, the driver can reach the other members by theirs. Any other address is that of a Service, a load balancer or a
-//! port-forward, and the driver is told to keep to it.
+//! member, or has an inside name, the driver can reach the members by their own addresses. Any other address is that of a load
+//! balancer or a port-forward, and the driver is told to keep to it.
 
 use kotoba_bolt::Metadata;
 use kotoba_graph::value::Value;
-use kotoba_state::meta::Catalogue;
+use kotoba_state::ids::MemberId;
+use kotoba_state::meta::{Catalogue, Member};
 
 use super::metadata;
 use crate::config::Config;
 use crate::member::addresses::bolt_of;
 
 const TTL_S: i64 = 60;
+/// With regions or read replicas, a stale table sends requests to a distant member, and no error tells the driver.
+const SHORT_TTL_S: i64 = 10;
 
 /// The member that is asked.
 pub struct Own<'a> {
     pub config: &'a Config,
     /// The port that the request arrived on.
     pub port: u16,
+    pub id: Option<MemberId>,
+    pub meta_leader: Option<MemberId>,
 }
 
-pub fn table(dialled: Option<&str>, own: &Own, catalogue: &Catalogue, database: &str) -> Metadata {
-    let addresses = Value::List(
-        addresses(dialled, own, catalogue)
-            .into_iter()
-            .map(Value::String)
-            .collect(),
+/// What the routing context says of the driver that asks.
+#[derive(Default)]
+pub struct Driver<'a> {
+    pub dialled: Option<&'a str>,
+    pub region: Option<&'a str>,
+    /// Its reads are not Strong.
+    pub reads_nearby: bool,
+}
+
+/// The addresses for each role.
+struct Servers {
+    routers: Vec<String>,
+    readers: Vec<String>,
+    writers: Vec<String>,
+}
+
+pub fn table(driver: &Driver, own: &Own, catalogue: &Catalogue, database: &str) -> Metadata {
+    let server = |(role, addresses): (&str, Vec<String>)| {
+        let addresses = Value::List(addresses.into_iter().map(Value::String).collect());
+        Value::Map(metadata::of([("role", role.into()), ("addresses", addresses)]))
+    };
+    let Servers {
+        routers,
+        readers,
+        writers,
+    } = servers(driver, own, catalogue);
+    let servers = Value::List(
+        [("ROUTE", routers), ("READ", readers), ("WRITE", writers)]
+            .map(server)
+            .into(),
     );
-    let server = |role: &str| Value::Map(metadata::of([("role", role.into()), ("addresses", addresses.clone())]));
-    let servers = Value::List(["ROUTE", "READ", "WRITE"].map(server).into());
+    let is_spread = catalogue.has_regions() || catalogue.read_replicas().next().is_some();
     metadata::of([(
         "rt",
         Value::Map(metadata::of([
-            ("ttl", TTL_S.into()),
+            ("ttl", if is_spread { SHORT_TTL_S } else { TTL_S }.into()),
             ("db", database.into()),
             ("servers", servers),
         ])),
     )])
 }
 
-fn addresses(dialled: Option<&str>, own: &Own, catalogue: &Catalogue) -> Vec<String> {
+fn servers(driver: &Driver, own: &Own, catalogue: &Catalogue) -> Servers {
     let client_address = &own.config.client_advertise;
-    let host = client_address.rsplit_once(':').map_or("", |(host, _)| host);
-    let dialled = dialled.map_or_else(|| format!("{host}:{}", own.port), str::to_owned);
-    let well = catalogue.members.values().filter(|member| member.is_well());
-    let listed: Vec<String> = well
-        .filter_map(|member| bolt_of(catalogue, member, own.config))
-        .collect();
-    if listed.is_empty() || !is_of_a_member(&dialled, own.config, catalogue) {
-        return vec![dialled];
+    let dialled = driver
+        .dialled
+        .map_or_else(|| format!("{}:{}", host_of(client_address), own.port), str::to_owned);
+    let list = |is_wanted: &dyn Fn(&Member) -> bool| {
+        let serving = catalogue.members.values().filter(|member| member.is_serving());
+        let addresses = serving
+            .filter(|member| is_wanted(member))
+            .filter_map(|member| bolt_of(catalogue, member, own.config));
+        Some(Vec::from_iter(addresses)).filter(|addresses| !addresses.is_empty())
+    };
+    let dialled_member = member_at(&dialled, own.config, catalogue);
+    let behind_name = member_behind(&dialled, catalogue);
+    let is_inside = dialled_member.is_some() || behind_name.is_some();
+    let Some(voting) = list(&|member| !member.is_read_replica).filter(|_| is_inside) else {
+        return Servers {
+            routers: vec![dialled.clone()],
+            readers: vec![dialled.clone()],
+            writers: vec![dialled],
+        };
+    };
+    let row = |id: Option<MemberId>| catalogue.members.get(&id?);
+    let voting_in = |region: &str| list(&|member| !member.is_read_replica && member.region() == region);
+    let home = row(own.meta_leader).filter(|_| catalogue.has_regions());
+    let writers = home.and_then(|leader| voting_in(leader.region())).unwrap_or(voting);
+    // The voting members behind one name are in several regions. Read replicas have a name for each region.
+    let first_asked = dialled_member.or(behind_name.filter(|member| member.is_read_replica));
+    let region = driver
+        .region
+        .or_else(|| first_asked.or(row(own.id)).map(Member::region))
+        .unwrap_or_default();
+    let nearby = list(&|member| member.is_read_replica && member.region() == region).or_else(|| voting_in(region));
+    // Drivers ask the routers in this order. One that names no region thus keeps the region of its first router.
+    let routers = [true, false].map(|is_near| list(&|member| (member.region() == region) == is_near));
+    Servers {
+        routers: routers.into_iter().flatten().flatten().collect(),
+        readers: nearby
+            .filter(|_| driver.reads_nearby)
+            .unwrap_or_else(|| writers.clone()),
+        writers,
     }
-    listed
 }
 
 /// Members that have failed, were removed or have moved count too, because a driver outlives the member that it dialled.
-fn is_of_a_member(dialled: &str, own: &Config, catalogue: &Catalogue) -> bool {
-    let members = catalogue.members.values();
-    let current = members.filter_map(|member| bolt_of(catalogue, member, own));
-    let former = catalogue.addresses.values().flat_map(|row| row.former_bolt.clone());
+fn member_at<'a>(dialled: &str, own: &Config, catalogue: &'a Catalogue) -> Option<&'a Member> {
     let dialled = normalized(dialled);
-    current.chain(former).any(|address| normalized(&address) == dialled)
+    catalogue.members.values().rev().find(|member| {
+        let former = catalogue.addresses.get(&member.id).map(|row| row.former_bolt.clone());
+        let mut addresses = former.into_iter().flatten().chain(bolt_of(catalogue, member, own));
+        addresses.any(|address| normalized(&address) == dialled)
+    })
+}
+
+/// Returns the newest member with this inside name. The names of all count, because the driver asks any member for its next table.
+fn member_behind<'a>(dialled: &str, catalogue: &'a Catalogue) -> Option<&'a Member> {
+    let is_dialled = |name: &String| name.eq_ignore_ascii_case(host_of(dialled));
+    let mut rows = catalogue.addresses.iter().rev();
+    let (id, _) = rows.find(|(_, row)| row.current.inside_names.iter().any(is_dialled))?;
+    catalogue.members.get(id)
+}
+
+fn host_of(address: &str) -> &str {
+    address.rsplit_once(':').map_or(address, |(host, _)| host)
 }
 
 fn normalized(address: &str) -> String {
@@ -97,6 +168,7 @@ mod tests {
                 meta_voter: true,
                 drain: None,
                 gone: false,
+                is_read_replica: false,
             };
             catalogue.members.insert(member.id, member);
         }
@@ -104,13 +176,99 @@ mod tests {
     }
 
     /// Asks the first member, which serves Bolt on `port`.
-    fn told(dialled: &str, port: u16, catalogue: &Catalogue) -> String {
+    fn ask(driver: &Driver, port: u16, catalogue: &Catalogue) -> Servers {
         let config = &Config {
             client_advertise: catalogue.members[&MemberId(1)].client_address.clone(),
             bolt_listen: BoltListen::At(([0, 0, 0, 0], port).into()),
             ..Settings::default().into_config().unwrap()
         };
-        addresses(Some(dialled), &Own { config, port }, catalogue).join(" ")
+        let (id, meta_leader) = (Some(MemberId(1)), Some(MemberId(2)));
+        servers(
+            driver,
+            &Own {
+                config,
+                port,
+                id,
+                meta_leader,
+            },
+            catalogue,
+        )
+    }
+
+    fn told(dialled: &str, port: u16, catalogue: &Catalogue) -> String {
+        let driver = Driver {
+            dialled: Some(dialled),
+            ..Driver::default()
+        };
+        let servers = ask(&driver, port, catalogue);
+        assert_eq!(
+            (&servers.readers, &servers.writers),
+            (&servers.routers, &servers.routers)
+        );
+        servers.routers.join(" ")
+    }
+
+    /// The meta leader is eu1. The member that is asked is us1. The last two members are read replicas.
+    fn in_regions() -> Catalogue {
+        let hosts = ["us1", "eu1", "eu2", "sa1", "jp1", "eu3"];
+        let addresses = hosts.map(|host| format!("{host}:7700"));
+        let mut catalogue = catalogue(&addresses.each_ref().map(String::as_str));
+        for (member, host) in catalogue.members.values_mut().zip(hosts) {
+            member.zone = format!("{}/a", &host[..2]);
+            member.is_read_replica = member.id.0 >= 5;
+        }
+        catalogue.regions = ["eu", "us", "sa"].map(str::to_owned).into();
+        catalogue
+    }
+
+    fn hosts(addresses: &[String]) -> String {
+        Vec::from_iter(addresses.iter().map(|address| host_of(address))).join(" ")
+    }
+
+    #[test]
+    fn writes_and_strong_reads_go_to_the_voting_members_beside_the_meta_leader() {
+        let mut catalogue = in_regions();
+        let driver = Driver {
+            dialled: Some("jp1:7687"),
+            ..Driver::default()
+        };
+        let servers = ask(&driver, 7687, &catalogue);
+        assert_eq!(hosts(&servers.writers), "eu1 eu2");
+        assert_eq!(hosts(&servers.readers), "eu1 eu2");
+        assert_eq!(hosts(&servers.routers), "jp1 us1 eu1 eu2 sa1 eu3");
+        catalogue.regions.clear();
+        assert_eq!(hosts(&ask(&driver, 7687, &catalogue).readers), "us1 eu1 eu2 sa1");
+    }
+
+    #[test]
+    fn weaker_reads_go_to_read_replicas_nearby_then_to_voting_members_nearby_then_home() {
+        let mut catalogue = in_regions();
+        let readers = |dialled, region, catalogue: &Catalogue| {
+            let driver = Driver {
+                dialled: Some(dialled),
+                region,
+                reads_nearby: true,
+            };
+            hosts(&ask(&driver, 7687, catalogue).readers)
+        };
+        assert_eq!(readers("us1:7687", Some("jp"), &catalogue), "jp1");
+        assert_eq!(readers("jp1:7687", None, &catalogue), "jp1");
+        assert_eq!(readers("eu1:7687", None, &catalogue), "eu3");
+        assert_eq!(readers("sa1:7687", None, &catalogue), "sa1");
+        assert_eq!(readers("sa1:7687", Some("moon"), &catalogue), "eu1 eu2");
+        assert_eq!(readers("graph:7687", Some("jp"), &catalogue), "graph");
+
+        catalogue.addresses.entry(MemberId(4)).or_default().current.inside_names = vec!["Graph".to_owned()];
+        assert_eq!(readers("graph:7687", Some("jp"), &catalogue), "jp1");
+        assert_eq!(readers("graph:7687", None, &catalogue), "us1");
+        catalogue.addresses.entry(MemberId(5)).or_default().current = ServiceAddresses {
+            bolt: Some("jp1:7687".to_owned()),
+            http: None,
+            inside_names: vec!["graph-read-jp".to_owned()],
+        };
+        assert_eq!(readers("graph-read-jp:7687", None, &catalogue), "jp1");
+        catalogue.members.get_mut(&MemberId(5)).unwrap().state = MemberState::Joining;
+        assert_eq!(readers("graph:7687", Some("jp"), &catalogue), "eu1 eu2");
     }
 
     #[test]
@@ -143,7 +301,7 @@ mod tests {
         let row = |bolt: Option<&str>| AnnouncedAddresses {
             current: ServiceAddresses {
                 bolt: bolt.map(str::to_owned),
-                http: None,
+                ..ServiceAddresses::default()
             },
             former_bolt: vec!["b:8000".to_owned()],
         };

@@ -18,6 +18,8 @@ const MAX_FORMER_ADDRESSES: usize = 8;
 pub struct ServiceAddresses {
     pub bolt: Option<String>,
     pub http: Option<String>,
+    /// Host names that only clients on the members' own network dial, such as those of a Service.
+    pub inside_names: Vec<String>,
 }
 
 /// What a member has announced.

@@ -67,7 +67,7 @@ impl Catalogue {
                 },
                 members,
             ),
-            Command::Join { .. } => self.join(command),
+            Command::Join { .. } | Command::JoinAsReadReplica { .. } => self.join(command),
             Command::ActivateMember { member } => self.activate(*member),
             Command::DescribeMember {
                 member,
@@ -131,6 +131,8 @@ impl Catalogue {
                 Ok(Answer::Done)
             }
             Command::Plan { kind, wanted, now_ms } => self.plan(*kind, wanted, *now_ms),
+            Command::SetRegions { order } => self.set_regions(order),
+            Command::SetZone { member, zone } => self.set_zone(*member, zone),
         }
     }
 
@@ -176,6 +178,7 @@ impl Catalogue {
             meta_voter: first.meta_voter,
             drain: None,
             gone: false,
+            is_read_replica: false,
         };
         assert_eq!(
             member.meta_replica.0, id.0,
@@ -202,14 +205,22 @@ impl Catalogue {
     }
 
     fn join(&mut self, command: &Command) -> Result<Answer, Refusal> {
-        let Command::Join {
+        let (Command::Join {
             disk_id,
             peer_address,
             client_address,
             zone,
             name,
             version,
-        } = command
+        }
+        | Command::JoinAsReadReplica {
+            disk_id,
+            peer_address,
+            client_address,
+            zone,
+            name,
+            version,
+        }) = command
         else {
             unreachable!("called for joins only");
         };
@@ -223,10 +234,20 @@ impl Catalogue {
         if known.is_none() {
             self.refuse_too_many()?;
         }
+        let is_read_replica = matches!(command, Command::JoinAsReadReplica { .. });
         let id = match known {
+            Some((id, _)) if self.is_read_replica(id) != is_read_replica => {
+                return Err(format!(
+                    "disk {disk_id} has joined as member {id}, and cannot change between a voting member and a read replica: \
+                     empty the disk to join as a new member"
+                ));
+            }
             Some((id, _)) => id,
             None => self.add_joining_member(disk_id, zone, name),
         };
+        if is_read_replica && known.is_none() {
+            self.make_read_replica(id)?;
+        }
         let member = self.member_mut(id)?;
         member.peer_address.clone_from(peer_address);
         member.client_address.clone_from(client_address);
@@ -296,6 +317,7 @@ impl Catalogue {
             meta_voter: false,
             drain: None,
             gone: false,
+            is_read_replica: false,
         };
         self.members.insert(id, member);
         id
@@ -342,7 +364,9 @@ impl Catalogue {
                 replicas.remove(&replica);
                 Ok(Answer::Done)
             }
-            Some(ReplicaRole::Learner | ReplicaRole::Voter) => Err(format!("replica {replica} is not retiring")),
+            Some(ReplicaRole::Learner | ReplicaRole::Voter | ReplicaRole::Reader) => {
+                Err(format!("replica {replica} is not retiring"))
+            }
         }
     }
 

@@ -66,17 +66,30 @@ pub struct Member {
     pub drain: Option<Drain>,
     /// Failed for so long that its replicas are placed elsewhere. Heard from again, it is placed again by a rebalance.
     pub gone: bool,
+    /// This is stored in a row of its own, because the stored form of a member is frozen.
+    #[serde(skip)]
+    pub is_read_replica: bool,
 }
 
 impl Member {
     /// Counts on being there for a while: gets replicas and leaders.
     pub fn is_well(&self) -> bool {
+        self.is_serving() && !self.is_read_replica
+    }
+
+    /// Returns whether clients may be sent to it. That includes read replicas.
+    pub fn is_serving(&self) -> bool {
         self.state == MemberState::Active && self.health == Health::Alive
+    }
+
+    /// Returns whether it counts among the members that hold the voting copies, even if it is silent now.
+    pub fn may_hold_copies(&self) -> bool {
+        self.state == MemberState::Active && !self.gone && !self.is_read_replica
     }
 
     /// Moves to it are kept, though they may have to wait.
     pub fn may_be_target(&self) -> bool {
-        self.state == MemberState::Active && !self.gone && self.health != Health::Failed
+        self.may_hold_copies() && self.health != Health::Failed
     }
 
     /// Its replicas have to go elsewhere.
@@ -102,6 +115,18 @@ pub enum ReplicaRole {
     Voter,
     /// The committed membership excludes it; its member deletes it.
     Retiring,
+    /// The copy of a read replica, which is a Raft learner for ever.
+    Reader,
+}
+
+impl ReplicaRole {
+    /// Returns whether the replica is one of the copies that placement decides about.
+    pub fn is_placed(self) -> bool {
+        match self {
+            ReplicaRole::Learner | ReplicaRole::Voter => true,
+            ReplicaRole::Retiring | ReplicaRole::Reader => false,
+        }
+    }
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -227,6 +252,8 @@ pub struct Catalogue {
     /// A member has a row here once it has announced its Bolt and HTTP addresses.
     pub addresses: BTreeMap<MemberId, AnnouncedAddresses>,
     pub scale: Option<Scale>,
+    /// The regions that hold the data, in the order in which leaders prefer them. It is empty in most clusters.
+    pub regions: Vec<String>,
 }
 
 impl Catalogue {
@@ -240,22 +267,20 @@ impl Catalogue {
         let active = self
             .members
             .values()
-            .filter(|member| member.state == MemberState::Active && !member.gone);
-        active
-            .map(|member| Candidate {
-                id: member.id,
-                zone: member.zone.clone(),
-            })
-            .collect()
+            .filter(|member| member.may_hold_copies() && !self.is_outside_regions(member));
+        active.map(|member| self.candidate(member)).collect()
     }
 
     /// All members with their zones, also those that get nothing new.
     pub(super) fn zones(&self) -> Vec<Candidate> {
-        let candidate = |member: &Member| Candidate {
+        self.members.values().map(|member| self.candidate(member)).collect()
+    }
+
+    fn candidate(&self, member: &Member) -> Candidate {
+        Candidate {
             id: member.id,
-            zone: member.zone.clone(),
-        };
-        self.members.values().map(candidate).collect()
+            zone: self.failure_domain(member).to_owned(),
+        }
     }
 
     /// Where the replicas are, or will be when the moves under way have ended.
@@ -266,7 +291,7 @@ impl Catalogue {
             let staying = partition
                 .replicas
                 .values()
-                .filter(|replica| replica.role != ReplicaRole::Retiring && !leaving.contains(&replica.member));
+                .filter(|replica| replica.role.is_placed() && !leaving.contains(&replica.member));
             placement.insert(partition.id, staying.map(|replica| replica.member).collect());
         }
         Placement(placement)
@@ -306,7 +331,8 @@ impl Catalogue {
     pub fn successor_of(&self, failed: &Member) -> Option<&Member> {
         let is_in_its_place = |other: &&Member| {
             let is_there = matches!(other.state, MemberState::Joining | MemberState::Active);
-            is_there && other.id > failed.id && other.peer_address == failed.peer_address
+            let is_alike = other.is_read_replica == failed.is_read_replica;
+            is_there && is_alike && other.id > failed.id && other.peer_address == failed.peer_address
         };
         let has_failed = failed.health == Health::Failed && failed.state != MemberState::Removed;
         self.members.values().filter(|_| has_failed).find(is_in_its_place)

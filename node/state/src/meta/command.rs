@@ -186,6 +186,24 @@ pub enum Command {
         wanted: WantedPlacement,
         now_ms: u64,
     },
+    /// Sets the order of regions. An empty order ends it. It is sent only from format level 2.
+    SetRegions {
+        order: Vec<String>,
+    },
+    /// Changes the region and the zone of a member. It is sent only from format level 2.
+    SetZone {
+        member: MemberId,
+        zone: String,
+    },
+    /// Like `Join`, for a member that never votes. It is sent only from format level 2.
+    JoinAsReadReplica {
+        disk_id: String,
+        peer_address: String,
+        client_address: String,
+        zone: String,
+        name: String,
+        version: String,
+    },
 }
 
 /// The leader of a group, as its own members tell.

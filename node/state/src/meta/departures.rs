@@ -113,7 +113,7 @@ fn staying(
 ) -> BTreeSet<MemberId> {
     let replicas = catalogue.partitions[&partition].replicas.values();
     let holders = replicas
-        .filter(|replica| replica.role != ReplicaRole::Retiring)
+        .filter(|replica| replica.role.is_placed())
         .map(|replica| replica.member);
     let rows = catalogue.moves.values();
     let coming = rows
@@ -149,18 +149,23 @@ fn choose(
     wanted: &Placement,
     loads: &BTreeMap<MemberId, usize>,
 ) -> Option<MemberId> {
-    let zone = |member: &MemberId| catalogue.members.get(member).map(|row| row.zone.as_str());
+    let domain = |member: &MemberId| catalogue.members.get(member).map(|row| catalogue.failure_domain(row));
     // Those that are to go themselves do not keep a zone from being used.
     let remaining = || staying.iter().filter(|member| !catalogue.is_departing(**member));
+    let crowd = |target: &Member| {
+        remaining()
+            .filter(|member| domain(member) == domain(&target.id))
+            .count()
+    };
     let targets = catalogue
         .members
         .values()
-        .filter(|member| member.is_well() && !staying.contains(&member.id));
+        .filter(|member| member.is_well() && !staying.contains(&member.id))
+        .filter(|member| catalogue.may_add_voter(member, crowd(member)));
     let cost = |target: &&Member| {
-        let crowd = remaining().filter(|member| zone(member) == Some(&target.zone)).count();
         let is_wanted = wanted.0.get(&partition).is_some_and(|set| set.contains(&target.id));
         (
-            crowd,
+            crowd(target),
             !is_wanted,
             loads.get(&target.id).copied().unwrap_or(0),
             target.id,

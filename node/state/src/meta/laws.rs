@@ -43,6 +43,17 @@ fn join(number: u64) -> Command {
     }
 }
 
+fn join_to_read(number: u64) -> Command {
+    Command::JoinAsReadReplica {
+        disk_id: format!("disk-{number}"),
+        peer_address: format!("m{number}:7600"),
+        client_address: String::new(),
+        zone: String::new(),
+        name: String::new(),
+        version: "1".to_owned(),
+    }
+}
+
 fn describe(number: u64, disk: u64) -> Command {
     Command::DescribeMember {
         member: MemberId(number),
@@ -92,6 +103,7 @@ fn any_command() -> impl Strategy<Value = Command> {
     prop_oneof![
         1 => (0u8..2).prop_map(found),
         4 => (1u64..8).prop_map(join),
+        1 => (5u64..8).prop_map(join_to_read),
         1 => (1u64..8, 1u64..8).prop_map(|(number, disk)| describe(number, disk)),
         4 => member().prop_map(|member| Command::ActivateMember { member }),
         1 => (member(), any::<bool>()).prop_map(|(member, voter)| Command::SetMetaVoter { member, voter }),
@@ -127,7 +139,7 @@ fn any_command() -> impl Strategy<Value = Command> {
         }),
         2 => (member(), prop::option::of("[ab]:1")).prop_map(|(member, bolt)| Command::AnnounceAddresses {
             member,
-            addresses: super::ServiceAddresses { bolt, http: None },
+            addresses: super::ServiceAddresses { bolt, ..Default::default() },
         }),
         4 => any_leaders().prop_map(|leaders| Command::NoteLeaders { leaders }),
     ]
@@ -170,6 +182,12 @@ fn check(catalogue: &Catalogue) {
             partition.replicas.len(),
             "two replicas of a partition on one member"
         );
+        for replica in partition.replicas.values() {
+            assert_eq!(
+                replica.role == ReplicaRole::Reader,
+                catalogue.is_read_replica(replica.member)
+            );
+        }
         let running: Vec<_> = catalogue
             .moves
             .values()
@@ -200,7 +218,10 @@ fn check(catalogue: &Catalogue) {
         let placed = catalogue.partitions[&row.partition].replicas.get(replica);
         let role = placed.map(|placed| placed.role);
         assert!(
-            matches!(role, Some(ReplicaRole::Voter | ReplicaRole::Learner)),
+            matches!(
+                role,
+                Some(ReplicaRole::Voter | ReplicaRole::Learner | ReplicaRole::Reader)
+            ),
             "replica {replica} is to be rebuilt, but is {role:?}"
         );
     }
@@ -254,7 +275,7 @@ fn check_change(before: &Catalogue, after: &Catalogue) {
         );
         let is_removed_now = now.state == MemberState::Removed && !was_removed;
         assert!(
-            !is_removed_now || before.is_empty_of(*id),
+            !is_removed_now || member.is_read_replica || before.is_empty_of(*id),
             "member {id} was removed with something on it"
         );
     }
@@ -306,6 +327,9 @@ fn gives_something(command: &Command) -> bool {
         | Command::AnnounceAddresses { .. }
         | Command::SetScale { .. }
         | Command::InitializeScale(_)
+        | Command::SetRegions { .. }
+        | Command::SetZone { .. }
+        | Command::JoinAsReadReplica { .. }
         | Command::NoteLeaders { .. } => false,
     }
 }

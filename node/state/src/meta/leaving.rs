@@ -21,6 +21,15 @@ impl Catalogue {
             }
             MemberState::Joining | MemberState::Active => {}
         }
+        match self.is_read_replica(id) {
+            true if then_remove => return self.remove_read_replica(id),
+            true => {
+                return Err(format!(
+                    "member {id} is a read replica, which needs no drain: kotoba member remove {id}"
+                ));
+            }
+            false => {}
+        }
         self.lower_automatic_factor_without(id);
         self.why_needed(id).map_or(Ok(()), Err)?;
         let number = self.counters.next_drain;
@@ -38,10 +47,15 @@ impl Catalogue {
     /// Why the cluster cannot do without a member; none where it can.
     pub fn why_needed(&self, id: MemberId) -> Option<String> {
         let factor = self.settings.as_ref()?.replication_factor as usize;
-        if self.members.get(&id)?.state == MemberState::Joining && self.replicas_on(id) == 0 {
+        let leaving = self.members.get(&id)?;
+        if leaving.is_read_replica || (leaving.state == MemberState::Joining && self.replicas_on(id) == 0) {
             return None;
         }
-        let staying = |member: &&Member| member.id != id && member.state == MemberState::Active && !member.gone;
+        if self.has_regions() {
+            let reason = self.check_regions_without(leaving).err()?;
+            return Some(format!("without member {id}, {reason}"));
+        }
+        let staying = |member: &&Member| member.id != id && member.may_hold_copies();
         let (failed, well): (Vec<_>, Vec<_>) = self
             .members
             .values()
@@ -85,6 +99,7 @@ impl Catalogue {
         let member = self.member_mut(id)?;
         let has_failed = member.health == Health::Failed;
         match member.state {
+            _ if member.is_read_replica => self.drain(id, true),
             MemberState::Active if has_failed && left > 0 => Err(format!(
                 "member {id} has failed and {left} replicas are left on it: drain it first, then they are placed elsewhere"
             )),
@@ -111,6 +126,7 @@ impl Catalogue {
     pub(super) fn count_as_gone(&mut self, id: MemberId) -> Result<Answer, Refusal> {
         let member = self.member_mut(id)?;
         match (member.state, member.health) {
+            _ if member.is_read_replica => return Err(format!("member {id} is a read replica, which is not replaced")),
             (MemberState::Active, Health::Failed) => {}
             (MemberState::Active, Health::Alive | Health::Suspected) => {
                 return Err(format!("member {id} has not failed"));

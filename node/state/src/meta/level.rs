@@ -4,7 +4,7 @@
 //! |---|---|
 //! | 0 | the first release, which does not know of levels |
 //! | 1 | the commands `RaiseLevel` and `SetSchema` with their rows; keys of indexes; cursors with a checksum; holds and restores; users |
-//! | 2 | the commands `AnnounceAddresses`, `SetScale`, `InitializeScale` and `Plan`, with their rows; the change `AddUsers`; advisory locks; the command `Stage`; the call `RunFragment`. This level is not released, so every new format belongs to it |
+//! | 2 | the commands `AnnounceAddresses`, `SetScale`, `InitializeScale`, `Plan`, `SetRegions`, `SetZone` and `JoinAsReadReplica`, with their rows; the change `AddUsers`; advisory locks; the command `Stage`; the call `RunFragment`. This level is not released, so every new format belongs to it |
 
 use std::collections::BTreeSet;
 
@@ -31,6 +31,8 @@ pub const LEVEL_OF_PACKED_LISTS: u32 = 2;
 pub const LEVEL_OF_CLAIMS: u32 = 2;
 pub const LEVEL_OF_LARGE_TRANSACTIONS: u32 = 2;
 pub const LEVEL_OF_IMPORTED_USERS: u32 = 2;
+/// The order of regions, and read replicas.
+pub const LEVEL_OF_REGIONS: u32 = 2;
 /// More than 256 indexes and constraints, and constraints on types.
 pub const LEVEL_OF_LARGE_SCHEMAS: u32 = 2;
 

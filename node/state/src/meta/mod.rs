@@ -20,6 +20,8 @@ mod leaving;
 mod level;
 mod moves;
 mod plan;
+mod read_replicas;
+mod regions;
 mod restore;
 mod rows;
 mod scale;
@@ -39,9 +41,10 @@ pub use holds::Hold;
 pub use level::{
     LEVEL, LEVEL_OF_ACCESS, LEVEL_OF_ADDRESSES, LEVEL_OF_BACKUPS, LEVEL_OF_BACKWARD_SCANS, LEVEL_OF_CHECKED_CURSORS,
     LEVEL_OF_CLAIMS, LEVEL_OF_FRAGMENTS, LEVEL_OF_IMPORTED_USERS, LEVEL_OF_INDEXES, LEVEL_OF_LARGE_SCHEMAS,
-    LEVEL_OF_LARGE_TRANSACTIONS, LEVEL_OF_LOCAL_READS, LEVEL_OF_LOCKS, LEVEL_OF_PACKED_LISTS, LEVEL_OF_SCALING,
-    StoredSchema,
+    LEVEL_OF_LARGE_TRANSACTIONS, LEVEL_OF_LOCAL_READS, LEVEL_OF_LOCKS, LEVEL_OF_PACKED_LISTS, LEVEL_OF_REGIONS,
+    LEVEL_OF_SCALING, StoredSchema,
 };
 pub use plan::{PlacementInput, PlanKind, WantedPlacement};
+pub use regions::{check_region_name, region_of_zone};
 pub use restore::{Restore, RestorePhase, RestoredBackup};
 pub use scale::{ReplicationFactor, SAFE_REPLICATION_FACTOR, Scale};

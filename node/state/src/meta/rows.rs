@@ -8,6 +8,7 @@ use serde::de::DeserializeOwned;
 
 use super::catalogue::Catalogue;
 use super::command::{decode, encode};
+use crate::ids::MemberId;
 use crate::store::{Read, StoreError, Write};
 
 const SETTINGS: &[u8] = b"s";
@@ -21,6 +22,9 @@ const HOLDS: &[u8] = b"h";
 const RESTORE: &[u8] = b"b";
 const ACCESS: &[u8] = b"a";
 const SCALE: &[u8] = b"g";
+const REGIONS: &[u8] = b"o";
+/// The ids of the members that are or were read replicas.
+const READ_REPLICAS: &[u8] = b"q";
 const MEMBERS: u8 = b'm';
 const PARTITIONS: u8 = b'p';
 const MOVES: u8 = b'v';
@@ -28,7 +32,7 @@ const DIVERGED: u8 = b'd';
 const ADDRESSES: u8 = b'w';
 
 pub(super) fn load(view: &dyn Read) -> Result<Catalogue, StoreError> {
-    Ok(Catalogue {
+    let mut catalogue = Catalogue {
         settings: single(view, SETTINGS)?,
         counters: single(view, COUNTERS)?.unwrap_or_default(),
         rebalance: single(view, REBALANCE)?,
@@ -39,12 +43,23 @@ pub(super) fn load(view: &dyn Read) -> Result<Catalogue, StoreError> {
         restore: single(view, RESTORE)?,
         access: single(view, ACCESS)?.unwrap_or_default(),
         scale: single(view, SCALE)?,
+        regions: single(view, REGIONS)?.unwrap_or_default(),
         members: all(view, MEMBERS)?,
         partitions: all(view, PARTITIONS)?,
         moves: all(view, MOVES)?,
         diverged: all(view, DIVERGED)?,
         addresses: all(view, ADDRESSES)?,
-    })
+    };
+    let read_replicas: Vec<MemberId> = single(view, READ_REPLICAS)?.unwrap_or_default();
+    for member in catalogue.members.values_mut() {
+        member.is_read_replica = read_replicas.contains(&member.id);
+    }
+    Ok(catalogue)
+}
+
+fn read_replica_ids(catalogue: &Catalogue) -> Option<Vec<MemberId>> {
+    let read_replicas = catalogue.members.values().filter(|member| member.is_read_replica);
+    Some(Vec::from_iter(read_replicas.map(|member| member.id))).filter(|ids| !ids.is_empty())
 }
 
 /// Writes what differs between two catalogues.
@@ -69,6 +84,15 @@ pub(super) fn save(store: &mut dyn Write, before: &Catalogue, after: &Catalogue)
     if before.access != after.access {
         store.put(ACCESS, &encode(&after.access))?;
     }
+    if before.regions != after.regions {
+        store.put(REGIONS, &encode(&after.regions))?;
+    }
+    save_single(
+        store,
+        READ_REPLICAS,
+        &read_replica_ids(before),
+        &read_replica_ids(after),
+    )?;
     save_single(store, RESTORE, &before.restore, &after.restore)?;
     save_single(store, SCALE, &before.scale, &after.scale)?;
     save_all(store, MEMBERS, &before.members, &after.members, |id| id.0)?;

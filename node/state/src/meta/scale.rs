@@ -40,9 +40,13 @@ impl Catalogue {
         self.scale.is_some_and(|scale| scale.is_factor_automatic)
     }
 
-    /// Returns whether moves have to be planned because a partition has too many or too few voters.
+    /// Returns whether moves have to be planned because a partition has too many or too few voters, in all or in a region.
     pub fn has_copies_to_plan(&self) -> bool {
-        if self.scale.is_none() || !self.moves.is_empty() {
+        self.moves.is_empty() && (self.has_factor_to_plan() || self.has_regions_to_plan())
+    }
+
+    fn has_factor_to_plan(&self) -> bool {
+        if self.scale.is_none() {
             return false;
         }
         let wanted = self.candidates().len().min(self.replication_factor() as usize);
@@ -58,6 +62,7 @@ impl Catalogue {
         {
             self.check_factor(factor)?;
             self.change_factor(factor);
+            self.check_regions(|member| member.health == Health::Alive)?;
         }
         self.scale = Some(Scale {
             is_factor_automatic: factor == ReplicationFactor::Automatic,
@@ -85,7 +90,7 @@ impl Catalogue {
 
     /// Placement does not know which copies are sound, so it might keep only the one that is lost or damaged.
     fn why_not_lower(&self) -> Option<Refusal> {
-        let mut members = self.members.values();
+        let mut members = self.members.values().filter(|member| !member.is_read_replica);
         let failed = members.find(|member| member.health == Health::Failed && self.replicas_on(member.id) > 0);
         if let Some(member) = failed {
             return Some(format!(
@@ -109,15 +114,16 @@ impl Catalogue {
 
     /// Lowers an automatic factor to the number of members that remain when `leaving` is drained.
     ///
-    /// A failure must never cost a copy, so the factor stays unless every active member is alive.
+    /// A failure must never cost a copy, so the factor stays unless every active member is alive. Regions need all their copies.
     pub(super) fn lower_automatic_factor_without(&mut self, leaving: MemberId) {
         let mut active = self
             .members
             .values()
-            .filter(|member| member.state == MemberState::Active);
+            .filter(|member| member.state == MemberState::Active && !member.is_read_replica);
         let is_all_well = active.all(|member| member.is_well()) && self.why_not_lower().is_none();
         let remaining = self.well_members(Some(leaving));
-        if self.is_factor_automatic() && is_all_well && (1..self.replication_factor()).contains(&remaining) {
+        let may_fall = self.is_factor_automatic() && !self.has_regions();
+        if may_fall && is_all_well && (1..self.replication_factor()).contains(&remaining) {
             self.change_factor(remaining);
         }
     }

@@ -8,6 +8,8 @@ mod events;
 mod leaders;
 mod meta_group;
 mod moves;
+mod read_replicas;
+mod regions;
 mod replacement;
 mod scale;
 

@@ -20,6 +20,7 @@ pub const COMMIT: u8 = 0x12;
 pub const ROLLBACK: u8 = 0x13;
 pub const DISCARD: u8 = 0x2f;
 pub const PULL: u8 = 0x3f;
+pub const ROUTE: u8 = 0x66;
 pub const LOGON: u8 = 0x6a;
 
 pub struct Bolt {
@@ -62,8 +63,17 @@ impl Bolt {
 
     /// Behind the login.
     pub fn connect(address: SocketAddr) -> Self {
+        Bolt::connect_with(address, map([]))
+    }
+
+    /// Connects as a driver whose address names a consistency level.
+    pub fn connect_at_level(address: SocketAddr, level: &str) -> Self {
+        Bolt::connect_with(address, map([("routing", map([("consistency", level.into())]))]))
+    }
+
+    fn connect_with(address: SocketAddr, hello: Value) -> Self {
         let mut bolt = Bolt::open(address);
-        bolt.ask(HELLO, &[map([])]).unwrap();
+        bolt.ask(HELLO, &[hello]).unwrap();
         bolt.ask(LOGON, &[map([("scheme", "none".into())])]).unwrap();
         bolt
     }
@@ -139,6 +149,27 @@ impl Bolt {
             .map_or_else(|failure| last_word(&failure), |(_, rows)| rows_text(&rows))
     }
 
+    /// Runs a statement with the extra fields of RUN. Returns its rows as text, and its bookmark.
+    pub fn query_with(&mut self, statement: &str, extra: Value) -> Result<(String, Value), Failure> {
+        self.ask(RUN, &[statement.into(), map([]), extra])?;
+        let (rows, summary) = self.ask(PULL, &[map([("n", (-1).into())])])?;
+        Ok((rows_text(&rows), summary["bookmark"].clone()))
+    }
+
+    /// Runs a statement in READ mode.
+    pub fn read(&mut self, statement: &str) -> Result<String, Failure> {
+        Ok(self.query_with(statement, map([("mode", "r".into())]))?.0)
+    }
+
+    /// Returns the addresses of one role in the routing table.
+    pub fn servers(&mut self, context: Value, role: &str) -> Vec<SocketAddr> {
+        let (_, answer) = self.ask(ROUTE, &[context, Value::List(Vec::new()), map([])]).unwrap();
+        let servers = list(entry(&answer["rt"], "servers"));
+        let server = servers.iter().find(|server| text(entry(server, "role")) == role);
+        let addresses = list(entry(server.unwrap(), "addresses"));
+        addresses.iter().map(|address| text(address).parse().unwrap()).collect()
+    }
+
     pub fn begin(&mut self) {
         self.ask(BEGIN, &[map([])]).unwrap();
     }
@@ -161,6 +192,11 @@ fn text(value: &Value) -> &str {
         panic!("{value:?}")
     };
     text
+}
+
+fn entry<'a>(value: &'a Value, key: &str) -> &'a Value {
+    let Value::Map(map) = value else { panic!("{value:?}") };
+    &map[key]
 }
 
 fn list(value: &Value) -> &[Value] {

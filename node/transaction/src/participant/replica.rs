@@ -19,6 +19,8 @@ use crate::view::evaluate::Evaluated;
 
 /// How long a replica waits to come as far as a snapshot: about a close and its way through the log.
 const WAIT_FOR_CLOSED: Duration = Duration::from_millis(100);
+/// The same wait where that way leads through other regions.
+const WAIT_FOR_CLOSED_FROM_AFAR: Duration = Duration::from_millis(300);
 const LOOK_AGAIN_AFTER: Duration = Duration::from_millis(4);
 /// Rounds of learning how transactions in the way ended; each learns of all that were met.
 const SETTLE_ROUNDS: usize = 8;
@@ -31,7 +33,11 @@ impl PartitionLeader {
         reads: Vec<Read>,
         max_bytes: usize,
     ) -> Result<Reply, Failure> {
-        if !self.wait_for_closed(snapshot).await? {
+        let patience = match self.partitions.may_be_far_from_leaders() {
+            true => WAIT_FOR_CLOSED_FROM_AFAR,
+            false => WAIT_FOR_CLOSED,
+        };
+        if !self.wait_for_closed(snapshot, Instant::now() + patience).await? {
             return Ok(Reply::Behind);
         }
         let size = Size::of(&reads);
@@ -57,8 +63,8 @@ impl PartitionLeader {
         Ok(Reply::Behind)
     }
 
-    async fn wait_for_closed(&self, snapshot: Timestamp) -> Result<bool, Failure> {
-        let deadline = Instant::now() + WAIT_FOR_CLOSED;
+    /// Returns whether this replica has applied the closing of a snapshot before the deadline.
+    pub(crate) async fn wait_for_closed(&self, snapshot: Timestamp, deadline: Instant) -> Result<bool, Failure> {
         loop {
             if self.closed().await? >= snapshot {
                 return Ok(true);

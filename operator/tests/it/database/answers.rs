@@ -54,6 +54,23 @@ impl State {
         }
     }
 
+    /// Home is the first region with a member that runs.
+    fn region_statuses(&self) -> Vec<v1::RegionStatus> {
+        let is_alive = |region: &String| {
+            let mut members = self.current();
+            members.any(|(_, member)| member.zone.starts_with(&format!("{region}/")) && self.runs(member))
+        };
+        let status = |(region, position): (&String, u32)| v1::RegionStatus {
+            name: region.clone(),
+            position,
+            members_alive: is_alive(region).into(),
+            is_home: self.regions.iter().find(|region| is_alive(region)) == Some(region),
+            can_be_lost: self.regions.iter().all(|other| other == region || is_alive(other)),
+            ..v1::RegionStatus::default()
+        };
+        self.regions.iter().zip(1..).map(status).collect()
+    }
+
     pub(super) fn status(&self, pod: &str) -> v1::GetStatusResponse {
         let failed = self.current().filter(|(_, member)| !self.runs(member)).count();
         let of = |bad: bool| if bad { PARTITIONS } else { 0 };
@@ -85,6 +102,11 @@ impl State {
                 moves_finished: self.moves_finished,
                 ..v1::RebalanceStatus::default()
             }),
+            regions: self.region_statuses(),
+            read_replicas: Vec::from_iter(self.read_replicas.iter().map(|(id, member)| v1::ReadReplicaStatus {
+                member: Some(self.member_status(*id, member)),
+                partitions_in_sync: of(self.runs(member)),
+            })),
             restore: self.restore.clone(),
             scale: (!self.cannot_scale).then_some(v1::ScaleStatus {
                 is_replication_factor_automatic: self.is_factor_automatic,

@@ -55,6 +55,8 @@ pub struct State {
     /// Pods whose members are still starting.
     pub starting: Vec<String>,
     pub members: BTreeMap<u64, Listed>,
+    pub read_replicas: BTreeMap<u64, Listed>,
+    pub regions: Vec<String>,
     pub foundings: usize,
     pub rebalances: usize,
     pub moves_open: u32,
@@ -86,7 +88,10 @@ pub struct State {
 impl State {
     pub fn is_ready(&self, pod: &str) -> bool {
         self.disks.get(pod).is_some_and(|disk| {
-            let member = self.members.get(&disk.member_id);
+            let member = self
+                .members
+                .get(&disk.member_id)
+                .or(self.read_replicas.get(&disk.member_id));
             let is_held_up = self.copies.contains_key(pod) || self.starting.iter().any(|starting| starting == pod);
             let is_founded = !disk.cluster_id.is_empty() && !self.members.is_empty();
             is_founded && !is_held_up && member.is_none_or(|member| member.standing != Standing::Removed)
@@ -111,7 +116,7 @@ impl State {
 
     pub(super) fn end_joins(&mut self) {
         let running: Vec<String> = self.disks.values().map(|disk| disk.id.clone()).collect();
-        for member in self.members.values_mut() {
+        for member in self.members.values_mut().chain(self.read_replicas.values_mut()) {
             if member.standing == Standing::Joining && running.contains(&member.disk_id) {
                 member.standing = Standing::Active;
             }
@@ -270,6 +275,27 @@ impl State {
             disk_full: false,
         });
         Ok((id, Standing::Joining))
+    }
+
+    pub(super) fn join_to_read(&mut self, request: v1::JoinClusterRequest) -> Result<u64, Status> {
+        let mut current = self
+            .read_replicas
+            .values()
+            .filter(|member| member.standing != Standing::Removed);
+        if self.refuses_joins || current.any(|member| member.peer_address == request.peer_address) {
+            return Err(refused("no room"));
+        }
+        let id = self.take_in(Listed {
+            name: request.name,
+            peer_address: request.peer_address,
+            disk_id: request.disk_id,
+            zone: request.zone,
+            standing: Standing::Joining,
+            replicas: 0,
+            disk_full: false,
+        });
+        self.read_replicas.extend(self.members.remove_entry(&id));
+        Ok(id)
     }
 
     pub(super) fn drain(&mut self, id: u64, then_remove: bool) -> Result<(), Status> {

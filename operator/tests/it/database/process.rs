@@ -92,6 +92,29 @@ impl AdminService for Process {
         Ok(Response::new(v1::ScaleResponse { replication_factor }))
     }
 
+    async fn set_regions(
+        &self,
+        request: Request<v1::SetRegionsRequest>,
+    ) -> Result<Response<v1::SetRegionsResponse>, Status> {
+        drop(self.serving()?);
+        self.database.write(|state| {
+            state.regions = request.into_inner().order;
+            Ok(Response::new(v1::SetRegionsResponse {}))
+        })
+    }
+
+    async fn join_as_read_replica(
+        &self,
+        request: Request<v1::JoinClusterRequest>,
+    ) -> Result<Response<v1::JoinClusterResponse>, Status> {
+        drop(self.serving()?);
+        let member_id = self.database.write(|state| state.join_to_read(request.into_inner()))?;
+        Ok(Response::new(v1::JoinClusterResponse {
+            member_id,
+            ..v1::JoinClusterResponse::default()
+        }))
+    }
+
     async fn drain(&self, request: Request<v1::DrainRequest>) -> Result<Response<v1::DrainResponse>, Status> {
         drop(self.serving()?);
         let id = request.into_inner().member_id;
@@ -117,6 +140,10 @@ impl AdminService for Process {
     ) -> Result<Response<v1::RemoveMemberResponse>, Status> {
         drop(self.serving()?);
         let id = request.into_inner().member_id;
+        if let Some(replica) = self.database.state().read_replicas.get_mut(&id) {
+            replica.standing = Standing::Removed;
+            return Ok(Response::new(v1::RemoveMemberResponse::default()));
+        }
         self.database.write(|state| state.ask_removal(id))?;
         let progress = Some(self.database.state().progress(id));
         Ok(Response::new(v1::RemoveMemberResponse { progress }))

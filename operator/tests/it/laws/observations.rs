@@ -221,6 +221,7 @@ pub fn observed() -> impl Strategy<Value = Observed> {
             secrets: Default::default(),
             users: None,
             backups: Default::default(),
+            read_replicas: Default::default(),
             restore_job: None,
             is_namespace_protected: None,
             refused_pods: BTreeMap::new(),

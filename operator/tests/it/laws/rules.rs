@@ -148,6 +148,7 @@ pub fn check(plan: &Plan, cluster: &ValidatedCluster, observed: &Observed) {
             );
             assert!(wanted >= plan.slots, "while members are not wanted");
         }
+        Step::OrderRegions(_) => panic!("a cluster without regions is given an order"),
         Step::Scale(step) => {
             let catalogue = observed.database.catalogue().unwrap();
             assert!(latched && catalogue.linearizable, "a factor that rests on a guess");

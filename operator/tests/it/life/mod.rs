@@ -4,6 +4,8 @@ mod backups;
 mod copies;
 mod founding;
 mod logins;
+mod read_replicas;
+mod regions;
 mod resource;
 
 use kotoba_operator::crd::{ConditionType, KotobaClusterStatus};

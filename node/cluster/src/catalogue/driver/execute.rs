@@ -82,11 +82,11 @@ impl Driver {
                 replica,
                 expected_membership_log_id,
             } => {
-                info!(%replica, "a drained member leaves the meta group");
+                info!(%replica, "a member leaves the meta group");
                 self.meta.remove_learner_if(replica, &expected_membership_log_id).await
             }
             MetaAction::TransferLeader { to } => {
-                info!(%to, "the meta group's leader hands over: its member is drained");
+                info!(%to, "the meta group's leader hands over");
                 self.meta.transfer_leader(to).await
             }
         };

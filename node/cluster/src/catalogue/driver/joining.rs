@@ -1,5 +1,6 @@
 //! Members that join: the process is given its identity, then learns the catalogue, then is active.
 
+use std::sync::Arc;
 use std::time::Duration;
 
 use kotoba_proto::v1::{AssignRequest, PeerAddress};
@@ -7,7 +8,7 @@ use kotoba_state::meta::{Catalogue, Member, MemberState};
 use kotoba_tls::Connector;
 use tracing::{info, warn};
 
-use super::Driver;
+use super::{Driver, Observation};
 use crate::peers::clients::client_at;
 use crate::peers::level::{check_level, readable_level};
 
@@ -16,18 +17,28 @@ const ASSIGN_TIMEOUT: Duration = Duration::from_secs(2);
 
 impl Driver {
     /// Tells every joining process its identity; saying it again does no harm.
-    pub(super) async fn assign_joiners(&self, catalogue: &Catalogue) {
+    pub(super) async fn assign_joiners(&self, catalogue: &Arc<Catalogue>, observation: &Observation) {
         for member in catalogue
             .members
             .values()
             .filter(|member| member.state == MemberState::Joining)
         {
-            match assign(self.peers.connector(), catalogue, member).await {
-                Ok(()) => info!(member = %member.id, address = member.peer_address, "joining member has its identity"),
-                Err(reason) => {
-                    warn!(member = %member.id, address = member.peer_address, reason, "joining member cannot be told its identity")
-                }
+            let assigning = assign_and_log(self.peers.connector().clone(), catalogue.clone(), member.clone());
+            if !member.is_read_replica {
+                assigning.await;
+            } else if !observation.members.contains_key(&member.id) {
+                // A read replica joins for as long as it copies the graph. The driver does not wait for it.
+                tokio::spawn(assigning);
             }
+        }
+    }
+}
+
+async fn assign_and_log(connector: Connector, catalogue: Arc<Catalogue>, member: Member) {
+    match assign(&connector, &catalogue, &member).await {
+        Ok(()) => info!(member = %member.id, address = member.peer_address, "joining member has its identity"),
+        Err(reason) => {
+            warn!(member = %member.id, address = member.peer_address, reason, "joining member cannot be told its identity")
         }
     }
 }
@@ -46,6 +57,7 @@ async fn assign(connector: &Connector, catalogue: &Catalogue, member: &Member) -
         disk_id: member.disk_id.clone(),
         meta_replica_id: member.meta_replica.0,
         peers: addresses(catalogue),
+        read_replica: member.is_read_replica,
     };
     let mut client = client_at(connector, &member.peer_address, ASSIGN_TIMEOUT).map_err(|error| error.to_string())?;
     client

@@ -17,8 +17,8 @@ use std::time::{Duration, Instant};
 use kotoba_raft::Group;
 use kotoba_state::ids::{MemberId, PartitionId};
 use kotoba_state::meta::driver::{
-    Policy, balance_leaders, elected_leaders, next_member_steps, next_meta_step, next_removal, next_step,
-    report_diverged,
+    Policy, elected_leaders, follow_leaders, next_member_steps, next_meta_step, next_read_replica_steps, next_removal,
+    next_step, place_leaders, report_diverged,
 };
 use kotoba_state::meta::{Catalogue, Command};
 pub use observe::Observation;
@@ -90,14 +90,14 @@ impl Driver {
         }
         let catalogue = self.catalogue.get();
         let observation = observe::observe(&catalogue, &self.meta, &self.peers, &self.short.told()).await;
-        self.short.tell(observation.full_members());
+        self.short.tell(observation.full_members(&catalogue));
         let observation = Arc::new(observation);
         self.observed.send_replace(Some(observation.clone()));
         if judges_health {
             self.watch_health(&catalogue, &observation).await;
         }
         self.note_leaders(&catalogue, &observation).await;
-        self.assign_joiners(&catalogue).await;
+        self.assign_joiners(&catalogue, &observation).await;
         self.drive_upgrade(&catalogue, &observation).await;
         self.require_tls(&catalogue, &observation).await;
         self.drive_meta(&catalogue, &observation).await;
@@ -105,7 +105,9 @@ impl Driver {
         let steps = next_member_steps(&catalogue, observed, &policy).into_iter();
         let steps = steps.chain(next_step(&catalogue, observed));
         let steps = steps.chain(report_diverged(&catalogue, &observation.noted_digests(), policy.now_ms));
-        for action in steps.chain(balance_leaders(&catalogue, observed, &policy)) {
+        let meta = observation.meta_view();
+        let steps = steps.chain(next_read_replica_steps(&catalogue, observed, &meta, &policy));
+        for action in steps.chain(place_leaders(&catalogue, observed, &policy)) {
             self.execute(action, &observation).await;
         }
     }
@@ -118,11 +120,12 @@ impl Driver {
         }
     }
 
-    /// One step of the meta group's own membership; a removal only where there is nothing else to do.
+    /// One step of the meta group's own membership; a removal or a change of region only where there is nothing else to do.
     async fn drive_meta(&self, catalogue: &Catalogue, observation: &Observation) {
         let meta = observation.meta_view();
         let removal = || next_removal(catalogue, &observation.partitions, &meta);
-        if let Some(action) = next_meta_step(catalogue, &meta).or_else(removal) {
+        let transfer = || follow_leaders(catalogue, &observation.partitions, &meta, &self.policy(observation));
+        if let Some(action) = next_meta_step(catalogue, &meta).or_else(removal).or_else(transfer) {
             self.execute_on_meta(action).await;
         }
     }
@@ -146,6 +149,7 @@ impl Driver {
             leading_ms: millis(self.leading_since.elapsed()),
             replacement_after_ms: self.membership.replacement_after.map(millis),
             balance_leaders: self.membership.balance_leaders,
+            settled_after_ms: millis(self.membership.settled_after()),
             absent,
         }
     }

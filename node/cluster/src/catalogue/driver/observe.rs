@@ -68,10 +68,12 @@ impl Observation {
             .collect()
     }
 
-    /// Members whose disks are full, as they said.
-    pub fn full_members(&self) -> BTreeSet<MemberId> {
+    /// Members whose disks are full, as they said. Read replicas are left out, because their disks must not end a backup.
+    pub fn full_members(&self, catalogue: &Catalogue) -> BTreeSet<MemberId> {
         let full = self.members.iter().filter(|(_, answer)| answer.disk_full);
-        full.map(|(member, _)| *member).collect()
+        full.map(|(member, _)| *member)
+            .filter(|member| !catalogue.is_read_replica(*member))
+            .collect()
     }
 
     /// The meta group in the form that the rules take.

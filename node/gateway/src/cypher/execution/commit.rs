@@ -13,6 +13,7 @@ use kotoba_transaction::{CommitError, Durability, Writes};
 use tokio::time::{Instant, sleep};
 
 use super::{Attempt, SHORT_BYTES, over_time};
+use crate::Reading;
 use crate::admission::{COPIES, on_own_thread};
 use crate::cypher::{Failure, code};
 use crate::operations::{Commit, LAST_PAUSE, to_write};
@@ -66,9 +67,14 @@ impl Attempt {
             .map_err(|error| Failure::new(code::UNKNOWN_OUTCOME, error))?
     }
 
+    /// A driver replaces its bookmark by this one, so an Eventual read must not take it back to an older snapshot.
     fn bookmark_of_reads(&self) -> Timestamp {
-        self.snapshot
-            .map_or(self.options.reading.bookmark, |snapshot| snapshot.at)
+        let Reading { bookmark, as_of, .. } = self.options.reading;
+        match self.snapshot {
+            Some(snapshot) if as_of.is_some() => snapshot.at,
+            Some(snapshot) => snapshot.at.max(bookmark),
+            None => bookmark,
+        }
     }
 
     /// The statement's grant covers the batch.

@@ -198,10 +198,13 @@ impl Attempt {
             };
             if partitions.local_replica(partition).is_some() {
                 here.push(slots);
-            } else if let Some(member) = partitions.holders(partition).first()
+            } else if let Some(member) = partitions
+                .holder_nearby(partition)
+                .filter(|_| job.reads_followers)
+                .or_else(|| partitions.holders(partition).first().copied())
                 && text.len() <= SHORT_TEXT_BYTES
             {
-                elsewhere.push((*member, slots));
+                elsewhere.push((member, slots));
             }
         }
         let job_for = |slots| Job { slots, ..job.clone() };

@@ -62,7 +62,7 @@ pub async fn send(
         return Err(SendError::NotInstalled);
     };
     let _turn = transport
-        .snapshots
+        .snapshot_turns(dialer.to)
         .acquire()
         .await
         .expect("the semaphore is never closed");

@@ -44,7 +44,10 @@ fn diverged(partition: &Partition, noted: &BTreeMap<ReplicaId, NotedDigest>) -> 
     }
     let (truth, _) = votes.into_iter().find(|(_, count)| *count > voters / 2)?;
     let contradicts = |replica: &ReplicaId, digest: &NotedDigest| {
-        let is_placed = matches!(role(replica), Some(ReplicaRole::Voter | ReplicaRole::Learner));
+        let is_placed = matches!(
+            role(replica),
+            Some(ReplicaRole::Voter | ReplicaRole::Learner | ReplicaRole::Reader)
+        );
         is_placed && digest.index == truth.index && digest.digest != truth.digest
     };
     noted

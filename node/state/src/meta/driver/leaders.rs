@@ -1,12 +1,14 @@
 //! Leaders spread over the members: at most one is transferred per pass, and only where that makes the spread better.
+//! In a cluster with regions they are first gathered in one region, and then spread over its members.
 //!
 //! The rule remembers nothing. It cannot flap by itself, for every transfer lowers the sum of the squares of what members
 //! lead; and it acts on a complete picture only, for a leader that was not seen would look like a member without work.
 
 use std::collections::BTreeMap;
 
-use super::{Action, LeaderView, Observed, Policy};
-use crate::ids::{GroupId, MemberId, ReplicaId};
+use super::regions::gather_leaders;
+use super::{Action, CAUGHT_UP_ENTRIES, LeaderView, Observed, Policy};
+use crate::ids::{GroupId, MemberId, PartitionId, ReplicaId};
 use crate::meta::catalogue::{Catalogue, Member};
 use crate::meta::command::ElectedLeader;
 
@@ -20,6 +22,22 @@ const LED_AT_LEAST_MS: u64 = 3_000;
 /// A member that leads so many more than another gives one up.
 const UNEVEN: usize = 2;
 
+/// Returns the transfers of leaders for one pass.
+pub fn place_leaders(catalogue: &Catalogue, observed: &Observed, policy: &Policy) -> Vec<Action> {
+    let mut transfers = Vec::new();
+    if catalogue.has_regions() && policy.balance_leaders {
+        transfers = gather_leaders(catalogue, observed, policy);
+    }
+    if transfers.is_empty() {
+        transfers.extend(balance_leaders(catalogue, observed, policy));
+    }
+    transfers
+}
+
+pub(super) fn may_transfer(catalogue: &Catalogue, partition: PartitionId, view: &LeaderView) -> bool {
+    !view.joint && view.led_ms >= LED_AT_LEAST_MS && catalogue.move_under_way(partition).is_none()
+}
+
 /// The next transfer that makes the spread of leaders better.
 pub fn balance_leaders(catalogue: &Catalogue, observed: &Observed, policy: &Policy) -> Option<Action> {
     if !policy.balance_leaders || observed.len() != catalogue.partitions.len() {
@@ -28,12 +46,10 @@ pub fn balance_leaders(catalogue: &Catalogue, observed: &Observed, policy: &Poli
     let led = led_by(observed)?;
     let count = |member: MemberId| led.get(&member).copied().unwrap_or(0);
     let transfers = observed.iter().filter_map(|(partition, view)| {
-        let view = view.as_ref()?;
-        if view.joint || view.led_ms < LED_AT_LEAST_MS || catalogue.move_under_way(*partition).is_some() {
-            return None;
-        }
+        let view = view.as_ref().filter(|view| may_transfer(catalogue, *partition, view))?;
         let (member, to) = successors(catalogue, view)
             .filter(|(member, _)| !policy.absent.contains(member))
+            .filter(|(member, _)| catalogue.region_rank(*member) == catalogue.region_rank(view.member))
             .min_by_key(|(member, replica)| (count(*member), view.lag(*replica), *member))?;
         let difference = count(view.member).checked_sub(count(member))?;
         (difference >= UNEVEN).then_some((difference, *partition, to))
@@ -61,19 +77,25 @@ pub(super) fn successors<'a>(
     let voters = replicas.filter(|(replica, _)| **replica != view.replica && view.voters.contains(*replica));
     voters
         .filter(|(_, placed)| catalogue.members.get(&placed.member).is_some_and(Member::is_well))
-        .filter(|(replica, _)| is_close(view, **replica))
+        .filter(|(replica, placed)| is_close(catalogue, view, placed.member, **replica))
         .map(|(replica, placed)| (placed.member, *replica))
 }
 
-fn is_close(view: &LeaderView, replica: ReplicaId) -> bool {
+pub(super) fn is_close(catalogue: &Catalogue, view: &LeaderView, member: MemberId, replica: ReplicaId) -> bool {
+    // Under load, more than `CLOSE_ENTRIES` are always on their way to another region.
+    let max_lag = match catalogue.region_rank(member) == catalogue.region_rank(view.member) {
+        true => CLOSE_ENTRIES,
+        false => CAUGHT_UP_ENTRIES,
+    };
     let silent = view.silent_ms.get(&replica);
     let lag = view.lag(replica);
-    silent.is_some_and(|silent| *silent <= HEARD_WITHIN_MS) && lag.is_some_and(|lag| lag <= CLOSE_ENTRIES)
+    silent.is_some_and(|silent| *silent <= HEARD_WITHIN_MS) && lag.is_some_and(|lag| lag <= max_lag)
 }
 
-/// The voter with the most of the log among those that could lead.
+/// The voter with the most of the log among those that could lead in the earliest region.
 pub(super) fn successor(catalogue: &Catalogue, view: &LeaderView) -> Option<ReplicaId> {
-    let best = successors(catalogue, view).min_by_key(|(member, replica)| (view.lag(*replica), *member));
+    let best = successors(catalogue, view)
+        .min_by_key(|(member, replica)| (catalogue.region_rank(*member), view.lag(*replica), *member));
     best.map(|(_, replica)| replica)
 }
 

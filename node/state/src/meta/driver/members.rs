@@ -9,8 +9,8 @@ use crate::ids::MemberId;
 use crate::meta::catalogue::{Catalogue, Health, Member, MemberState};
 use crate::meta::command::Command;
 
-/// Leaders moved off draining members in one pass: each one's clients wait for a moment.
-const MAX_TRANSFERS: usize = 4;
+/// One rule transfers at most so many leaders in one pass, because the clients of each wait for a moment.
+pub(super) const MAX_TRANSFERS: usize = 4;
 
 /// A leader counts no member as gone before it has led for this long: after a power cut of the whole cluster everyone was silent
 /// for hours, and is back in a moment.
@@ -33,8 +33,7 @@ pub fn next_member_steps(catalogue: &Catalogue, observed: &Observed, policy: &Po
 /// One at a time: what is lost by a whole zone at once comes back oftener than not.
 fn count_as_gone(catalogue: &Catalogue, policy: &Policy) -> Option<Action> {
     let failed = catalogue.members.values().filter(|member| {
-        let has_failed = member.state == MemberState::Active && member.health == Health::Failed;
-        has_failed && !member.gone && catalogue.why_needed(member.id).is_none()
+        member.may_hold_copies() && member.health == Health::Failed && catalogue.why_needed(member.id).is_none()
     });
     let mut due = failed.filter(|member| is_succeeded(catalogue, member) || is_long_silent(member, policy));
     due.next()
@@ -84,7 +83,14 @@ fn leaders_off(catalogue: &Catalogue, observed: &Observed, policy: &Policy) -> V
         let count = |member: &MemberId| led.get(member).copied().unwrap_or(0);
         let next = successors(catalogue, view)
             .filter(|(member, _)| !policy.absent.contains(member))
-            .min_by_key(|(member, replica)| (count(member), view.lag(*replica), *member));
+            .min_by_key(|(member, replica)| {
+                (
+                    catalogue.region_rank(*member),
+                    count(member),
+                    view.lag(*replica),
+                    *member,
+                )
+            });
         if let Some((member, to)) = next {
             *led.entry(member).or_default() += 1;
             actions.push(Action::TransferLeader {

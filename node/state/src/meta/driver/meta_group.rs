@@ -3,7 +3,7 @@
 use std::cmp::Reverse;
 use std::collections::BTreeSet;
 
-use super::LeaderView;
+use super::{LeaderView, regional_voters};
 use crate::ids::{MemberId, ReplicaId};
 use crate::meta::catalogue::{Catalogue, Health, Member, MemberState};
 use crate::meta::command::Command;
@@ -26,7 +26,7 @@ pub enum MetaAction {
         voters: BTreeSet<ReplicaId>,
         expected_membership_log_id: String,
     },
-    /// Compare-and-set: of a member that is drained.
+    /// Compare-and-set: of a member that is drained, or of a read replica that was removed.
     RemoveLearner {
         replica: ReplicaId,
         expected_membership_log_id: String,
@@ -38,6 +38,9 @@ pub enum MetaAction {
 
 /// The next step of the meta group's own membership, if one is needed; one at a time.
 pub fn next_meta_step(catalogue: &Catalogue, meta: &LeaderView) -> Option<MetaAction> {
+    if meta.joint && catalogue.has_regions() {
+        return regional_voters::next_change(catalogue, meta);
+    }
     if meta.joint {
         return shrink(catalogue, meta).or_else(|| finish_meta_change(catalogue, meta));
     }
@@ -50,9 +53,10 @@ pub fn next_meta_step(catalogue: &Catalogue, meta: &LeaderView) -> Option<MetaAc
             return Some(action);
         }
     }
-    let change = lead_elsewhere(catalogue, meta)
-        .or_else(|| replace_meta_voters(catalogue, meta))
-        .or_else(|| shrink(catalogue, meta));
+    let change = lead_elsewhere(catalogue, meta).or_else(|| match catalogue.has_regions() {
+        true => regional_voters::next_change(catalogue, meta),
+        false => replace_meta_voters(catalogue, meta).or_else(|| shrink(catalogue, meta)),
+    });
     if change.is_some() {
         return change;
     }
@@ -67,9 +71,20 @@ pub fn next_meta_step(catalogue: &Catalogue, meta: &LeaderView) -> Option<MetaAc
         })
         // This comes last, because a half-done exchange is finished from the voters that the catalogue names.
         .or_else(|| spread_meta_voters(catalogue, meta))
+        .or_else(|| drop_removed_read_replica(catalogue, meta))
 }
 
-/// A member gets the catalogue first, and is active once it has it.
+fn drop_removed_read_replica(catalogue: &Catalogue, meta: &LeaderView) -> Option<MetaAction> {
+    let removed = catalogue.members.values().find(|member| {
+        member.is_read_replica && member.state == MemberState::Removed && meta.learners.contains(&member.meta_replica)
+    })?;
+    Some(MetaAction::RemoveLearner {
+        replica: removed.meta_replica,
+        expected_membership_log_id: meta.membership_log_id.clone(),
+    })
+}
+
+/// A member gets the catalogue first, and is active once it has it. A read replica also needs the graph.
 fn take_in(catalogue: &Catalogue, member: &Member, meta: &LeaderView) -> Option<MetaAction> {
     let replica = member.meta_replica;
     // One that is being removed and has nothing left gets no new copy.
@@ -82,7 +97,7 @@ fn take_in(catalogue: &Catalogue, member: &Member, meta: &LeaderView) -> Option<
             member: member.id,
         });
     }
-    (member.state == MemberState::Joining && meta.is_in_sync(replica))
+    (member.state == MemberState::Joining && !member.is_read_replica && meta.is_in_sync(replica))
         .then_some(MetaAction::Propose(Command::ActivateMember { member: member.id }))
 }
 
@@ -90,7 +105,7 @@ fn meta_voter_count(catalogue: &Catalogue) -> usize {
     let active = catalogue
         .members
         .values()
-        .filter(|member| member.state == MemberState::Active)
+        .filter(|member| member.state == MemberState::Active && !member.is_read_replica)
         .count();
     if active >= LARGE_CLUSTER {
         META_VOTERS_LARGE
@@ -133,7 +148,7 @@ fn finish_meta_change(catalogue: &Catalogue, meta: &LeaderView) -> Option<MetaAc
 }
 
 /// Drained or removed: its vote goes to another member.
-fn has_ended(catalogue: &Catalogue, member: &Member) -> bool {
+pub(super) fn has_ended(catalogue: &Catalogue, member: &Member) -> bool {
     match member.state {
         MemberState::Draining => catalogue.is_empty_of(member.id),
         MemberState::Removed => true,
@@ -141,16 +156,23 @@ fn has_ended(catalogue: &Catalogue, member: &Member) -> bool {
     }
 }
 
-/// A leader that is drained hands over first, so that no vote has to be waited for later.
+/// A leader that is drained, or outside the named regions, hands over first, so that no vote has to be waited for later.
 fn lead_elsewhere(catalogue: &Catalogue, meta: &LeaderView) -> Option<MetaAction> {
-    let drains = |member: &Member| member.state == MemberState::Draining && member.meta_replica == meta.replica;
-    catalogue.members.values().find(|member| drains(member))?;
+    let leaves = |member: &Member| member.state == MemberState::Draining || catalogue.is_outside_regions(member);
+    let mut members = catalogue.members.values();
+    members.find(|member| member.meta_replica == meta.replica && leaves(member))?;
     let could_lead = |member: &&Member| {
         let replica = member.meta_replica;
-        member.is_well() && meta.voters.contains(&replica) && meta.is_in_sync(replica)
+        member.is_well() && !leaves(member) && meta.voters.contains(&replica) && meta.is_in_sync(replica)
     };
     let successors = catalogue.members.values().filter(could_lead);
-    let next = successors.min_by_key(|member| (meta.lag(member.meta_replica), member.id))?;
+    let next = successors.min_by_key(|member| {
+        (
+            catalogue.region_rank(member.id),
+            meta.lag(member.meta_replica),
+            member.id,
+        )
+    })?;
     Some(MetaAction::TransferLeader { to: next.meta_replica })
 }
 
@@ -164,6 +186,7 @@ fn shrink(catalogue: &Catalogue, meta: &LeaderView) -> Option<MetaAction> {
         .values()
         .find(|member| votes(member) && ended(member))?;
     let may_come = |member: &Member| match member.state {
+        _ if member.is_read_replica => false,
         MemberState::Joining | MemberState::Active => !meta.voters.contains(&member.meta_replica),
         MemberState::Draining | MemberState::Removed => false,
     };
@@ -181,9 +204,7 @@ fn shrink(catalogue: &Catalogue, meta: &LeaderView) -> Option<MetaAction> {
 
 /// Voters that are missing, have failed or are drained are replaced by members that are well, one at a time.
 fn replace_meta_voters(catalogue: &Catalogue, meta: &LeaderView) -> Option<MetaAction> {
-    let well = |member: &&Member| {
-        member.state == MemberState::Active && member.health == Health::Alive && meta.is_in_sync(member.meta_replica)
-    };
+    let well = |member: &&Member| member.is_well() && meta.is_in_sync(member.meta_replica);
     let count = meta_voter_count(catalogue);
     let candidates: Vec<Candidate> = catalogue
         .members
@@ -228,7 +249,7 @@ fn spread_meta_voters(catalogue: &Catalogue, meta: &LeaderView) -> Option<MetaAc
         .members
         .values()
         .partition(|member| meta.voters.contains(&member.meta_replica));
-    if !voters.iter().all(|voter| is_ready(voter)) {
+    if catalogue.has_regions() || !voters.iter().all(|voter| is_ready(voter)) {
         return None;
     }
     let candidates: Vec<&Member> = others

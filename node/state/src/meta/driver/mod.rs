@@ -9,16 +9,21 @@ mod leaders;
 mod members;
 mod meta_group;
 mod moves;
+mod read_replicas;
+mod regional_voters;
+mod regions;
 mod removal;
 mod upgrade;
 
 use std::collections::{BTreeMap, BTreeSet};
 
 pub use diverged::{NotedDigests, report_diverged};
-pub use leaders::{balance_leaders, elected_leaders};
+pub use leaders::{balance_leaders, elected_leaders, place_leaders};
 pub use members::next_member_steps;
 pub use meta_group::{MetaAction, next_meta_step, zones_to_even_out};
 pub use moves::{Action, next_step, why_not_begin};
+pub use read_replicas::{next_read_replica_steps, partitions_in_sync};
+pub use regions::{can_be_lost, follow_leaders};
 pub use removal::{is_drained, next_removal, why_member_waits};
 pub use upgrade::{Levels, Upgrade, upgrade};
 
@@ -77,6 +82,8 @@ pub struct Policy {
     /// A member that has failed for longer counts as gone; none: never.
     pub replacement_after_ms: Option<u64>,
     pub balance_leaders: bool,
+    /// Leaders return to an earlier region when its member has been alive for this long.
+    pub settled_after_ms: u64,
     /// Members that did not answer when they were asked now, or hand over what they lead because their process ends: a
     /// leader given to one of them would have its group wait for an election.
     pub absent: BTreeSet<MemberId>,

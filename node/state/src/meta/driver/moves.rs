@@ -60,7 +60,8 @@ pub fn next_step(catalogue: &Catalogue, observed: &Observed) -> Vec<Action> {
     actions
 }
 
-/// Learners that came after their move was put back, as when an older meta leader's request was late.
+/// Learners that came after their move was put back, as when an older meta leader's request was late, and those of read
+/// replicas that were removed.
 ///
 /// A replica id that this catalogue has not seen given may belong to a newer leader's move and is left alone.
 fn stray_learners(catalogue: &Catalogue, observed: &Observed) -> Vec<Action> {
@@ -70,7 +71,7 @@ fn stray_learners(catalogue: &Catalogue, observed: &Observed) -> Vec<Action> {
             continue;
         };
         let belongs = |replica: &ReplicaId| match partition.replicas.get(replica).map(|placed| placed.role) {
-            Some(ReplicaRole::Learner | ReplicaRole::Voter) => true,
+            Some(ReplicaRole::Learner | ReplicaRole::Voter | ReplicaRole::Reader) => true,
             Some(ReplicaRole::Retiring) => false,
             None => *replica >= catalogue.counters.next_replica,
         };

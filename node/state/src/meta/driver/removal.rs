@@ -4,7 +4,7 @@
 //! members. The membership of the meta group is changed by compare-and-set on what was observed with it, and the removal
 //! itself is checked against the rows again where it is applied.
 
-use super::{LeaderView, MetaAction, Observed, why_not_begin};
+use super::{LeaderView, MetaAction, Observed, partitions_in_sync, why_not_begin};
 use crate::ids::{MemberId, ReplicaId};
 use crate::meta::catalogue::{Catalogue, Drain, Health, Member, MemberState, MoveStep, Partition, ReplicaRole};
 use crate::meta::command::Command;
@@ -106,7 +106,7 @@ pub fn is_drained(catalogue: &Catalogue, observed: &Observed, meta: Option<&Lead
     member.state == MemberState::Draining && meta.is_some_and(proven)
 }
 
-/// Why a member that leaves, or has failed, is not done; none where nothing is to be waited for.
+/// Why a member that leaves, has failed or copies the graph is not done; none where nothing is to be waited for.
 pub fn why_member_waits(
     catalogue: &Catalogue,
     observed: &Observed,
@@ -122,6 +122,11 @@ pub fn why_member_waits(
             };
             proven.or_else(|| then_remove.then(|| "it is being removed".to_owned()))
         }
+        MemberState::Joining if member.is_read_replica => Some(format!(
+            "it has copied {} of {} partitions",
+            partitions_in_sync(catalogue, observed, member.id),
+            catalogue.partitions.len()
+        )),
         MemberState::Active if member.gone && catalogue.replicas_on(member.id) > 0 => {
             why_not_empty(catalogue, observed, member)
         }

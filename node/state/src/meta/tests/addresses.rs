@@ -8,6 +8,7 @@ fn announce(member: u64, bolt_port: u16) -> Command {
     Command::AnnounceAddresses {
         member: MemberId(member),
         addresses: ServiceAddresses {
+            inside_names: Vec::new(),
             bolt: Some(format!("m:{bolt_port}")),
             http: None,
         },

@@ -5,8 +5,8 @@ use std::collections::{BTreeMap, BTreeSet};
 use super::Group;
 use crate::ids::{MemberId, PartitionId, ReplicaId};
 use crate::meta::driver::{
-    Action, LeaderView, MetaAction, Observed, Policy, balance_leaders, next_member_steps, next_meta_step, next_removal,
-    next_step,
+    Action, LeaderView, MetaAction, Observed, Policy, follow_leaders, next_member_steps, next_meta_step,
+    next_read_replica_steps, next_removal, next_step, place_leaders,
 };
 use crate::meta::{Catalogue, Command, Health, MoveStep, Partition, ReplicaRole};
 
@@ -61,9 +61,16 @@ impl Cluster {
     pub fn steps(&self) -> Vec<Step> {
         let (catalogue, observed) = (self.meta.catalogue(), self.observed());
         let meta = next_meta_step(&catalogue, &self.group).or_else(|| next_removal(&catalogue, &observed, &self.group));
-        let members = next_member_steps(&catalogue, &observed, &self.policy);
+        let meta = meta.or_else(|| follow_leaders(&catalogue, &observed, &self.group, &self.policy));
+        let mut members = next_member_steps(&catalogue, &observed, &self.policy);
+        members.extend(next_read_replica_steps(
+            &catalogue,
+            &observed,
+            &self.group,
+            &self.policy,
+        ));
         let moves = next_step(&catalogue, &observed);
-        let leaders = balance_leaders(&catalogue, &observed, &self.policy);
+        let leaders = place_leaders(&catalogue, &observed, &self.policy);
         let of_partitions = members.into_iter().chain(moves).chain(leaders).map(Step::Of);
         meta.map(Step::OfMeta).into_iter().chain(of_partitions).collect()
     }
@@ -138,7 +145,10 @@ impl Cluster {
                 view.voters.clone_from(voters);
                 view.learners.retain(|learner| !voters.contains(learner));
                 view.membership_log_id.push('+');
-                view.replica = *voters.first().expect("a change leaves a voter");
+                if !self.meta.catalogue().has_regions() {
+                    view.replica = *voters.first().expect("a change leaves a voter");
+                }
+                assert!(voters.contains(&view.replica), "the meta leader dropped itself");
             }
             MetaAction::RemoveLearner {
                 replica,
@@ -300,6 +310,11 @@ impl Cluster {
             let heir = self.group.voters.iter().find(|voter| silent[voter] == 10);
             self.group.replica = *heir.expect("a meta voter lives");
         }
+        let mut members = catalogue.members.values();
+        self.group.member = members
+            .find(|member| member.meta_replica == self.group.replica)
+            .unwrap()
+            .id;
     }
 
     pub fn view(&mut self, partition: PartitionId) -> &mut LeaderView {
@@ -341,7 +356,7 @@ impl Cluster {
             .values()
             .filter(|row| row.step == MoveStep::Learning)
             .count();
-        assert!(under_way <= 2);
+        assert!(under_way <= catalogue.settings.as_ref().unwrap().max_parallel_moves as usize);
         for partition in catalogue.partitions.values() {
             let view = &self.leaders[&partition.id];
             assert!(view.joint || view.voters.len() == 3 || catalogue.scale.is_some());

@@ -1,0 +1,125 @@
+//! Applies the objects of the read replicas, and makes the planned changes.
+//!
+//! What is refused here is told only in the condition of the read replicas, and holds up nothing else.
+
+use k8s_openapi::api::apps::v1::StatefulSet;
+use k8s_openapi::api::core::v1::{PersistentVolumeClaim, Pod, Service};
+use kube::Client;
+use kube::api::{Api, Patch, PatchParams};
+use serde_json::json;
+
+use super::objects::{apply, apply_or_delete};
+use super::step::join_request;
+use super::{Error, Refusals};
+use crate::admin::{Admin, Target};
+use crate::build::read_replicas::ReadObjects;
+use crate::names::{ClusterName, DATA_VOLUME};
+use crate::observe::{Observed, target};
+use crate::plan::ReadReplicaChange;
+
+/// Returns what Kubernetes or the database did not accept.
+pub async fn apply_read_replicas(
+    client: &Client,
+    admin: &Admin,
+    name: &ClusterName,
+    observed: &Observed,
+    objects: &ReadObjects,
+    changes: &[ReadReplicaChange],
+) -> Result<Vec<String>, Error> {
+    let mut refusals = Refusals::default();
+    let catalogue = observed.database.catalogue();
+    if let Some(member) = catalogue.and_then(|catalogue| target(name, observed, catalogue.answered_by).ok()) {
+        for change in changes {
+            make(client, admin, &member, change, &mut refusals).await?;
+        }
+    }
+    apply_objects(client, name, observed, objects, &mut refusals).await?;
+    Ok(refusals.told)
+}
+
+/// The other objects are looked for only while a StatefulSet exists. So those are created first and deleted last.
+async fn apply_objects(
+    client: &Client,
+    name: &ClusterName,
+    observed: &Observed,
+    objects: &ReadObjects,
+    refusals: &mut Refusals,
+) -> Result<(), Error> {
+    let (seen, namespace) = (&observed.read_replicas, name.namespace.as_str());
+    for (set, service) in &objects.groups {
+        if refusals.note(apply(client, set).await)?.is_some() {
+            refusals.note(apply(client, service).await)?;
+        }
+    }
+    let shared = name.read_peer_service();
+    let policy = (namespace, shared.as_str(), seen.network_policy.as_ref());
+    refusals.note(apply_or_delete(client, objects.network_policy.as_ref(), policy).await)?;
+    let service = (namespace, shared.as_str(), seen.services.get(&shared));
+    refusals.note(apply_or_delete(client, objects.peer_service.as_ref(), service).await)?;
+    let is_wanted = |name: &String| {
+        objects
+            .groups
+            .iter()
+            .any(|(set, _)| set.metadata.name.as_ref() == Some(name))
+    };
+    for (group, set) in seen.sets.iter().filter(|(name, _)| !is_wanted(name)) {
+        let service = (namespace, group.as_str(), seen.services.get(group));
+        refusals.note(apply_or_delete::<Service>(client, None, service).await)?;
+        refusals.note(apply_or_delete::<StatefulSet>(client, None, (namespace, group, Some(&set.uid))).await)?;
+    }
+    Ok(())
+}
+
+/// `member` is the voting member through which the database is changed.
+async fn make(
+    client: &Client,
+    admin: &Admin,
+    member: &Target,
+    change: &ReadReplicaChange,
+    refusals: &mut Refusals,
+) -> Result<(), Error> {
+    let namespace = member.namespace.as_str();
+    match change {
+        ReadReplicaChange::Remove { member_id } => {
+            if let Err(error) = admin.remove_member(member, *member_id).await {
+                refusals
+                    .told
+                    .push(format!("could not remove member {member_id}: {error}"));
+            }
+        }
+        ReadReplicaChange::Join(candidate) => {
+            if let Err(error) = admin.join_as_read_replica(member, join_request(candidate)).await {
+                refusals
+                    .told
+                    .push(format!("could not take {} in: {error}", candidate.name));
+            }
+        }
+        ReadReplicaChange::Renew {
+            pod,
+            pod_uid,
+            claim_uid,
+        } => {
+            let claim = format!("{DATA_VOLUME}-{pod}");
+            let deleted =
+                apply_or_delete::<PersistentVolumeClaim>(client, None, (namespace, &claim, Some(claim_uid))).await;
+            if refusals.note(deleted)?.is_some() {
+                refusals.note(apply_or_delete::<Pod>(client, None, (namespace, pod, Some(pod_uid))).await)?;
+            }
+        }
+        ReadReplicaChange::Enlarge { pod, size } => {
+            refusals.note(enlarge(client, namespace, format!("{DATA_VOLUME}-{pod}"), size).await)?;
+        }
+    }
+    Ok(())
+}
+
+async fn enlarge(client: &Client, namespace: &str, claim: String, size: &str) -> Result<(), Error> {
+    let api: Api<PersistentVolumeClaim> = Api::namespaced(client.clone(), namespace);
+    let patch = json!({ "spec": { "resources": { "requests": { "storage": size } } } });
+    let patched = api.patch(&claim, &PatchParams::default(), &Patch::Merge(patch)).await;
+    patched.map(drop).map_err(|source| Error::Object {
+        kind: "PersistentVolumeClaim".to_owned(),
+        name: claim,
+        source,
+    })
+}

@@ -1,0 +1,159 @@
+//! The objects of the read replicas: a StatefulSet and a Service for each group, and a headless Service and a NetworkPolicy for all.
+//!
+//! The database can spare a read replica at any time. So Kubernetes itself updates these pods, and deletes their disks with them.
+
+use std::collections::BTreeMap;
+
+use k8s_openapi::api::apps::v1::{
+    RollingUpdateStatefulSetStrategy, StatefulSet, StatefulSetPersistentVolumeClaimRetentionPolicy, StatefulSetSpec,
+    StatefulSetUpdateStrategy,
+};
+use k8s_openapi::api::core::v1::Service;
+use k8s_openapi::api::networking::v1::NetworkPolicy;
+use k8s_openapi::apimachinery::pkg::apis::meta::v1::{LabelSelector, ObjectMeta};
+
+use super::pod::{self, PodGroup};
+use super::{client_service, metadata, network_policy, peer_service, stateful_set};
+use crate::crd::ReclaimPolicy;
+use crate::names::{CLUSTER_LABEL, READ_GROUP_LABEL};
+use crate::observe::Observed;
+use crate::plan::Plan;
+use crate::platform::Platform;
+use crate::recipe::Recipe;
+use crate::validate::{ReadGroup, ValidatedCluster};
+
+/// The two shared objects are none where the spec has no group.
+#[derive(Clone, Debug, PartialEq)]
+pub struct ReadObjects {
+    pub groups: Vec<(StatefulSet, Service)>,
+    pub peer_service: Option<Service>,
+    pub network_policy: Option<NetworkPolicy>,
+}
+
+pub fn build(cluster: &ValidatedCluster, observed: &Observed, plan: &Plan, platform: &Platform) -> ReadObjects {
+    let (name, is_wanted) = (cluster.name.read_peer_service(), !cluster.read_groups.is_empty());
+    let of_group = |group: &ReadGroup| {
+        let service = client_service::build(cluster, false);
+        let service = selecting(cluster, service, &group.object_name, selector(cluster, group));
+        (set(cluster, group, observed, plan, platform), service)
+    };
+    let policy = || {
+        let mut policy = network_policy::build(cluster, platform.namespace.as_deref());
+        policy.metadata = metadata(cluster, &name);
+        policy.spec.get_or_insert_default().pod_selector = Some(matching(cluster.name.read_selector()));
+        policy
+    };
+    ReadObjects {
+        groups: cluster.read_groups.iter().map(of_group).collect(),
+        peer_service: is_wanted.then(|| {
+            selecting(
+                cluster,
+                peer_service::build(cluster),
+                &name,
+                cluster.name.read_selector(),
+            )
+        }),
+        network_policy: (is_wanted && cluster.network_policy.enabled).then(policy),
+    }
+}
+
+/// Turns a Service of the voting members into one of read replicas.
+fn selecting(
+    cluster: &ValidatedCluster,
+    mut service: Service,
+    name: &str,
+    selector: BTreeMap<String, String>,
+) -> Service {
+    service.metadata = metadata(cluster, name);
+    service.spec.get_or_insert_default().selector = Some(selector);
+    service
+}
+
+fn selector(cluster: &ValidatedCluster, group: &ReadGroup) -> BTreeMap<String, String> {
+    let mut labels = cluster.name.read_selector();
+    labels.insert(READ_GROUP_LABEL.to_owned(), group.name.clone());
+    labels
+}
+
+fn matching(labels: BTreeMap<String, String>) -> LabelSelector {
+    LabelSelector {
+        match_labels: Some(labels),
+        ..LabelSelector::default()
+    }
+}
+
+fn set(
+    cluster: &ValidatedCluster,
+    group: &ReadGroup,
+    observed: &Observed,
+    plan: &Plan,
+    platform: &Platform,
+) -> StatefulSet {
+    let as_group = &ValidatedCluster {
+        overlay: group.overlay.clone(),
+        storage_class: group.storage_class.clone(),
+        ..cluster.clone()
+    };
+    let recipe = Recipe::of(as_group, stateful_set::image(cluster, observed), group.compute.clone());
+    let mut variables = stateful_set::security(cluster, observed, plan);
+    variables.push(("KOTOBA_READ_REPLICA", "true".to_owned()));
+    let seen = observed.read_replicas.sets.get(&group.object_name);
+    let claim = || {
+        vec![stateful_set::claim(
+            as_group,
+            selector(cluster, group),
+            group.storage_size.clone(),
+        )]
+    };
+    let replicas = i32::try_from(group.replicas).expect("a cluster has at most 16 read replicas");
+    let when_scaled = if cluster.suspend {
+        ReclaimPolicy::Retain
+    } else {
+        ReclaimPolicy::Delete
+    };
+    let spec = StatefulSetSpec {
+        replicas: Some(if cluster.suspend { 0 } else { replicas }),
+        service_name: Some(cluster.name.read_peer_service()),
+        selector: matching(selector(cluster, group)),
+        pod_management_policy: Some("Parallel".to_owned()),
+        min_ready_seconds: Some(cluster.update.min_ready_seconds),
+        update_strategy: Some(StatefulSetUpdateStrategy {
+            type_: Some("RollingUpdate".to_owned()),
+            rolling_update: Some(RollingUpdateStatefulSetStrategy {
+                // Kubernetes updates only the pods from this number on.
+                partition: Some(if cluster.update.paused { replicas } else { 0 }),
+                max_unavailable: None,
+            }),
+        }),
+        persistent_volume_claim_retention_policy: Some(StatefulSetPersistentVolumeClaimRetentionPolicy {
+            when_deleted: Some(ReclaimPolicy::Delete.as_str().to_owned()),
+            when_scaled: Some(when_scaled.as_str().to_owned()),
+        }),
+        template: pod::template(as_group, &pod_group(cluster, group), &recipe, platform, variables),
+        volume_claim_templates: Some(seen.and_then(|set| set.claim_templates.clone()).unwrap_or_else(claim)),
+        ..StatefulSetSpec::default()
+    };
+    let mut metadata = ObjectMeta {
+        uid: seen.map(|set| set.uid.clone()),
+        ..metadata(cluster, &group.object_name)
+    };
+    metadata.labels.get_or_insert_default().extend(selector(cluster, group));
+    StatefulSet {
+        metadata,
+        spec: Some(spec),
+        status: None,
+    }
+}
+
+fn pod_group(cluster: &ValidatedCluster, group: &ReadGroup) -> PodGroup {
+    let mut labels = cluster.name.labels();
+    labels.remove(CLUSTER_LABEL);
+    labels.extend(selector(cluster, group));
+    PodGroup {
+        labels,
+        selector: matching(selector(cluster, group)),
+        peer_service: cluster.name.read_peer_service(),
+        regions: Vec::from_iter(group.region.clone()),
+        inside_service: Some(group.object_name.clone()),
+    }
+}

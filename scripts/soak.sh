@@ -3,7 +3,7 @@
 set -euo pipefail
 cd "$(dirname "$0")/.."
 
-parts=(model faults fuzz conformance oracle programs histories large-moves large-transactions kubernetes oldest-kubernetes backups large-graph neighbours)
+parts=(model faults fuzz conformance oracle programs histories regions large-moves large-transactions kubernetes oldest-kubernetes backups large-graph neighbours)
 
 soak_model() {
   model() {
@@ -48,6 +48,11 @@ soak_programs() {
 soak_histories() {
   scripts/build-release.sh bin kotoba
   node/tests/histories/run.sh bin/kotoba --folder target/soak
+}
+
+soak_regions() {
+  scripts/build-release.sh bin kotoba
+  node/tests/histories/run.sh bin/kotoba --folder target/soak --only regions --clusters 2 --transactions 10000 --clients 20
 }
 
 # These tests are timed, so they run one after the other.

@@ -31,6 +31,7 @@ mod peer;
 mod plot;
 mod process;
 mod recovery;
+mod regions;
 mod report;
 mod results;
 mod search;

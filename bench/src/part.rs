@@ -7,7 +7,7 @@ use crate::report::Report;
 use crate::settings::Settings;
 use crate::{
     backups, bulk, changes, contention, creates, cypher, failover, growth, idle, load, neighbours, open, partitions,
-    recovery, search, tls, traversal, workload, writers,
+    recovery, regions, search, tls, traversal, workload, writers,
 };
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, ValueEnum)]
@@ -30,6 +30,8 @@ pub enum Part {
     Cypher,
     /// How long clients wait when a leader is killed
     Failover,
+    /// One cluster in three regions with read replicas, compared with etcd; this needs root
+    Regions,
     /// Latency while partitions move, a member is drained, or all members are restarted
     Changes,
     /// CPU and memory use of idle members
@@ -56,7 +58,7 @@ pub enum Part {
 
 impl Part {
     /// The page has its sections in this order.
-    pub const ALL: [Part; 20] = [
+    pub const ALL: [Part; 21] = [
         Part::Workload,
         Part::Large,
         Part::Search,
@@ -66,6 +68,7 @@ impl Part {
         Part::Writers,
         Part::Traversal,
         Part::Failover,
+        Part::Regions,
         Part::Changes,
         Part::Idle,
         Part::Partitions,
@@ -86,6 +89,7 @@ impl Part {
             Part::Traversal => traversal::measure(settings).await,
             Part::Cypher => cypher::measure(settings).await,
             Part::Failover => failover::measure(settings).await,
+            Part::Regions => regions::measure(settings).await,
             Part::Changes => changes::measure(settings).await,
             Part::Idle => idle::measure(settings).await,
             Part::Partitions => partitions::measure(settings).await,

@@ -6,6 +6,8 @@ import os
 import shutil
 import signal
 import subprocess
+from collections.abc import Callable, Sequence
+from contextlib import AbstractContextManager, nullcontext
 from pathlib import Path
 from typing import Any
 
@@ -18,9 +20,12 @@ COMMAND_TIMEOUT_S = 60
 END_WITH_PARENT = ["setpriv", "--pdeathsig", "KILL"] if shutil.which("setpriv") else []
 ENVIRONMENT = {name: value for name, value in os.environ.items() if not name.startswith("KOTOBA_")}
 
+# Gives the context in which a member's process is started, such as a network namespace.
+Place = Callable[[], AbstractContextManager[None]]
+
 
 class Member:
-    def __init__(self, binary: Path, folder: Path, name: str, host: str, peers: list[str]) -> None:
+    def __init__(self, binary: Path, folder: Path, name: str, host: str, flags: list[str], place: Place) -> None:
         self.name = name
         self.host = host
         self.peer_address = f"{host}:7600"
@@ -30,12 +35,11 @@ class Member:
         self.is_paused = False
         self._process: subprocess.Popen[bytes] | None = None
         self._command = [str(binary), "serve", "--node-id", name, "--address", self.peer_address]
-        self._command += ["--data-dir", str(folder / name)]
-        if peers:
-            self._command += ["--peers", ",".join(peers)]
+        self._command += ["--data-dir", str(folder / name), *flags]
+        self._place = place
 
     def start(self) -> None:
-        with self.log.open("ab") as log:
+        with self.log.open("ab") as log, self._place():
             command = END_WITH_PARENT + self._command
             self._process = subprocess.Popen(command, stdin=subprocess.DEVNULL, stdout=log, stderr=log, env=ENVIRONMENT)
 
@@ -87,11 +91,13 @@ class Cluster:
         for member in self._started:
             member.kill()
 
-    def start_member(self, peers: list[Member]) -> Member:
+    def start_member(
+        self, peers: list[Member], host: str | None = None, flags: Sequence[str] = (), place: Place = nullcontext
+    ) -> Member:
         """Starts a process with an empty disk. It joins `peers`, or waits for a bootstrap if there are none."""
         number = len(self._started) + 1
-        addresses = [peer.peer_address for peer in peers]
-        member = Member(self._binary, self._folder, f"member{number}", f"{self._network}.{number}", addresses)
+        flags = [*flags, *(["--peers", ",".join(peer.peer_address for peer in peers)] if peers else [])]
+        member = Member(self._binary, self._folder, f"member{number}", host or f"{self._network}.{number}", flags, place)
         self._started.append(member)
         self.members = [*self.members, member]
         member.start()

@@ -8,7 +8,10 @@ import tempfile
 from collections import Counter
 from pathlib import Path
 
+import faults
+import network
 import planted
+import regions
 from history import Anomaly
 from options import Options, parse
 from tally import Tally
@@ -16,10 +19,14 @@ from trial import Trial
 from waiting import Failure
 
 PRINTED_PER_KIND = 3
+CANNOT_RUN = 77
 
 
 def main() -> int:
     options = parse()
+    if options.only == "regions" and (reason := network.why_unavailable()):
+        print(reason, file=sys.stderr)
+        return CANNOT_RUN
     # The driver logs every lost connection, and the history already records those.
     logging.getLogger("neo4j").setLevel(logging.CRITICAL)
     _stop_on_signals(options.time_limit_s)
@@ -28,7 +35,7 @@ def main() -> int:
     folder = Path(tempfile.mkdtemp(prefix="histories-", dir=options.folder))
     print(f"seed {options.seed}, members on {options.network}.*, files in {folder}")
     try:
-        if options.only != "faults":
+        if options.only in (None, "planted"):
             planted.run(options, folder / "planted")
             shutil.rmtree(folder / "planted")
         if options.only != "planted":
@@ -67,7 +74,7 @@ def _run_trials(options: Options, folder: Path) -> None:
         for data_directory in trial_folder.glob("member*/"):
             shutil.rmtree(data_directory)
     print(tally)
-    if gaps := tally.gaps():
+    if gaps := tally.gaps(regions.KINDS if options.only == "regions" else faults.KINDS):
         raise Failure(f"these hardly occurred: {'; '.join(gaps)}")
     print(f"PASSED: {tally.committed} committed transactions in {options.clusters} clusters, and no anomaly")
 

@@ -25,7 +25,8 @@ def parse() -> Options:
     parser = argparse.ArgumentParser(prog="run.sh", description="Checks histories of Cypher transactions under faults.")
     add = parser.add_argument
     add("binary", type=_executable, help="the `kotoba` program to test")
-    add("--only", choices=["planted", "faults"], help="run only the planted faults, or only the clusters under faults")
+    parts = "run only the planted faults, or only the clusters under faults, or instead of both the clusters in regions"
+    add("--only", choices=["planted", "faults", "regions"], help=parts)
     add("--seed", type=int, default=random.randrange(10**9), help="seed of all random choices (default: random)")
     add("--transactions", type=_positive, default=100_000, help="transactions that must commit (default: %(default)s)")
     add("--clusters", type=_positive, default=5, help="new clusters that share the transactions (default: %(default)s)")

@@ -22,4 +22,10 @@ if [[ ! -e $cache/installed ]]; then
   fi
   touch "$cache/installed"
 fi
-PYTHONPATH=$cache exec python3 -u "$here/main.py" "$@"
+status=0
+PYTHONPATH=$cache:$here/../../../bench/wan python3 -B -u "$here/main.py" "$@" || status=$?
+if [[ $status == 77 ]]; then
+  missing "the histories across regions need root and network namespaces"
+  exit 0
+fi
+exit "$status"

@@ -2,7 +2,6 @@
 
 from collections import Counter
 
-import faults
 import schema
 from history import History, Outcome
 from trial import new_workloads
@@ -31,10 +30,10 @@ class Tally:
             else:
                 self._errors[f"{each.outcome.value}: {each.error_code}"] += 1
 
-    def gaps(self) -> list[str]:
+    def gaps(self, fault_kinds: list[str]) -> list[str]:
         kinds = [f"{name}: {kind}" for name, each in self._workloads.items() for kind in [*each.kinds, "explicit", "auto-commit"]]
         rare = [kind for kind in kinds if self._transactions[kind] <= MIN_SHARE * self.committed]
-        return rare + [kind for kind in faults.KINDS + schema.KINDS if self._faults[kind] < self._clusters / 2]
+        return rare + [kind for kind in fault_kinds + schema.KINDS if self._faults[kind] < self._clusters / 2]
 
     def __str__(self) -> str:
         lines: list[str] = []

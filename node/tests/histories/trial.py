@@ -3,6 +3,7 @@
 import threading
 import traceback
 from collections import Counter
+from contextlib import nullcontext
 from pathlib import Path
 from random import Random
 
@@ -10,7 +11,9 @@ from cluster import Cluster
 from faults import Faults
 from history import Anomaly, History, Outcome
 from load import Load, read_through_every_member
+from network import Network
 from options import Options
+from regions import RegionFaults
 from schema import Schema
 from waiting import Failure, until
 from workloads import Workload
@@ -42,9 +45,12 @@ class Trial:
     def run(self) -> list[Anomaly]:
         """Returns the anomalies. The history is checked even if the run could not be finished."""
         history = self.history
-        with Cluster(self._options.binary, self._folder, self._options.network) as cluster:
+        with (
+            Network() if self._options.only == "regions" else nullcontext() as network,
+            Cluster(self._options.binary, self._folder, self._options.network) as cluster,
+        ):
             try:
-                self._exercise(cluster)
+                self._exercise(cluster, network)
             except Failure as failure:
                 explanation = f"{failure}\n    the last command that failed was {cluster.last_command_error or 'none'}"
                 history.anomalies.append(Anomaly("unfinished run", explanation, []))
@@ -55,8 +61,9 @@ class Trial:
         self._print_progress()
         return anomalies + history.anomalies
 
-    def _exercise(self, cluster: Cluster) -> None:
-        faults = Faults(cluster, self.history, Random(self._random.getrandbits(64)))
+    def _exercise(self, cluster: Cluster, network: Network | None) -> None:
+        random = Random(self._random.getrandbits(64))
+        faults = RegionFaults(network, cluster, self.history, random) if network else Faults(cluster, self.history, random)
         schema = Schema(cluster, self.history, Random(self._random.getrandbits(64)))
         faults.found()
         schema.create([text for workload in self._workloads for text in workload.setup])
@@ -73,7 +80,7 @@ class Trial:
         for member in cluster.members:
             schema.check_indexes(through=member)
 
-    def _inject(self, cluster: Cluster, faults: Faults) -> None:
+    def _inject(self, cluster: Cluster, faults: Faults | RegionFaults) -> None:
         """Runs one whole round of faults, and then further faults until enough transactions have committed."""
         is_first_round = True
         self._wait_for_commits(cluster)

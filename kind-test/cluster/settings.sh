@@ -32,7 +32,7 @@ CNI_BIN=/usr/lib/cni # where Debian puts them
 # --- the nodes: one network namespace each, in a zone of its own
 NODES=(kotoba-1 kotoba-2 kotoba-3)
 ZONES=(zone-a zone-b zone-c)
-REGION=region-1
+REGIONS=(region-a region-b region-c)
 
 # --- addresses: the host end of the bridge is ${NODE_NET}1, node i is ${NODE_NET}1i, its pods are $POD_NET, i, $POD_RANGE
 BRIDGE=kotoba-br0

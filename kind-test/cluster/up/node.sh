@@ -119,7 +119,7 @@ start_kubelet() {
     --config="$RUN/$node/kubelet.yaml" --kubeconfig="$CERTS/$node.kubeconfig" \
     --root-dir="$RUN/$node/kubelet" --cert-dir="$RUN/$node/kubelet/pki" \
     --hostname-override="$node" --node-ip="$(node_ip "$1")" \
-    --node-labels="topology.kubernetes.io/zone=${ZONES[$1]},topology.kubernetes.io/region=$REGION"
+    --node-labels="topology.kubernetes.io/zone=${ZONES[$1]},topology.kubernetes.io/region=${REGIONS[$1]}"
 }
 
 # start_kube_proxy NAMESPACE

@@ -20,11 +20,11 @@ apiVersion: kind.x-k8s.io/v1alpha4
 nodes:
   - role: control-plane
   - role: worker
-    labels: {topology.kubernetes.io/zone: zone-a}
+    labels: {topology.kubernetes.io/zone: zone-a, topology.kubernetes.io/region: region-a}
   - role: worker
-    labels: {topology.kubernetes.io/zone: zone-b}
+    labels: {topology.kubernetes.io/zone: zone-b, topology.kubernetes.io/region: region-b}
   - role: worker
-    labels: {topology.kubernetes.io/zone: zone-c}
+    labels: {topology.kubernetes.io/zone: zone-c, topology.kubernetes.io/region: region-c}
 "#;
 
 pub async fn start(settings: &Settings) -> Result<Platform> {

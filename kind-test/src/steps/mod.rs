@@ -417,6 +417,16 @@ pub const ALL: &[Step] = &[
         "LOAD CSV reads a mounted ConfigMap and an allowed URL",
         life::import::file_and_url
     ),
+    life_step!(
+        "regions",
+        "the home region is lost and returns, and a read replica is added, read and removed",
+        life::regions::loss_and_read_replica
+    ),
+    life_step!(
+        "wrong-region",
+        "a misspelt region and a pair of regions are refused with the reason",
+        life::regions::wrong_region
+    ),
     step!("uninstall", "the operator goes, the CRD stays", 4, removal::operator),
 ];
 

@@ -8,6 +8,7 @@ pub mod founding;
 pub mod import;
 pub mod logins;
 pub mod long_waits;
+pub mod regions;
 pub mod resource;
 
 use std::time::Duration;

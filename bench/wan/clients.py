@@ -11,12 +11,15 @@ from dataclasses import dataclass, field
 from multiprocessing.connection import Connection
 
 import neo4j
+from neo4j.exceptions import IncompleteCommit
 
 from network import Network, host
 
 # A client is a generator that connects, yields once, and then makes one request for each further item. An item is a number
 # that the measurement wants to have.
 Client = Iterator[float]
+# The connection was lost during the commit, and drivers do not retry that.
+UNKNOWN = -1
 PROCESSES = multiprocessing.get_context("fork")
 
 
@@ -90,11 +93,14 @@ def statements(region: str, text: str, mode: str = neo4j.WRITE_ACCESS, query: st
 
 
 def numbered_writes(region: str, first: int) -> Client:
-    """Creates nodes in managed transactions, which the driver retries. The items are the acknowledged numbers."""
+    """Creates nodes in managed transactions, which the driver retries. The items are the acknowledged numbers, or UNKNOWN."""
     with connect(region) as driver:
         for number in itertools.count(first):
-            driver.execute_query("CREATE (:Written {number: $number})", number=number, database_="neo4j")
-            yield number
+            try:
+                driver.execute_query("CREATE (:Written {number: $number})", number=number, database_="neo4j")
+                yield number
+            except IncompleteCommit:
+                yield UNKNOWN
 
 
 def calls(prepare: Callable[[], Callable[[int], None]]) -> Client:

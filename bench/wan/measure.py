@@ -15,7 +15,7 @@ from pathlib import Path
 
 import neo4j
 
-from clients import Client, calls, connect, numbered_writes, running, sample, statements
+from clients import UNKNOWN, Client, calls, connect, numbered_writes, running, sample, statements
 from network import FAR, HOME, NEAR, ORDER, REMOTE, Network, host, round_trip_ms
 from servers import EtcdClient, Kotoba, Servers, start_etcd, until
 
@@ -108,7 +108,7 @@ def faults(setup: Setup) -> Iterator[Row]:
             together_s, back_s = lose(setup, region, others[0], is_silent)
         with connect(HOME) as driver:
             stored = {record[0] for record in driver.execute_query("MATCH (n:Written) RETURN n.number").records}
-        lost = sum(value not in stored for group in groups for value in group.values)
+        lost = sum(value != UNKNOWN and value not in stored for group in groups for value in group.values)
         longest_s = max(time_s for group in groups for time_s in group.times_s)
         name = f"{region} {'is cut off silently' if is_silent else 'is killed'}"
         yield name, 2 * len(others), [lost, longest_s, together_s, back_s]

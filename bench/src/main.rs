@@ -37,6 +37,7 @@ mod results;
 mod search;
 mod settings;
 mod steady;
+mod stream;
 mod table;
 mod tls;
 mod traversal;
@@ -147,6 +148,7 @@ async fn run(args: Args) -> Result<()> {
         clients: args.clients,
         operations: args.operations,
         certificates: None,
+        cluster_id: "bench",
         sizes: args.sizes.sizes(),
     };
     std::fs::create_dir_all(&settings.data_dir).context("making the data folder")?;

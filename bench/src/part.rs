@@ -7,7 +7,7 @@ use crate::report::Report;
 use crate::settings::Settings;
 use crate::{
     backups, bulk, changes, contention, creates, cypher, failover, growth, idle, load, neighbours, open, partitions,
-    recovery, regions, search, tls, traversal, workload, writers,
+    recovery, regions, search, stream, tls, traversal, workload, writers,
 };
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, ValueEnum)]
@@ -52,13 +52,15 @@ pub enum Part {
     Neighbours,
     /// A backup with and without a writer, and its restore into a larger cluster
     Backups,
+    /// What the change stream costs, and how closely a follower keeps up
+    Stream,
     /// Creates and reads with and without TLS, compared with etcd
     Tls,
 }
 
 impl Part {
     /// The page has its sections in this order.
-    pub const ALL: [Part; 21] = [
+    pub const ALL: [Part; 22] = [
         Part::Workload,
         Part::Large,
         Part::Search,
@@ -79,6 +81,7 @@ impl Part {
         Part::Bulk,
         Part::Neighbours,
         Part::Backups,
+        Part::Stream,
         Part::Tls,
     ];
 
@@ -99,6 +102,7 @@ impl Part {
             Part::Bulk => bulk::measure(settings).await,
             Part::Neighbours => neighbours::measure(settings).await,
             Part::Backups => backups::measure(settings).await,
+            Part::Stream => stream::measure(settings).await,
             Part::Tls => tls::measure(settings).await,
             Part::Workload => workload::measure(settings).await,
             Part::Large => workload::large::measure(settings).await,

@@ -35,6 +35,8 @@ pub struct Settings {
     pub sizes: Sizes,
     /// With them members and clients speak TLS.
     pub certificates: Option<crate::certificates::Certificates>,
+    /// A follower needs an id that differs from that of its source.
+    pub cluster_id: &'static str,
 }
 
 /// How large what takes its time is.

@@ -28,6 +28,7 @@ interface Limits {
   maxRows?: number;
   timeoutMs?: number;
   cancel?: AbortSignal;
+  metadata?: Record<string, string>;
 }
 
 /** The first is in use. */
@@ -102,7 +103,7 @@ async function findMember() {
 export function run(
   text: string,
   parameters: object = {},
-  { maxRows = Infinity, timeoutMs, cancel }: Limits = {},
+  { maxRows = Infinity, timeoutMs, cancel, metadata }: Limits = {},
 ): Promise<Result> {
   const [session, result] = [driver.session(), { columns: [], rows: [] } as Result];
   let onCancel = () => {};
@@ -110,7 +111,7 @@ export function run(
     cancel?.throwIfAborted();
     onCancel = () => reject(cancel?.reason);
     cancel?.addEventListener("abort", onCancel);
-    session.run(text, parameters, { timeout: timeoutMs }).subscribe({
+    session.run(text, parameters, { timeout: timeoutMs, metadata }).subscribe({
       onKeys: (keys) => (result.columns = keys),
       onNext: (record) =>
         result.rows.length < maxRows ? result.rows.push([...record.values()]) : resolve({ ...result }),
@@ -130,9 +131,18 @@ export function codeOf(error: unknown): string {
 }
 
 /** For the console's own statements: an object for each row. */
-export async function records<T>(text: string, parameters: object = {}, timeoutMs = 10_000): Promise<T[]> {
+export async function records<T>(
+  text: string,
+  parameters: object = {},
+  timeoutMs = 10_000,
+  metadata?: Limits["metadata"],
+): Promise<T[]> {
   await connect();
-  const { columns, rows } = await run(text, parameters, { timeoutMs, cancel: AbortSignal.timeout(2 * timeoutMs) });
+  const { columns, rows } = await run(text, parameters, {
+    timeoutMs,
+    metadata,
+    cancel: AbortSignal.timeout(2 * timeoutMs),
+  });
   return rows.map((row) => Object.fromEntries(columns.map((name, at) => [name, row[at]])) as T);
 }
 

@@ -67,10 +67,19 @@ export function kotoba(...words) {
 
 /** By the Query API. */
 export async function query(statement, parameters = {}) {
+  return (await answerTo(statement, parameters)).data.values;
+}
+
+/** Runs a statement that writes, and returns its bookmark. */
+export async function bookmarkOf(statement) {
+  return (await answerTo(statement, {})).bookmarks[0];
+}
+
+async function answerTo(statement, parameters) {
   const [headers, body] = [{ "content-type": "application/json" }, JSON.stringify({ statement, parameters })];
   const answer = await (await fetch(`http://${host}:7680/db/neo4j/query/v2`, { method: "POST", headers, body })).json();
   assert.equal(answer.errors, undefined);
-  return answer.data.values;
+  return answer;
 }
 
 /** Repeats a check until it throws no more. */

@@ -2,7 +2,7 @@
 
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { button, canvas, dev, open, picture, query, result, run, settled, shows, until } from "./rig.mjs";
+import { bookmarkOf, button, canvas, dev, open, picture, query, result, run, settled, shows, until } from "./rig.mjs";
 
 const address = await dev("--members", "1");
 const TYPES = ["ACTED_IN", "DIRECTED", "KNOWS", "WORKS_AT", "LIVES_IN"];
@@ -108,6 +108,17 @@ test("parameters are set, listed and cleared, and keep their types", async (t) =
   await page.getByRole("textbox", { name: "Parameters" }).fill("");
   await answers(page, ":params clear", /No parameter is set/);
   await answers(page, "RETURN $seven", /ParameterMissing/);
+});
+
+test(":asof reads the past until it is ended", async (t) => {
+  const page = await open(t, address);
+  const bookmark = await bookmarkOf("CREATE (:Past {n: 41})");
+  await query("MATCH (p:Past) SET p.n = 42");
+  await answers(page, ":asof yesterday", /expected a timestamp/);
+  await answers(page, `:asof ${bookmark}`, /read the graph as of/);
+  await answers(page, "MATCH (p:Past) RETURN p.n * 100 AS before", /before\s+4,?100/);
+  await page.getByRole("button", { name: /^As of/ }).click();
+  await answers(page, "MATCH (p:Past) RETURN p.n * 100 AS after", /after\s+4,?200/);
 });
 
 test("other commands act or give a hint, and one that is refused ends its script", async (t) => {

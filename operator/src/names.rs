@@ -150,6 +150,10 @@ impl ClusterName {
         format!("{}-ca", self.name)
     }
 
+    pub fn follow_job(&self) -> String {
+        format!("{}-follow", self.name)
+    }
+
     pub fn restore_job(&self) -> String {
         format!("{}-restore", self.name)
     }

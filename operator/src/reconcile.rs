@@ -17,13 +17,13 @@ use crate::apply::{
     self, Applied, Refusals, StepOutcome, apply_objects, apply_read_replicas, apply_secrets, change_access,
     disown_claims, grow_claims, mark_claims, perform, write_status,
 };
-use crate::build::{build, read_replicas, secrets};
+use crate::build::{build, follow_job, read_replicas, secrets};
 use crate::crd::{KotobaCluster, KotobaClusterStatus};
 use crate::lease::{self, Leadership};
 use crate::metrics::{Metrics, PassResult};
 use crate::names::ClusterName;
 use crate::observe::{self, Observed, ask_database, read_kubernetes};
-use crate::plan::{Plan, RestoreJob, plan};
+use crate::plan::{FollowJob, Plan, RestoreJob, plan};
 use crate::platform::Platform;
 use crate::refusal::is_namespace_ending;
 use crate::status::{self, Notice, Severity, notices};
@@ -319,8 +319,11 @@ async fn apply(
         let applying = apply_read_replicas(client, &context.admin, &valid.name, observed, &objects, changes);
         read_replica_failures = Box::pin(applying).await?;
     }
+    let (retention_failure, follow_job_failure) = Box::pin(apply_changes(valid, observed, plan, context)).await?;
     let applied = Applied {
         refusals,
+        retention_failure,
+        follow_job_failure,
         read_replica_failures,
         growth_refusals,
         set_is_unseen,
@@ -329,6 +332,32 @@ async fn apply(
         ..applied
     };
     Ok((applied, version))
+}
+
+/// Returns what the database has refused of the change stream, and what Kubernetes has refused of a follower's job.
+async fn apply_changes(
+    valid: &ValidatedCluster,
+    observed: &Observed,
+    plan: &Plan,
+    context: &Context,
+) -> Result<(Option<String>, Option<String>), Error> {
+    still_leading(context)?;
+    let retention_failure = match plan.changes.retention_s {
+        Some(retention_s) => apply::set_retention(&context.admin, &valid.name, observed, retention_s).await,
+        None => None,
+    };
+    let wanted = match plan.changes.follow_job {
+        FollowJob::Leave => return Ok((retention_failure, None)),
+        FollowJob::Keep => follow_job(valid, observed, plan, &context.platform),
+        FollowJob::Delete => None,
+    };
+    let kept = apply::keep_job(
+        &context.client,
+        &valid.name.namespace,
+        wanted.as_ref(),
+        observed.follow_job.as_ref(),
+    );
+    Ok((retention_failure, kept.await?))
 }
 
 pub(crate) fn still_leading(context: &Context) -> Result<(), Error> {

@@ -42,6 +42,7 @@ pub struct Members {
     /// Of `kotoba serve`, besides its addresses.
     flags: Vec<String>,
     credentials: Credentials,
+    cluster_id: &'static str,
     /// Members that ever were.
     started: usize,
     folder: TempDir,
@@ -115,6 +116,7 @@ impl Members {
             ports: Vec::new(),
             program: settings.programs.kotoba.clone(),
             flags,
+            cluster_id: settings.cluster_id,
             started: 0,
             folder,
         };
@@ -163,7 +165,7 @@ impl Members {
 
     async fn found(&self, partitions: u32) -> Result<()> {
         let mut args = vec!["bootstrap".to_owned(), format!("--partitions={partitions}")];
-        args.push("--cluster-id=bench".to_owned());
+        args.push(format!("--cluster-id={}", self.cluster_id));
         args.extend(self.ports.iter().map(|ports| local(ports.peer)));
         let begin = Instant::now();
         loop {

@@ -48,6 +48,11 @@ spec:
                 minLength: 1
                 pattern: ^[a-z][-a-z0-9]*$
                 type: string
+              continuous:
+                description: |-
+                  Also archives every change of the graph in the store, so that a restore can reach any moment since the oldest
+                  backup. The cluster needs spec.changes. The archive stops while the schedule is suspended.
+                type: boolean
               drill:
                 description: |-
                   Schedules drills. A drill restores the newest backup into a temporary cluster, which is deleted afterwards. By
@@ -260,7 +265,7 @@ spec:
                 nullable: true
                 type: string
               conditions:
-                description: The conditions Ready, BackupFresh and Restorable. Ready means that the runs are scheduled.
+                description: The conditions Ready, BackupFresh, Restorable and Archiving. Ready means that the runs are scheduled.
                 items:
                   description: Condition contains details for one aspect of the current state of this API Resource.
                   properties:

@@ -276,12 +276,34 @@ spec:
                         x-kubernetes-validations:
                         - message: a store has either url or claimName
                           rule: has(self.url) != has(self.claimName)
+                      to:
+                        description: |-
+                          Also applies the archived changes up to this time, such as 2027-01-14T09:30:00Z, or up to this timestamp, or all
+                          of them with `latest`. The archive is written by a KotobaBackupSchedule with continuous: true.
+                        maxLength: 64
+                        minLength: 1
+                        nullable: true
+                        type: string
                       withUsers:
                         description: Also restores the users of the backup, except those that exist. The pod then logs in with all rights.
                         type: boolean
                     required:
                     - store
                     type: object
+                type: object
+              changes:
+                description: Records the changes of the graph. Without this field, the operator leaves the stream as it is.
+                nullable: true
+                properties:
+                  retentionSeconds:
+                    default: 86400
+                    description: |-
+                      Time for which changes are kept, in seconds; at most a week. 0 disables the stream, and makes all positions
+                      invalid. Default 86400.
+                    format: int32
+                    maximum: 604800.0
+                    minimum: 0.0
+                    type: integer
                 type: object
               config:
                 default: {}
@@ -537,6 +559,119 @@ spec:
                 x-kubernetes-validations:
                 - message: 'Kubernetes does not limit a NodePort to expose.sourceRanges: use the type LoadBalancer, or a firewall and expose.openToAll'
                   rule: self.type != 'NodePort' || !has(self.sourceRanges) || size(self.sourceRanges) == 0
+              follow:
+                description: |-
+                  Makes a new cluster a follower of the cluster whose backup bootstrap.recovery names. A follower takes no writes
+                  until it is promoted. Removing this field stops the following, and promotes nothing.
+                nullable: true
+                properties:
+                  caConfigMap:
+                    description: A ConfigMap whose key ca.crt holds the authority of the source's certificate. With it, TLS is used.
+                    maxLength: 253
+                    minLength: 1
+                    nullable: true
+                    type: string
+                  job:
+                    default: {}
+                    description: Options for the pod that carries the changes. Its deadline does not apply.
+                    properties:
+                      deadlineHours:
+                        description: Number of hours after which a run is stopped and counts as failed. Default 24.
+                        format: int32
+                        maximum: 720.0
+                        minimum: 1.0
+                        nullable: true
+                        type: integer
+                      metadata:
+                        description: Labels and annotations of the pod.
+                        properties:
+                          annotations:
+                            additionalProperties:
+                              type: string
+                            description: Annotations that are added to the object. The operator's own annotations take precedence.
+                            maxProperties: 64
+                            type: object
+                          labels:
+                            additionalProperties:
+                              type: string
+                            description: Labels that are added to the object. The operator's own labels take precedence.
+                            maxProperties: 64
+                            type: object
+                        type: object
+                      resources:
+                        description: |-
+                          CPU and memory of the pod. By default, it requests 100m of CPU and 256Mi of memory, and a drill gets the
+                          resources of a member.
+                        nullable: true
+                        properties:
+                          claims:
+                            description: |-
+                              Claims lists the names of resources, defined in spec.resourceClaims, that are used by this container.
+
+                              This field depends on the DynamicResourceAllocation feature gate.
+
+                              This field is immutable. It can only be set for containers.
+                            items:
+                              description: ResourceClaim references one entry in PodSpec.ResourceClaims.
+                              properties:
+                                name:
+                                  description: Name must match the name of one entry in pod.spec.resourceClaims of the Pod where this field is used. It makes that resource available inside a container.
+                                  type: string
+                                request:
+                                  description: Request is the name chosen for a request in the referenced claim. If empty, everything from the claim is made available, otherwise only the result of this request.
+                                  type: string
+                              required:
+                              - name
+                              type: object
+                            type: array
+                          limits:
+                            additionalProperties:
+                              description: "Quantity is a fixed-point representation of a number. It provides convenient marshaling/unmarshaling in JSON and YAML, in addition to String() and AsInt64() accessors.\n\nThe serialization format is:\n\n``` <quantity>        ::= <signedNumber><suffix>\n\n\t(Note that <suffix> may be empty, from the \"\" case in <decimalSI>.)\n\n<digit>           ::= 0 | 1 | ... | 9 <digits>          ::= <digit> | <digit><digits> <number>          ::= <digits> | <digits>.<digits> | <digits>. | .<digits> <sign>            ::= \"+\" | \"-\" <signedNumber>    ::= <number> | <sign><number> <suffix>          ::= <binarySI> | <decimalExponent> | <decimalSI> <binarySI>        ::= Ki | Mi | Gi | Ti | Pi | Ei\n\n\t(International System of units; See: http://physics.nist.gov/cuu/Units/binary.html)\n\n<decimalSI>       ::= m | \"\" | k | M | G | T | P | E\n\n\t(Note that 1024 = 1Ki but 1000 = 1k; I didn't choose the capitalization.)\n\n<decimalExponent> ::= \"e\" <signedNumber> | \"E\" <signedNumber> ```\n\nNo matter which of the three exponent forms is used, no quantity may represent a number greater than 2^63-1 in magnitude, nor may it have more than 3 decimal places. Numbers larger or more precise will be capped or rounded up. (E.g.: 0.1m will rounded up to 1m.) This may be extended in the future if we require larger or smaller quantities.\n\nWhen a Quantity is parsed from a string, it will remember the type of suffix it had, and will use the same type again when it is serialized.\n\nBefore serializing, Quantity will be put in \"canonical form\". This means that Exponent/suffix will be adjusted up or down (with a corresponding increase or decrease in Mantissa) such that:\n\n- No precision is lost - No fractional digits will be emitted - The exponent (or suffix) is as large as possible.\n\nThe sign will be omitted unless the number is negative.\n\nExamples:\n\n- 1.5 will be serialized as \"1500m\" - 1.5Gi will be serialized as \"1536Mi\"\n\nNote that the quantity will NEVER be internally represented by a floating point number. That is the whole point of this exercise.\n\nNon-canonical values will still parse as long as they are well formed, but will be re-emitted in their canonical form. (So always use canonical form, or don't diff.)\n\nThis format is intended to make it difficult to use these numbers without writing some sort of special handling code in the hopes that that will cause implementors to also use a fixed point implementation."
+                              x-kubernetes-int-or-string: true
+                            description: 'Limits describes the maximum amount of compute resources allowed. More info: https://kubernetes.io/docs/concepts/configuration/manage-resources-containers/'
+                            type: object
+                          requests:
+                            additionalProperties:
+                              description: "Quantity is a fixed-point representation of a number. It provides convenient marshaling/unmarshaling in JSON and YAML, in addition to String() and AsInt64() accessors.\n\nThe serialization format is:\n\n``` <quantity>        ::= <signedNumber><suffix>\n\n\t(Note that <suffix> may be empty, from the \"\" case in <decimalSI>.)\n\n<digit>           ::= 0 | 1 | ... | 9 <digits>          ::= <digit> | <digit><digits> <number>          ::= <digits> | <digits>.<digits> | <digits>. | .<digits> <sign>            ::= \"+\" | \"-\" <signedNumber>    ::= <number> | <sign><number> <suffix>          ::= <binarySI> | <decimalExponent> | <decimalSI> <binarySI>        ::= Ki | Mi | Gi | Ti | Pi | Ei\n\n\t(International System of units; See: http://physics.nist.gov/cuu/Units/binary.html)\n\n<decimalSI>       ::= m | \"\" | k | M | G | T | P | E\n\n\t(Note that 1024 = 1Ki but 1000 = 1k; I didn't choose the capitalization.)\n\n<decimalExponent> ::= \"e\" <signedNumber> | \"E\" <signedNumber> ```\n\nNo matter which of the three exponent forms is used, no quantity may represent a number greater than 2^63-1 in magnitude, nor may it have more than 3 decimal places. Numbers larger or more precise will be capped or rounded up. (E.g.: 0.1m will rounded up to 1m.) This may be extended in the future if we require larger or smaller quantities.\n\nWhen a Quantity is parsed from a string, it will remember the type of suffix it had, and will use the same type again when it is serialized.\n\nBefore serializing, Quantity will be put in \"canonical form\". This means that Exponent/suffix will be adjusted up or down (with a corresponding increase or decrease in Mantissa) such that:\n\n- No precision is lost - No fractional digits will be emitted - The exponent (or suffix) is as large as possible.\n\nThe sign will be omitted unless the number is negative.\n\nExamples:\n\n- 1.5 will be serialized as \"1500m\" - 1.5Gi will be serialized as \"1536Mi\"\n\nNote that the quantity will NEVER be internally represented by a floating point number. That is the whole point of this exercise.\n\nNon-canonical values will still parse as long as they are well formed, but will be re-emitted in their canonical form. (So always use canonical form, or don't diff.)\n\nThis format is intended to make it difficult to use these numbers without writing some sort of special handling code in the hopes that that will cause implementors to also use a fixed point implementation."
+                              x-kubernetes-int-or-string: true
+                            description: 'Requests describes the minimum amount of compute resources required. If Requests is omitted for a container, it defaults to Limits if that is explicitly specified, otherwise to an implementation-defined value. Requests cannot exceed Limits. More info: https://kubernetes.io/docs/concepts/configuration/manage-resources-containers/'
+                            type: object
+                        type: object
+                      serviceAccountName:
+                        description: |-
+                          The ServiceAccount of the pod, for example one with a cloud identity. Default: the ServiceAccount of the
+                          members, which has no permissions.
+                        maxLength: 253
+                        minLength: 1
+                        nullable: true
+                        type: string
+                    type: object
+                  promote:
+                    description: |-
+                      Makes this cluster take writes, for good. Switchover first makes the source read-only, and loses nothing.
+                      Failover does not ask the source, and loses the changes that have not arrived.
+                    enum:
+                    - Switchover
+                    - Failover
+                    - null
+                    nullable: true
+                    type: string
+                  secret:
+                    description: |-
+                      A Secret with the keys username and password of a user of the source. The user needs the role Backup, and for a
+                      switchover the role Admin.
+                    maxLength: 253
+                    minLength: 1
+                    nullable: true
+                    type: string
+                  source:
+                    description: Client address of the source, as HOST:PORT, or as https://HOST:PORT for TLS. Separate several with commas.
+                    maxLength: 2000
+                    minLength: 1
+                    type: string
+                required:
+                - source
+                type: object
               image:
                 description: 'Container image of the database. Default: the image that the operator was installed with.'
                 maxLength: 500
@@ -1106,6 +1241,11 @@ spec:
             description: The observed state of a cluster.
             nullable: true
             properties:
+              archivedUntil:
+                description: The time that the archive of changes is known to reach. The archiver reports it about once a minute.
+                format: date-time
+                nullable: true
+                type: string
               backups:
                 description: The newest backup and drill.
                 nullable: true
@@ -1743,6 +1883,10 @@ spec:
           rule: '!has(self.spec.bootstrap) || !has(self.spec.bootstrap.recovery) || (has(oldSelf.spec.bootstrap) && has(oldSelf.spec.bootstrap.recovery)) || (has(oldSelf.status) && has(oldSelf.status.recovery) && oldSelf.status.recovery.state == ''Loading'')'
         - message: 'bootstrap.recovery cannot be removed while the backup is being loaded: wait until the cluster is Ready, or delete the cluster and its volume claims'
           rule: (has(self.spec.bootstrap) && has(self.spec.bootstrap.recovery)) || !has(oldSelf.spec.bootstrap) || !has(oldSelf.spec.bootstrap.recovery) || !has(oldSelf.status) || !has(oldSelf.status.recovery) || oldSelf.status.recovery.state != 'Loading'
+        - message: 'a follower begins with a backup of its source: name one in bootstrap.recovery'
+          rule: '!has(self.spec.follow) || has(self.status) || (has(self.spec.bootstrap) && has(self.spec.bootstrap.recovery))'
+        - message: 'a follower takes all later changes and has its own users: remove bootstrap.recovery.to and withUsers'
+          rule: '!has(self.spec.follow) || !has(self.spec.bootstrap) || !has(self.spec.bootstrap.recovery) || (!has(self.spec.bootstrap.recovery.to) && !(has(self.spec.bootstrap.recovery.withUsers) && self.spec.bootstrap.recovery.withUsers))'
     served: true
     storage: true
     subresources:

@@ -227,3 +227,27 @@ tests:
             exp_annotations:
               summary: "the certificate that clients of c see expires within two weeks, or has expired"
               description: "The operator renews its own four months before, unless the cluster is paused; one of spec.tls.clients.secretName is renewed by its owner. Members reach each other all the same."
+  - name: a follower and an archive stop
+    interval: 1m
+    input_series:
+      - {series: 'kotoba_follower_lag_seconds{namespace="n", cluster="c", pod="c-0"}', values: '0+60x60'}
+      - {series: 'kotoba_source_retention_seconds{namespace="n", cluster="c", pod="c-0"}', values: '3600x60'}
+      - {series: 'kotoba_archive_lag_seconds{namespace="n", cluster="c", pod="c-0"}', values: '0+60x60'}
+      - {series: 'kotoba_change_retention_seconds{namespace="n", cluster="c", pod="c-0"}', values: '3600x60'}
+    alert_rule_test:
+      - {eval_time: 29m, alertname: KotobaFollowerLags, exp_alerts: []}
+      - {eval_time: 29m, alertname: KotobaArchiveLags, exp_alerts: []}
+      - eval_time: 40m
+        alertname: KotobaFollowerLags
+        exp_alerts:
+          - exp_labels: {severity: critical, namespace: n, cluster: c}
+            exp_annotations:
+              summary: "the follower c is 40m 0s behind its source"
+              description: "That is more than half of the source's retention. Beyond the retention, the follower has to begin again from a backup. Its condition Following says why it lags."
+      - eval_time: 40m
+        alertname: KotobaArchiveLags
+        exp_alerts:
+          - exp_labels: {severity: critical, namespace: n, cluster: c}
+            exp_annotations:
+              summary: "the archive of c is 40m 0s behind"
+              description: "That is more than half of the retention of changes. Beyond the retention, the archive has a gap until the next backup. The condition Archiving of the schedule says why it lags."

@@ -116,6 +116,20 @@ groups:
         annotations:
           summary: "one in a hundred syncs of the log of {{ $labels.pod }} takes more than {{ $value | humanizeDuration }}"
           description: "Each write waits for two of three such syncs. The volume is slow, or shared with too many others."
+      - alert: KotobaFollowerLags
+        expr: max by (namespace, cluster) (kotoba_follower_lag_seconds > (kotoba_source_retention_seconds > 0) / 2)
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: "the follower {{ $labels.cluster }} is {{ $value | humanizeDuration }} behind its source"
+          description: "That is more than half of the source's retention. Beyond the retention, the follower has to begin again from a backup. Its condition Following says why it lags."
+      - alert: KotobaArchiveLags
+        expr: max by (namespace, cluster) (kotoba_archive_lag_seconds > (kotoba_change_retention_seconds > 0) / 2)
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: "the archive of {{ $labels.cluster }} is {{ $value | humanizeDuration }} behind"
+          description: "That is more than half of the retention of changes. Beyond the retention, the archive has a gap until the next backup. The condition Archiving of the schedule says why it lags."
       - alert: KotobaVersionsDiffer
         expr: count by (namespace, cluster) (count by (namespace, cluster, version) (kotoba_build_info)) > 1
         for: 1h

@@ -5,6 +5,7 @@ import { records } from "../database";
 import { quoted, shortened } from "../text";
 import { literal } from "../values";
 import { type Frame, frames, type Outcome } from "./frames";
+import { asOf, chooseMoment } from "./moment";
 import { assign, parameters, Refusal } from "./parameters";
 
 const HELP: [string, string][] = [
@@ -12,6 +13,8 @@ const HELP: [string, string][] = [
   [":param {a: 1, b: 2}", "sets several parameters"],
   [":params", "lists the parameters"],
   [":params clear", "forgets them"],
+  [":asof TIME", "reads the graph as of a time or a bookmark, in all later statements"],
+  [":asof now", "reads the present again"],
   [":clear", "closes all results"],
   [":schema, :sysinfo", "opens the schema, or the cluster"],
   [":play", "offers a sample graph, if the database is empty"],
@@ -42,6 +45,12 @@ export async function runCommand(line: string, frame: Frame, cancel: AbortSignal
       if (/^(clear|\{\s*\})$/i.test(argument)) parameters.value = new Map();
       else if (argument !== "" && argument !== "list") await assign(argument, cancel);
       return listParameters();
+    case ":asof":
+      if (argument !== "") await chooseMoment(argument, cancel);
+      return {
+        kind: "note",
+        message: `Statements read ${asOf.value ? `the graph as of ${asOf.value}` : "the present"}.`,
+      };
     case ":help":
     case ":?":
       return { kind: "note", message: "Statements end with a semicolon, and commands with their line.", entries: HELP };

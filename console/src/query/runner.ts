@@ -10,6 +10,7 @@ import { readNames } from "../schema/names";
 import { counted, messageOf, printable } from "../text";
 import { runCommand } from "./commands";
 import { addFrame, closeFrame, finish, type Frame, frames, type Outcome } from "./frames";
+import { momentMetadata } from "./moment";
 import { MAX_NOTIFICATIONS, type Notification, notificationsOf } from "./notifications";
 import { computeField, parameters, Refusal } from "./parameters";
 
@@ -76,7 +77,7 @@ async function runScript(frame: Frame, progress: Progress, cancel: AbortSignal):
     field ??= await computeField(cancel);
     const [given, began] = [{ ...Object.fromEntries(parameters.value), ...field }, performance.now()];
     progress.sent = piece;
-    const result = await run(piece.text, given, { maxRows: MAX_ROWS, cancel });
+    const result = await run(piece.text, given, { maxRows: MAX_ROWS, cancel, metadata: momentMetadata() });
     progress.sent = undefined;
     progress.committed++;
     progress.mayHaveWritten ||= result.summary?.queryType !== "r";

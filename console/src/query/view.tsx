@@ -5,6 +5,7 @@ import { useEffect, useRef } from "preact/hooks";
 import { saved } from "../preferences";
 import { readNames } from "../schema/names";
 import { frames } from "./frames";
+import { asOf } from "./moment";
 import { parameterField } from "./parameters";
 import { editor, OVERVIEW, runEditor, running, show } from "./runner";
 import { Sidebar } from "./sidebar";
@@ -54,6 +55,11 @@ export function QueryView({ isHidden }: { isHidden: boolean }) {
             {now ? "Cancel" : "Run"}
           </button>
           <Save />
+          {asOf.value && (
+            <button title="Read the present again" onClick={() => (asOf.value = "")}>
+              As of {asOf.value} ×
+            </button>
+          )}
           <input
             class="parameters code"
             aria-label="Parameters"

@@ -427,6 +427,11 @@ pub const ALL: &[Step] = &[
         "a misspelt region and a pair of regions are refused with the reason",
         life::regions::wrong_region
     ),
+    life_step!(
+        "disasters",
+        "a follower is promoted under a writer, and a cluster is recovered to the moment before a mistake",
+        life::disasters::follow_and_recover
+    ),
     step!("uninstall", "the operator goes, the CRD stays", 4, removal::operator),
 ];
 

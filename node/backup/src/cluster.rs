@@ -122,6 +122,7 @@ async fn open(calls: &BackupCalls, tag: &str, progress: &dyn Progress) -> Result
         snapshot: snapshot.timestamp,
         partition_count: opened.partition_count,
         next_sequence: opened.next_sequence,
+        change_stream: Some(opened.change_stream).filter(|stream| *stream > 0),
         schema: opened.schema.into(),
     })
 }

@@ -97,6 +97,7 @@ pub async fn back_up_disks(
     let head = Head {
         level: catalogue.level.max(crate::manifest::FIRST_LEVEL),
         id: Head::new_id(now),
+        change_stream: None,
         cluster_id: disks.cluster_id.clone(),
         restored_from: catalogue.restored_from().map(str::to_owned),
         // No other command takes it up: the disks may have changed by then.

@@ -22,6 +22,9 @@ pub enum Error {
          full, or an upgrade is not finished; run the command again to start a new backup"
     )]
     SnapshotGone,
+    /// The source no longer has the changes that are needed next.
+    #[error("{0}")]
+    ChangesGone(String),
     #[error("{0}")]
     Refused(String),
 }
@@ -34,6 +37,7 @@ impl Error {
             | Error::Usage(_)
             | Error::Damaged { .. }
             | Error::SnapshotGone
+            | Error::ChangesGone(_)
             | Error::Refused(_) => false,
             Error::Cluster(_) | Error::Store { .. } => true,
         }

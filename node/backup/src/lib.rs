@@ -1,11 +1,15 @@
 //! Backups: all live pairs of the graph as of one snapshot, in a folder or a bucket. docs/design/backups.md has the format.
 //!
+//! The archive of changes and the following of another cluster build on them. docs/design/changes.md describes both.
+//!
 //! Everything here is a client. It holds the credentials of the store, which members never see.
 
+mod archive;
 mod cluster;
 mod create;
 mod disks;
 mod error;
+mod follow;
 #[doc(hidden)]
 pub mod fuzz;
 mod listing;
@@ -14,19 +18,22 @@ mod object;
 mod prune;
 mod restore;
 mod store;
+mod stream;
 #[cfg(test)]
 mod tests;
 mod throttle;
 mod users;
 mod verify;
 
+pub use archive::{ArchiveOptions, Target, archive, reach, verify_archive};
 pub use cluster::{CreateOptions, back_up_cluster};
 pub use disks::{Disks, StoredReplica, back_up_disks};
 pub use error::Error;
+pub use follow::{follow, follow_status, switch_over};
 pub use listing::{Choice, Listed, State, choose, list};
 pub use manifest::{Head, Manifest, Totals};
 pub use prune::{Retention, Series, prune};
-pub use restore::restore;
+pub use restore::{Goal, restore, restore_as};
 pub use store::{Store, StoreOptions};
 pub use verify::verify;
 

@@ -64,7 +64,7 @@ impl Listed {
     }
 
     /// An id has only the second. Within that second, a backup whose manifest cannot be read may be the newest.
-    fn order_ms(&self) -> i64 {
+    pub(crate) fn order_ms(&self) -> i64 {
         match self.head() {
             Some(head) => head.order_ms.unwrap_or(head.time_ms),
             None => Head::time_of_id(&self.id).map_or(0, |time| time.as_millisecond() + 999),

@@ -46,6 +46,9 @@ pub struct Head {
     pub snapshot: u64,
     pub partition_count: u32,
     pub next_sequence: u64,
+    /// The change stream that continues the snapshot, if the cluster recorded its changes.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub change_stream: Option<u64>,
     /// The definitions of indexes and constraints.
     #[serde(serialize_with = "to_base64", deserialize_with = "from_base64")]
     pub schema: Vec<u8>,

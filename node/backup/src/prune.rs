@@ -1,6 +1,6 @@
 //! Deletes old backups. Each cluster and each tag is counted separately, and only after a newer backup was read whole.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
 
 use futures::{StreamExt, TryStreamExt, stream};
@@ -8,7 +8,7 @@ use jiff::Timestamp;
 
 use crate::create::OBJECT_SUFFIX;
 use crate::manifest::{BEGUN, FAILED, MANIFEST};
-use crate::{Error, Listed, Progress, State, Store, list, verify};
+use crate::{Error, Listed, Progress, State, Store, archive, list, verify};
 
 const DAY: Duration = Duration::from_secs(24 * 60 * 60);
 const DELETIONS_AT_ONCE: usize = 8;
@@ -78,6 +78,10 @@ pub async fn prune(
             }
         }
         deleted.extend(old.into_iter().rev());
+    }
+    let clusters = BTreeSet::from_iter(all_series.keys().map(|(cluster_id, _)| cluster_id));
+    for cluster_id in clusters.into_iter().filter(|_| !retention.is_dry_run) {
+        archive::prune(store, cluster_id, progress).await?;
     }
     Ok(deleted)
 }

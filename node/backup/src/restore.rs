@@ -6,26 +6,51 @@ use std::time::Duration;
 
 use bytes::Bytes;
 use futures::{StreamExt, TryStreamExt, stream};
-use kotoba_proto::cluster::BackupCalls;
+use kotoba_graph::change::Moment;
+use kotoba_proto::cluster::{BackupCalls, ChangeCalls};
 use kotoba_proto::v1::restore_status::State;
-use kotoba_proto::v1::{BeginRestoreRequest, IngestRequest, NoteLoadedRequest, RestoreStatus};
+use kotoba_proto::v1::{BeginReplayRequest, BeginRestoreRequest, IngestRequest, NoteLoadedRequest, RestoreStatus};
 use kotoba_proto::{ClusterError, KotobaCluster};
 use kotoba_state::kv::{LivePair, slot_of};
 use kotoba_state::placement::{MAX_PARTITIONS, SLOTS, partition_of_slot};
 use tokio::time::{Instant, sleep};
 
+use crate::archive::Recovery;
 use crate::listing::choose_to_restore;
 use crate::manifest::ObjectEntry;
 use crate::verify::{OBJECTS_AT_ONCE, blocks_of};
-use crate::{Choice, Error, Listed, Progress, Store, blocking, users};
+use crate::{Choice, Error, Listed, Manifest, Progress, Store, Target, blocking, users};
 
 const LOOK_EVERY: Duration = Duration::from_millis(200);
+
+/// What a restore makes of the cluster.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Goal {
+    /// It holds the backup.
+    Backup,
+    /// It holds the backup, takes no writes, and can follow the backup's cluster.
+    Follower,
+    /// It holds the graph of a later moment, which is reached by the archive.
+    At(Target),
+}
 
 /// Gives the backup that the cluster now holds. Where none is named, that is the one which the cluster has begun with.
 pub async fn restore(
     cluster: &KotobaCluster,
     store: &Store,
     choice: &Choice,
+    with_users: bool,
+    progress: &dyn Progress,
+) -> Result<Listed, Error> {
+    restore_as(cluster, store, choice, Goal::Backup, with_users, progress).await
+}
+
+/// Does the same as [`restore`] for any goal.
+pub async fn restore_as(
+    cluster: &KotobaCluster,
+    store: &Store,
+    choice: &Choice,
+    goal: Goal,
     with_users: bool,
     progress: &dyn Progress,
 ) -> Result<Listed, Error> {
@@ -43,22 +68,32 @@ pub async fn restore(
             done.message
         ));
     }
-    let backup = choose_to_restore(store, choice, progress).await?;
+    let mut backup = choose_to_restore(store, choice, progress).await?;
+    let mut recovery = None;
+    if let Goal::At(target) = goal {
+        // The archive may have grown since the restore began.
+        let target = match begun
+            .as_ref()
+            .filter(|begun| begun.until > 0 && target == Target::Latest)
+        {
+            Some(begun) => Target::At(Moment::Timestamp(begun.until)),
+            None => target,
+        };
+        let cluster_id = backup.head().map_or(&backup.cluster_id, |head| &head.cluster_id);
+        let planned = Recovery::plan(store, cluster_id, choice.backup.as_deref(), target, progress).await?;
+        let (id, until) = (&planned.backup.id, planned.until);
+        progress.remark(&format!(
+            "restoring the backup {id} and the changes up to timestamp {until}"
+        ));
+        backup = recovery.insert(planned).backup.clone();
+    }
     let manifest = backup.manifest(store)?;
     manifest.remarks.iter().for_each(|remark| progress.remark(remark));
     if with_users {
         users::check_restore(cluster, manifest).await?;
     }
     let calls = BackupCalls(cluster.clone());
-    let request = BeginRestoreRequest {
-        snapshot: Some(manifest.head.to_snapshot()),
-        digest: Bytes::copy_from_slice(&manifest.totals.digest.0),
-        objects: manifest.objects.len() as u32,
-        next_sequence: manifest.head.next_sequence,
-        schema: manifest.head.schema.clone().into(),
-        level: manifest.head.level,
-    };
-    let partition_count = calls.begin_restore(request).await?.partition_count;
+    let partition_count = begin(cluster, manifest, goal, recovery.as_ref(), begun.as_ref()).await?;
     if !(1..=MAX_PARTITIONS).contains(&partition_count) {
         return Err(ClusterError::Protocol(format!("a cluster of {partition_count} partitions")).into());
     }
@@ -75,15 +110,69 @@ pub async fn restore(
     sender
         .send_all(begun.map_or(0, |begun| begun.objects_loaded), progress)
         .await?;
-    for broken in opened(cluster, manifest.totals.bytes, progress)
-        .await?
-        .broken_constraints
-    {
+    let mut status = opened(cluster, manifest.totals.bytes, progress).await?;
+    while status.is_replaying {
+        let unplanned = || Error::Refused(status.message.clone());
+        let recovery = recovery.as_ref().ok_or_else(unplanned)?;
+        recovery.apply(store, &ChangeCalls(cluster.clone()), progress).await?;
+        status = opened(cluster, manifest.totals.bytes, progress).await?;
+    }
+    for broken in status.broken_constraints {
         progress.remark(&format!(
             "a constraint is not in force, since the data break it: {broken}"
         ));
     }
     Ok(backup)
+}
+
+/// Returns the cluster's number of partitions.
+async fn begin(
+    cluster: &KotobaCluster,
+    manifest: &Manifest,
+    goal: Goal,
+    recovery: Option<&Recovery>,
+    begun: Option<&RestoreStatus>,
+) -> Result<u32, Error> {
+    let head = &manifest.head;
+    let restore = BeginRestoreRequest {
+        snapshot: Some(head.to_snapshot()),
+        digest: Bytes::copy_from_slice(&manifest.totals.digest.0),
+        objects: manifest.objects.len() as u32,
+        next_sequence: recovery.map_or(head.next_sequence, |recovery| recovery.next_sequence),
+        schema: recovery
+            .map_or(&head.schema, |recovery| &recovery.schema)
+            .clone()
+            .into(),
+        level: head.level,
+    };
+    if goal == Goal::Backup {
+        return Ok(BackupCalls(cluster.clone())
+            .begin_restore(restore)
+            .await?
+            .partition_count);
+    }
+    let stream = head.change_stream.ok_or_else(|| {
+        Error::Refused(format!(
+            "the backup {} was not taken from a cluster that recorded its changes: run `kotoba changes enable` at the source, \
+             and then take a new backup",
+            head.id
+        ))
+    })?;
+    let until = recovery.map_or(0, |recovery| recovery.until);
+    if begun.is_some_and(|begun| until > 0 && begun.until == until && begun.backup_id == head.id) {
+        // The counters in the archive may have risen, which would make this another restore.
+        return Ok(cluster.get_status().await?.partitions.len() as u32);
+    }
+    let request = BeginReplayRequest {
+        restore: Some(restore),
+        stream,
+        until,
+        last_timestamp: recovery.map_or(0, |recovery| recovery.last_timestamp),
+    };
+    Ok(ChangeCalls(cluster.clone())
+        .begin_replay(request)
+        .await?
+        .partition_count)
 }
 
 struct Sender<'a> {
@@ -154,7 +243,7 @@ pub(crate) fn by_partition(pairs: &[u8], partition_count: u32) -> Result<Vec<(u1
     Ok(pieces)
 }
 
-/// Indexes take as long as they take; only a cluster without a leader is not waited for.
+/// Also returns when the cluster waits for changes. Indexes take as long as they take; only a cluster without a leader is not waited for.
 async fn opened(cluster: &KotobaCluster, bytes: u64, progress: &dyn Progress) -> Result<RestoreStatus, Error> {
     let mut led = Instant::now();
     loop {
@@ -162,6 +251,7 @@ async fn opened(cluster: &KotobaCluster, bytes: u64, progress: &dyn Progress) ->
         let restore = status.restore.unwrap_or_default();
         match restore.state() {
             State::Done => return Ok(restore),
+            State::Loading if restore.is_replaying => return Ok(restore),
             State::Failed => return Err(Error::Refused(restore.message)),
             State::Indexing => progress.advance("building indexes", 1, 1, bytes),
             State::Loading | State::Unspecified => progress.advance("comparing digests", 1, 1, bytes),

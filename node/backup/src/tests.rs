@@ -72,6 +72,7 @@ fn head(cluster_id: &str, days_ago: i64) -> Head {
     let time_ms = jiff::Timestamp::now().as_millisecond() - days_ago * DAY_MS;
     Head {
         level: 1,
+        change_stream: None,
         id: Head::new_id(jiff::Timestamp::from_millisecond(time_ms).unwrap()),
         cluster_id: cluster_id.to_owned(),
         restored_from: None,

@@ -9,6 +9,7 @@ pub mod backup;
 mod bench;
 mod bootstrap;
 mod cert;
+mod changes;
 pub mod delete;
 mod edge;
 mod entity;
@@ -17,6 +18,7 @@ mod events;
 mod expected;
 mod export;
 mod filter;
+mod follow;
 mod health;
 mod hint;
 mod history;
@@ -50,6 +52,7 @@ use std::time::Duration;
 
 use clap::{Args, Subcommand, ValueEnum};
 pub use error::CliError;
+use kotoba_graph::change::Moment;
 use kotoba_proto::v1::Consistency;
 use kotoba_proto::{ClusterError, Credentials, KotobaCluster, Options};
 #[doc(hidden)]
@@ -86,8 +89,18 @@ pub struct ClientArgs {
     /// Bookmark that an earlier write printed, for --consistency read-your-writes
     #[arg(long, global = true, value_name = "TIMESTAMP", help_heading = "Client")]
     bookmark: Option<u64>,
-    /// Read the graph as it was at this timestamp, such as the bookmark that a write printed
-    #[arg(long, global = true, value_name = "TIMESTAMP", help_heading = "Client")]
+    /// Read the graph as it was at this timestamp, such as the bookmark that a write printed, or at a time such as
+    /// 2027-01-14T09:30:00Z
+    #[arg(
+        id = "as_of",
+        long = "as-of",
+        global = true,
+        value_name = "TIMESTAMP",
+        help_heading = "Client"
+    )]
+    moment: Option<Moment>,
+    /// The timestamp of that moment, which is found when the command begins.
+    #[arg(skip)]
     as_of: Option<u64>,
     #[command(flatten)]
     login: login::LoginArgs,
@@ -125,6 +138,10 @@ pub enum Command {
     #[command(subcommand)]
     Backup(backup::BackupCommand),
     Restore(backup::RestoreArgs),
+    Changes(changes::ChangesArgs),
+    #[command(subcommand)]
+    Follow(follow::FollowCommand),
+    ReadOnly(follow::ReadOnlyArgs),
     Bench(bench::BenchArgs),
     #[command(subcommand)]
     Member(member::MemberCommand),
@@ -156,10 +173,15 @@ impl Command {
             Command::Cert(_) => Credentials::default(),
             _ => client.login.credentials()?.like(&client.cluster),
         };
-        let client = &ClientArgs {
+        let mut client = ClientArgs {
             credentials,
             ..client.clone()
         };
+        // The shell may know only a Bolt address, so it passes the moment on.
+        if let Some(moment) = client.moment.filter(|_| !matches!(self, Command::Shell(_))) {
+            client.as_of = Some(changes::timestamp_of(&client.connect()?, moment).await?);
+        }
+        let client = &client;
         match self {
             Command::User(command) => access::run_user(command, client, output).await,
             Command::Access(args) => access::run_access(args, client, output).await,
@@ -176,6 +198,9 @@ impl Command {
             Command::Export(args) => export::run(args, client, output).await,
             Command::Backup(command) => backup::run(command, client, host, output).await,
             Command::Restore(args) => backup::run_restore(args, client, output).await,
+            Command::Changes(args) => changes::run(args, client, output).await,
+            Command::Follow(command) => follow::run(command, client, output).await,
+            Command::ReadOnly(args) => follow::run_read_only(args, client, output).await,
             Command::Bench(args) => bench::run(args, client, output).await,
             Command::Member(command) => member::run(command, client, output).await,
             Command::Region(command) => region::run(command, client, output).await,

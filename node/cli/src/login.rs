@@ -12,6 +12,7 @@ use rustix::termios::{LocalModes, OptionalActions, tcgetattr, tcsetattr};
 use crate::{CliError, text_file};
 
 const PASSWORD: &str = "KOTOBA_PASSWORD";
+const SOURCE_PASSWORD: &str = "KOTOBA_SOURCE_PASSWORD";
 /// A member's setting: beside a member, as in its pod, a command needs no flags.
 const TLS_DIR: &str = "KOTOBA_TLS_DIR";
 const MAX_LINE_BYTES: u64 = 4_096;
@@ -27,7 +28,7 @@ pub struct LoginArgs {
         env = "KOTOBA_USER",
         help_heading = "Login"
     )]
-    user: Option<String>,
+    pub(crate) user: Option<String>,
     /// A file that holds the password
     #[arg(
         id = "login.password_file",
@@ -37,7 +38,7 @@ pub struct LoginArgs {
         env = "KOTOBA_PASSWORD_FILE",
         help_heading = "Login"
     )]
-    password_file: Option<PathBuf>,
+    pub(crate) password_file: Option<PathBuf>,
     /// Use TLS, and trust this CA instead of the public ones
     #[arg(
         id = "login.ca",
@@ -47,7 +48,7 @@ pub struct LoginArgs {
         env = "KOTOBA_CA",
         help_heading = "Login"
     )]
-    ca: Option<PathBuf>,
+    pub(crate) ca: Option<PathBuf>,
     /// Log in with this certificate
     #[arg(
         id = "login.cert",
@@ -57,7 +58,7 @@ pub struct LoginArgs {
         env = "KOTOBA_CERT",
         help_heading = "Login"
     )]
-    cert: Option<PathBuf>,
+    pub(crate) cert: Option<PathBuf>,
     /// Private key of the --cert certificate, unless the certificate's file also holds the key
     #[arg(
         id = "login.key",
@@ -67,25 +68,36 @@ pub struct LoginArgs {
         env = "KOTOBA_KEY",
         help_heading = "Login"
     )]
-    key: Option<PathBuf>,
+    pub(crate) key: Option<PathBuf>,
 }
 
 impl LoginArgs {
     pub(crate) fn credentials(&self) -> Result<Credentials, CliError> {
+        let folder = std::env::var_os(TLS_DIR).filter(|folder| !folder.is_empty());
+        self.read(PASSWORD, "", folder.as_deref().map(Path::new))
+    }
+
+    /// The source of a follower is another cluster, so the certificates of a member beside this command are not used.
+    pub(crate) fn credentials_for_source(&self) -> Result<Credentials, CliError> {
+        self.read(SOURCE_PASSWORD, "source-", None)
+    }
+
+    /// `prefix` begins the names of the flags.
+    fn read(&self, variable: &str, prefix: &str, tls_dir: Option<&Path>) -> Result<Credentials, CliError> {
         let credentials = self
-            .certificates()
+            .certificates(tls_dir)
             .map_err(|error| CliError::Usage(error_chain(&error)))?;
         let Some(user) = self.user.as_ref().filter(|user| !user.is_empty()) else {
             return Ok(credentials);
         };
-        let password = match (&self.password_file, std::env::var(PASSWORD)) {
+        let password = match (&self.password_file, std::env::var(variable)) {
             (Some(file), _) => text_file::read(file)
                 .map_err(|error| CliError::Usage(format!("cannot read {}: {error}", file.display())))?,
             (None, Ok(password)) => password,
             (None, Err(_)) if io::stdin().is_terminal() => ask(&format!("Password of {user}: "))?,
             (None, Err(_)) => {
                 return Err(CliError::Usage(format!(
-                    "--user needs a password: set {PASSWORD} or use --password-file"
+                    "--{prefix}user needs a password: set {variable} or use --{prefix}password-file"
                 )));
             }
         };
@@ -100,15 +112,14 @@ impl LoginArgs {
         Ok(credentials.with_password(user, password))
     }
 
-    fn certificates(&self) -> Result<Credentials, kotoba_tls::Error> {
+    fn certificates(&self, tls_dir: Option<&Path>) -> Result<Credentials, kotoba_tls::Error> {
         let ca = self.ca.as_deref().map(files::read).transpose()?;
         let own = |cert: &Path| Pair::read(cert, self.key.as_deref().unwrap_or(cert));
         let own = self.cert.as_deref().or(self.key.as_deref()).map(own).transpose()?;
         if ca.is_some() || own.is_some() {
             return Credentials::default().with_tls(ca.as_deref(), own.as_ref());
         }
-        let folder = std::env::var_os(TLS_DIR).filter(|folder| !folder.is_empty());
-        match folder.map(|folder| Files::read(folder.as_ref())).transpose()?.flatten() {
+        match tls_dir.map(Files::read).transpose()?.flatten() {
             Some(files) => Credentials::default().with_tls(Some(&files.ca), Some(&files.member)),
             None => Ok(Credentials::default()),
         }

@@ -176,6 +176,20 @@ pub(super) fn note(text: impl std::fmt::Display) {
     eprintln!("kotoba: {}", printable_lines(text));
 }
 
+/// Asks a person whether an effect is wanted. A script has to pass --yes instead.
+pub(super) fn confirm(effect: &str, if_not: &str) -> Result<(), crate::CliError> {
+    if !io::IsTerminal::is_terminal(&io::stdin()) {
+        return Err(crate::CliError::Usage(format!("{effect}: add --yes to confirm it")));
+    }
+    eprint!("kotoba: {effect}. Continue? [y/N] ");
+    let mut answer = String::new();
+    io::stdin().read_line(&mut answer)?;
+    match answer.trim().to_lowercase().as_str() {
+        "y" | "yes" => Ok(()),
+        _ => Err(crate::CliError::Refused(if_not.to_owned())),
+    }
+}
+
 fn plain(json: &Value) -> String {
     match json {
         Value::Null => String::new(),

@@ -1,13 +1,13 @@
 //! `kotoba scale`: changes the number of copies of a running cluster.
 
-use std::io::{self, IsTerminal, Write};
+use std::io::Write;
 
 use clap::Args;
 use kotoba_proto::v1::ScaleRequest;
 use kotoba_proto::v1::scale_request::{Automatic, ReplicationFactor};
 
 use crate::admin::Admin;
-use crate::output::{Output, Record};
+use crate::output::{Output, Record, confirm};
 use crate::rebalance::{peer_to_ask, until_balanced};
 use crate::{CliError, ClientArgs};
 
@@ -76,14 +76,5 @@ pub(super) async fn run(args: ScaleArgs, client: &ClientArgs, output: &mut Outpu
 
 fn confirm_lowering(before: u32, after: u32) -> Result<(), CliError> {
     let effect = format!("lowering the replication factor from {before} to {after} deletes copies of every partition");
-    if !io::stdin().is_terminal() {
-        return Err(CliError::Usage(format!("{effect}: add --yes to confirm it")));
-    }
-    eprint!("kotoba: {effect}. Continue? [y/N] ");
-    let mut answer = String::new();
-    io::stdin().read_line(&mut answer)?;
-    match answer.trim().to_lowercase().as_str() {
-        "y" | "yes" => Ok(()),
-        _ => Err(CliError::Refused("the replication factor was not changed".to_owned())),
-    }
+    confirm(&effect, "the replication factor was not changed")
 }

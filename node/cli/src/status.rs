@@ -100,6 +100,20 @@ fn summary(status: &GetStatusResponse) -> Vec<(&'static str, String)> {
             .iter()
             .map(|restore| ("Restore", restore.message.clone())),
     );
+    if let Some(changes) = status.changes {
+        lines.extend((changes.retention_s > 0).then(|| ("Changes", format!("kept for {} s", changes.retention_s))));
+        lines.extend(
+            changes
+                .is_read_only
+                .then(|| ("Writes", "refused: see `kotoba read-only`".to_owned())),
+        );
+    }
+    if let Some(follow) = status.follow.as_ref().filter(|follow| !follow.is_promoted) {
+        let lag = follow.lag_ms.map_or("no changes applied yet".to_owned(), |lag_ms| {
+            format!("{lag_ms} ms behind")
+        });
+        lines.push(("Follows", format!("cluster {}; {lag}", follow.source_cluster_id)));
+    }
     lines
 }
 
@@ -247,6 +261,12 @@ fn to_json(status: &GetStatusResponse) -> Value {
             "objects_loaded": restore.objects_loaded,
             "broken_constraints": restore.broken_constraints,
         })),
+        "changes": status.changes.map(|changes| json!({
+            "retention_s": changes.retention_s,
+            "archive_lag_ms": changes.archive_lag_ms,
+            "is_read_only": changes.is_read_only,
+        })),
+        "follow": status.follow.as_ref().map(|follow| crate::follow::status_record(follow).to_json()),
         "membership": {
             "total_nodes": stats.total_nodes,
             "active_nodes": stats.active_nodes,

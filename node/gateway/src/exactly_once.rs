@@ -11,6 +11,7 @@ use kotoba_graph::read::Read;
 use kotoba_graph::receipt::{Outcome as ReceiptOutcome, Receipt};
 use kotoba_proto::error::error_chain;
 use kotoba_state::kv::{Condition, ConditionKind, Key, Op};
+use kotoba_state::meta::ReplayState;
 use kotoba_transaction::{CommitError, MAX_TRANSACTION_BYTES, ReadError, ReadFrom, Writes};
 
 use crate::operations::{OperationError, Outcome};
@@ -80,6 +81,10 @@ impl Gateway {
         let Some(sent_after) = place.number.sent_after else {
             return Ok(());
         };
+        // A follower does not get the receipts of its source.
+        if matches!(self.schemas.catalogue().replay_state(), Some(ReplayState::Promoted(first)) if sent_after < first) {
+            return Err(OperationError::Expired(sent_after));
+        }
         if self.coordinator.known_issued() < sent_after && self.coordinator.take_snapshot().await? < sent_after {
             return Err(OperationError::NeverIssued(sent_after));
         }

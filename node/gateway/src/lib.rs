@@ -3,6 +3,7 @@
 //! This crate takes and gives the graph's types. It knows no gRPC, no port and nothing of the process.
 
 pub mod admission;
+mod changes;
 pub mod cypher;
 mod exactly_once;
 mod history;
@@ -20,6 +21,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use admission::Admission;
+pub use changes::{Applied, BatchPage, BatchRequest};
 use futures::future::BoxFuture;
 pub use history::Subject;
 use key_queue::KeyQueue;

@@ -89,6 +89,9 @@ pub enum OperationError {
     NeverIssued(Timestamp),
     #[error("sequence {0} of this client was used for another request: give each request a sequence of its own")]
     OtherContent(u64),
+    /// The cluster is read-only, or a follower.
+    #[error("{0}")]
+    ReadOnly(String),
     /// Another transaction was in the way; nothing was applied.
     #[error("{0}")]
     Conflict(String),
@@ -200,8 +203,16 @@ impl Gateway {
         }
     }
 
+    fn check_takes_operations(&self) -> Result<(), OperationError> {
+        self.schemas
+            .write_refusal()
+            .map(OperationError::ReadOnly)
+            .map_or(Ok(()), Err)
+    }
+
     /// One sequence per creation.
     async fn ids_for(&self, request: &OperationRequest, slot: Option<Slot>) -> Result<NewIds, OperationError> {
+        self.check_takes_operations()?;
         let (operations, partitions) = (&request.operations, self.coordinator.partitions());
         let wanted = operations.iter().filter(|operation| operation.creates()).count() as u64;
         let spare = match wanted == 0 || request.fits_together() {
@@ -230,6 +241,7 @@ impl Gateway {
         let mut sequences = ids.sequences.iter().copied();
         let mut next = || sequences.next().expect("a sequence was taken for every creation");
         let schema = self.schemas.get()?.for_writers;
+        self.check_takes_operations()?;
         let mut batch = Batch::new(request.operations.to_vec(), ids.slot, &mut next)?.under(&schema);
         let commit = Commit {
             slot: ids.slot,

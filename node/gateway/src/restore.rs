@@ -20,6 +20,9 @@ pub fn describe_restore(restore: &Restore) -> String {
             "{closed}: {loaded} of {objects} objects are loaded; if `kotoba restore` has stopped, run it again to resume"
         ),
         RestorePhase::Loading => format!("{closed}: the digests are being compared"),
+        RestorePhase::Replaying => format!(
+            "{closed}: the archived changes are being applied; if `kotoba restore` has stopped, run it again to resume"
+        ),
         RestorePhase::Indexing => format!("{closed}: indexes and constraints are being built"),
         RestorePhase::Failed => format!(
             "the restored data does not match the digest of the backup {id}, so this cluster stays closed: check the \

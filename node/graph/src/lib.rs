@@ -21,6 +21,7 @@
 
 pub mod block;
 pub mod cell;
+pub mod change;
 pub mod cid;
 pub mod count;
 pub mod id;

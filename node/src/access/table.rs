@@ -56,7 +56,7 @@ pub const OWN_PASSWORD: Call = quiet("ALTER CURRENT USER", Need::Read);
 
 pub const IMPERSONATION: Call = call("Impersonation", Need::Admin);
 
-pub const GRPC: [Call; 57] = [
+pub const GRPC: [Call; 65] = [
     call("/kotoba.v1.ClusterService/ExecuteOperation", Need::Write),
     call("/kotoba.v1.ClusterService/ExecuteQuery", Need::Read),
     call("/kotoba.v1.ClusterService/GetHistory", Need::Read),
@@ -75,6 +75,14 @@ pub const GRPC: [Call; 57] = [
     call("/kotoba.v1.BackupService/BeginRestore", Need::Backup),
     quiet("/kotoba.v1.BackupService/Ingest", Need::Backup),
     quiet("/kotoba.v1.BackupService/NoteLoaded", Need::Backup),
+    call("/kotoba.v1.ChangeService/SetChanges", Need::Admin),
+    call("/kotoba.v1.ChangeService/FindSnapshot", Need::Read),
+    quiet("/kotoba.v1.ChangeService/ReadChanges", Need::Backup),
+    quiet("/kotoba.v1.ChangeService/NoteArchived", Need::Backup),
+    call("/kotoba.v1.ChangeService/BeginReplay", Need::Backup),
+    call("/kotoba.v1.ChangeService/SetReadOnly", Need::Admin),
+    call("/kotoba.v1.ChangeService/Promote", Need::Admin),
+    quiet("/kotoba.v1.ReplayService/ApplyChanges", Need::Backup),
     quiet("/kotoba.v1.AccessService/ListUsers", Need::Admin),
     call("/kotoba.v1.AccessService/ExportUsers", Need::Admin),
     // These write their own lines, which name the change.

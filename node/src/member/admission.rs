@@ -9,9 +9,10 @@ use std::time::Duration;
 
 use kotoba_cluster::catalogue::local::LocalCatalogue;
 use kotoba_cluster::catalogue::short_members::ShortMembers;
+use kotoba_cluster::catalogue::timeline::Timeline;
 use kotoba_raft::{Group, GroupObservation};
 use kotoba_state::ids::{MemberId, PartitionId, ReplicaId, Timestamp};
-use kotoba_state::meta::{Catalogue, ReplicaRole};
+use kotoba_state::meta::{Catalogue, LEVEL_OF_CHANGES, ReplicaRole};
 use kotoba_transaction::clock::WallClock;
 use kotoba_transaction::{Admission, Failure};
 use tokio_util::sync::CancellationToken;
@@ -28,6 +29,7 @@ pub struct DiskAdmission {
     pub short: Arc<ShortMembers>,
     pub catalogue: LocalCatalogue,
     pub clock: Arc<dyn WallClock>,
+    pub timeline: Timeline,
 }
 
 impl Admission for DiskAdmission {
@@ -49,11 +51,36 @@ impl Admission for DiskAdmission {
 
     /// A backup fails before old versions keep a disk full.
     fn oldest_hold(&self) -> Option<Timestamp> {
-        let has_room = self.short.with(self.me, self.space.reading().is_short()).is_empty();
-        self.catalogue
-            .get()
-            .oldest_hold(self.clock.now_ms())
-            .filter(|_| has_room)
+        let held = self.catalogue.get().oldest_hold(self.clock.now_ms());
+        held.filter(|_| self.has_room())
+    }
+
+    /// Changes stay longer than their retention, so that a consumer which begins at the earliest position can get ahead of it.
+    fn oldest_retained(&self, history: Duration) -> Option<Timestamp> {
+        let catalogue = Some(self.catalogue.get()).filter(|catalogue| catalogue.level >= LEVEL_OF_CHANGES)?;
+        let issued_before = |age| {
+            let found = self
+                .timeline
+                .read_here(|timeline, view| timeline.issued_before(view, age));
+            // Nothing is dropped while the timeline cannot be read.
+            found.unwrap_or_default()
+        };
+        let for_history = issued_before(history);
+        let Some(start) = catalogue.changes.recorded_after().filter(|_| self.has_room()) else {
+            return Some(for_history);
+        };
+        let retention = Duration::from_secs(catalogue.changes.retention_s.into());
+        Some(
+            issued_before(retention.saturating_add(history))
+                .max(start)
+                .min(for_history),
+        )
+    }
+}
+
+impl DiskAdmission {
+    fn has_room(&self) -> bool {
+        self.short.with(self.me, self.space.reading().is_short()).is_empty()
     }
 }
 

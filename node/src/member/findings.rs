@@ -87,6 +87,7 @@ fn judge(status: &GetStatusResponse, refused: &Refused) -> CheckHealthResponse {
     findings.extend(crowded);
     findings.extend(of_redundancy(status));
     findings.extend(regions::warnings(status));
+    findings.extend(super::change_status::warnings(status));
     CheckHealthResponse {
         is_healthy,
         failed_nodes_count: replication.failed_nodes_count,

@@ -2,8 +2,10 @@
 
 pub mod addresses;
 mod admission;
+pub mod change_status;
+mod changes;
 pub mod copies;
-pub mod damage;
+mod damage;
 pub mod directory;
 pub mod findings;
 mod founding;

@@ -9,7 +9,7 @@ use kotoba_gateway::describe_restore;
 use kotoba_graph::schema::{Schema, State};
 use kotoba_proto::v1::{RestoreStatus, restore_status};
 use kotoba_state::kv::StateDigest;
-use kotoba_state::meta::{Catalogue, Command, Restore, RestorePhase, RestoredBackup};
+use kotoba_state::meta::{Catalogue, Command, ReplayState, RestorePhase, RestoredBackup};
 use kotoba_transaction::{Partitions, Reply, Request, Timestamps};
 use tracing::{info, warn};
 
@@ -41,9 +41,12 @@ async fn step(running: &MemberRuntime) -> anyhow::Result<()> {
     let catalogue = running.catalogue.get();
     let restore = catalogue.restore.as_ref().context("no restore was begun")?;
     let next = match restore.phase {
-        RestorePhase::Loading => Some(seal(running, &restore.backup).await?),
+        RestorePhase::Loading => Some(match seal(running, &restore.backup).await? {
+            RestorePhase::Indexing if replay_until(&catalogue).is_some() => RestorePhase::Replaying,
+            phase => phase,
+        }),
         RestorePhase::Indexing => built(&Schema::decode(&catalogue.schema.bytes, &[])?),
-        RestorePhase::Done(_) | RestorePhase::Failed => None,
+        RestorePhase::Replaying | RestorePhase::Done(_) | RestorePhase::Failed => None,
     };
     if let Some(phase) = next {
         info!(backup = restore.backup.id, ?phase, "the restore goes on");
@@ -85,14 +88,22 @@ fn built(schema: &Schema) -> Option<RestorePhase> {
     (schema.fenced == schema.version).then_some(RestorePhase::Done(broken))
 }
 
-pub(super) fn status(restore: &Restore) -> RestoreStatus {
+fn replay_until(catalogue: &Catalogue) -> Option<u64> {
+    match catalogue.replay_state()? {
+        ReplayState::Until(until) => Some(until.0),
+        ReplayState::Following | ReplayState::Promoting(_) | ReplayState::Promoted(_) => None,
+    }
+}
+
+pub(super) fn status(catalogue: &Catalogue) -> Option<RestoreStatus> {
+    let restore = catalogue.restore.as_ref()?;
     let (state, broken_constraints) = match &restore.phase {
-        RestorePhase::Loading => (restore_status::State::Loading, Vec::new()),
+        RestorePhase::Loading | RestorePhase::Replaying => (restore_status::State::Loading, Vec::new()),
         RestorePhase::Indexing => (restore_status::State::Indexing, Vec::new()),
         RestorePhase::Failed => (restore_status::State::Failed, Vec::new()),
         RestorePhase::Done(broken) => (restore_status::State::Done, broken.clone()),
     };
-    RestoreStatus {
+    Some(RestoreStatus {
         state: state.into(),
         backup_id: restore.backup.id.clone(),
         cluster_id: restore.backup.of_cluster.clone(),
@@ -100,5 +111,7 @@ pub(super) fn status(restore: &Restore) -> RestoreStatus {
         objects_loaded: restore.objects_loaded,
         broken_constraints,
         message: describe_restore(restore),
-    }
+        until: replay_until(catalogue).unwrap_or(0),
+        is_replaying: restore.phase == RestorePhase::Replaying,
+    })
 }

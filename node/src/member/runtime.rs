@@ -30,12 +30,13 @@ use super::copies::{self, Gate};
 use super::identity::Assignment;
 use super::replicas::{ReplicaReconciler, ServePartition};
 use super::scrub::Scrubber;
-use super::{Process, addresses, damage, founding, removed, restore, zone};
+use super::{Process, addresses, changes, damage, founding, removed, restore, zone};
 use crate::config::Config;
 use crate::disk_space::Space;
 use crate::member::status;
 
 /// A start waits this long at a time for the meta leader, then says so and goes on waiting.
+const POSITION_WITHIN: Duration = Duration::from_millis(500);
 const COME_UP_STEP: Duration = Duration::from_secs(5);
 /// A catalogue that is damaged is fetched from the others; they may have been started together with this member.
 const FETCHED_WITHIN: Duration = Duration::from_secs(30);
@@ -94,6 +95,8 @@ pub struct MemberRuntime {
     pub last_observed: watch::Sender<Instant>,
     /// Why the catalogue does not accept the region of this member's settings.
     pub zone_refusal: watch::Sender<Option<String>>,
+    /// The position of a follower, as this member has last read it while it led the meta group.
+    pub applied: watch::Sender<Option<kotoba_gateway::Applied>>,
     gateway: OnceLock<Arc<Gateway>>,
 }
 
@@ -184,6 +187,7 @@ impl MemberRuntime {
             anonymous: process.config.security.anonymous.into(),
             last_observed: watch::Sender::new(Instant::now()),
             zone_refusal: watch::Sender::new(None),
+            applied: watch::Sender::new(None),
             gateway: OnceLock::new(),
         }
     }
@@ -235,6 +239,14 @@ impl MemberRuntime {
         ));
         let cancel = process.member_cancel.clone();
         tokio::spawn(cancel.run_until_cancelled_owned(restore::finish(self.clone())));
+        let timeline = changes::keep_timeline(self.clone(), config.history_retention);
+        tokio::spawn(process.member_cancel.clone().run_until_cancelled_owned(timeline));
+        tokio::spawn(
+            process
+                .member_cancel
+                .clone()
+                .run_until_cancelled_owned(changes::drive(self.clone())),
+        );
         tokio::spawn(removed::watch(self.clone(), process.clone()));
     }
 
@@ -246,6 +258,7 @@ impl MemberRuntime {
             short: self.short.clone(),
             catalogue: self.catalogue.clone(),
             clock: self.clock.clone(),
+            timeline: self.meta_client.timeline.clone(),
         });
         Box::new(move |partition: &Partition, group: Group| {
             PartitionLeader::start(
@@ -368,6 +381,12 @@ impl MemberRuntime {
     pub async fn leader_status(&self) -> Option<GetStatusResponse> {
         self.meta.read_barrier().await.ok()?;
         let observation = self.observed.borrow().clone()?;
+        if self.catalogue.get().replay.is_some()
+            && let Some(gateway) = self.gateway()
+            && let Ok(Ok(applied)) = tokio::time::timeout(POSITION_WITHIN, gateway.applied()).await
+        {
+            self.applied.send_replace(Some(applied));
+        }
         Some(status::from_leader(self, &observation))
     }
 }

@@ -129,7 +129,9 @@ fn build(
         meta_membership_log_id: String::new(),
         upgrade: None,
         security: Some(super::security::status(&catalogue.access, running.anonymous)),
-        restore: catalogue.restore.as_ref().map(super::restore::status),
+        restore: super::restore::status(&catalogue),
+        changes: super::change_status::changes(&catalogue, running.clock.now_ms()),
+        follow: super::change_status::follow(&catalogue, *running.applied.borrow(), running.clock.now_ms()),
         scale: (catalogue.level >= LEVEL_OF_SCALING).then(|| ScaleStatus {
             is_replication_factor_automatic: catalogue.is_factor_automatic(),
         }),

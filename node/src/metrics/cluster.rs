@@ -144,6 +144,35 @@ fn moves(registry: &mut Registry, catalogue: &Catalogue, is_balanced: bool) {
 
 fn observed(registry: &mut Registry, status: &kotoba_proto::v1::GetStatusResponse) {
     let replication = status.replication.clone().unwrap_or_default();
+    let (changes, follow) = (
+        status.changes.unwrap_or_default(),
+        status.follow.clone().unwrap_or_default(),
+    );
+    let seconds = [
+        (
+            "change_retention_seconds",
+            "Time for which changes are kept, or 0 if the stream is disabled. Only the meta leader reports it",
+            f64::from(changes.retention_s),
+        ),
+        (
+            "archive_lag_seconds",
+            "Age of the newest point that an archive has reported, or 0 if none has. Only the meta leader reports it",
+            changes.archive_lag_ms() as f64 / 1e3,
+        ),
+        (
+            "follower_lag_seconds",
+            "Time by which a follower is behind its source, or 0 in another cluster. Only the meta leader reports it",
+            follow.lag_ms() as f64 / 1e3,
+        ),
+        (
+            "source_retention_seconds",
+            "Time for which the source of a follower keeps its changes. Only the meta leader reports it",
+            f64::from(follow.source_retention_s),
+        ),
+    ];
+    for (name, help, value) in seconds {
+        registry.register(name, help, ConstGauge::new(value));
+    }
     let rows = [
         (
             "replication_healthy",

@@ -30,7 +30,7 @@ const HOLD_MS: u64 = 60 * 60 * 1_000;
 const RENEW_AFTER_MS: u64 = 60 * 1_000;
 /// The cluster that was backed up went on giving timestamps and sequences. Behind this gap no new entity has the id of a lost one,
 /// and bookmarks that clients have kept lie in the past.
-const GAP: u64 = 1 << 30;
+const GAP: u64 = meta::SEQUENCE_GAP;
 /// Every status repeats the ids of a restore, and every change of the catalogue reads its schema.
 const MAX_ID_BYTES: usize = 256;
 const MAX_SCHEMA_BYTES: usize = 2 << 20;
@@ -42,6 +42,10 @@ impl BackupService for ClientEndpoint {
         check_id(&backup_id)?;
         let snapshot = running.timestamps.take().await.map_err(of_call)?;
         let catalogue = newest_catalogue(&running).await?;
+        let is_continued = catalogue
+            .changes
+            .recorded_after()
+            .is_some_and(|start| start <= snapshot);
         check_readable(&catalogue)?;
         hold(&running, &backup_id, snapshot).await?;
         Ok(Response::new(OpenBackupResponse {
@@ -55,6 +59,7 @@ impl BackupService for ClientEndpoint {
             partition_count: partition_count(&catalogue),
             next_sequence: catalogue.counters.next_sequence,
             schema: catalogue.schema.bytes.clone().into(),
+            change_stream: if is_continued { catalogue.changes.stream } else { 0 },
             restored_from_cluster_id: catalogue.restored_from().unwrap_or_default().to_owned(),
         }))
     }
@@ -96,7 +101,7 @@ impl BackupService for ClientEndpoint {
     async fn begin_restore(&self, request: Request<BeginRestoreRequest>) -> Answer<BeginRestoreResponse> {
         let running = self.serving()?;
         let catalogue = running.catalogue.get();
-        let backup = restored_backup(request.into_inner(), catalogue.level)?;
+        let backup = restored_backup(request.into_inner(), 0, catalogue.level)?;
         if catalogue.level < LEVEL_OF_BACKUPS {
             let text = "this cluster still writes the format of an earlier release: restore into a new one, or see `kotoba upgrade status`";
             // A new cluster gets its level a moment after its founding.
@@ -134,14 +139,14 @@ impl BackupService for ClientEndpoint {
 
 impl ClientEndpoint {
     /// Also while a restore keeps other clients out.
-    fn serving(&self) -> Result<Arc<MemberRuntime>, Status> {
+    pub(super) fn serving(&self) -> Result<Arc<MemberRuntime>, Status> {
         let running = self.member()?;
         running.gateway().ok_or_else(|| status(Kind::NoLeader, NO_MAJORITY))?;
         Ok(running)
     }
 }
 
-fn partition_count(catalogue: &Catalogue) -> u32 {
+pub(super) fn partition_count(catalogue: &Catalogue) -> u32 {
     let settings = catalogue.settings.as_ref();
     settings.map_or(0, |settings| settings.partition_count)
 }
@@ -200,12 +205,18 @@ async fn hold(running: &MemberRuntime, backup: &str, snapshot: Timestamp) -> Res
     propose(running, Command::Hold { backup, hold, now_ms }).await
 }
 
-fn restored_backup(request: BeginRestoreRequest, level: u32) -> Result<RestoredBackup, Status> {
+/// `last_timestamp` is one that the backed-up cluster is known to have issued after the backup, or 0.
+pub(super) fn restored_backup(
+    request: BeginRestoreRequest,
+    last_timestamp: u64,
+    level: u32,
+) -> Result<RestoredBackup, Status> {
     let invalid = |text: &str| status(Kind::Invalid, text);
     let snapshot = request.snapshot.unwrap_or_default();
     check_id(&snapshot.backup_id)?;
     check_id(&snapshot.cluster_id)?;
-    if snapshot.timestamp.max(request.next_sequence) >= USABLE_SEQUENCES - 2 * GAP {
+    let last_timestamp = last_timestamp.max(snapshot.timestamp);
+    if last_timestamp.max(request.next_sequence) >= USABLE_SEQUENCES - 2 * GAP {
         return Err(invalid("the counters of the backup leave no room for new entities"));
     }
     let schema = Some(request.schema).filter(|bytes| bytes.len() <= MAX_SCHEMA_BYTES);
@@ -225,7 +236,7 @@ fn restored_backup(request: BeginRestoreRequest, level: u32) -> Result<RestoredB
         snapshot: Timestamp(snapshot.timestamp),
         digest: digest.map_err(|_| invalid("a digest has 32 bytes"))?,
         objects: request.objects,
-        first_timestamp: Timestamp(snapshot.timestamp + GAP),
+        first_timestamp: Timestamp(last_timestamp + GAP),
         first_sequence: request.next_sequence + GAP,
         schema: if schema.rules.is_empty() {
             Vec::new()
@@ -259,7 +270,7 @@ pub(super) async fn newest_catalogue(running: &MemberRuntime) -> Result<Catalogu
     loaded.ok().flatten().ok_or_else(unreadable)
 }
 
-async fn propose(running: &MemberRuntime, command: Command) -> Result<(), Status> {
+pub(super) async fn propose(running: &MemberRuntime, command: Command) -> Result<(), Status> {
     match running.meta_client.propose(&command, PROPOSE_WITHIN).await {
         Ok(meta::Answer::Refused(reason)) => Err(status(Kind::Refused, reason)),
         Ok(_) => Ok(()),
@@ -319,21 +330,21 @@ mod tests {
             (snapshot.backup_id, snapshot.cluster_id) = ("backup".to_owned(), "cluster".to_owned());
             request
         };
-        assert!(restored_backup(request_with(schema::Kind::Range, 256), 1).is_ok());
+        assert!(restored_backup(request_with(schema::Kind::Range, 256), 0, 1).is_ok());
         let of_level_2 = || BeginRestoreRequest {
             level: 2,
             ..request_with(schema::Kind::Range, 0)
         };
         assert_eq!(
-            [1, 2].map(|level| restored_backup(of_level_2(), level).is_ok()),
+            [1, 2].map(|level| restored_backup(of_level_2(), 0, level).is_ok()),
             [false, true]
         );
         for (kind, count) in [
             (schema::Kind::Range, 257),
             (schema::Kind::Typed(PropertyTypes::default()), 1),
         ] {
-            assert!(restored_backup(request_with(kind.clone(), count), 1).is_err());
-            assert!(restored_backup(request_with(kind, count), 2).is_ok());
+            assert!(restored_backup(request_with(kind.clone(), count), 0, 1).is_err());
+            assert!(restored_backup(request_with(kind, count), 0, 2).is_ok());
         }
     }
 }

@@ -56,7 +56,7 @@ impl ClientEndpoint {
         self.process.running().ok_or_else(|| not_running(&self.process))
     }
 
-    fn gateway(&self) -> Result<Arc<Gateway>, Status> {
+    pub(super) fn gateway(&self) -> Result<Arc<Gateway>, Status> {
         let gateway = self.member()?.gateway();
         let gateway = gateway.ok_or_else(|| status(Kind::NoLeader, NO_MAJORITY))?;
         match gateway.closed_because() {
@@ -291,6 +291,7 @@ fn operation_status(error: OperationError) -> Status {
         }
         OperationError::Repeated | OperationError::Long => status(Kind::Transient, text),
         OperationError::OtherContent(_) | OperationError::NeverIssued(_) => status(Kind::Invalid, text),
+        OperationError::ReadOnly(_) => status(Kind::Refused, text),
         OperationError::Expired(_) => status(Kind::ReceiptExpired, text),
         OperationError::Conflict(_) | OperationError::Transient(_) => status(Kind::Transient, text),
         OperationError::TooLarge(_) => status(Kind::Invalid, text),

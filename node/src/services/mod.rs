@@ -6,6 +6,7 @@ mod admitted;
 mod authorized;
 mod backup;
 mod bolt;
+mod changes;
 pub mod client;
 mod convert;
 mod cypher;
@@ -39,7 +40,9 @@ use kotoba_proto::v1::access_service_server::AccessServiceServer;
 use kotoba_proto::v1::admin_service_server::AdminServiceServer;
 use kotoba_proto::v1::backup_service_server::BackupServiceServer;
 use kotoba_proto::v1::call_service_server::CallServiceServer;
+use kotoba_proto::v1::change_service_server::ChangeServiceServer;
 use kotoba_proto::v1::peer_service_server::PeerServiceServer;
+use kotoba_proto::v1::replay_service_server::ReplayServiceServer;
 use tokio::net::TcpListener;
 use tokio_util::sync::CancellationToken;
 use tonic::server::NamedService;
@@ -64,6 +67,7 @@ use crate::services::peer::PeerEndpoint;
 
 /// A frame of a shared stream is decoded before its calls are admitted. Those of the client library stay below 400 KiB.
 const MAX_CALL_FRAME_BYTES: usize = 512 << 10;
+const MAX_PART_MESSAGE_BYTES: usize = (1 << 20) + 16;
 const MAX_ACCESS_MESSAGE_BYTES: usize = 16 << 10;
 
 /// Serves members until cancelled.
@@ -114,6 +118,12 @@ pub async fn serve_clients(
         service: BackupServiceServer::new(endpoint.clone()),
         admission: process.admission.clone(),
     };
+    let changes = Admitted {
+        service: ChangeServiceServer::new(endpoint.clone()),
+        admission: process.admission.clone(),
+    };
+    // It counts the parts of its stream itself.
+    let replay = ReplayServiceServer::new(endpoint.clone()).max_decoding_message_size(MAX_PART_MESSAGE_BYTES);
     let access = AccessServiceServer::new(endpoint.clone()).max_decoding_message_size(MAX_ACCESS_MESSAGE_BYTES);
     let service = ClusterServiceServer::new(Metered::new(endpoint, metrics.requests.clone()))
         .max_decoding_message_size(kotoba_proto::MAX_MESSAGE_BYTES)
@@ -125,7 +135,14 @@ pub async fn serve_clients(
     let service = authorized(&authorizer, service);
     let shared = Explained::new(service.clone(), CLIENT_CALL_TIMEOUT);
     let calls = calls(shared, CLIENT_CALL_TIMEOUT, &cancel).max_decoding_message_size(MAX_CALL_FRAME_BYTES);
-    let services = vec![name_of(&service), name_of(&calls), name_of(&backups), name_of(&access)];
+    let services = vec![
+        name_of(&service),
+        name_of(&calls),
+        name_of(&backups),
+        name_of(&changes),
+        name_of(&replay),
+        name_of(&access),
+    ];
     let health = HealthServer::new(HealthEndpoint {
         process: process.clone(),
         services: services.clone(),
@@ -142,6 +159,8 @@ pub async fn serve_clients(
         .add_service(service)
         .add_service(authorized(&authorizer, access))
         .add_service(authorized(&authorizer, backups))
+        .add_service(authorized(&authorizer, changes))
+        .add_service(authorized(&authorizer, replay))
         .add_service(authorized(&authorizer, health))
         .add_service(authorized(&authorizer, reflection))
         .serve_with_incoming_shutdown(incoming, cancel.cancelled_owned())

@@ -152,7 +152,7 @@ impl Cluster {
 
     pub fn founding(&self) -> FoundingRequest {
         FoundingRequest {
-            cluster_id: CLUSTER.to_owned(),
+            cluster_id: self.pace.cluster_id.to_owned(),
             members: self.hosts.values().map(first_member).collect(),
             replication_factor: 0,
             partition_count: PARTITIONS,

@@ -9,6 +9,7 @@ mod asked_together;
 mod backup;
 mod bad_input;
 mod bench;
+mod changes;
 mod clocks;
 mod cluster;
 mod command;

@@ -17,6 +17,7 @@ pub struct Pace {
     /// Entries after which a log is shortened, and entries that stay.
     pub snapshot_every_entries: u64,
     pub kept_entries: u64,
+    pub cluster_id: &'static str,
     pub membership: MembershipConfig,
     pub integrity: IntegrityConfig,
     pub mark_every: Duration,
@@ -33,6 +34,7 @@ impl Default for Pace {
         Pace {
             snapshot_every_entries: 1_000,
             kept_entries: 500,
+            cluster_id: crate::cluster::CLUSTER,
             membership: MembershipConfig::default(),
             integrity: IntegrityConfig::default(),
             mark_every: MARK_EVERY,

@@ -12,7 +12,7 @@ source "$here/../../../scripts/needs.sh"
 
 all=(
   mcp-neo4j-cypher spring-data-neo4j neo4j-migrations jdbc graphql cognee neomodel cypher-shell bolt-4 cartography
-  graphiti llama-index langchain-neo4j neo4j-graphrag mem0 mcp-neo4j-memory lightrag
+  graphiti llama-index langchain-neo4j neo4j-graphrag mem0 mcp-neo4j-memory lightrag java-cdc
 )
 cache=${KOTOBA_CACHE:-$HOME/.cache/kotoba}/programs
 start_timeout_s=60
@@ -85,7 +85,8 @@ prepare_database() {
     address=${target#bolt://}
     "$here/../drivers/run.sh" script "$here/empty.py" "$address"
   else
-    start_cluster
+    start_cluster || return
+    [[ $program != java-cdc ]] || "$target" --cluster "${address%:*}:7700" changes enable
   fi
 }
 

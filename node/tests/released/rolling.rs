@@ -61,6 +61,19 @@ fn members_of_level_1_are_rolled_to_this_build_and_back_and_finished_under_a_wri
             .await
             .unwrap_err();
         assert!(refusal.contains("kotoba upgrade status"), "{refusal}");
+        for command in [["changes", "enable"], ["read-only", "on"]] {
+            let mut asked = program(&this_build());
+            let output = asked
+                .args(command)
+                .args(["--cluster", &cluster.addresses()])
+                .output()
+                .unwrap();
+            let refusal = String::from_utf8_lossy(&output.stderr);
+            assert!(
+                !output.status.success() && refusal.contains("kotoba upgrade"),
+                "{refusal}"
+            );
+        }
         // The released build could neither read nor restore this list if it were packed.
         cypher(&cluster, "CREATE (:Chunk {e: [i IN range(1, 99) | i / 2.0]})")
             .await

@@ -85,6 +85,11 @@ pub trait Admission: Send + Sync + 'static {
     fn oldest_hold(&self) -> Option<Timestamp> {
         None
     }
+    /// Returns the oldest snapshot that the history and the change stream need, by the cluster's timeline. It is none if there
+    /// is no timeline. This may block.
+    fn oldest_retained(&self, _history: Duration) -> Option<Timestamp> {
+        None
+    }
 }
 
 /// Disks without an end.

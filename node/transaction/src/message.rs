@@ -7,8 +7,8 @@ use kotoba_graph::key;
 use kotoba_graph::read::{Answer, Read};
 use kotoba_state::ids::{MemberId, Timestamp};
 use kotoba_state::kv::{
-    CommitOnePhase, Condition, Decided, Key, Op, Prepare, PrepareAnswer, Push, Refusal, Resolved, Span, TxnHead, TxnId,
-    TxnStatus,
+    ChangePage, ChangePlace, CommitOnePhase, Condition, Decided, Key, Op, Prepare, PrepareAnswer, Push, Recording,
+    Refusal, Resolved, Span, TxnHead, TxnId, TxnStatus,
 };
 use serde::de::DeserializeOwned;
 use serde::{Deserialize, Serialize};
@@ -110,6 +110,16 @@ pub enum Request {
     ReadIndex {
         at_least: Timestamp,
     },
+    SetChanges(Recording),
+    /// Asks for one page of the changes from a place up to a snapshot.
+    ReadChanges {
+        stream: u64,
+        from: ChangePlace,
+        snapshot: Timestamp,
+        max_bytes: usize,
+    },
+    /// Asks for the version floor.
+    ReadFloor,
 }
 
 /// Whether what was read still holds at a later timestamp.
@@ -201,6 +211,10 @@ pub enum Reply {
     PartlyResolved,
     /// It is none if the commits took too long.
     ReadIndex(Option<u64>),
+    ChangesSet,
+    /// It is none if the partition does not record that stream.
+    Changes(Option<ChangePage>),
+    Floor(Timestamp),
 }
 
 /// What was read is now.

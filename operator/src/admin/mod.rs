@@ -123,6 +123,14 @@ impl Admin {
         .await
     }
 
+    pub async fn set_changes(&self, target: &Target, retention_s: u32) -> Result<v1::SetChangesResponse, CallError> {
+        call(self, target, Port::Client, async |channel| {
+            let mut client = v1::change_service_client::ChangeServiceClient::new(channel);
+            client.set_changes(v1::SetChangesRequest { retention_s }).await
+        })
+        .await
+    }
+
     pub async fn join_as_read_replica(
         &self,
         target: &Target,

@@ -2,6 +2,7 @@
 //!
 //! Nothing is decided here. Every write can be repeated, and a pass may end after any of them.
 
+mod changes;
 mod claims;
 mod deletions;
 mod objects;
@@ -14,6 +15,7 @@ mod security;
 mod status;
 mod step;
 
+pub use changes::{keep_job, set_retention};
 pub use claims::{grow_claims, mark_claims};
 pub use objects::{apply_objects, apply_or_delete, create_job, delete_job};
 pub use outcome::{Applied, Done, StepOutcome};

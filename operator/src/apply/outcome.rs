@@ -20,6 +20,10 @@ pub struct Applied {
     pub access_failure: Option<String>,
     /// What Kubernetes or the database did not accept for the read replicas.
     pub read_replica_failures: Vec<String>,
+    /// Why the database has not taken the retention of changes.
+    pub retention_failure: Option<String>,
+    /// Why Kubernetes has not taken the job of a follower.
+    pub follow_job_failure: Option<String>,
 }
 
 /// How the one step of the plan went.

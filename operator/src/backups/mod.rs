@@ -1,20 +1,21 @@
 //! The passes over `KotobaBackup` and `KotobaBackupSchedule`. Jobs do the work and Kubernetes keeps the time; the operator writes
 //! the jobs, and keeps in a status what they report.
 
+mod archive;
 mod schedule;
 mod single;
 
 use std::collections::BTreeMap;
 use std::time::Duration;
 
-use k8s_openapi::apimachinery::pkg::apis::meta::v1::ObjectMeta;
+use k8s_openapi::apimachinery::pkg::apis::meta::v1::{Condition, ObjectMeta, Time};
 use k8s_openapi::apimachinery::pkg::util::intstr::IntOrString;
 use kube::runtime::controller::Action;
 pub use schedule::reconcile_schedule;
 pub use single::reconcile_backup;
 
 use crate::build::job::Jobs;
-use crate::crd::{KotobaCluster, KotobaClusterSpec, MemberTls, RecoveryState, Resources};
+use crate::crd::{ConditionType, KotobaCluster, KotobaClusterSpec, MemberTls, RecoveryState, Resources};
 use crate::names::ClusterName;
 use crate::observe::{get, serving_recipe};
 use crate::recipe::Recipe;
@@ -32,6 +33,10 @@ struct Source {
     cluster_id: String,
     image: String,
     has_certificate: bool,
+    /// The condition `ChangesRecorded` of the cluster.
+    recording: Option<Condition>,
+    /// The time that the database knows its archive to reach.
+    archived_until: Option<Time>,
 }
 
 impl Source {
@@ -65,6 +70,9 @@ impl Source {
             cluster,
             cluster_id,
             image,
+            recording: (status.conditions.into_iter())
+                .find(|condition| condition.type_ == ConditionType::ChangesRecorded.as_str()),
+            archived_until: status.archived_until,
             has_certificate: status
                 .security
                 .is_some_and(|security| security.member_tls != MemberTls::Offered),

@@ -1,4 +1,4 @@
-//! A `KotobaBackupSchedule`: a CronJob for its backups and one for its drills.
+//! A `KotobaBackupSchedule`: a CronJob for its backups and one for its drills, and a job for its archive.
 
 use std::sync::Arc;
 
@@ -6,9 +6,10 @@ use k8s_openapi::api::batch::v1::CronJob;
 use kube::runtime::controller::Action;
 use kube::{Resource, ResourceExt};
 
+use super::archive::keep_archiver;
 use super::{RECHECK_AT_REST, RECHECK_WHILE_RUNNING, Source, in_time};
 use crate::apply::{Refusals, apply_or_delete, create_job, delete_job, write_status_of};
-use crate::build::job::{BACKUP, DRILL, replacement};
+use crate::build::job::{ARCHIVE, BACKUP, DRILL, replacement};
 use crate::crd::{
     BackupReport, ConditionStatus, ConditionType, KotobaBackupSchedule, KotobaBackupScheduleStatus, set_conditions,
 };
@@ -35,7 +36,8 @@ async fn pass(namespace: &str, name: &str, context: &Context) -> Result<Action, 
         schedule.status.clone().unwrap_or_default(),
         schedule.metadata.generation.unwrap_or_default(),
     );
-    let jobs = read_jobs(&context.client, namespace, &schedule.uid().unwrap_or_default()).await?;
+    let mut jobs = read_jobs(&context.client, namespace, &schedule.uid().unwrap_or_default()).await?;
+    let archiver = jobs.extract_if(.., |job| job.task == ARCHIVE).last();
     let mut status = before.clone();
     // A failure that was no job's is judged anew.
     status
@@ -57,7 +59,15 @@ async fn pass(namespace: &str, name: &str, context: &Context) -> Result<Action, 
     if ready.status == ConditionStatus::False && ready.reason != "Suspended" {
         status.backup_failure = Some(ready.message.clone());
     }
-    let status = with_conditions(&schedule, status, ready, source.as_ref().ok());
+    let archiving = Box::pin(keep_archiver(
+        &schedule,
+        source.as_ref().ok(),
+        archiver.as_ref(),
+        context,
+    ))
+    .await?;
+    let is_archive_starting = archiving.as_ref().is_some_and(|verdict| verdict.reason == "Starting");
+    let status = with_conditions(&schedule, status, (ready, archiving), source.as_ref().ok());
     if status != before {
         let version = schedule.resource_version().unwrap_or_default();
         write_status_of::<KotobaBackupSchedule>(&context.client, (namespace, name), &version, &status).await?;
@@ -74,7 +84,7 @@ async fn pass(namespace: &str, name: &str, context: &Context) -> Result<Action, 
         let left = Vec::from_iter(jobs.iter().filter(|job| !is_over(job)));
         replace_outdated(&schedule, source, &left, context).await?;
     }
-    let is_at_rest = source.is_ok() && jobs.iter().all(|job| job.run.has_ended());
+    let is_at_rest = source.is_ok() && !is_archive_starting && jobs.iter().all(|job| job.run.has_ended());
     Ok(Action::requeue(if is_at_rest {
         RECHECK_AT_REST
     } else {
@@ -165,7 +175,7 @@ async fn write_cron_jobs(
 fn with_conditions(
     schedule: &KotobaBackupSchedule,
     status: KotobaBackupScheduleStatus,
-    ready: Verdict,
+    (ready, archiving): (Verdict, Option<Verdict>),
     source: Option<&Source>,
 ) -> KotobaBackupScheduleStatus {
     let (now, generation) = (now(), schedule.metadata.generation.unwrap_or_default());
@@ -190,10 +200,13 @@ fn with_conditions(
         (ConditionType::BackupFresh, protection.fresh()),
         (ConditionType::Restorable, protection.restorable()),
     ];
+    let conditions = conditions
+        .into_iter()
+        .chain(archiving.map(|verdict| (ConditionType::Archiving, verdict)));
     let conditions = conditions.map(|(type_, verdict)| verdict.into_condition(type_, generation));
     KotobaBackupScheduleStatus {
         observed_generation: Some(generation),
-        conditions: set_conditions(&status.conditions, conditions.into(), &now),
+        conditions: set_conditions(&status.conditions, conditions.collect(), &now),
         ..status
     }
 }

@@ -1,5 +1,7 @@
 //! Jobs that run `kotoba backup` and `kotoba restore` from the cluster's own image. They alone get the credentials of a store.
 
+mod endless;
+
 use std::collections::BTreeMap;
 
 use k8s_openapi::api::batch::v1::{CronJob, CronJobSpec, Job, JobSpec, JobTemplateSpec};
@@ -22,7 +24,9 @@ use crate::validate::{ValidatedCluster, quantity};
 
 pub const BACKUP: &str = "backup";
 pub const DRILL: &str = "drill";
+pub const ARCHIVE: &str = "archive";
 const RESTORE: &str = "restore";
+const PROMOTE: &str = "promote";
 const WITH_USERS: &str = "--with-users";
 const STORE_DIRECTORY: &str = "/backups";
 const SCRATCH_DIRECTORY: &str = "/scratch";
@@ -51,7 +55,8 @@ struct Task<'a> {
     name: &'static str,
     owner: OwnerReference,
     generation: i64,
-    store: &'a Store,
+    /// A follower's job has none.
+    store: Option<&'a Store>,
     options: &'a JobOptions,
     arguments: Vec<String>,
 }
@@ -64,12 +69,14 @@ impl Jobs<'_> {
         let mut arguments = vec![RESTORE.to_owned(), format!("--cluster={}", members.join(","))];
         arguments.extend(recovery.backup.iter().map(|id| format!("--backup={id}")));
         arguments.extend(recovery.cluster_id.iter().map(|id| format!("--of-cluster={id}")));
+        arguments.extend(recovery.to.iter().map(|target| format!("--to={target}")));
+        arguments.extend(self.cluster.follow.iter().map(|_| "--follower".to_owned()));
         arguments.extend(recovery.with_users.then(|| WITH_USERS.to_owned()));
         let task = Task {
             name: RESTORE,
             owner: self.cluster.owner.clone(),
             generation: self.cluster.generation,
-            store: &recovery.store,
+            store: Some(&recovery.store),
             options: &recovery.job,
             arguments,
         };
@@ -277,15 +284,24 @@ impl Jobs<'_> {
         };
         // A drill asks the store alone.
         if self.has_certificate && task.name != DRILL {
-            // Only the certificate of the members has the rights for both the graph and the users.
-            let needs_users = task.arguments.iter().any(|argument| argument == WITH_USERS);
-            self.add_certificate(&mut pod, if needs_users { MEMBER } else { BACKUP_KEYS });
+            // Only the certificate of the members has the rights for the users, and for a promotion.
+            let needs_admin = task
+                .arguments
+                .iter()
+                .any(|argument| [WITH_USERS, PROMOTE].contains(&argument.as_str()));
+            self.add_certificate(&mut pod, if needs_admin { MEMBER } else { BACKUP_KEYS });
         }
-        if let Some(claim) = &task.store.claim_name {
+        if let Some(claim) = task.store.and_then(|store| store.claim_name.as_ref()) {
             let volume = json!({ "persistentVolumeClaim": { "claimName": claim } });
-            add_volume(&mut pod, "store", volume, STORE_DIRECTORY, task.name != BACKUP);
+            add_volume(
+                &mut pod,
+                "store",
+                volume,
+                STORE_DIRECTORY,
+                ![BACKUP, ARCHIVE].contains(&task.name),
+            );
         }
-        if let Some(map) = &task.store.ca_config_map {
+        if let Some(map) = task.store.and_then(|store| store.ca_config_map.as_ref()) {
             add_volume(
                 &mut pod,
                 "store-ca",
@@ -313,12 +329,13 @@ impl Jobs<'_> {
     }
 
     fn container(&self, task: &Task) -> Container {
-        let store = task.store;
-        let last = [
-            "--report=/dev/termination-log",
-            "--",
-            store.url.as_deref().unwrap_or(STORE_DIRECTORY),
-        ];
+        let place = task
+            .store
+            .map(|store| ["--", store.url.as_deref().unwrap_or(STORE_DIRECTORY)]);
+        let last = ["--report=/dev/termination-log"]
+            .into_iter()
+            .chain(place.into_iter().flatten());
+        let store = task.store.cloned().unwrap_or_default();
         let arguments = task.arguments.iter().map(String::as_str).chain(last);
         let variables = [
             ("AWS_ENDPOINT_URL", store.endpoint.clone()),
@@ -365,7 +382,7 @@ impl<'a> Task<'a> {
             name,
             owner: owner.controller_owner_ref(&()).unwrap_or_default(),
             generation: owner.meta().generation.unwrap_or_default(),
-            store,
+            store: Some(store),
             options,
             arguments,
         }

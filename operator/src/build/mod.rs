@@ -61,7 +61,6 @@ pub fn build(cluster: &ValidatedCluster, observed: &Observed, plan: &Plan, platf
             plan.is_closed || !(expose.needs_no_login() || is_locked),
         )
     };
-    let image = stateful_set::image(cluster, observed);
     let recovery = cluster
         .recovery
         .as_ref()
@@ -76,16 +75,26 @@ pub fn build(cluster: &ValidatedCluster, observed: &Observed, plan: &Plan, platf
         network_policy: cluster.network_policy.enabled.then(policy),
         disruption_budget: cluster.has_disruption_budget.then(budget),
         dry_run: dry_run::build(cluster, observed, &stateful_set),
-        restore_job: recovery.map(|recovery| {
-            job::Jobs {
-                cluster,
-                image,
-                platform,
-                has_certificate: plan.member_tls != MemberTls::Offered,
-            }
-            .restore(recovery)
-        }),
+        restore_job: recovery.map(|recovery| jobs(cluster, observed, plan, platform).restore(recovery)),
         stateful_set,
+    }
+}
+
+pub fn follow_job(cluster: &ValidatedCluster, observed: &Observed, plan: &Plan, platform: &Platform) -> Option<Job> {
+    Some(jobs(cluster, observed, plan, platform).follow(cluster.follow.as_ref()?))
+}
+
+fn jobs<'a>(
+    cluster: &'a ValidatedCluster,
+    observed: &'a Observed,
+    plan: &Plan,
+    platform: &'a Platform,
+) -> job::Jobs<'a> {
+    job::Jobs {
+        cluster,
+        image: stateful_set::image(cluster, observed),
+        platform,
+        has_certificate: plan.member_tls != MemberTls::Offered,
     }
 }
 

@@ -126,6 +126,11 @@ pub struct KotobaBackupScheduleSpec {
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub with_users: bool,
 
+    /// Also archives every change of the graph in the store, so that a restore can reach any moment since the oldest
+    /// backup. The cluster needs spec.changes. The archive stops while the schedule is suspended.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub continuous: bool,
+
     /// Options for the pods that run backups and drills.
     #[serde(default)]
     pub job: JobOptions,
@@ -185,7 +190,7 @@ pub struct KotobaBackupScheduleStatus {
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub drill_failure: Option<String>,
 
-    /// The conditions Ready, BackupFresh and Restorable. Ready means that the runs are scheduled.
+    /// The conditions Ready, BackupFresh, Restorable and Archiving. Ready means that the runs are scheduled.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     #[schemars(length(max = 10))]
     #[x_kube(merge_strategy = ListMerge::Map(vec!["type".into()]))]

@@ -24,11 +24,15 @@ pub enum ConditionType {
     DeletionProtected,
     SurvivesRegionLoss,
     ReadReplicasReady,
+    ChangesRecorded,
+    Following,
+    /// Only a schedule has this.
+    Archiving,
 }
 
 impl ConditionType {
     /// All of them, in the order they are shown in.
-    pub const ALL: [ConditionType; 19] = [
+    pub const ALL: [ConditionType; 21] = [
         ConditionType::Ready,
         ConditionType::Available,
         ConditionType::Progressing,
@@ -48,6 +52,8 @@ impl ConditionType {
         ConditionType::DeletionProtected,
         ConditionType::SurvivesRegionLoss,
         ConditionType::ReadReplicasReady,
+        ConditionType::ChangesRecorded,
+        ConditionType::Following,
     ];
 
     pub fn as_str(self) -> &'static str {
@@ -71,6 +77,9 @@ impl ConditionType {
             ConditionType::DeletionProtected => "DeletionProtected",
             ConditionType::SurvivesRegionLoss => "SurvivesRegionLoss",
             ConditionType::ReadReplicasReady => "ReadReplicasReady",
+            ConditionType::ChangesRecorded => "ChangesRecorded",
+            ConditionType::Following => "Following",
+            ConditionType::Archiving => "Archiving",
         }
     }
 }

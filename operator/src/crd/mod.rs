@@ -4,6 +4,7 @@
 //! are CEL rules on the types, so that the API server refuses a bad edit at once and no webhook is needed.
 
 mod backup;
+mod changes;
 mod conditions;
 mod config;
 mod network;
@@ -18,6 +19,7 @@ pub use backup::{
     Drill, Keep, KotobaBackup, KotobaBackupSchedule, KotobaBackupScheduleSpec, KotobaBackupScheduleStatus,
     KotobaBackupSpec, KotobaBackupStatus,
 };
+pub use changes::{Changes, Follow, Promotion};
 pub use conditions::{ConditionStatus, ConditionType, set_conditions, truth_of};
 pub use config::{Config, ImportVolume, ImportVolumeKind, LogFormat, Number};
 pub use network::{Expose, ExposeType, IpFamilyPolicy, NetworkPolicyOptions, ServiceOptions, limits_sources};

@@ -86,7 +86,11 @@ fn quantity_schema() -> Value {
     validation = Rule::new("!has(self.spec.bootstrap) || !has(self.spec.bootstrap.recovery) || (has(oldSelf.spec.bootstrap) && has(oldSelf.spec.bootstrap.recovery)) || (has(oldSelf.status) && has(oldSelf.status.recovery) && oldSelf.status.recovery.state == 'Loading')")
         .message("bootstrap.recovery cannot be added later: a backup is restored into a new cluster"),
     validation = Rule::new("(has(self.spec.bootstrap) && has(self.spec.bootstrap.recovery)) || !has(oldSelf.spec.bootstrap) || !has(oldSelf.spec.bootstrap.recovery) || !has(oldSelf.status) || !has(oldSelf.status.recovery) || oldSelf.status.recovery.state != 'Loading'")
-        .message("bootstrap.recovery cannot be removed while the backup is being loaded: wait until the cluster is Ready, or delete the cluster and its volume claims")
+        .message("bootstrap.recovery cannot be removed while the backup is being loaded: wait until the cluster is Ready, or delete the cluster and its volume claims"),
+    validation = Rule::new("!has(self.spec.follow) || has(self.status) || (has(self.spec.bootstrap) && has(self.spec.bootstrap.recovery))")
+        .message("a follower begins with a backup of its source: name one in bootstrap.recovery"),
+    validation = Rule::new("!has(self.spec.follow) || !has(self.spec.bootstrap) || !has(self.spec.bootstrap.recovery) || (!has(self.spec.bootstrap.recovery.to) && !(has(self.spec.bootstrap.recovery.withUsers) && self.spec.bootstrap.recovery.withUsers))")
+        .message("a follower takes all later changes and has its own users: remove bootstrap.recovery.to and withUsers")
 )]
 #[serde(rename_all = "camelCase")]
 #[x_kube(
@@ -210,6 +214,15 @@ pub struct KotobaClusterSpec {
     /// disks.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub bootstrap: Option<BootstrapOptions>,
+
+    /// Records the changes of the graph. Without this field, the operator leaves the stream as it is.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub changes: Option<super::Changes>,
+
+    /// Makes a new cluster a follower of the cluster whose backup bootstrap.recovery names. A follower takes no writes
+    /// until it is promoted. Removing this field stops the following, and promotes nothing.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub follow: Option<super::Follow>,
 }
 
 /// How pods are recreated: one at a time, and only while all other members serve and every partition has all its

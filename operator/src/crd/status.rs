@@ -97,6 +97,10 @@ pub struct KotobaClusterStatus {
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub recovery: Option<RecoveryStatus>,
 
+    /// The time that the archive of changes is known to reach. The archiver reports it about once a minute.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub archived_until: Option<Time>,
+
     /// The newest backup and drill.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub backups: Option<BackupSummary>,

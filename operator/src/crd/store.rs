@@ -124,6 +124,12 @@ pub struct Recovery {
     #[schemars(length(min = 1, max = 256))]
     pub cluster_id: Option<String>,
 
+    /// Also applies the archived changes up to this time, such as 2027-01-14T09:30:00Z, or up to this timestamp, or all
+    /// of them with `latest`. The archive is written by a KotobaBackupSchedule with continuous: true.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[schemars(length(min = 1, max = 64))]
+    pub to: Option<String>,
+
     /// Also restores the users of the backup, except those that exist. The pod then logs in with all rights.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub with_users: bool,

@@ -232,6 +232,8 @@ fn catalogue(slot: u32, answer: v1::GetStatusResponse) -> Catalogue {
         replication_factor: stats.replication_factor,
         is_factor_automatic: answer.scale.is_some_and(|scale| scale.is_replication_factor_automatic),
         can_scale: answer.scale.is_some(),
+        changes: answer.changes,
+        follow: answer.follow,
         being_copied: u32::try_from(being_copied).unwrap_or(u32::MAX),
         answered_by: slot,
         cluster_id: answer.cluster_id,

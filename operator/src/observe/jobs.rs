@@ -86,8 +86,12 @@ impl SeenJob {
 
     /// It keeps failing, and a job that is created now would have another pod, for example with another image.
     pub fn is_stuck_with_outdated_pod(&self, wanted: &Job) -> bool {
-        let is_outdated = wanted.annotations().get(POD_DIGEST_ANNOTATION) != Some(&self.pod_digest);
-        self.run.failure().is_some() && !self.run.has_ended() && is_outdated
+        self.run.failure().is_some() && !self.run.has_ended() && self.is_outdated(wanted)
+    }
+
+    /// Returns whether a job that is created now would have another pod.
+    pub fn is_outdated(&self, wanted: &Job) -> bool {
+        wanted.annotations().get(POD_DIGEST_ANNOTATION) != Some(&self.pod_digest)
     }
 }
 

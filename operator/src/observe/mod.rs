@@ -51,6 +51,7 @@ pub struct Observed {
     pub read_replicas: ReadReplicaObjects,
     /// Only looked for until a recovery is done.
     pub restore_job: Option<SeenJob>,
+    pub follow_job: Option<SeenJob>,
     /// Kubernetes can give a running pod other CPU and memory. Only asked for where a pod could use it.
     pub resizes_pods: bool,
     /// Whether the namespace has the annotation that protects it from deletion. It is read only for a protected cluster, and
@@ -364,6 +365,10 @@ pub struct Catalogue {
     pub regions: Vec<Region>,
     /// The read replicas that are not removed. They are not among `members`, but removed ones are among `removed`.
     pub read_replicas: Vec<ReadReplica>,
+    /// None while the release or the format level allows no change stream.
+    pub changes: Option<kotoba_proto::v1::ChangeStatus>,
+    /// None unless the database was restored as a follower.
+    pub follow: Option<kotoba_proto::v1::FollowStatus>,
 }
 
 #[derive(Clone, Debug, Default, PartialEq, Eq)]

@@ -17,7 +17,7 @@ use super::owners::{owns_claims, takes_along};
 use super::pod::{of_pod, recipe};
 use super::refused::refused_pods;
 use super::{Claim, Host, HostState, NotedDisk, Observed, Slot, StatefulSet};
-use crate::crd::{KotobaClusterStatus, RecoveryState, Topology};
+use crate::crd::{ConditionType, KotobaClusterStatus, RecoveryState, Topology};
 use crate::names::{ClusterName, DATA_VOLUME, DISK_ANNOTATION, MEMBER_ANNOTATION, PROTECTION_ANNOTATION};
 use crate::platform::Platform;
 use crate::recipe::Recipe;
@@ -60,14 +60,21 @@ pub async fn read_kubernetes(
         .recovery
         .as_ref()
         .map(|recovery| recovery.state != RecoveryState::Done);
-    let restore_job = match was_recovering.unwrap_or(cluster.recovery.is_some()) {
-        true => Box::pin(read_jobs(client, &name.namespace, &cluster.uid)).await?.pop(),
-        false => None,
+    let is_recovering = was_recovering.unwrap_or(cluster.recovery.is_some());
+    let mut conditions = recorded.conditions.iter();
+    let may_follow =
+        cluster.follow.is_some() || conditions.any(|condition| condition.type_ == ConditionType::Following.as_str());
+    let jobs = match is_recovering || may_follow {
+        true => Box::pin(read_jobs(client, &name.namespace, &cluster.uid)).await?,
+        false => Vec::new(),
     };
+    let job = |wanted: String| jobs.iter().find(|job| job.name == wanted).cloned();
+    let restore_job = job(name.restore_job()).filter(|_| is_recovering);
     Ok(Observed {
         secrets: Box::pin(super::secrets::read(client, cluster)).await?,
         backups: Box::pin(read_backups(client, name)).await,
         restore_job,
+        follow_job: job(name.follow_job()),
         read_replicas: Box::pin(super::read_replicas::read(client, cluster, platform)).await?,
         resizes_pods: could_resize(stateful_set.as_ref(), &slots) && resizes_pods(client).await?,
         is_namespace_protected: match cluster.is_protected {

@@ -6,6 +6,7 @@
 mod access;
 mod address;
 mod certificates;
+mod changes;
 mod departure;
 mod drift;
 mod founding;
@@ -28,6 +29,7 @@ use std::time::Duration;
 pub use access::{AccessChange, AccessPlan, NewPassword, Password};
 pub use address::SECURE_SCHEME;
 pub use certificates::{CertificateStep, hosts, is_due, users_certificate};
+pub use changes::{ChangePlan, FollowJob};
 pub use drift::{Drift, drift};
 pub use occupant::{Occupant, occupant};
 pub use places::{Places, seen_in};
@@ -77,6 +79,7 @@ pub struct Plan {
     pub member_tls: MemberTls,
     pub access: AccessPlan,
     pub read_replicas: ReadReplicaPlan,
+    pub changes: ChangePlan,
     /// The scheme of the addresses that drivers are given.
     pub bolt_scheme: &'static str,
     pub activity: Activity,
@@ -295,13 +298,15 @@ pub fn plan(cluster: &ValidatedCluster, observed: &Observed) -> Plan {
     let is_closed = recovery::is_closed(cluster, observed);
     let read_replicas = read_replicas::plan(cluster, observed, hold_objects, is_closed);
     let is_waiting = read_replicas.applies_objects && !cluster.suspend && read_replicas::is_waiting(cluster, observed);
-    let for_read_replicas = match is_waiting || !read_replicas.changes.is_empty() {
+    let changes = changes::plan(cluster, observed, hold_objects, is_closed);
+    let for_the_rest = match is_waiting || !read_replicas.changes.is_empty() || changes.is_waiting {
         true => RECHECK_WHILE_MOVING,
         false => RECHECK_AT_REST,
     };
     Plan {
         slots,
         read_replicas,
+        changes,
         member_tls: certificates::member_tls(observed, &certificates),
         certificates,
         access,
@@ -319,7 +324,7 @@ pub fn plan(cluster: &ValidatedCluster, observed: &Observed) -> Plan {
         hold_objects,
         recheck_after: recheck_after(&next, observed, slots)
             .min(for_security)
-            .min(for_read_replicas),
+            .min(for_the_rest),
         activity: next.activity,
         step: next.step,
         waits: next.waits,

@@ -84,7 +84,9 @@ pub(super) fn next(cluster: &ValidatedCluster, observed: &Observed) -> Option<Ne
         ));
     }
     let (status, job) = (unfinished(cluster, observed)?, cluster.name.restore_job());
-    let needs_job = status.state == RecoveryState::Pending || status.objects_left > 0;
+    let has_target = cluster.recovery.as_ref().is_some_and(|recovery| recovery.to.is_some());
+    let is_replaying = has_target && status.state == RecoveryState::Loading;
+    let needs_job = status.state == RecoveryState::Pending || status.objects_left > 0 || is_replaying;
     let (predicate, message) = match observed.restore_job.as_ref().map(|job| &job.run).filter(|_| needs_job) {
         _ if status.state == RecoveryState::Failed => (Predicate::RestoreFailed, status.message),
         Some(Run::Failed(cause)) => (
@@ -111,6 +113,8 @@ fn in_terms_of_the_resource(message: &str) -> String {
     message
         .replace("--of-cluster", "spec.bootstrap.recovery.clusterId")
         .replace("--with-users", "spec.bootstrap.recovery.withUsers")
+        .replace("--to", "spec.bootstrap.recovery.to")
+        .replace("--follower", "spec.follow")
         .replace("--backup", "spec.bootstrap.recovery.backup")
 }
 

@@ -5,7 +5,9 @@ use k8s_openapi::apimachinery::pkg::apis::meta::v1::Condition;
 use super::verdict::Verdict;
 use super::volumes;
 use super::{REFUSED, View};
-use super::{connection, copies, hosts, operation, progress, protection, read_replicas, regions, security, stuck};
+use super::{
+    changes, connection, copies, hosts, operation, progress, protection, read_replicas, regions, security, stuck,
+};
 use crate::apply::{Done, StepOutcome};
 use crate::crd::{ConditionStatus, ConditionType, Health, MemberState, MemberSummary, RecoveryState};
 use crate::observe::Catalogue;
@@ -45,6 +47,9 @@ pub(super) fn all(view: &View<'_>) -> Vec<Condition> {
                 None => unobserved(view),
             },
             ConditionType::ReadReplicasReady => read_replicas::ready(view)?,
+            ConditionType::ChangesRecorded => changes::recorded(view)?,
+            ConditionType::Following => changes::following(view)?,
+            ConditionType::Archiving => return None,
         })
     };
     ConditionType::ALL

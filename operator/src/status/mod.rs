@@ -1,6 +1,7 @@
 //! The status: pure, and told from what was observed and applied, never from what was planned to come true.
 
 mod backups;
+mod changes;
 mod conditions;
 mod connection;
 mod copies;
@@ -170,6 +171,7 @@ pub fn derive(
         leaving: leaving(&view),
         bootstrap: bootstrap(&view),
         recovery: recovery_status(cluster, observed),
+        archived_until: changes::archived_until(&view),
         backups: match observed.backups.unreadable {
             Some(_) => before.backups.clone(),
             None => Some(view.protection().summary()).filter(|summary| *summary != BackupSummary::default()),

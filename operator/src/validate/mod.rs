@@ -15,8 +15,9 @@ use std::collections::{BTreeMap, BTreeSet};
 pub use self::read_replicas::ReadGroup;
 pub use self::security::Security;
 use crate::crd::{
-    Access, AppliedScale, ClaimTemplate, Config, Expose, KotobaCluster, Metadata, NetworkPolicyOptions, PullPolicy,
-    Reclaim, Recovery, Replacement, Resources, Role, ServiceOptions, Topology, Update,
+    Access, AppliedScale, Changes, ClaimTemplate, Config, Expose, Follow, KotobaCluster, Metadata,
+    NetworkPolicyOptions, PullPolicy, Reclaim, Recovery, Replacement, Resources, Role, ServiceOptions, Topology,
+    Update,
 };
 use crate::names::{ClusterName, PAUSED_ANNOTATION, PROTECTION_ANNOTATION, REPLACE_ANNOTATION, RESTART_ANNOTATION};
 use crate::overlay::{Overlay, Unfit};
@@ -85,6 +86,8 @@ pub struct ValidatedCluster {
     /// Members that another may follow, because a person says that their disk is lost for good.
     pub replace: BTreeSet<u64>,
     pub recovery: Option<Recovery>,
+    pub changes: Option<Changes>,
+    pub follow: Option<Follow>,
     pub suspend: bool,
     /// The operator only looks on.
     pub paused: bool,
@@ -204,6 +207,8 @@ pub fn validate(cluster: &KotobaCluster, default_image: Option<&str>) -> Result<
         replacement: spec.replacement.clone(),
         replace: replace_of(cluster)?,
         recovery: spec.bootstrap.clone().and_then(|bootstrap| bootstrap.recovery),
+        changes: spec.changes,
+        follow: spec.follow.clone(),
         suspend: spec.suspend,
         paused: annotation(cluster, PAUSED_ANNOTATION) == Some("true"),
         is_protected: annotation(cluster, PROTECTION_ANNOTATION) == Some("true"),

@@ -318,3 +318,20 @@ fn a_recovery_cannot_be_removed_while_it_loads_but_can_be_added_again_then() {
         }
     }
 }
+
+#[test]
+fn a_follower_begins_with_a_whole_backup_and_may_drop_that_later() {
+    let follow = json!({ "source": "a:7700" });
+    let with = |recovery: Value| cluster(json!({ "follow": follow, "bootstrap": { "recovery": recovery } }));
+    let store = json!({ "claimName": "c" });
+    let follower = with(json!({ "store": store }));
+    created(&follower).unwrap();
+    edited(&follower, &running(json!({ "follow": follow }))).unwrap();
+    assert!(refusal(created(&cluster(json!({ "follow": follow })))).contains("begins with a backup"));
+    for recovery in [
+        json!({ "store": store, "to": "latest" }),
+        json!({ "store": store, "withUsers": true }),
+    ] {
+        assert!(refusal(created(&with(recovery))).contains("remove bootstrap.recovery.to and withUsers"));
+    }
+}

@@ -8,6 +8,7 @@ mod alerts;
 mod api_server;
 mod backups;
 mod cel;
+mod changes;
 mod check;
 mod connection;
 mod convergence;

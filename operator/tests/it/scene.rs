@@ -52,6 +52,8 @@ impl<'a> Words<'a> {
 
 pub fn cluster(replicas: u32) -> ValidatedCluster {
     ValidatedCluster {
+        changes: None,
+        follow: None,
         security: Default::default(),
         name: ClusterName {
             namespace: "graphs".into(),
@@ -345,6 +347,8 @@ fn database(words: &Words<'_>, rest: &str) -> Database {
     }
     Database::Answered(Catalogue {
         read_replicas: Vec::new(),
+        changes: None,
+        follow: None,
         regions: Vec::new(),
 
         policy: None,

@@ -171,6 +171,9 @@ pub(super) fn on_condition(type_: ConditionType) -> OnCondition {
             "`kotoba region list` shows the members and leaders of each region",
         ),
         ConditionType::ReadReplicasReady => ("served by all its read replicas", ConditionStatus::True, ""),
+        ConditionType::ChangesRecorded => ("recording its changes", ConditionStatus::True, ""),
+        ConditionType::Following => ("following its source", ConditionStatus::True, ""),
+        ConditionType::Archiving => ("archiving its changes", ConditionStatus::True, ""),
     };
     OnCondition { question, good, to_do }
 }

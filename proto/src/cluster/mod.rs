@@ -5,6 +5,7 @@
 mod access;
 mod addresses;
 mod backup;
+mod changes;
 mod events;
 mod records;
 mod retry;
@@ -24,6 +25,7 @@ pub use access::AccessCalls;
 pub use addresses::endpoint;
 pub(crate) use addresses::{CONNECT_TIMEOUT, endpoint_behind_scheme, host_and_port};
 pub use backup::BackupCalls;
+pub use changes::ChangeCalls;
 pub use events::{AFTER_POSITION_KEY, Events};
 pub use records::Records;
 pub use rows::{Rows, Snapshot};

@@ -4,6 +4,7 @@
 
 pub mod backups;
 pub mod copies;
+pub mod disasters;
 pub mod founding;
 pub mod import;
 pub mod logins;

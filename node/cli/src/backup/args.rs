@@ -3,12 +3,13 @@
 use std::path::PathBuf;
 
 use clap::{Args, Subcommand, value_parser};
-use kotoba_backup::{Choice, Retention};
+use kotoba_backup::{Choice, Goal, Retention, Target};
 
 /// Create, list, check and delete backups
 #[derive(Debug, Subcommand)]
 pub enum BackupCommand {
     Create(CreateArgs),
+    Archive(ArchiveArgs),
     List(ListArgs),
     Verify(VerifyArgs),
     Drill(DrillArgs),
@@ -57,6 +58,24 @@ pub struct CreateArgs {
     pub partial: bool,
 }
 
+/// Save the changes of the graph beside its backups until the command is stopped, for `kotoba restore --to`
+#[derive(Debug, Args)]
+#[command(after_help = "\
+The cluster has to record its changes: see `kotoba changes enable`. The archive goes on after its newest object, or else
+after the newest backup in the store. The command waits while the cluster or the store is unavailable. See
+docs/point-in-time-recovery.md.
+
+Examples:
+  kotoba backup archive backups/
+  kotoba backup archive s3://backups/graph --endpoint https://s3.example:9000")]
+pub struct ArchiveArgs {
+    #[command(flatten)]
+    pub store: StoreArgs,
+    /// Longest time for which changes wait before they are written to the store, in seconds
+    #[arg(long, value_name = "SECONDS", default_value_t = 10, value_parser = value_parser!(u16).range(1..=300))]
+    pub interval_s: u16,
+}
+
 /// List the backups in a folder or an S3 bucket, oldest first
 #[derive(Debug, Args)]
 #[command(after_help = "Examples:
@@ -70,7 +89,7 @@ pub struct ListArgs {
     pub of_cluster: Option<String>,
 }
 
-/// Read a whole backup and verify its checksums and its digest; no cluster is needed
+/// Read a whole backup and the archived changes after it, and verify their checksums and the digest; no cluster is needed
 #[derive(Debug, Args)]
 #[command(after_help = "Examples:
   kotoba backup verify backups/
@@ -126,7 +145,9 @@ interrupted, run the same command again to resume it. See docs/backups.md.
 
 Examples:
   kotoba restore backups/
-  kotoba restore s3://backups/graph --backup 20270114T030000Z-5f2a91")]
+  kotoba restore s3://backups/graph --backup 20270114T030000Z-5f2a91
+  kotoba restore backups/ --to 2027-01-14T09:30:00Z       apply the archived changes up to that time
+  kotoba restore backups/ --follower                      make a follower of the cluster that was backed up")]
 pub struct RestoreArgs {
     #[command(flatten)]
     pub store: StoreArgs,
@@ -135,6 +156,22 @@ pub struct RestoreArgs {
     /// Also restore the users of the backup, except those that exist; this needs the role admin
     #[arg(long)]
     pub with_users: bool,
+    /// Also apply the archived changes up to this time or timestamp, or all of them with `latest`
+    #[arg(long, value_name = "TIME")]
+    to: Option<Target>,
+    /// Make the cluster a follower, which takes no writes; `kotoba follow run` then keeps it up to date
+    #[arg(long, conflicts_with_all = ["to", "with_users"])]
+    pub follower: bool,
+}
+
+impl RestoreArgs {
+    pub fn goal(&self) -> Goal {
+        match self.to {
+            Some(target) => Goal::At(target),
+            None if self.follower => Goal::Follower,
+            None => Goal::Backup,
+        }
+    }
 }
 
 #[derive(Debug, Args)]

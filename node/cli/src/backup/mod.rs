@@ -5,18 +5,19 @@ mod progress;
 
 use std::io::Write;
 use std::path::{Path, PathBuf};
-use std::time::Instant;
+use std::time::{Duration, Instant};
 
+use args::{ArchiveArgs, CreateArgs, DrillArgs, StoreArgs};
 pub use args::{BackupCommand, RestoreArgs};
-use args::{CreateArgs, DrillArgs, StoreArgs};
 use futures::future::LocalBoxFuture;
 use indicatif::HumanBytes;
 use kotoba_backup::{
-    self as backup, Choice, CreateOptions, Disks, Error, Listed, Manifest, Progress, Retention, Series, State, Store,
-    StoreOptions,
+    self as backup, ArchiveOptions, Choice, CreateOptions, Disks, Error, Goal, Listed, Manifest, Progress, Retention,
+    Series, State, Store, StoreOptions, Target,
 };
+use kotoba_graph::change::time_text;
 use kotoba_proto::{KotobaCluster, Options};
-use progress::Shown;
+pub(crate) use progress::Shown;
 use tempfile::TempDir;
 use tokio::signal::unix::{SignalKind, signal};
 
@@ -43,16 +44,23 @@ pub(super) async fn run(
     host: &dyn Host,
     output: &mut Output<impl Write>,
 ) -> Result<(), CliError> {
-    let shown = Shown::new(output.format);
+    let shown = match command {
+        BackupCommand::Archive(_) => Shown::without_bar(),
+        _ => Shown::new(output.format),
+    };
     let records = match &command {
-        BackupCommand::Create(args) => vec![reported(&args.store, create(args, client, host, &shown)).await?],
-        BackupCommand::Drill(args) => vec![reported(&args.store, drill(args, client, host, &shown)).await?],
+        BackupCommand::Create(args) => {
+            vec![reported(args.store.report.as_deref(), create(args, client, host, &shown)).await?]
+        }
+        BackupCommand::Drill(args) => {
+            vec![reported(args.store.report.as_deref(), drill(args, client, host, &shown)).await?]
+        }
+        BackupCommand::Archive(args) => {
+            vec![reported(args.store.report.as_deref(), archive(args, client, &shown)).await?]
+        }
         BackupCommand::List(args) => {
-            let backups = backup::list(
-                &open(&args.store, client, false, &shown).await?,
-                args.of_cluster.as_deref(),
-            )
-            .await?;
+            let store = open(&args.store, client, false, &shown).await?;
+            let backups = backup::list(&store, args.of_cluster.as_deref()).await?;
             if backups.is_empty() {
                 shown.remark(&format!("{} has no backup", args.store.store));
             }
@@ -61,17 +69,23 @@ pub(super) async fn run(
                     .iter()
                     .for_each(|remark| shown.remark(&format!("{}: {remark}", backup.id)));
             }
-            backups.iter().map(record).collect()
+            let reach = backup::reach(&store, &backups).await?;
+            let has_archive = reach.iter().any(Option::is_some);
+            let listed = backups.iter().zip(reach);
+            listed
+                .map(|(backup, until_ms)| with_reach(record(backup), until_ms, has_archive))
+                .collect()
         }
         BackupCommand::Verify(args) => {
             let verified = async {
                 let store = open(&args.store, client, false, &shown).await?;
                 let chosen = backup::choose(&store, &args.choice.to_choice(), &shown).await?;
                 let verified = backup::verify(&store, &chosen, &shown).await?;
+                let until_ms = backup::verify_archive(&store, &verified.manifest(&store)?.head, &shown).await?;
                 shown.remark("every checksum and the digest are right");
-                Ok(record(&verified))
+                Ok(with_reach(record(&verified), until_ms, until_ms.is_some()))
             };
-            vec![reported(&args.store, verified).await?]
+            vec![reported(args.store.report.as_deref(), verified).await?]
         }
         BackupCommand::Prune(args) => {
             let retention = args.keep.to_retention(args.dry_run);
@@ -104,17 +118,24 @@ pub(super) async fn run_restore(
             open(&args.store, client, false, &shown).await?,
             connect(client, &args.store).await?,
         );
-        let restored = backup::restore(&cluster, &store, &args.choice.to_choice(), args.with_users, &shown)
-            .await
-            .map_err(resumable)?;
-        if restored.manifest(&store)?.users.is_some() && !args.with_users {
+        let restored = backup::restore_as(
+            &cluster,
+            &store,
+            &args.choice.to_choice(),
+            args.goal(),
+            args.with_users,
+            &shown,
+        )
+        .await
+        .map_err(resumable)?;
+        if restored.manifest(&store)?.users.is_some() && !args.with_users && !args.follower {
             shown.remark(
                 "the users of the backup were not restored; run the command again with --with-users to add them",
             );
         }
         Ok(record(&restored))
     };
-    let record = reported(&args.store, restored).await?;
+    let record = reported(args.store.report.as_deref(), restored).await?;
     drop(shown);
     Ok(output.record(record)?)
 }
@@ -178,6 +199,26 @@ async fn create(args: &CreateArgs, client: &ClientArgs, host: &dyn Host, shown: 
     Ok(record(&made))
 }
 
+async fn archive(args: &ArchiveArgs, client: &ClientArgs, shown: &Shown) -> Result<Record, CliError> {
+    let (cluster, store) = (
+        connect(client, &args.store).await?,
+        open(&args.store, client, true, shown).await?,
+    );
+    let options = ArchiveOptions {
+        interval: Duration::from_secs(args.interval_s.into()),
+    };
+    match backup::archive(&cluster, &store, options, shown).await? {}
+}
+
+/// Adds the last time that a restore can reach from a backup. A table has that column only if there is an archive.
+fn with_reach(record: Record, until_ms: Option<u64>, is_shown: bool) -> Record {
+    let until = until_ms.map(time_text);
+    match is_shown {
+        true => record.field_as("archived_until", until.clone(), until.unwrap_or_default()),
+        false => record.json_only("archived_until", until),
+    }
+}
+
 /// A backup whose constraints cannot be built does not pass.
 async fn drill(args: &DrillArgs, client: &ClientArgs, host: &dyn Host, shown: &Shown) -> Result<Record, CliError> {
     let store = open(&args.store, client, false, shown).await?;
@@ -186,6 +227,11 @@ async fn drill(args: &DrillArgs, client: &ClientArgs, host: &dyn Host, shown: &S
         backup: Some(chosen.manifest(&store)?.head.id.clone()),
         ..args.choice.to_choice()
     };
+    let until_ms = backup::reach(&store, std::slice::from_ref(&chosen))
+        .await?
+        .pop()
+        .flatten();
+    let goal = until_ms.map_or(Goal::Backup, |_| Goal::At(Target::Latest));
     let scratch = scratch(args.dir.as_deref())?;
     let options = Options {
         deadline: client.deadline(),
@@ -196,7 +242,7 @@ async fn drill(args: &DrillArgs, client: &ClientArgs, host: &dyn Host, shown: &S
         .await
         .map_err(CliError::Refused)?;
     let restored = async {
-        backup::restore(&cluster, &store, &choice, false, shown).await?;
+        backup::restore_as(&cluster, &store, &choice, goal, false, shown).await?;
         Ok::<_, Error>(
             cluster
                 .get_status()
@@ -211,7 +257,7 @@ async fn drill(args: &DrillArgs, client: &ClientArgs, host: &dyn Host, shown: &S
     match restored?.as_slice() {
         [] => {
             shown.remark("the scratch cluster had the same digest, built the indexes and opened");
-            Ok(record(&chosen))
+            Ok(with_reach(record(&chosen), until_ms, until_ms.is_some()))
         }
         broken => Err(CliError::Refused(format!(
             "the backup {} can be restored, but its data violates constraints: {}",
@@ -258,7 +304,7 @@ fn scratch(within: Option<&Path>) -> Result<TempDir, CliError> {
         })
 }
 
-fn resumable(error: Error) -> CliError {
+pub(crate) fn resumable(error: Error) -> CliError {
     match error.is_resumable() {
         true => CliError::Interrupted(Box::new(error.into())),
         false => error.into(),
@@ -266,7 +312,10 @@ fn resumable(error: Error) -> CliError {
 }
 
 /// Times the work, and writes its result or its error where --report says. A signal ends it in order, with its scratch folder.
-async fn reported(args: &StoreArgs, work: impl Future<Output = Result<Record, CliError>>) -> Result<Record, CliError> {
+pub(crate) async fn reported(
+    report: Option<&Path>,
+    work: impl Future<Output = Result<Record, CliError>>,
+) -> Result<Record, CliError> {
     let (began, mut terminated) = (Instant::now(), signal(SignalKind::terminate())?);
     let stopped = || Err(CliError::Refused("stopped by a signal".to_owned()));
     let done = tokio::select! {
@@ -276,7 +325,7 @@ async fn reported(args: &StoreArgs, work: impl Future<Output = Result<Record, Cl
     };
     let seconds = (began.elapsed().as_secs_f64() * 100.0).round() / 100.0;
     let done = done.map(|record| record.field("seconds", seconds));
-    if let Some(file) = &args.report {
+    if let Some(file) = report {
         let text = done
             .as_ref()
             .map_or_else(ToString::to_string, |record| record.to_json().to_string());

@@ -17,6 +17,11 @@ pub struct Shown {
 }
 
 impl Shown {
+    /// For work that has no end.
+    pub fn without_bar() -> Self {
+        Shown::new(Format::Json)
+    }
+
     pub fn new(format: Format) -> Self {
         Shown {
             bar: Bar::start(format, 1),

@@ -19,7 +19,8 @@ use crate::query::formulas::Formulas;
 use crate::query::script::line_breaks;
 use crate::{CliError, text_file};
 
-pub const COMMANDS: [&str; 9] = [
+pub const COMMANDS: [&str; 10] = [
+    ":asof",
     ":begin",
     ":commit",
     ":exit",
@@ -35,6 +36,7 @@ A statement ends with ; and may have several lines.
 
   :begin                 open a transaction
   :commit, :rollback     end it
+  :asof TIME             read the graph as of a time or a bookmark; :asof now ends that
   :param NAME => VALUE   set $NAME to any expression; also :param {a: 1, b: 2}
   :params [clear]        list the parameters, or forget them
   :schema                labels, types and indexes
@@ -112,7 +114,8 @@ impl<'a, W: Write> Shell<'a, W> {
 
     async fn statement(&mut self, text: &str) -> Result<(), CliError> {
         let mut printer = Printer::new(self.output, self.formulas);
-        let ran = self.session.run(text, &self.parameters, map([]), &mut printer).await;
+        let extra = self.session.extra();
+        let ran = self.session.run(text, &self.parameters, extra, &mut printer).await;
         printer.finish(ran.as_ref().ok())?;
         self.has_written |= ran?.contains_key("stats");
         Ok(())
@@ -123,6 +126,7 @@ impl<'a, W: Write> Shell<'a, W> {
         match (name.to_lowercase().as_str(), argument.trim()) {
             (":exit" | ":quit" | ":q", "") => return Ok(Flow::Exit),
             (":help" | ":?", _) => self.output.text(HELP)?,
+            (":asof", moment) if !moment.is_empty() => self.travel(moment).await?,
             (":begin", "") => self.session.begin().await?,
             (":commit", "") => self.session.commit().await?,
             (":rollback", "") => self.session.rollback()?,
@@ -138,6 +142,24 @@ impl<'a, W: Write> Shell<'a, W> {
             }
         }
         Ok(Flow::Continue)
+    }
+
+    async fn travel(&mut self, moment: &str) -> Result<(), CliError> {
+        if self.session.transaction != Transaction::None {
+            return Err(CliError::Usage(
+                "one transaction reads one moment: end it with :commit or :rollback".to_owned(),
+            ));
+        }
+        let moment = Some(moment.trim_matches(['\'', '"'])).filter(|moment| !moment.eq_ignore_ascii_case("now"));
+        let moment = moment.map(str::parse).transpose().map_err(CliError::Usage)?;
+        let before = std::mem::replace(&mut self.session.as_of, moment);
+        // A moment that is not kept is refused at once.
+        let (extra, probe) = (self.session.extra(), "MATCH (n) RETURN 1 LIMIT 1");
+        let probed = self.session.run(probe, &Metadata::new(), extra, &mut Vec::new()).await;
+        if probed.is_err() {
+            self.session.as_of = before;
+        }
+        probed.map(drop)
     }
 
     async fn source(&mut self, path: &str) -> Result<Flow, CliError> {

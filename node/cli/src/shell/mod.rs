@@ -44,18 +44,14 @@ pub struct ShellArgs {
 }
 
 pub(super) async fn run(args: ShellArgs, client: &ClientArgs, output: &mut Output<impl Write>) -> Result<(), CliError> {
-    if client.as_of.is_some() {
-        return Err(CliError::Usage(
-            "the shell always reads the current graph: for --as-of use `kotoba query`".to_owned(),
-        ));
-    }
     let parameters = kotoba_wire::properties_from(properties(args.parameters)?);
     let parameters = parameters.map_err(|invalid| CliError::Usage(invalid.to_string()))?;
     let credentials = match args.bolt.iter().any(|address| address.contains("+s://")) {
         true => client.credentials.clone().like("https://"),
         false => client.credentials.clone(),
     };
-    let session = Session::connect(addresses::find(&args.bolt, client).await?, credentials).await?;
+    let mut session = Session::connect(addresses::find(&args.bolt, client).await?, credentials).await?;
+    session.as_of = client.moment;
     let mut shell = Shell::new(session, parameters, args.formulas, output);
     match is_interactive() {
         true => prompt::converse(&mut shell).await?,

@@ -34,6 +34,7 @@ pub async fn converse(shell: &mut Shell<'_, impl Write>) -> Result<(), CliError>
         }
         names.parameters = shell.parameters.keys().cloned().collect();
         let prompt = match shell.session.transaction {
+            Transaction::None if shell.session.as_of.is_some() => "kotoba (past)> ",
             Transaction::None => "kotoba> ",
             Transaction::Open => "kotoba*> ",
             Transaction::Failed => "kotoba!> ",

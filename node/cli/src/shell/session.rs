@@ -4,6 +4,7 @@ use std::io;
 
 use kotoba_bolt::{Metadata, Reply};
 use kotoba_graph::cell::Cell;
+use kotoba_graph::change::{Moment, time_text};
 use kotoba_graph::value::Value;
 use kotoba_proto::ClusterError;
 use kotoba_proto::Credentials;
@@ -42,6 +43,8 @@ pub struct Session {
     credentials: Credentials,
     connection: Option<Connection>,
     pub transaction: Transaction,
+    /// The moment that statements read, if it is not the present.
+    pub as_of: Option<Moment>,
 }
 
 impl Session {
@@ -52,6 +55,7 @@ impl Session {
             credentials,
             connection: None,
             transaction: Transaction::None,
+            as_of: None,
         };
         let context = map([("address", session.address().await?.as_str().into())]);
         let table = session
@@ -89,13 +93,23 @@ impl Session {
         self.ask(PULL, &[map([("n", (-1).into())])], rows).await
     }
 
+    /// Returns the `extra` of a user's statement or transaction.
+    pub fn extra(&self) -> Value {
+        let as_of = match self.as_of {
+            None => return map([]),
+            Some(Moment::Timestamp(at)) => at.to_string(),
+            Some(Moment::Time(time_ms)) => time_text(time_ms),
+        };
+        map([("tx_metadata", map([("kotoba.asOf", Value::String(as_of))]))])
+    }
+
     pub async fn begin(&mut self) -> Result<(), CliError> {
         if self.transaction == Transaction::Open {
             return Err(CliError::Usage(
                 "a transaction is open: end it with :commit or :rollback".to_owned(),
             ));
         }
-        self.ask(BEGIN, &[map([])], &mut Vec::new()).await?;
+        self.ask(BEGIN, &[self.extra()], &mut Vec::new()).await?;
         self.transaction = Transaction::Open;
         Ok(())
     }

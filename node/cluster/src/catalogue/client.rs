@@ -14,6 +14,7 @@ use kotoba_state::meta::{Answer, Command};
 use kotoba_transaction::clock::WallClock;
 
 use super::local::LocalCatalogue;
+use super::timeline::Timeline;
 use crate::peers::clients::PeerClients;
 
 /// The catalogue could not be changed in time.
@@ -37,6 +38,7 @@ pub struct Committed {
 pub struct MetaClient {
     meta: Group,
     pub peers: Arc<PeerClients>,
+    pub timeline: Timeline,
     catalogue: LocalCatalogue,
     clock: Arc<dyn WallClock>,
 }
@@ -44,6 +46,7 @@ pub struct MetaClient {
 impl MetaClient {
     pub fn new(meta: Group, peers: Arc<PeerClients>, catalogue: LocalCatalogue, clock: Arc<dyn WallClock>) -> Self {
         MetaClient {
+            timeline: Timeline::new(meta.clone()),
             meta,
             peers,
             catalogue,

@@ -8,3 +8,4 @@ pub mod membership;
 pub mod planner;
 pub mod sequences;
 pub mod short_members;
+pub mod timeline;

@@ -363,6 +363,9 @@ fn may_be_done_twice(request: &Request) -> bool {
         | Request::ReadLive { .. }
         | Request::Ingest { .. }
         | Request::Seal { .. }
+        | Request::SetChanges(_)
+        | Request::ReadChanges { .. }
+        | Request::ReadFloor
         | Request::Lock(_)
         | Request::RenewLocks(_)
         | Request::PrepareUnderLocks(..)

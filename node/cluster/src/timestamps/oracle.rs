@@ -4,6 +4,7 @@
 //! every answered batch is preceded by a leadership proof newer than the requests in it. Without either, a deposed
 //! leader could issue a timestamp below one that its successor gave (reference: the protocol's holes 10 and 12).
 
+use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::{Arc, Mutex, PoisonError};
 
 use kotoba_raft::{BarrierError, Group, PersistedVote};
@@ -50,6 +51,7 @@ pub struct Oracle {
     meta: Group,
     logged: Arc<Logged>,
     requests: mpsc::Sender<PendingTimestamps>,
+    has_issued_for_writes: Arc<AtomicBool>,
 }
 
 impl Oracle {
@@ -62,7 +64,12 @@ impl Oracle {
             logged: logged.clone(),
         };
         tokio::spawn(issuer.run(waiting));
-        Oracle { meta, logged, requests }
+        Oracle {
+            meta,
+            logged,
+            requests,
+            has_issued_for_writes: Arc::default(),
+        }
     }
 
     /// Takes `count` consecutive timestamps and returns the first.
@@ -77,7 +84,20 @@ impl Oracle {
         self.requests
             .try_send(PendingTimestamps { count, proof, answer })
             .map_err(|_| OracleError::Busy)?;
-        answered.await.unwrap_or(Err(OracleError::NotLeader))
+        let first = answered.await.unwrap_or(Err(OracleError::NotLeader))?;
+        self.note_issued(proof);
+        Ok(first)
+    }
+
+    fn note_issued(&self, proof: Proof) {
+        if proof != Proof::Lease {
+            self.has_issued_for_writes.store(true, Ordering::Release);
+        }
+    }
+
+    /// Returns whether a timestamp for a write was issued since the last call.
+    pub fn take_write_activity(&self) -> bool {
+        self.has_issued_for_writes.swap(false, Ordering::AcqRel)
     }
 
     /// Gives up what is left of a window below a timestamp. The catalogue's counter has to be there already: a restore moves it.
@@ -96,7 +116,9 @@ impl Oracle {
             Proof::Lease => self.term_covered_by_lease(),
             Proof::Majority { vote } => vote.and_then(|vote| self.meta.prove_leadership(&vote)),
         };
-        self.logged.take(count.into(), term?).map(Timestamp)
+        let first = self.logged.take(count.into(), term?)?;
+        self.note_issued(proof);
+        Some(Timestamp(first))
     }
 
     fn term_covered_by_lease(&self) -> Option<u64> {

@@ -155,6 +155,18 @@ CALL db.create.setNodeVectorProperty(node, key, vector) RETURN node
 // READ db.index.fulltext.awaitEventuallyConsistentIndexRefresh()
 // Returns at once, because every index is always up to date.
 
+// [The change stream]
+
+// READ db.cdc.current() :: (id :: STRING)
+// Returns the position in the [change stream](../changes.md) that follows everything that the transaction sees.
+
+// READ db.cdc.earliest() :: (id :: STRING)
+// Returns the oldest position within the retention.
+
+// READ db.cdc.query(from = '' :: STRING, selectors = [] :: LIST<MAP>) :: (id :: STRING, txId :: INTEGER, seq :: INTEGER,
+//   metadata :: MAP, event :: MAP)
+// Returns the changes after a position, in commit order. An empty position is the current one.
+
 // [The server]
 
 // DBMS dbms.components() :: (name :: STRING, versions :: LIST<STRING>, edition :: STRING)

@@ -4,6 +4,7 @@ use std::any::Any;
 use std::sync::Arc;
 use std::time::Duration;
 
+use kotoba_graph::change::Selectors;
 use kotoba_graph::value::Value;
 
 use super::context::{Context, lock};
@@ -11,7 +12,7 @@ use super::join::until;
 use crate::changes::Changes;
 use crate::command::Command;
 
-/// An open file of the caller. It is closed when the statement drops its handle.
+/// An open file or cursor of the caller. It is closed when the statement drops its handle.
 pub type Handle = Arc<dyn Any + Send + Sync>;
 
 #[derive(Debug)]
@@ -41,6 +42,17 @@ pub enum Request {
     StartCommit(Box<Changes>),
     /// Wait for the oldest commit that was started. If this does not succeed, nothing of its batch was applied.
     FinishCommit,
+    /// The reply is [`Reply::Text`], with the position after all changes in the snapshot.
+    CurrentPosition,
+    /// The reply is [`Reply::Text`].
+    EarliestPosition,
+    /// The reply is [`Reply::Opened`].
+    OpenChanges {
+        from: String,
+        selectors: Selectors,
+    },
+    /// The reply has the rows of one page, which may be empty. At the end it is [`Reply::Done`].
+    ReadChanges(Handle),
     /// The reply is [`Reply::Elapsed`].
     Elapsed,
 }

@@ -153,8 +153,8 @@ impl Gateway {
         Err(Failure::new(code::INDEX_NOT_FOUND, message))
     }
 
-    /// Brings this member's copy of the schema up to date.
-    pub(super) async fn refresh_schema(&self) -> Result<(), Failure> {
+    /// Brings this member's copy of the schema, and so its catalogue, up to date.
+    pub(crate) async fn refresh_schema(&self) -> Result<(), Failure> {
         if self.schemas.level() >= LEVEL_OF_INDEXES {
             self.schemas.change(|_| ()).await?;
         }
@@ -169,7 +169,7 @@ impl Gateway {
         id.ok_or_else(|| Failure::new(code::INDEX_NOT_FOUND, missing()))
     }
 
-    async fn change_schema<T>(&self, change: impl FnMut(&mut Schema) -> T) -> Result<T, Failure> {
+    async fn change_schema<T>(&self, mut change: impl FnMut(&mut Schema) -> T) -> Result<T, Failure> {
         if self.schemas.level() < LEVEL_OF_INDEXES {
             return Err(Failure::new(
                 code::LEVEL_TOO_LOW,
@@ -182,7 +182,16 @@ impl Gateway {
                 format!("{error}; run SHOW INDEXES to see whether the schema was changed"),
             )
         };
-        self.schemas.change(change).await.map_err(unknown)
+        let change = |schema: &mut Schema| self.check_writable().map(|()| change(schema));
+        self.schemas.change(change).await.map_err(unknown)?
+    }
+
+    /// Drivers do not repeat a transaction after this failure.
+    pub(super) fn check_writable(&self) -> Result<(), Failure> {
+        match self.schemas.write_refusal() {
+            Some(reason) => Err(Failure::new(code::ACCESS_MODE, reason)),
+            None => Ok(()),
+        }
     }
 
     /// None where the time is over.

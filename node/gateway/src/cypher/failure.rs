@@ -48,6 +48,9 @@ pub mod code {
     pub const FORBIDDEN: &str = "Neo.ClientError.Security.Forbidden";
     pub const RATE_LIMIT: &str = "Neo.ClientError.Security.AuthenticationRateLimit";
     pub const EXTERNAL_RESOURCE: &str = "Neo.ClientError.Statement.ExternalResourceFailed";
+    pub const CHANGES_DISABLED: &str = "Neo.DatabaseError.ChangeDataCapture.Disabled";
+    pub const CHANGES_GONE: &str = "Neo.DatabaseError.ChangeDataCapture.ScanFailure";
+    pub const INVALID_POSITION: &str = "Neo.ClientError.ChangeDataCapture.InvalidIdentifier";
     pub const DATABASE_NOT_FOUND: &str = "Neo.ClientError.Database.DatabaseNotFound";
 }
 

@@ -35,7 +35,7 @@ struct Grants {
 
 impl Gateway {
     /// Returns the memory that one statement may grow to. The other half of the budget stays free for other clients.
-    pub(super) fn statement_limit_bytes(&self) -> usize {
+    pub(crate) fn statement_limit_bytes(&self) -> usize {
         let limits = &self.query_limits;
         if limits.is_memory_fixed {
             return limits.memory_bytes;

@@ -12,6 +12,7 @@ use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::Duration;
 
 use kotoba_cypher::{Cell, Command, Effect, ErrorKind, Plan};
+use kotoba_graph::change::Moment;
 use kotoba_graph::value::Properties;
 use kotoba_state::ids::Timestamp;
 use tokio::time::Instant;
@@ -113,6 +114,11 @@ impl Session {
         self.rights = None;
         self.listed = None;
         self.has_writes = false;
+    }
+
+    /// Returns the value of `reading.as_of` for a moment.
+    pub async fn snapshot_as_of(&mut self, moment: Moment) -> Result<Timestamp, Failure> {
+        self.gateway.snapshot_as_of(moment).await
     }
 
     /// Sets what `SHOW TRANSACTIONS` shows as the metadata of the next transaction.
@@ -239,6 +245,14 @@ impl Session {
         Ok((number, names))
     }
 
+    /// Tells that the client wants no more rows of a result, or of the last one. It still has to pull them, to get the summary.
+    pub fn discard(&mut self, result: Option<u64>) {
+        let is_running = result.is_none_or(|number| number == self.statements.wrapping_sub(1));
+        if let Some(attempt) = self.attempt.as_mut().filter(|_| is_running) {
+            attempt.discard_rows();
+        }
+    }
+
     /// At most so many rows of a result, or of the last one; at least one, or its summary.
     pub async fn pull(&mut self, result: Option<u64>, most: usize) -> Result<Page, Failure> {
         let number = result.unwrap_or(self.statements.wrapping_sub(1));
@@ -338,6 +352,7 @@ impl Session {
             return Err(invalid("there is no transaction to commit"));
         }
         self.set_idle(false)?;
+        self.discard(None);
         self.finish_statement(false).await?;
         let committed = self.commit_transaction().await;
         self.reset();

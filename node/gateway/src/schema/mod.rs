@@ -65,6 +65,10 @@ impl Schemas {
         &self.meta.peers
     }
 
+    pub fn meta(&self) -> &MetaClient {
+        &self.meta
+    }
+
     pub fn level(&self) -> u32 {
         self.catalogue.get().level
     }
@@ -88,14 +92,42 @@ impl Schemas {
 
     /// False where the deadline came first.
     pub async fn changed_since(&self, revision: u64, deadline: Instant) -> bool {
-        let is_newer = |catalogue: &Arc<Catalogue>| catalogue.schema.revision > revision;
-        let mut catalogue = self.catalogue.watch();
-        matches!(timeout_at(deadline, catalogue.wait_for(is_newer)).await, Ok(Ok(_)))
+        self.wait_for(deadline, |catalogue| catalogue.schema.revision > revision)
+            .await
+    }
+
+    /// Returns false if the deadline came first.
+    pub async fn wait_for(&self, deadline: Instant, is_done: impl Fn(&Catalogue) -> bool) -> bool {
+        let mut changes = self.catalogue.watch();
+        loop {
+            let catalogue = changes.borrow_and_update().clone();
+            if is_done(&catalogue) {
+                return true;
+            }
+            if !matches!(timeout_at(deadline, changes.changed()).await, Ok(Ok(()))) {
+                return false;
+            }
+        }
+    }
+
+    /// Returns why clients may not write. A writer must ask after it has got its schema: it then either sees the refusal, or
+    /// has a version of the schema that is fenced.
+    pub fn write_refusal(&self) -> Option<String> {
+        self.catalogue.get().write_refusal()
     }
 
     /// By compare-and-set, so `change` may run more than once. What changes nothing is proposed, too: the leader then confirms that
     /// the copy here was the newest. After an error the change may still be applied.
-    pub async fn change<T>(&self, mut change: impl FnMut(&mut Schema) -> T) -> Result<T, ReadError> {
+    pub async fn change<T>(&self, change: impl FnMut(&mut Schema) -> T) -> Result<T, ReadError> {
+        self.change_by(change, |stored, _| Command::SetSchema(stored)).await
+    }
+
+    /// Does the same as [`Self::change`] with another command, which is made from the new schema and its version.
+    pub async fn change_by<T>(
+        &self,
+        mut change: impl FnMut(&mut Schema) -> T,
+        command: impl Fn(StoredSchema, u64) -> Command,
+    ) -> Result<T, ReadError> {
         let deadline = Instant::now() + CHANGE_WITHIN;
         loop {
             let Decoded { revision, newest, .. } = self.get()?;
@@ -111,7 +143,7 @@ impl Schemas {
             };
             let answer = self
                 .meta
-                .propose(&Command::SetSchema(stored), deadline - Instant::now())
+                .propose(&command(stored, schema.version), deadline - Instant::now())
                 .await;
             let is_applied = answer.map_err(|error| ReadError::Unavailable(error.to_string()))? == Answer::Done;
             let is_here = (is_applied && !is_changed) || self.changed_since(revision, deadline).await;

@@ -3,7 +3,7 @@
 //! CIDv1, codec dag-cbor, multihash blake3-256, of the canonical block that [`crate::block`]
 //! writes. Any IPFS tool can read the id, and anyone with a blake3 can check it. Fixed by tests/vectors/cid.txt.
 
-mod base32;
+pub(crate) mod base32;
 
 use std::fmt;
 use std::str::FromStr;

@@ -10,6 +10,7 @@
 //! | `I` in half, in the target's slot | target, type, source, edge | empty |
 //! | `L` label index, in the node's slot | label, node | empty |
 //! | `R` receipt, in a slot that the request writes | client, sequence | [`crate::receipt::Receipt`] |
+//! | `F` position, in slot 0, from format level 2 on | | how far the changes of another cluster are applied |
 //! | `P`, `U`, `X`, `S` | see [`index`] | |
 
 mod bytes;
@@ -161,6 +162,12 @@ pub fn receipt(slot: Slot, client: [u8; 16], sequence: u64) -> Vec<u8> {
     key
 }
 
+/// The key that says how far the changes of another cluster are applied.
+pub const REPLAY_POSITION: [u8; PREFIX_BYTES] = [0, 0, POSITION];
+const POSITION: u8 = b'F';
+/// The kinds of the keys that hold records. Edges depend on nodes.
+pub const RECORD_KINDS: [u8; 2] = [Kind::Node.byte(), Kind::Out.byte()];
+
 const PREFIX_BYTES: usize = 3;
 const ID_BYTES: usize = 8;
 /// The slot, the kind and the node with which the key of a node or a half begins.
@@ -185,6 +192,7 @@ pub fn is_of_graph(key: &[u8]) -> bool {
     let kind = key.get(2).copied().unwrap_or_default();
     ![
         Kind::Receipt.byte(),
+        POSITION,
         index::PROPERTY,
         index::UNIQUE,
         index::SEARCH,

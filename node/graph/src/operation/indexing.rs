@@ -30,6 +30,8 @@ pub struct Indexing {
     free: BTreeSet<Vec<u8>>,
     /// Whether rivals are read.
     reads_rivals: bool,
+    /// Whether a record that breaks a constraint is refused.
+    checks_constraints: bool,
     stored_rival: Option<Vec<u8>>,
     waiting: VecDeque<(Wanted, Read)>,
     asked: Vec<(Wanted, Read)>,
@@ -60,6 +62,7 @@ impl Indexing {
             claims: Vec::new(),
             free: BTreeSet::new(),
             reads_rivals: true,
+            checks_constraints: true,
             stored_rival: None,
             asked: Vec::new(),
         }
@@ -68,6 +71,14 @@ impl Indexing {
     /// Names entries whose rivals the transaction has read without finding any. They are not read again.
     pub fn with_free_claims(self, free: BTreeSet<Vec<u8>>) -> Self {
         Indexing { free, ..self }
+    }
+
+    /// Keeps the entries without checking any constraint, for changes that another cluster has checked.
+    pub fn without_checks(self) -> Self {
+        Indexing {
+            checks_constraints: false,
+            ..self
+        }
     }
 
     /// Reads no rivals. The commit must then require that no key begins with one of the [claimed values](Self::claimed_values).
@@ -116,8 +127,8 @@ impl Indexing {
                 .filter_map(|(_, entry)| entry.ok().flatten());
             let mut before = Vec::from_iter(before);
             for (rule, entry) in of(write.value().map(Vec::as_slice))? {
-                let Some(entry) = entry.or_else(|broken| if rule.is_enforced() { Err(broken) } else { Ok(None) })?
-                else {
+                let is_checked = self.checks_constraints && rule.is_enforced();
+                let Some(entry) = entry.or_else(|broken| if is_checked { Err(broken) } else { Ok(None) })? else {
                     continue;
                 };
                 // An entry of a search index keeps its key when its values change.
@@ -133,7 +144,7 @@ impl Indexing {
                 };
                 entries.insert(entry.key.clone(), put(entry.value.clone()));
                 self.claims
-                    .extend((rule.is_enforced() && rule.definition.kind.is_unique()).then_some((rule.id, entry)));
+                    .extend((is_checked && rule.definition.kind.is_unique()).then_some((rule.id, entry)));
             }
             entries.extend(before.into_iter().map(|old| (old.key, Write::Delete)));
         }

@@ -1,6 +1,6 @@
 //! Creating and dropping rules, and the steps by which they come and go.
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 
 use super::by_label::ByLabel;
 use super::{Definition, Kind, Rule, Schema, Search, State};
@@ -67,6 +67,11 @@ impl Schema {
                 (false, _) => Refusal::OtherName { name, is_constraint },
             });
         }
+        self.add(name.clone(), definition.clone())?;
+        Ok(name)
+    }
+
+    fn add(&mut self, name: String, definition: Definition) -> Result<(), Refusal> {
         if self.rules.len() >= MAX_RULES || self.encode().len() > MAX_ENCODED_BYTES {
             return Err(Refusal::TooMany);
         }
@@ -74,12 +79,12 @@ impl Schema {
         self.by_label = ByLabel::default();
         self.rules.push(Rule {
             id: self.last_id,
-            name: name.clone(),
-            definition: definition.clone(),
+            name,
+            definition,
             state: State::Building { next_slot: 0 },
             since: self.version,
         });
-        Ok(name)
+        Ok(())
     }
 
     /// The rules that are in force, for a graph that has none of their entries.
@@ -97,6 +102,47 @@ impl Schema {
         (schema.rules.len() <= MAX_RULES)
             .then_some(schema)
             .ok_or(Refusal::TooMany)
+    }
+
+    /// Returns the rules that another cluster should have. A constraint that is still being built may yet fail.
+    pub fn for_followers(&self) -> Schema {
+        let is_settled = |rule: &&Rule| match rule.definition.kind.is_constraint() {
+            true => rule.state == State::Online,
+            false => rule.is_enforced(),
+        };
+        // Progress is left out, so that the result changes only with the rules.
+        let settled = self.rules.iter().filter(is_settled).map(|rule| Rule {
+            state: State::Online,
+            since: 0,
+            ..rule.clone()
+        });
+        Schema {
+            rules: settled.collect(),
+            ..Schema::default()
+        }
+    }
+
+    /// Drops the rules that another cluster does not have under the same name.
+    pub fn drop_all_but(&mut self, source: &Schema) {
+        let wanted = BTreeMap::from_iter(source.rules.iter().map(|rule| (&rule.name, &rule.definition)));
+        let is_surplus = |rule: &&Rule| rule.is_enforced() && wanted.get(&rule.name) != Some(&&rule.definition);
+        for id in Vec::from_iter(self.rules.iter().filter(is_surplus).map(|rule| rule.id)) {
+            self.set_state(id, State::Dropping);
+        }
+    }
+
+    /// Creates the rules of another cluster whose names are free here.
+    pub fn create_missing(&mut self, source: &Schema) -> Result<(), Refusal> {
+        let taken = BTreeSet::from_iter(
+            self.rules
+                .iter()
+                .filter(|rule| rule.is_enforced())
+                .map(|rule| &rule.name),
+        );
+        let missing = Vec::from_iter(source.rules.iter().filter(|rule| !taken.contains(&rule.name)));
+        missing
+            .into_iter()
+            .try_for_each(|rule| self.add(rule.name.clone(), rule.definition.clone()))
     }
 
     pub fn drop(&mut self, name: &str, is_constraint: bool) -> Result<(), Refusal> {

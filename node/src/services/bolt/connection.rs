@@ -240,7 +240,7 @@ impl Peer {
                 let caller = self.admit(BOLT).await?;
                 self.database = metadata::database(&extra)?;
                 self.session()?.set_metadata(metadata::of_transaction(&extra));
-                let options = self.options(&extra)?;
+                let options = self.options(&extra).await?;
                 self.session()?.begin(options, &caller)?;
                 return Ok(self.named_database().into_iter().collect());
             }
@@ -364,7 +364,7 @@ impl Peer {
     }
 
     /// Reads the options of a transaction. A statement inside one has none of its own.
-    fn options(&mut self, extra: &Metadata) -> Result<Options, Failure> {
+    async fn options(&mut self, extra: &Metadata) -> Result<Options, Failure> {
         if !self.is_in_transaction() {
             self.filter = self.default_filter.overridden_by(extra);
         }
@@ -374,6 +374,10 @@ impl Peer {
         }
         options.reading = Choice::of_transaction(extra)?.apply_to(options.reading);
         options.wants_notifications = self.filter.allows_any();
+        if let Some(moment) = metadata::as_of(extra)? {
+            options.reading.as_of = Some(Box::pin(self.session()?.snapshot_as_of(moment)).await?);
+            options.is_read_only = true;
+        }
         Ok(options)
     }
 
@@ -440,7 +444,7 @@ impl Peer {
             self.database = metadata::database(extra)?;
         }
         let caller = Arc::new(self.admit(STATEMENT).await?);
-        let options = self.options(extra)?;
+        let options = self.options(extra).await?;
         let statement = if statement.text.starts_with(ROUTING_CALL) {
             self.routing_statement(statement)?
         } else {
@@ -466,6 +470,9 @@ impl Peer {
 
     async fn fetch(&mut self, result: Option<u64>, rows: Option<u64>, discards: bool) -> Result<Metadata, Failure> {
         let (began, mut left) = (Instant::now(), rows.map_or(usize::MAX, |rows| rows as usize));
+        if discards && rows.is_none() {
+            self.session()?.discard(result);
+        }
         while left > 0 {
             let (session, out) = self.session_and_outbox()?;
             let page = out.keep_alive_during(pin!(session.pull(result, left))).await?;

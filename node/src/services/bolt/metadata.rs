@@ -5,6 +5,7 @@ use std::time::Duration;
 use kotoba_bolt::{Metadata, Version};
 use kotoba_cypher::Description;
 use kotoba_gateway::cypher::{Failure, Options, Summary, code};
+use kotoba_graph::change::Moment;
 use kotoba_graph::limits::shortened;
 use kotoba_graph::value::Value;
 use kotoba_state::ids::Timestamp;
@@ -18,6 +19,7 @@ pub const SERVER: &str = concat!("Neo4j/5.26.0+kotoba-", env!("CARGO_PKG_VERSION
 const DATABASES: [&str; 3] = ["neo4j", "kotoba", SYSTEM];
 /// Tools send SHOW and the commands for users to this database.
 pub const SYSTEM: &str = "system";
+const AS_OF: &str = "kotoba.asOf";
 const BOOKMARK_PREFIX: &str = "kotoba:";
 
 pub fn of<const N: usize>(entries: [(&str, Value); N]) -> Metadata {
@@ -108,6 +110,19 @@ pub fn options(extra: &Metadata) -> Result<Options, Failure> {
         options.reading.bookmark = options.reading.bookmark.max(Timestamp(number));
     }
     Ok(options)
+}
+
+/// Returns the moment that a transaction wants to read.
+pub fn as_of(extra: &Metadata) -> Result<Option<Moment>, Failure> {
+    let Some(Value::Map(entries)) = extra.get("tx_metadata") else {
+        return Ok(None);
+    };
+    let moment = entries
+        .get(AS_OF)
+        .filter(|value| **value != Value::Null)
+        .map(Moment::of_value);
+    let invalid = |reason| Failure::new(code::INVALID_REQUEST, format!("{AS_OF} is invalid: {reason}"));
+    moment.transpose().map_err(invalid)
 }
 
 pub fn bookmark(at: Timestamp) -> Value {

@@ -61,6 +61,7 @@ impl PartitionMachine {
             Command::NoteDigest => note_digest(store, at.index).map(|()| Answer::DigestNoted),
             Command::Ingest(pairs) => ingest(store, &pairs).map(|()| Answer::Ingested),
             Command::Seal { snapshot } => seal(store, snapshot).map(Answer::Sealed),
+            Command::SetChanges(recording) => recording.begin(store).map(|()| Answer::ChangesSet),
         }
     }
 }

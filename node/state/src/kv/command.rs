@@ -9,6 +9,7 @@ use std::fmt;
 use serde::de::DeserializeOwned;
 use serde::{Deserialize, Serialize};
 
+use super::changes::Recording;
 use super::span::Span;
 use super::writes;
 use crate::ids::{MemberId, Timestamp};
@@ -236,6 +237,8 @@ pub enum Command {
         piece: u32,
         prepare: Prepare,
     },
+    /// Begins or ends the recording of changes. From format level 2 on.
+    SetChanges(Recording),
 }
 
 /// Why a transaction was refused; nothing was written.
@@ -312,6 +315,7 @@ pub enum Answer {
     Sealed([u8; 32]),
     /// One piece of a large transaction was resolved. The same command resolves the next one.
     PartlyResolved,
+    ChangesSet,
 }
 
 /// Bytes that are no command or answer of this build's format.

@@ -1,5 +1,6 @@
 //! The partition's monotone timestamps: closed, record floor, version floor.
 
+use super::changes;
 use super::collect::{collect, has_something_to_collect};
 use super::command::{Answer, TxnHead};
 use super::keys::{self, Scalar};
@@ -47,7 +48,8 @@ pub fn droppable(store: &dyn Read, to: Floors, max_versions: u32) -> Result<Drop
     let (from, end) = keys::records_up_to(allowed);
     Ok(Droppable {
         records: store.scan(&from, &end)?.next().transpose()?.is_some(),
-        versions: has_something_to_collect(store, limit, max_versions)?,
+        versions: has_something_to_collect(store, limit, max_versions)?
+            || !changes::rows_up_to(store, limit, 1)?.is_empty(),
     })
 }
 
@@ -109,7 +111,9 @@ pub(super) fn raise_version_floor(
     let floor = raise(store, Scalar::VersionFloor, floor)?;
     // A version stands for the record of a one-phase commit, so none goes before the record floor covers it.
     let limit = floor.min(record_floor(store)?);
-    let more = collect(store, limit, max_versions)?;
+    let has_more_versions = collect(store, limit, max_versions)?;
+    let has_more_changes = changes::drop_rows(store, limit, max_versions)?;
+    let more = has_more_versions || has_more_changes;
     Ok(Answer::VersionFloor { floor, more })
 }
 

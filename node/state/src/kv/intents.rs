@@ -154,6 +154,26 @@ fn first_list(store: &dyn Read, txn: TxnId) -> Result<Option<Pair>, StoreError> 
     store.scan(&place, &end)?.next().transpose()
 }
 
+/// Returns one intent of each transaction that has any. It reads one list of keys for each, however large the transaction is.
+pub(super) fn one_of_each_transaction(store: &dyn Read) -> Result<Vec<MetIntent>, StoreError> {
+    let mut found = Vec::<MetIntent>::new();
+    loop {
+        let (from, to) = keys::intent_lists_after(found.last().map(|met| met.intent.head.txn));
+        let mut lists = store.scan(&from, &to)?;
+        let key = loop {
+            let Some((_, list)) = lists.next().transpose()? else {
+                return Ok(found);
+            };
+
+            if let Some(key) = parse_keys(&list)?.pop() {
+                break key;
+            }
+        };
+        let intent = intent_of(store, &key)?.ok_or_else(|| keys::damaged("list of intents"))?;
+        found.push(MetIntent { key, intent });
+    }
+}
+
 fn parse_keys(bytes: &[u8]) -> Result<Vec<Key>, StoreError> {
     let keys: Vec<ByteBuf> = decode(bytes)?;
     Ok(keys.into_iter().map(ByteBuf::into_vec).collect())

@@ -18,6 +18,7 @@ const RECORD: u8 = 5;
 const RECORD_BY_START: u8 = 6;
 const GARBAGE: u8 = 7;
 const UNFINISHED_BY_START: u8 = 8;
+const CHANGE: u8 = 9;
 
 const TXN_BYTES: usize = 24;
 
@@ -30,6 +31,7 @@ pub(super) enum Scalar {
     Digest = 4,
     NotedDigest = 5,
     Sealed = 6,
+    Recording = 7,
 }
 
 /// Bounds of a scan, `from` inclusive and `to` exclusive.
@@ -140,6 +142,12 @@ pub(super) fn intents_of_txn(txn: TxnId) -> Vec<u8> {
     with_txn(INTENTS_OF_TXN, txn)
 }
 
+/// Returns the bounds of the lists of intents that follow those of a transaction, or of all lists.
+pub(super) fn intent_lists_after(txn: Option<TxnId>) -> Bounds {
+    let from = txn.map_or(vec![INTENTS_OF_TXN], |txn| intents_of_piece(txn, u32::MAX));
+    (from, vec![INTENTS_OF_TXN + 1])
+}
+
 /// Returns the place of the list of one piece of a large transaction.
 pub(super) fn intents_of_piece(txn: TxnId, piece: u32) -> Vec<u8> {
     [intents_of_txn(txn).as_slice(), &piece.to_be_bytes()].concat()
@@ -187,7 +195,15 @@ pub(super) fn parse_by_start(bytes: &[u8]) -> Result<TxnId, StoreError> {
 }
 
 pub(super) fn garbage(commit_ts: Timestamp, key: &[u8]) -> Vec<u8> {
-    let mut bytes = vec![GARBAGE];
+    by_commit(GARBAGE, commit_ts, key)
+}
+
+pub(super) fn change(commit_ts: Timestamp, within: &[u8]) -> Vec<u8> {
+    by_commit(CHANGE, commit_ts, within)
+}
+
+fn by_commit(space: u8, commit_ts: Timestamp, key: &[u8]) -> Vec<u8> {
+    let mut bytes = vec![space];
     bytes.extend_from_slice(&commit_ts.0.to_be_bytes());
     bytes.extend_from_slice(key);
     bytes
@@ -195,15 +211,31 @@ pub(super) fn garbage(commit_ts: Timestamp, key: &[u8]) -> Vec<u8> {
 
 /// Garbage entries at or below a timestamp, oldest first.
 pub(super) fn garbage_up_to(limit: Timestamp) -> Bounds {
+    commits_up_to(GARBAGE, limit)
+}
+
+pub(super) fn changes_up_to(limit: Timestamp) -> Bounds {
+    commits_up_to(CHANGE, limit)
+}
+
+fn commits_up_to(space: u8, limit: Timestamp) -> Bounds {
     let end = match limit.0.checked_add(1) {
-        Some(next) => garbage(Timestamp(next), &[]),
-        None => vec![GARBAGE + 1],
+        Some(next) => by_commit(space, Timestamp(next), &[]),
+        None => vec![space + 1],
     };
-    (vec![GARBAGE], end)
+    (vec![space], end)
 }
 
 pub(super) fn parse_garbage(bytes: &[u8]) -> Result<(Timestamp, Vec<u8>), StoreError> {
-    let timestamp = bytes.get(1..9).ok_or_else(|| damaged("garbage"))?;
+    parse_by_commit(bytes, "garbage")
+}
+
+pub(super) fn parse_change(bytes: &[u8]) -> Result<(Timestamp, Vec<u8>), StoreError> {
+    parse_by_commit(bytes, "change row")
+}
+
+fn parse_by_commit(bytes: &[u8], what: &str) -> Result<(Timestamp, Vec<u8>), StoreError> {
+    let timestamp = bytes.get(1..9).ok_or_else(|| damaged(what))?;
     Ok((Timestamp(parse_u64(timestamp)?), bytes[9..].to_vec()))
 }
 

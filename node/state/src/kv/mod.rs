@@ -6,6 +6,7 @@
 //! a view of the store answers.
 
 mod apply;
+mod changes;
 mod check_txn;
 mod collect;
 mod command;
@@ -30,6 +31,7 @@ mod versions;
 pub mod writes;
 
 pub use apply::PartitionMachine;
+pub use changes::{Change, ChangePage, ChangePlace, Recording, changes_at, unrecorded};
 pub use check_txn::{Status, status};
 pub use command::{
     Answer, CheckTxn, Command, CommitOnePhase, Condition, ConditionKind, Decided, FormatError, Key, OnePhaseAnswer, Op,

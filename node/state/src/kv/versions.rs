@@ -4,6 +4,7 @@
 
 use bytes::Bytes;
 
+use super::changes::Recording;
 use super::command::{Key, Op, TxnId};
 use super::digest::StateDigest;
 use super::keys::{self, Bounds};
@@ -192,7 +193,9 @@ pub(super) fn write_versions(
     writes: impl IntoIterator<Item = ((Key, Op), Option<Version>)>,
 ) -> Result<(), StoreError> {
     let mut digest = StateDigest::load(store)?;
+    let recording = Recording::load(store)?;
     for ((key, op), before) in writes {
+        recording.add(store, commit_ts, &key, &op)?;
         let version = Version { commit_ts, txn, op };
         write_one(store, &mut digest, &key, before.as_ref(), &version)?;
     }

@@ -7,7 +7,7 @@ use super::catalogue::{
 };
 use super::command::{Answer, Command, ElectedLeader, FirstMember, Proposed};
 use super::plan::PlanKind;
-use super::{events, moves, rows};
+use super::{events, moves, rows, timeline};
 use crate::ids::{GroupId, MemberId, PartitionId, ReplicaId};
 use crate::machine::{EntryPosition, StateMachine};
 use crate::placement::{self, MAX_PARTITIONS, MAX_REPLICATION_FACTOR, Placement};
@@ -22,6 +22,9 @@ pub struct MetaMachine;
 impl StateMachine for MetaMachine {
     fn apply(&self, store: &mut dyn Write, _: EntryPosition, command: &[u8]) -> Result<Vec<u8>, StoreError> {
         let Proposed { command, now_ms } = Proposed::decode(command).map_err(StoreError::new)?;
+        if let Command::NoteTime { mark, keep_ms } = command {
+            return timeline::note(store, mark, keep_ms).map(|()| Answer::Done.encode());
+        }
         let before = rows::load(store)?;
         let mut after = before.clone();
         let answer = match after.apply(&command) {
@@ -120,7 +123,7 @@ impl Catalogue {
                 self.holds.remove(backup);
                 Ok(Answer::Done)
             }
-            Command::BeginRestore(backup) => self.begin_restore(backup),
+            Command::BeginRestore(backup) => self.begin_restore(backup, None),
             Command::NoteLoaded { objects } => self.note_loaded(*objects),
             Command::AdvanceRestore(to) => self.advance_restore(to),
             Command::ChangeAccess(change) => self.access.change(change),
@@ -133,6 +136,20 @@ impl Catalogue {
             Command::Plan { kind, wanted, now_ms } => self.plan(*kind, wanted, *now_ms),
             Command::SetRegions { order } => self.set_regions(order),
             Command::SetZone { member, zone } => self.set_zone(*member, zone),
+            // The timeline is not a part of the catalogue.
+            Command::NoteTime { .. } => Ok(Answer::Done),
+            Command::SetChanges { retention_s, now_ms } => self.set_changes(*retention_s, *now_ms),
+            Command::StartChanges { stream, start } => Ok(self.start_changes(*stream, *start)),
+            Command::NoteArchived { stream, time_ms } => Ok(self.note_archived(*stream, *time_ms)),
+            Command::BeginReplay(backup, replay) => self.begin_replay(backup, *replay),
+            Command::SkipSequences { to } => Ok(self.skip_sequences(*to)),
+            Command::Promote { first_timestamp } => Ok(self.promote(*first_timestamp)),
+            Command::FinishPromotion => Ok(self.finish_promotion()),
+            Command::RefuseWrites { schema, version } => self.refuse_writes(schema, *version),
+            Command::AllowWrites => {
+                self.read_only_since = None;
+                Ok(Answer::Done)
+            }
         }
     }
 

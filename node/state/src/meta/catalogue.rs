@@ -6,9 +6,11 @@ use serde::{Deserialize, Serialize};
 
 use super::access::Access;
 use super::addresses::AnnouncedAddresses;
+use super::changes::ChangeSettings;
 use super::diverged::Diverged;
 use super::holds::Hold;
 use super::level::StoredSchema;
+use super::replay::Replay;
 use super::restore::Restore;
 use super::rows;
 use super::scale::Scale;
@@ -254,6 +256,11 @@ pub struct Catalogue {
     pub scale: Option<Scale>,
     /// The regions that hold the data, in the order in which leaders prefer them. It is empty in most clusters.
     pub regions: Vec<String>,
+    pub changes: ChangeSettings,
+    /// This is set if the cluster takes or has taken the changes that followed its backup.
+    pub replay: Option<Replay>,
+    /// The version of the schema from which on clients may not write.
+    pub read_only_since: Option<u64>,
 }
 
 impl Catalogue {

@@ -12,8 +12,10 @@ use super::diverged::Evidence;
 use super::holds::Hold;
 use super::level::StoredSchema;
 use super::plan::{PlanKind, WantedPlacement};
+use super::replay::Replay;
 use super::restore::{RestorePhase, RestoredBackup};
 use super::scale::{ReplicationFactor, Scale};
+use super::timeline::Mark;
 use crate::ids::{GroupId, MemberId, PartitionId, ReplicaId, Timestamp};
 
 /// Of commands, answers and rows; a build that changes the shape of one writes another number.
@@ -204,6 +206,43 @@ pub enum Command {
         name: String,
         version: String,
     },
+    /// Adds a mark to the timeline, and drops old ones. This command and the later ones are sent only from format level 2.
+    NoteTime {
+        mark: Mark,
+        keep_ms: u64,
+    },
+    /// Enables the change stream or changes its retention. A retention of 0 disables it.
+    SetChanges {
+        retention_s: u32,
+        now_ms: u64,
+    },
+    /// All partitions had learnt of a stream when this timestamp was taken.
+    StartChanges {
+        stream: u64,
+        start: Timestamp,
+    },
+    NoteArchived {
+        stream: u64,
+        time_ms: u64,
+    },
+    /// Like `BeginRestore`, for a cluster that then takes the changes of the backup's cluster.
+    BeginReplay(RestoredBackup, Replay),
+    /// Raises the counter of a follower's sequences.
+    SkipSequences {
+        to: u64,
+    },
+    /// Moves the counters of a follower beyond those of its source.
+    Promote {
+        first_timestamp: Timestamp,
+    },
+    /// The oracle has passed the first timestamp of the promotion.
+    FinishPromotion,
+    /// Like `SetSchema`. The cluster is read-only once the fences of this version of the schema are written.
+    RefuseWrites {
+        schema: StoredSchema,
+        version: u64,
+    },
+    AllowWrites,
 }
 
 /// The leader of a group, as its own members tell.

@@ -330,6 +330,16 @@ fn gives_something(command: &Command) -> bool {
         | Command::SetRegions { .. }
         | Command::SetZone { .. }
         | Command::JoinAsReadReplica { .. }
+        | Command::NoteTime { .. }
+        | Command::SetChanges { .. }
+        | Command::StartChanges { .. }
+        | Command::NoteArchived { .. }
+        | Command::BeginReplay(..)
+        | Command::SkipSequences { .. }
+        | Command::Promote { .. }
+        | Command::FinishPromotion
+        | Command::RefuseWrites { .. }
+        | Command::AllowWrites
         | Command::NoteLeaders { .. } => false,
     }
 }

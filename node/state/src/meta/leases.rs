@@ -20,6 +20,9 @@ impl Catalogue {
 
     pub(super) fn lease_sequences(&mut self, count: u64) -> Result<Answer, Refusal> {
         self.refuse_while_loading()?;
+        if let Some(refusal) = self.write_refusal().filter(|_| self.is_follower()) {
+            return Err(refusal);
+        }
         let from = self.counters.next_sequence;
         let to = take(from, count)?;
         if to > SEQUENCES {

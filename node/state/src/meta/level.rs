@@ -4,7 +4,7 @@
 //! |---|---|
 //! | 0 | the first release, which does not know of levels |
 //! | 1 | the commands `RaiseLevel` and `SetSchema` with their rows; keys of indexes; cursors with a checksum; holds and restores; users |
-//! | 2 | the commands `AnnounceAddresses`, `SetScale`, `InitializeScale`, `Plan`, `SetRegions`, `SetZone` and `JoinAsReadReplica`, with their rows; the change `AddUsers`; advisory locks; the command `Stage`; the call `RunFragment`. This level is not released, so every new format belongs to it |
+//! | 2 | the commands `AnnounceAddresses`, `SetScale`, `InitializeScale`, `Plan`, `SetRegions`, `SetZone` and `JoinAsReadReplica`, with their rows; the change `AddUsers`; advisory locks; the command `Stage`; the call `RunFragment`; the timeline, change rows, and the commands for streams, followers and read-only clusters. This level is not released, so every new format belongs to it |
 
 use std::collections::BTreeSet;
 
@@ -33,6 +33,8 @@ pub const LEVEL_OF_LARGE_TRANSACTIONS: u32 = 2;
 pub const LEVEL_OF_IMPORTED_USERS: u32 = 2;
 /// The order of regions, and read replicas.
 pub const LEVEL_OF_REGIONS: u32 = 2;
+/// The timeline, the change stream, followers and read-only clusters.
+pub const LEVEL_OF_CHANGES: u32 = 2;
 /// More than 256 indexes and constraints, and constraints on types.
 pub const LEVEL_OF_LARGE_SCHEMAS: u32 = 2;
 

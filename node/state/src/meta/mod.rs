@@ -7,6 +7,7 @@ mod access;
 mod addresses;
 mod apply;
 mod catalogue;
+mod changes;
 mod command;
 mod departures;
 mod diverged;
@@ -22,11 +23,13 @@ mod moves;
 mod plan;
 mod read_replicas;
 mod regions;
+mod replay;
 mod restore;
 mod rows;
 mod scale;
 #[cfg(test)]
 mod tests;
+pub mod timeline;
 
 pub use access::{Access, AccessChange, ClientTls, MAX_USERS, PasswordHash, Role, User, check_user_name};
 pub use addresses::{AnnouncedAddresses, ServiceAddresses};
@@ -35,16 +38,18 @@ pub use catalogue::{
     Catalogue, Counters, Drain, Founding, Health, Leader, Member, MemberState, Move, MoveReason, MoveStep, Partition,
     Rebalance, Replica, ReplicaRole, Settings,
 };
+pub use changes::{ChangeSettings, MAX_CHANGE_RETENTION_S};
 pub use command::{Answer, Command, ElectedLeader, FirstMember, FormatError, PlannedMove};
 pub use diverged::{Diverged, Evidence};
 pub use holds::Hold;
 pub use level::{
-    LEVEL, LEVEL_OF_ACCESS, LEVEL_OF_ADDRESSES, LEVEL_OF_BACKUPS, LEVEL_OF_BACKWARD_SCANS, LEVEL_OF_CHECKED_CURSORS,
-    LEVEL_OF_CLAIMS, LEVEL_OF_FRAGMENTS, LEVEL_OF_IMPORTED_USERS, LEVEL_OF_INDEXES, LEVEL_OF_LARGE_SCHEMAS,
-    LEVEL_OF_LARGE_TRANSACTIONS, LEVEL_OF_LOCAL_READS, LEVEL_OF_LOCKS, LEVEL_OF_PACKED_LISTS, LEVEL_OF_REGIONS,
-    LEVEL_OF_SCALING, StoredSchema,
+    LEVEL, LEVEL_OF_ACCESS, LEVEL_OF_ADDRESSES, LEVEL_OF_BACKUPS, LEVEL_OF_BACKWARD_SCANS, LEVEL_OF_CHANGES,
+    LEVEL_OF_CHECKED_CURSORS, LEVEL_OF_CLAIMS, LEVEL_OF_FRAGMENTS, LEVEL_OF_IMPORTED_USERS, LEVEL_OF_INDEXES,
+    LEVEL_OF_LARGE_SCHEMAS, LEVEL_OF_LARGE_TRANSACTIONS, LEVEL_OF_LOCAL_READS, LEVEL_OF_LOCKS, LEVEL_OF_PACKED_LISTS,
+    LEVEL_OF_REGIONS, LEVEL_OF_SCALING, StoredSchema,
 };
 pub use plan::{PlacementInput, PlanKind, WantedPlacement};
 pub use regions::{check_region_name, region_of_zone};
+pub use replay::{Replay, ReplayState, SEQUENCE_GAP};
 pub use restore::{Restore, RestorePhase, RestoredBackup};
 pub use scale::{ReplicationFactor, SAFE_REPLICATION_FACTOR, Scale};

@@ -6,6 +6,7 @@ use super::apply::Refusal;
 use super::catalogue::{Catalogue, Counters};
 use super::command::Answer;
 use super::level::StoredSchema;
+use super::replay::{Replay, ReplayState};
 use crate::ids::Timestamp;
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -41,6 +42,8 @@ pub enum RestorePhase {
     Done(Vec<String>),
     /// The digests differ: the cluster stays closed for ever.
     Failed,
+    /// The digests were equal, and the changes after the backup are applied. Indexing follows. From format level 2 on.
+    Replaying,
 }
 
 impl Catalogue {
@@ -57,15 +60,29 @@ impl Catalogue {
 
     pub(super) fn refuse_while_loading(&self) -> Result<(), Refusal> {
         match self.restore.as_ref().map(|restore| &restore.phase) {
-            Some(RestorePhase::Loading | RestorePhase::Failed) => Err("a backup is being restored".to_owned()),
+            Some(RestorePhase::Loading | RestorePhase::Replaying | RestorePhase::Failed) => {
+                Err("a backup is being restored".to_owned())
+            }
             Some(RestorePhase::Indexing | RestorePhase::Done(_)) | None => Ok(()),
         }
     }
 
     /// Every entity needs a sequence, so a cluster that has leased none holds none.
-    pub(super) fn begin_restore(&mut self, backup: &RestoredBackup) -> Result<Answer, Refusal> {
+    pub(super) fn begin_restore(&mut self, backup: &RestoredBackup, replay: Option<Replay>) -> Result<Answer, Refusal> {
         match &self.restore {
-            Some(begun) if begun.backup == *backup => return Ok(Answer::Done),
+            Some(begun) if begun.backup == *backup && self.replay == replay => return Ok(Answer::Done),
+            Some(begun) if begun.backup.id == backup.id && self.replay != replay => {
+                let how = match self.replay_state() {
+                    None => "without --to and --follower".to_owned(),
+                    Some(ReplayState::Until(at)) => format!("with --to {at}"),
+                    Some(ReplayState::Following) => "with --follower".to_owned(),
+                    Some(ReplayState::Promoting(_) | ReplayState::Promoted(_)) => "and was then promoted".to_owned(),
+                };
+                return Err(format!(
+                    "this cluster has taken the backup {} {how}: repeat that command, or restore into a new cluster",
+                    backup.id
+                ));
+            }
             Some(begun) => {
                 return Err(format!(
                     "this cluster has taken the backup {} already, and takes no other: restore into a new cluster",
@@ -83,6 +100,10 @@ impl Catalogue {
         let counters = &mut self.counters;
         counters.next_sequence = counters.next_sequence.max(backup.first_sequence);
         counters.next_timestamp = counters.next_timestamp.max(backup.first_timestamp);
+        self.replay = replay;
+        if self.changes.is_enabled() {
+            self.changes.begin_stream(0);
+        }
         self.restore = Some(Restore {
             backup: backup.clone(),
             objects_loaded: 0,
@@ -99,14 +120,20 @@ impl Catalogue {
 
     /// A step that comes late changes nothing.
     pub(super) fn advance_restore(&mut self, to: &RestorePhase) -> Result<Answer, Refusal> {
+        let before_indexing = match self.replay_state() {
+            Some(ReplayState::Until(_)) => RestorePhase::Replaying,
+            Some(_) | None => RestorePhase::Loading,
+        };
         let restore = self.restore.as_mut().ok_or("no restore was begun")?;
         match (&restore.phase, to) {
-            (RestorePhase::Loading, RestorePhase::Indexing) if !restore.backup.schema.is_empty() => {
-                let bytes = restore.backup.schema.clone();
-                self.schema = StoredSchema { revision: 1, bytes };
+            (from, RestorePhase::Indexing) if *from == before_indexing => {
+                if !restore.backup.schema.is_empty() {
+                    let bytes = restore.backup.schema.clone();
+                    self.schema = StoredSchema { revision: 1, bytes };
+                }
             }
-            (RestorePhase::Loading, RestorePhase::Indexing | RestorePhase::Failed)
-            | (RestorePhase::Indexing, RestorePhase::Done(_)) => {}
+            (RestorePhase::Loading, RestorePhase::Replaying) if before_indexing == RestorePhase::Replaying => {}
+            (RestorePhase::Loading, RestorePhase::Failed) | (RestorePhase::Indexing, RestorePhase::Done(_)) => {}
             _ => return Ok(Answer::Done),
         }
         restore.phase = to.clone();
@@ -154,30 +181,35 @@ mod tests {
         written.lease_sequences(1).unwrap();
         assert!(
             written
-                .begin_restore(&backup("a"))
+                .begin_restore(&backup("a"), None)
                 .unwrap_err()
                 .contains("has been written")
         );
 
         let mut empty = Catalogue::default();
-        empty.begin_restore(&backup("a")).unwrap();
+        empty.begin_restore(&backup("a"), None).unwrap();
         assert_eq!(
             (empty.counters.next_timestamp, empty.counters.next_sequence),
             (Timestamp(6), 7)
         );
         assert!(empty.lease_sequences(1).is_err());
         empty.note_loaded(2).unwrap();
-        empty.begin_restore(&backup("a")).unwrap();
+        empty.begin_restore(&backup("a"), None).unwrap();
         empty.note_loaded(1).unwrap();
         assert_eq!(empty.open_restore().unwrap().objects_loaded, 2);
-        assert!(empty.begin_restore(&backup("b")).unwrap_err().contains("backup a"));
+        assert!(
+            empty
+                .begin_restore(&backup("b"), None)
+                .unwrap_err()
+                .contains("backup a")
+        );
     }
 
     #[test]
     fn phases_only_go_forward_and_a_failed_restore_never_opens() {
         let after = |steps: &[RestorePhase]| {
             let mut catalogue = Catalogue::default();
-            catalogue.begin_restore(&backup("a")).unwrap();
+            catalogue.begin_restore(&backup("a"), None).unwrap();
             steps.iter().for_each(|to| drop(catalogue.advance_restore(to)));
             (catalogue.open_restore().is_none(), catalogue.schema.revision)
         };

@@ -25,6 +25,9 @@ const SCALE: &[u8] = b"g";
 const REGIONS: &[u8] = b"o";
 /// The ids of the members that are or were read replicas.
 const READ_REPLICAS: &[u8] = b"q";
+const CHANGES: &[u8] = b"j";
+const REPLAY: &[u8] = b"k";
+const READ_ONLY: &[u8] = b"x";
 const MEMBERS: u8 = b'm';
 const PARTITIONS: u8 = b'p';
 const MOVES: u8 = b'v';
@@ -44,6 +47,9 @@ pub(super) fn load(view: &dyn Read) -> Result<Catalogue, StoreError> {
         access: single(view, ACCESS)?.unwrap_or_default(),
         scale: single(view, SCALE)?,
         regions: single(view, REGIONS)?.unwrap_or_default(),
+        changes: single(view, CHANGES)?.unwrap_or_default(),
+        replay: single(view, REPLAY)?,
+        read_only_since: single(view, READ_ONLY)?,
         members: all(view, MEMBERS)?,
         partitions: all(view, PARTITIONS)?,
         moves: all(view, MOVES)?,
@@ -93,6 +99,11 @@ pub(super) fn save(store: &mut dyn Write, before: &Catalogue, after: &Catalogue)
         &read_replica_ids(before),
         &read_replica_ids(after),
     )?;
+    if before.changes != after.changes {
+        store.put(CHANGES, &encode(&after.changes))?;
+    }
+    save_single(store, REPLAY, &before.replay, &after.replay)?;
+    save_single(store, READ_ONLY, &before.read_only_since, &after.read_only_since)?;
     save_single(store, RESTORE, &before.restore, &after.restore)?;
     save_single(store, SCALE, &before.scale, &after.scale)?;
     save_all(store, MEMBERS, &before.members, &after.members, |id| id.0)?;

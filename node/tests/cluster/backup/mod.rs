@@ -1,7 +1,9 @@
 //! `kotoba backup` and `kotoba restore`, run as a person runs them.
 
+mod archive;
 mod calls;
 mod disks;
+mod follower;
 mod restore;
 mod s3;
 mod seaweed;

@@ -16,10 +16,10 @@ use crate::graph::create_node;
 use crate::wait::run;
 
 const STATUS: &str = "GetStatus CheckHealth SubscribeEvents GetClusterConfig WhoAmI";
-const READ: &str = "ExecuteQuery GetHistory";
+const READ: &str = "ExecuteQuery GetHistory FindSnapshot";
 const WRITE: &str = "ExecuteOperation";
-const BACKUP: &str = "BackupService";
-const ADMIN: &str = "AdminService AccessService JoinCluster LeaveCluster";
+const BACKUP: &str = "BackupService ReplayService ReadChanges NoteArchived BeginReplay";
+const ADMIN: &str = "AdminService AccessService JoinCluster LeaveCluster SetChanges SetReadOnly Promote";
 const MEMBER: &str = "RaftService PeerService";
 
 fn methods() -> Vec<(String, String)> {

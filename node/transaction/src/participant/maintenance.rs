@@ -28,7 +28,7 @@ const MAX_COMMANDS: usize = 16;
 /// the processors to clients.
 const PAUSE_FACTOR: u32 = 4;
 const MAX_PAUSE: Duration = Duration::from_secs(1);
-/// Timestamps remembered with the time they were taken; one a round covers the longest retention.
+/// Timestamps remembered with the time they were taken. From format level 2 on, the timeline serves for versions instead.
 const MAX_SAMPLES: usize = 4_096;
 
 /// Runs until the leader stops; does something only while the replica leads.
@@ -155,7 +155,9 @@ impl GarbageCollector {
     /// coming to rest.
     async fn raise_floors(&mut self) -> Result<(), Failure> {
         let settings = &self.leader.settings;
-        let retained = self.issued_before(settings.history_retention);
+        let (admission, history) = (self.leader.admission.clone(), settings.history_retention);
+        let by_timeline = blocking(move || Ok::<_, ()>(admission.oldest_retained(history))).await?;
+        let retained = by_timeline.unwrap_or_else(|| self.issued_before(history));
         let floors = Floors {
             records: self.issued_before(settings.record_retention),
             versions: self

@@ -4,6 +4,7 @@
 //! undecided transactions, it reads again. Nothing that holds a latch can be cancelled by a client that goes away.
 
 mod backup;
+mod changes;
 mod close;
 mod commit;
 mod completeness;
@@ -222,6 +223,17 @@ impl PartitionLeader {
             } => Box::pin(self.read_live(snapshot, from, max_bytes)).await,
             Request::Ingest { snapshot, pairs } => Box::pin(self.ingest(snapshot, pairs)).await,
             Request::Seal { snapshot } => self.seal(snapshot).await,
+            Request::SetChanges(recording) => {
+                self.propose(&Command::SetChanges(recording)).await?;
+                Ok(Reply::ChangesSet)
+            }
+            Request::ReadChanges {
+                stream,
+                from,
+                snapshot,
+                max_bytes,
+            } => Box::pin(self.read_changes(stream, from, snapshot, max_bytes)).await,
+            Request::ReadFloor => self.read_floor().await,
         }
     }
 

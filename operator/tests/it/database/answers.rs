@@ -108,6 +108,13 @@ impl State {
                 partitions_in_sync: of(self.runs(member)),
             })),
             restore: self.restore.clone(),
+            changes: Some(v1::ChangeStatus {
+                retention_s: self.retention_s,
+                stream: self.retention_s.min(1).into(),
+                archived_ms: self.archived_ms,
+                ..v1::ChangeStatus::default()
+            }),
+            follow: self.follow.clone(),
             scale: (!self.cannot_scale).then_some(v1::ScaleStatus {
                 is_replication_factor_automatic: self.is_factor_automatic,
             }),

@@ -14,6 +14,7 @@ pub use catalogue::{Disk, Standing};
 use futures::StreamExt;
 use kotoba_proto::v1::access_service_server::AccessServiceServer;
 use kotoba_proto::v1::admin_service_server::AdminServiceServer;
+use kotoba_proto::v1::change_service_server::ChangeServiceServer;
 use kotoba_proto::v1::cluster_service_server::ClusterServiceServer;
 use process::Process;
 use security::Security;
@@ -53,6 +54,7 @@ impl Database {
         let server = tonic::transport::Server::builder()
             .add_service(AdminServiceServer::new(process.clone()))
             .add_service(ClusterServiceServer::new(process.clone()))
+            .add_service(ChangeServiceServer::new(process.clone()))
             .add_service(AccessServiceServer::new(process.clone()))
             .serve_with_incoming(
                 TcpListenerStream::new(listener).then(move |stream| process.clone().open(stream.unwrap())),

@@ -225,3 +225,56 @@ impl ClusterService for Process {
         Err(Status::unimplemented("the operator has no business here"))
     }
 }
+
+#[tonic::async_trait]
+impl v1::change_service_server::ChangeService for Process {
+    async fn set_changes(
+        &self,
+        request: Request<v1::SetChangesRequest>,
+    ) -> Result<Response<v1::SetChangesResponse>, Status> {
+        drop(self.serving()?);
+        self.database.write(|state| {
+            state.retention_s = request.into_inner().retention_s;
+            Ok(Response::new(v1::SetChangesResponse {}))
+        })
+    }
+
+    async fn find_snapshot(
+        &self,
+        _: Request<v1::FindSnapshotRequest>,
+    ) -> Result<Response<v1::FindSnapshotResponse>, Status> {
+        Err(Status::unimplemented("the operator does not call this"))
+    }
+
+    async fn read_changes(
+        &self,
+        _: Request<v1::ReadChangesRequest>,
+    ) -> Result<Response<v1::ReadChangesResponse>, Status> {
+        Err(Status::unimplemented("the operator does not call this"))
+    }
+
+    async fn note_archived(
+        &self,
+        _: Request<v1::NoteArchivedRequest>,
+    ) -> Result<Response<v1::NoteArchivedResponse>, Status> {
+        Err(Status::unimplemented("the operator does not call this"))
+    }
+
+    async fn begin_replay(
+        &self,
+        _: Request<v1::BeginReplayRequest>,
+    ) -> Result<Response<v1::BeginRestoreResponse>, Status> {
+        Err(Status::unimplemented("the operator does not call this"))
+    }
+
+    async fn set_read_only(
+        &self,
+        _: Request<v1::SetReadOnlyRequest>,
+    ) -> Result<Response<v1::SetReadOnlyResponse>, Status> {
+        Err(Status::unimplemented("the operator does not call this"))
+    }
+
+    async fn promote(&self, _: Request<v1::PromoteRequest>) -> Result<Response<v1::PromoteResponse>, Status> {
+        Err(Status::unimplemented("the operator does not call this"))
+    }
+}

@@ -222,6 +222,7 @@ pub fn observed() -> impl Strategy<Value = Observed> {
             users: None,
             backups: Default::default(),
             read_replicas: Default::default(),
+            follow_job: None,
             restore_job: None,
             is_namespace_protected: None,
             refused_pods: BTreeMap::new(),

@@ -25,6 +25,8 @@ pub struct Observation {
     pub partitions: Observed,
     /// What this member, the leader of the meta group, says of that.
     pub meta: GroupObservation,
+    /// When the members were asked.
+    pub began: std::time::Instant,
 }
 
 impl Observation {
@@ -127,6 +129,7 @@ pub async fn observe(
     peers: &PeerClients,
     full_members: &BTreeSet<MemberId>,
 ) -> Observation {
+    let began = std::time::Instant::now();
     let current = catalogue
         .members
         .values()
@@ -142,6 +145,7 @@ pub async fn observe(
         members,
         partitions,
         meta: meta.observe(),
+        began,
     }
 }
 

@@ -1,6 +1,7 @@
 //! The code of the procedures in `builtin/procedures.cypher` that Cypher cannot express.
 
 mod catalogue;
+mod changes;
 mod check;
 mod code;
 mod csv;
@@ -31,6 +32,13 @@ type Rows = Vec<Vec<Datum>>;
 const PROCEDURES: &[(&str, NativeProcedure)] = &[
     ("db.awaitIndex", |call| Box::pin(await_indexes(call))),
     ("db.awaitIndexes", |call| Box::pin(await_indexes(call))),
+    ("db.cdc.current", |call| {
+        Box::pin(changes::position(call, Request::CurrentPosition))
+    }),
+    ("db.cdc.earliest", |call| {
+        Box::pin(changes::position(call, Request::EarliestPosition))
+    }),
+    ("db.cdc.query", |call| Box::pin(changes::query(call))),
     ("db.constraints", |call| {
         Box::pin(call.give_all(rules::constraints(&call.context.schema)))
     }),

@@ -13,7 +13,6 @@ use kotoba_transaction::{CommitError, Durability, Writes};
 use tokio::time::{Instant, sleep};
 
 use super::{Attempt, SHORT_BYTES, over_time};
-use crate::Reading;
 use crate::admission::{COPIES, on_own_thread};
 use crate::cypher::{Failure, code};
 use crate::operations::{Commit, LAST_PAUSE, to_write};
@@ -67,14 +66,10 @@ impl Attempt {
             .map_err(|error| Failure::new(code::UNKNOWN_OUTCOME, error))?
     }
 
-    /// A driver replaces its bookmark by this one, so an Eventual read must not take it back to an older snapshot.
+    /// A driver replaces its bookmark by this one, so a read of an older snapshot must not take it back.
     fn bookmark_of_reads(&self) -> Timestamp {
-        let Reading { bookmark, as_of, .. } = self.options.reading;
-        match self.snapshot {
-            Some(snapshot) if as_of.is_some() => snapshot.at,
-            Some(snapshot) => snapshot.at.max(bookmark),
-            None => bookmark,
-        }
+        let bookmark = self.options.reading.bookmark;
+        self.snapshot.map_or(bookmark, |snapshot| snapshot.at.max(bookmark))
     }
 
     /// The statement's grant covers the batch.

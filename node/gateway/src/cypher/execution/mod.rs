@@ -22,11 +22,13 @@ use std::time::{Duration, SystemTime};
 use kotoba_cypher::{
     BatchOutcome, Cell, Changes, Counters, Description, Environment, MemoryPool, Plan, Request, Run, Step, User,
 };
+use kotoba_graph::change::Moment;
 use kotoba_graph::id::{ALL_SLOTS, Slot};
 use kotoba_graph::value::Value;
 use kotoba_proto::cluster::open_slot;
 use kotoba_state::ids::Timestamp;
 use kotoba_state::meta::LEVEL_OF_BACKWARD_SCANS;
+use kotoba_transaction::ReadError;
 use kotoba_transaction::lock::LockSet;
 use tokio::task::JoinHandle;
 use tokio::time::{Instant, timeout};
@@ -72,7 +74,7 @@ pub struct Prepared {
 
 pub enum Progress {
     Rows(Vec<Vec<Cell>>),
-    /// One transaction of `CALL { } IN TRANSACTIONS` has ended.
+    /// One transaction of `CALL { } IN TRANSACTIONS` has ended, or one page of changes was read. The time limit begins anew.
     Batch,
     /// The statement starts over, because it had to wait for a lock. Its rows so far are void.
     Again,
@@ -128,6 +130,8 @@ struct Running {
     /// How often the statement has opened its local replicas.
     local_turns: usize,
     optimism: Optimism,
+    /// The client has discarded the rest of the result.
+    is_discarded: bool,
     /// The statement has ended, and has first given the rows that it had held back.
     done: Option<Progress>,
 }
@@ -190,6 +194,9 @@ impl Attempt {
                 "the statement writes, but its transaction is read-only",
             ));
         }
+        if statement.plan.writes {
+            self.gateway.check_writable()?;
+        }
         if statement.plan.has_batches && self.is_explicit {
             if !self.changes.is_empty() || self.locking.locks.is_some() {
                 let message = "a transaction that has written cannot run batches: commit it first";
@@ -222,6 +229,7 @@ impl Attempt {
             rows: 0,
             local_turns: 0,
             optimism: Optimism::default(),
+            is_discarded: false,
             done: None,
         });
         Ok(())
@@ -231,7 +239,10 @@ impl Attempt {
     ///
     /// `is_seen` tells whether the client has had rows of the statement.
     pub async fn advance(self: Box<Self>, is_seen: bool) -> Result<(Box<Self>, Progress), Failure> {
-        let (mut this, progress) = self.advance_statement().await?;
+        let (mut this, progress) = match self.options.reading.as_of {
+            None => self.advance_statement().await?,
+            Some(at) => Box::pin(self.advance_in_the_past(at)).await?,
+        };
         let Some(mut ended) = this.running.take_if(|_| matches!(progress, Progress::Done(..))) else {
             return Ok((this, progress));
         };
@@ -252,6 +263,24 @@ impl Attempt {
         }
         this.locking.end_statement(this.is_explicit, ended.rows > 0);
         Ok((this, progress))
+    }
+
+    /// Repeating the transaction would not bring a dropped snapshot back, so that failure must not be a transient one.
+    async fn advance_in_the_past(self: Box<Self>, at: Timestamp) -> Result<(Box<Self>, Progress), Failure> {
+        let gateway = self.gateway.clone();
+        match self.advance_statement().await {
+            Err(failure) if failure == ReadError::TooOld.into() => {
+                Err(gateway.snapshot_is_gone(Moment::Timestamp(at.0)).await)
+            }
+            advanced => advanced,
+        }
+    }
+
+    /// Lets a statement that only reads end early, if it can.
+    pub fn discard_rows(&mut self) {
+        if let Some(running) = &mut self.running {
+            running.is_discarded = !running.inputs.statement.plan.writes;
+        }
     }
 
     async fn advance_statement(mut self: Box<Self>) -> Result<(Box<Self>, Progress), Failure> {
@@ -404,7 +433,7 @@ impl Attempt {
                     // A request can take long, and views must not be held meanwhile.
                     (views, place) = (None, None);
                     self.running().optimism.has_side_effects = true;
-                    let ends_batch = matches!(request, Request::FinishCommit);
+                    let ends_batch = matches!(request, Request::FinishCommit | Request::ReadChanges(_));
                     run.reply(Box::pin(self.reply_to(request)).await?);
                     if ends_batch {
                         break Some(Progress::Batch);

@@ -4,14 +4,16 @@ use std::sync::Arc;
 use std::sync::atomic::AtomicBool;
 
 use futures::future::BoxFuture;
-use kotoba_cypher::{Cell, Command, Counters, ErrorKind, Reply, Request};
+use kotoba_cypher::{Cell, Command, Counters, ErrorKind, Handle, Reply, Request};
 use kotoba_graph::limits::shortened;
 use kotoba_graph::value::Properties;
+use tokio::sync::Mutex;
 use tokio::time::sleep;
 
 use super::{Attempt, Prepared, Progress, now};
 use crate::Gateway;
 use crate::admission::ClientId;
+use crate::changes::EventCursor;
 use crate::cypher::activity::Activity;
 use crate::cypher::command::configure;
 use crate::cypher::contention::Fingerprint;
@@ -43,8 +45,38 @@ impl Attempt {
             }
             Request::StartCommit(changes) => Reply::Succeeded(self.start_commit(*changes)?),
             Request::FinishCommit => Reply::Succeeded(self.finish_commit().await?),
+            Request::CurrentPosition => {
+                let snapshot = self.snapshot().await?.at;
+                Reply::Text(self.gateway.current_position(snapshot).await?)
+            }
+            Request::EarliestPosition => Reply::Text(self.gateway.earliest_position().await?),
+            Request::OpenChanges { from, selectors } => {
+                // A commit cannot check these reads, so a transaction that runs again could give other rows unnoticed.
+                self.journal = None;
+                let snapshot = self.snapshot().await?.at;
+                let cursor = EventCursor::open(&self.gateway, self.client, &from, selectors, snapshot).await?;
+                Reply::Opened {
+                    handle: Arc::new(Mutex::new(cursor)),
+                    name: String::new(),
+                }
+            }
+            Request::ReadChanges(handle) => self.read_changes(&handle).await?,
             Request::Elapsed => Reply::Elapsed(now().saturating_sub(self.running().inputs.began)),
         })
+    }
+
+    async fn read_changes(&mut self, handle: &Handle) -> Result<Reply, Failure> {
+        let running = self.running();
+        if running.is_discarded {
+            return Ok(Reply::Done);
+        }
+        // The limit of rows applies to each page, like the limit of time.
+        running.rows = running.rows.min(1);
+        let cursor: &Mutex<EventCursor> = handle
+            .downcast_ref()
+            .expect("the statement passes the handle that it was given");
+        let page = cursor.lock().await.next_page(&self.gateway).await?;
+        Ok(page.map_or(Reply::Done, Reply::Rows))
     }
 
     /// A command takes effect at once, so its transaction cannot run again.

@@ -1,5 +1,6 @@
 //! Tests of the partition's state machine: each rule by name, and all of it against a naive model.
 
+mod changes;
 mod collection;
 mod conditions;
 mod digests;

@@ -80,7 +80,7 @@ impl Model {
                 Answer::Prepare(self.prepare(prepare))
             }
             Command::NoteDigest => Answer::DigestNoted,
-            Command::Ingest(_) | Command::Seal { .. } | Command::Stage { .. } => {
+            Command::Ingest(_) | Command::Seal { .. } | Command::Stage { .. } | Command::SetChanges(_) => {
                 unreachable!("restores and pieces have tests of their own")
             }
         }

@@ -1,0 +1,262 @@
+//! Point-in-time recovery: finds the backup and the objects that lead to a moment, and applies those objects.
+
+use std::fmt;
+use std::str::FromStr;
+
+use kotoba_graph::change::{Batch, Moment, time_text};
+use kotoba_proto::cluster::ChangeCalls;
+
+use super::Archive;
+use super::object::{self, Name};
+use crate::{Error, Head, Listed, Progress, Store, list};
+
+/// The changes of an object are applied in transactions of about this size.
+const BATCH_BYTES: usize = 1 << 20;
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Target {
+    /// The end of the archive.
+    Latest,
+    At(Moment),
+}
+
+/// The way from a backup to a target. Every object on it has been read once.
+pub(crate) struct Recovery {
+    pub backup: Listed,
+    /// The last timestamp whose changes are applied.
+    pub until: u64,
+    /// The indexes and constraints of that moment.
+    pub schema: Vec<u8>,
+    /// The newest counters of the source that the archive knows, also after the target.
+    pub last_timestamp: u64,
+    pub next_sequence: u64,
+    objects: Vec<Name>,
+}
+
+/// What the objects after one backup have shown.
+struct Seen {
+    objects: Vec<Name>,
+    times: Vec<(u64, u64)>,
+    schemas: Vec<(u64, serde_bytes::ByteBuf)>,
+    next_sequence: u64,
+}
+
+impl FromStr for Target {
+    type Err = String;
+
+    fn from_str(text: &str) -> Result<Self, String> {
+        match text {
+            "latest" => Ok(Target::Latest),
+            _ => text
+                .parse()
+                .map(Target::At)
+                .map_err(|expected| format!("{expected}; or `latest`")),
+        }
+    }
+}
+
+impl fmt::Display for Target {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        match self {
+            Target::Latest => f.write_str("the end of the archive"),
+            Target::At(moment) => moment.fmt(f),
+        }
+    }
+}
+
+impl Recovery {
+    /// Uses the newest backup of a cluster that lies before the target, or else the one that is named.
+    pub async fn plan(
+        store: &Store,
+        cluster_id: &str,
+        backup_id: Option<&str>,
+        target: Target,
+        progress: &dyn Progress,
+    ) -> Result<Self, Error> {
+        let (backups, archive) = (
+            list(store, Some(cluster_id)).await?,
+            Archive::list(store, cluster_id).await?,
+        );
+        let unreachable = |reason: &str| {
+            let periods = archive.periods(&backups);
+            Error::Refused(format!("{target} cannot be restored, because {reason}; {periods}"))
+        };
+        for backup in backups.iter().rev().filter(|backup| backup.is_whole()) {
+            let head = &backup.manifest(store)?.head;
+            let is_early_enough = match target {
+                Target::Latest => true,
+                Target::At(Moment::Timestamp(at)) => head.snapshot <= at,
+                Target::At(Moment::Time(time_ms)) => head.time_ms as u64 <= time_ms,
+            };
+            if !is_early_enough || backup_id.is_some_and(|id| id != backup.id) {
+                continue;
+            }
+            if head.change_stream.is_none() {
+                return Err(unreachable(&format!(
+                    "the backup {} was not taken from a cluster that recorded its changes",
+                    head.id
+                )));
+            }
+            let (chain, gap) = (archive.chain(head), archive.gap_after(head));
+            let needed = objects_to(target, head, &chain).filter(|_| target != Target::Latest || gap.is_none());
+            let needed = needed.ok_or_else(|| unreachable(gap.as_deref().unwrap_or("the archive ends before it")))?;
+            let mut seen = Seen::read(store, head, needed, progress).await?;
+            let Some(until) = seen.timestamp_of(target, head) else {
+                continue;
+            };
+            let newest = archive.newest(head.change_stream);
+            if let Some(name) = newest.filter(|name| !needed.contains(name)) {
+                // Without this object, the gap after the counters still covers a billion ids.
+                let contents = object::read(store, cluster_id, name).await;
+                seen.next_sequence = seen
+                    .next_sequence
+                    .max(contents.map_or(0, |newest| newest.batch.next_sequence));
+            }
+            let schema = seen
+                .schemas
+                .into_iter()
+                .rfind(|(since, _)| (head.snapshot..=until).contains(since));
+            return Ok(Recovery {
+                backup: backup.clone(),
+                until,
+                schema: schema.map_or_else(|| head.schema.clone(), |(_, schema)| schema.into_vec()),
+                last_timestamp: newest.map_or(0, |name| name.through),
+                next_sequence: seen.next_sequence,
+                objects: seen.objects,
+            });
+        }
+        Err(unreachable("no backup lies before it"))
+    }
+
+    /// The cluster skips the changes that it already has, so this resumes by itself.
+    pub async fn apply(&self, store: &Store, calls: &ChangeCalls, progress: &dyn Progress) -> Result<(), Error> {
+        let head = &self.backup.manifest(store)?.head;
+        // An empty batch asks for the position. It also ends a recovery that needs no changes.
+        let nothing = Batch {
+            cluster_id: head.cluster_id.clone(),
+            stream: head.change_stream.unwrap_or_default(),
+            ..Batch::default()
+        };
+        let (mut applied, mut bytes) = (calls.apply(nothing.encode().into()).await?, 0);
+        for (done, name) in (1..).zip(&self.objects) {
+            if applied >= name.through.min(self.until) {
+                continue;
+            }
+            let whole = object::read(store, &head.cluster_id, *name).await?.batch;
+            let batches = split(whole, self.until).map_err(|what| store.damaged(&name.path(&head.cluster_id), what))?;
+            for batch in batches {
+                applied = calls.apply(batch.encode().into()).await?;
+                bytes += batch.changes.len() as u64;
+                progress.advance("applying changes", done, self.objects.len() as u64, bytes);
+            }
+        }
+        Ok(())
+    }
+}
+
+/// Returns the beginning of a chain that reaches the target, if it does.
+fn objects_to<'a>(target: Target, backup: &Head, chain: &'a [Name]) -> Option<&'a [Name]> {
+    let last = match target {
+        Target::Latest => return Some(chain),
+        Target::At(Moment::Timestamp(at)) if at == backup.snapshot => return Some(&[]),
+        Target::At(Moment::Timestamp(at)) => chain.iter().position(|name| name.through >= at),
+        Target::At(Moment::Time(time_ms)) => chain.iter().position(|name| name.time_ms >= time_ms),
+    };
+    Some(&chain[..=last?])
+}
+
+impl Seen {
+    async fn read(store: &Store, backup: &Head, objects: &[Name], progress: &dyn Progress) -> Result<Self, Error> {
+        let mut seen = Seen {
+            objects: Vec::new(),
+            times: Vec::new(),
+            schemas: Vec::new(),
+            next_sequence: backup.next_sequence,
+        };
+        for name in objects {
+            let contents = object::read(store, &backup.cluster_id, *name).await.map_err(|error| {
+                let reached_ms = seen.objects.last().map_or(backup.time_ms as u64, |last| last.time_ms);
+                match error {
+                    Error::Damaged { place, what } => Error::Refused(format!(
+                        "{place} is damaged: {what}; from the backup {}, a restore can reach the times from {} to {}",
+                        backup.id,
+                        backup.time(),
+                        time_text(reached_ms)
+                    )),
+                    other => other,
+                }
+            })?;
+            seen.objects.push(*name);
+            seen.times.extend(contents.batch.times);
+            seen.times.push((name.through, name.time_ms));
+            seen.next_sequence = seen.next_sequence.max(contents.batch.next_sequence);
+            for (since, schema) in contents.schemas {
+                if seen.schemas.last().is_none_or(|(_, last)| *last != schema) {
+                    seen.schemas.push((since, schema));
+                }
+            }
+            progress.advance(
+                "checking the archive",
+                seen.objects.len() as u64,
+                objects.len() as u64,
+                0,
+            );
+        }
+        Ok(seen)
+    }
+
+    /// Returns none if the backup turns out to be later than the target. Its own time is only that of its client's clock.
+    fn timestamp_of(&self, target: Target, backup: &Head) -> Option<u64> {
+        match target {
+            Target::Latest => Some(self.objects.last().map_or(backup.snapshot, |last| last.through)),
+            Target::At(Moment::Timestamp(at)) => Some(at),
+            Target::At(Moment::Time(time_ms)) => {
+                let before = self
+                    .times
+                    .iter()
+                    .filter(|(_, time)| *time <= time_ms)
+                    .map(|(at, _)| *at)
+                    .max();
+                let is_backup_later = before < Some(backup.snapshot)
+                    && self
+                        .times
+                        .iter()
+                        .any(|(at, time)| *at < backup.snapshot && *time > time_ms);
+                (!is_backup_later).then(|| before.unwrap_or_default().max(backup.snapshot))
+            }
+        }
+    }
+}
+
+/// Cuts the changes up to a timestamp into batches of whole transactions.
+fn split(mut whole: Batch, until: u64) -> Result<Vec<Batch>, String> {
+    let all = Batch {
+        changes: std::mem::take(&mut whole.changes),
+        ..Batch::default()
+    };
+    let empty = Batch {
+        through: whole.through.min(until),
+        times: Vec::new(),
+        schema: Vec::new(),
+        ..whole
+    };
+    let (mut batches, mut open, mut last_ts) = (Vec::new(), empty.clone(), 0);
+    for change in all.iter() {
+        let change = change.map_err(|error| error.to_string())?;
+        if change.commit_ts > until {
+            break;
+        }
+        if open.changes.len() >= BATCH_BYTES && change.commit_ts != last_ts {
+            let next = Batch {
+                from: last_ts,
+                ..empty.clone()
+            };
+            open.through = last_ts;
+            batches.push(std::mem::replace(&mut open, next));
+        }
+        last_ts = change.commit_ts;
+        change.put(&mut open.changes);
+    }
+    batches.push(open);
+    Ok(batches)
+}

@@ -1,0 +1,159 @@
+//! Carries the changes of a source cluster to its follower, and promotes the follower.
+
+use std::time::Duration;
+
+use bytes::Bytes;
+use kotoba_graph::change::Batch;
+use kotoba_proto::cluster::ChangeCalls;
+use kotoba_proto::v1::restore_status::State;
+use kotoba_proto::v1::{FollowStatus, PromoteResponse};
+use kotoba_proto::{ClusterError, KotobaCluster};
+use tokio::sync::mpsc;
+use tokio::time::{Instant, sleep_until};
+
+use crate::stream::{Stream, persistently};
+use crate::{Error, Progress};
+
+/// A follower that has caught up asks its source so often.
+const ASK_EVERY: Duration = Duration::from_millis(100);
+/// While the source writes nothing, the position moves so often.
+const IDLE_STEP: Duration = Duration::from_secs(1);
+
+/// Returns the status of a follower, or refuses a cluster that is none.
+pub async fn follow_status(follower: &KotobaCluster) -> Result<FollowStatus, Error> {
+    let status = follower.get_status().await?;
+    let follow = status.follow.ok_or_else(|| {
+        Error::Refused(format!(
+            "cluster {} is not a follower: restore a backup into a new cluster with `kotoba restore --follower`",
+            status.cluster_id
+        ))
+    })?;
+    match status.restore.filter(|restore| restore.state() != State::Done) {
+        Some(restore) if restore.state() == State::Failed => Err(Error::Refused(restore.message)),
+        Some(restore) => Err(ClusterError::Transient(restore.message).into()),
+        None if follow.timestamp == 0 && !follow.is_promoted => {
+            let reason = "the position of the follower cannot be read now: `kotoba health` shows what it waits for";
+            Err(ClusterError::Transient(reason.to_owned()).into())
+        }
+        None => Ok(follow),
+    }
+}
+
+/// Applies the changes of the source until the follower is promoted. It waits while either cluster is unavailable.
+pub async fn follow(source: &KotobaCluster, follower: &KotobaCluster, progress: &dyn Progress) -> Result<(), Error> {
+    let status = persistently("asking the follower", progress, || follow_status(follower)).await?;
+    if status.is_promoted {
+        return Ok(());
+    }
+    progress.remark(&format!(
+        "following cluster {} from timestamp {}",
+        status.source_cluster_id, status.timestamp
+    ));
+    // The next batch is read while the last one is applied.
+    let (sender, mut batches) = mpsc::channel(1);
+    let calls = ChangeCalls(follower.clone());
+    let apply_all = async {
+        while let Some(batch) = batches.recv().await {
+            let apply = || async { Ok(calls.apply(Bytes::clone(&batch)).await?) };
+            persistently("writing to the follower", progress, apply).await?;
+        }
+        Ok(())
+    };
+    let stream = stream_of(source, &status);
+    let ended = tokio::select! {
+        ended = read_all(&stream, status.timestamp, sender, progress) => ended,
+        ended = apply_all => ended,
+        // The source may be lost, and then no batch is refused.
+        () = promotion_of(follower) => Ok(()),
+    };
+    match ended {
+        Err(_) if follow_status(follower).await.is_ok_and(|status| status.is_promoted) => Ok(()),
+        ended => ended,
+    }
+}
+
+async fn promotion_of(follower: &KotobaCluster) {
+    while !follow_status(follower).await.is_ok_and(|status| status.is_promoted) {
+        tokio::time::sleep(5 * IDLE_STEP).await;
+    }
+}
+
+async fn read_all(
+    stream: &Stream,
+    mut after: u64,
+    batches: mpsc::Sender<Bytes>,
+    progress: &dyn Progress,
+) -> Result<(), Error> {
+    let mut idle_until = Instant::now();
+    loop {
+        let asked = Instant::now();
+        let (batch, _) = persistently("reading from the source", progress, || stream.batch_after(after)).await?;
+        if !batch.changes.is_empty() || !batch.is_current || asked >= idle_until {
+            (after, idle_until) = (batch.through, asked + IDLE_STEP);
+            if batches.send(batch.encode().into()).await.is_err() {
+                return Ok(());
+            }
+        }
+        if batch.is_current {
+            sleep_until(asked + ASK_EVERY).await;
+        }
+    }
+}
+
+/// Makes the source read-only, applies its last changes, and promotes the follower. It can be repeated after any failure.
+pub async fn switch_over(
+    source: &KotobaCluster,
+    follower: &KotobaCluster,
+    progress: &dyn Progress,
+) -> Result<PromoteResponse, Error> {
+    let (status, calls) = (follow_status(follower).await?, ChangeCalls(follower.clone()));
+    if !status.is_promoted {
+        let stream = stream_of(source, &status);
+        // The source takes writes until the follower is known to be able to catch up.
+        let caught_up = apply_until(&stream, &calls, status.timestamp, |batch, _| batch.is_current, progress).await?;
+        stream.calls.set_read_only(true).await?;
+        progress.remark(&format!("cluster {} is read-only", stream.cluster_id));
+        let deadline = Instant::now() + source.options().deadline;
+        let mut is_complete = false;
+        let is_done = |batch: &Batch, is_last| {
+            is_complete = is_last;
+            is_last || (batch.is_current && Instant::now() > deadline)
+        };
+        apply_until(&stream, &calls, caught_up, is_done, progress).await?;
+        if !is_complete {
+            return Err(Error::Refused(format!(
+                "cluster {} takes writes again, so the follower was not promoted: run the command again",
+                stream.cluster_id
+            )));
+        }
+    }
+    Ok(calls.promote().await?)
+}
+
+/// Returns the position of the follower.
+async fn apply_until(
+    stream: &Stream,
+    follower: &ChangeCalls,
+    mut after: u64,
+    mut is_done: impl FnMut(&Batch, bool) -> bool,
+    progress: &dyn Progress,
+) -> Result<u64, Error> {
+    let mut bytes = 0;
+    loop {
+        let (batch, is_last) = stream.batch_after(after).await?;
+        after = follower.apply(batch.encode().into()).await?;
+        if is_done(&batch, is_last) {
+            return Ok(after);
+        }
+        bytes += batch.changes.len() as u64;
+        progress.advance("catching up", 0, 1, bytes);
+    }
+}
+
+fn stream_of(source: &KotobaCluster, status: &FollowStatus) -> Stream {
+    Stream {
+        calls: ChangeCalls(source.clone()),
+        cluster_id: status.source_cluster_id.clone(),
+        id: status.stream,
+    }
+}

@@ -1,0 +1,303 @@
+//! Applies the changes of another cluster. A batch is one ordinary transaction, which also writes the position.
+//!
+//! Every batch and the promotion write that one key, so they conflict with each other. A batch that comes twice changes nothing,
+//! and none commits after the promotion.
+
+use std::collections::BTreeMap;
+use std::sync::Arc;
+use std::time::Duration;
+
+use bytes::Bytes;
+use kotoba_graph::change::{Batch, NetChange, ReplayError, net_changes};
+use kotoba_graph::key::REPLAY_POSITION;
+use kotoba_graph::operation::{Indexing, Mutation, Step};
+use kotoba_graph::read::Read;
+use kotoba_graph::schema::{Refusal, Schema};
+use kotoba_graph::short_id::USABLE_SEQUENCES;
+use kotoba_state::ids::Timestamp;
+use kotoba_state::kv::Op;
+use kotoba_state::meta::{Command, ReplayState, RestorePhase, SEQUENCE_GAP};
+use kotoba_transaction::{CommitError, ReadError, ReadFrom, Writes};
+use serde::{Deserialize, Serialize};
+use tokio::time::{Instant, sleep};
+
+use super::{broken, refused};
+use crate::Gateway;
+use crate::admission::{COPIES, ClientId, on_own_thread};
+use crate::cypher::{Failure, code};
+use crate::operations::FIRST_PAUSE;
+
+const FORMAT: u8 = 1;
+const RECORDS_PER_READ: usize = 4_096;
+const READ_BYTES: usize = 8 << 20;
+/// An older transaction is renewed before its commit.
+const RENEW_AFTER: Duration = Duration::from_secs(5);
+/// A conflict comes from an index build or from a second applier. After so many, the client sends the batch again.
+const ATTEMPTS: u32 = 6;
+/// A promoted cluster's timestamps begin so far above its source's, so that bookmarks of the source lie in the past.
+pub(super) const TIMESTAMP_GAP: u64 = 1 << 40;
+
+/// How far the changes of the source are applied.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Applied {
+    /// A timestamp of the source.
+    pub through: u64,
+    /// The source's time at that timestamp. It is 0 before the first batch.
+    pub time_ms: u64,
+    pub source_retention_s: u32,
+    pub is_promoted: bool,
+}
+
+impl Gateway {
+    /// Returns the size of the largest batch. A source with the same memory commits no larger transaction.
+    pub fn max_batch_bytes(&self) -> usize {
+        2 * self.statement_limit_bytes()
+    }
+
+    pub async fn applied(&self) -> Result<Applied, Failure> {
+        self.applied_at(self.coordinator.snapshot_to_read().await?).await
+    }
+
+    async fn applied_at(&self, snapshot: Timestamp) -> Result<Applied, Failure> {
+        match self.read_records(snapshot, &[&REPLAY_POSITION]).await?.pop().flatten() {
+            Some(stored) => match stored.split_first() {
+                Some((&FORMAT, body)) => postcard::from_bytes(body).map_err(broken),
+                Some(_) | None => Err(broken("the position of this follower has an unknown format")),
+            },
+            None => Ok(Applied {
+                through: (self.schemas.catalogue().restore.as_ref()).map_or(0, |restore| restore.backup.snapshot.0),
+                time_ms: 0,
+                source_retention_s: 0,
+                is_promoted: false,
+            }),
+        }
+    }
+
+    pub async fn apply_batch(self: Arc<Self>, client: ClientId, encoded: Vec<u8>) -> Result<Applied, Failure> {
+        let budget = &self.admission.long_queries;
+        let grant = budget.take_with_thread(client, encoded.len() * COPIES).await?;
+        on_own_thread(async move {
+            let _grant = grant;
+            let batch = Batch::decode(&encoded).map_err(refused)?;
+            drop(encoded);
+            self.apply_decoded(&batch).await
+        })
+        .await
+    }
+
+    async fn apply_decoded(&self, batch: &Batch) -> Result<Applied, Failure> {
+        if self.replay_state_for(batch).is_err() {
+            self.refresh_schema().await?;
+        }
+        let state = self.replay_state_for(batch)?;
+        let is_following = state == ReplayState::Following;
+        let source = Schema::decode(&batch.schema, &[]).map_err(refused)?;
+        if is_following {
+            self.keep_sequences_above(batch.next_sequence).await?;
+            self.drop_surplus_rules(batch, &source).await?;
+        }
+        let applied = self.write_position(|applied| self.writes_of(batch, applied)).await?;
+        let create = |schema: &mut Schema| schema.create_missing(&source);
+        if is_following && batch.is_current && self.would_change_schema(create)? {
+            self.change_while_following(create).await?;
+        }
+        if state == ReplayState::Until(Timestamp(applied.through)) {
+            self.propose(Command::AdvanceRestore(RestorePhase::Indexing)).await?;
+        }
+        Ok(applied)
+    }
+
+    /// Refuses a batch that this cluster must not take.
+    fn replay_state_for(&self, batch: &Batch) -> Result<ReplayState, Failure> {
+        let catalogue = self.schemas.catalogue();
+        let Some((replay, restore)) = catalogue.replay.zip(catalogue.restore.as_ref()) else {
+            return Err(refused(
+                "this cluster is not a follower: restore a backup into a new cluster with `kotoba restore --follower`",
+            ));
+        };
+        let source = &restore.backup.of_cluster;
+        match (replay.state, &restore.phase) {
+            (ReplayState::Promoting(_) | ReplayState::Promoted(_), _) => Err(promoted()),
+            _ if *source != batch.cluster_id || replay.stream != batch.stream => Err(refused(format!(
+                "this cluster takes stream {} of cluster {source}, not stream {} of cluster {}",
+                replay.stream, batch.stream, batch.cluster_id
+            ))),
+            _ if batch.level > catalogue.level => Err(refused(format!(
+                "the source has format level {}, and this cluster has level {}: upgrade this cluster first",
+                batch.level, catalogue.level
+            ))),
+            _ if batch.through.max(batch.next_sequence) >= USABLE_SEQUENCES - 2 * TIMESTAMP_GAP => {
+                Err(refused("the counters of the source leave no room for a promotion"))
+            }
+            (ReplayState::Until(until), _) if batch.through > until.0 => Err(refused(format!(
+                "this cluster is restored to timestamp {until}, and takes no later changes"
+            ))),
+            (ReplayState::Until(_), RestorePhase::Replaying | RestorePhase::Indexing | RestorePhase::Done(_))
+            | (ReplayState::Following, RestorePhase::Done(_)) => Ok(replay.state),
+            (ReplayState::Until(_) | ReplayState::Following, _) => Err(refused(crate::describe_restore(restore))),
+        }
+    }
+
+    async fn keep_sequences_above(&self, of_source: u64) -> Result<(), Failure> {
+        if self.schemas.catalogue().counters.next_sequence >= of_source + SEQUENCE_GAP / 2 {
+            return Ok(());
+        }
+        let to = of_source + SEQUENCE_GAP;
+        self.propose(Command::SkipSequences { to }).await
+    }
+
+    /// A constraint that the source has dropped has to go before the changes that break it.
+    async fn drop_surplus_rules(&self, batch: &Batch, source: &Schema) -> Result<(), Failure> {
+        let drop = |schema: &mut Schema| {
+            schema.drop_all_but(source);
+            Ok(())
+        };
+        // The batch of a slower applier has an older schema.
+        if self.would_change_schema(drop)? && self.applied().await?.through <= batch.through {
+            self.change_while_following(drop).await?;
+        }
+        Ok(())
+    }
+
+    fn would_change_schema(&self, change: impl Fn(&mut Schema) -> Result<(), Refusal>) -> Result<bool, Failure> {
+        let own = self.schemas.get()?.newest;
+        let mut changed = Schema::clone(&own);
+        change(&mut changed)?;
+        Ok(changed.version != own.version)
+    }
+
+    /// After a promotion, the schema is the cluster's own.
+    async fn change_while_following(&self, change: impl Fn(&mut Schema) -> Result<(), Refusal>) -> Result<(), Failure> {
+        let change = |schema: &mut Schema| match self.schemas.catalogue().replay_state() {
+            Some(ReplayState::Following) => change(schema),
+            Some(_) | None => Ok(()),
+        };
+        Ok(self.schemas.change(change).await??)
+    }
+
+    /// Commits the writes and the new position that `change` makes of the snapshot and the position there.
+    pub(super) async fn write_position<Change: Future<Output = Result<(Writes, Applied), Failure>>>(
+        &self,
+        change: impl Fn((Timestamp, Applied)) -> Change,
+    ) -> Result<Applied, Failure> {
+        for attempt in 0..ATTEMPTS {
+            let (began, snapshot) = (Instant::now(), self.coordinator.take_snapshot().await?);
+            let before = self.applied_at(snapshot).await?;
+            let (mut writes, after) = change((snapshot, before)).await?;
+            if after == before {
+                return Ok(before);
+            }
+            let position = postcard::to_extend(&after, vec![FORMAT]).map_err(broken)?;
+            writes.writes.insert(REPLAY_POSITION.to_vec(), Op::Put(position));
+            let mut transaction = self.coordinator.resume(snapshot, Vec::new());
+            transaction.allow_pieces(0);
+            let committed = async {
+                if began.elapsed() > RENEW_AFTER {
+                    transaction.renew(&writes).await?;
+                }
+                transaction.commit(writes).await
+            };
+            match committed.await {
+                Ok(_) => return Ok(after),
+                // The position tells whether a commit without an outcome was applied.
+                Err(CommitError::Conflict(_) | CommitError::UnknownOutcome(_)) => {
+                    sleep(FIRST_PAUSE * (1 << attempt)).await
+                }
+                Err(error) => return Err(error.into()),
+            }
+        }
+        Err(Failure::new(
+            code::OUTDATED,
+            "the batch has met other transactions: send it again",
+        ))
+    }
+
+    async fn writes_of(
+        &self,
+        batch: &Batch,
+        (snapshot, applied): (Timestamp, Applied),
+    ) -> Result<(Writes, Applied), Failure> {
+        if applied.is_promoted {
+            return Err(promoted());
+        }
+        if batch.from > applied.through {
+            return Err(refused(format!(
+                "the changes begin after timestamp {}, but this cluster has them only up to {}",
+                batch.from, applied.through
+            )));
+        }
+        let mut writes = Writes::default();
+        if batch.through <= applied.through {
+            return Ok((writes, applied));
+        }
+        let schema = self.schemas.get()?.for_writers;
+        writes.schema_version = Some(schema.version);
+        let net = Vec::from_iter(net_changes(batch, applied.through).map_err(not_replayable)?);
+        let mut parts = Vec::from_iter(net.chunks(RECORDS_PER_READ));
+        while let Some(part) = parts.pop() {
+            let keys = Vec::from_iter(part.iter().map(|(key, _)| *key));
+            match self.read_records(snapshot, &keys).await {
+                Err(ReadError::TooMuch { .. }) if part.len() > 1 => {
+                    parts.extend(<[_; 2]>::from(part.split_at(part.len() / 2)))
+                }
+                stored => add_writes(&schema, part, stored?, &mut writes)?,
+            }
+        }
+        let after = Applied {
+            through: batch.through,
+            time_ms: batch.time_ms,
+            source_retention_s: batch.retention_s,
+            is_promoted: false,
+        };
+        Ok((writes, after))
+    }
+
+    async fn read_records(&self, snapshot: Timestamp, keys: &[&[u8]]) -> Result<Vec<Option<Bytes>>, ReadError> {
+        let gets = keys.iter().map(|key| Read::Get { key: key.to_vec() }).collect();
+        let answers = self
+            .coordinator
+            .read_at(snapshot, ReadFrom::Leaders, gets, READ_BYTES)
+            .await?;
+        let values = answers.into_iter().map(|answer| answer.into_value());
+        let values: Result<_, _> = values.collect();
+        values.map_err(|error| ReadError::Broken(error.to_string()))
+    }
+}
+
+fn add_writes(
+    schema: &Arc<Schema>,
+    changes: &[(&[u8], NetChange)],
+    records: Vec<Option<Bytes>>,
+    writes: &mut Writes,
+) -> Result<(), Failure> {
+    let (mut mutation, mut stored) = (Mutation::default(), BTreeMap::new());
+    for ((key, change), record) in changes.iter().zip(records) {
+        let added = change.add_writes(key, record.as_deref(), &mut mutation.writes);
+        added.map_err(not_replayable)?;
+        stored.extend(record.map(|record| (key.to_vec(), record)));
+    }
+    let Step::Done(mutation) = Indexing::new(schema.clone(), mutation, stored)
+        .without_checks()
+        .advance(Vec::new())?
+    else {
+        return Err(broken("the index entries of a batch need a record that was not read"));
+    };
+    // A second applier may write the same new keys, so none of them may skip the checks of a commit as a creation does.
+    let op = |value: Option<&Vec<u8>>| value.cloned().map_or(Op::Delete, Op::Put);
+    let ops = mutation.writes.into_iter().map(|(key, write)| (key, op(write.value())));
+    writes.writes.extend(ops);
+    Ok(())
+}
+
+fn not_replayable(error: ReplayError) -> Failure {
+    match error {
+        ReplayError::Differs(_) => refused(format!(
+            "this cluster differs from its source: {error}. Nothing more is applied; begin again from a new backup"
+        )),
+        ReplayError::Batch(_) | ReplayError::Damaged(_) => refused(error),
+    }
+}
+
+fn promoted() -> Failure {
+    refused("this cluster was promoted, and takes no more changes of its former source")
+}

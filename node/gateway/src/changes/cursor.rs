@@ -1,0 +1,126 @@
+//! Merges the changes of all partitions into commit order.
+
+use std::collections::VecDeque;
+
+use kotoba_graph::change::is_unchanged;
+use kotoba_state::ids::{PartitionId, Timestamp};
+use kotoba_state::kv::{Change, ChangePlace};
+use kotoba_transaction::{ReadError, Reply, Request};
+
+use super::{Stream, broken};
+use crate::Gateway;
+use crate::admission::{ClientId, Grant};
+use crate::cypher::{Failure, code};
+
+/// A partition's pages begin small, because a consumer may want only a few changes. They double with each one.
+const FIRST_PAGE_BYTES: usize = 16 << 10;
+/// The pages of all partitions together grow to this size.
+const ALL_PAGES_BYTES: usize = 4 << 20;
+
+/// The changes from one place up to one snapshot.
+pub(super) struct Cursor {
+    stream: Stream,
+    snapshot: Timestamp,
+    sources: Vec<Source>,
+    memory: Grant,
+}
+
+struct Source {
+    partition: PartitionId,
+    waiting: VecDeque<Change>,
+    /// Where its next page begins. It is none after the last page.
+    next: Option<ChangePlace>,
+    page_bytes: usize,
+}
+
+impl Cursor {
+    pub async fn open(
+        gateway: &Gateway,
+        client: ClientId,
+        stream: Stream,
+        from: ChangePlace,
+        snapshot: Timestamp,
+    ) -> Result<Self, Failure> {
+        if from.commit_ts <= stream.start {
+            return Err(gateway.changes_are_gone(stream).await);
+        }
+        // A consumer that has read at a newer snapshot may be ahead of this one.
+        let issued = Timestamp(from.commit_ts.0 - u64::from(from.within.is_empty()));
+        if issued > snapshot && issued > gateway.coordinator.take_snapshot().await? {
+            let message =
+                format!("timestamp {issued} was never issued by this cluster, so the position is not one of its own");
+            return Err(Failure::new(code::INVALID_POSITION, message));
+        }
+        let source = |partition| Source {
+            partition,
+            waiting: VecDeque::new(),
+            next: Some(from.clone()).filter(|from| from.commit_ts <= snapshot),
+            page_bytes: FIRST_PAGE_BYTES,
+        };
+        Ok(Cursor {
+            stream,
+            snapshot,
+            sources: gateway.coordinator.partitions().all().into_iter().map(source).collect(),
+            memory: gateway.admission.long_queries.charge(client, 0),
+        })
+    }
+
+    pub fn is_done(&self) -> bool {
+        let is_done = |source: &Source| source.waiting.is_empty() && source.next.is_none();
+        self.sources.iter().all(is_done)
+    }
+
+    /// Returns the next change, unless a partition has to be [asked](Self::fetch) first.
+    pub fn pop(&mut self) -> Option<Change> {
+        fn head(source: &Source) -> Option<&ChangePlace> {
+            source
+                .waiting
+                .front()
+                .map(|change| &change.place)
+                .or(source.next.as_ref())
+        }
+        let open = self.sources.iter_mut().filter(|source| head(source).is_some());
+        open.min_by(|one, other| head(one).cmp(&head(other)))?
+            .waiting
+            .pop_front()
+    }
+
+    /// Asks the partitions that have no changes waiting here for their next pages.
+    pub async fn fetch(&mut self, gateway: &Gateway) -> Result<(), Failure> {
+        let max_page_bytes = (ALL_PAGES_BYTES / self.sources.len()).max(FIRST_PAGE_BYTES);
+        let (mut asked, mut requests) = (Vec::new(), Vec::new());
+        for source in self.sources.iter_mut().filter(|source| source.waiting.is_empty()) {
+            let Some(from) = source.next.clone() else { continue };
+            let request = Request::ReadChanges {
+                stream: self.stream.id,
+                from,
+                snapshot: self.snapshot,
+                max_bytes: source.page_bytes,
+            };
+            requests.push((source.partition, request));
+            asked.push(source);
+        }
+        let replies = gateway.coordinator.partitions().call_all(requests).await;
+        for (source, reply) in asked.into_iter().zip(replies) {
+            let page = match reply.map_err(ReadError::from) {
+                Ok(Reply::Changes(Some(page))) => page,
+                Ok(Reply::Changes(None)) => {
+                    gateway.refresh_schema().await?;
+                    return Err(gateway.changes_are_gone(gateway.stream().await?).await);
+                }
+                Ok(other) => return Err(broken(format!("{other:?} is not a page of changes"))),
+                Err(ReadError::TooOld) => return Err(gateway.changes_are_gone(self.stream).await),
+                Err(error) => return Err(error.into()),
+            };
+            let changes = page.changes.into_iter();
+            source.waiting = changes
+                .filter(|change| !is_unchanged(change.before.as_deref(), change.after.as_deref()))
+                .collect();
+            source.next = page.next;
+            source.page_bytes = (source.page_bytes * 2).min(max_page_bytes);
+        }
+        let waiting = self.sources.iter().flat_map(|source| &source.waiting);
+        self.memory.resize(waiting.map(Change::size_bytes).sum());
+        Ok(())
+    }
+}

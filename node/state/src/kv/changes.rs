@@ -1,0 +1,164 @@
+//! Change rows: an index of the versions of some kinds of keys, in the order of their commits. They exist from format level 2.
+//!
+//! A row is empty. Its place is the commit timestamp, a rank and the written key. The states before and after the change are the
+//! versions of that key, so the rows are dropped by the same floor.
+
+use bytes::Bytes;
+use serde::{Deserialize, Serialize};
+
+use super::command::{Key, Op};
+use super::intents::{MetIntent, one_of_each_transaction};
+use super::keys::{self, Scalar};
+use super::read::{Known, Seen, see};
+use super::span::SLOT_BYTES;
+use super::versions::stored_at;
+use crate::ids::Timestamp;
+use crate::store::{Read, StoreError, Write};
+
+/// Which writes a partition records.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Recording {
+    /// Identifies one period of recording, or one pause. A later one has a larger number.
+    pub stream: u64,
+    /// The bytes that follow the slot in the recorded keys. A kind may depend on those before it. It is empty during a pause.
+    pub kinds: Vec<u8>,
+}
+
+/// A place in the order of all changes. That order is the same across partitions.
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
+pub struct ChangePlace {
+    pub commit_ts: Timestamp,
+    /// The rank, and then the key. It is empty at the beginning of a transaction.
+    #[serde(with = "serde_bytes")]
+    pub within: Vec<u8>,
+}
+
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Change {
+    pub place: ChangePlace,
+    pub before: Option<Bytes>,
+    pub after: Option<Bytes>,
+}
+
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub struct ChangePage {
+    pub changes: Vec<Change>,
+    /// Where the next page begins. It is none if this page reaches the snapshot.
+    pub next: Option<ChangePlace>,
+}
+
+impl Recording {
+    pub fn load(store: &dyn Read) -> Result<Self, StoreError> {
+        match store.get(&keys::scalar(Scalar::Recording))? {
+            None => Ok(Recording::default()),
+            Some(bytes) => postcard::from_bytes(&bytes).map_err(StoreError::new),
+        }
+    }
+
+    /// A command that comes late changes nothing.
+    pub(super) fn begin(&self, store: &mut dyn Write) -> Result<(), StoreError> {
+        if self.stream <= Recording::load(store)?.stream {
+            return Ok(());
+        }
+        let bytes = postcard::to_extend(self, Vec::new()).map_err(StoreError::new)?;
+        store.put(&keys::scalar(Scalar::Recording), &bytes)
+    }
+
+    /// The rank puts deletions first, in the reverse order of the kinds, so that a transaction can be replayed in this order.
+    pub(super) fn add(&self, store: &mut dyn Write, at: Timestamp, key: &[u8], op: &Op) -> Result<(), StoreError> {
+        let Some(position) = self.kinds.iter().position(|kind| key.get(SLOT_BYTES) == Some(kind)) else {
+            return Ok(());
+        };
+        let rank = match op {
+            Op::Delete => self.kinds.len() - 1 - position,
+            Op::Put(_) | Op::PutTemporary(_) | Op::Create(_) => self.kinds.len() + position,
+        };
+        store.put(&keys::change(at, &[&[rank as u8], key].concat()), &[])
+    }
+}
+
+impl ChangePlace {
+    /// Returns the place that follows all changes at or below a timestamp.
+    pub fn after(timestamp: Timestamp) -> Self {
+        ChangePlace {
+            commit_ts: Timestamp(timestamp.0.saturating_add(1)),
+            within: Vec::new(),
+        }
+    }
+
+    /// Returns the place that follows the change at this one.
+    pub fn successor(mut self) -> Self {
+        self.within.push(0);
+        self
+    }
+
+    pub fn key(&self) -> &[u8] {
+        self.within.get(1..).unwrap_or_default()
+    }
+}
+
+impl Change {
+    pub fn size_bytes(&self) -> usize {
+        let states = [&self.before, &self.after].into_iter().flatten();
+        size_of::<Self>() + self.place.within.len() + states.map(Bytes::len).sum::<usize>()
+    }
+}
+
+/// Returns an intent of each transaction that may commit at or below a snapshot. Such a transaction has no change rows yet.
+pub fn unrecorded(view: &dyn Read, snapshot: Timestamp, known: &Known) -> Result<Vec<MetIntent>, StoreError> {
+    let mut intents = one_of_each_transaction(view)?;
+    intents.retain(|met| !matches!(see(&met.intent, snapshot, known), Seen::Ignore));
+    Ok(intents)
+}
+
+/// Reads the changes from a place up to a snapshot. The page is complete only if nothing is [`unrecorded`], and if the place lies
+/// above the version floor.
+pub fn changes_at(
+    view: &dyn Read,
+    from: &ChangePlace,
+    snapshot: Timestamp,
+    max_bytes: usize,
+) -> Result<ChangePage, StoreError> {
+    let (_, end) = keys::changes_up_to(snapshot);
+    let (mut page, mut bytes) = (ChangePage::default(), 0);
+    if from.commit_ts > snapshot {
+        return Ok(page);
+    }
+    for row in view.scan(&keys::change(from.commit_ts, &from.within), &end)? {
+        let (commit_ts, within) = keys::parse_change(&row?.0)?;
+        let place = ChangePlace { commit_ts, within };
+        if bytes >= max_bytes.max(1) {
+            page.next = Some(place);
+            break;
+        }
+        let after = stored_at(view, place.key(), commit_ts)?.filter(|version| version.commit_ts == commit_ts);
+        let after = after.ok_or_else(|| keys::damaged("version that a change row names"))?;
+        let before = stored_at(view, place.key(), Timestamp(commit_ts.0.saturating_sub(1)))?;
+        let change = Change {
+            place,
+            before: before.and_then(|version| version.value),
+            after: after.value,
+        };
+        bytes += change.size_bytes();
+        page.changes.push(change);
+    }
+    Ok(page)
+}
+
+/// Returns the places of up to `count` rows at or below a timestamp.
+pub(super) fn rows_up_to(store: &dyn Read, limit: Timestamp, count: usize) -> Result<Vec<Key>, StoreError> {
+    let (from, to) = keys::changes_up_to(limit);
+    store
+        .scan(&from, &to)?
+        .take(count)
+        .map(|row| Ok(row?.0.to_vec()))
+        .collect()
+}
+
+/// Drops up to `budget` rows at or below a timestamp. Returns whether more remain.
+pub(super) fn drop_rows(store: &mut dyn Write, limit: Timestamp, budget: u32) -> Result<bool, StoreError> {
+    let budget = budget.max(1) as usize;
+    let rows = rows_up_to(store, limit, budget + 1)?;
+    rows.iter().take(budget).try_for_each(|row| store.delete(row))?;
+    Ok(rows.len() > budget)
+}

@@ -6,6 +6,7 @@ pub mod admission;
 mod changes;
 pub mod cypher;
 mod exactly_once;
+mod failure;
 mod history;
 mod key_queue;
 mod long_writes;

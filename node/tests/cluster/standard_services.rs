@@ -120,7 +120,9 @@ fn each_port_lists_the_services_that_it_has() {
                 "kotoba.v1.AccessService",
                 "kotoba.v1.BackupService",
                 "kotoba.v1.CallService",
+                "kotoba.v1.ChangeService",
                 "kotoba.v1.ClusterService",
+                "kotoba.v1.ReplayService",
             ]
         );
         assert_eq!(

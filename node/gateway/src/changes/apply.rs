@@ -24,7 +24,7 @@ use tokio::time::{Instant, sleep};
 use super::{broken, refused};
 use crate::Gateway;
 use crate::admission::{COPIES, ClientId, on_own_thread};
-use crate::cypher::{Failure, code};
+use crate::failure::{Failure, code};
 use crate::operations::FIRST_PAUSE;
 
 const FORMAT: u8 = 1;

@@ -10,7 +10,7 @@ use super::cursor::Cursor;
 use super::refused;
 use crate::Gateway;
 use crate::admission::ClientId;
-use crate::cypher::Failure;
+use crate::failure::Failure;
 
 const PAGE_BYTES: usize = 1 << 20;
 /// A page covers at most about so many seconds of writing, which bounds its list of times.

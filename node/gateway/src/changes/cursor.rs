@@ -10,7 +10,7 @@ use kotoba_transaction::{ReadError, Reply, Request};
 use super::{Stream, broken};
 use crate::Gateway;
 use crate::admission::{ClientId, Grant};
-use crate::cypher::{Failure, code};
+use crate::failure::{Failure, code};
 
 /// A partition's pages begin small, because a consumer may want only a few changes. They double with each one.
 const FIRST_PAGE_BYTES: usize = 16 << 10;

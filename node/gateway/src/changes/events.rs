@@ -17,7 +17,7 @@ use super::cursor::Cursor;
 use super::{Stream, broken};
 use crate::Gateway;
 use crate::admission::ClientId;
-use crate::cypher::{Failure, code};
+use crate::failure::{Failure, code};
 
 const PAGE_CHANGES: usize = 256;
 const PAGE_BYTES: usize = 256 << 10;

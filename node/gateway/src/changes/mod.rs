@@ -16,7 +16,7 @@ use kotoba_state::ids::Timestamp;
 use kotoba_state::meta::{Answer, Command, LEVEL_OF_CHANGES};
 
 use crate::Gateway;
-use crate::cypher::{Failure, code};
+use crate::failure::{Failure, code};
 
 /// A period of recording that has started.
 #[derive(Clone, Copy, Debug)]

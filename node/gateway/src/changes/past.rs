@@ -9,7 +9,7 @@ use kotoba_transaction::{ReadError, Reply, Request};
 
 use super::broken;
 use crate::Gateway;
-use crate::cypher::{Failure, code};
+use crate::failure::{Failure, code};
 
 /// A client's clock may be so far ahead. A later time is more likely one with a wrong offset.
 const MAX_AHEAD_MS: u64 = 60_000;

@@ -9,7 +9,7 @@ use tokio::time::Instant;
 use super::apply::{Applied, TIMESTAMP_GAP};
 use super::refused;
 use crate::Gateway;
-use crate::cypher::{Failure, code};
+use crate::failure::{Failure, code};
 
 impl Gateway {
     /// Returns when all partitions follow the setting. A retention of 0 disables the stream.

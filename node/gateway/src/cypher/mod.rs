@@ -7,7 +7,6 @@ mod activity;
 mod command;
 mod contention;
 mod execution;
-mod failure;
 mod import;
 mod listing;
 mod memory;
@@ -20,9 +19,9 @@ mod statistics;
 use std::collections::BTreeMap;
 use std::time::Duration;
 
+pub use crate::failure::{Failure, code};
 pub(crate) use activity::Activities;
 pub(crate) use contention::Contention;
-pub use failure::{Failure, code};
 use futures::future::BoxFuture;
 use kotoba_cypher::{Cell, Counters, Description, User, UserCommand};
 use kotoba_graph::value::Value;

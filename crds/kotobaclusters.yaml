@@ -125,9 +125,10 @@ spec:
                 type: object
               autoScale:
                 description: |-
-                  If true, the number of copies follows the number of members, up to 3, and replicationFactor is only its initial
-                  value. If false, the number changes only with replicationFactor. By default, it follows the members if
-                  replicationFactor is not set, except in a cluster that an earlier release created.
+                  If true, the number of copies follows the number of members, up to 3, and the partitions double as members are added
+                  and data grows; replicationFactor and partitions are then only the initial values. If false, the numbers change only
+                  with those fields. By default, a number is automatic if its field is not set, except in a cluster that an earlier
+                  release created.
                 nullable: true
                 type: boolean
               bootstrap:
@@ -791,8 +792,8 @@ spec:
                 type: object
               partitions:
                 description: |-
-                  Number of partitions that the graph is divided into. It cannot be changed later. Default 16, or 64 if the
-                  cluster starts with nine or more members.
+                  Number of partitions that the graph is divided into. It can later be multiplied by a power of two, but never
+                  lowered. By default, a cluster starts with 16, or with at least 64 if it has nine or more members.
                 format: int32
                 maximum: 1024.0
                 minimum: 1.0
@@ -1227,8 +1228,6 @@ spec:
             x-kubernetes-validations:
             - message: 'replicationFactor cannot be above replicas, because each copy needs a member of its own: lower replicationFactor first, or raise replicas'
               rule: '!has(self.replicationFactor) || self.replicationFactor <= self.replicas || (has(self.autoScale) && self.autoScale)'
-            - message: partitions is fixed when the cluster is made
-              rule: has(self.partitions) == has(oldSelf.partitions) && (!has(self.partitions) || self.partitions == oldSelf.partitions)
             - message: replicas cannot be below the number of topology.regions, because each region needs a member
               rule: '!has(self.topology) || !has(self.topology.regions) || size(self.topology.regions) <= self.replicas'
             - message: 'each of topology.regions needs a copy of every partition, and none may hold half of the copies: set replicationFactor to at least the number of regions, and not to 4 with three regions'
@@ -1754,14 +1753,19 @@ spec:
                 type: integer
               scale:
                 description: |-
-                  The values of spec.replicationFactor and spec.autoScale that the operator last acted on. The operator changes the
-                  number of copies only when the spec differs from them.
+                  The values of spec.replicationFactor, spec.partitions and spec.autoScale that the operator last acted on. The
+                  operator changes the number of copies or of partitions only when the spec differs from them.
                 nullable: true
                 properties:
                   autoScale:
                     description: The value of spec.autoScale.
                     nullable: true
                     type: boolean
+                  partitions:
+                    description: The value of spec.partitions.
+                    format: int32
+                    nullable: true
+                    type: integer
                   replicationFactor:
                     description: The value of spec.replicationFactor.
                     format: int32

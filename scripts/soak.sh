@@ -12,6 +12,7 @@ soak_model() {
   }
   model check lastopt
   model mutate
+  model split
   model walk lastopt 10
 }
 

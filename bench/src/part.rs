@@ -7,7 +7,7 @@ use crate::report::Report;
 use crate::settings::Settings;
 use crate::{
     backups, bulk, changes, contention, creates, cypher, failover, growth, idle, load, neighbours, open, partitions,
-    recovery, regions, search, stream, tls, traversal, workload, writers,
+    recovery, regions, request_cost, search, splits, stream, tls, traversal, workload, writers,
 };
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, ValueEnum)]
@@ -34,6 +34,10 @@ pub enum Part {
     Regions,
     /// Latency while partitions move, a member is drained, or all members are restarted
     Changes,
+    /// How fast partitions are split, and what writers feel of it
+    Splits,
+    /// The processor time and the messages of one request, with up to 27 members and 256 partitions
+    RequestCost,
     /// CPU and memory use of idle members
     Idle,
     /// The cost of a create by the number of partitions
@@ -60,7 +64,7 @@ pub enum Part {
 
 impl Part {
     /// The page has its sections in this order.
-    pub const ALL: [Part; 22] = [
+    pub const ALL: [Part; 24] = [
         Part::Workload,
         Part::Large,
         Part::Search,
@@ -72,6 +76,8 @@ impl Part {
         Part::Failover,
         Part::Regions,
         Part::Changes,
+        Part::Splits,
+        Part::RequestCost,
         Part::Idle,
         Part::Partitions,
         Part::Recovery,
@@ -94,6 +100,8 @@ impl Part {
             Part::Failover => failover::measure(settings).await,
             Part::Regions => regions::measure(settings).await,
             Part::Changes => changes::measure(settings).await,
+            Part::Splits => splits::measure(settings).await,
+            Part::RequestCost => request_cost::measure(settings).await,
             Part::Idle => idle::measure(settings).await,
             Part::Partitions => partitions::measure(settings).await,
             Part::Recovery => recovery::measure(settings).await,

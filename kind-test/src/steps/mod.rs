@@ -308,6 +308,11 @@ pub const ALL: &[Step] = &[
         life::copies::quiet_growth
     ),
     life_step!(
+        "auto-scale",
+        "one member with two partitions becomes five members with three copies and 16 partitions, and then has 32",
+        life::copies::automatic_growth
+    ),
+    life_step!(
         "wrong-dns",
         "DNS settings that prevent the founding are corrected",
         life::founding::wrong_dns

@@ -50,7 +50,6 @@ async fn edits(resource: &Resource) -> Result<()> {
             json!({"replicationFactor": 5}),
             "replicationFactor cannot be above replicas",
         ),
-        (json!({"partitions": 8}), "partitions is fixed"),
         (json!({"imagePullPolicy": "Sometimes"}), "Unsupported value"),
     ];
     for (spec, because) in cases {

@@ -14,10 +14,10 @@ use kotoba_graph::sound;
 use kotoba_proto::error::error_chain;
 use kotoba_state::ids::{GroupId, PartitionId, ReplicaId, Timestamp};
 use kotoba_state::kv::{
-    self, Key, Known, LivePair, ReadAt, Settled, Status, TxnHead, live_at, read_at, slot_key, slot_of,
+    self, Key, Known, LivePair, ReadAt, Reception, Settled, Status, TxnHead, live_at, read_at, slot_key,
 };
 use kotoba_state::meta::Catalogue;
-use kotoba_state::placement::{SLOTS, partition_of_slot, slots_of};
+use kotoba_state::placement::Layout;
 use kotoba_state::store::{Read, StoreError};
 
 use crate::create::{Source, Writer};
@@ -51,7 +51,7 @@ pub struct StoredReplica {
 }
 
 struct Newest {
-    partition_count: u32,
+    layout: Layout,
     views: BTreeMap<PartitionId, Arc<dyn Read + Send + Sync>>,
     half_relationships: AtomicU64,
 }
@@ -65,8 +65,8 @@ pub async fn back_up_disks(
     progress: &dyn Progress,
 ) -> Result<Listed, Error> {
     let catalogue = newest_of(&disks, GroupId::Meta).and_then(|meta| Catalogue::load(&*meta.view).ok());
-    let (partition_count, catalogue) = catalogue
-        .and_then(|catalogue| Some((catalogue.settings.as_ref()?.partition_count, catalogue)))
+    let catalogue = catalogue
+        .filter(|catalogue| catalogue.settings.is_some())
         .ok_or_else(|| {
             refusal(
                 "no disk has a catalogue that can be read: name the disks of more members",
@@ -79,7 +79,9 @@ pub async fn back_up_disks(
         ));
     }
     let (mut views, mut missing, mut minority) = (BTreeMap::new(), Vec::new(), Vec::new());
-    for partition in (0..partition_count).map(PartitionId) {
+    let layout = newest_layout(&disks, catalogue.layout());
+    let partition_count = layout.count();
+    for partition in layout.all() {
         match newest_of(&disks, GroupId::Partition(partition)) {
             None => missing.push(partition),
             Some(newest) => {
@@ -105,12 +107,12 @@ pub async fn back_up_disks(
         time_ms: now.as_millisecond(),
         order_ms: None,
         snapshot: catalogue.counters.next_timestamp.0,
-        partition_count,
+        partition_count: layout.original().count(),
         next_sequence: catalogue.counters.next_sequence,
         schema: catalogue.schema.bytes,
     };
     let source = Arc::new(Newest {
-        partition_count,
+        layout,
         views,
         half_relationships: AtomicU64::new(0),
     });
@@ -147,6 +149,33 @@ pub async fn back_up_disks(
 fn refusal(text: &str, disks: &Disks) -> Error {
     let lines = std::iter::once(text).chain(disks.remarks.iter().map(String::as_str));
     Error::Refused(Vec::from_iter(lines).join("\n  "))
+}
+
+/// The catalogue on these disks may be older than a split. A child that is open proves that its parent has ended, and that its
+/// sibling has the other half.
+fn newest_layout(disks: &Disks, mut layout: Layout) -> Layout {
+    let is_open = |replica: &&StoredReplica| matches!(Reception::load(&*replica.view), Ok(Some(Reception::Opened)));
+    let open = disks
+        .replicas
+        .iter()
+        .filter(is_open)
+        .filter_map(|replica| match replica.group {
+            GroupId::Partition(child) => Some(child),
+            GroupId::Meta => None,
+        });
+    let mut open = Vec::from_iter(open);
+    open.sort_by_key(|child| layout.generation_count(*child));
+    for child in open {
+        let first = layout.slots_of(child).0;
+        let parent = layout.partition_of(first);
+        if layout.generation_count(child) == 2 * layout.generation_count(parent) {
+            let is_lower = layout.slots_of(parent).0 == first;
+            let sibling = PartitionId(if is_lower { child.0 + 1 } else { child.0 - 1 });
+            let others = layout.all().into_iter().filter(|other| *other != parent);
+            layout = Layout::of(layout.original().count(), others.chain([child, sibling]));
+        }
+    }
+    layout
 }
 
 /// A learner that has received nothing is no copy.
@@ -186,7 +215,8 @@ impl Source for Arc<Newest> {
 
 impl Newest {
     fn partition_of(&self, key: &[u8]) -> PartitionId {
-        partition_of_slot(slot_of(key).min(SLOTS - 1), self.partition_count)
+        let slot = key::index::home_slot(key, |slot| self.layout.founding_slots(slot));
+        self.layout.partition_of(slot)
     }
 
     fn view_of(&self, key: &[u8]) -> Option<&dyn Read> {
@@ -194,10 +224,12 @@ impl Newest {
     }
 
     fn read_page(&self, from: &[u8]) -> Result<(Bytes, Option<Key>), StoreError> {
+        let last = self.layout.slots_of(self.partition_of(from)).1;
+        let to = slot_key(last + 1, &[]);
+        let next_partition = (last < self.layout.founding_slots(last).1).then(|| to.clone());
         let Some(view) = self.view_of(from) else {
-            return Ok((Bytes::new(), None));
+            return Ok((Bytes::new(), next_partition));
         };
-        let to = slot_key(slots_of(self.partition_of(from), self.partition_count).end() + 1, &[]);
         let mut known = Known::new();
         loop {
             let mut halves = 0;
@@ -210,7 +242,7 @@ impl Newest {
             })?;
             if page.blocked.is_empty() {
                 self.half_relationships.fetch_add(halves, Ordering::Relaxed);
-                return Ok((page.pairs.into(), page.resume));
+                return Ok((page.pairs.into(), page.resume.or(next_partition)));
             }
             for met in page.blocked {
                 known.insert(met.intent.head.txn, self.outcome(&met.intent.head)?);

@@ -11,7 +11,7 @@ use tokio::time::sleep;
 use crate::admin::Admin;
 use crate::output::{Output, Record};
 use crate::progress::Bar;
-use crate::status::balance_line;
+use crate::status::{balance_line, splits_line};
 use crate::{CliError, ClientArgs};
 
 /// Often enough for a person who watches.
@@ -71,7 +71,7 @@ fn next(status: &GetStatusResponse) -> Next {
     let rebalance = status.rebalance.clone().unwrap_or_default();
     let joins = |member: &&MemberStatus| member.state() == MemberState::Joining;
     match status.members.iter().find(joins) {
-        _ if !status.linearizable || rebalance.moves_open > 0 => Next::AwaitMoves,
+        _ if !status.linearizable || rebalance.moves_open > 0 || splits_line(status).is_some() => Next::AwaitMoves,
         Some(member) => Next::AwaitMember(member.id),
         None if rebalance.balanced => Next::Nothing,
         None => Next::Plan,
@@ -101,7 +101,7 @@ pub(super) async fn until_balanced(
                 }
                 balance_line(&status)
             }
-            Next::AwaitMoves => balance_line(&status),
+            Next::AwaitMoves => splits_line(&status).unwrap_or_else(|| balance_line(&status)),
             Next::Plan => {
                 let peer = peer.map_or_else(|| peer_to_ask(&status), |peer| Ok(peer.to_owned()))?;
                 let request = RebalanceRequest { dry_run: false };

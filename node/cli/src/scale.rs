@@ -1,27 +1,34 @@
-//! `kotoba scale`: changes the number of copies of a running cluster.
+//! `kotoba scale`: changes the number of copies and of partitions of a running cluster.
 
 use std::io::Write;
 
-use clap::Args;
+use clap::{ArgGroup, Args};
 use kotoba_proto::v1::ScaleRequest;
-use kotoba_proto::v1::scale_request::{Automatic, ReplicationFactor};
+use kotoba_proto::v1::scale_request::{Automatic, PartitionCount, ReplicationFactor};
+use kotoba_state::placement::MAX_PARTITIONS;
 
 use crate::admin::Admin;
 use crate::output::{Output, Record, confirm};
 use crate::rebalance::{peer_to_ask, until_balanced};
 use crate::{CliError, ClientArgs};
 
-/// Change the number of copies of each partition; the copies are added or dropped while the cluster serves
+/// Change the number of copies or of partitions while the cluster serves
 #[derive(Debug, Args)]
+#[command(group = ArgGroup::new("number").required(true).multiple(true))]
 #[command(after_help = "Examples:
   kotoba scale --replication-factor 3 --wait
   kotoba scale --replication-factor auto               follow the number of members, up to 3
-  kotoba scale --replication-factor 1 --yes            delete copies without a question")]
+  kotoba scale --replication-factor 1 --yes            delete copies without a question
+  kotoba scale --partitions 64 --wait
+  kotoba scale --partitions auto                       double them as members are added and data grows")]
 pub struct ScaleArgs {
     /// Number of copies, 1 to 7, or `auto`
-    #[arg(long, value_name = "N|auto", value_parser = parse_factor)]
-    replication_factor: ReplicationFactor,
-    /// Wait until every partition has that many copies
+    #[arg(long, value_name = "N|auto", value_parser = parse_factor, group = "number")]
+    replication_factor: Option<ReplicationFactor>,
+    /// Number of partitions, which is the present one times a power of two and can never fall again, or `auto`
+    #[arg(long, value_name = "N|auto", value_parser = parse_count, group = "number")]
+    partitions: Option<PartitionCount>,
+    /// Wait until all partitions and copies are in place
     #[arg(long)]
     wait: bool,
     /// Lower the replication factor without asking for a confirmation
@@ -40,17 +47,25 @@ fn parse_factor(text: &str) -> Result<ReplicationFactor, String> {
     }
 }
 
+fn parse_count(text: &str) -> Result<PartitionCount, String> {
+    match (text, text.parse()) {
+        ("auto", _) => Ok(PartitionCount::AutomaticPartitionCount(Automatic {})),
+        (_, Ok(count @ 1..=MAX_PARTITIONS)) => Ok(PartitionCount::FixedPartitionCount(count)),
+        _ => Err(format!("give a number from 1 to {MAX_PARTITIONS}, or `auto`")),
+    }
+}
+
 pub(super) async fn run(args: ScaleArgs, client: &ClientArgs, output: &mut Output<impl Write>) -> Result<(), CliError> {
     let status = client.connect()?.get_status().await?;
     if status.scale.is_none() {
         return Err(CliError::Refused(
-            "the replication factor can be changed only after all members are upgraded and the upgrade is finished: \
+            "copies and partitions can be changed only after all members are upgraded and the upgrade is finished: \
              see `kotoba upgrade status`"
                 .to_owned(),
         ));
     }
     let before = status.membership.unwrap_or_default().replication_factor;
-    if let ReplicationFactor::FixedReplicationFactor(factor) = args.replication_factor
+    if let Some(ReplicationFactor::FixedReplicationFactor(factor)) = args.replication_factor
         && factor < before
         && !args.yes
     {
@@ -58,19 +73,23 @@ pub(super) async fn run(args: ScaleArgs, client: &ClientArgs, output: &mut Outpu
     }
     let peer = args.peer.clone().map_or_else(|| peer_to_ask(&status), Ok)?;
     let request = ScaleRequest {
-        replication_factor: Some(args.replication_factor),
+        replication_factor: args.replication_factor,
+        partition_count: args.partitions,
     };
     let answer = Admin::new(&peer, client)?.scale(request).await?;
     if args.wait {
         until_balanced(args.peer.as_deref(), client, output).await?;
     }
-    let is_automatic = matches!(
-        args.replication_factor,
-        ReplicationFactor::AutomaticReplicationFactor(_)
-    );
+    let after = client.connect()?.get_status().await?;
+    let growth = after.growth.unwrap_or_default();
     let record = Record::new()
         .field("replication_factor", answer.replication_factor)
-        .field("automatic", is_automatic);
+        .field(
+            "automatic",
+            after.scale.unwrap_or_default().is_replication_factor_automatic,
+        )
+        .field("partitions", answer.partition_count.max(growth.target_partition_count))
+        .field("automatic_partitions", growth.is_automatic);
     Ok(output.record(record)?)
 }
 

@@ -89,6 +89,7 @@ fn summary(status: &GetStatusResponse) -> Vec<(&'static str, String)> {
         ("Balance", balance_line(status)),
         ("Disks", disks_line(status)),
     ];
+    lines.extend(splits_line(status).map(|line| ("Splits", line)));
     let under_way = status
         .upgrade
         .iter()
@@ -166,6 +167,19 @@ fn replication_line(status: &GetStatusResponse) -> String {
         (false, true) => format!("not healthy (see `kotoba health`); {shape}"),
         (_, false) => format!("{}; {shape}", troubles.join(", ")),
     }
+}
+
+/// Returns none unless the cluster is to have more partitions.
+pub(super) fn splits_line(status: &GetStatusResponse) -> Option<String> {
+    let growth = status.growth.as_ref()?;
+    let (serving, target) = (status.partitions.len(), growth.target_partition_count as usize);
+    let running = Vec::from_iter(growth.splitting_partitions.iter().map(u32::to_string));
+    let doing = match growth.waiting_for.as_str() {
+        _ if !running.is_empty() => format!("; splitting {}", running.join(", ")),
+        "" => String::new(),
+        reason => format!("; waiting because {reason}"),
+    };
+    (serving < target).then(|| format!("{serving} of {target} partitions{doing}"))
 }
 
 pub(super) fn balance_line(status: &GetStatusResponse) -> String {
@@ -267,6 +281,12 @@ fn to_json(status: &GetStatusResponse) -> Value {
             "is_read_only": changes.is_read_only,
         })),
         "follow": status.follow.as_ref().map(|follow| crate::follow::status_record(follow).to_json()),
+        "growth": status.growth.as_ref().map(|growth| json!({
+            "target_partition_count": growth.target_partition_count,
+            "is_automatic": growth.is_automatic,
+            "splitting_partitions": growth.splitting_partitions,
+            "waiting_for": growth.waiting_for,
+        })),
         "membership": {
             "total_nodes": stats.total_nodes,
             "active_nodes": stats.active_nodes,

@@ -55,6 +55,10 @@ pub enum Read {
     ///
     /// It is answered by [`Answer::Pairs`], whose values are the replies for disjoint spans of slots. This needs format level 2.
     Search { entries: SlotScan, question: Bytes },
+    /// A scan of index entries, asked only of the partitions that have these slots. This needs format level 2.
+    ///
+    /// After a split, several partitions have entries under the same slot. A page of each goes on by such a read.
+    Within { first: Slot, last: Slot, scan: Box<Read> },
 }
 
 /// A range of key suffixes in each slot of a span of slots.
@@ -124,6 +128,14 @@ impl Read {
         match self {
             Read::Get { key } => Some(key),
             _ => None,
+        }
+    }
+
+    /// Returns the read without its limitation to some partitions.
+    pub fn unrestricted(&self) -> &Read {
+        match self {
+            Read::Within { scan, .. } => scan,
+            _ => self,
         }
     }
 

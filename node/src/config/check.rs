@@ -132,6 +132,7 @@ impl Settings {
             security: SecurityConfig::of(self.tls, self.access)?,
             founding: Founding::default(),
             membership,
+            split_steps: None,
             timing: Timing {
                 request_timeout: request_timeout.unwrap_or(timing.request_timeout),
                 ..timing

@@ -77,6 +77,8 @@ pub struct Config {
     pub founding: Founding,
     pub membership: MembershipConfig,
     pub timing: Timing,
+    /// Tests set this to let a split take one step for each permit.
+    pub split_steps: Option<Arc<tokio::sync::Semaphore>>,
     pub history_retention: Duration,
     pub integrity: IntegrityConfig,
     /// What is kept free on the data directory's file system; less where that is small.

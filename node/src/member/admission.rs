@@ -115,8 +115,7 @@ fn judge(me: MemberId, voters: &BTreeSet<MemberId>, short: &BTreeSet<MemberId>) 
 fn voters(catalogue: &LocalCatalogue, partition: PartitionId) -> BTreeSet<MemberId> {
     let catalogue = catalogue.get();
     let replicas = catalogue
-        .partitions
-        .get(&partition)
+        .partition_or_child(partition)
         .into_iter()
         .flat_map(|row| row.replicas.values());
     let voters = replicas.filter(|replica| match replica.role {

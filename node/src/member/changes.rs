@@ -10,7 +10,8 @@ use kotoba_graph::key::RECORD_KINDS;
 use kotoba_state::kv::Recording;
 use kotoba_state::meta::timeline::Mark;
 use kotoba_state::meta::{Catalogue, Command, LEVEL_OF_CHANGES, ReplayState};
-use kotoba_transaction::{Partitions, Request, Timestamps};
+use kotoba_transaction::routing::call_everywhere;
+use kotoba_transaction::{Request, Timestamps};
 use tokio::time::{sleep, timeout};
 use tracing::{debug, info, warn};
 
@@ -107,14 +108,7 @@ async fn tell_partitions(running: &MemberRuntime, catalogue: &Catalogue) -> anyh
     let (stream, is_enabled) = (catalogue.changes.stream, catalogue.changes.is_enabled());
     let kinds = if is_enabled { RECORD_KINDS.to_vec() } else { Vec::new() };
     let request = Request::SetChanges(Recording { stream, kinds });
-    let requests = running
-        .router
-        .all()
-        .into_iter()
-        .map(|partition| (partition, request.clone()));
-    for reply in running.router.call_all(requests.collect()).await {
-        reply?;
-    }
+    call_everywhere(running.router.as_ref(), request).await?;
     let start = running.timestamps.take().await?;
     running
         .meta_client

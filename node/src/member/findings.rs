@@ -86,6 +86,7 @@ fn judge(status: &GetStatusResponse, refused: &Refused) -> CheckHealthResponse {
     let is_healthy = replication.is_healthy && status.linearizable && findings.is_empty() && !is_spreading;
     findings.extend(crowded);
     findings.extend(of_redundancy(status));
+    findings.extend(of_partition_count(status));
     findings.extend(regions::warnings(status));
     findings.extend(super::change_status::warnings(status));
     CheckHealthResponse {
@@ -149,6 +150,21 @@ fn of_redundancy(status: &GetStatusResponse) -> Option<String> {
     Some(match steps.is_empty() {
         true => format!("{risk}: a third copy is added once three members are alive"),
         false => format!("{risk}: {}", steps.join(", then ")),
+    })
+}
+
+/// Gives advice to a cluster that has too few partitions for its members, or no room to split them.
+fn of_partition_count(status: &GetStatusResponse) -> Option<String> {
+    let growth = status.growth.as_ref()?;
+    if growth.lacks_disk_room {
+        return Some(format!("the partitions cannot be split: {}", growth.waiting_for));
+    }
+    let (count, members) = (growth.target_partition_count, staying_members(status));
+    (!growth.is_automatic && (count as usize) < members).then(|| {
+        format!(
+            "the cluster has {members} members and only {count} partitions, so some members lead none: run `kotoba scale \
+             --partitions auto`, or set spec.autoScale on Kubernetes"
+        )
     })
 }
 

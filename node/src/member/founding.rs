@@ -12,7 +12,10 @@ use kotoba_cluster::peers::clients::client_at;
 use kotoba_cluster::peers::level::readable_level;
 use kotoba_proto::v1::AssignRequest;
 use kotoba_state::ids::{MemberId, ReplicaId};
-use kotoba_state::meta::{Answer, Command, FirstMember, LEVEL, LEVEL_OF_SCALING, SAFE_REPLICATION_FACTOR, Scale};
+use kotoba_state::meta::driver::PARTITIONS_PER_MEMBER;
+use kotoba_state::meta::{
+    Answer, Command, FirstMember, GrowthCommand, LEVEL, LEVEL_OF_SCALING, SAFE_REPLICATION_FACTOR, Scale,
+};
 use kotoba_state::placement::{Candidate, choose_voters};
 use kotoba_tls::Connector;
 use tokio::time::{Instant, sleep};
@@ -136,7 +139,11 @@ fn plan(disk_id: &str, request: FoundingRequest) -> Result<Plan, FoundError> {
         replication_factor: or(request.replication_factor, SAFE_REPLICATION_FACTOR.min(most)),
         partition_count: or(
             request.partition_count,
-            if large { PARTITIONS_LARGE } else { PARTITIONS },
+            if large {
+                (PARTITIONS_PER_MEMBER * most).next_power_of_two().max(PARTITIONS_LARGE)
+            } else {
+                PARTITIONS
+            },
         ),
         max_parallel_moves: MAX_PARALLEL_MOVES,
     };
@@ -156,6 +163,7 @@ fn plan(disk_id: &str, request: FoundingRequest) -> Result<Plan, FoundError> {
         command,
         level: 0,
         is_factor_automatic: request.replication_factor == 0,
+        is_count_automatic: request.partition_count == 0,
     };
     let others = members
         .iter()
@@ -291,6 +299,11 @@ async fn try_finish(running: &MemberRuntime, founding: &Founding) -> Result<(), 
             });
             let initialized = running.meta_client.propose(&scale, ASSIGN_TIMEOUT).await;
             initialized.map_err(|error| error.to_string())?;
+            if founding.is_count_automatic {
+                let grow = Command::Grow(GrowthCommand::BeginAutomatic);
+                let begun = running.meta_client.propose(&grow, ASSIGN_TIMEOUT).await;
+                begun.map_err(|error| error.to_string())?;
+            }
         }
     }
     Ok(())

@@ -119,6 +119,9 @@ pub struct Founding {
     /// The request named no replication factor.
     #[serde(default)]
     pub is_factor_automatic: bool,
+    /// The request named no number of partitions.
+    #[serde(default)]
+    pub is_count_automatic: bool,
 }
 
 /// The identity of this disk; the file behind it is written before a change is seen here.

@@ -20,6 +20,7 @@ mod restore;
 pub mod runtime;
 mod scrub;
 mod security;
+mod splits;
 pub mod status;
 mod upgrade;
 mod zone;

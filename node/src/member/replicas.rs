@@ -2,7 +2,8 @@
 //!
 //! The catalogue is the only source: a replica it names is started (created as an empty one where it is new), one it
 //! calls retiring is stopped, deleted and reported gone. A replica that the catalogue does not name any more is
-//! deleted too: it can only be one whose report of being gone had arrived when this member crashed.
+//! deleted too: it belongs to a partition that was split or to a cancelled split, or its report of being gone had arrived when
+//! this member crashed.
 
 mod rebuild;
 
@@ -68,7 +69,7 @@ impl ReplicaReconciler {
     /// One pass over all partitions; says whether everything is as the catalogue wants it.
     pub async fn pass(&self, catalogue: &Catalogue) -> bool {
         let mut complete = self.delete_unknown(catalogue).await;
-        let mut partitions = catalogue.partitions.values();
+        let mut partitions = Vec::from_iter(catalogue.partitions_with_children()).into_iter();
         let mut under_way = FuturesUnordered::new();
         loop {
             while under_way.len() < AT_ONCE
@@ -170,8 +171,7 @@ impl ReplicaReconciler {
             return true;
         }
         let known: BTreeSet<ReplicaId> = catalogue
-            .partitions
-            .values()
+            .partitions_with_children()
             .flat_map(|partition| partition.replicas.keys().copied())
             .collect();
         let mut complete = true;

@@ -247,6 +247,8 @@ impl MemberRuntime {
                 .clone()
                 .run_until_cancelled_owned(changes::drive(self.clone())),
         );
+        let splits = super::splits::run(self.clone(), config.split_steps.clone());
+        tokio::spawn(process.member_cancel.clone().run_until_cancelled_owned(splits));
         tokio::spawn(removed::watch(self.clone(), process.clone()));
     }
 

@@ -47,16 +47,19 @@ async fn ask_leader(running: &MemberRuntime) -> Option<GetStatusResponse> {
 
 /// What the leader of the meta group knows.
 pub fn from_leader(running: &MemberRuntime, observation: &Observation) -> GetStatusResponse {
-    let leaders = leaders_of(observation);
     let (meta, catalogue) = (observation.meta_view(), running.catalogue.get());
+    // A split may have ended since the members were asked.
+    let observation = &observation.of_partitions_in(&catalogue);
+    let leaders = leaders_of(observation);
     let mut status = GetStatusResponse {
         linearizable: true,
         upgrade: Some(super::upgrade::status(
             catalogue.level,
             upgrade(&catalogue, &observation.levels()),
         )),
+        growth: super::splits::status(&catalogue, Some(observation)),
         meta_membership_log_id: observation.meta.membership_log_id.clone(),
-        ..build(running, &observation.partitions, Some(&meta), &leaders)
+        ..build(running, &catalogue, &observation.partitions, Some(&meta), &leaders)
     };
     let read_replicas = status.read_replicas.iter_mut().flat_map(|replica| &mut replica.member);
     for member in status.members.iter_mut().chain(read_replicas) {
@@ -75,7 +78,7 @@ fn from_local(running: &MemberRuntime) -> GetStatusResponse {
     for (id, local) in running.partitions.all() {
         leaders.extend(local.group.leadership().leader.map(|(_, member)| (id, member)));
     }
-    let mut status = build(running, &Observed::new(), None, &leaders);
+    let mut status = build(running, &running.catalogue.get(), &Observed::new(), None, &leaders);
     let capacity = running.space.reading();
     for member in status.members.iter_mut().filter(|member| member.id == running.me.0) {
         member.disk_available_bytes = capacity.available_bytes;
@@ -91,47 +94,48 @@ fn leaders_of(observation: &Observation) -> BTreeMap<PartitionId, MemberId> {
 
 fn build(
     running: &MemberRuntime,
+    catalogue: &Catalogue,
     observed: &Observed,
     meta: Option<&LeaderView>,
     leaders: &BTreeMap<PartitionId, MemberId>,
 ) -> GetStatusResponse {
-    let catalogue = running.catalogue.get();
     let partitions: Vec<_> = catalogue
         .partitions
         .values()
-        .map(|partition| partition_status(partition, &catalogue, observed, leaders))
+        .map(|partition| partition_status(partition, catalogue, observed, leaders))
         .collect();
     let (read_replicas, voting): (Vec<_>, Vec<_>) =
         catalogue.members.values().partition(|member| member.is_read_replica);
-    let member_status = |member: &Member| member_status(member, &catalogue, observed, meta, leaders);
+    let member_status = |member: &Member| member_status(member, catalogue, observed, meta, leaders);
     let read_replica_status = |member: &Member| ReadReplicaStatus {
         member: Some(member_status(member)),
-        partitions_in_sync: count(partitions_in_sync(&catalogue, observed, member.id)),
+        partitions_in_sync: count(partitions_in_sync(catalogue, observed, member.id)),
     };
     GetStatusResponse {
         cluster_id: running.cluster_id.clone(),
         member_id: running.me.0,
         leader_member_id: running.meta_client.leader().map_or(0, |leader| leader.0),
-        membership: Some(stats(&catalogue)),
-        replication: Some(replication(&catalogue, observed, &partitions)),
+        membership: Some(stats(catalogue)),
+        replication: Some(replication(catalogue, observed, &partitions)),
         members: voting.into_iter().map(member_status).collect(),
         read_replicas: read_replicas.into_iter().map(read_replica_status).collect(),
-        regions: super::regions::status(&catalogue, observed, meta, leaders),
+        regions: super::regions::status(catalogue, observed, meta, leaders),
         partitions,
         moves: catalogue
             .moves
             .values()
-            .map(|row| move_status(row, &catalogue, observed))
+            .map(|row| move_status(row, catalogue, observed))
             .collect(),
-        rebalance: Some(rebalance(&catalogue, &running.catalogue.planner, observed)),
+        rebalance: Some(rebalance(catalogue, &running.catalogue.planner, observed)),
         linearizable: false,
         version: env!("CARGO_PKG_VERSION").to_owned(),
         meta_membership_log_id: String::new(),
         upgrade: None,
         security: Some(super::security::status(&catalogue.access, running.anonymous)),
-        restore: super::restore::status(&catalogue),
-        changes: super::change_status::changes(&catalogue, running.clock.now_ms()),
-        follow: super::change_status::follow(&catalogue, *running.applied.borrow(), running.clock.now_ms()),
+        restore: super::restore::status(catalogue),
+        changes: super::change_status::changes(catalogue, running.clock.now_ms()),
+        follow: super::change_status::follow(catalogue, *running.applied.borrow(), running.clock.now_ms()),
+        growth: super::splits::status(catalogue, None),
         scale: (catalogue.level >= LEVEL_OF_SCALING).then(|| ScaleStatus {
             is_replication_factor_automatic: catalogue.is_factor_automatic(),
         }),

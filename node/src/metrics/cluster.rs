@@ -20,6 +20,12 @@ pub(super) fn register(registry: &mut Registry, running: &MemberRuntime) {
         "Number of partition replicas on this member",
         as_gauge(replicas),
     );
+    let help = "Number of requests to partitions that this member has sent to other members";
+    registry.register(
+        "partition_messages",
+        help,
+        ConstCounter::new(running.router.messages_sent()),
+    );
     let newest = running.meta.view().ok().and_then(|view| events::newest(&view).ok());
     let help = "Number of cluster events since the cluster was created";
     registry.register("events", help, ConstCounter::new(newest.unwrap_or(0)));

@@ -7,7 +7,6 @@ use kotoba_graph::limits::shortened;
 use kotoba_proto::error::status;
 use kotoba_proto::v1::admin_service_server::AdminService;
 use kotoba_proto::v1::error_detail::Kind;
-use kotoba_proto::v1::scale_request::ReplicationFactor as Requested;
 use kotoba_proto::v1::{
     Assignment, BootstrapRequest, BootstrapResponse, CancelDrainRequest, CancelDrainResponse, DrainRequest,
     DrainResponse, FinishUpgradeRequest, FinishUpgradeResponse, JoinClusterRequest, JoinClusterResponse, PlannedMove,
@@ -15,9 +14,7 @@ use kotoba_proto::v1::{
     SetRegionsRequest, SetRegionsResponse, WhoAmIRequest, WhoAmIResponse,
 };
 use kotoba_state::ids::MemberId;
-use kotoba_state::meta::{
-    Answer, Command, FirstMember, LEVEL, LEVEL_OF_REGIONS, LEVEL_OF_SCALING, ReplicationFactor, check_region_name,
-};
+use kotoba_state::meta::{Answer, Command, FirstMember, LEVEL, LEVEL_OF_REGIONS, check_region_name};
 use kotoba_state::placement::MAX_REPLICATION_FACTOR;
 use tonic::{Request, Response, Status};
 
@@ -86,21 +83,9 @@ impl AdminService for AdminEndpoint {
 
     async fn scale(&self, request: Request<ScaleRequest>) -> Result<Response<ScaleResponse>, Status> {
         let running = self.process.running().ok_or_else(|| not_running(&self.process))?;
-        let replication_factor = match request.into_inner().replication_factor {
-            Some(Requested::FixedReplicationFactor(factor)) => ReplicationFactor::Fixed(factor),
-            Some(Requested::AutomaticReplicationFactor(_)) => ReplicationFactor::Automatic,
-            None => return Err(status(Kind::Invalid, "the request names no replication factor")),
-        };
-        if running.catalogue.get().level < LEVEL_OF_SCALING {
-            return Err(status(
-                Kind::Refused,
-                "the replication factor can be changed only after the upgrade is finished: see `kotoba upgrade status`",
-            ));
-        }
-        leaving::propose(&running, &Command::SetScale { replication_factor }).await?;
-        Ok(Response::new(ScaleResponse {
-            replication_factor: running.catalogue.get().replication_factor(),
-        }))
+        Ok(Response::new(
+            super::scale::change(&running, request.into_inner()).await?,
+        ))
     }
 
     async fn set_regions(&self, request: Request<SetRegionsRequest>) -> Result<Response<SetRegionsResponse>, Status> {

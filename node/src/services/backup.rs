@@ -17,7 +17,8 @@ use kotoba_state::ids::Timestamp;
 use kotoba_state::kv::{LivePair, slot_of};
 use kotoba_state::meta::{self, Catalogue, Command, Hold, LEVEL_OF_BACKUPS, LEVEL_OF_LARGE_SCHEMAS, RestoredBackup};
 use kotoba_state::placement::SLOTS;
-use kotoba_transaction::{CallError, Failure, Partitions, Reply, Timestamps};
+use kotoba_transaction::routing::call_by_key;
+use kotoba_transaction::{CallError, Failure, Reply, Timestamps};
 use tonic::{Request, Response, Status};
 
 use super::client::{Answer, ClientEndpoint, with_route};
@@ -56,7 +57,8 @@ impl BackupService for ClientEndpoint {
             }),
             is_held: catalogue.level >= LEVEL_OF_BACKUPS,
             level: catalogue.level,
-            partition_count: partition_count(&catalogue),
+            // The ranges of a backup are the founding partitions, which no split changes.
+            partition_count: catalogue.layout().original().count(),
             next_sequence: catalogue.counters.next_sequence,
             schema: catalogue.schema.bytes.clone().into(),
             change_stream: if is_continued { catalogue.changes.stream } else { 0 },
@@ -107,9 +109,9 @@ impl BackupService for ClientEndpoint {
             // A new cluster gets its level a moment after its founding.
             return Err(status(Kind::Transient, text));
         }
-        propose(&running, Command::BeginRestore(backup)).await?;
-        let partition_count = partition_count(&catalogue);
-        Ok(Response::new(BeginRestoreResponse { partition_count }))
+        Ok(Response::new(
+            begin_restore(&running, Command::BeginRestore(backup)).await?,
+        ))
     }
 
     async fn ingest(&self, request: Request<IngestRequest>) -> Answer<IngestResponse> {
@@ -146,9 +148,18 @@ impl ClientEndpoint {
     }
 }
 
-pub(super) fn partition_count(catalogue: &Catalogue) -> u32 {
-    let settings = catalogue.settings.as_ref();
-    settings.map_or(0, |settings| settings.partition_count)
+/// No partition is split while a restore is open, so the number in the answer holds until its end.
+pub(super) async fn begin_restore(running: &MemberRuntime, command: Command) -> Result<BeginRestoreResponse, Status> {
+    if let Err(refusal) = propose(running, command).await {
+        let is_passing = running.catalogue.get().is_doubling() && running.catalogue.get().restore.is_none();
+        return Err(if is_passing {
+            status(Kind::Transient, refusal.message())
+        } else {
+            refusal
+        });
+    }
+    let partition_count = newest_catalogue(running).await?.partition_count();
+    Ok(BeginRestoreResponse { partition_count })
 }
 
 fn check_id(id: &str) -> Result<(), Status> {
@@ -283,8 +294,9 @@ async fn call(running: &MemberRuntime, key: &[u8], request: kotoba_transaction::
     if slot_of(key) >= SLOTS {
         return Err(status(Kind::Invalid, format!("a key begins with a slot below {SLOTS}")));
     }
-    let partition = running.router.partition_of(slot_of(key));
-    running.router.call(partition, request).await.map_err(of_call)
+    call_by_key(running.router.as_ref(), key, request)
+        .await
+        .map_err(of_call)
 }
 
 fn of_call(error: CallError) -> Status {
@@ -296,7 +308,12 @@ fn of_call(error: CallError) -> Status {
         // A damaged replica was reported, and another one will lead.
         CallError::Unknown(_)
         | CallError::Failed(
-            Failure::Broken(_) | Failure::Busy(_) | Failure::Locked | Failure::NotLeader { .. } | Failure::Unknown,
+            Failure::Broken(_)
+            | Failure::Busy(_)
+            | Failure::Locked
+            | Failure::NotLeader { .. }
+            | Failure::Unknown
+            | Failure::Ended(_),
         ) => Kind::Transient,
     };
     status(kind, error.to_string())

@@ -21,7 +21,7 @@ use kotoba_state::meta::{Command, LEVEL_OF_CHANGES, Replay, ReplayState};
 use tonic::{Request, Response, Status, Streaming};
 
 use super::admitted::{busy, client_of};
-use super::backup::{partition_count, propose, restored_backup};
+use super::backup::{begin_restore, restored_backup};
 use super::client::{Answer, ClientEndpoint};
 use crate::member::NO_MAJORITY;
 
@@ -89,9 +89,8 @@ impl ChangeService for ClientEndpoint {
             }
         };
         let stream = request.stream;
-        propose(&running, Command::BeginReplay(backup, Replay { stream, state })).await?;
-        let partition_count = partition_count(&catalogue);
-        Ok(Response::new(BeginRestoreResponse { partition_count }))
+        let command = Command::BeginReplay(backup, Replay { stream, state });
+        Ok(Response::new(begin_restore(&running, command).await?))
     }
 
     async fn set_read_only(&self, request: Request<SetReadOnlyRequest>) -> Answer<SetReadOnlyResponse> {

@@ -21,6 +21,7 @@ mod metered;
 mod peer;
 mod peer_port;
 mod raft;
+mod scale;
 mod settings;
 mod upgrade;
 mod user_commands;

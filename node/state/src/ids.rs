@@ -33,7 +33,7 @@ id!(
     ReplicaId(u64)
 );
 id!(
-    /// A range of hash slots, 0 to `partition_count - 1`.
+    /// A range of hash slots. The founding partitions count from 0, and a split gives new ids to both halves.
     PartitionId(u32)
 );
 id!(

@@ -181,7 +181,10 @@ fn a_drain_is_refused_where_the_rest_could_not_hold_the_replicas_and_nothing_is_
         let replication_factor = Some(ReplicationFactor::FixedReplicationFactor(3));
         cluster
             .admin(1)
-            .scale(ScaleRequest { replication_factor })
+            .scale(ScaleRequest {
+                partition_count: None,
+                replication_factor,
+            })
             .await
             .unwrap();
         let refused = drain(&cluster, 1, 2).await.unwrap_err();

@@ -225,6 +225,7 @@ fn assignment(cluster: &Cluster, member: u64) -> Assignment {
     let founding = Founding {
         level: 0,
         is_factor_automatic: false,
+        is_count_automatic: false,
         meta_voters: (1..=3).map(|id| (ReplicaId(id), MemberId(id))).collect(),
         command: Command::Found {
             cluster_id: CLUSTER.to_owned(),

@@ -59,6 +59,7 @@ mod scaling;
 mod security;
 mod settings;
 mod short_ids;
+mod splits;
 mod standard_services;
 mod volumes;
 mod wait;

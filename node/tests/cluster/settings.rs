@@ -27,6 +27,8 @@ pub struct Pace {
     /// Each member has a folder of its name in that of the certificates.
     pub security: SecurityConfig,
     pub sources: Sources,
+    /// A split takes one step for each permit.
+    pub split_steps: Option<Arc<tokio::sync::Semaphore>>,
 }
 
 impl Default for Pace {
@@ -42,6 +44,7 @@ impl Default for Pace {
             has_usual_ports: false,
             security: SecurityConfig::default(),
             sources: Sources::default(),
+            split_steps: None,
         }
     }
 }
@@ -97,6 +100,7 @@ impl Pace {
                 ..self.security.clone()
             },
             sources: self.sources.clone(),
+            split_steps: self.split_steps.clone(),
             raft: self.raft(),
             link_filter: Some(links.clone()),
             ..Settings::default().into_config().unwrap()

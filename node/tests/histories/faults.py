@@ -1,4 +1,4 @@
-"""Kills, pauses, adds and drains members. Every fault returns with all members running again."""
+"""Kills, pauses, adds and drains members, and splits partitions. Every fault returns with all members running again."""
 
 import time
 from collections.abc import Callable
@@ -10,11 +10,13 @@ from history import History
 from waiting import until
 
 KINDS = ["kill", "kill of all members", "pause", "lag", "join", "drain", "kill during the founding", "kill during a join"]
+KINDS += ["split", "kill during a split"]
 # The short outages end before an election, and the long ones after the member has been suspected.
 OUTAGES_S = [0.0, 0.3, 1.5, 4.0]
 PAUSES_S = [0.3, 1.5, 3.0, 6.0]
 LAG_TURNS = 30
-PARTITION_COUNTS = [3, 4, 8, 16]
+PARTITION_COUNTS = [1, 2, 3, 4, 8, 16]
+MAX_PARTITIONS = 32
 
 
 class Faults:
@@ -26,6 +28,7 @@ class Faults:
     def round(self) -> list[Callable[[], None]]:
         """Returns every kind of fault in a random order, in which the join precedes the drain."""
         faults = [self._kill, self._kill, self._kill_all, self._pause, self._pause, self._lag, self._join, self._drain]
+        faults += [self._split, self._split]
         self._random.shuffle(faults)
         first, second = sorted([faults.index(self._join), faults.index(self._drain)])
         faults[first] = self._join
@@ -99,6 +102,21 @@ class Faults:
         until(f"the removal of {leaver.name}", lambda: cluster.succeeds("member", "remove", member_id))
         self._history.note_fault("removal", leaver.name)
         cluster.retire(leaver)
+
+    def _split(self) -> None:
+        """Doubles the partitions, and kills members meanwhile."""
+        cluster = self._cluster
+        target = 2 * len(cluster.status()["partitions"])
+        if target > MAX_PARTITIONS:
+            return
+        self._history.note_fault("split", str(target))
+        until("the start of a doubling", lambda: cluster.succeeds("scale", "--partitions", str(target)))
+        for _ in range(3):
+            time.sleep(self._random.uniform(0.2, 1.2))
+            if len(cluster.status()["partitions"]) < target:
+                self._restart("kill during a split", [self._choose_victim()], OUTAGES_S[:3])
+                cluster.wait_until_healthy()
+        until("the end of the doubling", lambda: cluster.succeeds("scale", "--partitions", str(target), "--wait"))
 
     def _choose_victim(self) -> Member:
         """Prefers the leader of the meta group, because it issues the timestamps and builds the indexes."""

@@ -1,14 +1,14 @@
 //! The outside world of a transaction, each part one narrow trait, so that tests can break it on purpose.
 
-use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 use std::time::Duration;
 
 use async_trait::async_trait;
 use futures::future::join_all;
 use kotoba_state::ids::{MemberId, PartitionId, Timestamp};
-use kotoba_state::kv::{Decided, Span, TxnId, slot_of};
+use kotoba_state::kv::TxnId;
 use kotoba_state::machine::Leadership;
+use kotoba_state::placement::Layout;
 use kotoba_state::store::Read;
 use tokio::sync::{oneshot, watch};
 
@@ -128,6 +128,8 @@ pub enum CoordinatorStatus {
 #[async_trait]
 pub trait Partitions: Send + Sync + 'static {
     /// Asks a partition's leader; finds the new one after a change, as long as nothing was done yet.
+    ///
+    /// It returns [`Failure::Ended`] only once [`Partitions::layout`] lacks that partition.
     async fn call(&self, partition: PartitionId, request: Request) -> Result<Reply, CallError>;
     /// Asks the leaders of several partitions at once; the answers are in the order of the requests.
     async fn call_all(&self, requests: Vec<(PartitionId, Request)>) -> Vec<Result<Reply, CallError>> {
@@ -185,72 +187,20 @@ pub trait Partitions: Send + Sync + 'static {
             silent_for: Duration::ZERO,
         }
     }
-    fn partition_of(&self, slot: u16) -> PartitionId;
+    /// Returns the partitions that serve, as far as this member knows.
+    fn layout(&self) -> Layout;
+
+    fn partition_of(&self, slot: u16) -> PartitionId {
+        self.layout().partition_of(slot)
+    }
+
     /// First and last slot of a partition.
-    fn slots_of(&self, partition: PartitionId) -> (u16, u16);
+    fn slots_of(&self, partition: PartitionId) -> (u16, u16) {
+        self.layout().slots_of(partition)
+    }
+
     /// All partitions, ascending by their slots.
-    fn all(&self) -> Vec<PartitionId>;
-}
-
-/// Written slots by the partition that holds them now.
-fn by_partition(partitions: &dyn Partitions, slots: BTreeSet<u16>) -> BTreeMap<PartitionId, BTreeSet<u16>> {
-    let mut grouped: BTreeMap<PartitionId, BTreeSet<u16>> = BTreeMap::new();
-    for slot in slots {
-        grouped.entry(partitions.partition_of(slot)).or_default().insert(slot);
+    fn all(&self) -> Vec<PartitionId> {
+        self.layout().all()
     }
-    grouped
-}
-
-/// A span of many slots, cut at the borders of partitions.
-pub fn spread(partitions: &dyn Partitions, span: Span) -> Vec<(PartitionId, Span)> {
-    match span {
-        Span::Key(ref key) => vec![(partitions.partition_of(slot_of(key)), span)],
-        Span::Range { ref from, .. } => vec![(partitions.partition_of(slot_of(from)), span)],
-        Span::Slots {
-            first,
-            last,
-            suffix_from,
-            suffix_to,
-        } => {
-            let cut = |partition: PartitionId| {
-                let (low, high) = partitions.slots_of(partition);
-                let (first, last) = (first.max(low), last.min(high));
-                (first <= last).then(|| {
-                    let slots = Span::Slots {
-                        first,
-                        last,
-                        suffix_from: suffix_from.clone(),
-                        suffix_to: suffix_to.clone(),
-                    };
-                    (partition, slots)
-                })
-            };
-            partitions.all().into_iter().filter_map(cut).collect()
-        }
-    }
-}
-
-/// Resolves a transaction's intents in these slots, and returns the slots in which none is left.
-pub async fn resolve_intents(
-    partitions: &dyn Partitions,
-    txn: TxnId,
-    decided: Decided,
-    slots: BTreeSet<u16>,
-) -> BTreeSet<u16> {
-    let mut left = by_partition(partitions, slots);
-    let mut resolved = BTreeSet::new();
-    while !left.is_empty() {
-        let requests = left
-            .keys()
-            .map(|partition| (*partition, Request::Resolve { txn, decided }));
-        let replies = partitions.call_all(requests.collect()).await;
-        for ((partition, slots), reply) in std::mem::take(&mut left).into_iter().zip(replies) {
-            match reply {
-                Ok(Reply::Resolved) => resolved.extend(slots),
-                Ok(Reply::PartlyResolved) => drop(left.insert(partition, slots)),
-                Ok(_) | Err(_) => {}
-            }
-        }
-    }
-    resolved
 }

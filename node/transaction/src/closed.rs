@@ -15,6 +15,7 @@ use tokio::time::{Instant, timeout};
 
 use crate::boundary::{CallError, Partitions, Timestamps};
 use crate::message::Request;
+use crate::routing::call_everywhere;
 
 /// An Eventual read is as stale as this at most while all partitions have leaders.
 const FRESH_FOR: Duration = Duration::from_secs(1);
@@ -183,11 +184,7 @@ impl ClosedSnapshots {
         }
         let taken = Instant::now();
         let at = self.timestamps.take().await?;
-        let close = |partition| (partition, Request::Close { at });
-        let requests = self.partitions.all().into_iter().map(close).collect();
-        for answer in self.partitions.call_all(requests).await {
-            answer?;
-        }
+        call_everywhere(self.partitions.as_ref(), Request::Close { at }).await?;
         let mut allowance = Duration::ZERO;
         if self.partitions.may_be_far_from_leaders() {
             self.wait_for_replicas(at).await;
@@ -267,16 +264,8 @@ mod tests {
             self.is_far
         }
 
-        fn partition_of(&self, _: u16) -> PartitionId {
-            PartitionId(0)
-        }
-
-        fn slots_of(&self, _: PartitionId) -> (u16, u16) {
-            (0, u16::MAX)
-        }
-
-        fn all(&self) -> Vec<PartitionId> {
-            vec![PartitionId(0)]
+        fn layout(&self) -> kotoba_state::placement::Layout {
+            kotoba_state::placement::Layout::founded(1)
         }
     }
 

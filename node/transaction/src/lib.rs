@@ -16,6 +16,7 @@ mod latch;
 pub mod lock;
 pub mod message;
 mod participant;
+pub mod routing;
 mod view;
 
 pub use active::ActiveTransactions;
@@ -28,5 +29,5 @@ pub use coordinator::{
 };
 pub use latch::{LatchError, Latches};
 pub use message::{Failure, Newest, Reply, Request, Response};
-pub use participant::{LeaderSettings, PartitionLeader};
+pub use participant::{LeaderSettings, PartitionLeader, SplitOutcome, Splitter};
 pub use view::ReplicaView;

@@ -5,11 +5,12 @@ use std::collections::{BTreeMap, BTreeSet};
 use bytes::Bytes;
 use kotoba_graph::key;
 use kotoba_graph::read::{Answer, Read};
-use kotoba_state::ids::{MemberId, Timestamp};
+use kotoba_state::ids::{MemberId, PartitionId, Timestamp};
 use kotoba_state::kv::{
-    ChangePage, ChangePlace, CommitOnePhase, Condition, Decided, Key, Op, Prepare, PrepareAnswer, Push, Recording,
-    Refusal, Resolved, Span, TxnHead, TxnId, TxnStatus,
+    ChangePage, ChangePlace, CommitOnePhase, Condition, Decided, Inheritance, Key, Op, Prepare, PrepareAnswer, Push,
+    Received, Recording, Refusal, Resolved, Span, SplitPage, TxnHead, TxnId, TxnStatus,
 };
+use kotoba_state::placement::{Layout, SLOTS};
 use serde::de::DeserializeOwned;
 use serde::{Deserialize, Serialize};
 
@@ -120,6 +121,9 @@ pub enum Request {
     },
     /// Asks for the version floor.
     ReadFloor,
+    /// A parent's leader sends this and the next request to its children.
+    Receive(SplitPage),
+    Open(Inheritance),
 }
 
 /// Whether what was read still holds at a later timestamp.
@@ -165,10 +169,32 @@ impl OnePhase {
 /// What must hold at the commit timestamp on a partition other than the primary, and is not sure to since it was prepared.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct RemoteReads {
-    /// Any slot of that partition.
-    pub slot: u16,
+    pub partition: RemotePartition,
     pub spans: Vec<Span>,
     pub conditions: Vec<Condition>,
+}
+
+/// Names a partition to a leader whose layout may differ from that of the coordinator.
+///
+/// A founding partition is named by its first slot, as in earlier releases. Any other one is named by its id plus the number of
+/// slots.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct RemotePartition(u64);
+
+impl RemotePartition {
+    pub fn new(layout: &Layout, partition: PartitionId) -> Self {
+        RemotePartition(match partition.0 < layout.original().count() {
+            true => layout.slots_of(partition).0.into(),
+            false => u64::from(partition.0) + u64::from(SLOTS),
+        })
+    }
+
+    pub fn id(self, layout: &Layout) -> PartitionId {
+        match self.0.checked_sub(SLOTS.into()) {
+            None => layout.original().partition_of(self.0 as u16),
+            Some(id) => PartitionId(id as u32),
+        }
+    }
 }
 
 /// The answer to a request of the same name.
@@ -196,7 +222,7 @@ pub enum Reply {
     ReadLeaseGivenUp,
     Live {
         pairs: Bytes,
-        /// None at the end of the partition.
+        /// None at the end of the slots of the founding partition.
         resume: Option<Key>,
     },
     Ingested,
@@ -215,6 +241,8 @@ pub enum Reply {
     /// It is none if the partition does not record that stream.
     Changes(Option<ChangePage>),
     Floor(Timestamp),
+    Received(Received),
+    Opened,
 }
 
 /// What was read is now.
@@ -275,6 +303,9 @@ pub enum Failure {
     /// Nothing was done.
     #[error("another transaction has locked data that this transaction writes")]
     Locked,
+    /// Nothing was done. A commit also fails so if a partition that it has only read was split.
+    #[error("partition {0} has been split")]
+    Ended(PartitionId),
 }
 
 /// What a read looks at, gaps included.
@@ -285,6 +316,7 @@ pub fn span_of(read: &Read) -> Span {
             from: from.clone(),
             to: to.clone(),
         },
+        Read::Within { scan, .. } => span_of(scan),
         Read::Ends { of, .. } => Span::Range {
             from: of.clone(),
             to: key::end_of(of),

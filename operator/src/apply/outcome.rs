@@ -52,6 +52,8 @@ pub enum Done {
     },
     Scaled {
         factor: u32,
+        /// It is none if the step left the partitions alone.
+        partitions: Option<u32>,
     },
     RegionsOrdered,
     DrainStarted {

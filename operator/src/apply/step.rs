@@ -2,7 +2,7 @@
 //! on anew.
 
 use kotoba_proto::v1;
-use kotoba_proto::v1::scale_request::{Automatic, ReplicationFactor};
+use kotoba_proto::v1::scale_request::{Automatic, PartitionCount, ReplicationFactor};
 use kube::Client;
 
 use super::deletions::{delete_claim, delete_pod, orphan_set};
@@ -12,7 +12,7 @@ use crate::admin::{Admin, CallError};
 use crate::crd::{Bootstrap, BootstrapState, KotobaClusterStatus};
 use crate::names::ClusterName;
 use crate::observe::{Observed, Process, target};
-use crate::plan::{BootstrapStep, Candidate, JoinStep, MemberStep, OrderStep, ScaleStep, Step};
+use crate::plan::{BootstrapStep, Candidate, JoinStep, MemberStep, Number, OrderStep, ScaleStep, Step};
 
 /// Performs the step; gives how it went, and the resource version after the writes that it needed.
 pub async fn perform(
@@ -158,18 +158,27 @@ async fn scale(admin: &Admin, name: &ClusterName, observed: &Observed, step: &Sc
         Ok(target) => target,
         Err(process) => return no_target(name, step.through, &process),
     };
-    let replication_factor = Some(match step.factor {
-        Some(factor) => ReplicationFactor::FixedReplicationFactor(factor),
-        None => ReplicationFactor::AutomaticReplicationFactor(Automatic {}),
-    });
-    match admin.scale(&target, v1::ScaleRequest { replication_factor }).await {
+    let request = v1::ScaleRequest {
+        replication_factor: step.factor.map(|factor| match factor {
+            Number::Fixed(factor) => ReplicationFactor::FixedReplicationFactor(factor),
+            Number::Automatic => ReplicationFactor::AutomaticReplicationFactor(Automatic {}),
+        }),
+        partition_count: step.partitions.map(|count| match count {
+            Number::Fixed(count) => PartitionCount::FixedPartitionCount(count),
+            Number::Automatic => PartitionCount::AutomaticPartitionCount(Automatic {}),
+        }),
+    };
+    let what = match step.factor {
+        Some(_) => "change the replication factor",
+        None => "change the number of partitions",
+    };
+    match admin.scale(&target, request).await {
         Ok(answer) => StepOutcome::Done(Done::Scaled {
             factor: answer.replication_factor,
+            partitions: step.partitions.map(|_| answer.partition_count),
         }),
-        Err(error) if error.is_refusal() => {
-            StepOutcome::Refused(format!("the database does not change the replication factor: {error}"))
-        }
-        Err(error) => failed("change the replication factor", &error),
+        Err(error) if error.is_refusal() => StepOutcome::Refused(format!("the database does not {what}: {error}")),
+        Err(error) => failed(what, &error),
     }
 }
 

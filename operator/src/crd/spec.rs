@@ -96,8 +96,6 @@ fn quantity_schema() -> Value {
 #[x_kube(
     validation = Rule::new("!has(self.replicationFactor) || self.replicationFactor <= self.replicas || (has(self.autoScale) && self.autoScale)")
         .message("replicationFactor cannot be above replicas, because each copy needs a member of its own: lower replicationFactor first, or raise replicas"),
-    validation = Rule::new("has(self.partitions) == has(oldSelf.partitions) && (!has(self.partitions) || self.partitions == oldSelf.partitions)")
-        .message("partitions is fixed when the cluster is made"),
     validation = Rule::new("!has(self.topology) || !has(self.topology.regions) || size(self.topology.regions) <= self.replicas")
         .message("replicas cannot be below the number of topology.regions, because each region needs a member"),
     validation = Rule::new("!has(self.topology) || !has(self.topology.regions) || (has(self.replicationFactor) && !(has(self.autoScale) && self.autoScale) ? self.replicationFactor >= size(self.topology.regions) && (self.replicationFactor != 4 || size(self.topology.regions) == 4) : size(self.topology.regions) <= 3)")
@@ -128,14 +126,15 @@ pub struct KotobaClusterSpec {
     #[schemars(range(min = 1, max = 7))]
     pub replication_factor: Option<i32>,
 
-    /// If true, the number of copies follows the number of members, up to 3, and replicationFactor is only its initial
-    /// value. If false, the number changes only with replicationFactor. By default, it follows the members if
-    /// replicationFactor is not set, except in a cluster that an earlier release created.
+    /// If true, the number of copies follows the number of members, up to 3, and the partitions double as members are added
+    /// and data grows; replicationFactor and partitions are then only the initial values. If false, the numbers change only
+    /// with those fields. By default, a number is automatic if its field is not set, except in a cluster that an earlier
+    /// release created.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub auto_scale: Option<bool>,
 
-    /// Number of partitions that the graph is divided into. It cannot be changed later. Default 16, or 64 if the
-    /// cluster starts with nine or more members.
+    /// Number of partitions that the graph is divided into. It can later be multiplied by a power of two, but never
+    /// lowered. By default, a cluster starts with 16, or with at least 64 if it has nine or more members.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     #[schemars(range(min = 1, max = 1024))]
     pub partitions: Option<i32>,

@@ -69,8 +69,8 @@ pub struct KotobaClusterStatus {
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub partitions: Option<PartitionSummary>,
 
-    /// The values of spec.replicationFactor and spec.autoScale that the operator last acted on. The operator changes the
-    /// number of copies only when the spec differs from them.
+    /// The values of spec.replicationFactor, spec.partitions and spec.autoScale that the operator last acted on. The
+    /// operator changes the number of copies or of partitions only when the spec differs from them.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub scale: Option<AppliedScale>,
 
@@ -112,13 +112,16 @@ pub struct KotobaClusterStatus {
     pub conditions: Vec<Condition>,
 }
 
-/// The fields of the spec that decide the number of copies.
+/// The fields of the spec that decide the number of copies and of partitions.
 #[derive(KubeSchema, Clone, Copy, Debug, Default, PartialEq, Eq, Deserialize, Serialize)]
 #[serde(rename_all = "camelCase")]
 pub struct AppliedScale {
     /// The value of spec.replicationFactor.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub replication_factor: Option<i32>,
+    /// The value of spec.partitions.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub partitions: Option<i32>,
     /// The value of spec.autoScale.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub auto_scale: Option<bool>,

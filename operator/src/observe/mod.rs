@@ -348,7 +348,10 @@ pub struct Catalogue {
     pub is_factor_automatic: bool,
     /// The release and the format level allow the factor to change.
     pub can_scale: bool,
+    /// The partitions that serve. During a doubling, some of them are halves already.
     pub partitions: u32,
+    /// It is empty while the release or the format level allows no splits.
+    pub growth: kotoba_proto::v1::GrowthStatus,
     pub under_replicated: u32,
     /// The under-replicated partitions that have lost nothing, and wait for the copies of a factor that was raised.
     pub being_copied: u32,
@@ -369,6 +372,32 @@ pub struct Catalogue {
     pub changes: Option<kotoba_proto::v1::ChangeStatus>,
     /// None unless the database was restored as a follower.
     pub follow: Option<kotoba_proto::v1::FollowStatus>,
+}
+
+impl Catalogue {
+    /// Returns the lowest number of partitions that the database can still be told to have.
+    pub fn least_partitions(&self) -> u32 {
+        let begun = self.partitions + u32::from(!self.growth.splitting_partitions.is_empty());
+        let mut count = self.growth.target_partition_count.max(begun).max(1);
+        while count.is_multiple_of(2) && count / 2 >= begun.max(1) {
+            count /= 2;
+        }
+        count
+    }
+
+    pub fn splits_left(&self) -> u32 {
+        self.growth.target_partition_count.saturating_sub(self.partitions)
+    }
+
+    /// Describes the progress of the splits, unless the database has all its partitions.
+    pub fn splits_message(&self) -> Option<String> {
+        let (serving, target) = (self.partitions, self.growth.target_partition_count);
+        let progress = format!("partitions are being split: {serving} of {target} serve");
+        (self.splits_left() > 0).then(|| match self.growth.waiting_for.as_str() {
+            "" => progress,
+            reason => format!("{progress}; {reason}"),
+        })
+    }
 }
 
 #[derive(Clone, Debug, Default, PartialEq, Eq)]

@@ -42,20 +42,22 @@ fn change(
     places: &Places<'_>,
     slots: u32,
 ) -> Next {
-    // A lower factor must be set before members leave, and a higher one may have to wait for members that join.
+    // A lower factor must be set before members leave, and a higher one may have to wait for members that join. More
+    // partitions may need the disks of new members, so they come last.
+    let sets_factor = |next: &mut Next| matches!(&next.step, Some(Step::Scale(step)) if step.factor.is_some());
     let mut scale = scale::next(cluster, observed, catalogue);
     let change = departure::keep(cluster, observed, catalogue, places)
         .or_else(|| replacement::next(cluster, observed, catalogue, places))
-        .or_else(|| scale.take_if(|scale| scale.step.is_some()))
+        .or_else(|| scale.take_if(sets_factor))
         .or_else(|| departure::next(cluster, observed, catalogue, places, slots))
         .unwrap_or_else(|| grow(cluster, observed, catalogue, places, slots));
-    let is_scale_in_refused = change
-        .waits
-        .as_ref()
-        .is_some_and(|wait| wait.predicate == Predicate::ScaleInRefused);
-    let change = scale
-        .filter(|_| change.is_rest() || is_scale_in_refused)
-        .unwrap_or(change);
+    let may_be_mended = change.waits.as_ref().is_some_and(|wait| {
+        matches!(
+            wait.predicate,
+            Predicate::ScaleInRefused | Predicate::PartitionsRefused | Predicate::Splitting
+        )
+    });
+    let change = scale.filter(|_| change.is_rest() || may_be_mended).unwrap_or(change);
     let change = regions::next(cluster, catalogue)
         .filter(|order| change.is_rest() || (order.step.is_some() && change.step.is_none()))
         .unwrap_or(change);
@@ -316,6 +318,9 @@ fn rebalance(catalogue: &Catalogue, census: &Census<'_>) -> Option<Next> {
             message = format!("{message}; {}", state.waiting_for);
         }
         return Some(Next::wait(Activity::Rebalancing, Predicate::MovesOpen, message));
+    }
+    if let Some(wait) = scale::splits(catalogue).filter(|_| census.lost.is_empty()) {
+        return Some(wait);
     }
     if state.balanced || !census.lost.is_empty() {
         return None;

@@ -129,12 +129,20 @@ pub enum Step {
     RecreateStatefulSet(SetStep),
 }
 
-/// A new replication factor, which is set through the member in the slot `through`.
+/// A new replication factor or number of partitions, which is set through the member in the slot `through`.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct ScaleStep {
     pub through: u32,
-    /// None stands for a factor that follows the members.
-    pub factor: Option<u32>,
+    /// A number that is none stays as it is.
+    pub factor: Option<Number>,
+    pub partitions: Option<Number>,
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Number {
+    /// The database chooses it as the cluster grows.
+    Automatic,
+    Fixed(u32),
 }
 
 /// The order of regions, which is set through the member in the slot `through`.

@@ -1,11 +1,11 @@
-//! Passes an edit of `spec.replicationFactor` or `spec.autoScale` on to the database.
+//! Passes an edit of `spec.replicationFactor`, `spec.partitions` or `spec.autoScale` on to the database.
 //!
 //! Only an edit does that, which is a difference between the spec and `status.scale`. A resource that is created again over
 //! old disks may name a stale factor, and must not delete copies.
 
 use std::cmp::Ordering;
 
-use super::{Activity, Next, Predicate, ScaleStep, Step};
+use super::{Activity, Next, Number, Predicate, ScaleStep, Step};
 use crate::crd::{AppliedScale, Health, MemberState};
 use crate::observe::{Catalogue, Observed};
 use crate::validate::ValidatedCluster;
@@ -13,7 +13,7 @@ use crate::validate::ValidatedCluster;
 /// The lowest replication factor that survives the loss of a member. An automatic factor rises to it.
 pub const SAFE_COPIES: u32 = 3;
 
-/// Returns what the operator last acted on. At first that is the factor of the spec, so only `autoScale` counts as an edit.
+/// Returns what the operator last acted on. At first that is the numbers of the spec, so only `autoScale` counts as an edit.
 pub fn applied_scale(cluster: &ValidatedCluster, observed: &Observed) -> AppliedScale {
     observed.recorded.scale.unwrap_or(AppliedScale {
         auto_scale: None,
@@ -32,28 +32,56 @@ pub(super) fn next(cluster: &ValidatedCluster, observed: &Observed, catalogue: &
     if applied == spec {
         return None;
     }
-    let factor = match (spec.auto_scale, spec.replication_factor) {
-        (Some(true), _) | (None, None) => None,
-        (_, Some(named)) if applied.replication_factor != Some(named) => Some(cluster.replication_factor),
-        // The number was not edited, so the factor only stops following the members.
-        (_, Some(_) | None) => Some(catalogue.replication_factor),
+    let asked = |before: Option<i32>, named: Option<i32>, present: u32| match (spec.auto_scale, named) {
+        _ if before == named && applied.auto_scale == spec.auto_scale => None,
+        (Some(true), _) | (None, None) => Some(Number::Automatic),
+        (_, Some(named)) if before != Some(named) => Some(Number::Fixed(named.unsigned_abs())),
+        // The number was not edited, so it only stops following the cluster.
+        (_, Some(_) | None) => Some(Number::Fixed(present)),
     };
+    let (present_factor, present_count) = (catalogue.replication_factor, catalogue.least_partitions());
+    let factor = asked(applied.replication_factor, spec.replication_factor, present_factor);
+    let partitions = asked(applied.partitions, spec.partitions, present_count);
     let activity = Activity::Rebalancing;
     if !catalogue.can_scale {
-        let message = "the number of copies cannot change in this database yet: set spec.image to a release that supports it, \
-                       and run `kotoba upgrade finish` when all pods have that image; or take the edit of \
-                       spec.replicationFactor or spec.autoScale back";
-        // A factor that is named and equals the present one asks nothing of such a database.
-        let is_needless = factor == Some(catalogue.replication_factor);
+        let message = "the number of copies or of partitions cannot change in this database yet: set spec.image to a release \
+                       that supports it, and run `kotoba upgrade finish` when all pods have that image; or take the edit of \
+                       spec.replicationFactor, spec.partitions or spec.autoScale back";
+        // A number that is named and equals the present one asks nothing of such a database.
+        let is_needless = factor.is_none_or(|factor| factor == Number::Fixed(present_factor))
+            && partitions.is_none_or(|count| count == Number::Fixed(present_count));
         return (!is_needless).then(|| Next::wait(activity, Predicate::CopiesRefused, message.to_owned()));
     }
-    Some(match factor.and_then(|factor| why_not(catalogue, factor)) {
-        Some(message) => Next::wait(activity, Predicate::MembersDown, message),
-        None => {
-            let through = catalogue.answered_by;
-            Next::step(activity, Step::Scale(ScaleStep { through, factor }))
-        }
-    })
+    if let Some(Number::Fixed(count)) = partitions
+        && !(count.is_multiple_of(present_count) && (count / present_count).is_power_of_two())
+    {
+        let message = format!(
+            "spec.partitions is {count}, but the database has {present_count}, and their number can only double: set it to \
+             {present_count} times a power of two. To have fewer, restore a backup into a new cluster"
+        );
+        return Some(Next::wait(activity, Predicate::PartitionsRefused, message));
+    }
+    if let Some(Number::Fixed(factor)) = factor
+        && let Some(message) = why_not(catalogue, factor)
+    {
+        return Some(Next::wait(activity, Predicate::MembersDown, message));
+    }
+    let step = ScaleStep {
+        through: catalogue.answered_by,
+        factor,
+        partitions,
+    };
+    Some(Next::step(activity, Step::Scale(step)))
+}
+
+/// Returns the wait for the splits that the database carries out by itself.
+pub(super) fn splits(catalogue: &Catalogue) -> Option<Next> {
+    let message = catalogue.splits_message()?;
+    let predicate = match catalogue.growth.lacks_disk_room {
+        true => Predicate::PartitionsRefused,
+        false => Predicate::Splitting,
+    };
+    Some(Next::wait(Activity::Rebalancing, predicate, message))
 }
 
 fn why_not(catalogue: &Catalogue, factor: u32) -> Option<String> {

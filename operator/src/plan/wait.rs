@@ -22,6 +22,9 @@ pub enum Predicate {
     MemberJoining,
     MembersDown,
     MovesOpen,
+    Splitting,
+    /// The number of partitions cannot be reached, or the disks have no room to split them.
+    PartitionsRefused,
     LostVolume,
     /// Partitions are moved off a member that leaves.
     Draining,
@@ -54,7 +57,7 @@ pub enum Predicate {
 
 impl Predicate {
     /// All of them, so that a name leads to the rule.
-    pub const ALL: [Predicate; 29] = [
+    pub const ALL: [Predicate; 31] = [
         Predicate::NameTaken,
         Predicate::PodsStarting,
         Predicate::ForeignData,
@@ -66,6 +69,8 @@ impl Predicate {
         Predicate::MemberJoining,
         Predicate::MembersDown,
         Predicate::MovesOpen,
+        Predicate::Splitting,
+        Predicate::PartitionsRefused,
         Predicate::LostVolume,
         Predicate::Draining,
         Predicate::DrainedByHand,
@@ -99,6 +104,8 @@ impl Predicate {
             Predicate::MemberJoining => "MemberJoining",
             Predicate::MembersDown => "MembersDown",
             Predicate::MovesOpen => "MovesOpen",
+            Predicate::Splitting => "Splitting",
+            Predicate::PartitionsRefused => "PartitionsRefused",
             Predicate::LostVolume => "LostVolume",
             Predicate::Draining => "Draining",
             Predicate::DrainedByHand => "DrainedByHand",
@@ -136,6 +143,7 @@ impl Predicate {
             | Predicate::DisksNotEmpty
             | Predicate::RestoreFailed
             | Predicate::CopiesRefused
+            | Predicate::PartitionsRefused
             | Predicate::RegionsRefused
             | Predicate::ScaleInRefused => true,
             Predicate::PodsStarting
@@ -144,6 +152,7 @@ impl Predicate {
             | Predicate::MemberJoining
             | Predicate::MembersDown
             | Predicate::MovesOpen
+            | Predicate::Splitting
             | Predicate::Draining
             | Predicate::ReplacementUnsafe
             | Predicate::PodNotReady

@@ -188,6 +188,7 @@ fn progressing(view: &View<'_>) -> Verdict {
         let reason = match wait.predicate {
             told @ (Predicate::ScaleInRefused
             | Predicate::CopiesRefused
+            | Predicate::PartitionsRefused
             | Predicate::RegionsRefused
             | Predicate::Paused
             | Predicate::Suspended) => told.as_str(),
@@ -202,6 +203,7 @@ fn progressing(view: &View<'_>) -> Verdict {
             | Predicate::MemberJoining
             | Predicate::MembersDown
             | Predicate::MovesOpen
+            | Predicate::Splitting
             | Predicate::LostVolume
             | Predicate::Draining
             | Predicate::DrainedByHand
@@ -281,7 +283,10 @@ fn doing(view: &View<'_>) -> String {
         StepOutcome::Done(Done::RebalanceStarted { moves }) => {
             format!("partitions are being rebalanced in {moves} moves")
         }
-        StepOutcome::Done(Done::Scaled { factor }) => format!("the replication factor is now {factor}"),
+        StepOutcome::Done(Done::Scaled { factor, partitions }) => match partitions {
+            None => format!("the replication factor is now {factor}"),
+            Some(count) => format!("the cluster is to have {count} partitions with {factor} copies each"),
+        },
         StepOutcome::Done(Done::RegionsOrdered) => {
             format!(
                 "the order of regions is now {}",
@@ -424,6 +429,9 @@ fn balanced(view: &View<'_>) -> Verdict {
         return unobserved(view);
     };
     let state = &catalogue.rebalance;
+    if let Some(message) = catalogue.splits_message().filter(|_| state.moves_open == 0) {
+        return Verdict::no("Splitting", message);
+    }
     if state.balanced {
         return Verdict::yes("Balanced", "every partition is where it should be");
     }

@@ -52,6 +52,7 @@ fn phase(view: &View<'_>) -> &'static str {
         (Some(Step::Bootstrap(_)), _) => "FoundDatabase",
         (Some(Step::Join(_)), _) => "JoinMember",
         (Some(Step::Rebalance { .. }), _) => "StartMoves",
+        (Some(Step::Scale(step)), _) if step.factor.is_none() => "SetPartitions",
         (Some(Step::Scale(_)), _) => "SetReplicationFactor",
         (Some(Step::OrderRegions(_)), _) => "OrderRegions",
         (Some(Step::Drain(_)), _) => "DrainMember",
@@ -71,10 +72,14 @@ fn phase_of_wait(predicate: Predicate) -> &'static str {
         Predicate::PodsStarting => "StartPods",
         Predicate::MemberJoining => "JoinMember",
         Predicate::MovesOpen => "MovePartitions",
+        Predicate::Splitting => "SplitPartitions",
         Predicate::Draining => "DrainMember",
         Predicate::PodsStopping => "StopPod",
         Predicate::ResizePending => "ResizePod",
-        Predicate::ScaleInRefused | Predicate::CopiesRefused | Predicate::RegionsRefused => "Refused",
+        Predicate::ScaleInRefused
+        | Predicate::CopiesRefused
+        | Predicate::PartitionsRefused
+        | Predicate::RegionsRefused => "Refused",
         Predicate::Restoring => "RestoreBackup",
         Predicate::NameTaken
         | Predicate::ForeignData
@@ -211,8 +216,8 @@ fn blocked_by(view: &View<'_>) -> Option<BlockedBy> {
         });
     }
     let wait = view.plan.waits.as_ref()?;
-    // Open moves are progress, not an obstacle, as long as they move.
-    (wait.predicate != Predicate::MovesOpen).then(|| blocked(wait))
+    // Open moves and splits are progress, not an obstacle, as long as they move.
+    (!matches!(wait.predicate, Predicate::MovesOpen | Predicate::Splitting)).then(|| blocked(wait))
 }
 
 fn blocked(wait: &Wait) -> BlockedBy {

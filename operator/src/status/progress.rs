@@ -8,7 +8,7 @@ use k8s_openapi::jiff::{SignedDuration, Timestamp};
 
 use super::{View, operation};
 use crate::crd::{MemberState, Operation, Progress};
-use crate::observe::{Catalogue, Claim, Rebalance};
+use crate::observe::{Catalogue, Claim};
 use crate::plan::Activity;
 use crate::validate::quantity;
 
@@ -37,7 +37,7 @@ pub(super) fn left(view: &View<'_>) -> Option<i32> {
         Activity::Rolling => set
             .and_then(|set| set.present_recipe())
             .map(|_| i32::try_from(operation::outdated(view).len()).unwrap_or(i32::MAX)),
-        Activity::Rebalancing => view.current().map(|catalogue| moves(&catalogue.rebalance)),
+        Activity::Rebalancing => view.current().map(moves_and_splits),
         Activity::ScalingOut => view
             .current()
             .map(|_| count(view, |state| state != MemberState::Active)),
@@ -46,9 +46,12 @@ pub(super) fn left(view: &View<'_>) -> Option<i32> {
     }
 }
 
-fn moves(rebalance: &Rebalance) -> i32 {
-    let left = rebalance.moves_open.saturating_add(rebalance.moves_planned);
-    i32::try_from(left).unwrap_or(i32::MAX)
+fn moves_and_splits(catalogue: &Catalogue) -> i32 {
+    let moves = catalogue
+        .rebalance
+        .moves_open
+        .saturating_add(catalogue.rebalance.moves_planned);
+    i32::try_from(moves.saturating_add(catalogue.splits_left())).unwrap_or(i32::MAX)
 }
 
 /// Wanted slots with a member in such a state.

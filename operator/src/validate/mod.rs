@@ -152,10 +152,11 @@ pub enum Invalid {
 }
 
 impl ValidatedCluster {
-    /// Returns the fields that decide the number of copies, as the status records them.
+    /// Returns the fields that decide the number of copies and of partitions, as the status records them.
     pub fn scale(&self) -> AppliedScale {
         AppliedScale {
             replication_factor: i32::try_from(self.replication_factor).ok().filter(|factor| *factor > 0),
+            partitions: i32::try_from(self.partition_count).ok().filter(|count| *count > 0),
             auto_scale: self.auto_scale,
         }
     }

@@ -79,6 +79,8 @@ fn the_replication_factor_can_be_changed_named_and_left_out() {
         json!({ "replicas": 3, "replicationFactor": 3 }),
         json!({ "replicas": 1, "replicationFactor": 1 }),
         json!({ "replicas": 1, "replicationFactor": 3, "autoScale": true }),
+        json!({ "partitions": 16 }),
+        json!({ "partitions": 32 }),
     ];
     for old in &specs {
         for new in &specs {
@@ -129,8 +131,6 @@ fn requests_above_their_limits_are_refused_but_not_defaults_that_an_earlier_crd_
 #[test]
 fn what_is_fixed_at_the_start_cannot_be_edited_added_or_removed() {
     let pairs = [
-        (json!({ "partitions": 16 }), json!({ "partitions": 32 })),
-        (json!({ "partitions": 16 }), json!({})),
         (json!({ "storage": {} }), json!({ "storage": { "claimTemplate": {} } })),
         (
             json!({ "storage": { "claimTemplate": { "metadata": { "labels": { "team": "a" } } } } }),

@@ -8,7 +8,7 @@ use std::path::Path;
 use k8s_openapi::apimachinery::pkg::apis::meta::v1::Time;
 use kotoba_operator::apply::{Applied, Done, StepOutcome};
 use kotoba_operator::crd::KotobaClusterStatus;
-use kotoba_operator::plan::{Plan, Step, plan};
+use kotoba_operator::plan::{Number, Plan, Step, plan};
 use kotoba_operator::status::derive;
 
 use crate::scene;
@@ -52,7 +52,8 @@ fn outcome(given: &str) -> String {
             Some(Step::Rebalance { .. }) => StepOutcome::Done(Done::RebalanceStarted { moves: 4 }),
             Some(Step::OrderRegions(_)) => StepOutcome::Done(Done::RegionsOrdered),
             Some(Step::Scale(step)) => StepOutcome::Done(Done::Scaled {
-                factor: step.factor.unwrap_or(3),
+                factor: fixed(step.factor).unwrap_or(3),
+                partitions: fixed(step.partitions),
             }),
             Some(Step::Drain(step)) => StepOutcome::Done(Done::DrainStarted {
                 slot: step.slot,
@@ -137,7 +138,7 @@ fn step_text(step: Option<&Step>) -> String {
         ),
         Some(Step::Rebalance { through }) => format!("rebalance through g-{through}"),
         Some(Step::OrderRegions(step)) => format!("order the regions {:?}", step.order),
-        Some(Step::Scale(step)) => format!("set the replication factor to {:?}", step.factor),
+        Some(Step::Scale(step)) => format!("set the replication factor to {:?}", fixed(step.factor)),
         Some(Step::Drain(step)) => format!(
             "drain member {} of g-{} through g-{}",
             step.member_id, step.slot, step.through
@@ -202,4 +203,11 @@ fn status_text(status: &KotobaClusterStatus) -> String {
         writeln!(text, "{type_:<20} {status:<7} {reason}: {}", condition.message).unwrap();
     }
     text
+}
+
+fn fixed(number: Option<Number>) -> Option<u32> {
+    match number? {
+        Number::Fixed(number) => Some(number),
+        Number::Automatic => None,
+    }
 }

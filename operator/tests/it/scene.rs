@@ -365,6 +365,7 @@ fn database(words: &Words<'_>, rest: &str) -> Database {
         can_scale: true,
         being_copied: words.number("being-copied", 0),
         partitions: 16,
+        growth: Default::default(),
         under_replicated: words.number("under", 0),
         leaderless: words.number("leaderless", 0),
         quorum_critical: (0..words.number("critical", 0)).collect(),

@@ -104,8 +104,13 @@ pub(super) fn on_predicate(predicate: Predicate) -> OnPredicate {
             "the spec names regions, and the database cannot have them before its upgrade is finished",
             "upgrade the database and run `kotoba upgrade finish`",
         ),
+        Predicate::Splitting => ("partitions are being split", WAIT),
+        Predicate::PartitionsRefused => (
+            "the partitions cannot be split as the spec asks",
+            "correct spec.partitions, or give the disks more room",
+        ),
         Predicate::CopiesRefused => (
-            "the number of copies was edited, and the database cannot change it before its upgrade is finished",
+            "the number of copies or of partitions was edited, and the database cannot change it before its upgrade is finished",
             "upgrade the database and run `kotoba upgrade finish`, or take the edit back",
         ),
         Predicate::DisksNotEmpty => (

@@ -84,6 +84,33 @@ pub async fn quiet_growth(trial: &mut Trial) -> Result<()> {
     expect_no_warning(trial).await
 }
 
+pub async fn automatic_growth(trial: &mut Trial) -> Result<()> {
+    let resource = create(trial, json!({"replicas": 1, "partitions": 2, "autoScale": true})).await?;
+    let writer = trial.writer().await?;
+    expect_partitions(trial, 2).await?;
+    resource.scale(5).await?;
+    expect_copies(trial, 5, 3).await?;
+    expect_partitions(trial, 16).await?;
+
+    resource
+        .edit(&json!({"spec": {"autoScale": null, "partitions": 24}}))
+        .await?;
+    expect_stall(&resource, "PartitionsRefused", &["has 16", "can only double"]).await?;
+    resource.edit(&json!({"spec": {"partitions": 32}})).await?;
+    expect_copies(trial, 5, 3).await?;
+    expect_partitions(trial, 32).await?;
+    finish(trial, writer).await
+}
+
+async fn expect_partitions(trial: &mut Trial, wanted: usize) -> Result<()> {
+    let count = trial.status().await?.partitions.len();
+    ensure!(
+        count == wanted,
+        "the cluster is ready with {count} partitions instead of {wanted}"
+    );
+    Ok(())
+}
+
 /// The copies must be in place at the moment when the resource is ready.
 async fn expect_copies(trial: &mut Trial, members: usize, copies: usize) -> Result<()> {
     wait_until_ready(&trial.resource()).await?;

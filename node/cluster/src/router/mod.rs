@@ -24,7 +24,7 @@ use kotoba_raft::{Groups, LeaderSearch};
 use kotoba_state::ids::{MemberId, PartitionId, Timestamp};
 use kotoba_state::kv::TxnId;
 use kotoba_state::meta::ReplicaRole;
-use kotoba_state::placement;
+use kotoba_state::placement::Layout;
 use kotoba_transaction::{
     ActiveTransactions, CallError, CoordinatorStatus, Failure, Partitions, ReplicaView, Reply, Request, Response,
     message,
@@ -63,6 +63,8 @@ enum Attempt {
     Elsewhere(Option<MemberId>, String),
     /// It may have been done.
     Unknown(String),
+    /// Nothing was done, because this partition has been split.
+    Ended(PartitionId),
     Failed(Failure),
 }
 
@@ -79,14 +81,6 @@ impl Router {
             turn: AtomicUsize::new(0),
             sent: AtomicU64::new(0),
         }
-    }
-
-    fn partition_count(&self) -> u32 {
-        let catalogue = self.catalogue.get();
-        catalogue
-            .settings
-            .as_ref()
-            .map_or(1, |settings| settings.partition_count)
     }
 
     /// The member that leads a partition, as far as this one knows.
@@ -120,8 +114,7 @@ impl Router {
     fn candidates(&self, partition: PartitionId) -> Vec<MemberId> {
         let catalogue = self.catalogue.get();
         let replicas = catalogue
-            .partitions
-            .get(&partition)
+            .partition_or_child(partition)
             .map(|partition| &partition.replicas);
         let holders = replicas.into_iter().flat_map(|replicas| replicas.values());
         let voters = holders
@@ -194,6 +187,18 @@ impl Router {
         }
     }
 
+    /// Waits until this member's layout has the children of a parent that has ended.
+    async fn wait_for_children(&self, parent: PartitionId, deadline: Instant) -> CallError {
+        let mut catalogue = self.catalogue.watch();
+        let changed = catalogue.wait_for(|catalogue| catalogue.layout().has_ended(parent));
+        match tokio::time::timeout_at(deadline, changed).await {
+            Ok(Ok(_)) => Failure::Ended(parent).into(),
+            Ok(Err(_)) | Err(_) => CallError::Unavailable(format!(
+                "partition {parent} has been split, and its halves do not serve yet"
+            )),
+        }
+    }
+
     fn search(&self, partition: PartitionId) -> LeaderSearch {
         LeaderSearch::new(self.local.get(partition).as_ref().map(|local| &local.group))
     }
@@ -232,6 +237,7 @@ impl Partitions for Router {
                         self.hint(partition, Some(member));
                         return Ok(reply);
                     }
+                    Attempt::Ended(parent) => return Err(Box::pin(self.wait_for_children(parent, deadline)).await),
                     Attempt::Failed(failure) => return Err(failure.into()),
                     Attempt::Unknown(cause) if !again => return Err(CallError::Unknown(cause)),
                     Attempt::Unknown(cause) => last = cause,
@@ -241,6 +247,10 @@ impl Partitions for Router {
                         last = cause;
                     }
                 }
+            }
+            if self.layout().has_ended(partition) {
+                self.hint(partition, None);
+                return Err(Failure::Ended(partition).into());
             }
             search.get_or_insert_with(|| self.search(partition)).pause().await;
         }
@@ -269,7 +279,7 @@ impl Partitions for Router {
     async fn call_member(&self, member: MemberId, partition: PartitionId, request: Request) -> Option<Reply> {
         match self.attempt(member, partition, &request).await {
             Attempt::Answered(reply) => Some(reply),
-            Attempt::Elsewhere(..) | Attempt::Unknown(_) | Attempt::Failed(_) => None,
+            Attempt::Elsewhere(..) | Attempt::Unknown(_) | Attempt::Ended(_) | Attempt::Failed(_) => None,
         }
     }
 
@@ -315,17 +325,8 @@ impl Partitions for Router {
         self.local.any(|local| !local.group.leadership().leading)
     }
 
-    fn partition_of(&self, slot: u16) -> PartitionId {
-        // Keys are made here and begin with a slot; another number would be a bug that must not stop the process.
-        placement::partition_of_slot(slot.min(placement::SLOTS - 1), self.partition_count())
-    }
-
-    fn slots_of(&self, partition: PartitionId) -> (u16, u16) {
-        placement::slots_of(partition, self.partition_count()).into_inner()
-    }
-
-    fn all(&self) -> Vec<PartitionId> {
-        (0..self.partition_count()).map(PartitionId).collect()
+    fn layout(&self) -> Layout {
+        self.catalogue.get().layout()
     }
 }
 
@@ -333,6 +334,7 @@ fn of_response(response: Response) -> Attempt {
     match response {
         Ok(reply) => Attempt::Answered(reply),
         Err(Failure::NotLeader { leader }) => Attempt::Elsewhere(leader, "its replica does not lead".to_owned()),
+        Err(Failure::Ended(parent)) => Attempt::Ended(parent),
         Err(Failure::Unknown) => Attempt::Unknown("the leader lost its leadership meanwhile".to_owned()),
         Err(
             failure @ (Failure::Busy(_)
@@ -366,6 +368,8 @@ fn may_be_done_twice(request: &Request) -> bool {
         | Request::SetChanges(_)
         | Request::ReadChanges { .. }
         | Request::ReadFloor
+        | Request::Receive(_)
+        | Request::Open(_)
         | Request::Lock(_)
         | Request::RenewLocks(_)
         | Request::PrepareUnderLocks(..)

@@ -446,6 +446,7 @@ pub fn limited(scan: &Read, pairs: usize) -> Read {
     match &mut scan {
         Read::Scan { limit, .. } | Read::ScanSlots(read::SlotScan { limit, .. }) => *limit = Some(pairs),
         Read::ScanBack { limit, .. } => *limit = pairs,
+        Read::Within { scan, .. } => **scan = limited(scan, pairs),
         Read::Get { .. } | Read::Ends { .. } | Read::Count(_) | Read::Search { .. } => {}
     }
     scan

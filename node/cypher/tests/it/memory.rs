@@ -304,6 +304,7 @@ impl Memory {
                     Box::new(keys.filter(move |key| suffixes.contains(&&key[2..]))),
                 )
             }
+            Read::Within { .. } => unreachable!("this store is never split"),
             Read::Count(scan) => {
                 let (keys, more) = self
                     .answer(position, Read::ScanSlots(scan.clone()))

@@ -5,7 +5,8 @@ use std::collections::VecDeque;
 use kotoba_graph::change::is_unchanged;
 use kotoba_state::ids::{PartitionId, Timestamp};
 use kotoba_state::kv::{Change, ChangePlace};
-use kotoba_transaction::{ReadError, Reply, Request};
+use kotoba_transaction::routing::successors;
+use kotoba_transaction::{CallError, ReadError, Reply, Request};
 
 use super::{Stream, broken};
 use crate::Gateway;
@@ -101,7 +102,22 @@ impl Cursor {
             asked.push(source);
         }
         let replies = gateway.coordinator.partitions().call_all(requests).await;
+        let mut children = Vec::new();
         for (source, reply) in asked.into_iter().zip(replies) {
+            if let Err(CallError::Failed(kotoba_transaction::Failure::Ended(parent))) = reply {
+                let (next, page_bytes) = (source.next.take(), source.page_bytes);
+                children.extend(
+                    successors(gateway.coordinator.partitions(), parent)
+                        .into_iter()
+                        .map(|partition| Source {
+                            partition,
+                            waiting: VecDeque::new(),
+                            next: next.clone(),
+                            page_bytes,
+                        }),
+                );
+                continue;
+            }
             let page = match reply.map_err(ReadError::from) {
                 Ok(Reply::Changes(Some(page))) => page,
                 Ok(Reply::Changes(None)) => {
@@ -119,6 +135,7 @@ impl Cursor {
             source.next = page.next;
             source.page_bytes = (source.page_bytes * 2).min(max_page_bytes);
         }
+        self.sources.extend(children);
         let waiting = self.sources.iter().flat_map(|source| &source.waiting);
         self.memory.resize(waiting.map(Change::size_bytes).sum());
         Ok(())

@@ -5,6 +5,7 @@ use kotoba_graph::change::{Moment, time_text};
 use kotoba_state::ids::Timestamp;
 use kotoba_state::meta::{LEVEL_OF_CHANGES, timeline};
 use kotoba_state::store::{Read, StoreError};
+use kotoba_transaction::routing::call_everywhere;
 use kotoba_transaction::{ReadError, Reply, Request};
 
 use super::broken;
@@ -90,14 +91,10 @@ impl Gateway {
 
     /// Returns the oldest snapshot that all partitions still have.
     pub(super) async fn highest_floor(&self) -> Result<Timestamp, Failure> {
-        let partitions = self.coordinator.partitions();
-        let requests = partitions
-            .all()
-            .into_iter()
-            .map(|partition| (partition, Request::ReadFloor));
         let mut highest = Timestamp(0);
-        for reply in partitions.call_all(requests.collect()).await {
-            match reply.map_err(ReadError::from)? {
+        let replies = call_everywhere(self.coordinator.partitions(), Request::ReadFloor).await;
+        for reply in replies.map_err(ReadError::from)? {
+            match reply {
                 Reply::Floor(floor) => highest = highest.max(floor),
                 other => return Err(broken(format!("{other:?} is not a floor"))),
             }

@@ -69,6 +69,8 @@ impl ReadSet {
                 [Read::ScanBack { to: start, .. }] => self.add_page(start.clone(), to, &[]),
                 _ => self.add_page(from, to, &[]),
             },
+            // The partitions have pages of different lengths, so the whole range counts as read.
+            Read::Within { scan, .. } => self.add(*scan, &Answer::Value(None)),
             Read::Search { entries, .. } => {
                 self.key_count += KEYS_OF_A_SEARCH;
                 self.add_slots(entries, &[]);
@@ -101,6 +103,7 @@ impl ReadSet {
             | Read::Ends { .. }
             | Read::ScanBack { .. }
             | Read::Count(_)
+            | Read::Within { .. }
             | Read::Search { .. } => None,
         });
         let (unread, asked) = (RangeSet::from_iter(unread), bounds_of(&scan));

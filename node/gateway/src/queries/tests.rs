@@ -77,16 +77,8 @@ impl Partitions for Endless {
         panic!("only leaders are to be asked: {request:?}")
     }
 
-    fn partition_of(&self, _: u16) -> PartitionId {
-        PartitionId(0)
-    }
-
-    fn slots_of(&self, _: PartitionId) -> (u16, u16) {
-        (0, kotoba_graph::id::SLOTS - 1)
-    }
-
-    fn all(&self) -> Vec<PartitionId> {
-        vec![PartitionId(0)]
+    fn layout(&self) -> kotoba_state::placement::Layout {
+        kotoba_state::placement::Layout::founded(1)
     }
 }
 
@@ -413,16 +405,8 @@ impl Partitions for Everybody {
         panic!("only leaders are to be asked: {request:?}")
     }
 
-    fn partition_of(&self, _: u16) -> PartitionId {
-        PartitionId(0)
-    }
-
-    fn slots_of(&self, _: PartitionId) -> (u16, u16) {
-        (0, kotoba_graph::id::SLOTS - 1)
-    }
-
-    fn all(&self) -> Vec<PartitionId> {
-        vec![PartitionId(0)]
+    fn layout(&self) -> kotoba_state::placement::Layout {
+        kotoba_state::placement::Layout::founded(1)
     }
 }
 
@@ -558,16 +542,8 @@ impl Partitions for Torn {
         panic!("only leaders are to be asked: {request:?}")
     }
 
-    fn partition_of(&self, _: u16) -> PartitionId {
-        PartitionId(0)
-    }
-
-    fn slots_of(&self, _: PartitionId) -> (u16, u16) {
-        (0, kotoba_graph::id::SLOTS - 1)
-    }
-
-    fn all(&self) -> Vec<PartitionId> {
-        vec![PartitionId(0)]
+    fn layout(&self) -> kotoba_state::placement::Layout {
+        kotoba_state::placement::Layout::founded(1)
     }
 }
 

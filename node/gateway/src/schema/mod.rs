@@ -23,7 +23,7 @@ const CHANGE_WITHIN: Duration = Duration::from_secs(10);
 pub struct Schemas {
     catalogue: LocalCatalogue,
     meta: MetaClient,
-    /// Of the partitions, which are fixed at the founding.
+    /// Of the founding partitions. The keys of indexes keep these slots across splits.
     first_slots: Vec<Slot>,
     decoded: Mutex<Decoded>,
 }
@@ -38,7 +38,7 @@ pub struct Decoded {
 
 impl Schemas {
     pub fn new(catalogue: LocalCatalogue, meta: MetaClient, coordinator: &Coordinator) -> Self {
-        let partitions = coordinator.partitions();
+        let partitions = coordinator.partitions().layout().original();
         let first_slots = partitions
             .all()
             .into_iter()

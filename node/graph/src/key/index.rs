@@ -2,10 +2,10 @@
 //!
 //! | kind | slot | fields | value |
 //! |---|---|---|---|
-//! | `P` entry | the first of its entity's partition | index, values, entity | empty; of an edge its locator |
+//! | `P` entry | the first of the founding partition of its entity | index, values, entity | empty; of an edge its locator |
 //! | `U` entry of a unique index | by the hash of its values | the same | the same |
 //! | `X` entry of a search index, from format level 2 on | that of its entity | index, entity | a digest of the indexed values; of an edge also its locator |
-//! | `S` marker: the index is complete | the first of each partition | 0, index | empty |
+//! | `S` marker: the index is complete | the first of each founding partition | 0, index | empty |
 //! | `S` fence: no writer with an older schema commits here | the first of each partition | 1, version | empty |
 
 use super::{Error, ID_BYTES, SlotRange, end_of, take_id};
@@ -92,6 +92,33 @@ pub fn ordered_part(entry: &[u8]) -> &[u8] {
 /// An entry as a [`SlotRange`] has it.
 pub fn without_slot(entry: &[u8]) -> &[u8] {
     entry.get(2..).unwrap_or_default()
+}
+
+/// Returns whether a key, or the beginning of a range, is of the kind `P`. Such an entry lies in the partition of its entity,
+/// which after a split need not be the partition of the slot in its key.
+pub fn follows_its_entity(key: &[u8]) -> bool {
+    without_slot(key).first() == Some(&PROPERTY)
+}
+
+/// Returns the slot that decides which partition has a key, given the slots of the founding partition of the key's own slot.
+pub fn home_slot(key: &[u8], founding_slots: impl FnOnce(u16) -> (u16, u16)) -> u16 {
+    let slot = u16::from_be_bytes([0, 1].map(|at| key.get(at).copied().unwrap_or(0)));
+    if !follows_its_entity(key) {
+        return slot;
+    }
+    // An entry under a wrong slot stays there, so that a repair finds it.
+    let (first, last) = founding_slots(slot);
+    let of_entity = entity_of(key).ok().map(|entity| entity.slot().number());
+    of_entity.filter(|own| (first..=last).contains(own)).unwrap_or(slot)
+}
+
+/// Does the same as [`follows_its_entity`] for a range in many slots.
+pub fn follow_their_entities(suffix_from: &[u8]) -> bool {
+    suffix_from.first() == Some(&PROPERTY)
+}
+
+pub fn is_fence(key: &[u8]) -> bool {
+    without_slot(key).starts_with(&[SCHEMA, 1])
 }
 
 pub fn marker(slot: Slot, index: u32) -> Vec<u8> {

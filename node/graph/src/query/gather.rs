@@ -301,7 +301,8 @@ impl Gather {
             | Read::Ends { .. }
             | Read::Count(_)
             | Read::ScanBack { .. }
-            | Read::Search { .. } => PAGE_PAIRS,
+            | Read::Search { .. }
+            | Read::Within { .. } => PAGE_PAIRS,
             Read::ScanSlots(scan) if scan.keys_only => PAGE_PAIRS,
             Read::ScanSlots(_) => self.pace.pairs_per_partition(pairs),
             Read::Scan { .. } | Read::Get { .. } => pairs,

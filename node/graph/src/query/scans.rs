@@ -72,7 +72,12 @@ pub fn ask_ends(
 /// A scan without its values.
 pub fn keys_only(read: Read) -> Read {
     match read {
-        Read::Get { .. } | Read::Ends { .. } | Read::Count(_) | Read::ScanBack { .. } | Read::Search { .. } => read,
+        Read::Get { .. }
+        | Read::Ends { .. }
+        | Read::Count(_)
+        | Read::ScanBack { .. }
+        | Read::Search { .. }
+        | Read::Within { .. } => read,
         Read::Scan { from, to, limit, .. } => Read::Scan {
             from,
             to,
@@ -90,6 +95,7 @@ pub fn keys_only(read: Read) -> Read {
 pub fn first_key(read: &Read) -> Vec<u8> {
     match read {
         Read::Get { key } => key.clone(),
+        Read::Within { scan, .. } => first_key(scan),
         Read::ScanBack { from, .. } | Read::Scan { from, .. } | Read::Ends { of: from, .. } => from.clone(),
         Read::ScanSlots(scan) | Read::Count(scan) | Read::Search { entries: scan, .. } => match &scan.after {
             Some(after) => key::successor(after),
@@ -102,6 +108,7 @@ pub fn first_key(read: &Read) -> Vec<u8> {
 pub fn covers(read: &Read, place: &[u8]) -> bool {
     match read {
         Read::Get { key } => key == place,
+        Read::Within { scan, .. } => covers(scan, place),
         Read::Ends { of, .. } => place.starts_with(of),
         Read::ScanBack { from, to, .. } | Read::Scan { from, to, .. } => {
             from.as_slice() <= place && place < to.as_slice()
@@ -120,7 +127,12 @@ pub fn rest_of(read: Read, place: &[u8]) -> Result<Option<Read>, CursorError> {
         return Ok(Some(read));
     }
     Ok(match read.for_others() {
-        Read::Get { .. } | Read::Ends { .. } | Read::Count(_) | Read::ScanBack { .. } | Read::Search { .. } => None,
+        Read::Get { .. }
+        | Read::Ends { .. }
+        | Read::Count(_)
+        | Read::ScanBack { .. }
+        | Read::Search { .. }
+        | Read::Within { .. } => None,
         Read::Scan {
             to, limit, keys_only, ..
         } => {

@@ -3,12 +3,14 @@
 use super::check_txn::check_txn;
 use super::command::{Answer, Command, Decided};
 use super::digest::{DigestOfCopy, note_digest};
-use super::floors::{close_ts, raise_record_floor, raise_version_floor};
+use super::floors::{close_ts, raise_record_floor, raise_version_floor, record_floor, version_floor};
 use super::ingest::{ingest, seal};
 use super::intents;
 use super::one_phase::commit_one_phase;
 use super::prepare::prepare;
+use super::receive::{open, receive};
 use super::records::forget;
+use super::split::{self, Queueing, SplitCommand, SplitState};
 use crate::machine::{CopyCheck, EntryPosition, StateMachine};
 use crate::store::{Read, StoreError, Write};
 
@@ -24,6 +26,24 @@ impl PartitionMachine {
         at: EntryPosition,
         command: Command,
     ) -> Result<Answer, StoreError> {
+        let is_of_split = matches!(command, Command::Split(_) | Command::NoteDigest);
+        match (SplitState::load(store)?, command) {
+            (Some(SplitState::Ended(_)), _) if !is_of_split => Ok(Answer::Ended),
+            // The children must get everything that the floors promise.
+            (Some(SplitState::Sending(_)), Command::RecordFloor { .. }) => Ok(Answer::RecordFloor {
+                floor: record_floor(store)?,
+                blocked_by: None,
+            }),
+            (Some(SplitState::Sending(_)), Command::VersionFloor { .. }) => Ok(Answer::VersionFloor {
+                floor: version_floor(store)?,
+                more: false,
+            }),
+            (Some(SplitState::Sending(_)), command) => Self::run(&mut Queueing { store, index: at.index }, at, command),
+            (_, command) => Self::run(store, at, command),
+        }
+    }
+
+    fn run(store: &mut dyn Write, at: EntryPosition, command: Command) -> Result<Answer, StoreError> {
         match command {
             Command::Prepare(command) => prepare(store, command, None).map(Answer::Prepare),
             Command::CheckTxn(command) => check_txn(store, &command).map(Answer::CheckTxn),
@@ -62,6 +82,9 @@ impl PartitionMachine {
             Command::Ingest(pairs) => ingest(store, &pairs).map(|()| Answer::Ingested),
             Command::Seal { snapshot } => seal(store, snapshot).map(Answer::Sealed),
             Command::SetChanges(recording) => recording.begin(store).map(|()| Answer::ChangesSet),
+            Command::Split(command) => split::apply(store, &command).map(Answer::Split),
+            Command::Receive(page) => receive(store, &page).map(Answer::Received),
+            Command::Open(parent) => open(store, &parent).map(|()| Answer::Opened),
         }
     }
 }
@@ -80,7 +103,9 @@ impl StateMachine for PartitionMachine {
             Some(Ok(Command::ResolveIntents { txn, .. })) => intents::are_many(store, txn),
             decoded => matches!(
                 decoded,
-                Some(Ok(Command::RecordFloor { .. } | Command::VersionFloor { .. }))
+                Some(Ok(Command::RecordFloor { .. }
+                    | Command::VersionFloor { .. }
+                    | Command::Split(SplitCommand::Cancel(_))))
             ),
         }
     }

@@ -10,7 +10,9 @@ use serde::de::DeserializeOwned;
 use serde::{Deserialize, Serialize};
 
 use super::changes::Recording;
+use super::receive::{Inheritance, Received, SplitPage};
 use super::span::Span;
+use super::split::{SplitAnswer, SplitCommand};
 use super::writes;
 use crate::ids::{MemberId, Timestamp};
 
@@ -239,6 +241,12 @@ pub enum Command {
     },
     /// Begins or ends the recording of changes. From format level 2 on.
     SetChanges(Recording),
+    /// A step of the parent in a split. This command and the next two exist from format level 2 on.
+    Split(SplitCommand),
+    /// Gives a child a page of its parent.
+    Receive(SplitPage),
+    /// Lets a child serve.
+    Open(Inheritance),
 }
 
 /// Why a transaction was refused; nothing was written.
@@ -316,6 +324,11 @@ pub enum Answer {
     /// One piece of a large transaction was resolved. The same command resolves the next one.
     PartlyResolved,
     ChangesSet,
+    Split(SplitAnswer),
+    Received(Received),
+    Opened,
+    /// The partition has been split, so nothing was done.
+    Ended,
 }
 
 /// Bytes that are no command or answer of this build's format.

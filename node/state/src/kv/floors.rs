@@ -4,7 +4,9 @@ use super::changes;
 use super::collect::{collect, has_something_to_collect};
 use super::command::{Answer, TxnHead};
 use super::keys::{self, Scalar};
+use super::receive::Reception;
 use super::records;
+use super::split::SplitState;
 use crate::ids::Timestamp;
 use crate::store::{Read, StoreError, Write};
 
@@ -41,6 +43,14 @@ pub struct Droppable {
 /// Tells whether floors are worth a command each. A floor only says what may be missing, so it may stay low while nothing would
 /// be dropped: readers get what is still there.
 pub fn droppable(store: &dyn Read, to: Floors, max_versions: u32) -> Result<Droppable, StoreError> {
+    // A child that is not open lacks some records, so it cannot tell how far its floors may rise.
+    let is_receiving = matches!(Reception::load(store)?, Some(Reception::At(_)));
+    if is_receiving || !matches!(SplitState::load(store)?, None | Some(SplitState::Cancelled(_))) {
+        return Ok(Droppable {
+            records: false,
+            versions: false,
+        });
+    }
     let (allowed, _) = allowed_record_floor(store, to.records)?;
     let limit = allowed
         .max(record_floor(store)?)

@@ -19,6 +19,8 @@ const RECORD_BY_START: u8 = 6;
 const GARBAGE: u8 = 7;
 const UNFINISHED_BY_START: u8 = 8;
 const CHANGE: u8 = 9;
+/// It must follow the versions and the records.
+const SPLIT_QUEUE: u8 = 10;
 
 const TXN_BYTES: usize = 24;
 
@@ -32,6 +34,8 @@ pub(super) enum Scalar {
     NotedDigest = 5,
     Sealed = 6,
     Recording = 7,
+    Split = 8,
+    Reception = 9,
 }
 
 /// Bounds of a scan, `from` inclusive and `to` exclusive.
@@ -155,6 +159,28 @@ pub(super) fn intents_of_piece(txn: TxnId, piece: u32) -> Vec<u8> {
 
 pub(super) fn record(txn: TxnId) -> Vec<u8> {
     with_txn(RECORD, txn)
+}
+
+pub(super) fn is_record(place: &[u8]) -> bool {
+    place.first() == Some(&RECORD)
+}
+
+pub(super) fn all_records() -> Bounds {
+    (vec![RECORD], vec![RECORD + 1])
+}
+
+pub(super) fn split_queue() -> Bounds {
+    (vec![SPLIT_QUEUE], vec![SPLIT_QUEUE + 1])
+}
+
+/// Returns the row which says that the log entry with this index has written a place.
+pub(super) fn split_queue_row(index: u64, place: &[u8]) -> Vec<u8> {
+    [&[SPLIT_QUEUE][..], &index.to_be_bytes(), place].concat()
+}
+
+/// Returns the place that a row of the queue names, or none for any other row.
+pub(super) fn queued_place(row: &[u8]) -> Option<&[u8]> {
+    row.strip_prefix(&[SPLIT_QUEUE])?.get(size_of::<u64>()..)
 }
 
 pub(super) fn record_by_start(start_ts: Timestamp, txn: TxnId) -> Vec<u8> {

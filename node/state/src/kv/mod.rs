@@ -23,10 +23,12 @@ mod one_phase;
 mod ordered;
 mod prepare;
 mod read;
+mod receive;
 mod records;
 mod refresh;
 mod scan;
 mod span;
+mod split;
 mod versions;
 pub mod writes;
 
@@ -46,10 +48,12 @@ pub use keys::user_key_of;
 pub use live::{LivePage, LivePair, live_at};
 pub use one_phase::would_commit;
 pub use read::{Known, ReadAt, Settled, read_at};
+pub use receive::{Copied, Inheritance, Received, Reception, SplitPage};
 pub use records::{Unfinished, unfinished};
 pub use refresh::{RefreshOutcome, foreign_intents, refresh};
 pub use scan::{ScanLimits, ScanPage, scan_at, start_of_last};
 pub use span::{ReadSet, SLOT_BYTES, Span, slot_key, slot_of};
+pub use split::{Outgoing, SplitAnswer, SplitCommand, SplitState, has_ended, inheritance, is_in_queue, outgoing};
 
 #[cfg(test)]
 mod tests;

@@ -89,7 +89,7 @@ pub(super) fn load(store: &dyn Read, txn: TxnId) -> Result<Option<Record>, Store
     store.get(&keys::record(txn))?.map(|bytes| parse(&bytes)).transpose()
 }
 
-fn parse(bytes: &[u8]) -> Result<Record, StoreError> {
+pub(super) fn parse(bytes: &[u8]) -> Result<Record, StoreError> {
     match bytes.split_first() {
         Some((&FORMAT, body)) => postcard::from_bytes(body).map_err(StoreError::new),
         Some((other, _)) => Err(StoreError::new(format!(

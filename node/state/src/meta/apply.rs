@@ -146,6 +146,7 @@ impl Catalogue {
             Command::Promote { first_timestamp } => Ok(self.promote(*first_timestamp)),
             Command::FinishPromotion => Ok(self.finish_promotion()),
             Command::RefuseWrites { schema, version } => self.refuse_writes(schema, *version),
+            Command::Grow(command) => self.grow(*command),
             Command::AllowWrites => {
                 self.read_only_since = None;
                 Ok(Answer::Done)

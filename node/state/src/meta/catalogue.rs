@@ -8,6 +8,7 @@ use super::access::Access;
 use super::addresses::AnnouncedAddresses;
 use super::changes::ChangeSettings;
 use super::diverged::Diverged;
+use super::growth::Growth;
 use super::holds::Hold;
 use super::level::StoredSchema;
 use super::replay::Replay;
@@ -15,7 +16,7 @@ use super::restore::Restore;
 use super::rows;
 use super::scale::Scale;
 use crate::ids::{GroupId, MemberId, PartitionId, ReplicaId, Timestamp};
-use crate::placement::{self, Candidate, Placement, Replacement};
+use crate::placement::{self, Candidate, Layout, Placement, Replacement};
 use crate::store::{Read, StoreError};
 
 /// Fixed at the founding, but for what later commands may change.
@@ -261,6 +262,9 @@ pub struct Catalogue {
     pub replay: Option<Replay>,
     /// The version of the schema from which on clients may not write.
     pub read_only_since: Option<u64>,
+    pub growth: Option<Growth>,
+    /// This is derived from `growth` and `partitions`, and is not stored. Use [`Catalogue::layout`].
+    pub grown_layout: Option<Layout>,
 }
 
 impl Catalogue {

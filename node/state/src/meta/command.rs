@@ -9,6 +9,7 @@ use super::access::AccessChange;
 use super::addresses::ServiceAddresses;
 use super::catalogue::{Health, MemberState, MoveStep};
 use super::diverged::Evidence;
+use super::growth::GrowthCommand;
 use super::holds::Hold;
 use super::level::StoredSchema;
 use super::plan::{PlanKind, WantedPlacement};
@@ -243,6 +244,7 @@ pub enum Command {
         version: u64,
     },
     AllowWrites,
+    Grow(GrowthCommand),
 }
 
 /// The leader of a group, as its own members tell.

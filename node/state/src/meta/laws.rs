@@ -340,6 +340,7 @@ fn gives_something(command: &Command) -> bool {
         | Command::FinishPromotion
         | Command::RefuseWrites { .. }
         | Command::AllowWrites
+        | Command::Grow(_)
         | Command::NoteLeaders { .. } => false,
     }
 }

@@ -4,7 +4,7 @@
 //! |---|---|
 //! | 0 | the first release, which does not know of levels |
 //! | 1 | the commands `RaiseLevel` and `SetSchema` with their rows; keys of indexes; cursors with a checksum; holds and restores; users |
-//! | 2 | the commands `AnnounceAddresses`, `SetScale`, `InitializeScale`, `Plan`, `SetRegions`, `SetZone` and `JoinAsReadReplica`, with their rows; the change `AddUsers`; advisory locks; the command `Stage`; the call `RunFragment`; the timeline, change rows, and the commands for streams, followers and read-only clusters. This level is not released, so every new format belongs to it |
+//! | 2 | the commands `AnnounceAddresses`, `SetScale`, `InitializeScale`, `Plan`, `SetRegions`, `SetZone` and `JoinAsReadReplica`, with their rows; the change `AddUsers`; advisory locks; the command `Stage`; the call `RunFragment`; the timeline, change rows, and the commands for streams, followers and read-only clusters; splits. This level is not released, so every new format belongs to it |
 
 use std::collections::BTreeSet;
 

@@ -13,6 +13,7 @@ mod departures;
 mod diverged;
 pub mod driver;
 pub mod events;
+mod growth;
 mod holds;
 #[cfg(test)]
 mod laws;
@@ -41,6 +42,7 @@ pub use catalogue::{
 pub use changes::{ChangeSettings, MAX_CHANGE_RETENTION_S};
 pub use command::{Answer, Command, ElectedLeader, FirstMember, FormatError, PlannedMove};
 pub use diverged::{Diverged, Evidence};
+pub use growth::{Growth, GrowthCommand, PartitionCount, Split};
 pub use holds::Hold;
 pub use level::{
     LEVEL, LEVEL_OF_ACCESS, LEVEL_OF_ADDRESSES, LEVEL_OF_BACKUPS, LEVEL_OF_BACKWARD_SCANS, LEVEL_OF_CHANGES,

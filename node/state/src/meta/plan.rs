@@ -8,7 +8,7 @@ use super::apply::Refusal;
 use super::catalogue::Catalogue;
 use super::command::Answer;
 use super::{departures, moves};
-use crate::ids::MemberId;
+use crate::ids::{MemberId, PartitionId};
 use crate::placement::{self, Candidate, Placement};
 
 /// Everything that the wanted placement depends on.
@@ -17,7 +17,8 @@ pub struct PlacementInput {
     candidates: Vec<Candidate>,
     current: Placement,
     replication_factor: u32,
-    partition_count: u32,
+    /// These are in the order of their slots.
+    partitions: Vec<PartitionId>,
 }
 
 /// A placement, with the members and the factor for which it was computed.
@@ -41,8 +42,13 @@ impl PlacementInput {
     /// Computes the placement, which may take seconds.
     pub fn place(&self) -> WantedPlacement {
         let factor = self.replication_factor as usize;
+        // `place` is frozen, and knows partitions by their positions.
+        let positions = (0..).map(PartitionId).zip(&self.partitions);
+        let current = positions.filter_map(|(position, id)| Some((position, self.current.0.get(id)?.clone())));
+        let count = self.partitions.len() as u32;
+        let placed = placement::place(&self.candidates, &Placement(current.collect()), factor, count);
         WantedPlacement {
-            placement: placement::place(&self.candidates, &self.current, factor, self.partition_count),
+            placement: Placement(self.partitions.iter().copied().zip(placed.0.into_values()).collect()),
             candidates: self.candidates.iter().map(|candidate| candidate.id).collect(),
             replication_factor: self.replication_factor,
         }
@@ -55,7 +61,7 @@ impl Catalogue {
             candidates: self.candidates(),
             current: self.placement(),
             replication_factor: self.replication_factor(),
-            partition_count: self.settings.as_ref().map_or(0, |settings| settings.partition_count),
+            partitions: self.settings.as_ref().map_or(Vec::new(), |_| self.layout().all()),
         }
     }
 
@@ -66,6 +72,12 @@ impl Catalogue {
             return Err(
                 "the members or the replication factor changed while the moves were planned: try again".to_owned(),
             );
+        }
+        if !wanted.placement.0.keys().eq(self.partitions.keys()) {
+            return Err("a partition was split while the moves were planned: try again".to_owned());
+        }
+        if let Some(growth) = self.growth.as_mut().filter(|_| kind == PlanKind::Rebalance) {
+            growth.is_rebalance_due = false;
         }
         Ok(match kind {
             PlanKind::Rebalance => moves::plan(self, &wanted.placement, now_ms),

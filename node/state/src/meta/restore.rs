@@ -97,6 +97,11 @@ impl Catalogue {
                     .to_owned(),
             );
         }
+        if self.is_doubling() {
+            return Err(
+                "the partitions are being split: try again when `kotoba status` shows no more splits".to_owned(),
+            );
+        }
         let counters = &mut self.counters;
         counters.next_sequence = counters.next_sequence.max(backup.first_sequence);
         counters.next_timestamp = counters.next_timestamp.max(backup.first_timestamp);

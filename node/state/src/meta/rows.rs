@@ -28,6 +28,7 @@ const READ_REPLICAS: &[u8] = b"q";
 const CHANGES: &[u8] = b"j";
 const REPLAY: &[u8] = b"k";
 const READ_ONLY: &[u8] = b"x";
+const GROWTH: &[u8] = b"y";
 const MEMBERS: u8 = b'm';
 const PARTITIONS: u8 = b'p';
 const MOVES: u8 = b'v';
@@ -50,6 +51,8 @@ pub(super) fn load(view: &dyn Read) -> Result<Catalogue, StoreError> {
         changes: single(view, CHANGES)?.unwrap_or_default(),
         replay: single(view, REPLAY)?,
         read_only_since: single(view, READ_ONLY)?,
+        growth: single(view, GROWTH)?,
+        grown_layout: None,
         members: all(view, MEMBERS)?,
         partitions: all(view, PARTITIONS)?,
         moves: all(view, MOVES)?,
@@ -60,6 +63,7 @@ pub(super) fn load(view: &dyn Read) -> Result<Catalogue, StoreError> {
     for member in catalogue.members.values_mut() {
         member.is_read_replica = read_replicas.contains(&member.id);
     }
+    catalogue.derive_layout();
     Ok(catalogue)
 }
 
@@ -105,6 +109,7 @@ pub(super) fn save(store: &mut dyn Write, before: &Catalogue, after: &Catalogue)
     save_single(store, REPLAY, &before.replay, &after.replay)?;
     save_single(store, READ_ONLY, &before.read_only_since, &after.read_only_since)?;
     save_single(store, RESTORE, &before.restore, &after.restore)?;
+    save_single(store, GROWTH, &before.growth, &after.growth)?;
     save_single(store, SCALE, &before.scale, &after.scale)?;
     save_all(store, MEMBERS, &before.members, &after.members, |id| id.0)?;
     save_all(store, PARTITIONS, &before.partitions, &after.partitions, |id| {

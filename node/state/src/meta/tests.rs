@@ -5,6 +5,7 @@ mod cluster;
 mod diverged;
 mod drain;
 mod events;
+mod growth;
 mod leaders;
 mod meta_group;
 mod moves;

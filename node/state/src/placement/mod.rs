@@ -7,6 +7,7 @@
 mod assignment;
 mod cost;
 mod difference;
+mod layout;
 mod place;
 mod ring;
 mod shares;
@@ -20,6 +21,7 @@ mod vectors;
 use std::collections::{BTreeMap, BTreeSet};
 
 pub use difference::rebalance;
+pub use layout::Layout;
 pub use place::place;
 pub use ring::{Ring, VIRTUAL_NODES};
 use serde::{Deserialize, Serialize};

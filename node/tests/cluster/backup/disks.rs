@@ -114,3 +114,27 @@ fn a_majority_of_the_disks_has_every_acknowledged_write_also_where_one_is_behind
         );
     });
 }
+
+#[test]
+fn backups_across_a_doubling_and_from_the_disks_after_it_hold_the_whole_graph() {
+    run(async {
+        let (mut source, folder) = (Cluster::of(1).await, tempfile::tempdir().unwrap());
+        super::fill(&source.client(), 10).await;
+        let whole = graph(&source.client(), None).await;
+        let assert_restored = async |store: &str| {
+            let target = Cluster::of(1).await;
+            crate::splits::scale(&target, 8).await;
+            done(command(&target, folder.path(), &format!("restore {store}"))).await;
+            assert!(graph(&target.client(), None).await == whole);
+        };
+        crate::splits::begin_scaling(&source, 16).await;
+        done(command(&source, folder.path(), "backup create during --verify")).await;
+        assert_restored("during").await;
+        crate::splits::wait_for_partitions(&source, 16).await;
+        done(command(&source, folder.path(), "backup create after --verify")).await;
+        assert_restored("after").await;
+        source.crash(1).await;
+        done(command(&source, folder.path(), &from_disks(&source, &[1]))).await;
+        assert_restored("b").await;
+    });
+}

@@ -410,3 +410,21 @@ fn wrong_sources_targets_and_batches_are_refused_with_the_reason() {
             .unwrap();
     });
 }
+
+#[test]
+fn a_follower_keeps_up_while_both_clusters_are_split() {
+    run(async {
+        let pair = Pair::new(recording(1).await, 1).await;
+        let (applier, workload) = (pair.run(), Workload::start(&pair.source.client()));
+        workload.progress(20).await;
+        tokio::join!(
+            crate::splits::scale(&pair.source, 8),
+            crate::splits::scale(&pair.follower, 8)
+        );
+        workload.progress(20).await;
+        workload.finish().await;
+        pair.caught_up().await;
+        pair.assert_equal().await;
+        kill(applier);
+    });
+}

@@ -1,5 +1,5 @@
 //! The changes, replayed into a model, equal the graph as of every position that is checked, while members crash, partitions move
-//! and indexes are built.
+//! and split, and indexes are built.
 
 use std::collections::BTreeMap;
 
@@ -108,6 +108,11 @@ async fn replay_under_faults(rounds: u64) {
         workload.progress(20).await;
         cluster.start(victim).await;
         cluster.ready().await;
+        if round == 0 {
+            crate::splits::begin_scaling(&cluster, 8).await;
+            catch_up(&mut consumer, &cluster, other).await;
+            crate::splits::wait_for_partitions(&cluster, 8).await;
+        }
         if round == 1 {
             let joiner = cluster.add().await;
             cluster.join(joiner, other).await.unwrap();

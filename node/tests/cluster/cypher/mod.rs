@@ -12,7 +12,7 @@ pub mod drivers;
 mod fragments;
 pub mod http;
 mod index_repair;
-mod indexes;
+pub mod indexes;
 mod large;
 mod load_csv;
 mod locks;

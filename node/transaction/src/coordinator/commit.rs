@@ -9,16 +9,21 @@ use std::time::Duration;
 use kotoba_graph::key;
 use kotoba_state::ids::{PartitionId, Timestamp};
 use kotoba_state::kv::{
-    Condition, ConditionKind, Key, Op, Prepare, PrepareAnswer, Push, Refusal, Span, TxnHead, TxnStatus, slot_of,
+    Condition, ConditionKind, Key, Op, Prepare, PrepareAnswer, Push, Refusal, Span, TxnHead, TxnStatus, slot_key,
+    slot_of,
 };
 use kotoba_state::machine::MAX_PROPOSAL_BYTES;
+use kotoba_state::placement::Layout;
 use tokio::time::{Instant, sleep};
 
-use super::resolve::Unresolved;
+use super::resolve::{Unresolved, committed_on};
 use super::{CommitError, Durability, Transaction, Writes};
-use crate::boundary::{CallError, GroupError, spread};
+use crate::boundary::{CallError, GroupError};
 use crate::coordinator::outcomes::Phases;
-use crate::message::{Failure, OnePhase, OnePhaseReply, Refresh, RefreshReply, RemoteReads, Reply, Request};
+use crate::message::{
+    Failure, OnePhase, OnePhaseReply, Refresh, RefreshReply, RemotePartition, RemoteReads, Reply, Request,
+};
+use crate::routing::{call_by_key, home_slot, partition_of_key, spread};
 
 /// How long the truth about a commit is asked for before it is called unknown.
 const ASK_OUTCOME_FOR: Duration = Duration::from_secs(10);
@@ -78,7 +83,8 @@ impl Transaction<'_> {
             .iter()
             .cloned()
             .chain(changed.map(|(key, _)| Span::Key(key.clone())));
-        let mut spans = Vec::from_iter(spans.flat_map(|span| spread(self.coordinator.partitions(), span)));
+        let layout = self.coordinator.partitions.layout();
+        let mut spans = Vec::from_iter(spans.flat_map(|span| spread(&layout, span)));
         let now = self.coordinator.timestamp().await.map_err(CommitError::Unavailable)?;
         while !spans.is_empty() {
             let mut parts = BTreeMap::<PartitionId, Part>::new();
@@ -94,7 +100,7 @@ impl Transaction<'_> {
     /// As [`Transaction::commit`], for so many transactions that share it. One that failed was one attempt.
     pub(super) async fn commit_for(self, writes: Writes, sharing: u64) -> Result<Timestamp, CommitError> {
         let outcomes = self.coordinator.outcomes();
-        let (phases, ended) = self.run_phases(writes).await;
+        let (phases, ended) = self.run_across_splits(writes).await;
         let failed_for_all = ended.as_ref().is_err_and(CommitError::applied_nothing);
         outcomes.note(phases, &ended, if failed_for_all { 1 } else { sharing });
         if sharing > 1 {
@@ -103,7 +109,24 @@ impl Transaction<'_> {
         ended
     }
 
-    async fn run_phases(mut self, writes: Writes) -> (Phases, Result<Timestamp, CommitError>) {
+    /// No key depends on the layout, so a commit that has met the end of a partition can be sent again under a new id.
+    async fn run_across_splits(mut self, mut writes: Writes) -> (Phases, Result<Timestamp, CommitError>) {
+        loop {
+            self.layout = self.coordinator.partitions.layout();
+            let is_kept = self.layout.is_splitting && writes.size_bytes() <= MAX_PROPOSAL_BYTES;
+            let kept = is_kept.then(|| (writes.clone(), self.spans.clone()));
+            let (phases, ended) = self.run_phases(writes).await;
+            let has_met_split = matches!(ended, Err(CommitError::Conflict(_)))
+                && self.coordinator.partitions.layout().count() > self.layout.count();
+            let Some(kept) = kept.filter(|_| has_met_split) else {
+                return (phases, ended);
+            };
+            (writes, self.spans) = kept;
+            self.id = self.coordinator.next_id();
+        }
+    }
+
+    async fn run_phases(&mut self, writes: Writes) -> (Phases, Result<Timestamp, CommitError>) {
         self.schema_version = writes.schema_version;
         let parts = self.split(writes);
         let is_large = self.is_large(&parts);
@@ -136,21 +159,30 @@ impl Transaction<'_> {
     }
 
     fn split(&mut self, writes: Writes) -> BTreeMap<PartitionId, Part> {
-        let partitions = &self.coordinator.partitions;
+        let layout = &self.layout;
         let mut parts: BTreeMap<PartitionId, Part> = BTreeMap::new();
         for (key, op) in writes.writes {
+            if layout.has_split() && key::index::is_fence(&key) {
+                // The schema knows only the founding partitions, and each partition checks the fence in its own first slot.
+                let (first, last) = layout.founding_slots(slot_of(&key));
+                for partition in layout.within(first, last) {
+                    let own = slot_key(layout.slots_of(partition).0, key::index::without_slot(&key));
+                    parts.entry(partition).or_default().writes.insert(own, op.clone());
+                }
+                continue;
+            }
             parts
-                .entry(partitions.partition_of(slot_of(&key)))
+                .entry(partition_of_key(layout, &key))
                 .or_default()
                 .writes
                 .insert(key, op);
         }
         for condition in writes.conditions {
-            let partition = partitions.partition_of(slot_of(&condition.key));
+            let partition = partition_of_key(layout, &condition.key);
             parts.entry(partition).or_default().conditions.push(condition);
         }
         for span in mem::take(&mut self.spans) {
-            for (partition, span) in spread(self.coordinator.partitions(), span) {
+            for (partition, span) in spread(layout, span) {
                 let part = parts.entry(partition).or_default();
                 // What is written is looked at anyway, and no other transaction may have written it since either.
                 if !matches!(&span, Span::Key(key) if part.writes.contains_key(key)) {
@@ -200,13 +232,12 @@ impl Transaction<'_> {
     /// the commit point. Its leader takes the timestamp, after all prepares were answered.
     async fn two_phase(&self, head: TxnHead, mut parts: BTreeMap<PartitionId, Part>) -> Result<Timestamp, CommitError> {
         let _under_way = self.coordinator.under_way.begin(head.txn);
-        let primary = self.coordinator.partitions.partition_of(slot_of(&head.primary));
-        let mut prepared = prepared_slots(primary, &parts);
+        let primary = partition_of_key(&self.layout, &head.primary);
+        let mut prepared = prepared_slots(&self.layout, primary, &parts);
         let committed = match self.prepare_all_but(primary, &head, &mut parts).await {
             Ok(()) => self.commit_at(primary, head.clone(), parts, prepared.clone()).await,
             Err(unprepared) => {
-                let partitions = &self.coordinator.partitions;
-                prepared.retain(|slot| !unprepared.refused_by.contains(&partitions.partition_of(*slot)));
+                prepared.retain(|slot| !unprepared.refused_by.contains(&self.layout.partition_of(*slot)));
                 Err(unprepared.error)
             }
         };
@@ -250,7 +281,7 @@ impl Transaction<'_> {
             .filter(|(partition, part)| **partition != primary && !part.writes.is_empty());
         let calls = others.map(|(partition, part)| {
             let prepare = part.take_to_prepare(head);
-            let committed = self.coordinator.committed_on(*partition, &left);
+            let committed = committed_on(&self.layout, *partition, &left);
             let request = match self.holder {
                 Some(holder) => Request::PrepareUnderLocks(holder, prepare),
                 None if committed.is_empty() => Request::Prepare(prepare),
@@ -278,7 +309,7 @@ impl Transaction<'_> {
             };
             first.get_or_insert(error);
         }
-        self.coordinator.resolved_by_the_way(left, &answered);
+        self.coordinator.resolved_by_the_way(&self.layout, left, &answered);
         match first {
             None => Ok(()),
             Some(error) => Err(Unprepared { error, refused_by }),
@@ -301,7 +332,7 @@ impl Transaction<'_> {
         };
         // One transaction writes a version's fences in all partitions. Once it has committed, every commit point that came before
         // it in any log has its timestamp, so that a later snapshot shows it. No latch is needed for that.
-        let slot = self.coordinator.partitions.slots_of(primary).0;
+        let slot = self.layout.slots_of(primary).0;
         let fence = self.schema_version.map(|version| key::index::fence(slot, version + 1));
         own.conditions.extend(fence.clone().map(|key| Condition {
             key,
@@ -333,14 +364,14 @@ impl Transaction<'_> {
             }),
             Ok(other) => Err(CommitError::Broken(format!("{other:?} is no answer to a commit"))),
             Err(error) if was_never_done(&error) => Err(refused_call(error)),
-            Err(error) => self.learn_outcome(primary, &head, &error.to_string()).await,
+            Err(error) => self.learn_outcome(&head, &error.to_string()).await,
         }
     }
 
     /// What is refreshed on another partition.
     fn elsewhere(&self, partition: PartitionId, part: Part) -> Option<RemoteReads> {
         let elsewhere = RemoteReads {
-            slot: self.coordinator.partitions.slots_of(partition).0,
+            partition: RemotePartition::new(&self.layout, partition),
             spans: part.spans,
             conditions: part.conditions,
         };
@@ -349,19 +380,14 @@ impl Transaction<'_> {
     }
 
     /// Asks the primary for the truth, aborting what has no outcome: its answer is in the log and final.
-    async fn learn_outcome(
-        &self,
-        partition: PartitionId,
-        head: &TxnHead,
-        cause: &str,
-    ) -> Result<Timestamp, CommitError> {
+    async fn learn_outcome(&self, head: &TxnHead, cause: &str) -> Result<Timestamp, CommitError> {
         let deadline = Instant::now() + ASK_OUTCOME_FOR;
         while Instant::now() < deadline {
             let request = Request::CheckTxn {
                 head: head.clone(),
                 push: Push::Abort,
             };
-            match self.coordinator.partitions.call(partition, request).await {
+            match call_by_key(self.coordinator.partitions(), &head.primary, request).await {
                 Ok(Reply::Status(TxnStatus::Committed(at))) => return Ok(at),
                 Ok(Reply::Status(TxnStatus::Aborted)) => {
                     return Err(CommitError::Conflict(format!("given up: {cause}")));
@@ -389,11 +415,11 @@ fn primary_of(parts: &BTreeMap<PartitionId, Part>) -> Option<Key> {
 }
 
 /// Slots that are written on other partitions than the primary.
-fn prepared_slots(primary: PartitionId, parts: &BTreeMap<PartitionId, Part>) -> BTreeSet<u16> {
+fn prepared_slots(layout: &Layout, primary: PartitionId, parts: &BTreeMap<PartitionId, Part>) -> BTreeSet<u16> {
     let others = parts.iter().filter(|(partition, _)| **partition != primary);
     others
         .flat_map(|(_, part)| part.writes.keys())
-        .map(|key| slot_of(key))
+        .map(|key| home_slot(layout, key))
         .collect()
 }
 
@@ -430,7 +456,8 @@ fn was_never_done(error: &CallError) -> bool {
             | Failure::TooOld
             | Failure::TooLarge(_)
             | Failure::DiskFull(_)
-            | Failure::Locked => true,
+            | Failure::Locked
+            | Failure::Ended(_) => true,
             Failure::Unknown | Failure::Broken(_) => false,
         },
     }
@@ -443,6 +470,7 @@ fn refused_call(error: CallError) -> CommitError {
         CallError::Failed(Failure::Broken(cause)) => CommitError::Broken(cause),
         CallError::Failed(Failure::Locked) => CommitError::Locked,
         CallError::Failed(Failure::Busy(cause)) => CommitError::Conflict(cause),
+        CallError::Failed(ended @ Failure::Ended(_)) => CommitError::Conflict(ended.to_string()),
         CallError::Failed(Failure::TooOld) => CommitError::Conflict("this transaction took too long".to_owned()),
         other => CommitError::Unavailable(other.to_string()),
     }

@@ -9,7 +9,7 @@ use std::time::Duration;
 
 use futures::future::join_all;
 use kotoba_state::ids::{PartitionId, Timestamp};
-use kotoba_state::kv::{Key, slot_of};
+use kotoba_state::kv::Key;
 use tokio::sync::oneshot;
 use tokio::time::{Instant, timeout};
 use tracing::error;
@@ -19,6 +19,7 @@ use super::recent_latency::RecentLatency;
 use super::{CommitError, Coordinator, Durability, Writes};
 use crate::completion::run_to_completion;
 use crate::cooldown::Cooldown;
+use crate::routing::partition_of_key;
 
 /// Larger transactions commit alone: what sharing saves is little beside what they cost.
 const MAX_BYTES: usize = 16 << 10;
@@ -113,9 +114,9 @@ impl Coordinator {
     }
 
     fn only_partition_of<'k>(&self, mut keys: impl Iterator<Item = &'k Key>) -> Option<PartitionId> {
-        let first = self.partition_of(slot_of(keys.next()?));
-        keys.all(|key| self.partition_of(slot_of(key)) == first)
-            .then_some(first)
+        let layout = self.partitions.layout();
+        let first = partition_of_key(&layout, keys.next()?);
+        keys.all(|key| partition_of_key(&layout, key) == first).then_some(first)
     }
 
     async fn commit_together(&self, sharing: Vec<PendingCommit<ResultSender>>, queue_id: QueueId) {

@@ -12,6 +12,7 @@ use std::time::Duration;
 use futures::StreamExt;
 use futures::future::{BoxFuture, ready};
 use futures::stream::FuturesUnordered;
+use kotoba_graph::key::index::follows_its_entity;
 use kotoba_graph::read::{Answer, Read};
 use kotoba_state::ids::{PartitionId, Timestamp};
 use kotoba_state::kv::slot_of;
@@ -21,6 +22,7 @@ use super::{Coordinator, ReadError, ReadFrom};
 use crate::boundary::Partitions;
 use crate::disk_reads::has_read_disk;
 use crate::participant::{KEYS_OF_A_RANGE, SMALL_KEYS, keys_of};
+use crate::routing::{home_slot, is_spread};
 use crate::view::{Freshness, ReplicaView};
 
 /// How long leaders are read where the replica here was behind: it learns what is committed with the next entry or heartbeat.
@@ -134,7 +136,7 @@ impl Coordinator {
         max_bytes: usize,
         here: &mut LocalReads,
     ) -> Result<Option<Answer>, ReadError> {
-        let Some(slot) = slot_of_read(read) else {
+        let Some(slot) = slot_of_read(self.partitions(), read) else {
             return Ok(None);
         };
         let replica = self.opened(slot, snapshot, &mut here.replicas);
@@ -292,12 +294,16 @@ impl Followed {
     }
 }
 
-/// None of a read of many slots.
-fn slot_of_read(read: &Read) -> Option<u16> {
+/// None of a read that several partitions may answer.
+fn slot_of_read(partitions: &dyn Partitions, read: &Read) -> Option<u16> {
     match read {
+        Read::Get { key } if follows_its_entity(key) => Some(home_slot(&partitions.layout(), key)),
+        Read::Scan { from, .. } | Read::ScanBack { from, .. } if follows_its_entity(from) => {
+            (!is_spread(&partitions.layout(), from)).then(|| slot_of(from))
+        }
         Read::Get { key } => Some(slot_of(key)),
         Read::Scan { from, .. } | Read::ScanBack { from, .. } | Read::Ends { of: from, .. } => Some(slot_of(from)),
-        Read::ScanSlots(_) | Read::Count(_) | Read::Search { .. } => None,
+        Read::ScanSlots(_) | Read::Count(_) | Read::Search { .. } | Read::Within { .. } => None,
     }
 }
 

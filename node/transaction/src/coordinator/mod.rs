@@ -25,6 +25,7 @@ use std::sync::atomic::{AtomicU64, Ordering};
 use group_commit::GroupCommit;
 use kotoba_state::ids::{MemberId, PartitionId, Timestamp};
 use kotoba_state::kv::{Condition, ConditionKind, Key, Op, Resolved, Span, TxnHead, TxnId};
+use kotoba_state::placement::Layout;
 use local_reads::LaggingReplicas;
 pub use local_reads::LocalReads;
 pub use read::{MAX_TRANSACTION_BYTES, ReadFrom, StepAnswers};
@@ -175,6 +176,8 @@ pub struct Transaction<'a> {
     /// The number of keys that were read. It is set only if the transaction may commit in pieces.
     read_keys: Option<usize>,
     schema_version: Option<u64>,
+    /// One attempt to commit uses one layout throughout.
+    layout: Layout,
 }
 
 impl Coordinator {
@@ -231,6 +234,7 @@ impl Coordinator {
             holder: None,
             read_keys: None,
             schema_version: None,
+            layout: self.partitions.layout(),
         }
     }
 

@@ -4,16 +4,17 @@ use std::collections::BTreeMap;
 
 use bytes::Bytes;
 use futures::future::join_all;
-use kotoba_graph::id::Slot;
+use kotoba_graph::key::index::follows_its_entity;
 use kotoba_graph::read::{Answer, Read};
 use kotoba_graph::sound;
 use kotoba_state::ids::{PartitionId, Timestamp};
-use kotoba_state::kv::{KeptVersions, Key, slot_of};
+use kotoba_state::kv::{KeptVersions, Key};
 
 use super::copies::{Damaged, note_damaged};
 use super::{Coordinator, LocalReads, ReadError, Transaction};
 use crate::boundary::CallError;
 use crate::message::{Failure, Newest, Reply, Request, span_of};
+use crate::routing::{call_by_key, spread_read};
 
 /// Reads of one partition, each with the position of the read it answers.
 pub(super) type Routed = BTreeMap<PartitionId, Vec<(usize, Read)>>;
@@ -169,6 +170,12 @@ impl Coordinator {
             // Each partition gives as much as goes into one message; what is left is asked for in the next round.
             let replies = self.read_once(snapshot, from, &left, max_bytes - bytes).await?;
             for ((partition, routed), reply) in std::mem::take(&mut left).into_iter().zip(replies) {
+                let Some(reply) = reply else {
+                    for (position, read) in routed {
+                        self.route(read, position, &mut left);
+                    }
+                    continue;
+                };
                 let (given, rest) = take_answers(routed, answers_at(snapshot, reply)?)?;
                 for (position, read, part) in given {
                     note_damaged(position, &read, &part, damaged);
@@ -176,21 +183,21 @@ impl Coordinator {
                     merge(&mut answers[position], part);
                 }
                 if !rest.is_empty() {
-                    left.insert(partition, rest);
+                    left.entry(partition).or_default().extend(rest);
                 }
             }
         }
         Ok(left)
     }
 
-    /// One message of answers from each partition, in their order.
+    /// One message of answers from each partition, in their order. A partition that has been split gives none.
     async fn read_once(
         &self,
         snapshot: Timestamp,
         from: ReadFrom,
         routed: &Routed,
         max_bytes: usize,
-    ) -> Result<Vec<Reply>, ReadError> {
+    ) -> Result<Vec<Option<Reply>>, ReadError> {
         let max_bytes = max_bytes / routed.len().max(1);
         let mut replies = match from {
             ReadFrom::Leaders | ReadFrom::Optimistic => BTreeMap::new(),
@@ -225,11 +232,12 @@ impl Coordinator {
                     self.read_elsewhere(partition, snapshot, reads, max_bytes, cause)
                         .await?
                 }
+                Err(CallError::Failed(Failure::Ended(_))) => continue,
                 reply => reply?,
             };
             replies.insert(partition, reply);
         }
-        Ok(replies.into_values().collect())
+        Ok(routed.keys().map(|partition| replies.remove(partition)).collect())
     }
 
     /// What the nearest replicas give, those that have reached the snapshot.
@@ -259,13 +267,12 @@ impl Coordinator {
         key: Key,
         at_least: Timestamp,
     ) -> Result<Option<(Timestamp, Option<Bytes>)>, ReadError> {
-        let partition = self.partitions.partition_of(slot_of(&key));
         let request = Request::ReadNewest {
             at_least,
             reads: vec![Read::Get { key: key.clone() }],
             max_bytes: usize::MAX,
         };
-        let newest = match self.partitions.call(partition, request).await {
+        let newest = match call_by_key(self.partitions(), &key, request).await {
             Ok(Reply::Newest(newest)) => newest,
             // Of what its leader cannot read there are copies.
             Ok(Reply::Undecided) | Err(CallError::Failed(Failure::Broken(_))) => return Ok(None),
@@ -282,13 +289,12 @@ impl Coordinator {
 
     /// The kept versions of a key up to a snapshot, newest first, and whether older ones were left out.
     pub async fn history_of(&self, snapshot: Timestamp, key: Key, limit: u32) -> Result<KeptVersions, ReadError> {
-        let partition = self.partitions.partition_of(slot_of(&key));
         let request = Request::History {
             snapshot,
             key: key.clone(),
             limit,
         };
-        match self.partitions.call(partition, request).await? {
+        match call_by_key(self.partitions(), &key, request).await? {
             Reply::History { mut versions, more } => {
                 let mut newest_that_shows_it = snapshot;
                 for (since, value) in &mut versions {
@@ -305,37 +311,16 @@ impl Coordinator {
 
     /// Puts a read to those of the partitions that answer it; gives the answer without anything.
     pub(super) fn route(&self, read: Read, position: usize, routed: &mut Routed) -> Answer {
+        let empty = match read {
+            Read::Get { .. } => Answer::Value(None),
+            _ => Answer::Pairs {
+                pairs: Vec::new(),
+                more: Vec::new(),
+            },
+        };
         let mut put = |partition, read| routed.entry(partition).or_default().push((position, read));
-        let read = read.for_others();
-        match read {
-            Read::Get { ref key } => {
-                put(self.partitions.partition_of(slot_of(key)), read);
-                return Answer::Value(None);
-            }
-            Read::Scan { ref from, .. } | Read::ScanBack { ref from, .. } | Read::Ends { of: ref from, .. } => {
-                put(self.partitions.partition_of(slot_of(from)), read);
-            }
-            Read::ScanSlots(ref scan) | Read::Count(ref scan) | Read::Search { entries: ref scan, .. } => {
-                for partition in self.partitions.all() {
-                    let (first, last) = self.partitions.slots_of(partition);
-                    let slots = Slot::new(first).zip(Slot::new(last));
-                    if let Some(part) = slots.and_then(|(first, last)| scan.within(first, last)) {
-                        match &read {
-                            Read::Count(_) => put(partition, Read::Count(part)),
-                            Read::Search { question, .. } => {
-                                let (entries, question) = (part, question.clone());
-                                put(partition, Read::Search { entries, question });
-                            }
-                            _ => put(partition, Read::ScanSlots(part)),
-                        }
-                    }
-                }
-            }
-        }
-        Answer::Pairs {
-            pairs: Vec::new(),
-            more: Vec::new(),
-        }
+        spread_read(&self.partitions.layout(), read.for_others(), &mut put);
+        empty
     }
 }
 
@@ -399,7 +384,11 @@ pub(super) fn merge(answer: &mut Answer, part: Answer) {
             let position = new
                 .first()
                 .map_or(0, |(first, _)| pairs.partition_point(|(key, _)| key < first));
+            let may_interleave = !pairs.is_empty() && new.first().is_some_and(|(key, _)| follows_its_entity(key));
             pairs.splice(position..position, new);
+            if may_interleave {
+                pairs.sort();
+            }
             more.extend(left);
             more.sort();
         }

@@ -8,13 +8,15 @@ use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::time::Duration;
 
 use kotoba_state::ids::{PartitionId, Timestamp};
-use kotoba_state::kv::{Decided, Push, Resolved, TxnHead, TxnId, TxnStatus, slot_of};
+use kotoba_state::kv::{Decided, Push, Resolved, TxnHead, TxnId, TxnStatus};
+use kotoba_state::placement::Layout;
 use tokio::sync::mpsc;
 use tokio::time::sleep;
 
 use super::Coordinator;
-use crate::boundary::{Partitions, resolve_intents};
+use crate::boundary::Partitions;
 use crate::message::{Reply, Request};
+use crate::routing::{call_by_key, partition_of_key, resolve_intents};
 
 /// How long what is resolved waits for more of it.
 const FORGET_TOGETHER: Duration = Duration::from_millis(50);
@@ -65,7 +67,7 @@ impl Coordinator {
         tokio::spawn(async move {
             let _permit = permit;
             let txn = unresolved.head.txn;
-            let home = partitions.partition_of(slot_of(&unresolved.head.primary));
+            let home = partition_of_key(&partitions.layout(), &unresolved.head.primary);
             let slots = resolve_intents(
                 partitions.as_ref(),
                 txn,
@@ -77,20 +79,13 @@ impl Coordinator {
         });
     }
 
-    /// Of those that are left: which have intents on a partition, and when each committed.
-    pub(super) fn committed_on(&self, partition: PartitionId, left: &[Unresolved]) -> Vec<(TxnId, Timestamp)> {
-        let is_here = |slot: &u16| self.partitions.partition_of(*slot) == partition;
-        let here = left.iter().filter(|unresolved| unresolved.slots.iter().any(is_here));
-        here.map(|unresolved| (unresolved.head.txn, unresolved.at)).collect()
-    }
-
     /// Behind a commit that has resolved what was left on these partitions: tells the primaries, and sees to the rest.
-    pub(super) fn resolved_by_the_way(&self, left: Vec<Unresolved>, on: &BTreeSet<PartitionId>) {
+    pub(super) fn resolved_by_the_way(&self, layout: &Layout, left: Vec<Unresolved>, on: &BTreeSet<PartitionId>) {
         for mut unresolved in left {
-            let is_resolved = |slot: &u16| on.contains(&self.partitions.partition_of(*slot));
+            let is_resolved = |slot: &u16| on.contains(&layout.partition_of(*slot));
             let (slots, rest) = mem::take(&mut unresolved.slots).into_iter().partition(is_resolved);
             unresolved.slots = rest;
-            let home = self.partitions.partition_of(slot_of(&unresolved.head.primary));
+            let home = partition_of_key(layout, &unresolved.head.primary);
             let txn = unresolved.head.txn;
             tell_resolved(&self.forgetting, home, Resolved { txn, slots });
             if !unresolved.slots.is_empty() {
@@ -107,14 +102,14 @@ impl Coordinator {
         tokio::spawn(async move {
             let _permit = permit;
             let txn = head.txn;
-            let home = partitions.partition_of(slot_of(&head.primary));
+            let primary = head.primary.clone();
             let request = Request::CheckTxn {
                 head,
                 push: Push::Abort,
             };
             // Only a tombstone in the log lets the intents go.
             if !matches!(
-                partitions.call(home, request).await,
+                call_by_key(partitions.as_ref(), &primary, request).await,
                 Ok(Reply::Status(TxnStatus::Aborted))
             ) {
                 return;
@@ -122,6 +117,13 @@ impl Coordinator {
             resolve_intents(partitions.as_ref(), txn, Decided::Aborted, participants).await;
         });
     }
+}
+
+/// Of those that are left: which have intents on a partition, and when each committed.
+pub(super) fn committed_on(layout: &Layout, partition: PartitionId, left: &[Unresolved]) -> Vec<(TxnId, Timestamp)> {
+    let is_here = |slot: &u16| layout.partition_of(*slot) == partition;
+    let here = left.iter().filter(|unresolved| unresolved.slots.iter().any(is_here));
+    here.map(|unresolved| (unresolved.head.txn, unresolved.at)).collect()
 }
 
 /// What is not told now is found again by the primary's maintenance.

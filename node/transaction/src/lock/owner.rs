@@ -5,14 +5,15 @@ use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::time::Duration;
 
 use kotoba_state::ids::{PartitionId, Timestamp};
-use kotoba_state::kv::{Key, TxnId, slot_of};
+use kotoba_state::kv::{Key, TxnId};
 use tokio::task::JoinHandle;
 use tokio::time::{Instant, sleep, timeout};
 use tokio_util::sync::{CancellationToken, DropGuard};
 
 use super::{Keeps, LEASE, LockHolder, LockReply, LockRequest, LockSet, RENEW_INTERVAL, Renewal};
-use crate::boundary::{CallError, Partitions, spread};
-use crate::message::{Reply, Request};
+use crate::boundary::{CallError, Partitions};
+use crate::message::{Failure, Reply, Request};
+use crate::routing::{partition_of_key, spread, successors};
 
 /// A client that is silent for this long loses the locks that it has not asked for.
 const IDLE_LIMIT: Duration = Duration::from_secs(1);
@@ -100,14 +101,14 @@ impl Locks {
         on_wait: impl Fn(TxnId),
     ) -> Result<Acquired, LockError> {
         let is_first = self.shared.state().asked.is_empty();
-        let parts = self.split(locks);
+        let mut parts = self.split(locks);
         let partitions = parts.len();
-        for (partition, locks) in parts {
+        while let Some((partition, locks)) = parts.pop_first() {
             let highest = self.shared.state().asked.keys().next_back().copied();
             let out_of_order = (Some(partition) <= highest).then_some(out_of_order);
             let request = LockRequest {
                 owner: self.shared.owner,
-                locks,
+                locks: locks.clone(),
                 snapshot,
                 wait: match (highest, out_of_order) {
                     (None, _) => RENEW_INTERVAL,
@@ -116,8 +117,17 @@ impl Locks {
                 },
                 waits_for: Vec::new(),
             };
-            if !self.acquire_at(partition, request, out_of_order, &on_wait).await? {
-                snapshot = None;
+            match self.acquire_at(partition, request, out_of_order, &on_wait).await? {
+                Some(true) => {}
+                Some(false) => snapshot = None,
+                None => {
+                    let successors = successors(self.shared.partitions.as_ref(), partition);
+                    parts.extend(
+                        self.split(locks)
+                            .into_iter()
+                            .filter(|(part, _)| successors.contains(part)),
+                    );
+                }
             }
         }
         self.shared.state().has_queued |= is_first && partitions > 0;
@@ -128,17 +138,17 @@ impl Locks {
     }
 
     fn split(&self, locks: LockSet) -> BTreeMap<PartitionId, LockSet> {
-        let partitions = self.shared.partitions.as_ref();
+        let layout = self.shared.partitions.layout();
         let mut parts = BTreeMap::<PartitionId, LockSet>::new();
-        for (partition, span) in locks.shared.into_iter().flat_map(|span| spread(partitions, span)) {
+        for (partition, span) in locks.shared.into_iter().flat_map(|span| spread(&layout, span)) {
             parts.entry(partition).or_default().shared.push(span);
         }
-        for (partition, span) in locks.exclusive.into_iter().flat_map(|span| spread(partitions, span)) {
+        for (partition, span) in locks.exclusive.into_iter().flat_map(|span| spread(&layout, span)) {
             parts.entry(partition).or_default().exclusive.push(span);
         }
         for key in locks.explicit {
             parts
-                .entry(partitions.partition_of(slot_of(&key)))
+                .entry(partition_of_key(&layout, &key))
                 .or_default()
                 .explicit
                 .push(key);
@@ -146,14 +156,14 @@ impl Locks {
         parts
     }
 
-    /// Returns whether the keys are unchanged.
+    /// Returns whether the keys are unchanged, or none if the partition has been split.
     async fn acquire_at(
         &self,
         partition: PartitionId,
         mut request: LockRequest,
         out_of_order: Option<OutOfOrder>,
         on_wait: &impl Fn(TxnId),
-    ) -> Result<bool, LockError> {
+    ) -> Result<Option<bool>, LockError> {
         let shared = &self.shared;
         // A lock that was lost must not be taken again, or the commit would not notice the gap.
         request.locks.explicit.retain(|key| !self.has_explicit(key));
@@ -164,10 +174,11 @@ impl Locks {
                     let mut state = shared.state();
                     state.waits_for.clear();
                     state.asked.entry(partition).or_default().extend(request.locks.explicit);
-                    return Ok(is_unchanged);
+                    return Ok(Some(is_unchanged));
                 }
                 Ok(Reply::Lock(LockReply::Waiting { blocker, chain })) => (blocker, chain),
                 Ok(other) => return Err(LockError::Unavailable(format!("{other:?} is no answer to a lock"))),
+                Err(CallError::Failed(Failure::Ended(_))) => return Ok(None),
                 Err(error) => return Err(LockError::Unavailable(error.to_string())),
             };
             let cycle = chain.iter().position(|owner| *owner == shared.owner);
@@ -197,7 +208,7 @@ impl Locks {
     }
 
     pub fn has_explicit(&self, key: &Key) -> bool {
-        let partition = self.shared.partitions.partition_of(slot_of(key));
+        let partition = partition_of_key(&self.shared.partitions.layout(), key);
         self.shared
             .state()
             .asked

@@ -19,7 +19,11 @@ const MAX_PAGE_BYTES: usize = 1 << 20;
 impl PartitionLeader {
     /// Every page comes from a new view, so none is pinned for long; the versions make the pages one snapshot.
     pub(super) async fn read_live(&self, snapshot: Timestamp, from: Key, max_bytes: usize) -> Result<Reply, Failure> {
-        let to = slot_key(self.partitions.slots_of(self.partition).1 + 1, &[]);
+        let layout = self.partitions.layout();
+        let last = layout.slots_of(self.partition).1;
+        let to = slot_key(last + 1, &[]);
+        // The ranges of a backup are the founding partitions, so a split never changes them.
+        let next_partition = (last < layout.founding_slots(last).1).then(|| to.clone());
         let span = Span::Range {
             from: from.clone(),
             to: to.clone(),
@@ -48,6 +52,7 @@ impl PartitionLeader {
             })
         };
         let (pairs, resume) = self.look(snapshot, &[span], Size::Large, look).await?;
+        let resume = resume.or(next_partition);
         Ok(Reply::Live { pairs, resume })
     }
 

@@ -16,9 +16,11 @@ use kotoba_state::kv::{
 use kotoba_state::store::{Read as View, StoreError};
 use tokio::time::{Instant, sleep};
 
+use super::pause::Held;
 use super::settle::Met;
 use super::small::Size;
 use super::{PartitionLeader, failure, latch_failure, wrong_answer};
+use crate::boundary::CallError;
 use crate::completion::run_to_completion;
 use crate::latch::{LatchError, LatchGuard};
 use crate::lock::LockHolder;
@@ -54,6 +56,7 @@ impl PartitionLeader {
         prepare: Prepare,
         kind: PrepareKind,
     ) -> Result<Reply, Failure> {
+        self.pause.pass(Held::NewIntents).await;
         self.admit(holder, &prepare.writes).await?;
         self.put_intents(holder, prepare, kind).await.map(Reply::Prepare)
     }
@@ -184,7 +187,7 @@ impl PartitionLeader {
     /// earlier one is, too, or never will be.
     pub(super) async fn hold_until_visible(self: Arc<Self>, held: LatchGuard) {
         let probe = Command::CloseTs { closed: Timestamp(0) };
-        while held.is_valid() && self.propose(&probe).await.is_err() {
+        while held.is_valid() && !matches!(self.propose(&probe).await, Ok(_) | Err(Failure::Ended(_))) {
             sleep(PROBE_AFTER).await;
         }
     }
@@ -199,7 +202,7 @@ impl PartitionLeader {
                 conditions: part.conditions.clone(),
             };
             self.partitions
-                .call(self.partitions.partition_of(part.slot), Request::Refresh(refresh))
+                .call(part.partition.id(&self.partitions.layout()), Request::Refresh(refresh))
         });
         for answer in join_all(calls).await {
             match answer {
@@ -211,6 +214,7 @@ impl PartitionLeader {
                     return Ok(Some(condition_failed(request, key)));
                 }
                 Ok(other) => return Err(Failure::Broken(format!("{other:?} is no answer to a refresh"))),
+                Err(CallError::Failed(ended @ Failure::Ended(_))) => return Err(ended),
                 Err(error) => return Err(Failure::Busy(error.to_string())),
             }
         }

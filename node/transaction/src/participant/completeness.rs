@@ -128,6 +128,7 @@ impl PartitionLeader {
         }
         let view = self.group.view().ok()?;
         let is_complete = is_complete || state::closed_ts(view.as_ref()).ok()? >= snapshot;
-        (is_complete && state::version_floor(view.as_ref()).ok()? <= snapshot).then_some(view)
+        let keeps_all = state::version_floor(view.as_ref()).ok()? <= snapshot;
+        (is_complete && keeps_all && !state::has_ended(view.as_ref()).ok()?).then_some(view)
     }
 }

@@ -106,7 +106,7 @@ impl PartitionLeader {
         let txn = command.head.txn;
         let bytes = Command::CommitOnePhase(command).encode();
         let answer = match self.group.propose_notifying(bytes, on_disk).await.map_err(failure) {
-            Ok(bytes) => state::Answer::decode(&bytes).map_err(|error| Failure::Broken(error.to_string())),
+            Ok(bytes) => self.decode(&bytes),
             Err(failure) => Err(failure),
         };
         match answer {

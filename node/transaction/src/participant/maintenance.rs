@@ -14,9 +14,9 @@ use kotoba_state::kv::{
 use tokio::time::{Instant, sleep};
 use tracing::debug;
 
-use crate::boundary::resolve_intents;
 use crate::message::Failure;
 use crate::participant::{PartitionLeader, blocking, failure};
+use crate::routing::resolve_intents;
 
 /// Unfinished transactions and expired intents looked at in one round.
 const MAX_LOOKED_AT: usize = 256;

@@ -13,12 +13,14 @@ mod liveness;
 mod locks;
 mod maintenance;
 mod open_local;
+mod pause;
 mod proposal_gate;
 mod read;
 mod replica;
 mod settle;
 mod single_flight;
 mod small;
+mod split;
 
 use std::collections::BTreeMap;
 use std::sync::atomic::{AtomicU64, Ordering};
@@ -35,10 +37,12 @@ use self::close::CloseRequests;
 use self::commit::PrepareKind;
 pub(crate) use self::completeness::Horizon;
 use self::liveness::TransactionLiveness;
+use self::pause::{Held, Pause};
 use self::proposal_gate::ProposalGate;
 use self::single_flight::{Flight, SingleFlight};
 use self::small::SmallReads;
 pub(super) use self::small::{KEYS_OF_A_RANGE, SMALL_KEYS, Size, keys_of};
+pub use self::split::{SplitOutcome, Splitter};
 use crate::active::DEADLINE;
 use crate::boundary::{Admission, GroupError, PartitionGroup, Partitions, Timestamps};
 use crate::latch::{LatchError, Latches};
@@ -94,6 +98,7 @@ pub struct PartitionLeader {
     pub(super) latches: Arc<Latches>,
     locks: Mutex<LockTable>,
     proposal_gate: ProposalGate,
+    pause: Pause,
     close_requests: CloseRequests,
     /// The newest term of which it is known that all entries of older ones are applied here.
     settled_term: AtomicU64,
@@ -129,6 +134,7 @@ impl PartitionLeader {
             latches: Arc::default(),
             locks: Mutex::default(),
             proposal_gate: ProposalGate::default(),
+            pause: Pause::default(),
             close_requests: CloseRequests::default(),
             settled_term: AtomicU64::new(0),
             liveness: TransactionLiveness::default(),
@@ -161,6 +167,29 @@ impl PartitionLeader {
 
     /// Answers one request of the protocol.
     pub async fn handle(self: &Arc<Self>, request: Request) -> Response {
+        // The state machine itself refuses the commands of a partition that has ended, and what was closed stays readable.
+        let needs_present = matches!(
+            request,
+            Request::Read { .. }
+                | Request::ReadNewest { .. }
+                | Request::ReadIndex { .. }
+                | Request::ReadLive { .. }
+                | Request::ReadChanges { .. }
+                | Request::ReadFloor
+                | Request::History { .. }
+                | Request::Refresh(_)
+                | Request::CheckTxn { .. }
+                | Request::Lock(_)
+                | Request::RenewLocks(_)
+        );
+        let response = self.serve(request).await;
+        if needs_present && !matches!(response, Err(Failure::NotLeader { .. } | Failure::Broken(_))) {
+            self.check_not_ended()?;
+        }
+        response
+    }
+
+    async fn serve(self: &Arc<Self>, request: Request) -> Response {
         match request {
             Request::Read {
                 snapshot,
@@ -199,6 +228,7 @@ impl PartitionLeader {
                 Ok(Reply::PartlyResolved)
             }
             Request::Forget(resolved) => {
+                self.pause.pass(Held::AllWrites).await;
                 self.propose(&Command::Forget(resolved)).await?;
                 Ok(Reply::Forgotten)
             }
@@ -234,11 +264,14 @@ impl PartitionLeader {
                 max_bytes,
             } => Box::pin(self.read_changes(stream, from, snapshot, max_bytes)).await,
             Request::ReadFloor => self.read_floor().await,
+            Request::Receive(page) => Box::pin(self.receive(page)).await,
+            Request::Open(inheritance) => self.propose(&Command::Open(inheritance)).await.map(|_| Reply::Opened),
         }
     }
 
     /// Refuses a write that meets a lock or a full disk. Delays a large one while checkpoints are behind, before it takes latches.
     async fn admit(&self, holder: Option<LockHolder>, writes: &BTreeMap<Key, Op>) -> Result<(), Failure> {
+        self.pause.pass(Held::AllWrites).await;
         self.check_locks(holder, writes)?;
         self.admission.admit(self.partition)?;
         if is_large(writes) {
@@ -301,6 +334,7 @@ impl PartitionLeader {
             now_ms: deadline_ms.saturating_add(1),
             push,
         };
+        self.pause.pass(Held::AllWrites).await;
         match self.propose(&Command::CheckTxn(check)).await? {
             state::Answer::CheckTxn(status) => Ok(status),
             other => Err(wrong_answer(&other)),
@@ -330,7 +364,7 @@ impl PartitionLeader {
         let turn = self.proposal_gate.unlatched().await;
         let answer = self.propose_latched(command).await;
         match &answer {
-            Ok(_) => turn.applied(),
+            Ok(_) | Err(Failure::Ended(_)) => turn.applied(),
             Err(
                 Failure::NotLeader { .. }
                 | Failure::Busy(_)
@@ -347,7 +381,14 @@ impl PartitionLeader {
 
     async fn propose_latched(&self, command: &Command) -> Result<state::Answer, Failure> {
         let answer = self.group.propose(command.encode()).await.map_err(failure)?;
-        state::Answer::decode(&answer).map_err(|error| Failure::Broken(error.to_string()))
+        self.decode(&answer)
+    }
+
+    fn decode(&self, answer: &[u8]) -> Result<state::Answer, Failure> {
+        match state::Answer::decode(answer).map_err(|error| Failure::Broken(error.to_string()))? {
+            state::Answer::Ended => Err(Failure::Ended(self.partition)),
+            answer => Ok(answer),
+        }
     }
 
     /// The term in which this replica leads.

@@ -24,7 +24,7 @@ impl PartitionLeader {
             self.note_seen(at);
         }
         let keeps_all = state::version_floor(view.as_ref()).ok()? <= at;
-        keeps_all.then_some(ReplicaView { view, freshness })
+        (keeps_all && !state::has_ended(view.as_ref()).ok()?).then_some(ReplicaView { view, freshness })
     }
 
     /// The index up to which all is applied that was acknowledged before this call, or has a timestamp that was issued before; none

@@ -5,13 +5,14 @@ use std::time::Duration;
 
 use futures::future::{join_all, try_join_all};
 use kotoba_state::ids::Timestamp;
-use kotoba_state::kv::{Answer, Command, Decided, Known, MetIntent, Push, Settled, TxnHead, TxnId, TxnStatus, slot_of};
+use kotoba_state::kv::{Answer, Command, Decided, Known, MetIntent, Push, Settled, TxnHead, TxnId, TxnStatus};
 use tokio::time::sleep;
 
 use super::PartitionLeader;
 use super::single_flight::Flight;
 use crate::boundary::CallError;
 use crate::message::{Failure, Reply, Request};
+use crate::routing::call_by_key;
 
 /// A transaction that is met in the middle mostly ends within one Raft round: a moment's patience saves pushing it.
 const PATIENCE: Duration = Duration::from_millis(5);
@@ -120,12 +121,11 @@ impl PartitionLeader {
     }
 
     pub(crate) async fn ask(&self, head: &TxnHead, push: Push) -> Result<TxnStatus, Failure> {
-        let primary = self.partitions.partition_of(slot_of(&head.primary));
         let request = Request::CheckTxn {
             head: head.clone(),
             push,
         };
-        match self.partitions.call(primary, request).await {
+        match call_by_key(self.partitions.as_ref(), &head.primary, request).await {
             Ok(Reply::Status(status)) => Ok(status),
             Ok(other) => Err(Failure::Broken(format!("{other:?} is no answer to a status check"))),
             Err(CallError::Failed(failure @ Failure::Broken(_))) => Err(failure),

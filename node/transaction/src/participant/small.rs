@@ -38,6 +38,7 @@ pub fn keys_of(read: &Read) -> usize {
         // Neighbours are mostly cached; after a miss the reader counts them as a range.
         Read::Get { .. } | Read::Ends { .. } => 1,
         Read::Scan { .. } | Read::ScanBack { .. } => KEYS_OF_A_RANGE,
+        Read::Within { scan, .. } => keys_of(scan),
         Read::ScanSlots(_) | Read::Count(_) | Read::Search { .. } => SMALL_KEYS + 1,
     }
 }

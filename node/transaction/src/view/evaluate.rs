@@ -157,6 +157,16 @@ impl<'a> Reader<'a> {
             Read::Ends { of, limit } => self.ends(of, *limit),
             Read::Count(scan) => self.count(scan),
             Read::ScanBack { from, to, limit } => self.scan_back(from, to, *limit),
+            Read::Within { first, last, scan } => {
+                let (pairs, more) = self.answer(scan)?.into_pairs().map_err(StoreError::new)?;
+                let within = |rest| Read::Within {
+                    first: *first,
+                    last: *last,
+                    scan: Box::new(rest),
+                };
+                let more = more.into_iter().map(within).collect();
+                Ok(Answer::Pairs { pairs, more })
+            }
             Read::Search { entries, question } => {
                 let searched = search(self.view, self.snapshot, self.known, entries, question)?;
                 self.since = self.since.max(searched.since);

@@ -157,16 +157,8 @@ impl Partitions for Alone {
         None
     }
 
-    fn partition_of(&self, _: u16) -> PartitionId {
-        PartitionId(0)
-    }
-
-    fn slots_of(&self, _: PartitionId) -> (u16, u16) {
-        (0, SLOTS - 1)
-    }
-
-    fn all(&self) -> Vec<PartitionId> {
-        vec![PartitionId(0)]
+    fn layout(&self) -> kotoba_state::placement::Layout {
+        kotoba_state::placement::Layout::founded(1)
     }
 }
 

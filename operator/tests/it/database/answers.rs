@@ -4,7 +4,7 @@ use kotoba_proto::v1;
 
 use super::catalogue::{Listed, Standing, State};
 
-const PARTITIONS: u32 = 16;
+pub(super) const PARTITIONS: u32 = 16;
 
 impl State {
     pub(super) fn progress(&self, id: u64) -> v1::MemberProgress {
@@ -86,7 +86,7 @@ impl State {
                 .map(|(id, member)| self.member_status(*id, member))
                 .collect(),
             membership: Some(v1::ClusterStats {
-                partition_count: PARTITIONS,
+                partition_count: PARTITIONS + self.splits_done,
                 replication_factor: u32::try_from(self.replication_factor).unwrap(),
                 ..v1::ClusterStats::default()
             }),
@@ -115,6 +115,10 @@ impl State {
                 ..v1::ChangeStatus::default()
             }),
             follow: self.follow.clone(),
+            growth: (!self.cannot_scale).then(|| v1::GrowthStatus {
+                target_partition_count: PARTITIONS + self.splits_wanted,
+                ..v1::GrowthStatus::default()
+            }),
             scale: (!self.cannot_scale).then_some(v1::ScaleStatus {
                 is_replication_factor_automatic: self.is_factor_automatic,
             }),

@@ -6,6 +6,8 @@ use std::collections::BTreeMap;
 use kotoba_proto::v1;
 use tonic::Status;
 
+use super::answers::PARTITIONS;
+
 /// Copies on each first member.
 const FIRST_REPLICAS: u32 = 3;
 /// Moves that a rebalance opens for each new member.
@@ -44,6 +46,10 @@ pub struct State {
     pub cluster_id: String,
     pub replication_factor: usize,
     pub is_factor_automatic: bool,
+    /// The partitions that splits have added, and those that they are to add in all.
+    pub splits_done: u32,
+    pub splits_wanted: u32,
+    pub is_count_automatic: bool,
     /// Its release cannot change the replication factor.
     pub cannot_scale: bool,
     /// Requests to change the replication factor that were accepted.
@@ -130,11 +136,20 @@ impl State {
     }
 
     pub(super) fn scale(&mut self, request: v1::ScaleRequest) -> Result<u32, Status> {
-        use v1::scale_request::ReplicationFactor;
+        use v1::scale_request::{PartitionCount, ReplicationFactor};
         assert!(!self.cannot_scale, "a database that cannot scale is asked to");
-        match request.replication_factor.unwrap() {
-            ReplicationFactor::AutomaticReplicationFactor(_) => self.is_factor_automatic = true,
-            ReplicationFactor::FixedReplicationFactor(factor) => {
+        match request.partition_count {
+            None => {}
+            Some(PartitionCount::AutomaticPartitionCount(_)) => self.is_count_automatic = true,
+            Some(PartitionCount::FixedPartitionCount(count)) => {
+                assert!(count >= PARTITIONS + self.splits_done, "the partitions are to fall");
+                (self.splits_wanted, self.is_count_automatic) = (count - PARTITIONS, false);
+            }
+        }
+        match request.replication_factor {
+            None => {}
+            Some(ReplicationFactor::AutomaticReplicationFactor(_)) => self.is_factor_automatic = true,
+            Some(ReplicationFactor::FixedReplicationFactor(factor)) => {
                 let factor = factor as usize;
                 if factor > self.replication_factor.max(self.well_without(0)) {
                     return Err(refused("add members first"));

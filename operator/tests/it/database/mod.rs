@@ -73,6 +73,7 @@ impl Database {
         state.end_joins();
         state.end_a_move();
         state.move_off();
+        state.splits_done = state.splits_wanted.min(state.splits_done + 4);
     }
 
     /// A write of the operator: it may die before or after it.

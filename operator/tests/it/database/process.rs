@@ -8,6 +8,7 @@ use kotoba_proto::v1::cluster_service_server::ClusterService;
 use tonic::{Request, Response, Status};
 
 use super::Database;
+use super::answers::PARTITIONS;
 use super::catalogue::{Standing, State};
 
 /// One process, as it is called.
@@ -89,7 +90,10 @@ impl AdminService for Process {
     async fn scale(&self, request: Request<v1::ScaleRequest>) -> Result<Response<v1::ScaleResponse>, Status> {
         drop(self.serving()?);
         let replication_factor = self.database.write(|state| state.scale(request.into_inner()))?;
-        Ok(Response::new(v1::ScaleResponse { replication_factor }))
+        Ok(Response::new(v1::ScaleResponse {
+            replication_factor,
+            partition_count: PARTITIONS + self.database.state().splits_wanted,
+        }))
     }
 
     async fn set_regions(

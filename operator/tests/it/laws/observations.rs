@@ -232,6 +232,7 @@ pub fn observed() -> impl Strategy<Value = Observed> {
                 leaving,
                 scale: applied.map(|replication_factor| AppliedScale {
                     replication_factor,
+                    partitions: None,
                     auto_scale: None,
                 }),
                 ..KotobaClusterStatus::default()

@@ -4,7 +4,7 @@ use std::collections::BTreeSet;
 
 use kotoba_operator::crd::{Health, MemberState, ReclaimPolicy};
 use kotoba_operator::observe::{Catalogue, Identity, Member, Observed};
-use kotoba_operator::plan::{ClaimStep, Drift, Plan, PodStep, ResizeStep, Step, drift};
+use kotoba_operator::plan::{ClaimStep, Drift, Number, Plan, PodStep, ResizeStep, Step, drift};
 use kotoba_operator::validate::ValidatedCluster;
 
 use crate::scene::UID;
@@ -157,7 +157,8 @@ pub fn check(plan: &Plan, cluster: &ValidatedCluster, observed: &Observed) {
                 .scale
                 .is_some_and(|applied| applied != cluster.scale());
             assert!(is_edited, "the number of copies changes although no field was edited");
-            let is_lowered = step.factor.is_some_and(|factor| factor < catalogue.replication_factor);
+            let is_lowered =
+                matches!(step.factor, Some(Number::Fixed(factor)) if factor < catalogue.replication_factor);
             let all_answer = catalogue.members.iter().all(|member| member.health == Health::Alive);
             assert!(all_answer || !is_lowered, "copies are deleted while a member is silent");
         }

@@ -4,6 +4,7 @@ mod backups;
 mod copies;
 mod founding;
 mod logins;
+mod partitions;
 mod read_replicas;
 mod regions;
 mod resource;

@@ -18,7 +18,7 @@ use kotoba_raft::Group;
 use kotoba_state::ids::{MemberId, PartitionId};
 use kotoba_state::meta::driver::{
     Policy, elected_leaders, follow_leaders, next_member_steps, next_meta_step, next_read_replica_steps, next_removal,
-    next_step, place_leaders, report_diverged,
+    next_split_step, next_step, place_leaders, report_diverged,
 };
 use kotoba_state::meta::{Catalogue, Command};
 pub use observe::Observation;
@@ -105,6 +105,12 @@ impl Driver {
         let steps = next_member_steps(&catalogue, observed, &policy).into_iter();
         let steps = steps.chain(next_step(&catalogue, observed));
         let steps = steps.chain(report_diverged(&catalogue, &observation.noted_digests(), policy.now_ms));
+        let steps = steps.chain(next_split_step(
+            &catalogue,
+            observed,
+            &observation.disks(),
+            policy.now_ms,
+        ));
         let meta = observation.meta_view();
         let steps = steps.chain(next_read_replica_steps(&catalogue, observed, &meta, &policy));
         for action in steps.chain(place_leaders(&catalogue, observed, &policy)) {

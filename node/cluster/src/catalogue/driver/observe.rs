@@ -1,5 +1,6 @@
 //! One look at all members: what each knows first-hand of its replicas.
 
+use std::borrow::Cow;
 use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
 
@@ -8,7 +9,7 @@ use kotoba_proto::v1::{ObserveReplicasRequest, ObserveReplicasResponse, Observed
 use kotoba_raft::{Group, GroupObservation, ReplicaProgress};
 use kotoba_state::ids::{GroupId, MemberId, PartitionId, ReplicaId};
 use kotoba_state::kv::NotedDigest;
-use kotoba_state::meta::driver::{Backlog, LeaderView, Levels, NotedDigests, Observed};
+use kotoba_state::meta::driver::{Backlog, DiskUse, Disks, LeaderView, Levels, NotedDigests, Observed};
 use kotoba_state::meta::{Catalogue, MemberState};
 
 use crate::peers::clients::PeerClients;
@@ -56,6 +57,33 @@ impl Observation {
     /// neither ages what is recorded nor keeps it young.
     pub fn now_ms(&self) -> u64 {
         median(self.members.values().map(|answer| answer.now_ms))
+    }
+
+    /// Returns what was seen of the partitions of a newer catalogue. The children of a split were seen before they served.
+    pub fn of_partitions_in(&self, catalogue: &Catalogue) -> Cow<'_, Observation> {
+        if self.partitions.keys().eq(catalogue.partitions.keys()) {
+            return Cow::Borrowed(self);
+        }
+        let views = catalogue
+            .partitions
+            .keys()
+            .map(|id| (*id, leader_view(*id, &self.members)));
+        Cow::Owned(Observation {
+            partitions: views.collect(),
+            ..self.clone()
+        })
+    }
+
+    pub fn disks(&self) -> Disks {
+        let disk = |answer: &ObserveReplicasResponse| DiskUse {
+            data_bytes: answer.data_bytes,
+            available_bytes: answer.disk_available_bytes,
+            is_full: answer.disk_full,
+        };
+        self.members
+            .iter()
+            .map(|(member, answer)| (*member, disk(answer)))
+            .collect()
     }
 
     pub fn levels(&self) -> BTreeMap<MemberId, Levels> {

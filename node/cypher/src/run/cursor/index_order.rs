@@ -83,7 +83,7 @@ impl<'a> Merge<'a> {
         } else {
             self.found.keys().nth(size - 1)
         };
-        let scans = Vec::from_iter(self.unread.extract_if(.., |scan| match (scan, last) {
+        let scans = Vec::from_iter(self.unread.extract_if(.., |scan| match (scan.unrestricted(), last) {
             (Read::Scan { from, .. }, Some(last)) => without_slot(from) < last.as_slice(),
             (Read::ScanBack { to, .. }, Some(last)) => without_slot(to) > last.as_slice(),
             _ => true,

@@ -13,6 +13,7 @@ mod prepare;
 mod reading;
 mod refreshing;
 mod restoring;
+mod splitting;
 
 use std::collections::{BTreeMap, BTreeSet};
 

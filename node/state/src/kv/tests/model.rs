@@ -80,8 +80,14 @@ impl Model {
                 Answer::Prepare(self.prepare(prepare))
             }
             Command::NoteDigest => Answer::DigestNoted,
-            Command::Ingest(_) | Command::Seal { .. } | Command::Stage { .. } | Command::SetChanges(_) => {
-                unreachable!("restores and pieces have tests of their own")
+            Command::Ingest(_)
+            | Command::Seal { .. }
+            | Command::Stage { .. }
+            | Command::SetChanges(_)
+            | Command::Split(_)
+            | Command::Receive(_)
+            | Command::Open(_) => {
+                unreachable!("restores, pieces and splits have tests of their own")
             }
         }
     }

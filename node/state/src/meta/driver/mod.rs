@@ -13,6 +13,7 @@ mod read_replicas;
 mod regional_voters;
 mod regions;
 mod removal;
+mod splits;
 mod upgrade;
 
 use std::collections::{BTreeMap, BTreeSet};
@@ -25,6 +26,9 @@ pub use moves::{Action, next_step, why_not_begin};
 pub use read_replicas::{next_read_replica_steps, partitions_in_sync};
 pub use regions::{can_be_lost, follow_leaders};
 pub use removal::{is_drained, next_removal, why_member_waits};
+pub use splits::{
+    DiskUse, Disks, PARTITIONS_PER_MEMBER, check_room_to_double, next_split_step, should_double, why_splits_wait,
+};
 pub use upgrade::{Levels, Upgrade, upgrade};
 
 use crate::ids::{MemberId, PartitionId, ReplicaId};

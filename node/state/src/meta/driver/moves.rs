@@ -148,6 +148,9 @@ pub fn why_not_begin(catalogue: &Catalogue, row: &Move, view: Option<&LeaderView
     let Some(view) = view else {
         return Some(format!("partition {} has no leader that answers", row.partition));
     };
+    if catalogue.is_splitting(row.partition) {
+        return Some(format!("partition {} is being split", row.partition));
+    }
     let old = row.from.and_then(|member| catalogue.replica_on(row.partition, member));
     if let Some(voter) = view.holds_up(old) {
         return Some(format!("replica {voter} of partition {} is not in sync", row.partition));

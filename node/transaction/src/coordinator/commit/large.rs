@@ -7,12 +7,13 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use futures::future::join_all;
 use kotoba_state::ids::{PartitionId, Timestamp};
-use kotoba_state::kv::{Prepare, PrepareAnswer, Push, TxnHead, slot_of};
+use kotoba_state::kv::{Prepare, PrepareAnswer, Push, TxnHead};
 use tokio::sync::Semaphore;
 
 use super::{Part, refused, refused_call};
 use crate::coordinator::{CommitError, Transaction};
 use crate::message::{Reply, Request};
+use crate::routing::{home_slot, partition_of_key};
 
 /// A replica applies a piece of this size in about ten milliseconds.
 const PIECE_KEYS: usize = 2_048;
@@ -41,9 +42,9 @@ impl Transaction<'_> {
     ) -> Result<Timestamp, CommitError> {
         head.deadline_ms = TxnHead::DEADLINE_OF_LARGE;
         let _under_way = self.coordinator.under_way.begin(head.txn);
-        let primary = self.coordinator.partition_of(slot_of(&head.primary));
+        let primary = partition_of_key(&self.layout, &head.primary);
         let written = parts.values().flat_map(|part| part.writes.keys());
-        let slots = BTreeSet::from_iter(written.map(|key| slot_of(key)));
+        let slots = BTreeSet::from_iter(written.map(|key| home_slot(&self.layout, key)));
         let committed = match self.stage_all(primary, &head, &mut parts).await {
             Ok(()) => self.commit_at(primary, head.clone(), parts, slots.clone()).await,
             Err(error) => Err(error),

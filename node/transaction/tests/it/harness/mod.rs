@@ -21,6 +21,7 @@ use kotoba_state::ids::{MemberId, PartitionId, Timestamp};
 use kotoba_state::kv::{
     self as state, Condition, ConditionKind, Decided, Key, Op, Push, TxnHead, TxnStatus, slot_key, slot_of,
 };
+use kotoba_state::placement::Layout;
 use kotoba_transaction::clock::SystemClock;
 use kotoba_transaction::{
     ActiveTransactions, CommitError, Coordinator, LeaderSettings, PartitionLeader, ReadError, ReadFrom, Reply, Request,
@@ -31,7 +32,6 @@ use router::{Fate, Has, Route, Router, Served};
 use tokio::task::JoinHandle;
 use tokio_util::sync::CancellationToken;
 
-pub const SLOTS: u16 = 4_096;
 /// Nothing in these tests takes longer unless it hangs.
 pub const DEADLINE: Duration = Duration::from_secs(20);
 /// What a member that does not die may send.
@@ -134,8 +134,8 @@ impl Cluster {
 
     /// A key in a partition.
     pub fn key(&self, partition: usize, name: &str) -> Key {
-        let per = usize::from(SLOTS) / self.partitions();
-        slot_key((partition * per) as u16, name.as_bytes())
+        let (first, _) = Layout::founded(self.partitions() as u32).slots_of(PartitionId(partition as u32));
+        slot_key(first, name.as_bytes())
     }
 
     /// A coordinator on a member of its own.
@@ -303,7 +303,7 @@ impl Cluster {
     }
 
     pub fn partition_of(&self, key: &[u8]) -> usize {
-        usize::from(slot_of(key)) / (usize::from(SLOTS) / self.partitions())
+        Layout::founded(self.partitions() as u32).partition_of(slot_of(key)).0 as usize
     }
 
     /// The transactions that have intents on a partition.

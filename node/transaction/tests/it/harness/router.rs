@@ -8,6 +8,7 @@ use std::time::Duration;
 use async_trait::async_trait;
 use kotoba_state::ids::{MemberId, PartitionId, Timestamp};
 use kotoba_state::kv::TxnId;
+use kotoba_state::placement::Layout;
 use kotoba_transaction::{
     ActiveTransactions, CallError, CoordinatorStatus, Failure, PartitionLeader, Partitions, ReplicaView, Reply,
     Request, Response,
@@ -17,9 +18,9 @@ use rand::{Rng, SeedableRng};
 use tokio::time::Instant;
 use tokio_util::sync::CancellationToken;
 
+use super::DEADLINE;
 use super::gate::Gate;
 use super::group::{REPLICAS, TestGroup};
-use super::{DEADLINE, SLOTS};
 
 /// What happens to a message.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -170,10 +171,6 @@ impl Router {
             }
         }
     }
-
-    fn per_partition(&self) -> u16 {
-        SLOTS / u16::try_from(self.served().len()).expect("few partitions")
-    }
 }
 
 /// The replicas that a member has.
@@ -315,19 +312,7 @@ impl Partitions for Route {
         self.has == Has::Followers && self.here(partition).is_some()
     }
 
-    fn partition_of(&self, slot: u16) -> PartitionId {
-        PartitionId(u32::from(slot / self.router.per_partition()))
-    }
-
-    fn slots_of(&self, partition: PartitionId) -> (u16, u16) {
-        let per = self.router.per_partition();
-        let first = u16::try_from(partition.0).expect("few partitions") * per;
-        (first, first + per - 1)
-    }
-
-    fn all(&self) -> Vec<PartitionId> {
-        (0..self.router.served().len())
-            .map(|at| PartitionId(at as u32))
-            .collect()
+    fn layout(&self) -> Layout {
+        Layout::founded(self.router.served().len() as u32)
     }
 }

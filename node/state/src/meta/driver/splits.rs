@@ -1,0 +1,182 @@
+//! Decides when the partitions double, which one is split next, and which split has to give way.
+
+use std::collections::BTreeMap;
+
+use super::{Action, LeaderView, Observed};
+use crate::ids::{MemberId, PartitionId};
+use crate::meta::{Catalogue, Command, Founding, Growth, GrowthCommand, Partition, ReplicaRole};
+use crate::placement::MAX_PARTITIONS;
+
+/// An automatic number of partitions is at least this many for each member.
+pub const PARTITIONS_PER_MEMBER: u32 = 2;
+/// An automatic number doubles when the mean partition is larger.
+const MAX_MEAN_BYTES: u64 = 8 << 30;
+/// An automatic number does not double if a member would then have more replicas.
+const MAX_REPLICAS_PER_MEMBER: u32 = 128;
+/// After a cancellation no split begins for this long, so a cause that persists does not keep the cluster copying.
+const PAUSE_AFTER_CANCELLATION_MS: u64 = 10_000;
+
+/// What a member has reported of its disk.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub struct DiskUse {
+    pub data_bytes: u64,
+    pub available_bytes: u64,
+    pub is_full: bool,
+}
+
+/// Members that did not answer are missing.
+pub type Disks = BTreeMap<MemberId, DiskUse>;
+
+/// Returns what to do now for the number of partitions.
+pub fn next_split_step(catalogue: &Catalogue, observed: &Observed, disks: &Disks, now_ms: u64) -> Option<Action> {
+    let growth = catalogue.growth.as_ref()?;
+    let command = match split_to_cancel(catalogue, disks) {
+        Some(attempt) => GrowthCommand::AskToCancel(attempt),
+        None if growth.target > catalogue.partition_count() => {
+            let (parent, view) = next_parent(catalogue, growth, observed, disks, now_ms).ok()??;
+            let leader = view.member;
+            GrowthCommand::BeginSplit { parent, leader }
+        }
+        None if should_double(catalogue, disks) => GrowthCommand::Double { from: growth.target },
+        None if growth.is_rebalance_due => return Some(Action::Propose(Command::PlanRebalance { now_ms })),
+        None => return None,
+    };
+    Some(Action::Propose(Command::Grow(command)))
+}
+
+/// Explains why no split runs although the target is not reached.
+pub fn why_splits_wait(catalogue: &Catalogue, observed: &Observed, disks: &Disks, now_ms: u64) -> Option<String> {
+    let growth = catalogue.growth.as_ref().filter(|growth| growth.splits.is_empty())?;
+    let is_due = growth.target > catalogue.partition_count();
+    is_due.then(|| next_parent(catalogue, growth, observed, disks, now_ms).err())?
+}
+
+/// Returns whether an automatic number of partitions is too small.
+pub fn should_double(catalogue: &Catalogue, disks: &Disks) -> bool {
+    let well = Vec::from_iter(catalogue.members.values().filter(|member| member.is_well()));
+    let (count, members) = (catalogue.partition_count(), well.len() as u32);
+    let replicas = count * catalogue.replication_factor().min(members);
+    let bytes: u64 = well
+        .iter()
+        .filter_map(|member| disks.get(&member.id))
+        .map(|disk| disk.data_bytes)
+        .sum();
+    let is_too_small = count < PARTITIONS_PER_MEMBER * members || bytes > MAX_MEAN_BYTES * u64::from(replicas);
+    let is_allowed = 2 * count <= MAX_PARTITIONS && 2 * replicas <= MAX_REPLICAS_PER_MEMBER * members;
+    let is_automatic = catalogue.growth.as_ref().is_some_and(|growth| growth.is_automatic);
+    is_automatic && is_too_small && is_allowed && check_room_to_double(catalogue, disks).is_ok()
+}
+
+/// Refuses a doubling if some member that holds replicas has no room for a split.
+pub fn check_room_to_double(catalogue: &Catalogue, disks: &Disks) -> Result<(), String> {
+    let mut holders = disks
+        .iter()
+        .filter(|(member, _)| !catalogue.is_read_replica(**member) && catalogue.replicas_on(**member) > 0);
+    holders.try_for_each(|(member, disk)| check_room_to_split(catalogue, *member, *disk))
+}
+
+/// A split needs room for a second copy of a partition, and for the log of that copy.
+fn check_room_to_split(catalogue: &Catalogue, member: MemberId, disk: DiskUse) -> Result<(), String> {
+    let mean_bytes = disk.data_bytes / catalogue.replicas_on(member).max(1) as u64;
+    let running = catalogue
+        .splits()
+        .filter(|(parent, _)| catalogue.replica_on(*parent, member).is_some());
+    let needed = 2 * mean_bytes * (running.count() as u64 + 1);
+    if !disk.is_full && disk.available_bytes >= needed {
+        return Ok(());
+    }
+    Err(format!(
+        "the disk of member {member} has no room for a split, which needs {} MiB besides the reserve; {} MiB are free: \
+         enlarge the disks, or add members",
+        needed.div_ceil(1 << 20),
+        disk.available_bytes >> 20
+    ))
+}
+
+fn split_to_cancel(catalogue: &Catalogue, disks: &Disks) -> Option<PartitionId> {
+    let is_in_the_way =
+        |member: MemberId| catalogue.is_departing(member) || disks.get(&member).is_some_and(|disk| disk.is_full);
+    let mut running = catalogue
+        .splits()
+        .map(|(_, split)| split)
+        .filter(|split| !split.is_cancelled);
+    let split = running.find(|split| voting_members(&split.children[0]).any(is_in_the_way))?;
+    Some(split.attempt())
+}
+
+/// Returns none if enough splits run, or all that are left do. An error says what the next split waits for.
+fn next_parent<'a>(
+    catalogue: &Catalogue,
+    growth: &Growth,
+    observed: &'a Observed,
+    disks: &Disks,
+    now_ms: u64,
+) -> Result<Option<(PartitionId, &'a LeaderView)>, String> {
+    if catalogue.open_restore().is_some() {
+        return Err("a backup is being restored".to_owned());
+    }
+    if !catalogue.moves.is_empty() || catalogue.has_copies_to_plan() {
+        return Err("replicas are being moved first".to_owned());
+    }
+    if now_ms.abs_diff(growth.cancelled_at_ms) < PAUSE_AFTER_CANCELLATION_MS && growth.cancellations > 0 {
+        return Err("a split was cancelled a moment ago".to_owned());
+    }
+    let limit = catalogue
+        .settings
+        .as_ref()
+        .map_or(0, |settings| settings.max_parallel_moves);
+    let layout = catalogue.layout();
+    let due = catalogue.partitions.values().filter(|partition| {
+        growth.splits.len() < limit as usize
+            && layout.generation_count(partition.id) == catalogue.partition_count()
+            && !catalogue.is_splitting(partition.id)
+    });
+    let mut first_reason = None;
+    for partition in due {
+        match check_parent(catalogue, partition, observed, disks) {
+            Ok(view) => return Ok(Some((partition.id, view))),
+            Err(reason) => drop(first_reason.get_or_insert(reason)),
+        }
+    }
+    first_reason.map_or(Ok(None), Err)
+}
+
+fn check_parent<'a>(
+    catalogue: &Catalogue,
+    partition: &Partition,
+    observed: &'a Observed,
+    disks: &Disks,
+) -> Result<&'a LeaderView, String> {
+    let id = partition.id;
+    let view = observed.get(&id).and_then(Option::as_ref);
+    let view = view
+        .filter(|view| !view.joint && partition.founding == Founding::Founded)
+        .ok_or_else(|| format!("partition {id} has no leader that answers"))?;
+    let diverged = partition
+        .replicas
+        .keys()
+        .copied()
+        .find(|replica| catalogue.diverged.contains_key(replica));
+    if let Some(replica) = view
+        .voter_out_of_sync(None)
+        .or(diverged.filter(|replica| view.voters.contains(replica)))
+    {
+        return Err(format!("replica {replica} of partition {id} is not in sync"));
+    }
+    for member in voting_members(partition) {
+        match disks.get(&member) {
+            _ if catalogue.is_departing(member) => return Err(format!("member {member} is leaving")),
+            None => return Err(format!("member {member} does not answer")),
+            Some(disk) => check_room_to_split(catalogue, member, *disk)?,
+        }
+    }
+    Ok(view)
+}
+
+fn voting_members(partition: &Partition) -> impl Iterator<Item = MemberId> {
+    let voters = partition
+        .replicas
+        .values()
+        .filter(|replica| replica.role == ReplicaRole::Voter);
+    voters.map(|replica| replica.member)
+}

@@ -1,0 +1,196 @@
+//! Statements, transactions and cursors give the same answers across splits.
+
+use kotoba_graph::value::Value;
+
+use super::{begin_scaling, create_index, scale, wait_for_partitions};
+use crate::cluster::Cluster;
+use crate::command::{health_says, outcome_of};
+use crate::cypher::bolt::{Bolt, COMMIT, PULL, RUN, last_word, map};
+use crate::cypher::indexes::CHECK;
+use crate::settings::Pace;
+use crate::wait::run;
+use crate::writer::Writer;
+
+const FILL: &str = "UNWIND range(1, 1200) AS i \
+    CREATE (n:Item {k: i % 7, u: i, t: 'word' + (i % 5) + ' all', e: [toFloat(i), 1.0]})-[:TO {w: i}]->(:End)";
+const QUESTIONS: [&str; 11] = [
+    "MATCH (n:Item {k: 3}) RETURN count(n), sum(n.u)",
+    "MATCH (n:Item) WHERE n.k > 1 RETURN count(n), sum(n.u)",
+    "MATCH (n:Item {u: 77})-[r]->() RETURN r.w",
+    "MATCH ()-[r:TO]->() WHERE r.w > 0 RETURN r.w ORDER BY r.w LIMIT 40",
+    "MATCH ()-[r:TO]->() WHERE r.w > 0 RETURN r.w ORDER BY r.w DESC LIMIT 40",
+    "MATCH (n:Item) WHERE n.k IS NOT NULL RETURN n.k ORDER BY n.k SKIP 500 LIMIT 30",
+    "MATCH (n:End) RETURN count(n)",
+    "MATCH (n:Item)-[r]->() RETURN sum(r.w + n.k)",
+    "CALL db.index.fulltext.queryNodes('t', 'word3') YIELD node, score RETURN count(node), max(score)",
+    "CALL db.index.vector.queryNodes('e', 3, [500.2, 1.0]) YIELD node RETURN node.u",
+    CHECK,
+];
+
+async fn filled(members: u64, partitions: u32) -> (Cluster, Bolt) {
+    let cluster = Cluster::with(Pace::default(), members, partitions).await;
+    begin_scaling(&cluster, partitions).await;
+    let mut bolt = Bolt::connect(cluster.bolt(1));
+    create_index(&mut bolt);
+    bolt.query("CREATE CONSTRAINT u FOR (n:Item) REQUIRE n.u IS UNIQUE");
+    bolt.query(FILL);
+    (cluster, bolt)
+}
+
+#[test]
+fn indexes_searches_and_the_past_give_the_same_answers_after_two_doublings() {
+    run(async {
+        let (cluster, mut bolt) = filled(3, 3).await;
+        bolt.query("CREATE FULLTEXT INDEX t FOR (n:Item) ON EACH [n.t]");
+        bolt.query(
+            "CREATE VECTOR INDEX e FOR (n:Item) ON n.e OPTIONS {indexConfig: {`vector.similarity_function`: 'euclidean'}}",
+        );
+        bolt.query("CALL db.awaitIndexes()");
+        let past = QUESTIONS.map(|question| bolt.query(question));
+        let (_, bookmark) = bolt.query_with("CREATE (:Mark)", map([])).unwrap();
+        bolt.query("MATCH (n:Item {k: 3}) WHERE n.u % 2 = 0 DETACH DELETE n");
+        let present = QUESTIONS.map(|question| bolt.query(question));
+        assert_ne!(past, present);
+
+        outcome_of(&cluster, "scale --partitions 12 --wait").await.unwrap();
+        assert_eq!(cluster.client().get_status().await.unwrap().partitions.len(), 12);
+        for member in 1..=3 {
+            let mut bolt = Bolt::connect(cluster.bolt(member));
+            assert_eq!(QUESTIONS.map(|question| bolt.query(question)), present);
+            let as_of = map([("tx_metadata", map([("kotoba.asOf", bookmark.clone())]))]);
+            assert_eq!(
+                QUESTIONS.map(|question| bolt.query_with(question, as_of.clone()).unwrap().0),
+                past
+            );
+        }
+        assert_eq!(
+            Bolt::connect_at_level(cluster.bolt(2), "eventual")
+                .read(QUESTIONS[0])
+                .unwrap(),
+            present[0]
+        );
+
+        let taken = bolt.table("CREATE (:Item {u: 78})", &Default::default()).unwrap_err();
+        assert_eq!(last_word(&taken), "ConstraintValidationFailed");
+        bolt.query("DROP INDEX byKey");
+        bolt.query("CREATE INDEX again FOR (n:Item) ON (n.k)");
+        bolt.query("CALL db.awaitIndexes()");
+        assert_eq!(bolt.query("CALL kotoba.repairIndex('again')"), "");
+        assert_eq!(QUESTIONS.map(|question| bolt.query(question)), present);
+        cluster.balanced().await;
+        cluster.agree().await;
+    });
+}
+
+#[test]
+fn open_cursors_and_transactions_go_on_and_a_phantom_in_any_half_is_a_conflict() {
+    run(async {
+        let (cluster, mut bolt) = filled(1, 1).await;
+        let pull = |count: i64| [map([("n", count.into())])];
+        let mut cursors = ["MATCH (n:Item) WHERE n.k >= 0 RETURN n.u", "MATCH (n:End) RETURN id(n)"].map(|statement| {
+            let mut cursor = Bolt::connect(cluster.bolt(1));
+            cursor.ask(RUN, &[statement.into(), map([]), map([])]).unwrap();
+            let first = cursor.ask(PULL, &pull(5)).unwrap().0;
+            (cursor, first)
+        });
+        let mut transactions = Vec::from_iter((100..109).map(|k| {
+            let mut open = Bolt::connect(cluster.bolt(1));
+            open.begin();
+            assert_eq!(open.query(&format!("MATCH (n:Item {{k: {k}}}) RETURN count(n)")), "0");
+            open
+        }));
+
+        scale(&cluster, 4).await;
+        for (cursor, rows) in &mut cursors {
+            rows.extend(cursor.ask(PULL, &pull(-1)).unwrap().0);
+            let distinct = std::collections::BTreeSet::from_iter(rows.iter().map(|row| format!("{row:?}")));
+            assert_eq!((rows.len(), distinct.len()), (1_200, 1_200));
+        }
+        let mut undisturbed = transactions.pop().unwrap();
+        for (k, open) in (100i64..).zip(&mut transactions) {
+            // The slot of a node follows from its unique value, so these phantoms lie in different partitions.
+            let parameters = [("k".to_owned(), Value::from(k))].into();
+            bolt.table("CREATE (:Item {k: $k, u: -$k})", &parameters).unwrap();
+            let refused = open
+                .table("CREATE (:Late)", &Default::default())
+                .and_then(|_| open.ask(COMMIT, &[]));
+            assert!(
+                refused.is_err_and(|failure| failure.code.contains("TransientError")),
+                "{k}"
+            );
+        }
+        undisturbed.query("CREATE (:Late)");
+        undisturbed.ask(COMMIT, &[]).unwrap();
+        assert_eq!(bolt.query("MATCH (n:Late) RETURN count(n)"), "1");
+    });
+}
+
+#[test]
+fn wrong_counts_and_a_full_disk_are_refused_with_the_reason() {
+    run(async {
+        let cluster = Cluster::with(Pace::default(), 3, 2).await;
+        begin_scaling(&cluster, 2).await;
+        health_says(&cluster, true, "kotoba scale --partitions auto").await;
+        let refusal = async |line: &str| outcome_of(&cluster, line).await.unwrap_err();
+        assert!(refusal("scale --partitions 1").await.contains("cannot fall to 1"));
+        assert!(refusal("scale --partitions 6").await.contains("use one of 2, 4, 8"));
+        assert!(refusal("scale --partitions 2048").await.contains("from 1 to 1024"));
+        assert!(refusal("scale").await.contains("--partitions"));
+        cluster.volume(2).fill();
+        cluster
+            .status_where("a full disk", |status| status.members[1].disk_full)
+            .await;
+        assert!(
+            refusal("scale --partitions 4")
+                .await
+                .contains("member 2 has no room for a split")
+        );
+    });
+}
+
+#[test]
+fn one_member_grows_to_five_with_three_copies_and_sixteen_partitions_under_a_writer() {
+    run(async {
+        let mut cluster = Cluster::with(Pace::default(), 1, 2).await;
+        begin_scaling(&cluster, 2).await;
+        outcome_of(&cluster, "scale --partitions auto").await.unwrap();
+        let writer = Writer::start(cluster.client(), "W");
+        for _ in 2..=5 {
+            writer.progress(10).await;
+            let joiner = cluster.add().await;
+            cluster.join(joiner, 1).await.unwrap();
+            cluster.ready().await;
+        }
+        wait_for_partitions(&cluster, 16).await;
+        cluster.balanced().await;
+        let status = cluster.client().get_status().await.unwrap();
+        assert!(status.partitions.len() == 16 && status.partitions.iter().all(|one| one.replicas.len() == 3));
+        assert_eq!(writer.failed(), 0);
+        writer.finish().await.check(&cluster.client()).await;
+    });
+}
+
+#[test]
+fn the_halves_keep_their_regions_and_reach_a_read_replica_that_was_away() {
+    run(async {
+        let mut cluster = Cluster::in_regions(Pace::default(), &["ap", "eu", "us", "eu"], 2).await;
+        outcome_of(&cluster, "region order eu us ap --wait").await.unwrap();
+        let replica = cluster.add_read_replica("jp").await;
+        let mut bolt = Bolt::connect(cluster.bolt(1));
+        create_index(&mut bolt);
+        bolt.query("UNWIND range(1, 100) AS i CREATE (:Item {k: 3, u: i})");
+        cluster.stop(replica).await;
+        scale(&cluster, 4).await;
+        cluster.start(replica).await;
+        cluster.ready().await;
+        scale(&cluster, 8).await;
+        let mut nearby = Bolt::connect_at_level(cluster.bolt(replica), "eventual");
+        assert_eq!(nearby.read(QUESTIONS[0]).unwrap(), "100, 5050");
+        cluster
+            .status_where("halves in every region, led at home", |status| {
+                let (home, copied) = (&status.regions[0], status.read_replicas[0].partitions_in_sync);
+                (home.leaders, copied) == (8, 8) && status.regions.iter().all(|region| region.can_be_lost)
+            })
+            .await;
+    });
+}

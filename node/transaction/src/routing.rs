@@ -1,0 +1,178 @@
+//! Finds the partitions of keys, spans and reads, and asks again where a partition has been split.
+//!
+//! A key lies in the partition of its slot, with one exception. The entries of a plain index begin with the first slot of a
+//! founding partition, and lie in the partition of their entity. A split therefore changes no key, and a range of such entries
+//! is spread over all partitions that have come from the founding one.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use kotoba_graph::id::Slot;
+use kotoba_graph::key::index::{self, follow_their_entities, follows_its_entity};
+use kotoba_graph::read::{Read, SlotScan};
+use kotoba_state::ids::PartitionId;
+use kotoba_state::kv::{Decided, Span, TxnId, slot_of};
+use kotoba_state::placement::Layout;
+
+use crate::boundary::{CallError, Partitions};
+use crate::message::{Failure, Reply, Request};
+
+/// Returns the slot that decides which partition has a key.
+pub fn home_slot(layout: &Layout, key: &[u8]) -> u16 {
+    index::home_slot(key, |slot| layout.founding_slots(slot))
+}
+
+pub fn partition_of_key(layout: &Layout, key: &[u8]) -> PartitionId {
+    layout.partition_of(home_slot(layout, key))
+}
+
+/// Returns whether a range that begins with this key can lie in several partitions.
+pub(crate) fn is_spread(layout: &Layout, from: &[u8]) -> bool {
+    layout.has_split() && follows_its_entity(from)
+}
+
+/// Cuts a span at the borders of partitions.
+pub fn spread(layout: &Layout, span: Span) -> Vec<(PartitionId, Span)> {
+    match span {
+        Span::Key(ref key) => vec![(partition_of_key(layout, key), span)],
+        Span::Range { ref from, .. } if is_spread(layout, from) => {
+            let (first, last) = layout.founding_slots(slot_of(from));
+            layout
+                .within(first, last)
+                .map(|partition| (partition, span.clone()))
+                .collect()
+        }
+        Span::Range { ref from, .. } => vec![(layout.partition_of(slot_of(from)), span)],
+        Span::Slots {
+            first,
+            last,
+            suffix_from,
+            suffix_to,
+        } => {
+            let is_of_entries = follow_their_entities(&suffix_from);
+            let owners = if is_of_entries { &layout.original() } else { layout };
+            let mut parts = Vec::new();
+            for (low, high) in owners.within(first, last).map(|owner| layout.slots_of(owner)) {
+                let part = Span::Slots {
+                    first: first.max(low),
+                    last: last.min(high),
+                    suffix_from: suffix_from.clone(),
+                    suffix_to: suffix_to.clone(),
+                };
+                parts.extend(layout.within(low, high).map(|partition| (partition, part.clone())));
+            }
+            parts
+        }
+    }
+}
+
+/// Gives `put` the part of a read that each partition answers.
+pub(crate) fn spread_read(layout: &Layout, read: Read, put: &mut dyn FnMut(PartitionId, Read)) {
+    match read {
+        Read::Get { ref key } => put(partition_of_key(layout, key), read),
+        Read::Within { first, last, scan } => spread_entries(layout, (first.number(), last.number()), &scan, put),
+        Read::Scan { ref from, .. } | Read::ScanBack { ref from, .. } if is_spread(layout, from) => {
+            spread_entries(layout, layout.founding_slots(slot_of(from)), &read, put);
+        }
+        Read::Scan { ref from, .. } | Read::ScanBack { ref from, .. } | Read::Ends { of: ref from, .. } => {
+            put(layout.partition_of(slot_of(from)), read);
+        }
+        Read::ScanSlots(scan) if layout.has_split() && follow_their_entities(&scan.range.suffix_from) => {
+            for (founding, part) in cut(&layout.original(), &scan) {
+                spread_entries(layout, layout.slots_of(founding), &Read::ScanSlots(part), put);
+            }
+        }
+        Read::ScanSlots(scan) => cut(layout, &scan).for_each(|(partition, part)| put(partition, Read::ScanSlots(part))),
+        Read::Count(scan) => cut(layout, &scan).for_each(|(partition, part)| put(partition, Read::Count(part))),
+        Read::Search { entries, question } => {
+            for (partition, entries) in cut(layout, &entries) {
+                let question = question.clone();
+                put(partition, Read::Search { entries, question });
+            }
+        }
+    }
+}
+
+fn spread_entries(layout: &Layout, (first, last): (u16, u16), scan: &Read, put: &mut dyn FnMut(PartitionId, Read)) {
+    for partition in layout.within(first, last) {
+        let ((first, last), scan) = (slots_of(layout, partition), Box::new(scan.clone()));
+        put(partition, Read::Within { first, last, scan });
+    }
+}
+
+fn cut(layout: &Layout, scan: &SlotScan) -> impl Iterator<Item = (PartitionId, SlotScan)> {
+    let partitions = layout.within(scan.first.number(), scan.last.number());
+    partitions.filter_map(|partition| {
+        let (first, last) = slots_of(layout, partition);
+        Some((partition, scan.within(first, last)?))
+    })
+}
+
+fn slots_of(layout: &Layout, partition: PartitionId) -> (Slot, Slot) {
+    let (first, last) = layout.slots_of(partition);
+    (
+        Slot::new(first).unwrap_or(Slot::LAST),
+        Slot::new(last).unwrap_or(Slot::LAST),
+    )
+}
+
+/// Asks the leader of the partition that has a key.
+pub async fn call_by_key(partitions: &dyn Partitions, key: &[u8], request: Request) -> Result<Reply, CallError> {
+    loop {
+        let partition = partition_of_key(&partitions.layout(), key);
+        match partitions.call(partition, request.clone()).await {
+            Err(CallError::Failed(Failure::Ended(_))) => {}
+            answer => return answer,
+        }
+    }
+}
+
+/// Asks the leaders of all partitions. The replies cover every slot once.
+pub async fn call_everywhere(partitions: &dyn Partitions, request: Request) -> Result<Vec<Reply>, CallError> {
+    let (mut left, mut replies) = (partitions.all(), Vec::new());
+    while !left.is_empty() {
+        let requests = left.drain(..).map(|partition| (partition, request.clone()));
+        for answer in partitions.call_all(requests.collect()).await {
+            match answer {
+                Err(CallError::Failed(Failure::Ended(parent))) => left.extend(successors(partitions, parent)),
+                answer => replies.push(answer?),
+            }
+        }
+    }
+    Ok(replies)
+}
+
+/// Returns the partitions that serve in the place of one that has ended.
+pub fn successors(partitions: &dyn Partitions, parent: PartitionId) -> Vec<PartitionId> {
+    let layout = partitions.layout();
+    let (first, last) = layout.slots_of(parent);
+    layout.within(first, last).collect()
+}
+
+/// Resolves a transaction's intents in these slots, and returns the slots in which none is left.
+pub(crate) async fn resolve_intents(
+    partitions: &dyn Partitions,
+    txn: TxnId,
+    decided: Decided,
+    mut left: BTreeSet<u16>,
+) -> BTreeSet<u16> {
+    let mut resolved = BTreeSet::new();
+    while !left.is_empty() {
+        let (layout, mut grouped) = (partitions.layout(), BTreeMap::<PartitionId, Vec<u16>>::new());
+        for slot in std::mem::take(&mut left) {
+            grouped.entry(layout.partition_of(slot)).or_default().push(slot);
+        }
+        let requests = grouped
+            .keys()
+            .map(|partition| (*partition, Request::Resolve { txn, decided }));
+        let replies = partitions.call_all(requests.collect()).await;
+        for (slots, reply) in grouped.into_values().zip(replies) {
+            match reply {
+                Ok(Reply::Resolved) => resolved.extend(slots),
+                // After a split, the intents may be in the children.
+                Ok(Reply::PartlyResolved) | Err(CallError::Failed(Failure::Ended(_))) => left.extend(slots),
+                Ok(_) | Err(_) => {}
+            }
+        }
+    }
+    resolved
+}

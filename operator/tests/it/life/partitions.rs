@@ -1,0 +1,38 @@
+//! The number of partitions follows `spec.partitions` and `spec.autoScale`.
+
+use kotoba_operator::crd::ConditionType::Balanced;
+use serde_json::json;
+
+use super::{assert_stalled, settle};
+use crate::world::{World, message, reason};
+
+#[tokio::test]
+async fn an_edit_doubles_the_partitions_with_progress_and_leaves_the_copies_alone() {
+    let mut world = World::new(json!({ "replicas": 3, "replicationFactor": 3, "partitions": 16 }));
+    world.run_until_ready().await;
+    assert_eq!(world.database.state().scalings, 0);
+    for wrong in [8, 48] {
+        world.edit_spec(|spec| spec["partitions"] = json!(wrong));
+        assert_stalled(&settle(&mut world).await, &["has 16", "can only double"]);
+    }
+    world.edit_spec(|spec| spec["partitions"] = json!(64));
+    let splitting = world.run_until(|status| reason(status, Balanced) == "Splitting").await;
+    assert!(message(&splitting, Balanced).ends_with("of 64 serve"), "{splitting:#?}");
+    assert_eq!(world.run_until_ready().await.partitions.unwrap().total, 64);
+    let state = world.database.state();
+    assert_eq!(
+        (state.scalings, state.is_factor_automatic, state.is_count_automatic),
+        (1, false, false)
+    );
+}
+
+#[tokio::test]
+async fn auto_scale_makes_a_named_number_automatic_and_a_stale_number_changes_nothing() {
+    let mut world = World::new(json!({ "replicas": 3, "partitions": 16, "autoScale": true }));
+    world.run_until_ready().await;
+    assert!(world.database.state().is_count_automatic);
+    world.delete_cluster();
+    world.put_cluster(json!({ "replicas": 3, "partitions": 32 }));
+    assert_eq!(world.run_until_ready().await.partitions.unwrap().total, 16);
+    assert_eq!(world.database.state().scalings, 1);
+}

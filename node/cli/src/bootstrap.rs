@@ -27,7 +27,7 @@ pub struct BootstrapArgs {
     /// Number of replicas of each partition; by default it follows the number of members, up to 3
     #[arg(long, default_value_t = 0, hide_default_value = true)]
     replication_factor: u32,
-    /// Number of partitions, which cannot be changed later; the default is 16, or 64 for nine or more members
+    /// Number of partitions; by default it starts at 16, or at 64 for nine or more members, and doubles as needed
     #[arg(long, default_value_t = 0, hide_default_value = true)]
     partitions: u32,
 }

@@ -35,8 +35,11 @@ use crate::config::Config;
 use crate::disk_space::Space;
 use crate::member::status;
 
-/// A start waits this long at a time for the meta leader, then says so and goes on waiting.
+/// A status waits so long for the position of a follower.
 const POSITION_WITHIN: Duration = Duration::from_millis(500);
+/// A status waits so long for the driver to observe the halves of a partition that has just been split.
+const OBSERVED_WITHIN: Duration = Duration::from_millis(1_500);
+/// A start waits this long at a time for the meta leader, then says so and goes on waiting.
 const COME_UP_STEP: Duration = Duration::from_secs(5);
 /// A catalogue that is damaged is fetched from the others; they may have been started together with this member.
 const FETCHED_WITHIN: Duration = Duration::from_secs(30);
@@ -382,13 +385,17 @@ impl MemberRuntime {
     /// The cluster's status as the leader of the meta group sees it; none where this member does not lead.
     pub async fn leader_status(&self) -> Option<GetStatusResponse> {
         self.meta.read_barrier().await.ok()?;
-        let observation = self.observed.borrow().clone()?;
+        self.observed.borrow().as_ref()?;
         if self.catalogue.get().replay.is_some()
             && let Some(gateway) = self.gateway()
             && let Ok(Ok(applied)) = tokio::time::timeout(POSITION_WITHIN, gateway.applied()).await
         {
             self.applied.send_replace(Some(applied));
         }
+        let mut observed = self.observed.clone();
+        let covering = observed.wait_for(|seen| seen.as_ref().is_none_or(|seen| seen.covers(&self.catalogue.get())));
+        let _ = tokio::time::timeout(OBSERVED_WITHIN, async { covering.await.is_ok() }).await;
+        let observation = self.observed.borrow().clone()?;
         Some(status::from_leader(self, &observation))
     }
 }

@@ -27,6 +27,7 @@ pub struct Pace {
     /// Each member has a folder of its name in that of the certificates.
     pub security: SecurityConfig,
     pub sources: Sources,
+    pub driver_interval: Duration,
     /// A split takes one step for each permit.
     pub split_steps: Option<Arc<tokio::sync::Semaphore>>,
 }
@@ -44,6 +45,7 @@ impl Default for Pace {
             has_usual_ports: false,
             security: SecurityConfig::default(),
             sources: Sources::default(),
+            driver_interval: Duration::from_millis(50),
             split_steps: None,
         }
     }
@@ -91,7 +93,7 @@ impl Pace {
             integrity: self.integrity.clone(),
             mark_every: self.mark_every,
             timing: Timing {
-                driver_interval: Duration::from_millis(50),
+                driver_interval: self.driver_interval,
                 request_timeout: Duration::from_secs(20),
                 peer_call_timeout: Duration::from_secs(3),
             },

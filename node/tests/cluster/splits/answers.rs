@@ -126,6 +126,26 @@ fn open_cursors_and_transactions_go_on_and_a_phantom_in_any_half_is_a_conflict()
 }
 
 #[test]
+fn halves_that_are_newer_than_the_last_observation_are_not_reported_as_leaderless() {
+    run(async {
+        let pace = Pace {
+            driver_interval: std::time::Duration::from_millis(700),
+            ..Pace::default()
+        };
+        let cluster = Cluster::with(pace, 1, 4).await;
+        begin_scaling(&cluster, 8).await;
+        let is_doubled = |status: &kotoba_proto::v1::GetStatusResponse| {
+            assert!(
+                status.partitions.iter().all(|one| one.leader_member_id != 0),
+                "{status:?}"
+            );
+            status.partitions.len() == 8
+        };
+        cluster.status_where("eight partitions", is_doubled).await;
+    });
+}
+
+#[test]
 fn wrong_counts_and_a_full_disk_are_refused_with_the_reason() {
     run(async {
         let cluster = Cluster::with(Pace::default(), 3, 2).await;

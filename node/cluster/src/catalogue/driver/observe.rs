@@ -74,6 +74,12 @@ impl Observation {
         })
     }
 
+    /// Returns false if a split has begun and ended since the members were asked, so that its halves would seem to have no leader.
+    pub fn covers(&self, catalogue: &Catalogue) -> bool {
+        let is_seen = |id: &PartitionId| self.partitions.contains_key(id) || leader_view(*id, &self.members).is_some();
+        catalogue.partitions.keys().all(is_seen)
+    }
+
     pub fn disks(&self) -> Disks {
         let disk = |answer: &ObserveReplicasResponse| DiskUse {
             data_bytes: answer.data_bytes,

@@ -14,6 +14,7 @@ use kotoba_cluster::raft_partition::RaftPartition;
 use kotoba_cluster::router::{LocalPartitions, Router};
 use kotoba_cluster::timestamps::TimestampSource;
 use kotoba_cluster::timestamps::oracle::Oracle;
+use kotoba_cluster::timestamps::votes::Votes;
 use kotoba_gateway::Gateway;
 use kotoba_proto::v1::GetStatusResponse;
 use kotoba_raft::{Group, Groups, GroupsConfig};
@@ -154,13 +155,13 @@ impl MemberRuntime {
             process.config.timing.peer_call_timeout,
         ));
         let partitions = LocalPartitions::default();
-        let oracle = Oracle::start(meta.clone());
         let meta_client = MetaClient::new(
             meta.clone(),
             peers.clone(),
             catalogue.clone(),
             process.config.clock.clone(),
         );
+        let oracle = Oracle::start(meta.clone(), Votes::new(meta_client.clone(), peers.clone()));
         MemberRuntime {
             me: assignment.member,
             cluster_id: assignment.cluster_id.clone(),

@@ -1,6 +1,6 @@
 //! Links between members that a test cuts and heals.
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Mutex;
 
 use kotoba_raft::LinkFilter;
@@ -12,6 +12,7 @@ pub struct Links {
     isolated: Mutex<BTreeSet<MemberId>>,
     /// Each pair is a sender and a receiver.
     cut: Mutex<BTreeSet<(MemberId, MemberId)>>,
+    uses: Mutex<BTreeMap<(MemberId, MemberId), u64>>,
 }
 
 impl Links {
@@ -31,6 +32,11 @@ impl Links {
         self.cut.lock().unwrap().insert((from, to));
     }
 
+    /// Returns how often a link has been checked, which happens at least once for each message.
+    pub fn uses(&self, from: MemberId, to: MemberId) -> u64 {
+        self.uses.lock().unwrap().get(&(from, to)).copied().unwrap_or(0)
+    }
+
     pub fn heal(&self) {
         self.isolated.lock().unwrap().clear();
         self.cut.lock().unwrap().clear();
@@ -39,6 +45,7 @@ impl Links {
 
 impl LinkFilter for Links {
     fn allows(&self, from: MemberId, to: MemberId) -> bool {
+        *self.uses.lock().unwrap().entry((from, to)).or_default() += 1;
         let isolated = self.isolated.lock().unwrap();
         let cut = self.cut.lock().unwrap().contains(&(from, to));
         from == to || !(cut || isolated.contains(&from) || isolated.contains(&to))

@@ -61,6 +61,7 @@ mod settings;
 mod short_ids;
 mod splits;
 mod standard_services;
+mod timestamps;
 mod volumes;
 mod wait;
 mod writer;

@@ -12,6 +12,8 @@ use kotoba_state::ids::Timestamp;
 use kotoba_state::meta::{Answer, Command};
 use tokio::sync::{mpsc, oneshot};
 
+use crate::timestamps::votes::Votes;
+
 /// Timestamps logged at a time: at 100,000 a second, one log entry in ten seconds.
 const WINDOW: u64 = 1_000_000;
 /// Requests waiting for one proof; more are answered busy.
@@ -56,12 +58,13 @@ pub struct Oracle {
 
 impl Oracle {
     /// Starts the oracle's task; it ends when the last door is dropped.
-    pub fn start(meta: Group) -> Self {
+    pub fn start(meta: Group, votes: Votes) -> Self {
         let (requests, waiting) = mpsc::channel(MAX_WAITING);
         let logged = Arc::<Logged>::default();
         let issuer = Issuer {
             meta: meta.clone(),
             logged: logged.clone(),
+            votes,
         };
         tokio::spawn(issuer.run(waiting));
         Oracle {
@@ -114,7 +117,7 @@ impl Oracle {
     pub fn take_at_once(&self, count: u32, proof: Proof) -> Option<Timestamp> {
         let term = match proof {
             Proof::Lease => self.term_covered_by_lease(),
-            Proof::Majority { vote } => vote.and_then(|vote| self.meta.prove_leadership(&vote)),
+            Proof::Majority { vote } => vote.and_then(|vote| self.meta.prove_leadership(&[vote])),
         };
         let first = self.logged.take(count.into(), term?)?;
         self.note_issued(proof);
@@ -165,6 +168,7 @@ impl Logged {
 struct Issuer {
     meta: Group,
     logged: Arc<Logged>,
+    votes: Votes,
 }
 
 impl Issuer {
@@ -174,7 +178,16 @@ impl Issuer {
             // Readers do not wait for the others' proof.
             let (to_read, to_write): (Vec<_>, _) = batch.drain(..).partition(|request| request.proof == Proof::Lease);
             self.serve(to_read, self.meta.lease_barrier()).await;
-            self.serve(to_write, self.meta.read_barrier()).await;
+            self.serve(to_write, self.prove_by_majority()).await;
+        }
+    }
+
+    /// Asks a few voters first, because a read barrier sends a heartbeat to every member of the cluster.
+    async fn prove_by_majority(&self) -> Result<(), BarrierError> {
+        let votes = self.votes.of_other_voters().await;
+        match self.meta.prove_leadership(&votes) {
+            Some(term) if term == self.meta.leadership().term => Ok(()),
+            _ => self.meta.read_barrier().await,
         }
     }
 

@@ -1,11 +1,11 @@
-//! Votes that go with what is asked of the oracle: with its own, one more is a majority of three.
+//! Reads the votes of other members, with which the oracle proves that it still leads the meta group.
 
-use std::sync::Arc;
-use std::sync::atomic::{AtomicU64, Ordering};
+use std::future::ready;
+use std::sync::{Arc, Mutex, PoisonError};
 use std::time::Duration;
 
-use futures::FutureExt;
-use futures::future::select_ok;
+use futures::StreamExt;
+use futures::stream::FuturesUnordered;
 use kotoba_proto::v1::{self, GetMetaVoteRequest};
 use kotoba_raft::PersistedVote;
 use kotoba_state::ids::{MemberId, ReplicaId};
@@ -15,7 +15,7 @@ use tonic::Status;
 use crate::catalogue::client::MetaClient;
 use crate::peers::clients::{DialError, PeerClients};
 
-/// Beyond, another member is asked as well: this one may be on its way out.
+/// If the preferred voters have not answered after this time, the others are asked as well.
 const PATIENCE: Duration = Duration::from_millis(10);
 /// Beyond, the oracle asks all.
 const ANSWERED_WITHIN: Duration = Duration::from_millis(50);
@@ -38,8 +38,8 @@ enum AskError {
 pub struct Votes {
     meta: MetaClient,
     peers: Arc<PeerClients>,
-    /// The member that is asked first; 0 for any.
-    preferred: Arc<AtomicU64>,
+    /// The voters that answered first the last time.
+    preferred: Arc<Mutex<Vec<MemberId>>>,
 }
 
 impl Votes {
@@ -57,19 +57,37 @@ impl Votes {
         if oracle != self.peers.me() {
             return self.meta.persisted_vote();
         }
-        let (first, second) = self.in_turn()?;
-        let late = async {
-            sleep(PATIENCE).await;
-            self.ask(second).await
+        if self.meta.candidates().len() > MOST_VOTERS {
+            return None;
+        }
+        self.of_other_voters().await.pop()
+    }
+
+    /// Returns as many votes as this member needs for a majority, or none if too few voters answer in time.
+    pub async fn of_other_voters(&self) -> Vec<PersistedVote> {
+        let mut others = self.meta.candidates();
+        others.retain(|member| *member != self.peers.me());
+        let preferred = self.preferred.lock().unwrap_or_else(PoisonError::into_inner).clone();
+        others.sort_by_key(|member| !preferred.contains(member));
+
+        let needed = others.len().div_ceil(2);
+        let ask_in_turn = |(turn, member)| async move {
+            if turn >= needed {
+                sleep(PATIENCE).await;
+            }
+            self.ask(member).await
         };
-        let answer = select_ok([self.ask(first).boxed(), late.boxed()]);
+        let asked: FuturesUnordered<_> = others.into_iter().enumerate().map(ask_in_turn).collect();
+        let answers = asked.filter_map(|answer| ready(answer.ok())).take(needed);
         let within = match self.meta.has_regions() {
             true => ANSWERED_ACROSS_REGIONS_WITHIN,
             false => ANSWERED_WITHIN,
         };
-        let ((answered, vote), _) = timeout(within, answer).await.ok()?.ok()?;
-        self.preferred.store(answered.0, Ordering::Relaxed);
-        Some(vote)
+        let Ok((answered, votes)) = timeout(within, answers.unzip()).await else {
+            return Vec::new();
+        };
+        *self.preferred.lock().unwrap_or_else(PoisonError::into_inner) = answered;
+        votes
     }
 
     async fn ask(&self, member: MemberId) -> Result<(MemberId, PersistedVote), AskError> {
@@ -78,17 +96,6 @@ impl Votes {
         };
         let vote = self.peers.client(member)?.get_meta_vote(request).await?;
         Ok((member, received(vote.into_inner())))
-    }
-
-    /// The other voters, the one to be asked first; none where two votes would prove nothing.
-    fn in_turn(&self) -> Option<(MemberId, MemberId)> {
-        let voters = self.meta.candidates();
-        let mut others = voters.iter().filter(|member| **member != self.peers.me());
-        let (one, other) = (*others.next()?, others.next());
-        let other = other.copied().unwrap_or(one);
-        let is_turn_of_other = self.preferred.load(Ordering::Relaxed) == other.0;
-        let in_turn = if is_turn_of_other { (other, one) } else { (one, other) };
-        (voters.len() <= MOST_VOTERS).then_some(in_turn)
     }
 }
 

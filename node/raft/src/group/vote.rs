@@ -28,27 +28,27 @@ impl Group {
         })
     }
 
-    /// The term in which this replica led when another saved a vote that was looked at before this call, where the two votes
-    /// are a majority; none where that is not proven by them.
+    /// Returns the term in which this replica led when the other votes were read, if they and its own are a majority for it.
     ///
-    /// A later leader would need the vote of one of the two, and neither had given it then. No clock is asked. As with a read
+    /// A later leader would need the vote of one of them, and none had given it then. No clock is asked. As with a read
     /// barrier, another replica may lead by the time of the answer.
-    pub fn prove_leadership(&self, other: &PersistedVote) -> Option<u64> {
+    pub fn prove_leadership(&self, others: &[PersistedVote]) -> Option<u64> {
         let own = self.persisted_vote()?;
         // A change that begins later is none of the past's; one that is over is in the reports: those of the core, which alone
         // changes it, come before its answer.
         let is_settled = self.inner.membership_turn.available_permits() > 0;
         let reports = self.inner.raft.metrics();
         let membership = reports.borrow_watched().membership_config.clone();
-        let led = is_settled && own.leader == own.replica && (own.term, own.leader) == (other.term, other.leader);
-        let is_proven = led && is_majority(membership.membership(), [own.replica, other.replica]);
+        let is_same = |other: &&PersistedVote| (own.term, own.leader) == (other.term, other.leader);
+        let supporters = others.iter().filter(is_same).chain([&own]).map(|vote| vote.replica);
+        let is_proven = is_settled && own.leader == own.replica && is_majority(membership.membership(), supporters);
         is_proven.then_some(own.term)
     }
 }
 
 /// Of each configuration, where two hold at a time.
-fn is_majority(membership: &Membership, replicas: [ReplicaId; 2]) -> bool {
-    let replicas = BTreeSet::from(replicas);
+fn is_majority(membership: &Membership, replicas: impl IntoIterator<Item = ReplicaId>) -> bool {
+    let replicas = BTreeSet::from_iter(replicas);
     let is_majority_of = |voters: &BTreeSet<ReplicaId>| voters.intersection(&replicas).count() > voters.len() / 2;
     let configurations = membership.get_joint_config();
     !configurations.is_empty() && configurations.iter().all(is_majority_of)

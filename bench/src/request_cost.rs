@@ -32,36 +32,51 @@ const ABOUT: &str = "One client sends one statement at a time to one member. Eac
 pub async fn measure(settings: &Settings) -> Result<Report> {
     let mut costs = Table::new(["request", "partitions"], &COLUMNS);
     let mut idle = Table::new(["idle cluster", "partitions"], &["cores", "TCP segments per s"]);
-    for (count, partitions) in MEMBERS
-        .into_iter()
-        .flat_map(|count| PARTITIONS.map(|partitions| (count, partitions)))
-    {
-        eprintln!("  {count} members, {partitions} partitions");
-        let members = Members::start(settings, count, partitions).await?;
-        let client = members.only(0)?;
-        fill(&client).await?;
-        sleep(SETTLE).await;
-        for _ in 0..settings.rounds {
-            let before = Counters::read(&members).await?;
-            sleep(settings.duration).await;
-            let resting = Counters::read(&members).await?.per_second_since(&before);
-            idle.enter(
-                &format!("{count} members"),
-                partitions.into(),
-                [resting[0] / 1e6, resting[2]],
-            );
-            for (name, statement) in REQUESTS {
-                repeat(&client, statement, settings.duration / 5).await?;
-                let before = Counters::read(&members).await?;
-                let done = repeat(&client, statement, settings.duration).await?;
-                let after = Counters::read(&members).await?;
-                let (busy, seconds) = (after.per_second_since(&before), (after.at - before.at).as_secs_f64());
-                let each = std::array::from_fn::<_, 3, _>(|at| (busy[at] - resting[at]).max(0.0) * seconds / done);
-                costs.enter(&format!("{name}, {count:02} members"), partitions.into(), each);
+    let mut about = ABOUT.to_owned();
+    for count in MEMBERS {
+        for partitions in PARTITIONS {
+            eprintln!("  {count} members, {partitions} partitions");
+            // The largest clusters may be too much for a small machine.
+            if let Err(error) = measure_cluster(settings, (count, partitions), &mut costs, &mut idle).await {
+                eprintln!("  {error:#}");
+                about +=
+                    &format!(" {count} members with {partitions} partitions could not be measured on this machine.");
             }
         }
     }
-    Ok(Report::new("The cost of a request", ABOUT).table(&costs).table(&idle))
+    Ok(Report::new("The cost of a request", &about).table(&costs).table(&idle))
+}
+
+async fn measure_cluster(
+    settings: &Settings,
+    (count, partitions): (usize, u32),
+    costs: &mut Table,
+    idle: &mut Table,
+) -> Result<()> {
+    let members = Members::start(settings, count, partitions).await?;
+    let client = members.only(0)?;
+    fill(&client).await?;
+    sleep(SETTLE).await;
+    for _ in 0..settings.rounds {
+        let before = Counters::read(&members, Moment::Before).await?;
+        sleep(settings.duration).await;
+        let resting = Counters::read(&members, Moment::After).await?.per_second_since(&before);
+        idle.enter(
+            &format!("{count:02} members"),
+            partitions.into(),
+            [resting[0] / 1e6, resting[2]],
+        );
+        for (name, statement) in REQUESTS {
+            repeat(&client, statement, settings.duration / 5).await?;
+            let before = Counters::read(&members, Moment::Before).await?;
+            let done = repeat(&client, statement, settings.duration).await?;
+            let after = Counters::read(&members, Moment::After).await?;
+            let (busy, seconds) = (after.per_second_since(&before), (after.at - before.at).as_secs_f64());
+            let each = std::array::from_fn::<_, 3, _>(|at| (busy[at] - resting[at]).max(0.0) * seconds / done);
+            costs.enter(&format!("{name}, {count:02} members"), partitions.into(), each);
+        }
+    }
+    Ok(())
 }
 
 async fn fill(client: &KotobaCluster) -> Result<()> {
@@ -95,13 +110,33 @@ struct Counters {
     totals: [f64; 3],
 }
 
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum Moment {
+    Before,
+    After,
+}
+
 impl Counters {
-    async fn read(members: &Members) -> Result<Self> {
-        let messages = members.metric("kotoba_partition_messages_total").await?;
-        Ok(Counters {
-            at: Instant::now(),
-            totals: [cpu(&members.processes)?.as_secs_f64() * 1e6, messages, sent_segments()?],
-        })
+    /// The metrics are fetched outside the measured time, because that costs the members something too.
+    async fn read(members: &Members, moment: Moment) -> Result<Self> {
+        let messages = || members.metric("kotoba_partition_messages_total");
+        let early = if moment == Moment::Before {
+            messages().await?
+        } else {
+            0.0
+        };
+        let (at, cpu_us, segments) = (
+            Instant::now(),
+            cpu(&members.processes)?.as_secs_f64() * 1e6,
+            sent_segments()?,
+        );
+        let messages = if moment == Moment::After {
+            messages().await?
+        } else {
+            early
+        };
+        let totals = [cpu_us, messages, segments];
+        Ok(Counters { at, totals })
     }
 
     fn per_second_since(&self, before: &Counters) -> [f64; 3] {

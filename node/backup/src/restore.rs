@@ -22,6 +22,7 @@ use crate::verify::{OBJECTS_AT_ONCE, blocks_of};
 use crate::{Choice, Error, Listed, Manifest, Progress, Store, Target, blocking, users};
 
 const LOOK_EVERY: Duration = Duration::from_millis(200);
+const NEXT_SPLIT_WITHIN: Duration = Duration::from_secs(60);
 
 /// What a restore makes of the cluster.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -54,7 +55,8 @@ pub async fn restore_as(
     with_users: bool,
     progress: &dyn Progress,
 ) -> Result<Listed, Error> {
-    let begun = cluster.get_status().await?.restore;
+    let status = cluster.get_status().await?;
+    let begun = status.restore;
     let choice = match begun.as_ref().filter(|_| choice.backup.is_none()) {
         Some(begun) => &Choice {
             backup: Some(begun.backup_id.clone()),
@@ -93,6 +95,10 @@ pub async fn restore_as(
         users::check_restore(cluster, manifest).await?;
     }
     let calls = BackupCalls(cluster.clone());
+    if begun.is_none() && status.growth.is_some_and(|growth| growth.is_automatic) {
+        let target = calls.prepare_restore(manifest.totals.bytes).await?;
+        wait_for_partitions(cluster, target, progress).await?;
+    }
     let partition_count = begin(cluster, manifest, goal, recovery.as_ref(), begun.as_ref()).await?;
     if !(1..=MAX_PARTITIONS).contains(&partition_count) {
         return Err(ClusterError::Protocol(format!("a cluster of {partition_count} partitions")).into());
@@ -123,6 +129,28 @@ pub async fn restore_as(
         ));
     }
     Ok(backup)
+}
+
+/// Empty partitions are split in a moment, whereas a split after the restore would copy all data again.
+async fn wait_for_partitions(cluster: &KotobaCluster, target: u32, progress: &dyn Progress) -> Result<(), Error> {
+    let (mut count, mut grown_at) = (0, Instant::now());
+    loop {
+        let status = cluster.get_status().await?;
+        if status.partitions.len() > count {
+            (count, grown_at) = (status.partitions.len(), Instant::now());
+        }
+        if count >= target as usize {
+            return Ok(());
+        }
+        if grown_at.elapsed() > NEXT_SPLIT_WITHIN {
+            progress.remark(&format!(
+                "the cluster has not reached {target} partitions, and will split the others after the restore"
+            ));
+            return Ok(());
+        }
+        progress.advance("splitting partitions", count as u64, target.into(), 0);
+        sleep(LOOK_EVERY).await;
+    }
 }
 
 /// Returns the cluster's number of partitions.

@@ -11,12 +11,15 @@ use kotoba_proto::v1::error_detail::Kind;
 use kotoba_proto::v1::{
     BackupSnapshot, BeginRestoreRequest, BeginRestoreResponse, CloseBackupRequest, CloseBackupResponse, IngestRequest,
     IngestResponse, KeepBackupRequest, KeepBackupResponse, NoteLoadedRequest, NoteLoadedResponse, OpenBackupRequest,
-    OpenBackupResponse, ReadBackupRequest, ReadBackupResponse,
+    OpenBackupResponse, PrepareRestoreRequest, PrepareRestoreResponse, ReadBackupRequest, ReadBackupResponse,
 };
 use kotoba_state::ids::Timestamp;
 use kotoba_state::kv::{LivePair, slot_of};
-use kotoba_state::meta::{self, Catalogue, Command, Hold, LEVEL_OF_BACKUPS, LEVEL_OF_LARGE_SCHEMAS, RestoredBackup};
-use kotoba_state::placement::SLOTS;
+use kotoba_state::meta::driver::should_double_for_restore;
+use kotoba_state::meta::{
+    self, Catalogue, Command, GrowthCommand, Hold, LEVEL_OF_BACKUPS, LEVEL_OF_LARGE_SCHEMAS, RestoredBackup,
+};
+use kotoba_state::placement::{MAX_PARTITIONS, SLOTS};
 use kotoba_transaction::routing::call_by_key;
 use kotoba_transaction::{CallError, Failure, Reply, Timestamps};
 use tonic::{Request, Response, Status};
@@ -98,6 +101,21 @@ impl BackupService for ClientEndpoint {
             propose(&running, Command::Release { backup }).await?;
         }
         Ok(Response::new(CloseBackupResponse {}))
+    }
+
+    async fn prepare_restore(&self, request: Request<PrepareRestoreRequest>) -> Answer<PrepareRestoreResponse> {
+        let (running, bytes) = (self.serving()?, request.into_inner().bytes);
+        let mut catalogue = newest_catalogue(&running).await?;
+        for _ in 0..MAX_PARTITIONS.ilog2() {
+            if !should_double_for_restore(&catalogue, bytes) {
+                break;
+            }
+            let from = catalogue.target_partition_count();
+            propose(&running, Command::Grow(GrowthCommand::Double { from })).await?;
+            catalogue = newest_catalogue(&running).await?;
+        }
+        let partition_count = catalogue.target_partition_count();
+        Ok(Response::new(PrepareRestoreResponse { partition_count }))
     }
 
     async fn begin_restore(&self, request: Request<BeginRestoreRequest>) -> Answer<BeginRestoreResponse> {

@@ -7,7 +7,8 @@ use super::routes::Routed;
 use crate::v1::backup_service_client::BackupServiceClient;
 use crate::v1::{
     BackupSnapshot, BeginRestoreRequest, BeginRestoreResponse, CloseBackupRequest, IngestRequest, KeepBackupRequest,
-    NoteLoadedRequest, OpenBackupRequest, OpenBackupResponse, ReadBackupRequest, ReadBackupResponse,
+    NoteLoadedRequest, OpenBackupRequest, OpenBackupResponse, PrepareRestoreRequest, ReadBackupRequest,
+    ReadBackupResponse,
 };
 use crate::{ClusterError, MAX_MESSAGE_BYTES};
 
@@ -50,6 +51,16 @@ impl BackupCalls {
             client.close_backup(request).await
         });
         closed.await.map(drop)
+    }
+
+    /// Returns the number of partitions that the cluster is split into for a backup of this size.
+    pub async fn prepare_restore(&self, bytes: u64) -> Result<u32, ClusterError> {
+        let prepared = self.call(
+            None,
+            PrepareRestoreRequest { bytes },
+            |mut client, request| async move { client.prepare_restore(request).await },
+        );
+        Ok(prepared.await?.partition_count)
     }
 
     pub async fn begin_restore(&self, request: BeginRestoreRequest) -> Result<BeginRestoreResponse, ClusterError> {

@@ -183,6 +183,9 @@ impl Catalogue {
                 }
             }
         }
+        if growth.target > self.target_partition_count() {
+            self.raise_parallel_moves();
+        }
         self.growth = Some(growth);
         self.derive_layout();
         Ok(Answer::Done)

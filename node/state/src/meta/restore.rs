@@ -68,6 +68,10 @@ impl Catalogue {
     }
 
     /// Every entity needs a sequence, so a cluster that has leased none holds none.
+    pub fn has_been_written(&self) -> bool {
+        self.counters.next_sequence != Counters::default().next_sequence || self.schema.revision > 0
+    }
+
     pub(super) fn begin_restore(&mut self, backup: &RestoredBackup, replay: Option<Replay>) -> Result<Answer, Refusal> {
         match &self.restore {
             Some(begun) if begun.backup == *backup && self.replay == replay => return Ok(Answer::Done),
@@ -91,7 +95,7 @@ impl Catalogue {
             }
             None => {}
         }
-        if self.counters.next_sequence != Counters::default().next_sequence || self.schema.revision > 0 {
+        if self.has_been_written() {
             return Err(
                 "this cluster has been written, and a backup is restored only into one that never was: restore into a new cluster"
                     .to_owned(),

@@ -130,12 +130,19 @@ impl Catalogue {
 
     /// Moves that have not begun were planned for the old factor, so they are dropped.
     fn change_factor(&mut self, factor: u32) {
-        let parallel_moves = self.well_members(None) / MEMBERS_PER_MOVE;
         if let Some(settings) = &mut self.settings {
             settings.replication_factor = factor;
+        }
+        self.raise_parallel_moves();
+        self.moves.retain(|_, row| row.step == MoveStep::Learning);
+    }
+
+    /// A larger cluster can run more moves and splits at a time.
+    pub(super) fn raise_parallel_moves(&mut self) {
+        let parallel_moves = self.well_members(None) / MEMBERS_PER_MOVE;
+        if let Some(settings) = &mut self.settings {
             settings.max_parallel_moves = settings.max_parallel_moves.max(parallel_moves);
         }
-        self.moves.retain(|_, row| row.step == MoveStep::Learning);
     }
 
     fn well_members(&self, except: Option<MemberId>) -> u32 {

@@ -10,10 +10,10 @@ use rustix::process::{Pid, Signal, kill_process};
 
 use super::{command, done, files, fill, graph, holds, lines, refused};
 use crate::cluster::Cluster;
-use crate::command::{end_of, ended, kill};
+use crate::command::{end_of, ended, kill, outcome_of};
 use crate::graph::{create_node, find_nodes, update_node};
 use crate::settings::Pace;
-use crate::wait::{PATIENCE, becomes, run};
+use crate::wait::{PATIENCE, becomes, run, until};
 use crate::writer::Writer;
 
 const UNIQUE: &str = "CREATE CONSTRAINT items FOR (i:Item) REQUIRE i.n IS UNIQUE";
@@ -250,6 +250,44 @@ fn right_behind_a_restore_every_member_reads_and_changes_the_restored_graph() {
                 .await
                 .unwrap();
             assert_eq!(client.get_node_history(*id, 0).await.unwrap().versions.len(), 2);
+        }
+    });
+}
+
+/// Makes the only backup in a store claim another size.
+fn set_size_in_manifest(store: &Path, bytes: u64) {
+    let [path] = files(store, "manifest.json").try_into().unwrap();
+    let mut manifest: serde_json::Value = serde_json::from_slice(&std::fs::read(&path).unwrap()).unwrap();
+    manifest["content"]["totals"]["bytes"] = bytes.into();
+    let content = manifest["content"].to_string();
+    let checksum = blake3::hash(content.as_bytes());
+    std::fs::write(path, format!("{{\"checksum\":\"{checksum}\",\"content\":{content}}}\n")).unwrap();
+}
+
+#[test]
+fn only_an_empty_cluster_with_automatic_partitions_is_split_for_a_large_backup() {
+    run(async {
+        let (source, folder) = (Cluster::with(Pace::default(), 1, 2).await, tempfile::tempdir().unwrap());
+        let folder = folder.path();
+        fill(&source.client(), 3).await;
+        done(command(&source, folder, "backup create b")).await;
+        set_size_in_manifest(&folder.join("b"), 40 << 30);
+        let expected = graph(&source.client(), None).await;
+        let target_count = |cluster: &Cluster| cluster.running(1).catalogue.get().target_partition_count();
+
+        let automatic = Cluster::with(Pace::default(), 1, 2).await;
+        for cluster in [&source, &automatic] {
+            until("an automatic number", || outcome_of(cluster, "scale --partitions auto")).await;
+        }
+        refused(command(&source, folder, "restore b"), &["has been written"]).await;
+        assert_eq!(target_count(&source), 2);
+
+        let fixed = Cluster::with(Pace::default(), 1, 2).await;
+        for (cluster, count) in [(&automatic, 8), (&fixed, 2)] {
+            done(command(cluster, folder, "restore b")).await;
+            let status = cluster.client().get_status().await.unwrap();
+            assert_eq!((status.partitions.len() as u32, target_count(cluster)), (count, count));
+            assert_eq!(graph(&cluster.client(), None).await, expected);
         }
     });
 }

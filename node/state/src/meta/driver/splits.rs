@@ -54,17 +54,30 @@ pub fn why_splits_wait(catalogue: &Catalogue, observed: &Observed, disks: &Disks
 /// Returns whether an automatic number of partitions is too small.
 pub fn should_double(catalogue: &Catalogue, disks: &Disks) -> bool {
     let well = Vec::from_iter(catalogue.members.values().filter(|member| member.is_well()));
-    let (count, members) = (catalogue.partition_count(), well.len() as u32);
-    let replicas = count * catalogue.replication_factor().min(members);
+    let copies = catalogue.replication_factor().min(well.len() as u32).max(1);
     let bytes: u64 = well
         .iter()
         .filter_map(|member| disks.get(&member.id))
         .map(|disk| disk.data_bytes)
         .sum();
-    let is_too_small = count < PARTITIONS_PER_MEMBER * members || bytes > MAX_MEAN_BYTES * u64::from(replicas);
+    outgrows(catalogue, catalogue.partition_count(), bytes.div_ceil(copies.into()))
+        && check_room_to_double(catalogue, disks).is_ok()
+}
+
+/// Returns whether an empty cluster should double its target before it restores a backup of this size.
+pub fn should_double_for_restore(catalogue: &Catalogue, bytes: u64) -> bool {
+    let is_empty = catalogue.restore.is_none() && !catalogue.has_been_written();
+    is_empty && outgrows(catalogue, catalogue.target_partition_count(), bytes)
+}
+
+/// Applies the rule for an automatic number to `count` partitions that hold `bytes` in one copy.
+fn outgrows(catalogue: &Catalogue, count: u32, bytes: u64) -> bool {
+    let members = catalogue.members.values().filter(|member| member.is_well()).count() as u32;
+    let replicas = count * catalogue.replication_factor().min(members);
+    let is_too_small = count < PARTITIONS_PER_MEMBER * members || bytes > MAX_MEAN_BYTES * u64::from(count);
     let is_allowed = 2 * count <= MAX_PARTITIONS && 2 * replicas <= MAX_REPLICAS_PER_MEMBER * members;
     let is_automatic = catalogue.growth.as_ref().is_some_and(|growth| growth.is_automatic);
-    is_automatic && is_too_small && is_allowed && check_room_to_double(catalogue, disks).is_ok()
+    is_automatic && is_too_small && is_allowed && members > 0
 }
 
 /// Refuses a doubling if some member that holds replicas has no room for a split.

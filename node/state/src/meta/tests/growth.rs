@@ -142,3 +142,13 @@ fn an_automatic_count_doubles_for_members_and_for_data_and_an_older_cluster_stay
     grow(&mut group, GrowthCommand::BeginAutomatic);
     assert!(!doubles(&group, 0));
 }
+
+#[test]
+fn a_doubling_lets_a_large_cluster_run_more_splits_and_moves_at_a_time() {
+    let mut group = Group::founded(12);
+    let limit = |group: &Group| group.catalogue().settings.unwrap().max_parallel_moves;
+    grow(&mut group, fixed(16));
+    assert_eq!(limit(&group), 2);
+    grow(&mut group, fixed(32));
+    assert_eq!(limit(&group), 4);
+}

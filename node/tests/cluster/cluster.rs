@@ -409,10 +409,19 @@ impl Cluster {
 
     /// Waits until placement wants nothing more, and what moved away is deleted everywhere.
     pub async fn balanced(&self) {
-        self.status_where("a balanced cluster", |status| {
-            status.rebalance.as_ref().is_some_and(|rebalance| rebalance.balanced)
-        })
-        .await;
+        // The deadline is for each move, because a slow machine takes long for many of them.
+        let mut finished = 0;
+        loop {
+            let has_advanced = |status: &GetStatusResponse| {
+                let rebalance = status.rebalance.as_ref();
+                rebalance.is_some_and(|rebalance| rebalance.balanced || rebalance.moves_finished != finished)
+            };
+            let status = self.status_where("a balanced cluster", has_advanced).await;
+            match status.rebalance {
+                Some(rebalance) if !rebalance.balanced => finished = rebalance.moves_finished,
+                _ => break,
+            }
+        }
         for number in self.hosts.keys() {
             until("retired replicas deleted", || async {
                 self.only_placed_replicas(*number)

@@ -169,6 +169,7 @@ fn wrong_counts_and_a_full_disk_are_refused_with_the_reason() {
 }
 
 #[test]
+#[ignore = "takes long: make soak runs it"]
 fn one_member_grows_to_five_with_three_copies_and_sixteen_partitions_under_a_writer() {
     run(async {
         let mut cluster = Cluster::with(Pace::default(), 1, 2).await;

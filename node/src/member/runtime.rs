@@ -36,11 +36,11 @@ use crate::config::Config;
 use crate::disk_space::Space;
 use crate::member::status;
 
-/// A status waits so long for the position of a follower.
+/// A status request waits at most this long for the position of a follower.
 const POSITION_WITHIN: Duration = Duration::from_millis(500);
-/// A status waits so long for the driver to observe the halves of a partition that has just been split.
+/// A status request waits at most this long for the driver to observe the halves of a partition that has just been split.
 const OBSERVED_WITHIN: Duration = Duration::from_millis(1_500);
-/// A start waits this long at a time for the meta leader, then says so and goes on waiting.
+/// A starting member waits this long for the meta leader. It then reports the delay and tries again.
 const COME_UP_STEP: Duration = Duration::from_secs(5);
 /// A catalogue that is damaged is fetched from the others; they may have been started together with this member.
 const FETCHED_WITHIN: Duration = Duration::from_secs(30);

@@ -5,6 +5,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use futures::FutureExt;
+use futures::future::BoxFuture;
 use tokio::net::TcpListener;
 use tokio::signal::unix::{SignalKind, signal};
 use tokio::task::JoinSet;
@@ -69,53 +70,55 @@ impl Member {
     }
 
     /// As [`Member::start`], on ports that are open already.
-    pub async fn start_on(ports: Ports, config: Config) -> anyhow::Result<Self> {
-        let is_required = config.bolt_listen != BoltListen::Beside;
-        let bolt_port = config
-            .bolt_address()
-            .map_or(Ok(None), |address| open_bolt(address, is_required))?;
-        let bolt = bolt_port.as_ref().map(TcpListener::local_addr).transpose()?;
-        // The member announces the port that it has opened, which the system may have chosen or refused.
-        let bolt_listen = bolt.map_or(BoltListen::Off, BoltListen::At);
-        let process = Process::open(Config { bolt_listen, ..config })?;
-        let metrics = Arc::new(Metrics::new(process.clone()));
-        let cancel = process.cancel.clone();
-        let (mut for_clients, mut for_others) = (Servers::new(), Servers::new());
-        let authorizer = Authorizer::new(process.clone());
-        let audit_writer = process.audit.clone().write_lines(process.cancel.clone());
-        for_others.spawn(audit_writer.map(Ok));
-        if process.config.security.tls_dir.is_some() {
-            let reloads = cancel
-                .clone()
-                .run_until_cancelled_owned(process.clone().reload_certificates());
-            for_others.spawn(reloads.map(|_| Ok(())));
-        }
-        for_others.spawn(serve_peers(ports.peer, authorizer.clone(), cancel.clone()));
-        // A member that starts at the same time has to be able to ask this one.
-        discovery::check_cluster(&process).await?;
-        for_clients.spawn(serve_clients(
-            ports.client,
-            authorizer.clone(),
-            metrics.clone(),
-            process.clients_cancel.clone(),
-        ));
-        let (web, drivers) = Web::new(authorizer, metrics, bolt_port)?;
-        for_clients.spawn(drivers);
-        for_others.spawn(serve_http(
-            ports.http,
-            process.certificates.clone(),
-            web.routes(),
-            cancel.clone(),
-        ));
-        process.start_if_assigned().await?;
-        if !process.config.peers.is_empty() || process.config.founding.alone {
-            tokio::spawn(cancel.run_until_cancelled_owned(discovery::find_cluster(process.clone())));
-        }
-        Ok(Member {
-            process,
-            bolt,
-            for_clients,
-            for_others,
+    pub fn start_on(ports: Ports, config: Config) -> BoxFuture<'static, anyhow::Result<Self>> {
+        Box::pin(async move {
+            let is_required = config.bolt_listen != BoltListen::Beside;
+            let bolt_port = config
+                .bolt_address()
+                .map_or(Ok(None), |address| open_bolt(address, is_required))?;
+            let bolt = bolt_port.as_ref().map(TcpListener::local_addr).transpose()?;
+            // The member announces the port that it has opened, which the system may have chosen or refused.
+            let bolt_listen = bolt.map_or(BoltListen::Off, BoltListen::At);
+            let process = Process::open(Config { bolt_listen, ..config })?;
+            let metrics = Arc::new(Metrics::new(process.clone()));
+            let cancel = process.cancel.clone();
+            let (mut for_clients, mut for_others) = (Servers::new(), Servers::new());
+            let authorizer = Authorizer::new(process.clone());
+            let audit_writer = process.audit.clone().write_lines(process.cancel.clone());
+            for_others.spawn(audit_writer.map(Ok));
+            if process.config.security.tls_dir.is_some() {
+                let reloads = cancel
+                    .clone()
+                    .run_until_cancelled_owned(process.clone().reload_certificates());
+                for_others.spawn(reloads.map(|_| Ok(())));
+            }
+            for_others.spawn(serve_peers(ports.peer, authorizer.clone(), cancel.clone()));
+            // A member that starts at the same time has to be able to ask this one.
+            discovery::check_cluster(&process).await?;
+            for_clients.spawn(serve_clients(
+                ports.client,
+                authorizer.clone(),
+                metrics.clone(),
+                process.clients_cancel.clone(),
+            ));
+            let (web, drivers) = Web::new(authorizer, metrics, bolt_port)?;
+            for_clients.spawn(drivers);
+            for_others.spawn(serve_http(
+                ports.http,
+                process.certificates.clone(),
+                web.routes(),
+                cancel.clone(),
+            ));
+            process.start_if_assigned().await?;
+            if !process.config.peers.is_empty() || process.config.founding.alone {
+                tokio::spawn(cancel.run_until_cancelled_owned(discovery::find_cluster(process.clone())));
+            }
+            Ok(Member {
+                process,
+                bolt,
+                for_clients,
+                for_others,
+            })
         })
     }
 

@@ -47,11 +47,12 @@ mod traverse;
 mod upgrade;
 mod who_am_i;
 
-use std::io::Write;
+use std::io::{BufWriter, Stdout, Write};
 use std::time::Duration;
 
 use clap::{Args, Subcommand, ValueEnum};
 pub use error::CliError;
+use futures::future::LocalBoxFuture;
 use kotoba_graph::change::Moment;
 use kotoba_proto::v1::Consistency;
 use kotoba_proto::{ClusterError, Credentials, KotobaCluster, Options};
@@ -163,7 +164,16 @@ pub enum Command {
 
 impl Command {
     /// Calls the cluster and prints its answer.
-    pub async fn run(
+    pub fn run<'a>(
+        self,
+        client: &'a ClientArgs,
+        host: &'a dyn backup::Host,
+        output: &'a mut Output<BufWriter<Stdout>>,
+    ) -> LocalBoxFuture<'a, Result<(), CliError>> {
+        Box::pin(self.dispatch(client, host, output))
+    }
+
+    async fn dispatch(
         self,
         client: &ClientArgs,
         host: &dyn backup::Host,

@@ -3,6 +3,7 @@
 
 use std::sync::Arc;
 
+use futures::future::BoxFuture;
 use kotoba_graph::read::{Answer, Read};
 use kotoba_transaction::{MAX_TRANSACTION_BYTES, ReadError, Transaction};
 
@@ -28,15 +29,17 @@ pub struct Counted {
 
 impl Gateway {
     /// Applies all operations in one transaction, or none; a request that comes again is answered as it was.
-    pub async fn execute(
+    pub fn execute(
         self: Arc<Self>,
         client: ClientId,
         request: OperationRequest,
-    ) -> Result<Outcome, OperationError> {
-        match self.execute_as(Class::Short(client), &request).await {
-            Err(OperationError::Long) => Box::pin(self.execute_long(client, request)).await,
-            settled => settled,
-        }
+    ) -> BoxFuture<'static, Result<Outcome, OperationError>> {
+        Box::pin(async move {
+            match self.execute_as(Class::Short(client), &request).await {
+                Err(OperationError::Long) => Box::pin(self.execute_long(client, request)).await,
+                settled => settled,
+            }
+        })
     }
 
     async fn execute_long(

@@ -7,10 +7,11 @@ mod host;
 mod logging;
 mod serve;
 
-use std::io::{self, Write};
+use std::io::{self, BufWriter, Stdout};
 use std::process::ExitCode;
 
 use clap::{Parser, Subcommand};
+use futures::future::LocalBoxFuture;
 use kotoba_cli::{CliError, ClientArgs, Output};
 use rustix::fs::Mode;
 
@@ -52,20 +53,22 @@ pub enum Command {
 }
 
 /// Runs the command and prints what it answers; an error goes to stderr with what to do about it.
-pub async fn run(cli: Cli) -> ExitCode {
-    let mut output = Output::new(cli.client.output, io::BufWriter::new(io::stdout()));
-    if cli.command.stores_the_graph() {
-        rustix::process::umask(Mode::RWXG | Mode::RWXO);
-    }
-    let done = cli.command.run(&cli.client, &mut output).await;
-    match done.and_then(|()| Ok(output.flush()?)) {
-        Ok(()) => ExitCode::SUCCESS,
-        Err(error) => error.report(&mut io::stderr()),
-    }
+pub fn run(cli: Cli) -> LocalBoxFuture<'static, ExitCode> {
+    Box::pin(async move {
+        let mut output = Output::new(cli.client.output, BufWriter::new(io::stdout()));
+        if cli.command.stores_the_graph() {
+            rustix::process::umask(Mode::RWXG | Mode::RWXO);
+        }
+        let done = cli.command.run(&cli.client, &mut output).await;
+        match done.and_then(|()| Ok(output.flush()?)) {
+            Ok(()) => ExitCode::SUCCESS,
+            Err(error) => error.report(&mut io::stderr()),
+        }
+    })
 }
 
 impl Command {
-    async fn run(self, client: &ClientArgs, output: &mut Output<impl Write>) -> Result<(), CliError> {
+    async fn run(self, client: &ClientArgs, output: &mut Output<BufWriter<Stdout>>) -> Result<(), CliError> {
         match self {
             Command::Serve(args) => serve::run(*args).await,
             Command::Dev(args) => dev::run(args).await,

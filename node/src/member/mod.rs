@@ -88,6 +88,10 @@ pub enum OpenError {
     },
 }
 
+/// This trait object only saves compile time. In every method of a gRPC service, the compiler proves again that [`Process`] is
+/// `Send` and `Sync`. It would otherwise visit all the types inside a running member each time.
+type OpaqueRuntime = Box<dyn Fn() -> Arc<MemberRuntime> + Send + Sync>;
+
 /// The process: Unassigned while its disk is empty, a member for ever after.
 pub struct Process {
     pub config: Config,
@@ -110,7 +114,7 @@ pub struct Process {
     asked: Notify,
     /// Why this disk takes no part in its cluster.
     refused: OnceLock<String>,
-    running: OnceCell<Arc<MemberRuntime>>,
+    running: OnceCell<OpaqueRuntime>,
     /// Ends what the member runs, while the process goes on to say that the member was removed.
     member_cancel: CancellationToken,
     /// Why the process has to end, where that is not a signal.
@@ -206,7 +210,10 @@ impl Process {
         // A start that stopped halfway would keep the stores open, and no later start could open them.
         let process = self.clone();
         let started = run_to_completion(async move {
-            let start = || MemberRuntime::start(process.clone(), assignment);
+            let start = || async {
+                let runtime = MemberRuntime::start(process.clone(), assignment).await?;
+                Ok::<OpaqueRuntime, StartError>(Box::new(move || runtime.clone()))
+            };
             let error = Arc::new(process.running.get_or_try_init(start).await.err()?);
             error!(error = &error as &dyn std::error::Error, "the member cannot be started");
             Some(error)
@@ -225,7 +232,7 @@ impl Process {
 
     /// The member that was started here, also when it was removed since.
     pub fn started(&self) -> Option<Arc<MemberRuntime>> {
-        self.running.get().cloned()
+        self.running.get().map(|runtime| runtime())
     }
 
     /// Completes when subscriptions have to end: the member was removed, or the process stops.

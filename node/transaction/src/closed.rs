@@ -10,6 +10,7 @@ use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::time::Duration;
 
+use futures::future::BoxFuture;
 use kotoba_state::ids::Timestamp;
 use tokio::time::{Instant, timeout};
 
@@ -174,25 +175,27 @@ impl ClosedSnapshots {
     }
 
     /// Closes everywhere, unless another reader has meanwhile.
-    async fn renew(&self, than: Timestamp) -> Result<ClosedSnapshot, CallError> {
-        let _turn = self.turn.lock().await;
-        if let Some(newest) = self.newest().filter(|newest| newest.at > than) {
-            return Ok(newest);
-        }
-        if let Some(last) = self.newest() {
-            tokio::time::sleep(CLOSE_INTERVAL.saturating_sub(last.staleness())).await;
-        }
-        let taken = Instant::now();
-        let at = self.timestamps.take().await?;
-        call_everywhere(self.partitions.as_ref(), Request::Close { at }).await?;
-        let mut allowance = Duration::ZERO;
-        if self.partitions.may_be_far_from_leaders() {
-            self.wait_for_replicas(at).await;
-            allowance = taken.elapsed().min(MAX_ALLOWANCE);
-        }
-        let closed = ClosedSnapshot { at, taken, allowance };
-        *self.newest_mut() = Some(closed);
-        Ok(closed)
+    fn renew(&self, than: Timestamp) -> BoxFuture<'_, Result<ClosedSnapshot, CallError>> {
+        Box::pin(async move {
+            let _turn = self.turn.lock().await;
+            if let Some(newest) = self.newest().filter(|newest| newest.at > than) {
+                return Ok(newest);
+            }
+            if let Some(last) = self.newest() {
+                tokio::time::sleep(CLOSE_INTERVAL.saturating_sub(last.staleness())).await;
+            }
+            let taken = Instant::now();
+            let at = self.timestamps.take().await?;
+            call_everywhere(self.partitions.as_ref(), Request::Close { at }).await?;
+            let mut allowance = Duration::ZERO;
+            if self.partitions.may_be_far_from_leaders() {
+                self.wait_for_replicas(at).await;
+                allowance = taken.elapsed().min(MAX_ALLOWANCE);
+            }
+            let closed = ClosedSnapshot { at, taken, allowance };
+            *self.newest_mut() = Some(closed);
+            Ok(closed)
+        })
     }
 
     async fn wait_for_replicas(&self, at: Timestamp) {

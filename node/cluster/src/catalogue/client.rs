@@ -5,6 +5,7 @@
 use std::sync::Arc;
 use std::time::{Duration, Instant};
 
+use futures::future::BoxFuture;
 use kotoba_proto::v1::MetaCommand;
 use kotoba_proto::v1::pass_on_request::Call;
 use kotoba_proto::v1::pass_on_response::Answer as Answered;
@@ -75,20 +76,26 @@ impl MetaClient {
 
     /// Applies a command, and returns its answer and its index in the log. It does not wait for the local catalogue, which gets
     /// nothing while the link to the meta leader is cut.
-    pub async fn commit(&self, command: &Command, within: Duration) -> Result<(Answer, u64), MetaError> {
-        let deadline = Instant::now() + within;
-        let body = command.encode_at(self.now_ms());
-        let mut search = None;
-        while Instant::now() < deadline {
-            for member in self.candidates() {
-                if let Some((answer, index)) = self.propose_to(member, &body).await {
-                    let answer = Answer::decode(&answer).map_err(|cause| MetaError::Answer(cause.to_string()))?;
-                    return Ok((answer, index));
+    pub fn commit<'a>(
+        &'a self,
+        command: &'a Command,
+        within: Duration,
+    ) -> BoxFuture<'a, Result<(Answer, u64), MetaError>> {
+        Box::pin(async move {
+            let deadline = Instant::now() + within;
+            let body = command.encode_at(self.now_ms());
+            let mut search = None;
+            while Instant::now() < deadline {
+                for member in self.candidates() {
+                    if let Some((answer, index)) = self.propose_to(member, &body).await {
+                        let answer = Answer::decode(&answer).map_err(|cause| MetaError::Answer(cause.to_string()))?;
+                        return Ok((answer, index));
+                    }
                 }
+                search.get_or_insert_with(|| self.search()).pause().await;
             }
-            search.get_or_insert_with(|| self.search()).pause().await;
-        }
-        Err(MetaError::NoLeader(within))
+            Err(MetaError::NoLeader(within))
+        })
     }
 
     /// The member that leads the meta group, as far as this one knows.

@@ -85,15 +85,17 @@ impl PeerClients {
         }
     }
 
-    async fn send(self: &Arc<Self>, member: MemberId, call: Call) -> Result<Answer, NoAnswer> {
-        let send = |mut client: PeerServiceClient<CallChannel>| async move {
-            Ok(match call {
-                Call::Partition(request) => client.partition(request).await?.map(Answer::Partition),
-                Call::TakeTimestamps(request) => client.take_timestamps(request).await?.map(Answer::TakeTimestamps),
-                Call::ProposeMeta(request) => client.propose_meta(request).await?.map(Answer::ProposeMeta),
-            })
-        };
-        self.call(member, send).await
+    fn send(self: &Arc<Self>, member: MemberId, call: Call) -> BoxFuture<'_, Result<Answer, NoAnswer>> {
+        Box::pin(async move {
+            let send = |mut client: PeerServiceClient<CallChannel>| async move {
+                Ok(match call {
+                    Call::Partition(request) => client.partition(request).await?.map(Answer::Partition),
+                    Call::TakeTimestamps(request) => client.take_timestamps(request).await?.map(Answer::TakeTimestamps),
+                    Call::ProposeMeta(request) => client.propose_meta(request).await?.map(Answer::ProposeMeta),
+                })
+            };
+            self.call(member, send).await
+        })
     }
 
     /// Calls a member over the link to it; given up where the member has fallen silent.

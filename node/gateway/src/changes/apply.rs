@@ -8,6 +8,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use bytes::Bytes;
+use futures::future::BoxFuture;
 use kotoba_graph::change::{Batch, NetChange, ReplayError, net_changes};
 use kotoba_graph::key::REPLAY_POSITION;
 use kotoba_graph::operation::{Indexing, Mutation, Step};
@@ -73,16 +74,22 @@ impl Gateway {
         }
     }
 
-    pub async fn apply_batch(self: Arc<Self>, client: ClientId, encoded: Vec<u8>) -> Result<Applied, Failure> {
-        let budget = &self.admission.long_queries;
-        let grant = budget.take_with_thread(client, encoded.len() * COPIES).await?;
-        on_own_thread(async move {
-            let _grant = grant;
-            let batch = Batch::decode(&encoded).map_err(refused)?;
-            drop(encoded);
-            self.apply_decoded(&batch).await
+    pub fn apply_batch(
+        self: Arc<Self>,
+        client: ClientId,
+        encoded: Vec<u8>,
+    ) -> BoxFuture<'static, Result<Applied, Failure>> {
+        Box::pin(async move {
+            let budget = &self.admission.long_queries;
+            let grant = budget.take_with_thread(client, encoded.len() * COPIES).await?;
+            on_own_thread(async move {
+                let _grant = grant;
+                let batch = Batch::decode(&encoded).map_err(refused)?;
+                drop(encoded);
+                self.apply_decoded(&batch).await
+            })
+            .await
         })
-        .await
     }
 
     async fn apply_decoded(&self, batch: &Batch) -> Result<Applied, Failure> {

@@ -1,5 +1,6 @@
 //! Reads changes as raw records, for a follower or an archive.
 
+use futures::future::BoxFuture;
 use kotoba_graph::change::{Batch, RawChange};
 use kotoba_graph::record::cid_bytes;
 use kotoba_state::ids::Timestamp;
@@ -35,62 +36,64 @@ pub struct BatchPage {
 }
 
 impl Gateway {
-    pub async fn read_batch(&self, client: ClientId, request: BatchRequest) -> Result<BatchPage, Failure> {
-        let cluster_id = self.cluster_id();
-        if request.cluster_id != cluster_id {
-            return Err(refused(format!(
-                "the source is cluster {cluster_id}, but the changes of cluster {} are needed: check the source's address",
-                request.cluster_id
-            )));
-        }
-        let mut stream = self.stream().await?;
-        if stream.id != request.stream {
-            self.refresh_schema().await?;
-            stream = self.stream().await?;
-        }
-        if stream.id != request.stream {
-            return Err(self.changes_are_gone(stream).await);
-        }
-        // Both are read before the snapshot is taken, so the data obey the constraints, and include all writes.
-        let is_read_only = self.is_read_only()?;
-        let (schema, catalogue) = (self.schemas.get()?.newest, self.schemas.catalogue());
-        let snapshot = self.coordinator.snapshot_to_read().await?.max(stream.start);
-        let from = request.after.unwrap_or(snapshot);
-        let marks = self
-            .read_timeline(move |_, view| timeline::from(view, from, MAX_MARKS))
-            .await?;
-        let end = match marks.get(MAX_MARKS - 1) {
-            Some(last) if request.resume.is_none() => last.at.min(snapshot),
-            Some(_) | None => snapshot,
-        };
-        let first = request.resume.unwrap_or_else(|| ChangePlace::after(from));
-        let mut cursor = Cursor::open(self, client, stream, first, end).await?;
-        let (changes, stop) = self.read_transactions(&mut cursor).await?;
-        let (through, resume) = match stop {
-            Stop::AtSnapshot => (end.max(from), None),
-            Stop::After(commit_ts) => (commit_ts, None),
-            Stop::Inside(place) => (from, Some(place)),
-        };
-        let marks = marks.into_iter().take_while(|mark| mark.at <= through);
-        let is_current = through >= snapshot && resume.is_none();
-        let batch = Batch {
-            cluster_id,
-            stream: stream.id,
-            from: from.0,
-            through: through.0,
-            time_ms: self.time_of(through).await?,
-            is_current,
-            schema: schema.for_followers().encode(),
-            next_sequence: catalogue.counters.next_sequence,
-            level: catalogue.level,
-            retention_s: stream.retention_s,
-            times: marks.map(|mark| (mark.at.0, mark.time_ms)).collect(),
-            changes,
-        };
-        Ok(BatchPage {
-            batch,
-            resume,
-            is_last: is_read_only && is_current,
+    pub fn read_batch(&self, client: ClientId, request: BatchRequest) -> BoxFuture<'_, Result<BatchPage, Failure>> {
+        Box::pin(async move {
+            let cluster_id = self.cluster_id();
+            if request.cluster_id != cluster_id {
+                return Err(refused(format!(
+                    "the source is cluster {cluster_id}, but the changes of cluster {} are needed: check the source's address",
+                    request.cluster_id
+                )));
+            }
+            let mut stream = self.stream().await?;
+            if stream.id != request.stream {
+                self.refresh_schema().await?;
+                stream = self.stream().await?;
+            }
+            if stream.id != request.stream {
+                return Err(self.changes_are_gone(stream).await);
+            }
+            // Both are read before the snapshot is taken, so the data obey the constraints, and include all writes.
+            let is_read_only = self.is_read_only()?;
+            let (schema, catalogue) = (self.schemas.get()?.newest, self.schemas.catalogue());
+            let snapshot = self.coordinator.snapshot_to_read().await?.max(stream.start);
+            let from = request.after.unwrap_or(snapshot);
+            let marks = self
+                .read_timeline(move |_, view| timeline::from(view, from, MAX_MARKS))
+                .await?;
+            let end = match marks.get(MAX_MARKS - 1) {
+                Some(last) if request.resume.is_none() => last.at.min(snapshot),
+                Some(_) | None => snapshot,
+            };
+            let first = request.resume.unwrap_or_else(|| ChangePlace::after(from));
+            let mut cursor = Cursor::open(self, client, stream, first, end).await?;
+            let (changes, stop) = self.read_transactions(&mut cursor).await?;
+            let (through, resume) = match stop {
+                Stop::AtSnapshot => (end.max(from), None),
+                Stop::After(commit_ts) => (commit_ts, None),
+                Stop::Inside(place) => (from, Some(place)),
+            };
+            let marks = marks.into_iter().take_while(|mark| mark.at <= through);
+            let is_current = through >= snapshot && resume.is_none();
+            let batch = Batch {
+                cluster_id,
+                stream: stream.id,
+                from: from.0,
+                through: through.0,
+                time_ms: self.time_of(through).await?,
+                is_current,
+                schema: schema.for_followers().encode(),
+                next_sequence: catalogue.counters.next_sequence,
+                level: catalogue.level,
+                retention_s: stream.retention_s,
+                times: marks.map(|mark| (mark.at.0, mark.time_ms)).collect(),
+                changes,
+            };
+            Ok(BatchPage {
+                batch,
+                resume,
+                is_last: is_read_only && is_current,
+            })
         })
     }
 

@@ -1,5 +1,6 @@
 //! Times of day and the timestamps that belong to them.
 
+use futures::future::BoxFuture;
 use kotoba_cluster::catalogue::timeline::Timeline;
 use kotoba_graph::change::{Moment, time_text};
 use kotoba_state::ids::Timestamp;
@@ -17,32 +18,34 @@ const MAX_AHEAD_MS: u64 = 60_000;
 
 impl Gateway {
     /// Returns the snapshot of a moment. That of a time holds nothing that was committed later, and may lack the last second.
-    pub async fn snapshot_as_of(&self, moment: Moment) -> Result<Timestamp, Failure> {
-        let time_ms = match moment {
-            Moment::Timestamp(at) => return Ok(Timestamp(at)),
-            Moment::Time(time_ms) => time_ms,
-        };
-        self.check_level_of_changes("a time of day")?;
-        let now_ms = self.now_ms().await?;
-        if time_ms > now_ms.saturating_add(MAX_AHEAD_MS) {
-            let message = format!(
-                "{moment} lies in the future: the cluster's time is {}",
-                time_text(now_ms)
-            );
-            return Err(Failure::new(code::INVALID_BOOKMARK, message));
-        }
-        let newest = self.read_timeline(|_, view| timeline::newest(view)).await?;
-        if newest.is_none_or(|mark| mark.time_ms <= time_ms) {
-            // This member may lack the mark that is wanted.
-            self.refresh_schema().await?;
-        }
-        match self
-            .read_timeline(move |_, view| timeline::as_of(view, time_ms))
-            .await?
-        {
-            Some(mark) => Ok(mark.at),
-            None => Err(self.snapshot_is_gone(moment).await),
-        }
+    pub fn snapshot_as_of(&self, moment: Moment) -> BoxFuture<'_, Result<Timestamp, Failure>> {
+        Box::pin(async move {
+            let time_ms = match moment {
+                Moment::Timestamp(at) => return Ok(Timestamp(at)),
+                Moment::Time(time_ms) => time_ms,
+            };
+            self.check_level_of_changes("a time of day")?;
+            let now_ms = self.now_ms().await?;
+            if time_ms > now_ms.saturating_add(MAX_AHEAD_MS) {
+                let message = format!(
+                    "{moment} lies in the future: the cluster's time is {}",
+                    time_text(now_ms)
+                );
+                return Err(Failure::new(code::INVALID_BOOKMARK, message));
+            }
+            let newest = self.read_timeline(|_, view| timeline::newest(view)).await?;
+            if newest.is_none_or(|mark| mark.time_ms <= time_ms) {
+                // This member may lack the mark that is wanted.
+                self.refresh_schema().await?;
+            }
+            match self
+                .read_timeline(move |_, view| timeline::as_of(view, time_ms))
+                .await?
+            {
+                Some(mark) => Ok(mark.at),
+                None => Err(self.snapshot_is_gone(moment).await),
+            }
+        })
     }
 
     /// Explains that a moment is too old. Drivers do not repeat a transaction after this failure.

@@ -1,5 +1,6 @@
 //! What an administrator switches: the recording of changes, read-only, and the promotion of a follower.
 
+use futures::future::BoxFuture;
 use kotoba_graph::schema::Schema;
 use kotoba_state::ids::Timestamp;
 use kotoba_state::meta::{Catalogue, Command, ReplayState};
@@ -54,28 +55,30 @@ impl Gateway {
     }
 
     /// Stops following, and returns when the cluster takes writes. The meta leader completes a promotion that is interrupted.
-    pub async fn promote(&self) -> Result<Applied, Failure> {
-        self.refresh_schema().await?;
-        let catalogue = self.schemas.catalogue();
-        match (catalogue.replay_state(), self.closed_because()) {
-            (None | Some(ReplayState::Until(_)), _) => return Err(refused("this cluster is not a follower")),
-            (Some(_), Some(reason)) => return Err(refused(reason)),
-            (Some(_), None) => {}
-        }
-        let promoted = |(_, applied)| async move {
-            let applied = Applied {
-                is_promoted: true,
-                ..applied
+    pub fn promote(&self) -> BoxFuture<'_, Result<Applied, Failure>> {
+        Box::pin(async move {
+            self.refresh_schema().await?;
+            let catalogue = self.schemas.catalogue();
+            match (catalogue.replay_state(), self.closed_because()) {
+                (None | Some(ReplayState::Until(_)), _) => return Err(refused("this cluster is not a follower")),
+                (Some(_), Some(reason)) => return Err(refused(reason)),
+                (Some(_), None) => {}
+            }
+            let promoted = |(_, applied)| async move {
+                let applied = Applied {
+                    is_promoted: true,
+                    ..applied
+                };
+                Ok((Writes::default(), applied))
             };
-            Ok((Writes::default(), applied))
-        };
-        let applied = self.write_position(promoted).await?;
-        self.move_counters(applied).await?;
-        self.wait_for_catalogue("the promotion has begun, but is not finished", |catalogue| {
-            !catalogue.is_follower()
+            let applied = self.write_position(promoted).await?;
+            self.move_counters(applied).await?;
+            self.wait_for_catalogue("the promotion has begun, but is not finished", |catalogue| {
+                !catalogue.is_follower()
+            })
+            .await?;
+            Ok(applied)
         })
-        .await?;
-        Ok(applied)
     }
 
     /// This is the step of a promotion that follows the write of the position.

@@ -11,6 +11,7 @@ use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::Duration;
 
+use futures::future::BoxFuture;
 use kotoba_cypher::{Cell, Command, Effect, ErrorKind, Plan};
 use kotoba_graph::change::Moment;
 use kotoba_graph::value::Properties;
@@ -170,79 +171,81 @@ impl Session {
 
     /// Gives the number of the result, and the names of its columns. Nothing runs before its rows are asked for. The options are
     /// those of a statement that is its own transaction.
-    pub async fn run(
+    pub fn run(
         &mut self,
         statement: Statement,
         options: Options,
         rights: Arc<dyn Rights>,
-    ) -> Result<(u64, Vec<String>), Failure> {
-        if let Some(reason) = self.gateway.closed_because() {
-            return Err(Failure::new(code::UNAVAILABLE, reason));
-        }
-        self.set_idle(false)?;
-        let Planned { plan, grant, was_short } = self.gateway.plan(self.client, &statement.text).await?;
-        if plan.writes {
-            rights.may_write()?;
-        }
-        plan.check(&statement.parameters)?;
-        let in_force = self.attempt.as_ref().filter(|_| self.is_in_transaction());
-        check_place(&plan, in_force.map_or(options, |attempt| attempt.options()))?;
-        if self.is_in_transaction() && plan.needs_implicit_transaction {
-            let message = "a query with CALL { … } IN TRANSACTIONS can only be executed in an implicit transaction, \
-                but tried to execute in an explicit transaction: use session.run";
-            return Err(Failure::new(code::IMPLICIT_ONLY, message));
-        } else if self.is_in_transaction() {
-            self.finish_statement(true).await?;
-        } else {
-            self.expect_idle()?;
-            let is_read_only = options.is_read_only || !plan.writes;
-            self.options = Options {
-                is_read_only,
-                ..options
-            };
-            let attempt = self.open(self.options, rights.as_ref());
-            self.attempt = Some(if plan.has_batches { attempt } else { attempt.first() });
-        }
-        if self.results.len() == MAX_OPEN_RESULTS {
-            return Err(invalid(&format!(
-                "a transaction has at most {MAX_OPEN_RESULTS} open results: read or discard some"
-            )));
-        }
-        self.activity()?.replace_statement(match &plan.command {
-            Some(Command::User(command)) => command.shown_text(),
-            _ => &statement.text,
-        });
-        let fingerprint = Fingerprint::of(&statement.text);
-        let (
-            number,
-            names,
-            Statement {
-                text,
+    ) -> BoxFuture<'_, Result<(u64, Vec<String>), Failure>> {
+        Box::pin(async move {
+            if let Some(reason) = self.gateway.closed_because() {
+                return Err(Failure::new(code::UNAVAILABLE, reason));
+            }
+            self.set_idle(false)?;
+            let Planned { plan, grant, was_short } = self.gateway.plan(self.client, &statement.text).await?;
+            if plan.writes {
+                rights.may_write()?;
+            }
+            plan.check(&statement.parameters)?;
+            let in_force = self.attempt.as_ref().filter(|_| self.is_in_transaction());
+            check_place(&plan, in_force.map_or(options, |attempt| attempt.options()))?;
+            if self.is_in_transaction() && plan.needs_implicit_transaction {
+                let message = "a query with CALL { … } IN TRANSACTIONS can only be executed in an implicit transaction, \
+                    but tried to execute in an explicit transaction: use session.run";
+                return Err(Failure::new(code::IMPLICIT_ONLY, message));
+            } else if self.is_in_transaction() {
+                self.finish_statement(true).await?;
+            } else {
+                self.expect_idle()?;
+                let is_read_only = options.is_read_only || !plan.writes;
+                self.options = Options {
+                    is_read_only,
+                    ..options
+                };
+                let attempt = self.open(self.options, rights.as_ref());
+                self.attempt = Some(if plan.has_batches { attempt } else { attempt.first() });
+            }
+            if self.results.len() == MAX_OPEN_RESULTS {
+                return Err(invalid(&format!(
+                    "a transaction has at most {MAX_OPEN_RESULTS} open results: read or discard some"
+                )));
+            }
+            self.activity()?.replace_statement(match &plan.command {
+                Some(Command::User(command)) => command.shown_text(),
+                _ => &statement.text,
+            });
+            let fingerprint = Fingerprint::of(&statement.text);
+            let (
+                number,
+                names,
+                Statement {
+                    text,
+                    parameters,
+                    bytes,
+                },
+            ) = (self.statements, plan.names.clone(), statement);
+            let statement = Arc::new(Prepared {
+                text: plan.fragment.is_some().then_some(text),
+                plan,
                 parameters,
                 bytes,
-            },
-        ) = (self.statements, plan.names.clone(), statement);
-        let statement = Arc::new(Prepared {
-            text: plan.fragment.is_some().then_some(text),
-            plan,
-            parameters,
-            bytes,
-            user: rights.user(),
-            is_admin: rights.is_admin(),
-            rights: Some(rights.clone()),
-            fingerprint,
-            _plan_grant: grant,
-            was_short,
-            lacked_memory: AtomicBool::new(false),
-        });
-        self.has_writes |= statement.plan.writes;
-        self.was_outdated = false;
-        self.rights = Some(rights);
-        self.attempt.as_mut().ok_or_else(ended)?.start(statement.clone())?;
-        self.statements += 1;
-        self.results.insert(number, Held::of(statement));
-        self.set_idle(true)?;
-        Ok((number, names))
+                user: rights.user(),
+                is_admin: rights.is_admin(),
+                rights: Some(rights.clone()),
+                fingerprint,
+                _plan_grant: grant,
+                was_short,
+                lacked_memory: AtomicBool::new(false),
+            });
+            self.has_writes |= statement.plan.writes;
+            self.was_outdated = false;
+            self.rights = Some(rights);
+            self.attempt.as_mut().ok_or_else(ended)?.start(statement.clone())?;
+            self.statements += 1;
+            self.results.insert(number, Held::of(statement));
+            self.set_idle(true)?;
+            Ok((number, names))
+        })
     }
 
     /// Tells that the client wants no more rows of a result, or of the last one. It still has to pull them, to get the summary.
@@ -254,41 +257,43 @@ impl Session {
     }
 
     /// At most so many rows of a result, or of the last one; at least one, or its summary.
-    pub async fn pull(&mut self, result: Option<u64>, most: usize) -> Result<Page, Failure> {
-        let number = result.unwrap_or(self.statements.wrapping_sub(1));
-        let is_empty = |held: &Held| held.rows.is_empty() && held.summary.is_none();
-        self.set_idle(false)?;
-        self.confirm_rights().await?;
-        while self.results.get(&number).is_some_and(is_empty) {
-            self.produce_rows().await?;
-        }
-        self.set_idle(true)?;
-        let held = self
-            .results
-            .get_mut(&number)
-            .ok_or_else(|| invalid("there is no such result"))?;
-        held.is_seen = true;
-        let rows = held.rows.drain(..most.min(PAGE_ROWS).min(held.rows.len())).collect();
-        if !held.rows.is_empty() {
-            return Ok(Page {
+    pub fn pull(&mut self, result: Option<u64>, most: usize) -> BoxFuture<'_, Result<Page, Failure>> {
+        Box::pin(async move {
+            let number = result.unwrap_or(self.statements.wrapping_sub(1));
+            let is_empty = |held: &Held| held.rows.is_empty() && held.summary.is_none();
+            self.set_idle(false)?;
+            self.confirm_rights().await?;
+            while self.results.get(&number).is_some_and(is_empty) {
+                self.produce_rows().await?;
+            }
+            self.set_idle(true)?;
+            let held = self
+                .results
+                .get_mut(&number)
+                .ok_or_else(|| invalid("there is no such result"))?;
+            held.is_seen = true;
+            let rows = held.rows.drain(..most.min(PAGE_ROWS).min(held.rows.len())).collect();
+            if !held.rows.is_empty() {
+                return Ok(Page {
+                    rows,
+                    summary: None,
+                    _grant: None,
+                });
+            }
+            let summary = held.summary.take();
+            let grant = held.grant.take();
+            (held.bytes, held.memory) = (0, 0);
+            if summary.is_some() {
+                self.results.remove(&number);
+            }
+            if self.is_idle() {
+                self.listed = None;
+            }
+            Ok(Page {
                 rows,
-                summary: None,
-                _grant: None,
-            });
-        }
-        let summary = held.summary.take();
-        let grant = held.grant.take();
-        (held.bytes, held.memory) = (0, 0);
-        if summary.is_some() {
-            self.results.remove(&number);
-        }
-        if self.is_idle() {
-            self.listed = None;
-        }
-        Ok(Page {
-            rows,
-            summary,
-            _grant: grant,
+                summary,
+                _grant: grant,
+            })
         })
     }
 
@@ -347,16 +352,18 @@ impl Session {
     }
 
     /// Statements whose results are open run to their end first.
-    pub async fn commit(&mut self) -> Result<Timestamp, Failure> {
-        if !self.is_in_transaction() {
-            return Err(invalid("there is no transaction to commit"));
-        }
-        self.set_idle(false)?;
-        self.discard(None);
-        self.finish_statement(false).await?;
-        let committed = self.commit_transaction().await;
-        self.reset();
-        committed
+    pub fn commit(&mut self) -> BoxFuture<'_, Result<Timestamp, Failure>> {
+        Box::pin(async move {
+            if !self.is_in_transaction() {
+                return Err(invalid("there is no transaction to commit"));
+            }
+            self.set_idle(false)?;
+            self.discard(None);
+            self.finish_statement(false).await?;
+            let committed = self.commit_transaction().await;
+            self.reset();
+            committed
+        })
     }
 
     fn expect_idle(&self) -> Result<(), Failure> {

@@ -6,6 +6,7 @@
 use std::collections::BTreeMap;
 use std::time::Duration;
 
+use futures::future::BoxFuture;
 use kotoba_graph::id::Slot;
 use kotoba_graph::schema::{Rule, Schema, State, Violation};
 use kotoba_state::kv::Op;
@@ -27,28 +28,30 @@ const KEEP_FAILED_FOR: Duration = Duration::from_secs(5);
 
 impl Gateway {
     /// Never returns.
-    pub async fn build_indexes(&self) {
-        let mut said = String::new();
-        let mut failed_since = BTreeMap::new();
-        loop {
-            let stepped = async {
-                let Decoded { revision, newest, .. } = self.schemas.get()?;
-                if self.schemas.meta.is_leader() {
-                    self.step_schema(&newest).await?;
-                    self.drop_failed_constraints(&newest, &mut failed_since).await?;
-                }
-                Ok::<_, CommitError>(revision)
-            };
-            match stepped.await {
-                Ok(revision) => drop(self.schemas.changed_since(revision, Instant::now() + LOOK_EVERY).await),
-                Err(error) => {
-                    if std::mem::replace(&mut said, error.to_string()) != said {
-                        warn!(%error, "the work on indexes waits");
+    pub fn build_indexes(&self) -> BoxFuture<'_, ()> {
+        Box::pin(async move {
+            let mut said = String::new();
+            let mut failed_since = BTreeMap::new();
+            loop {
+                let stepped = async {
+                    let Decoded { revision, newest, .. } = self.schemas.get()?;
+                    if self.schemas.meta.is_leader() {
+                        self.step_schema(&newest).await?;
+                        self.drop_failed_constraints(&newest, &mut failed_since).await?;
                     }
-                    sleep(LOOK_EVERY).await;
+                    Ok::<_, CommitError>(revision)
+                };
+                match stepped.await {
+                    Ok(revision) => drop(self.schemas.changed_since(revision, Instant::now() + LOOK_EVERY).await),
+                    Err(error) => {
+                        if std::mem::replace(&mut said, error.to_string()) != said {
+                            warn!(%error, "the work on indexes waits");
+                        }
+                        sleep(LOOK_EVERY).await;
+                    }
                 }
             }
-        }
+        })
     }
 
     async fn step_schema(&self, schema: &Schema) -> Result<(), CommitError> {

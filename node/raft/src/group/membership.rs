@@ -3,6 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
 
+use futures::future::BoxFuture;
 use kotoba_state::ids::{MemberId, ReplicaId};
 use openraft::async_runtime::watch::WatchReceiver;
 use openraft::errors::{ChangeMembershipError, ClientWriteError, InitializeError, PreconditionFailed, RaftError};
@@ -112,25 +113,27 @@ impl Group {
     }
 
     /// Asks this leader to hand over, to one that can take the lead at once; whether it did, the leadership tells.
-    pub async fn transfer_leader(&self, to: ReplicaId) -> Result<(), MembershipError> {
-        if !self.leadership().leading {
-            return Err(self.not_leader());
-        }
-        let metrics = self.inner.raft.metrics().borrow_watched().clone();
-        if !metrics.membership_config.voter_ids().any(|voter| voter == to) {
-            return Err(MembershipError::Refused(format!("replica {to} does not vote")));
-        }
-        let heir = metrics.membership_config.nodes().find(|(replica, _)| **replica == to);
-        if let Some((_, member)) = heir
-            && !self.is_ready_to_lead(to, *member).await
-        {
-            let reason = format!("replica {to} on member {member} does not answer, or lacks what its leader has");
-            return Err(MembershipError::Refused(reason));
-        }
-        // Behind the wait, in which this replica may have led anew.
-        self.give_up_lease();
-        let asked = self.inner.raft.trigger().transfer_leader(to).await;
-        asked.map_err(|_| MembershipError::Stopped)
+    pub fn transfer_leader(&self, to: ReplicaId) -> BoxFuture<'_, Result<(), MembershipError>> {
+        Box::pin(async move {
+            if !self.leadership().leading {
+                return Err(self.not_leader());
+            }
+            let metrics = self.inner.raft.metrics().borrow_watched().clone();
+            if !metrics.membership_config.voter_ids().any(|voter| voter == to) {
+                return Err(MembershipError::Refused(format!("replica {to} does not vote")));
+            }
+            let heir = metrics.membership_config.nodes().find(|(replica, _)| **replica == to);
+            if let Some((_, member)) = heir
+                && !self.is_ready_to_lead(to, *member).await
+            {
+                let reason = format!("replica {to} on member {member} does not answer, or lacks what its leader has");
+                return Err(MembershipError::Refused(reason));
+            }
+            // Behind the wait, in which this replica may have led anew.
+            self.give_up_lease();
+            let asked = self.inner.raft.trigger().transfer_leader(to).await;
+            asked.map_err(|_| MembershipError::Stopped)
+        })
     }
 
     /// Answers no read by its lease any more. The core may be a term ahead

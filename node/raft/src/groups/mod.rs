@@ -17,6 +17,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 pub use error::{OpenError, RebuildError, RetireError, StartError};
+use futures::future::BoxFuture;
 use kotoba_proto::v1::raft_service_server::RaftServiceServer;
 use kotoba_state::ids::{GroupId, MemberId, ReplicaId};
 use kotoba_state::machine::StateMachine;
@@ -96,89 +97,93 @@ struct Inner {
 
 impl Groups {
     /// Opens the log and reads all of it. No replica runs yet: see [`Groups::stored`] for those to be started.
-    pub async fn open(
+    pub fn open(
         config: GroupsConfig,
         peers: Arc<dyn PeerAddresses>,
         fatal: FatalHook,
-    ) -> Result<Self, OpenError> {
-        let counters = Arc::new(Counters::default());
-        let log = open_log(&config, counters.clone(), fatal).await?;
-        let cluster_id: Arc<str> = config.cluster_id.into();
-        let (link_up, links_up) = mpsc::channel(LINK_HINTS);
-        let (link_lost, links_lost) = mpsc::channel(LINK_HINTS);
-        let registry = Arc::new(Registry::default());
-        let cache_budget = CacheBudget::new(config.settings.node_cache_bytes());
-        let transport = Arc::new(Transport::new(TransportConfig {
-            cluster_id: cluster_id.clone(),
-            member: config.member_id,
-            addresses: peers,
-            filter: config.link_filter,
-            connector: config.connector,
-            counters: counters.clone(),
-            lease_margin: config.settings.lease_margin(),
-            snapshot_bytes_per_s: config.settings.snapshot_bytes_per_s,
-            link_up,
-            link_lost,
-        }));
-        let endpoint = RaftEndpoint::new(
-            cluster_id.clone(),
-            config.member_id,
-            registry.clone(),
-            transport.clone(),
-            config.disk_space.clone(),
-        );
-        let inner = Inner {
-            data_dir: config.data_dir,
-            cluster_id,
-            settings: config.settings,
-            log,
-            transport,
-            endpoint: Arc::new(endpoint),
-            registry,
-            cache_budget,
-            slots: Slots::default(),
-            counters,
-            byte_budget: Arc::new(Semaphore::new(ROOM_BYTES)),
-            disk_space: config.disk_space.clone(),
-            tasks: TaskTracker::new(),
-            closed: CancellationToken::new(),
-        };
-        inner.spawn(timer::run(inner.registry.clone(), inner.settings.clone()));
-        inner.spawn(background::reset_backoff(inner.registry.clone(), links_up));
-        inner.spawn(campaign::campaign(
-            inner.registry.clone(),
-            inner.settings.clone(),
-            links_lost,
-        ));
-        inner.spawn(background::checkpoint(
-            inner.registry.clone(),
-            inner.settings.clone(),
-            config.disk_space.clone(),
-        ));
-        inner.spawn(background::rewrite(inner.registry.clone(), config.disk_space));
-        Ok(Groups { inner: Arc::new(inner) })
+    ) -> BoxFuture<'static, Result<Self, OpenError>> {
+        Box::pin(async move {
+            let counters = Arc::new(Counters::default());
+            let log = open_log(&config, counters.clone(), fatal).await?;
+            let cluster_id: Arc<str> = config.cluster_id.into();
+            let (link_up, links_up) = mpsc::channel(LINK_HINTS);
+            let (link_lost, links_lost) = mpsc::channel(LINK_HINTS);
+            let registry = Arc::new(Registry::default());
+            let cache_budget = CacheBudget::new(config.settings.node_cache_bytes());
+            let transport = Arc::new(Transport::new(TransportConfig {
+                cluster_id: cluster_id.clone(),
+                member: config.member_id,
+                addresses: peers,
+                filter: config.link_filter,
+                connector: config.connector,
+                counters: counters.clone(),
+                lease_margin: config.settings.lease_margin(),
+                snapshot_bytes_per_s: config.settings.snapshot_bytes_per_s,
+                link_up,
+                link_lost,
+            }));
+            let endpoint = RaftEndpoint::new(
+                cluster_id.clone(),
+                config.member_id,
+                registry.clone(),
+                transport.clone(),
+                config.disk_space.clone(),
+            );
+            let inner = Inner {
+                data_dir: config.data_dir,
+                cluster_id,
+                settings: config.settings,
+                log,
+                transport,
+                endpoint: Arc::new(endpoint),
+                registry,
+                cache_budget,
+                slots: Slots::default(),
+                counters,
+                byte_budget: Arc::new(Semaphore::new(ROOM_BYTES)),
+                disk_space: config.disk_space.clone(),
+                tasks: TaskTracker::new(),
+                closed: CancellationToken::new(),
+            };
+            inner.spawn(timer::run(inner.registry.clone(), inner.settings.clone()));
+            inner.spawn(background::reset_backoff(inner.registry.clone(), links_up));
+            inner.spawn(campaign::campaign(
+                inner.registry.clone(),
+                inner.settings.clone(),
+                links_lost,
+            ));
+            inner.spawn(background::checkpoint(
+                inner.registry.clone(),
+                inner.settings.clone(),
+                config.disk_space.clone(),
+            ));
+            inner.spawn(background::rewrite(inner.registry.clone(), config.disk_space));
+            Ok(Groups { inner: Arc::new(inner) })
+        })
     }
 
     /// Starts a replica, creating it where it is new; gives the running one where it runs already. Waits for no peer.
     ///
     /// A group has at most one replica on a member at a time, and a retired replica is refused for ever.
-    pub async fn start_replica(
+    pub fn start_replica(
         &self,
         group: GroupId,
         replica: ReplicaId,
         machine: Arc<dyn StateMachine>,
-    ) -> Result<Group, StartError> {
-        let key = ReplicaKey { group, replica };
-        let this = self.clone();
-        // In a task of its own: a replica must not run half started because the caller went away.
-        let started = self
-            .inner
-            .tasks
-            .spawn(async move { this.start_in_slot(key, machine).await });
-        started.await.unwrap_or_else(|panic| {
-            Err(StartError::Raft {
-                key,
-                reason: panic.to_string(),
+    ) -> BoxFuture<'_, Result<Group, StartError>> {
+        Box::pin(async move {
+            let key = ReplicaKey { group, replica };
+            let this = self.clone();
+            // In a task of its own: a replica must not run half started because the caller went away.
+            let started = self
+                .inner
+                .tasks
+                .spawn(async move { this.start_in_slot(key, machine).await });
+            started.await.unwrap_or_else(|panic| {
+                Err(StartError::Raft {
+                    key,
+                    reason: panic.to_string(),
+                })
             })
         })
     }
@@ -220,14 +225,16 @@ impl Groups {
 
     /// Stops a replica and deletes what it stored. Its id is refused from then on: that is durable before anything is
     /// deleted. Nothing happens where it was retired before.
-    pub async fn retire_replica(&self, group: GroupId, replica: ReplicaId) -> Result<(), RetireError> {
-        let key = ReplicaKey { group, replica };
-        let this = self.clone();
-        let retired = self.inner.tasks.spawn(async move { this.retire(key).await });
-        retired
-            .await
-            .map_err(std::io::Error::other)
-            .map_err(|source| RetireError::Remove { key, source })?
+    pub fn retire_replica(&self, group: GroupId, replica: ReplicaId) -> BoxFuture<'_, Result<(), RetireError>> {
+        Box::pin(async move {
+            let key = ReplicaKey { group, replica };
+            let this = self.clone();
+            let retired = self.inner.tasks.spawn(async move { this.retire(key).await });
+            retired
+                .await
+                .map_err(std::io::Error::other)
+                .map_err(|source| RetireError::Remove { key, source })?
+        })
     }
 
     async fn retire(&self, key: ReplicaKey) -> Result<(), RetireError> {
@@ -324,26 +331,28 @@ impl Groups {
     }
 
     /// Stops all replicas, makes their states durable, and closes the log.
-    pub async fn shutdown(&self) {
-        self.inner.closed.cancel();
-        self.inner.disk_space.end_waits();
-        self.inner.tasks.close();
-        self.inner.tasks.wait().await;
-        self.inner.endpoint.close().await;
-        for running in self.inner.slots.close() {
-            let local = running.local();
-            self.inner.registry.remove(local.key);
-            running.stop().await;
-            let closed = tokio::task::spawn_blocking(move || local.state.close()).await;
-            if let Ok(Err(error)) = closed {
-                tracing::error!(replica = %local.key, %error, "the last checkpoint failed; the log stands for it");
+    pub fn shutdown(&self) -> BoxFuture<'_, ()> {
+        Box::pin(async move {
+            self.inner.closed.cancel();
+            self.inner.disk_space.end_waits();
+            self.inner.tasks.close();
+            self.inner.tasks.wait().await;
+            self.inner.endpoint.close().await;
+            for running in self.inner.slots.close() {
+                let local = running.local();
+                self.inner.registry.remove(local.key);
+                running.stop().await;
+                let closed = tokio::task::spawn_blocking(move || local.state.close()).await;
+                if let Ok(Err(error)) = closed {
+                    tracing::error!(replica = %local.key, %error, "the last checkpoint failed; the log stands for it");
+                }
             }
-        }
-        self.inner.transport.close().await;
-        let log = self.inner.log.clone();
-        if let Err(error) = tokio::task::spawn_blocking(move || log.close()).await {
-            tracing::error!(%error, "the log was not closed in order");
-        }
+            self.inner.transport.close().await;
+            let log = self.inner.log.clone();
+            if let Err(error) = tokio::task::spawn_blocking(move || log.close()).await {
+                tracing::error!(%error, "the log was not closed in order");
+            }
+        })
     }
 }
 

@@ -5,6 +5,7 @@
 
 use std::sync::Arc;
 
+use futures::future::BoxFuture;
 use kotoba_state::ids::{GroupId, MemberId, ReplicaId};
 use kotoba_state::machine::StateMachine;
 
@@ -21,55 +22,48 @@ impl Groups {
     /// Stops a replica where it runs, replaces its state by that of the group's leader, and starts it again.
     ///
     /// `leader` refuses where it does not lead; then nothing was changed, and the replica does not run.
-    pub async fn rebuild_replica(
+    pub fn rebuild_replica(
         &self,
         group: GroupId,
         replica: ReplicaId,
         leader: MemberId,
         machine: Arc<dyn StateMachine>,
-    ) -> Result<Group, RebuildError> {
-        let key = ReplicaKey { group, replica };
-        let this = self.clone();
-        let rebuilt = self.inner.tasks.spawn(async move {
-            let claim = this.stop_to_rebuild(key).await?;
-            let running = this.rebuild(key, leader, machine).await?;
-            this.inner.registry.insert(running.local());
-            claim.fill(running.clone());
-            Ok(running)
-        });
-        rebuilt
-            .await
-            .unwrap_or_else(|panic| Err(RebuildError::Panic(panic.to_string())))
+    ) -> BoxFuture<'_, Result<Group, RebuildError>> {
+        Box::pin(async move {
+            let key = ReplicaKey { group, replica };
+            let this = self.clone();
+            let rebuilt = self.inner.tasks.spawn(async move {
+                let claim = this.stop_to_rebuild(key).await?;
+                let running = this.rebuild(key, leader, machine).await?;
+                this.inner.registry.insert(running.local());
+                claim.fill(running.clone());
+                Ok(running)
+            });
+            rebuilt
+                .await
+                .unwrap_or_else(|panic| Err(RebuildError::Panic(panic.to_string())))
+        })
     }
 
     /// Replaces the state of a replica that does not run by that of the group's leader, and leaves it to be started.
-    pub async fn fetch_state(
+    pub fn fetch_state(
         &self,
         group: GroupId,
         replica: ReplicaId,
         leader: MemberId,
         machine: Arc<dyn StateMachine>,
-    ) -> Result<(), RebuildError> {
-        let key = ReplicaKey { group, replica };
-        let this = self.clone();
-        let fetched = self.inner.tasks.spawn(async move {
-            let _claim = this.stop_to_rebuild(key).await?;
-            this.replace_state(key, leader, machine).await
-        });
-        fetched
-            .await
-            .unwrap_or_else(|panic| Err(RebuildError::Panic(panic.to_string())))
-    }
-
-    /// Stops a replica and lets go of its files, which stay: it is not trusted to serve, and will be rebuilt.
-    pub async fn stop_replica(&self, group: GroupId, replica: ReplicaId) -> Result<(), RebuildError> {
-        let key = ReplicaKey { group, replica };
-        let this = self.clone();
-        let stopped = self.inner.tasks.spawn(async move { this.stop_to_rebuild(key).await });
-        let stopped = stopped
-            .await
-            .unwrap_or_else(|panic| Err(RebuildError::Panic(panic.to_string())));
-        stopped.map(drop)
+    ) -> BoxFuture<'_, Result<(), RebuildError>> {
+        Box::pin(async move {
+            let key = ReplicaKey { group, replica };
+            let this = self.clone();
+            let fetched = self.inner.tasks.spawn(async move {
+                let _claim = this.stop_to_rebuild(key).await?;
+                this.replace_state(key, leader, machine).await
+            });
+            fetched
+                .await
+                .unwrap_or_else(|panic| Err(RebuildError::Panic(panic.to_string())))
+        })
     }
 
     async fn stop_to_rebuild(&self, key: ReplicaKey) -> Result<Claimed, RebuildError> {

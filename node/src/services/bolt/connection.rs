@@ -277,7 +277,7 @@ impl Peer {
             (State::Ready, Request::Commit) => {
                 self.admit(BOLT).await?;
                 let (session, out) = self.session_and_outbox()?;
-                let committed = out.keep_alive_during(pin!(session.commit())).await?;
+                let committed = out.keep_alive_during(session.commit()).await?;
                 return Ok(metadata::of([("bookmark", metadata::bookmark(committed))]));
             }
             (State::Ready, Request::Rollback) => self.reset(State::Ready),
@@ -452,9 +452,7 @@ impl Peer {
         };
         let (session, out) = self.session_and_outbox()?;
         session.set_metadata(metadata::of_transaction(extra));
-        let (number, names) = out
-            .keep_alive_during(pin!(session.run(statement, options, caller)))
-            .await?;
+        let (number, names) = out.keep_alive_during(session.run(statement, options, caller)).await?;
         let names = Value::List(names.into_iter().map(Value::String).collect());
         let mut answer = metadata::of([("fields", names), ("t_first", metadata::milliseconds(began.elapsed()))]);
         answer.extend(is_in_transaction.then(|| ("qid".to_owned(), Value::Integer(number.cast_signed()))));
@@ -475,7 +473,7 @@ impl Peer {
         }
         while left > 0 {
             let (session, out) = self.session_and_outbox()?;
-            let page = out.keep_alive_during(pin!(session.pull(result, left))).await?;
+            let page = out.keep_alive_during(session.pull(result, left)).await?;
             left -= page.rows.len();
             for row in page.rows.iter().filter(|_| !discards) {
                 self.requests.query_rows.inc();

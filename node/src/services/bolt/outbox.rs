@@ -1,9 +1,9 @@
 //! The answers of a connection that have not been sent yet.
 
 use std::io;
-use std::pin::Pin;
 use std::time::Duration;
 
+use futures::future::BoxFuture;
 use kotoba_bolt::{Answer, Packer};
 use tokio::io::{AsyncWrite, AsyncWriteExt};
 use tokio::time::{Instant, timeout, timeout_at};
@@ -58,9 +58,7 @@ impl Outbox {
     }
 
     /// Awaits the work, and shows the client meanwhile that the member is alive.
-    ///
-    /// The caller pins the work. The future of a statement is large, and passing it by value would copy it twice.
-    pub async fn keep_alive_during<T>(&mut self, mut work: Pin<&mut impl Future<Output = T>>) -> T {
+    pub async fn keep_alive_during<T>(&mut self, mut work: BoxFuture<'_, T>) -> T {
         loop {
             if let Ok(outcome) = timeout_at(self.silent_since + KEEP_ALIVE_EVERY, &mut work).await {
                 return outcome;

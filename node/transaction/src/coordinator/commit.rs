@@ -6,6 +6,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::mem;
 use std::time::Duration;
 
+use futures::future::BoxFuture;
 use kotoba_graph::key;
 use kotoba_state::ids::{PartitionId, Timestamp};
 use kotoba_state::kv::{
@@ -67,7 +68,7 @@ struct Unprepared {
     refused_by: BTreeSet<PartitionId>,
 }
 
-impl Transaction<'_> {
+impl<'a> Transaction<'a> {
     /// Commits; the timestamp is the client's bookmark. Every other outcome says what is known.
     pub async fn commit(self, writes: Writes) -> Result<Timestamp, CommitError> {
         self.commit_for(writes, 1).await
@@ -98,15 +99,17 @@ impl Transaction<'_> {
     }
 
     /// As [`Transaction::commit`], for so many transactions that share it. One that failed was one attempt.
-    pub(super) async fn commit_for(self, writes: Writes, sharing: u64) -> Result<Timestamp, CommitError> {
-        let outcomes = self.coordinator.outcomes();
-        let (phases, ended) = self.run_across_splits(writes).await;
-        let failed_for_all = ended.as_ref().is_err_and(CommitError::applied_nothing);
-        outcomes.note(phases, &ended, if failed_for_all { 1 } else { sharing });
-        if sharing > 1 {
-            outcomes.shared.inc_by(sharing);
-        }
-        ended
+    pub(super) fn commit_for(self, writes: Writes, sharing: u64) -> BoxFuture<'a, Result<Timestamp, CommitError>> {
+        Box::pin(async move {
+            let outcomes = self.coordinator.outcomes();
+            let (phases, ended) = self.run_across_splits(writes).await;
+            let failed_for_all = ended.as_ref().is_err_and(CommitError::applied_nothing);
+            outcomes.note(phases, &ended, if failed_for_all { 1 } else { sharing });
+            if sharing > 1 {
+                outcomes.shared.inc_by(sharing);
+            }
+            ended
+        })
     }
 
     /// No key depends on the layout, so a commit that has met the end of a partition can be sent again under a new id.

@@ -7,7 +7,7 @@ use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::time::Duration;
 
-use futures::future::join_all;
+use futures::future::{BoxFuture, join_all};
 use kotoba_state::ids::{PartitionId, Timestamp};
 use kotoba_state::kv::Key;
 use tokio::sync::oneshot;
@@ -60,23 +60,25 @@ struct Runner {
 
 impl Coordinator {
     /// Commits a transaction that has read nothing; the timestamp is the client's bookmark.
-    pub async fn commit_shared(
+    pub fn commit_shared(
         self: &Arc<Self>,
         writes: Writes,
         durability: Durability,
-    ) -> Result<Timestamp, CommitError> {
-        if writes.size_bytes() > MAX_BYTES {
-            return self.begin_with(durability).commit(writes).await;
-        }
-        let required = writes.conditions.iter().map(|condition| &condition.key);
-        let partition = self.only_partition_of(writes.writes.keys().chain(required));
-        // An edge within a partition goes with those between partitions, where they commit in all of them anyway.
-        let goes_along = durability == Durability::Quorum && writes.requires_existing() && self.shares_commits();
-        let queue_id = QueueId {
-            partition: partition.filter(|_| !goes_along),
-            durability,
-        };
-        self.share(queue_id, writes).await
+    ) -> BoxFuture<'_, Result<Timestamp, CommitError>> {
+        Box::pin(async move {
+            if writes.size_bytes() > MAX_BYTES {
+                return self.begin_with(durability).commit(writes).await;
+            }
+            let required = writes.conditions.iter().map(|condition| &condition.key);
+            let partition = self.only_partition_of(writes.writes.keys().chain(required));
+            // An edge within a partition goes with those between partitions, where they commit in all of them anyway.
+            let goes_along = durability == Durability::Quorum && writes.requires_existing() && self.shares_commits();
+            let queue_id = QueueId {
+                partition: partition.filter(|_| !goes_along),
+                durability,
+            };
+            self.share(queue_id, writes).await
+        })
     }
 
     /// Whether many transactions of several partitions come at a time.

@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 
 use bytes::Bytes;
-use futures::future::join_all;
+use futures::future::{BoxFuture, join_all};
 use kotoba_graph::key::index::follows_its_entity;
 use kotoba_graph::read::{Answer, Read};
 use kotoba_graph::sound;
@@ -127,32 +127,34 @@ impl Coordinator {
     }
 
     /// Answers reads until what they give takes `max_bytes`; gives those that are left as well.
-    async fn read_most(
-        &self,
+    fn read_most<'a>(
+        &'a self,
         snapshot: Timestamp,
         from: ReadFrom,
         reads: Vec<Read>,
         max_bytes: usize,
-        here: &mut LocalReads,
-    ) -> Result<(Vec<Answer>, Routed), ReadError> {
-        let found = self.read_local(snapshot, from, &reads, max_bytes, here).await?;
-        let (mut answers, mut left) = (Vec::with_capacity(reads.len()), Routed::new());
-        let mut damaged = Vec::new();
-        for (read, found) in reads.into_iter().zip(found) {
-            answers.push(match found {
-                Some(answer) => {
-                    note_damaged(answers.len(), &read, &answer, &mut damaged);
-                    answer
-                }
-                None => self.route(read, answers.len(), &mut left),
-            });
-        }
-        let asked = self.ask_most(snapshot, from, &mut answers, left, max_bytes, &mut damaged);
-        let left = asked.await?;
-        if !damaged.is_empty() {
-            here.lost.extend(self.mend(snapshot, &mut answers, damaged).await?);
-        }
-        Ok((answers, left))
+        here: &'a mut LocalReads,
+    ) -> BoxFuture<'a, Result<(Vec<Answer>, Routed), ReadError>> {
+        Box::pin(async move {
+            let found = self.read_local(snapshot, from, &reads, max_bytes, here).await?;
+            let (mut answers, mut left) = (Vec::with_capacity(reads.len()), Routed::new());
+            let mut damaged = Vec::new();
+            for (read, found) in reads.into_iter().zip(found) {
+                answers.push(match found {
+                    Some(answer) => {
+                        note_damaged(answers.len(), &read, &answer, &mut damaged);
+                        answer
+                    }
+                    None => self.route(read, answers.len(), &mut left),
+                });
+            }
+            let asked = self.ask_most(snapshot, from, &mut answers, left, max_bytes, &mut damaged);
+            let left = asked.await?;
+            if !damaged.is_empty() {
+                here.lost.extend(self.mend(snapshot, &mut answers, damaged).await?);
+            }
+            Ok((answers, left))
+        })
     }
 
     /// Asks for what is left as it is asked of other members; gives what is still left.

@@ -27,6 +27,7 @@ use std::sync::atomic::{AtomicU64, Ordering};
 use std::sync::{Arc, Mutex};
 use std::time::Duration;
 
+use futures::future::BoxFuture;
 use kotoba_state::ids::{PartitionId, Timestamp};
 use kotoba_state::kv::{self as state, CheckTxn, Command, Key, Op, Push, Status, TxnHead, TxnStatus};
 use tokio::sync::Semaphore;
@@ -166,27 +167,29 @@ impl PartitionLeader {
     }
 
     /// Answers one request of the protocol.
-    pub async fn handle(self: &Arc<Self>, request: Request) -> Response {
-        // The state machine itself refuses the commands of a partition that has ended, and what was closed stays readable.
-        let needs_present = matches!(
-            request,
-            Request::Read { .. }
-                | Request::ReadNewest { .. }
-                | Request::ReadIndex { .. }
-                | Request::ReadLive { .. }
-                | Request::ReadChanges { .. }
-                | Request::ReadFloor
-                | Request::History { .. }
-                | Request::Refresh(_)
-                | Request::CheckTxn { .. }
-                | Request::Lock(_)
-                | Request::RenewLocks(_)
-        );
-        let response = self.serve(request).await;
-        if needs_present && !matches!(response, Err(Failure::NotLeader { .. } | Failure::Broken(_))) {
-            self.check_not_ended()?;
-        }
-        response
+    pub fn handle(self: &Arc<Self>, request: Request) -> BoxFuture<'_, Response> {
+        Box::pin(async move {
+            // The state machine itself refuses the commands of a partition that has ended, and what was closed stays readable.
+            let needs_present = matches!(
+                request,
+                Request::Read { .. }
+                    | Request::ReadNewest { .. }
+                    | Request::ReadIndex { .. }
+                    | Request::ReadLive { .. }
+                    | Request::ReadChanges { .. }
+                    | Request::ReadFloor
+                    | Request::History { .. }
+                    | Request::Refresh(_)
+                    | Request::CheckTxn { .. }
+                    | Request::Lock(_)
+                    | Request::RenewLocks(_)
+            );
+            let response = self.serve(request).await;
+            if needs_present && !matches!(response, Err(Failure::NotLeader { .. } | Failure::Broken(_))) {
+                self.check_not_ended()?;
+            }
+            response
+        })
     }
 
     async fn serve(self: &Arc<Self>, request: Request) -> Response {

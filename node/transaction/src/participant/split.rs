@@ -5,7 +5,7 @@
 use std::sync::Arc;
 use std::time::Duration;
 
-use futures::future::try_join;
+use futures::future::{BoxFuture, try_join};
 use kotoba_graph::key::index::{fence, is_fence, without_slot};
 use kotoba_state::ids::{PartitionId, Timestamp};
 use kotoba_state::kv::{
@@ -85,28 +85,31 @@ impl Splitter {
     }
 
     /// Takes one step. It can be called again after any failure.
-    pub async fn step(&mut self) -> Result<Option<SplitOutcome>, Failure> {
-        self.leader.leading_term()?;
-        let (view, attempt) = (self.leader.group.view().map_err(failure)?, self.children[0]);
-        let look = move || Ok::<_, StoreError>((SplitState::load(view.as_ref())?, state::inheritance(view.as_ref())?));
-        let (split, inheritance) = blocking(look).await?;
-        match split {
-            Some(SplitState::Ended(_)) if self.are_children_open => return Ok(Some(SplitOutcome::Finished)),
-            Some(SplitState::Ended(ended)) if ended == attempt => self.open_children(inheritance).await?,
-            _ if self.is_to_cancel || split == Some(SplitState::Cancelled(attempt)) => {
-                let answer = self.propose(SplitCommand::Cancel(attempt)).await?;
-                let is_done = answer.state == Some(SplitState::Cancelled(attempt)) && !answer.has_queue;
-                return Ok(is_done.then_some(SplitOutcome::Cancelled));
-            }
-            Some(SplitState::Sending(sending)) if sending == attempt => self.send_or_end().await?,
-            _ => {
-                if self.propose(SplitCommand::Begin(attempt)).await?.state != Some(SplitState::Sending(attempt)) {
-                    return Err(Failure::Busy("the partition is in another attempt to split".to_owned()));
+    pub fn step(&mut self) -> BoxFuture<'_, Result<Option<SplitOutcome>, Failure>> {
+        Box::pin(async move {
+            self.leader.leading_term()?;
+            let (view, attempt) = (self.leader.group.view().map_err(failure)?, self.children[0]);
+            let look =
+                move || Ok::<_, StoreError>((SplitState::load(view.as_ref())?, state::inheritance(view.as_ref())?));
+            let (split, inheritance) = blocking(look).await?;
+            match split {
+                Some(SplitState::Ended(_)) if self.are_children_open => return Ok(Some(SplitOutcome::Finished)),
+                Some(SplitState::Ended(ended)) if ended == attempt => self.open_children(inheritance).await?,
+                _ if self.is_to_cancel || split == Some(SplitState::Cancelled(attempt)) => {
+                    let answer = self.propose(SplitCommand::Cancel(attempt)).await?;
+                    let is_done = answer.state == Some(SplitState::Cancelled(attempt)) && !answer.has_queue;
+                    return Ok(is_done.then_some(SplitOutcome::Cancelled));
                 }
-                self.last_write.0 = self.leader.group.applied_index();
+                Some(SplitState::Sending(sending)) if sending == attempt => self.send_or_end().await?,
+                _ => {
+                    if self.propose(SplitCommand::Begin(attempt)).await?.state != Some(SplitState::Sending(attempt)) {
+                        return Err(Failure::Busy("the partition is in another attempt to split".to_owned()));
+                    }
+                    self.last_write.0 = self.leader.group.applied_index();
+                }
             }
-        }
-        Ok(None)
+            Ok(None)
+        })
     }
 
     async fn send_or_end(&mut self) -> Result<(), Failure> {

@@ -14,6 +14,7 @@ use std::collections::BTreeMap;
 use std::sync::{Arc, Mutex};
 use std::time::{Duration, Instant};
 
+use futures::future::BoxFuture;
 use kotoba_raft::Group;
 use kotoba_state::ids::{MemberId, PartitionId};
 use kotoba_state::meta::driver::{
@@ -55,31 +56,33 @@ pub struct Driver {
 
 impl Driver {
     /// Runs until cancelled.
-    pub async fn run(mut self, cancel: CancellationToken) {
-        let mut leadership = self.meta.watch_leadership();
-        let mut was_leading = false;
-        let mut judged: Option<Instant> = None;
-        loop {
-            let leading = leadership.borrow_and_update().leading;
-            if leading && !was_leading {
-                self.leading_since = Instant::now();
-            }
-            was_leading = leading;
-            if leading {
-                let is_due = judged.is_none_or(|at| at.elapsed() >= self.membership.failure_detection_interval);
-                if is_due {
-                    judged = Some(Instant::now());
+    pub fn run(mut self, cancel: CancellationToken) -> BoxFuture<'static, ()> {
+        Box::pin(async move {
+            let mut leadership = self.meta.watch_leadership();
+            let mut was_leading = false;
+            let mut judged: Option<Instant> = None;
+            loop {
+                let leading = leadership.borrow_and_update().leading;
+                if leading && !was_leading {
+                    self.leading_since = Instant::now();
                 }
-                self.pass(is_due).await;
-            } else {
-                self.observed.send_replace(None);
+                was_leading = leading;
+                if leading {
+                    let is_due = judged.is_none_or(|at| at.elapsed() >= self.membership.failure_detection_interval);
+                    if is_due {
+                        judged = Some(Instant::now());
+                    }
+                    self.pass(is_due).await;
+                } else {
+                    self.observed.send_replace(None);
+                }
+                tokio::select! {
+                    () = cancel.cancelled() => return,
+                    changed = leadership.changed() => if changed.is_err() { return },
+                    () = tokio::time::sleep(self.interval) => {},
+                }
             }
-            tokio::select! {
-                () = cancel.cancelled() => return,
-                changed = leadership.changed() => if changed.is_err() { return },
-                () = tokio::time::sleep(self.interval) => {},
-            }
-        }
+        })
     }
 
     /// Observes everything once, judges which members are silent where that is due, then takes the steps that are safe now.

@@ -73,19 +73,21 @@ impl Gateway {
     }
 
     /// Runs a fragment for another member, and returns its encoded result.
-    pub async fn serve_fragment(self: &Arc<Self>, request: &RunFragmentRequest) -> Option<Vec<u8>> {
-        let job: Job = message::decode(&request.body).ok()?;
-        if self.closed_because().is_some() || job.text.len() > SHORT_TEXT_BYTES {
-            return None;
-        }
-        let fragment = self.plan_for_peer(&job.text)?.fragment?;
-        if fragment.digest != job.digest {
-            return None;
-        }
-        // Each member counts as one client. The numbers of real clients begin at the other end.
-        let client = ClientId((u64::MAX - 1).saturating_sub(request.envelope.as_ref()?.from_member_id));
-        let result = self.run_here(client, &fragment, job).await?;
-        Some(message::encode(&result))
+    pub fn serve_fragment<'a>(self: &'a Arc<Self>, request: &'a RunFragmentRequest) -> BoxFuture<'a, Option<Vec<u8>>> {
+        Box::pin(async move {
+            let job: Job = message::decode(&request.body).ok()?;
+            if self.closed_because().is_some() || job.text.len() > SHORT_TEXT_BYTES {
+                return None;
+            }
+            let fragment = self.plan_for_peer(&job.text)?.fragment?;
+            if fragment.digest != job.digest {
+                return None;
+            }
+            // Each member counts as one client. The numbers of real clients begin at the other end.
+            let client = ClientId((u64::MAX - 1).saturating_sub(request.envelope.as_ref()?.from_member_id));
+            let result = self.run_here(client, &fragment, job).await?;
+            Some(message::encode(&result))
+        })
     }
 
     /// The future is boxed because an attempt is what starts it.

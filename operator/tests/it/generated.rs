@@ -1,6 +1,7 @@
 //! The committed CRDs are what the code gives.
 
 use std::path::Path;
+use std::process::Command;
 
 use clap::ValueEnum;
 use kotoba_operator::crdgen::{Kind, yaml};
@@ -28,4 +29,15 @@ fn the_crds_are_small_enough_for_kubectl_apply() {
             .iter()
             .all(|kind| yaml(*kind).unwrap().len() < 200 * 1024)
     );
+}
+
+#[test]
+fn printing_into_a_closed_pipe_is_no_error() {
+    for command in ["crd", "reference"] {
+        let (reader, writer) = std::io::pipe().unwrap();
+        drop(reader);
+        let mut operator = Command::new(env!("CARGO_BIN_EXE_kotoba-operator"));
+        let output = operator.arg(command).stdout(writer).output().unwrap();
+        assert!(output.status.success() && output.stderr.is_empty(), "{output:?}");
+    }
 }

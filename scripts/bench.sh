@@ -21,8 +21,8 @@ etcd=$(kind-test/cluster/build-tool.sh etcd) || code=$?
 [[ $code == 0 || $code == 77 ]]
 postgres=$(command -v postgres || find /usr/lib/postgresql -name postgres -path '*/bin/*' 2>/dev/null | sort -V | tail -n 1 || true)
 neo4j=
-if [[ -x ../shared/peers/neo4j.sh && $* != *--neo4j* ]] && command -v java >/dev/null; then
-  neo4j=../shared/peers/neo4j.sh
+if [[ $* != *--neo4j* ]] && command -v java >/dev/null && command -v mvn >/dev/null; then
+  neo4j=bench/peers/neo4j.sh
 fi
 exec "${CARGO_TARGET_DIR:-target}/release/kotoba-bench" ${etcd:+--etcd "$etcd"} ${neo4j:+--neo4j "$neo4j"} \
   ${postgres:+--postgres "$(dirname "$(readlink -f "$postgres")")"} "$@"

@@ -119,14 +119,6 @@ fn report(cells: &Cells) -> Report {
     plots.fold(report, Report::plot)
 }
 
-/// Returns the median number of records per second from the samples of a report of this part.
-pub fn stored_rate(report: &Report, subject: Subject) -> Option<f64> {
-    let subject = serde_json::to_value(subject).ok()?;
-    let stored = report.samples.iter().find(|stored| stored["subject"] == subject)?;
-    let rounds = stored["samples"].as_array()?;
-    Some(median(rounds.iter().filter_map(|round| round["per_s"].as_f64())))
-}
-
 fn plot(cells: &Cells, operation: Operation) -> Plot {
     let mut lines = Lines::new();
     for (subject, samples) in cells.iter().filter(|(subject, _)| subject.operation == operation) {

@@ -31,6 +31,8 @@ processes together for one operation.
 The length of a sample applies to the sections in which clients run for a fixed time and which state no other time.
 Stolen CPU is the share of the wanted processor time that the host gave to other virtual machines. A high share makes
 the figures of that section less reliable.
+
+A section describes the build that the table names for it. Later builds can be faster or slower.
 ";
 
 /// Returns the page. `plots` is the path from the folder of the page to the folder of the plots.

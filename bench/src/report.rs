@@ -72,12 +72,6 @@ impl Report {
         self.goal(what, bound, measured)
     }
 
-    /// Returns the Markdown with which the text shows the plot of this name.
-    pub fn image(&self, name: &str) -> Option<&str> {
-        let ending = format!("/{name}.svg)");
-        self.text.lines().find(|line| line.ends_with(&ending))
-    }
-
     /// Adds a plot, and shows it at the current end of the text.
     pub fn plot(mut self, plot: Plot) -> Self {
         if plot.has_points() {

@@ -7,7 +7,7 @@ use anyhow::{Context, Result, ensure};
 
 use crate::part::Part;
 use crate::report::Report;
-use crate::{headlines, page, workload};
+use crate::{page, workload};
 
 const PAGE: &str = "RESULTS.md";
 const STORED: &str = "results";
@@ -21,7 +21,7 @@ pub fn write(folder: &Path, plots: &Path, part: Part, report: &Report) -> Result
     write_page(folder, plots)
 }
 
-/// Writes the page, and the plots that only its headlines show, from the stored reports.
+/// Writes the page, and the plot that only its headlines show, from the stored reports.
 pub fn write_page(folder: &Path, plots: &Path) -> Result<()> {
     let reports = Reports::read(folder)?;
     ensure!(
@@ -30,9 +30,6 @@ pub fn write_page(folder: &Path, plots: &Path) -> Result<()> {
         folder.join(STORED).display()
     );
     std::fs::create_dir_all(plots).context("making the folder of the plots")?;
-    for plot in headlines::plots(&reports) {
-        plot.write(plots)?;
-    }
     if let Some(report) = reports.get(Part::Workload) {
         workload::stored::bars(report).write(plots)?;
     }

@@ -1,7 +1,6 @@
 //! The graph of the walks, asked in Cypher and in SQL by a property that has an index. Every answer is checked.
 
 pub mod clients;
-pub mod stored;
 
 use std::collections::BTreeSet;
 use std::slice;
@@ -27,11 +26,11 @@ use crate::table::Table;
 use crate::traversal::graph::{Graph, NODES};
 use crate::traversal::postgres;
 
-pub const THREE: &str = "three members";
-pub const ONE: &str = "one member";
-pub const FALKOR: &str = "FalkorDB";
-pub const POSTGRES: &str = "PostgreSQL";
-pub const MANY: u16 = 32;
+const THREE: &str = "three members";
+const ONE: &str = "one member";
+const FALKOR: &str = "FalkorDB";
+const POSTGRES: &str = "PostgreSQL";
+const MANY: u16 = 32;
 const HEADS: [&str; 2] = ["statement, database", "clients"];
 const RATE: &str = "per second";
 const P50: &str = "p50 ms";

@@ -1,12 +1,10 @@
 //! Statements on data that is not at hand: a graph that is larger than the cache, and partitions on other members.
 
-use std::path::Path;
-
 use anyhow::{Context, Result, ensure};
 use tempfile::TempDir;
 
 use super::timings::Timings;
-use super::{GENERATOR, PARTITIONS, SHARED, loaded_members, python};
+use super::{GENERATOR, PARTITIONS, ldbc_folder, loaded_members, python};
 use crate::cypher::clients::Bolt;
 use crate::goals::Bound::AtMost;
 use crate::members::Members;
@@ -24,10 +22,6 @@ const TEXT_BYTES: i64 = 200;
 const NODES_AT_ONCE: i64 = 2_000;
 
 pub async fn measure(settings: &Settings) -> Result<Report> {
-    if !Path::new(GENERATOR).exists() {
-        let about = "This part was skipped, because it needs the folder `../shared/workload`.";
-        return Ok(Report::new(TITLE, about));
-    }
     let scale = settings.sizes.workload_percent as f64 / 100.0;
     let nodes = (scale * 200_000.0) as i64;
     let sent_bytes = bytes_sent_by_scan(settings, nodes).await?;
@@ -74,7 +68,7 @@ async fn time_statements(settings: &Settings, scale: f64, cache_mib: u32) -> Res
     let member = loaded_members(settings, 1, flags, &files).await?;
     let measure = [
         "bench/src/workload/measure.py",
-        SHARED,
+        &ldbc_folder(),
         &files,
         &member.bolt_address(0)?,
     ];

@@ -1,8 +1,9 @@
 """Loads the social graph, the LDBC data set and a small grid into one database.
 
-usage: load.py SHARED CSV_FOLDER BOLT_ADDRESS [KOTOBA_BINARY GRPC_ADDRESSES]
+usage: load.py LDBC_FOLDER CSV_FOLDER BOLT_ADDRESS [KOTOBA_BINARY GRPC_ADDRESSES]
 
 Without the last two arguments the database is Neo4j, and CSV_FOLDER must be its import folder.
+The LDBC data set is left out if LDBC_FOLDER does not exist.
 """
 
 import subprocess
@@ -12,6 +13,7 @@ from pathlib import Path
 
 from bolt import Connection
 
+STATEMENTS = Path(__file__).parents[2] / "workload/statements.toml"
 LDBC_KINDS = ["post", "person", "forum", "tag", "tagclass", "place", "organisation"]
 LDBC_INTEGERS = {"id", "creationDate", "birthday", "length", "joinDate", "classYear", "workFrom"}
 CONVERSIONS = {"": "", "int": "toInteger", "float": "toFloat"}
@@ -82,12 +84,13 @@ def load_ldbc(database: Connection, folder: Path) -> None:
             database.run(f"UNWIND $rows AS row {clause}", {"rows": rows[start : start + ROWS_AT_ONCE]})
 
 
-def main(shared: str, folder: str, address: str, *kotoba: str) -> None:
+def main(ldbc: str, folder: str, address: str, *kotoba: str) -> None:
     database = Connection(address)
-    for command in tomllib.loads(Path(shared, "workload/statements.toml").read_text())["schema"]:
+    for command in tomllib.loads(STATEMENTS.read_text())["schema"]:
         database.run(command)
     database.run("CALL db.awaitIndexes()")
-    load_ldbc(database, Path(shared, "ldbc-mini/data"))
+    if Path(ldbc).exists():
+        load_ldbc(database, Path(ldbc, "data"))
     database.run(GRID)
     if kotoba:
         load_with_kotoba(Path(folder), *kotoba)

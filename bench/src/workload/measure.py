@@ -19,6 +19,7 @@ from pathlib import Path
 from typing import Any
 
 from bolt import Connection, Rows
+from load import STATEMENTS
 
 LDBC_STATEMENTS = Path(__file__).parents[3] / "node/tests/process/conformance/ldbc.cypher"
 # Neo4j reaches its speed only after its code has been compiled.
@@ -63,14 +64,14 @@ def parameters_of(text: str, binding: dict[str, Any]) -> dict[str, Any]:
     return {name: binding[name] for name in re.findall(r"\$(\w+)", text)}
 
 
-def statements(shared: Path, bindings: list[dict[str, Any]]) -> Iterator[Statement]:
+def statements(ldbc: Path, bindings: list[dict[str, Any]]) -> Iterator[Statement]:
     for part in LDBC_STATEMENTS.read_text().split("\n// ")[1:]:
         name, text = part.split("\n", 1)
-        if name.startswith("I"):
-            answers = json.loads((shared / f"ldbc-mini/answers/{name}.json").read_text())["bindings"]
+        if name.startswith("I") and ldbc.exists():
+            answers = json.loads((ldbc / f"answers/{name}.json").read_text())["bindings"]
             group = "LDBC short" if name.startswith("IS") else "LDBC complex"
             yield Statement(group, name, text, [answer["params"] for answer in answers], runs=len(answers))
-    groups = tomllib.loads((shared / "workload/statements.toml").read_text())
+    groups = tomllib.loads(STATEMENTS.read_text())
     del groups["schema"]
     for group, members in groups.items():
         for name, fields in members.items():
@@ -130,7 +131,7 @@ def one_round(statement: Statement, databases: list[Connection], first_binding: 
 
 def main() -> None:
     parser = argparse.ArgumentParser(description=__doc__)
-    parser.add_argument("shared", type=Path)
+    parser.add_argument("ldbc_folder", type=Path, help="if it does not exist, the LDBC statements are left out")
     parser.add_argument("csv_folder", type=Path)
     parser.add_argument("addresses", nargs="+")
     parser.add_argument("--rounds", type=int, default=3, choices=range(1, 11))
@@ -144,7 +145,7 @@ def main() -> None:
     with contextlib.ExitStack() as writers:
         for address in arguments.addresses[1:] if arguments.beside_writer else []:
             writers.enter_context(writer(address, [binding["user"] for binding in bindings]))
-        for statement in statements(arguments.shared, bindings):
+        for statement in statements(arguments.ldbc_folder, bindings):
             if not re.search(arguments.only, f"{statement.group}.{statement.name}"):
                 continue
             # All databases must receive the same writes, so these are warmed up by whole rounds.

@@ -1,4 +1,4 @@
-//! The statements of `../shared/workload` and the LDBC reads on Neo4j, on one member and on three.
+//! The statements of `bench/workload` and the LDBC reads on Neo4j, on one member and on three.
 
 pub mod large;
 mod mix;
@@ -22,8 +22,7 @@ use crate::settings::Settings;
 use crate::table::Table;
 
 const TITLE: &str = "Cypher beside Neo4j";
-const SHARED: &str = "../shared";
-const GENERATOR: &str = "../shared/workload/generate.py";
+const GENERATOR: &str = "bench/workload/generate.py";
 const PARTITIONS: u32 = 16;
 /// So many of the first goals are repeated among the headlines.
 pub const HEADLINE_GOALS: usize = 5;
@@ -33,15 +32,10 @@ const WARM_UP_SAMPLES: u32 = 4;
 const READS: &str = "^(?!write|fresh|large|grid)";
 
 pub async fn measure(settings: &Settings) -> Result<Report> {
-    let Some(script) = settings
-        .programs
-        .neo4j
-        .as_ref()
-        .filter(|_| Path::new(GENERATOR).exists())
-    else {
+    let Some(script) = &settings.programs.neo4j else {
         return Ok(Report::new(
             TITLE,
-            "This part was skipped, because it needs Neo4j and the folder `../shared/workload`.",
+            "This part was skipped, because Neo4j needs Java 17 and Maven.",
         ));
     };
     let home = TempDir::new_in(&settings.data_dir)?;
@@ -51,7 +45,7 @@ pub async fn measure(settings: &Settings) -> Result<Report> {
 
     let neo4j_process = [neo4j::start(script, home.path()).await?];
     let neo4j = format!("{NEO4J_IP}:7687");
-    let load_neo4j = async { python(&["bench/src/workload/load.py", SHARED, &files, &neo4j]).await };
+    let load_neo4j = async { python(&["bench/src/workload/load.py", &ldbc_folder(), &files, &neo4j]).await };
     let (_, one) = tokio::try_join!(load_neo4j, loaded_members(settings, 1, Vec::new(), &files))?;
     let three = loaded_members(settings, 3, Vec::new(), &files).await?;
 
@@ -60,7 +54,7 @@ pub async fn measure(settings: &Settings) -> Result<Report> {
     let run = async |options: &[&str]| {
         let command = [
             "bench/src/workload/measure.py",
-            SHARED,
+            &ldbc_folder(),
             &files,
             &addresses[0],
             &addresses[1],
@@ -99,9 +93,14 @@ pub async fn measure(settings: &Settings) -> Result<Report> {
 
 fn report(scale: f64, quiet: &Timings, busy: &Timings, hard: &Timings, rates: &Table) -> Report {
     let [neo4j_rate, own_rate, _] = NAMES.map(|name| rates.value(name, mix::CLIENTS.into(), mix::RATE));
+    let ldbc = if Path::new(&ldbc_folder()).exists() {
+        "They also hold the mini data set of LDBC SNB. These are not LDBC Benchmark Results."
+    } else {
+        "The LDBC data set was not found, so its two classes of statements are left out."
+    };
     let about = format!(
         "Neo4j 5.26 Community, one member and three members hold the same social graph of {:.0} nodes and ten times as \
-         many relationships, and the mini data set of LDBC SNB. These are not LDBC Benchmark Results. One client runs each \
+         many relationships. {ldbc} One client runs each \
          statement on the three databases in turns, after a warm-up, and every answer must equal Neo4j's. A time \
          runs from the first byte sent to the last byte received, and is the median of the rounds. A class has the geometric \
          mean of its statements. A ratio below 1 means that KotobaDB is faster.",
@@ -109,7 +108,7 @@ fn report(scale: f64, quiet: &Timings, busy: &Timings, hard: &Timings, rates: &T
     );
     Report::new(TITLE, &about)
         .table(&quiet.classes())
-        .heading("Statements", "`../shared/workload/statements.toml` has their texts.")
+        .heading("Statements", "`bench/workload/statements.toml` has their texts.")
         .table(&quiet.statements())
         .heading(
             "Beside a writer",
@@ -171,7 +170,7 @@ async fn loaded_members(settings: &Settings, count: usize, flags: Vec<String>, f
     let binary = settings.programs.kotoba.display().to_string();
     python(&[
         "bench/src/workload/load.py",
-        SHARED,
+        &ldbc_folder(),
         files,
         &members.bolt_address(0)?,
         &binary,
@@ -179,6 +178,12 @@ async fn loaded_members(settings: &Settings, count: usize, flags: Vec<String>, f
     ])
     .await?;
     Ok(members)
+}
+
+/// The LDBC data set is not in the repository. If this folder does not exist, its statements are left out.
+fn ldbc_folder() -> String {
+    let shared = std::env::var("KOTOBA_SHARED").unwrap_or_else(|_| "../shared".to_owned());
+    format!("{shared}/ldbc-mini")
 }
 
 async fn python(arguments: &[&str]) -> Result<String> {

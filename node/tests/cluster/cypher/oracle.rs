@@ -96,7 +96,7 @@ struct Neo4j {
 impl Neo4j {
     /// Returns `None`, and reports the test as skipped, if Neo4j cannot be installed.
     fn start(home: &Path) -> Option<Self> {
-        let script = kotoba_testing::shared("peers/neo4j.sh")?;
+        let script = concat!(env!("CARGO_MANIFEST_DIR"), "/../bench/peers/neo4j.sh");
         let ip = Addresses::any().client.ip();
         let mut command = Command::new(concat!(env!("CARGO_MANIFEST_DIR"), "/tests/oracle/neo4j.sh"));
         let mut neo4j = Neo4j {

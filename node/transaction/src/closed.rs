@@ -189,7 +189,11 @@ impl ClosedSnapshots {
             call_everywhere(self.partitions.as_ref(), Request::Close { at }).await?;
             let mut allowance = Duration::ZERO;
             if self.partitions.may_be_far_from_leaders() {
-                self.wait_for_replicas(at).await;
+                if !self.wait_for_replicas(at).await {
+                    // Only the leaders can serve this snapshot. If they have just been lost, this call fails, and readers
+                    // keep the previous snapshot.
+                    call_everywhere(self.partitions.as_ref(), Request::Close { at }).await?;
+                }
                 allowance = taken.elapsed().min(MAX_ALLOWANCE);
             }
             let closed = ClosedSnapshot { at, taken, allowance };
@@ -198,14 +202,16 @@ impl ClosedSnapshots {
         })
     }
 
-    async fn wait_for_replicas(&self, at: Timestamp) {
+    /// Returns whether all replicas of this member have reached the snapshot in time.
+    async fn wait_for_replicas(&self, at: Timestamp) -> bool {
         let deadline = Instant::now() + WAIT_FOR_REPLICAS;
+        let mut have_reached = true;
         for partition in self.partitions.all() {
             if let Some(replica) = self.partitions.local_replica(partition) {
-                // A reader of a replica that is behind or damaged goes to the leader.
-                let _ = replica.wait_for_closed(at, deadline).await;
+                have_reached &= replica.wait_for_closed(at, deadline).await.unwrap_or(false);
             }
         }
+        have_reached
     }
 
     fn last_reader(&self) -> MutexGuard<'_, Instant> {

@@ -7,6 +7,7 @@ mod beside_writers;
 mod contention;
 mod edges;
 mod eventual;
+mod far_from_leaders;
 mod floors;
 mod group_commit;
 mod harness;

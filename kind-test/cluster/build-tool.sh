@@ -4,7 +4,7 @@
 # Needs no root. Ends with 77 where Go, or for checkov Python's venv, is not available, and says so.
 set -euo pipefail
 HERE=$(cd "$(dirname "${BASH_SOURCE[0]}")" && pwd)
-for part in settings say install/parts install/go-programs install/checkov install/schemas; do
+for part in settings say install/parts install/prebuilt install/go-programs install/checkov install/schemas; do
   # shellcheck source=/dev/null
   . "$HERE/$part.sh"
 done
@@ -24,8 +24,6 @@ main() {
   if ! is_built "$path" "$1" "$version"; then
     if [[ $1 == checkov ]]; then
       python3 -c 'import ensurepip, venv' 2>/dev/null || skip "checkov needs python3 with venv and pip"
-    else
-      command -v go >/dev/null || skip "$1 needs Go (1.26 or newer) on the PATH to be built"
     fi
     [[ $1 != schemas ]] || command -v jq >/dev/null || skip "the schemas need jq to be made"
     mkdir -p "$PROGRAMS/stamps"

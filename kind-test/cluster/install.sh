@@ -1,11 +1,11 @@
 #!/usr/bin/env bash
-# Installs and builds everything that up.sh needs: Debian packages, Kubernetes, etcd, CoreDNS, helm, kubeconform,
-# the local-path storage provisioner, and two small images. About ten minutes on two cores the first time.
+# Installs and builds everything that up.sh needs: Debian packages, Kubernetes, etcd, CoreDNS, helm,
+# the local-path storage provisioner, and two small images.
 # Every part is built aside, moved into the cache when whole, and only then stamped with its version: a build that
 # was cut off is done again, a part that is there is not. A second run takes well under a second.
 set -euo pipefail
 HERE=$(cd "$(dirname "${BASH_SOURCE[0]}")" && pwd)
-for part in settings say images install/parts install/packages install/kubernetes install/go-programs install/images; do
+for part in settings say images install/parts install/prebuilt install/packages install/kubernetes install/go-programs install/images; do
   # shellcheck source=/dev/null
   . "$HERE/$part.sh"
 done
@@ -17,7 +17,6 @@ etcd       $ETCD_VERSION bin
 coredns    $COREDNS_VERSION bin
 local_path $LOCAL_PATH_VERSION bin
 helm       $HELM_VERSION bin
-kubeconform $KUBECONFORM_VERSION bin
 pause      $PAUSE_IMAGE images
 helper     $HELPER_IMAGE images
 "

@@ -4,18 +4,19 @@
 # KOTOBA_OLDEST=1 chooses the oldest Kubernetes that is supported, KOTOBA_IPV6=1 a cluster without IPv4.
 # Change an address range here when it collides with a network of your machine; nothing else names one.
 
-# --- versions of what install.sh builds
-NEWEST_KUBERNETES=1.34.4 # the last line whose kubelet accepts cgroup v1 without a switch
+# --- versions of what install.sh installs; choose those of Kubernetes and helm from what conda-forge has
+NEWEST_KUBERNETES=1.34.3 # the last line whose kubelet accepts cgroup v1 without a switch
 OLDEST_KUBERNETES=1.30.14 # the lowest line that docs/install.md names
 KUBERNETES_VERSION=$NEWEST_KUBERNETES
 [[ -z ${KOTOBA_OLDEST:-} ]] || KUBERNETES_VERSION=$OLDEST_KUBERNETES
 ETCD_VERSION=3.6.5
 COREDNS_VERSION=1.14.7
-HELM_VERSION=3.22.0
-KUBECONFORM_VERSION=0.8.0
+CONDA_COREDNS_VERSION=1.8.4 # the only one that conda-forge has
+HELM_VERSION=3.19.0
 LOCAL_PATH_VERSION=0.0.30
 # --- and of what build-tool.sh builds besides
 PROMETHEUS_MODULE_VERSION=0.313.5 # Prometheus 3.13.5
+KUBECONFORM_VERSION=0.8.0
 KUBE_SCORE_VERSION=1.20.0
 PROMETHEUS_OPERATOR_VERSION=0.85.0
 CHECKOV_VERSION=3.3.30

@@ -1,5 +1,5 @@
 # shellcheck shell=bash
-# Builds the Kubernetes programs from the Go module k8s.io/kubernetes; sourced by install.sh.
+# Takes the Kubernetes programs from conda-forge, or else builds the Go module k8s.io/kubernetes; sourced by install.sh.
 # `go install` refuses that module (it has replace directives), so a small main module requires it and
 # repeats its replaces (the staging modules), each at the version published with that Kubernetes.
 
@@ -8,6 +8,7 @@ KUBERNETES_PROGRAMS=(kube-apiserver kube-controller-manager kube-scheduler kubel
 # build_kubernetes OUT_DIR
 build_kubernetes() {
   local module packages
+  from_conda "$1" "kubernetes=$KUBERNETES_VERSION" "${KUBERNETES_PROGRAMS[@]}" && return
   module=$(mktemp -d "$PROGRAMS/module.XXXXXX")
   packages=("${KUBERNETES_PROGRAMS[@]/#/k8s.io/kubernetes/cmd/}")
   write_kubernetes_module "$module/go.mod"

@@ -1,7 +1,7 @@
 # shellcheck shell=bash
 # Installs the Debian packages that the cluster needs and that are missing or half-installed; sourced by install.sh.
 # kubernetes-client is left out on purpose: its files can clash with another kubectl of the machine (dpkg fails),
-# and kubectl is built beside the other Kubernetes programs anyway.
+# and kubectl comes with the other Kubernetes programs anyway.
 
 PACKAGES=(
   containerd runc containernetworking-plugins # what runs the pods

@@ -10,13 +10,15 @@ limit_builds() {
   renice -n 5 -p $$ >/dev/null 2>&1 || true
 }
 
-sweep_half_builds() { rm -rf "$PROGRAMS"/{module,image,part}.*; }
+need_go() { command -v go >/dev/null || skip "this part needs Go 1.26 or newer on the PATH"; }
+
+sweep_half_builds() { rm -rf "$PROGRAMS"/{package,module,image,part}.*; }
 
 # build_part NAME VERSION FOLDER
 build_part() {
   local stamp=$PROGRAMS/stamps/$1 began=$SECONDS out
   [ "$(cat "$stamp" 2>/dev/null || true)" != "$2" ] || return 0
-  say "building $1 $2 ..."
+  say "installing $1 ..."
   rm -f "$stamp"
   out=$(mktemp -d "$PROGRAMS/part.XXXXXX")
   "build_$1" "$out" >&2
@@ -24,5 +26,5 @@ build_part() {
   mv -f "$out"/* "$PROGRAMS/$3/"
   rmdir "$out"
   printf '%s\n' "$2" >"$stamp"
-  say "built $1 $2 in $((SECONDS - began))s"
+  say "installed $1 in $((SECONDS - began))s"
 }

@@ -7,6 +7,7 @@
 # build_schemas OUT_DIR: a file KIND-GROUP-VERSION.json for each kind, with everything that it refers to.
 build_schemas() {
   local module file schema kind
+  need_go
   module=$(go mod download -json "k8s.io/kubernetes@v$KUBERNETES_VERSION" | jq -r .Dir)
   jq -r "$(schemas_filter)" "$module/api/openapi-spec/swagger.json" |
     while IFS=$'\t' read -r file schema; do printf '%s\n' "$schema" >"$1/$file"; done

@@ -2,4 +2,5 @@
 # Removes the Kubernetes that up.sh left, with all that is in it. What was built stays in the cache.
 set -euo pipefail
 cd "$(dirname "$0")/.."
-exec cargo run --quiet --locked --bin kind-test -- down
+[[ -x bin/kind-test ]] || KOTOBA_PROFILE=quick scripts/build-release.sh bin kind-test
+exec bin/kind-test down

@@ -3,6 +3,6 @@
 # The same Kubernetes and the same images as in the tests; running it again updates both. `make down` removes it.
 set -euo pipefail
 cd "$(dirname "$0")/.."
-[[ -x bin/kotoba && -x bin/kotoba-operator ]] || scripts/build-release.sh bin
-# Not `-p kind-test`: chosen by its name in the workspace it shares what `make test` has compiled.
-exec cargo run --quiet --locked --bin kind-test -- up
+# The database is built as for `make dev`, so that it is not compiled again.
+KOTOBA_PROFILE=${KOTOBA_PROFILE:-quick} KOTOBA_JEMALLOC=${KOTOBA_JEMALLOC:-0} scripts/build-release.sh bin kotoba kind-test
+exec bin/kind-test up

@@ -15,7 +15,8 @@ for argument in "$@"; do
 done
 
 scripts/build-release.sh bin kotoba
-cargo build --release --locked -p kotoba-bench
+profile=${KOTOBA_PROFILE:-release}
+cargo build --profile "$profile" --locked -p kotoba-bench
 code=0
 etcd=$(kind-test/cluster/build-tool.sh etcd) || code=$?
 [[ $code == 0 || $code == 77 ]]
@@ -24,5 +25,5 @@ neo4j=
 if [[ $* != *--neo4j* ]] && command -v java >/dev/null && command -v mvn >/dev/null; then
   neo4j=bench/peers/neo4j.sh
 fi
-exec "${CARGO_TARGET_DIR:-target}/release/kotoba-bench" ${etcd:+--etcd "$etcd"} ${neo4j:+--neo4j "$neo4j"} \
+exec "${CARGO_TARGET_DIR:-target}/$profile/kotoba-bench" ${etcd:+--etcd "$etcd"} ${neo4j:+--neo4j "$neo4j"} \
   ${postgres:+--postgres "$(dirname "$(readlink -f "$postgres")")"} "$@"

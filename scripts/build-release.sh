@@ -1,33 +1,56 @@
 #!/usr/bin/env bash
-# Builds the static release binaries `kotoba`, `kotoba-operator` and the plugin `kubectl-kotoba`, and copies them to a folder if
-# one is named. KOTOBA_PROFILE=quick builds them sooner, and less optimised.
-# `build-release.sh FOLDER kotoba` builds the database alone, without the libraries for Kubernetes.
+# build-release.sh [FOLDER [GROUP...]]: builds static programs, and copies them to the folder. The first two groups are the default:
+#   kotoba     the database
+#   operator   kotoba-operator and the plugin kubectl-kotoba
+#   kind-test  these two and kind-test, which starts a local Kubernetes and tests on it
+# KOTOBA_PROFILE names another profile than `release`. KOTOBA_JEMALLOC=0 uses the system's allocator, which needs no compiling.
 #
-# Static, because the images are made from scratch; one build serves the laptop, the images and the tests.
-# The target is named even where it is the host's: only then does crt-static spare the build scripts and macros.
+# The programs are static because the images contain nothing else.
+# The target is named even if it is the host's, so that crt-static does not apply to build scripts and macros.
 set -euo pipefail
 cd "$(dirname "$0")/.."
 
+folder=${1:-}
+groups=("${@:2}")
+[[ $# -gt 1 ]] || groups=(kotoba operator)
 profile=${KOTOBA_PROFILE:-release}
-target=$(rustc -vV | sed -n 's/^host: //p')
+target=$(rustc --print host-tuple)
+built=${CARGO_TARGET_DIR:-target}/$target/$profile
+
 build() {
-  RUSTFLAGS="${RUSTFLAGS:-} -C target-feature=+crt-static" cargo build --profile "$profile" --locked --target "$target" --bins "$@"
+  RUSTFLAGS="${RUSTFLAGS:-} -C target-feature=+crt-static" cargo build --profile "$profile" --locked --target "$target" --timings --bins "$@"
 }
-# Apart from the operator, whose libraries would add features: the database is the same binary with it and without.
-build -p kotoba-node
-programs=(kotoba)
-if [[ ${2:-} != kotoba ]]; then
-  build -p kotoba-operator -p kotoba-kubectl
-  programs+=(kotoba-operator kubectl-kotoba)
-fi
-built="${CARGO_TARGET_DIR:-target}/$target/$profile"
-if [[ $# -gt 0 ]]; then
-  mkdir -p "$1"
-  for program in "${programs[@]}"; do
+
+copy_to_folder() {
+  [[ $folder ]] || return 0
+  mkdir -p "$folder"
+  local program
+  for program in "$@"; do
     # Symbols are most of a binary. Debuggers, perf and backtraces find them in the file beside it.
-    objcopy --only-keep-debug "$built/$program" "$1/$program.debug"
-    rm -f "$1/$program"
-    objcopy --strip-all --add-gnu-debuglink="$1/$program.debug" "$built/$program" "$1/$program"
-    chmod 755 "$1/$program"
+    objcopy --only-keep-debug "$built/$program" "$folder/$program.debug"
+    rm -f "$folder/$program"
+    objcopy --strip-all --add-gnu-debuglink="$folder/$program.debug" "$built/$program" "$folder/$program"
+    chmod 755 "$folder/$program"
   done
-fi
+}
+
+# The groups are built separately, because the libraries for Kubernetes would add features to those of the database.
+for group in "${groups[@]}"; do
+  case $group in
+    kotoba)
+      features=()
+      [[ ${KOTOBA_JEMALLOC:-1} != 0 ]] || features=(--no-default-features)
+      build -p kotoba-node "${features[@]}"
+      copy_to_folder kotoba
+      ;;
+    operator)
+      build -p kotoba-operator -p kotoba-kubectl
+      copy_to_folder kotoba-operator kubectl-kotoba
+      ;;
+    kind-test)
+      build -p kotoba-operator -p kotoba-kubectl -p kind-test
+      copy_to_folder kotoba-operator kubectl-kotoba kind-test
+      ;;
+    *) echo "there is no group $group; the groups are: kotoba operator kind-test" >&2 && exit 2 ;;
+  esac
+done

@@ -1,55 +1,42 @@
 #!/usr/bin/env bash
-# The gate before a commit. It never writes to the checkout. `check.sh PART` runs one part alone.
+# Runs the checks that need no running database. It never writes to the checkout. `check.sh PART` runs one part alone.
 set -euo pipefail
 cd "$(dirname "$0")/.."
 # shellcheck source=needs.sh
 source scripts/needs.sh
 
-parts=(format licences compile lints tests generated chart)
+parts=(format scripts licences lints generated manual chart)
 
 check_format() {
   cargo fmt --all --check
   scripts/console.sh check || [[ $? == 77 ]]
 }
 
+check_scripts() {
+  local shell_scripts
+  mapfile -t shell_scripts < <(git ls-files '*.sh' .ci/run)
+  run_tool shellcheck 0.11 --severity=warning --external-sources --source-path=SCRIPTDIR "${shell_scripts[@]}"
+  run_tool actionlint 1.7
+  run_tool ruff 0.16 check --no-cache --select E9,F .
+  # Add new Python programs to this list, but not their tests.
+  run_tool mypy 1 --strict --cache-dir=/dev/null bench/workload scripts/book.py
+}
+
 # Advisories are not checked, because their database needs the internet.
 check_licences() {
-  local deny
-  deny=$(conda_program cargo-deny cargo-deny-0.19 'cargo-deny=0.19') || {
-    missing "cargo-deny could not be installed; put it or micromamba on the PATH"
-    exit 77
-  }
-  "$deny" --locked check --hide-inclusion-graph licenses bans sources
-}
-
-# The harness prints times only with an unstable option. The runner's variable unlocks it for the harness, not for the compiler.
-cargo_test() {
-  cargo --config "target.'cfg(unix)'.runner = ['env', 'RUSTC_BOOTSTRAP=1']" test --workspace --locked --tests "$@"
-}
-
-# With --bins, every program is built too, so that later phases need no further build.
-check_compile() {
-  cargo build --workspace --locked --bins --tests
+  run_tool cargo-deny 0.19 --locked check --hide-inclusion-graph licenses bans sources
 }
 
 check_lints() {
-  cargo clippy --workspace --all-targets --locked -- -D warnings
-}
-
-# Only two tests run at a time, because many of them start whole clusters.
-check_tests() {
-  command -v tmux >/dev/null || install_packages tmux || true
-  # A test uses promtool. Its first build takes longer than a test may.
-  kind-test/cluster/build-tool.sh promtool >/dev/null || [[ $? == 77 ]]
-  log=$(mktemp)
-  trap 'rm -f "$log"' EXIT
-  cargo_test --no-fail-fast -- --test-threads=2 -Z unstable-options --report-time | tee "$log"
-  printf '\nThe twenty slowest tests, in seconds:\n'
-  sed -n 's/^test \([^ ]*\) .* <\([0-9]*\)\.[0-9]*s>$/\2\t\1/p' "$log" | sort -rn | sed -n 1,20p
+  cargo clippy-all -- -D warnings
 }
 
 check_generated() {
-  KOTOBA_BUILT=${CARGO_TARGET_DIR:-target}/debug scripts/generate.sh --check
+  scripts/generate.sh --check
+}
+
+check_manual() {
+  scripts/docs.sh
 }
 
 check_chart() {

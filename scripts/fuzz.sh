@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # Fuzzes the parsers with libFuzzer: `fuzz.sh SECONDS [TARGET...]` runs each target for that long. It needs a C++ compiler.
-# An input that fails is left in target/fuzz. Add it to node/tests/fuzz/inputs/TARGET, where `make test` runs it.
+# An input that fails is left in target/fuzz. Add it to node/tests/fuzz/inputs/TARGET, where `make integration` runs it.
 set -euo pipefail
 
 # Cargo calls this script as its compiler. Only the crates with parsers are instrumented, so no library is compiled again.
@@ -20,7 +20,7 @@ shift
 inputs=node/tests/fuzz/inputs
 [[ $# -gt 0 ]] || set -- "$inputs"/*
 built=${CARGO_TARGET_DIR:-target}
-RUSTC_WORKSPACE_WRAPPER=$PWD/scripts/fuzz.sh cargo build --workspace --locked --example fuzz --features kotoba-node/fuzz
+RUSTC_WORKSPACE_WRAPPER=$PWD/scripts/fuzz.sh cargo build-all --example fuzz --features kotoba-node/fuzz
 
 failed=0
 for target in "${@##*/}"; do

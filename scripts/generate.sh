@@ -1,17 +1,12 @@
 #!/usr/bin/env bash
 # Writes the generated files: the CRDs, docs/settings.md and docs/reference. With --check it writes nothing, and fails if one
 # of them is stale.
-#
-# KOTOBA_BUILT names a folder that already holds kotoba, kotoba-operator and kubectl-kotoba. The tests build them with other
-# features than `cargo build` does, so building them again here would compile all dependencies a second time.
 set -euo pipefail
 cd "$(dirname "$0")/.."
 
-built=${KOTOBA_BUILT:-}
-if [[ -z $built ]]; then
-  cargo build --quiet --locked --bin kotoba --bin kotoba-operator --bin kubectl-kotoba
-  built=${CARGO_TARGET_DIR:-target}/debug
-fi
+# Naming a test gives the libraries the features that they have in `make test`, so they are not compiled a second time.
+cargo build-all --quiet --bin kotoba --bin kotoba-operator --bin kubectl-kotoba --test it
+built=${CARGO_TARGET_DIR:-target}/debug
 
 # The files are first written to this folder, under the paths that they have in the checkout.
 fresh=$(mktemp -d)

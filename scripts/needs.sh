@@ -34,3 +34,14 @@ conda_program() {
   ) 9>"$folder.lock" || return 1
   echo "$folder/bin/$1"
 }
+
+# run_tool NAME VERSION ARGUMENT...: runs a program from the PATH, or from conda-forge's package of the same name.
+# If neither is available, it reports the check as skipped and returns 77.
+run_tool() {
+  local program
+  program=$(conda_program "$1" "$1-$2" "$1=$2") || {
+    missing "$1 could not be installed; put it or micromamba on the PATH"
+    return 77
+  }
+  "$program" "${@:3}"
+}

@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Runs the checks that are too long for `make test`. `soak.sh PART...` runs only those parts. CONTRIBUTING.md describes them.
+# Runs the checks that are too long for CI. `soak.sh PART...` runs only those parts. CONTRIBUTING.md describes them.
 set -euo pipefail
 cd "$(dirname "$0")/.."
 
@@ -17,11 +17,12 @@ soak_model() {
 }
 
 ignored_tests() {
-  cargo test --workspace --locked --tests --no-fail-fast -- --ignored "$@"
+  cargo test-all --tests --no-fail-fast -- --ignored "$@"
 }
 
 soak_faults() {
-  ignored_tests --test-threads=2 --skip conformance:: --skip cypher::oracle:: --skip large_move:: \
+  KOTOBA_PROFILE=${KOTOBA_PROFILE:-quick} scripts/build-release.sh bin kotoba
+  KOTOBA_BINARY=$PWD/bin/kotoba ignored_tests --test-threads=2 --skip conformance:: --skip cypher::oracle:: --skip large_move:: \
     --skip the_data_of_a_release_is_made --skip large_transactions_
 }
 
@@ -68,9 +69,8 @@ soak_large-transactions() {
 }
 
 kind_test() {
-  KOTOBA_PROFILE=${KOTOBA_PROFILE:-quick} scripts/build-release.sh bin
-  scripts/check.sh compile
-  "${CARGO_TARGET_DIR:-target}/debug/kind-test" run "$@"
+  KOTOBA_PROFILE=${KOTOBA_PROFILE:-quick} scripts/build-release.sh bin kotoba kind-test
+  bin/kind-test run "$@"
 }
 
 soak_kubernetes() {
@@ -86,7 +86,8 @@ soak_oldest-kubernetes() {
 # The figures are written to target/soak/RESULTS.md.
 measure() {
   scripts/build-release.sh bin kotoba
-  cargo run --quiet --locked --release -p kotoba-bench -- --rounds 1 --results target/soak --plots target/soak --only "$@"
+  cargo run --quiet --locked --profile "${KOTOBA_PROFILE:-release}" -p kotoba-bench -- \
+    --rounds 1 --results target/soak --plots target/soak --only "$@"
 }
 
 soak_backups() {

@@ -1,41 +1,50 @@
 #!/usr/bin/env bash
-# Runs the checks, the tests of all crates, the console in a browser, and the end-to-end tests on a real Kubernetes. It installs
-# what it needs, and ends with the time of each phase and the list of skipped tests.
-#
-# KOTOBA_KEEP=1 leaves the Kubernetes running. A Kubernetes from `make up` is used, and is left as it was.
+# Runs the tests of one command: `test.sh test`, `test.sh integration` or `test.sh e2e`. CONTRIBUTING.md describes them.
+# The run ends with the time of each phase and the list of skipped tests.
 set -euo pipefail
 cd "$(dirname "$0")/.."
+# shellcheck source=needs.sh
+source scripts/needs.sh
 # shellcheck source=phases.sh
 source scripts/phases.sh
-
-# In CI the checkout is new each time, so the compiled libraries are kept in the cache. Nobody debugs there.
-if [[ -n ${CI:-} && -z ${CARGO_TARGET_DIR:-} ]]; then
-  export CARGO_TARGET_DIR=${KOTOBA_CACHE:-$HOME/.cache/kotoba}/target CARGO_INCREMENTAL=0 CARGO_PROFILE_DEV_DEBUG=0
-  uses_cache=1
-fi
+trap report EXIT
 export KOTOBA_PROFILE=${KOTOBA_PROFILE:-quick}
 
-# The next checkout has another path, so it could not use what was compiled of this one.
-remove_own_crates() {
-  cargo clean --quiet --workspace
-  cargo clean --quiet --workspace --profile "$KOTOBA_PROFILE" --target "$(rustc -vV | sed -n 's/^host: //p')"
+# run_tests TARGET...: runs only two tests at a time, because many of them start whole clusters.
+# The harness prints times only with an unstable option. The runner's variable unlocks it for the harness, not for the compiler.
+run_tests() {
+  local code=0
+  cargo test-all --config "target.'cfg(unix)'.runner = ['env', 'RUSTC_BOOTSTRAP=1']" --no-fail-fast "$@" -- \
+    --test-threads=2 -Z unstable-options --report-time | tee "$records/log" || code=$?
+  printf '\nThe ten slowest tests, in seconds:\n'
+  sed -n 's/^test \([^ ]*\) .* <\([0-9]*\)\.[0-9]*s>$/\2\t\1/p' "$records/log" | sort -rn | sed -n 1,10p
+  return "$code"
 }
-trap 'report; [[ -z ${uses_cache:-} ]] || remove_own_crates || true' EXIT
 
-phase "format" scripts/check.sh format
-phase "licences" scripts/check.sh licences
+# The tests that use these programs report it if they are missing. An installation takes longer than a test may.
+install_programs() {
+  command -v tmux >/dev/null || install_packages tmux || true
+  kind-test/cluster/build-tool.sh promtool >/dev/null || [[ $? == 77 ]]
+}
 
-# One build alone leaves processors idle, so two run side by side. Tests start after both, because they depend on timeouts.
-phase "binaries (parallel)" scripts/build-release.sh bin >"$records/binaries" 2>&1 &
-binaries=$!
-failed=0
-phase "lints" scripts/check.sh lints && phase "compile" scripts/check.sh compile || failed=$?
-wait "$binaries" || failed=$?
-cat "$records/binaries"
-[[ $failed == 0 ]] || exit "$failed"
-
-phase "generated" scripts/check.sh generated
-phase "tests" scripts/check.sh tests
-phase "chart" scripts/check.sh chart
-phase "console" scripts/console.sh test
-phase "kubernetes" "${CARGO_TARGET_DIR:-target}/debug/kind-test" run --short
+case ${1:-} in
+  test)
+    targets=(--lib --test it)
+    phase compile cargo test-all --no-run "${targets[@]}"
+    phase tests run_tests "${targets[@]}"
+    ;;
+  integration)
+    targets=(--test cluster --test process --test released --bin kotoba-bench)
+    phase install install_programs
+    phase binary scripts/build-release.sh bin kotoba
+    phase compile cargo test-all --no-run "${targets[@]}"
+    export KOTOBA_BINARY=$PWD/bin/kotoba
+    phase tests run_tests "${targets[@]}"
+    phase console scripts/console.sh test
+    ;;
+  e2e)
+    phase binaries scripts/build-release.sh bin kotoba kind-test
+    phase kubernetes bin/kind-test run --short
+    ;;
+  *) echo "usage: test.sh test|integration|e2e" >&2 && exit 2 ;;
+esac

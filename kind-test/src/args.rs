@@ -44,7 +44,7 @@ pub struct RunArgs {
     /// Run this step alone, or these, with commas, in the order of a run, on what an earlier run with --keep has left
     #[arg(long, value_name = "STEP", value_delimiter = ',')]
     pub only: Vec<String>,
-    /// Run only the steps that `make test` runs
+    /// Run only the steps that `make e2e` runs
     #[arg(long, conflicts_with = "only")]
     pub short: bool,
     /// Stop after this step

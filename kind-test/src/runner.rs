@@ -72,9 +72,10 @@ fn clear(settings: &Settings) -> Result<()> {
     Ok(())
 }
 
+/// In CI, this panics instead, because a run there must include Kubernetes.
 fn skipped(reason: &str) -> ExitCode {
     println!();
-    kotoba_testing::unsupported(&format!("the tests on Kubernetes did not run: {reason}"));
+    kotoba_testing::missing(&format!("the tests on Kubernetes did not run: {reason}"));
     ExitCode::from(SKIPPED)
 }
 

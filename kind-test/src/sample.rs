@@ -47,7 +47,7 @@ async fn print_hints(settings: &Settings, kubeconfig: &Path) {
     let namespace = SAMPLE.namespace;
     println!();
     println!("export KUBECONFIG={}", kubeconfig.display());
-    // A Kubernetes that was built from source comes with its own kubectl and helm.
+    // The Kubernetes of kind-test/cluster comes with its own kubectl and helm.
     let found = Program::new(settings.cluster_script("tool.sh")).args(["kubectl"]);
     if let Ok(kubectl) = found.run(LOOKUP_LIMIT).await
         && let Some(folder) = Path::new(kubectl.trim()).parent()

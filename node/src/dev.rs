@@ -6,15 +6,18 @@ use std::path::{Path, PathBuf};
 use std::time::{Duration, Instant};
 
 use anyhow::Context;
+use kotoba_proto::v1::CheckHealthResponse;
 use kotoba_state::meta::FirstMember;
 use tokio::time::sleep;
 
 use crate::config::{BoltSettings, DEFAULT_BOLT_PORT, DEFAULT_PEER_PORT, ImportSettings, ListenSettings, Settings};
 use crate::listen::raise_open_files;
-use crate::member::{FoundError, FoundingRequest};
+use crate::member::{FoundError, FoundingRequest, findings, status};
 use crate::run::{Member, ended_by_signal};
 
 const READY_WITHIN: Duration = Duration::from_secs(30);
+/// A kept cluster can stay unhealthy, for example during a restore. It has to run so that it can be repaired.
+const HEALTHY_WITHIN: Duration = Duration::from_secs(15);
 const LOOK_AGAIN_AFTER: Duration = Duration::from_millis(20);
 const IMPORT_DIRECTORY: &str = "./import";
 /// Zones of the members in turn.
@@ -49,7 +52,8 @@ pub async fn run(
     }
     found(&members).await?;
     wait_until_ready(&members).await?;
-    print_welcome(&members, &data_dir, begun.elapsed())?;
+    let health = wait_until_healthy(&members).await?;
+    print_welcome(&members, &health, &data_dir, begun.elapsed())?;
     ended_by_signal().await?;
     for member in members {
         member.stop().await;
@@ -133,15 +137,44 @@ async fn wait_until_ready(members: &[Member]) -> anyhow::Result<()> {
     Ok(())
 }
 
-fn print_welcome(members: &[Member], data_dir: &Path, took: Duration) -> std::io::Result<()> {
+/// Returns what `kotoba health` would report, as soon as that is healthy or the time is up.
+async fn wait_until_healthy(members: &[Member]) -> anyhow::Result<CheckHealthResponse> {
+    let first = &members.first().context("a cluster has members")?.process;
+    let running = first.running().context("the first member has stopped")?;
+    let deadline = Instant::now() + HEALTHY_WITHIN;
+    loop {
+        let health = findings::check(&status::gather(&running).await, first).await;
+        if health.is_healthy || Instant::now() >= deadline {
+            return Ok(health);
+        }
+        sleep(LOOK_AGAIN_AFTER).await;
+    }
+}
+
+fn print_welcome(
+    members: &[Member],
+    health: &CheckHealthResponse,
+    data_dir: &Path,
+    took: Duration,
+) -> std::io::Result<()> {
     let mut out = std::io::stdout().lock();
+    let state = if health.is_healthy {
+        "ready"
+    } else {
+        "running but not healthy"
+    };
     writeln!(
         out,
-        "KotobaDB with {} members is ready after {:.1} s; data in {}",
+        "KotobaDB with {} members is {state} after {:.1} s; data in {}",
         members.len(),
         took.as_secs_f64(),
         data_dir.display()
     )?;
+    if !health.is_healthy {
+        for finding in &health.findings {
+            writeln!(out, "  - {finding}")?;
+        }
+    }
     for member in members {
         let config = &member.process.config;
         let bolt = member

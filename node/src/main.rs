@@ -4,11 +4,11 @@ use std::process::ExitCode;
 
 use clap::Parser;
 use kotoba_node::command::{self, Cli};
-use tikv_jemallocator::Jemalloc;
 
 /// Many threads allocate what others free; the system's allocator took a quarter of a load's processor time.
+#[cfg(feature = "jemalloc")]
 #[global_allocator]
-static ALLOCATOR: Jemalloc = Jemalloc;
+static ALLOCATOR: tikv_jemallocator::Jemalloc = tikv_jemallocator::Jemalloc;
 
 #[tokio::main]
 async fn main() -> ExitCode {

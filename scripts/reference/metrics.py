@@ -8,7 +8,7 @@ from member import Member
 from page import code, page, prose, table
 
 INTRODUCTION = """
-This page lists the Prometheus metrics of members and of the operator. [Operations](../operations.md#metrics) explains
+This page lists the Prometheus metrics of members and of the operator. [Monitoring](../monitoring.md) explains
 how to collect them, and describes the dashboard and the alerts.
 
 While `make dev` is running, this command reads one metric of the first member:

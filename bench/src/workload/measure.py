@@ -67,7 +67,7 @@ def parameters_of(text: str, binding: dict[str, Any]) -> dict[str, Any]:
 def statements(ldbc: Path, bindings: list[dict[str, Any]]) -> Iterator[Statement]:
     for part in LDBC_STATEMENTS.read_text().split("\n// ")[1:]:
         name, text = part.split("\n", 1)
-        if name.startswith("I") and ldbc.exists():
+        if name.startswith("I") and (ldbc / "answers").exists():
             answers = json.loads((ldbc / f"answers/{name}.json").read_text())["bindings"]
             group = "LDBC short" if name.startswith("IS") else "LDBC complex"
             yield Statement(group, name, text, [answer["params"] for answer in answers], runs=len(answers))
@@ -131,7 +131,7 @@ def one_round(statement: Statement, databases: list[Connection], first_binding: 
 
 def main() -> None:
     parser = argparse.ArgumentParser(description=__doc__)
-    parser.add_argument("ldbc_folder", type=Path, help="if it does not exist, the LDBC statements are left out")
+    parser.add_argument("ldbc_folder", type=Path, help="without its answers, the LDBC statements are left out")
     parser.add_argument("csv_folder", type=Path)
     parser.add_argument("addresses", nargs="+")
     parser.add_argument("--rounds", type=int, default=3, choices=range(1, 11))

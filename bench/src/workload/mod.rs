@@ -93,7 +93,7 @@ pub async fn measure(settings: &Settings) -> Result<Report> {
 
 fn report(scale: f64, quiet: &Timings, busy: &Timings, hard: &Timings, rates: &Table) -> Report {
     let [neo4j_rate, own_rate, _] = NAMES.map(|name| rates.value(name, mix::CLIENTS.into(), mix::RATE));
-    let ldbc = if Path::new(&ldbc_folder()).exists() {
+    let ldbc = if Path::new(&ldbc_folder()).join("answers").exists() {
         "They also hold the mini data set of LDBC SNB. These are not LDBC Benchmark Results."
     } else {
         "The LDBC data set was not found, so its two classes of statements are left out."

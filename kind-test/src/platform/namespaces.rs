@@ -14,7 +14,7 @@ const CANNOT: i32 = 77;
 /// The script has said the particular reason on stderr.
 const WHY_NOT: &str = "this machine offers neither a Docker engine with kind nor what kind-test/cluster/up.sh needs \
      (root, network namespaces; its reason stands above)";
-/// The first time Kubernetes is built from source: 13 minutes on two cores, more where they are shared.
+/// Without micromamba, the first start builds Kubernetes from source. That takes 13 minutes on two idle cores.
 const UP_LIMIT: Duration = Duration::from_secs(40 * 60);
 const LOAD_LIMIT: Duration = Duration::from_secs(180);
 const NODE_LIMIT: Duration = Duration::from_secs(60);

@@ -264,6 +264,12 @@ pub const ALL: &[Step] = &[
         upgrade::from_second_release
     ),
     step!(
+        "upgrade-level-2",
+        "the third release is rolled to this one, back, and forward again under a writer; the upgrade is finished",
+        30,
+        upgrade::from_third_release
+    ),
+    step!(
         "placed",
         "a second cluster: too large at first, placed by podTemplate, spared an overlay that is refused",
         15,
@@ -440,7 +446,7 @@ pub const ALL: &[Step] = &[
     step!("uninstall", "the operator goes, the CRD stays", 4, removal::operator),
 ];
 
-/// The steps of a short run, as in `make test`. `make soak` runs all steps.
+/// The steps of a short run, as in `make e2e`. `make soak` runs all steps.
 pub const SHORT: &[&str] = &[
     "kubernetes",
     "images",

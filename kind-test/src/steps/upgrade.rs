@@ -27,6 +27,8 @@ enum Release {
     First,
     /// Format level 1.
     Second,
+    /// Format level 2.
+    Third,
 }
 
 pub async fn from_first_release(main: &mut Trial) -> Result<()> {
@@ -37,10 +39,15 @@ pub async fn from_second_release(main: &mut Trial) -> Result<()> {
     upgrade(main, Release::Second).await
 }
 
+pub async fn from_third_release(main: &mut Trial) -> Result<()> {
+    upgrade(main, Release::Third).await
+}
+
 async fn upgrade(main: &mut Trial, release: Release) -> Result<()> {
     let commit = match release {
         Release::First => "f78aa4f",
         Release::Second => "fb0dd75",
+        Release::Third => "8aa8fc0d",
     };
     let Some(released) = images::provide_released(&main.settings, &main.platform, commit).await? else {
         return Ok(());
@@ -78,7 +85,7 @@ async fn story(trial: &mut Trial, release: Release, released: &Image, present: &
             "an index was not refused:{said}"
         ),
         // The released build has to maintain this index after the rollback.
-        Release::Second => ensure!(created.status.success(), "an index was refused:{said}"),
+        Release::Second | Release::Third => ensure!(created.status.success(), "an index was refused:{said}"),
     }
     roll_to(trial, released).await?;
     roll_to(trial, present).await?;
@@ -100,7 +107,7 @@ async fn story(trial: &mut Trial, release: Release, released: &Image, present: &
     trial.verify_writes().await?;
     match release {
         Release::First => super::secure::secure(trial).await,
-        Release::Second => Ok(()),
+        Release::Second | Release::Third => Ok(()),
     }
 }
 

@@ -1,6 +1,6 @@
 //! A member that requires TLS is founded only over TLS, also from its own machine.
 
-use crate::member::{Member, Ports, chosen_kotoba};
+use crate::member::{Member, Ports, kotoba};
 use crate::wait::{ensure, run, until};
 
 #[test]
@@ -12,14 +12,10 @@ fn a_member_that_requires_tls_refuses_a_bootstrap_without_it() {
             "cert ca ca".to_owned(),
             format!("cert member ca tls {}", ports.peer.ip()),
         ] {
-            let made = chosen_kotoba()
-                .current_dir(&folder)
-                .args(line.split(' '))
-                .output()
-                .unwrap();
+            let made = kotoba().current_dir(&folder).args(line.split(' ')).output().unwrap();
             assert!(made.status.success(), "{made:?}");
         }
-        let mut serve = chosen_kotoba();
+        let mut serve = kotoba();
         serve
             .env("KOTOBA_TLS_DIR", &tls_dir)
             .env("KOTOBA_REQUIRE_MEMBER_TLS", "true");
@@ -30,10 +26,10 @@ fn a_member_that_requires_tls_refuses_a_bootstrap_without_it() {
         })
         .await;
 
-        let plain = chosen_kotoba().args(["bootstrap", &peer]).output().unwrap();
+        let plain = kotoba().args(["bootstrap", &peer]).output().unwrap();
         let refusal = String::from_utf8_lossy(&plain.stderr);
         assert!(refusal.contains("accepts a bootstrap only over TLS"), "{plain:?}");
-        let mut secure = chosen_kotoba();
+        let mut secure = kotoba();
         let secure = secure
             .env("KOTOBA_TLS_DIR", &tls_dir)
             .args(["bootstrap", &peer])

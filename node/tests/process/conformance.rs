@@ -14,7 +14,7 @@ use kotoba_graph::value::Value;
 
 use crate::bolt::{Bolt, RESET, RUN, last_word, map};
 use crate::comparison::{compare, cycle_indexes};
-use crate::member::{Member, Ports, chosen_kotoba, found, kotoba};
+use crate::member::{Member, Ports, found, kotoba};
 use crate::tck::{self, Database, Failure, Table};
 
 impl Database for Bolt {
@@ -36,7 +36,7 @@ pub fn with_cluster(members: usize, partitions: &str, test: impl FnOnce(SocketAd
     let members = Vec::from_iter((0..members).map(|index| {
         let ports = Ports::free();
         let settings = format!("bolt = \"{}\"", bolt_address(ports));
-        Member::start_by(chosen_kotoba(), ports, &data.path().join(index.to_string()), &settings)
+        Member::start_by(kotoba(), ports, &data.path().join(index.to_string()), &settings)
     }));
     let runtime = tokio::runtime::Runtime::new().unwrap();
     runtime.block_on(found(&members, &["--cluster-id", "tck", "--partitions", partitions]));

@@ -1,4 +1,4 @@
-//! A large partition gets a second copy while it takes writes. These tests run the binary that `KOTOBA_BINARY` names.
+//! A large partition gets a second copy while it takes writes.
 
 use std::time::{Duration, Instant};
 
@@ -8,7 +8,7 @@ use kotoba_proto::v1::{JoinClusterRequest, MemberState, Operation, ReplicaRole};
 use rand::distr::{Alphanumeric, SampleString};
 
 use crate::graph::create_node;
-use crate::member::{Member, Ports, chosen_kotoba, found};
+use crate::member::{Member, Ports, found, kotoba};
 use crate::wait::{ensure, until};
 
 const WRITE_BYTES_PER_S: usize = 1_000_000;
@@ -90,7 +90,7 @@ fn moves_with_one_snapshot(state_mib: usize, snapshot_mib_per_s: usize, write_by
     tokio::runtime::Runtime::new().unwrap().block_on(async {
         let data = tempfile::tempdir().unwrap();
         let settings = format!("[storage]\nsnapshot_mib_per_s = {snapshot_mib_per_s}");
-        let start = |name| Member::start_by(chosen_kotoba(), Ports::free(), &data.path().join(name), &settings);
+        let start = |name| Member::start_by(kotoba(), Ports::free(), &data.path().join(name), &settings);
         let members = [start("first"), start("second")];
         let [first, second] = &members;
         found(&members[..1], &["--partitions", "1", "--replication-factor", "2"]).await;

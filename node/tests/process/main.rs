@@ -1,4 +1,6 @@
 //! The binary `kotoba` itself: what it says when it cannot start, and how it stands what the system or clients do to it.
+//!
+//! If `KOTOBA_BINARY` is set, the tests run that binary instead of the one that was built with them.
 
 #![allow(clippy::unwrap_used, reason = "a test fails where it unwraps")]
 
@@ -29,6 +31,5 @@ mod small_disk;
 mod start;
 #[path = "../../cypher/tests/it/tck/mod.rs"]
 mod tck;
-mod tutorial;
 #[path = "../cluster/wait.rs"]
 mod wait;

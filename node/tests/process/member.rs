@@ -101,7 +101,7 @@ impl Member {
     pub async fn founded_with_files(data_dir: &Path, files: u32) -> Self {
         let mut shell = Command::new("sh");
         let limited = format!("ulimit -n {files} && exec \"$0\" \"$@\"");
-        shell.args(["-c", &limited, env!("CARGO_BIN_EXE_kotoba")]);
+        shell.args(["-c", &limited]).arg(binary());
         Self::start_by(shell, Ports::free(), data_dir, "").found("test").await
     }
 
@@ -261,14 +261,14 @@ pub async fn found(members: &[Member], flags: &[&str]) {
     }
 }
 
-/// The binary, without the settings in the environment of the tests.
-pub fn kotoba() -> Command {
-    program(Path::new(env!("CARGO_BIN_EXE_kotoba")))
+/// Returns the binary that `KOTOBA_BINARY` names, or else the one that was built with the tests.
+pub fn binary() -> PathBuf {
+    std::env::var_os("KOTOBA_BINARY").map_or_else(|| env!("CARGO_BIN_EXE_kotoba").into(), PathBuf::from)
 }
 
-/// Returns the binary that `KOTOBA_BINARY` names, or else the one that was built with the tests.
-pub fn chosen_kotoba() -> Command {
-    std::env::var_os("KOTOBA_BINARY").map_or_else(kotoba, |path| program(Path::new(&path)))
+/// The binary, without the settings in the environment of the tests.
+pub fn kotoba() -> Command {
+    program(&binary())
 }
 
 /// As [`kotoba`], of any build.

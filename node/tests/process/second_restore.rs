@@ -4,18 +4,18 @@ use std::path::Path;
 use std::process::Output;
 
 use crate::graph::{create_node, find_nodes};
-use crate::member::{Member, Ports, chosen_kotoba, found};
+use crate::member::{Member, Ports, found, kotoba};
 use crate::wait::run;
 
 async fn founded(folder: &Path, cluster_id: &str) -> Member {
-    let member = Member::start_by(chosen_kotoba(), Ports::free(), &folder.join(cluster_id), "");
+    let member = Member::start_by(kotoba(), Ports::free(), &folder.join(cluster_id), "");
     let flags = ["--cluster-id", cluster_id, "--partitions", "1"];
     found(std::slice::from_ref(&member), &flags).await;
     member
 }
 
 fn command(member: &Member, folder: &Path, line: &str) -> Output {
-    let mut command = chosen_kotoba();
+    let mut command = kotoba();
     command
         .current_dir(folder)
         .env("KOTOBA_CLUSTER", member.ports.client.to_string());

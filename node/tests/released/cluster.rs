@@ -3,35 +3,63 @@
 use std::path::Path;
 
 use kotoba_proto::KotobaCluster;
+use serde_json::Value;
 use tempfile::TempDir;
+use tokio::process::Command;
 
-use crate::member::{Member, Ports, program};
+use crate::member::{Member, Ports, found, program};
+use crate::releases::this_build;
 use crate::wait::{ensure, until};
 
 pub const MEMBERS: usize = 3;
 
 pub struct Cluster {
     pub ports: Vec<Ports>,
+    /// The members are told each other's addresses, unless `kotoba bootstrap` founds the cluster.
+    has_peers: bool,
     directories: Vec<TempDir>,
     members: Vec<Option<Member>>,
 }
 
 impl Cluster {
     pub async fn of(build: &Path) -> Self {
-        let mut cluster = Cluster {
-            ports: (0..MEMBERS).map(|_| Ports::free()).collect(),
-            directories: (0..MEMBERS).map(|_| tempfile::tempdir().unwrap()).collect(),
-            members: Vec::new(),
-        };
+        let mut cluster = Self::without_members(true);
         cluster.members = (0..MEMBERS).map(|at| Some(cluster.start(at, build))).collect();
         healthy(&cluster.client()).await;
         cluster
     }
 
+    /// Founds a cluster with two partitions, so that a split is quick, and makes it record its changes.
+    pub async fn recording(build: &Path) -> Self {
+        let mut cluster = Self::without_members(false);
+        let members: Vec<Member> = (0..MEMBERS).map(|at| cluster.start(at, build)).collect();
+        found(&members, &["--cluster-id", "recording", "--partitions", "2"]).await;
+        cluster.members = members.into_iter().map(Some).collect();
+        healthy(&cluster.client()).await;
+        // A new cluster gets its format level a moment after its founding.
+        until("recorded changes", || async {
+            let output = cluster.command(build, &["changes", "enable"]).output().await.unwrap();
+            ensure(output.status.success(), || format!("{output:?}"))
+        })
+        .await;
+        cluster
+    }
+
+    fn without_members(has_peers: bool) -> Self {
+        Cluster {
+            ports: (0..MEMBERS).map(|_| Ports::free()).collect(),
+            has_peers,
+            directories: (0..MEMBERS).map(|_| tempfile::tempdir().unwrap()).collect(),
+            members: Vec::new(),
+        }
+    }
+
     fn start(&self, at: usize, build: &Path) -> Member {
         let peers: Vec<String> = self.ports.iter().map(|ports| ports.peer.to_string()).collect();
         let mut command = program(build);
-        command.env("KOTOBA_PEERS", peers.join(","));
+        if self.has_peers {
+            command.env("KOTOBA_PEERS", peers.join(","));
+        }
         Member::start_by(command, self.ports[at], self.directories[at].path(), "")
     }
 
@@ -50,6 +78,32 @@ impl Cluster {
         let (status, log) = self.start(at, build).ended().await;
         assert!(!status.success(), "{log}");
         log
+    }
+
+    /// Returns a command of any build that is directed at this cluster.
+    pub fn command(&self, build: &Path, arguments: &[&str]) -> Command {
+        let mut command = Command::from(program(build));
+        command
+            .env("KOTOBA_CLUSTER", self.addresses())
+            .args(arguments)
+            .kill_on_drop(true);
+        command
+    }
+
+    /// Runs a command that must succeed, and returns its output.
+    pub async fn ask(&self, build: &Path, arguments: &[&str]) -> String {
+        let output = self.command(build, arguments).output().await.unwrap();
+        assert!(output.status.success(), "{arguments:?}: {output:?}");
+        String::from_utf8(output.stdout).unwrap()
+    }
+
+    /// Runs a statement, and returns its rows or its error.
+    pub async fn rows(&self, statement: &str) -> Result<Vec<Value>, String> {
+        let mut query = self.command(&this_build(), &["query", statement, "-o", "json"]);
+        let output = query.output().await.unwrap();
+        ensure(output.status.success(), || format!("{statement}: {output:?}"))?;
+        let rows = str::from_utf8(&output.stdout).unwrap().lines();
+        Ok(rows.map(|row| serde_json::from_str(row).unwrap()).collect())
     }
 
     pub fn member(&self, at: usize) -> &Member {

@@ -75,7 +75,8 @@ fn said_of(words: &str) -> impl Iterator<Item = String> {
         let (_, rest) = words.split_once(&format!("[{name}: "))?;
         Some(rest.split_once(']')?.0.to_owned())
     };
-    let variable = tag("env").map(|variable| format!("is {}", variable.trim_end_matches('=')));
+    // The help also shows the value that the variable has on this machine, which is no promise.
+    let variable = tag("env").map(|variable| format!("is {}", variable.split('=').next().unwrap_or_default()));
     let default = tag("default").map(|value| format!("is {value} by default"));
     let values = tag("possible values").unwrap_or_default();
     let of_its_own = words.strip_prefix("- ").and_then(|line| line.split_once(':'));

@@ -11,10 +11,10 @@ pub fn release_in_the_making() -> Option<OsString> {
 }
 
 /// The program of the release that is being made, else the one that was built with the tests.
-pub fn program_of(name: &str, built: &str) -> PathBuf {
+pub fn program_of(name: &str, built: impl Into<PathBuf>) -> PathBuf {
     match std::env::var_os("KOTOBA_RELEASE_PROGRAMS") {
         Some(folder) => Path::new(&folder).join(name),
-        None => PathBuf::from(built),
+        None => built.into(),
     }
 }
 

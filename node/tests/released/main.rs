@@ -5,8 +5,10 @@
 
 mod answers;
 mod archive;
+mod changes;
 mod cluster;
 mod data;
+mod documents;
 mod facts;
 #[path = "../cluster/graph.rs"]
 #[expect(dead_code, reason = "shared with the tests of clusters, which use more of it")]

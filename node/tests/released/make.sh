@@ -7,8 +7,8 @@ KOTOBA_RELEASE=$1 KOTOBA_RELEASE_PROGRAMS=$(realpath "$2")
 export KOTOBA_RELEASE KOTOBA_RELEASE_PROGRAMS
 
 rm -rf "$1/members"
-cargo test --workspace --test released -- --test-threads=1 --include-ignored is_made is_still_there
-cargo test --workspace --test it -- released:: of_released_plugins
+cargo test-all --test released -- --test-threads=1 --include-ignored is_made is_still_there
+cargo test-all --test it -- released::
 
 tar --create --sort=name --owner=0 --group=0 --directory "$1/members" . | zstd -19 --force -o "$1/members.tar.zst"
 rm -r "$1/members"

@@ -17,6 +17,8 @@ mod embedding;
 mod events;
 #[path = "f78aa4f/program.rs"]
 mod program;
+#[path = "8aa8fc0d/program.rs"]
+mod program_of_third_release;
 #[path = "f78aa4f/examples/transaction.rs"]
 #[allow(dead_code, reason = "its main is for people")]
 mod transaction;
@@ -29,6 +31,7 @@ fn programs_that_ask_a_cluster_work_as_they_did() {
         program::run(&addresses).await.unwrap();
         assert_eq!(client::run(&addresses).await.unwrap(), ["Ada", "Charles"]);
         assert_eq!(transaction::run(&addresses).await.unwrap(), (70, 30));
+        program_of_third_release::run(&addresses).await.unwrap();
     });
 }
 

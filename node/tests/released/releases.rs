@@ -3,6 +3,7 @@
 use std::path::{Path, PathBuf};
 
 use crate::lists::program_of;
+use crate::member::binary;
 
 /// A folder beside this file for each release.
 pub fn folder() -> PathBuf {
@@ -14,5 +15,5 @@ pub fn text(release: &Path, name: &str) -> String {
 }
 
 pub fn this_build() -> PathBuf {
-    program_of("kotoba", env!("CARGO_BIN_EXE_kotoba"))
+    program_of("kotoba", binary())
 }

@@ -10,7 +10,8 @@ use kotoba_proto::KotobaCluster;
 use kotoba_proto::v1::{Node, Row, Value};
 
 use crate::archive::released_program;
-use crate::cluster::{Cluster, MEMBERS};
+use crate::cluster::{Cluster, MEMBERS, healthy};
+use crate::documents::{add_batch, assert_batches, assert_constraints, create_schema};
 use crate::graph::{create_edge, create_node, find_edges, find_nodes, get_nodes, nodes, update_node};
 use crate::member::program;
 use crate::releases::this_build;
@@ -86,7 +87,7 @@ fn members_of_level_1_are_rolled_to_this_build_and_back_and_finished_under_a_wri
 
         finish(&mut cluster, clients).await;
         let said = cluster.refused(0, &released.path).await;
-        assert!(said.contains("have format level 2"), "{said}");
+        assert!(said.contains("have format level 3"), "{said}");
         drop(cluster);
 
         // After a rollback, the released build has to restore a backup that was taken during the upgrade.
@@ -97,6 +98,51 @@ fn members_of_level_1_are_rolled_to_this_build_and_back_and_finished_under_a_wri
         assert!(output.status.success(), "{output:?}");
         let rows = restored.client().count(find_nodes("Row", [])).await.unwrap();
         assert!(rows >= rows_before_backup, "{rows} rows of {rows_before_backup}");
+    });
+}
+
+#[test]
+fn members_of_level_2_are_rolled_to_this_build_and_back_and_finished_under_a_writer_and_splits() {
+    let Some(released) = released_program("8aa8fc0d") else {
+        return;
+    };
+    run(async {
+        let mut cluster = Cluster::recording(&released.path).await;
+        cypher(&cluster, INDEX).await.unwrap();
+        create_schema(&cluster).await;
+        add_batch(&cluster, 1).await;
+        let clients = Clients::start(&cluster.addresses());
+        // The partitions are split while the release has the majority, and again while this build has it.
+        for (at, partitions, batch) in [(0, "4", 2), (1, "8", 3)] {
+            cluster.replace(at, &this_build()).await;
+            cluster
+                .ask(&this_build(), &["scale", "--partitions", partitions, "--wait"])
+                .await;
+            healthy(&cluster.client()).await;
+            add_batch(&cluster, batch).await;
+            assert_batches(&cluster, batch).await;
+        }
+        cluster.replace(2, &this_build()).await;
+        upgrade(&cluster, "status", "\"can_go_back\":true").await;
+        upgrade(&cluster, "status", "\"level\":2").await;
+        add_batch(&cluster, 4).await;
+        roll(&mut cluster, &released.path).await;
+        assert_batches(&cluster, 4).await;
+
+        finish(&mut cluster, clients).await;
+        assert_batches(&cluster, 4).await;
+        assert_constraints(&cluster).await;
+        // The change stream has each row once, whichever build has recorded it.
+        let recorded = "CALL db.cdc.earliest() YIELD id \
+                        CALL db.cdc.query(id, [{select: 'n', operation: 'c', labels: ['Row']}]) YIELD txId \
+                        RETURN count(*) AS count";
+        let stored = "MATCH (:Row) RETURN count(*) AS count";
+        assert_eq!(
+            cluster.rows(recorded).await.unwrap(),
+            cluster.rows(stored).await.unwrap()
+        );
+        let said = cluster.refused(0, &released.path).await;
+        assert!(said.contains("has format level 3"), "{said}");
     });
 }
 
@@ -121,7 +167,7 @@ async fn finish(cluster: &mut Cluster, clients: Clients) {
     roll(cluster, &this_build()).await;
     upgrade(cluster, "status", "\"state\":\"window\"").await;
     upgrade(cluster, "finish", "\"can_go_back\":false").await;
-    upgrade(cluster, "status", "\"level\":2").await;
+    upgrade(cluster, "status", "\"level\":3").await;
     until("the index is accepted", || cypher(cluster, INDEX)).await;
     cypher(cluster, "CALL db.awaitIndexes()").await.unwrap();
     let written = clients.end().await;

@@ -1,5 +1,5 @@
-//! A cluster of the second release with indexes, constraints, users and TLS opens with this build, and so do its backup and its
-//! export. Each must give the answers that the release gave. README.md describes the archive.
+//! A released cluster with indexes, constraints, users and TLS opens with this build, and so do its backup and its export. Each
+//! must give the answers that the release gave. README.md describes the archives.
 
 use std::fs;
 use std::net::{Ipv4Addr, SocketAddr};
@@ -20,7 +20,9 @@ use crate::request::{Answer, send};
 use crate::stored::Addresses;
 use crate::wait::{ensure, run, until};
 
-/// The release omitted the seconds of these times in the Query API. `corrected.txt` records the correction.
+const SECOND_RELEASE: &str = "fb0dd75";
+const THIRD_RELEASE: &str = "8aa8fc0d";
+/// The second release omitted the seconds of these times in the Query API. `corrected.txt` records the correction.
 const CORRECTED_TIMES: [(&str, &str); 3] = [
     ("1928-01-01T00:00Z", "1928-01-01T00:00:00Z"),
     ("1928-06-01T12:00+05:45", "1928-06-01T12:00:00+05:45"),
@@ -67,8 +69,17 @@ struct Session<'a> {
 
 #[test]
 fn secured_members_of_the_second_release_answer_and_admit_as_they_did() {
+    members_answer_and_admit(SECOND_RELEASE);
+}
+
+#[test]
+fn split_members_of_the_third_release_answer_search_and_admit_as_they_did() {
+    members_answer_and_admit(THIRD_RELEASE);
+}
+
+fn members_answer_and_admit(release: &str) {
     let _addresses = Addresses::hold();
-    let (_directory, data) = unpacked();
+    let (_directory, data) = unpacked(release);
     let logins: Value = serde_json::from_str(&text(&data, "logins.json")).unwrap();
     let login = |pair: &Value| Some(serde_json::from_value::<Login>(pair.clone()).unwrap());
     if has_expired() {
@@ -116,16 +127,26 @@ fn secured_members_of_the_second_release_answer_and_admit_as_they_did() {
 
 #[test]
 fn the_backup_of_the_second_release_is_restored() {
-    read_into_a_new_cluster("restore", "backup");
+    read_into_a_new_cluster(SECOND_RELEASE, "restore", "backup");
 }
 
 #[test]
 fn the_export_of_the_second_release_is_loaded() {
-    read_into_a_new_cluster("load", "export");
+    read_into_a_new_cluster(SECOND_RELEASE, "load", "export");
 }
 
-fn read_into_a_new_cluster(command: &str, source: &str) {
-    let (directory, data) = unpacked();
+#[test]
+fn the_backup_of_the_third_release_is_restored() {
+    read_into_a_new_cluster(THIRD_RELEASE, "restore", "backup");
+}
+
+#[test]
+fn the_export_of_the_third_release_is_loaded() {
+    read_into_a_new_cluster(THIRD_RELEASE, "load", "export");
+}
+
+fn read_into_a_new_cluster(release: &str, command: &str, source: &str) {
+    let (directory, data) = unpacked(release);
     run(async {
         let member = Member::founded(&directory.path().join("new"), "").await;
         let session = Session {
@@ -139,9 +160,13 @@ fn read_into_a_new_cluster(command: &str, source: &str) {
     });
 }
 
-fn unpacked() -> (TempDir, PathBuf) {
+fn unpacked(release: &str) -> (TempDir, PathBuf) {
     let directory = tempfile::tempdir().unwrap();
-    unpack(&folder().join("fb0dd75/secured.tar.zst"), directory.path(), |_| true);
+    unpack(
+        &folder().join(release).join("secured.tar.zst"),
+        directory.path(),
+        |_| true,
+    );
     let data = directory.path().join("data");
     (directory, data)
 }

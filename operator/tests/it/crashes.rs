@@ -249,11 +249,13 @@ fn an_operator_that_dies_at_any_write_of_a_scale_in_is_replaced_without_a_trace(
 }
 
 #[test]
+#[ignore = "takes long: make soak runs it"]
 fn an_operator_that_dies_at_any_write_of_a_scale_in_that_is_taken_back_is_replaced_without_a_trace() {
     dying_at_every_write_changes_nothing(Story::InTakenBack);
 }
 
 #[test]
+#[ignore = "takes long: make soak runs it"]
 fn an_operator_that_dies_at_any_write_of_a_roll_is_replaced_without_a_trace() {
     dying_at_every_write_changes_nothing(Story::Roll);
 }

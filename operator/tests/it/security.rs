@@ -145,7 +145,14 @@ async fn rotation(death: Option<(usize, When)>) -> usize {
     world.api.tripwire.writes().saturating_sub(writes)
 }
 
+#[tokio::test]
+async fn a_ca_is_replaced_though_the_operator_dies_halfway() {
+    let writes = rotation(None).await;
+    rotation(Some((writes / 2, When::After))).await;
+}
+
 #[test]
+#[ignore = "takes long: make soak runs it"]
 fn a_ca_is_replaced_though_the_operator_dies_at_any_write() {
     let life = |death| {
         tokio::runtime::Builder::new_current_thread()

@@ -3,6 +3,8 @@
 //! Half of the graphs are partly written by the statement's own transaction, so that stored and changed entities meet. Two of three
 //! are given indexes on the way.
 
+use std::ops::Range;
+
 use kotoba_cypher::{Changes, Placement};
 use rand::SeedableRng;
 use rand::rngs::StdRng;
@@ -13,13 +15,23 @@ use crate::local::Locality;
 use crate::memory::{Memory, Parameters};
 use crate::naive::{Graph, INDEXES, random_pair};
 
-const GRAPHS: u64 = 500;
 const STATEMENTS_OF_A_GRAPH: usize = 48;
 
 #[test]
 fn random_statements_give_what_nested_loops_give() {
+    compare_on_graphs(0..50);
+}
+
+#[test]
+#[ignore = "it takes minutes; `make soak` runs it"]
+fn random_statements_give_what_nested_loops_give_on_more_graphs() {
+    compare_on_graphs(50..500);
+}
+
+fn compare_on_graphs(seeds: Range<u64>) {
+    let statements = seeds.clone().count() * STATEMENTS_OF_A_GRAPH;
     let mut with_rows = 0;
-    for seed in 0..GRAPHS {
+    for seed in seeds {
         let (mut random, mut graph, mut memory) = (StdRng::seed_from_u64(seed), Graph::default(), Memory::default());
         (memory.page, memory.slots) = (*[1, 3, usize::MAX].choose(&mut random).unwrap(), 3);
         memory.locality = [Locality::Remote, Locality::Mixed, Locality::Local][seed as usize / 3 % 3];
@@ -58,5 +70,5 @@ fn random_statements_give_what_nested_loops_give() {
             with_rows += usize::from(!expected.is_empty());
         }
     }
-    assert!(with_rows > 8_000, "{with_rows}");
+    assert!(with_rows > statements / 3, "{with_rows} of {statements}");
 }

@@ -4,7 +4,8 @@
 //! |---|---|
 //! | 0 | the first release, which does not know of levels |
 //! | 1 | the commands `RaiseLevel` and `SetSchema` with their rows; keys of indexes; cursors with a checksum; holds and restores; users |
-//! | 2 | the commands `AnnounceAddresses`, `SetScale`, `InitializeScale`, `Plan`, `SetRegions`, `SetZone` and `JoinAsReadReplica`, with their rows; the change `AddUsers`; advisory locks; the command `Stage`; the call `RunFragment`; the timeline, change rows, and the commands for streams, followers and read-only clusters; splits. This level is not released, so every new format belongs to it |
+//! | 2 | the commands `AnnounceAddresses`, `SetScale`, `InitializeScale`, `Plan`, `SetRegions`, `SetZone` and `JoinAsReadReplica`, with their rows; the change `AddUsers`; advisory locks; the command `Stage`; the call `RunFragment`; the timeline, change rows, and the commands for streams, followers and read-only clusters; splits |
+//! | 3 | nothing yet. This level is not released, so every new format belongs to it |
 
 use std::collections::BTreeSet;
 
@@ -16,7 +17,7 @@ use super::command::Answer;
 use crate::ids::MemberId;
 
 /// This build reads all levels up to this one.
-pub const LEVEL: u32 = 2;
+pub const LEVEL: u32 = 3;
 pub const LEVEL_OF_ACCESS: u32 = 1;
 pub const LEVEL_OF_BACKUPS: u32 = 1;
 pub const LEVEL_OF_INDEXES: u32 = 1;

@@ -4,7 +4,7 @@ use std::fs;
 use std::os::unix::fs::PermissionsExt;
 
 use super::{Site, command_in, fails, succeeds};
-use crate::member::chosen_kotoba;
+use crate::member::kotoba;
 use crate::wait::{ensure, run, until};
 
 /// Starts a member with certificates from the folder `ca`, and with the audit log `audit.log`.
@@ -12,7 +12,7 @@ async fn with_tls() -> Site {
     let folder = tempfile::tempdir().unwrap();
     succeeds(command_in(folder.path(), "cert ca ca"));
     fs::create_dir(folder.path().join("tls")).unwrap();
-    let mut serve = chosen_kotoba();
+    let mut serve = kotoba();
     serve.env("KOTOBA_TLS_DIR", "tls").env("KOTOBA_AUDIT_FILE", "audit.log");
     let site = Site::start(serve, folder).await;
     site.succeeds(&format!("cert member ca tls {}", site.member.ports.client.ip()));

@@ -10,7 +10,7 @@ use serde_json::json;
 
 use super::Site;
 use crate::bolt::{Bolt, PULL, RUN, map};
-use crate::member::chosen_kotoba;
+use crate::member::kotoba;
 use crate::wait::run;
 
 const MEMORY_MIB: u64 = 512;
@@ -45,7 +45,7 @@ struct Small {
 
 impl Small {
     async fn start() -> Self {
-        let mut serve = chosen_kotoba();
+        let mut serve = kotoba();
         serve.env("KOTOBA_MEMORY_MIB", MEMORY_MIB.to_string());
         let site = Site::start(serve, tempfile::tempdir().unwrap()).await;
         let cap = Cap::on(site.member.pid());

@@ -1,4 +1,4 @@
-//! What an administrator runs into: logins, limits, files and backups. These tests run the binary that `KOTOBA_BINARY` names.
+//! What an administrator runs into: logins, limits, files and backups.
 
 mod backups;
 mod files;
@@ -15,7 +15,7 @@ use serde_json::Value;
 use tempfile::TempDir;
 
 use crate::bolt::{Bolt, HELLO, LOGON, map};
-use crate::member::{Member, Ports, chosen_kotoba, found};
+use crate::member::{Member, Ports, found, kotoba};
 use crate::request::{Answer, send};
 
 const QUERY: &str = "POST /db/neo4j/query/v2";
@@ -31,7 +31,7 @@ struct Site {
 
 impl Site {
     async fn open() -> Self {
-        Self::start(chosen_kotoba(), tempfile::tempdir().unwrap()).await
+        Self::start(kotoba(), tempfile::tempdir().unwrap()).await
     }
 
     async fn start(mut serve: Command, folder: TempDir) -> Self {
@@ -122,7 +122,7 @@ impl Site {
 }
 
 fn command_in(folder: &Path, line: &str) -> Command {
-    let mut command = chosen_kotoba();
+    let mut command = kotoba();
     command.current_dir(folder).args(line.split(' '));
     command
 }

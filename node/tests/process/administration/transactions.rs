@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 
 use kotoba_graph::value::Value;
 
-use super::{Bolt, Site, chosen_kotoba, map};
+use super::{Bolt, Site, kotoba, map};
 
 #[tokio::test(flavor = "multi_thread")]
 async fn users_see_and_terminate_their_own_transactions_and_admins_all() {
@@ -28,7 +28,7 @@ async fn users_see_and_terminate_their_own_transactions_and_admins_all() {
 }
 
 async fn with_setting(name: &str, value: &str) -> Site {
-    let mut serve = chosen_kotoba();
+    let mut serve = kotoba();
     serve.env(name, value);
     Site::start(serve, tempfile::tempdir().unwrap()).await
 }

@@ -373,6 +373,7 @@ fn compare_through_faults_and_a_restore(seed: u64, rounds: u64) {
 }
 
 #[test]
+#[ignore = "takes long: make soak runs it"]
 fn searches_equal_the_naive_evaluator_through_a_crash_moves_and_a_restore() {
     compare_through_faults_and_a_restore(0, 15);
 }

@@ -12,7 +12,7 @@ use std::process::{Child, Command};
 
 use tempfile::TempDir;
 
-use crate::member::{Ports, program};
+use crate::member::{Ports, binary, program};
 use crate::wait::{ensure, run, until};
 
 /// The page's ports range from the peer port of the first member to the client port of the third.
@@ -125,7 +125,7 @@ impl Terminal {
     fn new(docs: &Path, address: SocketAddr) -> Self {
         let checkout = tempfile::tempdir().unwrap();
         std::fs::create_dir(checkout.path().join("bin")).unwrap();
-        symlink(env!("CARGO_BIN_EXE_kotoba"), checkout.path().join("bin/kotoba")).unwrap();
+        symlink(binary(), checkout.path().join("bin/kotoba")).unwrap();
         symlink(docs, checkout.path().join("docs")).unwrap();
         Terminal {
             address,

@@ -1,16 +1,10 @@
 //! What people rely on of released plugins is still there: see node/tests/released/README.md.
 
-#[path = "../../node/tests/released/facts.rs"]
-#[expect(dead_code, reason = "shared with the tests of members, which use more of it")]
-mod facts;
-#[path = "../../node/tests/released/lists.rs"]
-mod lists;
-
 use std::path::Path;
 use std::process::Command;
 
-use facts::of_help;
-use lists::{nothing_is_missing, program_of};
+use crate::facts::of_help;
+use crate::lists::{nothing_is_missing, program_of};
 
 #[test]
 fn every_command_and_flag_of_released_plugins_is_still_there() {

@@ -1,7 +1,5 @@
 //! The plugin reaches an API server as kubectl does. The server here only reads the head of one request.
 
-#![allow(clippy::unwrap_used)]
-
 use std::process::Stdio;
 use std::time::Duration;
 

@@ -1,0 +1,62 @@
+//! What `kotoba dev` says when it has started.
+
+use std::net::SocketAddr;
+use std::path::Path;
+use std::process::Stdio;
+
+use kotoba_proto::KotobaCluster;
+use tokio::io::{AsyncBufReadExt, BufReader};
+use tokio::process::{Child, Command};
+
+use crate::member::{Ports, kotoba};
+use crate::wait::run;
+
+#[test]
+fn dev_says_ready_only_when_the_cluster_is_healthy() {
+    run(async {
+        let data = tempfile::tempdir().unwrap();
+        let address = Ports::free().peer;
+        for start in ["first", "second"] {
+            let (mut process, welcome) = start_dev(address, data.path(), "3").await;
+            assert!(welcome.contains("is ready"), "{welcome}");
+            let health = client(address).check_health().await.unwrap();
+            assert!(health.is_healthy, "after the {start} start: {:?}", health.findings);
+            process.kill().await.unwrap();
+        }
+
+        // Two of the three members can serve, so the command has to keep running.
+        let (_process, welcome) = start_dev(address, data.path(), "2").await;
+        assert!(welcome.contains("is running but not healthy"), "{welcome}");
+        assert!(welcome.contains("one more loss"), "{welcome}");
+        client(address).run("CREATE ()", Default::default()).await.unwrap();
+    });
+}
+
+/// Returns the process and its welcome message.
+async fn start_dev(address: SocketAddr, data: &Path, members: &str) -> (Child, String) {
+    let mut process = Command::from(kotoba())
+        .args([
+            "dev",
+            "--members",
+            members,
+            "--address",
+            &address.to_string(),
+            "--data-dir",
+        ])
+        .arg(data)
+        .stdout(Stdio::piped())
+        .kill_on_drop(true)
+        .spawn()
+        .unwrap();
+    let mut output = BufReader::new(process.stdout.as_mut().unwrap());
+    let mut welcome = String::new();
+    while !welcome.contains("Open in a browser") {
+        let length = output.read_line(&mut welcome).await.unwrap();
+        assert_ne!(length, 0, "the process has exited after printing: {welcome}");
+    }
+    (process, welcome)
+}
+
+fn client(peer: SocketAddr) -> KotobaCluster {
+    KotobaCluster::connect(&format!("{}:{}", peer.ip(), peer.port() + 100)).unwrap()
+}

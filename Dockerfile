@@ -1,19 +1,16 @@
-# Two images from one file: `node` (the database) and `operator`. Both hold one static binary and nothing else.
+# This file builds two images. Each holds one static program and nothing else.
 #
-# With a registry:   docker build --target node -t kotoba:dev .
-# Without one:       kind-test/cluster/build-image.sh replaces the stage `build` by a folder with the two binaries.
+#   docker build -t kotoba:dev .
+#   docker build -t kotoba-operator:dev --target operator .
+#
+# `--build-arg KOTOBA_PROFILE=quick` builds a slower database in a fraction of the time.
+# kind-test/cluster/build-image.sh needs no base image, because it replaces the stage `build` with a folder of programs.
 
 FROM rust:1.95-bookworm AS build
+ARG KOTOBA_PROFILE=release
 WORKDIR /source
 COPY . .
 RUN ./scripts/build-release.sh /
-
-FROM scratch AS node
-COPY --from=build /kotoba /kotoba
-USER 65532:65532
-EXPOSE 7600 7680 7700
-ENTRYPOINT ["/kotoba"]
-CMD ["serve"]
 
 FROM scratch AS operator
 COPY --from=build /kotoba-operator /kotoba-operator
@@ -21,3 +18,12 @@ USER 65532:65532
 EXPOSE 8080
 ENTRYPOINT ["/kotoba-operator"]
 CMD ["run"]
+
+# The last stage is the default target.
+FROM scratch AS node
+COPY --from=build /kotoba /kotoba
+USER 65532:65532
+# These are the ports for members, HTTP, Bolt and gRPC clients.
+EXPOSE 7600 7680 7687 7700
+ENTRYPOINT ["/kotoba"]
+CMD ["serve"]

@@ -53,12 +53,15 @@ async fn snapshots_around_a_stall(answers_after_stall: i64) -> (Timestamp, Times
     });
     let snapshots = ClosedSnapshots::new(cluster.oracle.clone(), route.clone());
     let max_staleness = Duration::from_secs(600);
-    let before = snapshots.take(max_staleness).await.unwrap();
+    let before = snapshots.take(max_staleness).await.expect("a snapshot is available");
     cluster.group(0).hold_follower();
     route.answers_left.store(answers_after_stall, Ordering::SeqCst);
     // The clock is virtual.
     tokio::time::sleep(Duration::from_secs(5)).await;
-    (before.at, snapshots.take(max_staleness).await.unwrap().at)
+    (
+        before.at,
+        snapshots.take(max_staleness).await.expect("a snapshot is available").at,
+    )
 }
 
 #[tokio::test(start_paused = true)]

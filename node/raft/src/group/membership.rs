@@ -129,7 +129,7 @@ impl Group {
                 let reason = format!("replica {to} on member {member} does not answer, or lacks what its leader has");
                 return Err(MembershipError::Refused(reason));
             }
-            // Behind the wait, in which this replica may have led anew.
+            // This comes after the wait, during which this replica may have been elected again.
             self.give_up_lease();
             let asked = self.inner.raft.trigger().transfer_leader(to).await;
             asked.map_err(|_| MembershipError::Stopped)

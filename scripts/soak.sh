@@ -16,8 +16,9 @@ soak_model() {
   model walk lastopt 10
 }
 
+# These tests run with openraft's checks of its own state.
 ignored_tests() {
-  cargo test-all --tests --no-fail-fast -- --ignored "$@"
+  cargo test-all --config profile.dev.package.validit.debug-assertions=true --tests --no-fail-fast -- --ignored "$@"
 }
 
 soak_faults() {

@@ -222,10 +222,15 @@ fn end_of(story: Story, death: Option<(usize, When)>) -> (End, usize) {
 }
 
 fn dying_at_every_write_changes_nothing(story: Story) {
+    dying_changes_nothing(story, 1);
+}
+
+/// The operator dies at the first write, and at every `step` writes after it.
+fn dying_changes_nothing(story: Story, step: usize) {
     let (undisturbed, writes) = end_of(story, None);
     assert!(writes > 15, "only {writes} writes");
     let dies = |when| {
-        for write in 0..writes {
+        for write in (0..writes).step_by(step) {
             let (end, _) = end_of(story, Some((write, when)));
             assert_eq!(end, undisturbed, "{story:?}: died {when:?} write {write}");
         }
@@ -238,6 +243,12 @@ fn dying_at_every_write_changes_nothing(story: Story) {
 }
 
 #[test]
+fn an_operator_that_dies_at_some_writes_of_a_scale_out_is_replaced_without_a_trace() {
+    dying_changes_nothing(Story::Out, 5);
+}
+
+#[test]
+#[ignore = "takes long: make soak runs it"]
 fn an_operator_that_dies_at_any_write_of_a_scale_out_is_replaced_without_a_trace() {
     dying_at_every_write_changes_nothing(Story::Out);
 }

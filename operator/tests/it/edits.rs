@@ -199,9 +199,20 @@ fn is_done(world: &World, status: &KotobaClusterStatus) -> bool {
 
 #[test]
 fn edits_and_losses_in_any_order_break_no_rule_and_come_to_what_is_wanted() {
+    run_lives(0..LIVES / 4);
+}
+
+#[test]
+#[ignore = "takes long: make soak runs it"]
+fn more_edits_and_losses_break_no_rule_and_come_to_what_is_wanted() {
+    run_lives(LIVES / 4..LIVES);
+}
+
+/// Runs a part of one fixed sequence of random lives.
+fn run_lives(numbers: std::ops::Range<usize>) {
     let mut runner = TestRunner::deterministic();
-    for _ in 0..LIVES {
-        let events = life().new_tree(&mut runner).unwrap().current();
+    let lives = std::iter::repeat_with(|| life().new_tree(&mut runner).unwrap().current());
+    for events in lives.take(numbers.end).skip(numbers.start) {
         // A runtime for each, with which its servers end.
         let mut runtime = tokio::runtime::Builder::new_current_thread();
         runtime.enable_all().build().unwrap().block_on(live(&events));

@@ -82,8 +82,19 @@ fn search(random: &mut StdRng) -> String {
 
 #[test]
 fn values_of_every_type_are_found_with_an_index_as_without() {
+    compare_with_and_without_indexes(0..5);
+}
+
+#[test]
+#[ignore = "it takes minutes; `make soak` runs it"]
+fn values_of_every_type_are_found_with_an_index_as_without_on_more_graphs() {
+    compare_with_and_without_indexes(5..30);
+}
+
+fn compare_with_and_without_indexes(seeds: std::ops::Range<u64>) {
+    let graphs = seeds.clone().count();
     let mut with_rows = 0;
-    for seed in 0..30 {
+    for seed in seeds {
         let mut random = StdRng::seed_from_u64(seed);
         let mut both = [(); 2].map(|()| (Memory::default(), Changes::default()));
         (both[1].0.page, both[1].0.slots) = (*[2, usize::MAX].choose(&mut random).unwrap(), 4);
@@ -123,7 +134,7 @@ fn values_of_every_type_are_found_with_an_index_as_without() {
             .run("CALL kotoba.checkIndexes() YIELD missing, surplus RETURN count(*), sum(missing), sum(surplus)");
         assert_eq!(rows_text(&checked.unwrap()), "4, 0, 0", "seed {seed}");
     }
-    assert!(with_rows > 600, "{with_rows}");
+    assert!(with_rows > 20 * graphs, "{with_rows}");
 }
 
 #[test]

@@ -15,6 +15,9 @@ from notation import string_text, value_text
 # The last answer of each case is the graph, under this name.
 GRAPH = ":graph"
 
+# An unusual argument can make a procedure run for ever.
+ATTEMPT_SECONDS = 10
+
 COUNTERS = (
     "nodes_created",
     "nodes_deleted",
@@ -50,6 +53,14 @@ def result_lines(statement: str, result: Result) -> list[str]:
     return lines
 
 
+def graph(runner: Session | Transaction) -> list[str]:
+    nodes = runner.run("MATCH (n) RETURN n").value()
+    if not nodes:
+        return []
+    paths = runner.run("MATCH p = ()-->() RETURN p").value()
+    return sorted(value_text(value) for value in nodes + paths)
+
+
 class Database:
     def __init__(self, session: Session) -> None:
         self.session = session
@@ -61,7 +72,7 @@ class Database:
         try:
             answers = [Answer(statement, tuple(self.answer(statement))) for statement in case]
             self.roll_back()
-            return [*answers, Answer(GRAPH, tuple(self.graph()))]
+            return [*answers, Answer(GRAPH, tuple(graph(self.session)))]
         finally:
             self.roll_back()
             self.parameters = {}
@@ -71,6 +82,8 @@ class Database:
 
     def answer(self, statement: str) -> list[str]:
         try:
+            if statement.startswith(":try "):
+                return self.attempt(statement.removeprefix(":try "))
             if statement.startswith(":"):
                 self.run_directive(statement)
                 return []
@@ -84,6 +97,20 @@ class Database:
             return [f"error: {error.code}"]
         except BrokenRecordError:
             return ["error: the driver cannot represent a value"]
+
+    def attempt(self, statement: str) -> list[str]:
+        """Runs a statement and rolls it back. Returns its rows, and the graph if it has changed that."""
+        try:
+            with self.session.begin_transaction(timeout=ATTEMPT_SECONDS) as transaction:
+                result = transaction.run(statement, self.parameters)
+                lines = [line for line in result_lines(statement, result) if line.startswith("row: ")] or ["no rows"]
+                written = graph(transaction) if "w" in (result.consume().query_type or "") else None
+                transaction.rollback()
+            if written is not None and written != graph(self.session):
+                lines.append(" ".join(["graph:", *written]))
+            return lines
+        except Neo4jError:
+            return ["error"]
 
     def run_directive(self, line: str) -> None:
         directive, _, argument = line.partition(" ")
@@ -104,13 +131,6 @@ class Database:
         if self.transaction:
             self.transaction.close()
             self.transaction = None
-
-    def graph(self) -> list[str]:
-        nodes = self.session.run("MATCH (n) RETURN n").value()
-        if not nodes:
-            return []
-        paths = self.session.run("MATCH p = ()-->() RETURN p").value()
-        return sorted(value_text(value) for value in nodes + paths)
 
     def commands_that_drop_the_schema(self) -> Iterator[str]:
         """The indexes are listed after the constraints were dropped, because a constraint takes its index with it."""

@@ -3,6 +3,8 @@
 from dataclasses import dataclass
 from pathlib import Path
 
+from variants import variants
+
 INDENT = "    "
 
 Case = list[str]
@@ -58,9 +60,16 @@ def parse_answers(lines: list[str]) -> list[Answer]:
     return answers
 
 
+def expanded(line: str) -> list[str]:
+    directive, _, statement = line.partition(" ")
+    if directive != ":vary":
+        return [line]
+    return [f":try {variant}" for variant in variants(statement)]
+
+
 def read_cases(path: Path) -> list[Case]:
     cases = (without_comments([line.strip() for line in lines]) for lines in paragraphs(path))
-    return [case for case in cases if case]
+    return [[statement for line in case for statement in expanded(line)] for case in cases if case]
 
 
 def read_recording(case_file: Path) -> list[list[Answer]]:

@@ -5,10 +5,12 @@ import logging
 import sys
 from pathlib import Path
 
+from batches import random_case
 from database import GRAPH, connect
 from files import Answer, Difference, read_cases, read_differences, read_recording, write_recording
 
 HERE = Path(__file__).resolve().parent
+RANDOM_BATCHES = 500
 
 
 def record(address: str, files: list[Path]) -> list[str]:
@@ -47,13 +49,18 @@ def check(address: str, files: list[Path], known: list[Difference]) -> list[str]
 
 def main() -> int:
     parser = argparse.ArgumentParser(description=__doc__)
-    parser.add_argument("command", choices=["record", "check", "verify"])
+    parser.add_argument("command", choices=["record", "record-batches", "check", "verify"])
     parser.add_argument("address", help="the Bolt address of an empty database, as HOST:PORT")
     parser.add_argument("files", nargs="*", type=Path, help="case files; the default is all files in cases/")
     arguments = parser.parse_args()
     logging.getLogger("neo4j").setLevel(logging.ERROR)
     files: list[Path] = arguments.files or sorted(HERE.glob("cases/*.cypher"))
     if arguments.command == "record":
+        failures = record(arguments.address, files)
+    elif arguments.command == "record-batches":
+        if len(arguments.files) != 1:
+            parser.error("record-batches needs the name of one file, which it overwrites")
+        files[0].write_text("\n".join(random_case(RANDOM_BATCHES)) + "\n", encoding="utf-8")
         failures = record(arguments.address, files)
     elif arguments.command == "verify":
         failures = check(arguments.address, files, [])

@@ -226,12 +226,13 @@ impl<'a> Binder<'a> {
         let copies = outputs
             .iter()
             .map(|(position, column)| (*column, Expr::Column(returned[*position].1.column)));
-        body.insert(0, Operator::Project(values));
         body.push(Operator::Project(copies.collect()));
-        Ok(vec![Operator::Expand(Source::Apply {
+        let apply = Operator::Expand(Source::Apply {
             branches: vec![body],
             is_optional: false,
-        })])
+        });
+        // The arguments are computed outside of the subquery, because an aggregation keeps only the columns of its caller.
+        Ok(vec![Operator::Project(values), apply])
     }
 
     fn inputs(&mut self, call: &'a Call, procedure: &Signature) -> Result<Vec<Expr>> {

@@ -9,7 +9,7 @@ use super::scope::{Scope, Type, Variable};
 use crate::builtin::{AGGREGATES_OF_APOC, Builtin, Mode};
 use crate::datum::{Datum, Kinds};
 use crate::error::{Error, Result, quoted};
-use crate::function::{Aggregation, Function, RecordPart};
+use crate::function::{AS_INTEGER, Aggregation, Function, RecordPart};
 use crate::plan::{Aggregate, Expr, Iteration};
 use crate::run::native_function;
 use crate::syntax::tree::{self, ExprKind, Place};
@@ -75,6 +75,7 @@ impl<'a> Binder<'a> {
                     return self.builtin(builtin.ok_or_else(unknown)?, false, arguments, at);
                 };
                 self.random_calls += usize::from(function.is_random());
+                self.own_random_calls += usize::from(function.is_random() && self.inlined_bodies == 0);
                 let arguments = self.arguments(name, function.takes, function.required, arguments, at)?;
                 Ok((Expr::Function(function, arguments), Type::of(function.gives)))
             }
@@ -174,11 +175,21 @@ impl<'a> Binder<'a> {
             return Err(Error::syntax(at.0, "InvalidNumberOfArguments", message));
         }
         let place = format!("{name}()");
-        arguments
-            .iter()
-            .zip(takes)
-            .map(|(argument, wanted)| self.checked(argument, &place, *wanted))
-            .collect()
+        let mut bound = Vec::new();
+        for (argument, wanted) in arguments.iter().zip(takes) {
+            let (value, known) = self.typed(argument, &place, *wanted)?;
+            // range() takes any type here, because openCypher wants its errors when the statement runs.
+            let wants_integer = *wanted == Kinds::INTEGER || name == "range";
+            // The JavaScript driver sends every number as a float. An argument that is always a float remains an error.
+            let may_be_either = known.kinds.meets(Kinds::INTEGER) && known.kinds.meets(Kinds::FLOAT);
+            bound.push(if wants_integer && may_be_either {
+                let callee = (*wanted == Kinds::INTEGER).then(|| Expr::Constant(place.as_str().into()));
+                Expr::Function(&AS_INTEGER, [value].into_iter().chain(callee).collect())
+            } else {
+                value
+            });
+        }
+        Ok(bound)
     }
 
     pub(super) fn count_rows(&mut self, at: Place) -> Result<Typed> {
@@ -198,11 +209,11 @@ impl<'a> Binder<'a> {
             let message = "an aggregating function is allowed only in an item of WITH or RETURN, and not inside another aggregating function";
             return Err(Error::syntax(at.0, "InvalidAggregation", message));
         };
-        let random_calls = self.random_calls;
+        let random_calls = self.own_random_calls;
         mem::swap(&mut self.scope, &mut grouped.input);
         let arguments = arguments(self)?;
         mem::swap(&mut self.scope, &mut grouped.input);
-        if self.random_calls > random_calls {
+        if self.own_random_calls > random_calls {
             let message =
                 "the argument of an aggregating function cannot be random: compute the value in an earlier WITH";
             return Err(Error::syntax(at.0, "NonConstantExpression", message));

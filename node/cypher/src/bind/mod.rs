@@ -6,11 +6,13 @@ mod batches;
 mod bodies;
 mod call;
 mod expression;
+mod footprint;
 mod function;
 mod mentions;
 mod pattern;
 mod projection;
 mod quantified;
+mod row_by_row;
 mod scope;
 mod search;
 pub mod size;
@@ -18,7 +20,9 @@ mod update;
 
 use std::collections::BTreeMap;
 use std::mem;
+use std::ops::Range;
 
+use self::footprint::ColumnKinds;
 use self::projection::Grouped;
 use self::scope::{Scope, Type, Variable};
 use self::size::PlanSize;
@@ -27,9 +31,9 @@ use crate::datum::Kinds;
 
 use crate::error::{Error, Result};
 use crate::mention::Mention;
-use crate::plan::{Column, Effect, Expr, Liveness, Nesting, Operator, Plan, Source};
+use crate::plan::{Analysis, Column, Effect, Expr, Liveness, Nesting, Operator, Plan, Source};
 use crate::procedure::Procedures;
-use crate::syntax::tree::{Clause, ClauseKind, Imports, Mode, Place, Query, Statement};
+use crate::syntax::tree::{Clause, ClauseKind, ExprKind, Imports, Item, Mode, Place, Query, Statement};
 
 /// Variables that are copied from scope to scope, and steps of patterns that are compared: they grow with the square of a text.
 const MAX_EFFORT: usize = 2_000_000;
@@ -85,6 +89,7 @@ fn of_command(command: &Command) -> Plan {
         command: Some(command.clone()),
         has_batches: false,
         needs_implicit_transaction: false,
+        has_limit: false,
         mentions: Vec::new(),
         is_check: false,
         uses_statistics: false,
@@ -119,9 +124,13 @@ fn of_query(
         variables: BTreeMap::new(),
         parameters: BTreeMap::new(),
         mentioned: Vec::new(),
+        mentioned_names: Vec::new(),
+        item_names: BTreeMap::new(),
+        column_kinds: ColumnKinds::new(),
         dereferenced: Vec::new(),
         grouped: Grouped::default(),
         random_calls: 0,
+        own_random_calls: 0,
         updates: 0,
         reads: false,
         effort: 0,
@@ -151,6 +160,7 @@ fn of_query(
     let (names, outputs) = outputs.into_iter().unzip();
     let variables = binder.variables.into_iter().filter(|_| mode != Mode::Run);
     Ok(Plan {
+        has_limit: operators.has_operator(|operator| matches!(operator, Operator::Limit(_))),
         operators: given.into_iter().chain(operators).collect(),
         outputs,
         parameters: parameters.into_iter().map(|(name, _)| name).collect(),
@@ -200,10 +210,17 @@ struct Binder<'a> {
     parameters: BTreeMap<String, usize>,
     /// Every use of a variable, in order: what an expression needs is what was added while it was bound.
     mentioned: Vec<Column>,
-    /// Likewise, of variables whose records are read.
+    /// The names by which those variables were used.
+    mentioned_names: Vec<&'a str>,
+    /// For the column of each item of a projection, the part of `mentioned_names` that the item uses.
+    item_names: BTreeMap<Column, Range<usize>>,
+    column_kinds: ColumnKinds,
+    /// Every use of a variable whose record is read, in order.
     dereferenced: Vec<Column>,
     grouped: Grouped<'a>,
     random_calls: usize,
+    /// The number of those calls that are not in a built-in body.
+    own_random_calls: usize,
     updates: usize,
     /// Those of them that are committed in batches.
     batched_updates: usize,
@@ -335,7 +352,7 @@ impl<'a> Binder<'a> {
     }
 
     fn clauses(&mut self, clauses: &'a [Clause], purpose: Purpose) -> Result<(Vec<Operator>, Outputs<'a>)> {
-        if purpose == Purpose::CallByWith && !matches!(clauses[0].kind, ClauseKind::With(_)) {
+        if purpose == Purpose::CallByWith && !self.imports_variables(&clauses[0])? {
             self.scope = Scope::default();
         }
         let mut operators = Vec::new();
@@ -350,14 +367,15 @@ impl<'a> Binder<'a> {
                 ClauseKind::Return(projection) => {
                     let needs_names = matches!(purpose, Purpose::Call | Purpose::CallByWith);
                     let outputs = self.projection(projection, *at, needs_names, &mut operators)?;
-                    if outputs.is_empty() {
+                    let returns_imported = purpose == Purpose::Expression && self.scope.kept().next().is_some();
+                    if outputs.is_empty() && !returns_imported {
                         return Err(Error::syntax(
                             at.0,
                             "NoVariablesInScope",
                             "RETURN * needs at least one variable in scope",
                         ));
                     }
-                    return Ok((operators, outputs));
+                    return Ok((self.with_writes_row_by_row(operators), outputs));
                 }
                 ClauseKind::Subquery {
                     batches: Some(batches), ..
@@ -371,7 +389,27 @@ impl<'a> Binder<'a> {
                 return misplaced("a query must end with RETURN or with a clause that writes");
             }
         }
-        Ok((operators, Vec::new()))
+        Ok((self.with_writes_row_by_row(operators), Vec::new()))
+    }
+
+    /// Returns whether the first clause of `CALL { }` is a WITH that uses variables of the caller.
+    ///
+    /// A name in a pattern does not count, because the pattern can declare a variable of its own with that name.
+    fn imports_variables(&mut self, first: &'a Clause) -> Result<bool> {
+        let ClauseKind::With(projection) = &first.kind else {
+            return Ok(false);
+        };
+        let is_variable = |item: &Item| matches!(*item.value.kind, ExprKind::Variable(_));
+        if projection.has_star || projection.items.iter().any(is_variable) {
+            return Ok(true);
+        }
+        self.in_inner_scope(first.at, |this| {
+            let mentions = this.mentions.len();
+            this.scope = Scope::default();
+            let without_imports = this.projection(projection, first.at, true, &mut Vec::new());
+            this.mentions.truncate(mentions);
+            Ok(without_imports.is_err())
+        })
     }
 
     /// Whether a query may end with it.

@@ -12,7 +12,7 @@ use crate::mention::Mentioned;
 use crate::plan::{
     Analysis, Column, Columns, Expr, Iteration, Link, NamedPath, Operator, QueryGraph, Selection, Source, StepFilter,
 };
-use crate::syntax::tree::{self, DynamicLabels, EdgePattern, Element, ExprKind, Labels, Pattern, Quantifier};
+use crate::syntax::tree::{self, EdgePattern, Element, ExprKind, Labels, Logic, Pattern, Quantifier};
 
 /// The columns of one pattern.
 pub(super) struct Placed {
@@ -186,26 +186,31 @@ impl<'a> Binder<'a> {
             .iter()
             .for_each(|labels| self.mention_labels(Mentioned::Label, labels, node.at));
         let labels = Expr::Record(RecordPart::Labels, Box::new(Expr::Column(column)));
-        graph.conditions.extend(self.dynamic_conditions(node, &labels)?);
+        graph.conditions.extend(self.dynamic_conditions(node, column, &labels)?);
         self.element_conditions(node, column, graph)
     }
 
     /// `own` gives the labels or the type of the element.
-    fn dynamic_conditions(&mut self, element: &'a Element, own: &Expr) -> Result<Vec<Expr>> {
-        let condition = |dynamic: &'a DynamicLabels| {
+    fn dynamic_conditions(&mut self, element: &'a Element, column: Column, own: &Expr) -> Result<Vec<Expr>> {
+        let mixed = element.mixed_labels.as_ref();
+        let mut conditions = Vec::new();
+        for dynamic in mixed.map_or(&element.dynamic_labels, |mixed| &mixed.dynamic_labels) {
             let wanted = self.checked(&dynamic.names, "a label", Kinds::STRING | Kinds::LIST)?;
             let is_any = Expr::Constant(Datum::Boolean(dynamic.is_any));
-            Ok(Expr::Function(&HAS_DYNAMIC_LABELS, vec![own.clone(), wanted, is_any]))
-        };
-        element.dynamic_labels.iter().map(condition).collect()
+            conditions.push(Expr::Function(&HAS_DYNAMIC_LABELS, vec![own.clone(), wanted, is_any]));
+        }
+        Ok(match mixed {
+            Some(mixed) => vec![mixed_condition(&mixed.labels, column, &mut conditions.into_iter())],
+            None => conditions,
+        })
     }
 
     fn dynamic_types(&mut self, edge: &'a Element, column: Column) -> Result<Vec<Expr>> {
-        if edge.dynamic_labels.is_empty() {
+        if edge.dynamic_labels.is_empty() && edge.mixed_labels.is_none() {
             return Ok(Vec::new());
         }
         let function = Function::named("type").expect("the language has this function");
-        self.dynamic_conditions(edge, &Expr::Function(function, vec![Expr::Column(column)]))
+        self.dynamic_conditions(edge, column, &Expr::Function(function, vec![Expr::Column(column)]))
     }
 
     fn element_conditions(&mut self, element: &'a Element, column: Column, graph: &mut QueryGraph) -> Result<()> {
@@ -302,6 +307,19 @@ impl<'a> Binder<'a> {
             graph.conditions.extend(self.predicate(filter)?.into_conjuncts());
         }
         Ok(())
+    }
+}
+
+/// `dynamic` gives the conditions for the dynamic labels, in the order of the text.
+fn mixed_condition(labels: &Labels, column: Column, dynamic: &mut dyn Iterator<Item = Expr>) -> Expr {
+    let mut conditions =
+        |all: &[Labels]| Vec::from_iter(all.iter().map(|inner| mixed_condition(inner, column, dynamic)));
+    match labels {
+        Labels::All(all) if all.is_empty() => dynamic.next().expect("each place has its dynamic label"),
+        Labels::All(all) => Expr::Logic(Logic::And, conditions(all)),
+        Labels::Any(any) => Expr::Logic(Logic::Or, conditions(any)),
+        Labels::Not(inner) => Expr::Not(Box::new(mixed_condition(inner, column, dynamic))),
+        Labels::Name(_) | Labels::Wildcard => Expr::HasLabels(Box::new(Expr::Column(column)), labels.clone()),
     }
 }
 

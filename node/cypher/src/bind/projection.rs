@@ -77,7 +77,7 @@ impl<'a> Binder<'a> {
         self.in_inner_scope(at, |this| {
             let is_grouped = projection.items.iter().any(|item| item.aggregates);
             let variables = match is_grouped {
-                true => this.aggregation(&starred, &projection.items, operators)?,
+                true => this.aggregation(&starred, projection, operators)?,
                 false => {
                     let (variables, values) = this.items(projection.items.iter())?;
                     operators.extend((!values.is_empty()).then_some(Operator::Project(values)));
@@ -98,7 +98,8 @@ impl<'a> Binder<'a> {
             let items = Vec::from_iter(projection.items.iter().zip(variables));
             if is_grouped || projection.is_distinct {
                 this.scope.replace([]);
-                this.see_projected(items.iter().copied());
+                let current = this.without_outdated(&items);
+                this.see_projected(current.into_iter());
             } else if !needs_names {
                 // `RETURN n {.name} ORDER BY n.age` sorts by the age of the node, which the map does not have.
                 let named = items.iter().filter(|(item, _)| item.is_named_after_projection());
@@ -119,17 +120,34 @@ impl<'a> Binder<'a> {
     fn items(&mut self, items: impl Iterator<Item = &'a Item>) -> Result<(Vec<Variable>, Values)> {
         let (mut variables, mut values) = (Vec::new(), Vec::new());
         for item in items {
+            let first_name = self.mentioned_names.len();
             let (column, known) = match self.expression(&item.value)? {
                 (Expr::Column(column), known) => (column, known),
                 (value, known) => {
                     let column = self.column();
                     values.push((column, value));
+                    self.item_names.insert(column, first_name..self.mentioned_names.len());
                     (column, known)
                 }
             };
             variables.push(Variable { column, known });
         }
         Ok((variables, values))
+    }
+
+    /// Leaves out the items whose text means something else after the projection, because it redefines one of their variables.
+    fn without_outdated(&self, items: &[(&'a Item, Variable)]) -> Vec<(&'a Item, Variable)> {
+        let is_variable = |item: &Item| matches!(*item.value.kind, ExprKind::Variable(_));
+        let keeps_name = |item: &Item| matches!(&*item.value.kind, ExprKind::Variable(name) if *name == item.name);
+        let redefining = items.iter().filter(|(item, _)| !keeps_name(item));
+        let redefined = BTreeSet::from_iter(redefining.map(|(item, _)| item.name.as_str()));
+        let is_current = |(item, variable): &(&Item, Variable)| {
+            let used = self.item_names.get(&variable.column).cloned().unwrap_or_default();
+            item.aggregates
+                || is_variable(item)
+                || !self.mentioned_names[used].iter().any(|name| redefined.contains(name))
+        };
+        items.iter().copied().filter(is_current).collect()
     }
 
     /// From now on these items stand for their columns.
@@ -146,14 +164,17 @@ impl<'a> Binder<'a> {
     fn aggregation(
         &mut self,
         starred: &Outputs<'a>,
-        items: &'a [Item],
+        projection: &'a Projection,
         operators: &mut Vec<Operator>,
     ) -> Result<Vec<Variable>> {
+        let items = &projection.items;
         let key_items = || items.iter().filter(|item| !item.aggregates);
         let (key_variables, mut keys) = self.items(key_items())?;
         let mut passed: BTreeSet<Column> = (starred.iter().map(|(_, key)| key).chain(&key_variables))
             .map(|key| key.column)
             .collect();
+        // In a subquery, the star includes the imported variables. They outlive the clause anyway, but they are grouping keys.
+        passed.extend(self.scope.kept().filter(|_| projection.has_star));
         passed.retain(|passed| keys.binary_search_by_key(passed, |(column, _)| *column).is_err());
         keys.extend(passed.into_iter().map(|column| (column, Expr::Column(column))));
         let input = self.scope.clone();

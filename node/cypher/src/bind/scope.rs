@@ -73,6 +73,11 @@ impl<'a> Scope<'a> {
         self.variables.iter().map(|(name, variable)| (*name, *variable))
     }
 
+    /// Returns the columns of the variables that a subquery has imported.
+    pub fn kept(&self) -> impl Iterator<Item = Column> + '_ {
+        self.kept.values().map(|variable| variable.column)
+    }
+
     pub fn insert(&mut self, name: &'a str, variable: Variable) -> Option<Variable> {
         self.variables.insert(name, variable)
     }
@@ -98,7 +103,7 @@ impl<'a> Scope<'a> {
 
 impl<'a> Binder<'a> {
     /// None where the name is free.
-    pub(super) fn find(&mut self, name: &str, at: Place) -> Result<Option<Variable>> {
+    pub(super) fn find(&mut self, name: &'a str, at: Place) -> Result<Option<Variable>> {
         let variable = self.scope.get(name);
         if variable.is_none() && self.scope.ungrouped.contains(name) {
             let message = format!(
@@ -107,11 +112,15 @@ impl<'a> Binder<'a> {
             );
             return Err(Error::syntax(at.0, "AmbiguousAggregationExpression", message));
         }
-        self.mentioned.extend(variable.map(|variable| variable.column));
+        if let Some(Variable { column, known }) = variable {
+            self.mentioned.push(column);
+            self.mentioned_names.push(name);
+            self.column_kinds.insert(column, known.kinds);
+        }
         Ok(variable)
     }
 
-    pub(super) fn variable(&mut self, name: &str, at: Place) -> Result<Variable> {
+    pub(super) fn variable(&mut self, name: &'a str, at: Place) -> Result<Variable> {
         let undefined = || {
             Error::syntax(
                 at.0,

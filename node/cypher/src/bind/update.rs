@@ -309,7 +309,13 @@ impl<'a> Binder<'a> {
                 "FOREACH takes only clauses that write",
             ));
         }
-        let (list, known) = self.precompute(precomputed, |this| this.typed(list, "FOREACH", Kinds::LIST))?;
+        let bind_list = |this: &mut Self| this.typed(list, "FOREACH", Kinds::LIST);
+        // As in Neo4j, a CASE sees what earlier rows have written. Programs use it to create something unless it exists.
+        let (list, known) = if matches!(*list.kind, ExprKind::Case { .. }) {
+            bind_list(self)?
+        } else {
+            self.precompute(precomputed, bind_list)?
+        };
         let (column, known) = (self.column(), known.element());
         let (body, _) = self.in_inner_scope(at, |this| {
             this.scope.insert(&name.text, Variable { column, known });
@@ -335,6 +341,7 @@ fn check_creatable(pattern: &Pattern, needs_direction: bool) -> Result<()> {
             || pattern.selector.is_some()
             || pattern.filter.is_some()
             || node.filter.is_some()
+            || node.mixed_labels.is_some()
             || labels.any(|label| label.name().is_none())
             || node.dynamic_labels.iter().any(|dynamic| dynamic.is_any)
         {

@@ -26,6 +26,7 @@ const FILES: &[&str] = &[
     include_str!("../run/apoc/json.cypher"),
     include_str!("../run/apoc/map.cypher"),
     include_str!("../run/apoc/meta.cypher"),
+    include_str!("../run/apoc/neighbors.cypher"),
     include_str!("../run/apoc/node.cypher"),
     include_str!("../run/apoc/path.cypher"),
     include_str!("../run/apoc/periodic.cypher"),

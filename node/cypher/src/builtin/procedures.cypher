@@ -115,6 +115,12 @@ RETURN null AS id, 'neo4j' AS name, null AS creationDate
 // Returns true. Clients use it to test a connection.
 RETURN true AS success
 
+// DBMS db.clearQueryCaches() :: (value :: STRING)
+// Drops the cached plans of the member that runs it.
+
+// DBMS tx.setMetaData(data :: MAP)
+// Sets the metadata that `SHOW TRANSACTIONS` shows for the current transaction.
+
 // [Search]
 
 // WRITE db.create.setNodeVectorProperty(node :: NODE, key :: STRING, vector :: LIST<FLOAT>)

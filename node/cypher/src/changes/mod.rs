@@ -1,6 +1,7 @@
 //! What a transaction has written so far. Its own reads look here before they look at the store, and its commit writes the difference.
 
 mod claims;
+mod counts;
 mod locks;
 
 use std::collections::{BTreeMap, BTreeSet};
@@ -38,6 +39,8 @@ pub struct Changes {
     free_claims: BTreeSet<Vec<u8>>,
     /// See [`Changes::take_explicit_locks`].
     explicit_locks: BTreeSet<Vec<u8>>,
+    /// Deleted nodes that may still have edges. The first one has some.
+    pub(crate) connected_nodes: Vec<EntityId>,
     bytes: usize,
 }
 
@@ -368,8 +371,20 @@ impl Changes {
         }
     }
 
+    /// Fails if the transaction has deleted a node, but not all of its edges.
+    pub fn check_deleted_nodes(&self) -> Result<()> {
+        let Some(node) = self.connected_nodes.first() else {
+            return Ok(());
+        };
+        let id = node.to_short();
+        Err(ErrorKind::Constraint.error(format!(
+            "DeleteConnectedNode: node {id} still has relationships: delete them too, or use DETACH DELETE"
+        )))
+    }
+
     /// The machine that gives what the commit writes, under the newest schema.
     pub fn into_indexing(mut self, schema: Arc<Schema>) -> Result<Indexing> {
+        self.check_deleted_nodes()?;
         let read = |(entity, change): (Entity, &Change)| {
             Some((entity.key(), change.stored.clone().filter(|record| !record.is_empty())?))
         };

@@ -17,6 +17,16 @@ const ZEROS: [u32; 37] = [
     0xA8D0, 0xA900, 0xA9D0, 0xA9F0, 0xAA50, 0xABF0, 0xFF10,
 ];
 
+/// Converts an argument that has to be an integer. A float loses its fraction.
+///
+/// A value of another type is refused if the second argument names the callee. Otherwise the callee refuses it.
+pub static AS_INTEGER: Function = Function::new("asInteger", &[Kinds::ANY; 2], Kinds::ANY, |a| match a.get(0) {
+    Datum::Float(float) if float.is_finite() => Ok(Datum::Integer(*float as i64)),
+    other if other.kind().meets(Kinds::INTEGER) || a.get(1).is_null() => Ok(other.clone()),
+    other => Err(other.mismatch(a.text(1), Kinds::INTEGER)),
+})
+.seeing_nulls();
+
 pub const FUNCTIONS: &[Function] = &[
     Function::new("valueType", &[Kinds::ANY], Kinds::STRING, |a| {
         Ok(ValueType::of(a.values).to_string().into())

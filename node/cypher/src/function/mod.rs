@@ -14,8 +14,9 @@ mod vector;
 
 use std::sync::atomic::{AtomicU64, Ordering};
 
-pub use self::regex::{Regex, Searcher};
+pub use self::regex::{Groups, Regex, Searcher};
 pub use aggregate::{Accumulator, Aggregation};
+pub use conversion::AS_INTEGER;
 pub use graph::{ELEMENT_ID_FORMS, HAS_DYNAMIC_LABELS, RecordPart, entity_of, numeric_element_id};
 pub use list::Range;
 pub use math::round_half_up;

@@ -82,6 +82,8 @@ pub(crate) fn optimize(mut plan: Plan, planning: Planning) -> Result<Plan> {
         plan.fragment = Fragment::of(&plan);
         plan.bytes += plan.fragment.as_ref().map_or(0, |own| bytes_of(&own.plan.operators));
         PlanSize::within(planning.max_bytes).add(plan.bytes)?;
+    } else if planning.rules.has(Rule::LateProjection) {
+        rules::late_projection::postpone_values(&mut plan.operators);
     }
     if plan.mode != Mode::Run && plan.operator_count() > MAX_OPERATORS {
         return Err(Error::syntax(

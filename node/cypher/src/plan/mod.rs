@@ -70,6 +70,8 @@ pub struct Plan {
     pub has_batches: bool,
     /// It has `IN TRANSACTIONS`, which an explicit transaction refuses. Batches of a procedure are allowed there.
     pub needs_implicit_transaction: bool,
+    /// Whether it has a LIMIT, so that some rows may never be needed.
+    pub(crate) has_limit: bool,
     pub mentions: Vec<Mention>,
     /// It reads all of the graph on purpose, and may take as long as its snapshot lives.
     pub is_check: bool,

@@ -70,7 +70,11 @@ impl Link {
         groups.map(|(_, list)| *list).chain([self.column])
     }
 
-    pub fn may_share_edges_with(&self, other: &Link) -> bool {
+    /// Returns whether a search has to keep the edges of two links apart. A shortest path may use those of any other link.
+    pub fn must_avoid_edges_of(&self, other: &Link) -> bool {
+        if self.shortest.is_some() || other.shortest.is_some() {
+            return false;
+        }
         self.types.is_empty()
             || other.types.is_empty()
             || self.types.iter().any(|name| other.types.binary_search(name).is_ok())

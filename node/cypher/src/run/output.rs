@@ -60,7 +60,7 @@ pub async fn produce(context: Arc<Context>, plan: Arc<Plan>) -> Result<()> {
         // The original of the condition may come after the fragment, so the whole statement has to see the failure itself.
         return Err(ErrorKind::Argument.error("a condition of the fragment has failed"));
     }
-    update::check_deleted_nodes(&context).await
+    update::note_connected_nodes(&context).await
 }
 
 /// Returns the values of these columns, one row after the other.

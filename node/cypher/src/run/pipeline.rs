@@ -18,7 +18,7 @@ use super::join::Boxed;
 use super::profile::attributed;
 use super::sort::Sorter;
 use super::{Row, bytes_of, update};
-use crate::error::Result;
+use crate::error::{Error, Result};
 use crate::meter::Charge;
 use crate::plan::{Column, Expr, Live, Operator, Update, identity};
 
@@ -41,6 +41,8 @@ struct Stage<'a> {
     state: State<'a>,
     /// An operator that treats each row by itself passes its batch on here.
     passing: Option<Batch>,
+    /// The error of the row after those in `passing`. It is raised only if that row is asked for, which a LIMIT may prevent.
+    failure: Option<Error>,
     /// The result of an operator that needs all its input.
     finished: VecDeque<Batch>,
     /// This covers `finished`, and the input of an update.
@@ -89,6 +91,7 @@ impl<'a> Pipeline<'a> {
                 live,
                 state: State::of(context, operator, live, &argument),
                 passing: None,
+                failure: None,
                 finished: VecDeque::new(),
                 charge: context.meter.open(),
                 batch_rows: FIRST_BATCH_ROWS,
@@ -241,6 +244,9 @@ impl<'a> Stage<'a> {
         if let Some(batch) = self.passing.take() {
             return Ok(Some(batch));
         }
+        if let Some(error) = self.failure.take() {
+            return Err(error);
+        }
         let wanted = self.batch_rows.min(context.batch_rows());
         let batch = match &mut self.state {
             State::Expand(expander) => expander.give(wanted).await?,
@@ -262,14 +268,43 @@ impl<'a> Stage<'a> {
         Some(batch)
     }
 
+    /// Applies a filter or a projection. If that fails, the batch still has all its rows.
+    async fn evaluate(&mut self, context: &'a Context, batch: &mut Batch) -> Result<()> {
+        if let State::Filter(condition) = self.state {
+            let passing = filter(context, condition, batch).await?;
+            batch.retain_columns(|column| self.live.has(column));
+            batch.retain_rows(&passing);
+        } else if let State::Project(values) = self.state {
+            project(context, values, batch).await?;
+        }
+        Ok(())
+    }
+
+    /// Returns the results of the rows before the first one that fails, and keeps the error of that row.
+    async fn evaluate_until_failure(&mut self, context: &'a Context, batch: &Batch) -> Result<Batch> {
+        let mut good = Vec::new();
+        for position in batch.positions() {
+            match self.evaluate(context, &mut batch.gather(&[position], |_| true)).await {
+                Ok(()) => good.push(position),
+                Err(error) if good.is_empty() || error.is_of_system() => return Err(error),
+                Err(error) => {
+                    self.failure = Some(error);
+                    break;
+                }
+            }
+        }
+        let mut results = batch.gather(&good, |_| true);
+        self.evaluate(context, &mut results).await.map(|()| results)
+    }
+
     async fn take(&mut self, context: &'a Context, mut batch: Batch) -> Result<()> {
         match &mut self.state {
-            State::Filter(condition) => {
-                let passing = filter(context, condition, &batch).await?;
-                batch.retain_columns(|column| self.live.has(column));
-                batch.retain_rows(&passing);
-            }
-            State::Project(values) => project(context, values, &mut batch).await?,
+            State::Filter(_) | State::Project(_) => match self.evaluate(context, &mut batch).await {
+                Err(error) if !error.is_of_system() && batch.len() > 1 && context.plan.has_limit => {
+                    batch = Box::pin(self.evaluate_until_failure(context, &batch)).await?;
+                }
+                result => result?,
+            },
             State::Expand(expander) => return expander.take(batch),
             State::Aggregate(groups) => return groups.add(&batch).await,
             State::Sort(sorter) => {

@@ -5,7 +5,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use kotoba_graph::change::Selectors;
-use kotoba_graph::value::Value;
+use kotoba_graph::value::{Properties, Value};
 
 use super::context::{Context, lock};
 use super::join::until;
@@ -55,6 +55,10 @@ pub enum Request {
     ReadChanges(Handle),
     /// The reply is [`Reply::Elapsed`].
     Elapsed,
+    /// Replace what `SHOW TRANSACTIONS` shows as the metadata of this transaction.
+    SetMetadata(Properties),
+    /// Drop the cached plans of this member.
+    ClearPlans,
 }
 
 #[derive(Debug)]

@@ -301,6 +301,12 @@ async fn assign(context: &Context, assignments: &[Assignment], rows: &mut [Row])
             }
             if let Some(entity) = Entity::of(&target) {
                 let values = assigned_values(context, change, row).await?;
+                if context.is_deleted(&entity) && !matches!(change, Change::Labels { .. }) {
+                    // As in Neo4j, the properties are counted, and nothing is stored.
+                    let empty = entity.encode(BTreeSet::new(), Properties::new())?;
+                    changed(context, &entity, &empty, change, values)?;
+                    continue;
+                }
                 if matches!(change, Change::Entries(_)) && values.keys().any(|key| is_name_of_lock(key)) {
                     context.lock_entity(&entity)?;
                 }
@@ -461,18 +467,25 @@ async fn delete_node(context: &Context, node: EntityId, detach: bool) -> Result<
     Ok(())
 }
 
-/// A later clause may still delete the edges of a node, so they are looked for when the statement ends.
+/// Fails if a node was deleted without its edges. A batch of `IN TRANSACTIONS` calls this before it commits.
 pub async fn check_deleted_nodes(context: &Context) -> Result<()> {
-    let nodes = mem::take(&mut *lock(&context.deleted_alone));
-    let mut sweep = Sweep::new(context, EdgePattern::of_deletion(), nodes);
+    note_connected_nodes(context).await?;
+    lock(&context.changes).check_deleted_nodes()
+}
+
+/// Finds the deleted nodes that still have edges. A later statement may delete those, so only the commit fails for them.
+pub async fn note_connected_nodes(context: &Context) -> Result<()> {
+    let mut nodes = mem::take(&mut *lock(&context.deleted_alone));
+    nodes.extend(&lock(&context.changes).connected_nodes);
+    let mut sweep = Sweep::new(context, EdgePattern::of_deletion(), nodes.clone());
     while !sweep.is_done() {
         if let Some(swept) = sweep.page(MAX_BATCH_ROWS).await?.first() {
-            let id = swept.from.to_short();
-            let message = format!(
-                "DeleteConnectedNode: node {id} still has relationships: delete them too, or use DETACH DELETE"
-            );
-            return Err(ErrorKind::Constraint.error(message));
+            // The other nodes are checked again after the next statement.
+            nodes.sort_by_key(|node| *node != swept.from);
+            lock(&context.changes).connected_nodes = nodes;
+            return Ok(());
         }
     }
+    lock(&context.changes).connected_nodes.clear();
     Ok(())
 }

@@ -239,9 +239,18 @@ pub struct Element {
     pub labels: Option<Labels>,
     /// The element needs these beside `labels`.
     pub dynamic_labels: Vec<DynamicLabels>,
+    /// A label expression with a dynamic label under `|` or `!`. It takes the place of the two fields above.
+    pub mixed_labels: Option<Box<MixedLabels>>,
     pub properties: Option<Expr>,
     pub filter: Option<Expr>,
     pub at: Place,
+}
+
+#[derive(Debug, PartialEq)]
+pub struct MixedLabels {
+    /// Each [`Labels::DYNAMIC`] in this expression stands for the next of the dynamic labels.
+    pub labels: Labels,
+    pub dynamic_labels: Vec<DynamicLabels>,
 }
 
 /// `$(names)`, `$all(names)` or `$any(names)`.
@@ -302,6 +311,9 @@ pub enum Labels {
 }
 
 impl Labels {
+    /// This holds the place of a dynamic label in a label expression.
+    pub const DYNAMIC: Labels = Labels::All(Vec::new());
+
     pub fn matches(&self, labels: &[&str]) -> bool {
         match self {
             Labels::Name(name) => labels.contains(&name.as_str()),

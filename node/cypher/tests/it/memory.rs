@@ -148,6 +148,7 @@ impl Memory {
 
     pub fn run_with(&mut self, plan: Plan, parameters: &Parameters) -> Result<Outcome, Error> {
         let (outcome, changes) = self.statement(plan, parameters, Changes::default())?;
+        changes.check_deleted_nodes()?;
         self.commit(changes);
         Ok(outcome)
     }

@@ -29,7 +29,6 @@ pub struct Activity {
     pub address: IpAddr,
     /// This is empty if the client has not logged in.
     pub user: String,
-    pub metadata: Properties,
     pub began: Instant,
     pub terminated: CancellationToken,
     slow: Option<Duration>,
@@ -38,6 +37,7 @@ pub struct Activity {
 
 #[derive(Clone)]
 pub struct State {
+    pub metadata: Properties,
     /// The last statement. It stays while the transaction is idle, because it tells who holds a lock.
     pub statement: String,
     pub statements: u64,
@@ -59,16 +59,13 @@ pub struct Listed {
 }
 
 impl Listed {
-    pub fn new(gateway: Arc<Gateway>, client: ClientId, rights: &dyn Rights, mut metadata: Properties) -> Self {
-        if properties_memory(&metadata) > MAX_SHOWN_BYTES {
-            metadata.clear();
-        }
+    pub fn new(gateway: Arc<Gateway>, client: ClientId, rights: &dyn Rights, metadata: Properties) -> Self {
         let activity = Arc::new(Activity {
             address: rights.address(),
             user: rights.user().map(|user| user.name).unwrap_or_default(),
-            metadata,
             ..Activity::anonymous(&gateway, client)
         });
+        activity.set_metadata(metadata);
         gateway.activities.all().insert(activity.id, activity.clone());
         Listed { gateway, activity }
     }
@@ -95,11 +92,11 @@ impl Activity {
             client,
             address: IpAddr::from([0; 4]),
             user: String::new(),
-            metadata: Properties::new(),
             began,
             terminated: CancellationToken::new(),
             slow: gateway.query_limits.slow,
             state: Mutex::new(State {
+                metadata: Properties::new(),
                 statement: String::new(),
                 statements: 0,
                 is_idle: true,
@@ -115,6 +112,13 @@ impl Activity {
     /// Returns an id of Neo4j's form. No two starts of members have the same incarnation.
     pub fn name(&self) -> String {
         format!("neo4j-transaction-{}{:012}", self.id.incarnation, self.id.counter)
+    }
+
+    pub fn set_metadata(&self, mut metadata: Properties) {
+        if properties_memory(&metadata) > MAX_SHOWN_BYTES {
+            metadata.clear();
+        }
+        self.state().metadata = metadata;
     }
 
     /// Logs the previous statement if it was slow.

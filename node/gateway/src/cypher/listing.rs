@@ -125,7 +125,7 @@ fn describe(activity: &Activity) -> Properties {
         ),
         ("status", status.into()),
         ("elapsedTime", duration(age)),
-        ("metaData", Value::Map(activity.metadata.clone())),
+        ("metaData", Value::Map(state.metadata.clone())),
         ("currentQueryStatus", statement_status.into()),
         ("currentQueryElapsedTime", duration(state.statement_time())),
         (

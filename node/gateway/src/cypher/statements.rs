@@ -53,6 +53,13 @@ pub struct Planned {
 }
 
 impl Gateway {
+    /// Drops the cached plans of this member.
+    pub(super) fn clear_plans(&self) {
+        let mut cache = self.cache();
+        cache.plans.clear();
+        cache.bytes = 0;
+    }
+
     /// Replaces the procedures that statements on this member can call.
     pub fn set_procedures(&self, procedures: Procedures) {
         *self.cache() = Cache {

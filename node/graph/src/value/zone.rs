@@ -15,6 +15,12 @@ pub fn offset_in_zone(name: &str, seconds: i64) -> Option<i32> {
     Some(TimeZone::get(name).ok()?.to_offset(within_reach(seconds)?).seconds())
 }
 
+/// Returns the abbreviation that a named zone has at an instant, such as `CEST` or `-03`.
+pub fn abbreviation_in_zone(name: &str, seconds: i64) -> Option<String> {
+    let zone = TimeZone::get(name).ok()?;
+    Some(zone.to_offset_info(within_reach(seconds)?).abbreviation().to_owned())
+}
+
 /// Returns the offset that turns a local time of a named zone into an instant.
 ///
 /// A time that the clocks skip has the offset from before the gap, so it moves forward by the length of the gap. A time

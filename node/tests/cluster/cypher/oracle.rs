@@ -39,8 +39,11 @@ fn a_running_neo4j_gives_the_recorded_answers_and_agrees_on_random_statements() 
     let cases = directory.path().join("random.cypher");
     fs::write(&cases, Vec::from_iter((0..RANDOM_GRAPHS).map(random_case)).join("\n\n")).unwrap();
     oracle("record", neo4j.bolt, Some(&cases));
+    let batches = directory.path().join("batches.cypher");
+    oracle("record-batches", neo4j.bolt, Some(&batches));
     drop(neo4j);
     check_on_a_new_cluster(Some(&cases));
+    check_on_a_new_cluster(Some(&batches));
 }
 
 fn check_on_a_new_cluster(cases: Option<&Path>) {

@@ -156,3 +156,22 @@ RETURN 'a' =~ '(?>a)' AS matches
 RETURN 'a' =~ '\\p{InBasicLatin}' AS matches
 RETURN 'a' =~ '\\X' AS matches
 RETURN 'a\nb\n' =~ '(?s)a$.*' AS matches
+
+// Backtracking, and large repetitions
+RETURN 'ab' =~ '\\p{L}{1,30}' AS matches
+RETURN 'ab' =~ '.{1,1000}' AS matches
+RETURN 'ab' =~ '(?U)\\w{3,500}' AS matches
+RETURN ['a test', 'other'][0] =~ '^(?!.*test).*$' AS matches
+RETURN 'other' =~ '^(?!.*test).*$' AS matches
+RETURN 'Passw0rd' =~ '(?=.*\\d)(?=.*[A-Z]).{8,}' AS matches
+RETURN 'ab' =~ '.(?<=a)b' AS matches
+RETURN 'ab' =~ '.(?<!a)b' AS matches
+RETURN 'abab' =~ '(ab)\\1' AS matches
+RETURN 'aA' =~ '(?i)(a)\\1' AS matches
+RETURN 'aa' =~ '(?<x>a)\\k<x>' AS matches
+RETURN 'aa0' =~ '(a)\\10' AS matches
+RETURN 'aab' =~ 'a++b' AS matches
+RETURN 'aa' =~ '(?>a*?)a' AS matches
+RETURN 'ab' =~ '(?=a)\\bab\\b' AS matches
+RETURN 'a\n' =~ '(?=a)a$\\n' AS matches
+RETURN 'aab' =~ 'a+(?<=a{1,2})b' AS matches

@@ -9,7 +9,8 @@ use regex_automata::nfa::thompson::{NFA, State, WhichCaptures};
 use regex_automata::util::primitives::StateID;
 use regex_automata::{Anchored, Input};
 
-const MAX_COMPILED_BYTES: usize = 1 << 20;
+use super::MAX_COMPILED_BYTES;
+
 /// One step visits at most so many states, which takes a few milliseconds.
 const VISITS_PER_STEP: usize = 1 << 20;
 /// Most matches visit far fewer states than they might, so one unit of a statement's work stands for this many.

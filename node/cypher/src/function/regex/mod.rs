@@ -1,72 +1,70 @@
 //! The regular expressions of `=~`, which are written in Java's syntax.
 //!
-//! A pattern is translated for the crate `regex`, which never backtracks. A construct that the crate
-//! cannot express is refused.
+//! A pattern is translated for the crate `regex`, which takes linear time. A pattern that this crate cannot express, or that
+//! would be too large for it, is matched by backtracking.
 
+mod backtracker;
 mod classes;
 mod matcher;
 mod searcher;
 mod translate;
 
+use self::backtracker::Backtracker;
+pub use self::backtracker::Groups;
 use self::matcher::Matcher;
 pub use self::searcher::Searcher;
-use self::translate::{LineEnd, translate};
+use self::translate::{Engine, Translation, translate};
 use crate::error::{Error, ErrorKind, Result, quoted};
 
 const MAX_PATTERN_BYTES: usize = 16 << 10;
+const MAX_COMPILED_BYTES: usize = 1 << 20;
+/// A match by backtracking counts as so many units of a statement's work, so that the statement pauses after a few.
+const UNITS_OF_BACKTRACKING: usize = 2_000;
 
 /// A compiled pattern, which matches whole strings.
 ///
-/// In Java, `$` and `\Z` match at the end of the text and before a line break that ends it. The crate has no such anchor.
-/// It has a stricter one and a looser one, and the answer is exact whenever the two agree.
+/// In Java, `$` and `\Z` match at the end of the text and before a line break that ends it. The linear engine has no such
+/// anchor, so it takes them for the end of the text, and is not asked about a text that ends with a line break.
 pub struct Regex {
-    pattern: String,
-    strict: Matcher,
-    /// This is `None` if the pattern has no such anchor.
-    loose: Option<Matcher>,
+    linear: Option<Matcher>,
+    has_line_end: bool,
+    backtracker: Backtracker,
 }
 
 impl Regex {
     pub fn new(pattern: &str) -> Result<Self> {
-        if pattern.len() > MAX_PATTERN_BYTES {
-            return Err(refusal(pattern, &format!("it has more than {MAX_PATTERN_BYTES} bytes")));
-        }
-        let translated = |line_end| translate(pattern, line_end).map_err(|reason| refusal(pattern, reason));
-        let strict = translated(LineEnd::OfText)?;
-        let loose = translated(LineEnd::OfAnyLine)?;
+        let translation = translate_for_linear(pattern)?;
         Ok(Regex {
-            pattern: pattern.to_owned(),
-            strict: compile(pattern, &strict)?,
-            loose: (loose != strict).then(|| compile(pattern, &loose)).transpose()?,
+            linear: (!translation.needs_backtracking)
+                .then(|| Matcher::new(&translation.text).ok())
+                .flatten(),
+            has_line_end: translation.has_line_end,
+            backtracker: Backtracker::new(pattern)?.anchored(),
         })
     }
 
     /// `work` is awaited between the steps of a long match.
     pub async fn matches<F: Future>(&self, text: &str, work: impl Fn(usize) -> F) -> Result<bool> {
-        if self.strict.matches(text, &work).await {
-            return Ok(true);
+        if let Some(linear) = &self.linear {
+            let is_match = linear.matches(text, &work).await;
+            if is_match || !(self.has_line_end && ends_with_line_break(text)) {
+                return Ok(is_match);
+            }
         }
-        let without_last_break = text.strip_suffix("\r\n").or_else(|| text.strip_suffix(['\n', '\r']));
-        let Some((loose, lines)) = self.loose.as_ref().zip(without_last_break) else {
-            return Ok(false);
-        };
-        if !loose.matches(text, &work).await {
-            return Ok(false);
-        }
-        if lines.contains(['\n', '\r']) {
-            let reason = r"$ or \Z before a line break is not supported in a text of several lines; use \z or (?m)";
-            return Err(refusal(&self.pattern, reason));
-        }
-        Ok(true)
+        work(UNITS_OF_BACKTRACKING).await;
+        self.backtracker.is_match(text)
     }
 }
 
-fn compile(pattern: &str, translated: &str) -> Result<Matcher> {
-    Matcher::new(translated).map_err(|message| {
-        // The other lines of the message show the translation, which the user has not written.
-        let reason = message.lines().last().unwrap_or_default();
-        refusal(pattern, reason.trim_start_matches("error: "))
-    })
+fn translate_for_linear(pattern: &str) -> Result<Translation> {
+    if pattern.len() > MAX_PATTERN_BYTES {
+        return Err(refusal(pattern, &format!("it has more than {MAX_PATTERN_BYTES} bytes")));
+    }
+    translate(pattern, Engine::Linear).map_err(|reason| refusal(pattern, reason))
+}
+
+fn ends_with_line_break(text: &str) -> bool {
+    text.ends_with(['\n', '\r'])
 }
 
 fn refusal(pattern: &str, reason: &str) -> Error {

@@ -4,16 +4,15 @@
 
 use std::cell::RefCell;
 use std::collections::BTreeMap;
+use std::ops::Range;
 use std::rc::Rc;
 
 use regex::RegexBuilder;
 use regex_automata::nfa::thompson::NFA;
 
-use super::translate::{LineEnd, translate};
-use super::{MAX_PATTERN_BYTES, refusal};
+use super::{Backtracker, Groups, MAX_COMPILED_BYTES, ends_with_line_break, refusal, translate_for_linear};
 use crate::error::Result;
 
-const MAX_COMPILED_BYTES: usize = 1 << 20;
 /// This bounds the product of a pattern's states and a text's bytes.
 const MAX_VISITS: usize = 1 << 30;
 const KEPT_PATTERNS: usize = 4;
@@ -23,8 +22,13 @@ thread_local! {
 }
 
 pub struct Searcher {
-    pub regex: regex::Regex,
+    linear: Option<regex::Regex>,
+    /// The number of states of the linear engine.
     states: usize,
+    has_line_end: bool,
+    backtracker: Backtracker,
+    /// The name of each group, which may be empty. The first is that of group 1.
+    pub group_names: Vec<String>,
 }
 
 impl Searcher {
@@ -50,13 +54,48 @@ impl Searcher {
     }
 
     fn new(pattern: &str) -> Result<Self> {
-        if pattern.len() > MAX_PATTERN_BYTES {
-            return Err(refusal(pattern, &format!("it has more than {MAX_PATTERN_BYTES} bytes")));
+        let translation = translate_for_linear(pattern)?;
+        let compile = || {
+            RegexBuilder::new(&translation.text)
+                .size_limit(MAX_COMPILED_BYTES)
+                .build()
+                .ok()
+        };
+        let linear = (!translation.needs_backtracking).then(compile).flatten();
+        let count_states = |_| NFA::new(&translation.text).map_or(usize::MAX, |nfa| nfa.states().len());
+        Ok(Searcher {
+            states: linear.as_ref().map_or(0, count_states),
+            linear,
+            has_line_end: translation.has_line_end,
+            backtracker: Backtracker::new(pattern)?,
+            group_names: translation.groups,
+        })
+    }
+
+    /// Returns the matches that Java finds. An empty match may directly follow one that is not empty.
+    pub fn matches<'a>(&'a self, text: &'a str) -> impl Iterator<Item = Result<(Range<usize>, Groups)>> + 'a {
+        let mut offset = Some(0);
+        std::iter::from_fn(move || {
+            let found = self.find_from(text, offset.take()?).transpose()?;
+            Some(found.map(|groups| {
+                let whole = groups[0].clone().expect("group 0 is the whole match");
+                offset = if whole.is_empty() {
+                    text[whole.end..].chars().next().map(|next| whole.end + next.len_utf8())
+                } else {
+                    Some(whole.end)
+                };
+                (whole, groups)
+            }))
+        })
+    }
+
+    fn find_from(&self, text: &str, offset: usize) -> Result<Option<Groups>> {
+        match &self.linear {
+            Some(linear) if !(self.has_line_end && ends_with_line_break(text)) => {
+                let found = linear.captures_at(text, offset);
+                Ok(found.map(|groups| groups.iter().map(|group| Some(group?.range())).collect()))
+            }
+            _ => self.backtracker.find_from(text, offset),
         }
-        let translated = translate(pattern, LineEnd::OfText).map_err(|reason| refusal(pattern, reason))?;
-        let regex = RegexBuilder::new(&translated).size_limit(MAX_COMPILED_BYTES).build();
-        let regex = regex.map_err(|error| refusal(pattern, error.to_string().lines().last().unwrap_or_default()))?;
-        let states = NFA::new(&translated).map_or(usize::MAX, |nfa| nfa.states().len());
-        Ok(Searcher { regex, states })
     }
 }

@@ -1,7 +1,7 @@
-//! Translates a pattern from the syntax of `java.util.regex.Pattern` into that of the crate `regex`.
+//! Translates a pattern from the syntax of `java.util.regex.Pattern` into that of the crates `regex` and `fancy-regex`.
 //!
-//! The two give different meanings to the same flags, so no flag is passed on. Each character and each class is written
-//! out as the flags at its place define it.
+//! They give other meanings to the same flags, so no flag is passed on. Each character and each class is written out as
+//! the flags at its place define it.
 
 use std::ops::RangeInclusive;
 
@@ -17,20 +17,40 @@ const UNCLOSED_GROUP: &str = "a group is not closed";
 /// The error is the reason why the pattern is refused.
 type Result<T> = std::result::Result<T, &'static str>;
 
-/// The place where `$` and `\Z` match in the translation.
+/// This matches nothing, and costs the backtracking engine one step of its limit.
+///
+/// It stands wherever that engine could otherwise read the text again without counting a step. In a counted repetition, it
+/// also keeps the engine from compiling one copy of the pattern for each count.
+const STEP: &str = r"(?![^\s\S])";
+
+/// The engine that a translation is for.
 #[derive(Clone, Copy)]
-pub enum LineEnd {
-    OfText,
-    OfAnyLine,
+pub enum Engine {
+    /// This engine takes `$` and `\Z` for the end of the text.
+    Linear,
+    Backtracking,
 }
 
-pub fn translate(pattern: &str, line_end: LineEnd) -> Result<String> {
+#[derive(Default)]
+pub struct Translation {
+    pub text: String,
+    /// If this is true, the linear engine cannot run the pattern.
+    pub needs_backtracking: bool,
+    /// Whether the pattern has an anchor that also matches before a line break at the end of the text.
+    pub has_line_end: bool,
+    /// The name of each capturing group, which may be empty. The first is that of group 1.
+    pub groups: Vec<String>,
+}
+
+pub fn translate(pattern: &str, engine: Engine) -> Result<Translation> {
     let mut translator = Translator {
         rest: &without_quotations(pattern),
         flags: Flags::default(),
-        line_end,
+        engine,
+        result: Translation::default(),
     };
-    translator.pattern()
+    translator.result.text = translator.pattern()?;
+    Ok(translator.result)
 }
 
 /// Replaces the characters between `\Q` and `\E` with escape sequences.
@@ -66,6 +86,8 @@ struct Flags {
     dot_matches_all: bool,
     unix_lines: bool,
     comments: bool,
+    /// This is true inside a look-behind, where the engine allows no [`STEP`].
+    looks_behind: bool,
 }
 
 /// An escape sequence or a plain character stands for one of these.
@@ -77,62 +99,77 @@ enum Item {
 struct Translator<'a> {
     rest: &'a str,
     flags: Flags,
-    line_end: LineEnd,
+    engine: Engine,
+    result: Translation,
 }
 
 impl Translator<'_> {
     fn pattern(&mut self) -> Result<String> {
         let mut output = String::new();
         // The end of each open group restores the flags that were set before it.
-        let mut outer_flags = Vec::new();
-        let mut can_repeat = false;
+        let mut open_groups = Vec::new();
+        // This is where the last atom or group begins in the output, unless a quantifier cannot follow.
+        let mut operand = None;
         while let Some(character) = self.next_token() {
-            let follows_atom = std::mem::replace(&mut can_repeat, !"(|*+?{".contains(character));
-            match character {
-                '(' => {
+            let start = output.len();
+            match (character, operand.take()) {
+                ('(', _) => {
                     let before = self.flags;
-                    let captures = !self.rest.starts_with('?') || self.rest.starts_with("?<");
-                    if self.group_header()? {
-                        outer_flags.push(before);
-                        output += if captures { "(" } else { "(?:" };
+                    if let Some(opening) = self.group_header()? {
+                        open_groups.push((before, start));
+                        output += &opening;
                     }
                 }
-                ')' => {
-                    self.flags = outer_flags.pop().ok_or("a closing parenthesis has no opening one")?;
+                (')', _) => {
+                    let (before, start) = open_groups.pop().ok_or("a closing parenthesis has no opening one")?;
+                    self.flags = before;
+                    operand = Some(start);
                     output.push(')');
                 }
-                '|' => output.push('|'),
-                '*' | '+' | '?' | '{' if !follows_atom => return Err("a quantifier has nothing to repeat"),
-                '*' | '+' | '?' | '{' => output += &self.quantifier(character)?,
-                _ => output += &self.atom(character)?,
+                ('|', _) => output.push('|'),
+                ('*' | '+' | '?' | '{', None) => return Err("a quantifier has nothing to repeat"),
+                ('*' | '+' | '?' | '{', Some(start)) => {
+                    let repeated = output.split_off(start);
+                    output += &self.repetition(&repeated, character)?;
+                }
+                _ => {
+                    operand = Some(start);
+                    output += &self.atom(character)?;
+                }
             }
         }
-        if !outer_flags.is_empty() {
+        if !open_groups.is_empty() {
             return Err(UNCLOSED_GROUP);
         }
         Ok(output)
     }
 
-    /// Reads what follows an opening parenthesis. Returns false if that only sets flags, and opens no group.
-    fn group_header(&mut self) -> Result<bool> {
+    /// Reads what follows an opening parenthesis, and returns the opening of the group. Setting flags opens no group.
+    fn group_header(&mut self) -> Result<Option<String>> {
         if !self.eat("?") {
-            return Ok(true);
+            self.result.groups.push(String::new());
+            return Ok(Some("(".to_owned()));
         }
-        if ["=", "!", "<=", "<!"].iter().any(|start| self.rest.starts_with(start)) {
-            return Err("look-around is not supported");
-        }
-        if self.eat(">") {
-            return Err("atomic groups are not supported");
+        if let Some(kind) = ["=", "!", ">", "<=", "<!"].into_iter().find(|kind| self.eat(kind)) {
+            self.result.needs_backtracking = true;
+            let looks_behind = kind.starts_with('<');
+            self.flags.looks_behind |= looks_behind;
+            return Ok(Some(if looks_behind {
+                format!("{STEP}(?{kind}")
+            } else {
+                format!("(?{kind}{STEP}")
+            }));
         }
         if self.eat("<") || self.eat("P<") {
-            self.take_while(usize::MAX, |c| c.is_ascii_alphanumeric() || c == '_');
-            return self.eat(">").then_some(true).ok_or("the name of a group is not valid");
+            let name = self.group_name()?;
+            self.result.groups.push(name);
+            return Ok(Some("(".to_owned()));
         }
         let mut is_on = true;
         loop {
             match self.next_token().ok_or(UNCLOSED_GROUP)? {
-                ':' => return Ok(true),
-                ')' => return Ok(false),
+                ':' => return Ok(Some("(?:".to_owned())),
+                ')' => return Ok(None),
                 '-' if is_on => is_on = false,
                 'd' => self.flags.unix_lines = is_on,
                 'i' => self.flags.ignores_case = is_on,
@@ -149,7 +186,16 @@ impl Translator<'_> {
         }
     }
 
-    fn quantifier(&mut self, first: char) -> Result<String> {
+    /// Reads a name and the bracket after it.
+    fn group_name(&mut self) -> Result<String> {
+        let name = self
+            .take_while(usize::MAX, |c| c.is_ascii_alphanumeric() || c == '_')
+            .to_owned();
+        self.eat(">").then_some(name).ok_or("the name of a group is not valid")
+    }
+
+    /// Reads a quantifier that begins with this character, and applies it to an operand.
+    fn repetition(&mut self, operand: &str, first: char) -> Result<String> {
         let mut quantifier = String::from(first);
         if first == '{' {
             if !self.rest.starts_with(|c: char| c.is_ascii_digit()) {
@@ -160,13 +206,45 @@ impl Translator<'_> {
                 quantifier.push(next.ok_or(BAD_REPETITION)?);
             }
         }
-        self.skip_comments();
-        if self.eat("+") {
-            return Err("possessive quantifiers are not supported");
+        let bounds = quantifier.trim_matches(['{', '}']).split_once(',');
+        if let Some((Ok(least), Ok(most))) = bounds.map(|(least, most)| (least.parse::<u64>(), most.parse::<u64>()))
+            && least > most
+        {
+            return Err("the least count of a repetition is greater than its greatest");
         }
-        // A reluctant quantifier matches the same whole strings as a greedy one.
-        self.eat("?");
-        Ok(quantifier)
+        self.skip_comments();
+        let repetition = match self.engine {
+            Engine::Backtracking if first == '{' && !self.flags.looks_behind => {
+                format!("(?:{STEP}{operand}){quantifier}")
+            }
+            Engine::Backtracking | Engine::Linear => format!("{operand}{quantifier}"),
+        };
+        if self.eat("+") {
+            self.result.needs_backtracking = true;
+            return Ok(format!("(?>{STEP}{repetition})"));
+        }
+        Ok(if self.eat("?") { repetition + "?" } else { repetition })
+    }
+
+    /// Reads a reference after its backslash. As in Java, a number has as many digits as still name a group.
+    fn back_reference(&mut self) -> Result<String> {
+        let groups = self.result.groups.len();
+        let mut number = 0;
+        if self.eat("k<") {
+            let name = self.group_name()?;
+            let position = self.result.groups.iter().position(|own| *own == name);
+            number = 1 + position.ok_or("a back reference names no group")?;
+        } else {
+            while let Some(digit) = self.rest.chars().next().and_then(|digit| digit.to_digit(10))
+                && (number == 0 || number * 10 + digit as usize <= groups)
+            {
+                number = number * 10 + digit as usize;
+                self.next();
+            }
+        }
+        self.result.needs_backtracking = true;
+        let flag = if self.flags.ignores_case { "i" } else { "" };
+        Ok(format!(r"(?{flag}:{STEP}\k<{number}>)"))
     }
 
     fn atom(&mut self, first: char) -> Result<String> {
@@ -178,9 +256,12 @@ impl Translator<'_> {
             '^' if !flags.multiline => r"\A",
             '^' if flags.unix_lines => "(?m:^)",
             '^' => "(?mR:^)",
-            '$' if flags.multiline => self.anchor(LineEnd::OfAnyLine),
-            '$' => self.anchor(self.line_end),
-            '\\' if self.eat("Z") => self.anchor(self.line_end),
+            '$' if flags.multiline => self.end_of_any_line(),
+            '$' => self.end_of_last_line(),
+            '\\' if self.eat("Z") => self.end_of_last_line(),
+            '\\' if self.rest.starts_with("k<") || self.rest.starts_with(|c| matches!(c, '1'..='9')) => {
+                return self.back_reference();
+            }
             '\\' if self.eat("z") => r"\z",
             '\\' if self.eat("A") || self.eat("G") => r"\A",
             '\\' if self.rest.starts_with("b{g}") || self.eat("X") => {
@@ -203,11 +284,16 @@ impl Translator<'_> {
         Ok(fixed.to_owned())
     }
 
-    fn anchor(&self, line_end: LineEnd) -> &'static str {
-        match line_end {
-            LineEnd::OfText => r"\z",
-            LineEnd::OfAnyLine if self.flags.unix_lines => "(?m:$)",
-            LineEnd::OfAnyLine => "(?mR:$)",
+    fn end_of_any_line(&self) -> &'static str {
+        if self.flags.unix_lines { "(?m:$)" } else { "(?mR:$)" }
+    }
+
+    fn end_of_last_line(&mut self) -> &'static str {
+        self.result.has_line_end = true;
+        match self.engine {
+            Engine::Linear => r"\z",
+            Engine::Backtracking if self.flags.unix_lines => r"(?:(?=\n?\z))",
+            Engine::Backtracking => r"(?:(?mR:$)(?=\r?\n?\z))",
         }
     }
 
@@ -281,7 +367,7 @@ impl Translator<'_> {
         let letter = self.next().ok_or(BAD_ESCAPE)?;
         let code = match letter {
             'd' | 'D' | 'h' | 'H' | 'p' | 'P' | 's' | 'S' | 'v' | 'V' | 'w' | 'W' => return self.named_class(letter),
-            '1'..='9' | 'k' => return Err("back references are not supported"),
+            '1'..='9' => return Err(BAD_ESCAPE),
             'N' => return Err("names of characters are not supported"),
             'a' => 0x07,
             'e' => 0x1B,

@@ -311,7 +311,7 @@ impl<'a> MatchPlanner<'a, '_> {
             .iter()
             .map(|position| &self.graph.links[*position]);
         followed
-            .filter(|other| link.may_share_edges_with(other))
+            .filter(|other| link.must_avoid_edges_of(other))
             .map(|other| other.column)
             .collect()
     }

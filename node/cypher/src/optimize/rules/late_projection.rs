@@ -1,17 +1,23 @@
-//! Reads the properties that are only returned after ORDER BY and LIMIT, so that they are read for fewer rows.
+//! Computes the values that a sort does not need after ORDER BY and LIMIT.
+//!
+//! They are computed for fewer rows then, and a row beyond the limit cannot make the statement fail.
 
 use crate::optimize::{Optimizer, for_each_list};
 use crate::plan::{Analysis, Columns, Operator};
 
-pub(super) fn rewrite(optimizer: &mut Optimizer, statement: &mut Vec<Operator>) {
+pub(super) fn rewrite(_: &mut Optimizer, statement: &mut Vec<Operator>) {
+    postpone_values(statement);
+}
+
+pub fn postpone_values(statement: &mut Vec<Operator>) {
     for_each_list(statement, |operators| {
         for position in (0..operators.len()).rev() {
-            postpone(optimizer, operators, position);
+            postpone(operators, position);
         }
     });
 }
 
-fn postpone(optimizer: &Optimizer, operators: &mut Vec<Operator>, position: usize) {
+fn postpone(operators: &mut Vec<Operator>, position: usize) {
     let [Operator::Project(values), later @ ..] = &mut operators[position..] else {
         return;
     };
@@ -22,10 +28,13 @@ fn postpone(optimizer: &Optimizer, operators: &mut Vec<Operator>, position: usiz
     };
     let of_values = values.iter().flat_map(|(_, value)| value.needs());
     let needed = Columns::from_iter(later[..count].iter().flat_map(Operator::needs).chain(of_values));
-    let postponed = Vec::from_iter(values.extract_if(.., |(column, value)| {
-        value.as_property().is_some() && !optimizer.value_can_fail(value) && !needed.contains(column)
-    }));
-    if !postponed.is_empty() {
-        operators.insert(position + 1 + count, Operator::Project(postponed));
+    let postponed = Vec::from_iter(values.extract_if(.., |(column, _)| !needed.contains(column)));
+    if postponed.is_empty() {
+        return;
+    }
+    let is_left_empty = values.is_empty();
+    operators.insert(position + 1 + count, Operator::Project(postponed));
+    if is_left_empty {
+        operators.remove(position);
     }
 }

@@ -9,7 +9,7 @@ mod id_order;
 mod index_order;
 pub mod index_seeks;
 mod kept_counts;
-mod late_projection;
+pub(super) mod late_projection;
 mod path_conditions;
 pub mod smallest_index;
 pub mod union_seeks;

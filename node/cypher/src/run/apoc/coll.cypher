@@ -4,6 +4,9 @@
 // Returns the mean of a list of numbers, or null if it is empty.
 apoc.coll.sum(coll) / size(coll)
 
+// FUNCTION apoc.coll.combinations(coll :: LIST<ANY>, minSelect :: INTEGER, maxSelect = -1 :: INTEGER) :: LIST<ANY>
+// Returns all selections of `minSelect` elements, or of `minSelect` to `maxSelect` elements.
+
 // FUNCTION apoc.coll.contains(coll :: LIST<ANY>, value :: ANY) :: BOOLEAN
 // Returns true if a list contains a value.
 apoc.coll.indexOf(coll, value) >= 0
@@ -42,7 +45,7 @@ apoc.map.fromPairs([entry IN apoc.coll.frequencies(coll) | [entry.item, entry.co
 
 // FUNCTION apoc.coll.insert(coll :: LIST<ANY>, index :: INTEGER, value :: ANY) :: LIST<ANY>
 // Inserts a value at a position.
-CASE WHEN 0 <= index <= size(coll) THEN coll[..index] + [value] + coll[index..] ELSE coll END
+CASE WHEN 0 <= index <= size(coll) AND value IS NOT NULL THEN coll[..index] + [value] + coll[index..] ELSE coll END
 
 // FUNCTION apoc.coll.intersection(list1 :: LIST<ANY>, list2 :: LIST<ANY>) :: LIST<ANY>
 // Returns the distinct values that occur in both lists.
@@ -72,7 +75,7 @@ apoc.coll.zip(list[..-1], tail(list))
 
 // FUNCTION apoc.coll.partition(coll :: LIST<ANY>, batchSize :: INTEGER) :: LIST<ANY>
 // Divides a list into lists of a given size.
-[start IN range(0, size(coll) - 1, batchSize) | coll[start..start + batchSize]]
+[start IN range(0, coalesce(size(coll), 0) - 1, batchSize) | coll[start..start + batchSize]]
 
 // FUNCTION apoc.coll.randomItem(coll :: LIST<ANY>) :: ANY
 // Returns a random element, or null if the list is empty.
@@ -98,7 +101,7 @@ CASE WHEN index >= 0 AND length > 0 THEN coll[..index] + coll[index + length..] 
 
 // FUNCTION apoc.coll.set(coll :: LIST<ANY>, index :: INTEGER, value :: ANY) :: LIST<ANY>
 // Replaces the element at a position.
-CASE WHEN 0 <= index < size(coll) THEN coll[..index] + [value] + coll[index + 1..] ELSE coll END
+CASE WHEN 0 <= index < size(coll) AND value IS NOT NULL THEN coll[..index] + [value] + coll[index + 1..] ELSE coll END
 
 // FUNCTION apoc.coll.shuffle(coll :: LIST<ANY>) :: LIST<ANY>
 // Returns the elements in a random order.
@@ -125,8 +128,18 @@ apoc.coll.sortMulti(list, [prop])
 ]
 
 // FUNCTION apoc.coll.sortText(coll :: LIST<STRING>, conf = {} :: MAP) :: LIST<ANY>
-// Sorts strings without regard to case and accents. `conf` is ignored.
-[pair IN apoc.coll.sort([text IN coll | [toLower(normalize(text, NFD)), text]]) | pair[1]]
+// Sorts strings by their letters, then by accents, and then by case. If `conf.locale` names a language with another
+// order of letters than English, all strings must be ASCII.
+[
+  entry IN apoc.coll.sort([
+    text IN coll
+    WHERE apoc.util.validatePredicate(
+      NOT split(kotoba.option(conf, 'locale', ''), '-')[0] IN ['', 'de', 'en', 'fr', 'it', 'nl', 'pt'] AND NOT text =~ '\\p{ASCII}*',
+      'strings that are not ASCII cannot be sorted for the locale %s', [conf.locale]
+    )
+    | [apoc.text.replace(toLower(normalize(text, NFD)), '\\p{M}', ''), toLower(normalize(text, NFD)), apoc.text.swapCase(text), text]
+  ]) | entry[3]
+]
 
 // FUNCTION apoc.coll.subtract(list1 :: LIST<ANY>, list2 :: LIST<ANY>) :: LIST<ANY>
 // Returns the distinct values of the first list that the second does not have.
@@ -152,8 +165,9 @@ apoc.coll.toSet(apoc.coll.unionAll(list1, list2))
 coalesce(list1 + list2, list1, list2)
 
 // FUNCTION apoc.coll.zip(list1 :: LIST<ANY>, list2 :: LIST<ANY>) :: LIST<ANY>
-// Pairs each element of the first list with the element at the same position of the second.
-CASE WHEN list1 IS NOT NULL AND list2 IS NOT NULL THEN [i IN range(0, size(list1) - 1) | [list1[i], list2[i]]] END
+// Pairs each element of the first list with the element at the same position of the second. The result is empty if
+// either list is.
+CASE WHEN list1 IS NOT NULL AND list2 IS NOT NULL THEN [i IN range(0, size(list1) - 1) WHERE list2 <> [] | [list1[i], list2[i]]] END
 
 // DEFAULT apoc.coll.partition(coll :: LIST<ANY>, batchSize :: INTEGER) :: (value :: LIST<ANY>)
 // Returns a row for each part of a list that is divided into lists of a given size.

@@ -14,6 +14,7 @@ pub const GROUP: Group = Group {
 };
 
 const FUNCTIONS: &[NativeFunction] = &[
+    NativeFunction::seeing_nulls("apoc.coll.combinations", combinations),
     NativeFunction::strict("apoc.coll.dropDuplicateNeighbors", |a| {
         let mut list = a.list(0).to_vec();
         list.dedup_by(|one, other| one.is_same_key(other));
@@ -47,6 +48,31 @@ pub(super) fn distinct(list: &[Datum]) -> Vec<Datum> {
     let mut seen = BTreeSet::new();
     let is_new = |value: &&Datum| seen.insert(Ordered((*value).clone()));
     list.iter().filter(is_new).cloned().collect()
+}
+
+/// The selections of one size are ordered by their last element, then by the one before it, and so on.
+fn combinations(arguments: &Arguments) -> Result<Datum> {
+    let list = arguments.list(0);
+    let least = usize::try_from(arguments.integer(1)).unwrap_or(0);
+    let most = usize::try_from(arguments.integer(2)).unwrap_or(least);
+    let mut selections = Vec::new();
+    let mut bytes = 0;
+    for size in (least..=most).take_while(|_| least > 0 && most <= list.len()) {
+        let mut positions = Vec::from_iter(0..size);
+        loop {
+            let selection = Datum::from_iter(positions.iter().map(|position| list[*position].clone()));
+            bytes += selection.size();
+            arguments.meter.check(bytes)?;
+            selections.push(selection);
+            let can_advance = |at: &usize| positions[*at] + 1 < positions.get(at + 1).copied().unwrap_or(list.len());
+            let Some(advanced) = (0..size).find(can_advance) else {
+                break;
+            };
+            positions[advanced] += 1;
+            positions.splice(..advanced, 0..advanced);
+        }
+    }
+    Ok(selections.into())
 }
 
 fn flatten(list: &[Datum], levels: usize, flat: &mut Vec<Datum>) {
@@ -100,7 +126,7 @@ fn running_total(arguments: &Arguments) -> Result<Datum> {
         total = calculate(Arithmetic::Add, &total, value)?;
         totals.push(total.clone());
     }
-    Ok(totals.into())
+    Ok(if totals.is_empty() { Datum::Null } else { totals.into() })
 }
 
 fn sort_multi(arguments: &Arguments) -> Result<Datum> {

@@ -19,13 +19,17 @@ head(COLLECT { CALL apoc.create.vRelationship(from, relType, props, to) YIELD re
 //   to :: NODE) :: (rel :: RELATIONSHIP)
 // Returns a virtual relationship between two nodes, which can be stored or virtual.
 
+// FUNCTION kotoba.names(names :: LIST<STRING>) :: LIST<STRING>
+// Returns a list of labels or keys without its nulls. For null, it returns an empty list.
+[name IN coalesce(names, []) WHERE name IS NOT NULL]
+
 // WRITE apoc.create.node(labels :: LIST<STRING>, props :: MAP) :: (node :: NODE)
 // Creates a node with the given labels and properties.
-CREATE (node:$(labels)) SET node += coalesce(props, {}) RETURN node
+CREATE (node:$(kotoba.names(labels))) SET node += coalesce(props, {}) RETURN node
 
 // WRITE apoc.create.nodes(labels :: LIST<STRING>, props :: LIST<MAP>) :: (node :: NODE)
 // Creates a node with the given labels for each map of properties.
-UNWIND props AS properties CREATE (node:$(labels)) SET node += properties RETURN node
+UNWIND props AS properties CREATE (node:$(kotoba.names(labels))) SET node += coalesce(properties, {}) RETURN node
 
 // WRITE apoc.create.relationship(from :: NODE, relType :: STRING, props :: MAP,
 //   to :: NODE) :: (rel :: RELATIONSHIP)
@@ -34,20 +38,20 @@ UNWIND props AS properties CREATE (node:$(labels)) SET node += properties RETURN
 // WRITE apoc.create.addLabels(nodes :: ANY, labels :: LIST<STRING>) :: (node :: NODE)
 // Adds labels to nodes, which are given as in `apoc.nodes.get`.
 CALL apoc.nodes.get(nodes) YIELD node
-SET node:$(labels)
+SET node:$(kotoba.names(labels))
 RETURN node
 
 // WRITE apoc.create.removeLabels(nodes :: ANY, labels :: LIST<STRING>) :: (node :: NODE)
 // Removes labels from nodes.
 CALL apoc.nodes.get(nodes) YIELD node
-REMOVE node:$(labels)
+REMOVE node:$(kotoba.names(labels))
 RETURN node
 
 // WRITE apoc.create.setLabels(nodes :: ANY, labels :: LIST<STRING>) :: (node :: NODE)
 // Replaces the labels of nodes.
 CALL apoc.nodes.get(nodes) YIELD node
 REMOVE node:$(apoc.coll.removeAll(labels(node), labels))
-SET node:$(labels)
+SET node:$(apoc.coll.removeAll(labels, [null]))
 RETURN node
 
 // WRITE apoc.create.setProperty(nodes :: ANY, key :: STRING, value :: ANY) :: (node :: NODE)
@@ -65,7 +69,7 @@ RETURN node
 // WRITE apoc.create.removeProperties(nodes :: ANY, keys :: LIST<STRING>) :: (node :: NODE)
 // Removes properties from nodes.
 CALL apoc.nodes.get(nodes) YIELD node
-SET node += apoc.map.fromPairs([key IN keys | [key, null]])
+SET node += apoc.map.fromPairs([key IN kotoba.names(keys) | [key, null]])
 RETURN node
 
 // WRITE apoc.create.setRelProperty(rels :: ANY, key :: STRING, value :: ANY) :: (rel :: RELATIONSHIP)
@@ -84,16 +88,20 @@ RETURN rel
 // WRITE apoc.create.removeRelProperties(rels :: ANY, keys :: LIST<STRING>) :: (rel :: RELATIONSHIP)
 // Removes properties from relationships.
 CALL apoc.nodes.rels(rels) YIELD rel
-SET rel += apoc.map.fromPairs([key IN keys | [key, null]])
+SET rel += apoc.map.fromPairs([key IN kotoba.names(keys) | [key, null]])
 RETURN rel
 
 // WRITE apoc.merge.node(labels :: LIST<STRING>, identProps :: MAP, onCreateProps = {} :: MAP,
 //   onMatchProps = {} :: MAP) :: (node :: NODE)
 // Finds the nodes that have the labels and `identProps`, and sets `onMatchProps` on them. If there are none, it
 // creates a node and also sets `onCreateProps`.
+CALL apoc.util.validate(
+  coalesce(keys(identProps), []) = [] OR any(key IN keys(identProps) WHERE identProps[key] <> identProps[key]),
+  'a node can be merged only by at least one property, and none of them can be NaN'
+)
 CALL (labels, identProps) {
   CALL kotoba.candidates(labels[0], identProps) YIELD node
-  WHERE all(label IN labels WHERE label IN labels(node)) AND all(key IN keys(identProps) WHERE node[key] = identProps[key])
+  WHERE all(label IN coalesce(labels, []) WHERE label IN labels(node)) AND all(key IN keys(identProps) WHERE node[key] = identProps[key])
   RETURN collect(node) AS found
 }
 CALL (*) {
@@ -102,7 +110,7 @@ CALL (*) {
   RETURN node
   UNION ALL
   WITH found WHERE found = []
-  CREATE (node) SET node:$(labels), node += identProps, node += coalesce(onCreateProps, {})
+  CREATE (node) SET node:$(coalesce(labels, [])), node += identProps, node += coalesce(onCreateProps, {})
   RETURN node
 }
 RETURN node
@@ -111,6 +119,10 @@ RETURN node
 //   endNode :: NODE, onMatchProps = {} :: MAP) :: (rel :: RELATIONSHIP)
 // Finds the relationships between two nodes that have the type and `identProps`, and sets `onMatchProps` on them. If
 // there are none, it creates a relationship and also sets `onCreateProps`.
+CALL apoc.util.validate(
+  any(key IN coalesce(keys(identProps), []) WHERE NOT coalesce(identProps[key] = identProps[key], false)),
+  'a relationship cannot be merged by a property that is null or NaN'
+)
 CALL (startNode, relType, identProps, endNode) {
   MATCH (startNode)-[rel]->(endNode)
   WHERE type(rel) = relType AND all(key IN coalesce(keys(identProps), []) WHERE rel[key] = identProps[key])
@@ -127,3 +139,13 @@ CALL (*) {
   RETURN rel
 }
 RETURN rel
+
+// WRITE apoc.merge.node.eager(labels :: LIST<STRING>, identProps :: MAP, onCreateProps = {} :: MAP,
+//   onMatchProps = {} :: MAP) :: (node :: NODE)
+// Is another name for `apoc.merge.node`.
+CALL apoc.merge.node(labels, identProps, onCreateProps, onMatchProps) YIELD node RETURN node
+
+// WRITE apoc.merge.relationship.eager(startNode :: NODE, relType :: STRING, identProps :: MAP, onCreateProps :: MAP,
+//   endNode :: NODE, onMatchProps = {} :: MAP) :: (rel :: RELATIONSHIP)
+// Is another name for `apoc.merge.relationship`.
+CALL apoc.merge.relationship(startNode, relType, identProps, onCreateProps, endNode, onMatchProps) YIELD rel RETURN rel

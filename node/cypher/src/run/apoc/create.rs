@@ -38,6 +38,7 @@ async fn virtual_node(call: &Invocation<'_>) -> Result<()> {
     let labels = call.arguments[0]
         .as_elements()
         .iter()
+        .filter(|label| !label.is_null())
         .map(|label| name(label, "a label"));
     let labels = labels.collect::<Result<_>>()?;
     call.give([add(call.context, labels, &call.arguments[1], Entity::Node).await?])

@@ -10,6 +10,22 @@
 // WRITE apoc.cypher.runWrite(statement :: STRING, params :: MAP) :: (value :: MAP)
 // Is another name for `apoc.cypher.doIt`.
 
+// WRITE apoc.cypher.runMany(statement :: STRING, params :: MAP, config = {} :: MAP) :: (row :: INTEGER, result :: MAP)
+// Runs statements that end with a semicolon and a line break, all in the caller's transaction. The entries of `params`
+// are parameters. The rows of each statement are followed by a row -1 with its counters, unless `statistics` in
+// `config` is false.
+
+// FUNCTION apoc.cypher.runFirstColumnMany(statement :: STRING, params :: MAP) :: LIST<ANY>
+// Runs a statement as `apoc.cypher.run` does, and returns the values of its first column.
+COLLECT { CALL kotoba.firstColumn(statement, params) YIELD value RETURN value }
+
+// FUNCTION apoc.cypher.runFirstColumnSingle(statement :: STRING, params :: MAP) :: ANY
+// Runs a statement as `apoc.cypher.run` does, and returns the first value of its first column.
+head(COLLECT { CALL kotoba.firstColumn(statement, params) YIELD value RETURN value LIMIT 1 })
+
+// READ kotoba.firstColumn(statement :: STRING, params :: MAP) :: (value :: ANY)
+// Does the work of `apoc.cypher.runFirstColumnMany`.
+
 // READ apoc.when(condition :: BOOLEAN, ifQuery :: STRING, elseQuery = '' :: STRING,
 //   params = {} :: MAP) :: (value :: MAP)
 // Runs one of two statements, as `apoc.cypher.run` does. An empty statement returns one empty map.

@@ -9,7 +9,7 @@ time + apoc.date.convert(addValue, addUnit, unit)
 
 // FUNCTION apoc.date.convertFormat(temporal :: STRING, currentFormat :: STRING,
 //   convertTo = 'yyyy-MM-dd' :: STRING) :: STRING
-// Parses a date or time in one format, and writes it in another.
+// Parses a date or time in one format, and writes it in another. The formats are as in `apoc.temporal.format`.
 
 // FUNCTION apoc.date.currentTimestamp() :: INTEGER
 // Returns the time of the statement in milliseconds since 1970.
@@ -17,8 +17,8 @@ datetime.statement().epochMillis
 
 // FUNCTION apoc.date.format(time :: INTEGER, unit = 'ms' :: STRING, format = 'yyyy-MM-dd HH:mm:ss' :: STRING,
 //   timezone = '' :: STRING) :: STRING
-// Writes a time since 1970 in a format. A format is a pattern of Java, or a name such as `iso_date`. Names of months
-// and days are in English. The default zone is UTC.
+// Writes a time since 1970 in a format. A format is a pattern of Java's `SimpleDateFormat`, or a name such as
+// `iso_date`. Names are in English, and weeks begin on Sunday. The default zone is UTC.
 
 // FUNCTION apoc.date.fromISO8601(time :: STRING) :: INTEGER
 // Parses a time of ISO 8601 into milliseconds since 1970.
@@ -26,20 +26,20 @@ datetime(time).epochMillis
 
 // FUNCTION apoc.date.parse(time :: STRING, unit = 'ms' :: STRING, format = 'yyyy-MM-dd HH:mm:ss' :: STRING,
 //   timezone = '' :: STRING) :: INTEGER
-// Parses a text in a format into a time since 1970.
+// Parses a text into a time since 1970. The format is as in `apoc.date.format`.
 
 // FUNCTION apoc.date.toISO8601(time :: INTEGER, unit = 'ms' :: STRING) :: STRING
 // Writes a time since 1970 as in ISO 8601.
 apoc.date.format(time, unit, 'date_time')
 
 // FUNCTION apoc.temporal.format(temporal :: ANY, format = 'yyyy-MM-dd' :: STRING) :: STRING
-// Writes a date, a time or a duration in a format, as `apoc.date.format` does.
+// Writes a date, a time or a duration in a format. A format is a pattern of Java's `DateTimeFormatter`, or a name such
+// as `iso_date`.
 
 // FUNCTION apoc.temporal.formatDuration(input :: ANY, format :: STRING) :: STRING
-// Writes a duration in a format, as the time that is so long after the beginning of the year 0.
+// Writes the years, months, days, hours, minutes and seconds of a duration in a format such as `HH:mm:ss`.
 apoc.temporal.format(input, format)
 
 // FUNCTION apoc.temporal.toZonedTemporal(time :: STRING, format = 'yyyy-MM-dd HH:mm:ss' :: STRING,
 //   timezone = 'UTC' :: STRING) :: ZONED DATETIME
-// Parses a text in a format into a date and time.
-datetime({epochMillis: apoc.date.parse(time, 'ms', format, timezone), timezone: timezone})
+// Parses a text into a date and time. The format is as in `apoc.temporal.format`.

@@ -11,7 +11,7 @@ use crate::syntax::tree::Direction;
 
 const PAGE_EDGES: usize = 1_024;
 
-/// The types that are followed in each direction. No edge passes in two of them.
+/// The types that are followed in each direction. Only a loop can pass in two of them.
 pub struct EdgeFilter(Vec<(Direction, Vec<String>)>);
 
 impl EdgeFilter {
@@ -50,6 +50,10 @@ impl EdgeFilter {
         };
         Edges {
             context,
+            outgoing: match &self.0[..] {
+                [(Direction::Out, types), _] => Some(types),
+                _ => None,
+            },
             sweeps: self.0.iter().rev().map(sweep).collect(),
         }
     }
@@ -57,6 +61,8 @@ impl EdgeFilter {
 
 pub struct Edges<'a> {
     context: &'a Context,
+    /// The outgoing types, if incoming edges are followed after them.
+    outgoing: Option<&'a [String]>,
     /// The next one is the last.
     sweeps: Vec<Sweep<'a>>,
 }
@@ -72,6 +78,11 @@ impl Edges<'_> {
         let unpacked = page
             .iter()
             .map(|swept| (self.context.edge_types.unpack(swept.edge), swept.to()));
-        Ok(Some(unpacked.collect()))
+        let followed_before = self.outgoing.filter(|_| self.sweeps.len() == 1);
+        let is_repeated = |edge: &Edge| {
+            let has_type = |types: &[String]| types.is_empty() || types.contains(&edge.locator.edge_type);
+            edge.locator.source == edge.locator.target && followed_before.is_some_and(has_type)
+        };
+        Ok(Some(unpacked.filter(|(edge, _)| !is_repeated(edge)).collect()))
     }
 }

@@ -5,10 +5,11 @@ use std::collections::{BTreeSet, VecDeque};
 use kotoba_graph::id::EntityId;
 
 use super::edge_filter::EdgeFilter;
+use super::options::Config;
 use super::path::{Step, Steps};
 use crate::changes::Entity;
 use crate::datum::{Datum, Map};
-use crate::error::{Result, quoted};
+use crate::error::{Error, Result, quoted};
 use crate::function::entity_of;
 use crate::run::{Context, Invocation, prefetch};
 
@@ -222,37 +223,35 @@ fn node_of(value: &Datum) -> Option<EntityId> {
 
 impl Options {
     fn of(call: &Invocation, config: &Map, visits_nodes_once: bool) -> Result<Self> {
-        let option = |name: &str| config.get(name).unwrap_or(&Datum::Null);
-        let count = |name| {
-            option(name)
-                .as_truncated_integer()
-                .and_then(|count| usize::try_from(count).ok())
-        };
-        let flag = |name, default| Ok::<_, crate::Error>(option(name).truth()?.unwrap_or(default));
+        let config = Config(config);
+        // A negative number stands for the default.
+        let count = |name, default| Ok::<_, Error>(usize::try_from(config.integer(name, -1)?).unwrap_or(default));
         let nodes = |names: &[&str]| {
-            names
+            let values = names
                 .iter()
-                .flat_map(|name| option(name).as_elements())
-                .filter_map(node_of)
-                .collect()
+                .filter_map(|name| config.get(name))
+                .flat_map(Datum::as_elements);
+            let refusal = || call.failure(format!("the option {} must be a list of nodes or ids", names[0]));
+            let present = values.filter(|value| !value.is_null());
+            present
+                .map(|value| node_of(value).ok_or_else(refusal))
+                .collect::<Result<_>>()
         };
         let sequence = |name| {
-            option(name)
-                .as_str()
-                .into_iter()
-                .flat_map(|text| text.split(','))
-                .map(str::trim)
+            let parts = config.text(name)?.into_iter().flat_map(|text| text.split(','));
+            Ok::<_, Error>(parts.map(str::trim))
         };
 
-        let min_level = count("minLevel").unwrap_or(0);
+        let min_level = count("minLevel", 0)?;
         if visits_nodes_once && min_level > 1 {
             return Err(call.failure("minLevel must be 0 or 1"));
         }
-        let name = option("uniqueness")
-            .as_str()
-            .unwrap_or("RELATIONSHIP_PATH")
-            .to_uppercase();
-        let name = if visits_nodes_once { "NODE_GLOBAL" } else { &name };
+        let name = if visits_nodes_once {
+            "NODE_GLOBAL"
+        } else {
+            let given = config.text("uniqueness")?.filter(|name| !name.is_empty());
+            &given.unwrap_or("RELATIONSHIP_PATH").to_uppercase()
+        };
         let uniqueness = match name.trim_start_matches("NODE_").trim_start_matches("RELATIONSHIP_") {
             "GLOBAL" | "RECENT" => Uniqueness::Global,
             "LEVEL" => Uniqueness::Level,
@@ -260,13 +259,13 @@ impl Options {
             "NONE" => Uniqueness::Nowhere,
             _ => return Err(call.failure(format!("{} is not a kind of uniqueness", quoted(name)))),
         };
-        let begins_at_start = flag("beginSequenceAtStart", true)?;
+        let begins_at_start = config.flag("beginSequenceAtStart", true)?;
         let first_label = usize::from(!begins_at_start);
-        let mixed = Vec::from_iter(sequence("sequence").filter(|part| !part.is_empty()));
+        let mixed = Vec::from_iter(sequence("sequence")?.filter(|part| !part.is_empty()));
         let (labels, mut edges): (Vec<&str>, Vec<&str>) = if mixed.is_empty() {
             (
-                sequence("labelFilter").filter(|part| !part.is_empty()).collect(),
-                sequence("relationshipFilter").collect(),
+                sequence("labelFilter")?.filter(|part| !part.is_empty()).collect(),
+                sequence("relationshipFilter")?.collect(),
             )
         } else {
             let every_second = |first| mixed.iter().copied().skip(first).step_by(2).collect();
@@ -275,19 +274,19 @@ impl Options {
         edges.extend(edges.is_empty().then_some(""));
         Ok(Options {
             min_level,
-            max_level: count("maxLevel").unwrap_or(usize::MAX),
-            limit: count("limit").unwrap_or(usize::MAX),
-            is_breadth_first: flag("bfs", true)?,
-            filters_start: flag("filterStartNode", false)?,
+            max_level: count("maxLevel", usize::MAX)?,
+            limit: count("limit", usize::MAX)?,
+            is_breadth_first: config.flag("bfs", true)?,
+            filters_start: config.flag("filterStartNode", false)?,
             begins_at_start,
             is_about_nodes: name.starts_with("NODE"),
             uniqueness,
             edge_filters: edges.into_iter().map(EdgeFilter::parse).collect(),
             label_filters: labels.into_iter().map(LabelFilter::parse).collect(),
-            ends: nodes(&["endNodes"]),
-            terminators: nodes(&["terminatorNodes"]),
-            allowed: nodes(&["allowlistNodes", "whitelistNodes"]),
-            denied: nodes(&["denylistNodes", "blacklistNodes"]),
+            ends: nodes(&["endNodes"])?,
+            terminators: nodes(&["terminatorNodes"])?,
+            allowed: nodes(&["allowlistNodes", "whitelistNodes"])?,
+            denied: nodes(&["denylistNodes", "blacklistNodes"])?,
         })
     }
 

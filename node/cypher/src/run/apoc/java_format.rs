@@ -4,9 +4,9 @@ use std::sync::LazyLock;
 
 use regex::{Captures, Regex};
 
-use super::failure;
+use super::{failure, text_of};
 use crate::datum::Datum;
-use crate::error::Result;
+use crate::error::{Result, quoted};
 use crate::function::round_half_up;
 
 /// A format can repeat a large parameter many times, so the result has this bound.
@@ -14,32 +14,37 @@ const MAX_BYTES: usize = 1 << 20;
 
 /// The groups are the position of the parameter, the flags, the width, the precision and the conversion.
 static SPECIFIER: LazyLock<Regex> = LazyLock::new(|| {
-    let pattern = r"%(?:([0-9]{1,3})\$)?([-0,]*)([0-9]{1,3})?(?:\.([0-9]{1,3}))?([a-zA-Z%])";
+    let pattern = r"%(?:([0-9]{1,3})\$)?([-0,+ (#<]*)([0-9]{1,3})?(?:\.([0-9]{1,3}))?([aAbBcCdeEfgGhHnosStTxX%])";
     Regex::new(pattern).expect("the pattern is valid")
 });
 
-/// A specifier that is not supported, or has no suitable parameter, is left as it is.
-pub fn formatted(format: &str, parameters: &[Datum]) -> Result<String> {
+/// A specifier that Java does not have, or that has no parameter, is left as it is.
+pub fn formatted(format: &str, parameters: &[Datum], language: &str) -> Result<String> {
     let mut in_order = parameters.iter();
+    let mut value = None;
     let mut message = String::new();
     let mut copied = 0;
     for specifier in SPECIFIER.captures_iter(format) {
         if message.len() > MAX_BYTES {
             return Err(failure("the formatted text is longer than 1 MiB"));
         }
-        let replacement = match (&specifier[5], number(&specifier, 1)) {
-            ("%", _) => Some("%".to_owned()),
-            ("n", _) => Some("\n".to_owned()),
-            (_, None) => in_order.next().and_then(|value| converted(&specifier, value)),
-            (_, Some(position)) => {
-                let value = position.checked_sub(1).and_then(|index| parameters.get(index));
-                value.and_then(|value| converted(&specifier, value))
-            }
-        };
-        let place = specifier.get(0).expect("group 0 is the whole match");
+        let place = specifier.get_match();
         message += &format[copied..place.start()];
-        message += replacement.as_deref().unwrap_or(place.as_str());
         copied = place.end();
+        if let "%" | "n" = &specifier[5] {
+            message += if &specifier[5] == "n" { "\n" } else { "%" };
+            continue;
+        }
+        if !specifier[2].contains('<') {
+            value = match number(&specifier, 1) {
+                Some(position) => position.checked_sub(1).and_then(|index| parameters.get(index)),
+                None => in_order.next(),
+            };
+        }
+        match value {
+            Some(value) => message += &converted(&specifier, value, language)?,
+            None => message += place.as_str(),
+        }
     }
     Ok(message + &format[copied..])
 }
@@ -48,51 +53,100 @@ fn number(specifier: &Captures, group: usize) -> Option<usize> {
     specifier.get(group)?.as_str().parse().ok()
 }
 
-fn converted(specifier: &Captures, value: &Datum) -> Option<String> {
+fn converted(specifier: &Captures, value: &Datum, language: &str) -> Result<String> {
     let flags = &specifier[2];
     let precision = number(specifier, 4);
-    let conversion = &specifier[5];
-    let mut text = match (conversion, value) {
-        ("b" | "B", _) => (!matches!(value, Datum::Null | Datum::Boolean(false))).to_string(),
-        ("s" | "S", _) | (_, Datum::Null) => java_text(value).chars().take(precision.unwrap_or(usize::MAX)).collect(),
-        ("d", Datum::Integer(integer)) => integer.to_string(),
-        ("x" | "X", Datum::Integer(integer)) => format!("{integer:x}"),
-        ("f", Datum::Float(float)) if float.is_finite() => {
-            let digits = precision.unwrap_or(6);
-            format!("{:.digits$}", round_half_up(*float, digits))
+    let conversion = specifier[5].to_lowercase();
+    let prefix = |prefix| if flags.contains('#') { prefix } else { "" };
+    let mut text = match (conversion.as_str(), value) {
+        ("b", _) => (!matches!(value, Datum::Null | Datum::Boolean(false))).to_string(),
+        ("s", _) | (_, Datum::Null) => text_of(value).chars().take(precision.unwrap_or(usize::MAX)).collect(),
+        ("x", Datum::Integer(integer)) => format!("{}{integer:x}", prefix("0x")),
+        ("o", Datum::Integer(integer)) => format!("{}{integer:o}", prefix("0")),
+        ("d", Datum::Integer(integer)) => decimal(&integer.to_string(), flags, language)?,
+        ("e" | "f" | "g", Datum::Float(float)) if !float.is_finite() => text_of(value),
+        ("e" | "f" | "g", Datum::Float(float)) => decimal(
+            &float_digits(*float, &conversion, precision.unwrap_or(6)),
+            flags,
+            language,
+        )?,
+        _ => {
+            let message = format!("the format {} cannot write {}", quoted(&specifier[0]), value.kind());
+            return Err(failure(message));
         }
-        _ => return None,
     };
-    if matches!(conversion, "B" | "S" | "X") {
+    if conversion != specifier[5] {
         text = text.to_uppercase();
-    }
-    let sign = usize::from(text.starts_with('-'));
-    if flags.contains(',') {
-        let whole_digits = text.bytes().skip(sign).take_while(u8::is_ascii_digit).count();
-        for group in 1..whole_digits.div_ceil(3) {
-            text.insert(sign + whole_digits - 3 * group, ',');
-        }
     }
     let missing = number(specifier, 3).unwrap_or(0).saturating_sub(text.chars().count());
     if flags.contains('-') {
         text += &" ".repeat(missing);
     } else if flags.contains('0') {
+        let sign = usize::from(text.starts_with(['-', '+', ' ', '(']));
         text.insert_str(sign, &"0".repeat(missing));
     } else {
         text.insert_str(0, &" ".repeat(missing));
     }
-    Some(text)
+    Ok(text)
 }
 
-fn java_text(value: &Datum) -> String {
-    match value {
-        Datum::List(list) => format!("[{}]", Vec::from_iter(list.iter().map(java_text)).join(", ")),
-        Datum::Map(map) => {
-            let entries = map.iter().map(|(key, value)| format!("{key}={}", java_text(value)));
-            format!("{{{}}}", Vec::from_iter(entries).join(", "))
-        }
-        Datum::Node(id) => format!("Node[{}]", id.to_signed_short()),
-        Datum::Edge(edge) => format!("Relationship[{}]", edge.id.to_signed_short()),
-        other => other.to_text().unwrap_or_else(|| other.kind().to_string()),
+fn float_digits(float: f64, conversion: &str, precision: usize) -> String {
+    if conversion == "f" {
+        return format!("{:.precision$}", round_half_up(float, precision));
     }
+    let decimals = if conversion == "g" {
+        precision.max(1) - 1
+    } else {
+        precision
+    };
+    // Java rounds the shortest digits of a float, and rounds a half away from zero.
+    let shortest = format!("{float:e}");
+    let (mantissa, exponent) = shortest.split_once('e').expect("the format has an exponent");
+    let mut exponent: i64 = exponent.parse().expect("the exponent is a number");
+    let mut mantissa = round_half_up(mantissa.parse().expect("the mantissa is a number"), decimals);
+    if mantissa.abs() >= 10.0 {
+        mantissa /= 10.0;
+        exponent += 1;
+    }
+    if conversion == "g" && (-4..=decimals as i64).contains(&exponent) {
+        return float_digits(float, "f", (decimals as i64 - exponent) as usize);
+    }
+    format!("{mantissa:.decimals$}e{exponent:+03}")
+}
+
+/// Adds the sign and the separators to the digits of a number.
+fn decimal(plain: &str, flags: &str, language: &str) -> Result<String> {
+    let mut digits = plain.trim_start_matches('-').to_owned();
+    if flags.contains(',') || digits.contains('.') {
+        let (point, separator) = separators(language)?;
+        let whole_digits = digits.bytes().take_while(u8::is_ascii_digit).count();
+        digits = digits.replace('.', point);
+        for group in (1..whole_digits.div_ceil(3)).filter(|_| flags.contains(',')) {
+            digits.insert_str(whole_digits - 3 * group, separator);
+        }
+    }
+    Ok(if !plain.starts_with('-') {
+        let sign = ["+", " "].into_iter().find(|sign| flags.contains(sign));
+        format!("{}{digits}", sign.unwrap_or_default())
+    } else if flags.contains('(') {
+        format!("({digits})")
+    } else {
+        format!("-{digits}")
+    })
+}
+
+/// Returns the decimal point and the separator of thousands.
+fn separators(language: &str) -> Result<(&'static str, &'static str)> {
+    Ok(match language.split(['-', '_']).next().unwrap_or_default() {
+        "" | "en" | "he" | "ja" | "ko" | "th" | "zh" => (".", ","),
+        "da" | "de" | "es" | "it" | "nl" | "pt" | "tr" => (",", "."),
+        "cs" | "fi" | "pl" | "ru" | "sv" | "uk" => (",", "\u{a0}"),
+        "fr" => (",", "\u{202f}"),
+        _ => {
+            return Err(failure(format!(
+                "numbers cannot be formatted in the language {}",
+                quoted(language)
+            )));
+        }
+    })
 }

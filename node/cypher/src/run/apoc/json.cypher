@@ -2,10 +2,15 @@
 
 // FUNCTION apoc.convert.fromJsonList(list :: STRING, path = '' :: STRING,
 //   pathOptions = null :: LIST<STRING>) :: LIST<ANY>
-// Parses a JSON array. `path` selects a part of the document, as in `$.items[*].name`. `pathOptions` is ignored.
+// Parses a JSON array. `path` selects a part of the document, as in `$.items[*].name`. `pathOptions` can have
+// `ALWAYS_RETURN_LIST`, `DEFAULT_PATH_LEAF_TO_NULL` and `SUPPRESS_EXCEPTIONS`; the default is the last two. The text
+// may have comments, single quotes, and keys without quotes.
 
 // FUNCTION apoc.convert.fromJsonMap(map :: STRING, path = '' :: STRING, pathOptions = null :: LIST<STRING>) :: MAP
 // Parses a JSON object. `path` is as in `apoc.convert.fromJsonList`.
+
+// FUNCTION apoc.json.path(json :: STRING, path = '$' :: STRING, pathOptions = null :: LIST<STRING>) :: ANY
+// Parses any JSON value. `path` is as in `apoc.convert.fromJsonList`.
 
 // FUNCTION apoc.convert.toJson(value :: ANY) :: STRING
 // Writes a value as JSON, with the keys of maps in sorted order.
@@ -24,14 +29,22 @@ apoc.any.properties(map)
 apoc.coll.toSet(apoc.convert.toList(list))
 
 // FUNCTION apoc.convert.toSortedJsonMap(value :: ANY, ignoreCase = true :: BOOLEAN) :: STRING
-// Writes the properties of a node, a relationship or a map as JSON. The keys are sorted with regard to case.
-apoc.convert.toJson(properties(value))
+// Writes the properties of a node, a relationship or a map as JSON. The keys are sorted.
+CASE WHEN value IS NULL THEN 'null' ELSE
+  '{' + apoc.text.join([
+    pair IN apoc.map.sortedProperties(properties(value), ignoreCase) | apoc.convert.toJson(pair[0]) + ':' + apoc.convert.toJson(pair[1])
+  ], ',') + '}'
+END
+
+// READ apoc.convert.toTree(paths :: LIST<PATH>, lowerCaseRels = true :: BOOLEAN, config = {} :: MAP) :: (value :: MAP)
+// Returns nested maps for each node at which paths begin. In `config`, `nodes` and `rels` list the keys to keep for a
+// label or a type, or the keys to leave out, as in `['-age']`. Longer paths come first, unless `sortPaths` is false.
 
 // DEFAULT apoc.load.json(url :: STRING, path = '' :: STRING, config = {} :: MAP) :: (value :: MAP)
 // Returns a row for each object of a JSON file or of its outermost array. It reads only [the places that `LOAD CSV`
-// may read](../load-csv.md#allowing-files-and-urls). `path` is as in `apoc.convert.fromJsonList`, and `config` is
-// ignored.
-CALL apoc.load.jsonParams(url, {}, null, path) YIELD value RETURN value
+// may read](../load-csv.md#allowing-files-and-urls). `path` is as in `apoc.convert.fromJsonList`, and `config`
+// takes `pathOptions`. A file that cannot be read is an error, also with `failOnError: false`.
+CALL apoc.load.jsonParams(url, {}, null, path, config) YIELD value RETURN value
 
 // DEFAULT apoc.load.jsonArray(url :: STRING, path = '' :: STRING, config = {} :: MAP) :: (value :: ANY)
 // Returns a row for each object of a JSON array in a file. Any other array is returned as one row.

@@ -7,10 +7,13 @@ use kotoba_graph::id::EntityId;
 use serde::de::{self, DeserializeSeed, MapAccess, SeqAccess, Visitor};
 use serde_json::json;
 
+use super::json_path::select;
+use super::lenient_json::to_strict_json;
+use super::options::Config;
 use super::{failure, text_of};
 use crate::changes::Entity;
 use crate::datum::{Datum, Kinds, Map};
-use crate::error::{Result, quoted};
+use crate::error::Result;
 use crate::function::{Arguments, NativeFunction, field_of_point};
 use crate::meter::Meter;
 use crate::run::native::Group;
@@ -27,6 +30,7 @@ const FILE_PART: usize = 4;
 const FUNCTIONS: &[NativeFunction] = &[
     NativeFunction::strict("apoc.convert.fromJsonList", |a| from_json(a, Kinds::LIST)),
     NativeFunction::strict("apoc.convert.fromJsonMap", |a| from_json(a, Kinds::MAP)),
+    NativeFunction::strict("apoc.json.path", |a| from_json(a, Kinds::ANY)),
 ];
 
 const PROCEDURES: &[(&str, NativeProcedure)] = &[
@@ -36,10 +40,13 @@ const PROCEDURES: &[(&str, NativeProcedure)] = &[
 ];
 
 fn from_json(arguments: &Arguments, wanted: Kinds) -> Result<Datum> {
-    let Some((document, "")) = parse_first(arguments.text(0), arguments.meter)? else {
-        return Err(failure("the text must be exactly one JSON value"));
+    let strict = to_strict_json(arguments.text(0));
+    let document = match parse_first(&strict, arguments.meter)? {
+        None => return Ok(Datum::Null),
+        Some((document, "")) => document,
+        Some(_) => return Err(failure("the text must be exactly one JSON value")),
     };
-    let value = select(document, arguments.text(1))?;
+    let value = select(document, arguments.text(1), arguments.get(2))?;
     if !value.kind().meets(wanted) {
         return Err(failure(format!("the JSON value is {}, not {wanted}", value.kind())));
     }
@@ -47,9 +54,12 @@ fn from_json(arguments: &Arguments, wanted: Kinds) -> Result<Datum> {
 }
 
 async fn load_array(call: &Invocation<'_>) -> Result<()> {
+    if call.arguments[0].is_null() {
+        return Ok(());
+    }
     let text = read(call, &Map::new(), None).await;
     let mut rest = &text?[..];
-    while let Some(selected) = next_document(call, &mut rest, &call.arguments[1]).await? {
+    while let Some(selected) = next_document(call, &mut rest, &call.arguments[1..]).await? {
         match selected.as_elements() {
             objects @ [Datum::Map(_), ..] => {
                 for object in objects {
@@ -64,9 +74,12 @@ async fn load_array(call: &Invocation<'_>) -> Result<()> {
 }
 
 async fn load_objects(call: &Invocation<'_>) -> Result<()> {
+    if call.arguments[0].is_null() {
+        return Ok(());
+    }
     let text = read(call, call.arguments[1].as_entries(), call.arguments[2].as_str()).await;
     let mut rest = &text?[..];
-    while let Some(selected) = next_document(call, &mut rest, &call.arguments[3]).await? {
+    while let Some(selected) = next_document(call, &mut rest, &call.arguments[3..]).await? {
         match selected.as_elements() {
             objects @ ([] | [Datum::Map(_), ..]) => {
                 for object in objects {
@@ -95,14 +108,16 @@ async fn read(call: &Invocation<'_>, headers: &Map, payload: Option<&str>) -> Re
     }
 }
 
-/// A file can hold several documents, for example one in each line.
-async fn next_document(call: &Invocation<'_>, rest: &mut &str, path: &Datum) -> Result<Option<Datum>> {
+/// A file can hold several documents, for example one in each line. `selection` has the path and the options.
+async fn next_document(call: &Invocation<'_>, rest: &mut &str, selection: &[Datum]) -> Result<Option<Datum>> {
     let Some((document, after)) = parse_first(rest, &call.context.meter)? else {
         return Ok(None);
     };
     call.context.work_on(rest.len() - after.len()).await;
     *rest = after;
-    let selected = select(document, path.as_str().unwrap_or_default())?;
+    let options = Config(selection[1].as_entries()).get("pathOptions");
+    let path = selection[0].as_str().unwrap_or_default();
+    let selected = select(document, path, options.unwrap_or(&Datum::Null))?;
     selected.charged(&call.context.meter).map(Some)
 }
 
@@ -182,39 +197,6 @@ impl<'de> Visitor<'de> for Parsing<'_> {
         }
         Ok(map.into())
     }
-}
-
-/// Follows a JSONPath of keys, positions and wildcards. After a wildcard, the result is a list.
-fn select(document: Datum, path: &str) -> Result<Datum> {
-    const MAX_STEPS: usize = 128;
-    let steps = path
-        .trim_start_matches('$')
-        .split(['.', '['])
-        .filter(|step| !step.is_empty());
-    if path.contains("..") || path.contains(['?', ':', ',']) || steps.clone().count() > MAX_STEPS {
-        let message = format!(
-            "the path {} is not supported: use only keys, positions and [*]",
-            quoted(path)
-        );
-        return Err(failure(message));
-    }
-    let mut found = vec![document];
-    let mut is_list = false;
-    for step in steps.map(|step| step.trim_end_matches(']')) {
-        is_list |= step == "*";
-        let children = |value: &Datum| match (value, step.parse::<usize>()) {
-            (Datum::List(list), _) if step == "*" => list.to_vec(),
-            (Datum::Map(map), _) if step == "*" => map.values().cloned().collect(),
-            (Datum::List(list), Ok(position)) => Vec::from_iter(list.get(position).cloned()),
-            _ => Vec::from_iter(value.as_entries().get(step.trim_matches(['\'', '"'])).cloned()),
-        };
-        found = found.iter().flat_map(children).collect();
-    }
-    Ok(if is_list {
-        found.into()
-    } else {
-        found.pop().unwrap_or_default()
-    })
 }
 
 async fn to_json(call: &Invocation<'_>) -> Result<()> {

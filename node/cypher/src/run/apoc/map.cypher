@@ -31,7 +31,8 @@ apoc.map.fromPairs([value IN values WHERE value[key] IS NOT NULL | [value[key], 
 // Makes a map from the values of a key to the lists of the maps, nodes or relationships that have each value.
 apoc.map.fromPairs(COLLECT {
   UNWIND values AS value
-  WITH toString(value[key]) AS name, collect(value) AS members WHERE name IS NOT NULL
+  WITH value WHERE value[key] IS NOT NULL
+  WITH apoc.text.join([value[key]], '') AS name, collect(value) AS members
   RETURN [name, members]
 })
 
@@ -47,7 +48,8 @@ apoc.map.fromPairs(apoc.coll.flatten([map IN maps | [key IN coalesce(keys(map), 
 apoc.map.removeKeys(map, [key], config)
 
 // FUNCTION apoc.map.removeKeys(map :: MAP, keys :: LIST<STRING>, config = {} :: MAP) :: MAP
-// Returns a map without some keys. With `recursive: true` in `config`, it also removes them from inner maps.
+// Returns a map without some keys. With `recursive: true` in `config`, it also removes them from inner maps, and
+// removes the inner maps that are empty afterwards.
 
 // FUNCTION apoc.map.setEntry(map :: MAP, key :: STRING, value :: ANY) :: MAP
 // Is another name for `apoc.map.setKey`.
@@ -55,7 +57,7 @@ apoc.map.setKey(map, key, value)
 
 // FUNCTION apoc.map.setKey(map :: MAP, key :: STRING, value :: ANY) :: MAP
 // Returns a map in which a key has a value.
-apoc.map.merge(map, apoc.map.fromPairs([[key, value]]))
+apoc.map.merge(map, CASE WHEN key IS NOT NULL THEN apoc.map.fromPairs([[key, value]]) END)
 
 // FUNCTION apoc.map.sortedProperties(map :: MAP, ignoreCase = true :: BOOLEAN) :: LIST<ANY>
 // Returns the pairs of a key and a value, sorted by key.
@@ -63,8 +65,10 @@ apoc.map.merge(map, apoc.map.fromPairs([[key, value]]))
 
 // FUNCTION apoc.map.submap(map :: MAP, keys :: LIST<STRING>, values = [] :: LIST<ANY>, fail = true :: BOOLEAN) :: MAP
 // Returns the entries with some keys. A missing key is treated as in `apoc.map.get`, with its default from `values`.
-apoc.map.fromPairs([pair IN apoc.coll.zip(keys, coalesce(values, [])) | [pair[0], apoc.map.get(map, pair[0], pair[1], fail)]])
+CASE WHEN map IS NOT NULL AND keys IS NOT NULL THEN
+  apoc.map.fromPairs([i IN range(0, size(keys) - 1) | [keys[i], apoc.map.get(map, keys[i], values[i], fail)]])
+END
 
 // FUNCTION apoc.map.values(map :: MAP, keys = [] :: LIST<STRING>, addNullsForMissing = false :: BOOLEAN) :: LIST<ANY>
 // Returns the values of some keys.
-[key IN keys WHERE addNullsForMissing OR key IN keys(map) | map[key]]
+[key IN coalesce(keys, []) WHERE addNullsForMissing OR key IN keys(map) | map[key]]

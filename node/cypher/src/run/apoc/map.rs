@@ -2,6 +2,7 @@
 
 use std::collections::BTreeSet;
 
+use super::options::Config;
 use super::{failure, text_of};
 use crate::datum::{Datum, Map};
 use crate::error::{Result, quoted};
@@ -23,6 +24,9 @@ const FUNCTIONS: &[NativeFunction] = &[
         if a.list(0).len() != a.list(1).len() {
             return Err(failure("the lists of keys and of values must have the same length"));
         }
+        if a.list(0).iter().any(Datum::is_null) {
+            return Err(failure("a key cannot be null"));
+        }
         let keys = a.list(0).iter().map(text_of);
         Ok(Map::from_iter(keys.zip(a.list(1).iter().cloned())).into())
     }),
@@ -33,10 +37,15 @@ const FUNCTIONS: &[NativeFunction] = &[
         };
         Ok(Map::from_iter(a.list(0).iter().filter_map(entry)).into())
     }),
-    NativeFunction::strict("apoc.map.get", |a| match a.map(0).get(a.text(1)) {
-        Some(value) => Ok(value.clone()),
-        None if a.get(2).is_null() && a.is_true(3) => Err(failure(format!("the map has no key {}", quoted(a.text(1))))),
-        None => Ok(a.get(2).clone()),
+    NativeFunction::seeing_nulls("apoc.map.get", |a| {
+        match a.get(1).as_str().and_then(|key| a.map(0).get(key)) {
+            None if a.get(0).is_null() || a.get(1).is_null() && a.get(2).is_null() => Ok(Datum::Null),
+            Some(value) => Ok(value.clone()),
+            None if a.get(2).is_null() && a.is_true(3) => {
+                Err(failure(format!("the map has no key {}", quoted(a.text(1)))))
+            }
+            None => Ok(a.get(2).clone()),
+        }
     }),
     NativeFunction::seeing_nulls("apoc.map.merge", |a| {
         let mut merged = a.map(0).clone();
@@ -45,7 +54,7 @@ const FUNCTIONS: &[NativeFunction] = &[
     }),
     NativeFunction::strict("apoc.map.removeKeys", |a| {
         let keys = a.list(1).iter().filter_map(Datum::as_str).collect();
-        let is_recursive = matches!(a.map(2).get("recursive"), Some(Datum::Boolean(true)));
+        let is_recursive = Config(a.map(2)).flag("recursive", false)?;
         a.meter.check(if is_recursive { a.get(0).size() } else { 0 })?;
         Ok(without(a.get(0), &keys, is_recursive))
     }),
@@ -60,7 +69,7 @@ fn flatten(arguments: &Arguments, map: &Map, prefix: &str, flat: &mut Map, bytes
             Datum::Map(inner) => flatten(
                 arguments,
                 inner,
-                &[prefix, key, arguments.text(1)].concat(),
+                &[prefix, key, arguments.get(1).as_str().unwrap_or(".")].concat(),
                 flat,
                 bytes,
             )?,
@@ -72,18 +81,17 @@ fn flatten(arguments: &Arguments, map: &Map, prefix: &str, flat: &mut Map, bytes
 
 fn without(value: &Datum, keys: &BTreeSet<&str>, is_recursive: bool) -> Datum {
     let inner = |value: &Datum| {
-        if is_recursive {
-            without(value, keys, true)
-        } else {
-            value.clone()
+        if !is_recursive {
+            return Some(value.clone());
         }
+        Some(without(value, keys, true)).filter(|rest| !matches!(rest, Datum::Map(map) if map.is_empty()))
     };
     match value {
         Datum::Map(map) => {
             let kept = map.iter().filter(|(key, _)| !keys.contains(key.as_str()));
-            Map::from_iter(kept.map(|(key, value)| (key.clone(), inner(value)))).into()
+            Map::from_iter(kept.filter_map(|(key, value)| Some((key.clone(), inner(value)?)))).into()
         }
-        Datum::List(list) => list.iter().map(inner).collect(),
+        Datum::List(list) => list.iter().filter_map(inner).collect(),
         other => other.clone(),
     }
 }

@@ -32,7 +32,7 @@ CALL () {
 }
 CALL (config) {
   CALL db.labels() YIELD label
-  CALL kotoba.candidates(label, {}, coalesce(config.sample, 1000)) YIELD node
+  CALL kotoba.candidates(label, {}, kotoba.option(config, 'sample', 1000)) YIELD node
   CALL (label, node) {
     UNWIND keys(node) AS property
     RETURN label AS owner, property, apoc.meta.cypher.type(node[property]) AS type, [] AS far, 'node' AS elementType,
@@ -80,7 +80,7 @@ CALL (nodes, config) {
   }
   CALL (nodes, config) {
     UNWIND nodes AS source
-    CALL kotoba.candidates(source.name, {}, coalesce(config.sample, 1000)) YIELD node
+    CALL kotoba.candidates(source.name, {}, kotoba.option(config, 'sample', 1000)) YIELD node
     CALL (node) {
       MATCH (node)-[rel]->(far)
       RETURN type(rel) AS type, labels(far) AS farLabels LIMIT 1000
@@ -99,15 +99,19 @@ RETURN nodes, relationships
 // Returns a part of `apoc.meta.graph`. `config` also takes `includeLabels`, `excludeLabels`, `includeRels` and
 // `excludeRels`.
 CALL apoc.meta.graph(config) YIELD nodes AS labels, relationships AS types
-WITH types, [
-  node IN labels
-  WHERE node.name IN coalesce(nullIf(config.includeLabels, []), [node.name]) AND NOT node.name IN coalesce(config.excludeLabels, [])
-] AS nodes
+WITH types, [node IN labels WHERE kotoba.isIncluded(node.name, 'Labels', config)] AS nodes
 RETURN nodes, [
-  rel IN types
-  WHERE startNode(rel) IN nodes AND endNode(rel) IN nodes
-    AND type(rel) IN coalesce(nullIf(config.includeRels, []), [type(rel)]) AND NOT type(rel) IN coalesce(config.excludeRels, [])
+  rel IN types WHERE startNode(rel) IN nodes AND endNode(rel) IN nodes AND kotoba.isIncluded(type(rel), 'Rels', config)
 ] AS relationships
+
+// FUNCTION kotoba.isIncluded(name :: STRING, kind :: STRING, config :: MAP) :: BOOLEAN
+// Returns true if the options of a procedure select a label or a type. `kind` is the end of their names, such
+// as `Labels` for `includeLabels`, `excludeLabels` and the older `labels`.
+(
+  all(included IN [kotoba.option(config, 'include' + kind, kotoba.option(config, toLower(kind), []))]
+    WHERE included = [] OR apoc.coll.contains(included, name))
+  AND NOT apoc.coll.contains(kotoba.option(config, 'exclude' + kind, kotoba.option(config, 'excludes', [])), name)
+)
 
 // READ apoc.meta.schema(config = {} :: MAP) :: (value :: MAP)
 // Returns a map that describes each label and each relationship type, from the sample of `apoc.meta.data`. The `count`
@@ -181,9 +185,13 @@ RETURN labelCount, relTypeCount, propertyKeyCount, nodeCount, relCount, labels, 
 //   propertyName :: STRING, propertyTypes :: LIST<STRING>, mandatory :: BOOLEAN, propertyObservations :: INTEGER,
 //   totalObservations :: INTEGER)
 // Lists the properties for each combination of labels, with the number of sampled nodes that have them. `mandatory` is
-// true if a constraint requires the property. `config` takes `sample` and `includeLabels`.
-CALL db.labels() YIELD label WHERE label IN coalesce(nullIf(config.includeLabels, []), [label])
-CALL kotoba.candidates(label, {}, coalesce(config.sample, 1000)) YIELD node
+// true if a constraint requires the property. `config` takes `sample`, `includeLabels` and `excludeLabels`.
+// `includeRels` selects the nodes that have a relationship of such a type, and `excludeRels` leaves them out.
+CALL db.labels() YIELD label WHERE kotoba.isIncluded(label, 'Labels', config)
+CALL kotoba.candidates(label, {}, kotoba.option(config, 'sample', 1000)) YIELD node
+WITH node, kotoba.option(config, 'includeRels', []) AS wanted, kotoba.option(config, 'excludeRels', []) AS unwanted
+WHERE (wanted = [] OR any(type IN wanted WHERE apoc.node.relationship.exists(node, type)))
+  AND none(type IN unwanted WHERE apoc.node.relationship.exists(node, type))
 WITH labels(node) AS nodeLabels, collect(DISTINCT node) AS nodes
 UNWIND nodes AS node
 UNWIND keys(node) AS key
@@ -199,12 +207,13 @@ RETURN ':`' + apoc.text.join(nodeLabels, '`:`') + '`' AS nodeType, nodeLabels, k
 //   targetNodeLabels :: LIST<STRING>, propertyName :: STRING, propertyTypes :: LIST<STRING>, mandatory :: BOOLEAN,
 //   propertyObservations :: INTEGER, totalObservations :: INTEGER)
 // Works like `apoc.meta.nodeTypeProperties`, for each relationship type and the labels of its ends. `config` takes
-// `sample` and `includeRels`.
-CALL db.labels() YIELD label
-CALL kotoba.candidates(label, {}, coalesce(config.sample, 1000)) YIELD node
-CALL (node) { MATCH (node)-[rel]->(target) RETURN rel, target LIMIT 100 }
+// `sample`, `includeRels` and `excludeRels`, and `includeLabels` and `excludeLabels` for the start nodes. It examines
+// up to `maxRels` relationships of each node, which is 100 by default.
+CALL db.labels() YIELD label WHERE kotoba.isIncluded(label, 'Labels', config)
+CALL kotoba.candidates(label, {}, kotoba.option(config, 'sample', 1000)) YIELD node
+CALL kotoba.someRelationships(node, '>', kotoba.option(config, 'maxRels', 100)) YIELD rel, other AS target
 WITH type(rel) AS name, labels(node) AS sources, labels(target) AS targets, collect(DISTINCT rel) AS rels
-WHERE name IN coalesce(nullIf(config.includeRels, []), [name])
+WHERE kotoba.isIncluded(name, 'Rels', config)
 UNWIND coalesce(nullIf(apoc.coll.toSet(apoc.coll.flatten([rel IN rels | keys(rel)])), []), [null]) AS key
 WITH name, sources, targets, size(rels) AS total, key, [rel IN rels WHERE key IN keys(rel) | kotoba.propertyType(rel[key])] AS types
 RETURN ':`' + name + '`' AS relType, sources AS sourceNodeLabels, targets AS targetNodeLabels, key AS propertyName,

@@ -9,23 +9,28 @@ mod coll;
 mod create;
 mod cypher;
 mod date;
-mod date_pattern;
 mod dijkstra;
 mod edge_filter;
 mod expander;
 mod java_format;
+mod java_text;
 mod json;
+mod json_path;
+mod lenient_json;
 mod map;
 mod meta;
+mod neighbors;
 mod node;
+mod options;
 mod path;
 mod periodic;
 mod refactor;
 mod schema;
 mod text;
+mod tree;
 mod util;
 
-use crate::datum::Datum;
+use self::java_text::text_of;
 use crate::error::{Error, ErrorKind};
 use crate::run::native::Group;
 
@@ -38,25 +43,19 @@ pub const GROUPS: &[Group] = &[
     json::GROUP,
     map::GROUP,
     meta::GROUP,
+    neighbors::GROUP,
     node::GROUP,
+    options::GROUP,
     path::GROUP,
     periodic::GROUP,
     refactor::GROUP,
     schema::GROUP,
     text::GROUP,
+    tree::GROUP,
     util::GROUP,
 ];
 
 /// Neo4j reports the failure of a function of APOC with the code for procedures.
 fn failure(message: impl Into<String>) -> Error {
     ErrorKind::ProcedureFailed.error(message)
-}
-
-/// Returns a value as a key of a map, or as a part of a text.
-fn text_of(value: &Datum) -> String {
-    match value {
-        Datum::List(list) => format!("[{}]", Vec::from_iter(list.iter().map(text_of)).join(", ")),
-        Datum::Null => "null".to_owned(),
-        other => other.to_text().unwrap_or_else(|| other.kind().to_string()),
-    }
 }

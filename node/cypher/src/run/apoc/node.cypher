@@ -52,7 +52,7 @@ EXISTS { CALL kotoba.relationships(node, relTypes) YIELD rel RETURN rel }
 
 // FUNCTION apoc.node.relationship.types(node :: NODE, relTypes = '' :: STRING) :: LIST<ANY>
 // Returns the types of a node's relationships that pass a filter.
-COLLECT { CALL kotoba.relationships(node, relTypes) YIELD rel RETURN DISTINCT type(rel) }
+CASE WHEN node IS NOT NULL THEN COLLECT { CALL kotoba.relationships(node, relTypes) YIELD rel RETURN DISTINCT type(rel) } END
 
 // FUNCTION apoc.nodes.connected(startNode :: NODE, endNode :: NODE, types = '' :: STRING) :: BOOLEAN
 // Returns true if a relationship that passes a filter connects two nodes.
@@ -95,14 +95,24 @@ CALL (given) {
 }
 RETURN rel
 
+// WRITE apoc.nodes.delete(nodes :: ANY, batchSize :: INTEGER) :: (value :: INTEGER)
+// Deletes nodes with their relationships, and returns their number. It runs in the caller's transaction, so
+// `batchSize` has no effect.
+CALL apoc.nodes.get(nodes) YIELD node
+DETACH DELETE node
+RETURN count(node) AS value
+
 // WRITE apoc.nodes.link(nodes :: LIST<NODE>, type :: STRING, config = {} :: MAP)
 // Connects each node of a list to the next one. With `avoidDuplicates: true` in `config`, it skips those that are
 // connected already.
 UNWIND apoc.coll.pairsMin(nodes) AS pair
 WITH pair[0] AS source, pair[1] AS target
-WHERE NOT (coalesce(config.avoidDuplicates, false) AND apoc.nodes.connected(source, target, type + '>'))
+WHERE NOT (kotoba.option(config, 'avoidDuplicates', false) AND apoc.nodes.connected(source, target, type + '>'))
 CREATE (source)-[:$(type)]->(target)
 
 // READ kotoba.relationships(node :: NODE, filter :: STRING) :: (rel :: RELATIONSHIP, other :: NODE)
 // Returns the relationships of a node that pass a filter as in `apoc.node.degree`, each with the node at its other
 // end.
+
+// READ kotoba.someRelationships(node :: NODE, filter :: STRING, limit :: INTEGER) :: (rel :: RELATIONSHIP, other :: NODE)
+// Works like `kotoba.relationships`, but returns at most `limit` rows unless that is negative.

@@ -9,7 +9,7 @@ coalesce(apoc.path.create(nodes(path1)[0], relationships(path1) + relationships(
 
 // FUNCTION apoc.path.elements(path :: PATH) :: LIST<ANY>
 // Returns the nodes and relationships of a path, in turns.
-apoc.coll.flatten(apoc.coll.zip(nodes(path), relationships(path)))[..-1]
+nodes(path)[..1] + apoc.coll.flatten(apoc.coll.zip(relationships(path), tail(nodes(path))))
 
 // FUNCTION apoc.path.slice(path :: PATH, offset = 0 :: INTEGER, length = -1 :: INTEGER) :: PATH
 // Returns the part of a path that begins after `offset` relationships and has `length` of them, or all if that is
@@ -43,3 +43,13 @@ RETURN path
 //   weightPropertyName :: STRING, defaultWeight = NaN :: FLOAT, numberOfWantedPaths = 1 :: INTEGER) :: (path :: PATH,
 //   weight :: FLOAT)
 // Returns the paths between two nodes that have the smallest sum of a property. Weights must not be negative.
+
+// READ apoc.algo.allSimplePaths(startNode :: NODE, endNode :: NODE, relTypesAndDirections :: STRING,
+//   maxNodes :: INTEGER) :: (path :: PATH)
+// Returns the paths between two nodes that visit no node twice, and have at most `maxNodes` relationships.
+WITH * WHERE endNode IS NOT NULL
+CALL apoc.path.expandConfig(startNode, {
+  relationshipFilter: relTypesAndDirections, maxLevel: maxNodes, uniqueness: 'NODE_PATH', terminatorNodes: [endNode],
+  filterStartNode: true, bfs: false
+}) YIELD path
+RETURN path

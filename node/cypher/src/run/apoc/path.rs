@@ -9,6 +9,7 @@ use super::dijkstra::dijkstra;
 use super::edge_filter::EdgeFilter;
 use super::expander::Expander;
 use super::failure;
+use super::options::Config;
 use crate::datum::{Datum, EDGE_BYTES, Edge, Path};
 use crate::error::Result;
 use crate::function::{Arguments, NativeFunction};
@@ -91,7 +92,7 @@ fn create(arguments: &Arguments) -> Result<Datum> {
     };
     let mut end = start;
     let mut edges = Vec::new();
-    for value in arguments.list(1) {
+    for value in arguments.list(1).iter().filter(|value| !value.is_null()) {
         match value {
             Datum::Edge(edge) if edge.locator.source == end || edge.locator.target == end => {
                 end = edge.other_end(end);
@@ -124,10 +125,7 @@ async fn nodes(call: &Invocation<'_>) -> Result<()> {
 }
 
 async fn give_null_if_optional(call: &Invocation<'_>, expander: &Expander<'_>) -> Result<()> {
-    let is_optional = matches!(
-        call.arguments[1].as_entries().get("optional"),
-        Some(Datum::Boolean(true))
-    );
+    let is_optional = Config(call.arguments[1].as_entries()).flag("optional", false)?;
     if is_optional && expander.found == 0 {
         call.give([Datum::Null]).await?;
     }

@@ -5,8 +5,8 @@
 //   failedOperations :: INTEGER, failedBatches :: INTEGER, retries :: INTEGER, errorMessages :: MAP, batch :: MAP,
 //   operations :: MAP, wasTerminated :: BOOLEAN, failedParams :: MAP, updateStatistics :: MAP)
 // Runs an action for the rows of a statement, and commits after each batch. A batch that fails is counted, and the
-// next one runs. `config` takes `batchSize` (10,000), `params`, `batchMode` and `retries`. The batches run one after
-// the other, also with `parallel: true`. The caller's transaction must not have written.
+// next one runs. `config` takes `batchSize` (10,000), `params`, `batchMode`, `retries` and `failedParams`. The
+// batches run one after the other, also with `parallel: true`. The caller's transaction must not have written.
 
 // WRITE apoc.periodic.commit(statement :: STRING, params = {} :: MAP) :: (updates :: INTEGER, executions :: INTEGER,
 //   runtime :: INTEGER, batches :: INTEGER, failedBatches :: INTEGER, batchErrors :: MAP, failedCommits :: INTEGER,

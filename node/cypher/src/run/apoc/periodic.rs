@@ -2,6 +2,7 @@
 
 use std::collections::{BTreeMap, VecDeque};
 
+use super::options::Config;
 use crate::changes::Counters;
 use crate::datum::{Datum, Map};
 use crate::error::Result;
@@ -22,7 +23,7 @@ const DEFAULT_BATCH_ROWS: i64 = 10_000;
 const MAX_RETRIES: i64 = 100;
 /// Rows are found ahead until the statement has used this part of its memory.
 const FIND_UNTIL: f64 = 1.0 / 3.0;
-/// So many different messages are reported.
+/// So many different messages, and the rows of so many failed batches, are reported.
 const MAX_MESSAGES: usize = 100;
 
 #[derive(Clone, Copy, PartialEq, Eq)]
@@ -40,6 +41,8 @@ struct Action<'a> {
     mode: BatchMode,
     parameters: &'a Map,
     retries: i64,
+    /// So many rows of a failed batch are reported. As in APOC, it is one more than the option says.
+    reported_rows: usize,
 }
 
 #[derive(Default)]
@@ -50,28 +53,28 @@ struct Totals {
     failed_rows: usize,
     retries: usize,
     messages: BTreeMap<String, usize>,
+    /// The first rows of each failed batch, by its number.
+    failed_parameters: Map,
 }
 
 async fn iterate(call: &Invocation<'_>) -> Result<()> {
     let context = call.context;
-    let option = |name: &str| call.arguments[2].as_entries().get(name).unwrap_or(&Datum::Null);
-    let size = option("batchSize").as_truncated_integer().unwrap_or(DEFAULT_BATCH_ROWS);
+    let config = Config(call.arguments[2].as_entries());
+    let size = config.integer("batchSize", DEFAULT_BATCH_ROWS)?;
     let size = usize::try_from(size).ok().filter(|size| *size > 0);
     let size = size.ok_or_else(|| call.failure("batchSize must be at least 1"))?;
     let action = Action {
         text: call.text(1)?,
-        mode: match option("batchMode").as_str().map(str::to_uppercase).as_deref() {
-            None if matches!(option("iterateList"), Datum::Boolean(false)) => BatchMode::Single,
+        mode: match config.text("batchMode")?.map(str::to_uppercase).as_deref() {
+            None if !config.flag("iterateList", true)? => BatchMode::Single,
             None | Some("BATCH") => BatchMode::Batch,
             Some("BATCH_SINGLE") => BatchMode::BatchSingle,
             Some("SINGLE") => BatchMode::Single,
             Some(_) => return Err(call.failure("batchMode must be BATCH, BATCH_SINGLE or SINGLE")),
         },
-        parameters: option("params").as_entries(),
-        retries: option("retries")
-            .as_truncated_integer()
-            .unwrap_or(0)
-            .clamp(0, MAX_RETRIES),
+        parameters: config.map("params")?,
+        retries: config.integer("retries", 0)?.clamp(0, MAX_RETRIES),
+        reported_rows: usize::try_from(config.integer("failedParams", -1)?.saturating_add(1)).unwrap_or(0),
     };
     let input = Nested::compile(call, call.text(0)?, &Map::new(), action.parameters).await?;
     if input.plan.writes {
@@ -124,7 +127,7 @@ async fn begin(call: &Invocation<'_>) -> Result<u64> {
     Ok(elapsed(call).await)
 }
 
-async fn elapsed(call: &Invocation<'_>) -> u64 {
+pub async fn elapsed(call: &Invocation<'_>) -> u64 {
     match call.context.ask(Request::Elapsed).await {
         Reply::Elapsed(time) => time.as_secs(),
         _ => unreachable!("the reply fits its request"),
@@ -161,7 +164,16 @@ impl Action<'_> {
             match commit_batch(call.context, true, work).await? {
                 Ok(()) => break,
                 Err(_) if attempt < self.retries => totals.retries += 1,
-                Err(message) => totals.note_failure(message, batch.len()),
+                Err(message) => {
+                    totals.note_failure(message, batch.len());
+                    if self.reported_rows > 0 && totals.failed_parameters.len() < MAX_MESSAGES {
+                        let rows = batch.iter().take(self.reported_rows).cloned().collect::<Datum>();
+                        let number = (totals.batches - 1).to_string();
+                        totals
+                            .failed_parameters
+                            .insert(number, rows.charged(&call.context.meter)?);
+                    }
+                }
             }
         }
         Ok(())
@@ -231,14 +243,14 @@ impl Totals {
             summary(self.batches, self.failed_batches),
             summary(self.rows, self.failed_rows),
             Datum::Boolean(false),
-            Map::new().into(),
+            self.failed_parameters.clone().into(),
             statistics,
         ];
         counts.map(Datum::of_count).into_iter().chain(others).collect()
     }
 }
 
-fn statistics(before: Counters, after: Counters) -> Datum {
+pub fn statistics(before: Counters, after: Counters) -> Datum {
     let added = |count: fn(&Counters) -> u64| Datum::Integer((count(&after) - count(&before)).cast_signed());
     Datum::map_of([
         ("nodesCreated", added(|counters| counters.nodes_created)),

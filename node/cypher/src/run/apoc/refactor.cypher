@@ -3,36 +3,51 @@
 // WRITE apoc.refactor.mergeNodes(nodes :: LIST<NODE>, config = {} :: MAP) :: (node :: NODE)
 // Moves the labels, properties and relationships of all nodes to the first node, and deletes the other nodes.
 // `properties` in `config` says what happens to a property that several nodes have, as in `kotoba.mergeProperties`.
-// `mergeRels: true` merges moved relationships that have the same type and ends.
-WITH nodes[0] AS node, coalesce(config.properties, 'overwrite') AS way, coalesce(config.mergeRels, false) AS merges
-CALL (nodes, node, way, merges) {
+// `mergeRels: true` merges the relationships that then have the same type and ends, as
+// `apoc.refactor.mergeRelationships` does. `produceSelfRel: false` drops the loops of the other nodes. Together with
+// `mergeRels`, it also drops the relationships between the nodes, and, if `preserveExistingSelfRels` is false, the
+// loops of the first node.
+WITH nodes[0] AS node, kotoba.option(config, 'mergeRels', false) AS merges,
+  kotoba.option(config, 'produceSelfRel', true) AS makesLoops,
+  kotoba.option(config, 'preserveExistingSelfRels', true) AS keepsLoops
+WHERE node IS NOT NULL
+CALL (*) {
   UNWIND nodes AS other
   WITH DISTINCT other WHERE other <> node
-  CALL (node, other, way, merges) {
-    WITH kotoba.mergeProperties(node, other, way) AS merged
+  CALL (*) {
+    WITH kotoba.mergeProperties(
+      node, other, coalesce(config.properties, 'overwrite'), kotoba.option(config, 'singleElementAsArray', false)
+    ) AS merged
     SET node:$(labels(other)), node += merged
-    MATCH (other)-[old]-()
-    WITH old, [one IN [startNode(old), endNode(old)] | CASE one WHEN other THEN node ELSE one END] AS ends
     CALL (*) {
-      WITH old WHERE merges
-      CALL apoc.merge.relationship(ends[0], type(old), {}, properties(old), ends[1]) YIELD rel
-      FINISH
+      WITH node WHERE merges AND NOT makesLoops AND NOT keepsLoops
+      MATCH (node)-[loop]->(node)
+      DELETE loop
     }
+    WITH CASE WHEN merges THEN COLLECT { MATCH (node)-[own]-(far) WHERE far <> other RETURN own } END AS kept
     CALL (*) {
-      WITH old WHERE NOT merges
+      MATCH (other)-[old]-(far)
+      WHERE makesLoops OR far <> other AND NOT (merges AND far = node)
+      WITH old, [one IN [startNode(old), endNode(old)] | CASE one WHEN other THEN node ELSE one END] AS ends
       CALL apoc.create.relationship(ends[0], type(old), properties(old), ends[1]) YIELD rel
-      FINISH
+      RETURN collect(rel) AS moved
     }
-    DELETE old
+    DETACH DELETE other
+    // As in APOC, a moved relationship counts as the first.
+    WITH moved + kept AS candidates
+    UNWIND candidates AS candidate
+    WITH type(candidate) AS type, startNode(candidate) AS source, endNode(candidate) AS target, collect(candidate) AS parallel
+    WHERE size(parallel) > 1
+    CALL apoc.refactor.mergeRelationships(parallel, config) YIELD rel
+    FINISH
   }
-  DELETE other
 }
 RETURN node
 
 // WRITE apoc.refactor.mergeRelationships(rels :: LIST<RELATIONSHIP>, config = {} :: MAP) :: (rel :: RELATIONSHIP)
 // Moves the properties of relationships with the same ends to the first one, and deletes the others. `properties` in
-// `config` is as in `apoc.refactor.mergeNodes`.
-WITH rels[0] AS rel
+// `config` is as in `apoc.refactor.mergeNodes`, but its default is `combine`.
+WITH rels[0] AS rel WHERE rel IS NOT NULL
 CALL (rels, rel, config) {
   UNWIND rels AS other
   WITH DISTINCT other WHERE other <> rel
@@ -40,18 +55,23 @@ CALL (rels, rel, config) {
     startNode(other) <> startNode(rel) OR endNode(other) <> endNode(rel),
     'only relationships with the same start and end nodes can be merged'
   )
-  SET rel += kotoba.mergeProperties(rel, other, coalesce(config.properties, 'overwrite'))
+  SET rel += kotoba.mergeProperties(
+    rel, other, coalesce(config.properties, 'combine'), kotoba.option(config, 'singleElementAsArray', false)
+  )
   DELETE other
 }
 RETURN rel
 
-// FUNCTION kotoba.mergeProperties(first :: MAP, second :: MAP, way :: STRING | MAP) :: MAP
+// FUNCTION kotoba.mergeProperties(first :: MAP, second :: MAP, way :: STRING | MAP,
+//   singleElementAsArray = false :: BOOLEAN) :: MAP
 // Merges two maps. For a key of both, `overwrite` keeps the second value, `discard` keeps the first, and `combine`
 // makes a list of the distinct values. `way` can also be a map from keys or regular expressions to these words.
+// `combine` gives a single value instead of a list of one, unless `singleElementAsArray` is true.
 
 // WRITE apoc.refactor.setType(rel :: RELATIONSHIP, newType :: STRING) :: (input :: INTEGER, output :: RELATIONSHIP,
 //   error :: STRING)
 // Replaces a relationship by one of another type.
+WITH * WHERE rel IS NOT NULL
 CALL apoc.create.relationship(startNode(rel), newType, properties(rel), endNode(rel)) YIELD rel AS output
 DELETE rel
 RETURN id(rel) AS input, output, null AS error
@@ -59,6 +79,7 @@ RETURN id(rel) AS input, output, null AS error
 // WRITE apoc.refactor.to(rel :: RELATIONSHIP, endNode :: NODE) :: (input :: INTEGER, output :: RELATIONSHIP,
 //   error :: STRING)
 // Replaces a relationship by one with another end node.
+WITH * WHERE rel IS NOT NULL AND endNode IS NOT NULL
 CALL apoc.create.relationship(startNode(rel), type(rel), properties(rel), endNode) YIELD rel AS output
 DELETE rel
 RETURN id(rel) AS input, output, null AS error
@@ -66,12 +87,14 @@ RETURN id(rel) AS input, output, null AS error
 // WRITE apoc.refactor.from(rel :: RELATIONSHIP, newNode :: NODE) :: (input :: INTEGER, output :: RELATIONSHIP,
 //   error :: STRING)
 // Replaces a relationship by one with another start node.
+WITH * WHERE rel IS NOT NULL AND newNode IS NOT NULL
 CALL apoc.create.relationship(newNode, type(rel), properties(rel), endNode(rel)) YIELD rel AS output
 DELETE rel
 RETURN id(rel) AS input, output, null AS error
 
 // WRITE apoc.refactor.invert(rel :: RELATIONSHIP) :: (input :: INTEGER, output :: RELATIONSHIP, error :: STRING)
 // Replaces a relationship by one in the other direction.
+WITH * WHERE rel IS NOT NULL
 CALL apoc.create.relationship(endNode(rel), type(rel), properties(rel), startNode(rel)) YIELD rel AS output
 DELETE rel
 RETURN id(rel) AS input, output, null AS error
@@ -80,7 +103,8 @@ RETURN id(rel) AS input, output, null AS error
 //   skipProperties = [] :: LIST<STRING>) :: (input :: INTEGER, output :: NODE, error :: STRING)
 // Copies nodes, optionally with their relationships and without some properties.
 UNWIND nodes AS node
-CALL apoc.create.node(labels(node), apoc.map.removeKeys(node, skipProperties)) YIELD node AS output
+WITH * WHERE node IS NOT NULL
+CALL apoc.create.node(labels(node), apoc.map.removeKeys(node, kotoba.names(skipProperties))) YIELD node AS output
 CALL (node, output, withRelationships) {
   MATCH (node)-[rel]-() WHERE withRelationships
   WITH rel, [one IN [startNode(rel), endNode(rel)] | CASE one WHEN node THEN output ELSE one END] AS ends
@@ -141,7 +165,7 @@ CALL apoc.periodic.iterate(
     ELSE 'MATCH (node) WHERE node[$old] IS NOT NULL RETURN node'
   END,
   'WITH node, node[$old] AS value REMOVE node[$old] SET node[$new] = value',
-  {params: {given: nodes, old: oldName, new: newName}, batchSize: config.batchSize}
+  {params: {given: nodes, old: oldName, new: newName}, batchSize: config.batchSize, retries: config.retries}
 ) YIELD batches, total, timeTaken, committedOperations, failedOperations, failedBatches, retries, errorMessages, batch, operations
 RETURN batches, total, timeTaken, committedOperations, failedOperations, failedBatches, retries, errorMessages, batch, operations
 
@@ -156,6 +180,6 @@ CALL apoc.periodic.iterate(
     ELSE 'MATCH ()-[rel:$($old)]->() RETURN rel'
   END,
   'CALL apoc.refactor.setType(rel, $new) YIELD output FINISH',
-  {params: {given: rels, old: oldType, new: newType}, batchSize: config.batchSize}
+  {params: {given: rels, old: oldType, new: newType}, batchSize: config.batchSize, retries: config.retries}
 ) YIELD batches, total, timeTaken, committedOperations, failedOperations, failedBatches, retries, errorMessages, batch, operations
 RETURN batches, total, timeTaken, committedOperations, failedOperations, failedBatches, retries, errorMessages, batch, operations

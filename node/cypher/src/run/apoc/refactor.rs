@@ -21,7 +21,7 @@ fn merge_properties(arguments: &Arguments) -> Result<Datum> {
             ("overwrite" | "override", _) | ("discard" | "combine", None) => second.clone(),
             ("discard", Some(first)) => first.clone(),
             ("combine", Some(first)) => match &distinct(&[first.as_elements(), second.as_elements()].concat())[..] {
-                [single] => single.clone(),
+                [single] if !arguments.is_true(3) => single.clone(),
                 several => several.to_vec().into(),
             },
             _ => return Err(failure("properties must be 'discard', 'overwrite' or 'combine'")),
@@ -37,8 +37,10 @@ fn way_for<'a>(ways: &'a Datum, key: &str) -> Result<&'a str> {
     }
     for (pattern, way) in ways.as_entries() {
         if Searcher::for_text(&format!(r"\A(?:{pattern})\z"), key)?
-            .regex
-            .is_match(key)
+            .matches(key)
+            .next()
+            .transpose()?
+            .is_some()
         {
             return Ok(way.as_str().unwrap_or_default());
         }

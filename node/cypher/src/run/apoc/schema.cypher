@@ -39,9 +39,10 @@ EXISTS {
 
 // READ apoc.schema.nodes(config = {} :: MAP) :: (name :: STRING, label :: ANY, properties :: LIST<STRING>,
 //   status :: STRING, type :: STRING, size :: INTEGER, valuesSelectivity :: FLOAT)
-// Lists the indexes on nodes. Size and selectivity are computed from up to 10,000 nodes per index. `config` is
-// ignored.
-CALL db.indexes() YIELD name, state, type, entityType, labelsOrTypes, properties WHERE entityType = 'NODE'
+// Lists the indexes on nodes. Size and selectivity are computed from up to 10,000 nodes per index. `config` takes
+// `labels` and `excludeLabels`.
+CALL db.indexes() YIELD name, state, type, entityType, labelsOrTypes, properties
+WHERE entityType = 'NODE' AND kotoba.isIncluded(labelsOrTypes[0], 'Labels', config)
 CALL (labelsOrTypes, properties) {
   CALL kotoba.candidates(labelsOrTypes[0], {}, 10000) YIELD node
   WITH [key IN properties | node[key]] AS values WHERE none(value IN values WHERE value IS NULL)
@@ -52,8 +53,9 @@ RETURN name, labelsOrTypes[0] AS label, properties, state AS status, type, size,
 
 // READ apoc.schema.relationships(config = {} :: MAP) :: (name :: STRING, type :: STRING,
 //   properties :: LIST<STRING>, status :: STRING, relationshipType :: ANY)
-// Lists the indexes on relationships. `config` is ignored.
-CALL db.indexes() YIELD name, state, type, entityType, labelsOrTypes, properties WHERE entityType = 'RELATIONSHIP'
+// Lists the indexes on relationships. `config` takes `relationships` and `excludeRelationships`.
+CALL db.indexes() YIELD name, state, type, entityType, labelsOrTypes, properties
+WHERE entityType = 'RELATIONSHIP' AND kotoba.isIncluded(labelsOrTypes[0], 'Relationships', config)
 RETURN name, type, properties, state AS status, labelsOrTypes[0] AS relationshipType
 
 // READ apoc.schema.properties.distinct(label :: STRING, key :: STRING) :: (value :: LIST<ANY>)

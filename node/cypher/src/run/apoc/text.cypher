@@ -41,7 +41,7 @@ toLower(left(text, 1)) + substring(text, 1)
 apoc.text.levenshteinDistance(text1, text2)
 
 // FUNCTION apoc.text.format(text :: STRING, params :: LIST<ANY>, language = 'en' :: STRING) :: STRING
-// Formats values as `apoc.util.validate` does. `language` is ignored.
+// Formats values as `apoc.util.validate` does. `language` selects the separators of numbers.
 
 // FUNCTION apoc.text.fuzzyMatch(text1 :: STRING, text2 :: STRING) :: BOOLEAN
 // Returns true if two strings differ in at most two characters, or fewer if the first is short.
@@ -95,7 +95,7 @@ apoc.text.replace(text, regex, replacement)
 // Repeats a string.
 
 // FUNCTION apoc.text.replace(text :: STRING, regex :: STRING, replacement :: STRING) :: STRING
-// Replaces each match of a regular expression. `$1` in the replacement stands for the first group.
+// Replaces each match of a regular expression. `$1` and `${name}` in the replacement stand for groups.
 
 // FUNCTION apoc.text.rpad(text :: STRING, count :: INTEGER, delimiter = ' ' :: STRING) :: STRING
 // Pads a string on the right to a length.
@@ -110,7 +110,7 @@ apoc.text.join(apoc.text.split(trim(text), '[^\\p{L}0-9_]+', -1), delimiter)
 replace(toLower(apoc.text.toUpperCase(text)), '_', '-')
 
 // FUNCTION apoc.text.sorensenDiceSimilarity(text1 :: STRING, text2 :: STRING, languageTag = 'en' :: STRING) :: FLOAT
-// Returns the share of the pairs of letters that two strings have in common. `languageTag` is ignored.
+// Returns the share of the pairs of letters that the words of two strings have in common, without regard to case.
 
 // FUNCTION apoc.text.split(text :: STRING, regex :: STRING, limit = 0 :: INTEGER) :: LIST<ANY>
 // Splits a string at the matches of a regular expression, into at most `limit` parts if that is positive. With a limit

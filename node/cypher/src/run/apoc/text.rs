@@ -1,13 +1,14 @@
 //! `apoc.text.*`. Positions and lengths count code points.
 
+use std::collections::BTreeMap;
+
 use data_encoding::{BASE64, BASE64_NOPAD};
-use regex::Captures;
 
 use super::java_format::formatted;
 use super::{failure, text_of};
 use crate::datum::Datum;
 use crate::error::Result;
-use crate::function::{Arguments, NativeFunction, Searcher};
+use crate::function::{Arguments, Groups, NativeFunction, Searcher};
 use crate::run::native::Group;
 
 pub const GROUP: Group = Group {
@@ -29,8 +30,13 @@ const FUNCTIONS: &[NativeFunction] = &[
     NativeFunction::strict("apoc.text.base64Encode", |a| {
         Ok(BASE64.encode(a.text(0).as_bytes()).into())
     }),
-    NativeFunction::strict("apoc.text.format", |a| Ok(formatted(a.text(0), a.list(1))?.into())),
-    NativeFunction::strict("apoc.text.indexesOf", indexes_of),
+    NativeFunction::seeing_nulls("apoc.text.format", |a| {
+        if a.get(0).is_null() || a.get(1).is_null() {
+            return Ok(a.get(0).clone());
+        }
+        Ok(formatted(a.text(0), a.list(1), a.text(2))?.into())
+    }),
+    NativeFunction::seeing_nulls("apoc.text.indexesOf", indexes_of),
     NativeFunction::strict("apoc.text.jaroWinklerDistance", |a| {
         Ok(Datum::Float(1.0 - compared(a, strsim::jaro_winkler)?))
     }),
@@ -56,12 +62,7 @@ const FUNCTIONS: &[NativeFunction] = &[
         Ok(a.text(0).repeat(count).into())
     }),
     NativeFunction::strict("apoc.text.replace", replace),
-    NativeFunction::strict("apoc.text.sorensenDiceSimilarity", |a| {
-        Ok(Datum::Float(strsim::sorensen_dice(
-            &a.text(0).to_uppercase(),
-            &a.text(1).to_uppercase(),
-        )))
-    }),
+    NativeFunction::strict("apoc.text.sorensenDiceSimilarity", sorensen_dice),
     NativeFunction::strict("apoc.text.split", split),
     NativeFunction::strict("apoc.text.urldecode", |a| {
         let text = a.text(0).replace('+', " ");
@@ -86,9 +87,43 @@ fn compared<T>(arguments: &Arguments, compare: fn(&str, &str) -> T) -> Result<T>
     Ok(compare(one, other))
 }
 
+/// The pairs of letters are taken from each word, so the order of the words does not matter.
+fn sorensen_dice(arguments: &Arguments) -> Result<Datum> {
+    let Some(language) = arguments.get(2).as_str() else {
+        return Ok(Datum::Null);
+    };
+    let has_dotted_i = matches!(language.split('-').next(), Some("tr" | "az"));
+    let [one, other] = [0, 1].map(|at| {
+        let text = arguments.text(at).replace('i', if has_dotted_i { "İ" } else { "I" });
+        text.to_uppercase()
+    });
+    if one.split_whitespace().eq(other.split_whitespace()) {
+        return Ok(Datum::Float(1.0));
+    }
+    arguments.meter.check((one.len() + other.len()) * size_of::<Datum>())?;
+    let mut counts = BTreeMap::<(char, char), [usize; 2]>::new();
+    for (side, text) in [one, other].iter().enumerate() {
+        for pair in text
+            .split_whitespace()
+            .flat_map(|word| word.chars().zip(word.chars().skip(1)))
+        {
+            counts.entry(pair).or_default()[side] += 1;
+        }
+    }
+    let common: usize = counts.values().map(|[one, other]| one.min(other)).sum();
+    let all: usize = counts.values().flatten().sum();
+    // APOC divides by zero if neither string has a pair.
+    Ok(Datum::Float(2.0 * common as f64 / all.max(1) as f64))
+}
+
 /// Occurrences may overlap.
 fn indexes_of(arguments: &Arguments) -> Result<Datum> {
-    let (text, wanted) = (arguments.text(0), arguments.text(1));
+    let Some(text) = arguments.get(0).as_str() else {
+        return Ok(Datum::Null);
+    };
+    let Some(wanted) = arguments.get(1).as_str() else {
+        return Ok(Vec::new().into());
+    };
     compared(arguments, |_, _| ())?;
     let from = usize::try_from(arguments.integer(2)).unwrap_or(0);
     let to = usize::try_from(arguments.integer(3)).unwrap_or(usize::MAX);
@@ -125,8 +160,8 @@ fn regex_groups(arguments: &Arguments) -> Result<Datum> {
         return Ok(Vec::new().into());
     };
     let mut bytes = 0;
-    let groups = |captures: Captures| {
-        let texts = captures.iter().map(|group| group.map(|group| group.as_str()));
+    let groups = |found: Result<(_, Groups)>| {
+        let texts = found?.1.into_iter().map(|group| group.map(|group| &text[group]));
         bytes += texts
             .clone()
             .map(|text| PIECE_BYTES + text.map_or(0, str::len))
@@ -136,46 +171,51 @@ fn regex_groups(arguments: &Arguments) -> Result<Datum> {
             texts.map(|text| text.map(Datum::from).unwrap_or_default()),
         ))
     };
-    Searcher::for_text(pattern, text)?
-        .regex
-        .captures_iter(text)
-        .map(groups)
-        .collect()
+    Searcher::for_text(pattern, text)?.matches(text).map(groups).collect()
 }
 
 fn replace(arguments: &Arguments) -> Result<Datum> {
     let text = arguments.text(0);
+    let searcher = Searcher::for_text(arguments.text(1), text)?;
     let mut result = String::new();
     let mut copied = 0;
-    for captures in Searcher::for_text(arguments.text(1), text)?.regex.captures_iter(text) {
-        let whole = captures.get_match();
-        result += &text[copied..whole.start()];
-        append_replacement(arguments, &captures, &mut result)?;
-        copied = whole.end();
+    for found in searcher.matches(text) {
+        let (whole, groups) = found?;
+        result += &text[copied..whole.start];
+        append_replacement(arguments, &searcher, &groups, &mut result)?;
+        copied = whole.end;
     }
     Ok((result + &text[copied..]).into())
 }
 
-/// In Java, `$1` stands for a group, and a backslash quotes the next character.
-fn append_replacement(arguments: &Arguments, captures: &Captures, result: &mut String) -> Result<()> {
+/// In Java, `$1` and `${name}` stand for groups, and a backslash quotes the next character.
+fn append_replacement(arguments: &Arguments, searcher: &Searcher, groups: &Groups, result: &mut String) -> Result<()> {
     let mut characters = arguments.text(2).chars().peekable();
     while let Some(character) = characters.next() {
         match character {
             '\\' => result.extend(characters.next()),
             '$' => {
                 let mut group = None;
+                let is_named = characters.next_if_eq(&'{').is_some();
+                if is_named {
+                    let name = String::from_iter(characters.by_ref().take_while(|c| *c != '}'));
+                    group = searcher
+                        .group_names
+                        .iter()
+                        .position(|own| *own == name)
+                        .map(|at| at + 1);
+                }
                 // A group's number has as many digits as still name a group.
-                while let Some(digit) = characters.peek().and_then(|digit| digit.to_digit(10))
+                while !is_named
+                    && let Some(digit) = characters.peek().and_then(|digit| digit.to_digit(10))
                     && let longer = group.unwrap_or(0) * 10 + digit as usize
-                    && longer < captures.len()
+                    && longer < groups.len()
                 {
                     group = Some(longer);
                     characters.next();
                 }
                 let missing = || failure(r"the replacement names no group after a $: write \$ for the character");
-                *result += captures
-                    .get(group.ok_or_else(missing)?)
-                    .map_or("", |group| group.as_str());
+                *result += &arguments.text(0)[groups[group.ok_or_else(missing)?].clone().unwrap_or_default()];
                 arguments.meter.check(result.len())?;
             }
             other => result.push(other),
@@ -185,21 +225,24 @@ fn append_replacement(arguments: &Arguments, captures: &Captures, result: &mut S
 }
 
 fn split(arguments: &Arguments) -> Result<Datum> {
+    if arguments.get(2).is_null() {
+        return Ok(Datum::Null);
+    }
     let (text, limit) = (arguments.text(0), arguments.integer(2));
     let searcher = Searcher::for_text(arguments.text(1), text)?;
     let most_cuts = usize::try_from(limit.saturating_sub(1)).unwrap_or(usize::MAX);
     // An empty match at the beginning gives no empty part.
     let cuts = searcher
-        .regex
-        .find_iter(text)
-        .filter(|cut| cut.end() > 0)
+        .matches(text)
+        .filter(|found| !found.as_ref().is_ok_and(|(cut, _)| cut.end == 0))
         .take(most_cuts);
     let mut parts = Vec::new();
     let mut start = 0;
-    for cut in cuts {
+    for found in cuts {
+        let (cut, _) = found?;
         arguments.meter.check(text.len() + parts.len() * PIECE_BYTES)?;
-        parts.push(&text[start..cut.start()]);
-        start = cut.end();
+        parts.push(&text[start..cut.start]);
+        start = cut.end;
     }
     parts.push(&text[start..]);
     while limit == 0 && !text.is_empty() && parts.last() == Some(&"") {

@@ -27,7 +27,11 @@
 
 // DEFAULT apoc.util.validate(predicate :: BOOLEAN, message :: STRING, params = null :: LIST<ANY>)
 // Fails the statement with the message if the predicate is true. The message is formatted with `params` as in Java,
-// with the conversions `%s`, `%d`, `%f`, `%x`, `%b`, `%n` and `%%`.
+// with the conversions `%s`, `%d`, `%f`, `%e`, `%g`, `%x`, `%o`, `%b`, `%n` and `%%`.
+
+// FUNCTION kotoba.option(config :: MAP, name :: STRING, default :: ANY) :: ANY
+// Returns an option of an APOC procedure, or the default if it is absent. It converts the option to the type of the
+// default as APOC does, and fails if that is not possible.
 
 // READ apoc.warmup.run(loadProperties = false :: BOOLEAN, loadDynamicProperties = false :: BOOLEAN,
 //   loadIndexes = false :: BOOLEAN) :: (nodesTotal :: INTEGER, relsTotal :: INTEGER)
@@ -46,5 +50,5 @@ CALL () {
   CALL dbms.functions() YIELD name, description, signature
   RETURN 'function' AS type, name, description, signature, null AS writes
 }
-WITH * WHERE name STARTS WITH 'apoc.' AND toLower(name) CONTAINS toLower(proc)
+WITH * WHERE name STARTS WITH 'apoc.' AND toLower(name) CONTAINS toLower(coalesce(proc, ''))
 RETURN type, name, description AS text, signature, writes

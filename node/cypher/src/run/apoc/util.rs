@@ -5,8 +5,9 @@ use std::time::Duration;
 use data_encoding::HEXLOWER;
 use sha2::Digest;
 
+use super::failure;
 use super::java_format::formatted;
-use super::{failure, text_of};
+use super::java_text::hashed_text;
 use crate::datum::Datum;
 use crate::error::Result;
 use crate::function::{Arguments, NativeFunction};
@@ -44,9 +45,9 @@ const PROCEDURES: &[(&str, NativeProcedure)] = &[
 
 fn hash<D: Digest>(arguments: &Arguments) -> Result<Datum> {
     let mut digest = D::new();
-    for value in arguments.list(0).iter().filter(|value| !value.is_null()) {
+    for value in arguments.list(0) {
         arguments.meter.check(value.size())?;
-        digest.update(text_of(value));
+        digest.update(hashed_text(value));
     }
     Ok(HEXLOWER.encode(&digest.finalize()).into())
 }
@@ -59,7 +60,7 @@ fn validate(callee: &str, arguments: &[Datum]) -> Result<()> {
     let format = format.as_str().unwrap_or_default();
     let message = match parameters.as_elements() {
         [] => format.to_owned(),
-        parameters => formatted(format, parameters)?,
+        parameters => formatted(format, parameters, "en")?,
     };
     Err(failure(format!(
         "Failed to invoke {callee}: Caused by: java.lang.RuntimeException: {message}"

@@ -234,10 +234,11 @@ pub fn field(subject: &Datum, key: &str) -> Result<Datum> {
     field.map(Datum::from).ok_or_else(unknown)
 }
 
-/// The properties of an entity, or the entries of a map. Null has none.
+/// The properties of an entity, or the entries of a map. Null and a deleted node have none.
 pub async fn entries<'a>(context: &Context, subject: &'a Datum) -> Result<Cow<'a, Map>> {
     context.work_on(subject.size()).await;
     match (subject, Entity::of(subject)) {
+        (_, Some(node @ Entity::Node(_))) if context.is_deleted(&node) => Ok(Cow::default()),
         (_, Some(entity)) => {
             let record = context.live_record(&entity).await?;
             let properties = entity.decode(&record)?.properties;

@@ -12,6 +12,7 @@ use std::collections::BTreeSet;
 use std::time::Duration;
 
 use kotoba_graph::count::Counted;
+use kotoba_graph::value::Value;
 
 pub use self::code::{Group, native_function, native_procedure};
 use super::context::lock;
@@ -39,6 +40,7 @@ const PROCEDURES: &[(&str, NativeProcedure)] = &[
         Box::pin(changes::position(call, Request::EarliestPosition))
     }),
     ("db.cdc.query", |call| Box::pin(changes::query(call))),
+    ("db.clearQueryCaches", |call| Box::pin(clear_plans(call))),
     ("db.constraints", |call| {
         Box::pin(call.give_all(rules::constraints(&call.context.schema)))
     }),
@@ -68,6 +70,7 @@ const PROCEDURES: &[(&str, NativeProcedure)] = &[
     }),
     ("kotoba.transactions", |call| Box::pin(transactions::show(call))),
     ("kotoba.users", |call| Box::pin(users(call))),
+    ("tx.setMetaData", |call| Box::pin(set_metadata(call))),
 ];
 
 async fn await_indexes(call: &Invocation<'_>) -> Result<()> {
@@ -95,13 +98,30 @@ async fn set_vector(call: &Invocation<'_>) -> Result<()> {
     set_property(call.context, &entity, call.text(1)?, &vector).await
 }
 
+async fn clear_plans(call: &Invocation<'_>) -> Result<()> {
+    call.context.ask(Request::ClearPlans).await;
+    call.give(["The query cache of this member was cleared.".into()]).await
+}
+
+async fn set_metadata(call: &Invocation<'_>) -> Result<()> {
+    let Some(Value::Map(metadata)) = call.arguments[0].to_value() else {
+        return Err(call.failure("the metadata must be a map without nodes, relationships or paths"));
+    };
+    call.context.ask(Request::SetMetadata(metadata)).await;
+    Ok(())
+}
+
 async fn check_indexes(call: &Invocation<'_>) -> Result<()> {
     call.give_all(check::all(call.context).await?).await
 }
 
 async fn counts_by_name(call: &Invocation<'_>, counted: Counted) -> Result<()> {
+    let mut totals = lock(&call.context.changes).count_differences(counted)?;
     for (name, count) in counts(call.context, counted, &BTreeSet::new()).await?.0 {
-        call.give([name.into(), Datum::Integer(count.cast_signed())]).await?;
+        *totals.entry(name).or_default() += count.cast_signed();
+    }
+    for (name, count) in totals.into_iter().filter(|(_, count)| *count > 0) {
+        call.give([name.into(), Datum::Integer(count)]).await?;
     }
     Ok(())
 }

@@ -6,11 +6,8 @@ use super::{DEPTH_OF_A_QUERY, Parser};
 use crate::error::Result;
 use crate::syntax::lexer::{self, Kind};
 use crate::syntax::tree::{
-    Direction, DynamicLabels, EdgePattern, Element, Labels, Length, Name, Pattern, Selector, Shortest,
+    Direction, DynamicLabels, EdgePattern, Element, Labels, Length, MixedLabels, Name, Pattern, Selector, Shortest,
 };
-
-/// This holds the place of a dynamic label while its label expression is parsed.
-const DYNAMIC: Labels = Labels::All(Vec::new());
 
 impl Parser<'_> {
     pub(super) fn pattern(&mut self) -> Result<Pattern> {
@@ -258,6 +255,7 @@ impl Parser<'_> {
             name: None,
             labels: None,
             dynamic_labels: Vec::new(),
+            mixed_labels: None,
             properties: None,
             filter: None,
             at: self.place(),
@@ -274,28 +272,10 @@ impl Parser<'_> {
             let outer = (mem::take(&mut self.ends_at_bar), mem::take(&mut self.dynamic_labels));
             let labels = self.labels();
             self.ends_at_bar = outer.0;
-            element.dynamic_labels = mem::replace(&mut self.dynamic_labels, outer.1);
-            element.labels = self.without_dynamic(labels?, element.dynamic_labels.len())?;
+            let dynamic_labels = mem::replace(&mut self.dynamic_labels, outer.1);
+            set_labels(&mut element, labels?, dynamic_labels);
         }
         Ok(element)
-    }
-
-    /// Removes the places of so many dynamic labels.
-    fn without_dynamic(&self, labels: Labels, count: usize) -> Result<Option<Labels>> {
-        if count == 0 {
-            return Ok(Some(labels));
-        }
-        let all = match labels {
-            Labels::All(all) if !all.is_empty() => all,
-            one => vec![one],
-        };
-        let (places, others): (Vec<_>, Vec<_>) = all.into_iter().partition(|labels| *labels == DYNAMIC);
-        if places.len() < count {
-            let message =
-                "a dynamic label can be combined with others only by & or a colon: use $any() for alternatives";
-            return Err(self.error("UnsupportedFeature", message));
-        }
-        Ok((!others.is_empty()).then(|| joined(others, Labels::All)))
     }
 
     /// Parses the labels of a condition.
@@ -361,7 +341,7 @@ impl Parser<'_> {
             self.expect("(")?;
             let names = self.expression()?;
             self.dynamic_labels.push(DynamicLabels { names, is_any });
-            self.expect(")").map(|()| DYNAMIC)
+            self.expect(")").map(|()| Labels::DYNAMIC)
         } else {
             Ok(Labels::Name(self.name()?.text))
         }
@@ -373,4 +353,23 @@ fn joined(mut parts: Vec<Labels>, join: fn(Vec<Labels>) -> Labels) -> Labels {
         1 => parts.remove(0),
         _ => join(parts),
     }
+}
+
+/// Separates the dynamic labels from the others if the element needs all of them, so that the planner can use the others.
+fn set_labels(element: &mut Element, labels: Labels, dynamic_labels: Vec<DynamicLabels>) {
+    if dynamic_labels.is_empty() {
+        element.labels = Some(labels);
+        return;
+    }
+    let conjuncts = match &labels {
+        Labels::All(all) if !all.is_empty() => all.clone(),
+        one => vec![one.clone()],
+    };
+    let (places, others): (Vec<_>, Vec<_>) = conjuncts.into_iter().partition(|labels| *labels == Labels::DYNAMIC);
+    if places.len() < dynamic_labels.len() {
+        element.mixed_labels = Some(Box::new(MixedLabels { labels, dynamic_labels }));
+        return;
+    }
+    element.labels = (!others.is_empty()).then(|| joined(others, Labels::All));
+    element.dynamic_labels = dynamic_labels;
 }

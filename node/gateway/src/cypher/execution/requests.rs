@@ -61,6 +61,14 @@ impl Attempt {
                 }
             }
             Request::ReadChanges(handle) => self.read_changes(&handle).await?,
+            Request::SetMetadata(metadata) => {
+                self.activity.set_metadata(metadata);
+                Reply::Done
+            }
+            Request::ClearPlans => {
+                self.gateway.clear_plans();
+                Reply::Done
+            }
             Request::Elapsed => Reply::Elapsed(now().saturating_sub(self.running().inputs.began)),
         })
     }

@@ -1,0 +1,65 @@
+// Consecutive writes run row by row.
+:try UNWIND [false, true] AS on MERGE (a:A {id: 1}) FOREACH (_ IN CASE WHEN on THEN [1] ELSE [] END | SET a.state = 'on') FOREACH (_ IN CASE WHEN NOT on THEN [1] ELSE [] END | SET a.state = 'off')
+:try UNWIND [false, true] AS on MERGE (a:A {id: 1}) WITH a, on CALL (a, on) { WITH a WHERE on SET a.state = 'on' } CALL (a, on) { WITH a WHERE NOT on SET a.state = 'off' }
+:try UNWIND [[1, 2], [2, 3]] AS pair MERGE (a:A {id: pair[0]}) MERGE (b:A {id: pair[1]}) SET a.role = 'source' SET b.role = 'target'
+:try UNWIND [[1, 2], [2, 3]] AS pair MERGE (a:A {id: pair[0]}) MERGE (b:A {id: pair[1]}) SET a.role = 'source' SET b += {role: 'target'}
+:try UNWIND [{v: 'patch'}, {}] AS patch MERGE (a:A {id: 1}) SET a.v = 'default' SET a += patch
+:try UNWIND [true, false] AS flag MERGE (a:A {id: 1}) SET a.v = 'all' WITH a, flag WHERE flag SET a.v = 'flagged'
+:try UNWIND [false, true] AS open MERGE (a:A {id: 1}) FOREACH (_ IN CASE WHEN open THEN [1] ELSE [] END | SET a:Open REMOVE a:Closed) FOREACH (_ IN CASE WHEN NOT open THEN [1] ELSE [] END | SET a:Closed REMOVE a:Open)
+:try UNWIND [[1, 2], [2, 3]] AS pair MERGE (a:A {id: pair[0]}) MERGE (b:A {id: pair[1]}) SET a:Open SET b:Closed REMOVE a:Closed REMOVE b:Open
+:try UNWIND [1, 2] AS i MERGE (a:A {id: 1}) ON MATCH SET a.v = 'matched' SET a.v = i
+:try UNWIND [1, 2] AS i MERGE (a:A {id: 1}) ON MATCH SET a.v = 'matched' WITH a, i WHERE i = 1 SET a.v = i
+:try UNWIND [[1, 2], [2, 1]] AS pair MERGE (a:A {id: pair[0]}) ON CREATE SET a.first = 'a' MERGE (b:A {id: pair[1]}) ON CREATE SET b.first = 'b'
+
+// A clause that reads what another one writes sees the writes of all rows.
+CREATE (:A {id: 1, n: 0})
+:try UNWIND [1, 2] AS i MATCH (a:A) SET a.n = i SET a.copy = a.n CREATE (:B {n: a.n})
+:try UNWIND [1, 2] AS i MATCH (a:A) CREATE (:B {n: a.n}) SET a.n = i
+:try UNWIND [1, 2] AS i MATCH (a:A) SET a.n = a.n + 1 SET a.n = a.n * 10
+:try UNWIND [1, 2] AS i MATCH (a:A) SET a.n = i WITH a, i WHERE a.n = 1 SET a.seen = i
+:try UNWIND [1, 2] AS i MATCH (a:A) SET a.n = i SET a.other = i RETURN a.n AS n
+:try UNWIND [1, 2] AS i CREATE (:B) MERGE (b:B) RETURN count(*) AS rows
+
+// A subquery in CASE sees the writes of earlier rows.
+:try CREATE (h:H) WITH h UNWIND [1, 2, 3] AS i FOREACH (_ IN CASE WHEN NOT (h)-->(:I) THEN [1] ELSE [] END | CREATE (h)-[:R]->(:I))
+:try CREATE (h:H) WITH h UNWIND [1, 2, 3] AS i FOREACH (_ IN CASE WHEN NOT EXISTS { (h)-->(:I) } THEN [1] ELSE [] END | CREATE (h)-[:R]->(:I))
+:try UNWIND [1, 2, 3] AS i FOREACH (_ IN CASE WHEN COUNT { (:I) } < 2 THEN [1] ELSE [] END | CREATE (:I))
+:try UNWIND [1, 2, 3] AS i FOREACH (_ IN range(COUNT { (:I) }, 0) | CREATE (:I))
+:try UNWIND [1, 2, 3] AS i CREATE (:I {n: COUNT { (:I) }})
+:try UNWIND [1, 2, 3] AS i CREATE (:I {n: CASE WHEN i > 0 THEN COUNT { (:I) } END})
+:try UNWIND [1, 2, 3] AS i CREATE (:I {n: coalesce(COUNT { (:I) }, 9)})
+:try UNWIND [1, 2, 3] AS i CREATE (:I {n: [j IN [1] | COUNT { (:I) }]})
+
+// Deleted nodes and relationships
+CREATE (:A {k: 1})-[:R {w: 1}]->(:A {k: 2})-[:R {w: 2}]->(:B {k: 3})
+:try MATCH (a:A)-->(b) DETACH DELETE a SET b.orphan = true
+:try MATCH (a:A)-->(b) DETACH DELETE a SET b:Orphan
+:try MATCH (a:A)-->(b) DETACH DELETE a SET b += {orphan: true}
+:try MATCH (a:A)-->(b) DETACH DELETE a REMOVE b.k
+:try MATCH (a:A)-->(b) DETACH DELETE a REMOVE b:B
+:try MATCH (a:A)-[r]->() DELETE r SET r.w = 3
+:try MATCH (a:B) DETACH DELETE a RETURN properties(a) AS v
+:try MATCH (a:B) DETACH DELETE a RETURN keys(a) AS v
+:try MATCH (a:B) DETACH DELETE a RETURN a {.*} AS v
+:try MATCH (a:B) DETACH DELETE a RETURN a.k AS v
+:try MATCH (a:B) DETACH DELETE a RETURN labels(a) AS v
+:try MATCH ()-[r]->(:B) DELETE r RETURN properties(r) AS v
+:begin
+MATCH (b:B) DELETE b
+MATCH ()-[r {w: 2}]->() DELETE r
+:commit
+:begin
+MATCH (a:A {k: 2}) DELETE a
+:commit
+
+// Labels and types of the own transaction
+CREATE (:Old)-[:OLD]->(:Kept)
+:begin
+CREATE (:New)-[:NEW]->()
+CALL db.labels()
+CALL db.relationshipTypes()
+MATCH (n:Old) DETACH DELETE n
+CALL db.labels()
+CALL db.relationshipTypes()
+CALL apoc.meta.stats() YIELD labels, relTypesCount RETURN labels, relTypesCount
+:rollback

@@ -133,6 +133,7 @@ async fn replay_under_faults(rounds: u64) {
 }
 
 #[test]
+#[ignore = "takes long: make soak runs it"]
 fn the_changes_equal_the_graph_under_crashes_moves_and_index_builds() {
     run(replay_under_faults(3));
 }

@@ -26,6 +26,7 @@ fn random_statements_give_the_same_with_a_tiny_node_cache() {
 }
 
 #[test]
+#[ignore = "takes long: make soak runs it"]
 fn random_statements_give_the_same_without_a_node_cache() {
     compare_while_partitions_move(0);
 }

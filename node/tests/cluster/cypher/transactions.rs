@@ -57,7 +57,12 @@ fn of_two_transactions_that_cannot_both_be_right_the_second_is_told_to_begin_aga
                 format!("{c} CREATE ()-[:T]->(n)"),
                 "Outdated",
             ),
-            (format!("{d} CREATE ()-[:T]->(n)"), format!("{d} DELETE n"), "Outdated"),
+            // Beginning again could not help here, because the node has a relationship now.
+            (
+                format!("{d} CREATE ()-[:T]->(n)"),
+                format!("{d} DELETE n"),
+                "ConstraintValidationFailed",
+            ),
             (
                 format!("{e} CREATE ()-[:T]->(n)"),
                 format!("{e} CREATE ()-[:T]->(n)"),

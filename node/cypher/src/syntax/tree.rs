@@ -64,7 +64,7 @@ pub enum ClauseKind {
     Finish,
     Create(Vec<Pattern>),
     Merge {
-        pattern: Pattern,
+        pattern: Box<Pattern>,
         on_create: Vec<Assignment>,
         on_match: Vec<Assignment>,
     },

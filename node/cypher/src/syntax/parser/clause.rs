@@ -179,7 +179,7 @@ impl Parser<'_> {
             assignments.extend(self.set_items()?);
         }
         Ok(ClauseKind::Merge {
-            pattern,
+            pattern: Box::new(pattern),
             on_create,
             on_match,
         })

@@ -24,7 +24,8 @@ const UNITS_OF_BACKTRACKING: usize = 2_000;
 /// A compiled pattern, which matches whole strings.
 ///
 /// In Java, `$` and `\Z` match at the end of the text and before a line break that ends it. The linear engine has no such
-/// anchor, so it takes them for the end of the text, and is not asked about a text that ends with a line break.
+/// anchor, so it takes them for the end of the text. If it finds no match in a text that ends with a line break, the
+/// backtracking engine decides.
 pub struct Regex {
     linear: Option<Matcher>,
     has_line_end: bool,

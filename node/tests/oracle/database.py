@@ -6,7 +6,7 @@ from collections.abc import Iterator
 from contextlib import contextmanager
 from typing import Any
 
-from neo4j import GraphDatabase, Result, Session, Transaction
+from neo4j import GraphDatabase, Query, Result, Session, Transaction
 from neo4j.exceptions import BrokenRecordError, Neo4jError
 
 from files import Answer, Case
@@ -17,6 +17,8 @@ GRAPH = ":graph"
 
 # An unusual argument can make a procedure run for ever.
 ATTEMPT_SECONDS = 10
+
+INDEXES = "SHOW INDEXES YIELD type, labelsOrTypes, properties WHERE type <> 'LOOKUP' RETURN [type, labelsOrTypes, properties]"
 
 COUNTERS = (
     "nodes_created",
@@ -84,6 +86,8 @@ class Database:
         try:
             if statement.startswith(":try "):
                 return self.attempt(statement.removeprefix(":try "))
+            if statement.startswith(":run "):
+                return self.run_and_clear(statement.removeprefix(":run "))
             if statement.startswith(":"):
                 self.run_directive(statement)
                 return []
@@ -111,6 +115,18 @@ class Database:
             return lines
         except Neo4jError:
             return ["error"]
+
+    def run_and_clear(self, statement: str) -> list[str]:
+        """Runs a statement that commits by itself. Returns its rows, the graph and the indexes, and then empties the graph."""
+        try:
+            result = self.session.run(Query(statement, timeout=ATTEMPT_SECONDS), self.parameters)
+            lines = [line for line in result_lines(statement, result) if line.startswith("row: ")]
+            lines.append(" ".join(["graph:", *graph(self.session)]))
+            lines += sorted(f"index: {value_text(index)}" for index in self.session.run(INDEXES).value())
+        except Neo4jError:
+            lines = ["error"]
+        self.session.run("MATCH (n) DETACH DELETE n").consume()
+        return lines
 
     def run_directive(self, line: str) -> None:
         directive, _, argument = line.partition(" ")

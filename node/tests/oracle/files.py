@@ -67,9 +67,18 @@ def expanded(line: str) -> list[str]:
     return [f":try {variant}" for variant in variants(statement)]
 
 
+def copies_of(case: Case) -> list[Case]:
+    """A statement that commits cannot be rolled back, so each of its variants gets a copy of the whole case."""
+    for position, line in enumerate(case):
+        directive, _, statement = line.partition(" ")
+        if directive == ":vary-run":
+            return [[*case[:position], f":run {variant}", *case[position + 1 :]] for variant in variants(statement)]
+    return [case]
+
+
 def read_cases(path: Path) -> list[Case]:
     cases = (without_comments([line.strip() for line in lines]) for lines in paragraphs(path))
-    return [[statement for line in case for statement in expanded(line)] for case in cases if case]
+    return [[statement for line in copy for statement in expanded(line)] for case in cases if case for copy in copies_of(case)]
 
 
 def read_recording(case_file: Path) -> list[list[Answer]]:

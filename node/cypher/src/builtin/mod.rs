@@ -149,6 +149,22 @@ mod tests {
     }
 
     #[test]
+    fn the_arguments_of_every_entry_are_compared_with_neo4j() {
+        // Neo4j 5.26 Community lacks the first three, and the argument of the last is not a value.
+        let exempt = ["cid", "db.cdc.query", "distance", "exists"];
+        let files = std::fs::read_dir(concat!(env!("CARGO_MANIFEST_DIR"), "/../tests/oracle/cases")).unwrap();
+        let cases = String::from_iter(files.map(|file| std::fs::read_to_string(file.unwrap().path()).unwrap()));
+        let with_arguments = Builtin::functions()
+            .chain(Builtin::procedures())
+            .filter(|builtin| !builtin.inputs.is_empty());
+        let missing = with_arguments
+            .map(|builtin| builtin.name)
+            .filter(|name| !name.starts_with("kotoba.") && !exempt.contains(name))
+            .filter(|name| !cases.contains(&format!("@{name}(")));
+        assert_eq!(Vec::from_iter(missing), [""; 0], "these need a line with :vary");
+    }
+
+    #[test]
     fn the_catalogue_has_every_function_of_the_language() {
         for name in crate::function::names() {
             assert!(Builtin::function(name).is_some(), "{name}");

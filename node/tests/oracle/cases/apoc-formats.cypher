@@ -93,6 +93,10 @@ MATCH (n:Row) RETURN apoc.util.sha256([properties(n)]) AS hash
 :try RETURN apoc.json.path('{"a": [{"b": 1}, {"b": 2}, {}]}', '$.a.length()') AS v
 :try RETURN apoc.json.path('{"a": [{"b": 1}, {"b": 2}, {}]}', '$.a[*].b', []) AS v
 :try RETURN apoc.json.path('{"a": [{"b": 1}, {"b": 2}, {}]}', '$.x', []) AS v
+:try RETURN apoc.json.path('{"a": [{"b": 1}, {"b": 2}, {}]}', '$.a[*].b', ['REQUIRE_PROPERTIES']) AS v
+:try RETURN apoc.json.path('{"a": [{"b": 1}, {"b": 2}, {}]}', '$.a[*].b', ['REQUIRE_PROPERTIES', 'SUPPRESS_EXCEPTIONS']) AS v
+:try RETURN apoc.json.path('{"a": [{"b": 1}, {"b": 2}, {}]}', '$.a[*].b', ['REQUIRE_PROPERTIES', 'DEFAULT_PATH_LEAF_TO_NULL']) AS v
+:try RETURN apoc.json.path('{"a": [{"b": 1}, {"b": 2}]}', '$.a[*].b', ['REQUIRE_PROPERTIES']) AS v
 :try RETURN apoc.json.path('{"a": [{"b": 1}, {"b": 2}, {}]}', '$.a[*].b', ['AS_PATH_LIST']) AS v
 :try RETURN apoc.json.path('{"a": [{"b": 1}, {"b": 2}, {}]}', '$.a', ['OTHER']) AS v
 :try RETURN apoc.convert.toSortedJsonMap({B: 1, a: {D: 1, c: 2}}, false) AS v

@@ -128,18 +128,8 @@ apoc.coll.sortMulti(list, [prop])
 ]
 
 // FUNCTION apoc.coll.sortText(coll :: LIST<STRING>, conf = {} :: MAP) :: LIST<ANY>
-// Sorts strings by their letters, then by accents, and then by case. If `conf.locale` names a language with another
-// order of letters than English, all strings must be ASCII.
-[
-  entry IN apoc.coll.sort([
-    text IN coll
-    WHERE apoc.util.validatePredicate(
-      NOT split(kotoba.option(conf, 'locale', ''), '-')[0] IN ['', 'de', 'en', 'fr', 'it', 'nl', 'pt'] AND NOT text =~ '\\p{ASCII}*',
-      'strings that are not ASCII cannot be sorted for the locale %s', [conf.locale]
-    )
-    | [apoc.text.replace(toLower(normalize(text, NFD)), '\\p{M}', ''), toLower(normalize(text, NFD)), apoc.text.swapCase(text), text]
-  ]) | entry[3]
-]
+// Sorts strings by their letters, then by accents, and then by case. `conf.locale` selects the alphabet of a
+// language with the Latin or the Cyrillic script. Other scripts have the order of Unicode.
 
 // FUNCTION apoc.coll.subtract(list1 :: LIST<ANY>, list2 :: LIST<ANY>) :: LIST<ANY>
 // Returns the distinct values of the first list that the second does not have.

@@ -41,6 +41,7 @@ const FUNCTIONS: &[NativeFunction] = &[
         Ok(list.into())
     }),
     NativeFunction::seeing_nulls("apoc.coll.sortMulti", sort_multi),
+    NativeFunction::seeing_nulls("apoc.coll.sortText", super::collation::sort_text),
     NativeFunction::strict("apoc.coll.toSet", |a| Ok(distinct(a.list(0)).into())),
 ];
 

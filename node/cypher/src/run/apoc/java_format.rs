@@ -117,13 +117,11 @@ fn float_digits(float: f64, conversion: &str, precision: usize) -> String {
 /// Adds the sign and the separators to the digits of a number.
 fn decimal(plain: &str, flags: &str, language: &str) -> Result<String> {
     let mut digits = plain.trim_start_matches('-').to_owned();
-    if flags.contains(',') || digits.contains('.') {
-        let (point, separator) = separators(language)?;
-        let whole_digits = digits.bytes().take_while(u8::is_ascii_digit).count();
-        digits = digits.replace('.', point);
-        for group in (1..whole_digits.div_ceil(3)).filter(|_| flags.contains(',')) {
-            digits.insert_str(whole_digits - 3 * group, separator);
-        }
+    let (point, separator) = separators(language)?;
+    let whole_digits = digits.bytes().take_while(u8::is_ascii_digit).count();
+    digits = digits.replace('.', point);
+    for group in (1..whole_digits.div_ceil(3)).filter(|_| flags.contains(',')) {
+        digits.insert_str(whole_digits - 3 * group, separator);
     }
     Ok(if !plain.starts_with('-') {
         let sign = ["+", " "].into_iter().find(|sign| flags.contains(sign));
@@ -135,18 +133,33 @@ fn decimal(plain: &str, flags: &str, language: &str) -> Result<String> {
     })
 }
 
+const WITH_OWN_DIGITS: &str = "ar as bn ckb dz fa ks lrc mni mr my mzn ne ps sa sat sd";
+/// All other languages write numbers as English does. So does a name with a country, such as `de-CH`, which APOC does not parse.
+const SEPARATORS: [((&str, &str), &str); 6] = [
+    (
+        (",", "."),
+        "ast az bs ca da de dsb el es eu fo fur fy gl hr hsb ia id is it jgo jv kkj kl km ku lb ln lo lu mgh mk mua nl nnh pt \
+         rn ro rw seh sg sl sr su tr vi wo",
+    ),
+    (
+        (",", "\u{a0}"),
+        "af agq bas be bg br cs dua dyo eo et ewo ff fi hu hy ka kab kea kk ksf ksh ky lt lv nb nmg nn no os pl ru sah se shi \
+         sk smn sq sv tg tk tt tzm uk uz yav zgh",
+    ),
+    ((".", "\u{a0}"), "dje khq mfe ses twq xh"),
+    ((",", "\u{202f}"), "fr"),
+    ((",", "’"), "wae"),
+    ((".", "’"), "gsw rm"),
+];
+
 /// Returns the decimal point and the separator of thousands.
 fn separators(language: &str) -> Result<(&'static str, &'static str)> {
-    Ok(match language.split(['-', '_']).next().unwrap_or_default() {
-        "" | "en" | "he" | "ja" | "ko" | "th" | "zh" => (".", ","),
-        "da" | "de" | "es" | "it" | "nl" | "pt" | "tr" => (",", "."),
-        "cs" | "fi" | "pl" | "ru" | "sv" | "uk" => (",", "\u{a0}"),
-        "fr" => (",", "\u{202f}"),
-        _ => {
-            return Err(failure(format!(
-                "numbers cannot be formatted in the language {}",
-                quoted(language)
-            )));
-        }
-    })
+    let language = language.to_lowercase();
+    let is_among = |languages: &str| languages.split_whitespace().any(|listed| listed == language);
+    if is_among(WITH_OWN_DIGITS) {
+        let message = format!("numbers cannot be formatted in the language {}", quoted(&language));
+        return Err(failure(message));
+    }
+    let listed = SEPARATORS.iter().find(|(_, languages)| is_among(languages));
+    Ok(listed.map_or((".", ","), |(separators, _)| *separators))
 }

@@ -3,8 +3,8 @@
 // FUNCTION apoc.convert.fromJsonList(list :: STRING, path = '' :: STRING,
 //   pathOptions = null :: LIST<STRING>) :: LIST<ANY>
 // Parses a JSON array. `path` selects a part of the document, as in `$.items[*].name`. `pathOptions` can have
-// `ALWAYS_RETURN_LIST`, `DEFAULT_PATH_LEAF_TO_NULL` and `SUPPRESS_EXCEPTIONS`; the default is the last two. The text
-// may have comments, single quotes, and keys without quotes.
+// `ALWAYS_RETURN_LIST`, `REQUIRE_PROPERTIES`, `DEFAULT_PATH_LEAF_TO_NULL` and `SUPPRESS_EXCEPTIONS`; the default is
+// the last two. The text may have comments, single quotes, and keys without quotes.
 
 // FUNCTION apoc.convert.fromJsonMap(map :: STRING, path = '' :: STRING, pathOptions = null :: LIST<STRING>) :: MAP
 // Parses a JSON object. `path` is as in `apoc.convert.fromJsonList`.

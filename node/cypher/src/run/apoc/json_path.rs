@@ -13,6 +13,8 @@ struct Options {
     gives_null_for_last_key: bool,
     /// A path that selects nothing gives null instead of an error.
     suppresses_errors: bool,
+    /// A map that lacks a key of the path is an error, also after a wildcard.
+    requires_keys: bool,
 }
 
 impl Options {
@@ -26,10 +28,12 @@ impl Options {
             match name.as_str() {
                 Some("ALWAYS_RETURN_LIST") => options.always_returns_list = true,
                 Some("DEFAULT_PATH_LEAF_TO_NULL") => options.gives_null_for_last_key = true,
+                Some("REQUIRE_PROPERTIES") => options.requires_keys = true,
                 Some("SUPPRESS_EXCEPTIONS") => options.suppresses_errors = true,
                 _ => {
                     return Err(failure(
-                        "pathOptions can have only ALWAYS_RETURN_LIST, DEFAULT_PATH_LEAF_TO_NULL and SUPPRESS_EXCEPTIONS",
+                        "pathOptions can have only ALWAYS_RETURN_LIST, DEFAULT_PATH_LEAF_TO_NULL, REQUIRE_PROPERTIES and \
+                         SUPPRESS_EXCEPTIONS",
                     ));
                 }
             }
@@ -59,6 +63,10 @@ pub fn select(document: Datum, path: &str, options: &Datum) -> Result<Datum> {
     let mut found = vec![document];
     for (position, step) in steps.iter().enumerate() {
         let gives_null = options.gives_null_for_last_key && position + 1 == steps.len();
+        let lacks_key = |value: &Datum| matches!(value, Datum::Map(_)) && children(value, step, gives_null).is_empty();
+        if options.requires_keys && !options.suppresses_errors && *step != "*" && found.iter().any(lacks_key) {
+            return Err(failure(format!("an object on the path {} lacks a key", quoted(path))));
+        }
         found = found
             .iter()
             .flat_map(|value| children(value, step, gives_null))

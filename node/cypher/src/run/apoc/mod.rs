@@ -6,6 +6,7 @@
 
 mod atomic;
 mod coll;
+mod collation;
 mod create;
 mod cypher;
 mod date;

@@ -132,6 +132,10 @@ SET entity[propertyKey] = CASE WHEN entity[propertyKey] IN trueValues THEN true 
 //   targetKey :: STRING, copiedKeys :: LIST<STRING>, batchSize :: INTEGER)
 // Replaces a property of all nodes by a relationship to a node for each of its values. It runs in the caller's
 // transaction, so `batchSize` is ignored.
+CALL apoc.util.validate(
+  sourceKey IS NULL OR outgoing IS NULL OR targetKey IS NULL OR copiedKeys IS NULL,
+  'sourceKey, outgoing, targetKey and copiedKeys must not be null', []
+)
 MATCH (node) WHERE node[sourceKey] IS NOT NULL
 CALL apoc.merge.node([label], apoc.map.fromPairs([[targetKey, node[sourceKey]]])) YIELD node AS category
 SET category += apoc.map.merge(apoc.any.properties(node, copiedKeys), category)
@@ -144,6 +148,7 @@ CREATE (source)-[:$(type)]->(target)
 //   committedOperations :: INTEGER, failedOperations :: INTEGER, failedBatches :: INTEGER, retries :: INTEGER,
 //   errorMessages :: MAP, batch :: MAP, operations :: MAP)
 // Renames a label of the given nodes, or of all. It commits in batches, like `apoc.periodic.iterate`.
+CALL apoc.util.validate(nodes IS NULL, 'the list must not be null: to rename everywhere, leave it out', [])
 CALL apoc.periodic.iterate(
   CASE WHEN size(nodes) > 0
     THEN 'UNWIND $given AS node WITH node WHERE $old IN labels(node) RETURN node'
@@ -159,6 +164,7 @@ RETURN batches, total, timeTaken, committedOperations, failedOperations, failedB
 //   failedOperations :: INTEGER, failedBatches :: INTEGER, retries :: INTEGER, errorMessages :: MAP, batch :: MAP,
 //   operations :: MAP)
 // Renames a property of the given nodes, or of all. It commits in batches, like `apoc.periodic.iterate`.
+CALL apoc.util.validate(nodes IS NULL, 'the list must not be null: to rename everywhere, leave it out', [])
 CALL apoc.periodic.iterate(
   CASE WHEN size(nodes) > 0
     THEN 'UNWIND $given AS node WITH node WHERE node[$old] IS NOT NULL RETURN node'
@@ -174,6 +180,7 @@ RETURN batches, total, timeTaken, committedOperations, failedOperations, failedB
 //   failedOperations :: INTEGER, failedBatches :: INTEGER, retries :: INTEGER, errorMessages :: MAP, batch :: MAP,
 //   operations :: MAP)
 // Changes the type of the given relationships, or of all. It commits in batches, like `apoc.periodic.iterate`.
+CALL apoc.util.validate(rels IS NULL, 'the list must not be null: to rename everywhere, leave it out', [])
 CALL apoc.periodic.iterate(
   CASE WHEN size(rels) > 0
     THEN 'UNWIND $given AS rel WITH rel WHERE type(rel) = $old RETURN rel'

@@ -107,15 +107,6 @@ impl Settings {
     }
 }
 
-impl Settings {
-    /// By how much a leader may date the word of a follower too late. It is half of what it leaves unused of its lease: the
-    /// other half is for clocks that differ.
-    pub(super) fn lease_margin(&self) -> Duration {
-        let unused = |group: &GroupSettings| group.lease().saturating_sub(group.used_lease());
-        unused(&self.meta).min(unused(&self.partition)) / 2
-    }
-}
-
 impl GroupSettings {
     /// How long followers that answered a leader vote for no other one.
     pub fn lease(&self) -> Duration {
@@ -147,11 +138,11 @@ impl GroupSettings {
             // dissertation, 10.2.1). Measured: a tenth to a quarter more writes per second.
             broadcast_submitted_on_append: Some(true),
             enable_pre_vote: Some(true),
-            // A restarted leader would lead on with a state that may lag behind what it served before.
+            // A restarted leader would campaign at once and without a pre-vote, which disturbs its successor.
             enable_leader_restore: Some(false),
             // Else a leader without a majority keeps renewing the leases of those it still reaches (openraft#2080).
             quorum_loss_probe_interval: Some(2 * millis(self.election_timeout_max)),
-            backoff: UNREACHABLE_BACKOFF.to_owned(),
+            backoff: Some(UNREACHABLE_BACKOFF.to_owned()),
             ..Config::default()
         };
         config.validate()

@@ -44,6 +44,10 @@ impl PeerAddresses for AddressBook {
         catalogue.is_some_and(|catalogue| catalogue.get().is_read_replica(member))
     }
 
+    fn format_level(&self) -> u32 {
+        self.catalogue.get().map_or(0, |catalogue| catalogue.get().level)
+    }
+
     fn members(&self) -> Vec<MemberId> {
         let catalogue = self.catalogue.get().map(LocalCatalogue::get);
         catalogue.map_or_else(Vec::new, |catalogue| catalogue.members.keys().copied().collect())

@@ -8,7 +8,7 @@ mod record;
 #[cfg(test)]
 mod tests;
 
-pub use message::SnapshotHeader;
+pub use message::{SnapshotHeader, VoteMessage};
 
 /// The version of every record below. A newer one is refused: see [`CodecError::Format`].
 pub const FORMAT: u8 = 1;

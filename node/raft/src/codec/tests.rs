@@ -5,10 +5,10 @@ use std::fmt::Debug;
 
 use bytes::Bytes;
 use kotoba_state::ids::{MemberId, ReplicaId};
-use openraft::raft::{StreamAppendError, TransferLeaderError};
+use openraft::raft::{AppendError, TransferLeaderError};
 use proptest::prelude::*;
 
-use super::{CodecError, Coded, FORMAT, SnapshotHeader, from_bytes, to_bytes};
+use super::{CodecError, Coded, FORMAT, SnapshotHeader, VoteMessage, from_bytes, to_bytes};
 use crate::types::{
     AppendRequest, AppendResult, Command, Entry, LeaderId, LogId, Membership, Payload, SnapshotMeta, StoredMembership,
     TransferRequest, TransferResponse, Vote, VoteRequest, VoteResponse,
@@ -91,8 +91,9 @@ proptest! {
     #[test]
     fn votes_and_transfers_survive(vote in vote(), last in prop::option::of(log_id()), flag: bool, to: u64) {
         let mut request = VoteRequest::new(vote, last);
-        request.leadership_transfer = flag;
-        survives(request);
+        request.leadership_transfer_from = flag.then_some(vote);
+        survives(VoteMessage::new(request.clone(), 2));
+        survives(VoteMessage::new(request, 3));
         survives(VoteResponse::new(vote, last, flag));
         survives(TransferRequest::new(vote, ReplicaId(to), last));
         survives::<TransferResponse>(Ok(()));
@@ -107,8 +108,8 @@ proptest! {
         prop_assert_eq!(to_bytes(&read), to_bytes(&request));
         prop_assert_eq!(read.entries, request.entries);
         survives::<AppendResult>(Ok(previous));
-        survives::<AppendResult>(Err(StreamAppendError::Conflict(at)));
-        survives::<AppendResult>(Err(StreamAppendError::HigherVote(vote)));
+        survives::<AppendResult>(Err(AppendError::Conflict { log_id: at, hint: None }));
+        survives::<AppendResult>(Err(AppendError::HigherVote(vote)));
     }
 
     #[test]
@@ -145,4 +146,20 @@ fn the_layout_is_frozen() {
         b"abc",
     ];
     assert_eq!(to_bytes(&entry), expected.concat());
+}
+
+#[test]
+fn a_vote_request_names_the_transferring_leader_only_from_level_3() {
+    let mut request = VoteRequest::new(Vote::new(4, ReplicaId(2)), None);
+    let start = [&[1][..], &4u64.to_be_bytes(), &2u64.to_be_bytes(), &[0, 0]].concat();
+    let end_at = |level, request: &VoteRequest| {
+        let bytes = to_bytes(&VoteMessage::new(request.clone(), level));
+        bytes.strip_prefix(start.as_slice()).unwrap().to_vec()
+    };
+    assert_eq!(end_at(2, &request), [0]);
+    assert_eq!(end_at(3, &request), [0]);
+    request.leadership_transfer_from = Some(Vote::new_committed(3, ReplicaId(1)));
+    assert_eq!(end_at(2, &request), [1]);
+    let named = [&[2][..], &3u64.to_be_bytes(), &1u64.to_be_bytes(), &[1]].concat();
+    assert_eq!(end_at(3, &request), named);
 }

@@ -46,9 +46,9 @@ impl Group {
     pub async fn initialize(&self, voters: BTreeMap<ReplicaId, MemberId>) -> Result<(), MembershipError> {
         match self.inner.raft.initialize(voters).await {
             Ok(()) | Err(RaftError::APIError(InitializeError::NotAllowed(_))) => Ok(()),
-            Err(RaftError::APIError(error @ InitializeError::NotInMembers(_))) => {
-                Err(MembershipError::Refused(error.to_string()))
-            }
+            Err(RaftError::APIError(
+                error @ (InitializeError::NotInMembers(_) | InitializeError::InvalidMembership(_)),
+            )) => Err(MembershipError::Refused(error.to_string())),
             Err(RaftError::Fatal(_)) => Err(MembershipError::Stopped),
         }
     }

@@ -19,9 +19,9 @@ use leadership::LedSince;
 use lease::Lease;
 pub use membership::MembershipError;
 pub use observe::{GroupObservation, ReplicaProgress};
-use openraft::Config;
 use openraft::async_runtime::watch::WatchReceiver;
-use openraft::errors::{Fatal as Stop, ForwardToLeader};
+use openraft::errors::{ForwardToLeader, RaftError};
+use openraft::{Config, ConfigError};
 pub use propose::{ProposeError, Proposed, ROOM_BYTES};
 pub use read::{BarrierError, WaitError};
 pub use search::LeaderSearch;
@@ -36,7 +36,7 @@ use crate::log::ReplicaLogHandle;
 use crate::settings::Settings;
 use crate::store::{ReplicaState, ReplicaStore, StateView};
 use crate::transport::snapshot::LogHolds;
-use crate::transport::{LocalReplica, Network, Pulse, Transport};
+use crate::transport::{LocalReplica, Network, Transport};
 use crate::types::{Raft, ReplicaKey, TypeConfig};
 
 /// Everything a replica is started from.
@@ -67,7 +67,6 @@ struct Inner {
     state: Arc<ReplicaState>,
     log: ReplicaLogHandle,
     holds: Arc<LogHolds>,
-    pulse: Arc<Pulse>,
     settings: Settings,
     transport: Arc<Transport>,
     counters: Arc<Counters>,
@@ -84,7 +83,7 @@ struct Inner {
 
 impl Group {
     /// Starts Raft on a replica whose stores are open. Waits for no other member.
-    pub(super) async fn start(parts: Parts) -> Result<Self, Stop<TypeConfig>> {
+    pub(super) async fn start(parts: Parts) -> Result<Self, RaftError<TypeConfig, ConfigError>> {
         let Parts {
             key,
             config,
@@ -138,7 +137,6 @@ impl Group {
             state,
             log,
             holds,
-            pulse: Arc::default(),
             settings,
             transport,
             counters,
@@ -203,7 +201,6 @@ impl Group {
             state: self.inner.state.clone(),
             log: self.inner.log.clone(),
             holds: self.inner.holds.clone(),
-            pulse: self.inner.pulse.clone(),
             votes_from: self.inner.votes_from,
         }
     }

@@ -74,7 +74,7 @@ impl Group {
             durable_applied: state.durable_index(),
             purged_index: metrics.purged.map_or(0, |log_id| log_id.index()),
             voters: membership.get_joint_config().clone(),
-            learners: membership.membership().learner_ids().collect(),
+            learners: membership.membership().non_write_voter_ids().collect(),
             members: membership
                 .nodes()
                 .map(|(replica, member)| (*replica, *member))

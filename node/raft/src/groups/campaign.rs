@@ -61,7 +61,7 @@ async fn campaign_in(replica: LocalReplica, lost: Lost, lost_at: Instant, tries:
         if metrics.current_leader != Some(lost.leader) || metrics.vote.leader_id.term != lost.term {
             return;
         }
-        if replica.check_promise(false).is_ok() && replica.raft.trigger().elect(true).await.is_err() {
+        if replica.check_promise(None).is_ok() && replica.raft.trigger().elect(true).await.is_err() {
             return;
         }
     }

@@ -117,7 +117,6 @@ impl Groups {
                 filter: config.link_filter,
                 connector: config.connector,
                 counters: counters.clone(),
-                lease_margin: config.settings.lease_margin(),
                 snapshot_bytes_per_s: config.settings.snapshot_bytes_per_s,
                 link_up,
                 link_lost,
@@ -247,8 +246,7 @@ impl Groups {
             Claim::Claimed(claim) => Some(claim),
         };
         if let Some(running) = claim.as_ref().and_then(|claim| claim.taken()) {
-            self.inner.registry.remove(key);
-            running.stop().await;
+            self.inner.abandon(running).await;
         }
         if !self.inner.log.is_retired(key) {
             self.inner.log.retire(key).await?;
@@ -259,6 +257,23 @@ impl Groups {
             .map_err(std::io::Error::other)
             .flatten()
             .map_err(|source| RetireError::Remove { key, source })
+    }
+
+    /// Stops a replica that will be retired later. Its log and its files stay, for a backup from this disk.
+    pub async fn stop_replica(&self, group: GroupId, replica: ReplicaId) {
+        if let Claim::Claimed(claim) = self.inner.slots.take(group, replica).await
+            && let Some(running) = claim.taken()
+        {
+            self.inner.abandon(running).await;
+        }
+    }
+
+    /// Returns whether the disk can spare as much space again as a stored replica takes.
+    pub async fn has_room_for_copy_of(&self, group: GroupId, replica: ReplicaId) -> bool {
+        let path = self.inner.replica_directory(ReplicaKey { group, replica });
+        let disk_space = self.inner.disk_space.clone();
+        let has_room = tokio::task::spawn_blocking(move || disk_space.has_to_spare(directory_bytes(&path)));
+        has_room.await.unwrap_or(false)
     }
 
     /// The service that peers' lanes end at, with its limits.
@@ -361,6 +376,15 @@ impl Inner {
         let closed = self.closed.clone();
         self.tasks
             .spawn(async move { closed.run_until_cancelled_owned(task).await });
+    }
+
+    /// Stops a replica. The background tasks may still hold it, and must no longer touch its folder.
+    async fn abandon(&self, running: &Group) {
+        let local = running.local();
+        self.registry.remove(local.key);
+        running.stop().await;
+        // It fails only while the runtime shuts down.
+        let _ = tokio::task::spawn_blocking(move || local.state.abandon()).await;
     }
 
     fn replica_directory(&self, key: ReplicaKey) -> PathBuf {

@@ -1,9 +1,7 @@
-//! The one timer of a member, which stands in for the timers of all its groups while they are healthy.
+//! The one timer that sends the heartbeats of all groups that a member leads.
 //!
-//! openraft gives each group a tick that comes five times in a heartbeat interval, at a phase of its own. A tick sends
-//! the heartbeats of a leader and starts the election of a follower that hears nothing. This timer sends the heartbeats
-//! of all leaders at the same moment, so that they share a frame. It leaves the tick on only in replicas that may have
-//! to start an election, so elections keep openraft's rules and its timing.
+//! openraft gives each leader a timer with a phase of its own. This timer sends all heartbeats at the same moment instead, so
+//! that they share a frame. Elections keep openraft's own deadlines.
 
 use std::sync::Arc;
 use std::time::Duration;
@@ -14,7 +12,7 @@ use openraft::ServerState;
 use openraft::async_runtime::watch::WatchReceiver;
 use tokio::time::{Interval, MissedTickBehavior};
 
-use crate::settings::{GroupSettings, Settings};
+use crate::settings::Settings;
 use crate::transport::{LocalReplica, Registry};
 
 pub async fn run(registry: Arc<Registry>, settings: Settings) {
@@ -27,8 +25,13 @@ pub async fn run(registry: Arc<Registry>, settings: Settings) {
         };
         let is_due = |group: GroupId| (group == GroupId::Meta) == for_meta;
         for replica in registry.of_groups(is_due) {
-            let needs_tick = !attend_to(&replica, settings.of(replica.key.group));
-            replica.pulse.set_ticking(&replica.raft, needs_tick);
+            // A leader whose queue is full falls back on its own timer.
+            let needs_own_timer = has_followers(&replica) && !send_heartbeats(&replica);
+            let switches = replica.raft.runtime_config();
+            // Setting a switch wakes the group, even if the value is the same.
+            if switches.is_tick_enabled() != needs_own_timer {
+                switches.tick(needs_own_timer);
+            }
         }
     }
 }
@@ -39,21 +42,10 @@ fn every(period: Duration) -> Interval {
     interval
 }
 
-/// Sends the heartbeats of a leader. Returns whether the replica can do without its tick until the next call.
-fn attend_to(replica: &LocalReplica, settings: &GroupSettings) -> bool {
-    let (leads, is_alone) = {
-        let reports = replica.raft.server_metrics();
-        let report = reports.borrow_watched();
-        let is_alone = report.membership_config.nodes().all(|(id, _)| *id == report.id);
-        (report.state == ServerState::Leader, is_alone)
-    };
-    if !leads {
-        // The half interval allows for a heartbeat that is a little late.
-        return replica
-            .pulse
-            .has_heard_leader_within(settings.heartbeat_interval * 3 / 2);
-    }
-    is_alone || send_heartbeats(replica)
+fn has_followers(replica: &LocalReplica) -> bool {
+    let reports = replica.raft.server_metrics();
+    let report = reports.borrow_watched();
+    report.state == ServerState::Leader && report.membership_config.nodes().any(|(id, _)| *id != report.id)
 }
 
 /// Never waits, because a group whose queue is full must not delay the heartbeats of the others.

@@ -44,6 +44,8 @@ pub struct ReplicaState {
     pub(super) current: Mutex<Current>,
     pub(super) rewriting: Mutex<Rewriting>,
     pub(super) closing: AtomicBool,
+    /// The folder may have been deleted.
+    is_abandoned: AtomicBool,
     applied_index: watch::Sender<u64>,
     /// One past the last index that is durable.
     durable_end: Arc<AtomicU64>,
@@ -114,6 +116,7 @@ impl ReplicaState {
             }),
             rewriting: Mutex::default(),
             closing: AtomicBool::new(false),
+            is_abandoned: AtomicBool::new(false),
             failed: OnceLock::new(),
             counters,
         })
@@ -248,6 +251,9 @@ impl ReplicaState {
     pub fn checkpoint(&self) -> Result<(), StateError> {
         self.running(|| {
             let _file_change = lock(&self.file_change);
+            if self.is_abandoned() {
+                return Ok(());
+            }
             match self.freeze() {
                 Some((frozen, base)) => self.write(&frozen, &base),
                 None => Ok(()),
@@ -409,6 +415,18 @@ impl ReplicaState {
         checkpoint
     }
 
+    /// Waits for the work on the files, and ends it for good, so that the folder can be deleted. Views stay readable.
+    pub fn abandon(&self) {
+        self.closing.store(true, Ordering::Release);
+        let _no_rewrite = lock(&self.rewrite_turn);
+        let _no_checkpoint = lock(&self.file_change);
+        self.is_abandoned.store(true, Ordering::Release);
+    }
+
+    pub(super) fn is_abandoned(&self) -> bool {
+        self.is_abandoned.load(Ordering::Acquire)
+    }
+
     /// Runs a step unless an earlier one failed; remembers the first failure.
     pub(super) fn running<T>(&self, step: impl FnOnce() -> Result<T, StateError>) -> Result<T, StateError> {
         if let Some(reason) = self.failed.get() {
@@ -418,6 +436,10 @@ impl ReplicaState {
             });
         }
         step().inspect_err(|error| {
+            // A snapshot may still have been on its way.
+            if self.is_abandoned() {
+                return;
+            }
             tracing::error!(replica = %self.key, error = %error, cause = ?std::error::Error::source(error), "a replica stops");
             let _ = self.failed.set(error.to_string());
         })

@@ -125,6 +125,9 @@ impl ReplicaState {
     /// A copy that fails is no failure of the replica; one that can be put into use halfway only is.
     pub fn rewrite(&self) -> Result<bool, StateError> {
         let _turn = lock(&self.rewrite_turn);
+        if self.is_abandoned() {
+            return Ok(false);
+        }
         let Some((base, applied)) = self.begin_rewrite() else {
             return Ok(false);
         };

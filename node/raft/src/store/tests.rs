@@ -350,3 +350,17 @@ async fn a_pair_that_no_snapshot_could_carry_is_refused() {
     .unwrap();
     assert!(matches!(state.apply(&[entry(0)]), Err(StateError::Apply { .. })));
 }
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_checkpoint_that_comes_after_the_deletion_of_a_replica_is_no_failure() {
+    let fixture = Fixture::new().await;
+    let state = fixture.open().unwrap();
+    tokio::task::block_in_place(|| {
+        state.apply(&[entry(0)]).unwrap();
+        state.abandon();
+        std::fs::remove_dir_all(fixture.directory.path().join("state")).unwrap();
+        state.checkpoint().unwrap();
+        assert!(!state.rewrite().unwrap());
+    });
+    assert_eq!(state.failure(), None);
+}

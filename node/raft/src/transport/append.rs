@@ -17,10 +17,7 @@ use super::peer_stream::{Answers, PeerStream};
 use super::{Route, STREAM_ANSWER_TIMEOUT, STREAM_BYTES, STREAM_CREDITS};
 use crate::codec::{from_bytes, to_bytes};
 use crate::lock::lock;
-use crate::types::{AppendRequest, AppendResult, LogId};
-
-#[cfg(test)]
-mod tests;
+use crate::types::{AppendRequest, AppendResult};
 
 /// How long a stream to a peer that is down is withheld: openraft asks for the next one at once, without its own backoff, and
 /// would do so thousands of times a second.
@@ -55,17 +52,14 @@ pub struct ReplicateLane {
     lane: PeerStream,
     streams: Arc<OpenStreams>,
     next: AtomicU64,
-    /// By how much the word of a follower may be dated too late.
-    lease_margin: Duration,
 }
 
 impl ReplicateLane {
-    pub fn new(lane: PeerStream, streams: Arc<OpenStreams>, lease_margin: Duration) -> Self {
+    pub fn new(lane: PeerStream, streams: Arc<OpenStreams>) -> Self {
         ReplicateLane {
             lane,
             streams,
             next: AtomicU64::new(1),
-            lease_margin,
         }
     }
 
@@ -112,20 +106,12 @@ struct AppendStream<S> {
     /// None once the leader has no more.
     requests: Option<S>,
     answers: mpsc::Receiver<Body>,
-    /// The requests without an answer, oldest first.
-    in_flight: VecDeque<InFlight>,
+    /// The sizes in bytes of the requests without an answer, oldest first.
+    in_flight: VecDeque<usize>,
     in_flight_bytes: usize,
     next_request: u64,
     /// When the oldest of them counts as lost.
     deadline: Instant,
-}
-
-/// A request without an answer.
-struct InFlight {
-    bytes: usize,
-    /// The last entry that its answer speaks of.
-    last: Option<LogId>,
-    sent: Instant,
 }
 
 enum Event {
@@ -143,11 +129,7 @@ impl<S: Stream<Item = AppendRequest> + Unpin> AppendStream<S> {
             match self.event().await {
                 // Noticed also with nothing in flight: the peer's end of the stream is gone with the link.
                 Event::Answer(None) => return Some(Err(CallError::Lost)),
-                Event::Answer(Some(body)) => match self.take_answer(body) {
-                    Ok(Some(answer)) => return Some(Ok(answer)),
-                    Ok(None) => {}
-                    Err(error) => return Some(Err(error)),
-                },
+                Event::Answer(Some(body)) => return Some(self.take_answer(body)),
                 Event::Timeout => return Some(Err(CallError::Timeout)),
                 Event::Request(None) => self.requests = None,
                 Event::Request(Some(request)) => {
@@ -178,15 +160,10 @@ impl<S: Stream<Item = AppendRequest> + Unpin> AppendStream<S> {
 
     async fn send(&mut self, request: &AppendRequest) -> bool {
         let bytes = to_bytes(request);
-        let now = Instant::now();
         if self.in_flight.is_empty() {
-            self.deadline = now + STREAM_ANSWER_TIMEOUT;
+            self.deadline = Instant::now() + STREAM_ANSWER_TIMEOUT;
         }
-        self.in_flight.push_back(InFlight {
-            bytes: bytes.len(),
-            last: last_of(request),
-            sent: now,
-        });
+        self.in_flight.push_back(bytes.len());
         self.in_flight_bytes += bytes.len();
         let sequence = self.next_request;
         self.next_request += 1;
@@ -195,35 +172,19 @@ impl<S: Stream<Item = AppendRequest> + Unpin> AppendStream<S> {
         lane.lane.send(route.message(*number, sequence, body)).await
     }
 
-    /// None for an answer that is better left to the one behind it.
-    fn take_answer(&mut self, body: Body) -> Result<Option<AppendResult>, CallError> {
+    fn take_answer(&mut self, body: Body) -> Result<AppendResult, CallError> {
         let bytes = match body {
             Body::AppendAnswer(bytes) => bytes,
             Body::Error(reason) => return Err(CallError::Refused(reason)),
             other => return Err(CallError::Refused(format!("an append is answered with {other:?}"))),
         };
-        let Some(answered) = self.in_flight.pop_front() else {
+        let Some(answered_bytes) = self.in_flight.pop_front() else {
             return Err(CallError::Refused("an answer comes without a request".to_owned()));
         };
-        self.in_flight_bytes -= answered.bytes;
+        self.in_flight_bytes -= answered_bytes;
         self.deadline = Instant::now() + STREAM_ANSWER_TIMEOUT;
-        let answer: AppendResult = from_bytes(&bytes).map_err(|error| CallError::Refused(error.to_string()))?;
-        let is_passed_over = answer.is_ok() && self.would_date_too_late(&answered);
-        Ok((!is_passed_over).then_some(answer))
+        from_bytes(&bytes).map_err(|error| CallError::Refused(error.to_string()))
     }
-
-    /// openraft takes an answer for that to every request up to the same entry, and counts the lease from when the last of
-    /// them was asked for. Of one that came late that would be a promise which the follower has not made.
-    fn would_date_too_late(&self, answered: &InFlight) -> bool {
-        let next = self.in_flight.front().map(|next| next.last);
-        let has_later = next.is_some_and(|last| last == answered.last);
-        has_later && answered.sent.elapsed() > self.end.lane.lease_margin
-    }
-}
-
-/// The last entry that an answer to a request speaks of.
-fn last_of(request: &AppendRequest) -> Option<LogId> {
-    request.entries.last().map(|entry| entry.log_id).or(request.prev_log_id)
 }
 
 /// Ends the stream at the peer when it is dropped. Should the queue be full, the peer ends it when the next one begins.

@@ -17,7 +17,7 @@ use openraft::{OptionalSend, RaftNetworkFactory};
 
 use super::Route;
 use super::call::CallError;
-use crate::codec::{Coded, from_bytes, to_bytes};
+use crate::codec::{Coded, VoteMessage, from_bytes, to_bytes};
 use crate::store::snapshot::SnapshotData;
 use crate::transport::peers::{Peer, Transport};
 use crate::transport::snapshot::{self, LogHolds};
@@ -156,7 +156,8 @@ impl NetVote<TypeConfig> for Client {
             Body::VoteAnswer(bytes) => Some(bytes),
             _other_kind => None,
         };
-        let answer = self.ask(&rpc, Body::VoteRequest, unwrap, option.hard_ttl()).await;
+        let request = VoteMessage::new(rpc, self.transport.format_level());
+        let answer = self.ask(&request, Body::VoteRequest, unwrap, option.hard_ttl()).await;
         answer.map_err(|error| self.error(error, RPCTypes::Vote, option.hard_ttl()))
     }
 
@@ -165,7 +166,10 @@ impl NetVote<TypeConfig> for Client {
             Body::PreVoteAnswer(bytes) => Some(bytes),
             _other_kind => None,
         };
-        let answer = self.ask(&rpc, Body::PreVoteRequest, unwrap, option.hard_ttl()).await;
+        let request = VoteMessage::new(rpc, self.transport.format_level());
+        let answer = self
+            .ask(&request, Body::PreVoteRequest, unwrap, option.hard_ttl())
+            .await;
         answer.map_err(|error| self.error(error, RPCTypes::Vote, option.hard_ttl()))
     }
 }

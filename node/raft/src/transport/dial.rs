@@ -34,6 +34,9 @@ pub trait PeerAddresses: Send + Sync + 'static {
     fn is_read_replica(&self, _member: MemberId) -> bool {
         false
     }
+
+    /// Returns a format level that all members can read. It may be lower than the cluster's.
+    fn format_level(&self) -> u32;
 }
 
 /// Cuts links on purpose: in tests, and while a member may not take part yet.

@@ -81,14 +81,6 @@ impl PeerStream {
         (PeerStream { queue, link }, driver.run(on_news))
     }
 
-    #[cfg(test)]
-    /// A lane that is up, and what is sent on it.
-    pub fn of_a_test() -> (Self, mpsc::Receiver<RaftMessage>) {
-        let (queue, messages) = mpsc::channel(LANE_QUEUE);
-        let (_, link) = watch::channel(Link::Up);
-        (PeerStream { queue, link }, messages)
-    }
-
     /// Whether the lane carries messages now; waits only for a first attempt to connect.
     pub async fn is_up(&self) -> bool {
         let mut link = self.link.clone();

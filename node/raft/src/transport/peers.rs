@@ -27,8 +27,6 @@ pub struct TransportConfig {
     pub filter: Option<Arc<dyn LinkFilter>>,
     pub connector: kotoba_tls::Connector,
     pub counters: Arc<Counters>,
-    /// By how much the word of a follower may be dated too late.
-    pub lease_margin: Duration,
     /// Bytes of snapshots sent per second.
     pub snapshot_bytes_per_s: u64,
     /// Told of each member whose replicate lane came up. A lost hint costs a pause, no more.
@@ -87,6 +85,10 @@ impl Transport {
 
     pub fn member(&self) -> MemberId {
         self.config.member
+    }
+
+    pub fn format_level(&self) -> u32 {
+        self.config.addresses.format_level()
     }
 
     pub fn counters(&self) -> &Counters {
@@ -157,7 +159,7 @@ impl Transport {
         Peer {
             dialer,
             control: ControlLane::new(control, pending),
-            replicate: Arc::new(ReplicateLane::new(replicate, streams, self.config.lease_margin)),
+            replicate: Arc::new(ReplicateLane::new(replicate, streams)),
             _ends_lanes: ended.drop_guard(),
         }
     }

@@ -6,13 +6,12 @@ use std::sync::{Arc, Mutex};
 use kotoba_state::ids::{GroupId, ReplicaId};
 use tokio::time::Instant;
 
-use super::pulse::Pulse;
 use super::snapshot::LogHolds;
 use crate::damaged::DamagedStates;
 use crate::lock::lock;
 use crate::log::ReplicaLogHandle;
 use crate::store::ReplicaState;
-use crate::types::{Raft, ReplicaKey};
+use crate::types::{Raft, ReplicaKey, Vote};
 
 /// What the receiving side needs of a replica that runs here.
 #[derive(Clone)]
@@ -22,15 +21,16 @@ pub struct LocalReplica {
     pub state: Arc<ReplicaState>,
     pub log: ReplicaLogHandle,
     pub holds: Arc<LogHolds>,
-    pub pulse: Arc<Pulse>,
     /// It votes from then on. Before its start it may have answered a leader, whose lease is not over yet; nothing on the disk
     /// says so. None where it has never voted.
     pub votes_from: Option<Instant>,
 }
 
 impl LocalReplica {
-    /// Refuses a vote that could break such a promise. A leader that hands over has given up its lease.
-    pub fn check_promise(&self, is_handed_over: bool) -> Result<(), String> {
+    /// Refuses a vote that could break such a promise. Only the leader that this replica follows can release it from the
+    /// promise, by transferring its leadership.
+    pub fn check_promise(&self, transfer_from: Option<Vote>) -> Result<(), String> {
+        let is_handed_over = transfer_from.is_some() && transfer_from == self.log.vote();
         match self.votes_from {
             Some(from) if Instant::now() < from && !is_handed_over => Err(
                 "this replica has just started, and does not vote before a lease that it may have given is over"

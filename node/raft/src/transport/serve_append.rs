@@ -143,10 +143,7 @@ async fn feed(
     let mut sequence = 0;
     while let Some(result) = results.next().await {
         let body = match result {
-            Ok(result) => {
-                replica.pulse.note(&result);
-                Body::AppendAnswer(to_bytes(&result).into())
-            }
+            Ok(result) => Body::AppendAnswer(to_bytes(&result).into()),
             Err(fatal) => Body::Error(fatal.to_string()),
         };
         let answer = RaftMessage {

@@ -12,8 +12,8 @@ use tokio::task::JoinSet;
 use super::answer_to;
 use super::registry::{LocalReplica, Registry};
 use super::service::Messages;
-use crate::codec::{Coded, from_bytes, to_bytes};
-use crate::types::{AppendRequest, AppendResult, Raft, TypeConfig, VoteRequest};
+use crate::codec::{Coded, VoteMessage, from_bytes, to_bytes};
+use crate::types::{AppendRequest, AppendResult, TypeConfig};
 
 /// Requests of one peer under way here; beyond, its lane waits. One per group and kind is usual.
 const MAX_CALLS: usize = 512;
@@ -45,18 +45,17 @@ async fn handle(registry: &Registry, message: &RaftMessage) -> Result<Body, Stri
     match &message.body {
         Some(Body::AppendRequest(bytes)) => {
             let answer = heartbeat(&replica, decode(bytes)?).await?;
-            replica.pulse.note(&answer);
             Ok(Body::AppendAnswer(to_bytes(&answer).into()))
         }
         Some(Body::VoteRequest(bytes)) => {
-            let request: VoteRequest = decode(bytes)?;
-            replica.check_promise(request.leadership_transfer)?;
+            let request = decode::<VoteMessage>(bytes)?.into_request(replica.log.vote());
+            replica.check_promise(request.leadership_transfer_from)?;
             let answer = raft.vote(request).await.map_err(text)?;
             Ok(Body::VoteAnswer(to_bytes(&answer).into()))
         }
         Some(Body::PreVoteRequest(bytes)) => {
-            let request: VoteRequest = decode(bytes)?;
-            replica.check_promise(request.leadership_transfer)?;
+            let request = decode::<VoteMessage>(bytes)?.into_request(replica.log.vote());
+            replica.check_promise(None)?;
             let answer = raft.pre_vote(request).await.map_err(text)?;
             Ok(Body::PreVoteAnswer(to_bytes(&answer).into()))
         }
@@ -92,16 +91,9 @@ async fn heartbeat(replica: &LocalReplica, request: AppendRequest) -> Result<App
     };
     tokio::select! {
         biased;
-        answer = append(&replica.raft, request) => answer,
+        answer = replica.raft.append_entries(request) => answer.map_err(text),
         Ok(true) = is_renewed, if needs_no_sync => Ok(Ok(previous)),
     }
-}
-
-async fn append(raft: &Raft, request: AppendRequest) -> Result<AppendResult, String> {
-    let previous = request.prev_log_id;
-    let last = request.entries.last().map(|entry| entry.log_id).or(previous);
-    let answer = raft.append_entries(request).await.map_err(text)?;
-    Ok(answer.into_stream_result(previous, last))
 }
 
 fn decode<T: Coded>(bytes: &[u8]) -> Result<T, String> {

@@ -101,6 +101,10 @@ impl PeerAddresses for Net {
     fn address(&self, member: MemberId) -> Option<String> {
         self.addresses.lock().unwrap().get(&member).cloned()
     }
+
+    fn format_level(&self) -> u32 {
+        kotoba_state::meta::LEVEL
+    }
 }
 
 impl LinkFilter for Net {

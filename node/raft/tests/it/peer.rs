@@ -160,3 +160,51 @@ async fn a_snapshot_that_is_not_needed_is_answered_as_a_heartbeat_is() {
     })
     .await;
 }
+
+/// Encodes the vote of a replica in a term.
+fn vote(term: u64, replica: u64, is_committed: bool) -> Vec<u8> {
+    [&term.to_be_bytes()[..], &replica.to_be_bytes(), &[is_committed.into()]].concat()
+}
+
+/// Asks the first member to vote for a candidate with a long log. `transfer` is the encoded last field of the request.
+async fn grants_vote(cluster: &Cluster, term: u64, transfer: &[u8]) -> bool {
+    const CANDIDATE: u64 = 999;
+    let mut request = [vec![1], vote(term, CANDIDATE, false), vec![1]].concat();
+    request.extend([term, CANDIDATE, 1_000].into_iter().flat_map(u64::to_be_bytes));
+    request.extend(transfer);
+    let message = RaftMessage {
+        body: Some(Body::VoteRequest(request.into())),
+        ..append_to(101)
+    };
+    match answer(cluster, message).await {
+        // The format and the voter's vote come before the decision.
+        Some(Body::VoteAnswer(bytes)) => bytes[18] == 1,
+        other => panic!("{other:?}"),
+    }
+}
+
+/// Returns a group whose first member holds or has granted a lease, with the term and the replica of its leader.
+async fn group_with_a_lease() -> (Cluster, u64, u64) {
+    let cluster = Cluster::calm(3).await;
+    cluster.set("a", b"1").await;
+    cluster.caught_up(MemberId(1)).await;
+    let seen = cluster.group(MemberId(1)).observe();
+    (cluster, seen.term, seen.leader.expect("the group has taken a write").0)
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn only_a_transfer_by_the_present_leader_overrides_its_lease() {
+    let (cluster, term, leader) = group_with_a_lease().await;
+    let named = |term, leader| [vec![2], vote(term, leader, true)].concat();
+    assert!(!grants_vote(&cluster, term, &named(term - 1, leader)).await);
+    assert!(!grants_vote(&cluster, term + 1, &named(term, leader - 1)).await);
+    assert!(grants_vote(&cluster, term + 1, &named(term, leader)).await);
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_transfer_in_the_released_form_is_accepted_unless_it_was_ordered_in_an_earlier_term() {
+    let (cluster, term, _) = group_with_a_lease().await;
+    assert!(!grants_vote(&cluster, term, &[1]).await);
+    assert!(!grants_vote(&cluster, term + 1, &[0]).await);
+    assert!(grants_vote(&cluster, term + 1, &[1]).await);
+}

@@ -7,7 +7,7 @@ use std::time::Duration;
 use kotoba_proto::v1::{Envelope, SnapshotAnswer, SnapshotBlock};
 use kotoba_state::ids::MemberId;
 use openraft::async_runtime::watch::WatchReceiver;
-use openraft::raft::{AppendEntriesRequest, AppendEntriesResponse, SnapshotResponse};
+use openraft::raft::{AppendEntriesRequest, AppendError, SnapshotResponse};
 use tonic::{Code, Status, Streaming};
 
 use crate::codec::{SnapshotHeader, from_bytes, to_bytes};
@@ -86,7 +86,7 @@ async fn follow(raft: &Raft, leader: Vote) -> Result<Vote, Status> {
         leader_commit: None,
     };
     match raft.append_entries(heartbeat).await {
-        Ok(AppendEntriesResponse::HigherVote(vote)) => Ok(vote),
+        Ok(Err(AppendError::HigherVote(vote))) => Ok(vote),
         Ok(_) => Ok(leader),
         Err(fatal) => Err(Status::unavailable(fatal.to_string())),
     }

@@ -58,6 +58,18 @@ public class Check {
                 expect(reader.run("MATCH (n:Marked) UNWIND range(1, 95) AS i RETURN i").list().size(), 95);
             }
 
+            var diallers = new HashMap<Driver, SessionConfig>();
+            for (var address : addresses) {
+                for (var database : List.of(SessionConfig.forDatabase("neo4j"), SessionConfig.defaultConfig())) {
+                    var driver = GraphDatabase.driver("neo4j://" + address, config);
+                    // A driver trusts the name that it has learnt only while it has a connection, so it gets one to two members.
+                    try (var first = driver.session(database); var second = driver.session(database)) {
+                        first.beginTransaction();
+                        second.beginTransaction();
+                    }
+                    diallers.put(driver, database);
+                }
+            }
             var attempts = new ArrayList<String>();
             long last = writer.executeWrite(tx -> {
                 attempts.add(tx.run(COUNT_UP).consume().server().address());
@@ -69,6 +81,11 @@ public class Check {
             });
             expect(last, 2L);
             expect(attempts.get(attempts.size() - 1).equals(attempts.get(0)), false);
+            diallers.forEach((driver, database) -> {
+                try (driver; var session = driver.session(database)) {
+                    session.executeWrite(tx -> tx.run("RETURN 1").consume());
+                }
+            });
         }
         System.out.println("done");
     }

@@ -54,6 +54,21 @@ func main() {
 
 	const countUp = "MERGE (c:Counter) SET c.n = coalesce(c.n, 0) + 1 RETURN c.n"
 	expect(one(countUp, nil), int64(1))
+	var diallers []func()
+	for _, address := range os.Args[1:] {
+		for _, database := range []string{"neo4j", ""} {
+			driver := must(neo4j.NewDriverWithContext("neo4j://"+address, neo4j.NoAuth()))
+			inDatabase := neo4j.ExecuteQueryWithDatabase(database)
+			use := func() { must(neo4j.ExecuteQuery(ctx, driver, "RETURN 1", nil, neo4j.EagerResultTransformer, inDatabase)) }
+			// A driver trusts the name that it has learnt only while it has a connection, so it gets one to two members.
+			config := neo4j.SessionConfig{DatabaseName: database}
+			first := must(driver.NewSession(ctx, config).BeginTransaction(ctx))
+			second := must(driver.NewSession(ctx, config).BeginTransaction(ctx))
+			expect(first.Commit(ctx), nil)
+			expect(second.Commit(ctx), nil)
+			diallers = append(diallers, use)
+		}
+	}
 	var attempts []string
 	last := must(writer.ExecuteWrite(ctx, func(tx neo4j.ManagedTransaction) (any, error) {
 		result, err := tx.Run(ctx, countUp, nil)
@@ -75,5 +90,8 @@ func main() {
 	}))
 	expect(last.(*neo4j.Record).Values[0], int64(3))
 	expect(attempts[len(attempts)-1] != attempts[0], true)
+	for _, use := range diallers {
+		use()
+	}
 	fmt.Println("done")
 }

@@ -28,6 +28,14 @@ async function main () {
   const countUp = 'MERGE (c:Counter) SET c.n = coalesce(c.n, 0) + 1 RETURN c.n'
   const counts = await Promise.all([one(routed, countUp), one(routed, countUp)])
   assert.deepEqual(counts.map(count => count.get(0).toNumber()).sort(), [1, 2])
+  const diallers = process.argv.slice(2).flatMap(address =>
+    ['neo4j', undefined].map(database => ({ driver: neo4j.driver(`neo4j://${address}`), database })))
+  // A driver trusts the name that it has learnt only while it has a connection, so each gets one to two members.
+  for (const { driver, database } of diallers) {
+    const sessions = [driver.session({ database }), driver.session({ database })]
+    for (const opened of sessions) await opened.beginTransaction()
+    for (const opened of sessions) await opened.close()
+  }
   const [session, attempts] = [routed.session(), []]
   const last = await session.executeWrite(async tx => {
     attempts.push((await tx.run(countUp)).summary.server.address)
@@ -40,6 +48,10 @@ async function main () {
   })
   assert.ok(last === 4 && attempts.at(-1) !== attempts[0], `${last} by ${attempts}`)
   await session.close()
+  for (const { driver, database } of diallers) {
+    await driver.executeQuery('RETURN 1', {}, { database })
+    await driver.close()
+  }
   await Promise.all([routed.close(), direct.close()])
   console.log('done')
 }

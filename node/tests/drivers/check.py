@@ -2,6 +2,7 @@
 import sys
 from concurrent.futures import ThreadPoolExecutor
 
+import neo4j
 import pytz
 from neo4j import GraphDatabase, Query
 from neo4j.exceptions import ClientError, CypherSyntaxError
@@ -23,8 +24,8 @@ def fails(kind, code, work):
         raise AssertionError(f"no {code}")
 
 
-def write(work):
-    with routed.session() as session:
+def write(work, driver=routed, database=None):
+    with driver.session(database=database) as session:
         return (getattr(session, "execute_write", None) or session.write_transaction)(work)
 
 
@@ -67,6 +68,16 @@ with direct.session(bookmarks=bookmarks, database="kotoba") as session:
 with ThreadPoolExecutor(2) as pool:
     assert sorted(pool.map(lambda _: write(count_up), range(6))) == list(range(1, 7))
 attempts = []
+# Older drivers ask the address that they were given for the name of the database, before every transaction.
+databases = ["neo4j"] if neo4j.__version__.startswith("4.") else ["neo4j", None]
+diallers = [(GraphDatabase.driver(f"neo4j://{address}"), database) for address in sys.argv[1:] for database in databases]
+
+
+def connect_to_two_members(driver, database):
+    """A driver trusts the name that it has learnt only while it has a connection."""
+    with driver.session(database=database) as first, driver.session(database=database) as second:
+        with first.begin_transaction(), second.begin_transaction():
+            pass
 
 
 def interrupted(tx):
@@ -77,7 +88,12 @@ def interrupted(tx):
     return count_up(tx)
 
 
+for dialler in diallers:
+    connect_to_two_members(*dialler)
 assert write(interrupted) == 8 and attempts[-1] != attempts[0], attempts
+for dialler, database in diallers:
+    assert write(lambda tx: tx.run("RETURN 1").single()[0], dialler, database) == 1
+    dialler.close()
 routed.close()
 direct.close()
 print("done")

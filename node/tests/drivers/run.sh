@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# run.sh DRIVER ADDRESS ADDRESS: installs one of Neo4j's drivers into the cache, and runs its program against two members.
+# run.sh DRIVER ADDRESS...: installs one of Neo4j's drivers into the cache, and runs its program against these members.
 # PROGRAM names another one for Python. Ends with 77 where the language or the driver cannot be had.
 # run.sh oracle ARGUMENT...: runs the comparison with Neo4j that ../oracle/README.md describes.
 # run.sh script FILE ARGUMENT...: runs any Python program with the driver.
@@ -51,5 +51,5 @@ case $driver in
     install mvn --quiet --batch-mode dependency:copy-dependencies -DoutputDirectory=lib
     exec timeout 100 java -XX:TieredStopAtLevel=1 -cp 'lib/*' "$here/Check.java" "$@"
     ;;
-  *) echo "usage: run.sh python==VERSION|javascript|go|java|tools ADDRESS ADDRESS, or run.sh oracle --help" >&2 && exit 2 ;;
+  *) echo "usage: run.sh python==VERSION|javascript|go|java|tools ADDRESS..., or run.sh oracle --help" >&2 && exit 2 ;;
 esac

@@ -346,7 +346,12 @@ impl Peer {
             true => RECEIVE_TIMEOUT_WITH_REGIONS_S,
             false => RECEIVE_TIMEOUT_S,
         };
-        let hints = metadata::of([("connection.recv_timeout_seconds", receive_timeout_s.into())]);
+        let mut hints = metadata::of([("connection.recv_timeout_seconds", receive_timeout_s.into())]);
+        // Every member serves every request. Without this hint, a driver asks the address that it was given for the name of the
+        // database before each transaction.
+        if self.version.names_database() {
+            hints.insert("ssr.enabled".to_owned(), true.into());
+        }
         let mut answer = metadata::of([
             ("server", metadata::SERVER.into()),
             ("connection_id", Value::String(id)),

@@ -10,7 +10,7 @@ use crate::settings::Pace;
 pub const SKIPPED: i32 = 77;
 
 /// In the middle of a transaction each program says "kill" and the address of the member that has it. That member is made the leader
-/// of all groups, and crashed.
+/// of all groups, and crashed. A driver that has dialled this very member then has to go on without it.
 fn check(driver: &str) {
     let runtime = tokio::runtime::Runtime::new().unwrap();
     let pace = Pace {
@@ -21,7 +21,7 @@ fn check(driver: &str) {
     let mut program = Command::new(concat!(env!("CARGO_MANIFEST_DIR"), "/tests/drivers/run.sh"));
     program
         .arg(driver)
-        .args([1, 3].map(|member| cluster.bolt(member).to_string()));
+        .args([1, 3, 2].map(|member| cluster.bolt(member).to_string()));
     let mut program = program.stdin(Stdio::piped()).stdout(Stdio::piped()).spawn().unwrap();
     let mut said = Vec::new();
     for line in BufReader::new(program.stdout.take().unwrap())

@@ -82,10 +82,10 @@ pub async fn back_up_disks(
     let layout = newest_layout(&disks, catalogue.layout());
     let partition_count = layout.count();
     for partition in layout.all() {
-        match newest_of(&disks, GroupId::Partition(partition)) {
+        match newest_copy_of(&disks, &layout, partition) {
             None => missing.push(partition),
             Some(newest) => {
-                minority.extend((!has_majority(&disks, newest)).then_some(partition));
+                minority.extend((!has_all_writes(&disks, partition, newest)).then_some(partition));
                 views.insert(partition, newest.view.clone());
             }
         }
@@ -151,14 +151,12 @@ fn refusal(text: &str, disks: &Disks) -> Error {
     Error::Refused(Vec::from_iter(lines).join("\n  "))
 }
 
-/// The catalogue on these disks may be older than a split. A child that is open proves that its parent has ended, and that its
-/// sibling has the other half.
+/// The catalogue on these disks may be older than a split. A child that is open proves that its parent has ended.
 fn newest_layout(disks: &Disks, mut layout: Layout) -> Layout {
-    let is_open = |replica: &&StoredReplica| matches!(Reception::load(&*replica.view), Ok(Some(Reception::Opened)));
     let open = disks
         .replicas
         .iter()
-        .filter(is_open)
+        .filter(|replica| is_open(replica))
         .filter_map(|replica| match replica.group {
             GroupId::Partition(child) => Some(child),
             GroupId::Meta => None,
@@ -176,6 +174,33 @@ fn newest_layout(disks: &Disks, mut layout: Layout) -> Layout {
         }
     }
     layout
+}
+
+fn is_open(child: &StoredReplica) -> bool {
+    matches!(Reception::load(&*child.view), Ok(Some(Reception::Opened)))
+}
+
+/// A child that is not open holds only some of its keys. The partition that it came from then stands in for it.
+fn newest_copy_of<'a>(disks: &'a Disks, layout: &Layout, partition: PartitionId) -> Option<&'a StoredReplica> {
+    let (first, last) = layout.slots_of(partition);
+    let copies = disks.replicas.iter().filter_map(|replica| {
+        let GroupId::Partition(stored) = replica.group else {
+            return None;
+        };
+        let (stored_first, stored_last) = layout.slots_of(stored);
+        let generation = layout.generation_count(stored);
+        let has_the_slots = stored_first <= first && last <= stored_last && replica.last_entry != (0, 0);
+        let is_copy = has_the_slots && (generation == layout.original().count() || is_open(replica));
+        is_copy.then_some((generation, replica))
+    });
+    let newest = copies.max_by_key(|(generation, replica)| (*generation, replica.last_entry));
+    newest.map(|(_, replica)| replica)
+}
+
+/// If the copy is a parent, a majority of the child must show that the child was never opened.
+fn has_all_writes(disks: &Disks, partition: PartitionId, copy: &StoredReplica) -> bool {
+    let own = newest_of(disks, GroupId::Partition(partition));
+    has_majority(disks, copy) && own.is_some_and(|own| has_majority(disks, own))
 }
 
 /// A learner that has received nothing is no copy.

@@ -175,7 +175,8 @@ pub(super) fn splits_line(status: &GetStatusResponse) -> Option<String> {
     let (serving, target) = (status.partitions.len(), growth.target_partition_count as usize);
     let running = Vec::from_iter(growth.splitting_partitions.iter().map(u32::to_string));
     let doing = match growth.waiting_for.as_str() {
-        _ if !running.is_empty() => format!("; splitting {}", running.join(", ")),
+        "" if !running.is_empty() => format!("; splitting {}", running.join(", ")),
+        reason if !running.is_empty() => format!("; splitting {}, but {reason}", running.join(", ")),
         "" => String::new(),
         reason => format!("; waiting because {reason}"),
     };

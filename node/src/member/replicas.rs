@@ -3,7 +3,7 @@
 //! The catalogue is the only source: a replica it names is started (created as an empty one where it is new), one it
 //! calls retiring is stopped, deleted and reported gone. A replica that the catalogue does not name any more is
 //! deleted too: it belongs to a partition that was split or to a cancelled split, or its report of being gone had arrived when
-//! this member crashed.
+//! this member crashed. A partition that was split stays on the disk until its halves are here.
 
 mod rebuild;
 
@@ -18,7 +18,7 @@ use kotoba_cluster::catalogue::local::LocalCatalogue;
 use kotoba_cluster::router::{LocalPartition, LocalPartitions};
 use kotoba_raft::{Group, Groups};
 use kotoba_state::ids::{GroupId, MemberId, PartitionId, ReplicaId};
-use kotoba_state::kv::PartitionMachine;
+use kotoba_state::kv::{PartitionMachine, Reception};
 use kotoba_state::meta::{Catalogue, Command, Founding, Partition, ReplicaRole};
 use kotoba_transaction::PartitionLeader;
 pub use rebuild::report_diverged;
@@ -185,10 +185,31 @@ impl ReplicaReconciler {
                 self.partitions
                     .remove(partition, replica)
                     .inspect(|local| local.leader.stop());
+                if self.lacks_a_successor(catalogue, partition)
+                    && self.groups.has_room_for_copy_of(group, replica).await
+                {
+                    self.groups.stop_replica(group, replica).await;
+                    complete = false;
+                    continue;
+                }
                 complete &= self.groups.retire_replica(group, replica).await.is_ok();
             }
         }
         complete
+    }
+
+    /// Returns whether a partition was split, and this member has yet to receive a part of it. Its own copy of that part is then
+    /// the only one on this disk.
+    fn lacks_a_successor(&self, catalogue: &Catalogue, parent: PartitionId) -> bool {
+        let layout = catalogue.layout();
+        let (first, last) = layout.slots_of(parent);
+        let is_awaited = |child| catalogue.replica_on(child, self.me).is_some() && !self.has_opened(child);
+        layout.has_ended(parent) && layout.within(first, last).any(is_awaited)
+    }
+
+    fn has_opened(&self, child: PartitionId) -> bool {
+        let view = self.partitions.get(child).and_then(|local| local.group.view().ok());
+        view.is_some_and(|view| matches!(Reception::load(&view), Ok(Some(Reception::Opened))))
     }
 }
 

@@ -7,11 +7,12 @@ use std::time::Duration;
 use kotoba_cluster::catalogue::driver::Observation;
 use kotoba_proto::v1::GrowthStatus;
 use kotoba_state::ids::PartitionId;
+use kotoba_state::kv::Key;
 use kotoba_state::meta::driver::{check_room_to_double, should_double, why_splits_wait};
 use kotoba_state::meta::{Catalogue, Command, GrowthCommand, LEVEL_OF_SCALING};
 use kotoba_transaction::{SplitOutcome, Splitter};
 use tokio::sync::Semaphore;
-use tokio::time::{sleep, timeout};
+use tokio::time::{Instant, sleep, timeout};
 use tokio_util::sync::{CancellationToken, DropGuard};
 use tracing::{info, warn};
 
@@ -20,6 +21,9 @@ use super::runtime::MemberRuntime;
 /// While any split is open, a member looks so often whether it has become the parent's leader.
 const LOOK_EVERY: Duration = Duration::from_millis(50);
 const RETRY_AFTER: Duration = Duration::from_millis(200);
+/// A split that has failed, and still fails this much later without having copied anything, is cancelled. The parent collects no
+/// garbage while it is being split, so a split must not wait for a member that may be away for long.
+const CANCEL_AFTER: Duration = Duration::from_secs(8);
 const PROPOSE_WITHIN: Duration = Duration::from_secs(5);
 
 /// A split as the catalogue describes it. Its task starts again when the description changes.
@@ -28,6 +32,14 @@ struct Job {
     parent: PartitionId,
     children: [PartitionId; 2],
     is_cancelled: bool,
+}
+
+/// What the attempts at one job have achieved.
+#[derive(Default)]
+struct Progress {
+    position: Option<Key>,
+    /// When the first attempt failed after the position last rose.
+    failing_since: Option<Instant>,
 }
 
 /// Runs until it is dropped. Each step takes a permit of `steps`, if that is given.
@@ -66,15 +78,29 @@ pub(super) async fn run(running: Arc<MemberRuntime>, steps: Option<Arc<Semaphore
 
 async fn carry_out(running: Arc<MemberRuntime>, job: Job, steps: Option<Arc<Semaphore>>) {
     let mut said = String::new();
-    while let Err(error) = try_to_carry_out(&running, job, steps.as_deref()).await {
+    let mut progress = Progress::default();
+    while let Err(error) = try_to_carry_out(&running, job, steps.as_deref(), &mut progress).await {
         if std::mem::replace(&mut said, error.to_string()) != said {
             warn!(partition = %job.parent, %error, "a split waits");
+        }
+        let failing_since = progress.failing_since.get_or_insert_with(Instant::now);
+        if !job.is_cancelled && failing_since.elapsed() > CANCEL_AFTER {
+            warn!(partition = %job.parent, %error, "a split makes no progress, so it is cancelled");
+            progress.failing_since = None;
+            let command = Command::Grow(GrowthCommand::AskToCancel(job.children[0]));
+            // If this fails, it is repeated after the same time.
+            let _ = running.meta_client.propose(&command, PROPOSE_WITHIN).await;
         }
         sleep(RETRY_AFTER).await;
     }
 }
 
-async fn try_to_carry_out(running: &MemberRuntime, job: Job, steps: Option<&Semaphore>) -> anyhow::Result<()> {
+async fn try_to_carry_out(
+    running: &MemberRuntime,
+    job: Job,
+    steps: Option<&Semaphore>,
+    progress: &mut Progress,
+) -> anyhow::Result<()> {
     let local = running.partitions.get(job.parent);
     let local = local.ok_or_else(|| anyhow::anyhow!("the replica is not running"))?;
     let mut splitter = Splitter::new(local.leader, job.children, job.is_cancelled);
@@ -84,6 +110,10 @@ async fn try_to_carry_out(running: &MemberRuntime, job: Job, steps: Option<&Sema
         }
         if let Some(outcome) = splitter.step().await? {
             break outcome;
+        }
+        if splitter.position() > progress.position.as_ref() {
+            progress.position = splitter.position().cloned();
+            progress.failing_since = None;
         }
     };
     let (attempt, now_ms) = (job.children[0], running.clock.now_ms());
@@ -114,7 +144,29 @@ pub(super) fn status(catalogue: &Catalogue, observation: Option<&Observation>) -
             let lack = check_room_to_double(catalogue, &disks).err();
             status.lacks_disk_room = lack.is_some();
             status.waiting_for = lack.unwrap_or(reason);
+        } else if let Some(reason) = why_a_split_stands_still(catalogue, observation) {
+            status.waiting_for = reason;
         }
     }
     (catalogue.level >= LEVEL_OF_SCALING).then_some(status)
+}
+
+/// Explains why a split that has begun makes no progress.
+fn why_a_split_stands_still(catalogue: &Catalogue, observation: &Observation) -> Option<String> {
+    catalogue.splits().find_map(|(parent, split)| {
+        let reason = if !observation.has_leader(parent) {
+            format!("partition {parent} has no leader")
+        } else if split.children.iter().any(|child| !observation.has_leader(child.id)) {
+            format!("a half of partition {parent} has no leader yet")
+        } else if split.is_cancelled {
+            format!("the split of partition {parent} is being cancelled")
+        } else {
+            return None;
+        };
+        let mut members = split.children[0].replicas.values().map(|replica| replica.member);
+        Some(match members.find(|member| !observation.members.contains_key(member)) {
+            Some(silent) => format!("{reason}, and member {silent} does not answer"),
+            None => reason,
+        })
+    })
 }

@@ -1,6 +1,10 @@
 //! What a transaction has read, gaps included. Its commit checks that none of it has changed.
 //!
 //! A span ends where its reading ended, and the pages of one scan merge into one span.
+//!
+//! After a split, several partitions answer a scan of one range of index entries, and their pages end at different keys. The
+//! span then ends at the nearest of these, and the entries beyond it count as single keys. A statement relies on a gap only
+//! after all partitions have been read past it, and those later pages extend the span.
 
 #[cfg(test)]
 mod tests;
@@ -12,7 +16,7 @@ use std::ops::Range;
 use kotoba_cypher::LocalRead;
 use kotoba_graph::count::Counts;
 use kotoba_graph::key::{self, SlotRange};
-use kotoba_graph::read::{Answer, Read, SlotScan};
+use kotoba_graph::read::{Answer, Pair, Read, SlotScan};
 use kotoba_state::kv::{Key, SLOT_BYTES, Span, slot_key, slot_of};
 use kotoba_transaction::lock::LockSet;
 use rangemap::RangeSet;
@@ -60,43 +64,53 @@ impl ReadSet {
             Answer::Value(_) | Answer::Ends(_) | Answer::Deferred | Answer::Lost(_) => (&[], &[]),
         };
         self.key_count += pairs.len().max(1);
+        self.add_spans(read, pairs, more);
+        self.bound();
+    }
+
+    fn add_spans(&mut self, read: Read, pairs: &[Pair], more: &[Read]) {
         match read {
             Read::Get { key } => drop(self.keys.insert(key)),
-            Read::Scan { from, to, .. } => self.add_page(from, to, more),
-            Read::Ends { of, .. } => self.add_page(of.clone(), key::end_of(&of), more),
-            Read::ScanSlots(scan) => self.add_slots(scan, more),
-            Read::ScanBack { from, to, .. } => match more {
-                [Read::ScanBack { to: start, .. }] => self.add_page(start.clone(), to, &[]),
-                _ => self.add_page(from, to, &[]),
-            },
-            // The partitions have pages of different lengths, so the whole range counts as read.
-            Read::Within { scan, .. } => self.add(*scan, &Answer::Value(None)),
+            Read::Scan { from, to, .. } | Read::ScanBack { from, to, .. } => self.add_page(from..to, pairs, more),
+            Read::Ends { of, .. } => self.add_page(of.clone()..key::end_of(&of), pairs, more),
+            Read::ScanSlots(scan) => self.add_slots(scan, pairs, more),
+            Read::Within { scan, .. } => self.add_spans(*scan, pairs, more),
             Read::Search { entries, .. } => {
                 self.key_count += KEYS_OF_A_SEARCH;
-                self.add_slots(entries, &[]);
+                self.add_slots(entries, &[], &[]);
             }
             // The statement names the keys that matter through `add_counted`.
             Read::Count(_) => self.key_count += Counts::of_answer(pairs).map_or(0, |counts| counts.total() as usize),
         }
-        self.bound();
     }
 
     pub fn add_counted(&mut self, range: SlotRange) {
-        self.add_slots(SlotScan::everywhere(range, 0, true), &[]);
+        self.add_slots(SlotScan::everywhere(range, 0, true), &[], &[]);
     }
 
-    fn add_page(&mut self, from: Key, to: Key, more: &[Read]) {
-        let end = match more {
-            [Read::Scan { from: next, .. }] => next.clone(),
-            _ => to,
-        };
-        if from < end {
-            self.ranges.insert(from..end);
+    fn add_page(&mut self, mut read: Range<Key>, pairs: &[Pair], more: &[Read]) {
+        for rest in more {
+            match rest.unrestricted() {
+                Read::Scan { from, .. } if *from < read.end => read.end.clone_from(from),
+                Read::ScanBack { to, .. } if *to > read.start => read.start.clone_from(to),
+                _further_on => {}
+            }
+        }
+        self.add_entries_beyond(pairs, more, |key| !read.contains(key));
+        if !read.is_empty() {
+            self.ranges.insert(read);
         }
     }
 
-    fn add_slots(&mut self, scan: SlotScan, more: &[Read]) {
-        let unread = more.iter().filter_map(|read| match read {
+    fn add_entries_beyond(&mut self, pairs: &[Pair], more: &[Read], is_beyond: impl Fn(&Key) -> bool) {
+        if more.iter().any(|rest| matches!(rest, Read::Within { .. })) {
+            let keys = pairs.iter().map(|(key, _)| key.to_vec());
+            self.keys.extend(keys.filter(is_beyond));
+        }
+    }
+
+    fn add_slots(&mut self, scan: SlotScan, pairs: &[Pair], more: &[Read]) {
+        let unread = more.iter().filter_map(|read| match read.unrestricted() {
             Read::ScanSlots(rest) => Some(bounds_of(rest)),
             Read::Get { .. }
             | Read::Scan { .. }
@@ -107,6 +121,7 @@ impl ReadSet {
             | Read::Search { .. } => None,
         });
         let (unread, asked) = (RangeSet::from_iter(unread), bounds_of(&scan));
+        self.add_entries_beyond(pairs, more, |key| unread.contains(key));
         self.scans.entry(scan.range).or_default().extend(unread.gaps(&asked));
     }
 

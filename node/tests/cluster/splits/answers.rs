@@ -215,3 +215,33 @@ fn the_halves_keep_their_regions_and_reach_a_read_replica_that_was_away() {
             .await;
     });
 }
+
+#[test]
+fn after_a_split_one_end_of_an_index_does_not_conflict_with_the_other() {
+    run(async {
+        let cluster = Cluster::with(Pace::default(), 1, 1).await;
+        scale(&cluster, 2).await;
+        let mut worker = Bolt::connect(cluster.bolt(1));
+        let mut producer = Bolt::connect(cluster.bolt(1));
+        producer.query("CREATE INDEX FOR (j:Job) ON (j.due)");
+        producer.query("UNWIND range(1000, 2999) AS due CREATE (:Job {due: due})");
+        producer.query("CALL db.awaitIndexes()");
+        let gateway = cluster.running(1).gateway().unwrap();
+        // Returns whether the transaction has failed or has run again.
+        let mut conflicts = |order: &str, added_due: i64| {
+            let retried_before = gateway.outcomes().retried.get();
+            worker.begin();
+            worker.query(&format!("MATCH (j:Job) WHERE j.due >= 0 RETURN j.due {order} LIMIT 1"));
+            assert_eq!(worker.query("CREATE (:Taken)"), "");
+            assert_eq!(producer.query(&format!("CREATE (:Job {{due: {added_due}}})")), "");
+            worker.ask(COMMIT, &[]).is_err() || gateway.outcomes().retried.get() > retried_before
+        };
+        for round in 0..4 {
+            assert!(!conflicts("ORDER BY j.due", 5_000 + round));
+            assert!(!conflicts("ORDER BY j.due DESC", 500 - round));
+            assert!(!conflicts("", 6_000 + round));
+            assert!(conflicts("ORDER BY j.due", 100 - round));
+            assert!(conflicts("ORDER BY j.due DESC", 9_000 + round));
+        }
+    });
+}

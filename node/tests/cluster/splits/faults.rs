@@ -2,15 +2,16 @@
 
 use std::sync::Arc;
 
-use kotoba_state::ids::{MemberId, PartitionId};
+use kotoba_state::ids::{GroupId, MemberId, PartitionId};
 use kotoba_state::kv::{Reception, SplitState};
+use kotoba_state::meta::{Command, GrowthCommand};
 use kotoba_transaction::Coordinator;
 use tokio::sync::Semaphore;
 
 use super::{begin_scaling, create_index, wait_for_partitions};
 use crate::changes::workload::Workload;
 use crate::cluster::Cluster;
-use crate::command::outcome_of;
+use crate::command::{ended, kotoba, outcome_of, stderr};
 use crate::cypher::bolt::Bolt;
 use crate::cypher::indexes::CHECK;
 use crate::settings::Pace;
@@ -183,6 +184,78 @@ fn a_member_that_is_away_catches_up_with_the_children_and_deletes_the_parent() {
         split.cluster.balanced().await;
         split.cluster.agree().await;
         assert!(split.cluster.running(3).partitions.get(PARENT).is_none());
+        let groups = split.cluster.running(3).groups.clone();
+        let is_deleted = || {
+            groups
+                .stored()
+                .iter()
+                .all(|(group, _)| *group != GroupId::Partition(PARENT))
+        };
+        assert!(becomes(is_deleted, crate::wait::PATIENCE).await);
+    });
+}
+
+#[test]
+fn the_disk_of_a_member_that_lacks_the_halves_still_has_the_whole_partition() {
+    run(async {
+        let mut split = Stepped::new(3).await;
+        split.cluster.agree().await;
+        begin_scaling(&split.cluster, 2).await;
+        split.advance_to(Stage::Copying).await;
+        split.cluster.stop(3).await;
+        split.run_freely();
+        wait_for_partitions(&split.cluster, 2).await;
+        // The other members lose the halves, and can only tell the third one of the split.
+        for groups in [1, 2].map(|member| split.cluster.running(member).groups.clone()) {
+            for (group, replica) in groups.stored().into_iter().filter(|(group, _)| *group != GroupId::Meta) {
+                groups.retire_replica(group, replica).await.unwrap();
+            }
+        }
+        split.cluster.start(3).await;
+        let has_left_the_parent = || {
+            let member = split.cluster.running(3);
+            member.catalogue.get().layout().has_ended(PARENT) && member.groups.get(GroupId::Partition(PARENT)).is_none()
+        };
+        assert!(becomes(has_left_the_parent, crate::wait::PATIENCE).await);
+        split.cluster.crash_all(&[1, 2, 3]).await;
+
+        let folder = tempfile::tempdir().unwrap();
+        let restored = Cluster::of(1).await;
+        let back_up = format!(
+            "backup create store --from-disk {}",
+            split.cluster.data_dir(3).display()
+        );
+        for line in [&back_up, "restore store"] {
+            let output = ended(kotoba(&restored, folder.path(), line.split(' '))).await;
+            assert!(output.status.success(), "{}", stderr(&output));
+        }
+        let count = Bolt::connect(restored.bolt(1)).query("MATCH (n:Large) RETURN count(n.text)");
+        assert_eq!(count, "24");
+    });
+}
+
+#[test]
+fn a_split_whose_founder_is_away_says_so_and_is_cancelled() {
+    run(async {
+        let mut split = Stepped::new(3).await;
+        split.run_freely();
+        split.cluster.crash(3).await;
+        begin_scaling(&split.cluster, 2).await;
+        // The meta leader chose the founder just before it died.
+        let begin = Command::Grow(GrowthCommand::BeginSplit {
+            parent: PARENT,
+            leader: MemberId(3),
+        });
+        let meta = split.cluster.running(1).meta_client.clone();
+        meta.propose(&begin, crate::wait::PATIENCE).await.unwrap();
+        until("the reason in the status", || async {
+            let status = outcome_of(&split.cluster, "status").await?;
+            let reason = "a half of partition 0 has no leader yet, and member 3 does not answer";
+            ensure(status.contains(reason), || status)
+        })
+        .await;
+        split.cancellations(1).await;
+        assert_eq!(Bolt::connect(split.cluster.bolt(1)).query("CREATE (:Item)"), "");
     });
 }
 

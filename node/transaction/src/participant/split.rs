@@ -15,7 +15,7 @@ use kotoba_state::kv::{
 use kotoba_state::placement::Layout;
 use kotoba_state::store::{Read as View, StoreError};
 use tokio::time::{Instant, sleep};
-use tracing::{debug, error};
+use tracing::{debug, error, warn};
 
 use super::pause::Held;
 use super::{PartitionLeader, blocking, failure, wrong_answer};
@@ -35,6 +35,8 @@ const MAX_PAUSE: Duration = Duration::from_millis(700);
 const BETWEEN_PAUSES: Duration = Duration::from_secs(1);
 /// If the queue is not empty after this time, writers are paused all the same, which slows them down.
 const CATCH_UP_FOR: Duration = Duration::from_secs(60);
+/// A split that is complete but for its end is cancelled after this time, because the parent collects no garbage meanwhile.
+const END_WITHIN: Duration = Duration::from_secs(10 * 60);
 const LOOK_AGAIN_AFTER: Duration = Duration::from_millis(2);
 const INTENTS_AT_ONCE: usize = 1_024;
 
@@ -56,6 +58,7 @@ pub struct Splitter {
     /// Since when only the queue is left to send.
     in_queue_since: Option<Instant>,
     is_caught_up: bool,
+    first_caught_up: Option<Instant>,
     next_pause: Instant,
     are_children_open: bool,
     /// The parent's applied index, and when it was last seen to change.
@@ -79,9 +82,15 @@ impl Splitter {
             position: None,
             in_queue_since: None,
             is_caught_up: false,
+            first_caught_up: None,
             next_pause: Instant::now(),
             are_children_open: false,
         }
+    }
+
+    /// Returns how far both children are known to be. The position only rises.
+    pub fn position(&self) -> Option<&Key> {
+        self.position.as_ref()
     }
 
     /// Takes one step. It can be called again after any failure.
@@ -113,6 +122,11 @@ impl Splitter {
     }
 
     async fn send_or_end(&mut self) -> Result<(), Failure> {
+        if self.is_caught_up && self.first_caught_up.get_or_insert_with(Instant::now).elapsed() > END_WITHIN {
+            warn!(partition = %self.leader.partition, "transactions have kept the split from ending, so it is cancelled");
+            self.is_to_cancel = true;
+            return Ok(());
+        }
         let is_overdue = self.in_queue_since.is_some_and(|since| since.elapsed() > CATCH_UP_FOR);
         if (self.is_caught_up || is_overdue) && Instant::now() >= self.next_pause {
             let ended = self.pause_and_end().await;

@@ -80,6 +80,11 @@ impl Observation {
         catalogue.partitions.keys().all(is_seen)
     }
 
+    /// Also answers for a child that does not serve yet.
+    pub fn has_leader(&self, partition: PartitionId) -> bool {
+        leader_view(partition, &self.members).is_some()
+    }
+
     pub fn disks(&self) -> Disks {
         let disk = |answer: &ObserveReplicasResponse| DiskUse {
             data_bytes: answer.data_bytes,

@@ -99,3 +99,22 @@ fn a_write_locks_the_range_that_it_falls_into() {
         [Span::Key(written[1].clone()), span(0, 3)]
     );
 }
+
+#[test]
+fn pages_of_several_partitions_make_a_span_up_to_the_nearest_end_and_keys_beyond_it() {
+    let within = |slot, scan| Read::Within {
+        first: slot,
+        last: slot,
+        scan: Box::new(scan),
+    };
+    let key = |last: u8| vec![0, 0, b'O', last];
+    let first_pages = Answer::Pairs {
+        pairs: [1, 5].map(|last| (key(last).into(), Default::default())).into(),
+        more: vec![within(Slot::FIRST, scan(6, 9)), within(Slot::LAST, scan(2, 9))],
+    };
+    let mut set = ReadSet::default();
+    set.add(scan(0, 9), &first_pages);
+    assert_eq!(set.spans(), [Span::Key(key(5)), span(0, 2)]);
+    set.add(within(Slot::LAST, scan(2, 9)), &page([]));
+    assert_eq!(set.spans(), [span(0, 9)]);
+}

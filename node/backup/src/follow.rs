@@ -1,17 +1,17 @@
-//! Carries the changes of a source cluster to its follower, and promotes the follower.
+//! Carries the changes of a source cluster to its follower.
 
 use std::time::Duration;
 
 use bytes::Bytes;
-use kotoba_graph::change::Batch;
 use kotoba_proto::cluster::ChangeCalls;
+use kotoba_proto::v1::FollowStatus;
 use kotoba_proto::v1::restore_status::State;
-use kotoba_proto::v1::{FollowStatus, PromoteResponse};
 use kotoba_proto::{ClusterError, KotobaCluster};
 use tokio::sync::mpsc;
 use tokio::time::{Instant, sleep_until};
 
 use crate::stream::{Stream, persistently};
+use crate::transfer::apply_batch;
 use crate::{Error, Progress};
 
 /// A follower that has caught up asks its source so often.
@@ -51,10 +51,9 @@ pub async fn follow(source: &KotobaCluster, follower: &KotobaCluster, progress: 
     ));
     // The next batch is read while the last one is applied.
     let (sender, mut batches) = mpsc::channel(1);
-    let calls = ChangeCalls(follower.clone());
     let apply_all = async {
         while let Some(batch) = batches.recv().await {
-            let apply = || async { Ok(calls.apply(Bytes::clone(&batch)).await?) };
+            let apply = || apply_batch(follower, Bytes::clone(&batch), progress);
             persistently("writing to the follower", progress, apply).await?;
         }
         Ok(())
@@ -100,57 +99,7 @@ async fn read_all(
     }
 }
 
-/// Makes the source read-only, applies its last changes, and promotes the follower. It can be repeated after any failure.
-pub async fn switch_over(
-    source: &KotobaCluster,
-    follower: &KotobaCluster,
-    progress: &dyn Progress,
-) -> Result<PromoteResponse, Error> {
-    let (status, calls) = (follow_status(follower).await?, ChangeCalls(follower.clone()));
-    if !status.is_promoted {
-        let stream = stream_of(source, &status);
-        // The source takes writes until the follower is known to be able to catch up.
-        let caught_up = apply_until(&stream, &calls, status.timestamp, |batch, _| batch.is_current, progress).await?;
-        stream.calls.set_read_only(true).await?;
-        progress.remark(&format!("cluster {} is read-only", stream.cluster_id));
-        let deadline = Instant::now() + source.options().deadline;
-        let mut is_complete = false;
-        let is_done = |batch: &Batch, is_last| {
-            is_complete = is_last;
-            is_last || (batch.is_current && Instant::now() > deadline)
-        };
-        apply_until(&stream, &calls, caught_up, is_done, progress).await?;
-        if !is_complete {
-            return Err(Error::Refused(format!(
-                "cluster {} takes writes again, so the follower was not promoted: run the command again",
-                stream.cluster_id
-            )));
-        }
-    }
-    Ok(calls.promote().await?)
-}
-
-/// Returns the position of the follower.
-async fn apply_until(
-    stream: &Stream,
-    follower: &ChangeCalls,
-    mut after: u64,
-    mut is_done: impl FnMut(&Batch, bool) -> bool,
-    progress: &dyn Progress,
-) -> Result<u64, Error> {
-    let mut bytes = 0;
-    loop {
-        let (batch, is_last) = stream.batch_after(after).await?;
-        after = follower.apply(batch.encode().into()).await?;
-        if is_done(&batch, is_last) {
-            return Ok(after);
-        }
-        bytes += batch.changes.len() as u64;
-        progress.advance("catching up", 0, 1, bytes);
-    }
-}
-
-fn stream_of(source: &KotobaCluster, status: &FollowStatus) -> Stream {
+pub(crate) fn stream_of(source: &KotobaCluster, status: &FollowStatus) -> Stream {
     Stream {
         calls: ChangeCalls(source.clone()),
         cluster_id: status.source_cluster_id.clone(),

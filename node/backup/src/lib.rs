@@ -15,6 +15,7 @@ pub mod fuzz;
 mod listing;
 mod manifest;
 mod object;
+mod promote;
 mod prune;
 mod restore;
 mod store;
@@ -22,6 +23,7 @@ mod stream;
 #[cfg(test)]
 mod tests;
 mod throttle;
+mod transfer;
 mod users;
 mod verify;
 
@@ -29,9 +31,10 @@ pub use archive::{ArchiveOptions, Target, archive, reach, verify_archive};
 pub use cluster::{CreateOptions, back_up_cluster};
 pub use disks::{Disks, StoredReplica, back_up_disks};
 pub use error::Error;
-pub use follow::{follow, follow_status, switch_over};
+pub use follow::{follow, follow_status};
 pub use listing::{Choice, Listed, State, choose, list};
 pub use manifest::{Head, Manifest, Totals};
+pub use promote::{promote, switch_over};
 pub use prune::{Retention, Series, prune};
 pub use restore::{Goal, restore, restore_as};
 pub use store::{Store, StoreOptions};

@@ -120,7 +120,7 @@ pub async fn restore_as(
     while status.is_replaying {
         let unplanned = || Error::Refused(status.message.clone());
         let recovery = recovery.as_ref().ok_or_else(unplanned)?;
-        recovery.apply(store, &ChangeCalls(cluster.clone()), progress).await?;
+        recovery.apply(store, cluster, progress).await?;
         status = opened(cluster, manifest.totals.bytes, progress).await?;
     }
     for broken in status.broken_constraints {

@@ -8,6 +8,7 @@ use kotoba_proto::cluster::ChangeCalls;
 use kotoba_proto::v1::ReadChangesRequest;
 use tokio::time::sleep;
 
+use crate::transfer::read_page;
 use crate::{Error, Progress};
 
 const RETRY_AFTER: Duration = Duration::from_secs(1);
@@ -31,7 +32,7 @@ impl Stream {
                 after,
                 resume,
             };
-            let page = self.calls.read(request).await.map_err(|error| match error {
+            let page = read_page(&self.calls.0, request).await.map_err(|error| match error {
                 ClusterError::NotFound(reason) => Error::ChangesGone(reason),
                 other => other.into(),
             })?;

@@ -6,7 +6,6 @@ use std::path::PathBuf;
 use clap::{Args, Subcommand, ValueEnum};
 use kotoba_backup::{self as backup, Progress};
 use kotoba_graph::change::{Position, time_text};
-use kotoba_proto::cluster::ChangeCalls;
 use kotoba_proto::v1::FollowStatus;
 use kotoba_proto::{KotobaCluster, Options};
 
@@ -157,7 +156,7 @@ async fn promote(args: &PromoteArgs, follower: &KotobaCluster, client: &ClientAr
                     "nothing was promoted",
                 )?;
             }
-            let promoted = ChangeCalls(follower.clone()).promote().await?;
+            let promoted = backup::promote(follower, &shown).await.map_err(resumable)?;
             shown.remark(&format!(
                 "the changes of cluster {source_id} after {} are not in this cluster. Nothing stops that cluster from taking \
                  writes: if it comes back, run `kotoba read-only on` there, and list what was lost with `kotoba changes \
@@ -173,6 +172,7 @@ async fn promote(args: &PromoteArgs, follower: &KotobaCluster, client: &ClientAr
         timestamp: promoted.timestamp,
         time_ms: promoted.time_ms,
         lag_ms: None,
+        building: String::new(),
         ..before
     }))
 }
@@ -188,13 +188,20 @@ pub(super) fn status_record(status: &FollowStatus) -> Record {
     let position = Position::after(status.timestamp).to_text(&status.source_cluster_id);
     let time = (status.time_ms > 0).then(|| time_text(status.time_ms));
     let lag = status.lag_ms.map(|lag_ms| lag_ms.to_string());
+    let building = Some(status.building.as_str()).filter(|text| !text.is_empty());
+    let state = match (status.is_promoted, building) {
+        (false, _) => "following",
+        (true, Some(_)) => "promoting",
+        (true, None) => "promoted",
+    };
     Record::new()
-        .field("state", if status.is_promoted { "promoted" } else { "following" })
+        .field("state", state)
         .field("source_cluster_id", status.source_cluster_id.as_str())
         .field("timestamp", status.timestamp)
         .field_as("time", time.clone(), time.unwrap_or_default())
         .field_as("lag_ms", status.lag_ms, lag.unwrap_or_default())
         .json_only("position", position)
+        .json_only("building", building)
 }
 
 pub(super) async fn run_read_only(

@@ -139,7 +139,9 @@ impl From<QueryError> for Failure {
     fn from(error: QueryError) -> Self {
         match error {
             QueryError::Read(error) => error.into(),
-            QueryError::Bookmark(_) | QueryError::TooFarBack(_) => Failure::new(code::INVALID_BOOKMARK, error),
+            QueryError::Bookmark(_) | QueryError::TooFarBack(_) | QueryError::BeforeRestore(_) => {
+                Failure::new(code::INVALID_BOOKMARK, error)
+            }
             other => Failure::new(code::BROKEN, other),
         }
     }

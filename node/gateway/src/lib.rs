@@ -22,7 +22,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use admission::Admission;
-pub use changes::{Applied, BatchPage, BatchRequest};
+pub use changes::{Applied, BatchPage, BatchRequest, TIMESTAMP_GAP};
 use futures::future::BoxFuture;
 pub use history::Subject;
 use key_queue::KeyQueue;
@@ -37,7 +37,7 @@ pub use queries::{PARTS_IN_FLIGHT, Part, QueryError, QueryLimits, QueryRequest, 
 pub use refusal::kind_of_refusal;
 pub use restore::describe_restore;
 use schema::Schemas;
-use snapshot::Snapshots;
+use snapshot::{ForeignTimestamps, Snapshots};
 pub use snapshot::{Level, Reading};
 
 /// Runs the operations and queries of this member's clients.
@@ -47,6 +47,8 @@ pub struct Gateway {
     sequences: Sequences,
     schemas: Schemas,
     key_queue: KeyQueue,
+    /// A member applies one batch of another cluster's changes at a time.
+    replay_turn: Arc<tokio::sync::Mutex<()>>,
     /// The longest a request may take, all attempts included.
     request_timeout: Duration,
     query_limits: QueryLimits,
@@ -76,6 +78,7 @@ impl Gateway {
             coordinator: Arc::new(coordinator),
             closed,
             key_queue: KeyQueue::default(),
+            replay_turn: Arc::default(),
             request_timeout,
             query_limits,
             admission,
@@ -112,6 +115,7 @@ impl Gateway {
         Snapshots {
             coordinator: &self.coordinator,
             closed: &self.closed,
+            foreign: ForeignTimestamps::of(&self.schemas.catalogue()),
         }
     }
 }

@@ -94,6 +94,11 @@ pub enum QueryError {
     Bookmark(u64),
     #[error("the versions of timestamp {0} are no longer kept: use a later timestamp")]
     TooFarBack(u64),
+    #[error(
+        "timestamp {0} is from before this cluster was restored, so the graph of that moment is not kept here: use a \
+         bookmark of this cluster, or restore another cluster to that timestamp"
+    )]
+    BeforeRestore(u64),
     #[error("the cursor was never issued by this cluster: run the query again without a cursor")]
     ForeignCursor,
     #[error("the versions that the cursor reads are no longer kept: run the query again without the cursor")]
@@ -325,7 +330,7 @@ impl<P: Part> RunningQuery<'_, P> {
             ..reading
         };
         match (self.snapshots.of(reading).await, asked) {
-            (Err(QueryError::Bookmark(_)), Some(_)) => Err(QueryError::ForeignCursor),
+            (Err(QueryError::Bookmark(_) | QueryError::BeforeRestore(_)), Some(_)) => Err(QueryError::ForeignCursor),
             (snapshot, _) => snapshot,
         }
     }

@@ -11,6 +11,7 @@ use std::time::Duration;
 
 use bytes::Bytes;
 use kotoba_state::ids::Timestamp;
+use kotoba_state::meta::Catalogue;
 use kotoba_transaction::{CLOSE_INTERVAL, ClosedSnapshot, ClosedSnapshots, Coordinator, ReadError, ReadFrom};
 
 use crate::QueryError;
@@ -47,15 +48,50 @@ pub struct Snapshot {
     pub staleness: Duration,
 }
 
+/// The timestamps that the source of a restored cluster may have issued after its backup.
+///
+/// The cluster has no versions for them. It lacks the source's later changes, or has applied them under timestamps of its own.
+#[derive(Clone, Copy, Debug, Default)]
+pub struct ForeignTimestamps {
+    backup: Timestamp,
+    first_own: Timestamp,
+}
+
+impl ForeignTimestamps {
+    pub fn of(catalogue: &Catalogue) -> Self {
+        let of_restore = catalogue.restore.as_ref().map(|restore| ForeignTimestamps {
+            backup: restore.backup.snapshot,
+            first_own: restore.backup.first_timestamp,
+        });
+        of_restore.unwrap_or_default()
+    }
+
+    pub fn contains(self, at: Timestamp) -> bool {
+        self.backup < at && at < self.first_own
+    }
+}
+
 /// Where snapshots come from.
 #[derive(Clone, Copy)]
 pub struct Snapshots<'a> {
     pub coordinator: &'a Coordinator,
     pub closed: &'a Arc<ClosedSnapshots>,
+    pub foreign: ForeignTimestamps,
 }
 
 impl Snapshots<'_> {
     pub async fn of(&self, reading: Reading) -> Result<Snapshot, QueryError> {
+        let snapshot = self.at_level(reading).await?;
+        if !self.foreign.contains(snapshot.at) {
+            return Ok(snapshot);
+        }
+        if reading.as_of.is_some() {
+            return Err(QueryError::BeforeRestore(snapshot.at.0));
+        }
+        Ok(exactly(self.coordinator.snapshot_to_read().await?, ReadFrom::Leaders))
+    }
+
+    async fn at_level(&self, reading: Reading) -> Result<Snapshot, QueryError> {
         let from = match reading.level {
             Level::Strong => ReadFrom::Leaders,
             Level::ReadYourWrites | Level::Eventual => ReadFrom::Replicas,
@@ -93,7 +129,7 @@ impl Snapshots<'_> {
         bookmark: Timestamp,
     ) -> Result<Option<(Snapshot, Option<Bytes>)>, QueryError> {
         let issued = self.coordinator.known_issued();
-        if bookmark > issued {
+        if bookmark > issued || self.foreign.contains(issued) {
             return Ok(None);
         }
         let newest = self.coordinator.read_newest(key, issued).await?;
@@ -103,7 +139,7 @@ impl Snapshots<'_> {
     /// A snapshot that is as good as one taken now, as long as nothing that is read has changed since.
     pub async fn optimistic(&self, bookmark: Timestamp) -> Option<Snapshot> {
         let at = self.coordinator.optimistic_snapshot(bookmark).await?;
-        Some(exactly(at, ReadFrom::Optimistic))
+        (!self.foreign.contains(at)).then(|| exactly(at, ReadFrom::Optimistic))
     }
 
     /// Chooses the snapshot of a read-your-writes query.

@@ -2,6 +2,8 @@
 
 use kotoba_gateway::Applied;
 use kotoba_graph::change::time_text;
+use kotoba_graph::id::SLOTS;
+use kotoba_graph::schema::{Schema, State};
 use kotoba_proto::v1::{ChangeStatus, FollowStatus, GetStatusResponse};
 use kotoba_state::meta::{Catalogue, LEVEL_OF_CHANGES, MAX_CHANGE_RETENTION_S, ReplayState};
 
@@ -40,6 +42,32 @@ pub(super) fn follow(catalogue: &Catalogue, applied: Option<Applied>, now_ms: u6
         time_ms,
         lag_ms: (is_following && time_ms > 0).then(|| now_ms.saturating_sub(time_ms)),
         source_retention_s: applied.map_or(0, |applied| applied.source_retention_s),
+        building: describe_builds(catalogue).unwrap_or_default(),
+    })
+}
+
+/// Names a constraint before any index, because a promotion waits only for constraints.
+fn describe_builds(catalogue: &Catalogue) -> Option<String> {
+    if catalogue.replay_state() != Some(ReplayState::Following) {
+        return None;
+    }
+    let schema = Schema::decode(&catalogue.schema.bytes, &[]).ok()?;
+    let rule = schema
+        .incomplete_rules()
+        .max_by_key(|rule| rule.definition.kind.is_constraint())?;
+    let kind = if rule.definition.kind.is_constraint() {
+        "constraint"
+    } else {
+        "index"
+    };
+    let percent = match rule.state {
+        State::Building { next_slot } => u32::from(next_slot) * 100 / u32::from(SLOTS),
+        State::Online | State::Failed(_) | State::Dropping | State::Removing { .. } => 100,
+    };
+    let first = format!("the {kind} {:?} ({percent} %)", rule.name);
+    Some(match schema.incomplete_rules().count() - 1 {
+        0 => first,
+        others => format!("{first} and {others} more"),
     })
 }
 
@@ -73,6 +101,10 @@ pub(super) fn warnings(status: &GetStatusResponse) -> Vec<String> {
 fn of_follower(follow: &FollowStatus) -> Option<String> {
     let source = &follow.source_cluster_id;
     match follow.lag_ms {
+        _ if follow.is_promoted && !follow.building.is_empty() => Some(format!(
+            "this cluster is being promoted, and takes writes when its constraints are built; it is building {}",
+            follow.building
+        )),
         _ if follow.is_promoted || follow.timestamp == 0 => None,
         None => Some(format!(
             "this follower has not applied any changes of cluster {source} yet: start `kotoba follow run`"

@@ -52,6 +52,13 @@ impl BackupService for ClientEndpoint {
             .is_some_and(|start| start <= snapshot);
         check_readable(&catalogue)?;
         hold(&running, &backup_id, snapshot).await?;
+        // A follower's constraints count before it has built them, because its source has proved them.
+        let recorded_rules = if catalogue.is_follower() {
+            None
+        } else {
+            let read = self.gateway()?.rules_at(snapshot).await;
+            read.map_err(|error| status(Kind::Transient, error.to_string()))?
+        };
         Ok(Response::new(OpenBackupResponse {
             snapshot: Some(BackupSnapshot {
                 backup_id,
@@ -63,7 +70,7 @@ impl BackupService for ClientEndpoint {
             // The ranges of a backup are the founding partitions, which no split changes.
             partition_count: catalogue.layout().original().count(),
             next_sequence: catalogue.counters.next_sequence,
-            schema: catalogue.schema.bytes.clone().into(),
+            schema: recorded_rules.unwrap_or_else(|| catalogue.schema.bytes.clone()).into(),
             change_stream: if is_continued { catalogue.changes.stream } else { 0 },
             restored_from_cluster_id: catalogue.restored_from().unwrap_or_default().to_owned(),
         }))

@@ -3,7 +3,7 @@
 use std::sync::Arc;
 
 use kotoba_gateway::cypher::{Failure, code};
-use kotoba_gateway::{BatchRequest, Gateway};
+use kotoba_gateway::{BatchRequest, Gateway, TIMESTAMP_GAP};
 use kotoba_graph::change::Moment;
 use kotoba_proto::error::status;
 use kotoba_proto::v1::change_service_server::ChangeService;
@@ -17,7 +17,7 @@ use kotoba_proto::v1::{
 };
 use kotoba_state::ids::Timestamp;
 use kotoba_state::kv::ChangePlace;
-use kotoba_state::meta::{Command, LEVEL_OF_CHANGES, Replay, ReplayState};
+use kotoba_state::meta::{Command, LEVEL_OF_CHANGES, LEVEL_OF_SCHEMA_HISTORY, Replay, ReplayState};
 use tonic::{Request, Response, Status, Streaming};
 
 use super::admitted::{busy, client_of};
@@ -77,7 +77,13 @@ impl ChangeService for ClientEndpoint {
         let catalogue = running.catalogue.get();
         let mut restore = request.restore.unwrap_or_default();
         restore.level = restore.level.max(LEVEL_OF_CHANGES);
-        let backup = restored_backup(restore, request.last_timestamp.max(request.until), catalogue.level)?;
+        let mut last_timestamp = request.last_timestamp.max(request.until);
+        // The source of a follower goes on issuing timestamps, which must not be mistaken for the follower's own.
+        if request.until == 0 && catalogue.level >= LEVEL_OF_SCHEMA_HISTORY {
+            let snapshot = restore.snapshot.as_ref().map_or(0, |snapshot| snapshot.timestamp);
+            last_timestamp = last_timestamp.max(snapshot.saturating_add(TIMESTAMP_GAP));
+        }
+        let backup = restored_backup(restore, last_timestamp, catalogue.level)?;
         let state = match Timestamp(request.until) {
             Timestamp(0) => ReplayState::Following,
             until if until >= backup.snapshot => ReplayState::Until(until),

@@ -316,7 +316,7 @@ fn query_status(error: QueryError) -> Status {
         | QueryError::Read(ReadError::TooMuch { .. } | ReadError::Lost(_)) => status(Kind::Refused, text),
         QueryError::Read(ReadError::Broken(_)) => Status::internal(text),
         // Trying again would read an even older past; a present snapshot is only ever too old by chance.
-        QueryError::TooFarBack(_) => status(Kind::Invalid, text),
+        QueryError::TooFarBack(_) | QueryError::BeforeRestore(_) => status(Kind::Invalid, text),
         QueryError::Read(ReadError::Unavailable(_) | ReadError::TooOld | ReadError::Changed) => {
             status(Kind::Transient, text)
         }

@@ -72,6 +72,13 @@ pub(super) fn following(view: &View<'_>) -> Option<Verdict> {
             "NotAFollower",
             "this cluster was not created as a follower: create a new one with both spec.follow and spec.bootstrap.recovery",
         ),
+        Some(Some(follow)) if follow.is_promoted && !follow.building.is_empty() => Verdict::no(
+            "Promoting",
+            format!(
+                "this cluster takes writes when its constraints are built; it is building {}",
+                follow.building
+            ),
+        ),
         Some(Some(follow)) if follow.is_promoted => {
             let time = time_of(follow.time_ms).map(|time| format!(", of {time}"));
             Verdict::no(
@@ -97,6 +104,10 @@ fn of_follower(view: &View<'_>, spec: &Follow, follow: &FollowStatus) -> Verdict
     let failure = view.observed.follow_job.as_ref().and_then(|job| job.run.failure());
     match (spec.promote, failure) {
         (Some(_), Some(cause)) => Verdict::no("PromotionFailing", format!("the job {job} is tried again: {cause}")),
+        (Some(_), None) if !follow.building.is_empty() => Verdict::no(
+            "Promoting",
+            format!("the job {job} waits until this cluster has built {}", follow.building),
+        ),
         (Some(_), None) => Verdict::no("Promoting", format!("the job {job} promotes this cluster")),
         (None, _) if is_close => Verdict::yes(
             "Following",

@@ -29,7 +29,8 @@ pub(crate) struct Name {
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(super) struct Contents {
     pub batch: Batch,
-    /// Each schema that was seen, with the first timestamp at which the data are known to obey it.
+    /// Each schema with the first timestamp of this object at which it was in force. For a source below format level 3, this is
+    /// the timestamp at which the archiver has seen it.
     pub schemas: Vec<(u64, ByteBuf)>,
 }
 
@@ -83,27 +84,39 @@ impl Name {
 
 impl Contents {
     pub fn new(batch: Batch) -> Self {
+        let empty = Batch {
+            from: batch.from,
+            ..Batch::default()
+        };
         let mut contents = Contents {
-            batch,
+            batch: empty,
             schemas: Vec::new(),
         };
-        contents.note_end();
+        contents.append(batch);
         contents
     }
 
-    pub fn append(&mut self, next: Batch) {
+    pub fn append(&mut self, mut next: Batch) {
+        let schema_since = if next.has_exact_schema {
+            (next.from < next.through).then(|| next.from + 1)
+        } else {
+            next.is_current.then_some(next.through)
+        };
+        if let Some(since) = schema_since
+            && self.schemas.last().is_none_or(|(_, last)| **last != next.schema)
+        {
+            self.schemas.push((since, next.schema.clone().into()));
+        }
+        if next.is_current {
+            next.times.push((next.through, next.time_ms));
+        }
         self.batch.append(next);
-        self.note_end();
     }
 
-    fn note_end(&mut self) {
-        let Contents { batch, schemas } = self;
-        if batch.is_current {
-            batch.times.push((batch.through, batch.time_ms));
-            if schemas.last().is_none_or(|(_, last)| **last != batch.schema) {
-                schemas.push((batch.through, batch.schema.clone().into()));
-            }
-        }
+    /// Returns about how large the contents are before their compression.
+    pub fn size_bytes(&self) -> usize {
+        let schema_bytes: usize = self.schemas.iter().map(|(_, schema)| schema.len()).sum();
+        self.batch.changes.len() + schema_bytes
     }
 
     pub fn encode(&self) -> Result<(Path, Vec<u8>), Error> {

@@ -4,10 +4,11 @@ use std::fmt;
 use std::str::FromStr;
 
 use kotoba_graph::change::{Batch, Moment, time_text};
-use kotoba_proto::cluster::ChangeCalls;
+use kotoba_proto::KotobaCluster;
 
 use super::Archive;
 use super::object::{self, Name};
+use crate::transfer::apply_batch;
 use crate::{Error, Head, Listed, Progress, Store, list};
 
 /// The changes of an object are applied in transactions of about this size.
@@ -112,10 +113,7 @@ impl Recovery {
                     .next_sequence
                     .max(contents.map_or(0, |newest| newest.batch.next_sequence));
             }
-            let schema = seen
-                .schemas
-                .into_iter()
-                .rfind(|(since, _)| (head.snapshot..=until).contains(since));
+            let schema = seen.schemas.into_iter().rfind(|(since, _)| *since <= until);
             return Ok(Recovery {
                 backup: backup.clone(),
                 until,
@@ -129,7 +127,7 @@ impl Recovery {
     }
 
     /// The cluster skips the changes that it already has, so this resumes by itself.
-    pub async fn apply(&self, store: &Store, calls: &ChangeCalls, progress: &dyn Progress) -> Result<(), Error> {
+    pub async fn apply(&self, store: &Store, cluster: &KotobaCluster, progress: &dyn Progress) -> Result<(), Error> {
         let head = &self.backup.manifest(store)?.head;
         // An empty batch asks for the position. It also ends a recovery that needs no changes.
         let nothing = Batch {
@@ -137,7 +135,8 @@ impl Recovery {
             stream: head.change_stream.unwrap_or_default(),
             ..Batch::default()
         };
-        let (mut applied, mut bytes) = (calls.apply(nothing.encode().into()).await?, 0);
+        let mut applied = apply_batch(cluster, nothing.encode().into(), progress).await?;
+        let mut bytes = 0;
         for (done, name) in (1..).zip(&self.objects) {
             if applied >= name.through.min(self.until) {
                 continue;
@@ -145,7 +144,7 @@ impl Recovery {
             let whole = object::read(store, &head.cluster_id, *name).await?.batch;
             let batches = split(whole, self.until).map_err(|what| store.damaged(&name.path(&head.cluster_id), what))?;
             for batch in batches {
-                applied = calls.apply(batch.encode().into()).await?;
+                applied = apply_batch(cluster, batch.encode().into(), progress).await?;
                 bytes += batch.changes.len() as u64;
                 progress.advance("applying changes", done, self.objects.len() as u64, bytes);
             }
@@ -191,7 +190,7 @@ impl Seen {
             seen.times.push((name.through, name.time_ms));
             seen.next_sequence = seen.next_sequence.max(contents.batch.next_sequence);
             for (since, schema) in contents.schemas {
-                if seen.schemas.last().is_none_or(|(_, last)| *last != schema) {
+                if since >= backup.snapshot && seen.schemas.last().is_none_or(|(_, last)| *last != schema) {
                     seen.schemas.push((since, schema));
                 }
             }
@@ -238,6 +237,7 @@ fn split(mut whole: Batch, until: u64) -> Result<Vec<Batch>, String> {
         through: whole.through.min(until),
         times: Vec::new(),
         schema: Vec::new(),
+        has_exact_schema: false,
         ..whole
     };
     let (mut batches, mut open, mut last_ts) = (Vec::new(), empty.clone(), 0);

@@ -95,7 +95,7 @@ impl Archiver<'_> {
             // What was read is saved before a wait, because the cluster may be lost.
             let next = match self.stream.batch_after(after).await {
                 Ok((next, _)) => Ok(next),
-                Err(_) if !is_written && !contents.batch.changes.is_empty() => {
+                Err(_) if !is_written && self.has_news(&contents) => {
                     self.write(&contents).await?;
                     (contents, began) = (Contents::new(self.read(after).await?), Instant::now());
                     continue;
@@ -109,12 +109,19 @@ impl Archiver<'_> {
         }
     }
 
+    fn has_news(&self, contents: &Contents) -> bool {
+        let batch = &contents.batch;
+        let has_new_schema = batch.schema != self.schema || contents.schemas.len() > 1;
+        batch.through > batch.from && (has_new_schema || !batch.changes.is_empty())
+    }
+
     fn is_due(&self, contents: &Contents, age: Duration) -> bool {
         let batch = &contents.batch;
-        let has_news = !batch.changes.is_empty() || batch.schema != self.schema;
+        let has_news = self.has_news(contents);
         let idle_every = IDLE_OBJECT_EVERY.min(Duration::from_secs(batch.retention_s.into()) / 4);
         batch.through > batch.from
-            && (batch.changes.len() >= OBJECT_BYTES || age >= if has_news { self.options.interval } else { idle_every })
+            && (contents.size_bytes() >= OBJECT_BYTES
+                || age >= if has_news { self.options.interval } else { idle_every })
     }
 
     /// Goes on after the newest object, or else after the newest backup, or else at the present.

@@ -3,6 +3,7 @@
 use std::io::Write;
 
 use clap::Subcommand;
+use kotoba_proto::ClusterError;
 use kotoba_proto::v1::Cell;
 
 use super::{cell, print};
@@ -13,6 +14,8 @@ const LIST: &str =
     "SHOW INDEXES YIELD name, state, populationPercent, type, entityType, labelsOrTypes, properties, owningConstraint";
 const ONLINE: &str = "SHOW INDEXES YIELD name, state WHERE state = 'ONLINE' RETURN name";
 const CHECK: &str = "CALL kotoba.checkIndexes()";
+const VIOLATIONS: &str = "CALL kotoba.checkConstraints() YIELD name, violations, example WHERE violations > 0 \
+                          RETURN name, violations, example";
 /// Of a check that `--timeout-s` does not give longer; members allow as much.
 const CHECK_WITHIN_S: u64 = 600;
 
@@ -24,7 +27,7 @@ pub enum IndexCommand {
   kotoba query 'CREATE INDEX FOR (p:Person) ON (p.name)'
   kotoba index list")]
     List,
-    /// Compare each index with the graph at one snapshot, and fail if they differ
+    /// Compare each index and constraint with the graph, and fail if they differ
     #[command(after_help = "Examples:
   kotoba index check")]
     Check,
@@ -66,13 +69,41 @@ async fn check(client: &ClientArgs, output: &mut Output<impl Write>) -> Result<(
         }
     };
     print(records, None, output, look).await?;
-    match wrong.is_empty() {
-        true => Ok(()),
-        false => Err(CliError::Refused(format!(
+    if !wrong.is_empty() {
+        return Err(CliError::Refused(format!(
             "index entries differ from the graph in {}: run `kotoba index repair`, which works while clients read and write",
             wrong.join(", ")
-        ))),
+        )));
     }
+    // Duplicates are found through the entries, so those have to be right first.
+    let broken = broken_constraints(client).await?;
+    if broken.is_empty() {
+        return Ok(());
+    }
+    Err(CliError::Refused(broken.join("\n")))
+}
+
+/// Describes each constraint that the data break.
+async fn broken_constraints(client: &ClientArgs) -> Result<Vec<String>, CliError> {
+    let mut broken = Vec::new();
+    let mut records = match client.connect()?.run(VIOLATIONS, Default::default()).await {
+        Err(ClusterError::Invalid(reason) | ClusterError::Refused(reason)) if reason.contains("ProcedureNotFound") => {
+            eprintln!("kotoba: the constraints were not checked, because that needs members of version 0.4.0 or later");
+            return Ok(broken);
+        }
+        records => records?,
+    };
+    while let Some(row) = records.next().await? {
+        if let [name, count, example] = row.as_slice() {
+            broken.push(format!(
+                "the constraint {} has {} violations, so correct the data or drop it; for example, {}",
+                cell::text(name),
+                cell::field(count),
+                cell::text(example)
+            ));
+        }
+    }
+    Ok(broken)
 }
 
 async fn repair(client: &ClientArgs, mut names: Vec<String>) -> Result<(), CliError> {

@@ -156,7 +156,7 @@ impl<'a> Binder<'a> {
         let operators = match builtin.body {
             Some(text) => self.inline(builtin, super::bodies::query(text), arguments, &outputs, at)?,
             None => {
-                self.is_check |= builtin.name == "kotoba.checkIndexes";
+                self.is_check |= builtin.name == "kotoba.checkIndexes" || builtin.name == "kotoba.checkConstraints";
                 self.calls_batches |= builtin.name.starts_with("apoc.periodic.");
                 self.reads |= matches!(builtin.mode, Mode::Read | Mode::Write);
                 self.updates += usize::from(matches!(builtin.mode, Mode::Write | Mode::Schema));

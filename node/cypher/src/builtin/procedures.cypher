@@ -231,6 +231,9 @@ UNWIND [] AS name RETURN name, null AS description, null AS attributes
 // Returns the nodes with a label that may have the given properties, and uses an index if one fits. The result can
 // contain nodes with other values, so the caller must still test the properties.
 
+// READ kotoba.checkConstraints() :: (name :: STRING, violations :: INTEGER, example :: STRING)
+// Counts the nodes or relationships that break each constraint, and describes one of them.
+
 // READ kotoba.checkIndexes() :: (name :: STRING, entries :: INTEGER, missing :: INTEGER, surplus :: INTEGER)
 // Compares each index with the graph. It returns the number of entries, of missing entries and of surplus entries.
 

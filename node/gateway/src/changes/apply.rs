@@ -13,7 +13,7 @@ use kotoba_graph::change::{Batch, NetChange, ReplayError, net_changes};
 use kotoba_graph::key::REPLAY_POSITION;
 use kotoba_graph::operation::{Indexing, Mutation, Step};
 use kotoba_graph::read::Read;
-use kotoba_graph::schema::{Refusal, Schema};
+use kotoba_graph::schema::Schema;
 use kotoba_graph::short_id::USABLE_SEQUENCES;
 use kotoba_state::ids::Timestamp;
 use kotoba_state::kv::Op;
@@ -35,8 +35,8 @@ const READ_BYTES: usize = 8 << 20;
 const RENEW_AFTER: Duration = Duration::from_secs(5);
 /// A conflict comes from an index build or from a second applier. After so many, the client sends the batch again.
 const ATTEMPTS: u32 = 6;
-/// A promoted cluster's timestamps begin so far above its source's, so that bookmarks of the source lie in the past.
-pub(super) const TIMESTAMP_GAP: u64 = 1 << 40;
+/// A follower's timestamps begin so far above its source's, and again at its promotion. The source's bookmarks then lie in the past.
+pub const TIMESTAMP_GAP: u64 = 1 << 40;
 
 /// How far the changes of the source are applied.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -74,21 +74,28 @@ impl Gateway {
         }
     }
 
+    /// A batch that has begun runs to its end, even if the caller leaves. Otherwise a large transaction might never be applied.
     pub fn apply_batch(
         self: Arc<Self>,
         client: ClientId,
         encoded: Vec<u8>,
     ) -> BoxFuture<'static, Result<Applied, Failure>> {
         Box::pin(async move {
+            // A repeated request waits here for the first one, and then finds its changes applied.
+            let waiting = self.admission.requests.charge(client, encoded.len());
+            let turn = self.replay_turn.clone().lock_owned().await;
+            drop(waiting);
             let budget = &self.admission.long_queries;
             let grant = budget.take_with_thread(client, encoded.len() * COPIES).await?;
-            on_own_thread(async move {
-                let _grant = grant;
+            let applied = tokio::spawn(on_own_thread(async move {
+                let _held = (turn, grant);
                 let batch = Batch::decode(&encoded).map_err(refused)?;
                 drop(encoded);
                 self.apply_decoded(&batch).await
-            })
-            .await
+            }));
+            applied
+                .await
+                .map_err(|error| Failure::new(code::UNKNOWN_OUTCOME, error))?
         })
     }
 
@@ -98,15 +105,20 @@ impl Gateway {
         }
         let state = self.replay_state_for(batch)?;
         let is_following = state == ReplayState::Following;
-        let source = Schema::decode(&batch.schema, &[]).map_err(refused)?;
         if is_following {
             self.keep_sequences_above(batch.next_sequence).await?;
-            self.drop_surplus_rules(batch, &source).await?;
         }
-        let applied = self.write_position(|applied| self.writes_of(batch, applied)).await?;
-        let create = |schema: &mut Schema| schema.create_missing(&source);
-        if is_following && batch.is_current && self.would_change_schema(create)? {
-            self.change_while_following(create).await?;
+        let writes_of_batch = |position| async move {
+            let schema = if is_following {
+                self.adopt_rules_before(batch).await?
+            } else {
+                self.schemas.get()?.for_writers
+            };
+            self.writes_of(batch, &schema, position).await
+        };
+        let applied = self.write_position(writes_of_batch).await?;
+        if is_following {
+            self.adopt_rules_after(batch).await?;
         }
         if state == ReplayState::Until(Timestamp(applied.through)) {
             self.propose(Command::AdvanceRestore(RestorePhase::Indexing)).await?;
@@ -153,35 +165,6 @@ impl Gateway {
         self.propose(Command::SkipSequences { to }).await
     }
 
-    /// A constraint that the source has dropped has to go before the changes that break it.
-    async fn drop_surplus_rules(&self, batch: &Batch, source: &Schema) -> Result<(), Failure> {
-        let drop = |schema: &mut Schema| {
-            schema.drop_all_but(source);
-            Ok(())
-        };
-        // The batch of a slower applier has an older schema.
-        if self.would_change_schema(drop)? && self.applied().await?.through <= batch.through {
-            self.change_while_following(drop).await?;
-        }
-        Ok(())
-    }
-
-    fn would_change_schema(&self, change: impl Fn(&mut Schema) -> Result<(), Refusal>) -> Result<bool, Failure> {
-        let own = self.schemas.get()?.newest;
-        let mut changed = Schema::clone(&own);
-        change(&mut changed)?;
-        Ok(changed.version != own.version)
-    }
-
-    /// After a promotion, the schema is the cluster's own.
-    async fn change_while_following(&self, change: impl Fn(&mut Schema) -> Result<(), Refusal>) -> Result<(), Failure> {
-        let change = |schema: &mut Schema| match self.schemas.catalogue().replay_state() {
-            Some(ReplayState::Following) => change(schema),
-            Some(_) | None => Ok(()),
-        };
-        Ok(self.schemas.change(change).await??)
-    }
-
     /// Commits the writes and the new position that `change` makes of the snapshot and the position there.
     pub(super) async fn write_position<Change: Future<Output = Result<(Writes, Applied), Failure>>>(
         &self,
@@ -222,6 +205,7 @@ impl Gateway {
     async fn writes_of(
         &self,
         batch: &Batch,
+        schema: &Arc<Schema>,
         (snapshot, applied): (Timestamp, Applied),
     ) -> Result<(Writes, Applied), Failure> {
         if applied.is_promoted {
@@ -237,7 +221,6 @@ impl Gateway {
         if batch.through <= applied.through {
             return Ok((writes, applied));
         }
-        let schema = self.schemas.get()?.for_writers;
         writes.schema_version = Some(schema.version);
         let net = Vec::from_iter(net_changes(batch, applied.through).map_err(not_replayable)?);
         let mut parts = Vec::from_iter(net.chunks(RECORDS_PER_READ));
@@ -247,7 +230,7 @@ impl Gateway {
                 Err(ReadError::TooMuch { .. }) if part.len() > 1 => {
                     parts.extend(<[_; 2]>::from(part.split_at(part.len() / 2)))
                 }
-                stored => add_writes(&schema, part, stored?, &mut writes)?,
+                stored => add_writes(schema, part, stored?, &mut writes)?,
             }
         }
         let after = Applied {

@@ -6,6 +6,7 @@ use kotoba_graph::record::cid_bytes;
 use kotoba_state::ids::Timestamp;
 use kotoba_state::kv::ChangePlace;
 use kotoba_state::meta::timeline;
+use kotoba_transaction::ReadError;
 
 use super::cursor::Cursor;
 use super::refused;
@@ -26,7 +27,7 @@ pub struct BatchRequest {
     pub resume: Option<ChangePlace>,
 }
 
-/// A batch, or a part of its first transaction.
+/// A batch, or a part of its first transaction. A batch ends before each change of the schema.
 pub struct BatchPage {
     pub batch: Batch,
     /// If this is set, the changes end inside a transaction, and the next page has to be added to them.
@@ -65,6 +66,11 @@ impl Gateway {
                 Some(last) if request.resume.is_none() => last.at.min(snapshot),
                 Some(_) | None => snapshot,
             };
+            let period = match self.schema_period(Timestamp(from.0.saturating_add(1)), end).await {
+                Err(ReadError::TooOld) => return Err(self.changes_are_gone(stream).await),
+                period => period?,
+            };
+            let end = period.last;
             let first = request.resume.unwrap_or_else(|| ChangePlace::after(from));
             let mut cursor = Cursor::open(self, client, stream, first, end).await?;
             let (changes, stop) = self.read_transactions(&mut cursor).await?;
@@ -82,7 +88,8 @@ impl Gateway {
                 through: through.0,
                 time_ms: self.time_of(through).await?,
                 is_current,
-                schema: schema.for_followers().encode(),
+                has_exact_schema: period.rules.is_some(),
+                schema: period.rules.unwrap_or_else(|| schema.for_followers().encode()),
                 next_sequence: catalogue.counters.next_sequence,
                 level: catalogue.level,
                 retention_s: stream.retention_s,

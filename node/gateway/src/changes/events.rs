@@ -28,6 +28,8 @@ const READ_BYTES: usize = 2 << 20;
 
 /// One call of `db.cdc.query`.
 pub(crate) struct EventCursor {
+    /// Whether the consumer's position is later than the snapshot.
+    pub is_ahead: bool,
     stream: Stream,
     cursor: Cursor,
     cluster_id: String,
@@ -79,6 +81,7 @@ impl EventCursor {
             Some((_, within)) => ChangePlace { commit_ts, within }.successor(),
         };
         Ok(EventCursor {
+            is_ahead: commit_ts > snapshot.max(stream.start),
             stream,
             cursor: Cursor::open(gateway, client, stream, from, snapshot).await?,
             cluster_id,

@@ -5,9 +5,10 @@ mod batches;
 mod cursor;
 mod events;
 mod past;
+mod rules;
 mod switches;
 
-pub use apply::Applied;
+pub use apply::{Applied, TIMESTAMP_GAP};
 pub use batches::{BatchPage, BatchRequest};
 pub(crate) use events::EventCursor;
 

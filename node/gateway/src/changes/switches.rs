@@ -1,7 +1,7 @@
 //! What an administrator switches: the recording of changes, read-only, and the promotion of a follower.
 
 use futures::future::BoxFuture;
-use kotoba_graph::schema::Schema;
+use kotoba_graph::schema::{Rule, Schema};
 use kotoba_state::ids::Timestamp;
 use kotoba_state::meta::{Catalogue, Command, ReplayState};
 use kotoba_transaction::{ReadError, Writes};
@@ -54,7 +54,8 @@ impl Gateway {
             .is_some_and(|version| version <= fenced))
     }
 
-    /// Stops following, and returns when the cluster takes writes. The meta leader completes a promotion that is interrupted.
+    /// Stops following, and returns when the cluster takes writes. The meta leader completes a promotion that is interrupted, or
+    /// that has to wait for a constraint.
     pub fn promote(&self) -> BoxFuture<'_, Result<Applied, Failure>> {
         Box::pin(async move {
             self.refresh_schema().await?;
@@ -81,13 +82,27 @@ impl Gateway {
         })
     }
 
-    /// This is the step of a promotion that follows the write of the position.
+    /// This is the step of a promotion that follows the write of the position. It does nothing while a constraint is being
+    /// built, because a client's write could then make the build fail.
     pub async fn move_counters(&self, applied: Applied) -> Result<(), Failure> {
+        let schema = self.schemas.get()?;
+        let is_constraint = |rule: &Rule| rule.definition.kind.is_constraint();
+        if schema.newest.incomplete_rules().any(is_constraint) {
+            return Ok(());
+        }
+        // The new revision proves that this schema is the newest, and stops an applier that is about to change it.
+        if !self.schemas.replace(schema.revision, &schema.newest).await? {
+            return Ok(());
+        }
         let first_timestamp = Timestamp(applied.through + TIMESTAMP_GAP);
         self.propose(Command::Promote { first_timestamp }).await
     }
 
-    async fn wait_for_catalogue(&self, state: &str, is_done: impl Fn(&Catalogue) -> bool) -> Result<(), Failure> {
+    pub(super) async fn wait_for_catalogue(
+        &self,
+        state: &str,
+        is_done: impl Fn(&Catalogue) -> bool,
+    ) -> Result<(), Failure> {
         match self
             .schemas
             .wait_for(Instant::now() + self.request_timeout, is_done)

@@ -91,8 +91,14 @@ impl Gateway {
         let is_constraint = definition.kind.is_constraint();
         let within = if is_constraint { LONGEST_WAIT } else { INDEX_WITHIN };
         match self.wait_for_schema(within, |schema| settled_state(schema, id)).await? {
-            Some(Some(State::Online)) => Ok(is_new),
-            _ if !is_constraint => Ok(is_new),
+            _ if !is_constraint => {
+                // Followers and recoveries have the index from its fence on, which must come before the client's next write.
+                let is_fenced = |schema: &Schema| schema.rule(id).is_none_or(|rule| rule.since <= schema.fenced);
+                self.wait_for_schema(self.request_timeout, |schema| is_fenced(schema).then_some(()))
+                    .await?;
+                Ok(is_new)
+            }
+            Some(Some(State::Online)) => self.check_built_before_read_only(id).map(|()| is_new),
             Some(Some(State::Failed(reason))) => {
                 // If this fails, the builder drops the constraint a little later.
                 let _ = self.schemas.change(|schema| schema.drop_failed(id)).await;
@@ -104,6 +110,18 @@ impl Gateway {
             )),
             None => Err(still_building()),
         }
+    }
+
+    /// A switchover does not wait for the builds of its source, and must lose nothing that was acknowledged.
+    fn check_built_before_read_only(&self, id: u32) -> Result<(), Failure> {
+        let online_since = self.schemas.get()?.newest.rule(id).map(|rule| rule.since);
+        let read_only_since = self.schemas.catalogue().read_only_since;
+        if read_only_since.is_some() && online_since > read_only_since {
+            let message = "this cluster became read-only while the constraint was being built: it exists here, but create it \
+                again in the cluster that has taken this one's place";
+            return Err(Failure::new(code::ACCESS_MODE, message));
+        }
+        Ok(())
     }
 
     async fn await_indexes(&self, name: Option<&str>, within: Duration) -> Result<(), Failure> {

@@ -20,6 +20,7 @@ use kotoba_transaction::{
 
 use super::*;
 use crate::Level;
+use crate::snapshot::ForeignTimestamps;
 
 const NOW: Timestamp = Timestamp(1_000);
 const AMPLE: Duration = Duration::from_secs(600);
@@ -145,6 +146,7 @@ fn start_with(
     let (sender, answers) = mpsc::channel(PARTS_IN_FLIGHT);
     let task = tokio::spawn(async move {
         let snapshots = Snapshots {
+            foreign: ForeignTimestamps::default(),
             coordinator: &coordinator,
             closed: &closed,
         };
@@ -275,6 +277,7 @@ async fn a_query_without_an_end_runs_into_its_time() {
     let (sender, mut answers) = mpsc::channel(PARTS_IN_FLIGHT);
     let closed = ClosedSnapshots::new(clock, endless);
     let snapshots = Snapshots {
+        foreign: ForeignTimestamps::default(),
         coordinator: &coordinator,
         closed: &closed,
     };

@@ -8,8 +8,10 @@ use std::time::Duration;
 
 use futures::future::BoxFuture;
 use kotoba_graph::id::Slot;
+use kotoba_graph::key::index::RULES;
 use kotoba_graph::schema::{Rule, Schema, State, Violation};
 use kotoba_state::kv::Op;
+use kotoba_state::meta::LEVEL_OF_SCHEMA_HISTORY;
 use kotoba_transaction::{CommitError, Writes};
 use tokio::time::{Instant, sleep};
 use tracing::{info, warn};
@@ -32,17 +34,25 @@ impl Gateway {
         Box::pin(async move {
             let mut said = String::new();
             let mut failed_since = BTreeMap::new();
+            let mut has_history = false;
             loop {
                 let stepped = async {
                     let Decoded { revision, newest, .. } = self.schemas.get()?;
                     if self.schemas.meta.is_leader() {
+                        // The history of an upgraded cluster begins with the rules that it has now.
+                        if !has_history && self.keeps_schema_history() && newest.fenced > 0 {
+                            self.write_fences(&newest).await?;
+                            has_history = true;
+                            return Ok(None);
+                        }
                         self.step_schema(&newest).await?;
                         self.drop_failed_constraints(&newest, &mut failed_since).await?;
                     }
-                    Ok::<_, CommitError>(revision)
+                    Ok::<_, CommitError>(Some(revision))
                 };
                 match stepped.await {
-                    Ok(revision) => drop(self.schemas.changed_since(revision, Instant::now() + LOOK_EVERY).await),
+                    Ok(None) => {}
+                    Ok(Some(revision)) => drop(self.schemas.changed_since(revision, Instant::now() + LOOK_EVERY).await),
                     Err(error) => {
                         if std::mem::replace(&mut said, error.to_string()) != said {
                             warn!(%error, "the work on indexes waits");
@@ -105,14 +115,28 @@ impl Gateway {
         Ok(())
     }
 
+    fn keeps_schema_history(&self) -> bool {
+        self.schemas.level() >= LEVEL_OF_SCHEMA_HISTORY
+    }
+
+    /// The commit timestamp is the moment at which the version takes effect, so its rules are recorded with it.
     async fn write_fences(&self, schema: &Schema) -> Result<(), CommitError> {
         let op = |(key, is_put)| (key, if is_put { Op::Put(Vec::new()) } else { Op::Delete });
-        let writes = Writes {
+        let mut writes = Writes {
             writes: schema.fence_writes().into_iter().map(op).collect(),
             conditions: Vec::new(),
             schema_version: Some(schema.version),
         };
         let snapshot = self.coordinator.take_snapshot().await?;
+        if self.keeps_schema_history() {
+            let rules = schema.for_followers().encode();
+            if self.version_at(&RULES, snapshot).await?.value.as_ref() != Some(&rules) {
+                writes.writes.insert(RULES.to_vec(), Op::Put(rules));
+            }
+        }
+        if writes.writes.is_empty() {
+            return Ok(());
+        }
         self.coordinator.resume(snapshot, Vec::new()).commit(writes).await?;
         Ok(self
             .schemas

@@ -2,6 +2,7 @@
 
 mod builder;
 mod fill;
+mod history;
 mod repair;
 
 use std::sync::{Arc, Mutex, PoisonError};
@@ -120,6 +121,19 @@ impl Schemas {
     /// the copy here was the newest. After an error the change may still be applied.
     pub async fn change<T>(&self, change: impl FnMut(&mut Schema) -> T) -> Result<T, ReadError> {
         self.change_by(change, |stored, _| Command::SetSchema(stored)).await
+    }
+
+    /// Stores a schema as the revision after the given one. Returns false if another change came first.
+    pub async fn replace(&self, revision: u64, schema: &Schema) -> Result<bool, ReadError> {
+        let deadline = Instant::now() + CHANGE_WITHIN;
+        let command = Command::SetSchema(StoredSchema {
+            revision: revision + 1,
+            bytes: schema.encode(),
+        });
+        let answer = self.meta.propose(&command, CHANGE_WITHIN).await;
+        let answer = answer.map_err(|error| ReadError::Unavailable(error.to_string()))?;
+        self.changed_since(revision, deadline).await;
+        Ok(answer == Answer::Done)
     }
 
     /// Does the same as [`Self::change`] with another command, which is made from the new schema and its version.

@@ -3,6 +3,8 @@
 use serde::{Deserialize, Serialize};
 
 const FORMAT: u8 = 1;
+/// This byte follows a batch whose schema is exact. The programs of 0.3.0 ignore it, so their archiver keeps working.
+const EXACT_SCHEMA: u8 = 1;
 
 /// The changes whose commit timestamps are above `from`, and at or below `through`.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
@@ -13,11 +15,15 @@ pub struct Batch {
     pub through: u64,
     /// All of them were committed by this time, in milliseconds since the epoch.
     pub time_ms: u64,
-    /// Whether `through` was the present when the batch was read. Only then do the data obey the constraints of `schema`.
+    /// Whether `through` was the present when the batch was read.
     pub is_current: bool,
-    /// The indexes and constraints of the source when the batch was read.
+    /// The indexes and constraints of the source.
     #[serde(with = "serde_bytes")]
     pub schema: Vec<u8>,
+    /// Whether `schema` was in force at every timestamp of the batch, which needs format level 3. Otherwise it is that of the
+    /// moment when the batch was read, and the data obey it only if the batch is current.
+    #[serde(skip)]
+    pub has_exact_schema: bool,
     /// The source's counter for ids.
     pub next_sequence: u64,
     /// The source's format level.
@@ -53,12 +59,20 @@ pub enum BatchError {
 
 impl Batch {
     pub fn encode(&self) -> Vec<u8> {
-        postcard::to_extend(self, vec![FORMAT]).expect("a vector takes every byte")
+        let mut bytes = postcard::to_extend(self, vec![FORMAT]).expect("a vector takes every byte");
+        bytes.extend(self.has_exact_schema.then_some(EXACT_SCHEMA));
+        bytes
     }
 
     pub fn decode(bytes: &[u8]) -> Result<Self, BatchError> {
         match bytes.split_first() {
-            Some((&FORMAT, body)) => postcard::from_bytes(body).map_err(|_| BatchError::Malformed),
+            Some((&FORMAT, body)) => {
+                let (batch, rest) = postcard::take_from_bytes(body).map_err(|_| BatchError::Malformed)?;
+                Ok(Batch {
+                    has_exact_schema: rest.first() == Some(&EXACT_SCHEMA),
+                    ..batch
+                })
+            }
             Some((format, _)) => Err(BatchError::Format(*format)),
             None => Err(BatchError::Malformed),
         }

@@ -7,6 +7,7 @@
 //! | `X` entry of a search index, from format level 2 on | that of its entity | index, entity | a digest of the indexed values; of an edge also its locator |
 //! | `S` marker: the index is complete | the first of each founding partition | 0, index | empty |
 //! | `S` fence: no writer with an older schema commits here | the first of each partition | 1, version | empty |
+//! | `S` rules, from format level 3 on | 0 | 2 | the indexes and constraints that are in force |
 
 use super::{Error, ID_BYTES, SlotRange, end_of, take_id};
 use crate::id::{EntityId, Slot};
@@ -16,6 +17,9 @@ pub(super) const PROPERTY: u8 = b'P';
 pub(super) const UNIQUE: u8 = b'U';
 pub const SEARCH: u8 = b'X';
 pub(super) const SCHEMA: u8 = b'S';
+
+/// The versions of this key are the history of the schema.
+pub const RULES: [u8; 4] = [0, 0, SCHEMA, 2];
 
 /// The bytes of a longer value are cut here, and a hash of them all follows.
 const VALUE_BYTES: usize = 512;

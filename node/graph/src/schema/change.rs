@@ -162,7 +162,8 @@ impl Schema {
     /// Drops a constraint whose build has failed. Does nothing if it was dropped already.
     pub fn drop_failed(&mut self, id: u32) {
         if self.rule(id).is_some_and(|rule| matches!(rule.state, State::Failed(_))) {
-            self.set_state(id, State::Dropping);
+            // It has no markers that would have to go first.
+            self.set_state(id, State::Removing { next_slot: 0 });
         }
     }
 

@@ -156,16 +156,32 @@ impl Schema {
     }
 
     /// The rules of the newest version that is fenced. A writer that kept a new index sooner could write an entry that a writer
-    /// of the version before then leaves behind.
+    /// of the version before then leaves behind. A writer that ignored a dropped constraint sooner could break it at a timestamp
+    /// at which followers and recoveries still have it.
     pub fn for_writers(&self) -> Schema {
-        let is_new = |rule: &Rule| matches!(rule.state, State::Building { .. }) && rule.since > self.fenced;
+        let as_fenced = |rule: &Rule| match rule.state {
+            State::Building { .. } if rule.since > self.fenced => None,
+            State::Dropping if rule.since > self.fenced => Some(Rule {
+                state: State::Online,
+                ..rule.clone()
+            }),
+            State::Building { .. } | State::Online | State::Failed(_) | State::Dropping | State::Removing { .. } => {
+                Some(rule.clone())
+            }
+        };
         Schema {
             version: self.fenced,
-            rules: self.rules.iter().filter(|rule| !is_new(rule)).cloned().collect(),
+            rules: self.rules.iter().filter_map(as_fenced).collect(),
             later_slots: self.later_slots.clone(),
             by_label: ByLabel::default(),
             ..*self
         }
+    }
+
+    /// Returns the rules that are being built, or whose markers are not written yet.
+    pub fn incomplete_rules(&self) -> impl Iterator<Item = &Rule> {
+        let rules = self.rules.iter();
+        rules.filter(|rule| rule.is_enforced() && !self.is_usable(rule))
     }
 
     /// Whether searches find its markers.
@@ -207,5 +223,35 @@ mod tests {
         };
         assert_eq!((schema.version, schema.fenced, &schema.rules), (4, 3, &vec![rule]));
         assert_eq!(schema.encode(), bytes);
+    }
+
+    fn with_a_constraint(state: State) -> Schema {
+        let definition = Definition {
+            kind: Kind::Unique,
+            of_edges: false,
+            label: "L".to_owned(),
+            properties: vec!["p".to_owned()],
+        };
+        let mut schema = Schema::default();
+        schema.create(Some("once"), &definition).expect("the schema is empty");
+        schema.set_state(1, state);
+        schema.fenced = schema.version;
+        schema
+    }
+
+    #[test]
+    fn a_dropped_constraint_is_enforced_up_to_its_fence() {
+        let mut schema = with_a_constraint(State::Online);
+        schema.drop("once", true).unwrap();
+        assert!(schema.for_writers().named("once").is_some());
+        schema.fenced = schema.version;
+        assert!(schema.for_writers().named("once").is_none());
+    }
+
+    #[test]
+    fn a_failed_constraint_is_not_enforced_again_when_it_is_dropped() {
+        let mut schema = with_a_constraint(State::Failed("a duplicate".to_owned()));
+        schema.drop_failed(1);
+        assert!(schema.for_writers().named("once").is_none());
     }
 }

@@ -5,15 +5,16 @@ use std::process::Child;
 
 use kotoba_graph::change::time_text;
 
+use super::follower::Pair;
 use super::{command, done, files, fill, graph, lines, refused};
 use crate::changes::recording;
 use crate::changes::workload::{Workload, execute};
 use crate::cluster::Cluster;
 use crate::command::{ended, kill};
-use crate::cypher::bolt::Bolt;
+use crate::cypher::bolt::{Bolt, map};
 use crate::wait::{ensure, run, until};
 
-fn archiver(cluster: &Cluster, folder: &Path) -> Child {
+pub fn archiver(cluster: &Cluster, folder: &Path) -> Child {
     command(cluster, folder, "backup archive store --interval-s 1")
         .spawn()
         .unwrap()
@@ -32,7 +33,7 @@ fn objects(folder: &Path) -> Vec<(u64, u64, PathBuf)> {
 }
 
 /// Runs a statement, and waits for its object. Returns the statement's bookmark, and the time of the object.
-async fn archived(cluster: &Cluster, folder: &Path, statement: &str) -> (u64, u64) {
+pub async fn archived(cluster: &Cluster, folder: &Path, statement: &str) -> (u64, u64) {
     let bookmark = execute(&cluster.client(), statement, [0, 0]).await.unwrap();
     let time_ms = until("an object with the change", || async {
         let found = objects(folder).into_iter().find(|(through, ..)| *through >= bookmark);
@@ -173,5 +174,39 @@ fn a_gap_or_a_damaged_object_is_refused_before_anything_is_loaded_and_an_archive
         kill(second);
         done(restore("latest")).await;
         assert!(graph(&target.client(), None).await == graph(&source.client(), None).await);
+    });
+}
+
+#[test]
+fn a_recovered_cluster_and_a_follower_refuse_the_timestamps_of_their_source_after_the_backup() {
+    run(async {
+        let source = recording(1).await;
+        let folder = tempfile::tempdir().unwrap();
+        let client = source.client();
+        let set_price = async |price| execute(&client, "MERGE (n:Item) SET n.price = $a", [price, 0]).await;
+        set_price(1).await.unwrap();
+        done(command(&source, folder.path(), "backup create store")).await;
+        let pair = Pair::new(source, 1).await;
+        let carriers = [pair.run(), archiver(&pair.source, folder.path())];
+        let of_source = set_price(2).await.unwrap();
+        archived(&pair.source, folder.path(), "MATCH (n) SET n.price = 3").await;
+        pair.caught_up().await;
+        carriers.into_iter().for_each(kill);
+        let recovered = Cluster::of(1).await;
+        done(command(&recovered, folder.path(), "restore store --to latest")).await;
+
+        for copy in [&recovered, &pair.follower] {
+            let price_at = |at: u64| {
+                let extra = map([("tx_metadata", map([("kotoba.asOf", at.cast_signed().into())]))]);
+                let answer = Bolt::connect(copy.bolt(1)).query_with("MATCH (n) RETURN n.price", extra);
+                answer.map_or_else(|failure| failure.message, |(rows, _)| rows)
+            };
+            let answer = price_at(of_source);
+            assert!(answer.contains("before this cluster was restored"), "{answer}");
+            let restore = copy.running(1).catalogue.get().restore.clone().unwrap();
+            assert_eq!(price_at(restore.backup.snapshot.0), "1");
+            let own = execute(&copy.client(), "MATCH (n) RETURN n", [0, 0]).await.unwrap();
+            assert_eq!(price_at(own), "3");
+        }
     });
 }

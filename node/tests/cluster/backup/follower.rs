@@ -23,9 +23,9 @@ use crate::wait::{ensure, run, until};
 
 const RULES: &str = "SHOW INDEXES YIELD name, type, state WHERE type <> 'LOOKUP' RETURN name, state ORDER BY name";
 
-struct Pair {
-    source: Cluster,
-    follower: Cluster,
+pub struct Pair {
+    pub source: Cluster,
+    pub follower: Cluster,
     folder: TempDir,
 }
 
@@ -39,7 +39,7 @@ async fn second_cluster(members: u64, partitions: u32) -> Cluster {
 
 impl Pair {
     /// The follower has fewer partitions than its source.
-    async fn new(source: Cluster, members: u64) -> Self {
+    pub async fn new(source: Cluster, members: u64) -> Self {
         let (folder, follower) = (tempfile::tempdir().unwrap(), second_cluster(members, 2).await);
         done(command(&source, folder.path(), "backup create store")).await;
         done(command(&follower, folder.path(), "restore store --follower")).await;
@@ -50,17 +50,17 @@ impl Pair {
         }
     }
 
-    fn follow(&self, what: &str) -> std::process::Command {
+    pub fn follow(&self, what: &str) -> std::process::Command {
         let line = format!("follow {what} --source {}", self.source.addresses());
         command(&self.follower, self.folder.path(), &line)
     }
 
-    fn run(&self) -> Child {
+    pub fn run(&self) -> Child {
         self.follow("run").spawn().unwrap()
     }
 
     /// Waits until the follower has everything that the source has acknowledged.
-    async fn caught_up(&self) {
+    pub async fn caught_up(&self) {
         let now = execute(&self.source.client(), "MATCH (n) RETURN count(n)", [0, 0])
             .await
             .unwrap();
@@ -68,7 +68,7 @@ impl Pair {
         self.follower.status_where("the changes of the source", has_it).await;
     }
 
-    async fn assert_equal(&self) {
+    pub async fn assert_equal(&self) {
         assert!(graph(&self.source.client(), None).await == graph(&self.follower.client(), None).await);
     }
 }
@@ -162,6 +162,20 @@ fn readers_of_a_follower_see_a_transaction_of_many_pages_whole_or_not_at_all() {
             .await;
         }
         kill(applier);
+    });
+}
+
+#[test]
+fn a_transaction_that_takes_longer_than_a_request_is_applied() {
+    run(async {
+        let pair = Pair::new(recording(1).await, 1).await;
+        let large = "UNWIND range(1, 8000) AS k CREATE (:A:B:C {k: k})-[:TO]->(:D:E:F)";
+        assert_eq!(Bolt::connect(pair.source.bolt(1)).query(large), "");
+        let applier = pair.follow("run --timeout-s 1").spawn().unwrap();
+        pair.caught_up().await;
+        kill(applier);
+        let count = Bolt::connect(pair.follower.bolt(1)).query("MATCH ()-[r]->() RETURN count(r)");
+        assert_eq!(count, "8000");
     });
 }
 
@@ -263,12 +277,16 @@ fn a_member_whose_catalogue_lags_commits_nothing_once_the_cluster_is_read_only()
     });
 }
 
-async fn first_batch(pair: &Pair) -> Batch {
+pub async fn first_batch(pair: &Pair) -> Batch {
     let follow = pair.follower.client().get_status().await.unwrap().follow.unwrap();
+    batch_after(pair, follow.timestamp).await
+}
+
+pub async fn batch_after(pair: &Pair, after: u64) -> Batch {
     let request = ReadChangesRequest {
         cluster_id: CLUSTER.to_owned(),
-        stream: follow.stream,
-        after: follow.timestamp,
+        stream: pair.source.running(1).catalogue.get().changes.stream,
+        after,
         resume: None,
     };
     Batch::decode(&ChangeCalls(pair.source.client()).read(request).await.unwrap().batch).unwrap()

@@ -5,6 +5,7 @@ mod calls;
 mod disks;
 mod follower;
 mod restore;
+mod rules;
 mod s3;
 mod seaweed;
 

@@ -7,7 +7,7 @@ use kotoba_proto::cluster::ChangeCalls;
 use super::{Change, HOUR_S, QUERY, after, changes, changes_of, enable, position, recording};
 use crate::cluster::{CLUSTER, Cluster};
 use crate::command::{health_says, outcome_of};
-use crate::cypher::bolt::{Bolt, COMMIT, DISCARD, PULL, RUN, last_word, map};
+use crate::cypher::bolt::{BEGIN, Bolt, COMMIT, DISCARD, PULL, RUN, last_word, map};
 use crate::wait::{ensure, run, until};
 
 /// Takes one batch in a transaction of WRITE mode, and discards the rest. Without a change, it moves to the current position.
@@ -187,5 +187,38 @@ fn the_command_prints_changes_from_a_position_or_a_timestamp() {
             .await
             .unwrap_err();
         assert!(refusal.contains("with its offset"), "{refusal}");
+    });
+}
+
+#[test]
+fn a_consumer_at_the_level_eventual_gets_each_change_once() {
+    run(async {
+        let cluster = recording(3).await;
+        let writer = &mut Bolt::connect(cluster.bolt(1));
+        let mut consumers = [1, 2, 3].map(|member| Bolt::connect_at_level(cluster.bolt(member), "eventual"));
+        let mut from = position(writer, "current");
+        let mut delivered = 0;
+        for round in 0..30 {
+            assert_eq!(writer.query("CREATE (:Item)"), "");
+            // Every other change is taken at the level Strong, whose position is ahead of all closed snapshots.
+            if round % 2 == 0 {
+                delivered += poll(writer, &mut from, 100).len();
+            }
+            let consumer = &mut consumers[round % 3];
+            consumer.ask(BEGIN, &[map([("mode", "r".into())])]).unwrap();
+            let current = position(consumer, "current");
+            delivered += changes(consumer, &from).unwrap().len();
+            consumer.ask(COMMIT, &[]).unwrap();
+            from = current;
+        }
+        assert_eq!(delivered + poll(writer, &mut from, 100).len(), 30);
+
+        // A transaction that has read the graph keeps its snapshot, and must not move the consumer back.
+        let consumer = &mut consumers[0];
+        consumer.ask(BEGIN, &[map([("mode", "r".into())])]).unwrap();
+        consumer.query("MATCH (n) RETURN count(n)");
+        assert_eq!(writer.query("CREATE (:Item)"), "");
+        let ahead = position(writer, "current");
+        assert_eq!(consumer.query(&format!("CALL db.cdc.query('{ahead}')")), "Outdated");
     });
 }

@@ -3,7 +3,7 @@
 
 use kotoba_graph::id::Slot;
 use kotoba_graph::key::{self, Key};
-use kotoba_graph::schema::Rule;
+use kotoba_graph::schema::{Entry, Rule, Violation};
 use kotoba_graph::{pick, read};
 
 use super::Rows;
@@ -12,7 +12,7 @@ use crate::error::Result;
 use crate::run::context::Context;
 use crate::run::join::join;
 
-const PAGE_KEYS: usize = 256;
+pub(super) const PAGE_KEYS: usize = 256;
 
 /// Of the indexes that are complete at the snapshot.
 pub async fn all(context: &Context) -> Result<Rows> {
@@ -83,24 +83,33 @@ fn is_found_under_earlier_label(rule: &Rule, subject: &[u8], record: &[u8]) -> R
 
 /// None where it needs none.
 async fn has_entry(context: &Context, rule: &Rule, subject: &[u8]) -> Result<Option<bool>> {
+    Ok(match expected_entry(context, rule, subject).await? {
+        Ok(Some(entry)) => Some(context.get(entry.key).await?.is_some_and(|value| value == entry.value)),
+        Ok(None) => None,
+        Err(_) => Some(false),
+    })
+}
+
+/// Returns the entry that an entity should have in an index, or how its record breaks the constraint.
+pub(super) async fn expected_entry(
+    context: &Context,
+    rule: &Rule,
+    subject: &[u8],
+) -> Result<std::result::Result<Option<Entry>, Violation>> {
     let Some(key) = rule.record_key(subject)? else {
-        return Ok(None);
+        return Ok(Ok(None));
     };
     let missing = || read::Error::Missing {
         key: key::printable(&key),
     };
     let record = context.get(key.clone()).await?.ok_or_else(missing)?;
     if is_found_under_earlier_label(rule, subject, &record)? {
-        return Ok(None);
+        return Ok(Ok(None));
     }
     let own = context
         .schema
         .entries(&key, &record)?
         .into_iter()
         .find(|(own, _)| own.id == rule.id);
-    Ok(match own.map(|(_, entry)| entry) {
-        Some(Ok(Some(entry))) => Some(context.get(entry.key).await?.is_some_and(|value| value == entry.value)),
-        Some(Err(_)) => Some(false),
-        Some(Ok(None)) | None => None,
-    })
+    Ok(own.map_or(Ok(None), |(_, entry)| entry))
 }

@@ -7,6 +7,7 @@ mod code;
 mod csv;
 mod rules;
 pub mod transactions;
+mod violations;
 
 use std::collections::BTreeSet;
 use std::time::Duration;
@@ -54,6 +55,7 @@ const PROCEDURES: &[(&str, NativeProcedure)] = &[
     ("dbms.functions", |call| Box::pin(catalogue::functions(call))),
     ("dbms.procedures", |call| Box::pin(catalogue::procedures(call))),
     ("kotoba.candidates", |call| Box::pin(candidates(call))),
+    ("kotoba.checkConstraints", |call| Box::pin(check_constraints(call))),
     ("kotoba.checkIndexes", |call| Box::pin(check_indexes(call))),
     ("kotoba.currentUser", |call| Box::pin(current_user(call))),
     ("kotoba.labelCounts", |call| {
@@ -109,6 +111,10 @@ async fn set_metadata(call: &Invocation<'_>) -> Result<()> {
     };
     call.context.ask(Request::SetMetadata(metadata)).await;
     Ok(())
+}
+
+async fn check_constraints(call: &Invocation<'_>) -> Result<()> {
+    call.give_all(violations::all(call.context).await?).await
 }
 
 async fn check_indexes(call: &Invocation<'_>) -> Result<()> {

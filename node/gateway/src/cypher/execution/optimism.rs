@@ -60,8 +60,12 @@ impl Attempt {
         if !(is_possible && can_start_over && is_promising) {
             return None;
         }
+        let at = self.gateway.coordinator.known_snapshot(reading.bookmark)?;
+        if self.gateway.snapshots().foreign.contains(at) {
+            return None;
+        }
         Some(Snapshot {
-            at: self.gateway.coordinator.known_snapshot(reading.bookmark)?,
+            at,
             from: ReadFrom::Optimistic,
             staleness: Duration::ZERO,
         })

@@ -2,6 +2,7 @@
 
 use kotoba_cypher::Run;
 use kotoba_graph::read::{Answer, Read};
+use kotoba_state::ids::Timestamp;
 use kotoba_state::meta::LEVEL_OF_LOCAL_READS;
 use kotoba_transaction::StatementViews;
 
@@ -72,6 +73,19 @@ impl Attempt {
     pub(super) async fn snapshot(&mut self) -> Result<Snapshot, Failure> {
         let snapshot = self.snapshot_or_new(self.snapshot).await?;
         Ok(*self.snapshot.insert(snapshot))
+    }
+
+    /// A transaction that begins with the change stream is Strong. A stale position would deliver changes a second time.
+    pub(super) async fn snapshot_of_changes(&mut self) -> Result<Timestamp, Failure> {
+        if self.snapshot.is_none() {
+            self.options.reading.level = Level::Strong;
+        }
+        Ok(self.snapshot().await?.at)
+    }
+
+    pub(super) fn may_read_stale_data(&self) -> bool {
+        let reading = self.options.reading;
+        self.options.is_read_only && reading.level != Level::Strong && reading.as_of.is_none()
     }
 
     async fn input_snapshot(&mut self) -> Result<Snapshot, Failure> {

@@ -46,15 +46,20 @@ impl Attempt {
             Request::StartCommit(changes) => Reply::Succeeded(self.start_commit(*changes)?),
             Request::FinishCommit => Reply::Succeeded(self.finish_commit().await?),
             Request::CurrentPosition => {
-                let snapshot = self.snapshot().await?.at;
+                let snapshot = self.snapshot_of_changes().await?;
                 Reply::Text(self.gateway.current_position(snapshot).await?)
             }
             Request::EarliestPosition => Reply::Text(self.gateway.earliest_position().await?),
             Request::OpenChanges { from, selectors } => {
                 // A commit cannot check these reads, so a transaction that runs again could give other rows unnoticed.
                 self.journal = None;
-                let snapshot = self.snapshot().await?.at;
+                let snapshot = self.snapshot_of_changes().await?;
                 let cursor = EventCursor::open(&self.gateway, self.client, &from, selectors, snapshot).await?;
+                if cursor.is_ahead && self.may_read_stale_data() {
+                    let message = "the transaction has read a snapshot that is older than this position: run it again, or call \
+                        the db.cdc procedures before any other read";
+                    return Err(Failure::new(code::OUTDATED, message));
+                }
                 Reply::Opened {
                     handle: Arc::new(Mutex::new(cursor)),
                     name: String::new(),

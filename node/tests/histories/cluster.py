@@ -75,9 +75,9 @@ class Cluster:
     """Leaving the `with` block ends every process of the cluster."""
 
     def __init__(self, binary: Path, folder: Path, network: str) -> None:
-        self._binary = binary
+        self.binary = binary
         self._folder = folder
-        self._network = network
+        self.network = network
         self._started: list[Member] = []
         # Other threads read this list, so it is replaced and never changed in place.
         self.members: list[Member] = []
@@ -97,7 +97,7 @@ class Cluster:
         """Starts a process with an empty disk. It joins `peers`, or waits for a bootstrap if there are none."""
         number = len(self._started) + 1
         flags = [*flags, *(["--peers", ",".join(peer.peer_address for peer in peers)] if peers else [])]
-        member = Member(self._binary, self._folder, f"member{number}", host or f"{self._network}.{number}", flags, place)
+        member = Member(self.binary, self._folder, f"member{number}", host or f"{self.network}.{number}", flags, place)
         self._started.append(member)
         self.members = [*self.members, member]
         member.start()
@@ -128,10 +128,19 @@ class Cluster:
     def succeeds(self, *arguments: str) -> bool:
         return self.command(*arguments)[0]
 
+    def addresses(self) -> str:
+        return ",".join(member.client_address for member in self.members)
+
+    def start_command(self, *arguments: str) -> subprocess.Popen[bytes]:
+        """Starts a `kotoba` command that runs until the caller kills it."""
+        command = [*END_WITH_PARENT, str(self.binary), *arguments, "--cluster", self.addresses()]
+        with (self._folder / "commands.log").open("ab") as log:
+            return subprocess.Popen(command, stdin=subprocess.DEVNULL, stdout=log, stderr=log, env=ENVIRONMENT)
+
     def command(self, *arguments: str, through: Member | None = None) -> tuple[bool, list[dict[str, Any]]]:
         """Runs a `kotoba` command. It returns whether the command succeeded, and the JSON objects that it printed."""
-        addresses = ",".join(member.client_address for member in ([through] if through else self.members))
-        command = [str(self._binary), *arguments, "--cluster", addresses, "--output", "json"]
+        addresses = through.client_address if through else self.addresses()
+        command = [str(self.binary), *arguments, "--cluster", addresses, "--output", "json"]
         try:
             ended = subprocess.run(
                 command, stdin=subprocess.DEVNULL, capture_output=True, text=True, timeout=COMMAND_TIMEOUT_S, env=ENVIRONMENT

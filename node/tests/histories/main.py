@@ -8,6 +8,7 @@ import tempfile
 from collections import Counter
 from pathlib import Path
 
+import copies
 import faults
 import network
 import planted
@@ -71,10 +72,10 @@ def _run_trials(options: Options, folder: Path) -> None:
             _report(anomalies, trial_folder / "anomalies.txt")
             raise Failure(f"cluster {number} has these anomalies: {dict(Counter(each.kind for each in anomalies))}")
         tally.add(trial.history)
-        for data_directory in trial_folder.glob("member*/"):
+        for data_directory in trial_folder.glob("*/"):
             shutil.rmtree(data_directory)
     print(tally)
-    if gaps := tally.gaps(regions.KINDS if options.only == "regions" else faults.KINDS):
+    if gaps := tally.gaps(regions.KINDS if options.only == "regions" else faults.KINDS + copies.KINDS):
         raise Failure(f"these hardly occurred: {'; '.join(gaps)}")
     print(f"PASSED: {tally.committed} committed transactions in {options.clusters} clusters, and no anomaly")
 

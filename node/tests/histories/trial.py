@@ -8,6 +8,7 @@ from pathlib import Path
 from random import Random
 
 from cluster import Cluster
+from copies import Copies
 from faults import Faults
 from history import Anomaly, History, Outcome
 from load import Load, read_through_every_member
@@ -37,6 +38,7 @@ class Trial:
         self._options = options
         self._name = f"cluster {number} of {options.clusters}"
         self._folder = folder
+        self._fails_over = number % 2 == 1
         self._random = Random(f"{options.seed} {number}")
         self._share = -(-options.transactions // options.clusters)
         self._workloads = new_workloads()
@@ -67,12 +69,25 @@ class Trial:
         schema = Schema(cluster, self.history, Random(self._random.getrandbits(64)))
         faults.found()
         schema.create([text for workload in self._workloads for text in workload.setup])
+        if network:
+            self._run_workloads(cluster, faults, schema, None)
+            return
+        with Copies(cluster, self._folder, schema, self.history, Random(self._random.getrandbits(64))) as copies:
+            copies.start()
+            self._run_workloads(cluster, faults, schema, copies)
+            copies.check()
+
+    def _run_workloads(self, cluster: Cluster, faults: Faults | RegionFaults, schema: Schema, copies: Copies | None) -> None:
         with Load(cluster, self.history) as load:
             load.start("progress", self._print_progress_until)
             # The lists have the strongest checker, so they get a double share.
             load.start_clients(self._options.clients, [self._workloads[0], *self._workloads], self._random)
             load.start("schema changes", schema.change_until)
-            self._inject(cluster, faults)
+            if copies:
+                load.start("migration", copies.migrate_until)
+            self._inject(cluster, faults, copies)
+            if copies and self._fails_over:
+                copies.fail_over()
         cluster.wait_until_healthy()
         # A drop whose outcome was unknown may have taken effect after the last creation.
         schema.create(Seeks.setup)
@@ -80,7 +95,7 @@ class Trial:
         for member in cluster.members:
             schema.check_indexes(through=member)
 
-    def _inject(self, cluster: Cluster, faults: Faults | RegionFaults) -> None:
+    def _inject(self, cluster: Cluster, faults: Faults | RegionFaults, copies: Copies | None) -> None:
         """Runs one whole round of faults, and then further faults until enough transactions have committed."""
         is_first_round = True
         self._wait_for_commits(cluster)
@@ -88,6 +103,8 @@ class Trial:
             for fault in faults.round():
                 if self.history.anomalies or (not is_first_round and self.history.committed >= self._share):
                     return
+                if copies:
+                    copies.disturb()
                 fault()
                 cluster.wait_until_healthy()
                 self._wait_for_commits(cluster)

@@ -24,20 +24,24 @@ const ALIASES: [(&str, &str); 7] = [
     ("kotoba_node::cli", "kotoba_cli"),
 ];
 
+/// These modules log an error for each call that meets a stopped replica, as some do at every split, move and shutdown. If a
+/// replica stops by a failure, its core logs the cause.
+const CALLS_OF_STOPPED_REPLICAS: &str = "openraft::raft::raft_inner=off,openraft::raft::stream_append=off";
+
 /// Starts logging for a command: what a person runs at a terminal logs only what is wrong.
 pub fn start_from_environment() {
     let form = std::env::var(FORM).ok();
     let form = form.and_then(|form| LogFormat::from_str(&form, true).ok());
     let filter = std::env::var(FILTER)
         .ok()
-        .and_then(|filter| EnvFilter::try_new(with_crates(&filter)).ok());
-    let filter = filter.unwrap_or_else(|| EnvFilter::new("error"));
+        .and_then(|filter| EnvFilter::try_new(directives(&filter)).ok());
+    let filter = filter.unwrap_or_else(|| EnvFilter::new(directives("error")));
     start_with(filter, form.unwrap_or_default());
 }
 
 /// Starts logging for a member, which tells its life.
 pub fn start(config: &LogConfig) {
-    start_with(EnvFilter::new(with_crates(&config.filter)), config.format);
+    start_with(EnvFilter::new(directives(&config.filter)), config.format);
 }
 
 fn start_with(filter: EnvFilter, format: LogFormat) {
@@ -49,6 +53,16 @@ fn start_with(filter: EnvFilter, format: LogFormat) {
         LogFormat::Json => subscriber.json().init(),
         LogFormat::Text => subscriber.init(),
     }
+}
+
+/// A filter that asks for more of openraft than its errors gets everything that it selects.
+fn directives(filter: &str) -> String {
+    let asks_for_more = |directive: &str| directive.starts_with("openraft") && directive != "openraft=error";
+    // An empty filter stands for all errors, but only while it has no directive.
+    if filter.is_empty() || filter.split(',').any(asks_for_more) {
+        return with_crates(filter);
+    }
+    format!("{CALLS_OF_STOPPED_REPLICAS},{}", with_crates(filter))
 }
 
 /// Adds a directive for each one that names an alias; `kotoba_node` alone stands for all our crates.
@@ -68,6 +82,17 @@ fn with_crates(filter: &str) -> String {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn a_call_of_a_stopped_replica_is_logged_only_on_request() {
+        let is_logged = |filter: &str, target| {
+            let targets: tracing_subscriber::filter::Targets = directives(filter).parse().unwrap();
+            targets.would_enable(target, &tracing::Level::ERROR)
+        };
+        assert!(!is_logged("info,openraft=error", "openraft::raft::raft_inner"));
+        assert!(is_logged("info,openraft=error", "openraft::core::raft_core"));
+        assert!(is_logged("info,openraft=debug", "openraft::raft::raft_inner"));
+    }
 
     #[test]
     fn filters_of_the_release_still_select_what_they_did() {

@@ -36,6 +36,37 @@ fn an_archive_of_the_third_release_is_restored_to_a_timestamp_and_continued() {
 }
 
 #[test]
+fn an_archive_spans_the_upgrade_and_has_the_exact_schema_after_it() {
+    let Some(released) = released_program("8aa8fc0d") else {
+        return;
+    };
+    run(async {
+        let folder = tempfile::tempdir().unwrap();
+        let store = folder.path().to_str().unwrap();
+        let mut source = backed_up_source(&released.path, store).await;
+        // These members cannot check constraints, which must not fail the command.
+        source.ask(&this_build(), &["index", "check"]).await;
+        add_batch(&source, 2).await;
+        for at in 0..MEMBERS {
+            source.replace(at, &this_build()).await;
+        }
+        crate::rolling::upgrade(&source, "finish", "\"level\":3").await;
+        archive_until_now(&source, &released.path, store).await;
+        let create = "CREATE CONSTRAINT brief FOR (n:Brief) REQUIRE n.k IS UNIQUE";
+        source.rows(create).await.unwrap();
+        add_batch(&source, 3).await;
+        let with_the_constraint = last_commit(&source).await;
+        source.rows("DROP CONSTRAINT brief").await.unwrap();
+        archive_until_now(&source, &this_build(), store).await;
+        drop(source);
+
+        let restored = assert_restores(store, &with_the_constraint, 3).await;
+        let twins = restored.rows("CREATE (:Brief {k: 1}), (:Brief {k: 1})").await;
+        assert!(twins.unwrap_err().contains("ConstraintValidationFailed"));
+    });
+}
+
+#[test]
 fn this_build_follows_a_cluster_of_the_third_release() {
     let Some(released) = released_program("8aa8fc0d") else {
         return;
@@ -93,11 +124,12 @@ async fn archive_until_now(source: &Cluster, build: &Path, store: &str) {
     archiver.kill().await.unwrap();
 }
 
-async fn assert_restores(store: &str, target: &str, batches: u64) {
+async fn assert_restores(store: &str, target: &str, batches: u64) -> Cluster {
     let restored = Cluster::of(&this_build()).await;
     restored.ask(&this_build(), &["restore", store, "--to", target]).await;
     assert_batches(&restored, batches).await;
     assert_constraints(&restored).await;
+    restored
 }
 
 /// A follower of the given build applies writes from before and after a split of its source, and then takes over.

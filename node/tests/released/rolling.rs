@@ -189,7 +189,7 @@ async fn cypher(cluster: &Cluster, text: &str) -> Result<(), String> {
 }
 
 /// Until the command prints this.
-async fn upgrade(cluster: &Cluster, command: &str, wanted: &str) {
+pub async fn upgrade(cluster: &Cluster, command: &str, wanted: &str) {
     until(wanted, || async {
         let arguments = ["upgrade", command, "-o", "json", "--cluster", &cluster.addresses()];
         let output = program(&this_build()).args(arguments).output().unwrap();

@@ -80,6 +80,10 @@ async fn a_follower_has_a_job_until_it_is_promoted_and_removing_the_field_promot
     assert!(!world.object("jobs", FOLLOW_JOB).to_string().contains("source-login"));
 
     world.database.state().follow.as_mut().unwrap().is_promoted = true;
+    world.database.state().follow.as_mut().unwrap().building = "the constraint \"mail\" (5 %)".to_owned();
+    world.pass().await.unwrap();
+    assert!(following_is(&mut world, "Promoting").await.contains("\"mail\" (5 %)"));
+    world.database.state().follow.as_mut().unwrap().building.clear();
     assert!(following_is(&mut world, "Promoted").await.contains("up to timestamp 7"));
     assert!(world.object("jobs", FOLLOW_JOB).is_null());
 }

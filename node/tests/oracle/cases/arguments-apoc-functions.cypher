@@ -16,7 +16,8 @@
 :vary RETURN @apoc.coll.contains([1, 2], 2) AS v
 :vary RETURN @apoc.coll.containsAll([1, 2], [2]) AS v
 :vary RETURN @apoc.coll.containsDuplicates([1, 1]) AS v
-:vary RETURN @apoc.coll.disjunction([1, 2], [2, 3]) AS v
+// The position of a null in the result differs between two starts of Neo4j.
+:vary WITH @apoc.coll.disjunction([1, 2], [2, 3]) AS v RETURN [x IN v WHERE x IS NOT NULL] AS elements, size(v) AS size
 :vary RETURN @apoc.coll.dropDuplicateNeighbors([1, 1, 2]) AS v
 :vary RETURN @apoc.coll.duplicates([1, 1, 2]) AS v
 :vary RETURN @apoc.coll.flatten([1, [2, [3]]], true) AS v
@@ -47,7 +48,8 @@
 :vary RETURN @apoc.coll.sum([1, 2]) AS v
 :vary RETURN @apoc.coll.sumLongs([1, 2]) AS v
 :vary RETURN @apoc.coll.toSet([1, 1]) AS v
-:vary RETURN @apoc.coll.union([1], [1, 2]) AS v
+// The position of a null in the result differs between two starts of Neo4j.
+:vary WITH @apoc.coll.union([1], [1, 2]) AS v RETURN [x IN v WHERE x IS NOT NULL] AS elements, size(v) AS size
 :vary RETURN @apoc.coll.unionAll([1], [1, 2]) AS v
 :vary RETURN @apoc.coll.zip([1, 2], [3]) AS v
 

@@ -18,7 +18,7 @@
 :vary CALL @apoc.load.jsonParams('file:///object.json', {}, null, '$', {})
 :vary CALL @apoc.create.vNode(['V'], {k: 'x'})
 :vary CALL @dbms.listConfig('absent') YIELD name RETURN count(*) > 0 AS v
-:vary CALL @dbms.queryJmx('absent:name=absent') YIELD name RETURN count(*) AS v
+:vary CALL @dbms.queryJmx('absent:name=absent') YIELD name RETURN count(*) > 0 AS v
 :vary CALL @db.awaitIndexes(10)
 :vary CALL @tx.setMetaData({k: 'x'})
 

@@ -17,6 +17,9 @@ const GRAPH: &str = "CALL () { MATCH (x) RETURN x UNION ALL MATCH ()-[x]->() RET
 const BATCH: &str =
     "CALL db.cdc.query($from) YIELD id, txId, seq, metadata, event RETURN id, txId, seq, metadata, event LIMIT 23";
 
+/// The consumer checks the whole graph for each batch, so it may never catch up with running writers.
+const BATCHES_BESIDE_WRITERS: usize = 6;
+
 /// The content id of each entity, by its element id.
 #[derive(Default)]
 struct Consumer {
@@ -58,9 +61,9 @@ impl Consumer {
         Ok(())
     }
 
-    /// Reads up to the present, and checks the first end of a transaction in each batch.
-    fn catch_up(&mut self, bolt: &mut Bolt) -> Result<(), String> {
-        loop {
+    /// Reads up to the present or the limit, and checks the first end of a transaction in each batch.
+    fn catch_up(&mut self, bolt: &mut Bolt, max_batches: usize) -> Result<(), String> {
+        for _ in 0..max_batches {
             let (_, rows) = bolt
                 .table(BATCH, &after(&self.position))
                 .map_err(|failure| failure.message)?;
@@ -72,16 +75,19 @@ impl Consumer {
                 self.apply(change);
             }
             if is_last {
-                return Ok(());
+                break;
             }
         }
+        Ok(())
     }
 }
 
-async fn catch_up(consumer: &mut Consumer, cluster: &Cluster, member: u64) {
+async fn catch_up(consumer: &mut Consumer, cluster: &Cluster, member: u64, max_batches: usize) {
     let consumer = std::cell::RefCell::new(consumer);
     until("the present", || async {
-        consumer.borrow_mut().catch_up(&mut Bolt::connect(cluster.bolt(member)))
+        consumer
+            .borrow_mut()
+            .catch_up(&mut Bolt::connect(cluster.bolt(member)), max_batches)
     })
     .await;
 }
@@ -92,8 +98,8 @@ async fn replay_under_faults(rounds: u64) {
         position: position(&mut Bolt::connect(cluster.bolt(1)), "earliest"),
         ..Consumer::default()
     };
-    let workload = Workload::start(&cluster.client());
     for round in 0..rounds {
+        let workload = Workload::start(&cluster.client());
         let (victim, other) = (round % 3 + 1, (round + 1) % 3 + 1);
         workload.progress(40).await;
         let index = [
@@ -104,13 +110,13 @@ async fn replay_under_faults(rounds: u64) {
             .await
             .unwrap();
         cluster.crash(victim).await;
-        catch_up(&mut consumer, &cluster, other).await;
+        catch_up(&mut consumer, &cluster, other, BATCHES_BESIDE_WRITERS).await;
         workload.progress(20).await;
         cluster.start(victim).await;
         cluster.ready().await;
         if round == 0 {
             crate::splits::begin_scaling(&cluster, 8).await;
-            catch_up(&mut consumer, &cluster, other).await;
+            catch_up(&mut consumer, &cluster, other, BATCHES_BESIDE_WRITERS).await;
             crate::splits::wait_for_partitions(&cluster, 8).await;
         }
         if round == 1 {
@@ -118,13 +124,14 @@ async fn replay_under_faults(rounds: u64) {
             cluster.join(joiner, other).await.unwrap();
             cluster.ready().await;
             assert!(cluster.rebalance(other).await > 0);
-            catch_up(&mut consumer, &cluster, joiner).await;
+            catch_up(&mut consumer, &cluster, joiner, BATCHES_BESIDE_WRITERS).await;
             cluster.balanced().await;
         }
+        workload.finish().await;
+        catch_up(&mut consumer, &cluster, victim, usize::MAX).await;
     }
-    workload.finish().await;
     let last = execute(&cluster.client(), "CREATE (:Last)", [0, 0]).await.unwrap();
-    catch_up(&mut consumer, &cluster, 4).await;
+    catch_up(&mut consumer, &cluster, 4, usize::MAX).await;
     consumer
         .check(&mut Bolt::connect(cluster.bolt(1)), last as i64)
         .unwrap();

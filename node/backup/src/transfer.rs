@@ -17,7 +17,7 @@ const MAX_FIRST_FACTOR: usize = 10;
 /// The limit stops doubling here.
 const LONG_ATTEMPT: Duration = Duration::from_secs(60 * 60);
 
-/// Returns the position of the cluster after the batch. A member that has the whole batch goes on with it between attempts.
+/// Returns the position of the cluster after the batch. A member that has the whole batch keeps applying it between attempts.
 pub(crate) async fn apply_batch(cluster: &KotobaCluster, batch: Bytes, progress: &dyn Progress) -> Result<u64, Error> {
     let factor = batch.len().div_ceil(1 << 20).clamp(1, MAX_FIRST_FACTOR) as u32;
     let first_deadline = cluster.options().deadline.saturating_mul(factor);

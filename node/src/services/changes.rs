@@ -78,7 +78,7 @@ impl ChangeService for ClientEndpoint {
         let mut restore = request.restore.unwrap_or_default();
         restore.level = restore.level.max(LEVEL_OF_CHANGES);
         let mut last_timestamp = request.last_timestamp.max(request.until);
-        // The source of a follower goes on issuing timestamps, which must not be mistaken for the follower's own.
+        // The source of a follower keeps issuing timestamps, which must not be mistaken for the follower's own.
         if request.until == 0 && catalogue.level >= LEVEL_OF_SCHEMA_HISTORY {
             let snapshot = restore.snapshot.as_ref().map_or(0, |snapshot| snapshot.timestamp);
             last_timestamp = last_timestamp.max(snapshot.saturating_add(TIMESTAMP_GAP));

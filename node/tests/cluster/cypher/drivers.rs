@@ -10,7 +10,7 @@ use crate::settings::Pace;
 pub const SKIPPED: i32 = 77;
 
 /// In the middle of a transaction each program says "kill" and the address of the member that has it. That member is made the leader
-/// of all groups, and crashed. A driver that has dialled this very member then has to go on without it.
+/// of all groups, and crashed. A driver that has dialled this member must then continue without it.
 fn check(driver: &str) {
     let runtime = tokio::runtime::Runtime::new().unwrap();
     let pace = Pace {

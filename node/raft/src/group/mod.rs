@@ -36,7 +36,7 @@ use crate::log::ReplicaLogHandle;
 use crate::settings::Settings;
 use crate::store::{ReplicaState, ReplicaStore, StateView};
 use crate::transport::snapshot::LogHolds;
-use crate::transport::{LocalReplica, Network, Transport};
+use crate::transport::{LocalReplica, Network, Pulse, Transport};
 use crate::types::{Raft, ReplicaKey, TypeConfig};
 
 /// Everything a replica is started from.
@@ -67,6 +67,7 @@ struct Inner {
     state: Arc<ReplicaState>,
     log: ReplicaLogHandle,
     holds: Arc<LogHolds>,
+    pulse: Arc<Pulse>,
     settings: Settings,
     transport: Arc<Transport>,
     counters: Arc<Counters>,
@@ -137,6 +138,7 @@ impl Group {
             state,
             log,
             holds,
+            pulse: Arc::default(),
             settings,
             transport,
             counters,
@@ -201,6 +203,7 @@ impl Group {
             state: self.inner.state.clone(),
             log: self.inner.log.clone(),
             holds: self.inner.holds.clone(),
+            pulse: self.inner.pulse.clone(),
             votes_from: self.inner.votes_from,
         }
     }

@@ -1,7 +1,8 @@
 //! The one timer that sends the heartbeats of all groups that a member leads.
 //!
 //! openraft gives each leader a timer with a phase of its own. This timer sends all heartbeats at the same moment instead, so
-//! that they share a frame. Elections keep openraft's own deadlines.
+//! that they share a frame. It also switches off the election timer of each follower that hears its leader, because that timer
+//! would wake an idle member once a second for every replica. It is switched on again before openraft's deadline is due.
 
 use std::sync::Arc;
 use std::time::Duration;
@@ -12,7 +13,7 @@ use openraft::ServerState;
 use openraft::async_runtime::watch::WatchReceiver;
 use tokio::time::{Interval, MissedTickBehavior};
 
-use crate::settings::Settings;
+use crate::settings::{GroupSettings, Settings};
 use crate::transport::{LocalReplica, Registry};
 
 pub async fn run(registry: Arc<Registry>, settings: Settings) {
@@ -32,6 +33,10 @@ pub async fn run(registry: Arc<Registry>, settings: Settings) {
             if switches.is_tick_enabled() != needs_own_timer {
                 switches.tick(needs_own_timer);
             }
+            let may_elect = may_need_election(&replica, settings.of(replica.key.group));
+            if switches.is_elect_enabled() != may_elect {
+                switches.elect(may_elect);
+            }
         }
     }
 }
@@ -40,6 +45,12 @@ fn every(period: Duration) -> Interval {
     let mut interval = tokio::time::interval(period);
     interval.set_missed_tick_behavior(MissedTickBehavior::Skip);
     interval
+}
+
+fn may_need_election(replica: &LocalReplica, settings: &GroupSettings) -> bool {
+    // The half interval allows for a heartbeat that is a little late.
+    let patience = settings.heartbeat_interval * 3 / 2;
+    !replica.pulse.has_heard_leader_within(patience) && replica.check_promise(None).is_ok()
 }
 
 fn has_followers(replica: &LocalReplica) -> bool {

@@ -6,6 +6,7 @@ use std::sync::{Arc, Mutex};
 use kotoba_state::ids::{GroupId, ReplicaId};
 use tokio::time::Instant;
 
+use super::pulse::Pulse;
 use super::snapshot::LogHolds;
 use crate::damaged::DamagedStates;
 use crate::lock::lock;
@@ -21,6 +22,7 @@ pub struct LocalReplica {
     pub state: Arc<ReplicaState>,
     pub log: ReplicaLogHandle,
     pub holds: Arc<LogHolds>,
+    pub pulse: Arc<Pulse>,
     /// It votes from then on. Before its start it may have answered a leader, whose lease is not over yet; nothing on the disk
     /// says so. None where it has never voted.
     pub votes_from: Option<Instant>,

@@ -143,7 +143,10 @@ async fn feed(
     let mut sequence = 0;
     while let Some(result) = results.next().await {
         let body = match result {
-            Ok(result) => Body::AppendAnswer(to_bytes(&result).into()),
+            Ok(result) => {
+                replica.pulse.note(&result);
+                Body::AppendAnswer(to_bytes(&result).into())
+            }
             Err(fatal) => Body::Error(fatal.to_string()),
         };
         let answer = RaftMessage {

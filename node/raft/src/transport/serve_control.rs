@@ -45,6 +45,7 @@ async fn handle(registry: &Registry, message: &RaftMessage) -> Result<Body, Stri
     match &message.body {
         Some(Body::AppendRequest(bytes)) => {
             let answer = heartbeat(&replica, decode(bytes)?).await?;
+            replica.pulse.note(&answer);
             Ok(Body::AppendAnswer(to_bytes(&answer).into()))
         }
         Some(Body::VoteRequest(bytes)) => {

@@ -11,7 +11,7 @@ use crate::Gateway;
 use crate::failure::{Failure, code};
 use crate::schema::Decoded;
 
-/// A change takes three passes. The builder changes the schema too, which can add more.
+/// One pass writes the schema, one waits for its fence, and one finds nothing left to do. Index builds can cause more passes.
 const MAX_PASSES: usize = 16;
 
 impl Gateway {

@@ -48,8 +48,7 @@ impl Gateway {
                 }
                 // Behind the fence no member enforces it any more.
                 let version = self.schemas.get()?.newest.version;
-                self.wait_for_schema(self.request_timeout, |schema| (schema.fenced >= version).then_some(()))
-                    .await?;
+                self.await_effect(|schema| schema.fenced >= version).await?;
             }
             Command::CreateLookupIndex { if_not_exists: true } => {}
             Command::CreateLookupIndex { if_not_exists: false } => {
@@ -94,8 +93,7 @@ impl Gateway {
             _ if !is_constraint => {
                 // Followers and recoveries have the index from its fence on, which must come before the client's next write.
                 let is_fenced = |schema: &Schema| schema.rule(id).is_none_or(|rule| rule.since <= schema.fenced);
-                self.wait_for_schema(self.request_timeout, |schema| is_fenced(schema).then_some(()))
-                    .await?;
+                self.await_effect(is_fenced).await?;
                 Ok(is_new)
             }
             Some(Some(State::Online)) => self.check_built_before_read_only(id).map(|()| is_new),
@@ -210,6 +208,16 @@ impl Gateway {
             Some(reason) => Err(Failure::new(code::ACCESS_MODE, reason)),
             None => Ok(()),
         }
+    }
+
+    /// Waits until a change of the schema holds for all writers.
+    async fn await_effect(&self, is_fenced: impl Fn(&Schema) -> bool) -> Result<(), Failure> {
+        let fenced = self.wait_for_schema(self.request_timeout, |schema| is_fenced(schema).then_some(()));
+        let message = "the change of the schema is recorded, but does not yet hold in every partition: check `kotoba health`, \
+            and repeat the statement with IF NOT EXISTS or IF EXISTS";
+        fenced
+            .await?
+            .ok_or_else(|| Failure::new(code::UNKNOWN_OUTCOME, message))
     }
 
     /// None where the time is over.

@@ -3,7 +3,7 @@
 use std::sync::Mutex;
 use std::time::Duration;
 
-use openraft::raft::StreamAppendError;
+use openraft::raft::AppendError;
 use tokio::time::Instant;
 
 use crate::lock::lock;
@@ -17,7 +17,7 @@ pub struct Pulse {
 impl Pulse {
     /// Notes the answer that the replica gave to an append request. A deposed leader does not count as heard.
     pub fn note(&self, answer: &AppendResult) {
-        if !matches!(answer, Err(StreamAppendError::HigherVote(_))) {
+        if !matches!(answer, Err(AppendError::HigherVote(_))) {
             *lock(&self.heard_at) = Some(Instant::now());
         }
     }

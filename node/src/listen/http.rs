@@ -1,7 +1,8 @@
 //! HTTP/1 connections, and the routes of probes and metrics: `/livez`, `/readyz`, `/metrics`.
 //!
 //! `/livez` says the process runs its event loop; it never depends on a quorum, or a lost majority would restart
-//! the members that are left. `/readyz` says this member serves clients, or which part is missing.
+//! the members that are left. `/readyz` says this member serves clients, or which part is missing. `/readyz?in-sync` also
+//! requires that its replicas have caught up. That is a parameter and not a route, because earlier releases ignore parameters.
 
 use std::io;
 use std::sync::Arc;
@@ -9,9 +10,10 @@ use std::time::Duration;
 
 use axum::Router;
 use axum::extract::State;
-use axum::http::{HeaderMap, Request, StatusCode, header};
+use axum::http::{HeaderMap, Request, StatusCode, Uri, header};
 use axum::response::{IntoResponse, Response};
 use axum::routing::get;
+use futures::future::BoxFuture;
 use futures::{Stream, StreamExt};
 use hyper::body::Incoming;
 use hyper::server::conn::http1;
@@ -37,6 +39,8 @@ const MAX_CONNECTION_AGE: Duration = Duration::from_secs(10 * 60);
 pub trait Probes: Send + Sync + 'static {
     /// `Ok` when clients are served; else what is missing, in one line.
     fn ready(&self) -> Result<(), String>;
+    /// Returns why the cluster cannot count on the replicas of this member.
+    fn in_sync(&self) -> BoxFuture<'_, Result<(), String>>;
     /// What a ready member cannot do at present, in one line.
     fn restriction(&self) -> Option<String>;
     /// The metrics. May read files, and so block for a moment.
@@ -109,8 +113,12 @@ pub async fn serve_connection(connection: Connection, routes: Router, cancel: Ca
     let _ = timeout(MAX_CONNECTION_AGE, served).await;
 }
 
-async fn ready(State(probes): State<Arc<dyn Probes>>) -> Response {
-    match probes.ready() {
+async fn ready(State(probes): State<Arc<dyn Probes>>, uri: Uri) -> Response {
+    let mut verdict = probes.ready();
+    if verdict.is_ok() && uri.query() == Some("in-sync") {
+        verdict = probes.in_sync().await;
+    }
+    match verdict {
         Ok(()) => match probes.restriction() {
             // Still ready: taken out of service it would serve no reads either.
             Some(restriction) => format!("ok, but {restriction}\n").into_response(),

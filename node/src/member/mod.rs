@@ -10,6 +10,7 @@ pub mod directory;
 pub mod findings;
 mod founding;
 pub mod identity;
+pub mod in_sync;
 mod leadership_transfer;
 mod ready;
 mod regions;

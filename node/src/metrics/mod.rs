@@ -16,6 +16,7 @@ mod text;
 use std::sync::Arc;
 use std::time::SystemTime;
 
+use futures::future::BoxFuture;
 use prometheus_client::metrics::gauge::ConstGauge;
 use prometheus_client::metrics::info::Info;
 use prometheus_client::registry::Registry;
@@ -25,12 +26,14 @@ use crate::disk_space::Mib;
 use crate::listen::http::{MetricsFormat, Probes};
 use crate::listen::{Connections, client_connections};
 use crate::member::Process;
+use crate::member::in_sync::SyncCheck;
 use crate::member::runtime::MemberRuntime;
 
 /// Answers the probes and gives the metrics.
 pub struct Metrics {
     process: Arc<Process>,
     begun: SystemTime,
+    sync: SyncCheck,
     /// What clients asked of this process.
     pub requests: Requests,
     pub client_connections: Arc<Connections>,
@@ -40,6 +43,7 @@ impl Metrics {
     pub fn new(process: Arc<Process>) -> Self {
         Metrics {
             begun: SystemTime::now(),
+            sync: SyncCheck::default(),
             requests: Requests::default(),
             client_connections: Arc::new(client_connections(process.config.max_connections)),
             process,
@@ -94,6 +98,13 @@ impl Metrics {
 impl Probes for Metrics {
     fn ready(&self) -> Result<(), String> {
         self.process.ready()
+    }
+
+    fn in_sync(&self) -> BoxFuture<'_, Result<(), String>> {
+        Box::pin(async {
+            let running = self.process.running().ok_or("this member does not run")?;
+            self.sync.check(&running).await
+        })
     }
 
     fn restriction(&self) -> Option<String> {

@@ -28,7 +28,7 @@ fn full_members(status: &GetStatusResponse) -> Vec<u64> {
 }
 
 /// What the port of the probes answers.
-async fn probe(cluster: &Cluster, member: u64, path: &str) -> String {
+pub async fn probe(cluster: &Cluster, member: u64, path: &str) -> String {
     use tokio::io::{AsyncReadExt, AsyncWriteExt};
     let address = cluster.host(member).addresses.http;
     let mut connection = tokio::net::TcpStream::connect(address).await.unwrap();

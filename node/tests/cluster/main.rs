@@ -34,6 +34,7 @@ mod founding;
 mod full_disk;
 mod graph;
 mod growth;
+mod in_sync;
 mod isolation;
 mod leader_loss;
 mod leaders;

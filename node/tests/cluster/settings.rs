@@ -17,6 +17,7 @@ pub struct Pace {
     /// Entries after which a log is shortened, and entries that stay.
     pub snapshot_every_entries: u64,
     pub kept_entries: u64,
+    pub snapshot_bytes_per_s: u64,
     pub cluster_id: &'static str,
     pub membership: MembershipConfig,
     pub integrity: IntegrityConfig,
@@ -37,6 +38,7 @@ impl Default for Pace {
         Pace {
             snapshot_every_entries: 1_000,
             kept_entries: 500,
+            snapshot_bytes_per_s: 64 << 20,
             cluster_id: crate::cluster::CLUSTER,
             membership: MembershipConfig::default(),
             integrity: IntegrityConfig::default(),
@@ -122,6 +124,7 @@ impl Pace {
             partition: timing,
             log_cache_bytes: 8 << 20,
             state_cache_bytes: self.state_cache_bytes,
+            snapshot_bytes_per_s: self.snapshot_bytes_per_s,
             checkpoint_age: Duration::from_millis(300),
             propose_timeout: Duration::from_secs(5),
             barrier_timeout: Duration::from_secs(2),

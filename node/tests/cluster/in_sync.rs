@@ -1,0 +1,55 @@
+//! The readiness probe of Kubernetes fails while a member catches up, so that no other member is evicted meanwhile.
+
+use std::time::Duration;
+
+use crate::changes::workload::execute;
+use crate::cluster::Cluster;
+use crate::full_disk::probe;
+use crate::settings::Pace;
+use crate::wait::{ensure, run, until};
+
+async fn probe_says(cluster: &Cluster, member: u64, words: &str) {
+    until(words, || async {
+        let answer = probe(cluster, member, "/readyz?in-sync").await;
+        ensure(answer.contains(words), || answer)
+    })
+    .await;
+}
+
+#[test]
+fn a_member_that_receives_a_snapshot_is_ready_only_when_another_can_be_spared() {
+    run(async {
+        let pace = Pace {
+            snapshot_bytes_per_s: 128 << 10,
+            ..Pace::with_short_log()
+        };
+        let mut cluster = Cluster::with(pace, 3, 1).await;
+        probe_says(&cluster, 3, "200 OK").await;
+        cluster.stop(3).await;
+        let write = "CREATE ({ids: [n IN range(1, 700) | randomUUID()]})";
+        for _ in 0..80 {
+            execute(&cluster.client_of(1), write, [0, 0]).await.unwrap();
+        }
+        until("logs that lack the first of these writes", || async {
+            let groups = [1, 2].map(|member| cluster.running(member).groups.list());
+            let is_purged =
+                |groups: &Vec<kotoba_raft::Group>| groups.iter().any(|group| group.observe().purged_index > 40);
+            ensure(groups.iter().all(is_purged), String::new)
+        })
+        .await;
+
+        cluster.start(3).await;
+        probe_says(&cluster, 3, "1 replicas of this member are catching up").await;
+        assert!(probe(&cluster, 3, "/readyz").await.contains("200 OK"));
+        probe_says(&cluster, 2, "200 OK").await;
+        probe_says(&cluster, 3, "200 OK").await;
+        cluster.stop(1).await;
+        execute(
+            &cluster.impatient_client_of(2, Duration::from_secs(5)),
+            "CREATE ()",
+            [0, 0],
+        )
+        .await
+        .unwrap();
+    });
+}

@@ -48,13 +48,13 @@ pub async fn back_up_cluster(
     progress: &dyn Progress,
 ) -> Result<Listed, Error> {
     let calls = BackupCalls(cluster.clone());
-    let cluster_id = cluster.get_status().await?.cluster_id;
+    let status = cluster.get_status().await?;
     let users = match options.with_users {
         true => Some(users::of_cluster(cluster).await?),
         false => None,
     };
     if !options.anew
-        && let Some(head) = unfinished(store, &cluster_id, &options.tag).await?
+        && let Some(head) = unfinished(store, &status.cluster_id, &options.tag).await?
     {
         progress.remark(&format!(
             "resuming the backup {}, which contains the graph as of {}; use --anew to start a new backup instead",
@@ -68,7 +68,7 @@ pub async fn back_up_cluster(
             done => return done,
         }
     }
-    let head = open(&calls, &options.tag, progress).await?;
+    let head = open(&calls, &options.tag, users::is_access_restricted(&status), progress).await?;
     let snapshot = head.to_snapshot();
     match Writer::begin(store, head, progress).await {
         Ok(writer) => write(&calls, snapshot, writer, users, options).await,
@@ -98,7 +98,12 @@ async fn unfinished(store: &Store, cluster_id: &str, tag: &str) -> Result<Option
     Ok(None)
 }
 
-async fn open(calls: &BackupCalls, tag: &str, progress: &dyn Progress) -> Result<Head, Error> {
+async fn open(
+    calls: &BackupCalls,
+    tag: &str,
+    is_access_restricted: bool,
+    progress: &dyn Progress,
+) -> Result<Head, Error> {
     let now = Timestamp::now();
     let opened = calls.open(Head::new_id(now)).await?;
     let snapshot = opened
@@ -123,6 +128,7 @@ async fn open(calls: &BackupCalls, tag: &str, progress: &dyn Progress) -> Result
         partition_count: opened.partition_count,
         next_sequence: opened.next_sequence,
         change_stream: Some(opened.change_stream).filter(|stream| *stream > 0),
+        is_access_restricted,
         schema: opened.schema.into(),
     })
 }

@@ -100,6 +100,10 @@ pub async fn back_up_disks(
         level: catalogue.level.max(crate::manifest::FIRST_LEVEL),
         id: Head::new_id(now),
         change_stream: None,
+        is_access_restricted: catalogue
+            .access
+            .anonymous
+            .is_some_and(|role| role != kotoba_state::meta::Role::Admin),
         cluster_id: disks.cluster_id.clone(),
         restored_from: catalogue.restored_from().map(str::to_owned),
         // No other command takes it up: the disks may have changed by then.

@@ -36,8 +36,9 @@ pub use listing::{Choice, Listed, State, choose, list};
 pub use manifest::{Head, Manifest, Totals};
 pub use promote::{promote, switch_over};
 pub use prune::{Retention, Series, prune};
-pub use restore::{Goal, restore, restore_as};
+pub use restore::{Goal, Logins, restore, restore_as};
 pub use store::{Store, StoreOptions};
+pub use users::is_access_restricted;
 pub use verify::verify;
 
 /// Hears how long work goes.
@@ -46,6 +47,10 @@ pub trait Progress: Sync {
     fn advance(&self, doing: &'static str, done: u64, total: u64, bytes: u64);
     /// What the user should know, although the work goes on.
     fn remark(&self, text: &str);
+    /// An archiver or a follower gives up when one of its steps has failed for this long.
+    fn patience(&self) -> std::time::Duration {
+        std::time::Duration::MAX
+    }
 }
 
 impl Progress for () {

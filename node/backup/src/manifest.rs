@@ -49,6 +49,9 @@ pub struct Head {
     /// The change stream that continues the snapshot, if the cluster recorded its changes.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub change_stream: Option<u64>,
+    /// Clients without a login did not have all rights. Backups of earlier releases do not record this.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub is_access_restricted: bool,
     /// The definitions of indexes and constraints.
     #[serde(serialize_with = "to_base64", deserialize_with = "from_base64")]
     pub schema: Vec<u8>,

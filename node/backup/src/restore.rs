@@ -35,6 +35,15 @@ pub enum Goal {
     At(Target),
 }
 
+/// What a restore does about the access to the cluster.
+#[derive(Clone, Copy, Debug, Default)]
+pub struct Logins {
+    /// The users of the backup are restored.
+    pub with_users: bool,
+    /// The restore is refused if the backup's cluster restricted its clients and this one does not.
+    pub refuses_opening: bool,
+}
+
 /// Gives the backup that the cluster now holds. Where none is named, that is the one which the cluster has begun with.
 pub async fn restore(
     cluster: &KotobaCluster,
@@ -43,7 +52,11 @@ pub async fn restore(
     with_users: bool,
     progress: &dyn Progress,
 ) -> Result<Listed, Error> {
-    restore_as(cluster, store, choice, Goal::Backup, with_users, progress).await
+    let logins = Logins {
+        with_users,
+        refuses_opening: false,
+    };
+    restore_as(cluster, store, choice, Goal::Backup, logins, progress).await
 }
 
 /// Does the same as [`restore`] for any goal.
@@ -52,10 +65,11 @@ pub async fn restore_as(
     store: &Store,
     choice: &Choice,
     goal: Goal,
-    with_users: bool,
+    logins: Logins,
     progress: &dyn Progress,
 ) -> Result<Listed, Error> {
     let status = cluster.get_status().await?;
+    let is_open = !users::is_access_restricted(&status);
     let begun = status.restore;
     let choice = match begun.as_ref().filter(|_| choice.backup.is_none()) {
         Some(begun) => &Choice {
@@ -91,7 +105,14 @@ pub async fn restore_as(
     }
     let manifest = backup.manifest(store)?;
     manifest.remarks.iter().for_each(|remark| progress.remark(remark));
-    if with_users {
+    if logins.refuses_opening && is_open && manifest.head.is_access_restricted {
+        return Err(Error::Usage(format!(
+            "the cluster of the backup {} required a login, but this one would give every client all rights: set spec.access \
+             to {{}} to require a login, or spec.access.anonymous to Admin to open the data",
+            backup.id
+        )));
+    }
+    if logins.with_users {
         users::check_restore(cluster, manifest).await?;
     }
     let calls = BackupCalls(cluster.clone());
@@ -104,7 +125,7 @@ pub async fn restore_as(
         return Err(ClusterError::Protocol(format!("a cluster of {partition_count} partitions")).into());
     }
     // The users come first, so that they exist when the cluster opens.
-    if let Some(saved) = manifest.users.as_ref().filter(|_| with_users) {
+    if let Some(saved) = manifest.users.as_ref().filter(|_| logins.with_users) {
         users::restore(cluster, saved, progress).await?;
     }
     let sender = Sender {

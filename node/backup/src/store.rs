@@ -1,4 +1,6 @@
-//! Where backups lie: a folder, or a prefix in an S3 bucket. Each has the folder `CLUSTER_ID/BACKUP_ID` there.
+//! Where backups lie: a folder, or a prefix in a bucket. Each has the folder `CLUSTER_ID/BACKUP_ID` there.
+
+pub(crate) mod cloud;
 
 use std::io;
 use std::ops::Range;
@@ -9,25 +11,20 @@ use std::time::Duration;
 
 use bytes::Bytes;
 use kotoba_proto::error::error_chain;
-use object_store::aws::{AmazonS3Builder, AmazonS3ConfigKey, Checksum};
 use object_store::local::LocalFileSystem;
 use object_store::path::{Path, PathPart};
-use object_store::prefix::PrefixStore;
-use object_store::{Certificate, ClientOptions, ObjectStore, ObjectStoreExt, PutPayload, RetryConfig};
+use object_store::{ObjectStore, ObjectStoreExt, PutPayload};
 
+use self::cloud::Cloud;
 use crate::{Error, Progress, blocking};
 
-/// One object, up to 16 MiB, may take so many times the patience.
-const PATIENCE_OF_AN_OBJECT: u32 = 4;
 /// A request that gets no answer in that time is sent so often in all.
 const ATTEMPTS_WITHOUT_ANSWER: usize = 3;
 const PROBE_WITHIN: Duration = Duration::from_secs(3);
-const NO_KEYS: &str =
-    "AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY are not set, so the identity of the machine or pod was used";
 
 #[derive(Clone, Debug)]
 pub struct StoreOptions {
-    /// Of a server other than Amazon's.
+    /// The URL of a server that takes the place of the cloud's own.
     pub endpoint: Option<String>,
     /// PEM; trusted beside the usual authorities.
     pub ca_file: Option<PathBuf>,
@@ -43,7 +40,8 @@ pub struct Store {
     /// Of a bucket: the same, but no request is sent again.
     without_retries: Option<Arc<dyn ObjectStore>>,
     url: String,
-    has_no_keys: bool,
+    /// Names the variables for keys, if none of them is set.
+    missing_keys: Option<&'static str>,
     /// This is set if the store is a folder.
     root: Option<PathBuf>,
     /// This is set if the store is a bucket.
@@ -64,15 +62,21 @@ pub(crate) struct Object {
 }
 
 impl Store {
-    /// `s3://BUCKET/PREFIX`, or a folder. Keys and region come from the environment, as with Amazon's tools.
+    /// Opens a folder, or a URL with the scheme `s3`, `gs` or `az`.
     pub fn open(url: &str, options: &StoreOptions) -> Result<Self, Error> {
+        let bucket = |cloud, place| {
+            cloud::open(cloud, place, options).map_err(|cause| Error::Usage(format!("cannot use {url}: {cause}")))
+        };
         let store = match url.split_once("://") {
-            Some(("s3", place)) => bucket(place, options)?,
+            Some(("s3", place)) => bucket(Cloud::Amazon, place)?,
+            Some(("gs", place)) => bucket(Cloud::Google, place)?,
+            Some(("az", place)) => bucket(Cloud::Azure, place)?,
             Some(("file", path)) => folder(path, options)?,
             None => folder(url, options)?,
             Some((scheme, _)) => {
                 return Err(Error::Usage(format!(
-                    "a store must be a folder or s3://BUCKET/PREFIX, not {scheme}://; give the address of an S3 server with --endpoint"
+                    "a store must be a folder, s3://BUCKET/PREFIX, gs://BUCKET/PREFIX or az://CONTAINER/PREFIX, not {scheme}://; \
+                     give the address of a server with --endpoint"
                 )));
             }
         };
@@ -85,7 +89,7 @@ impl Store {
             objects: Arc::new(objects),
             without_retries: None,
             url: String::new(),
-            has_no_keys: false,
+            missing_keys: None,
             root: None,
             request_timeout: None,
         }
@@ -215,14 +219,14 @@ impl Store {
             cause = format!("{cause}: {root}");
         }
         cause = without_xml(&cause).unwrap_or(cause);
-        if self.has_no_keys {
-            cause = format!("{cause} ({NO_KEYS})");
+        if let Some(keys) = self.missing_keys {
+            cause = format!("{cause} ({keys} are not set, so the identity of the machine or pod was used)");
         }
         cause
     }
 }
 
-/// Of the document with which an S3 server refuses a request, the code and the message stay.
+/// Of the document with which a server refuses a request, the code and the message stay.
 fn without_xml(cause: &str) -> Option<String> {
     let (before, document) = cause.split_at(cause.find('<')?);
     let element = |name: &str| Some(document.split_once(&format!("<{name}>"))?.1.split_once('<')?.0);
@@ -271,103 +275,4 @@ fn list_directory(directory: &std::path::Path, prefix: &Path) -> io::Result<Cont
         }
     }
     Ok(contents)
-}
-
-/// Takes the settings of S3 from variables. A Secret that was made with `echo` gives them a line break, which is removed.
-pub(crate) fn s3_settings(
-    variables: impl Iterator<Item = (String, String)>,
-    is_amazon: bool,
-) -> Result<AmazonS3Builder, String> {
-    let mut builder = AmazonS3Builder::new();
-    for (name, value) in variables.filter(|(name, _)| name.starts_with("AWS_")) {
-        let Ok(key) = name.to_ascii_lowercase().parse() else {
-            continue;
-        };
-        let value = value.trim_start_matches('\u{feff}').trim();
-        // The library panics on a value that cannot be sent in a header.
-        if value.contains(char::is_control) && !matches!(key, AmazonS3ConfigKey::Client(_)) {
-            return Err(format!("{name} contains a line break or another control character"));
-        }
-        builder = builder.with_config(key, value);
-    }
-    // A bucket with Object Lock demands a checksum. Some other servers refuse one.
-    let chosen = [
-        AmazonS3ConfigKey::Checksum,
-        AmazonS3ConfigKey::Endpoint,
-        AmazonS3ConfigKey::S3Endpoint,
-    ];
-    if is_amazon && chosen.iter().all(|key| builder.get_config_value(key).is_none()) {
-        builder = builder.with_checksum_algorithm(Checksum::SHA256);
-    }
-    Ok(builder)
-}
-
-fn bucket(place: &str, options: &StoreOptions) -> Result<Store, Error> {
-    let wrong = |cause: &dyn std::fmt::Display| Error::Usage(format!("cannot use s3://{place}: {cause}"));
-    let (bucket, prefix) = place.split_once('/').unwrap_or((place, ""));
-    if bucket.is_empty() || !bucket.chars().all(|c| c.is_ascii_alphanumeric() || "-._".contains(c)) {
-        return Err(wrong(&"write s3://BUCKET/PREFIX, and name a server with --endpoint"));
-    }
-    // Fails where the program has installed one already.
-    #[allow(
-        deprecated,
-        reason = "ring has no post-quantum key exchange, but is the one provider of the workspace"
-    )]
-    let _ = rustls::crypto::ring::default_provider().install_default();
-    let mut client = ClientOptions::new()
-        // Only an endpoint that says http:// is asked without TLS.
-        .with_allow_http(true)
-        .with_timeout(options.patience * PATIENCE_OF_AN_OBJECT);
-    for authority in authorities(options).map_err(|cause| wrong(&cause))? {
-        client = client.with_root_certificate(authority);
-    }
-    let variables =
-        std::env::vars_os().filter_map(|(name, value)| name.into_string().ok().zip(value.into_string().ok()));
-    let mut builder = s3_settings(variables, options.endpoint.is_none())
-        .map_err(|cause| wrong(&cause))?
-        .with_bucket_name(bucket)
-        .with_client_options(client)
-        // Not every server has the call for many at once.
-        .with_disable_bulk_delete(true);
-    if let Some(endpoint) = &options.endpoint {
-        let is_url = reqwest::Url::parse(endpoint).is_ok_and(|url| matches!(url.scheme(), "http" | "https"));
-        if !is_url || endpoint.contains(char::is_whitespace) {
-            return Err(wrong(&format!(
-                "the endpoint {endpoint:?} is not a URL such as https://s3.example:9000"
-            )));
-        }
-        builder = builder.with_config(AmazonS3ConfigKey::S3Endpoint, endpoint);
-    }
-    let has_no_keys = builder.get_config_value(&AmazonS3ConfigKey::AccessKeyId).is_none();
-    let prefix = Path::parse(prefix).map_err(|error| wrong(&error))?;
-    let with_retries = |max_retries| {
-        let retry = RetryConfig {
-            retry_timeout: options.patience,
-            max_retries,
-            ..RetryConfig::default()
-        };
-        let bucket = builder
-            .clone()
-            .with_retry(retry)
-            .build()
-            .map_err(|error| wrong(&error))?;
-        Ok::<_, Error>(PrefixStore::new(bucket, prefix.clone()))
-    };
-    Ok(Store {
-        without_retries: Some(Arc::new(with_retries(0)?)),
-        has_no_keys,
-        request_timeout: Some(options.patience * PATIENCE_OF_AN_OBJECT),
-        ..Store::of(with_retries(100)?)
-    })
-}
-
-fn authorities(options: &StoreOptions) -> Result<Vec<Certificate>, String> {
-    let usual = kotoba_tls::trusted_authorities().into_iter();
-    let mut all = Vec::from_iter(usual.filter_map(|root| Certificate::from_der(&root).ok()));
-    if let Some(file) = &options.ca_file {
-        let pem = std::fs::read(file).map_err(|error| format!("cannot read {}: {error}", file.display()))?;
-        let own = Certificate::from_pem_bundle(&pem).ok().filter(|own| !own.is_empty());
-        all.extend(own.ok_or_else(|| format!("{} holds no certificate in PEM", file.display()))?);
-    }
-    Ok(all)
 }

@@ -6,7 +6,7 @@ use kotoba_graph::change::Batch;
 use kotoba_proto::ClusterError;
 use kotoba_proto::cluster::ChangeCalls;
 use kotoba_proto::v1::ReadChangesRequest;
-use tokio::time::sleep;
+use tokio::time::{Instant, sleep};
 
 use crate::transfer::read_page;
 use crate::{Error, Progress};
@@ -53,9 +53,10 @@ pub(crate) async fn persistently<T, Work: Future<Output = Result<T, Error>>>(
     work: impl Fn() -> Work,
 ) -> Result<T, Error> {
     let mut said = String::new();
+    let began = Instant::now();
     loop {
         match work().await {
-            Err(error) if error.is_resumable() => {
+            Err(error) if error.is_resumable() && began.elapsed() < progress.patience() => {
                 if std::mem::replace(&mut said, error.to_string()) != said {
                     progress.remark(&format!("{what} has failed, and is being retried: {said}"));
                 }

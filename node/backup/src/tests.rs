@@ -73,6 +73,7 @@ fn head(cluster_id: &str, days_ago: i64) -> Head {
     Head {
         level: 1,
         change_stream: None,
+        is_access_restricted: false,
         id: Head::new_id(jiff::Timestamp::from_millisecond(time_ms).unwrap()),
         cluster_id: cluster_id.to_owned(),
         restored_from: None,
@@ -320,7 +321,9 @@ fn a_store_that_cannot_be_is_refused_before_any_request() {
         ..options()
     };
     for (url, options, expected) in [
-        ("gs://bucket", options(), "not gs://"),
+        ("ftp://bucket", options(), "not ftp://"),
+        ("az://host:1/container", options(), "az://CONTAINER/PREFIX"),
+        ("gs://bucket", endpoint("localhost:9000"), "is not a URL"),
         ("s3://", options(), "s3://BUCKET/PREFIX"),
         ("s3://host:9000/bucket", options(), "--endpoint"),
         ("s3://bucket", endpoint("localhost:9000"), "is not a URL"),
@@ -505,7 +508,7 @@ mod disks {
 fn objects_for_amazon_carry_the_checksum_that_object_lock_demands() {
     let checksum = |is_amazon, variable: (&str, &str)| {
         let variables = [(variable.0.to_owned(), variable.1.to_owned())];
-        let settings = crate::store::s3_settings(variables.into_iter(), is_amazon).unwrap();
+        let settings = crate::store::cloud::s3_settings(variables.into_iter(), is_amazon).unwrap();
         settings.get_config_value(&object_store::aws::AmazonS3ConfigKey::Checksum)
     };
     assert!(checksum(true, ("AWS_REGION", "eu-west-1")).is_some());

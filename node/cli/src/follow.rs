@@ -125,7 +125,7 @@ pub(super) async fn run(
     let record = match command {
         FollowCommand::Status => status_record(&backup::follow_status(&follower).await?),
         FollowCommand::Run(args) => {
-            let shown = Shown::without_bar();
+            let shown = Shown::endless(args.report.is_some());
             let followed = async {
                 backup::follow(&args.login.connect(&args.source, client)?, &follower, &shown).await?;
                 shown.remark("the follower was promoted, so there is nothing more to apply");

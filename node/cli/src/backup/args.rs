@@ -16,12 +16,12 @@ pub enum BackupCommand {
     Prune(PruneArgs),
 }
 
-/// Back up one snapshot of the whole graph to a folder or an S3 bucket
+/// Back up one snapshot of the whole graph to a folder or a bucket
 #[derive(Debug, Args)]
 #[command(after_help = "\
 Clients can keep writing during a backup, which slows down to leave them capacity. If a backup is interrupted, run the
 same command again within an hour to resume it. S3 credentials are read from AWS_ACCESS_KEY_ID and
-AWS_SECRET_ACCESS_KEY, and the region from AWS_REGION. See docs/backups.md.
+AWS_SECRET_ACCESS_KEY, and the region from AWS_REGION. See docs/backups.md, and docs/stores.md for other clouds.
 
 Examples:
   kotoba backup create backups/
@@ -76,7 +76,7 @@ pub struct ArchiveArgs {
     pub interval_s: u16,
 }
 
-/// List the backups in a folder or an S3 bucket, oldest first
+/// List the backups in a folder or a bucket, oldest first
 #[derive(Debug, Args)]
 #[command(after_help = "Examples:
   kotoba backup list backups/
@@ -162,6 +162,9 @@ pub struct RestoreArgs {
     /// Make the cluster a follower, which takes no writes; `kotoba follow run` then keeps it up to date
     #[arg(long, conflicts_with_all = ["to", "with_users"])]
     pub follower: bool,
+    /// For the operator's jobs: refuse to restore a cluster that required a login into one that does not
+    #[arg(long, env = "KOTOBA_REFUSE_OPENING", hide = true)]
+    pub refuse_opening: bool,
 }
 
 impl RestoreArgs {
@@ -176,12 +179,12 @@ impl RestoreArgs {
 
 #[derive(Debug, Args)]
 pub struct StoreArgs {
-    /// Location of the backups: a folder, or s3://BUCKET/PREFIX
+    /// Location of the backups: a folder, s3://BUCKET/PREFIX, gs://BUCKET/PREFIX or az://CONTAINER/PREFIX
     pub store: String,
-    /// URL of the S3 server, if it is not Amazon S3
+    /// URL of the server, if it is not that of Amazon, Google or Azure; the variable applies only to s3://
     #[arg(long, value_name = "URL", env = "AWS_ENDPOINT_URL", help_heading = "Store")]
     pub endpoint: Option<String>,
-    /// PEM file of an additional certificate authority to trust for the S3 server
+    /// PEM file of an additional certificate authority to trust for the server
     #[arg(long, value_name = "FILE", env = "AWS_CA_BUNDLE", help_heading = "Store")]
     pub store_ca: Option<PathBuf>,
     /// For the operator's jobs: the result as JSON, or the error, goes into this file, too

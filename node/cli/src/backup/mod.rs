@@ -12,8 +12,8 @@ pub use args::{BackupCommand, RestoreArgs};
 use futures::future::LocalBoxFuture;
 use indicatif::HumanBytes;
 use kotoba_backup::{
-    self as backup, ArchiveOptions, Choice, CreateOptions, Disks, Error, Goal, Listed, Manifest, Progress, Retention,
-    Series, State, Store, StoreOptions, Target,
+    self as backup, ArchiveOptions, Choice, CreateOptions, Disks, Error, Goal, Listed, Logins, Manifest, Progress,
+    Retention, Series, State, Store, StoreOptions, Target,
 };
 use kotoba_graph::change::time_text;
 use kotoba_proto::{KotobaCluster, Options};
@@ -44,8 +44,8 @@ pub(super) async fn run(
     host: &dyn Host,
     output: &mut Output<impl Write>,
 ) -> Result<(), CliError> {
-    let shown = match command {
-        BackupCommand::Archive(_) => Shown::without_bar(),
+    let shown = match &command {
+        BackupCommand::Archive(args) => Shown::endless(args.store.report.is_some()),
         _ => Shown::new(output.format),
     };
     let records = match &command {
@@ -123,11 +123,21 @@ pub(super) async fn run_restore(
             &store,
             &args.choice.to_choice(),
             args.goal(),
-            args.with_users,
+            Logins {
+                with_users: args.with_users,
+                refuses_opening: args.refuse_opening,
+            },
             &shown,
         )
         .await
         .map_err(resumable)?;
+        if restored.manifest(&store)?.head.is_access_restricted
+            && !backup::is_access_restricted(&cluster.get_status().await?)
+        {
+            shown.remark(
+                "the cluster of this backup required a login, but this one gives every client all rights: see docs/security.md",
+            );
+        }
         if restored.manifest(&store)?.users.is_some() && !args.with_users && !args.follower {
             shown.remark(
                 "the users of the backup were not restored; run the command again with --with-users to add them",
@@ -242,7 +252,7 @@ async fn drill(args: &DrillArgs, client: &ClientArgs, host: &dyn Host, shown: &S
         .await
         .map_err(CliError::Refused)?;
     let restored = async {
-        backup::restore_as(&cluster, &store, &choice, goal, false, shown).await?;
+        backup::restore_as(&cluster, &store, &choice, goal, Logins::default(), shown).await?;
         Ok::<_, Error>(
             cluster
                 .get_status()
@@ -276,10 +286,13 @@ async fn connect(client: &ClientArgs, args: &StoreArgs) -> Result<KotobaCluster,
 }
 
 async fn open(args: &StoreArgs, client: &ClientArgs, may_create: bool, shown: &Shown) -> Result<Store, Error> {
+    // The credentials of another cloud must not go to an S3 server that the environment happens to name.
+    let is_foreign = !args.store.starts_with("s3://") && args.endpoint == std::env::var("AWS_ENDPOINT_URL").ok();
     let options = StoreOptions {
         endpoint: args
             .endpoint
             .as_ref()
+            .filter(|_| !is_foreign)
             .map(|endpoint| endpoint.trim().to_owned())
             .filter(|endpoint| !endpoint.is_empty()),
         ca_file: args.store_ca.clone(),

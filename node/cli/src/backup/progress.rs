@@ -10,14 +10,25 @@ use crate::output::Format;
 use crate::progress::Bar;
 
 const LINE_EVERY: Duration = Duration::from_secs(30);
+/// A job on Kubernetes ends when it has failed for this long. Its error then reaches a condition, and its next start reads the
+/// keys and certificates again.
+const PATIENCE_OF_A_JOB: Duration = Duration::from_secs(15);
 
 pub struct Shown {
     bar: Bar,
     said: Mutex<Instant>,
+    patience: Duration,
 }
 
 impl Shown {
     /// For work that has no end.
+    pub fn endless(is_job: bool) -> Self {
+        Shown {
+            patience: if is_job { PATIENCE_OF_A_JOB } else { Duration::MAX },
+            ..Shown::without_bar()
+        }
+    }
+
     pub fn without_bar() -> Self {
         Shown::new(Format::Json)
     }
@@ -26,6 +37,7 @@ impl Shown {
         Shown {
             bar: Bar::start(format, 1),
             said: Mutex::new(Instant::now()),
+            patience: Duration::MAX,
         }
     }
 }
@@ -50,5 +62,9 @@ impl Progress for Shown {
 
     fn remark(&self, text: &str) {
         self.bar.say(text);
+    }
+
+    fn patience(&self) -> Duration {
+        self.patience
     }
 }

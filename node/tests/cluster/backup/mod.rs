@@ -2,8 +2,10 @@
 
 mod archive;
 mod calls;
+mod clouds;
 mod disks;
 mod follower;
+mod jobs;
 mod restore;
 mod rules;
 mod s3;

@@ -139,7 +139,7 @@ impl Seaweed {
     }
 }
 
-fn make_certificate(folder: &Path) {
+pub fn make_certificate(folder: &Path) {
     let signed = "-CA ca.crt -CAkey ca.key -addext subjectAltName=IP:127.0.0.1 -addext basicConstraints=CA:FALSE";
     for (name, more) in [("ca", ""), ("s3", signed)] {
         let line = format!(

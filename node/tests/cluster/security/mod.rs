@@ -3,6 +3,7 @@
 mod command;
 mod matrix;
 mod protocols;
+mod restore;
 mod tls;
 mod users;
 

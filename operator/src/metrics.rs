@@ -1,5 +1,6 @@
 //! What the operator measures, for `/metrics`.
 
+use std::collections::BTreeMap;
 use std::sync::Mutex;
 
 use prometheus_client::encoding::{EncodeLabelSet, EncodeLabelValue};
@@ -40,6 +41,14 @@ struct ConditionLabels {
     namespace: String,
     name: String,
     condition: &'static str,
+}
+
+#[derive(Clone, Debug, PartialEq, Eq, Hash, EncodeLabelSet)]
+struct ReasonLabels {
+    namespace: String,
+    name: String,
+    condition: String,
+    reason: String,
 }
 
 /// Name, help and value of each gauge of a cluster's backups. One without a value has no series.
@@ -86,6 +95,9 @@ pub struct Metrics {
     pass_started: Family<ClusterLabels, Gauge>,
     last_observed: Family<ClusterLabels, Gauge>,
     conditions: Family<ConditionLabels, Gauge>,
+    reasons: Family<ReasonLabels, Gauge>,
+    /// The series of `reasons` that each cluster has now.
+    current_reasons: Mutex<BTreeMap<ClusterName, Vec<ReasonLabels>>>,
     backups: [Family<ClusterLabels, Gauge>; BACKUP_GAUGES.len()],
 }
 
@@ -99,6 +111,8 @@ impl Default for Metrics {
             pass_started: Family::default(),
             last_observed: Family::default(),
             conditions: Family::default(),
+            reasons: Family::default(),
+            current_reasons: Mutex::default(),
             backups: Default::default(),
         };
         metrics.register();
@@ -116,6 +130,7 @@ impl Metrics {
         };
         metrics.pass_ended(&name, PassResult::Done, 0.0);
         metrics.set_status(&name, &KotobaClusterStatus::default());
+        metrics.set_reasons(&name, &[("Ready", "AllGood")]);
         for gauge in &metrics.backups {
             gauge.get_or_create(&labels(&name)).set(0);
         }
@@ -154,6 +169,11 @@ impl Metrics {
             "Status of a condition of the cluster: 1 for True, 0 for False, -1 for Unknown",
             self.conditions.clone(),
         );
+        registry.register(
+            "kotoba_cluster_condition_reason",
+            "The current reason of a condition of the cluster, in the label; the value is always 1",
+            self.reasons.clone(),
+        );
         for ((name, help, _), gauge) in BACKUP_GAUGES.into_iter().zip(&self.backups) {
             registry.register(name, help, gauge.clone());
         }
@@ -185,6 +205,11 @@ impl Metrics {
         let observed = status.last_observed_time.as_ref().map_or(0, |time| time.0.as_second());
         self.last_observed.get_or_create(&labels(name)).set(observed);
         self.set_backups(name, status.backups.as_ref());
+        let reasons = status
+            .conditions
+            .iter()
+            .map(|condition| (condition.type_.as_str(), condition.reason.as_str()));
+        self.set_reasons(name, &Vec::from_iter(reasons));
         for type_ in ConditionType::ALL {
             let value = match truth_of(&status.conditions, type_) {
                 ConditionStatus::True => 1,
@@ -192,6 +217,34 @@ impl Metrics {
                 ConditionStatus::Unknown => -1,
             };
             self.conditions.get_or_create(&condition_labels(name, type_)).set(value);
+        }
+    }
+
+    /// New series are added before old ones are removed, so that no scrape finds a gap.
+    fn set_reasons(&self, name: &ClusterName, reasons: &[(&str, &str)]) {
+        let series = Vec::from_iter(reasons.iter().map(|&(condition, reason)| ReasonLabels {
+            namespace: name.namespace.clone(),
+            name: name.name.clone(),
+            condition: condition.to_owned(),
+            reason: reason.to_owned(),
+        }));
+        for labels in &series {
+            self.reasons.get_or_create(labels).set(1);
+        }
+        let mut current = self
+            .current_reasons
+            .lock()
+            .expect("nothing panics while it holds this lock");
+        for labels in current
+            .remove(name)
+            .iter()
+            .flatten()
+            .filter(|labels| !series.contains(labels))
+        {
+            self.reasons.remove(labels);
+        }
+        if !series.is_empty() {
+            current.insert(name.clone(), series);
         }
     }
 
@@ -208,6 +261,7 @@ impl Metrics {
     /// Drops what was measured of a cluster that is gone.
     pub fn forget(&self, name: &ClusterName) {
         self.set_backups(name, None);
+        self.set_reasons(name, &[]);
         self.pass_started.remove(&labels(name));
         self.last_observed.remove(&labels(name));
         for type_ in ConditionType::ALL {
@@ -246,6 +300,10 @@ mod tests {
         metrics.set_status(&name, &KotobaClusterStatus::default());
         let shown = r#"kotoba_cluster_condition{namespace="graphs",name="g",condition="Ready"} -1"#;
         assert!(metrics.encode().unwrap().contains(shown));
+        metrics.set_reasons(&name, &[("Ready", "Degraded")]);
+        metrics.set_reasons(&name, &[("Ready", "AllGood")]);
+        let text = metrics.encode().unwrap();
+        assert!(text.contains(r#"reason="AllGood"} 1"#) && !text.contains(r#"reason="Degraded""#));
         metrics.forget(&name);
         let text = metrics.encode().unwrap();
         assert!(

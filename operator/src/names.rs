@@ -29,6 +29,12 @@ pub const SCHEDULE_LABEL: &str = "kotoba.dev/schedule";
 pub const GENERATION_ANNOTATION: &str = "kotoba.dev/generation";
 /// On a job: a digest of its pod's spec, which tells whether a job that is created now would differ.
 pub const POD_DIGEST_ANNOTATION: &str = "kotoba.dev/pod-digest";
+/// On a job: the same for its whole pod template. Jobs of release 0.3 lack it.
+pub const TEMPLATE_DIGEST_ANNOTATION: &str = "kotoba.dev/template-digest";
+/// On a claim: its member is to be moved to a new volume. The value is the cause.
+pub const MOVE_ANNOTATION: &str = "kotoba.dev/move";
+/// On the external Service: the class that the spec named. A class without it was set by a webhook.
+pub const BALANCER_CLASS_ANNOTATION: &str = "kotoba.dev/load-balancer-class";
 /// On a cluster or its namespace: `true` makes the chart's guard refuse the deletion of that object.
 pub const PROTECTION_ANNOTATION: &str = "kotoba.dev/deletion-protection";
 /// On a Secret: the digest of the password that the operator generated, which tells whether someone has replaced it.

@@ -89,6 +89,14 @@ impl Compute {
         holds(&self.requests, &wanted.requests) && holds(&self.limits, &wanted.limits)
     }
 
+    /// A member sizes its memory and its threads by its limits when it starts, so only a new process follows other limits.
+    pub fn has_limits_of(&self, wanted: &Compute) -> bool {
+        self.holds(&Compute {
+            requests: BTreeMap::new(),
+            ..wanted.clone()
+        })
+    }
+
     /// Whether a running container may be asked to change to this: only CPU and memory can, nothing can be taken away,
     /// and a memory limit that sinks may stop the process that it is for. Whether it really can, Kubernetes says.
     pub fn may_become(&self, wanted: &Compute) -> bool {

@@ -297,6 +297,10 @@ async fn apply(
         wrote_secrets = apply_secrets(client, &valid.name, &secrets, &mut refusals).await?;
         access_failure = change_access(&context.admin, &valid.name, observed, &plan.access.changes).await;
         mark_claims(client, &valid.name, &plan.marks, &mut refusals).await?;
+        for mark in &plan.move_marks {
+            let marked = apply::mark_move(client, &valid.name.namespace, mark).await;
+            refusals.of_marks |= refusals.note(marked)?.is_none();
+        }
         growth_refusals = grow_claims(client, &valid.name, &plan.growth).await;
         set_is_unseen = apply_objects(client, &valid.name, &objects, &observed.optional, &mut refusals).await?;
         if let Some(job) = observed

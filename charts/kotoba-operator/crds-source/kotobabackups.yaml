@@ -69,6 +69,137 @@ spec:
                         maxProperties: 64
                         type: object
                     type: object
+                  nodeAffinity:
+                    description: 'The node affinity of the pod. Default: the one in the cluster''s podTemplate.'
+                    nullable: true
+                    properties:
+                      preferredDuringSchedulingIgnoredDuringExecution:
+                        description: The scheduler will prefer to schedule pods to nodes that satisfy the affinity expressions specified by this field, but it may choose a node that violates one or more of the expressions. The node that is most preferred is the one with the greatest sum of weights, i.e. for each node that meets all of the scheduling requirements (resource request, requiredDuringScheduling affinity expressions, etc.), compute a sum by iterating through the elements of this field and adding "weight" to the sum if the node matches the corresponding matchExpressions; the node(s) with the highest sum are the most preferred.
+                        items:
+                          description: An empty preferred scheduling term matches all objects with implicit weight 0 (i.e. it's a no-op). A null preferred scheduling term matches no objects (i.e. is also a no-op).
+                          properties:
+                            preference:
+                              description: A node selector term, associated with the corresponding weight.
+                              properties:
+                                matchExpressions:
+                                  description: A list of node selector requirements by node's labels.
+                                  items:
+                                    description: A node selector requirement is a selector that contains values, a key, and an operator that relates the key and values.
+                                    properties:
+                                      key:
+                                        description: The label key that the selector applies to.
+                                        type: string
+                                      operator:
+                                        description: Represents a key's relationship to a set of values. Valid operators are In, NotIn, Exists, DoesNotExist. Gt, and Lt.
+                                        type: string
+                                      values:
+                                        description: An array of string values. If the operator is In or NotIn, the values array must be non-empty. If the operator is Exists or DoesNotExist, the values array must be empty. If the operator is Gt or Lt, the values array must have a single element, which will be interpreted as an integer. This array is replaced during a strategic merge patch.
+                                        items:
+                                          type: string
+                                        type: array
+                                    required:
+                                    - key
+                                    - operator
+                                    type: object
+                                  type: array
+                                matchFields:
+                                  description: A list of node selector requirements by node's fields.
+                                  items:
+                                    description: A node selector requirement is a selector that contains values, a key, and an operator that relates the key and values.
+                                    properties:
+                                      key:
+                                        description: The label key that the selector applies to.
+                                        type: string
+                                      operator:
+                                        description: Represents a key's relationship to a set of values. Valid operators are In, NotIn, Exists, DoesNotExist. Gt, and Lt.
+                                        type: string
+                                      values:
+                                        description: An array of string values. If the operator is In or NotIn, the values array must be non-empty. If the operator is Exists or DoesNotExist, the values array must be empty. If the operator is Gt or Lt, the values array must have a single element, which will be interpreted as an integer. This array is replaced during a strategic merge patch.
+                                        items:
+                                          type: string
+                                        type: array
+                                    required:
+                                    - key
+                                    - operator
+                                    type: object
+                                  type: array
+                              type: object
+                            weight:
+                              description: Weight associated with matching the corresponding nodeSelectorTerm, in the range 1-100.
+                              format: int32
+                              type: integer
+                          required:
+                          - preference
+                          - weight
+                          type: object
+                        type: array
+                      requiredDuringSchedulingIgnoredDuringExecution:
+                        description: If the affinity requirements specified by this field are not met at scheduling time, the pod will not be scheduled onto the node. If the affinity requirements specified by this field cease to be met at some point during pod execution (e.g. due to an update), the system may or may not try to eventually evict the pod from its node.
+                        properties:
+                          nodeSelectorTerms:
+                            description: Required. A list of node selector terms. The terms are ORed.
+                            items:
+                              description: A null or empty node selector term matches no objects. The requirements of them are ANDed. The TopologySelectorTerm type implements a subset of the NodeSelectorTerm.
+                              properties:
+                                matchExpressions:
+                                  description: A list of node selector requirements by node's labels.
+                                  items:
+                                    description: A node selector requirement is a selector that contains values, a key, and an operator that relates the key and values.
+                                    properties:
+                                      key:
+                                        description: The label key that the selector applies to.
+                                        type: string
+                                      operator:
+                                        description: Represents a key's relationship to a set of values. Valid operators are In, NotIn, Exists, DoesNotExist. Gt, and Lt.
+                                        type: string
+                                      values:
+                                        description: An array of string values. If the operator is In or NotIn, the values array must be non-empty. If the operator is Exists or DoesNotExist, the values array must be empty. If the operator is Gt or Lt, the values array must have a single element, which will be interpreted as an integer. This array is replaced during a strategic merge patch.
+                                        items:
+                                          type: string
+                                        type: array
+                                    required:
+                                    - key
+                                    - operator
+                                    type: object
+                                  type: array
+                                matchFields:
+                                  description: A list of node selector requirements by node's fields.
+                                  items:
+                                    description: A node selector requirement is a selector that contains values, a key, and an operator that relates the key and values.
+                                    properties:
+                                      key:
+                                        description: The label key that the selector applies to.
+                                        type: string
+                                      operator:
+                                        description: Represents a key's relationship to a set of values. Valid operators are In, NotIn, Exists, DoesNotExist. Gt, and Lt.
+                                        type: string
+                                      values:
+                                        description: An array of string values. If the operator is In or NotIn, the values array must be non-empty. If the operator is Exists or DoesNotExist, the values array must be empty. If the operator is Gt or Lt, the values array must have a single element, which will be interpreted as an integer. This array is replaced during a strategic merge patch.
+                                        items:
+                                          type: string
+                                        type: array
+                                    required:
+                                    - key
+                                    - operator
+                                    type: object
+                                  type: array
+                              type: object
+                            type: array
+                        required:
+                        - nodeSelectorTerms
+                        type: object
+                    type: object
+                  nodeSelector:
+                    additionalProperties:
+                      type: string
+                    description: 'The labels that the pod''s Kubernetes node must have. Default: those for the members.'
+                    nullable: true
+                    type: object
+                  priorityClassName:
+                    description: 'The priority class of the pod. Default: that of the members.'
+                    maxLength: 253
+                    nullable: true
+                    type: string
                   resources:
                     description: |-
                       CPU and memory of the pod. By default, it requests 100m of CPU and 256Mi of memory, and a drill gets the
@@ -116,10 +247,39 @@ spec:
                     minLength: 1
                     nullable: true
                     type: string
+                  tolerations:
+                    description: 'The tolerations of the pod. Default: those of the members.'
+                    items:
+                      description: The pod this Toleration is attached to tolerates any taint that matches the triple <key,value,effect> using the matching operator <operator>.
+                      properties:
+                        effect:
+                          description: Effect indicates the taint effect to match. Empty means match all taint effects. When specified, allowed values are NoSchedule, PreferNoSchedule and NoExecute.
+                          type: string
+                        key:
+                          description: Key is the taint key that the toleration applies to. Empty means match all taint keys. If the key is empty, operator must be Exists; this combination means to match all values and all keys.
+                          type: string
+                        operator:
+                          description: Operator represents a key's relationship to the value. Valid operators are Exists and Equal. Defaults to Equal. Exists is equivalent to wildcard for value, so that a pod can tolerate all taints of a particular category.
+                          type: string
+                        tolerationSeconds:
+                          description: TolerationSeconds represents the period of time the toleration (which must be of effect NoExecute, otherwise this field is ignored) tolerates the taint. By default, it is not set, which means tolerate the taint forever (do not evict). Zero and negative values will be treated as 0 (evict immediately) by the system.
+                          format: int64
+                          type: integer
+                        value:
+                          description: Value is the taint value the toleration matches to. If the operator is Exists, the value should be empty, otherwise just a regular string.
+                          type: string
+                      type: object
+                    nullable: true
+                    type: array
                 type: object
               store:
                 description: Where the backup is stored.
                 properties:
+                  account:
+                    description: 'The Azure storage account. Default: the key AZURE_STORAGE_ACCOUNT_NAME of the Secret.'
+                    nullable: true
+                    pattern: ^[a-z0-9]{3,24}$
+                    type: string
                   caConfigMap:
                     description: Name of a ConfigMap whose key ca.crt holds an additional certificate authority to trust for the endpoint.
                     maxLength: 253
@@ -133,20 +293,21 @@ spec:
                     nullable: true
                     type: string
                   endpoint:
-                    description: URL of the S3 server, if it is not Amazon S3, for example https://s3.example:9000.
+                    description: URL of the server, if it is not that of Amazon, Google or Azure, for example https://s3.example:9000.
                     maxLength: 1000
                     nullable: true
                     pattern: ^https?://[^ ]+$
                     type: string
                   region:
-                    description: The region of the bucket. Default us-east-1.
+                    description: The region of an S3 bucket. Default us-east-1.
                     maxLength: 100
                     minLength: 1
                     nullable: true
                     type: string
                   secret:
                     description: |-
-                      Name of a Secret with the keys AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY. By default, the cloud identity of
+                      Name of a Secret with the keys AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY, or GOOGLE_SERVICE_ACCOUNT_KEY, or
+                      AZURE_STORAGE_ACCOUNT_KEY. By default, the cloud identity of
                       job.serviceAccountName is used.
                     maxLength: 253
                     minLength: 1
@@ -154,16 +315,20 @@ spec:
                     type: string
                   url:
                     description: |-
-                      The location in an S3 bucket, as s3://BUCKET/PREFIX. Several clusters may share a location. Set either url or
-                      claimName.
+                      The location, as s3://BUCKET/PREFIX, gs://BUCKET/PREFIX for Google Cloud Storage, or az://CONTAINER/PREFIX for
+                      Azure Blob Storage. Several clusters may share a location. Set either url or claimName.
                     maxLength: 1000
                     nullable: true
-                    pattern: ^s3://[A-Za-z0-9._-]+(/.*)?$
+                    pattern: ^(s3|gs|az)://[A-Za-z0-9._-]+(/.*)?$
                     type: string
                 type: object
                 x-kubernetes-validations:
                 - message: a store has either url or claimName
                   rule: has(self.url) != has(self.claimName)
+                - message: store.region applies only to a url with s3://
+                  rule: '!has(self.region) || !has(self.url) || self.url.startsWith(''s3:'')'
+                - message: store.account applies only to a url with az://
+                  rule: '!has(self.account) || (has(self.url) && self.url.startsWith(''az:''))'
               withUsers:
                 description: Includes the users, their roles and the hashes of their passwords. The pod then logs in with all rights.
                 type: boolean
@@ -226,7 +391,7 @@ spec:
                 - time
                 type: object
               conditions:
-                description: The conditions Complete and Failed.
+                description: The conditions Complete and Failed. Ready and Stalled repeat them under the names that deployment tools read.
                 items:
                   description: Condition contains details for one aspect of the current state of this API Resource.
                   properties:

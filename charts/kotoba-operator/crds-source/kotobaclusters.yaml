@@ -37,6 +37,9 @@ spec:
     - jsonPath: .status.conditions[?(@.type=="AccessControlled")].reason
       name: Access
       type: string
+    - jsonPath: .status.conditions[?(@.type=="Writable")].reason
+      name: Mode
+      type: string
     - jsonPath: .status.conditions[?(@.type=="Balanced")].status
       name: Balanced
       priority: 1
@@ -182,6 +185,137 @@ spec:
                                 maxProperties: 64
                                 type: object
                             type: object
+                          nodeAffinity:
+                            description: 'The node affinity of the pod. Default: the one in the cluster''s podTemplate.'
+                            nullable: true
+                            properties:
+                              preferredDuringSchedulingIgnoredDuringExecution:
+                                description: The scheduler will prefer to schedule pods to nodes that satisfy the affinity expressions specified by this field, but it may choose a node that violates one or more of the expressions. The node that is most preferred is the one with the greatest sum of weights, i.e. for each node that meets all of the scheduling requirements (resource request, requiredDuringScheduling affinity expressions, etc.), compute a sum by iterating through the elements of this field and adding "weight" to the sum if the node matches the corresponding matchExpressions; the node(s) with the highest sum are the most preferred.
+                                items:
+                                  description: An empty preferred scheduling term matches all objects with implicit weight 0 (i.e. it's a no-op). A null preferred scheduling term matches no objects (i.e. is also a no-op).
+                                  properties:
+                                    preference:
+                                      description: A node selector term, associated with the corresponding weight.
+                                      properties:
+                                        matchExpressions:
+                                          description: A list of node selector requirements by node's labels.
+                                          items:
+                                            description: A node selector requirement is a selector that contains values, a key, and an operator that relates the key and values.
+                                            properties:
+                                              key:
+                                                description: The label key that the selector applies to.
+                                                type: string
+                                              operator:
+                                                description: Represents a key's relationship to a set of values. Valid operators are In, NotIn, Exists, DoesNotExist. Gt, and Lt.
+                                                type: string
+                                              values:
+                                                description: An array of string values. If the operator is In or NotIn, the values array must be non-empty. If the operator is Exists or DoesNotExist, the values array must be empty. If the operator is Gt or Lt, the values array must have a single element, which will be interpreted as an integer. This array is replaced during a strategic merge patch.
+                                                items:
+                                                  type: string
+                                                type: array
+                                            required:
+                                            - key
+                                            - operator
+                                            type: object
+                                          type: array
+                                        matchFields:
+                                          description: A list of node selector requirements by node's fields.
+                                          items:
+                                            description: A node selector requirement is a selector that contains values, a key, and an operator that relates the key and values.
+                                            properties:
+                                              key:
+                                                description: The label key that the selector applies to.
+                                                type: string
+                                              operator:
+                                                description: Represents a key's relationship to a set of values. Valid operators are In, NotIn, Exists, DoesNotExist. Gt, and Lt.
+                                                type: string
+                                              values:
+                                                description: An array of string values. If the operator is In or NotIn, the values array must be non-empty. If the operator is Exists or DoesNotExist, the values array must be empty. If the operator is Gt or Lt, the values array must have a single element, which will be interpreted as an integer. This array is replaced during a strategic merge patch.
+                                                items:
+                                                  type: string
+                                                type: array
+                                            required:
+                                            - key
+                                            - operator
+                                            type: object
+                                          type: array
+                                      type: object
+                                    weight:
+                                      description: Weight associated with matching the corresponding nodeSelectorTerm, in the range 1-100.
+                                      format: int32
+                                      type: integer
+                                  required:
+                                  - preference
+                                  - weight
+                                  type: object
+                                type: array
+                              requiredDuringSchedulingIgnoredDuringExecution:
+                                description: If the affinity requirements specified by this field are not met at scheduling time, the pod will not be scheduled onto the node. If the affinity requirements specified by this field cease to be met at some point during pod execution (e.g. due to an update), the system may or may not try to eventually evict the pod from its node.
+                                properties:
+                                  nodeSelectorTerms:
+                                    description: Required. A list of node selector terms. The terms are ORed.
+                                    items:
+                                      description: A null or empty node selector term matches no objects. The requirements of them are ANDed. The TopologySelectorTerm type implements a subset of the NodeSelectorTerm.
+                                      properties:
+                                        matchExpressions:
+                                          description: A list of node selector requirements by node's labels.
+                                          items:
+                                            description: A node selector requirement is a selector that contains values, a key, and an operator that relates the key and values.
+                                            properties:
+                                              key:
+                                                description: The label key that the selector applies to.
+                                                type: string
+                                              operator:
+                                                description: Represents a key's relationship to a set of values. Valid operators are In, NotIn, Exists, DoesNotExist. Gt, and Lt.
+                                                type: string
+                                              values:
+                                                description: An array of string values. If the operator is In or NotIn, the values array must be non-empty. If the operator is Exists or DoesNotExist, the values array must be empty. If the operator is Gt or Lt, the values array must have a single element, which will be interpreted as an integer. This array is replaced during a strategic merge patch.
+                                                items:
+                                                  type: string
+                                                type: array
+                                            required:
+                                            - key
+                                            - operator
+                                            type: object
+                                          type: array
+                                        matchFields:
+                                          description: A list of node selector requirements by node's fields.
+                                          items:
+                                            description: A node selector requirement is a selector that contains values, a key, and an operator that relates the key and values.
+                                            properties:
+                                              key:
+                                                description: The label key that the selector applies to.
+                                                type: string
+                                              operator:
+                                                description: Represents a key's relationship to a set of values. Valid operators are In, NotIn, Exists, DoesNotExist. Gt, and Lt.
+                                                type: string
+                                              values:
+                                                description: An array of string values. If the operator is In or NotIn, the values array must be non-empty. If the operator is Exists or DoesNotExist, the values array must be empty. If the operator is Gt or Lt, the values array must have a single element, which will be interpreted as an integer. This array is replaced during a strategic merge patch.
+                                                items:
+                                                  type: string
+                                                type: array
+                                            required:
+                                            - key
+                                            - operator
+                                            type: object
+                                          type: array
+                                      type: object
+                                    type: array
+                                required:
+                                - nodeSelectorTerms
+                                type: object
+                            type: object
+                          nodeSelector:
+                            additionalProperties:
+                              type: string
+                            description: 'The labels that the pod''s Kubernetes node must have. Default: those for the members.'
+                            nullable: true
+                            type: object
+                          priorityClassName:
+                            description: 'The priority class of the pod. Default: that of the members.'
+                            maxLength: 253
+                            nullable: true
+                            type: string
                           resources:
                             description: |-
                               CPU and memory of the pod. By default, it requests 100m of CPU and 256Mi of memory, and a drill gets the
@@ -229,10 +363,39 @@ spec:
                             minLength: 1
                             nullable: true
                             type: string
+                          tolerations:
+                            description: 'The tolerations of the pod. Default: those of the members.'
+                            items:
+                              description: The pod this Toleration is attached to tolerates any taint that matches the triple <key,value,effect> using the matching operator <operator>.
+                              properties:
+                                effect:
+                                  description: Effect indicates the taint effect to match. Empty means match all taint effects. When specified, allowed values are NoSchedule, PreferNoSchedule and NoExecute.
+                                  type: string
+                                key:
+                                  description: Key is the taint key that the toleration applies to. Empty means match all taint keys. If the key is empty, operator must be Exists; this combination means to match all values and all keys.
+                                  type: string
+                                operator:
+                                  description: Operator represents a key's relationship to the value. Valid operators are Exists and Equal. Defaults to Equal. Exists is equivalent to wildcard for value, so that a pod can tolerate all taints of a particular category.
+                                  type: string
+                                tolerationSeconds:
+                                  description: TolerationSeconds represents the period of time the toleration (which must be of effect NoExecute, otherwise this field is ignored) tolerates the taint. By default, it is not set, which means tolerate the taint forever (do not evict). Zero and negative values will be treated as 0 (evict immediately) by the system.
+                                  format: int64
+                                  type: integer
+                                value:
+                                  description: Value is the taint value the toleration matches to. If the operator is Exists, the value should be empty, otherwise just a regular string.
+                                  type: string
+                              type: object
+                            nullable: true
+                            type: array
                         type: object
                       store:
                         description: Where the backup is stored.
                         properties:
+                          account:
+                            description: 'The Azure storage account. Default: the key AZURE_STORAGE_ACCOUNT_NAME of the Secret.'
+                            nullable: true
+                            pattern: ^[a-z0-9]{3,24}$
+                            type: string
                           caConfigMap:
                             description: Name of a ConfigMap whose key ca.crt holds an additional certificate authority to trust for the endpoint.
                             maxLength: 253
@@ -246,20 +409,21 @@ spec:
                             nullable: true
                             type: string
                           endpoint:
-                            description: URL of the S3 server, if it is not Amazon S3, for example https://s3.example:9000.
+                            description: URL of the server, if it is not that of Amazon, Google or Azure, for example https://s3.example:9000.
                             maxLength: 1000
                             nullable: true
                             pattern: ^https?://[^ ]+$
                             type: string
                           region:
-                            description: The region of the bucket. Default us-east-1.
+                            description: The region of an S3 bucket. Default us-east-1.
                             maxLength: 100
                             minLength: 1
                             nullable: true
                             type: string
                           secret:
                             description: |-
-                              Name of a Secret with the keys AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY. By default, the cloud identity of
+                              Name of a Secret with the keys AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY, or GOOGLE_SERVICE_ACCOUNT_KEY, or
+                              AZURE_STORAGE_ACCOUNT_KEY. By default, the cloud identity of
                               job.serviceAccountName is used.
                             maxLength: 253
                             minLength: 1
@@ -267,16 +431,20 @@ spec:
                             type: string
                           url:
                             description: |-
-                              The location in an S3 bucket, as s3://BUCKET/PREFIX. Several clusters may share a location. Set either url or
-                              claimName.
+                              The location, as s3://BUCKET/PREFIX, gs://BUCKET/PREFIX for Google Cloud Storage, or az://CONTAINER/PREFIX for
+                              Azure Blob Storage. Several clusters may share a location. Set either url or claimName.
                             maxLength: 1000
                             nullable: true
-                            pattern: ^s3://[A-Za-z0-9._-]+(/.*)?$
+                            pattern: ^(s3|gs|az)://[A-Za-z0-9._-]+(/.*)?$
                             type: string
                         type: object
                         x-kubernetes-validations:
                         - message: a store has either url or claimName
                           rule: has(self.url) != has(self.claimName)
+                        - message: store.region applies only to a url with s3://
+                          rule: '!has(self.region) || !has(self.url) || self.url.startsWith(''s3:'')'
+                        - message: store.account applies only to a url with az://
+                          rule: '!has(self.account) || (has(self.url) && self.url.startsWith(''az:''))'
                       to:
                         description: |-
                           Also applies the archived changes up to this time, such as 2027-01-14T09:30:00Z, or up to this timestamp, or all
@@ -492,7 +660,9 @@ spec:
               disruptionBudget:
                 default:
                   enabled: true
-                description: The PodDisruptionBudget, which allows only one member to be evicted at a time.
+                description: |-
+                  The PodDisruptionBudget, which allows only one member to be evicted at a time, and none while a copy lags. Each
+                  group of read replicas has a budget of its own.
                 properties:
                   enabled:
                     default: true
@@ -519,6 +689,14 @@ spec:
                       If true, a connection is sent only to members on the Kubernetes node that received it (externalTrafficPolicy:
                       Local). Network policies then see the client's own address. Default false.
                     type: boolean
+                  loadBalancerClass:
+                    description: |-
+                      The implementation of the load balancer, for example service.k8s.aws/nlb. Changing it recreates the Service, which
+                      may change its address. Default: the implementation of the cloud provider.
+                    maxLength: 317
+                    minLength: 1
+                    nullable: true
+                    type: string
                   metadata:
                     description: Labels and annotations of the service, for example those that choose an internal load balancer.
                     properties:
@@ -534,6 +712,25 @@ spec:
                         description: Labels that are added to the object. The operator's own labels take precedence.
                         maxProperties: 64
                         type: object
+                    type: object
+                  nodePorts:
+                    description: Fixed ports on the Kubernetes nodes. By default, Kubernetes chooses them.
+                    nullable: true
+                    properties:
+                      bolt:
+                        description: The port for Neo4j's drivers.
+                        format: int32
+                        maximum: 65535.0
+                        minimum: 1.0
+                        nullable: true
+                        type: integer
+                      grpc:
+                        description: The port for gRPC clients and the command line.
+                        format: int32
+                        maximum: 65535.0
+                        minimum: 1.0
+                        nullable: true
+                        type: integer
                     type: object
                   openToAll:
                     default: false
@@ -560,6 +757,8 @@ spec:
                 x-kubernetes-validations:
                 - message: 'Kubernetes does not limit a NodePort to expose.sourceRanges: use the type LoadBalancer, or a firewall and expose.openToAll'
                   rule: self.type != 'NodePort' || !has(self.sourceRanges) || size(self.sourceRanges) == 0
+                - message: expose.loadBalancerClass needs the type LoadBalancer
+                  rule: self.type != 'NodePort' || !has(self.loadBalancerClass)
               follow:
                 description: |-
                   Makes a new cluster a follower of the cluster whose backup bootstrap.recovery names. A follower takes no writes
@@ -599,6 +798,137 @@ spec:
                             maxProperties: 64
                             type: object
                         type: object
+                      nodeAffinity:
+                        description: 'The node affinity of the pod. Default: the one in the cluster''s podTemplate.'
+                        nullable: true
+                        properties:
+                          preferredDuringSchedulingIgnoredDuringExecution:
+                            description: The scheduler will prefer to schedule pods to nodes that satisfy the affinity expressions specified by this field, but it may choose a node that violates one or more of the expressions. The node that is most preferred is the one with the greatest sum of weights, i.e. for each node that meets all of the scheduling requirements (resource request, requiredDuringScheduling affinity expressions, etc.), compute a sum by iterating through the elements of this field and adding "weight" to the sum if the node matches the corresponding matchExpressions; the node(s) with the highest sum are the most preferred.
+                            items:
+                              description: An empty preferred scheduling term matches all objects with implicit weight 0 (i.e. it's a no-op). A null preferred scheduling term matches no objects (i.e. is also a no-op).
+                              properties:
+                                preference:
+                                  description: A node selector term, associated with the corresponding weight.
+                                  properties:
+                                    matchExpressions:
+                                      description: A list of node selector requirements by node's labels.
+                                      items:
+                                        description: A node selector requirement is a selector that contains values, a key, and an operator that relates the key and values.
+                                        properties:
+                                          key:
+                                            description: The label key that the selector applies to.
+                                            type: string
+                                          operator:
+                                            description: Represents a key's relationship to a set of values. Valid operators are In, NotIn, Exists, DoesNotExist. Gt, and Lt.
+                                            type: string
+                                          values:
+                                            description: An array of string values. If the operator is In or NotIn, the values array must be non-empty. If the operator is Exists or DoesNotExist, the values array must be empty. If the operator is Gt or Lt, the values array must have a single element, which will be interpreted as an integer. This array is replaced during a strategic merge patch.
+                                            items:
+                                              type: string
+                                            type: array
+                                        required:
+                                        - key
+                                        - operator
+                                        type: object
+                                      type: array
+                                    matchFields:
+                                      description: A list of node selector requirements by node's fields.
+                                      items:
+                                        description: A node selector requirement is a selector that contains values, a key, and an operator that relates the key and values.
+                                        properties:
+                                          key:
+                                            description: The label key that the selector applies to.
+                                            type: string
+                                          operator:
+                                            description: Represents a key's relationship to a set of values. Valid operators are In, NotIn, Exists, DoesNotExist. Gt, and Lt.
+                                            type: string
+                                          values:
+                                            description: An array of string values. If the operator is In or NotIn, the values array must be non-empty. If the operator is Exists or DoesNotExist, the values array must be empty. If the operator is Gt or Lt, the values array must have a single element, which will be interpreted as an integer. This array is replaced during a strategic merge patch.
+                                            items:
+                                              type: string
+                                            type: array
+                                        required:
+                                        - key
+                                        - operator
+                                        type: object
+                                      type: array
+                                  type: object
+                                weight:
+                                  description: Weight associated with matching the corresponding nodeSelectorTerm, in the range 1-100.
+                                  format: int32
+                                  type: integer
+                              required:
+                              - preference
+                              - weight
+                              type: object
+                            type: array
+                          requiredDuringSchedulingIgnoredDuringExecution:
+                            description: If the affinity requirements specified by this field are not met at scheduling time, the pod will not be scheduled onto the node. If the affinity requirements specified by this field cease to be met at some point during pod execution (e.g. due to an update), the system may or may not try to eventually evict the pod from its node.
+                            properties:
+                              nodeSelectorTerms:
+                                description: Required. A list of node selector terms. The terms are ORed.
+                                items:
+                                  description: A null or empty node selector term matches no objects. The requirements of them are ANDed. The TopologySelectorTerm type implements a subset of the NodeSelectorTerm.
+                                  properties:
+                                    matchExpressions:
+                                      description: A list of node selector requirements by node's labels.
+                                      items:
+                                        description: A node selector requirement is a selector that contains values, a key, and an operator that relates the key and values.
+                                        properties:
+                                          key:
+                                            description: The label key that the selector applies to.
+                                            type: string
+                                          operator:
+                                            description: Represents a key's relationship to a set of values. Valid operators are In, NotIn, Exists, DoesNotExist. Gt, and Lt.
+                                            type: string
+                                          values:
+                                            description: An array of string values. If the operator is In or NotIn, the values array must be non-empty. If the operator is Exists or DoesNotExist, the values array must be empty. If the operator is Gt or Lt, the values array must have a single element, which will be interpreted as an integer. This array is replaced during a strategic merge patch.
+                                            items:
+                                              type: string
+                                            type: array
+                                        required:
+                                        - key
+                                        - operator
+                                        type: object
+                                      type: array
+                                    matchFields:
+                                      description: A list of node selector requirements by node's fields.
+                                      items:
+                                        description: A node selector requirement is a selector that contains values, a key, and an operator that relates the key and values.
+                                        properties:
+                                          key:
+                                            description: The label key that the selector applies to.
+                                            type: string
+                                          operator:
+                                            description: Represents a key's relationship to a set of values. Valid operators are In, NotIn, Exists, DoesNotExist. Gt, and Lt.
+                                            type: string
+                                          values:
+                                            description: An array of string values. If the operator is In or NotIn, the values array must be non-empty. If the operator is Exists or DoesNotExist, the values array must be empty. If the operator is Gt or Lt, the values array must have a single element, which will be interpreted as an integer. This array is replaced during a strategic merge patch.
+                                            items:
+                                              type: string
+                                            type: array
+                                        required:
+                                        - key
+                                        - operator
+                                        type: object
+                                      type: array
+                                  type: object
+                                type: array
+                            required:
+                            - nodeSelectorTerms
+                            type: object
+                        type: object
+                      nodeSelector:
+                        additionalProperties:
+                          type: string
+                        description: 'The labels that the pod''s Kubernetes node must have. Default: those for the members.'
+                        nullable: true
+                        type: object
+                      priorityClassName:
+                        description: 'The priority class of the pod. Default: that of the members.'
+                        maxLength: 253
+                        nullable: true
+                        type: string
                       resources:
                         description: |-
                           CPU and memory of the pod. By default, it requests 100m of CPU and 256Mi of memory, and a drill gets the
@@ -646,6 +976,30 @@ spec:
                         minLength: 1
                         nullable: true
                         type: string
+                      tolerations:
+                        description: 'The tolerations of the pod. Default: those of the members.'
+                        items:
+                          description: The pod this Toleration is attached to tolerates any taint that matches the triple <key,value,effect> using the matching operator <operator>.
+                          properties:
+                            effect:
+                              description: Effect indicates the taint effect to match. Empty means match all taint effects. When specified, allowed values are NoSchedule, PreferNoSchedule and NoExecute.
+                              type: string
+                            key:
+                              description: Key is the taint key that the toleration applies to. Empty means match all taint keys. If the key is empty, operator must be Exists; this combination means to match all values and all keys.
+                              type: string
+                            operator:
+                              description: Operator represents a key's relationship to the value. Valid operators are Exists and Equal. Defaults to Equal. Exists is equivalent to wildcard for value, so that a pod can tolerate all taints of a particular category.
+                              type: string
+                            tolerationSeconds:
+                              description: TolerationSeconds represents the period of time the toleration (which must be of effect NoExecute, otherwise this field is ignored) tolerates the taint. By default, it is not set, which means tolerate the taint forever (do not evict). Zero and negative values will be treated as 0 (evict immediately) by the system.
+                              format: int64
+                              type: integer
+                            value:
+                              description: Value is the taint value the toleration matches to. If the operator is Exists, the value should be empty, otherwise just a regular string.
+                              type: string
+                          type: object
+                        nullable: true
+                        type: array
                     type: object
                   promote:
                     description: |-
@@ -879,7 +1233,9 @@ spec:
                           nullable: true
                           type: string
                         storageClassName:
-                          description: 'Storage class of the disk. It applies when the group is created. Default: spec.storage.storageClassName.'
+                          description: |-
+                            Storage class of the disk. Changing it, or lowering the size, replaces the disks one at a time. Default:
+                            spec.storage.storageClassName.
                           maxLength: 253
                           minLength: 1
                           nullable: true
@@ -940,8 +1296,8 @@ spec:
                   limits: {}
                   requests: {}
                 description: |-
-                  CPU and memory of each member. A change is applied to the running pods if Kubernetes can resize them (version
-                  1.33 or newer). Otherwise the pods are recreated one at a time.
+                  CPU and memory of each member. A change of the requests is applied to the running pods if Kubernetes can resize
+                  them (version 1.33 or newer). Otherwise, and for a change of the limits, the pods are recreated one at a time.
                 properties:
                   limits:
                     additionalProperties:
@@ -1077,7 +1433,7 @@ spec:
                         default: Retain
                         description: |-
                           Whether the disk of a removed member is kept (Retain) or deleted (Delete). The database cannot use such a disk
-                          again. You must delete a retained disk before a pod with the same name can be added. Default Retain.
+                          again. A retained disk is replaced when a pod with the same name is needed again. Default Retain.
                         enum:
                         - Retain
                         - Delete
@@ -1085,12 +1441,16 @@ spec:
                     type: object
                   size:
                     default: 10Gi
-                    description: Size of the disk, as a Kubernetes quantity. Default 10Gi.
+                    description: |-
+                      Size of the disk, as a Kubernetes quantity. Raising it enlarges the volumes. Lowering it moves the members to new
+                      volumes, one at a time. Default 10Gi.
                     maxLength: 32
                     minLength: 1
                     type: string
                   storageClassName:
-                    description: 'Storage class of the disk. Default: the default class of the Kubernetes cluster.'
+                    description: |-
+                      Storage class of the disk. Changing it moves the members to new volumes, one at a time. Default: the default
+                      class of the Kubernetes cluster.
                     maxLength: 253
                     minLength: 1
                     nullable: true
@@ -1099,10 +1459,6 @@ spec:
                 x-kubernetes-validations:
                 - message: storage.size must be a quantity above zero, for example 20Gi
                   rule: isQuantity(self.size) && quantity(self.size).isGreaterThan(quantity('0'))
-                - message: 'storage.size cannot shrink: a disk cannot be made smaller; make another cluster with smaller disks and load the data there'
-                  rule: '!isQuantity(self.size) || !isQuantity(oldSelf.size) || quantity(self.size).compareTo(quantity(oldSelf.size)) >= 0'
-                - message: storage.storageClassName is fixed when the cluster is made
-                  rule: has(self.storageClassName) == has(oldSelf.storageClassName) && (!has(self.storageClassName) || self.storageClassName == oldSelf.storageClassName)
                 - message: 'storage.claimTemplate is fixed when the cluster is made: edit the claims themselves'
                   rule: has(self.claimTemplate) == has(oldSelf.claimTemplate) && (!has(self.claimTemplate) || self.claimTemplate == oldSelf.claimTemplate)
               suspend:
@@ -1464,6 +1820,27 @@ spec:
                       type: string
                     maxItems: 200
                     type: array
+                  readReplicas:
+                    description: The addresses of each group of read replicas.
+                    items:
+                      description: The addresses of a group of read replicas inside Kubernetes.
+                      properties:
+                        bolt:
+                          description: The URI for Neo4j's drivers.
+                          type: string
+                        grpc:
+                          description: HOST:PORT for gRPC clients and the command line.
+                          type: string
+                        name:
+                          description: The name of the group.
+                          type: string
+                      required:
+                      - bolt
+                      - grpc
+                      - name
+                      type: object
+                    maxItems: 16
+                    type: array
                 required:
                 - bolt
                 - grpc
@@ -1710,6 +2087,86 @@ spec:
                 - total
                 - underReplicated
                 type: object
+              readReplicas:
+                description: One entry for each pod of spec.readReplicas.
+                items:
+                  description: 'One slot: a pod, its disk, and the member on that disk.'
+                  properties:
+                    diskId:
+                      description: The id that is stored on the disk. A different id under the same pod name means a different member.
+                      nullable: true
+                      type: string
+                    health:
+                      description: 'The health of the member, as the other members see it: Alive, Suspected, Failed or Unknown.'
+                      enum:
+                      - Alive
+                      - Suspected
+                      - Failed
+                      - Unknown
+                      type: string
+                    leaders:
+                      default: 0
+                      description: Number of partitions that the member leads.
+                      format: int32
+                      type: integer
+                    memberId:
+                      description: The id of the member, which is never reused. It is absent until the member has joined.
+                      format: int64
+                      nullable: true
+                      type: integer
+                    podUid:
+                      description: UID of the pod that runs the member.
+                      nullable: true
+                      type: string
+                    replicas:
+                      default: 0
+                      description: Number of partition replicas on the member.
+                      format: int32
+                      type: integer
+                    resizeRefused:
+                      description: The reason why Kubernetes did not change the CPU and memory of the running pod. The pod is recreated instead.
+                      nullable: true
+                      type: string
+                    since:
+                      description: When the operator first saw the member in this state.
+                      format: date-time
+                      nullable: true
+                      type: string
+                    slot:
+                      description: The pod's name.
+                      type: string
+                    starting:
+                      description: True from the time when the member is added until its pod is ready for the first time.
+                      type: boolean
+                    state:
+                      description: |-
+                        The state of the member, normally Joining, Active or Draining. Pending means that there is no process and no
+                        member yet. Unassigned means that the disk is empty and the process has not been added to the cluster. Removed
+                        means that the disk belongs to a removed member. Lost means that the disk is empty although it should hold a
+                        member's data. Foreign means that the disk belongs to another cluster. Unknown means that the database did not
+                        answer.
+                      enum:
+                      - Joining
+                      - Active
+                      - Draining
+                      - Pending
+                      - Unassigned
+                      - Removed
+                      - Lost
+                      - Foreign
+                      - Unknown
+                      type: string
+                    zone:
+                      description: Zone of the Kubernetes node that the pod runs on.
+                      nullable: true
+                      type: string
+                  required:
+                  - health
+                  - slot
+                  - state
+                  type: object
+                maxItems: 16
+                type: array
               readyReplicas:
                 default: 0
                 description: Number of pods that serve clients.

@@ -40,6 +40,9 @@ tests:
     input_series:
       - {series: 'kotoba_backup_due_seconds{namespace="n", name="c"}', values: '1200x15 3000x44'}
       - {series: 'kotoba_drill_due_seconds{namespace="n", name="c"}', values: '1200x60'}
+      - {series: 'kotoba_backup_due_seconds{namespace="n", name="suspended"}', values: '1200x60'}
+      - {series: 'kotoba_drill_due_seconds{namespace="n", name="suspended"}', values: '1200x60'}
+      - {series: 'kotoba_cluster_condition_reason{namespace="n", name="suspended", condition="Available", reason="Suspended"}', values: '1x60'}
     alert_rule_test:
       - {eval_time: 19m, alertname: KotobaDrillOverdue, exp_alerts: []}
       - {eval_time: 49m, alertname: KotobaBackupOverdue, exp_alerts: []}
@@ -57,3 +60,136 @@ tests:
             exp_annotations:
               summary: "no backup of c was restored of late"
               description: "Its condition Restorable says when the last drill passed, and why no other did."
+  - name: the reason WaitingForQuorum of Available raises an alert, and Suspended does not
+    interval: 1m
+    input_series:
+      - {series: 'kotoba_cluster_condition{namespace="n", name="c", condition="Available"}', values: '0x1'}
+      - {series: 'kotoba_cluster_condition_reason{namespace="n", name="c", condition="Available", reason="WaitingForQuorum"}', values: '1x1'}
+      - {series: 'kotoba_cluster_condition{namespace="n", name="d", condition="Available"}', values: '0x1'}
+      - {series: 'kotoba_cluster_condition_reason{namespace="n", name="d", condition="Available", reason="Suspended"}', values: '1x1'}
+    alert_rule_test:
+      - {eval_time: 0m, alertname: KotobaClusterUnavailable, exp_alerts: []}
+      - eval_time: 1m
+        alertname: KotobaClusterUnavailable
+        exp_alerts:
+          - exp_labels: {severity: critical, namespace: n, name: c}
+            exp_annotations:
+              summary: "c does not serve"
+              description: "Its condition Available names the cause, and `kubectl kotoba explain` says what to do."
+  - name: the reason Unreachable of Available raises an alert, and QuorumHealthy does not
+    interval: 1m
+    input_series:
+      - {series: 'kotoba_cluster_condition_reason{namespace="n", name="c", condition="Available", reason="Unreachable"}', values: '1x5'}
+      - {series: 'kotoba_cluster_condition_reason{namespace="n", name="d", condition="Available", reason="QuorumHealthy"}', values: '1x5'}
+    alert_rule_test:
+      - {eval_time: 4m, alertname: KotobaClusterUnreachable, exp_alerts: []}
+      - eval_time: 5m
+        alertname: KotobaClusterUnreachable
+        exp_alerts:
+          - exp_labels: {severity: warning, namespace: n, name: c}
+            exp_annotations:
+              summary: "the operator cannot reach c"
+              description: "Its pods are ready, but its conditions are unknown. Check the network policies between the operator and port 7600."
+  - name: the reason DiskFull of Writable raises an alert, and ReadOnly does not
+    interval: 1m
+    input_series:
+      - {series: 'kotoba_cluster_condition_reason{namespace="n", name="c", condition="Writable", reason="DiskFull"}', values: '1x1'}
+      - {series: 'kotoba_cluster_condition_reason{namespace="n", name="d", condition="Writable", reason="ReadOnly"}', values: '1x1'}
+    alert_rule_test:
+      - {eval_time: 0m, alertname: KotobaWritesRefused, exp_alerts: []}
+      - eval_time: 1m
+        alertname: KotobaWritesRefused
+        exp_alerts:
+          - exp_labels: {severity: critical, namespace: n, name: c}
+            exp_annotations:
+              summary: "c refuses writes because its disks are full"
+              description: "Raise spec.storage.size."
+  - name: the reason Failing of Following raises an alert, and Promoted does not
+    interval: 1m
+    input_series:
+      - {series: 'kotoba_cluster_condition{namespace="n", name="c", condition="Following"}', values: '0x3'}
+      - {series: 'kotoba_cluster_condition_reason{namespace="n", name="c", condition="Following", reason="Failing"}', values: '1x3'}
+      - {series: 'kotoba_cluster_condition{namespace="n", name="d", condition="Following"}', values: '0x3'}
+      - {series: 'kotoba_cluster_condition_reason{namespace="n", name="d", condition="Following", reason="Promoted"}', values: '1x3'}
+    alert_rule_test:
+      - {eval_time: 2m, alertname: KotobaFollowerStopped, exp_alerts: []}
+      - eval_time: 3m
+        alertname: KotobaFollowerStopped
+        exp_alerts:
+          - exp_labels: {severity: critical, namespace: n, name: c}
+            exp_annotations:
+              summary: "c does not keep up with its source"
+              description: "Its condition Following names the cause and the remedy."
+  - name: the reason Starting of Archiving raises an alert, and Suspended does not
+    interval: 1m
+    input_series:
+      - {series: 'kotoba_cluster_condition{namespace="n", name="c", condition="Archiving"}', values: '0x3'}
+      - {series: 'kotoba_cluster_condition_reason{namespace="n", name="c", condition="Archiving", reason="Starting"}', values: '1x3'}
+      - {series: 'kotoba_cluster_condition{namespace="n", name="d", condition="Archiving"}', values: '0x3'}
+      - {series: 'kotoba_cluster_condition_reason{namespace="n", name="d", condition="Archiving", reason="Suspended"}', values: '1x3'}
+    alert_rule_test:
+      - {eval_time: 2m, alertname: KotobaArchiveStopped, exp_alerts: []}
+      - eval_time: 3m
+        alertname: KotobaArchiveStopped
+        exp_alerts:
+          - exp_labels: {severity: critical, namespace: n, name: c}
+            exp_annotations:
+              summary: "the changes of c are not archived"
+              description: "Its condition Archiving names the cause and the remedy."
+  - name: the reason Failing of BackupFresh raises an alert, and NotConfigured does not
+    interval: 1m
+    input_series:
+      - {series: 'kotoba_cluster_condition_reason{namespace="n", name="c", condition="BackupFresh", reason="Failing"}', values: '1x3'}
+      - {series: 'kotoba_cluster_condition_reason{namespace="n", name="d", condition="BackupFresh", reason="NotConfigured"}', values: '1x3'}
+    alert_rule_test:
+      - {eval_time: 2m, alertname: KotobaBackupFailing, exp_alerts: []}
+      - eval_time: 3m
+        alertname: KotobaBackupFailing
+        exp_alerts:
+          - exp_labels: {severity: warning, namespace: n, name: c}
+            exp_annotations:
+              summary: "a backup or a drill of c fails"
+              description: "Its conditions BackupFresh and Restorable name the cause."
+  - name: the reason Down of ReadReplicasReady raises an alert, and Copying does not
+    interval: 1m
+    input_series:
+      - {series: 'kotoba_cluster_condition{namespace="n", name="c", condition="ReadReplicasReady"}', values: '0x5'}
+      - {series: 'kotoba_cluster_condition_reason{namespace="n", name="c", condition="ReadReplicasReady", reason="Down"}', values: '1x5'}
+      - {series: 'kotoba_cluster_condition{namespace="n", name="d", condition="ReadReplicasReady"}', values: '0x5'}
+      - {series: 'kotoba_cluster_condition_reason{namespace="n", name="d", condition="ReadReplicasReady", reason="Copying"}', values: '1x5'}
+    alert_rule_test:
+      - {eval_time: 4m, alertname: KotobaReadReplicasNotReady, exp_alerts: []}
+      - eval_time: 5m
+        alertname: KotobaReadReplicasNotReady
+        exp_alerts:
+          - exp_labels: {severity: warning, namespace: n, name: c}
+            exp_annotations:
+              summary: "read replicas of c do not serve"
+              description: "Its condition ReadReplicasReady names the pods and the cause."
+  - name: the reason SharedNode of QuorumAtRisk raises an alert, and Safe does not
+    interval: 1m
+    input_series:
+      - {series: 'kotoba_cluster_condition_reason{namespace="n", name="c", condition="QuorumAtRisk", reason="SharedNode"}', values: '1x30'}
+      - {series: 'kotoba_cluster_condition_reason{namespace="n", name="d", condition="QuorumAtRisk", reason="Safe"}', values: '1x30'}
+    alert_rule_test:
+      - {eval_time: 29m, alertname: KotobaCopiesShareNode, exp_alerts: []}
+      - eval_time: 30m
+        alertname: KotobaCopiesShareNode
+        exp_alerts:
+          - exp_labels: {severity: warning, namespace: n, name: c}
+            exp_annotations:
+              summary: "the loss of one Kubernetes node would stop c"
+              description: "Its condition QuorumAtRisk says which member to move."
+  - name: the operator disappears
+    interval: 1m
+    input_series:
+      - {series: 'kotoba_operator_leading{namespace="o", pod="a"}', values: '1x4 stale'}
+    alert_rule_test:
+      - {eval_time: 7m, alertname: KotobaOperatorAbsent, exp_alerts: []}
+      - eval_time: 8m
+        alertname: KotobaOperatorAbsent
+        exp_alerts:
+          - exp_labels: {severity: critical}
+            exp_annotations:
+              summary: "no operator reports its metrics"
+              description: "The alerts on conditions cannot fire. Check the operator's pods, and that monitoring.serviceMonitor is enabled."

@@ -35,11 +35,15 @@
 - apiGroups: [""]
   resources: [pods]
   verbs: [get, list, watch, create, delete]
+# A member that serves is evicted instead, so that an update and the drain of a node never stop two members at once.
+- apiGroups: [""]
+  resources: [pods/eviction]
+  verbs: [create]
 # Given other CPU and memory where they run. Nothing else of a pod is ever changed.
 - apiGroups: [""]
   resources: [pods/resize]
   verbs: [patch]
-# They grow; and one is deleted where the resource says so and its member was removed.
+# They grow; and one is deleted when its member was removed, if the resource says so or its name is needed again.
 - apiGroups: [""]
   resources: [persistentvolumeclaims]
   verbs: [get, list, watch, patch, delete]

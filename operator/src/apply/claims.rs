@@ -6,9 +6,10 @@ use kube::api::{Api, Patch, PatchParams};
 use serde_json::json;
 
 use super::{Error, Refusals};
-use crate::names::{ClusterName, DISK_ANNOTATION, MEMBER_ANNOTATION};
-use crate::plan::{ClaimGrowth, ClaimMark};
-use crate::refusal::words;
+use crate::names::{ClusterName, DISK_ANNOTATION, MEMBER_ANNOTATION, MOVE_ANNOTATION};
+use crate::observe::MoveCause;
+use crate::plan::{ClaimGrowth, ClaimMark, MoveMark};
+use crate::refusal::refusal;
 
 /// Notes the disk on each claim, if that is still the claim that was seen.
 pub async fn mark_claims(
@@ -39,6 +40,20 @@ pub async fn mark_claims(
     Ok(())
 }
 
+pub async fn mark_move(client: &Client, namespace: &str, mark: &MoveMark) -> Result<(), Error> {
+    let api: Api<PersistentVolumeClaim> = Api::namespaced(client.clone(), namespace);
+    let annotations = json!({ MOVE_ANNOTATION: mark.cause.map(MoveCause::as_str) });
+    let patch = json!({ "metadata": { "uid": mark.uid, "annotations": annotations } });
+    let patched = api
+        .patch(&mark.claim, &PatchParams::default(), &Patch::Merge(patch))
+        .await;
+    patched.map(drop).map_err(|source| Error::Object {
+        kind: "PersistentVolumeClaim".to_owned(),
+        name: mark.claim.clone(),
+        source,
+    })
+}
+
 /// Asks for larger disks, of every claim that can be asked; gives what Kubernetes said to those it refused.
 ///
 /// A storage class that cannot enlarge its volumes must not keep the rest of the cluster from being looked after.
@@ -52,8 +67,8 @@ pub async fn grow_claims(client: &Client, name: &ClusterName, growth: &[ClaimGro
             "spec": { "resources": { "requests": { "storage": wanted.size } } },
         });
         let patched = api.patch(&claim, &PatchParams::default(), &Patch::Merge(patch)).await;
-        if let Err(error) = patched {
-            refusals.push(format!("{claim} is not enlarged: {}", words(&error)));
+        if let Some(told) = patched.as_ref().err().and_then(refusal) {
+            refusals.push(format!("{claim} is not enlarged: {told}"));
         }
     }
     refusals

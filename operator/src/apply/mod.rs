@@ -16,7 +16,7 @@ mod status;
 mod step;
 
 pub use changes::{keep_job, set_retention};
-pub use claims::{grow_claims, mark_claims};
+pub use claims::{grow_claims, mark_claims, mark_move};
 pub use objects::{apply_objects, apply_or_delete, create_job, delete_job};
 pub use outcome::{Applied, Done, StepOutcome};
 pub use owners::disown_claims;

@@ -4,10 +4,13 @@
 
 use k8s_openapi::api::apps::v1::StatefulSet;
 use k8s_openapi::api::core::v1::{PersistentVolumeClaim, Pod, Service};
-use kube::Client;
+use k8s_openapi::api::policy::v1::PodDisruptionBudget;
 use kube::api::{Api, Patch, PatchParams};
+use kube::{Client, ResourceExt};
 use serde_json::json;
 
+use super::claims::mark_move;
+use super::deletions::delete_without_pods;
 use super::objects::{apply, apply_or_delete};
 use super::step::join_request;
 use super::{Error, Refusals};
@@ -33,7 +36,12 @@ pub async fn apply_read_replicas(
             make(client, admin, &member, change, &mut refusals).await?;
         }
     }
-    apply_objects(client, name, observed, objects, &mut refusals).await?;
+    if !changes
+        .iter()
+        .any(|change| matches!(change, ReadReplicaChange::RecreateSet { .. }))
+    {
+        apply_objects(client, name, observed, objects, &mut refusals).await?;
+    }
     Ok(refusals.told)
 }
 
@@ -46,9 +54,12 @@ async fn apply_objects(
     refusals: &mut Refusals,
 ) -> Result<(), Error> {
     let (seen, namespace) = (&observed.read_replicas, name.namespace.as_str());
-    for (set, service) in &objects.groups {
+    for (set, service, budget) in &objects.groups {
         if refusals.note(apply(client, set).await)?.is_some() {
             refusals.note(apply(client, service).await)?;
+            let group = set.name_any();
+            let place = (namespace, group.as_str(), seen.budgets.get(&group));
+            refusals.note(apply_or_delete(client, budget.as_ref(), place).await)?;
         }
     }
     let shared = name.read_peer_service();
@@ -60,11 +71,13 @@ async fn apply_objects(
         objects
             .groups
             .iter()
-            .any(|(set, _)| set.metadata.name.as_ref() == Some(name))
+            .any(|(set, ..)| set.metadata.name.as_ref() == Some(name))
     };
     for (group, set) in seen.sets.iter().filter(|(name, _)| !is_wanted(name)) {
         let service = (namespace, group.as_str(), seen.services.get(group));
         refusals.note(apply_or_delete::<Service>(client, None, service).await)?;
+        let budget = (namespace, group.as_str(), seen.budgets.get(group));
+        refusals.note(apply_or_delete::<PodDisruptionBudget>(client, None, budget).await)?;
         refusals.note(apply_or_delete::<StatefulSet>(client, None, (namespace, group, Some(&set.uid))).await)?;
     }
     Ok(())
@@ -103,8 +116,19 @@ async fn make(
             let deleted =
                 apply_or_delete::<PersistentVolumeClaim>(client, None, (namespace, &claim, Some(claim_uid))).await;
             if refusals.note(deleted)?.is_some() {
-                refusals.note(apply_or_delete::<Pod>(client, None, (namespace, pod, Some(pod_uid))).await)?;
+                refusals.note(apply_or_delete::<Pod>(client, None, (namespace, pod, pod_uid.as_ref())).await)?;
             }
+        }
+        ReadReplicaChange::Mark(mark) => {
+            refusals.note(mark_move(client, namespace, mark).await)?;
+        }
+        ReadReplicaChange::RecreateSet { name, uid } => {
+            let deleted = delete_without_pods(client, namespace, name, uid).await;
+            refusals.note(deleted.map_err(|source| Error::Object {
+                kind: "StatefulSet".to_owned(),
+                name: name.clone(),
+                source,
+            }))?;
         }
         ReadReplicaChange::Enlarge { pod, size } => {
             refusals.note(enlarge(client, namespace, format!("{DATA_VOLUME}-{pod}"), size).await)?;

@@ -10,7 +10,7 @@ use crate::plan::Step;
 pub struct Refusals {
     /// In its words, each with the object that it is about.
     pub told: Vec<String>,
-    /// A claim does not say which disk is behind it.
+    /// A claim does not say which disk is behind it, or that it is to be replaced.
     pub of_marks: bool,
     /// A pod that is made now would not be as it is wanted, or would not be made at all.
     pub of_pods: bool,
@@ -38,7 +38,7 @@ impl Refusals {
             // A disk becomes a member's only behind a note of it on its claim.
             Step::Bootstrap(_) | Step::Join(_) => !self.of_marks,
             Step::DeletePod(step) => !self.of_pods || observed.pod(step.slot).is_none_or(|pod| !pod.ready),
-            Step::RecreateStatefulSet(_) => !self.of_pods,
+            Step::RecreateStatefulSet(_) => !self.of_pods && !self.of_marks,
             Step::Rebalance { .. }
             | Step::Scale(_)
             | Step::OrderRegions(_)

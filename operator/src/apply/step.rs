@@ -55,7 +55,7 @@ pub async fn perform(
         Some(Step::CancelDrain(step)) => Ok((of_step(cancel_drain(admin, name, observed, step).await), version)),
         Some(Step::Remove(step)) => Ok((of_step(remove(admin, name, observed, step).await), version)),
         Some(Step::DeleteClaim(step)) => Ok((of_step(delete_claim(client, name, step).await?), version)),
-        Some(Step::DeletePod(step)) => Ok((of_step(delete_pod(client, name, step).await?), version)),
+        Some(Step::DeletePod(step)) => Ok((of_step(delete_pod(client, name, observed, step).await?), version)),
         Some(Step::ResizePod(step)) => Ok((of_step(resize_pod(client, name, step).await?), version)),
         Some(Step::RecreateStatefulSet(step)) => Ok((of_step(orphan_set(client, name, step).await?), version)),
     }

@@ -5,10 +5,10 @@ use kube::ResourceExt;
 
 use super::Source;
 use crate::apply::keep_job;
-use crate::crd::KotobaBackupSchedule;
+use crate::crd::{ConditionType, KotobaBackupSchedule, condition_of};
 use crate::observe::SeenJob;
 use crate::reconcile::{Context, Error, still_leading};
-use crate::status::{REFUSED, Verdict};
+use crate::status::{REFUSED, Verdict, failing_job};
 
 /// An archiver reports only every five minutes while nothing is written.
 const MAX_LAG: SignedDuration = SignedDuration::from_mins(10);
@@ -41,26 +41,35 @@ pub(super) async fn keep_archiver(
         (_, Some(refusal)) => Some(Verdict::no(REFUSED, refusal)),
         (None, None) => Some(Verdict::no(
             "Suspended",
-            "nothing is archived while spec.suspend is true",
+            "nothing is archived while the schedule or its cluster is suspended",
         )),
-        (Some(source), None) => Some(judge(source, seen)),
+        (Some(source), None) => Some(judge(schedule, source, seen)),
     })
 }
 
-fn judge(source: &Source, seen: Option<&SeenJob>) -> Verdict {
+fn judge(schedule: &KotobaBackupSchedule, source: &Source, seen: Option<&SeenJob>) -> Verdict {
+    let before = schedule
+        .status
+        .as_ref()
+        .and_then(|status| condition_of(&status.conditions, ConditionType::Archiving));
+    let failing = failing_job(
+        seen,
+        before,
+        "Check the cluster, the store, and the keys in the store's Secret",
+    );
     let reached = source.archived_until.as_ref().map(|time| time.0);
     let is_recent = reached.is_some_and(|time| Timestamp::now().duration_since(time) < MAX_LAG);
     let not_recording = source
         .recording
         .as_ref()
         .filter(|condition| condition.status == "False");
-    match (not_recording, seen, seen.and_then(|job| job.run.failure()), reached) {
+    match (not_recording, seen, failing, reached) {
         (Some(condition), ..) => Verdict::no(
             "ChangesNotRecorded",
             format!("the cluster does not record its changes: {}", condition.message),
         ),
+        (None, _, Some(failing), _) => failing,
         (None, Some(_), _, _) if is_recent => Verdict::yes("Archiving", "the changes are being archived"),
-        (None, _, Some(cause), _) => Verdict::no("Failing", format!("the archiver is tried again: {cause}")),
         (None, Some(job), None, Some(time)) => Verdict::no(
             "Lagging",
             format!(

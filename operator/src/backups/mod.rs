@@ -24,8 +24,8 @@ use crate::validate::{ValidatedCluster, validate};
 
 /// A pod that does not start changes nothing that is watched.
 const RECHECK_WHILE_RUNNING: Duration = Duration::from_secs(5);
-/// Bounds how late a new image of the cluster, or a backup that has become stale, is seen.
-const RECHECK_AT_REST: Duration = Duration::from_secs(60);
+/// Bounds how late a change of the cluster, a failing archiver, or a backup that has become stale is seen.
+const RECHECK_AT_REST: Duration = Duration::from_secs(15);
 
 /// A cluster that has data to back up.
 struct Source {
@@ -33,6 +33,7 @@ struct Source {
     cluster_id: String,
     image: String,
     has_certificate: bool,
+    is_suspended: bool,
     /// The condition `ChangesRecorded` of the cluster.
     recording: Option<Condition>,
     /// The time that the database knows its archive to reach.
@@ -70,6 +71,7 @@ impl Source {
             cluster,
             cluster_id,
             image,
+            is_suspended: resource.spec.suspend,
             recording: (status.conditions.into_iter())
                 .find(|condition| condition.type_ == ConditionType::ChangesRecorded.as_str()),
             archived_until: status.archived_until,

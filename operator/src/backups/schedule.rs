@@ -29,7 +29,7 @@ pub async fn reconcile_schedule(schedule: Arc<KotobaBackupSchedule>, context: Ar
 
 async fn pass(namespace: &str, name: &str, context: &Context) -> Result<Action, Error> {
     let schedule = get::<KotobaBackupSchedule>(&context.client, namespace, name).await?;
-    let Some(schedule) = schedule.filter(|schedule| schedule.metadata.deletion_timestamp.is_none()) else {
+    let Some(mut schedule) = schedule.filter(|schedule| schedule.metadata.deletion_timestamp.is_none()) else {
         return Ok(Action::await_change());
     };
     let (before, generation) = (
@@ -52,6 +52,7 @@ async fn pass(namespace: &str, name: &str, context: &Context) -> Result<Action, 
     status.drill_failure.take_if(|_| schedule.spec.drill.is_none());
 
     let source = Source::read(context, namespace, &schedule.spec.cluster).await?;
+    schedule.spec.suspend |= source.as_ref().is_ok_and(|source| source.is_suspended);
     let ready = match &source {
         Ok(source) => write_cron_jobs(&schedule, source, status.last_backup.as_ref(), context).await?,
         Err(missing) => Verdict::no("WaitingForCluster", missing),
@@ -73,8 +74,10 @@ async fn pass(namespace: &str, name: &str, context: &Context) -> Result<Action, 
         write_status_of::<KotobaBackupSchedule>(&context.client, (namespace, name), &version, &status).await?;
     }
     // Behind the status, which alone remembers them. A drill's volume goes with its job.
+    // A job whose sidecar outlives it would block all later runs. The older jobs go too, or their results would count again.
+    let is_blocked = jobs.iter().any(|job| job.run.has_ended() && job.has_sidecar);
     let is_over = |job: &&SeenJob| match job.run.has_ended() {
-        true => job.task == DRILL,
+        true => job.task == DRILL || is_blocked,
         false => job.is_superseded(generation),
     };
     for job in jobs.iter().filter(is_over) {
@@ -167,7 +170,10 @@ async fn write_cron_jobs(
     }
     Ok(match refusals.told.is_empty() {
         false => Verdict::no(REFUSED, refusals.told.join("; ")),
-        true if schedule.spec.suspend => Verdict::no("Suspended", "no run begins while spec.suspend is true"),
+        true if schedule.spec.suspend => Verdict::no(
+            "Suspended",
+            "no run begins while the schedule or its cluster is suspended",
+        ),
         true => Verdict::yes("Scheduled", format!("backups are made at {}", schedule.spec.schedule)),
     })
 }
@@ -195,6 +201,7 @@ fn with_conditions(
         cluster_id: cluster_id.map(String::as_str),
         now: now.0,
     };
+    let stalled = (ready.reason == REFUSED).then(|| Verdict::yes(REFUSED, ready.message.clone()));
     let conditions = [
         (ConditionType::Ready, ready),
         (ConditionType::BackupFresh, protection.fresh()),
@@ -202,7 +209,8 @@ fn with_conditions(
     ];
     let conditions = conditions
         .into_iter()
-        .chain(archiving.map(|verdict| (ConditionType::Archiving, verdict)));
+        .chain(archiving.map(|verdict| (ConditionType::Archiving, verdict)))
+        .chain(stalled.map(|verdict| (ConditionType::Stalled, verdict)));
     let conditions = conditions.map(|(type_, verdict)| verdict.into_condition(type_, generation));
     KotobaBackupScheduleStatus {
         observed_generation: Some(generation),

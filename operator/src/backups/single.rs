@@ -2,17 +2,19 @@
 
 use std::sync::Arc;
 
+use k8s_openapi::apimachinery::pkg::apis::meta::v1::Condition;
 use kube::ResourceExt;
 use kube::runtime::controller::Action;
 
 use super::{RECHECK_WHILE_RUNNING, Source, in_time};
 use crate::apply::{create_job, delete_job, write_status_of};
-use crate::crd::{BackupReport, ConditionStatus, KotobaBackup, KotobaBackupStatus, set_conditions};
+use crate::crd::{BackupReport, ConditionStatus, ConditionType, KotobaBackup, KotobaBackupStatus, set_conditions};
 use crate::observe::{Run, SeenJob, get, read_jobs};
 use crate::reconcile::{Context, Error, now, still_leading};
 use crate::refusal::words;
 use crate::status::{REFUSED, Verdict};
 
+const COMPLETE: &str = "Complete";
 const FAILED: &str = "Failed";
 
 pub async fn reconcile_backup(backup: Arc<KotobaBackup>, context: Arc<Context>) -> Result<Action, Error> {
@@ -26,19 +28,55 @@ pub async fn reconcile_backup(backup: Arc<KotobaBackup>, context: Arc<Context>) 
 
 async fn pass(namespace: &str, name: &str, context: &Context) -> Result<Action, Error> {
     let backup = get::<KotobaBackup>(&context.client, namespace, name).await?;
-    let Some(backup) = backup.filter(|backup| backup.metadata.deletion_timestamp.is_none() && !has_ended(backup))
-    else {
+    let Some(backup) = backup.filter(|backup| backup.metadata.deletion_timestamp.is_none()) else {
         return Ok(Action::await_change());
     };
-    let (complete, report) = match read_jobs(&context.client, namespace, &backup.uid().unwrap_or_default())
+    let job = read_jobs(&context.client, namespace, &backup.uid().unwrap_or_default())
         .await?
-        .pop()
-    {
+        .pop();
+    let mut status = backup.status.clone().unwrap_or_default();
+    if !has_ended(&backup) {
+        status = advance(&backup, job.as_ref(), namespace, context).await?;
+    }
+    add_aliases(&mut status.conditions);
+    if Some(&status) != backup.status.as_ref() {
+        let version = backup.resource_version().unwrap_or_default();
+        write_status_of::<KotobaBackup>(&context.client, (namespace, name), &version, &status).await?;
+    }
+    if let Some(job) = job.filter(|job| job.run.has_ended() && job.has_sidecar) {
+        delete_job(&context.client, namespace, &job).await?;
+    }
+    Ok(if has_ended(&backup) {
+        Action::await_change()
+    } else {
+        Action::requeue(RECHECK_WHILE_RUNNING)
+    })
+}
+
+/// Flux and other tools that follow kstatus read only `Ready` and `Stalled`.
+fn add_aliases(conditions: &mut Vec<Condition>) {
+    for (original, alias) in [(COMPLETE, ConditionType::Ready), (FAILED, ConditionType::Stalled)] {
+        conditions.retain(|condition| condition.type_ != alias.as_str());
+        let original = conditions.iter().find(|condition| condition.type_ == original).cloned();
+        conditions.extend(original.map(|original| Condition {
+            type_: alias.as_str().to_owned(),
+            ..original
+        }));
+    }
+}
+
+async fn advance(
+    backup: &KotobaBackup,
+    job: Option<&SeenJob>,
+    namespace: &str,
+    context: &Context,
+) -> Result<KotobaBackupStatus, Error> {
+    let (complete, report) = match job {
         Some(job) => {
-            delete_if_outdated(&backup, &job, namespace, context).await?;
-            of_run(job.run, &job.name)
+            delete_if_outdated(backup, job, namespace, context).await?;
+            of_run(job.run.clone(), &job.name)
         }
-        None => (begin(&backup, namespace, context).await?, None),
+        None => (begin(backup, namespace, context).await?, None),
     };
     let failed = match complete.reason {
         FAILED => Verdict::yes(FAILED, complete.message.clone()),
@@ -49,19 +87,14 @@ async fn pass(namespace: &str, name: &str, context: &Context) -> Result<Action, 
         backup.metadata.generation.unwrap_or_default(),
     );
     let conditions = vec![
-        complete.into_condition_named("Complete", generation),
+        complete.into_condition_named(COMPLETE, generation),
         failed.into_condition_named(FAILED, generation),
     ];
-    let status = KotobaBackupStatus {
+    Ok(KotobaBackupStatus {
         observed_generation: Some(generation),
         backup: report,
         conditions: set_conditions(&before.conditions, conditions, &now()),
-    };
-    if status != before {
-        let version = backup.resource_version().unwrap_or_default();
-        write_status_of::<KotobaBackup>(&context.client, (namespace, name), &version, &status).await?;
-    }
-    Ok(Action::requeue(RECHECK_WHILE_RUNNING))
+    })
 }
 
 /// Its job may be deleted then, and is not made again.
@@ -90,6 +123,12 @@ async fn delete_if_outdated(
 
 async fn begin(backup: &KotobaBackup, namespace: &str, context: &Context) -> Result<Verdict, Error> {
     let source = match Source::read(context, namespace, &backup.spec.cluster).await? {
+        Ok(source) if source.is_suspended => {
+            return Ok(Verdict::no(
+                "WaitingForCluster",
+                "the backup begins when spec.suspend of the cluster is false",
+            ));
+        }
         Ok(source) => source,
         Err(missing) => return Ok(Verdict::no("WaitingForCluster", missing)),
     };

@@ -5,7 +5,7 @@ use k8s_openapi::api::core::v1::{Service, ServicePort, ServiceSpec};
 use super::peer_service::port;
 use super::{metadata, with};
 use crate::crd::Expose;
-use crate::names::{BOLT_PORT, CLIENT_PORT, HTTP_PORT};
+use crate::names::{BALANCER_CLASS_ANNOTATION, BOLT_PORT, CLIENT_PORT, HTTP_PORT};
 use crate::validate::ValidatedCluster;
 
 pub(super) fn build(cluster: &ValidatedCluster, is_closed: bool) -> Service {
@@ -15,21 +15,36 @@ pub(super) fn build(cluster: &ValidatedCluster, is_closed: bool) -> Service {
     };
     Service {
         metadata: with(metadata(cluster, &cluster.name.name), &cluster.service.metadata),
-        spec: Some(spec(cluster, is_closed, vec![grpc(), http, port("bolt", BOLT_PORT)])),
+        spec: Some(spec(
+            cluster,
+            is_closed,
+            vec![port("client", CLIENT_PORT), http, port("bolt", BOLT_PORT)],
+        )),
         ..Service::default()
     }
 }
 
 /// Without the port of metrics and console.
 pub(super) fn external(cluster: &ValidatedCluster, expose: &Expose, is_closed: bool) -> Service {
+    let fixed = expose.node_ports.unwrap_or_default();
+    let ports = [("client", CLIENT_PORT, fixed.grpc), ("bolt", BOLT_PORT, fixed.bolt)];
+    let ports = ports.map(|(name, number, node_port)| ServicePort {
+        node_port,
+        ..port(name, number)
+    });
+    let mut own = metadata(cluster, &cluster.name.external_service());
+    if let Some(class) = &expose.load_balancer_class {
+        own.annotations = Some([(BALANCER_CLASS_ANNOTATION.to_owned(), class.clone())].into());
+    }
     let spec = ServiceSpec {
+        load_balancer_class: expose.load_balancer_class.clone(),
         type_: Some(expose.type_.as_str().to_owned()),
         load_balancer_source_ranges: Some(expose.source_ranges.clone()).filter(|ranges| !ranges.is_empty()),
         external_traffic_policy: Some(if expose.keep_client_address { "Local" } else { "Cluster" }.to_owned()),
-        ..spec(cluster, is_closed, vec![grpc(), port("bolt", BOLT_PORT)])
+        ..spec(cluster, is_closed, ports.into())
     };
     Service {
-        metadata: with(metadata(cluster, &cluster.name.external_service()), &expose.metadata),
+        metadata: with(own, &expose.metadata),
         spec: Some(spec),
         ..Service::default()
     }
@@ -47,12 +62,5 @@ fn spec(cluster: &ValidatedCluster, is_closed: bool, ports: Vec<ServicePort>) ->
             .ip_family_policy
             .map(|policy| policy.as_str().to_owned()),
         ..ServiceSpec::default()
-    }
-}
-
-fn grpc() -> ServicePort {
-    ServicePort {
-        app_protocol: Some("grpc".to_owned()),
-        ..port("client", CLIENT_PORT)
     }
 }

@@ -5,7 +5,7 @@ mod endless;
 use std::collections::BTreeMap;
 
 use k8s_openapi::api::batch::v1::{CronJob, CronJobSpec, Job, JobSpec, JobTemplateSpec};
-use k8s_openapi::api::core::v1::{Container, EnvVar, PodSpec, PodTemplateSpec, ResourceRequirements};
+use k8s_openapi::api::core::v1::{Affinity, Container, EnvVar, PodSpec, PodTemplateSpec, ResourceRequirements};
 use k8s_openapi::apimachinery::pkg::apis::meta::v1::{ObjectMeta, OwnerReference};
 use kotoba_tls::files::{CA, MEMBER};
 use kube::{Resource, ResourceExt};
@@ -17,7 +17,7 @@ use super::with;
 use crate::crd::{Drill, JobOptions, KotobaBackup, KotobaBackupSchedule, Recovery, Store};
 use crate::names::{
     BACKUP_KEYS, CLIENT_PORT, CONTAINER, GENERATION_ANNOTATION, JOB_OF_LABEL, OPERATOR, OWNER_LABEL,
-    POD_DIGEST_ANNOTATION, SCHEDULE_LABEL, TASK_LABEL, TLS_DIRECTORY, TLS_VOLUME,
+    POD_DIGEST_ANNOTATION, SCHEDULE_LABEL, TASK_LABEL, TEMPLATE_DIGEST_ANNOTATION, TLS_DIRECTORY, TLS_VOLUME,
 };
 use crate::platform::Platform;
 use crate::validate::{ValidatedCluster, quantity};
@@ -270,6 +270,8 @@ impl Jobs<'_> {
             members.spec.unwrap_or_default(),
             task.options.service_account_name.as_ref(),
         );
+        let own = task.options.clone();
+        let node_affinity = own.node_affinity.or_else(|| members.affinity?.node_affinity);
         let mut pod = PodSpec {
             restart_policy: Some("Never".to_owned()),
             service_account_name: Some(account.unwrap_or(&self.cluster.name.name).clone()),
@@ -277,8 +279,17 @@ impl Jobs<'_> {
             enable_service_links: Some(false),
             security_context: members.security_context,
             image_pull_secrets: members.image_pull_secrets,
-            node_selector: members.node_selector,
-            tolerations: members.tolerations,
+            node_selector: own.node_selector.or(members.node_selector),
+            tolerations: own.tolerations.or(members.tolerations),
+            // The rules that keep members apart would keep a job off every node that has a member.
+            affinity: node_affinity.map(|nodes| Affinity {
+                node_affinity: Some(nodes),
+                ..Affinity::default()
+            }),
+            priority_class_name: own.priority_class_name.or(members.priority_class_name),
+            dns_policy: members.dns_policy,
+            dns_config: members.dns_config,
+            host_aliases: members.host_aliases,
             containers: vec![self.container(task)],
             ..PodSpec::default()
         };
@@ -337,8 +348,16 @@ impl Jobs<'_> {
             .chain(place.into_iter().flatten());
         let store = task.store.cloned().unwrap_or_default();
         let arguments = task.arguments.iter().map(String::as_str).chain(last);
+        let endpoint_variable = match store.url.as_ref().and_then(|url| url.split_once("://")) {
+            Some(("gs", _)) => "GOOGLE_BASE_URL",
+            Some(("az", _)) => "AZURE_STORAGE_ENDPOINT",
+            Some(_) | None => "AWS_ENDPOINT_URL",
+        };
+        let refuses_opening = task.name == RESTORE && self.cluster.security.access.is_none();
         let variables = [
-            ("AWS_ENDPOINT_URL", store.endpoint.clone()),
+            (endpoint_variable, store.endpoint.clone()),
+            ("AZURE_STORAGE_ACCOUNT_NAME", store.account.clone()),
+            ("KOTOBA_REFUSE_OPENING", refuses_opening.then(|| "true".to_owned())),
             ("AWS_REGION", store.region.clone()),
             (
                 "AWS_CA_BUNDLE",
@@ -407,18 +426,40 @@ pub fn replacement(cron_job: &CronJob) -> Job {
     job.metadata.name = Some(format!(
         "{}-{}",
         cron_job.name_any(),
-        job.annotations()[POD_DIGEST_ANNOTATION]
+        job.annotations()[TEMPLATE_DIGEST_ANNOTATION]
     ));
     job
 }
 
-/// The digest is short, because it becomes a part of a job's name.
 fn with_pod_digest(mut metadata: ObjectMeta, job: &JobSpec) -> ObjectMeta {
-    let pod = serde_json::to_vec(&job.template.spec).expect("a pod has a JSON form");
-    let digest = blake3::hash(&pod).to_hex()[..10].to_owned();
+    let mut template = job.template.clone();
+    // Every edit of the resource changes this annotation.
+    template
+        .metadata
+        .get_or_insert_default()
+        .annotations
+        .get_or_insert_default()
+        .remove(GENERATION_ANNOTATION);
+    // Release 0.3 built this pod. Its jobs are compared with it, so that an upgrade of the operator restarts none.
+    let earlier_pod = job.template.spec.clone().map(|pod| PodSpec {
+        restart_policy: Some("Never".to_owned()),
+        affinity: None,
+        priority_class_name: None,
+        dns_policy: None,
+        dns_config: None,
+        host_aliases: None,
+        ..pod
+    });
     let annotations = metadata.annotations.get_or_insert_default();
-    annotations.insert(POD_DIGEST_ANNOTATION.to_owned(), digest);
+    annotations.insert(TEMPLATE_DIGEST_ANNOTATION.to_owned(), digest(&template));
+    annotations.insert(POD_DIGEST_ANNOTATION.to_owned(), digest(&earlier_pod));
     metadata
+}
+
+/// The digest is short, because it becomes a part of a job's name.
+fn digest(pod: &impl serde::Serialize) -> String {
+    let text = serde_json::to_vec(pod).expect("a pod has a JSON form");
+    blake3::hash(&text).to_hex()[..10].to_owned()
 }
 
 fn add_volume(pod: &mut PodSpec, name: &str, mut source: Value, path: &str, is_read_only: bool) {

@@ -51,7 +51,7 @@ pub struct Objects {
 pub fn build(cluster: &ValidatedCluster, observed: &Observed, plan: &Plan, platform: &Platform) -> Objects {
     let stateful_set = stateful_set::build(cluster, observed, plan, platform);
     let policy = || network_policy::build(cluster, platform.namespace.as_deref());
-    let budget = || disruption_budget::build(cluster, plan.min_available);
+    let budget = || disruption_budget::build(cluster, plan.budget);
     let is_locked = is_locked(observed);
     // A service that only the login protects has no endpoints before the database asks for one.
     let external = |expose: &Expose| {
@@ -61,6 +61,9 @@ pub fn build(cluster: &ValidatedCluster, observed: &Observed, plan: &Plan, platf
             plan.is_closed || !(expose.needs_no_login() || is_locked),
         )
     };
+    // Such a Service is deleted, and the next pass creates it again.
+    let seen_service = observed.optional.external_service.as_ref();
+    let has_outdated_class = seen_service.is_some_and(|service| service.has_outdated_class);
     let recovery = cluster
         .recovery
         .as_ref()
@@ -71,7 +74,7 @@ pub fn build(cluster: &ValidatedCluster, observed: &Observed, plan: &Plan, platf
         peer_service: peer_service::build(cluster),
         client_service: client_service::build(cluster, plan.is_closed),
         connection_map: (!observed.optional.connection_map_is_taken).then(|| connection_map::build(cluster, plan)),
-        external_service: cluster.expose.as_ref().map(external),
+        external_service: cluster.expose.as_ref().filter(|_| !has_outdated_class).map(external),
         network_policy: cluster.network_policy.enabled.then(policy),
         disruption_budget: cluster.has_disruption_budget.then(budget),
         dry_run: dry_run::build(cluster, observed, &stateful_set),

@@ -7,7 +7,7 @@ use k8s_openapi::api::core::v1::{Service, ServicePort, ServiceSpec};
 use k8s_openapi::apimachinery::pkg::util::intstr::IntOrString;
 
 use super::metadata;
-use crate::names::{CLIENT_PORT, PEER_PORT};
+use crate::names::{BOLT_PORT, CLIENT_PORT, PEER_PORT};
 use crate::validate::ValidatedCluster;
 
 pub(super) fn build(cluster: &ValidatedCluster) -> Service {
@@ -15,7 +15,11 @@ pub(super) fn build(cluster: &ValidatedCluster) -> Service {
         cluster_ip: Some("None".to_owned()),
         publish_not_ready_addresses: Some(true),
         selector: Some(cluster.name.selector()),
-        ports: Some(vec![port("peer", PEER_PORT), port("client", CLIENT_PORT)]),
+        ports: Some(vec![
+            port("peer", PEER_PORT),
+            port("client", CLIENT_PORT),
+            port("bolt", BOLT_PORT),
+        ]),
         ..ServiceSpec::default()
     };
     Service {
@@ -32,6 +36,8 @@ pub(super) fn port(name: &str, number: i32) -> ServicePort {
         port: number,
         target_port: Some(IntOrString::String(name.to_owned())),
         protocol: Some("TCP".to_owned()),
+        // Each port takes both TLS and plain text, so a service mesh must not interpret it.
+        app_protocol: Some("tcp".to_owned()),
         ..ServicePort::default()
     }
 }

@@ -13,7 +13,7 @@ use k8s_openapi::api::core::v1::{
     SleepAction, TopologySpreadConstraint, Volume, VolumeMount, WeightedPodAffinityTerm,
 };
 use k8s_openapi::apimachinery::pkg::api::resource::Quantity;
-use k8s_openapi::apimachinery::pkg::apis::meta::v1::{LabelSelector, ObjectMeta};
+use k8s_openapi::apimachinery::pkg::apis::meta::v1::{LabelSelector, LabelSelectorRequirement, ObjectMeta};
 use k8s_openapi::apimachinery::pkg::util::intstr::IntOrString;
 use kotoba_tls::files::{CA, CLIENTS, MEMBER};
 
@@ -50,15 +50,25 @@ pub(super) struct PodGroup {
     pub regions: Vec<String>,
     /// The Service whose clients are sent the addresses of the members.
     pub inside_service: Option<String>,
+    pub readiness_path: &'static str,
 }
 
 impl PodGroup {
     /// Without regions, drivers keep to the client Service.
-    pub fn of_members(cluster: &ValidatedCluster) -> Self {
+    pub fn of_members(cluster: &ValidatedCluster, uncounted_slots: &[u32]) -> Self {
+        let counted = LabelSelectorRequirement {
+            key: "statefulset.kubernetes.io/pod-name".to_owned(),
+            operator: "NotIn".to_owned(),
+            values: Some(uncounted_slots.iter().map(|slot| cluster.name.pod(*slot)).collect()),
+        };
         let regions = cluster.topology.of_pods().regions;
         PodGroup {
             labels: cluster.name.labels(),
-            selector: selector(cluster),
+            selector: LabelSelector {
+                match_expressions: (!uncounted_slots.is_empty()).then(|| vec![counted]),
+                ..selector(cluster)
+            },
+            readiness_path: "/readyz?in-sync",
             peer_service: cluster.name.peer_service(),
             inside_service: (!regions.is_empty()).then(|| cluster.name.name.clone()),
             regions,
@@ -144,7 +154,7 @@ fn container(cluster: &ValidatedCluster, group: &PodGroup, recipe: &Recipe) -> C
         // Ten minutes: a member with much state recovers it before it serves /livez.
         startup_probe: Some(probe("/livez", 5, 120)),
         liveness_probe: Some(probe("/livez", 10, 6)),
-        readiness_probe: Some(probe("/readyz", 5, 2)),
+        readiness_probe: Some(probe(group.readiness_path, 5, 2)),
         volume_mounts: Some(vec![
             mount(DATA_VOLUME, DATA_DIRECTORY, false),
             mount(CONFIG_VOLUME, CONFIG_DIRECTORY, true),

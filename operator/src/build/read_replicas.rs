@@ -1,4 +1,5 @@
-//! The objects of the read replicas: a StatefulSet and a Service for each group, and a headless Service and a NetworkPolicy for all.
+//! The objects of the read replicas: a StatefulSet, a Service and a disruption budget for each group, and a headless Service and
+//! a NetworkPolicy for all.
 //!
 //! The database can spare a read replica at any time. So Kubernetes itself updates these pods, and deletes their disks with them.
 
@@ -10,7 +11,9 @@ use k8s_openapi::api::apps::v1::{
 };
 use k8s_openapi::api::core::v1::Service;
 use k8s_openapi::api::networking::v1::NetworkPolicy;
+use k8s_openapi::api::policy::v1::{PodDisruptionBudget, PodDisruptionBudgetSpec};
 use k8s_openapi::apimachinery::pkg::apis::meta::v1::{LabelSelector, ObjectMeta};
+use k8s_openapi::apimachinery::pkg::util::intstr::IntOrString;
 
 use super::pod::{self, PodGroup};
 use super::{client_service, metadata, network_policy, peer_service, stateful_set};
@@ -25,7 +28,7 @@ use crate::validate::{ReadGroup, ValidatedCluster};
 /// The two shared objects are none where the spec has no group.
 #[derive(Clone, Debug, PartialEq)]
 pub struct ReadObjects {
-    pub groups: Vec<(StatefulSet, Service)>,
+    pub groups: Vec<(StatefulSet, Service, Option<PodDisruptionBudget>)>,
     pub peer_service: Option<Service>,
     pub network_policy: Option<NetworkPolicy>,
 }
@@ -35,7 +38,13 @@ pub fn build(cluster: &ValidatedCluster, observed: &Observed, plan: &Plan, platf
     let of_group = |group: &ReadGroup| {
         let service = client_service::build(cluster, false);
         let service = selecting(cluster, service, &group.object_name, selector(cluster, group));
-        (set(cluster, group, observed, plan, platform), service)
+        let has_budget =
+            cluster.has_disruption_budget && !observed.read_replicas.budgets_of_users.contains(&group.object_name);
+        (
+            set(cluster, group, observed, plan, platform),
+            service,
+            has_budget.then(|| budget(cluster, group)),
+        )
     };
     let policy = || {
         let mut policy = network_policy::build(cluster, platform.namespace.as_deref());
@@ -55,6 +64,27 @@ pub fn build(cluster: &ValidatedCluster, observed: &Observed, plan: &Plan, platf
         }),
         network_policy: (is_wanted && cluster.network_policy.enabled).then(policy),
     }
+}
+
+fn budget(cluster: &ValidatedCluster, group: &ReadGroup) -> PodDisruptionBudget {
+    PodDisruptionBudget {
+        metadata: metadata(cluster, &group.object_name),
+        spec: Some(PodDisruptionBudgetSpec {
+            max_unavailable: Some(IntOrString::Int(1)),
+            selector: Some(matching(selector(cluster, group))),
+            unhealthy_pod_eviction_policy: Some("AlwaysAllow".to_owned()),
+            ..PodDisruptionBudgetSpec::default()
+        }),
+        status: None,
+    }
+}
+
+/// Returns whether a voting member serves with the image and the settings of the spec.
+fn is_spec_proven(cluster: &ValidatedCluster, observed: &Observed) -> bool {
+    let wanted = stateful_set::recipe(cluster, observed);
+    let pods = observed.slots.values().filter_map(|slot| slot.pod.as_ref());
+    let mut recipes = pods.filter(|pod| pod.ready).filter_map(|pod| pod.recipe.as_ref());
+    recipes.any(|recipe| recipe.differs_only_in_compute(&wanted))
 }
 
 /// Turns a Service of the voting members into one of read replicas.
@@ -91,7 +121,6 @@ fn set(
 ) -> StatefulSet {
     let as_group = &ValidatedCluster {
         overlay: group.overlay.clone(),
-        storage_class: group.storage_class.clone(),
         ..cluster.clone()
     };
     let recipe = Recipe::of(as_group, stateful_set::image(cluster, observed), group.compute.clone());
@@ -103,6 +132,7 @@ fn set(
             as_group,
             selector(cluster, group),
             group.storage_size.clone(),
+            group.storage_class.clone(),
         )]
     };
     let replicas = i32::try_from(group.replicas).expect("a cluster has at most 16 read replicas");
@@ -111,6 +141,7 @@ fn set(
     } else {
         ReclaimPolicy::Delete
     };
+    let is_held = cluster.update.paused || !is_spec_proven(cluster, observed);
     let spec = StatefulSetSpec {
         replicas: Some(if cluster.suspend { 0 } else { replicas }),
         service_name: Some(cluster.name.read_peer_service()),
@@ -121,7 +152,7 @@ fn set(
             type_: Some("RollingUpdate".to_owned()),
             rolling_update: Some(RollingUpdateStatefulSetStrategy {
                 // Kubernetes updates only the pods from this number on.
-                partition: Some(if cluster.update.paused { replicas } else { 0 }),
+                partition: Some(if is_held { replicas } else { 0 }),
                 max_unavailable: None,
             }),
         }),
@@ -154,6 +185,7 @@ fn pod_group(cluster: &ValidatedCluster, group: &ReadGroup) -> PodGroup {
         selector: matching(selector(cluster, group)),
         peer_service: cluster.name.read_peer_service(),
         regions: Vec::from_iter(group.region.clone()),
+        readiness_path: "/readyz",
         inside_service: Some(group.object_name.clone()),
     }
 }

@@ -40,7 +40,7 @@ pub(super) fn build(cluster: &ValidatedCluster, observed: &Observed, plan: &Plan
         }),
         template: pod::template(
             cluster,
-            &pod::PodGroup::of_members(cluster),
+            &pod::PodGroup::of_members(cluster, &plan.uncounted_slots),
             &recipe(cluster, observed),
             platform,
             security(cluster, observed, plan),
@@ -132,13 +132,18 @@ pub(super) fn image<'a>(cluster: &'a ValidatedCluster, observed: &'a Observed) -
 fn claim_template(cluster: &ValidatedCluster, observed: &Observed) -> PersistentVolumeClaim {
     let existing = observed.stateful_set.as_ref().and_then(|set| set.claim_size.clone());
     let size = existing.unwrap_or_else(|| cluster.storage_size.clone());
-    claim(cluster, cluster.name.selector(), size)
+    let class = observed
+        .stateful_set
+        .as_ref()
+        .map_or(&cluster.storage_class, |set| &set.claim_class);
+    claim(cluster, cluster.name.selector(), size, class.clone())
 }
 
 pub(super) fn claim(
     cluster: &ValidatedCluster,
     labels: BTreeMap<String, String>,
     size: String,
+    class: Option<String>,
 ) -> PersistentVolumeClaim {
     let own = ObjectMeta {
         name: Some(DATA_VOLUME.to_owned()),
@@ -149,7 +154,7 @@ pub(super) fn claim(
         metadata: with(own, &cluster.claim_template.metadata),
         spec: Some(PersistentVolumeClaimSpec {
             access_modes: Some(vec!["ReadWriteOnce".to_owned()]),
-            storage_class_name: cluster.storage_class.clone(),
+            storage_class_name: class,
             volume_attributes_class_name: cluster.claim_template.volume_attributes_class_name.clone(),
             resources: Some(VolumeResourceRequirements {
                 requests: Some([("storage".to_owned(), Quantity(size))].into()),

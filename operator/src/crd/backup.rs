@@ -55,7 +55,7 @@ pub struct KotobaBackupStatus {
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub backup: Option<BackupReport>,
 
-    /// The conditions Complete and Failed.
+    /// The conditions Complete and Failed. Ready and Stalled repeat them under the names that deployment tools read.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     #[schemars(length(max = 10))]
     #[x_kube(merge_strategy = ListMerge::Map(vec!["type".into()]))]
@@ -190,7 +190,7 @@ pub struct KotobaBackupScheduleStatus {
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub drill_failure: Option<String>,
 
-    /// The conditions Ready, BackupFresh, Restorable and Archiving. Ready means that the runs are scheduled.
+    /// The conditions Ready, BackupFresh, Restorable, Archiving and Stalled. Ready means that the runs are scheduled.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     #[schemars(length(max = 10))]
     #[x_kube(merge_strategy = ListMerge::Map(vec!["type".into()]))]

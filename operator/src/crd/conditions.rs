@@ -26,13 +26,14 @@ pub enum ConditionType {
     ReadReplicasReady,
     ChangesRecorded,
     Following,
-    /// Only a schedule has this.
     Archiving,
+    Writable,
+    SurvivesZoneLoss,
 }
 
 impl ConditionType {
     /// All of them, in the order they are shown in.
-    pub const ALL: [ConditionType; 21] = [
+    pub const ALL: [ConditionType; 24] = [
         ConditionType::Ready,
         ConditionType::Available,
         ConditionType::Progressing,
@@ -54,6 +55,9 @@ impl ConditionType {
         ConditionType::ReadReplicasReady,
         ConditionType::ChangesRecorded,
         ConditionType::Following,
+        ConditionType::Archiving,
+        ConditionType::Writable,
+        ConditionType::SurvivesZoneLoss,
     ];
 
     pub fn as_str(self) -> &'static str {
@@ -80,6 +84,8 @@ impl ConditionType {
             ConditionType::ChangesRecorded => "ChangesRecorded",
             ConditionType::Following => "Following",
             ConditionType::Archiving => "Archiving",
+            ConditionType::Writable => "Writable",
+            ConditionType::SurvivesZoneLoss => "SurvivesZoneLoss",
         }
     }
 }
@@ -102,10 +108,13 @@ impl ConditionStatus {
     }
 }
 
+pub fn condition_of(conditions: &[Condition], type_: ConditionType) -> Option<&Condition> {
+    conditions.iter().find(|condition| condition.type_ == type_.as_str())
+}
+
 /// The status of one condition in a list; a condition that is not there is Unknown.
 pub fn truth_of(conditions: &[Condition], type_: ConditionType) -> ConditionStatus {
-    let found = conditions.iter().find(|condition| condition.type_ == type_.as_str());
-    match found.map(|condition| condition.status.as_str()) {
+    match condition_of(conditions, type_).map(|condition| condition.status.as_str()) {
         Some("True") => ConditionStatus::True,
         Some("False") => ConditionStatus::False,
         Some(_) | None => ConditionStatus::Unknown,

@@ -20,9 +20,11 @@ pub use backup::{
     KotobaBackupSpec, KotobaBackupStatus,
 };
 pub use changes::{Changes, Follow, Promotion};
-pub use conditions::{ConditionStatus, ConditionType, set_conditions, truth_of};
+pub use conditions::{ConditionStatus, ConditionType, condition_of, set_conditions, truth_of};
 pub use config::{Config, ImportVolume, ImportVolumeKind, LogFormat, Number};
-pub use network::{Expose, ExposeType, IpFamilyPolicy, NetworkPolicyOptions, ServiceOptions, limits_sources};
+pub use network::{
+    Expose, ExposeType, IpFamilyPolicy, NetworkPolicyOptions, NodePorts, ServiceOptions, limits_sources,
+};
 pub use read_replicas::{ReadReplicaStorage, ReadReplicas};
 pub use security::{Access, ClientTlsMode, ClientsTls, MemberTls, PasswordChange, Role, SecuritySummary, Tls, User};
 pub use spec::{
@@ -31,7 +33,8 @@ pub use spec::{
 };
 pub use status::{
     AppliedScale, BlockedBy, Bootstrap, BootstrapState, Connection, ExternalConnection, Health, KotobaClusterStatus,
-    MemberState, MemberSummary, NOT_OBSERVED, Operation, OperationType, PartitionSummary, Progress, UpgradeSummary,
+    MemberState, MemberSummary, NOT_OBSERVED, Operation, OperationType, PartitionSummary, Progress,
+    ReadReplicaConnection, UpgradeSummary,
 };
 pub use store::{
     BackupReport, BackupSummary, BootstrapOptions, JobOptions, Recovery, RecoveryState, RecoveryStatus, Store,

@@ -68,7 +68,9 @@ impl Default for NetworkPolicyOptions {
 #[serde(rename_all = "camelCase")]
 #[x_kube(
     validation = Rule::new("self.type != 'NodePort' || !has(self.sourceRanges) || size(self.sourceRanges) == 0")
-        .message("Kubernetes does not limit a NodePort to expose.sourceRanges: use the type LoadBalancer, or a firewall and expose.openToAll")
+        .message("Kubernetes does not limit a NodePort to expose.sourceRanges: use the type LoadBalancer, or a firewall and expose.openToAll"),
+    validation = Rule::new("self.type != 'NodePort' || !has(self.loadBalancerClass)")
+        .message("expose.loadBalancerClass needs the type LoadBalancer")
 )]
 pub struct Expose {
     /// Type of the Service: LoadBalancer or NodePort. Default LoadBalancer.
@@ -99,9 +101,33 @@ pub struct Expose {
     #[serde(default)]
     pub keep_client_address: bool,
 
+    /// The implementation of the load balancer, for example service.k8s.aws/nlb. Changing it recreates the Service, which
+    /// may change its address. Default: the implementation of the cloud provider.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[schemars(length(min = 1, max = 317))]
+    pub load_balancer_class: Option<String>,
+
+    /// Fixed ports on the Kubernetes nodes. By default, Kubernetes chooses them.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub node_ports: Option<NodePorts>,
+
     /// Labels and annotations of the service, for example those that choose an internal load balancer.
     #[serde(default, skip_serializing_if = "Metadata::is_empty")]
     pub metadata: Metadata,
+}
+
+/// Ports on the Kubernetes nodes, which must lie in the range of the Kubernetes cluster, usually 30000 to 32767.
+#[derive(KubeSchema, Clone, Copy, Debug, Default, PartialEq, Deserialize, Serialize)]
+pub struct NodePorts {
+    /// The port for Neo4j's drivers.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[schemars(range(min = 1, max = 65535))]
+    pub bolt: Option<i32>,
+
+    /// The port for gRPC clients and the command line.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[schemars(range(min = 1, max = 65535))]
+    pub grpc: Option<i32>,
 }
 
 impl Expose {

@@ -49,7 +49,8 @@ pub struct ReadReplicaStorage {
     #[schemars(length(min = 1, max = 32))]
     pub size: Option<String>,
 
-    /// Storage class of the disk. It applies when the group is created. Default: spec.storage.storageClassName.
+    /// Storage class of the disk. Changing it, or lowering the size, replaces the disks one at a time. Default:
+    /// spec.storage.storageClassName.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     #[schemars(length(min = 1, max = 253))]
     pub storage_class_name: Option<String>,

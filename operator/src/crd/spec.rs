@@ -61,6 +61,11 @@ fn quantity_schema() -> Value {
         json_path = r#".status.conditions[?(@.type=="AccessControlled")].reason"#
     ),
     printcolumn(
+        name = "Mode",
+        type_ = "string",
+        json_path = r#".status.conditions[?(@.type=="Writable")].reason"#
+    ),
+    printcolumn(
         name = "Balanced",
         type_ = "string",
         json_path = r#".status.conditions[?(@.type=="Balanced")].status"#,
@@ -143,8 +148,8 @@ pub struct KotobaClusterSpec {
     #[serde(default)]
     pub storage: Storage,
 
-    /// CPU and memory of each member. A change is applied to the running pods if Kubernetes can resize them (version
-    /// 1.33 or newer). Otherwise the pods are recreated one at a time.
+    /// CPU and memory of each member. A change of the requests is applied to the running pods if Kubernetes can resize
+    /// them (version 1.33 or newer). Otherwise, and for a change of the limits, the pods are recreated one at a time.
     #[serde(default)]
     pub resources: Resources,
 
@@ -201,7 +206,8 @@ pub struct KotobaClusterSpec {
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub tls: Option<Tls>,
 
-    /// The PodDisruptionBudget, which allows only one member to be evicted at a time.
+    /// The PodDisruptionBudget, which allows only one member to be evicted at a time, and none while a copy lags. Each
+    /// group of read replicas has a budget of its own.
     #[serde(default)]
     pub disruption_budget: DisruptionBudgetOptions,
 
@@ -327,20 +333,18 @@ impl PullPolicy {
 #[x_kube(
     validation = Rule::new("isQuantity(self.size) && quantity(self.size).isGreaterThan(quantity('0'))")
         .message("storage.size must be a quantity above zero, for example 20Gi"),
-    validation = Rule::new("!isQuantity(self.size) || !isQuantity(oldSelf.size) || quantity(self.size).compareTo(quantity(oldSelf.size)) >= 0")
-        .message("storage.size cannot shrink: a disk cannot be made smaller; make another cluster with smaller disks and load the data there"),
-    validation = Rule::new("has(self.storageClassName) == has(oldSelf.storageClassName) && (!has(self.storageClassName) || self.storageClassName == oldSelf.storageClassName)")
-        .message("storage.storageClassName is fixed when the cluster is made"),
     validation = Rule::new("has(self.claimTemplate) == has(oldSelf.claimTemplate) && (!has(self.claimTemplate) || self.claimTemplate == oldSelf.claimTemplate)")
         .message("storage.claimTemplate is fixed when the cluster is made: edit the claims themselves")
 )]
 pub struct Storage {
-    /// Size of the disk, as a Kubernetes quantity. Default 10Gi.
+    /// Size of the disk, as a Kubernetes quantity. Raising it enlarges the volumes. Lowering it moves the members to new
+    /// volumes, one at a time. Default 10Gi.
     #[serde(default = "default_storage_size")]
     #[schemars(length(min = 1, max = 32))]
     pub size: String,
 
-    /// Storage class of the disk. Default: the default class of the Kubernetes cluster.
+    /// Storage class of the disk. Changing it moves the members to new volumes, one at a time. Default: the default
+    /// class of the Kubernetes cluster.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     #[schemars(length(min = 1, max = 253))]
     pub storage_class_name: Option<String>,
@@ -370,7 +374,7 @@ impl Default for Storage {
 #[serde(rename_all = "camelCase")]
 pub struct Reclaim {
     /// Whether the disk of a removed member is kept (Retain) or deleted (Delete). The database cannot use such a disk
-    /// again. You must delete a retained disk before a pod with the same name can be added. Default Retain.
+    /// again. A retained disk is replaced when a pod with the same name is needed again. Default Retain.
     #[serde(default)]
     pub on_scale_in: ReclaimPolicy,
 

@@ -65,6 +65,11 @@ pub struct KotobaClusterStatus {
     #[x_kube(merge_strategy = ListMerge::Map(vec!["slot".into()]))]
     pub members: Vec<MemberSummary>,
 
+    /// One entry for each pod of spec.readReplicas.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    #[schemars(length(max = 16))]
+    pub read_replicas: Vec<MemberSummary>,
+
     /// Counts of the partitions, by state.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub partitions: Option<PartitionSummary>,
@@ -151,6 +156,22 @@ pub struct Connection {
     /// The addresses outside Kubernetes, once the service of spec.expose has them.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub external: Option<ExternalConnection>,
+
+    /// The addresses of each group of read replicas.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    #[schemars(length(max = 16))]
+    pub read_replicas: Vec<ReadReplicaConnection>,
+}
+
+/// The addresses of a group of read replicas inside Kubernetes.
+#[derive(KubeSchema, Clone, Debug, Default, PartialEq, Eq, Deserialize, Serialize)]
+pub struct ReadReplicaConnection {
+    /// The name of the group.
+    pub name: String,
+    /// The URI for Neo4j's drivers.
+    pub bolt: String,
+    /// HOST:PORT for gRPC clients and the command line.
+    pub grpc: String,
 }
 
 /// The addresses outside Kubernetes.
@@ -347,7 +368,7 @@ pub enum OperationType {
     ScaleOut,
     Rebalance,
     ScaleIn,
-    /// Another member takes the place of one whose disk is lost.
+    /// Another member takes the place of one whose disk is lost, or that moves to a new volume.
     Replace,
     /// Pods are made anew from the present template.
     Roll,

@@ -1,6 +1,8 @@
 //! What backups, drills and recoveries have in common: a store, the options of a job, and its report.
 
-use k8s_openapi::api::core::v1::ResourceRequirements;
+use std::collections::BTreeMap;
+
+use k8s_openapi::api::core::v1::{NodeAffinity, ResourceRequirements, Toleration};
 use k8s_openapi::apimachinery::pkg::apis::meta::v1::Time;
 use kube::KubeSchema;
 use schemars::JsonSchema;
@@ -11,25 +13,37 @@ use super::Metadata;
 /// Where backups are stored: in a bucket or on a volume.
 #[derive(KubeSchema, Clone, Debug, Default, PartialEq, Deserialize, Serialize)]
 #[serde(rename_all = "camelCase")]
-#[x_kube(validation = Rule::new("has(self.url) != has(self.claimName)").message("a store has either url or claimName"))]
+#[x_kube(
+    validation = Rule::new("has(self.url) != has(self.claimName)").message("a store has either url or claimName"),
+    validation = Rule::new("!has(self.region) || !has(self.url) || self.url.startsWith('s3:')")
+        .message("store.region applies only to a url with s3://"),
+    validation = Rule::new("!has(self.account) || (has(self.url) && self.url.startsWith('az:'))")
+        .message("store.account applies only to a url with az://")
+)]
 pub struct Store {
-    /// The location in an S3 bucket, as s3://BUCKET/PREFIX. Several clusters may share a location. Set either url or
-    /// claimName.
+    /// The location, as s3://BUCKET/PREFIX, gs://BUCKET/PREFIX for Google Cloud Storage, or az://CONTAINER/PREFIX for
+    /// Azure Blob Storage. Several clusters may share a location. Set either url or claimName.
     #[serde(default, skip_serializing_if = "Option::is_none")]
-    #[schemars(length(max = 1000), regex(pattern = r"^s3://[A-Za-z0-9._-]+(/.*)?$"))]
+    #[schemars(length(max = 1000), regex(pattern = r"^(s3|gs|az)://[A-Za-z0-9._-]+(/.*)?$"))]
     pub url: Option<String>,
 
-    /// URL of the S3 server, if it is not Amazon S3, for example https://s3.example:9000.
+    /// URL of the server, if it is not that of Amazon, Google or Azure, for example https://s3.example:9000.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     #[schemars(length(max = 1000), regex(pattern = r"^https?://[^ ]+$"))]
     pub endpoint: Option<String>,
 
-    /// The region of the bucket. Default us-east-1.
+    /// The region of an S3 bucket. Default us-east-1.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     #[schemars(length(min = 1, max = 100))]
     pub region: Option<String>,
 
-    /// Name of a Secret with the keys AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY. By default, the cloud identity of
+    /// The Azure storage account. Default: the key AZURE_STORAGE_ACCOUNT_NAME of the Secret.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[schemars(regex(pattern = r"^[a-z0-9]{3,24}$"))]
+    pub account: Option<String>,
+
+    /// Name of a Secret with the keys AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY, or GOOGLE_SERVICE_ACCOUNT_KEY, or
+    /// AZURE_STORAGE_ACCOUNT_KEY. By default, the cloud identity of
     /// job.serviceAccountName is used.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     #[schemars(length(min = 1, max = 253))]
@@ -46,7 +60,7 @@ pub struct Store {
     pub claim_name: Option<String>,
 }
 
-/// The pod that does the work. Its image, pull secrets, user, node selector and tolerations are those of the members.
+/// The pod that does the work. Its image, pull secrets, user and DNS settings are those of the members.
 #[derive(KubeSchema, Clone, Debug, Default, PartialEq, Deserialize, Serialize)]
 #[serde(rename_all = "camelCase")]
 pub struct JobOptions {
@@ -64,6 +78,23 @@ pub struct JobOptions {
     /// resources of a member.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub resources: Option<ResourceRequirements>,
+
+    /// The labels that the pod's Kubernetes node must have. Default: those for the members.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub node_selector: Option<BTreeMap<String, String>>,
+
+    /// The node affinity of the pod. Default: the one in the cluster's podTemplate.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub node_affinity: Option<NodeAffinity>,
+
+    /// The tolerations of the pod. Default: those of the members.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub tolerations: Option<Vec<Toleration>>,
+
+    /// The priority class of the pod. Default: that of the members.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[schemars(length(max = 253))]
+    pub priority_class_name: Option<String>,
 
     /// Number of hours after which a run is stopped and counts as failed. Default 24.
     #[serde(default, skip_serializing_if = "Option::is_none")]

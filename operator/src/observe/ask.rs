@@ -1,6 +1,6 @@
 //! Asks the processes for their identities and one member how the database is, and turns the wire's answers into ours.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 use futures::StreamExt;
 use kotoba_proto::v1;
@@ -213,6 +213,7 @@ fn catalogue(slot: u32, answer: v1::GetStatusResponse) -> Catalogue {
         id: listed.id,
         disk_id: listed.disk_id.clone(),
     }));
+    let voter_sets = voter_sets(&answer);
     let replication = answer.replication.unwrap_or_default();
     let stats = answer.membership.unwrap_or_default();
     let rebalance = answer.rebalance.unwrap_or_default();
@@ -227,6 +228,7 @@ fn catalogue(slot: u32, answer: v1::GetStatusResponse) -> Catalogue {
     let being_copied = answer.partitions.iter().filter(is_being_copied).count();
     Catalogue {
         removed,
+        voter_sets,
         regions: answer.regions.into_iter().filter_map(region).collect(),
         read_replicas: answer.read_replicas.into_iter().filter_map(read_replica).collect(),
         replication_factor: stats.replication_factor,
@@ -262,6 +264,20 @@ fn catalogue(slot: u32, answer: v1::GetStatusResponse) -> Catalogue {
             waiting_for: rebalance.waiting_for,
         },
     }
+}
+
+fn voter_sets(answer: &v1::GetStatusResponse) -> BTreeSet<BTreeSet<u64>> {
+    let of_meta = answer.members.iter().filter(|member| member.meta_voter);
+    let of_partitions = answer.partitions.iter().map(|partition| {
+        let voters = partition
+            .replicas
+            .iter()
+            .filter(|replica| replica.role() == v1::ReplicaRole::Voter);
+        voters.map(|replica| replica.member_id).collect()
+    });
+    of_partitions
+        .chain([of_meta.map(|member| member.id).collect()])
+        .collect()
 }
 
 /// Returns none for a region that the order does not name.

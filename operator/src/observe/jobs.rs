@@ -1,7 +1,7 @@
 //! What has come of the jobs of one resource, and what is known of a cluster's backups.
 
 use k8s_openapi::api::batch::v1::Job;
-use k8s_openapi::api::core::v1::Pod;
+use k8s_openapi::api::core::v1::{ContainerStateTerminated, ContainerStatus, Pod};
 use k8s_openapi::apimachinery::pkg::apis::meta::v1::Time;
 use k8s_openapi::jiff::{SignedDuration, Timestamp};
 use kube::api::{Api, ListParams};
@@ -11,11 +11,20 @@ use serde::Deserialize;
 use super::api::{Error, list_labelled};
 use super::pod::trouble;
 use crate::crd::{BackupReport, KotobaBackup, KotobaBackupSchedule};
-use crate::names::{ClusterName, GENERATION_ANNOTATION, OWNER_LABEL, POD_DIGEST_ANNOTATION, TASK_LABEL};
+use crate::names::{
+    CONTAINER, ClusterName, GENERATION_ANNOTATION, OWNER_LABEL, POD_DIGEST_ANNOTATION, TASK_LABEL,
+    TEMPLATE_DIGEST_ANNOTATION,
+};
 use crate::refusal::words;
 
 /// A pod may wait so long for a volume or an image before that is trouble.
-const START_WITHIN: SignedDuration = SignedDuration::from_mins(2);
+const START_WITHIN: SignedDuration = SignedDuration::from_secs(45);
+/// An archiver or a follower that cannot work ends sooner than this.
+const SETTLED_AFTER: SignedDuration = SignedDuration::from_mins(1);
+/// A sidecar that notices the end of the job's own container has ended by then, and Kubernetes retries the job.
+const SIDECAR_ENDS_WITHIN: SignedDuration = SignedDuration::from_secs(30);
+/// After more restarts, the kubelet would wait up to five minutes before each. A new job starts at once.
+const MAX_RESTARTS: i32 = 2;
 /// What the kubelet says of a Secret that is missing; waiting does not help.
 const MISCONFIGURED: &str = "CreateContainerConfigError";
 const MAX_MESSAGE_LENGTH: usize = 1_000;
@@ -29,7 +38,12 @@ pub struct SeenJob {
     pub generation: i64,
     /// The digest of its pod's spec; empty if an earlier operator created the job.
     pub pod_digest: String,
+    pub template_digest: Option<String>,
     pub run: Run,
+    /// Its container has been running for so long that earlier failures are over.
+    pub has_settled: bool,
+    /// Another container runs in its pod, so Kubernetes may never count the job as ended.
+    pub has_sidecar: bool,
 }
 
 #[derive(Clone, Debug, PartialEq)]
@@ -91,7 +105,11 @@ impl SeenJob {
 
     /// Returns whether a job that is created now would have another pod.
     pub fn is_outdated(&self, wanted: &Job) -> bool {
-        wanted.annotations().get(POD_DIGEST_ANNOTATION) != Some(&self.pod_digest)
+        let differs = |key: &str, digest: &String| wanted.annotations().get(key) != Some(digest);
+        match &self.template_digest {
+            Some(digest) => differs(TEMPLATE_DIGEST_ANNOTATION, digest),
+            None => differs(POD_DIGEST_ANNOTATION, &self.pod_digest),
+        }
     }
 }
 
@@ -102,6 +120,8 @@ pub async fn read_jobs(client: &Client, namespace: &str, owner_uid: &str) -> Res
     let mut jobs: Vec<Job> = list_labelled(client, namespace, &selector).await?;
     let mut pods: Vec<Pod> = list_labelled(client, namespace, &selector).await?;
     jobs.retain(|job| job.metadata.deletion_timestamp.is_none());
+    // The end of an evicted pod is no failure of its job.
+    pods.retain(|pod| pod.metadata.deletion_timestamp.is_none());
     jobs.sort_by_key(ResourceExt::creation_timestamp);
     pods.sort_by_key(ResourceExt::creation_timestamp);
     let seen = |job: &Job| {
@@ -109,8 +129,14 @@ pub async fn read_jobs(client: &Client, namespace: &str, owner_uid: &str) -> Res
         let own = pods
             .iter()
             .filter(|pod| pod.owner_references().iter().any(|owner| owner.uid == uid));
+        let newest_first = Vec::from_iter(own.rev());
+        let now = Timestamp::now();
+        let started = newest_first.first().and_then(|pod| running_since(pod));
         SeenJob {
-            run: run_of(job, &Vec::from_iter(own.rev()), Timestamp::now()),
+            run: run_of(job, &newest_first, now),
+            has_settled: started.is_some_and(|started| now.duration_since(started) >= SETTLED_AFTER),
+            has_sidecar: newest_first.iter().any(|pod| has_sidecar(pod)),
+            template_digest: job.annotations().get(TEMPLATE_DIGEST_ANNOTATION).cloned(),
             name: job.name_any(),
             task: job.labels().get(TASK_LABEL).cloned().unwrap_or_default(),
             generation: job
@@ -136,18 +162,7 @@ fn run_of(job: &Job, newest_first: &[&Pod], now: Timestamp) -> Run {
             .clone()
             .find(|condition| condition.type_ == type_ && condition.status == "True")
     };
-    let ends = newest_first.iter().filter_map(|pod| {
-        pod.status
-            .as_ref()?
-            .container_statuses
-            .as_ref()?
-            .iter()
-            .find(|container| container.name == crate::names::CONTAINER)?
-            .state
-            .as_ref()?
-            .terminated
-            .as_ref()
-    });
+    let ends = newest_first.iter().filter_map(|pod| last_end(own_container(pod)?));
     let error = ends.clone().find(|end| end.exit_code != 0).map(|end| {
         let said = end
             .message
@@ -156,16 +171,21 @@ fn run_of(job: &Job, newest_first: &[&Pod], now: Timestamp) -> Run {
             .map_or("it has failed", |text| text.trim());
         said.chars().take(MAX_MESSAGE_LENGTH).collect::<String>()
     });
-    if ended("Complete").is_some() {
+    if ended("Complete").is_some() || ends.clone().any(|end| end.exit_code == 0) {
         let mut successes = ends.filter(|end| end.exit_code == 0);
         return Run::Succeeded(successes.find_map(|end| report(end.message.as_ref()?, end.finished_at.clone()?)));
     }
     if let Some(failed) = ended("Failed") {
         return Run::Failed(error.or(failed.message.clone()).unwrap_or_default());
     }
+    if newest_first.first().is_some_and(|pod| is_not_retried_soon(pod, now)) {
+        return Run::Failed(error.unwrap_or_default());
+    }
     let is_late = |created: Option<Time>| created.is_some_and(|created| now.duration_since(created.0) >= START_WITHIN);
     let waits = match newest_first.first() {
-        Some(pod) => trouble(pod).filter(|why| why.starts_with(MISCONFIGURED) || is_late(pod.creation_timestamp())),
+        Some(pod) => trouble(pod)
+            .filter(|why| !why.starts_with("CrashLoopBackOff"))
+            .filter(|why| why.starts_with(MISCONFIGURED) || is_late(pod.creation_timestamp())),
         None => {
             is_late(job.creation_timestamp()).then(|| format!("`kubectl describe job {}` says why", job.name_any()))
         }
@@ -173,6 +193,43 @@ fn run_of(job: &Job, newest_first: &[&Pod], now: Timestamp) -> Run {
     waits.map_or(Run::Running(error), |why| {
         Run::Stuck(format!("its pod does not start: {why}"))
     })
+}
+
+fn containers(pod: &Pod) -> impl Iterator<Item = &ContainerStatus> {
+    pod.status
+        .iter()
+        .flat_map(|status| status.container_statuses.iter().flatten())
+}
+
+fn own_container(pod: &Pod) -> Option<&ContainerStatus> {
+    containers(pod).find(|container| container.name == CONTAINER)
+}
+
+fn is_running(container: &ContainerStatus) -> bool {
+    container.state.as_ref().is_some_and(|state| state.running.is_some())
+}
+
+fn has_sidecar(pod: &Pod) -> bool {
+    containers(pod).any(|container| container.name != CONTAINER && is_running(container))
+}
+
+fn running_since(pod: &Pod) -> Option<Timestamp> {
+    let running = own_container(pod)?.state.as_ref()?.running.as_ref()?;
+    Some(running.started_at.as_ref()?.0)
+}
+
+fn last_end(container: &ContainerStatus) -> Option<&ContainerStateTerminated> {
+    let mut states = [&container.state, &container.last_state].into_iter().flatten();
+    states.find_map(|state| state.terminated.as_ref())
+}
+
+fn is_not_retried_soon(pod: &Pod, now: Timestamp) -> bool {
+    let Some(container) = own_container(pod).filter(|container| !is_running(container)) else {
+        return false;
+    };
+    let ended = last_end(container).and_then(|end| end.finished_at.as_ref());
+    let has_waited = ended.is_some_and(|ended| now.duration_since(ended.0) >= SIDECAR_ENDS_WITHIN);
+    container.restart_count >= MAX_RESTARTS || (has_waited && has_sidecar(pod))
 }
 
 fn report(text: &str, finished_at: Time) -> Option<BackupReport> {

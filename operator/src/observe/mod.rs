@@ -14,7 +14,7 @@ mod refused;
 mod secrets;
 mod unbound;
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 use k8s_openapi::jiff::Timestamp;
 
@@ -70,6 +70,10 @@ impl Observed {
         self.slots.get(&slot)?.pod.as_ref()
     }
 
+    pub fn claim(&self, slot: u32) -> Option<&Claim> {
+        self.slots.get(&slot)?.claim.as_ref()
+    }
+
     /// Disks go, or may come to go, with an object that is not theirs to go with.
     pub fn has_owned_claims(&self) -> bool {
         let mut claims = self.slots.values().filter_map(|slot| slot.claim.as_ref());
@@ -113,6 +117,8 @@ pub struct ExternalService {
     pub uid: String,
     pub type_: ExposeType,
     pub source_ranges: Vec<String>,
+    /// The spec names another class for its load balancer. Kubernetes refuses to change that of a Service.
+    pub has_outdated_class: bool,
     /// It sends clients to the members.
     pub is_open: bool,
     /// Of its load balancer, once it has one.
@@ -130,6 +136,7 @@ pub struct StatefulSet {
     pub image: Option<String>,
     /// Size that its claim template asks for; the template cannot be changed.
     pub claim_size: Option<String>,
+    pub claim_class: Option<String>,
     /// Its controller has seen the last change: a pod made now would be made from its template.
     pub seen: bool,
     /// What its template says that pods are made from.
@@ -242,10 +249,47 @@ pub struct Claim {
     /// It goes when the StatefulSet or the pod goes.
     pub is_owned: bool,
     pub storage_class: Option<String>,
-    /// It is older than this resource, has never had a volume, and names neither a volume nor a source of data.
+    pub move_cause: Option<MoveCause>,
+    /// It has never had a volume, and names neither a volume nor a source of data.
+    pub is_unused: bool,
+    /// It is unused, and older than this resource.
     pub is_unused_leftover: bool,
     /// Why Kubernetes cannot give it a volume, if waiting does not help.
     pub unbindable: Option<String>,
+}
+
+/// Why a volume is to be replaced.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum MoveCause {
+    /// The spec names another class.
+    Class,
+    /// The spec no longer names the class of this volume.
+    DefaultClass,
+    Size,
+    /// A user has asked for it.
+    Requested,
+}
+
+impl MoveCause {
+    /// Returns the value of the annotation.
+    pub fn as_str(self) -> &'static str {
+        match self {
+            MoveCause::Class => "class",
+            MoveCause::DefaultClass => "default-class",
+            MoveCause::Size => "size",
+            MoveCause::Requested => "requested",
+        }
+    }
+
+    fn parse(text: &str) -> Option<Self> {
+        let causes = [
+            MoveCause::Class,
+            MoveCause::DefaultClass,
+            MoveCause::Size,
+            MoveCause::Requested,
+        ];
+        causes.into_iter().find(|cause| cause.as_str() == text)
+    }
 }
 
 /// What a claim says of its disk.
@@ -357,6 +401,8 @@ pub struct Catalogue {
     pub being_copied: u32,
     pub leaderless: u32,
     pub quorum_critical: Vec<u32>,
+    /// The members that vote together in a partition or in the meta group.
+    pub voter_sets: BTreeSet<BTreeSet<u64>>,
     pub rebalance: Rebalance,
     /// None from a release without format levels.
     pub upgrade: Option<UpgradeSummary>,

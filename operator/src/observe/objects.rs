@@ -12,7 +12,7 @@ use serde::de::DeserializeOwned;
 use super::api::{Error, get, get_error};
 use super::{ExternalService, OptionalObjects, is_orphan_of};
 use crate::crd::ExposeType;
-use crate::names::CLUSTER_LABEL;
+use crate::names::{BALANCER_CLASS_ANNOTATION, CLUSTER_LABEL};
 use crate::validate::ValidatedCluster;
 
 /// What bears a name.
@@ -104,6 +104,12 @@ where
 }
 
 fn of_service(uid: String, service: Service, cluster: &ValidatedCluster) -> ExternalService {
+    let balancer = cluster
+        .expose
+        .as_ref()
+        .filter(|expose| expose.type_ == ExposeType::LoadBalancer);
+    let wanted_class = balancer.and_then(|expose| expose.load_balancer_class.as_ref());
+    let is_class_edited = wanted_class != service.annotations().get(BALANCER_CLASS_ANNOTATION);
     let spec = service.spec.unwrap_or_default();
     let is_balanced = spec.type_.as_deref() == Some(ExposeType::LoadBalancer.as_str());
     let port = |name: &str| {
@@ -122,6 +128,7 @@ fn of_service(uid: String, service: Service, cluster: &ValidatedCluster) -> Exte
         } else {
             ExposeType::NodePort
         },
+        has_outdated_class: is_balanced && is_class_edited && wanted_class != spec.load_balancer_class.as_ref(),
         is_open: spec.selector == Some(cluster.name.selector()),
         bolt_port: port("bolt"),
         client_port: port("client"),

@@ -16,9 +16,11 @@ use super::objects;
 use super::owners::{owns_claims, takes_along};
 use super::pod::{of_pod, recipe};
 use super::refused::refused_pods;
-use super::{Claim, Host, HostState, NotedDisk, Observed, Slot, StatefulSet};
+use super::{Claim, Host, HostState, MoveCause, NotedDisk, Observed, Slot, StatefulSet};
 use crate::crd::{ConditionType, KotobaClusterStatus, RecoveryState, Topology};
-use crate::names::{ClusterName, DATA_VOLUME, DISK_ANNOTATION, MEMBER_ANNOTATION, PROTECTION_ANNOTATION};
+use crate::names::{
+    ClusterName, DATA_VOLUME, DISK_ANNOTATION, MEMBER_ANNOTATION, MOVE_ANNOTATION, PROTECTION_ANNOTATION,
+};
 use crate::platform::Platform;
 use crate::recipe::Recipe;
 use crate::validate::ValidatedCluster;
@@ -225,6 +227,7 @@ fn of_stateful_set(set: &KubeStatefulSet) -> StatefulSet {
             .and_then(|replicas| u32::try_from(replicas).ok())
             .unwrap_or(0),
         claim_size: template.and_then(size),
+        claim_class: template.and_then(class),
         seen: seen && status.is_some_and(|status| status.update_revision.is_some()),
         recipe: spec.and_then(|spec| recipe(spec.template.metadata.as_ref()?.annotations.as_ref()?)),
         owns_claims: owns_claims(set),
@@ -260,6 +263,10 @@ pub(super) fn of_claim(
     let status = claim.status.as_ref();
     let phase = status.and_then(|status| status.phase.as_deref());
     let selected = claim.annotations().get(SELECTED_NODE).and_then(|name| hosts.get(name));
+    let is_unused = phase == Some("Pending") && asks_for_empty_volume(claim) && noted_disk(claim).is_none();
+    let is_older = claim
+        .creation_timestamp()
+        .is_some_and(|time| Some(time.0) < cluster.created);
     Claim {
         uid: claim.uid().unwrap_or_default(),
         version: claim.resource_version().unwrap_or_default(),
@@ -275,21 +282,24 @@ pub(super) fn of_claim(
         disk: noted_disk(claim),
         began_empty: began_empty(claim, cluster.created),
         is_owned: claim.owner_references().iter().any(takes_along),
-        storage_class: claim.spec.as_ref().and_then(|spec| spec.storage_class_name.clone()),
-        is_unused_leftover: phase == Some("Pending") && is_unused_leftover(claim, cluster.created),
+        storage_class: class(claim),
+        move_cause: claim
+            .annotations()
+            .get(MOVE_ANNOTATION)
+            .and_then(|text| MoveCause::parse(text)),
+        is_unused,
+        is_unused_leftover: is_unused && is_older,
         unbindable: None,
     }
 }
 
-fn is_unused_leftover(claim: &PersistentVolumeClaim, cluster: Option<Timestamp>) -> bool {
-    let is_older = claim.creation_timestamp().is_some_and(|time| Some(time.0) < cluster);
-    let asks_for_empty_volume = claim.spec.as_ref().is_some_and(|spec| {
+fn asks_for_empty_volume(claim: &PersistentVolumeClaim) -> bool {
+    claim.spec.as_ref().is_some_and(|spec| {
         spec.volume_name.is_none()
             && spec.selector.is_none()
             && spec.data_source.is_none()
             && spec.data_source_ref.is_none()
-    });
-    is_older && asks_for_empty_volume && noted_disk(claim).is_none()
+    })
 }
 
 /// Made since there is this cluster, from nothing, with a volume that was made for it, or none yet.
@@ -332,7 +342,11 @@ fn noted_disk(claim: &PersistentVolumeClaim) -> Option<NotedDisk> {
     })
 }
 
-fn size(claim: &PersistentVolumeClaim) -> Option<String> {
+pub(super) fn class(claim: &PersistentVolumeClaim) -> Option<String> {
+    claim.spec.as_ref()?.storage_class_name.clone()
+}
+
+pub(super) fn size(claim: &PersistentVolumeClaim) -> Option<String> {
     let requests = claim.spec.as_ref()?.resources.as_ref()?.requests.as_ref()?;
     Some(requests.get("storage")?.0.clone())
 }

@@ -5,13 +5,14 @@ use std::collections::{BTreeMap, BTreeSet};
 use k8s_openapi::api::apps::v1::StatefulSet;
 use k8s_openapi::api::core::v1::{PersistentVolumeClaim, Pod as KubePod, Service};
 use k8s_openapi::api::networking::v1::NetworkPolicy;
+use k8s_openapi::api::policy::v1::PodDisruptionBudget;
 use kube::{Client, ResourceExt};
 
 use super::Slot;
 use super::api::{Error, list_labelled};
 use super::objects::{Bearer, bearer};
 use super::pod::of_pod;
-use super::read::{hosts, hosts_by_pods, of_claim};
+use super::read::{class, hosts, hosts_by_pods, of_claim, size};
 use crate::names::{DATA_VOLUME, READ_REPLICA_OF_LABEL};
 use crate::platform::Platform;
 use crate::validate::ValidatedCluster;
@@ -23,6 +24,10 @@ pub struct ReadReplicaObjects {
     pub sets: BTreeMap<String, ReadSet>,
     /// The uids of the Services by their names.
     pub services: BTreeMap<String, String>,
+    /// The uids of the disruption budgets by their names.
+    pub budgets: BTreeMap<String, String>,
+    /// The groups for which a user has created a budget of that name. It is left in force.
+    pub budgets_of_users: BTreeSet<String>,
     /// The uid of the NetworkPolicy.
     pub network_policy: Option<String>,
     /// By the names of the pods. A process is asked only while its pod is not ready.
@@ -36,6 +41,8 @@ pub struct ReadSet {
     pub uid: String,
     /// Kubernetes refuses any change of these.
     pub claim_templates: Option<Vec<PersistentVolumeClaim>>,
+    pub claim_size: Option<String>,
+    pub claim_class: Option<String>,
     /// Some of its pods were made from an earlier template.
     pub is_rolling: bool,
 }
@@ -78,7 +85,7 @@ pub(super) async fn read(
     Ok(objects)
 }
 
-/// Finds the Services and the NetworkPolicy, and the needed names that something else has.
+/// Finds the Services, the budgets and the NetworkPolicy, and the needed names that something else has.
 async fn read_names(
     client: &Client,
     cluster: &ValidatedCluster,
@@ -90,6 +97,11 @@ async fn read_names(
         .chain(objects.sets.keys().cloned())
         .chain([peers.clone()])
         .collect();
+    for name in services.iter().filter(|name| **name != peers) {
+        let budget = bearer::<PodDisruptionBudget>(client, cluster, name).await?;
+        objects.budgets.extend(budget.own().map(|uid| (name.clone(), uid)));
+        objects.budgets_of_users.extend(budget.other().map(|_| name.clone()));
+    }
     for name in services {
         let service = bearer::<Service>(client, cluster, &name).await?;
         objects.taken_names.extend(service.other());
@@ -110,9 +122,12 @@ async fn read_names(
 
 fn of_set(set: &StatefulSet) -> ReadSet {
     let status = set.status.as_ref();
+    let claim_templates = set.spec.as_ref().and_then(|spec| spec.volume_claim_templates.clone());
     ReadSet {
         uid: set.uid().unwrap_or_default(),
-        claim_templates: set.spec.as_ref().and_then(|spec| spec.volume_claim_templates.clone()),
+        claim_size: claim_templates.iter().flatten().find_map(size),
+        claim_class: claim_templates.iter().flatten().find_map(class),
+        claim_templates,
         is_rolling: status.is_some_and(|status| status.updated_replicas.unwrap_or(0) < status.replicas),
     }
 }

@@ -24,6 +24,10 @@ pub(super) fn next(
         .or_else(|| reclaim(cluster, observed, catalogue, places, slots))
         .or_else(|| {
             let (slot, member) = places.surplus(cluster.replicas).into_iter().next()?;
+            // The member for an empty slot joins first, so that it can take the copies.
+            if member.state != MemberState::Draining && places.has_vacancy(cluster.replicas) {
+                return None;
+            }
             let refusal = || why_not(cluster, catalogue, places, member);
             Some(take_out(
                 Activity::ScalingIn,
@@ -33,7 +37,7 @@ pub(super) fn next(
                 refusal,
             ))
         })
-        .or_else(|| unlisted(cluster, observed, slots))
+        .or_else(|| unlisted(cluster, observed, slots).filter(|_| places.slots() <= cluster.replicas))
 }
 
 /// A slot that is only kept because its disk says that it is a member, which the database does not know.
@@ -96,6 +100,7 @@ pub(super) fn keep(
     observed: &Observed,
     catalogue: &Catalogue,
     places: &Places<'_>,
+    moving_slot: Option<u32>,
 ) -> Option<Next> {
     // One that has lost its disk, or was followed in its slot, cannot come back.
     let may_stay = |slot: u32| {
@@ -103,7 +108,7 @@ pub(super) fn keep(
             occupant(&cluster.name, &catalogue.cluster_id, observed, catalogue, slot),
             Occupant::Lost(_)
         );
-        places.at(slot).len() == 1 && !is_lost
+        places.at(slot).len() == 1 && !is_lost && moving_slot != Some(slot)
     };
     let (slot, member) = places
         .staying(cluster.replicas)
@@ -130,8 +135,10 @@ fn why_not(
     member: &Member,
 ) -> Option<(Predicate, String)> {
     too_few(cluster, catalogue, places)
-        .or_else(|| too_full(places, cluster))
-        .or_else(|| too_little_room(cluster, catalogue, places))
+        .or_else(|| {
+            let short = too_full(places, cluster).or_else(|| too_little_room(cluster, catalogue, places));
+            short.filter(|_| !has_taker(cluster, places))
+        })
         .or_else(|| super::regions::too_few_regions(cluster, catalogue, places))
         .or_else(|| too_few_zones(cluster, catalogue, places, member))
         .map(|message| (Predicate::ScaleInRefused, message))
@@ -182,6 +189,15 @@ fn too_few(cluster: &ValidatedCluster, catalogue: &Catalogue, places: &Places<'_
     })
 }
 
+/// Returns whether the members that leave are empty, or an empty member has room for all that they hold, as after a move.
+fn has_taker(cluster: &ValidatedCluster, places: &Places<'_>) -> bool {
+    let leaving = places.surplus(cluster.replicas);
+    let leaving_bytes: u64 = leaving.iter().map(|(_, member)| member.data_bytes).sum();
+    let mut staying = places.staying(cluster.replicas);
+    leaving.iter().all(|(_, member)| member.replicas == 0)
+        || staying.any(|(_, member)| member.replicas == 0 && member.room_bytes > leaving_bytes)
+}
+
 fn too_full(places: &Places<'_>, cluster: &ValidatedCluster) -> Option<String> {
     let full: Vec<String> = places
         .staying(cluster.replicas)
@@ -222,7 +238,7 @@ fn too_little_room(cluster: &ValidatedCluster, catalogue: &Catalogue, places: &P
     })
 }
 
-fn gib(bytes: u64) -> String {
+pub(super) fn gib(bytes: u64) -> String {
     format!("{:.1} GiB", bytes as f64 / f64::from(1 << 30))
 }
 

@@ -62,7 +62,7 @@ fn of(observed: &Observed, pod: &Pod, wanted: &Recipe) -> Drift {
     if keeps && pod.compute.holds(&wanted.compute) {
         return Drift::Fits;
     }
-    let may = keeps && pod.compute.may_become(&wanted.compute);
+    let may = keeps && pod.compute.may_become(&wanted.compute) && pod.compute.has_limits_of(&wanted.compute);
     match may && observed.resizes_pods && !was_refused(observed, pod) {
         true => Drift::Compute,
         false => Drift::Template,

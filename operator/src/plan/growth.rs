@@ -6,16 +6,23 @@
 
 use std::collections::BTreeMap;
 
+use super::moves::Move;
 use super::{
     Activity, ClaimStep, JoinStep, Next, Occupant, Places, PodStep, Predicate, Step, candidate, departure, occupant,
     regions, replacement, roll, scale, volumes,
 };
-use crate::crd::{Health, MemberState, ReclaimPolicy, ReplacementMode};
+use crate::crd::{Health, MemberState, ReplacementMode};
 use crate::names::REPLACE_ANNOTATION;
 use crate::observe::{Catalogue, Database, Identity, Member, Observed};
 use crate::validate::ValidatedCluster;
 
-pub(super) fn next(cluster: &ValidatedCluster, observed: &Observed, cluster_id: &str, slots: u32) -> Next {
+pub(super) fn next(
+    cluster: &ValidatedCluster,
+    observed: &Observed,
+    cluster_id: &str,
+    slots: u32,
+    moving: Option<Move<'_>>,
+) -> Next {
     if let Some(conflict) = identity_conflict(cluster, observed, cluster_id) {
         return conflict;
     }
@@ -29,7 +36,7 @@ pub(super) fn next(cluster: &ValidatedCluster, observed: &Observed, cluster_id: 
         ),
         Database::Answered(catalogue) => {
             let places = Places::of(&cluster.name, observed, catalogue);
-            change(cluster, observed, catalogue, &places, slots)
+            change(cluster, observed, catalogue, &places, slots, moving)
         }
     }
 }
@@ -41,16 +48,17 @@ fn change(
     catalogue: &Catalogue,
     places: &Places<'_>,
     slots: u32,
+    moving: Option<Move<'_>>,
 ) -> Next {
     // A lower factor must be set before members leave, and a higher one may have to wait for members that join. More
     // partitions may need the disks of new members, so they come last.
     let sets_factor = |next: &mut Next| matches!(&next.step, Some(Step::Scale(step)) if step.factor.is_some());
     let mut scale = scale::next(cluster, observed, catalogue);
-    let change = departure::keep(cluster, observed, catalogue, places)
+    let change = departure::keep(cluster, observed, catalogue, places, moving.map(|moving| moving.slot))
         .or_else(|| replacement::next(cluster, observed, catalogue, places))
         .or_else(|| scale.take_if(sets_factor))
         .or_else(|| departure::next(cluster, observed, catalogue, places, slots))
-        .unwrap_or_else(|| grow(cluster, observed, catalogue, places, slots));
+        .unwrap_or_else(|| grow(cluster, observed, catalogue, places, slots, moving));
     let may_be_mended = change.waits.as_ref().is_some_and(|wait| {
         matches!(
             wait.predicate,
@@ -159,7 +167,10 @@ fn census<'a>(
     for slot in 0..cluster.replicas {
         match occupant(&cluster.name, cluster_id, observed, catalogue, slot) {
             Occupant::Newcomer(_) | Occupant::Unfinished(..) => census.empty.push(slot),
-            Occupant::Nobody(why) => census.nobody.push(format!("{} {why}", cluster.name.pod(slot))),
+            Occupant::Nobody(why) => match noted_removed_member(observed, catalogue, slot) {
+                Some(member_id) => census.removed.push((slot, member_id)),
+                None => census.nobody.push(format!("{} {why}", cluster.name.pod(slot))),
+            },
             Occupant::Lost(member) => census.lost.push((slot, member)),
             Occupant::Member(member) => census.members.push(member),
             Occupant::Removed(member_id) => census.removed.push((slot, member_id)),
@@ -170,12 +181,24 @@ fn census<'a>(
     census
 }
 
+/// A pod may be unable to start on a retained volume, for example because its Kubernetes node is gone. The claim then tells
+/// whose disk it is.
+fn noted_removed_member(observed: &Observed, catalogue: &Catalogue, slot: u32) -> Option<u64> {
+    let noted = observed.claim(slot)?.disk.as_ref()?;
+    let member = catalogue
+        .removed
+        .iter()
+        .find(|member| member.disk_id == noted.disk_id)?;
+    Some(member.id)
+}
+
 fn grow(
     cluster: &ValidatedCluster,
     observed: &Observed,
     catalogue: &Catalogue,
     places: &Places<'_>,
     slots: u32,
+    moving: Option<Move<'_>>,
 ) -> Next {
     let census = census(cluster, observed, &catalogue.cluster_id, catalogue);
     if let Some(slot) = census.empty.first() {
@@ -199,6 +222,12 @@ fn grow(
     if let Some(next) = volumes::template(cluster, observed, slots) {
         return next;
     }
+    if let Some(next) = moving
+        .filter(|_| census.lost.is_empty())
+        .and_then(|moving| moving.next(cluster, catalogue))
+    {
+        return next;
+    }
     let roll = roll::next(cluster, observed, catalogue, places, slots);
     // A lost volume is what a person has to hear of, not the pods that wait because of it.
     if let Some(next) = roll.filter(|roll| roll.step.is_some() || census.lost.is_empty()) {
@@ -217,8 +246,8 @@ fn grow(
     })
 }
 
-/// The disk of a member that was removed, in a slot that is wanted again. It can never join: it is emptied by policy,
-/// or by a person.
+/// The disk of a member that was removed, in a slot that is wanted again. It can never join, and the database removes
+/// only members that are empty. So the claim is replaced, whatever the policy says.
 fn removed_disk(
     cluster: &ValidatedCluster,
     observed: &Observed,
@@ -227,35 +256,32 @@ fn removed_disk(
     (slot, member_id): (u32, u64),
 ) -> Next {
     let disk = observed.process(slot).identity().map(|identity| &identity.disk_id);
+    let disk = disk.or_else(|| Some(&observed.claim(slot)?.disk.as_ref()?.disk_id));
     let is_used = catalogue.members.iter().any(|member| Some(&member.disk_id) == disk);
     // Where a member is at home, whose disk is elsewhere or lost or this very one, a person has to look.
-    let policy = match places.at(slot) {
-        [] if !is_used => cluster.reclaim.on_scale_in,
-        [..] => ReclaimPolicy::Retain,
-    };
+    let is_free = places.at(slot).is_empty() && !is_used;
     let (pod, claim) = (cluster.name.pod(slot), cluster.name.claim(slot));
-    let seen = observed.slots.get(&slot);
-    let claimed = seen.and_then(|seen| seen.claim.as_ref());
-    match (policy, claimed, seen.and_then(|seen| seen.pod.as_ref())) {
-        (ReclaimPolicy::Delete, Some(claim), _) if !claim.deleting => {
+    match (observed.claim(slot), observed.pod(slot)) {
+        (Some(claim), _) if is_free && !claim.deleting => {
             Next::step(Activity::ScalingOut, Step::DeleteClaim(ClaimStep::of(slot, claim)))
         }
         // Kubernetes keeps a claim that a pod uses; the pod that is made next gets a new one.
-        (_, Some(claim), Some(pod)) if claim.deleting && !pod.deleting => Next::step(
+        (Some(claim), Some(pod)) if claim.deleting && !pod.deleting => Next::step(
             Activity::ScalingOut,
             Step::DeletePod(PodStep {
                 slot,
                 uid: pod.uid.clone(),
             }),
         ),
-        (ReclaimPolicy::Delete, _, _) => {
+        _ if is_free => {
             let message = format!("pod {pod} is being recreated with an empty disk");
             Next::wait(Activity::ScalingOut, Predicate::PodsStarting, message)
         }
-        (ReclaimPolicy::Retain, _, _) => {
+        _ => {
             let message = format!(
-                "the disk of pod {pod} is that of member {member_id}, which was removed: nothing can use it any more. \
-                 Delete the claim {claim} to give the pod an empty disk, or set spec.storage.reclaim.onScaleIn to Delete"
+                "the disk of pod {pod} is that of member {member_id}, which was removed, but a current member belongs \
+                 in this pod. Put the right volume back; or annotate the claim {claim} with \
+                 kotoba.dev/deletion-allowed=true and delete it, which gives the pod an empty disk"
             );
             Next::wait(Activity::ScalingOut, Predicate::RemovedDisk, message)
         }
@@ -266,7 +292,7 @@ fn removed_disk(
 fn drained_by_hand(member: &Member) -> Next {
     let message = format!(
         "member {} ({}) is drained, and not by the operator: cancel the drain to keep the member, or remove it, then its \
-         pod gets an empty disk as spec.storage.reclaim says",
+         pod gets an empty disk",
         member.id, member.name
     );
     Next::wait(Activity::AtRest, Predicate::DrainedByHand, message)

@@ -5,6 +5,7 @@
 
 mod access;
 mod address;
+mod budget;
 mod certificates;
 mod changes;
 mod departure;
@@ -12,6 +13,7 @@ mod drift;
 mod founding;
 mod growth;
 mod marks;
+mod moves;
 mod occupant;
 mod places;
 mod read_replicas;
@@ -20,6 +22,7 @@ mod regions;
 mod replacement;
 mod roll;
 mod scale;
+mod storage;
 mod volumes;
 mod wait;
 
@@ -28,6 +31,7 @@ use std::time::Duration;
 
 pub use access::{AccessChange, AccessPlan, NewPassword, Password};
 pub use address::SECURE_SCHEME;
+pub use budget::Budget;
 pub use certificates::{CertificateStep, hosts, is_due, users_certificate};
 pub use changes::{ChangePlan, FollowJob};
 pub use drift::{Drift, drift};
@@ -36,7 +40,8 @@ pub use places::{Places, seen_in};
 pub use read_replicas::{ReadReplicaChange, ReadReplicaPlan};
 pub use recovery::{RestoreJob, recovery_status};
 pub use scale::{SAFE_COPIES, applied_scale};
-pub use volumes::ClaimGrowth;
+pub use storage::MoveMark;
+pub use volumes::{ClaimGrowth, to_be_moved};
 pub use wait::{Predicate, Wait};
 
 use crate::crd::{MemberState, MemberTls};
@@ -62,8 +67,10 @@ pub struct Plan {
     pub slots: u32,
     /// Replicas of the StatefulSet: as many as slots, or none while the cluster is suspended or its disks are in the way of a backup.
     pub replicas: u32,
-    /// Of the disruption budget.
-    pub min_available: u32,
+    pub budget: Budget,
+    /// The scheduler does not count the pods of these slots when it spreads a new pod.
+    pub uncounted_slots: Vec<u32>,
+    pub move_marks: Vec<MoveMark>,
     /// Claims on which their disk is to be noted.
     pub marks: Vec<ClaimMark>,
     /// Claims that are to ask for more.
@@ -285,11 +292,20 @@ impl Next {
 
 /// Decides the next pass.
 pub fn plan(cluster: &ValidatedCluster, observed: &Observed) -> Plan {
-    let slots = slots(cluster, observed);
+    let moving = moves::current(cluster, observed);
+    let with_spare = &ValidatedCluster {
+        replicas: cluster.replicas + u32::from(moving.is_some()),
+        ..cluster.clone()
+    };
+    let slots = slots(with_spare, observed);
     let growth = volumes::growth(cluster, observed, slots);
-    let mut next = next(cluster, observed, slots);
+    let mut next = next(with_spare, observed, slots, moving);
     if next.is_rest() && !growth.is_empty() {
         next.activity = Activity::ResizingVolumes;
+    }
+    if matches!(next.activity, Activity::ScalingOut | Activity::ScalingIn) && !to_be_moved(cluster, observed).is_empty()
+    {
+        next.activity = Activity::Replacing;
     }
     let (certificates, access) = (
         certificates::next(cluster, observed, slots),
@@ -307,10 +323,11 @@ pub fn plan(cluster: &ValidatedCluster, observed: &Observed) -> Plan {
     let read_replicas = read_replicas::plan(cluster, observed, hold_objects, is_closed);
     let is_waiting = read_replicas.applies_objects && !cluster.suspend && read_replicas::is_waiting(cluster, observed);
     let changes = changes::plan(cluster, observed, hold_objects, is_closed);
-    let for_the_rest = match is_waiting || !read_replicas.changes.is_empty() || changes.is_waiting {
-        true => RECHECK_WHILE_MOVING,
-        false => RECHECK_AT_REST,
-    };
+    let for_the_rest =
+        match is_waiting || !read_replicas.changes.is_empty() || changes.is_waiting || budget::is_closed(observed) {
+            true => RECHECK_WHILE_MOVING,
+            false => RECHECK_AT_REST,
+        };
     Plan {
         slots,
         read_replicas,
@@ -319,14 +336,13 @@ pub fn plan(cluster: &ValidatedCluster, observed: &Observed) -> Plan {
         certificates,
         access,
         bolt_scheme: address::bolt_scheme(cluster, observed),
-        min_available: min_available(cluster, observed, slots, next.step.as_ref()),
+        budget: budget::of(cluster, observed, slots, next.step.as_ref()),
+        uncounted_slots: moves::uncounted_slots(cluster, moving, slots),
+        move_marks: volumes::move_marks(cluster, observed),
         marks: marks::missing(observed),
         growth,
         disown_claims: observed.has_owned_claims(),
-        replicas: match cluster.suspend || recovery::disks_in_the_way(cluster, observed).is_some() {
-            true => 0,
-            false => slots,
-        },
+        replicas: replicas(cluster, observed, slots),
         is_closed,
         restore_job: recovery::job(cluster, observed),
         hold_objects,
@@ -340,7 +356,14 @@ pub fn plan(cluster: &ValidatedCluster, observed: &Observed) -> Plan {
     }
 }
 
-fn next(cluster: &ValidatedCluster, observed: &Observed, slots: u32) -> Next {
+fn replicas(cluster: &ValidatedCluster, observed: &Observed, slots: u32) -> u32 {
+    if cluster.suspend || recovery::disks_in_the_way(cluster, observed).is_some() {
+        return 0;
+    }
+    volumes::outdated_set(cluster, observed).map_or(slots, |set| slots.min(set.replicas))
+}
+
+fn next(cluster: &ValidatedCluster, observed: &Observed, slots: u32, moving: Option<moves::Move<'_>>) -> Next {
     if !observed.taken_names.is_empty() {
         let message = format!(
             "{} exists and belongs to something else: remove it, or make the cluster under another name",
@@ -357,14 +380,14 @@ fn next(cluster: &ValidatedCluster, observed: &Observed, slots: u32) -> Next {
         return Next::wait(Activity::AtRest, Predicate::Suspended, message);
     }
     let urgent = recovery::disks_in_the_way(cluster, observed)
-        .or_else(|| volumes::replace_leftover(cluster, observed, slots))
+        .or_else(|| volumes::prepare(cluster, observed, slots))
         .or_else(|| roll::broken(cluster, observed, slots));
     if let Some(next) = urgent {
         return next;
     }
     match &observed.recorded.cluster_id {
         None => founding::next(cluster, observed, slots),
-        Some(cluster_id) => match growth::next(cluster, observed, cluster_id, slots) {
+        Some(cluster_id) => match growth::next(cluster, observed, cluster_id, slots, moving) {
             next if next.is_rest() => recovery::next(cluster, observed).unwrap_or(next),
             next => next,
         },
@@ -433,21 +456,6 @@ fn known_slots(cluster: &ValidatedCluster, observed: &Observed) -> BTreeSet<u32>
                 .collect()
         }
     }
-}
-
-/// All members but one: with the usual three copies, any two members may hold a majority of some partition.
-///
-/// Only members count. A pod that has not joined is never ready, so counting it would forbid every eviction.
-fn min_available(cluster: &ValidatedCluster, observed: &Observed, slots: u32, step: Option<&Step>) -> u32 {
-    let joining = u32::from(matches!(step, Some(Step::Join(_))));
-    let known = known_slots(cluster, observed).len();
-    let known = u32::try_from(known).expect("the spec allows at most 100 members");
-    let members = if known == 0 {
-        slots
-    } else {
-        (known + joining).min(slots)
-    };
-    members.saturating_sub(1)
 }
 
 fn recheck_after(next: &Next, observed: &Observed, slots: u32) -> Duration {

@@ -38,6 +38,11 @@ impl<'a> Places<'a> {
             .collect()
     }
 
+    /// Returns whether one of the wanted slots has no member.
+    pub fn has_vacancy(&self, wanted: u32) -> bool {
+        (0..wanted).any(|slot| self.at(slot).is_empty())
+    }
+
     /// Members in wanted slots.
     pub fn staying(&self, wanted: u32) -> impl Iterator<Item = (u32, &'a Member)> {
         self.0

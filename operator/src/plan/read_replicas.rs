@@ -1,7 +1,8 @@
 //! What to do for the read replicas. None of these changes can harm the database, so a pass makes all of them, beside its step.
 
-use super::{Candidate, sure_catalogue};
-use crate::names::{CLIENT_PORT, PEER_PORT};
+use super::storage::{MoveMark, Storage, StorageEdit};
+use super::{Candidate, sure_catalogue, to_be_moved};
+use crate::names::{CLIENT_PORT, DATA_VOLUME, PEER_PORT};
 use crate::observe::{Catalogue, Observed, ReadReplica, Slot};
 use crate::validate::{ReadGroup, ValidatedCluster, quantity};
 
@@ -19,15 +20,21 @@ pub enum ReadReplicaChange {
         member_id: u64,
     },
     Join(Candidate),
-    /// The pod has a disk that this database can never use. The claim and the pod are deleted, and come back empty.
+    /// The pod has a disk that cannot be used, or is to be replaced. The claim and the pod are deleted, and come back empty.
     Renew {
         pod: String,
-        pod_uid: String,
+        pod_uid: Option<String>,
         claim_uid: String,
     },
     Enlarge {
         pod: String,
         size: String,
+    },
+    Mark(MoveMark),
+    /// The StatefulSet is deleted without its pods, so that it is created again with another claim template.
+    RecreateSet {
+        name: String,
+        uid: String,
     },
 }
 
@@ -49,9 +56,9 @@ pub(super) fn plan(cluster: &ValidatedCluster, observed: &Observed, is_held: boo
             for pod in group.pods() {
                 if let Some(slot) = observed.read_replicas.slots.get(&pod) {
                     changes.extend(join_or_renew(cluster, catalogue, group, &pod, slot));
-                    changes.extend(enlarge(group, &pod, slot));
                 }
             }
+            changes.extend(change_volumes(cluster, observed, group));
         }
     }
     ReadReplicaPlan {
@@ -91,7 +98,7 @@ fn join_or_renew(
     if was_removed || identity.is_foreign_to(&catalogue.cluster_id) || identity.refused.is_some() {
         return Some(ReadReplicaChange::Renew {
             pod: name.to_owned(),
-            pod_uid: pod.uid.clone(),
+            pod_uid: Some(pod.uid.clone()),
             claim_uid: slot.claim.as_ref()?.uid.clone(),
         });
     }
@@ -112,6 +119,55 @@ fn join_or_renew(
         disk_id: identity.disk_id.clone(),
         version: identity.version.clone(),
     }))
+}
+
+fn change_volumes(cluster: &ValidatedCluster, observed: &Observed, group: &ReadGroup) -> Vec<ReadReplicaChange> {
+    let Some(set) = observed.read_replicas.sets.get(&group.object_name) else {
+        return Vec::new();
+    };
+    let edit = StorageEdit {
+        wanted: Storage {
+            size: &group.storage_size,
+            class: group.storage_class.as_deref(),
+        },
+        template: Storage {
+            size: set.claim_size.as_ref().unwrap_or(&group.storage_size),
+            class: set.claim_class.as_deref(),
+        },
+    };
+    let claimed = Vec::from_iter(group.pods().filter_map(|pod| {
+        let slot = observed.read_replicas.slots.get(&pod)?;
+        Some((pod, slot, slot.claim.as_ref()?))
+    }));
+    let marks = claimed
+        .iter()
+        .filter_map(|(pod, _, claim)| edit.mark(format!("{DATA_VOLUME}-{pod}"), claim));
+    let marks = Vec::from_iter(marks.map(ReadReplicaChange::Mark));
+    if !marks.is_empty() {
+        return marks;
+    }
+    if edit.needs_template(claimed.iter().map(|(_, _, claim)| *claim)) {
+        return vec![ReadReplicaChange::RecreateSet {
+            name: group.object_name.clone(),
+            uid: set.uid.clone(),
+        }];
+    }
+    // A class that the group inherits is tried by the voting members first.
+    let mut may_stop_one = !is_waiting(cluster, observed) && to_be_moved(cluster, observed).is_empty();
+    let mut changes = Vec::new();
+    for (pod, slot, claim) in claimed {
+        if claim.move_cause.is_none() {
+            changes.extend(enlarge(group, &pod, slot));
+        } else if may_stop_one || slot.pod.as_ref().is_none_or(|pod| !pod.ready) {
+            may_stop_one = false;
+            changes.push(ReadReplicaChange::Renew {
+                pod,
+                pod_uid: slot.pod.as_ref().map(|pod| pod.uid.clone()),
+                claim_uid: claim.uid.clone(),
+            });
+        }
+    }
+    changes
 }
 
 fn enlarge(group: &ReadGroup, pod: &str, slot: &Slot) -> Option<ReadReplicaChange> {

@@ -1,8 +1,8 @@
 //! A new cluster that begins with a backup: it is founded empty and closed to clients, and a job restores the backup.
 
 use super::{Activity, Next, Predicate, founding};
-use crate::crd::{RecoveryState, RecoveryStatus};
-use crate::observe::{Observed, Run};
+use crate::crd::{RecoveryState, RecoveryStatus, Role};
+use crate::observe::{Catalogue, Observed, Run};
 use crate::validate::ValidatedCluster;
 
 /// What becomes of the job that restores.
@@ -118,16 +118,23 @@ fn in_terms_of_the_resource(message: &str) -> String {
         .replace("--backup", "spec.bootstrap.recovery.backup")
 }
 
+/// If `spec.access` was added after the founding, the data must not arrive before clients have to log in.
+fn is_about_to_close(cluster: &ValidatedCluster, catalogue: &Catalogue) -> bool {
+    let is_open = catalogue.policy.is_some_and(|policy| policy.anonymous == Role::Admin);
+    is_open && catalogue.restore.is_none() && cluster.security.anonymous().is_some_and(|role| role != Role::Admin)
+}
+
 pub(super) fn job(cluster: &ValidatedCluster, observed: &Observed) -> RestoreJob {
     let serves = observed.recorded.cluster_id.is_some()
         && observed
             .database
             .catalogue()
-            .is_some_and(|catalogue| catalogue.linearizable);
+            .is_some_and(|catalogue| catalogue.linearizable && !is_about_to_close(cluster, catalogue));
     match (&observed.restore_job, unfinished(cluster, observed)) {
         // Without the job the database would stay closed.
         (Some(_), _) if cluster.recovery.is_none() && is_loading(cluster, observed) => RestoreJob::Leave,
         (Some(job), _) if cluster.recovery.is_none() || job.is_superseded(cluster.generation) => RestoreJob::Delete,
+        (Some(job), None) if job.has_sidecar => RestoreJob::Delete,
         (None, Some(status)) if serves && !cluster.suspend && status.state != RecoveryState::Failed => {
             RestoreJob::Create
         }

@@ -137,7 +137,7 @@ fn take_old_out(
 }
 
 /// Everyone else has to answer, and every partition to have a leader.
-fn unsafe_without(catalogue: &Catalogue, member: &Member) -> Option<String> {
+pub(super) fn unsafe_without(catalogue: &Catalogue, member: &Member) -> Option<String> {
     let others = catalogue.members.iter().filter(|other| other.id != member.id);
     let silent: Vec<String> = others
         .filter(|other| other.health != Health::Alive)

@@ -1,9 +1,15 @@
 //! Disks that grow: the claims first, whatever else is going on, because a full disk does not wait; then the template of
 //! new ones, which Kubernetes does not let anyone change: the StatefulSet is made anew around its pods.
 
-use super::{Activity, ClaimStep, Next, SetStep, Step, has_foreign_disks};
-use crate::observe::{Claim, Observed};
+use k8s_openapi::jiff::SignedDuration;
+
+use super::storage::{MoveMark, Storage, StorageEdit};
+use super::{Activity, ClaimStep, Next, PodStep, SetStep, Step, has_foreign_disks};
+use crate::observe::{Claim, Observed, StatefulSet};
 use crate::validate::{ValidatedCluster, quantity};
+
+/// Pods and claims are read separately, so a new pod may be seen before its claim.
+const CLAIM_APPEARS_WITHIN: SignedDuration = SignedDuration::from_secs(5);
 
 /// A claim that is to ask for more.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -13,13 +19,55 @@ pub struct ClaimGrowth {
     pub size: String,
 }
 
-/// Claims that ask for less than is wanted. One that asks for more is left alone: a disk cannot shrink.
+pub(super) fn edit<'a>(cluster: &'a ValidatedCluster, observed: &'a Observed) -> StorageEdit<'a> {
+    let wanted = Storage {
+        size: &cluster.storage_size,
+        class: cluster.storage_class.as_deref(),
+    };
+    let template = observed.stateful_set.as_ref().and_then(|set| {
+        Some(Storage {
+            size: set.claim_size.as_ref()?,
+            class: set.claim_class.as_deref(),
+        })
+    });
+    StorageEdit {
+        wanted,
+        template: template.unwrap_or(wanted),
+    }
+}
+
+pub(super) fn move_marks(cluster: &ValidatedCluster, observed: &Observed) -> Vec<MoveMark> {
+    let edit = edit(cluster, observed);
+    let slots = observed.slots.keys();
+    slots
+        .filter_map(|slot| edit.mark(cluster.name.claim(*slot), observed.claim(*slot)?))
+        .collect()
+}
+
+/// Returns the wanted slots whose volumes are to be replaced.
+pub fn to_be_moved(cluster: &ValidatedCluster, observed: &Observed) -> Vec<u32> {
+    let edit = edit(cluster, observed);
+    let is_marked = |slot: &u32| observed.claim(*slot).is_some_and(|claim| edit.cause(claim).is_some());
+    (0..cluster.replicas).filter(is_marked).collect()
+}
+
+/// Returns the StatefulSet if it would create claims that have to be replaced at once.
+pub(super) fn outdated_set<'a>(cluster: &ValidatedCluster, observed: &'a Observed) -> Option<&'a StatefulSet> {
+    let claims = (0..cluster.replicas).filter_map(|slot| observed.claim(slot));
+    observed
+        .stateful_set
+        .as_ref()
+        .filter(|_| edit(cluster, observed).needs_template(claims))
+}
+
+/// Claims that ask for less than is wanted, and are not about to be replaced.
 pub(super) fn growth(cluster: &ValidatedCluster, observed: &Observed, slots: u32) -> Vec<ClaimGrowth> {
     let wanted = quantity(&cluster.storage_size);
     let claims = observed.slots.range(..slots);
     claims
         .filter_map(|(slot, seen)| Some((slot, seen.claim.as_ref()?)))
         .filter(|(_, claim)| !claim.deleting && quantity(&claim.size) < wanted)
+        .filter(|(_, claim)| edit(cluster, observed).cause(claim).is_none())
         .map(|(slot, claim)| ClaimGrowth {
             slot: *slot,
             uid: claim.uid.clone(),
@@ -37,24 +85,42 @@ pub(super) fn template(cluster: &ValidatedCluster, observed: &Observed, slots: u
     (is_smaller && growth(cluster, observed, slots).is_empty()).then(|| Next::step(Activity::ResizingVolumes, step))
 }
 
-/// Deletes a claim that an earlier cluster of this name left without a volume, if it asks for the wrong storage class.
-///
-/// The StatefulSet creates the claim again from its own template.
-pub(super) fn replace_leftover(cluster: &ValidatedCluster, observed: &Observed, slots: u32) -> Option<Next> {
-    let is_wrong = |claim: &Claim| {
-        let has_other_class = cluster.storage_class.is_some() && claim.storage_class != cluster.storage_class;
-        claim.is_unused_leftover && !claim.deleting && (has_other_class || claim.unbindable.is_some())
-    };
-    let mut claims = observed.slots.range(..slots);
-    let step = claims.find_map(|(slot, seen)| {
-        Some(ClaimStep::of(
-            *slot,
-            seen.claim.as_ref().filter(|claim| is_wrong(claim))?,
-        ))
-    })?;
+/// Makes sure that new pods get the wanted volumes. None of these steps touches data, so they need no word of the database.
+pub(super) fn prepare(cluster: &ValidatedCluster, observed: &Observed, slots: u32) -> Option<Next> {
+    let step = outdated_set(cluster, observed)
+        .map(|set| Step::RecreateStatefulSet(SetStep { uid: set.uid.clone() }))
+        .or_else(|| wrong_unused_claim(cluster, observed, slots).map(Step::DeleteClaim))
+        .or_else(|| {
+            (0..slots)
+                .find_map(|slot| pod_without_claim(observed, slot))
+                .map(Step::DeletePod)
+        })?;
     let activity = match observed.recorded.cluster_id {
         None => Activity::Bootstrapping,
         Some(_) => Activity::ScalingOut,
     };
-    (!has_foreign_disks(observed)).then(|| Next::step(activity, Step::DeleteClaim(step)))
+    (!has_foreign_disks(observed)).then(|| Next::step(activity, step))
+}
+
+/// Finds a claim without a volume that an edit has outdated, or that an earlier cluster of this name left in a wrong class.
+fn wrong_unused_claim(cluster: &ValidatedCluster, observed: &Observed, slots: u32) -> Option<ClaimStep> {
+    observed.slots.iter().find_map(|(slot, seen)| {
+        let claim: &Claim = seen.claim.as_ref().filter(|claim| !claim.deleting)?;
+        let has_other_class = cluster.storage_class.is_some() && claim.storage_class != cluster.storage_class;
+        let is_wrong_leftover =
+            *slot < slots && claim.is_unused_leftover && (has_other_class || claim.unbindable.is_some());
+        let is_outdated = claim.is_unused && claim.move_cause.is_some();
+        (is_wrong_leftover || is_outdated).then(|| ClaimStep::of(*slot, claim))
+    })
+}
+
+/// The controller of a StatefulSet does not watch claims. It creates a missing one only when something happens to the pod.
+fn pod_without_claim(observed: &Observed, slot: u32) -> Option<PodStep> {
+    let pod = observed.pod(slot).filter(|pod| pod.host.is_none() && !pod.deleting)?;
+    let waits_for_claim = pod.trouble.as_ref()?.to_lowercase().contains("persistentvolumeclaim");
+    let has_waited = observed.now.duration_since(pod.created?) >= CLAIM_APPEARS_WITHIN;
+    (observed.claim(slot).is_none() && waits_for_claim && has_waited).then(|| PodStep {
+        slot,
+        uid: pod.uid.clone(),
+    })
 }

@@ -45,6 +45,8 @@ pub enum Predicate {
     /// A slot has the disk of a removed member.
     RemovedDisk,
     ScaleInRefused,
+    /// The data of a member does not fit a new volume.
+    MoveRefused,
     /// The release of the database cannot change the replication factor.
     CopiesRefused,
     /// The database cannot have regions yet.
@@ -57,7 +59,7 @@ pub enum Predicate {
 
 impl Predicate {
     /// All of them, so that a name leads to the rule.
-    pub const ALL: [Predicate; 31] = [
+    pub const ALL: [Predicate; 32] = [
         Predicate::NameTaken,
         Predicate::PodsStarting,
         Predicate::ForeignData,
@@ -84,6 +86,7 @@ impl Predicate {
         Predicate::Suspended,
         Predicate::RemovedDisk,
         Predicate::ScaleInRefused,
+        Predicate::MoveRefused,
         Predicate::CopiesRefused,
         Predicate::RegionsRefused,
         Predicate::DisksNotEmpty,
@@ -119,6 +122,7 @@ impl Predicate {
             Predicate::Paused => "Paused",
             Predicate::Suspended => "Suspended",
             Predicate::ScaleInRefused => "ScaleInRefused",
+            Predicate::MoveRefused => "MoveRefused",
             Predicate::CopiesRefused => "CopiesRefused",
             Predicate::RegionsRefused => "RegionsRefused",
             Predicate::DisksNotEmpty => "DisksNotEmpty",
@@ -145,6 +149,7 @@ impl Predicate {
             | Predicate::CopiesRefused
             | Predicate::PartitionsRefused
             | Predicate::RegionsRefused
+            | Predicate::MoveRefused
             | Predicate::ScaleInRefused => true,
             Predicate::PodsStarting
             | Predicate::DatabaseSilent

@@ -1,12 +1,15 @@
 //! The conditions BackupFresh and Restorable: by the age of the last success, with the reason of a failure beside it.
 
-use k8s_openapi::apimachinery::pkg::apis::meta::v1::Time;
+use k8s_openapi::apimachinery::pkg::apis::meta::v1::{Condition, Time};
 use k8s_openapi::jiff::{SignedDuration, Timestamp};
 use kube::ResourceExt;
 
 use super::due::{self, DAILY};
 use super::verdict::Verdict;
-use crate::crd::{BackupReport, BackupSummary, ConditionStatus, KotobaBackupSchedule, KotobaBackupScheduleStatus};
+use crate::crd::{
+    BackupReport, BackupSummary, ConditionStatus, ConditionType, KotobaBackupSchedule, KotobaBackupScheduleStatus,
+    condition_of,
+};
 use crate::observe::Backups;
 
 /// The reason of both conditions where no resource asks for backups or drills.
@@ -64,7 +67,8 @@ impl Protection<'_> {
                 }
             }
         };
-        match self.failure(|status| status.backup_failure.as_ref()) {
+        let failure = self.failure(|status| status.backup_failure.as_ref());
+        match failure.or_else(|| self.failure_of_single(last.as_ref())) {
             Some(failure) => Verdict::new(verdict.status, "Failing", format!("{}; {failure}", verdict.message)),
             None => verdict,
         }
@@ -98,6 +102,25 @@ impl Protection<'_> {
                 }
             }
         }
+    }
+
+    /// Returns the condition `Archiving` of the schedule that fares worst.
+    pub fn archiving(&self) -> Option<Condition> {
+        let all = self
+            .statuses()
+            .filter_map(|(_, status)| condition_of(&status.conditions, ConditionType::Archiving));
+        all.min_by_key(|condition| (condition.reason == "Suspended", condition.status == "True"))
+            .cloned()
+    }
+
+    /// A `KotobaBackup` that fails counts until it is deleted, or until a later backup succeeds.
+    fn failure_of_single(&self, last: Option<&BackupReport>) -> Option<String> {
+        self.backups.single.iter().find_map(|backup| {
+            let ready = condition_of(&backup.status.as_ref()?.conditions, ConditionType::Ready)?;
+            let is_newer = backup.creation_timestamp().as_ref() > last.map(|last| &last.time);
+            let fails = ["Failing", "Failed", super::REFUSED].contains(&ready.reason.as_str());
+            (is_newer && fails).then(|| format!("the KotobaBackup {} fails: {}", backup.name_any(), ready.message))
+        })
     }
 
     fn statuses(&self) -> impl Iterator<Item = (&KotobaBackupSchedule, &KotobaBackupScheduleStatus)> {

@@ -1,15 +1,40 @@
-//! Whether the cluster records its changes, and whether it follows its source. No other condition depends on these.
+//! Whether the cluster records its changes, and whether it follows its source.
 
-use k8s_openapi::apimachinery::pkg::apis::meta::v1::Time;
+use k8s_openapi::apimachinery::pkg::apis::meta::v1::{Condition, Time};
 use k8s_openapi::jiff::Timestamp;
 use kotoba_proto::v1::FollowStatus;
 
 use super::verdict::Verdict;
 use super::{REFUSED, View};
-use crate::crd::Follow;
+use crate::crd::{ConditionType, Follow, condition_of};
+use crate::observe::SeenJob;
 
 /// A follower that is further behind is reported as lagging.
 const MAX_LAG_MS: u64 = 30_000;
+const FAILING: &str = "Failing";
+/// The source says this, in every release, when it no longer has the next changes of a follower.
+const CHANGES_ARE_GONE: &str = "the changes after this position are not kept";
+
+/// Reports the failure of a job that runs without an end. The report stays while the job is replaced, until the new one settles.
+pub fn failing_job(job: Option<&SeenJob>, before: Option<&Condition>, remedy: &str) -> Option<Verdict> {
+    if job.is_some_and(|job| job.has_settled) {
+        return None;
+    }
+    let message = match job.and_then(|job| Some((&job.name, job.run.failure()?))) {
+        Some((name, cause)) => format!("the job {name} fails, and is tried again: {cause}. {remedy}"),
+        None => before.filter(|before| before.reason == FAILING)?.message.clone(),
+    };
+    Some(Verdict::no(FAILING, message))
+}
+
+pub(super) fn cannot_catch_up(view: &View<'_>) -> Option<Verdict> {
+    let message = "this follower can never catch up, because its source no longer has the next changes: delete it with its \
+                   volume claims, and create it again from a newer backup";
+    following(view)?
+        .message
+        .contains(CHANGES_ARE_GONE)
+        .then(|| Verdict::yes("ChangesGone", message))
+}
 
 pub(super) fn archived_until(view: &View<'_>) -> Option<Time> {
     match view.current() {
@@ -101,7 +126,17 @@ fn of_follower(view: &View<'_>, spec: &Follow, follow: &FollowStatus) -> Verdict
         return Verdict::no(REFUSED, refusal);
     }
     let is_close = follow.lag_ms.is_some_and(|lag_ms| lag_ms <= MAX_LAG_MS);
-    let failure = view.observed.follow_job.as_ref().and_then(|job| job.run.failure());
+    let seen = view.observed.follow_job.as_ref();
+    let before = condition_of(&view.observed.recorded.conditions, ConditionType::Following);
+    let failing = failing_job(
+        seen,
+        before,
+        "Check the source, and the address and the Secret in spec.follow",
+    );
+    if let Some(failing) = failing.filter(|_| spec.promote.is_none() && !is_close) {
+        return failing;
+    }
+    let failure = seen.and_then(|job| job.run.failure());
     match (spec.promote, failure) {
         (Some(_), Some(cause)) => Verdict::no("PromotionFailing", format!("the job {job} is tried again: {cause}")),
         (Some(_), None) if !follow.building.is_empty() => Verdict::no(
@@ -116,8 +151,7 @@ fn of_follower(view: &View<'_>, spec: &Follow, follow: &FollowStatus) -> Verdict
                 MAX_LAG_MS / 1_000
             ),
         ),
-        (None, Some(cause)) => Verdict::no("Failing", format!("the job {job} is tried again: {cause}")),
-        (None, None) => {
+        (None, _) => {
             let state = match follow.lag_ms {
                 Some(lag_ms) if lag_ms >= 60_000 => format!("is {} min behind cluster {source}", lag_ms / 60_000),
                 Some(_) => format!("is almost a minute behind cluster {source}"),

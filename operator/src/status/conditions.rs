@@ -50,11 +50,18 @@ pub(super) fn all(view: &View<'_>) -> Vec<Condition> {
             ConditionType::ChangesRecorded => changes::recorded(view)?,
             ConditionType::Following => changes::following(view)?,
             ConditionType::Archiving => return None,
+            ConditionType::Writable => super::writable::of(view),
+            ConditionType::SurvivesZoneLoss => super::placement::survives_zone_loss(view)?,
         })
     };
+    let archiving = view.protection().archiving().map(|of_schedule| Condition {
+        observed_generation: Some(view.cluster.generation),
+        ..of_schedule
+    });
     ConditionType::ALL
         .into_iter()
         .filter_map(|type_| Some(verdict(type_)?.into_condition(type_, view.cluster.generation)))
+        .chain(archiving)
         .collect()
 }
 
@@ -75,7 +82,7 @@ fn ready(view: &View<'_>) -> Verdict {
     if let Some(refusal) = view.refusal() {
         return Verdict::no(REFUSED, refusal);
     }
-    if let Some(stuck) = stuck::of_resources(view) {
+    if let Some(stuck) = stuck::of_resources(view).or_else(|| changes::cannot_catch_up(view)) {
         return Verdict::no(stuck.reason, stuck.message);
     }
     if let Some(message) = view.waits_for(Predicate::Restoring) {
@@ -128,6 +135,10 @@ pub(super) fn available(view: &View<'_>) -> Verdict {
     let is_first_look = view.observed.recorded.cluster_id.is_none();
     match verdict.status {
         ConditionStatus::Unknown if is_first_look => Verdict::no("Bootstrapping", "the members are starting"),
+        ConditionStatus::False => Verdict::no(
+            verdict.reason,
+            format!("{}. {}", verdict.message, stuck::what_to_check(view)),
+        ),
         _ => verdict,
     }
 }
@@ -187,6 +198,7 @@ fn progressing(view: &View<'_>) -> Verdict {
     if let Some(wait) = waits.filter(|wait| wait.predicate.needs_person()) {
         let reason = match wait.predicate {
             told @ (Predicate::ScaleInRefused
+            | Predicate::MoveRefused
             | Predicate::CopiesRefused
             | Predicate::PartitionsRefused
             | Predicate::RegionsRefused
@@ -319,7 +331,7 @@ fn doing(view: &View<'_>) -> String {
             )
         }
         StepOutcome::Done(Done::StatefulSetDeleted) => {
-            "the StatefulSet is being recreated with a claim template of the new size; its pods keep running".to_owned()
+            "the StatefulSet is being recreated with a new claim template; its pods keep running".to_owned()
         }
         StepOutcome::None | StepOutcome::Failed(_) | StepOutcome::Refused(_) => match view.plan.activity {
             Activity::Bootstrapping => "the database is founded; its members are not seen yet".to_owned(),

@@ -3,7 +3,7 @@
 use super::conditions::listing;
 use super::verdict::Verdict;
 use super::{View, security};
-use crate::crd::{Connection, ExposeType, ExternalConnection, Role, limits_sources};
+use crate::crd::{Connection, ExposeType, ExternalConnection, ReadReplicaConnection, Role, limits_sources};
 use crate::names::{BOLT_PORT, CLIENT_PORT};
 use crate::plan::SECURE_SCHEME;
 
@@ -16,6 +16,14 @@ pub(super) fn of(view: &View<'_>) -> Option<Connection> {
         members: (0..view.plan.slots).map(|slot| name.client_address(slot)).collect(),
         config_map: (!view.observed.optional.connection_map_is_taken).then(|| name.connection_map()),
         external: external(view),
+        read_replicas: Vec::from_iter(view.cluster.read_groups.iter().map(|group| {
+            let host = format!("{}.{}.svc", group.object_name, name.namespace);
+            ReadReplicaConnection {
+                name: group.name.clone(),
+                bolt: format!("{}://{host}:{BOLT_PORT}", view.plan.bolt_scheme),
+                grpc: format!("{host}:{CLIENT_PORT}"),
+            }
+        })),
     })
 }
 

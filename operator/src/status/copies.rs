@@ -28,7 +28,10 @@ pub(super) fn quorum_at_risk(view: &View<'_>, catalogue: &Catalogue) -> Verdict 
                 format!("{waiting} partitions do not have their three copies yet: wait until the cluster is Ready");
             return Verdict::yes(TOO_FEW_COPIES, message);
         }
-        _ => return Verdict::no("Safe", "every partition can lose one more member"),
+        _ => {
+            let safe = || Verdict::no("Safe", "every partition can lose one more member");
+            return super::placement::shared_node(view, catalogue).unwrap_or_else(safe);
+        }
     };
     Verdict::yes(TOO_FEW_COPIES, format!("{risk}: {}", advice(view, catalogue)))
 }

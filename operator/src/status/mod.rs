@@ -10,6 +10,7 @@ mod hosts;
 mod members;
 mod notices;
 mod operation;
+mod placement;
 mod progress;
 mod protection;
 mod read_replicas;
@@ -18,14 +19,17 @@ mod security;
 mod stuck;
 mod verdict;
 mod volumes;
+mod writable;
 
 use std::collections::BTreeSet;
 
 pub use backups::{NOT_CONFIGURED, Protection};
+pub use changes::failing_job;
 pub use copies::TOO_FEW_COPIES;
 use k8s_openapi::apimachinery::pkg::apis::meta::v1::{Condition, Time};
 use k8s_openapi::jiff::SignedDuration;
 pub use notices::{Notice, Severity, notices};
+pub use placement::SHARED_NODE;
 pub use verdict::Verdict;
 
 use crate::apply::{Applied, Done, Refusals, StepOutcome};
@@ -150,6 +154,7 @@ pub fn derive(
                 .filter(|slot| slot.pod.as_ref().is_some_and(|pod| pod.ready)),
         ),
         connection: connection::of(&view),
+        read_replicas: read_replicas::summaries(&view),
         security: Some(security::summary(&view, now)),
         selector: Some(cluster.name.selector_text()),
         leader: leader(cluster, observed),

@@ -6,7 +6,7 @@ use super::View;
 use super::progress;
 use crate::apply::StepOutcome;
 use crate::crd::{BlockedBy, MemberState, MemberSummary, Operation, OperationType, ReclaimPolicy};
-use crate::plan::{Activity, Drift, Predicate, Step, Wait, drift};
+use crate::plan::{Activity, Drift, Predicate, Step, Wait, drift, to_be_moved};
 
 /// Lines of a plan: those of the first six members.
 const MAX_PLAN: usize = 18;
@@ -77,6 +77,7 @@ fn phase_of_wait(predicate: Predicate) -> &'static str {
         Predicate::PodsStopping => "StopPod",
         Predicate::ResizePending => "ResizePod",
         Predicate::ScaleInRefused
+        | Predicate::MoveRefused
         | Predicate::CopiesRefused
         | Predicate::PartitionsRefused
         | Predicate::RegionsRefused => "Refused",
@@ -136,11 +137,8 @@ fn cancellable(view: &View<'_>) -> bool {
         Activity::ScalingOut => true,
         Activity::ScalingIn => surplus(view).next().is_some(),
         Activity::Rolling => true,
-        Activity::AtRest
-        | Activity::Bootstrapping
-        | Activity::Rebalancing
-        | Activity::Replacing
-        | Activity::ResizingVolumes => false,
+        Activity::AtRest | Activity::Bootstrapping | Activity::Rebalancing | Activity::ResizingVolumes => false,
+        Activity::Replacing => !to_be_moved(view.cluster, view.observed).is_empty(),
     }
 }
 
@@ -174,8 +172,13 @@ fn left_to_do(view: &View<'_>) -> Vec<String> {
         | Activity::Bootstrapping
         | Activity::ScalingOut
         | Activity::Rebalancing
-        | Activity::Replacing
         | Activity::ResizingVolumes => Vec::new(),
+        Activity::Replacing => {
+            let slots = to_be_moved(view.cluster, view.observed).into_iter().rev();
+            slots
+                .map(|slot| format!("move {} to a new volume", view.cluster.name.pod(slot)))
+                .collect()
+        }
     };
     steps.into_iter().take(MAX_PLAN).collect()
 }

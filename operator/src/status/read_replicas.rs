@@ -3,7 +3,7 @@
 use super::conditions::listing;
 use super::verdict::Verdict;
 use super::{REFUSED, View, refused_message};
-use crate::crd::{Health, MemberState};
+use crate::crd::{Health, MemberState, MemberSummary};
 use crate::observe::{Catalogue, HostState};
 use crate::validate::ReadGroup;
 
@@ -34,6 +34,41 @@ pub(super) fn ready(view: &View<'_>) -> Option<Verdict> {
     } else {
         Verdict::unreachable()
     })
+}
+
+pub(super) fn summaries(view: &View<'_>) -> Vec<MemberSummary> {
+    let summary = |name: String| {
+        let slot = view.observed.read_replicas.slots.get(&name);
+        let pod = slot.and_then(|slot| slot.pod.as_ref());
+        let mut listed = view
+            .current()
+            .into_iter()
+            .flat_map(|catalogue| &catalogue.read_replicas);
+        let member = listed
+            .rfind(|replica| replica.member.name == name)
+            .map(|replica| &replica.member);
+        let unlisted = view.current().map_or(MemberState::Unknown, |_| MemberState::Pending);
+        MemberSummary {
+            member_id: member.map(|member| member.id.cast_signed()),
+            pod_uid: pod.map(|pod| pod.uid.clone()),
+            disk_id: member.map(|member| member.disk_id.clone()),
+            zone: pod.and_then(|pod| pod.zone.clone()).filter(|zone| !zone.is_empty()),
+            state: member.map_or(unlisted, |member| member.state),
+            health: member.map_or(Health::Unknown, |member| member.health),
+            since: None,
+            starting: false,
+            resize_refused: None,
+            replicas: member.map_or(0, |member| member.replicas.cast_signed()),
+            leaders: 0,
+            slot: name,
+        }
+    };
+    view.cluster
+        .read_groups
+        .iter()
+        .flat_map(ReadGroup::pods)
+        .map(summary)
+        .collect()
 }
 
 fn of_pods(view: &View<'_>, catalogue: &Catalogue, pods: &[String]) -> Verdict {

@@ -18,6 +18,7 @@ const OUTAGE_PATIENCE: SignedDuration = SignedDuration::from_mins(10);
 /// Returns the first trouble of any kind.
 pub(super) fn any(view: &View<'_>) -> Option<Verdict> {
     of_resources(view)
+        .or_else(|| super::changes::cannot_catch_up(view))
         .or_else(|| image(view))
         .or_else(|| founding(view))
         .or_else(|| security::stuck(view))
@@ -26,15 +27,26 @@ pub(super) fn any(view: &View<'_>) -> Option<Verdict> {
 
 /// Returns a trouble with the disk or the memory of a pod. Nothing else in the status would name it.
 pub(super) fn of_resources(view: &View<'_>) -> Option<Verdict> {
-    storage(view).or_else(|| memory(view))
+    storage(view).or_else(|| expansion(view)).or_else(|| memory(view))
+}
+
+fn expansion(view: &View<'_>) -> Option<Verdict> {
+    let failed = super::volumes::sizes(view).filter(|verdict| verdict.reason == "ResizeFailed")?;
+    let message = format!(
+        "{}. Set spec.storage.size back, or give each member a new volume with `kubectl kotoba move POD`",
+        failed.message
+    );
+    Some(Verdict::yes(failed.reason, message))
 }
 
 pub(super) fn storage(view: &View<'_>) -> Option<Verdict> {
     view.observed.slots.range(..view.plan.slots).find_map(|(slot, seen)| {
-        let claim = seen.claim.as_ref().filter(|claim| !claim.is_unused_leftover)?;
+        let claim = seen
+            .claim
+            .as_ref()
+            .filter(|claim| !claim.is_unused_leftover && claim.move_cause.is_none())?;
         let message = format!(
-            "the claim {} gets no volume: {}. Create that storage class, or delete this cluster and create it again with \
-             another spec.storage.storageClassName; claims that never had a volume are replaced then",
+            "the claim {} gets no volume: {}. Create that storage class, or correct spec.storage.storageClassName",
             view.cluster.name.claim(*slot),
             claim.unbindable.as_ref()?
         );
@@ -105,10 +117,8 @@ fn outage(view: &View<'_>) -> Option<Verdict> {
     let is_long = view.observed.now.duration_since(before.last_transition_time.0) >= OUTAGE_PATIENCE;
     let was_down = before.status == ConditionStatus::False.as_str();
     let message = format!(
-        "the cluster has not served since {}: {}. {}",
-        before.last_transition_time.0,
-        available.message,
-        what_to_check(view)
+        "the cluster has not served since {}: {}",
+        before.last_transition_time.0, available.message
     );
     let is_down = available.status == ConditionStatus::False && view.operation.is_none();
     // `Available` is false during a suspension too, so the pods must have had the same time to start.

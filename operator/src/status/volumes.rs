@@ -5,7 +5,7 @@ use super::conditions::listing;
 use super::verdict::Verdict;
 use crate::crd::MemberState;
 use crate::observe::Claim;
-use crate::plan::Predicate;
+use crate::plan::{Predicate, to_be_moved};
 use crate::validate::quantity;
 
 pub(super) fn healthy(view: &View<'_>) -> Verdict {
@@ -30,7 +30,15 @@ pub(super) fn healthy(view: &View<'_>) -> Verdict {
 }
 
 /// What is wrong with the sizes of the volumes; none where they are as wanted.
-fn sizes(view: &View<'_>) -> Option<Verdict> {
+pub(super) fn sizes(view: &View<'_>) -> Option<Verdict> {
+    let moving = to_be_moved(view.cluster, view.observed);
+    if !moving.is_empty() {
+        let pods = listing(moving.into_iter().map(|slot| view.cluster.name.pod(slot)).collect());
+        return Some(Verdict::no(
+            "Moving",
+            format!("these members are moved to new volumes, one at a time: {pods}"),
+        ));
+    }
     if let Some(refusal) = view.applied.growth_refusals.first() {
         return Some(Verdict::no("ResizeFailed", refusal.clone()));
     }
@@ -58,8 +66,8 @@ fn sizes(view: &View<'_>) -> Option<Verdict> {
     let larger = claims_with(view, |claim| claim.is_some_and(|claim| quantity(&claim.size) > wanted));
     (!larger.is_empty()).then(|| {
         let message = format!(
-            "the claims {} ask for more than {}, and a disk cannot be made smaller: set spec.storage.size back; for smaller \
-             disks make another cluster and load the data there",
+            "the claims {} ask for more than {}, and a disk cannot be made smaller: raise spec.storage.size, or give each \
+             member a new volume with `kubectl kotoba move POD`",
             listing(larger),
             view.cluster.storage_size
         );

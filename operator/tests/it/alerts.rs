@@ -5,10 +5,20 @@ use kotoba_operator::metrics::{Metrics, PassResult};
 use kotoba_operator::names::ClusterName;
 
 const RULES: &str = include_str!("../../../charts/kotoba-operator/monitoring/operator-rules.yaml");
+/// A reason has a series only while it holds, so the code that gives the reasons is searched instead.
+const REASONS: [&str; 7] = [
+    include_str!("../../src/backups/archive.rs"),
+    include_str!("../../src/status/placement.rs"),
+    include_str!("../../src/status/read_replicas.rs"),
+    include_str!("../../src/plan/wait.rs"),
+    include_str!("../../src/status/changes.rs"),
+    include_str!("../../src/status/conditions.rs"),
+    include_str!("../../src/status/writable.rs"),
+];
 
 #[test]
 fn alerts_name_only_metrics_and_label_values_that_the_operator_has() {
-    let metrics = Metrics::default();
+    let metrics = Metrics::example();
     let name = ClusterName {
         namespace: "graphs".into(),
         name: "g".into(),
@@ -27,6 +37,10 @@ fn alerts_name_only_metrics_and_label_values_that_the_operator_has() {
     assert!(asked.len() >= 6, "{asked:?}");
     for word in asked {
         let forms = [format!("\n{word} "), format!("\n{word}{{"), format!("=\"{word}\"")];
-        assert!(forms.iter().any(|form| served.contains(form)), "no {word} in {served}");
+        let is_reason = REASONS.iter().any(|source| source.contains(&format!("\"{word}\"")));
+        assert!(
+            is_reason || forms.iter().any(|form| served.contains(form)),
+            "no {word} in {served}"
+        );
     }
 }

@@ -20,6 +20,8 @@ type Key = (String, String, String);
 pub struct Store {
     objects: BTreeMap<Key, Value>,
     version: u64,
+    /// The StatefulSets that were deleted without their pods.
+    pub orphaning: BTreeSet<String>,
     /// Another client deletes the object of this kind that is written next, just before.
     pub ends_before_write: Option<&'static str>,
 }
@@ -39,6 +41,8 @@ pub struct Kubernetes {
     pub resizes_pods: bool,
     /// Says no to every change of a running pod.
     pub refuses_resizes: bool,
+    /// The status code with which every eviction fails.
+    pub eviction_error: Option<u16>,
     /// A policy says no to every write of objects of this kind (plural), with these words.
     pub refuses: Option<(&'static str, &'static str)>,
     /// The namespace is being deleted.
@@ -107,6 +111,8 @@ impl ApiServer {
             failure(StatusCode::FORBIDDEN, "Forbidden", &what)
         } else if head.method == Method::GET {
             self.read(&path, query)
+        } else if head.uri.path().ends_with("/eviction") {
+            self.evict(path, &body)
         } else if query.contains("dryRun=All") {
             self.dry_run(&path, body)
         } else {
@@ -134,6 +140,14 @@ impl ApiServer {
         match store.objects.get(&path.key) {
             Some(object) => (StatusCode::OK, object.clone()),
             None => failure(StatusCode::NOT_FOUND, "NotFound", &path.key.2),
+        }
+    }
+
+    fn evict(&self, path: Path, body: &Value) -> (StatusCode, Value) {
+        let error = self.kubernetes.lock().unwrap().eviction_error;
+        match error {
+            Some(code) => failure(StatusCode::from_u16(code).unwrap(), "", "cannot evict pod"),
+            None => self.write(&Method::DELETE, path, body["deleteOptions"].clone()),
         }
     }
 
@@ -175,6 +189,13 @@ impl ApiServer {
         } else {
             merged(before.as_ref(), &path, body)
         };
+        let claim_templates = |set: &Value| set["spec"]["volumeClaimTemplates"].clone();
+        assert!(
+            before
+                .as_ref()
+                .is_none_or(|before| claim_templates(before) == claim_templates(&after)),
+            "Kubernetes refuses any change of a claim template"
+        );
         if before.as_ref() == Some(&after) {
             return (StatusCode::OK, after);
         }
@@ -262,9 +283,12 @@ impl Store {
             "pods" | "persistentvolumeclaims" => self.edit(&key.0, &key.2, |object| {
                 object["metadata"]["deletionTimestamp"] = json!("2026-01-01T00:00:00Z");
             }),
-            "statefulsets" | "services" if key.2.starts_with("g-read") => self.delete(&key.0, &key.2),
+            "statefulsets" | "services" if key.2.starts_with("g-read") && policy != "Orphan" => {
+                self.delete(&key.0, &key.2)
+            }
             "statefulsets" => {
                 assert_eq!(policy, "Orphan", "a StatefulSet is deleted with its pods");
+                self.orphaning.insert(key.2.clone());
                 self.delete(&key.0, &key.2);
             }
             "networkpolicies" | "poddisruptionbudgets" | "cronjobs" => self.delete(&key.0, &key.2),

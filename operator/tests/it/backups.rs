@@ -209,7 +209,7 @@ async fn single_backups() -> World {
     passes(&world).await;
     world.run_job("good-backup", Pod::Exits("the store is full"));
     world.run_job("bad-backup", Pod::Fails("access denied"));
-    comes_to(&world, BackupFresh, false, "Never", "").await;
+    comes_to(&world, BackupFresh, false, "Failing", "access denied").await;
     assert_eq!(
         condition(&world, "kotobabackups", "good"),
         "False Failing it is tried again: the store is full"

@@ -136,14 +136,6 @@ fn what_is_fixed_at_the_start_cannot_be_edited_added_or_removed() {
             json!({ "storage": { "claimTemplate": { "metadata": { "labels": { "team": "a" } } } } }),
             json!({ "storage": { "claimTemplate": { "metadata": { "labels": { "team": "b" } } } } }),
         ),
-        (
-            json!({ "storage": {} }),
-            json!({ "storage": { "storageClassName": "fast" } }),
-        ),
-        (
-            json!({ "storage": { "storageClassName": "fast" } }),
-            json!({ "storage": {} }),
-        ),
     ];
     for (old, new) in pairs {
         let message = refusal(edited(&running(old), &running(new.clone())));
@@ -184,15 +176,11 @@ fn regions_that_could_not_be_lost_are_refused_and_only_their_order_can_change() 
 }
 
 #[test]
-fn storage_grows_and_does_not_shrink() {
-    let sized = |size: &str| running(json!({ "storage": { "size": size } }));
-    edited(&sized("10Gi"), &sized("20Gi")).unwrap();
-    edited(&sized("10Gi"), &sized("10240Mi")).unwrap();
-    let message = refusal(edited(&sized("10Gi"), &sized("10G")));
-    assert!(
-        message.contains("cannot shrink") && message.contains("another cluster"),
-        "{message}"
-    );
+fn the_size_and_the_class_of_the_storage_can_be_edited_both_ways() {
+    let large = running(json!({ "storage": { "size": "20Gi" } }));
+    let fast = running(json!({ "storage": { "size": "10Gi", "storageClassName": "fast" } }));
+    edited(&large, &fast).unwrap();
+    edited(&fast, &large).unwrap();
 }
 
 #[test]

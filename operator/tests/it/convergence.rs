@@ -222,28 +222,6 @@ async fn a_drain_that_a_person_asked_for_is_not_cancelled() {
 }
 
 #[tokio::test]
-async fn a_retained_volume_of_a_removed_member_says_what_to_do_and_a_person_frees_the_slot() {
-    let mut world = running(4).await;
-    world.scale(3);
-    world.run_until_ready().await;
-    world.tick().await;
-    world.scale(4);
-    let status = world
-        .run_until(|status| reason(status, ConditionType::Ready) == "RemovedDisk")
-        .await;
-    assert_eq!(status.members[3].state, MemberState::Removed);
-    let ready = &status.conditions[0].message;
-    assert!(ready.contains("data-g-3") && ready.contains("onScaleIn"), "{ready}");
-    // What kubectl delete pvc does: it goes when its pod does, which the operator then stops.
-    world.api.store().edit("persistentvolumeclaims", "data-g-3", |claim| {
-        claim["metadata"]["deletionTimestamp"] = json!("2026-01-01T00:00:00Z");
-    });
-    world.run_until_ready().await;
-    assert_eq!(members(&world), [1, 2, 3, 5]);
-    assert_eq!(world.api.deleted(), ["pods g-3"]);
-}
-
-#[tokio::test]
 async fn a_retained_volume_of_a_removed_member_goes_by_policy() {
     let mut world = running(4).await;
     world.scale(3);

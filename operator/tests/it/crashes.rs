@@ -94,6 +94,8 @@ enum Story {
     Resize,
     /// Its disks grow, and then a fourth member comes.
     Grow,
+    /// One of its members moves to another volume.
+    Move,
     /// It is stopped and started.
     Suspend,
 }
@@ -101,7 +103,7 @@ enum Story {
 impl Story {
     fn spec(self) -> Value {
         match self {
-            Story::Out | Story::Roll | Story::Replace | Story::Resize | Story::Grow | Story::Suspend => {
+            Story::Out | Story::Roll | Story::Replace | Story::Resize | Story::Move | Story::Grow | Story::Suspend => {
                 json!({ "replicas": 3 })
             }
             Story::OutAndIn => json!({ "replicas": 3, "storage": { "reclaim": { "onScaleIn": "Delete" } } }),
@@ -118,6 +120,7 @@ impl Story {
             | Story::Replace
             | Story::Resize
             | Story::Grow
+            | Story::Move
             | Story::Suspend => false,
         }
     }
@@ -159,6 +162,15 @@ impl Story {
                 world.edit_spec(|spec| spec["suspend"] = json!(true));
                 live_until(world, |world| world.status().replicas == 0).await;
                 world.edit_spec(|spec| spec["suspend"] = json!(false));
+                live_until_ready(world).await
+            }
+            Story::Move => {
+                for claim in ["data-g-0", "data-g-2"] {
+                    world.api.store().edit("persistentvolumeclaims", claim, |claim| {
+                        claim["spec"]["storageClassName"] = json!("fast")
+                    });
+                }
+                world.edit_spec(|spec| spec["storage"] = json!({ "storageClassName": "fast" }));
                 live_until_ready(world).await
             }
             Story::OutAndIn => {
@@ -293,4 +305,10 @@ fn an_operator_that_dies_at_any_write_while_volumes_grow_is_replaced_without_a_t
 #[ignore = "takes long: make soak runs it"]
 fn an_operator_that_dies_at_any_write_of_a_pause_in_its_life_is_replaced_without_a_trace() {
     dying_at_every_write_changes_nothing(Story::Suspend);
+}
+
+#[test]
+#[ignore = "takes long: make soak runs it"]
+fn an_operator_that_dies_at_any_write_of_a_move_is_replaced_without_a_trace() {
+    dying_at_every_write_changes_nothing(Story::Move);
 }

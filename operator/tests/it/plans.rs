@@ -81,7 +81,7 @@ fn outcome(given: &str) -> String {
 
 fn plan_text(plan: &Plan) -> String {
     let mut text = String::new();
-    let budget = format!("{} available", plan.min_available);
+    let budget = format!("{} available", plan.budget.min_available);
     let look = plan.recheck_after.as_secs();
     writeln!(text, "slots {}, budget {budget}, next look in {look} s", plan.slots).unwrap();
     if plan.replicas != plan.slots {

@@ -191,6 +191,7 @@ fn remembered(recorded: &mut KotobaClusterStatus, words: &Words<'_>) {
 
 fn stateful_set(words: &Words<'_>) -> StatefulSet {
     StatefulSet {
+        claim_class: None,
         uid: "set-1".into(),
         image: Some(words.text("image", "kotoba:1")),
         replicas: words.number("replicas", 3),
@@ -346,6 +347,7 @@ fn database(words: &Words<'_>, rest: &str) -> Database {
         return Database::Silent(why.to_owned());
     }
     Database::Answered(Catalogue {
+        voter_sets: Default::default(),
         read_replicas: Vec::new(),
         changes: None,
         follow: None,

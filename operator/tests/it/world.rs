@@ -28,6 +28,8 @@ use crate::database::{Database, Disk};
 pub const MAX_PASSES: usize = 60;
 /// An image with this in its name cannot be pulled.
 pub const BAD_IMAGE: &str = "nowhere";
+/// A claim of this storage class gets no volume.
+pub const MISSING_CLASS: &str = "missing";
 
 pub struct World {
     pub api: ApiServer,
@@ -365,7 +367,9 @@ impl World {
         let pods = self.api.store().all("pods");
         for pod in pods.iter().filter(|pod| is_of_readers(pod)) {
             let pod = pod["metadata"]["name"].as_str().unwrap().to_owned();
-            if !wanted.contains(&pod) {
+            let set = pod.rsplit_once('-').unwrap().0;
+            let is_orphan = self.api.store().orphaning.contains(set) && self.object("statefulsets", set).is_null();
+            if !wanted.contains(&pod) && !is_orphan {
                 self.delete_pod(&pod);
                 if !retains {
                     self.delete_claim(&pod);
@@ -445,7 +449,8 @@ impl World {
         }
         self.disks_made += 1;
         let size = &set["spec"]["volumeClaimTemplates"][0]["spec"]["resources"]["requests"]["storage"];
-        let object = json!({
+        let class = set["spec"]["volumeClaimTemplates"][0]["spec"]["storageClassName"].as_str();
+        let mut object = json!({
             "apiVersion": "v1",
             "kind": "PersistentVolumeClaim",
             "metadata": {
@@ -458,6 +463,11 @@ impl World {
             "status": { "phase": "Bound", "capacity": { "storage": size } },
             "disk": { "id": format!("disk-{}", self.disks_made), "cluster_id": "", "member_id": 0 },
         });
+        object["spec"]["storageClassName"] = json!(class.unwrap_or("standard"));
+        if class == Some(MISSING_CLASS) {
+            object["spec"]["volumeName"] = Value::Null;
+            object["status"] = json!({ "phase": "Pending" });
+        }
         self.api
             .store()
             .put(("persistentvolumeclaims".into(), "graphs".into(), claim), object);
@@ -469,8 +479,10 @@ impl World {
             .store()
             .get("persistentvolumeclaims", &format!("data-{pod}"))
             .cloned();
-        let claim_goes = claim.is_some_and(|claim| !claim["metadata"]["deletionTimestamp"].is_null());
-        if self.api.store().get("pods", pod).is_some() || claim_goes {
+        let lacks_volume = claim.is_some_and(|claim| {
+            !claim["metadata"]["deletionTimestamp"].is_null() || claim["spec"]["storageClassName"] == MISSING_CLASS
+        });
+        if self.api.store().get("pods", pod).is_some() || lacks_volume {
             return;
         }
         let template = &set["spec"]["template"];

@@ -50,12 +50,12 @@ impl Jobs<'_> {
         format!("--cluster={}", self.cluster.name.service_address(CLIENT_PORT))
     }
 
-    fn endless(&self, name: String, task: &Task, pod: PodSpec) -> Job {
-        let evicted =
-            json!({ "action": "Ignore", "onPodConditions": [{ "type": "DisruptionTarget", "status": "True" }] });
+    /// The command ends when it keeps failing. The kubelet then starts it again with the present keys, also without an operator.
+    fn endless(&self, name: String, task: &Task, mut pod: PodSpec) -> Job {
+        pod.restart_policy = Some("OnFailure".to_owned());
         let spec = JobSpec {
             active_deadline_seconds: None,
-            pod_failure_policy: Some(typed(json!({ "rules": [evicted] }))),
+            backoff_limit: Some(i32::MAX),
             ..self.job_spec(task, pod)
         };
         Job {

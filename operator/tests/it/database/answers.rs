@@ -50,6 +50,9 @@ impl State {
             drained: draining && member.replicas == 0,
             waiting_for,
             disk_full: member.disk_full,
+            data_bytes: self.data_and_room_bytes.0 * u64::from(member.replicas.min(1)),
+            disk_available_bytes: self.data_and_room_bytes.1,
+            meta_voter: self.current().take(3).any(|(voter, _)| *voter == id),
             ..v1::MemberStatus::default()
         }
     }
@@ -91,7 +94,7 @@ impl State {
                 ..v1::ClusterStats::default()
             }),
             replication: Some(v1::ReplicationHealth {
-                under_replicated_partitions: of(failed > 0),
+                under_replicated_partitions: of(failed > 0 || self.has_lagging_copies),
                 leaderless_partitions: of(failed * 2 > self.replication_factor),
                 quorum_critical_partitions: (0..of(failed > 0)).collect(),
                 ..v1::ReplicationHealth::default()
@@ -112,6 +115,7 @@ impl State {
                 retention_s: self.retention_s,
                 stream: self.retention_s.min(1).into(),
                 archived_ms: self.archived_ms,
+                is_read_only: self.is_read_only,
                 ..v1::ChangeStatus::default()
             }),
             follow: self.follow.clone(),

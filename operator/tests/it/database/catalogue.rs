@@ -64,6 +64,11 @@ pub struct State {
     pub read_replicas: BTreeMap<u64, Listed>,
     pub regions: Vec<String>,
     pub retention_s: u32,
+    pub is_read_only: bool,
+    /// A copy of every partition is out of sync, although all members answer.
+    pub has_lagging_copies: bool,
+    /// The size of the data on a member with copies, and the free space on each disk.
+    pub data_and_room_bytes: (u64, u64),
     pub archived_ms: Option<u64>,
     pub follow: Option<v1::FollowStatus>,
     pub foundings: usize,

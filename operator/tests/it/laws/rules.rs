@@ -63,8 +63,12 @@ fn check_slots(plan: &Plan, wanted: u32, observed: &Observed) {
             );
         }
     }
+    let lacks_copies = observed
+        .database
+        .catalogue()
+        .is_some_and(|catalogue| catalogue.under_replicated + catalogue.leaderless > 0);
     assert!(
-        plan.min_available < plan.slots.max(1),
+        plan.budget.min_available < plan.slots.max(1) || lacks_copies,
         "a budget that no drain can meet"
     );
 }
@@ -237,6 +241,17 @@ fn is_followed(catalogue: &Catalogue, observed: &Observed, member_id: u64) -> bo
     failed && !is_seen(member_id) && places.iter().any(|(other, id)| *other == slot && *id > member_id)
 }
 
+/// By the note on its claim.
+fn is_of_removed_member(observed: &Observed, slot: u32) -> bool {
+    let noted = observed.claim(slot).and_then(|claim| claim.disk.as_ref());
+    let mut removed = observed
+        .database
+        .catalogue()
+        .into_iter()
+        .flat_map(|catalogue| &catalogue.removed);
+    noted.is_some_and(|noted| removed.any(|member| member.disk_id == noted.disk_id))
+}
+
 fn check_pod(step: &PodStep, plan: &Plan, observed: &Observed) {
     let pod = observed.pod(step.slot).unwrap();
     assert!(!pod.deleting, "a pod that stops is stopped");
@@ -245,7 +260,7 @@ fn check_pod(step: &PodStep, plan: &Plan, observed: &Observed) {
         let membership = identity.and_then(|identity| identity.membership.as_ref());
         catalogue.linearizable && membership.is_some_and(|seen| catalogue.was_removed(seen.member_id))
     });
-    if removed {
+    if removed || (observed.process(step.slot).identity().is_none() && is_of_removed_member(observed, step.slot)) {
         return;
     }
     let drift = drift(observed, step.slot).unwrap();
@@ -334,9 +349,9 @@ fn check_spared(slot: u32, plan: &Plan, observed: &Observed) {
 fn check_claim(step: &ClaimStep, cluster: &ValidatedCluster, observed: &Observed) {
     let catalogue = observed.database.catalogue().unwrap();
     assert!(catalogue.linearizable, "a volume is deleted on a guess");
-    assert_eq!(
-        cluster.reclaim.on_scale_in,
-        ReclaimPolicy::Delete,
+    let is_name_needed = step.slot < cluster.replicas;
+    assert!(
+        cluster.reclaim.on_scale_in == ReclaimPolicy::Delete || is_name_needed,
         "a volume is deleted that should be kept"
     );
     let seen = &observed.slots[&step.slot];
@@ -369,6 +384,10 @@ fn check_claim(step: &ClaimStep, cluster: &ValidatedCluster, observed: &Observed
     let removed = |id: u64| catalogue.was_removed(id);
     match running {
         Some(identity) => assert!(removed(identity.membership.as_ref().unwrap().member_id)),
+        None if is_name_needed => assert!(
+            is_of_removed_member(observed, step.slot),
+            "its member is not proved empty"
+        ),
         None => assert!(seen.pod.is_none(), "a volume that a pod uses is deleted"),
     }
 }

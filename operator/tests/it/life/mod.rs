@@ -3,7 +3,10 @@
 mod backups;
 mod copies;
 mod founding;
+mod jobs;
 mod logins;
+mod maintenance;
+mod moves;
 mod partitions;
 mod read_replicas;
 mod regions;
@@ -28,6 +31,18 @@ fn assert_stalled(status: &KotobaClusterStatus, words: &[&str]) {
     let said = message(status, ConditionType::Stalled);
     let says_it = words.iter().all(|word| said.contains(word));
     assert!(is(status, ConditionType::Stalled) && says_it, "{said}");
+}
+
+/// `expected` is the type, the status and the reason of a condition.
+#[track_caller]
+fn assert_condition(status: &KotobaClusterStatus, expected: &str, words: &[&str]) {
+    let type_ = expected.split(' ').next().unwrap();
+    let found = status.conditions.iter().find(|condition| condition.type_ == type_);
+    let found = found.map_or(String::new(), |found| {
+        format!("{type_} {} {}: {}", found.status, found.reason, found.message)
+    });
+    let is_expected = found.starts_with(&format!("{expected}:")) && words.iter().all(|word| found.contains(word));
+    assert!(is_expected, "expected {expected} with {words:?}, found {found:?}");
 }
 
 fn uids(world: &World, plural: &str) -> Vec<Value> {

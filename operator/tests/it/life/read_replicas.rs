@@ -82,7 +82,13 @@ async fn read_replicas_that_are_no_longer_wanted_are_removed_with_all_their_obje
         (current(&world), reason(&status, ReadReplicasReady)),
         (vec![], String::new())
     );
-    for plural in ["statefulsets", "services", "networkpolicies", "pods"] {
+    for plural in [
+        "statefulsets",
+        "services",
+        "networkpolicies",
+        "poddisruptionbudgets",
+        "pods",
+    ] {
         let objects = world.api.store().all(plural);
         assert!(
             !objects
@@ -149,4 +155,51 @@ async fn a_service_of_someone_else_is_not_taken_over() {
     let status = world.run_until_ready().await;
     assert_eq!(reason(&status, ReadReplicasReady), "NameTaken");
     assert!(world.object("services", "g-read-a")["spec"].is_null());
+}
+
+#[tokio::test]
+async fn a_group_has_a_budget_and_appears_in_the_status() {
+    let world = with_tokyo(2).await;
+    assert_eq!(
+        world.object("poddisruptionbudgets", "g-read-tokyo")["spec"]["maxUnavailable"],
+        1
+    );
+    let status = &world.object("kotobaclusters", "g")["status"];
+    assert_eq!(status["readReplicas"][1]["memberId"], 5);
+    assert_eq!(
+        status["connection"]["readReplicas"][0]["grpc"],
+        "g-read-tokyo.graphs.svc:7700"
+    );
+}
+
+#[tokio::test]
+async fn a_group_takes_an_image_after_a_voting_member_has_run_it() {
+    let mut world = with_tokyo(2).await;
+    for (image, held_pods) in [(crate::world::BAD_IMAGE, 2), ("kotoba:2", 0)] {
+        world.edit_spec(|spec| spec["image"] = json!(image));
+        settle(&mut world).await;
+        let set = world.object("statefulsets", "g-read-tokyo");
+        assert_eq!(set["spec"]["updateStrategy"]["rollingUpdate"]["partition"], held_pods);
+    }
+}
+
+#[tokio::test]
+async fn a_group_moves_to_another_class_one_pod_at_a_time() {
+    let mut world = with_tokyo(2).await;
+    let pods = ["g-read-tokyo-0", "g-read-tokyo-1"];
+    for class in [crate::world::MISSING_CLASS, "fast"] {
+        world.edit_spec(|spec| spec["readReplicas"][0]["storage"] = json!({ "storageClassName": class }));
+        for _ in 0..16 {
+            world.pass().await.unwrap();
+            world.tick().await;
+            assert!(pods.iter().any(|pod| world.database.state().is_ready(pod)));
+        }
+    }
+    for pod in pods {
+        assert_eq!(
+            world.object("persistentvolumeclaims", &format!("data-{pod}"))["spec"]["storageClassName"],
+            "fast"
+        );
+    }
+    assert!(is(&world.status(), ReadReplicasReady));
 }

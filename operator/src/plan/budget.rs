@@ -1,0 +1,52 @@
+//! How many members may be evicted.
+//!
+//! A member reports a lag of its own copies in its readiness probe, which works without the operator. The operator adds what a
+//! member cannot report: that it is cut off from the others, or that it runs a release without that probe.
+
+use super::{SAFE_COPIES, Step, known_slots};
+use crate::observe::Observed;
+use crate::validate::ValidatedCluster;
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct Budget {
+    pub min_available: u32,
+    /// A pod that runs and is not ready may hold a vote that is needed, so its eviction is subject to the budget too.
+    pub protects_unready: bool,
+}
+
+/// All members but one must stay, because any two may hold a majority of some partition. While a copy lags, all must stay.
+///
+/// Only members count. A pod that has not joined is never ready, so counting it would forbid every eviction.
+pub(super) fn of(cluster: &ValidatedCluster, observed: &Observed, slots: u32, step: Option<&Step>) -> Budget {
+    let joining = u32::from(matches!(step, Some(Step::Join(_))));
+    let known = known_slots(cluster, observed).len() as u32;
+    let ready = (0..slots)
+        .filter(|slot| observed.pod(*slot).is_some_and(|pod| pod.ready))
+        .count() as u32;
+    // The pod of a member that was just removed is ready for some more seconds, and Kubernetes counts it.
+    let members = if known == 0 {
+        slots
+    } else {
+        (known + joining).clamp(ready, slots)
+    };
+    // A cluster that serves no client, or that cannot lose a member anyway, must not block the drain of a node.
+    let is_protected = ready > 0 && members >= SAFE_COPIES;
+    if is_closed(observed) {
+        return Budget {
+            min_available: members,
+            protects_unready: is_protected && members - ready > 1,
+        };
+    }
+    Budget {
+        min_available: members.saturating_sub(1),
+        protects_unready: is_protected,
+    }
+}
+
+/// Returns whether the loss of a ready member could stop a partition that is meant to survive it.
+pub(super) fn is_closed(observed: &Observed) -> bool {
+    observed.database.catalogue().is_some_and(|catalogue| {
+        let lacks_copies = catalogue.under_replicated > 0 || catalogue.leaderless > 0;
+        catalogue.linearizable && catalogue.replication_factor >= SAFE_COPIES && lacks_copies
+    })
+}

@@ -77,6 +77,28 @@ pub enum Command {
     Explain(ClusterArgs),
     /// Open the web console in a browser through a local port; each connection is forwarded to a healthy member
     Console(ConsoleArgs),
+    /// Open a Cypher shell with all rights, in the pod of a member
+    #[command(after_help = "Examples:
+  kubectl kotoba shell graph
+  kubectl kotoba shell graph < script.cypher")]
+    Shell(ShellArgs),
+    /// Move a member to a new volume, and thus possibly to another Kubernetes node, without ever having fewer copies
+    #[command(after_help = "Examples:
+  kubectl kotoba move graph-1               cordon its node first if it is to leave that node
+  kubectl kotoba move graph-1 --cancel")]
+    Move(MoveArgs),
+    /// Make a backup now, and wait until it is verified
+    Backup(BackupArgs),
+    /// List the backups in the store, and the times that a recovery can reach from each
+    Backups(BackupArgs),
+    /// Make a follower take writes; by default its source becomes read-only first, and nothing is lost
+    Promote(PromoteArgs),
+    /// Print the logs of all members and read replicas
+    Logs(LogsArgs),
+    /// Print the objects, events and logs that a bug report needs as JSON, without secrets
+    #[command(after_help = "Examples:
+  kubectl kotoba report graph > report.json")]
+    Report(ReportArgs),
     /// Print a shell completion script for the command kubectl-kotoba
     #[command(
         after_help = "`kubectl kotoba <TAB>` needs no script. Instead, create this link in a folder on the PATH:
@@ -114,4 +136,81 @@ pub struct ConsoleArgs {
     /// Print the address without opening a browser
     #[arg(long)]
     pub no_browser: bool,
+}
+
+#[derive(Debug, clap::Args)]
+pub struct MoveArgs {
+    /// Pod name of the member or of the read replica
+    pub pod: String,
+    /// Take the request back; a member that has not been removed yet stays on its volume
+    #[arg(long)]
+    pub cancel: bool,
+}
+
+#[derive(Debug, clap::Args)]
+pub struct ShellArgs {
+    /// Name of the KotobaCluster
+    pub cluster: String,
+    /// Arguments of `kotoba shell`
+    #[arg(last = true)]
+    pub arguments: Vec<String>,
+}
+
+#[derive(Debug, clap::Args)]
+pub struct BackupArgs {
+    /// Name of the KotobaCluster
+    pub cluster: String,
+    /// The KotobaBackupSchedule whose store is used. Default: the only one, or else the store of the newest KotobaBackup
+    #[arg(long, value_name = "NAME")]
+    pub schedule: Option<String>,
+    #[command(flatten)]
+    pub wait: WaitArgs,
+}
+
+#[derive(Debug, clap::Args)]
+pub struct PromoteArgs {
+    /// Name of the KotobaCluster that follows
+    pub cluster: String,
+    /// Promote without the source; its changes that the follower lacks are lost
+    #[arg(long)]
+    pub failover: bool,
+    /// Confirm the failover
+    #[arg(long, requires = "failover")]
+    pub yes: bool,
+    #[command(flatten)]
+    pub wait: WaitArgs,
+}
+
+#[derive(Clone, Copy, Debug, clap::Args)]
+pub struct WaitArgs {
+    /// Stop waiting after this time; a backup or a promotion continues
+    #[arg(long, value_name = "SECONDS", default_value_t = 3_600, value_parser = clap::value_parser!(u32).range(1..))]
+    pub timeout_s: u32,
+}
+
+#[derive(Debug, clap::Args)]
+pub struct LogsArgs {
+    /// Name of the KotobaCluster
+    pub cluster: String,
+    /// Keep printing new lines
+    #[arg(short, long)]
+    pub follow: bool,
+    /// Print the logs from before the last restart of each container
+    #[arg(short, long)]
+    pub previous: bool,
+    /// Print the logs of backups, restores, archivers and followers instead
+    #[arg(long)]
+    pub jobs: bool,
+    /// Number of recent lines to print for each pod
+    #[arg(long, value_name = "LINES", default_value_t = 100)]
+    pub tail: u32,
+}
+
+#[derive(Debug, clap::Args)]
+pub struct ReportArgs {
+    /// Name of the KotobaCluster
+    pub cluster: String,
+    /// Leave out the logs, which can quote statements
+    #[arg(long)]
+    pub no_logs: bool,
 }

@@ -141,7 +141,7 @@ impl Pods {
 
 /// Ready pods take turns, since one may have failed a moment ago. Behind them come the others that run: a cluster without a majority
 /// has none that is ready, and its console says why.
-fn in_order(pods: &[Pod], number: usize) -> Vec<String> {
+pub fn in_order(pods: &[Pod], number: usize) -> Vec<String> {
     let runs = |pod: &&Pod| {
         pod.status
             .as_ref()

@@ -20,12 +20,20 @@ pub enum Error {
     },
     #[error("there is no kotobacluster {name} in namespace {namespace}")]
     NotFound { namespace: String, name: String },
-    #[error("cannot annotate kotobacluster {name}")]
-    Annotate {
-        name: String,
+    #[error("cannot {action}")]
+    Api {
+        action: String,
         #[source]
         source: Box<kube::Error>,
     },
+    #[error("cannot observe the job")]
+    Job(#[from] Box<kotoba_operator::observe::Error>),
+    #[error("cannot run kubectl, which must be on the PATH")]
+    Kubectl(#[source] io::Error),
+    #[error("failed: {0}")]
+    Failed(String),
+    #[error("the time of --timeout-s is over; the last state was: {0}")]
+    StillWaiting(String),
     #[error("kotobacluster {cluster} has no member {member}; its members are {known}")]
     NoMember {
         cluster: String,
@@ -75,6 +83,14 @@ pub enum Error {
 }
 
 impl Error {
+    /// Returns what turns a failed request about objects of one kind into an error.
+    pub(crate) fn api<K: kube::Resource<DynamicType = ()>>(verb: &str) -> impl FnOnce(kube::Error) -> Error {
+        move |source| Error::Api {
+            action: format!("{verb} {}", K::plural(&())),
+            source: Box::new(source),
+        }
+    }
+
     /// Prints the error with its causes, and says what to exit with.
     pub fn report(&self, stderr: &mut impl Write) -> ExitCode {
         // The reader of our pipe went away (`kubectl kotoba … | head`): it has what it wanted.

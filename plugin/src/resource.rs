@@ -1,13 +1,19 @@
-//! Reads the resource and what was told of it, and asks for a restart.
+//! Reads and changes the objects of one namespace.
+
+use std::fmt::Debug;
+
+use k8s_openapi::NamespaceResourceScope;
 
 use k8s_openapi::api::events::v1::Event;
 use k8s_openapi::jiff::Timestamp;
 use kotoba_operator::crd::KotobaCluster;
 use kotoba_operator::names::RESTART_ANNOTATION;
-use kube::api::{Api, ListParams, Patch, PatchParams};
+use kube::api::{Api, ListParams, Patch, PatchParams, PostParams};
 use kube::config::{KubeConfigOptions, Kubeconfig};
-use kube::{Client, Config};
-use serde_json::json;
+use kube::{Client, Config, Resource};
+use serde::Serialize;
+use serde::de::DeserializeOwned;
+use serde_json::{Value, json};
 
 use crate::args::Access;
 use crate::error::Error;
@@ -15,6 +21,17 @@ use crate::explain::Told;
 
 /// Events of one resource that are looked at. They live for an hour; more than this no person reads.
 const EVENTS_LIMIT: u32 = 200;
+
+/// An object in a namespace.
+pub trait Object:
+    Resource<Scope = NamespaceResourceScope, DynamicType = ()> + Clone + Debug + Serialize + DeserializeOwned
+{
+}
+
+impl<K: Resource<Scope = NamespaceResourceScope, DynamicType = ()> + Clone + Debug + Serialize + DeserializeOwned>
+    Object for K
+{
+}
 
 /// A client, and the namespace it works in.
 pub struct Kubernetes {
@@ -51,7 +68,7 @@ pub async fn connect(access: Access) -> Result<Kubernetes, Error> {
 
 impl Kubernetes {
     pub async fn cluster(&self, name: &str) -> Result<KotobaCluster, Error> {
-        let found = self.clusters().get_opt(name).await.map_err(|source| Error::Read {
+        let found = self.api().get_opt(name).await.map_err(|source| Error::Read {
             name: name.to_owned(),
             source: Box::new(source),
         })?;
@@ -77,17 +94,35 @@ impl Kubernetes {
     /// Writes the time into the annotation that the operator puts into the pod template.
     pub async fn ask_for_restart(&self, name: &str, now: Timestamp) -> Result<(), Error> {
         let patch = json!({ "metadata": { "annotations": { RESTART_ANNOTATION: now.to_string() } } });
-        let patched = self
-            .clusters()
-            .patch(name, &PatchParams::default(), &Patch::Merge(patch))
-            .await;
-        patched.map(drop).map_err(|source| Error::Annotate {
-            name: name.to_owned(),
-            source: Box::new(source),
-        })
+        self.patch::<KotobaCluster>(name, patch).await
     }
 
-    fn clusters(&self) -> Api<KotobaCluster> {
+    pub async fn get<K: Object>(&self, name: &str) -> Result<Option<K>, Error> {
+        self.api().get_opt(name).await.map_err(Error::api::<K>("read"))
+    }
+
+    /// An empty selector selects all objects.
+    pub async fn list<K: Object>(&self, selector: &str) -> Result<Vec<K>, Error> {
+        let listed = self.api().list(&ListParams::default().labels(selector)).await;
+        Ok(listed.map_err(Error::api::<K>("list"))?.items)
+    }
+
+    pub async fn create<K: Object>(&self, object: &K) -> Result<K, Error> {
+        self.api()
+            .create(&PostParams::default(), object)
+            .await
+            .map_err(Error::api::<K>("create"))
+    }
+
+    pub async fn patch<K: Object>(&self, name: &str, patch: Value) -> Result<(), Error> {
+        let patched = self
+            .api::<K>()
+            .patch(name, &PatchParams::default(), &Patch::Merge(patch))
+            .await;
+        patched.map(drop).map_err(Error::api::<K>("change"))
+    }
+
+    pub fn api<K: Object>(&self) -> Api<K> {
         Api::namespaced(self.client.clone(), &self.namespace)
     }
 }

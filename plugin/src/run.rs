@@ -12,13 +12,13 @@ use crate::error::Error;
 use crate::explain::{Finding, explain};
 use crate::leave::{self, Request};
 use crate::resource::{Kubernetes, connect};
-use crate::{console, output, show, table};
+use crate::{backups, console, kubectl, output, report, requests, show, table};
 
 pub async fn run(args: Args, out: &mut impl Write) -> Result<(), Error> {
     if let Command::Completion { shell } = args.command {
         return Ok(out.write_all(&completion(shell))?);
     }
-    let kubernetes = connect(args.access).await?;
+    let kubernetes = connect(args.access.clone()).await?;
     let format = args.output;
     match args.command {
         Command::Status(typed) => status(out, format, &kubernetes.cluster(&typed.cluster).await?),
@@ -38,12 +38,31 @@ pub async fn run(args: Args, out: &mut impl Write) -> Result<(), Error> {
                 "Requested; `kubectl kotoba status {}` shows the progress.",
                 typed.cluster
             );
-            findings(out, format, &[Finding { says, to_do: None }])
+            say(out, format, says)
         }
         Command::Explain(typed) => {
             let cluster = kubernetes.cluster(&typed.cluster).await?;
             findings(out, format, &explain(&cluster, &kubernetes.told(&typed.cluster).await))
         }
+        Command::Logs(_) if format == Format::Json => Err(Error::Refused(
+            "logs are printed as they were written: set spec.config.logFormat instead of --output".to_owned(),
+        )),
+        Command::Logs(typed) => kubectl::logs(&kubernetes, &args.access, typed).await,
+        Command::Shell(mut typed) => {
+            typed
+                .arguments
+                .extend((format == Format::Json).then(|| "--output=json".to_owned()));
+            kubectl::shell(&kubernetes, &args.access, typed).await
+        }
+        Command::Move(typed) => say(out, format, requests::move_member(&kubernetes, typed).await?),
+        Command::Promote(typed) => say(out, format, requests::promote(&kubernetes, typed).await?),
+        Command::Backup(typed) => say(out, format, Box::pin(backups::create(&kubernetes, typed)).await?),
+        Command::Backups(typed) => Ok(output::records(
+            out,
+            format,
+            &Box::pin(backups::list(&kubernetes, typed)).await?,
+        )?),
+        Command::Report(typed) => Ok(writeln!(out, "{:#}", report::collect(&kubernetes, &typed).await?)?),
         Command::Console(typed) => console::serve(kubernetes, typed, out).await,
         Command::Completion { shell } => Ok(out.write_all(&completion(shell))?),
     }
@@ -72,6 +91,10 @@ async fn ask(
     let cluster = kubernetes.cluster(&typed.cluster).await?;
     let progress = leave::ask(kubernetes, &cluster, &typed.member, request).await?;
     Ok(output::records(out, format, &[show::progress(&progress)])?)
+}
+
+fn say(out: &mut impl Write, format: Format, says: String) -> Result<(), Error> {
+    findings(out, format, &[Finding { says, to_do: None }])
 }
 
 /// Sentences for people, each with what to do below it.

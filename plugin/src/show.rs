@@ -110,7 +110,9 @@ pub fn conditions(cluster: &KotobaCluster) -> Vec<Record> {
 pub fn members(cluster: &KotobaCluster) -> Vec<Record> {
     let status = cluster.status.clone().unwrap_or_default();
     let leader = status.leader.as_deref();
-    let members = status.members.iter().map(|member| {
+    let voting = status.members.iter().map(|member| (member, "voting"));
+    let reading = status.read_replicas.iter().map(|member| (member, "read replica"));
+    let members = voting.chain(reading).map(|(member, role)| {
         Record::default()
             .field("slot", member.slot.as_str())
             .field("id", member.member_id)
@@ -127,6 +129,7 @@ pub fn members(cluster: &KotobaCluster) -> Vec<Record> {
                     ""
                 },
             )
+            .field("role", role)
     });
     members.collect()
 }

@@ -100,6 +100,10 @@ pub(super) fn on_predicate(predicate: Predicate) -> OnPredicate {
             "spec.replicas was lowered, and the cluster cannot shrink to that size now",
             "set spec.replicas back, or fix what the message names",
         ),
+        Predicate::MoveRefused => (
+            "the data of a member does not fit a new volume",
+            "raise spec.storage.size",
+        ),
         Predicate::RegionsRefused => (
             "the spec names regions, and the database cannot have them before its upgrade is finished",
             "upgrade the database and run `kotoba upgrade finish`",
@@ -178,6 +182,8 @@ pub(super) fn on_condition(type_: ConditionType) -> OnCondition {
         ConditionType::ReadReplicasReady => ("served by all its read replicas", ConditionStatus::True, ""),
         ConditionType::ChangesRecorded => ("recording its changes", ConditionStatus::True, ""),
         ConditionType::Following => ("following its source", ConditionStatus::True, ""),
+        ConditionType::Writable => ("taking writes", ConditionStatus::True, ""),
+        ConditionType::SurvivesZoneLoss => ("able to lose a zone", ConditionStatus::True, ""),
         ConditionType::Archiving => ("archiving its changes", ConditionStatus::True, ""),
     };
     OnCondition { question, good, to_do }

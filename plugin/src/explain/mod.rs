@@ -9,7 +9,7 @@ use kotoba_operator::crd::{
 };
 use kotoba_operator::plan::Predicate;
 use kotoba_operator::reclaim::wants_deletion;
-use kotoba_operator::status::{NOT_CONFIGURED, REFUSED, TOO_FEW_COPIES};
+use kotoba_operator::status::{NOT_CONFIGURED, REFUSED, SHARED_NODE, TOO_FEW_COPIES};
 
 use crate::output::word;
 
@@ -177,8 +177,8 @@ fn condition(status: &KotobaClusterStatus, type_: ConditionType) -> Option<Findi
     let to_do = match (written.reason.as_str(), predicate(&written.reason)) {
         (REFUSED, _) => advice::REFUSED,
         (STALLED, _) => advice::STALLED,
-        // The message of `TooFewCopies` says what to do.
-        (BOOTSTRAPPING | TOO_FEW_COPIES, _) => advice::WAIT,
+        // The messages of `TooFewCopies` and `SharedNode` say what to do.
+        (BOOTSTRAPPING | SHARED_NODE | TOO_FEW_COPIES, _) => advice::WAIT,
         (_, Some(rule)) => advice::on_predicate(rule).to_do,
         (_, None) => known.to_do,
     };

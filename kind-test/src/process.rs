@@ -53,6 +53,11 @@ impl Program {
         self
     }
 
+    pub fn input(mut self, file: std::fs::File) -> Self {
+        self.command.stdin(file);
+        self
+    }
+
     pub fn loud(mut self) -> Self {
         self.loud = true;
         self

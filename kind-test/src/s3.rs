@@ -1,6 +1,7 @@
 //! A real S3 server, SeaweedFS, on the host's end of the self-made Kubernetes' bridge, where its pods reach it.
 
 use std::net::SocketAddr;
+use std::path::{Path, PathBuf};
 use std::time::Duration;
 
 use anyhow::{Context, Result, ensure};
@@ -22,7 +23,27 @@ const START_LIMIT: Duration = Duration::from_secs(60);
 /// Has the bucket `backups`, and ends when it is dropped.
 pub struct S3 {
     pub endpoint: String,
-    _server: Child,
+    server: Child,
+    identities: PathBuf,
+}
+
+impl S3 {
+    /// Revokes the access key, and accepts another one with the same secret.
+    pub async fn replace_key(&self, key: &str) -> Result<()> {
+        write_identity(&self.identities, key)?;
+        let id = self.server.id().context("SeaweedFS has ended")?;
+        Program::new("kill")
+            .args(["-HUP", &id.to_string()])
+            .run(START_LIMIT)
+            .await
+            .map(drop)
+    }
+}
+
+fn write_identity(file: &Path, key: &str) -> Result<()> {
+    let identity =
+        json!({"name": "test", "credentials": [{"accessKey": key, "secretKey": SECRET}], "actions": ["Admin"]});
+    Ok(std::fs::write(file, json!({"identities": [identity]}).to_string())?)
 }
 
 /// None where SeaweedFS cannot be had, or the pods cannot reach this machine.
@@ -42,9 +63,8 @@ pub async fn start(trial: &Trial) -> Result<Option<S3>> {
     let folder = trial.settings.scratch.join("s3");
     let _ = std::fs::remove_dir_all(&folder);
     std::fs::create_dir_all(&folder)?;
-    let identity =
-        json!({"name": "test", "credentials": [{"accessKey": KEY, "secretKey": SECRET}], "actions": ["Admin"]});
-    std::fs::write(folder.join("s3.json"), json!({"identities": [identity]}).to_string())?;
+    let identities = folder.join("s3.json");
+    write_identity(&identities, KEY)?;
     let (address, folder) = (SocketAddr::new(host, free_port()?), folder.display());
     let mut flags = vec![
         format!("-s3.port={}", address.port()),
@@ -80,7 +100,8 @@ pub async fn start(trial: &Trial) -> Result<Option<S3>> {
     make_bucket(filer).await?;
     Ok(Some(S3 {
         endpoint: format!("http://{address}"),
-        _server: server,
+        server,
+        identities,
     }))
 }
 

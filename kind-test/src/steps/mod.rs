@@ -294,6 +294,31 @@ pub const ALL: &[Step] = &[
         removal::cluster
     ),
     life_step!(
+        "drains",
+        "all nodes are drained in turn under a writer, with the operator and without it",
+        life::maintenance::drains
+    ),
+    life_step!(
+        "both-ways",
+        "three members become five, three and five again, with the defaults",
+        life::maintenance::scale_both_ways
+    ),
+    life_step!(
+        "other-class",
+        "a refused size and a mistyped class are corrected, and all members move to another class",
+        life::maintenance::other_class
+    ),
+    life_step!(
+        "shared-node",
+        "two members on one node are reported, and one is moved as advised",
+        life::maintenance::shared_node
+    ),
+    life_step!(
+        "daily-work",
+        "the plugin's commands, a rotated key, a suspension, and the recovery of a closed cluster",
+        life::daily_work::with_an_archive
+    ),
+    life_step!(
         "one-to-three",
         "one member becomes three copies, survives the loss of the first disk, and shrinks again",
         life::copies::one_to_three
@@ -338,15 +363,11 @@ pub const ALL: &[Step] = &[
         "another Service has the name of the cluster, and is deleted",
         life::founding::name_taken
     ),
-    life_step!(
-        "no-progress",
-        "a missing ConfigMap blocks the founding for ten minutes",
-        life::long_waits::no_progress
-    ),
-    life_step!(
-        "long-outage",
-        "a missing ConfigMap blocks a restart for ten minutes",
-        life::long_waits::long_outage
+    step!(
+        "long-waits",
+        "missing ConfigMaps block a founding and a restart for ten minutes",
+        20,
+        life::long_waits::side_by_side
     ),
     life_step!(
         "older-access",

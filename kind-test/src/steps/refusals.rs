@@ -35,11 +35,10 @@ async fn edits(resource: &Resource) -> Result<()> {
     let cases = [
         (json!({"replicas": 0}), "greater than or equal to 1"),
         (json!({"replicas": 101}), "less than or equal to 100"),
-        (json!({"storage": {"size": "512Mi"}}), "storage.size cannot shrink"),
         (json!({"storage": {"size": "large"}}), "must be a quantity above zero"),
         (
-            json!({"storage": {"storageClassName": "faster"}}),
-            "storageClassName is fixed",
+            json!({"storage": {"claimTemplate": {"metadata": {"labels": {"team": "a"}}}}}),
+            "claimTemplate is fixed",
         ),
         (json!({"resources": {"requests": {"cpu": "two"}}}), "requests.cpu"),
         (

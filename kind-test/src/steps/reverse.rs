@@ -11,7 +11,7 @@ use super::scale::SCALED;
 use crate::database::status::{identities, summary};
 use crate::database::{Database, member::Member};
 use crate::inventory;
-use crate::kubernetes::pods::{delete_volume_claim, volume_claims};
+use crate::kubernetes::pods::volume_claims;
 use crate::kubernetes::resource::State;
 use crate::say::say;
 use crate::trial::Trial;
@@ -70,7 +70,6 @@ fn not_in_state(state: &State, slot: &str, wanted: &str) -> Option<String> {
 pub async fn config_in_the_middle(trial: &mut Trial) -> Result<()> {
     let before = identities(&trial.wait_until_whole(MEMBERS, BEGIN_LIMIT).await?);
     let pods = inventory::take(trial).await?.pods;
-    free_higher_slots(trial).await?;
     let resource = trial.resource();
     let writer = trial.writer().await?;
     let reclaim = |policy: Option<&str>| json!({"spec": {"storage": {"reclaim": {"onScaleIn": policy}}}});
@@ -111,19 +110,6 @@ pub async fn config_in_the_middle(trial: &mut Trial) -> Result<()> {
     writer.wait_for_more(WRITES_AFTER).await?;
     trial.finish_unharmed(writer, "three to five, edited, to three").await?;
     trial.verify().await
-}
-
-/// The disks of members that were removed are kept, and nothing can use them any more.
-async fn free_higher_slots(trial: &Trial) -> Result<()> {
-    let namespace = trial.installation.namespace;
-    let claims = volume_claims(&trial.kube, namespace).await?;
-    let used: Vec<String> = trial.pods().list().await?.into_keys().collect();
-    let is_used = |claim: &String| used.iter().any(|pod| *claim == format!("data-{pod}"));
-    for claim in claims.into_keys().filter(|claim| !is_used(claim)) {
-        delete_volume_claim(&trial.kube, namespace, &claim).await?;
-        say(format!("deleted {claim}, the disk of a removed member"));
-    }
-    Ok(())
 }
 
 /// Waits till only the members that are left have disks.

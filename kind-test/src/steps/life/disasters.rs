@@ -61,9 +61,10 @@ async fn switch_over(trial: &mut Trial, store: &Value) -> Result<()> {
         "the follower said {refusal:?}"
     );
 
-    follower
-        .edit(&json!({"spec": {"follow": {"promote": "Switchover"}}}))
-        .await?;
+    expect(&follower, ("Writable", "False", "Following"), &[]).await?;
+    let plugin = Kubectl::plugin(trial)?;
+    plugin.is_refused("promote second --failover", "--yes").await?;
+    say(plugin.program("promote second").run(LIMIT).await?);
     expect(&follower, ("Following", "False", "Promoted"), &["takes writes"]).await?;
     trial.finish(writer, "a switchover").await?;
     check(&second.database().await?, &trial.ledger).await?;
@@ -74,6 +75,9 @@ async fn switch_over(trial: &mut Trial, store: &Value) -> Result<()> {
     );
     ensure!(rows(&old, "CREATE ()").await.is_err(), "the old source takes writes");
     rows(&promoted, "CREATE (:Promoted)").await?;
+    expect(&trial.resource(), ("Writable", "False", "ReadOnly"), &[]).await?;
+    let table = Kubectl::find(trial).await?.run("get kc").await?;
+    ensure!(table.contains(" ReadOnly ") && table.contains(" Writable "), "{table}");
     delete_with_disks(&mut second).await?;
     Ok(ChangeCalls(old).set_read_only(false).await?)
 }
@@ -111,7 +115,7 @@ async fn recover(trial: &mut Trial, store: &Value) -> Result<()> {
     delete_with_disks(&mut third).await
 }
 
-async fn rows(cluster: &KotobaCluster, statement: &str) -> Result<Vec<Vec<Cell>>> {
+pub(super) async fn rows(cluster: &KotobaCluster, statement: &str) -> Result<Vec<Vec<Cell>>> {
     let (mut records, mut rows) = (cluster.run(statement, Default::default()).await?, Vec::new());
     while let Some(row) = records.next().await? {
         rows.push(row);

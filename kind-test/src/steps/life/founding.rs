@@ -3,7 +3,7 @@
 use anyhow::{Result, ensure};
 use serde_json::json;
 
-use super::{LIMIT, apply, create, delete, delete_with_disks, expect_stall, wait_until_ready, write_and_verify};
+use super::{LIMIT, apply, create, delete_with_disks, expect_stall, wait_until_ready, write_and_verify};
 use crate::kubectl::Kubectl;
 use crate::kubernetes::pods::ABRUPT_SECONDS;
 use crate::trial::Trial;
@@ -21,8 +21,12 @@ pub async fn wrong_dns(trial: &mut Trial) -> Result<()> {
 pub async fn wrong_storage_class(trial: &mut Trial) -> Result<()> {
     let storage = json!({"size": "1Gi", "storageClassName": "standrad"});
     let resource = apply(trial, json!({"replicas": 3, "storage": storage})).await?;
-    expect_stall(&resource, "StorageClassMissing", &["\"standrad\"", "create it again"]).await?;
-    delete(trial).await?;
+    expect_stall(
+        &resource,
+        "StorageClassMissing",
+        &["\"standrad\"", "correct spec.storage"],
+    )
+    .await?;
     create(trial, json!({"replicas": 3})).await?;
     write_and_verify(trial).await
 }

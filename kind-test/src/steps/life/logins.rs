@@ -17,7 +17,7 @@ use crate::kubectl::Kubectl;
 use crate::steps::secure::{ca, log_in_by_driver, password_in};
 use crate::steps::{connect, operator};
 use crate::trial::Trial;
-use crate::wait::{Seen, until};
+use crate::wait::{Seen, until, when_none};
 use crate::{images, inventory};
 
 /// The operator reports a blocked replacement of the CA after five minutes.
@@ -116,10 +116,25 @@ pub async fn node_port(trial: &mut Trial) -> Result<()> {
     }
     let reader = json!({"name": "report", "role": "Reader", "passwordSecret": "report"});
     let resource = create(trial, json!({"access": {"users": [reader]}})).await?;
-    resource
-        .edit(&json!({"spec": {"expose": {"type": "NodePort"}}}))
+    let kubectl = Kubectl::find(trial).await?;
+    let class_of_service = format!(
+        "get service {}-external --ignore-not-found -o jsonpath={{.spec.loadBalancerClass}}",
+        resource.name
+    );
+    for class in ["a.test/first", "a.test/second"] {
+        resource
+            .edit(&json!({"spec": {"expose": {"loadBalancerClass": class}}}))
+            .await?;
+        until("a Service of that class", LIMIT, || async {
+            let found = kubectl.run(&class_of_service).await?;
+            Ok(when_none((found != class).then_some(found)))
+        })
         .await?;
+    }
+    let expose = json!({"type": "NodePort", "loadBalancerClass": null, "nodePorts": {"bolt": 30087}});
+    resource.edit(&json!({"spec": {"expose": expose}})).await?;
     let (grpc, bolt) = connect::external(trial, "").await?;
+    ensure!(bolt.ends_with(":30087"), "the address is {bolt}");
     connect::wait_for_port(&grpc).await?;
     let trusted = ca(trial).await?;
     let address = bolt.strip_prefix("neo4j+s://").context("the address asks for no TLS")?;

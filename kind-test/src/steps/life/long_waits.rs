@@ -1,4 +1,4 @@
-//! A pod cannot start for a reason that the operator has no rule for. Each of these steps takes more than ten minutes.
+//! A pod cannot start for a reason that the operator has no rule for. Each case takes more than ten minutes.
 
 use std::time::Duration;
 
@@ -11,12 +11,22 @@ use crate::trial::Trial;
 
 const STALL_LIMIT: Duration = Duration::from_secs(780);
 
-pub async fn no_progress(trial: &mut Trial) -> Result<()> {
+pub async fn side_by_side(main: &mut Trial) -> Result<()> {
+    let mut second = main.neighbour("long-outage")?;
+    tokio::try_join!(
+        Box::pin(super::with_own_cluster(main, "no-progress", no_progress)),
+        Box::pin(super::with_own_cluster(&mut second, "long-outage", long_outage)),
+    )?;
+    main.figures.append(&mut second.figures);
+    Ok(())
+}
+
+async fn no_progress(trial: &mut Trial) -> Result<()> {
     apply(trial, with_config_map(trial)).await?;
     follow_advice(trial, "NoProgress").await
 }
 
-pub async fn long_outage(trial: &mut Trial) -> Result<()> {
+async fn long_outage(trial: &mut Trial) -> Result<()> {
     let (kubectl, config_map) = (Kubectl::find(trial).await?, config_map(trial));
     kubectl.run(&format!("create configmap {config_map}")).await?;
     let resource = create(trial, with_config_map(trial)).await?;

@@ -4,11 +4,13 @@
 
 pub mod backups;
 pub mod copies;
+pub mod daily_work;
 pub mod disasters;
 pub mod founding;
 pub mod import;
 pub mod logins;
 pub mod long_waits;
+pub mod maintenance;
 pub mod regions;
 pub mod resource;
 

@@ -17,8 +17,13 @@ profile=${KOTOBA_PROFILE:-release}
 target=$(rustc --print host-tuple)
 built=${CARGO_TARGET_DIR:-target}/$target/$profile
 
+# macOS has neither static programs nor objcopy.
+is_linux() { [[ $target == *-linux-* ]]; }
+
 build() {
-  RUSTFLAGS="${RUSTFLAGS:-} -C target-feature=+crt-static" cargo build --profile "$profile" --locked --target "$target" --timings --bins "$@"
+  local flags=${RUSTFLAGS:-}
+  if is_linux; then flags+=" -C target-feature=+crt-static"; fi
+  RUSTFLAGS=$flags cargo build --profile "$profile" --locked --target "$target" --timings --bins "$@"
 }
 
 copy_to_folder() {
@@ -26,9 +31,13 @@ copy_to_folder() {
   mkdir -p "$folder"
   local program
   for program in "$@"; do
+    rm -f "$folder/$program"
+    if ! is_linux; then
+      cp "$built/$program" "$folder/$program"
+      continue
+    fi
     # Symbols are most of a binary. Debuggers, perf and backtraces find them in the file beside it.
     objcopy --only-keep-debug "$built/$program" "$folder/$program.debug"
-    rm -f "$folder/$program"
     objcopy --strip-all --add-gnu-debuglink="$folder/$program.debug" "$built/$program" "$folder/$program"
     chmod 755 "$folder/$program"
   done
@@ -38,9 +47,9 @@ copy_to_folder() {
 for group in "${groups[@]}"; do
   case $group in
     kotoba)
-      features=()
-      [[ ${KOTOBA_JEMALLOC:-1} != 0 ]] || features=(--no-default-features)
-      build -p kotoba-node "${features[@]}"
+      selection=(-p kotoba-node)
+      [[ ${KOTOBA_JEMALLOC:-1} != 0 ]] || selection+=(--no-default-features)
+      build "${selection[@]}"
       copy_to_folder kotoba
       ;;
     operator)

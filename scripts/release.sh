@@ -2,7 +2,11 @@
 # Writes what people install into dist/: static binaries, image archives, the chart, the CRD, a sample, a manifest for krew, and checksums.
 # The names have no version, so that the address of the latest release stays the same.
 #
-# KOTOBA_REGISTRY=HOST/PATH also pushes the images there, and the chart then names them by their digests. Needs buildah.
+# It works in two stages, and `release.sh STAGE` runs one alone:
+#   build     writes the programs and images for the architecture of this machine into an empty dist/
+#   combine   writes the other files, for all architectures whose programs and images are in dist/
+#
+# KOTOBA_REGISTRY=HOST/PATH also pushes the images and the chart there. The chart then names the images by their digests.
 set -euo pipefail
 cd "$(dirname "$0")/.."
 for part in say images; do
@@ -16,8 +20,7 @@ field() { sed -n "s/^$1 *[=:] \"\{0,1\}\([^\"]*\)\"\{0,1\}\$/\1/p" "$2" | head -
 version=$(field version Cargo.toml)
 downloads=$(field repository Cargo.toml)/releases/download/v$version
 registry=${KOTOBA_REGISTRY:-}
-architecture=$(uname -m | sed 's/x86_64/amd64/; s/aarch64/arm64/')
-programs=kotoba-linux-$architecture.tar.gz
+prefix=${registry:-localhost}
 work=$(mktemp -d)
 trap 'rm -rf "$work"' EXIT
 
@@ -29,25 +32,35 @@ check_versions() {
   [[ ${KOTOBA_TAG:-v$version} == "v$version" ]] || die "the tag is $KOTOBA_TAG, and Cargo.toml says $version"
 }
 
+# pack_programs ARCHITECTURE
 pack_programs() {
   mkdir "$work/programs"
   cp bin/kotoba bin/kubectl-kotoba LICENSE "$work/programs"
   ln -s kubectl-kotoba "$work/programs/kubectl_complete-kotoba"
-  tar -C "$work/programs" --owner=0 --group=0 -czf "dist/$programs" kotoba kubectl-kotoba kubectl_complete-kotoba LICENSE
+  tar -C "$work/programs" --owner=0 --group=0 -czf "dist/kotoba-linux-$1.tar.gz" kotoba kubectl-kotoba kubectl_complete-kotoba LICENSE
 }
 
-# pack_image TARGET NAME: with a registry, the digest is then in $work/NAME.digest.
+# pack_image TARGET NAME ARCHITECTURE
 pack_image() {
-  local image=${registry:-localhost}/$2:$version archive=dist/$2-image-$architecture.tar
-  archive_image "$image" Dockerfile . "$archive" --build-context "build=$PWD/bin" --target "$1"
-  [[ $registry ]] || return 0
-  local buildah=(buildah --storage-driver vfs --root "$work/root" --runroot "$work/runroot") id
-  id=$("${buildah[@]}" pull --quiet "docker-archive:$archive")
-  "${buildah[@]}" push --quiet --digestfile "$work/$2.digest" "$id" "docker://$image"
+  archive_image "$prefix/$2:$version" Dockerfile . "dist/$2-image-$3.tar" --build-context "build=$PWD/bin" --target "$1"
+}
+
+architectures() {
+  find dist -name 'kotoba-linux-*.tar.gz' | sed 's/.*-linux-//; s/\.tar\.gz$//' | sort
+}
+
+# push_images NAME: pushes the images of all architectures under one name, and writes its digest to $work/NAME.digest.
+push_images() {
+  local buildah=(buildah --storage-driver vfs --root "$work/root" --runroot "$work/runroot") architecture
+  "${buildah[@]}" manifest create "$1" >/dev/null
+  for architecture in $(architectures); do
+    "${buildah[@]}" manifest add "$1" "docker-archive:dist/$1-image-$architecture.tar" >/dev/null
+  done
+  "${buildah[@]}" manifest push --quiet --all --format v2s2 --digestfile "$work/$1.digest" "$1" "docker://$registry/$1:$version"
 }
 
 pack_chart() {
-  local chart=$work/kotoba-operator prefix=${registry:-localhost} node_digest='' digest=''
+  local chart=$work/kotoba-operator node_digest='' digest=''
   [[ -z $registry ]] || node_digest=@$(<"$work/kotoba.digest") digest=$(<"$work/kotoba-operator.digest")
   cp -r charts/kotoba-operator "$chart"
   sed -i -e "s|^  repository: .*|  repository: $prefix/kotoba-operator|" -e "s|^  digest: .*|  digest: \"$digest\"|" \
@@ -67,24 +80,50 @@ spec:
   homepage: $(field repository Cargo.toml)
   shortDescription: Look at a KotobaDB cluster, and act on it
   platforms:
+YAML
+  local architecture programs
+  for architecture in $(architectures); do
+    programs=kotoba-linux-$architecture.tar.gz
+    cat <<YAML
     - selector:
         matchLabels: {os: linux, arch: $architecture}
       uri: $downloads/$programs
       sha256: $(sha256sum "dist/$programs" | cut -d ' ' -f 1)
       bin: kubectl-kotoba
 YAML
+  done
 }
 
+build() {
+  local architecture
+  architecture=$(uname -m | sed 's/x86_64/amd64/; s/aarch64/arm64/')
+  scripts/build-release.sh bin
+  rm -rf dist
+  mkdir dist
+  pack_programs "$architecture"
+  pack_image node kotoba "$architecture"
+  pack_image operator kotoba-operator "$architecture"
+}
+
+combine() {
+  [[ $(architectures) ]] || die "dist/ has no programs: run the stage build first"
+  if [[ $registry ]]; then
+    push_images kotoba
+    push_images kotoba-operator
+  fi
+  pack_chart
+  # The chart has the name of the operator's image, so it needs a path of its own.
+  [[ -z $registry ]] || "$helm" push dist/kotoba-operator.tgz "oci://$registry/charts"
+  cp crds/*.yaml kind-test/sample.yaml dist
+  krew_manifest >dist/krew.yaml
+  rm -f dist/SHA256SUMS
+  (cd dist && sha256sum -- * >"$work/SHA256SUMS" && mv "$work/SHA256SUMS" . && ls -l)
+}
+
+stage=${1:-}
+[[ $stage =~ ^(build|combine)?$ ]] || die "there is no stage $stage; the stages are: build combine"
 check_versions
 command -v buildah >/dev/null || die "the images need buildah: install it"
-helm=$(command -v helm || kind-test/cluster/build-tool.sh helm)
-scripts/build-release.sh bin
-rm -rf dist
-mkdir dist
-pack_programs
-pack_image node kotoba
-pack_image operator kotoba-operator
-pack_chart
-cp crds/*.yaml kind-test/sample.yaml dist
-krew_manifest >dist/krew.yaml
-(cd dist && sha256sum -- * >"$work/SHA256SUMS" && mv "$work/SHA256SUMS" . && ls -l)
+if [[ $stage != build ]]; then helm=$(command -v helm || kind-test/cluster/build-tool.sh helm); fi
+if [[ $stage != combine ]]; then build; fi
+if [[ $stage != build ]]; then combine; fi

@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # Lints the chart (helm), checks what it renders against the schemas of our Kubernetes (kubeconform) and against good practice
-# (kube-score, checkov), and checks its alerts (promtool).
+# (kube-score, checkov), and checks its alerts (promtool) and the health checks for Argo CD (argocd).
 # A program that is missing is built. Without Go or Python's venv, its check is skipped.
 set -euo pipefail
 cd "$(dirname "$0")/.."
@@ -145,6 +145,25 @@ check_monitoring() {
   (cd "$chart/monitoring" && "$promtool" test rules {rules,operator-rules}.test.yaml) >/dev/null
 }
 
+# has_health EXPECTED KIND STATUS: Argo CD judges a resource of generation 2 that has this status.
+has_health() {
+  local resource="{apiVersion: kotoba.dev/v1alpha1, kind: $2, metadata: {name: a, generation: 2}, status: $3}" answer
+  answer=$("$argocd" admin settings resource-overrides health <(echo "$resource") --argocd-cm-path docs/examples/argocd-health.yaml 2>&1) || true
+  [[ $answer == *"STATUS: $1"* ]] || { echo "Argo CD should call $resource $1, but says: $answer" >&2; exit 1; }
+}
+
+check_health() {
+  local kind ready='{type: Ready, status: "True"}' waiting='{type: Ready, status: "False"}'
+  for kind in KotobaCluster KotobaBackup KotobaBackupSchedule; do
+    has_health Healthy "$kind" "{observedGeneration: 2, conditions: [$ready, {type: Stalled, status: 'False'}]}"
+    has_health Degraded "$kind" "{observedGeneration: 2, conditions: [$waiting, {type: Stalled, status: 'True'}]}"
+  done
+  has_health Progressing KotobaCluster null
+  has_health Progressing KotobaCluster "{observedGeneration: 1, conditions: [$ready]}"
+  has_health Progressing KotobaCluster "{observedGeneration: 2, conditions: [$waiting]}"
+  has_health Suspended KotobaCluster "{observedGeneration: 2, conditions: [{type: Ready, status: 'False', reason: Suspended}]}"
+}
+
 helm=$(tool helm)
 kubeconform=$(tool kubeconform)
 schemas=$(tool schemas)
@@ -156,3 +175,5 @@ if [[ $helm && $kubeconform && $schemas ]]; then check_schemas; else missing "sc
 if [[ $helm && $kube_score ]]; then check_practice; else missing "good practice is not checked without kube-score"; fi
 if [[ $helm && $checkov ]]; then check_security; else missing "the security of manifests is not checked without checkov"; fi
 if [[ $promtool ]]; then check_monitoring; else missing "the alerts are not checked without promtool"; fi
+argocd=$(conda_program argocd argocd-3 argocd-cli=3 || true)
+if [[ $argocd ]]; then check_health; else missing "the health checks are not tested without argocd"; fi

@@ -25,6 +25,8 @@ default, the description states it.
 KUBERNETES_TYPES = {
     "status.conditions": "list of Kubernetes `Condition`",
     "spec.networkPolicy.clients": "list of Kubernetes `NetworkPolicyPeer`",
+    "job.nodeAffinity": "Kubernetes `NodeAffinity`",
+    "job.tolerations": "list of Kubernetes `Toleration`",
     "job.resources": "Kubernetes `ResourceRequirements`",
 }
 

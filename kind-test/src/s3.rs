@@ -2,13 +2,14 @@
 
 use std::net::SocketAddr;
 use std::path::{Path, PathBuf};
+use std::process::Stdio;
 use std::time::Duration;
 
 use anyhow::{Context, Result, ensure};
 use serde_json::json;
 use tokio::io::{AsyncReadExt, AsyncWriteExt};
 use tokio::net::TcpStream;
-use tokio::process::Child;
+use tokio::process::{Child, Command};
 
 use crate::kubernetes::reach::{answers, free_port};
 use crate::process::Program;
@@ -23,27 +24,42 @@ const START_LIMIT: Duration = Duration::from_secs(60);
 /// Has the bucket `backups`, and ends when it is dropped.
 pub struct S3 {
     pub endpoint: String,
-    server: Child,
+    _storage: Child,
+    gateway: Gateway,
+}
+
+/// The process that speaks S3. It reads its keys only when it starts.
+struct Gateway {
+    command: Command,
+    running: Option<Child>,
+    address: SocketAddr,
     identities: PathBuf,
 }
 
 impl S3 {
     /// Revokes the access key, and accepts another one with the same secret.
-    pub async fn replace_key(&self, key: &str) -> Result<()> {
-        write_identity(&self.identities, key)?;
-        let id = self.server.id().context("SeaweedFS has ended")?;
-        Program::new("kill")
-            .args(["-HUP", &id.to_string()])
-            .run(START_LIMIT)
-            .await
-            .map(drop)
+    pub async fn replace_key(&mut self, key: &str) -> Result<()> {
+        self.gateway.start(key).await
     }
 }
 
-fn write_identity(file: &Path, key: &str) -> Result<()> {
-    let identity =
-        json!({"name": "test", "credentials": [{"accessKey": key, "secretKey": SECRET}], "actions": ["Admin"]});
-    Ok(std::fs::write(file, json!({"identities": [identity]}).to_string())?)
+impl Gateway {
+    async fn start(&mut self, key: &str) -> Result<()> {
+        if let Some(mut running) = self.running.take() {
+            running.kill().await?;
+        }
+        let identity =
+            json!({"name": "test", "credentials": [{"accessKey": key, "secretKey": SECRET}], "actions": ["Admin"]});
+        std::fs::write(&self.identities, json!({"identities": [identity]}).to_string())?;
+        self.running = Some(self.command.spawn().context("starting the S3 gateway")?);
+        let address = self.address.to_string();
+        until("the S3 server", START_LIMIT, || async {
+            Ok(when_none(
+                (!answers(&address).await).then(|| "nothing listens yet".to_owned()),
+            ))
+        })
+        .await
+    }
 }
 
 /// None where SeaweedFS cannot be had, or the pods cannot reach this machine.
@@ -63,46 +79,48 @@ pub async fn start(trial: &Trial) -> Result<Option<S3>> {
     let folder = trial.settings.scratch.join("s3");
     let _ = std::fs::remove_dir_all(&folder);
     std::fs::create_dir_all(&folder)?;
-    let identities = folder.join("s3.json");
-    write_identity(&identities, KEY)?;
-    let (address, folder) = (SocketAddr::new(host, free_port()?), folder.display());
-    let mut flags = vec![
-        format!("-s3.port={}", address.port()),
-        format!("-s3.port.grpc={}", free_port()?),
-    ];
+    let program = String::from_utf8(found.stdout)?;
     let filer = free_port()?;
-    for (part, port) in [("filer", filer), ("master", free_port()?), ("volume", free_port()?)] {
-        flags.extend([
-            format!("-{part}.port={port}"),
-            format!("-{part}.port.grpc={}", free_port()?),
-        ]);
-    }
-    let server = tokio::process::Command::new(String::from_utf8(found.stdout)?.trim())
-        .args("server -ip=127.0.0.1 -s3 -s3.port.iceberg=0 -master.peers=none -master.telemetry=false".split(' '))
+    let filer_grpc = free_port()?;
+    let mut storage = seaweedfs(&program, "server", &folder)?;
+    storage
+        .args("-dir=. -ip=127.0.0.1 -master.peers=none -master.telemetry=false".split(' '))
         .args("-master.volumeSizeLimitMB=256 -volume.max=32 -volume.minFreeSpace=0".split(' '))
-        .args([
-            format!("-dir={folder}"),
-            format!("-s3.config={folder}/s3.json"),
-            format!("-s3.ip.bind={host}"),
-        ])
-        .args(flags)
-        .stdout(std::process::Stdio::null())
-        .stderr(std::fs::File::create(format!("{folder}/log"))?)
-        .kill_on_drop(true)
-        .spawn()
-        .context("starting SeaweedFS")?;
-    until("the S3 server", START_LIMIT, || async {
-        Ok(when_none(
-            (!answers(&address.to_string()).await).then(|| "nothing listens yet".to_owned()),
-        ))
-    })
-    .await?;
+        .args(format!("-filer -filer.port={filer} -filer.port.grpc={filer_grpc}").split(' '));
+    for flag in ["master.port", "master.port.grpc", "volume.port", "volume.port.grpc"] {
+        storage.arg(format!("-{flag}={}", free_port()?));
+    }
+    let storage = storage.spawn().context("starting SeaweedFS")?;
+
+    let address = SocketAddr::new(host, free_port()?);
+    let mut command = seaweedfs(&program, "s3", &folder)?;
+    command
+        .args(format!("-config=s3.json -filer=127.0.0.1:{filer}.{filer_grpc} -ip.bind={host}").split(' '))
+        .args(format!("-port={} -port.grpc={} -port.iceberg=0", address.port(), free_port()?).split(' '));
+    let mut gateway = Gateway {
+        command,
+        running: None,
+        address,
+        identities: folder.join("s3.json"),
+    };
+    gateway.start(KEY).await?;
     make_bucket(filer).await?;
     Ok(Some(S3 {
         endpoint: format!("http://{address}"),
-        server,
-        identities,
+        _storage: storage,
+        gateway,
     }))
+}
+
+fn seaweedfs(program: &str, part: &str, folder: &Path) -> Result<Command> {
+    let mut command = Command::new(program.trim());
+    command
+        .arg(part)
+        .current_dir(folder)
+        .stdout(Stdio::null())
+        .stderr(std::fs::File::create(folder.join(format!("{part}.log")))?)
+        .kill_on_drop(true);
+    Ok(command)
 }
 
 /// By a first file, through the server's own interface, which asks for no keys.

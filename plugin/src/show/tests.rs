@@ -67,9 +67,9 @@ fn members_are_a_table_for_people_and_a_line_each_for_programs() {
     assert_eq!(
         text(|out| output::records(out, Format::Table, &members)),
         "\
-SLOT  ID  STATE    HEALTH   ZONE  REPLICAS  LEADERS  META_LEADER
-g-0   1   Active   Alive    a     16        9        yes
-g-1       Pending  Unknown        0         0
+SLOT  ID  STATE    HEALTH   ZONE  REPLICAS  LEADERS  META_LEADER  ROLE
+g-0   1   Active   Alive    a     16        9        yes          voting
+g-1       Pending  Unknown        0         0                     voting
 "
     );
     let lines = text(|out| output::records(out, Format::Json, &members));

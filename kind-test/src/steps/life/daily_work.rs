@@ -20,7 +20,7 @@ const IN_A_VARIABLE: &str = "password-in-a-variable";
 const ARCHIVING: (&str, &str, &str) = ("Archiving", "True", "Archiving");
 
 pub async fn with_an_archive(trial: &mut Trial) -> Result<()> {
-    let Some(s3) = s3::start(trial).await? else {
+    let Some(mut s3) = s3::start(trial).await? else {
         return Ok(());
     };
     let kubectl = Kubectl::find(trial).await?;
@@ -41,7 +41,7 @@ pub async fn with_an_archive(trial: &mut Trial) -> Result<()> {
     shell(trial, "CREATE (:Second)").await?;
     expect(&cluster, ARCHIVING, &[]).await?;
 
-    rotate_key(trial, &s3, &schedule).await?;
+    rotate_key(trial, &mut s3, &schedule).await?;
     look_at_it(trial).await?;
     cluster.edit(&json!({"spec": {"suspend": true}})).await?;
     expect(&schedule, ("Archiving", "False", "Suspended"), &[]).await?;
@@ -85,7 +85,7 @@ async fn put_key(kubectl: &Kubectl, key: &str) -> Result<()> {
         .map(drop)
 }
 
-async fn rotate_key(trial: &mut Trial, s3: &S3, schedule: &Resource) -> Result<()> {
+async fn rotate_key(trial: &mut Trial, s3: &mut S3, schedule: &Resource) -> Result<()> {
     s3.replace_key("second-key").await?;
     let revoked = Instant::now();
     shell(trial, "CREATE (:Third)").await?;

@@ -133,7 +133,7 @@ fn azure_blob_storage_works_with_a_key_and_with_workload_identity() {
         use_store(folder, "az://backups/by/key", &with_key(format!("{key}\n"))).await;
         let mut wrong = command(&Cluster::of(1).await, folder, "backup list az://backups");
         wrong.env_clear().envs(with_key(BASE64.encode(b"revoked")));
-        refused(wrong, &["cannot list az://backups", "403"]).await;
+        refused(wrong, &["cannot list az://backups", "InvalidAuthenticationInfo"]).await;
 
         std::fs::write(folder.join("federated"), "of-kubernetes").unwrap();
         let exchange = async move |form: String| {

@@ -6,6 +6,7 @@ use k8s_openapi::api::apps::v1::StatefulSet;
 use k8s_openapi::api::core::v1::{PersistentVolumeClaim, Pod as KubePod, Service};
 use k8s_openapi::api::networking::v1::NetworkPolicy;
 use k8s_openapi::api::policy::v1::PodDisruptionBudget;
+use kube::core::{Selector, SelectorExt};
 use kube::{Client, ResourceExt};
 
 use super::Slot;
@@ -26,7 +27,7 @@ pub struct ReadReplicaObjects {
     pub services: BTreeMap<String, String>,
     /// The uids of the disruption budgets by their names.
     pub budgets: BTreeMap<String, String>,
-    /// The groups for which a user has created a budget of that name. It is left in force.
+    /// The groups whose name or pods a user's budget has. They get no other, because two budgets block every eviction.
     pub budgets_of_users: BTreeSet<String>,
     /// The uid of the NetworkPolicy.
     pub network_policy: Option<String>,
@@ -66,6 +67,15 @@ pub(super) async fn read(
         return Ok(objects);
     }
     read_names(client, cluster, &mut objects).await?;
+    for budget in list_labelled::<PodDisruptionBudget>(client, &name.namespace, "").await? {
+        if let Some(uid) = Bearer::of::<PodDisruptionBudget>(Some(&budget), cluster).own() {
+            objects.budgets.insert(budget.name_any(), uid);
+        } else {
+            let covered = sets.iter().filter(|set| covers(&budget, set));
+            objects.budgets_of_users.extend(covered.map(ResourceExt::name_any));
+            objects.budgets_of_users.insert(budget.name_any());
+        }
+    }
     let (pods, claims) = futures::try_join!(
         list_labelled::<KubePod>(client, &name.namespace, &selector),
         list_labelled::<PersistentVolumeClaim>(client, &name.namespace, &selector),
@@ -85,7 +95,21 @@ pub(super) async fn read(
     Ok(objects)
 }
 
-/// Finds the Services, the budgets and the NetworkPolicy, and the needed names that something else has.
+fn covers(budget: &PodDisruptionBudget, set: &StatefulSet) -> bool {
+    let selector = budget
+        .spec
+        .clone()
+        .and_then(|spec| Selector::try_from(spec.selector?).ok());
+    let labels = set
+        .spec
+        .as_ref()
+        .and_then(|spec| spec.template.metadata.as_ref()?.labels.as_ref());
+    selector
+        .zip(labels)
+        .is_some_and(|(selector, labels)| selector.matches(labels))
+}
+
+/// Finds the Services and the NetworkPolicy, and the needed names that something else has.
 async fn read_names(
     client: &Client,
     cluster: &ValidatedCluster,
@@ -97,11 +121,6 @@ async fn read_names(
         .chain(objects.sets.keys().cloned())
         .chain([peers.clone()])
         .collect();
-    for name in services.iter().filter(|name| **name != peers) {
-        let budget = bearer::<PodDisruptionBudget>(client, cluster, name).await?;
-        objects.budgets.extend(budget.own().map(|uid| (name.clone(), uid)));
-        objects.budgets_of_users.extend(budget.other().map(|_| name.clone()));
-    }
     for name in services {
         let service = bearer::<Service>(client, cluster, &name).await?;
         objects.taken_names.extend(service.other());

@@ -173,6 +173,18 @@ async fn a_group_has_a_budget_and_appears_in_the_status() {
 }
 
 #[tokio::test]
+async fn a_group_gets_no_budget_beside_that_of_a_user() {
+    let mut world = with_tokyo(2).await;
+    let of_group = world.object("poddisruptionbudgets", "g-read-tokyo")["spec"]["selector"].clone();
+    for (selector, budgets) in [(of_group, 2), (json!({ "matchLabels": { "app": "shop" } }), 3)] {
+        let budget = json!({ "metadata": { "name": "mine", "namespace": "graphs" }, "spec": { "selector": selector } });
+        world.put("poddisruptionbudgets", budget);
+        settle(&mut world).await;
+        assert_eq!(world.api.store().all("poddisruptionbudgets").len(), budgets);
+    }
+}
+
+#[tokio::test]
 async fn a_group_takes_an_image_after_a_voting_member_has_run_it() {
     let mut world = with_tokyo(2).await;
     for (image, held_pods) in [(crate::world::BAD_IMAGE, 2), ("kotoba:2", 0)] {

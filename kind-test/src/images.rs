@@ -54,6 +54,27 @@ pub async fn provide(settings: &Settings, platform: &Platform) -> Result<Images>
 
 /// Returns the node image of the release with this commit, or reports that the test is skipped.
 pub async fn provide_released(settings: &Settings, platform: &Platform, commit: &str) -> Result<Option<Image>> {
+    provide_of_release(settings, platform, commit, "node", "kotoba").await
+}
+
+/// Returns both images of the release with this commit, or reports that the test is skipped.
+pub async fn provide_released_with_operator(
+    settings: &Settings,
+    platform: &Platform,
+    commit: &str,
+) -> Result<Option<Images>> {
+    let node = provide_released(settings, platform, commit).await?;
+    let operator = provide_of_release(settings, platform, commit, "operator", "kotoba-operator").await?;
+    Ok(node.zip(operator).map(|(node, operator)| Images { node, operator }))
+}
+
+async fn provide_of_release(
+    settings: &Settings,
+    platform: &Platform,
+    commit: &str,
+    target: &str,
+    binary: &str,
+) -> Result<Option<Image>> {
     if !cfg!(target_arch = "x86_64") {
         kotoba_testing::unsupported("the released binaries run only on x86-64");
         return Ok(None);
@@ -68,10 +89,10 @@ pub async fn provide_released(settings: &Settings, platform: &Platform, commit: 
         .unpack(&binaries)
         .context("unpacking the released binaries")?;
     let image = Image {
-        repository: format!("localhost/kotoba-released-{commit}"),
-        ..name(settings, &binaries, "kotoba")?
+        repository: format!("localhost/{binary}-released-{commit}"),
+        ..name(settings, &binaries, binary)?
     };
-    provide_one(settings, platform, "node", &binaries, &image).await?;
+    provide_one(settings, platform, target, &binaries, &image).await?;
     Ok(Some(image))
 }
 

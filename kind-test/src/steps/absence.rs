@@ -107,13 +107,17 @@ pub async fn upgraded(trial: &mut Trial) -> Result<()> {
     Ok(())
 }
 
-/// Installs the chart with these images, and waits till an operator of it has looked at the cluster.
-async fn with_operator_of(trial: &Trial, images: &Images) -> Result<()> {
+pub(super) async fn replace_operator(trial: &Trial, images: &Images) -> Result<()> {
     let old = trial.operator_pods().list().await?;
     let old: Vec<String> = old.values().map(uid).collect();
     trial.helm().install(images).await.context("upgrading the chart")?;
     operator::wait_till_gone(trial, &old).await?;
-    super::install::wait_for_operator(trial).await?;
+    super::install::wait_for_operator(trial).await
+}
+
+/// Installs the chart with these images, and waits till an operator of it has looked at the cluster.
+async fn with_operator_of(trial: &Trial, images: &Images) -> Result<()> {
+    replace_operator(trial, images).await?;
     say(format!("the operator's default image is {}", images.node.name()));
     operator::wait_for_another_look(&trial.resource()).await
 }

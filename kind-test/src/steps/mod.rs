@@ -293,6 +293,12 @@ pub const ALL: &[Step] = &[
         5,
         removal::cluster
     ),
+    step!(
+        "older-operator",
+        "this operator takes over from that of the third release, and restarts no pod",
+        15,
+        life::older_operator::is_upgraded
+    ),
     life_step!(
         "drains",
         "all nodes are drained in turn under a writer, with the operator and without it",

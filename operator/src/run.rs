@@ -1,6 +1,7 @@
 //! Start-up, top down; and its reverse.
 
 use std::sync::Arc;
+use std::time::Duration;
 
 use futures::StreamExt;
 use k8s_openapi::NamespaceResourceScope;
@@ -13,6 +14,7 @@ use kube::api::Api;
 use kube::runtime::controller::Controller;
 use kube::runtime::events::{Recorder, Reporter};
 use kube::runtime::reflector::{self, ObjectRef};
+use kube::runtime::utils::Backoff;
 use kube::runtime::{Predicate, WatchStreamExt, controller, predicates, watcher};
 use kube::{Client, Resource, ResourceExt};
 use serde::de::DeserializeOwned;
@@ -32,6 +34,28 @@ use crate::reconcile::{self, Context, Ending, error_policy, reconcile};
 
 /// Passes that run at the same time, each over another cluster.
 const CONCURRENCY: u16 = 16;
+/// The controller of clusters has nine watches, so it has tried them all within 20 s.
+const PAUSE_FOR_CLUSTERS: Pause = Pause(Duration::from_secs(2));
+/// A controller of backups has at most two watches. They fail without end if its CRD is missing.
+const PAUSE_FOR_BACKUPS: Pause = Pause(Duration::from_secs(10));
+
+/// The time for which a controller stops all of its watches when one has failed.
+///
+/// The pauses add up if all watches fail. With kube's default, which grows to a minute, the operator would miss changes for
+/// several minutes after an outage of the API server.
+struct Pause(Duration);
+
+impl Iterator for Pause {
+    type Item = Duration;
+
+    fn next(&mut self) -> Option<Duration> {
+        Some(self.0)
+    }
+}
+
+impl Backoff for Pause {
+    fn reset(&mut self) {}
+}
 
 /// Why the operator did not start, or stopped without being told to.
 #[derive(Debug, thiserror::Error)]
@@ -109,8 +133,8 @@ fn reporter(config: &Config) -> Reporter {
     }
 }
 
-/// One controller for all namespaces, or one for each that is named.
-async fn control(context: Arc<Context>, namespaces: &[String], stop: watch::Receiver<bool>) {
+/// Runs one controller for all namespaces, or one for each that is named.
+pub async fn control(context: Arc<Context>, namespaces: &[String], stop: watch::Receiver<bool>) {
     let named = Vec::from_iter(namespaces.iter().map(|namespace| Some(namespace.as_str())));
     let each = if named.is_empty() { vec![None] } else { named }
         .into_iter()
@@ -132,11 +156,13 @@ async fn backup_controllers(context: Arc<Context>, namespace: Option<&str>, stop
     let config = || controller::Config::default().concurrency(CONCURRENCY);
     let backups = Controller::new(scope::<KotobaBackup>(&context, namespace), all())
         .with_config(config())
+        .trigger_backoff(PAUSE_FOR_BACKUPS)
         .graceful_shutdown_on(stopped(stop.clone()))
         .run(reconcile_backup, error_policy, context.clone());
     let schedule_of = |job: Job| Some(ObjectRef::new(job.labels().get(SCHEDULE_LABEL)?).within(&job.namespace()?));
     let schedules = Controller::new(scope::<KotobaBackupSchedule>(&context, namespace), all())
         .with_config(config())
+        .trigger_backoff(PAUSE_FOR_BACKUPS)
         .watches(scope::<Job>(&context, namespace), labelled(), schedule_of)
         .graceful_shutdown_on(stopped(stop))
         .run(reconcile_schedule, error_policy, context);
@@ -159,7 +185,6 @@ async fn controller(context: Arc<Context>, namespace: Option<&str>, stop: watch:
     let watched = context.clone();
     // Only what people write counts: a status that was just written must not start the pass that writes the next.
     let clusters = watcher(scope::<KotobaCluster>(&context, namespace), watcher::Config::default())
-        .default_backoff()
         .reflect(writer)
         // What comes next in the watch waits: a cluster made again under the name is not looked at before.
         .then(move |event| take_leave(watched.clone(), event))
@@ -171,6 +196,7 @@ async fn controller(context: Arc<Context>, namespace: Option<&str>, stop: watch:
     let labelled = watcher::Config::default().labels(CLUSTER_LABEL);
     Controller::for_stream(clusters, reader)
         .with_config(controller::Config::default().concurrency(CONCURRENCY))
+        .trigger_backoff(PAUSE_FOR_CLUSTERS)
         .owns(scope::<StatefulSet>(&context, namespace), labelled.clone())
         .owns(scope::<Service>(&context, namespace), labelled.clone())
         .owns(scope::<ConfigMap>(&context, namespace), labelled.clone())

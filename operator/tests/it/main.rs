@@ -40,4 +40,5 @@ mod rights;
 mod scene;
 mod security;
 mod tripwire;
+mod watches;
 mod world;

@@ -25,7 +25,7 @@ pub(super) fn next(
         .or_else(|| {
             let (slot, member) = places.surplus(cluster.replicas).into_iter().next()?;
             // The member for an empty slot joins first, so that it can take the copies.
-            if member.state != MemberState::Draining && places.has_vacancy(cluster.replicas) {
+            if member.state != MemberState::Draining && expects_new_member(cluster, observed, catalogue, places) {
                 return None;
             }
             let refusal = || why_not(cluster, catalogue, places, member);
@@ -38,6 +38,22 @@ pub(super) fn next(
             ))
         })
         .or_else(|| unlisted(cluster, observed, slots).filter(|_| places.slots() <= cluster.replicas))
+}
+
+/// Returns whether a wanted slot has no member, and is about to get one.
+fn expects_new_member(
+    cluster: &ValidatedCluster,
+    observed: &Observed,
+    catalogue: &Catalogue,
+    places: &Places<'_>,
+) -> bool {
+    let mut vacant = (0..cluster.replicas).filter(|slot| places.at(*slot).is_empty());
+    vacant.any(|slot| {
+        matches!(
+            occupant(&cluster.name, &catalogue.cluster_id, observed, catalogue, slot),
+            Occupant::Nobody(_) | Occupant::Newcomer(_) | Occupant::Removed(_)
+        )
+    })
 }
 
 /// A slot that is only kept because its disk says that it is a member, which the database does not know.

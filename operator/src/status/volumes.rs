@@ -26,7 +26,24 @@ pub(super) fn healthy(view: &View<'_>) -> Verdict {
     if !unbound.is_empty() {
         return Verdict::no("Unbound", format!("the claims {} have no volume", listing(unbound)));
     }
-    sizes(view).unwrap_or_else(|| Verdict::yes("Ok", "all volumes are bound at their size"))
+    sizes(view)
+        .or_else(|| other_class(view))
+        .unwrap_or_else(|| Verdict::yes("Ok", "all volumes are bound at their size"))
+}
+
+/// Only an edit moves members, so a resource that was created over old disks can name a class that they do not have.
+fn other_class(view: &View<'_>) -> Option<Verdict> {
+    let wanted = view.cluster.storage_class.as_ref()?;
+    let others = claims_with(view, |claim| {
+        claim.is_some_and(|claim| claim.storage_class.as_ref() != Some(wanted))
+    });
+    (!others.is_empty()).then(|| {
+        let message = format!(
+            "the claims {} are not of the class {wanted}: give each member a new volume with `kubectl kotoba move POD`",
+            listing(others)
+        );
+        Verdict::no("OtherClass", message)
+    })
 }
 
 /// What is wrong with the sizes of the volumes; none where they are as wanted.

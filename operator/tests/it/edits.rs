@@ -8,7 +8,7 @@ use proptest::test_runner::TestRunner;
 use serde_json::json;
 
 use crate::database::Standing;
-use crate::world::{MAX_PASSES, World, is};
+use crate::world::{MAX_PASSES, World, is, message};
 
 const LIVES: usize = 24;
 /// Copies of each partition, and so the fewest members.
@@ -25,6 +25,8 @@ enum Event {
     Cpu(u32),
     Config(u32),
     RestartOperator,
+    Class(Option<&'static str>),
+    Move(u32),
 }
 
 /// An event, and the passes until the next one.
@@ -39,6 +41,8 @@ fn event() -> impl Strategy<Value = (Event, usize)> {
         2 => (1..=3_u32).prop_map(Event::Cpu),
         1 => (1..=2_u32).prop_map(Event::Config),
         1 => Just(Event::RestartOperator),
+        2 => prop::sample::select(vec![None, Some("fast"), Some("slow")]).prop_map(Event::Class),
+        1 => (0..4_u32).prop_map(Event::Move),
     ];
     (event, 0..8_usize)
 }
@@ -108,11 +112,9 @@ impl Watch {
         match event {
             Event::Scale(replicas) => world.scale(*replicas),
             Event::Image(version) => world.edit_spec(|spec| spec["image"] = json!(format!("kotoba:{version}"))),
-            Event::Size(tens) => world.edit_spec(|spec| {
-                // As the CRD's rule has it: never smaller.
-                let now = spec["storage"]["size"].as_str().unwrap_or("10Gi").to_owned();
-                spec["storage"]["size"] = json!(now.max(format!("{tens}0Gi")));
-            }),
+            Event::Size(tens) => world.edit_spec(|spec| spec["storage"]["size"] = json!(format!("{tens}0Gi"))),
+            Event::Class(class) => world.edit_spec(|spec| spec["storage"]["storageClassName"] = json!(class)),
+            Event::Move(slot) => request_move(world, &format!("data-g-{slot}")),
             Event::Suspend(suspend) => world.edit_spec(|spec| spec["suspend"] = json!(suspend)),
             Event::Cpu(count) => {
                 world.edit_spec(|spec| spec["resources"] = json!({ "requests": { "cpu": count, "memory": "256Mi" } }))
@@ -152,8 +154,22 @@ impl Watch {
     }
 }
 
+fn request_move(world: &World, claim: &str) {
+    let mut store = world.api.store();
+    if store.get("persistentvolumeclaims", claim).is_some() {
+        store.edit("persistentvolumeclaims", claim, |claim| {
+            claim["metadata"]["annotations"]["kotoba.dev/move"] = json!("requested")
+        });
+    }
+}
+
 async fn live(events: &[(Event, usize)]) {
-    let reclaim = json!({ "reclaim": { "onScaleIn": "Delete" }, "size": "10Gi" });
+    let policy = if events.len().is_multiple_of(3) {
+        "Delete"
+    } else {
+        "Retain"
+    };
+    let reclaim = json!({ "reclaim": { "onScaleIn": policy }, "size": "10Gi" });
     let mut world = World::new(json!({ "replicas": 4, "replicationFactor": COPIES, "storage": reclaim }));
     world.run_until_ready().await;
     world.api.kubernetes.lock().unwrap().resizes_pods = events.len().is_multiple_of(2);
@@ -176,18 +192,35 @@ async fn live(events: &[(Event, usize)]) {
 
 async fn come_to_rest(world: &mut World, watch: &mut Watch, events: &[(Event, usize)]) {
     let wanted = world.api.store().get("kotobaclusters", "g").unwrap()["spec"]["replicas"].clone();
-    for _ in 0..3 * MAX_PASSES {
+    for _ in 0..6 * MAX_PASSES {
         world.pass().await.unwrap();
         watch.check(world);
         let status = world.status();
         if is_done(world, &status) {
             let members = world.database.state().current().count();
             assert_eq!(json!(members), wanted, "{events:?}");
+            check_volumes(world, members, events);
             return;
         }
         world.tick().await;
     }
     panic!("{events:?} never came to rest: {:#?}", world.status());
+}
+
+/// An edit that overtakes the replacement of the claim template moves nothing. The status must then advise the move.
+fn check_volumes(world: &World, members: usize, events: &[(Event, usize)]) {
+    let storage = &world.object("kotobaclusters", "g")["spec"]["storage"];
+    let class = storage["storageClassName"].as_str().unwrap_or("standard");
+    let is_as_wanted = (0..members).all(|slot| {
+        let claim = &world.object("persistentvolumeclaims", &format!("data-g-{slot}"))["spec"];
+        claim["storageClassName"] == class && claim["resources"]["requests"]["storage"] == storage["size"]
+    });
+    let said = message(&world.status(), ConditionType::VolumesHealthy);
+    assert_ne!(
+        is_as_wanted,
+        said.contains("kubectl kotoba move"),
+        "{said} after {events:?}"
+    );
 }
 
 fn is_done(world: &World, status: &KotobaClusterStatus) -> bool {

@@ -3,7 +3,7 @@
 use kotoba_operator::crd::ConditionType::Ready;
 use serde_json::{Value, json};
 
-use super::{assert_stalled, settle, uids};
+use super::{assert_condition, assert_stalled, settle, uids};
 use crate::database::Standing;
 use crate::world::{MAX_PASSES, MISSING_CLASS, World, is};
 
@@ -155,6 +155,10 @@ async fn claims_that_differ_from_the_spec_without_an_edit_stay() {
     let claims = uids(&world, CLAIMS);
     world.delete_cluster();
     world.put_cluster(json!({ "replicas": 3, "storage": { "size": "1Gi", "storageClassName": "fast" } }));
-    world.run_until_ready().await;
+    let status = world.run_until_ready().await;
+    assert_condition(&status, "VolumesHealthy False ShrinkRefused", &["kubectl kotoba move"]);
+    world.edit_spec(|spec| spec["storage"]["size"] = json!("10Gi"));
+    let status = world.run_until_ready().await;
+    assert_condition(&status, "VolumesHealthy False OtherClass", &["data-g-0", "fast"]);
     assert_eq!(uids(&world, CLAIMS), claims);
 }

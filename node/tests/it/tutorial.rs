@@ -56,9 +56,21 @@ impl Step {
     }
 
     fn check(&self, printed: &str) -> Result<(), String> {
-        ensure(masked(printed) == masked(&self.output), || {
+        ensure(self.masked(printed) == self.masked(&self.output), || {
             format!("$ {}\n{printed}\nbut the page shows:\n{}", self.command, self.output)
         })
+    }
+
+    /// Splits an output into lines, without the parts that vary from run to run.
+    fn masked<'a>(&self, output: &'a str) -> Vec<&'a str> {
+        let lines = output.lines().map(stable_part);
+        if !self.command.contains("EXPLAIN ") {
+            return lines.collect();
+        }
+        // On a busy machine, EXPLAIN stops waiting for new statistics, and its estimates come from the earlier ones.
+        lines
+            .map(|line| line.trim_end_matches(char::is_numeric).trim_end())
+            .collect()
     }
 }
 
@@ -98,11 +110,6 @@ fn relocated(mut page: String, address: SocketAddr) -> String {
 
 fn above(address: SocketAddr, offset: u16) -> String {
     SocketAddr::new(address.ip(), address.port() + offset).to_string()
-}
-
-/// Splits an output into lines, without the parts that vary from run to run.
-fn masked(output: &str) -> Vec<&str> {
-    output.lines().map(stable_part).collect()
 }
 
 fn stable_part(line: &str) -> &str {

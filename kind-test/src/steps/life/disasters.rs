@@ -31,6 +31,8 @@ pub async fn follow_and_recover(trial: &mut Trial) -> Result<()> {
     let spec =
         json!({"cluster": trial.installation.cluster, "store": store, "schedule": "0 3 1 1 *", "continuous": true});
     let schedule = backup::apply(trial, "KotobaBackupSchedule", "continuous", spec).await?;
+    // An archive continues only the backups that are made after it has begun.
+    expect(&schedule, ("Archiving", "True", "Archiving"), &[]).await?;
     switch_over(trial, &store).await?;
     expect(&schedule, ("Archiving", "True", "Archiving"), &[]).await?;
     recover(trial, &store).await?;

@@ -196,6 +196,12 @@ fn too_few(cluster: &ValidatedCluster, catalogue: &Catalogue, places: &Places<'_
         .collect();
     let well = places.staying(wanted).count() - failed.len();
     (u32::try_from(well).is_ok_and(|well| well < copies)).then(|| {
+        if failed.is_empty() {
+            return format!(
+                "the pods that stay hold only {well} members, but {copies} copies of each partition need {copies} members. \
+                 Nothing is removed: set spec.replicas back"
+            );
+        }
         format!(
             "only {} of the remaining members respond, but {copies} copies of each partition need {copies} members; \
              failed: {}. Nothing is removed: bring the failed members back first",

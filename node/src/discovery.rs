@@ -96,11 +96,22 @@ async fn step(process: &Arc<Process>) -> Result<(), String> {
             Err(reason) => silent.push(format!("{address} does not answer ({reason})")),
         }
     }
-    if let Some(member) = known
-        .values()
-        .find(|answer| answer.assignment() == Assignment::Assigned)
-    {
-        return join(process, member, &me).await;
+    let mut members = Vec::from_iter(
+        known
+            .values()
+            .filter(|answer| answer.assignment() == Assignment::Assigned),
+    );
+    // A member that was removed or is cut off cannot take anyone in. The reason of a ready one says more.
+    members.sort_by_key(|member| !member.ready);
+    let mut first_refusal = None;
+    for member in members {
+        match join(process, member, &me).await {
+            Ok(()) => return Ok(()),
+            Err(refusal) => first_refusal = first_refusal.or(Some(refusal)),
+        }
+    }
+    if let Some(refusal) = first_refusal {
+        return Err(refusal);
     }
     if me.read_replica {
         let silent = silent.first().map(|reason| format!("; {reason}")).unwrap_or_default();

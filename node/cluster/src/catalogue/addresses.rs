@@ -5,6 +5,7 @@ use std::sync::{Arc, OnceLock};
 
 use kotoba_raft::PeerAddresses;
 use kotoba_state::ids::MemberId;
+use kotoba_state::meta::MemberState;
 
 use crate::catalogue::local::LocalCatalogue;
 
@@ -49,7 +50,13 @@ impl PeerAddresses for AddressBook {
     }
 
     fn members(&self) -> Vec<MemberId> {
-        let catalogue = self.catalogue.get().map(LocalCatalogue::get);
-        catalogue.map_or_else(Vec::new, |catalogue| catalogue.members.keys().copied().collect())
+        let Some(catalogue) = self.catalogue.get().map(LocalCatalogue::get) else {
+            return Vec::new();
+        };
+        let current = catalogue
+            .members
+            .values()
+            .filter(|member| member.state != MemberState::Removed);
+        current.map(|member| member.id).collect()
     }
 }

@@ -26,7 +26,7 @@ pub trait PeerAddresses: Send + Sync + 'static {
     /// `name:port`; `None` where the member is not known.
     fn address(&self, member: MemberId) -> Option<String>;
 
-    /// The members that are known, each once.
+    /// The members that are known and were not removed, each once.
     fn members(&self) -> Vec<MemberId> {
         Vec::new()
     }

@@ -14,7 +14,7 @@ pub mod in_sync;
 mod leadership_transfer;
 mod ready;
 mod regions;
-mod removed;
+pub(crate) mod removed;
 pub mod replicas;
 mod report;
 mod restore;
@@ -245,6 +245,12 @@ impl Process {
                 () = clients.cancelled() => {}
             }
         }
+    }
+
+    /// Completes when the member ends, as it does after its removal. It never completes if the member has ended already.
+    pub fn next_end_of_member(&self) -> impl Future<Output = ()> + Send + use<> {
+        let member = Some(self.member_cancel.clone()).filter(|member| !member.is_cancelled());
+        member.unwrap_or_default().cancelled_owned()
     }
 
     /// The member was removed from its cluster: it serves nothing more, for ever.

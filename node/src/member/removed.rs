@@ -7,7 +7,7 @@
 use std::sync::Arc;
 use std::time::Duration;
 
-use kotoba_state::meta::{Answer, MemberState};
+use kotoba_state::meta::{Answer, Command, MemberState, Proposed};
 use tokio::time::sleep;
 use tracing::{error, info};
 
@@ -16,7 +16,7 @@ use super::runtime::MemberRuntime;
 
 /// How often a member that is empty and shall be removed asks whether it was.
 const ASK_EVERY: Duration = Duration::from_secs(1);
-/// How often any other empty member asks: it may have left the meta group before its drain has reached it.
+/// How often any other member asks, if it is empty or nobody observes it: it may have left the meta group before its drain has reached it.
 const ASK_UNTOLD_EVERY: Duration = Duration::from_secs(10);
 /// An answer that is not there by then is asked for again.
 const ASK_TIMEOUT: Duration = Duration::from_secs(1);
@@ -39,8 +39,8 @@ pub async fn watch(running: Arc<MemberRuntime>, process: Arc<Process>) {
             () = process.member_cancel.cancelled() => return,
             changed = changes.changed() => if changed.is_err() { return },
             () = sleep(ASK_EVERY), if waits => {},
-            () = sleep(ASK_UNTOLD_EVERY), if holds_nothing || process.config.is_read_replica => {
-                // A read replica is removed with all its copies, perhaps while it cannot be reached.
+            () = sleep(ASK_UNTOLD_EVERY) => {
+                // A member that could not be reached has missed its drain, and still believes that it holds replicas.
                 let is_forgotten = running.last_observed.borrow().elapsed() >= ASK_UNTOLD_EVERY;
                 if (holds_nothing || is_forgotten) && was_removed(&running, &process).await {
                     return process.remove().await;
@@ -77,6 +77,18 @@ async fn was_removed(running: &MemberRuntime, process: &Process) -> bool {
         .propose(&running.description(process), ASK_TIMEOUT)
         .await;
     matches!(answer, Ok(Answer::Removed))
+}
+
+/// Answers the description of a member that was removed. A removal is final, so this needs no leader.
+///
+/// The catalogue of the removed member no longer changes, and may not contain the present leader.
+pub fn answer_to_removed_member(running: &MemberRuntime, command: &[u8]) -> Option<Answer> {
+    let Command::DescribeMember { member, disk_id, .. } = Proposed::decode(command).ok()?.command else {
+        return None;
+    };
+    let catalogue = running.catalogue.get();
+    let known = catalogue.members.get(&member)?;
+    (known.state == MemberState::Removed && known.disk_id == disk_id).then_some(Answer::Removed)
 }
 
 impl Process {

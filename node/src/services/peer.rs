@@ -34,6 +34,7 @@ use super::joining::other_purpose;
 use crate::member::Process;
 use crate::member::copies::marks::History;
 use crate::member::identity::{Assignment, PeerAddress};
+use crate::member::removed::answer_to_removed_member;
 use crate::member::runtime::MemberRuntime;
 
 /// The service on the peer port.
@@ -110,6 +111,12 @@ impl PeerService for PeerEndpoint {
     async fn propose_meta(&self, request: Request<MetaCommand>) -> Answer<MetaAnswer> {
         let request = request.into_inner();
         let running = self.member(request.envelope.as_ref())?;
+        if let Some(answer) = answer_to_removed_member(&running, &request.body) {
+            return Ok(Response::new(MetaAnswer {
+                body: answer.encode().into(),
+                applied_index: 0,
+            }));
+        }
         let proposed = running
             .meta
             .propose(request.body.to_vec())

@@ -86,7 +86,7 @@ impl MetaClient {
             let body = command.encode_at(self.now_ms());
             let mut search = None;
             while Instant::now() < deadline {
-                for member in self.candidates() {
+                for member in self.recipients_of(command) {
                     if let Some((answer, index)) = self.propose_to(member, &body).await {
                         let answer = Answer::decode(&answer).map_err(|cause| MetaError::Answer(cause.to_string()))?;
                         return Ok((answer, index));
@@ -131,6 +131,17 @@ impl MetaClient {
             .filter(|member| member.meta_voter && Some(member.id) != leader)
             .map(|member| member.id);
         leader.into_iter().chain(others).collect()
+    }
+
+    /// Any member can tell one that describes itself that it was removed. The voters that it knows may all have left.
+    fn recipients_of(&self, command: &Command) -> Vec<MemberId> {
+        let mut recipients = self.candidates();
+        if matches!(command, Command::DescribeMember { .. }) {
+            let mut others = self.peers.members();
+            others.retain(|member| !recipients.contains(member));
+            recipients.extend(others);
+        }
+        recipients
     }
 
     async fn propose_to(&self, member: MemberId, body: &[u8]) -> Option<(Vec<u8>, u64)> {

@@ -100,7 +100,7 @@ impl PeerClients {
     }
 
     /// All members that are known, this one among them.
-    pub(super) fn members(&self) -> Vec<MemberId> {
+    pub(crate) fn members(&self) -> Vec<MemberId> {
         self.addresses.members()
     }
 

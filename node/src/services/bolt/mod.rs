@@ -11,11 +11,12 @@ mod route;
 mod websocket;
 
 use std::io;
+use std::pin::pin;
 use std::sync::Arc;
 
 use axum::Router;
 use futures::StreamExt;
-use futures::future::BoxFuture;
+use futures::future::{BoxFuture, Either, select};
 use kotoba_gateway::admission::ClientId;
 use kotoba_gateway::cypher::{Failure, Session, code};
 use tokio::net::TcpListener;
@@ -73,10 +74,12 @@ impl Bolt {
                 Some(served) = accepted.next() => served,
                 Some(upgrade) = upgrades.recv() => self.clone().serve_websocket(upgrade),
             };
+            // The session of a member that has ended would wait for every timeout. A new connection is told the reason.
+            let end_of_member = self.process.next_end_of_member();
             connections.spawn(async {
-                served
-                    .await
-                    .unwrap_or_else(|error| debug!(%error, "a Bolt connection has ended"))
+                if let Either::Left((Err(error), _)) = select(served, pin!(end_of_member)).await {
+                    debug!(%error, "a Bolt connection has ended");
+                }
             });
             while connections.try_join_next().is_some() {}
         }

@@ -40,7 +40,7 @@ pub use catalogue::{
     Rebalance, Replica, ReplicaRole, Settings,
 };
 pub use changes::{ChangeSettings, MAX_CHANGE_RETENTION_S};
-pub use command::{Answer, Command, ElectedLeader, FirstMember, FormatError, PlannedMove};
+pub use command::{Answer, Command, ElectedLeader, FirstMember, FormatError, PlannedMove, Proposed};
 pub use diverged::{Diverged, Evidence};
 pub use growth::{Growth, GrowthCommand, PartitionCount, Split};
 pub use holds::Hold;

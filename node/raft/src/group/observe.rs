@@ -1,6 +1,7 @@
 //! What one replica knows of its group, for placement, for status and for metrics.
 
 use std::collections::{BTreeMap, BTreeSet};
+use std::sync::atomic::Ordering;
 use std::time::Duration;
 
 use kotoba_state::ids::{GroupId, MemberId, ReplicaId};
@@ -55,6 +56,12 @@ pub struct GroupObservation {
 }
 
 impl Group {
+    /// Returns whether the state file holds an entry that the log could still lose. That must never be so.
+    pub fn is_state_ahead_of_log(&self) -> bool {
+        let state_end = self.inner.state.durable_end().load(Ordering::Acquire);
+        self.inner.log.first_unsynced().is_some_and(|index| index < state_end)
+    }
+
     /// What this replica knows now. Only what a leader says of others counts, and only with a read barrier behind it.
     pub fn observe(&self) -> GroupObservation {
         // Cloned at once: holding it would block Raft's core.

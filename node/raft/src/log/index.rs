@@ -249,6 +249,12 @@ impl LogIndex {
         self.truncate_after(None)
     }
 
+    /// Returns the index of the first entry that is not on disk yet.
+    pub fn first_unsynced(&self) -> Option<u64> {
+        let synced = self.slots.partition_point(|slot| slot.sequence < self.durable_before);
+        (synced < self.slots.len()).then_some(self.first + synced as u64)
+    }
+
     /// Notes that entries with smaller sequences are on disk, and makes room in memory.
     pub fn durable_before(&mut self, sequence: u64) {
         self.durable_before = self.durable_before.max(sequence);

@@ -142,6 +142,11 @@ impl ReplicaLogHandle {
         lock(&self.log.state).index.last().map(|log_id| log_id.index())
     }
 
+    /// Returns the index of the first entry that is not on disk yet.
+    pub fn first_unsynced(&self) -> Option<u64> {
+        lock(&self.log.state).index.first_unsynced()
+    }
+
     /// Bytes of all entries.
     pub fn bytes(&self) -> usize {
         lock(&self.log.state).index.bytes()

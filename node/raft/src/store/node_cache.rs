@@ -6,9 +6,10 @@
 use std::hash::BuildHasher;
 use std::sync::atomic::Ordering::Relaxed;
 use std::sync::atomic::{AtomicBool, AtomicUsize};
-use std::sync::{Arc, Mutex, RwLock, Weak};
+use std::sync::{Arc, LazyLock, Mutex, RwLock, Weak};
 
-use foldhash::fast::RandomState;
+use foldhash::SharedSeed;
+use foldhash::fast::SeedableRandomState;
 use hashbrown::HashTable;
 use kotoba_state::store::{Admit, Extract, Scope};
 use smallvec::SmallVec;
@@ -27,6 +28,9 @@ const EVICTED_PART: usize = 1_024;
 /// These bytes of an extract lie in the cache lines that follow its reference count.
 const PREFETCHED_OFFSETS: [usize; 4] = [48, 112, 176, 240];
 
+/// foldhash would derive its seed from memory addresses, which a simulation cannot repeat.
+static HASH_SEED: LazyLock<SharedSeed> = LazyLock::new(|| SharedSeed::from_u64(rand::random()));
+
 /// The memory that the caches of all replicas of a member share.
 pub struct NodeCacheBudget {
     limit: usize,
@@ -37,7 +41,7 @@ pub struct NodeCacheBudget {
 /// The entries of one replica's state.
 pub struct NodeCache {
     budget: Arc<NodeCacheBudget>,
-    hasher: RandomState,
+    hasher: SeedableRandomState,
     bytes: AtomicUsize,
     table: RwLock<Table>,
 }
@@ -111,7 +115,7 @@ impl NodeCache {
     pub fn new(budget: &Arc<NodeCacheBudget>) -> Arc<Self> {
         let cache = Arc::new(NodeCache {
             budget: budget.clone(),
-            hasher: RandomState::default(),
+            hasher: SeedableRandomState::with_seed(rand::random(), &HASH_SEED),
             bytes: AtomicUsize::new(0),
             table: RwLock::new(Table {
                 entries: HashTable::new(),

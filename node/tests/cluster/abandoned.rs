@@ -4,13 +4,12 @@ use std::collections::BTreeMap;
 use std::time::Duration;
 
 use kotoba_graph::key;
+use kotoba_harness::cluster::Cluster;
+use kotoba_harness::graph::{create_node, get_nodes, update_node};
+use kotoba_harness::simulation::simulate;
 use kotoba_state::ids::{MemberId, Timestamp};
 use kotoba_state::kv::{Op, Prepare, PrepareAnswer, TxnHead, TxnId, slot_key, slot_of};
 use kotoba_transaction::{Partitions, Reply, Request, Timestamps};
-
-use crate::cluster::Cluster;
-use crate::graph::{create_node, get_nodes, update_node};
-use crate::wait::run;
 
 /// Less than a transaction lives whose coordinator carries on.
 const GOES_ON_WITHIN: Duration = Duration::from_secs(8);
@@ -45,7 +44,7 @@ async fn leave(cluster: &Cluster, member: u64, counter: u64, node: u64) {
 
 #[test]
 fn nobody_waits_for_what_a_member_has_forgotten_or_for_a_member_that_is_dead() {
-    run(async {
+    simulate(async {
         let mut cluster = Cluster::of(3).await;
         let client = cluster.impatient_client_of(1, GOES_ON_WITHIN);
         let node = client.execute_operation(create_node("Left", [])).await.unwrap().id;

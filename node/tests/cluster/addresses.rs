@@ -4,12 +4,12 @@ use std::fs::File;
 use std::net::SocketAddr;
 
 use kotoba_graph::value::Value;
-
-use crate::cluster::{Cluster, PARTITIONS};
-use crate::command::{ended, kotoba, stderr};
-use crate::cypher::bolt::{Bolt, map};
-use crate::settings::Pace;
-use crate::wait::{ensure, run, until};
+use kotoba_harness::bolt::{Bolt, map};
+use kotoba_harness::cluster::{Cluster, PARTITIONS};
+use kotoba_harness::command::{ended, kotoba, stderr};
+use kotoba_harness::settings::Pace;
+use kotoba_harness::simulation::simulate;
+use kotoba_harness::wait::{ensure, run, until};
 
 const ROUTE: u8 = 0x66;
 
@@ -33,7 +33,7 @@ async fn lists(cluster: &Cluster, dialled: SocketAddr, members: &[u64]) {
 
 #[test]
 fn a_driver_keeps_the_cluster_when_the_member_that_it_dialled_fails_and_returns_on_another_port() {
-    run(async {
+    simulate(async {
         let mut cluster = Cluster::with(Pace::with_quick_detection(), 3, PARTITIONS).await;
         let dialled = cluster.bolt(1);
         lists(&cluster, dialled, &[1, 2, 3]).await;

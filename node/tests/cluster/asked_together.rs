@@ -2,13 +2,13 @@
 
 use std::collections::BTreeMap;
 
+use kotoba_harness::cluster::Cluster;
+use kotoba_harness::settings::Pace;
+use kotoba_harness::simulation::simulate;
+use kotoba_harness::wait::until;
 use kotoba_state::ids::{MemberId, PartitionId, Timestamp};
 use kotoba_state::kv::{Key, Op, Prepare, PrepareAnswer, Push, TxnHead, TxnId, TxnStatus, slot_key};
 use kotoba_transaction::{Partitions, Reply, Request, Timestamps};
-
-use crate::cluster::Cluster;
-use crate::settings::Pace;
-use crate::wait::{run, until};
 
 const ME: MemberId = MemberId(1);
 /// Three are led by each member.
@@ -59,7 +59,7 @@ fn partitions_here_and_there(cluster: &Cluster) -> Result<(PartitionId, [Partiti
 
 #[test]
 fn a_local_leader_is_asked_while_others_have_not_answered() {
-    run(async {
+    simulate(async {
         let cluster = Cluster::with(Pace::default(), 3, PARTITIONS).await;
         let (here, there) = until("leaders on two members", || async {
             partitions_here_and_there(&cluster)

@@ -1,5 +1,8 @@
 //! Input that goes wrong: each kind gets an error that says what to do, nothing is applied, and the next request is served.
 
+use kotoba_harness::cluster::Cluster;
+use kotoba_harness::graph::{create_edge, create_node, edges_of, find_nodes, get_nodes, traverse};
+use kotoba_harness::wait::run;
 use kotoba_proto::ClusterError;
 use kotoba_proto::v1::get_history_request::Entity;
 use kotoba_proto::v1::property_filter::Test;
@@ -9,10 +12,7 @@ use kotoba_proto::v1::{
     UpdateEdge, UpdateNode, Value,
 };
 
-use crate::cluster::Cluster;
-use crate::graph::{create_edge, create_node, edges_of, find_nodes, get_nodes, traverse};
 use crate::raw::{ask, ask_to_the_end, history, send};
-use crate::wait::run;
 
 fn request(operations: Vec<Operation>) -> ExecuteOperationRequest {
     ExecuteOperationRequest {
@@ -281,7 +281,7 @@ fn labels_named_twice_and_numbers_that_are_none_are_no_errors() {
             .into(),
         };
         let id = client.execute_operation(odd).await.unwrap().id;
-        let stored = crate::graph::nodes(client.fetch_rows(get_nodes([id])).await.unwrap())
+        let stored = kotoba_harness::graph::nodes(client.fetch_rows(get_nodes([id])).await.unwrap())
             .remove(&id)
             .unwrap();
         assert_eq!(stored.labels, ["Odd"]);

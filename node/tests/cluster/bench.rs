@@ -3,12 +3,11 @@
 use std::path::Path;
 use std::process::Output;
 
+use kotoba_harness::cluster::Cluster;
+use kotoba_harness::command::{ended, kotoba, stderr};
+use kotoba_harness::graph::{create_node, find_nodes};
+use kotoba_harness::wait::run;
 use serde_json::Value;
-
-use crate::cluster::Cluster;
-use crate::command::{ended, kotoba, stderr};
-use crate::graph::{create_node, find_nodes};
-use crate::wait::run;
 
 const LABEL: &str = "KotobaBench";
 

@@ -1,43 +1,23 @@
 //! Clocks on walls that are hours off, or jump while clients write: nothing is lost, nothing hangs, no member is given up.
 
-use std::sync::atomic::{AtomicI64, Ordering};
 use std::time::{Duration, Instant};
 
+use kotoba_harness::cluster::Cluster;
+use kotoba_harness::settings::Pace;
+use kotoba_harness::simulation::simulate;
+use kotoba_harness::wait::{ensure, until};
+use kotoba_harness::writer::Writer;
 use kotoba_proto::v1::{GetStatusResponse, MemberHealth};
 use kotoba_state::ids::MemberId;
-use kotoba_transaction::clock::{SystemClock, WallClock};
-
-use crate::cluster::Cluster;
-use crate::settings::Pace;
-use crate::wait::{ensure, run, until};
-use crate::writer::Writer;
 
 const HOURS_MS: i64 = 5 * 3_600_000;
 const YEARS_MS: i64 = 20 * 365 * 24 * 3_600_000;
-
-/// The time of day of one member, as a test sets it.
-#[derive(Default)]
-pub struct TestClock(AtomicI64);
-
-impl TestClock {
-    pub fn set_ahead_ms(&self, ahead_ms: i64) {
-        self.0.store(ahead_ms, Ordering::Relaxed);
-    }
-}
-
-impl WallClock for TestClock {
-    fn now_ms(&self) -> u64 {
-        SystemClock
-            .now_ms()
-            .saturating_add_signed(self.0.load(Ordering::Relaxed))
-    }
-}
 
 /// Everyone writes, with edges over partitions, while clocks jump: every acknowledged write is there once, and writes go on.
 #[test]
 #[ignore = "takes long: make soak runs it"]
 fn clocks_that_are_hours_off_or_jump_lose_nothing_and_hold_up_nobody() {
-    run(async {
+    simulate(async {
         let mut cluster = Cluster::of(3).await;
         cluster.clock(1).set_ahead_ms(HOURS_MS);
         cluster.clock(2).set_ahead_ms(-HOURS_MS);
@@ -78,7 +58,7 @@ fn clocks_that_are_hours_off_or_jump_lose_nothing_and_hold_up_nobody() {
 #[test]
 #[ignore = "takes long: make soak runs it"]
 fn a_leader_whose_clock_jumps_gives_nobody_up_before_the_time_and_not_never() {
-    run(async {
+    simulate(async {
         let after = Duration::from_secs(12);
         let mut pace = Pace::with_quick_detection();
         pace.membership.replacement_after = Some(after);

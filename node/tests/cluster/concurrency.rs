@@ -5,15 +5,14 @@ use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
 
 use futures::future::join_all;
-use kotoba_proto::v1::{Direction, Operation, UpdateNode};
-use kotoba_proto::{ClusterError, KotobaCluster};
-
-use crate::cluster::Cluster;
-use crate::graph::{
+use kotoba_harness::cluster::Cluster;
+use kotoba_harness::graph::{
     cid, create_edge, create_node, delete_node, edges, edges_of, find_edges, get_edges, get_nodes, nodes, properties,
     update_edge, update_node,
 };
-use crate::wait::run;
+use kotoba_harness::wait::run;
+use kotoba_proto::v1::{Direction, Operation, UpdateNode};
+use kotoba_proto::{ClusterError, KotobaCluster};
 
 async fn create_nodes(client: &KotobaCluster, count: usize) -> Vec<u64> {
     let batch: Vec<Operation> = (0..count).map(|_| create_node("Item", [("n", 0.into())])).collect();

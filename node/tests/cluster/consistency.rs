@@ -4,15 +4,15 @@ use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::Duration;
 
+use kotoba_harness::cluster::{Cluster, PARTITIONS};
+use kotoba_harness::graph::{create_edge, create_node, delete_node, find_nodes, get_nodes, update_edge, update_node};
+use kotoba_harness::settings::Pace;
+use kotoba_harness::simulation::simulate;
+use kotoba_harness::wait::{ensure, until};
 use kotoba_proto::cluster::{OperationOutcome, Options};
 use kotoba_proto::v1::{Consistency, GetHistoryResponse, Operation, Version, row};
 use kotoba_proto::{ClusterError, KotobaCluster};
 use kotoba_state::ids::MemberId;
-
-use crate::cluster::{Cluster, PARTITIONS};
-use crate::graph::{create_edge, create_node, delete_node, find_nodes, get_nodes, update_edge, update_node};
-use crate::settings::Pace;
-use crate::wait::{ensure, run, until};
 
 /// A client of members that cannot answer does not wait for longer.
 const SHORT: Duration = Duration::from_secs(2);
@@ -38,7 +38,7 @@ async fn create_many(client: &KotobaCluster, label: &str, count: usize) -> u64 {
 
 #[test]
 fn without_a_majority_an_eventual_read_goes_on_until_it_would_be_too_stale_and_a_strong_one_fails() {
-    run(async {
+    simulate(async {
         let mut cluster = Cluster::of(3).await;
         let client = cluster.impatient_client_of(1, SHORT);
         let bookmark = create_many(&cluster.client(), "Item", 40).await;
@@ -68,7 +68,7 @@ fn without_a_majority_an_eventual_read_goes_on_until_it_would_be_too_stale_and_a
 
 #[test]
 fn the_snapshot_of_a_strong_read_repeats_its_rows_and_that_of_a_search_contains_all_earlier_writes() {
-    run(async {
+    simulate(async {
         let cluster = Cluster::of(3).await;
         let clients: Vec<_> = (1..=3).map(|member| cluster.client_of(member)).collect();
         let create = async |label| clients[0].execute_operation(create_node(label, [])).await.unwrap().id;
@@ -103,7 +103,7 @@ fn the_snapshot_of_a_strong_read_repeats_its_rows_and_that_of_a_search_contains_
 
 #[test]
 fn an_eventual_read_sees_all_of_a_transaction_over_many_partitions_or_nothing_of_it() {
-    run(async {
+    simulate(async {
         let cluster = Cluster::of(3).await;
         let done = Arc::new(AtomicBool::new(false));
         let readers: Vec<_> = (1..=3)
@@ -142,7 +142,7 @@ async fn count_in_tens(client: KotobaCluster, done: Arc<AtomicBool>) -> usize {
 
 #[test]
 fn a_read_at_a_member_that_is_behind_waits_for_the_bookmark_while_an_eventual_one_does_not() {
-    run(async {
+    simulate(async {
         let cluster = Cluster::with(Pace::default(), 3, PARTITIONS).await;
         let writer = cluster.client_of(1);
         create_many(&writer, "Item", 20).await;
@@ -170,7 +170,7 @@ fn a_read_at_a_member_that_is_behind_waits_for_the_bookmark_while_an_eventual_on
 
 #[test]
 fn a_client_reads_its_own_writes_through_every_member() {
-    run(async {
+    simulate(async {
         let cluster = Cluster::of(3).await;
         let writer = cluster.client();
         for round in 1..=20 {
@@ -190,7 +190,7 @@ fn a_client_reads_its_own_writes_through_every_member() {
 
 #[test]
 fn an_old_bookmark_does_not_give_an_old_snapshot() {
-    run(async {
+    simulate(async {
         let cluster = Cluster::of(1).await;
         let old = create_many(&cluster.client(), "Item", 1).await;
         let new = create_many(&cluster.client(), "Item", 1).await;
@@ -205,7 +205,7 @@ fn an_old_bookmark_does_not_give_an_old_snapshot() {
 
 #[test]
 fn an_eventual_read_keeps_a_bound_that_is_shorter_than_the_interval_of_closing() {
-    run(async {
+    simulate(async {
         let cluster = Cluster::of(1).await;
         let bound = Duration::from_millis(1);
         let strict = with(&eventual(&cluster.client()), |options| options.max_staleness = bound);
@@ -218,7 +218,7 @@ fn an_eventual_read_keeps_a_bound_that_is_shorter_than_the_interval_of_closing()
 
 #[test]
 fn the_past_is_read_as_it_was_at_every_level_and_the_future_is_refused() {
-    run(async {
+    simulate(async {
         let cluster = Cluster::of(3).await;
         let client = cluster.client();
         let made = client
@@ -236,8 +236,11 @@ fn the_past_is_read_as_it_was_at_every_level_and_the_future_is_refused() {
                     options.as_of = Some(at);
                     options.consistency = consistency;
                 });
-                let nodes = crate::graph::nodes(past.fetch_rows(get_nodes([made.id])).await.unwrap());
-                nodes.into_values().next().map(|node| crate::graph::cid(&node.cid))
+                let nodes = kotoba_harness::graph::nodes(past.fetch_rows(get_nodes([made.id])).await.unwrap());
+                nodes
+                    .into_values()
+                    .next()
+                    .map(|node| kotoba_harness::graph::cid(&node.cid))
             };
             assert_eq!(cid_at(made.bookmark).await, Some(made.cid.clone()));
             assert_eq!(cid_at(updated.bookmark).await, Some(updated.cid.clone()));
@@ -252,7 +255,7 @@ fn the_past_is_read_as_it_was_at_every_level_and_the_future_is_refused() {
 
 #[test]
 fn the_history_of_an_entity_has_each_version_with_its_timestamp_and_cid() {
-    run(async {
+    simulate(async {
         let cluster = Cluster::of(3).await;
         let client = cluster.client_of(2);
         let done = async |operation: Operation| client.execute_operation(operation).await.unwrap();

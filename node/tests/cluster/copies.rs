@@ -3,13 +3,13 @@
 use std::fs;
 use std::time::Duration;
 
+use kotoba_harness::cluster::Cluster;
+use kotoba_harness::disks::{copy, copy_crash_image};
+use kotoba_harness::graph::{create_node, find_nodes};
+use kotoba_harness::settings::Pace;
+use kotoba_harness::simulation::simulate;
+use kotoba_harness::wait::{ensure, until};
 use kotoba_proto::v1::WhoAmIRequest;
-
-use crate::cluster::Cluster;
-use crate::disks::{copy, copy_crash_image};
-use crate::graph::{create_node, find_nodes};
-use crate::settings::Pace;
-use crate::wait::{ensure, run, until};
 
 /// Waits until a process says why it takes no part.
 async fn refused(cluster: &Cluster, number: u64) -> String {
@@ -25,7 +25,7 @@ async fn refused(cluster: &Cluster, number: u64) -> String {
 /// No member but the copy and a member that was away is up: they would be a majority without what was acknowledged.
 #[test]
 fn an_older_copy_of_a_disk_takes_no_acknowledged_write_back() {
-    run(async {
+    simulate(async {
         let mut cluster = Cluster::of(3).await;
         cluster.stop(2).await;
         let backup = cluster.data_dir(2).with_extension("backup");
@@ -76,7 +76,7 @@ fn marks(cluster: &Cluster, member: u64, other: u64) -> (u64, u64) {
 /// As a snapshot of its volume is: the member was not started again after it.
 #[test]
 fn a_copy_that_was_made_of_a_running_members_disk_takes_nothing_back() {
-    run(async {
+    simulate(async {
         let pace = Pace {
             mark_every: Duration::from_millis(50),
             ..Pace::default()
@@ -105,7 +105,7 @@ fn a_copy_that_was_made_of_a_running_members_disk_takes_nothing_back() {
 
 #[test]
 fn a_copy_of_a_disk_in_use_is_refused_at_another_address_and_its_original_goes_on() {
-    run(async {
+    simulate(async {
         let mut cluster = Cluster::of(3).await;
         let copied = cluster.new_place();
         copy(&cluster.data_dir(2), &cluster.data_dir(copied));
@@ -134,7 +134,7 @@ fn a_copy_of_a_disk_in_use_is_refused_at_another_address_and_its_original_goes_o
 
 #[test]
 fn a_disk_that_is_not_the_members_says_so_and_health_passes_it_on() {
-    run(async {
+    simulate(async {
         let mut cluster = Cluster::with(Pace::with_quick_detection(), 3, 1).await;
         let disk_id = cluster.host(2).process.disk_id();
         cluster.stop(2).await;

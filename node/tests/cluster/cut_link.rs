@@ -2,12 +2,11 @@
 
 use std::time::Duration;
 
+use kotoba_harness::cluster::Cluster;
+use kotoba_harness::graph::{create_node, find_nodes, get_nodes, traverse, update_node};
+use kotoba_harness::simulation::simulate;
 use kotoba_proto::v1::Direction;
 use kotoba_state::ids::MemberId;
-
-use crate::cluster::Cluster;
-use crate::graph::{create_node, find_nodes, get_nodes, traverse, update_node};
-use crate::wait::run;
 
 /// Far less than the link stays cut, which is for as long as this takes.
 const WITHIN: Duration = Duration::from_secs(10);
@@ -16,7 +15,7 @@ const NODES: i64 = 24;
 
 #[test]
 fn a_cut_link_to_the_meta_leader_stops_no_client_of_either_end() {
-    run(async {
+    simulate(async {
         let cluster = Cluster::of(3).await;
         let batch = (0..NODES).map(|n| create_node("Item", [("n", n.into())]));
         let made = cluster.client().execute_operations(batch.collect()).await.unwrap();

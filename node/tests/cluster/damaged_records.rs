@@ -4,18 +4,20 @@ use std::fs;
 use std::path::Path;
 use std::time::Duration;
 
+use kotoba_harness::cluster::{Cluster, PARTITIONS};
+use kotoba_harness::disks::replica_directories;
+use kotoba_harness::graph::{
+    create_edge, create_node, delete_node, find_edges, find_nodes, get_nodes, nodes, update_node,
+};
+use kotoba_harness::settings::Pace;
+use kotoba_harness::simulation::simulate;
+use kotoba_harness::wait::{ensure, run, until};
 use kotoba_node::config::IntegrityConfig;
 use kotoba_proto::cluster::Options;
 use kotoba_proto::v1::{Consistency, Row};
 use kotoba_proto::{ClusterError, KotobaCluster};
 use kotoba_state::ids::GroupId;
 use kotoba_state::kv::{digest, digest_by_scan};
-
-use crate::cluster::{Cluster, PARTITIONS};
-use crate::disks::replica_directories;
-use crate::graph::{create_edge, create_node, delete_node, find_edges, find_nodes, get_nodes, nodes, update_node};
-use crate::settings::Pace;
-use crate::wait::{ensure, run, until};
 
 const CITIES: usize = 120;
 const LEVELS: [Consistency; 3] = [Consistency::Strong, Consistency::ReadYourWrites, Consistency::Eventual];
@@ -123,7 +125,7 @@ async fn rebuilt(cluster: &Cluster, member: u64) {
 
 #[test]
 fn a_text_that_a_disk_changed_is_neither_served_nor_copied_by_updates() {
-    run(async {
+    simulate(async {
         let mut cluster = Cluster::with(unwatched(), 3, PARTITIONS).await;
         let ids = create_cities(&cluster.client()).await;
         damage_second(&mut cluster, |bytes| replace(bytes, b"Bern", b"Born")).await;
@@ -150,7 +152,7 @@ fn a_text_that_a_disk_changed_is_neither_served_nor_copied_by_updates() {
 
 #[test]
 fn a_record_that_cannot_be_decoded_fails_no_search() {
-    run(async {
+    simulate(async {
         let mut cluster = Cluster::with(unwatched(), 3, PARTITIONS).await;
         create_cities(&cluster.client()).await;
         damage_second(&mut cluster, |bytes| replace(bytes, b"Bern7", b"Ber\xff7")).await;
@@ -197,13 +199,13 @@ fn a_page_of_noughts_ends_neither_the_member_nor_a_search() {
 
 #[test]
 fn a_row_that_no_copy_can_give_fails_alone() {
-    run(async { one_row_is_lost(1).await });
+    simulate(async { one_row_is_lost(1).await });
 }
 
 /// As after a copy that was made of a damaged one.
 #[test]
 fn a_row_that_is_damaged_on_every_member_fails_alone() {
-    run(async { one_row_is_lost(3).await });
+    simulate(async { one_row_is_lost(3).await });
 }
 
 async fn one_row_is_lost(members: u64) {

@@ -1,5 +1,8 @@
 //! Data directories that must not be opened: in use, damaged, or another cluster's.
 
+use kotoba_harness::cluster::Cluster;
+use kotoba_harness::host::{Addresses, Host};
+use kotoba_harness::wait::run;
 use kotoba_node::member::Process;
 use kotoba_node::member::identity::Assignment;
 use kotoba_node::services::client::ClientEndpoint;
@@ -10,10 +13,6 @@ use kotoba_proto::v1::error_detail::Kind;
 use kotoba_state::ids::{MemberId, ReplicaId};
 use tonic::Request;
 
-use crate::cluster::Cluster;
-use crate::process::{Addresses, Host};
-use crate::wait::run;
-
 /// The whole chain of causes, as a person reads it.
 fn told(error: &anyhow::Error) -> String {
     format!("{error:#}")
@@ -23,7 +22,10 @@ fn told(error: &anyhow::Error) -> String {
 fn a_data_directory_in_use_is_refused_with_what_to_do() {
     run(async {
         let mut cluster = Cluster::of(1).await;
-        let error = Host::start(Addresses::any(), cluster.config(1)).await.err().unwrap();
+        let error = Host::start(None, Addresses::any(), cluster.config(1))
+            .await
+            .err()
+            .unwrap();
         assert!(told(&error).contains("is in use by another process"), "{error:#}");
         cluster.ready().await;
         cluster.restart(1).await;

@@ -3,12 +3,11 @@
 use std::time::Duration;
 
 use kotoba_cluster::catalogue::membership::MembershipConfig;
+use kotoba_harness::cluster::Cluster;
+use kotoba_harness::settings::Pace;
+use kotoba_harness::simulation::simulate;
 use kotoba_proto::v1::MemberHealth;
 use tokio::time::Instant;
-
-use crate::cluster::Cluster;
-use crate::settings::Pace;
-use crate::wait::run;
 
 const QUICK: MembershipConfig = MembershipConfig {
     upgrade_window: None,
@@ -56,7 +55,7 @@ async fn silence_until(membership: MembershipConfig) -> (Duration, Duration) {
 
 #[test]
 fn the_heartbeat_interval_and_the_missed_heartbeats_say_when_a_member_is_suspected() {
-    run(async {
+    simulate(async {
         let (quick, _) = silence_until(QUICK).await;
         let slow_heart = MembershipConfig {
             heartbeat_interval: Duration::from_secs(2),
@@ -81,7 +80,7 @@ fn the_heartbeat_interval_and_the_missed_heartbeats_say_when_a_member_is_suspect
 
 #[test]
 fn the_failure_timeout_says_when_a_member_counts_as_failed() {
-    run(async {
+    simulate(async {
         let (_, quick) = silence_until(QUICK).await;
         let slow = MembershipConfig {
             failure_timeout: Duration::from_secs(6),
@@ -100,7 +99,7 @@ fn the_failure_timeout_says_when_a_member_counts_as_failed() {
 /// Two changes of health are an interval apart, though the second silence was long enough well before.
 #[test]
 fn the_detection_interval_says_how_often_members_are_judged() {
-    run(async {
+    simulate(async {
         let interval = Duration::from_secs(4);
         let (mut cluster, away) = cluster(MembershipConfig {
             failure_detection_interval: interval,

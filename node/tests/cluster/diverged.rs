@@ -4,16 +4,16 @@ use std::fs;
 use std::path::Path;
 use std::time::Duration;
 
+use kotoba_harness::cluster::Cluster;
+use kotoba_harness::disks::{flip_bit, state_file};
+use kotoba_harness::settings::Pace;
+use kotoba_harness::simulation::simulate;
+use kotoba_harness::wait::{PATIENCE, ensure, until};
+use kotoba_harness::writer::Writer;
 use kotoba_node::config::IntegrityConfig;
 use kotoba_proto::v1::EventKind;
 use kotoba_state::ids::{GroupId, PartitionId};
 use kotoba_state::kv::{digest, digest_by_scan};
-
-use crate::cluster::Cluster;
-use crate::disks::{flip_bit, state_file};
-use crate::settings::Pace;
-use crate::wait::{PATIENCE, ensure, run, until};
-use crate::writer::Writer;
 
 const PARTITION: PartitionId = PartitionId(0);
 const GROUP: GroupId = GroupId::Partition(PARTITION);
@@ -92,7 +92,7 @@ async fn found_and_rebuilt_after(cluster: &mut Cluster, member: u64, how: impl F
 
 #[test]
 fn a_value_that_changed_on_disk_is_found_and_its_replica_rebuilt() {
-    run(async {
+    simulate(async {
         let mut cluster = Cluster::with(scrubbing(), 3, 1).await;
         let writer = Writer::start(cluster.client(), "A");
         writer.progress(100).await;
@@ -105,7 +105,7 @@ fn a_value_that_changed_on_disk_is_found_and_its_replica_rebuilt() {
 
 #[test]
 fn a_member_is_scrubbed_after_each_start_however_long_the_interval() {
-    run(async {
+    simulate(async {
         let mut pace = scrubbing();
         pace.integrity.scrub_interval = Some(Duration::from_secs(24 * 60 * 60));
         let mut cluster = Cluster::with(pace, 3, 1).await;
@@ -118,7 +118,7 @@ fn a_member_is_scrubbed_after_each_start_however_long_the_interval() {
 
 #[test]
 fn a_replica_whose_digest_differs_from_its_groups_is_found_and_rebuilt() {
-    run(async {
+    simulate(async {
         let mut cluster = Cluster::with(comparing(), 3, 1).await;
         let writer = Writer::start(cluster.client(), "A");
         writer.progress(50).await;
@@ -131,7 +131,7 @@ fn a_replica_whose_digest_differs_from_its_groups_is_found_and_rebuilt() {
 
 #[test]
 fn a_state_file_that_cannot_be_opened_is_rebuilt() {
-    run(async {
+    simulate(async {
         let mut cluster = Cluster::with(Pace::with_short_log(), 3, 1).await;
         let writer = Writer::start(cluster.client(), "A");
         writer.progress(100).await;
@@ -152,7 +152,7 @@ fn cut_short(file: &Path) {
 /// There is no majority to rebuild them from, but the logs have everything.
 #[test]
 fn two_replicas_that_cannot_be_opened_are_made_anew_out_of_their_logs() {
-    run(async {
+    simulate(async {
         let mut cluster = Cluster::with(with_long_log(), 3, 1).await;
         let writer = Writer::start(cluster.client(), "A");
         writer.progress(100).await;
@@ -171,7 +171,7 @@ fn two_replicas_that_cannot_be_opened_are_made_anew_out_of_their_logs() {
 
 #[test]
 fn a_catalogue_that_cannot_be_opened_is_fetched_from_the_others() {
-    run(async {
+    simulate(async {
         let mut cluster = Cluster::with(Pace::with_short_log(), 3, 1).await;
         until("a log of the meta group without its beginning", || async {
             cluster.rebalance(1).await;
@@ -189,7 +189,7 @@ fn a_catalogue_that_cannot_be_opened_is_fetched_from_the_others() {
 
 #[test]
 fn an_only_replica_that_is_damaged_is_reported_and_left_alone() {
-    run(async {
+    simulate(async {
         let mut cluster = Cluster::with(scrubbing(), 1, 1).await;
         let writer = Writer::start(cluster.client(), "A");
         writer.progress(30).await;

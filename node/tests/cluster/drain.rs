@@ -2,6 +2,12 @@
 
 use std::time::Duration;
 
+use kotoba_harness::cluster::Cluster;
+use kotoba_harness::graph::{create_node, find_nodes};
+use kotoba_harness::settings::Pace;
+use kotoba_harness::simulation::simulate;
+use kotoba_harness::wait::until;
+use kotoba_harness::writer::Writer;
 use kotoba_proto::ClusterError;
 use kotoba_proto::v1::scale_request::ReplicationFactor;
 use kotoba_proto::v1::{
@@ -9,12 +15,6 @@ use kotoba_proto::v1::{
     RemoveMemberRequest, ScaleRequest,
 };
 use tonic::Status;
-
-use crate::cluster::Cluster;
-use crate::graph::{create_node, find_nodes};
-use crate::settings::Pace;
-use crate::wait::{run, until};
-use crate::writer::Writer;
 
 /// Enough that a drain takes some passes, few enough for a quick test.
 const PARTITIONS: u32 = 8;
@@ -94,7 +94,7 @@ async fn check(cluster: &Cluster, writer: Writer, through: u64) {
 #[test]
 #[ignore = "takes long: make soak runs it"]
 fn four_members_drain_to_three_under_a_writer_and_no_request_fails() {
-    run(async {
+    simulate(async {
         let mut cluster = four().await;
         let mut events = cluster.client_of(1).subscribe_events().await.unwrap();
         let writers = ["A", "B"].map(|name| Writer::start(cluster.client(), name));
@@ -146,7 +146,7 @@ fn four_members_drain_to_three_under_a_writer_and_no_request_fails() {
 
 #[test]
 fn a_drain_is_cancelled_in_the_middle_and_the_member_stays() {
-    run(async {
+    simulate(async {
         let cluster = four().await;
         let writer = Writer::start(cluster.client(), "A");
         let before = member(&cluster.client_of(1).get_status().await.unwrap(), 2).replicas;
@@ -176,7 +176,7 @@ fn a_drain_is_cancelled_in_the_middle_and_the_member_stays() {
 
 #[test]
 fn a_drain_is_refused_where_the_rest_could_not_hold_the_replicas_and_nothing_is_touched() {
-    run(async {
+    simulate(async {
         let cluster = Cluster::of(3).await;
         let replication_factor = Some(ReplicationFactor::FixedReplicationFactor(3));
         cluster
@@ -209,7 +209,7 @@ fn a_drain_is_refused_where_the_rest_could_not_hold_the_replicas_and_nothing_is_
 #[test]
 #[ignore = "takes long: make soak runs it"]
 fn the_meta_leader_leaves_and_another_goes_on_with_its_drain() {
-    run(async {
+    simulate(async {
         let mut cluster = four().await;
         let writer = Writer::start(cluster.client(), "A");
         writer.progress(20).await;

@@ -4,13 +4,13 @@ use std::net::{Ipv4Addr, SocketAddr};
 use std::path::Path;
 use std::time::Duration;
 
+use kotoba_harness::graph::{create_node, find_nodes};
+use kotoba_harness::host::Addresses;
+use kotoba_harness::simulation::simulate;
+use kotoba_harness::wait::{PATIENCE, run, until};
 use kotoba_node::config::{AdvertiseSettings, Settings};
 use kotoba_node::{ClusterConfig, EmbeddedMember, KotobaCluster, StartError};
 use tempfile::TempDir;
-
-use crate::graph::{create_node, find_nodes};
-use crate::process::Addresses;
-use crate::wait::{PATIENCE, run, until};
 
 const PORT: u16 = 7600;
 
@@ -38,7 +38,7 @@ async fn start(directory: &Path, name: &str, address: SocketAddr, peers: &[Socke
 
 #[test]
 fn a_member_alone_is_a_cluster_that_keeps_its_settings_and_its_data() {
-    run(async {
+    simulate(async {
         let directory = tempfile::tempdir().unwrap();
         let any = SocketAddr::from((Ipv4Addr::LOCALHOST, 0));
         let cluster = start(directory.path(), "alone", any, &[]).await;
@@ -68,7 +68,7 @@ async fn three(directory: &TempDir) -> Vec<EmbeddedMember> {
 
 #[test]
 fn members_that_name_each_other_are_one_cluster_and_outlive_one_of_them() {
-    run(async {
+    simulate(async {
         let directory = tempfile::tempdir().unwrap();
         let mut members = three(&directory).await;
         let made = members[0].execute_operation(create_node("Shared", [])).await.unwrap();
@@ -89,7 +89,7 @@ fn members_that_name_each_other_are_one_cluster_and_outlive_one_of_them() {
 
 #[test]
 fn the_client_of_a_member_outlives_it_as_an_error_and_not_as_a_hang() {
-    run(async {
+    simulate(async {
         let directory = tempfile::tempdir().unwrap();
         let cluster = start(directory.path(), "gone", own_address(), &[]).await;
         let client = cluster.with_options(kotoba_proto::Options {
@@ -105,7 +105,7 @@ fn the_client_of_a_member_outlives_it_as_an_error_and_not_as_a_hang() {
 
 #[test]
 fn a_dropped_member_gives_its_disk_free() {
-    run(async {
+    simulate(async {
         let directory = tempfile::tempdir().unwrap();
         let address = own_address();
         let cluster = start(directory.path(), "dropped", address, &[]).await;
@@ -128,7 +128,7 @@ fn text_of(error: &dyn std::error::Error) -> String {
 
 #[test]
 fn a_member_that_cannot_start_says_why_and_leaves_nothing_behind() {
-    run(async {
+    simulate(async {
         let directory = tempfile::tempdir().unwrap();
         let first = start(directory.path(), "first", own_address(), &[]).await;
 

@@ -3,17 +3,17 @@
 use std::io::{BufRead, BufReader};
 use std::sync::{Arc, Mutex};
 
+use kotoba_harness::cluster::{Cluster, PARTITIONS};
+use kotoba_harness::command::{end_of, kotoba};
+use kotoba_harness::settings::Pace;
+use kotoba_harness::simulation::simulate;
+use kotoba_harness::wait::{PATIENCE, ensure, run, until};
 use kotoba_proto::v1::{ClusterEvent, EventKind};
 use kotoba_proto::{ClusterError, KotobaCluster};
 use kotoba_state::ids::{GroupId, MemberId, PartitionId};
 use kotoba_state::meta::events::{KEPT_EVENTS, newest};
 use kotoba_state::meta::{Answer, Command, ElectedLeader};
 use tokio::task::JoinHandle;
-
-use crate::cluster::{Cluster, PARTITIONS};
-use crate::command::{end_of, kotoba};
-use crate::settings::Pace;
-use crate::wait::{PATIENCE, ensure, run, until};
 
 /// A client that listens until it is dropped.
 struct Listener {
@@ -64,7 +64,7 @@ impl Drop for Listener {
 
 #[test]
 fn a_listener_hears_of_a_member_that_joins_and_of_every_replica_that_moves() {
-    run(async {
+    simulate(async {
         let mut cluster = Cluster::with(Pace::default(), 3, 2 * PARTITIONS).await;
         let listeners = [
             Listener::at(&cluster.client_of(1)).await,
@@ -94,7 +94,7 @@ fn a_listener_hears_of_a_member_that_joins_and_of_every_replica_that_moves() {
 
 #[test]
 fn a_listener_hears_when_a_member_falls_silent_fails_and_returns() {
-    run(async {
+    simulate(async {
         let mut cluster = Cluster::with(Pace::with_quick_detection(), 3, PARTITIONS).await;
         let leader = cluster.meta_leader().await;
         let (silent, listening) = (leader % 3 + 1, (leader + 1) % 3 + 1);
@@ -122,7 +122,7 @@ fn a_listener_hears_when_a_member_falls_silent_fails_and_returns() {
 
 #[test]
 fn a_listener_hears_of_the_election_after_the_meta_leader_is_lost() {
-    run(async {
+    simulate(async {
         let mut cluster = Cluster::with(Pace::with_quick_detection(), 3, PARTITIONS).await;
         let leader = cluster.meta_leader().await;
         let listening = leader % 3 + 1;
@@ -140,7 +140,7 @@ fn a_listener_hears_of_the_election_after_the_meta_leader_is_lost() {
 
 #[test]
 fn a_listener_hears_of_the_election_in_a_partition_after_its_leader_is_killed() {
-    run(async {
+    simulate(async {
         let mut cluster = Cluster::with(Pace::with_quick_detection(), 3, PARTITIONS).await;
         let leader = cluster.meta_leader().await;
         let status = cluster
@@ -176,7 +176,7 @@ async fn known(client: &KotobaCluster, last: u64) -> Vec<ClusterEvent> {
 
 #[test]
 fn a_listener_that_outlives_every_member_misses_no_event_and_hears_none_twice() {
-    run(async {
+    simulate(async {
         let mut cluster = Cluster::with(Pace::with_quick_detection(), 3, PARTITIONS).await;
         let listener = Listener::at(&cluster.client()).await;
         for number in 1..=3 {
@@ -224,7 +224,7 @@ async fn tell(cluster: &Cluster, times: u64) {
 
 #[test]
 fn a_listener_that_is_too_slow_is_told_what_it_lost_and_hears_the_rest() {
-    run(async {
+    simulate(async {
         let cluster = Cluster::with(Pace::default(), 1, MANY_PARTITIONS).await;
         let client = cluster.client_of(1);
         let mut slow = client.subscribe_events_after(0).await.unwrap();
@@ -254,7 +254,7 @@ fn a_listener_that_is_too_slow_is_told_what_it_lost_and_hears_the_rest() {
 
 #[test]
 fn a_cluster_at_rest_has_nothing_to_tell_and_writes_nothing() {
-    run(async {
+    simulate(async {
         let cluster = Cluster::with(Pace::default(), 3, PARTITIONS).await;
         let leader = cluster.running(cluster.meta_leader().await);
         let last = || leader.meta.observe().last_log_index;

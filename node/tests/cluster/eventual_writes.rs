@@ -5,6 +5,11 @@ use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::{Arc, Mutex};
 use std::time::Duration;
 
+use kotoba_harness::cluster::{Cluster, PARTITIONS};
+use kotoba_harness::graph::{cid, create_edge, create_node, delete_node, edges, find_nodes, get_edges};
+use kotoba_harness::settings::Pace;
+use kotoba_harness::simulation::simulate;
+use kotoba_harness::wait::{until, until_count};
 use kotoba_proto::cluster::Options;
 use kotoba_proto::v1::{Consistency, row};
 use kotoba_proto::{ContentId, KotobaCluster};
@@ -12,11 +17,6 @@ use kotoba_state::ids::{MemberId, PartitionId};
 use kotoba_state::placement::partition_of_slot;
 use rand::Rng;
 use tokio::task::JoinSet;
-
-use crate::cluster::{Cluster, PARTITIONS};
-use crate::graph::{cid, create_edge, create_node, delete_node, edges, find_nodes, get_edges};
-use crate::settings::Pace;
-use crate::wait::{run, until, until_count};
 
 /// Bits of an entity's number below its slot.
 const SEQUENCE_BITS: u32 = 51;
@@ -72,7 +72,7 @@ async fn nodes_in(client: &KotobaCluster, partition: PartitionId) -> (u64, u64) 
 
 #[test]
 fn an_eventual_write_is_told_and_final_before_a_majority_has_it_and_a_strong_one_is_not() {
-    run(async {
+    simulate(async {
         let cluster = Cluster::with(Pace::default(), 4, PARTITIONS).await;
         let client = cluster.client();
         // Where the machine was too slow, and another leader is there already, it begins anew.
@@ -191,7 +191,7 @@ async fn check_told(client: &KotobaCluster, told: BTreeMap<u64, ContentId>) {
 #[test]
 #[ignore = "takes long: make soak runs it"]
 fn what_eventual_writers_are_told_was_there_whatever_else_commits_at_the_same_time() {
-    run(async {
+    simulate(async {
         let cluster = Cluster::with(Pace::default(), 3, 2).await;
         let client = cluster.client();
         let create = (0..6).map(|_| create_node("Node", [])).collect();

@@ -4,18 +4,19 @@ use std::collections::BTreeSet;
 use std::sync::Mutex;
 
 use futures::future::try_join_all;
+use kotoba_harness::cluster::Cluster;
+use kotoba_harness::graph::{
+    create_edge, create_edge_between, create_node, delete_edge, delete_node, edges_of, find_nodes, update_node,
+};
+use kotoba_harness::settings::Pace;
+use kotoba_harness::simulation::simulate;
+use kotoba_harness::wait::{ensure, until};
 use kotoba_proto::ClusterError;
 use kotoba_proto::cluster::slot_of_entity;
 use kotoba_proto::v1::{Direction, ExecuteOperationRequest, NodeRef, Operation};
 use kotoba_transaction::Partitions;
 
-use crate::cluster::Cluster;
-use crate::graph::{
-    create_edge, create_edge_between, create_node, delete_edge, delete_node, edges_of, find_nodes, update_node,
-};
 use crate::raw::send;
-use crate::settings::Pace;
-use crate::wait::{ensure, run, until};
 
 fn numbered(sequence: u64, operations: Vec<Operation>) -> ExecuteOperationRequest {
     ExecuteOperationRequest {
@@ -35,7 +36,7 @@ fn repeated(request: &ExecuteOperationRequest) -> ExecuteOperationRequest {
 
 #[test]
 fn a_request_that_is_sent_again_through_another_member_gets_the_first_answer() {
-    run(async {
+    simulate(async {
         let cluster = Cluster::of(3).await;
         let create = numbered(
             1,
@@ -87,7 +88,7 @@ fn a_request_that_is_sent_again_through_another_member_gets_the_first_answer() {
 
 #[test]
 fn a_request_that_has_chosen_its_slot_creates_there_and_once() {
-    run(async {
+    simulate(async {
         let cluster = Cluster::with(Pace::default(), 3, 16).await;
         let create = ExecuteOperationRequest {
             home_slot: Some(1_000),
@@ -105,7 +106,7 @@ fn a_request_that_has_chosen_its_slot_creates_there_and_once() {
 
 #[test]
 fn what_clients_create_together_lies_together_and_in_the_end_everywhere() {
-    run(async {
+    simulate(async {
         let cluster = Cluster::with(Pace::default(), 3, 16).await;
         let client = cluster.client();
         let partition_of = |id| cluster.running(1).router.partition_of(slot_of_entity(id));
@@ -133,7 +134,7 @@ fn what_clients_create_together_lies_together_and_in_the_end_everywhere() {
 
 #[test]
 fn receipts_outlive_a_crash_of_all_members() {
-    run(async {
+    simulate(async {
         let mut cluster = Cluster::of(3).await;
         let create = numbered(1, vec![create_node("Once", [])]);
         let first = send(&cluster, 1, &create).await.unwrap();
@@ -150,7 +151,7 @@ fn receipts_outlive_a_crash_of_all_members() {
 
 #[test]
 fn a_repeated_request_that_was_refused_stays_refused() {
-    run(async {
+    simulate(async {
         let cluster = Cluster::of(3).await;
         let client = cluster.client();
         let node = client.execute_operation(create_node("End", [])).await.unwrap().id;
@@ -176,7 +177,7 @@ fn sent_after(request: &ExecuteOperationRequest, timestamp: u64) -> ExecuteOpera
 
 #[test]
 fn a_request_that_comes_again_after_its_receipt_is_gone_is_refused_and_not_applied_twice() {
-    run(async {
+    simulate(async {
         let cluster = Cluster::of(3).await;
         let client = cluster.client();
         let before = client
@@ -215,7 +216,7 @@ fn a_request_that_comes_again_after_its_receipt_is_gone_is_refused_and_not_appli
 
 #[test]
 fn a_timestamp_of_another_cluster_is_refused() {
-    run(async {
+    simulate(async {
         let cluster = Cluster::of(1).await;
         let request = sent_after(&numbered(1, vec![create_node("Once", [])]), 1 << 60);
         let error = send(&cluster, 1, &request).await.unwrap_err();
@@ -228,7 +229,7 @@ fn a_timestamp_of_another_cluster_is_refused() {
 
 #[test]
 fn a_number_that_was_used_for_another_request_and_a_client_id_of_another_length_are_refused() {
-    run(async {
+    simulate(async {
         let cluster = Cluster::of(3).await;
         let node = cluster
             .client()
@@ -258,7 +259,7 @@ fn a_number_that_was_used_for_another_request_and_a_client_id_of_another_length_
 #[test]
 #[ignore = "takes long: make soak runs it"]
 fn every_write_of_a_client_is_there_once_though_members_are_killed_under_it() {
-    run(async {
+    simulate(async {
         let mut cluster = Cluster::of(3).await;
         let client = cluster.client();
         let writer = tokio::spawn(async move {
@@ -278,7 +279,7 @@ fn every_write_of_a_client_is_there_once_though_members_are_killed_under_it() {
         }
         let ids = writer.await.unwrap();
         let rows = cluster.client().fetch_rows(find_nodes("Tick", [])).await.unwrap();
-        let mut found: Vec<u64> = crate::graph::nodes(rows).into_keys().collect();
+        let mut found: Vec<u64> = kotoba_harness::graph::nodes(rows).into_keys().collect();
         let mut told = ids;
         found.sort_unstable();
         told.sort_unstable();

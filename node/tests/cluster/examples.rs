@@ -2,10 +2,9 @@
 
 use std::sync::{Arc, Mutex};
 
+use kotoba_harness::cluster::Cluster;
+use kotoba_harness::wait::run;
 use kotoba_proto::v1::EventKind;
-
-use crate::cluster::Cluster;
-use crate::wait::run;
 
 #[allow(dead_code, reason = "its main is for people")]
 #[path = "../../examples/client.rs"]

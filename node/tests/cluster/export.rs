@@ -3,18 +3,17 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::Path;
 
+use kotoba_harness::cluster::Cluster;
+use kotoba_harness::command::{end_of, ended, kotoba, stderr};
+use kotoba_harness::graph::{Properties, create_node, edges, find_edges, find_nodes, nodes};
+use kotoba_harness::wait::{PATIENCE, becomes, run};
+use kotoba_harness::writer::Writer;
 use kotoba_proto::v1::value::Kind;
 use kotoba_proto::v1::{CreateEdge, CreateNode, NodeRef, Operation, Value};
 use kotoba_proto::value::{ValueType, from_json};
 use kotoba_proto::{KotobaCluster, Options};
 use rustix::process::{Pid, Signal, kill_process};
 use serde_json::json;
-
-use crate::cluster::Cluster;
-use crate::command::{end_of, ended, kotoba, stderr};
-use crate::graph::{Properties, create_node, edges, find_edges, find_nodes, nodes};
-use crate::wait::{PATIENCE, becomes, run};
-use crate::writer::Writer;
 
 /// All nodes, and all edges with their ends, without ids.
 async fn content(client: &KotobaCluster) -> Vec<String> {
@@ -141,7 +140,7 @@ fn what_csv_cannot_hold_is_told_and_no_file_is_left_or_overwritten() {
             assert!(said.contains(words) && said.contains("--format jsonl"), "{said}");
             assert_eq!(std::fs::read_dir(&out).unwrap().count(), 0);
             client
-                .execute_operation(crate::graph::delete_node(id, false))
+                .execute_operation(kotoba_harness::graph::delete_node(id, false))
                 .await
                 .unwrap();
         }

@@ -1,6 +1,10 @@
 //! Founding: once, by one process, with all first members; what a crash leaves half done is finished.
 
 use futures::FutureExt;
+use kotoba_harness::cluster::{CLUSTER, Cluster, PARTITIONS};
+use kotoba_harness::graph::create_node;
+use kotoba_harness::simulation::simulate;
+use kotoba_harness::wait::until;
 use kotoba_node::member::identity::{Assignment, Founding, Identity, PeerAddress};
 use kotoba_node::member::{FoundError, FoundingRequest};
 use kotoba_proto::ClusterError;
@@ -12,10 +16,6 @@ use kotoba_state::ids::{MemberId, ReplicaId};
 use kotoba_state::meta::Command;
 use tonic::Code;
 use tonic::transport::Channel;
-
-use crate::cluster::{CLUSTER, Cluster, PARTITIONS};
-use crate::graph::create_node;
-use crate::wait::{run, until};
 
 type Admin = admin_service_client::AdminServiceClient<Channel>;
 
@@ -42,7 +42,7 @@ fn bootstrap(request: FoundingRequest) -> BootstrapRequest {
 
 #[test]
 fn bootstrap_given_twice_founds_one_cluster() {
-    run(async {
+    simulate(async {
         let cluster = Cluster::unassigned(3).await;
         let request = bootstrap(cluster.founding());
         let mut admin = cluster.admin(1);
@@ -75,7 +75,7 @@ fn bootstrap_given_twice_founds_one_cluster() {
 
 #[test]
 fn bootstrap_for_another_cluster_is_refused() {
-    run(async {
+    simulate(async {
         let cluster = Cluster::of(3).await;
         let request = BootstrapRequest {
             cluster_id: "another".to_owned(),
@@ -93,7 +93,7 @@ fn bootstrap_for_another_cluster_is_refused() {
 
 #[test]
 fn a_founding_that_takes_a_member_of_another_cluster_is_refused() {
-    run(async {
+    simulate(async {
         let mut cluster = Cluster::of(3).await;
         let fresh = cluster.add().await;
         let request = FoundingRequest {
@@ -110,7 +110,7 @@ fn a_founding_that_takes_a_member_of_another_cluster_is_refused() {
 
 #[test]
 fn a_founding_that_names_not_this_process_is_refused_before_anyone_is_told() {
-    run(async {
+    simulate(async {
         let cluster = Cluster::unassigned(3).await;
         let mut request = cluster.founding();
         request.members.remove(0);
@@ -125,7 +125,7 @@ fn a_founding_that_names_not_this_process_is_refused_before_anyone_is_told() {
 
 #[test]
 fn a_process_with_an_empty_disk_serves_nothing_but_its_assignment() {
-    run(async {
+    simulate(async {
         let cluster = Cluster::unassigned(1).await;
         let client = cluster.client();
         let is_unassigned = |error: ClusterError| assert!(matches!(error, ClusterError::Unassigned(_)), "{error}");
@@ -162,7 +162,7 @@ fn a_process_with_an_empty_disk_serves_nothing_but_its_assignment() {
 
 #[test]
 fn a_founder_that_crashed_after_writing_its_identity_finishes_the_founding_at_its_restart() {
-    run(async {
+    simulate(async {
         let mut cluster = Cluster::unassigned(3).await;
         let assignments = (1..=3).map(|member| assignment(&cluster, member)).collect::<Vec<_>>();
         let disk_id = cluster.host(1).process.disk_id();
@@ -197,7 +197,7 @@ fn a_founder_that_crashed_after_writing_its_identity_finishes_the_founding_at_it
 
 #[test]
 fn a_founder_that_crashed_before_its_own_identity_is_given_the_bootstrap_again() {
-    run(async {
+    simulate(async {
         let mut cluster = Cluster::unassigned(3).await;
         let other = assignment(&cluster, 2);
         cluster.host(2).assign(other).await.unwrap();
@@ -246,7 +246,7 @@ fn assignment(cluster: &Cluster, member: u64) -> Assignment {
 
 #[test]
 fn a_member_starts_although_the_request_that_assigned_it_was_cancelled() {
-    run(async {
+    simulate(async {
         let cluster = Cluster::unassigned(1).await;
         let process = &cluster.host(1).process;
         let disk_id = process.disk_id();

@@ -2,14 +2,14 @@
 
 use std::sync::atomic::Ordering;
 
+use kotoba_harness::cluster::Cluster;
+use kotoba_harness::graph::{create_node, find_nodes};
+use kotoba_harness::simulation::simulate;
+use kotoba_harness::wait::{ensure, until};
+use kotoba_harness::writer::Writer;
 use kotoba_node::disk_space::Level;
 use kotoba_proto::v1::{GetStatusResponse, MemberStatus};
 use kotoba_proto::{ClusterError, KotobaCluster};
-
-use crate::cluster::Cluster;
-use crate::graph::{create_node, find_nodes};
-use crate::wait::{ensure, run, until};
-use crate::writer::Writer;
 
 /// The first refusal; writes before the members have looked at their disks are applied.
 async fn refusal(client: &KotobaCluster) -> String {
@@ -41,7 +41,7 @@ pub async fn probe(cluster: &Cluster, member: u64, path: &str) -> String {
 
 #[test]
 fn full_disks_refuse_writes_and_serve_reads_until_there_is_room_again() {
-    run(async {
+    simulate(async {
         let cluster = Cluster::of(3).await;
         let writer = Writer::start(cluster.client(), "filling");
         writer.progress(30).await;
@@ -102,7 +102,7 @@ fn full_disks_refuse_writes_and_serve_reads_until_there_is_room_again() {
 
 #[test]
 fn a_member_with_a_full_disk_gives_its_leaders_away_and_no_write_fails() {
-    run(async {
+    simulate(async {
         let cluster = Cluster::of(3).await;
         let leads = |status: &GetStatusResponse| status.members.iter().all(|member| member.leaders > 0);
         cluster.status_where("leaders on every member", leads).await;
@@ -129,8 +129,8 @@ fn a_member_with_a_full_disk_gives_its_leaders_away_and_no_write_fails() {
 /// The follower writes nothing any more, lags, and comes back, without a restart.
 #[test]
 fn a_follower_whose_disk_is_exhausted_takes_no_entries_and_catches_up_when_there_is_room() {
-    run(async {
-        let cluster = Cluster::with(crate::settings::Pace::with_short_log(), 3, 4).await;
+    simulate(async {
+        let cluster = Cluster::with(kotoba_harness::settings::Pace::with_short_log(), 3, 4).await;
         let exhausted = cluster.meta_leader().await;
         let writer = Writer::start(cluster.client(), "lagging");
         writer.progress(20).await;
@@ -174,7 +174,7 @@ fn written_entries(cluster: &Cluster, member: u64) -> u64 {
 
 #[test]
 fn a_majority_of_full_disks_refuses_writes_also_where_the_leader_has_room() {
-    run(async {
+    simulate(async {
         let cluster = Cluster::of(3).await;
         let client = cluster.client();
         client.execute_operation(create_node("Kept", [])).await.unwrap();

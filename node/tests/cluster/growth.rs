@@ -3,13 +3,12 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::Path;
 
+use kotoba_harness::cluster::Cluster;
+use kotoba_harness::command::{ended, kotoba, stderr};
+use kotoba_harness::settings::Pace;
+use kotoba_harness::simulation::simulate;
+use kotoba_harness::writer::Writer;
 use kotoba_proto::v1::{GetStatusResponse, MemberState, ReplicaRole};
-
-use crate::cluster::Cluster;
-use crate::command::{ended, kotoba, stderr};
-use crate::settings::Pace;
-use crate::wait::run;
-use crate::writer::Writer;
 
 /// Enough that five members cannot share them without moves, few enough for a quick test.
 const MANY: u32 = 10;
@@ -76,7 +75,7 @@ fn assert_spread(status: &GetStatusResponse, members: usize) {
 #[test]
 #[ignore = "takes long: make soak runs it"]
 fn three_members_grow_to_five_under_a_writer_and_nothing_is_lost() {
-    run(async {
+    simulate(async {
         let mut cluster = Cluster::with(Pace::default(), 3, MANY).await;
         let writers = ["A", "B"].map(|name| Writer::start(cluster.client(), name));
         writers[0].progress(100).await;
@@ -102,7 +101,7 @@ fn three_members_grow_to_five_under_a_writer_and_nothing_is_lost() {
 
 #[test]
 fn a_rebalance_outlives_the_crash_of_the_meta_leader() {
-    run(async {
+    simulate(async {
         let mut cluster = Cluster::with(Pace::default(), 3, MANY).await;
         let writer = Writer::start(cluster.client(), "A");
         grow(&mut cluster, 2).await;
@@ -129,7 +128,7 @@ fn a_rebalance_outlives_the_crash_of_the_meta_leader() {
 #[test]
 #[ignore = "takes long: make soak runs it"]
 fn a_member_that_crashes_while_it_joins_and_while_replicas_move_to_it_is_taken_in_all_the_same() {
-    run(async {
+    simulate(async {
         let mut cluster = Cluster::with(Pace::with_short_log(), 3, MANY).await;
         let writer = Writer::start(cluster.client(), "A");
         writer.progress(100).await;
@@ -164,7 +163,7 @@ fn a_member_that_crashes_while_it_joins_and_while_replicas_move_to_it_is_taken_i
 
 #[test]
 fn a_join_given_twice_is_one_member() {
-    run(async {
+    simulate(async {
         let mut cluster = Cluster::of(3).await;
         let number = cluster.add().await;
         let first = cluster.join(number, 1).await.unwrap();
@@ -183,7 +182,7 @@ fn a_join_given_twice_is_one_member() {
 
 #[test]
 fn a_rebalance_right_after_members_joined_waits_for_them_and_moves_what_they_should_have() {
-    run(async {
+    simulate(async {
         let mut cluster = Cluster::with(Pace::default(), 1, MANY).await;
         for _ in 0..2 {
             let number = cluster.add().await;

@@ -2,11 +2,13 @@
 
 use std::time::Duration;
 
+use kotoba_harness::cluster::Cluster;
+use kotoba_harness::settings::Pace;
+use kotoba_harness::simulation::simulate;
+use kotoba_harness::wait::{ensure, until};
+
 use crate::changes::workload::execute;
-use crate::cluster::Cluster;
 use crate::full_disk::probe;
-use crate::settings::Pace;
-use crate::wait::{ensure, run, until};
 
 async fn probe_says(cluster: &Cluster, member: u64, words: &str) {
     until(words, || async {
@@ -18,7 +20,7 @@ async fn probe_says(cluster: &Cluster, member: u64, words: &str) {
 
 #[test]
 fn a_member_that_receives_a_snapshot_is_ready_only_when_another_can_be_spared() {
-    run(async {
+    simulate(async {
         let pace = Pace {
             snapshot_bytes_per_s: 128 << 10,
             ..Pace::with_short_log()

@@ -2,13 +2,12 @@
 
 use std::time::Duration;
 
+use kotoba_harness::cluster::Cluster;
+use kotoba_harness::graph::{create_node, find_nodes, get_nodes, update_node};
+use kotoba_harness::simulation::simulate;
+use kotoba_harness::writer::Writer;
 use kotoba_proto::{ClusterError, KotobaCluster};
 use kotoba_state::ids::MemberId;
-
-use crate::cluster::Cluster;
-use crate::graph::{create_node, find_nodes, get_nodes, update_node};
-use crate::wait::run;
-use crate::writer::Writer;
 
 /// A client of a member that is cut off does not wait for longer.
 const SHORT: Duration = Duration::from_millis(1_500);
@@ -41,7 +40,7 @@ async fn refuses_to_write(client: &KotobaCluster, id: u64) {
 
 #[test]
 fn a_leader_that_is_cut_off_acknowledges_nothing_and_serves_no_read_while_the_others_go_on() {
-    run(async {
+    simulate(async {
         let cluster = Cluster::of(3).await;
         let batch = (0..NODES).map(|n| create_node("Item", [("n", n.into()), ("state", "before".into())]));
         let made = cluster.client().execute_operations(batch.collect()).await.unwrap();
@@ -81,14 +80,14 @@ fn a_leader_that_is_cut_off_acknowledges_nothing_and_serves_no_read_while_the_ot
             .await
             .unwrap();
         let after = |node: &kotoba_proto::v1::Node| node.properties["state"] == "after".into();
-        assert!(crate::graph::nodes(settled).values().all(after));
+        assert!(kotoba_harness::graph::nodes(settled).values().all(after));
         cluster.agree().await;
     });
 }
 
 #[test]
 fn each_member_is_cut_off_in_turn_under_a_writer_and_afterwards_all_agree() {
-    run(async {
+    simulate(async {
         let cluster = Cluster::of(3).await;
         for member in 1..=3 {
             let other = member % 3 + 1;

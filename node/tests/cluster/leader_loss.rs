@@ -2,17 +2,17 @@
 
 use std::time::{Duration, Instant};
 
-use crate::cluster::Cluster;
-use crate::graph::{create_node, find_nodes};
-use crate::wait::run;
-use crate::writer::Writer;
+use kotoba_harness::cluster::Cluster;
+use kotoba_harness::graph::{create_node, find_nodes};
+use kotoba_harness::simulation::simulate;
+use kotoba_harness::writer::Writer;
 
 /// Elections here take less than a second; the rest is for a busy machine.
 const RESUMED_WITHIN: Duration = Duration::from_secs(15);
 
 #[test]
 fn timestamps_go_on_and_stay_unique_when_the_meta_leader_is_killed_again_and_again() {
-    run(async {
+    simulate(async {
         let mut cluster = Cluster::of(3).await;
         let writers = ["A", "B", "C"].map(|name| Writer::start(cluster.client(), name));
         for _ in 0..3 {
@@ -49,7 +49,7 @@ fn timestamps_go_on_and_stay_unique_when_the_meta_leader_is_killed_again_and_aga
 
 #[test]
 fn a_write_that_begins_after_another_was_acknowledged_commits_above_it_through_any_member() {
-    run(async {
+    simulate(async {
         let mut cluster = Cluster::of(3).await;
         let clients: Vec<_> = (1..=3).map(|member| cluster.client_of(member)).collect();
         let mut newest = 0;

@@ -2,12 +2,11 @@
 
 use std::collections::BTreeMap;
 
+use kotoba_harness::cluster::Cluster;
+use kotoba_harness::settings::Pace;
+use kotoba_harness::simulation::simulate;
+use kotoba_harness::writer::Writer;
 use kotoba_proto::v1::GetStatusResponse;
-
-use crate::cluster::Cluster;
-use crate::settings::Pace;
-use crate::wait::run;
-use crate::writer::Writer;
 
 const PARTITIONS: u32 = 9;
 
@@ -21,7 +20,7 @@ fn spread(status: &GetStatusResponse) -> bool {
 
 #[test]
 fn a_member_that_restarts_gets_its_share_of_the_leaders_back_and_no_request_fails() {
-    run(async {
+    simulate(async {
         let mut cluster = Cluster::with(Pace::default(), 3, PARTITIONS).await;
         cluster.status_where("leaders spread at the beginning", spread).await;
         let writer = Writer::start(cluster.client(), "A");

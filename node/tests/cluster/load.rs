@@ -4,12 +4,11 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::path::Path;
 use std::process::Child;
 
+use kotoba_harness::cluster::Cluster;
+use kotoba_harness::command::{ended, kill, kotoba, stderr};
+use kotoba_harness::graph::{delete_node, edges, find_edges, find_nodes, nodes};
+use kotoba_harness::wait::{run, until_count};
 use kotoba_proto::v1::{CreateNode, Edge, FindNodes, Node, Value};
-
-use crate::cluster::Cluster;
-use crate::command::{ended, kill, kotoba, stderr};
-use crate::graph::{delete_node, edges, find_edges, find_nodes, nodes};
-use crate::wait::{run, until_count};
 
 const PEOPLE: u64 = 3_000;
 const PROGRESS: &str = "load.progress";

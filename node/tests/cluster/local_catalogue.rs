@@ -5,19 +5,19 @@
 
 use std::time::Duration;
 
+use kotoba_harness::bolt::Bolt;
+use kotoba_harness::cluster::Cluster;
+use kotoba_harness::simulation::simulate;
+use kotoba_harness::wait::{PATIENCE, becomes};
 use kotoba_state::ids::MemberId;
 use kotoba_state::meta::{Answer, Command};
-
-use crate::cluster::Cluster;
-use crate::cypher::bolt::Bolt;
-use crate::wait::{PATIENCE, becomes, run};
 
 /// A start has three steps that each wait up to 5 s for the catalogue.
 const LONGER_THAN_A_START: Duration = Duration::from_secs(18);
 
 #[test]
 fn a_member_sees_its_own_change_as_soon_as_the_proposal_returns() {
-    run(async {
+    simulate(async {
         let cluster = Cluster::of(3).await;
         for member in (1..=3).cycle().take(60).map(|number| cluster.running(number)) {
             let before = member.catalogue.get().counters.clone();
@@ -30,7 +30,7 @@ fn a_member_sees_its_own_change_as_soon_as_the_proposal_returns() {
 
 #[test]
 fn a_member_that_reaches_the_leader_but_receives_no_catalogue_serves_no_clients() {
-    run(async {
+    simulate(async {
         let mut cluster = Cluster::of(3).await;
         cluster.stop(3).await;
         cluster.ready().await;

@@ -2,13 +2,12 @@
 
 use std::path::Path;
 
+use kotoba_harness::cluster::{Cluster, PARTITIONS};
+use kotoba_harness::command::{ended, kotoba, stderr};
+use kotoba_harness::settings::Pace;
+use kotoba_harness::wait::run;
 use kotoba_proto::v1::{MemberState, MemberStatus};
 use serde_json::Value;
-
-use crate::cluster::{Cluster, PARTITIONS};
-use crate::command::{ended, kotoba, stderr};
-use crate::settings::Pace;
-use crate::wait::run;
 
 /// The records that a command prints; it has succeeded, and printed nothing else.
 async fn records(cluster: &Cluster, line: &str) -> Vec<Value> {

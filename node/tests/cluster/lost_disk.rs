@@ -1,15 +1,15 @@
 //! A volume that was lost: the process in its place is a new one, and never comes back as the old member.
 
+use kotoba_harness::cluster::Cluster;
+use kotoba_harness::graph::{create_node, find_nodes};
+use kotoba_harness::simulation::simulate;
+use kotoba_harness::wait::until;
 use kotoba_proto::ClusterError;
 use kotoba_proto::v1::{Assignment, MemberState, WhoAmIRequest};
 
-use crate::cluster::Cluster;
-use crate::graph::{create_node, find_nodes};
-use crate::wait::{run, until};
-
 #[test]
 fn a_member_whose_disk_is_lost_stays_unassigned_and_may_not_join_at_its_old_address() {
-    run(async {
+    simulate(async {
         let mut cluster = Cluster::of(3).await;
         let client = cluster.client_of(1);
         client.execute_operation(create_node("Person", [])).await.unwrap();
@@ -39,7 +39,7 @@ fn a_member_whose_disk_is_lost_stays_unassigned_and_may_not_join_at_its_old_addr
 
 #[test]
 fn a_new_process_at_another_address_becomes_a_member_with_a_new_id() {
-    run(async {
+    simulate(async {
         let mut cluster = Cluster::of(3).await;
         let client = cluster.client_of(1);
         client.execute_operation(create_node("Person", [])).await.unwrap();

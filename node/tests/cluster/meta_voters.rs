@@ -1,9 +1,10 @@
 //! The voters of the meta group stay spread over the zones.
 
-use crate::cluster::{Cluster, PARTITIONS};
-use crate::graph::create_node;
-use crate::settings::Pace;
-use crate::wait::{ensure, run, until};
+use kotoba_harness::cluster::{Cluster, PARTITIONS};
+use kotoba_harness::graph::create_node;
+use kotoba_harness::settings::Pace;
+use kotoba_harness::simulation::simulate;
+use kotoba_harness::wait::{ensure, until};
 
 async fn voters_become(cluster: &Cluster, zones: [&str; 3]) {
     cluster
@@ -18,7 +19,7 @@ async fn voters_become(cluster: &Cluster, zones: [&str; 3]) {
 
 #[test]
 fn a_zone_gets_its_vote_back_so_that_the_cluster_survives_the_loss_of_another() {
-    run(async {
+    simulate(async {
         let mut cluster = Cluster::with(Pace::with_quick_detection(), 3, PARTITIONS).await;
         let fourth = cluster.add().await;
         cluster.join(fourth, 1).await.unwrap();

@@ -4,14 +4,14 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::io::Write;
 use std::process::{Command, Stdio};
 
+use kotoba_harness::cluster::{Cluster, PARTITIONS};
+use kotoba_harness::graph::{create_edge, create_node, delete_node, find_nodes};
+use kotoba_harness::settings::Pace;
+use kotoba_harness::simulation::simulate;
+use kotoba_harness::wait::{ensure, run, until};
 use kotoba_proto::ClusterError;
 use tokio::io::{AsyncReadExt, AsyncWriteExt};
 use tokio::net::TcpStream;
-
-use crate::cluster::{Cluster, PARTITIONS};
-use crate::graph::{create_edge, create_node, delete_node, find_nodes};
-use crate::settings::Pace;
-use crate::wait::{ensure, run, until};
 
 const OPEN_METRICS: &str = "application/openmetrics-text; version=1.0.0";
 
@@ -102,7 +102,7 @@ fn what_clients_do_is_counted_where_they_do_it() {
 
 #[test]
 fn a_member_that_falls_silent_is_counted_at_those_that_are_left() {
-    run(async {
+    simulate(async {
         let mut cluster = Cluster::with(Pace::with_quick_detection(), 3, PARTITIONS).await;
         let leader = cluster.meta_leader().await;
         let (lost, left) = (leader % 3 + 1, (leader + 1) % 3 + 1);

@@ -1,15 +1,14 @@
 //! The six operations through any member: what they answer, what they refuse, and that a batch applies whole or not at all.
 
-use kotoba_proto::cluster::OperationOutcome;
-use kotoba_proto::v1::{Direction, NodeRef, Operation, UpdateNode, Value};
-use kotoba_proto::{ClusterError, KotobaCluster};
-
-use crate::cluster::Cluster;
-use crate::graph::{
+use kotoba_harness::cluster::Cluster;
+use kotoba_harness::graph::{
     cid, create_edge, create_edge_between, create_node, delete_edge, delete_node, edges, edges_of, find_edges,
     find_nodes, get_edges, get_nodes, nodes, properties, update_edge, update_node,
 };
-use crate::wait::run;
+use kotoba_harness::wait::run;
+use kotoba_proto::cluster::OperationOutcome;
+use kotoba_proto::v1::{Direction, NodeRef, Operation, UpdateNode, Value};
+use kotoba_proto::{ClusterError, KotobaCluster};
 
 async fn done(client: &KotobaCluster, operation: Operation) -> OperationOutcome {
     client.execute_operation(operation).await.unwrap()

@@ -2,20 +2,19 @@
 
 use std::collections::BTreeMap;
 
+use kotoba_harness::cluster::Cluster;
+use kotoba_harness::graph::{
+    create_edge, create_edge_between, create_node, delete_edge, edges_of, find_edges, find_nodes, get_edges, get_nodes,
+    nodes, traverse, update_node,
+};
+use kotoba_harness::settings::Pace;
+use kotoba_harness::wait::{ensure, run, until};
 use kotoba_proto::cluster::{Pages, Search};
 use kotoba_proto::v1::property_filter::Test;
 use kotoba_proto::v1::{
     Direction, EdgesOf, FindNodes, NodeRef, Operation, OrderBy, PropertyFilter, Row, ShortestPath, Traverse, row,
 };
 use kotoba_proto::{ClusterError, KotobaCluster};
-
-use crate::cluster::Cluster;
-use crate::graph::{
-    create_edge, create_edge_between, create_node, delete_edge, edges_of, find_edges, find_nodes, get_edges, get_nodes,
-    nodes, traverse, update_node,
-};
-use crate::settings::Pace;
-use crate::wait::{ensure, run, until};
 
 #[test]
 fn nodes_are_found_by_label_and_properties_everywhere_and_counted_alike() {
@@ -344,7 +343,7 @@ fn pages_are_of_one_snapshot_whichever_member_answers_them_and_whatever_is_writt
             assert_eq!(found, (0..200).collect::<Vec<_>>());
             assert_eq!(client.count(find_people(0, vec![])).await.unwrap(), 201);
             client
-                .execute_operation(crate::graph::delete_node(late.id, false))
+                .execute_operation(kotoba_harness::graph::delete_node(late.id, false))
                 .await
                 .unwrap();
         }

@@ -1,6 +1,7 @@
 //! Requests as any program could send them, without the client library's care.
 
 use futures::{Stream, StreamExt, TryStreamExt};
+use kotoba_harness::cluster::Cluster;
 use kotoba_proto::ClusterError;
 use kotoba_proto::cluster::endpoint;
 use kotoba_proto::v1::cluster_service_client::ClusterServiceClient;
@@ -9,8 +10,6 @@ use kotoba_proto::v1::{
     GetHistoryResponse,
 };
 use tonic::transport::Channel;
-
-use crate::cluster::Cluster;
 
 /// Sends one request, once, to one member.
 pub async fn send(

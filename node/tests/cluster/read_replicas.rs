@@ -1,16 +1,16 @@
 //! Read replicas: how they join, what they answer at each level, and that the cluster does not depend on them.
 
 use kotoba_graph::value::Value;
+use kotoba_harness::bolt::{Bolt, HELLO, last_word, map};
+use kotoba_harness::cluster::{Cluster, PARTITIONS, StartOptions};
+use kotoba_harness::command::{health_says, outcome_of};
+use kotoba_harness::settings::Pace;
+use kotoba_harness::simulation::simulate;
+use kotoba_harness::wait::{ensure, until};
+use kotoba_harness::writer::Writer;
 use kotoba_node::member::FoundingRequest;
 use kotoba_proto::v1::{GetStatusResponse, MemberState};
 use kotoba_state::ids::MemberId;
-
-use crate::cluster::{Cluster, PARTITIONS, StartOptions};
-use crate::command::{health_says, outcome_of};
-use crate::cypher::bolt::{Bolt, HELLO, last_word, map};
-use crate::settings::Pace;
-use crate::wait::{ensure, run, until};
-use crate::writer::Writer;
 
 const COUNT: &str = "MATCH (n:Item) RETURN count(n)";
 
@@ -27,7 +27,7 @@ async fn is_removed(cluster: &Cluster, number: u64) {
 
 #[test]
 fn a_read_replica_copies_the_graph_and_answers_any_eventual_query_without_the_leaders() {
-    run(async {
+    simulate(async {
         let mut cluster = Cluster::with(Pace::with_short_log(), 3, PARTITIONS).await;
         let mut home = Bolt::connect(cluster.bolt(1));
         assert_eq!(home.query("CREATE INDEX FOR (n:Item) ON (n.k)"), "");
@@ -74,7 +74,7 @@ fn a_read_replica_copies_the_graph_and_answers_any_eventual_query_without_the_le
 
 #[test]
 fn a_read_replica_serves_every_level_and_writes() {
-    run(async {
+    simulate(async {
         let mut cluster = Cluster::of(1).await;
         let replica = cluster.add_read_replica("").await;
         let mut home = Bolt::connect(cluster.bolt(1));
@@ -99,7 +99,7 @@ fn a_read_replica_serves_every_level_and_writes() {
 
 #[test]
 fn an_unknown_level_is_refused_with_the_known_ones() {
-    run(async {
+    simulate(async {
         let cluster = Cluster::of(1).await;
         let mut bolt = Bolt::open(cluster.bolt(1));
         bolt.send(HELLO, &[map([("routing", map([("consistency", "evntual".into())]))])]);
@@ -118,7 +118,7 @@ fn an_unknown_level_is_refused_with_the_known_ones() {
 
 #[test]
 fn a_full_or_lost_read_replica_is_named_and_holds_nothing_up() {
-    run(async {
+    simulate(async {
         let pace = Pace {
             membership: Pace::with_quick_detection().membership,
             ..Pace::with_short_log()
@@ -153,7 +153,7 @@ fn a_full_or_lost_read_replica_is_named_and_holds_nothing_up() {
 
 #[test]
 fn a_read_replica_is_removed_without_a_drain_and_learns_of_it_even_if_it_was_cut_off() {
-    run(async {
+    simulate(async {
         let mut cluster = Cluster::of(1).await;
         let (near, far) = (cluster.add_read_replica("").await, cluster.add_read_replica("").await);
         let refusal = outcome_of(&cluster, "member drain 2").await.unwrap_err();
@@ -179,7 +179,7 @@ fn a_read_replica_is_removed_without_a_drain_and_learns_of_it_even_if_it_was_cut
 
 #[test]
 fn a_disk_keeps_its_purpose() {
-    run(async {
+    simulate(async {
         let mut cluster = Cluster::of(1).await;
         let replica = cluster.add_read_replica("").await;
         for (number, is_read_replica, advice) in [(replica, false, "with"), (1, true, "without")] {
@@ -193,7 +193,7 @@ fn a_disk_keeps_its_purpose() {
 
 #[test]
 fn a_read_replica_never_founds_a_cluster_and_never_joins_as_a_voter() {
-    run(async {
+    simulate(async {
         let mut cluster = Cluster::empty(Pace::default());
         for is_read_replica in [false, true] {
             let number = cluster.new_place();

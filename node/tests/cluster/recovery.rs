@@ -1,13 +1,13 @@
 //! Crashes: what was acknowledged is there afterwards, whichever member was down, and for however long.
 
-use crate::cluster::{Cluster, PARTITIONS};
-use crate::settings::Pace;
-use crate::wait::run;
-use crate::writer::Writer;
+use kotoba_harness::cluster::{Cluster, PARTITIONS};
+use kotoba_harness::settings::Pace;
+use kotoba_harness::simulation::simulate;
+use kotoba_harness::writer::Writer;
 
 #[test]
 fn a_member_that_crashed_catches_up_with_what_was_written_meanwhile() {
-    run(async {
+    simulate(async {
         let mut cluster = Cluster::of(3).await;
         let writer = Writer::start(cluster.client(), "A");
         writer.progress(30).await;
@@ -24,7 +24,7 @@ fn a_member_that_crashed_catches_up_with_what_was_written_meanwhile() {
 
 #[test]
 fn a_member_that_stops_in_order_is_not_missed() {
-    run(async {
+    simulate(async {
         let mut cluster = Cluster::of(3).await;
         let writer = Writer::start(cluster.client(), "A");
         for member in 1..=3 {
@@ -42,7 +42,7 @@ fn a_member_that_stops_in_order_is_not_missed() {
 
 #[test]
 fn after_a_crash_of_all_members_every_acknowledged_write_is_there() {
-    run(async {
+    simulate(async {
         let mut cluster = Cluster::of(3).await;
         for round in ["A", "B"] {
             let writers =
@@ -66,7 +66,7 @@ fn after_a_crash_of_all_members_every_acknowledged_write_is_there() {
 
 #[test]
 fn a_member_that_was_down_beyond_the_log_comes_back_by_a_snapshot() {
-    run(async {
+    simulate(async {
         let mut cluster = Cluster::with(Pace::with_short_log(), 3, PARTITIONS).await;
         let writer = Writer::start(cluster.client(), "A");
         writer.progress(30).await;

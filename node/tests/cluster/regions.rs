@@ -2,16 +2,16 @@
 
 use std::time::Duration;
 
+use kotoba_harness::bolt::{Bolt, map};
+use kotoba_harness::cluster::{Cluster, PARTITIONS};
+use kotoba_harness::command::{health_says, outcome_of};
+use kotoba_harness::settings::Pace;
+use kotoba_harness::simulation::simulate;
+use kotoba_harness::wait::{ensure, until};
+use kotoba_harness::writer::Writer;
 use kotoba_proto::v1::GetStatusResponse;
 use kotoba_state::ids::MemberId;
 use serde_json::{Value, json};
-
-use crate::cluster::{Cluster, PARTITIONS};
-use crate::command::{health_says, outcome_of};
-use crate::cypher::bolt::{Bolt, map};
-use crate::settings::Pace;
-use crate::wait::{ensure, run, until};
-use crate::writer::Writer;
 
 async fn ordered(regions: &[&'static str]) -> Cluster {
     let cluster = Cluster::in_regions(Pace::with_quick_detection(), regions, PARTITIONS).await;
@@ -30,7 +30,7 @@ async fn led_in(cluster: &Cluster, name: &str) -> GetStatusResponse {
 
 #[test]
 fn the_leaders_leave_a_lost_home_and_return_and_no_write_is_lost() {
-    run(async {
+    simulate(async {
         let mut cluster = ordered(&["ap", "eu", "us", "eu"]).await;
         health_says(&cluster, true, "healthy").await;
         let listed = outcome_of(&cluster, "region list -o json").await.unwrap();
@@ -63,7 +63,7 @@ fn the_leaders_leave_a_lost_home_and_return_and_no_write_is_lost() {
 
 #[test]
 fn a_cut_link_from_home_causes_no_election_and_stops_no_client() {
-    run(async {
+    simulate(async {
         let cluster = ordered(&["eu", "us", "ap"]).await;
         let terms =
             |status: GetStatusResponse| Vec::from_iter(status.partitions.iter().map(|partition| partition.term));
@@ -80,7 +80,7 @@ fn a_cut_link_from_home_causes_no_election_and_stops_no_client() {
 
 #[test]
 fn without_two_regions_only_eventual_reads_within_their_bound_are_served() {
-    run(async {
+    simulate(async {
         let mut cluster = ordered(&["eu", "us", "ap"]).await;
         Bolt::connect(cluster.bolt(1)).query("CREATE (:Item), (:Item)");
         let mut bolt = Bolt::connect(cluster.bolt(3));
@@ -107,7 +107,7 @@ fn without_two_regions_only_eventual_reads_within_their_bound_are_served() {
 
 #[test]
 fn an_existing_cluster_gets_regions_by_restarts_and_bad_orders_are_refused() {
-    run(async {
+    simulate(async {
         let mut cluster = Cluster::with(Pace::with_quick_detection(), 3, PARTITIONS).await;
         let refusal = outcome_of(&cluster, "region order eu us ap").await.unwrap_err();
         assert!(refusal.contains("start the members with --region"), "{refusal}");

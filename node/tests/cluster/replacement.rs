@@ -3,12 +3,12 @@
 use std::time::Duration;
 
 use kotoba_cluster::catalogue::membership::MembershipConfig;
+use kotoba_harness::cluster::Cluster;
+use kotoba_harness::settings::Pace;
+use kotoba_harness::simulation::simulate;
+use kotoba_harness::wait::{ensure, until};
+use kotoba_harness::writer::Writer;
 use kotoba_proto::v1::{GetStatusResponse, MemberState};
-
-use crate::cluster::Cluster;
-use crate::settings::Pace;
-use crate::wait::{ensure, run, until};
-use crate::writer::Writer;
 
 const PARTITIONS: u32 = 6;
 
@@ -59,7 +59,7 @@ async fn active(cluster: &Cluster, id: u64) {
 
 #[test]
 fn the_replicas_of_a_member_that_fails_for_good_are_placed_elsewhere() {
-    run(async {
+    simulate(async {
         let mut cluster = Cluster::with(pace(), 3, PARTITIONS).await;
         let fourth = cluster.add().await;
         cluster.join(fourth, 1).await.unwrap();
@@ -89,7 +89,7 @@ fn the_replicas_of_a_member_that_fails_for_good_are_placed_elsewhere() {
 /// Not after the time that members get to come back: this one cannot.
 #[test]
 fn a_lost_disk_is_followed_by_a_new_member_at_the_same_address_and_the_dead_one_is_removed() {
-    run(async {
+    simulate(async {
         let mut cluster = Cluster::with(Pace::with_quick_detection(), 3, PARTITIONS).await;
         let writer = Writer::start(cluster.client(), "A");
         writer.progress(30).await;

@@ -2,12 +2,12 @@
 
 use kotoba_graph::id::EntityId;
 use kotoba_graph::receipt::RequestId;
+use kotoba_harness::cluster::Cluster;
+use kotoba_harness::graph::{create_node, get_nodes, nodes};
+use kotoba_harness::settings::Pace;
+use kotoba_harness::simulation::simulate;
+use kotoba_harness::wait::{ensure, until};
 use kotoba_proto::cluster::{slot_of_entity, slot_of_request};
-
-use crate::cluster::Cluster;
-use crate::graph::{create_node, get_nodes, nodes};
-use crate::settings::Pace;
-use crate::wait::{ensure, run, until};
 
 /// The client has this knowledge for itself, as it is no member.
 #[test]
@@ -27,7 +27,7 @@ fn a_client_and_the_members_mean_the_same_slots() {
 
 #[test]
 fn a_client_of_all_members_soon_asks_only_those_that_lead() {
-    run(async {
+    simulate(async {
         let mut cluster = Cluster::with(Pace::default(), 3, 6).await;
         let client = cluster.client();
         asks_only_leaders(&cluster, &client).await;

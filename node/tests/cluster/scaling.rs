@@ -2,12 +2,12 @@
 
 use std::path::Path;
 
+use kotoba_harness::cluster::Cluster;
+use kotoba_harness::command::{ended, kotoba, stderr};
+use kotoba_harness::simulation::simulate;
+use kotoba_harness::wait::{ensure, until};
+use kotoba_harness::writer::Writer;
 use kotoba_proto::v1::{MemberState, ReplicaRole};
-
-use crate::cluster::Cluster;
-use crate::command::{ended, kotoba, stderr};
-use crate::wait::{ensure, run, until};
-use crate::writer::Writer;
 
 /// Runs a command, and returns its exit code and all that it printed.
 async fn command(cluster: &Cluster, line: &str) -> (i32, String) {
@@ -49,7 +49,7 @@ async fn grow_to_three(cluster: &mut Cluster) {
 
 #[test]
 fn one_member_grows_to_three_copies_and_survives_the_loss_of_its_disk() {
-    run(async {
+    simulate(async {
         let mut cluster = Cluster::of(1).await;
         let advice = "- every partition has one copy, so the loss of a member's disk loses data: add members until there \
                       are three\n";
@@ -71,7 +71,7 @@ fn one_member_grows_to_three_copies_and_survives_the_loss_of_its_disk() {
 
 #[test]
 fn an_automatic_factor_follows_a_scale_in_to_one_member() {
-    run(async {
+    simulate(async {
         let mut cluster = Cluster::of(3).await;
         let writer = Writer::start(cluster.client_of(2), "A");
         for (member, copies) in [(1, 2), (3, 1)] {
@@ -92,7 +92,7 @@ fn an_automatic_factor_follows_a_scale_in_to_one_member() {
 
 #[test]
 fn the_command_lowers_and_raises_the_factor_under_a_writer() {
-    run(async {
+    simulate(async {
         let cluster = Cluster::of(3).await;
         let writer = Writer::start(cluster.client(), "A");
         for (line, code, message) in [

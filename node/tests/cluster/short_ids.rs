@@ -2,13 +2,12 @@
 
 use std::path::Path;
 
+use kotoba_harness::cluster::Cluster;
+use kotoba_harness::command::{ended, kotoba, stderr};
+use kotoba_harness::graph::{create_node, edges_of, find_nodes};
+use kotoba_harness::wait::run;
 use kotoba_proto::v1::Direction;
 use serde_json::Value;
-
-use crate::cluster::Cluster;
-use crate::command::{ended, kotoba, stderr};
-use crate::graph::{create_node, edges_of, find_nodes};
-use crate::wait::run;
 
 /// Runs a command, which succeeds, and gives the objects that it printed.
 async fn json(cluster: &Cluster, line: &str) -> Vec<Value> {

@@ -3,6 +3,9 @@
 use std::net::SocketAddr;
 
 use futures::{StreamExt, TryStreamExt};
+use kotoba_harness::cluster::Cluster;
+use kotoba_harness::simulation::simulate;
+use kotoba_harness::wait::{ensure, until};
 use kotoba_proto::cluster::endpoint;
 use kotoba_proto::v1::MemberState;
 use kotoba_state::ids::MemberId;
@@ -14,9 +17,6 @@ use tonic_reflection::pb::v1::ServerReflectionRequest;
 use tonic_reflection::pb::v1::server_reflection_client::ServerReflectionClient;
 use tonic_reflection::pb::v1::server_reflection_request::MessageRequest;
 use tonic_reflection::pb::v1::server_reflection_response::MessageResponse;
-
-use crate::cluster::Cluster;
-use crate::wait::{ensure, run, until};
 
 fn channel(address: SocketAddr) -> Channel {
     endpoint(&address.to_string()).unwrap().connect_lazy()
@@ -46,7 +46,7 @@ async fn becomes(cluster: &Cluster, member: u64, wanted: ServingStatus) {
 
 #[test]
 fn a_member_is_healthy_from_its_joining_to_its_removal_and_to_its_end() {
-    run(async {
+    simulate(async {
         let mut cluster = Cluster::of(1).await;
         assert_eq!(health(&cluster, 1).await, [ServingStatus::Serving; 2]);
         let member = cluster.add().await;
@@ -68,7 +68,7 @@ fn a_member_is_healthy_from_its_joining_to_its_removal_and_to_its_end() {
 
 #[test]
 fn an_empty_member_that_missed_its_drain_learns_of_its_removal() {
-    run(async {
+    simulate(async {
         let mut cluster = Cluster::of(3).await;
         let member = cluster.add().await;
         cluster.join(member, 1).await.unwrap();
@@ -109,7 +109,7 @@ async fn services(address: SocketAddr) -> Vec<String> {
 
 #[test]
 fn each_port_lists_the_services_that_it_has() {
-    run(async {
+    simulate(async {
         let cluster = Cluster::unassigned(1).await;
         let addresses = cluster.host(1).addresses;
         assert_eq!(

@@ -2,18 +2,17 @@
 
 use std::time::Instant;
 
+use kotoba_harness::cluster::Cluster;
+use kotoba_harness::settings::Pace;
+use kotoba_harness::simulation::simulate;
 use kotoba_state::ids::MemberId;
 use kotoba_transaction::Timestamps;
-
-use crate::cluster::Cluster;
-use crate::settings::Pace;
-use crate::wait::run;
 
 const TAKEN: u64 = 400;
 
 #[test]
 fn a_timestamp_needs_a_majority_of_the_voters_and_no_message_to_other_members() {
-    run(async {
+    simulate(async {
         let cluster = Cluster::with(Pace::default(), 9, 1).await;
         let status = cluster
             .status_where("five meta voters", |status| {

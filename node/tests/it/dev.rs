@@ -4,12 +4,11 @@ use std::net::SocketAddr;
 use std::path::Path;
 use std::process::Stdio;
 
+use kotoba_harness::member::{Ports, kotoba};
+use kotoba_harness::wait::run;
 use kotoba_proto::KotobaCluster;
 use tokio::io::{AsyncBufReadExt, BufReader};
 use tokio::process::{Child, Command};
-
-use crate::member::{Ports, kotoba};
-use crate::wait::run;
 
 #[test]
 fn dev_says_ready_only_when_the_cluster_is_healthy() {

@@ -1,9 +1,8 @@
 //! The main job of the database, on real processes with the default settings.
 
+use kotoba_harness::member::{Member, Ports, kotoba};
+use kotoba_harness::wait::{ensure, run, until};
 use serde_json::{Value, json};
-
-use crate::member::{Member, Ports, kotoba};
-use crate::wait::{ensure, run, until};
 
 /// So many accounts are added at a time. They are enough to reach every partition.
 const BATCH: u64 = 100;

@@ -5,10 +5,5 @@
 
 mod dev;
 mod loss_and_growth;
-#[path = "../process/member.rs"]
-#[expect(dead_code, reason = "shared with the tests of processes, which use more of it")]
-mod member;
 mod structure;
 mod tutorial;
-#[path = "../cluster/wait.rs"]
-mod wait;

@@ -8,8 +8,28 @@ use std::process::Command;
 use serde::Deserialize;
 
 /// Each crate, without `kotoba-`, and those of ours that it uses. docs/architecture.md draws the same.
-const ARROWS: [(&str, &[&str]); 23] = [
+const ARROWS: [(&str, &[&str]); 26] = [
     ("testing", &[]),
+    ("simulator", &["testing"]),
+    ("conformance", &["cypher", "graph", "testing"]),
+    (
+        "harness",
+        &[
+            "bolt",
+            "cluster",
+            "conformance",
+            "cypher",
+            "graph",
+            "import",
+            "node",
+            "proto",
+            "raft",
+            "simulator",
+            "state",
+            "tls",
+            "transaction",
+        ],
+    ),
     ("temporal", &[]),
     ("tls", &[]),
     ("proto", &["temporal", "tls"]),
@@ -64,7 +84,7 @@ const ARROWS: [(&str, &[&str]); 23] = [
 const CONFINED: [(&str, &[&str]); 5] = [
     ("object_store", &["backup"]),
     ("openraft", &["raft"]),
-    ("redb", &["raft"]),
+    ("redb", &["raft", "harness"]),
     ("kube", &["operator", "kubectl", "kind-test"]),
     (
         "tonic",
@@ -78,6 +98,7 @@ const CONFINED: [(&str, &[&str]); 5] = [
             "kubectl",
             "bench",
             "kind-test",
+            "harness",
         ],
     ),
 ];

@@ -10,10 +10,9 @@ use std::os::unix::fs::symlink;
 use std::path::Path;
 use std::process::{Child, Command};
 
+use kotoba_harness::member::{Ports, binary, program};
+use kotoba_harness::wait::{ensure, run, until};
 use tempfile::TempDir;
-
-use crate::member::{Ports, binary, program};
-use crate::wait::{ensure, run, until};
 
 /// The page's ports range from the peer port of the first member to the client port of the third.
 const FIRST_PORT: u16 = 7600;

@@ -1,7 +1,7 @@
 //! A member that requires TLS is founded only over TLS, also from its own machine.
 
-use crate::member::{Member, Ports, kotoba};
-use crate::wait::{ensure, run, until};
+use kotoba_harness::member::{Member, Ports, kotoba};
+use kotoba_harness::wait::{ensure, run, until};
 
 #[test]
 fn a_member_that_requires_tls_refuses_a_bootstrap_without_it() {

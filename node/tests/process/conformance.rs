@@ -9,15 +9,16 @@ use std::sync::atomic::{AtomicUsize, Ordering};
 use std::time::{Duration, Instant};
 
 use kotoba_bolt::{Packer, Version};
+use kotoba_conformance::tck::{self, Database, Failure, Table};
 use kotoba_cypher::Procedures;
 use kotoba_graph::value::Value;
+use kotoba_harness::bolt::{Bolt, RESET, RUN, last_word, map};
+use kotoba_harness::comparison::{compare, cycle_indexes};
+use kotoba_harness::member::{Member, Ports, found, kotoba};
 
-use crate::bolt::{Bolt, RESET, RUN, last_word, map};
-use crate::comparison::{compare, cycle_indexes};
-use crate::member::{Member, Ports, found, kotoba};
-use crate::tck::{self, Database, Failure, Table};
+struct Remote(Bolt);
 
-impl Database for Bolt {
+impl Database for Remote {
     fn takes(&self, brings_procedures: bool) -> bool {
         !brings_procedures
     }
@@ -25,7 +26,7 @@ impl Database for Bolt {
     fn set_procedures(&mut self, _none: Procedures) {}
 
     fn query(&mut self, text: &str, parameters: &BTreeMap<String, Value>) -> Result<Table, Failure> {
-        self.table(text, parameters)
+        self.0.table(text, parameters)
     }
 }
 
@@ -45,7 +46,7 @@ pub fn with_cluster(members: usize, partitions: &str, test: impl FnOnce(SocketAd
 
 fn check(members: usize, partitions: &str) {
     with_cluster(members, partitions, |address, _| {
-        tck::check(&mut Bolt::connect(address))
+        tck::check(&mut Remote(Bolt::connect(address)))
     });
 }
 

@@ -5,6 +5,9 @@ use std::net::SocketAddr;
 use std::time::Duration;
 
 use futures::{StreamExt, stream};
+use kotoba_harness::graph::{create_node, find_nodes};
+use kotoba_harness::member::{Member, Ports};
+use kotoba_harness::wait::{PATIENCE, run, until};
 use kotoba_proto::KotobaCluster;
 use kotoba_proto::cluster::endpoint;
 use kotoba_proto::v1::GetStatusRequest;
@@ -13,10 +16,6 @@ use rustix::process::{Resource, Rlimit, getrlimit, setrlimit};
 use tokio::io::{AsyncReadExt, AsyncWriteExt};
 use tokio::net::TcpStream;
 use tokio::time::timeout;
-
-use crate::graph::{create_node, find_nodes};
-use crate::member::{Member, Ports};
-use crate::wait::{PATIENCE, run, until};
 
 const PREFACE: &[u8] = b"PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n";
 /// Empty SETTINGS, as a client sends them first.

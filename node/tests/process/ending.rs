@@ -1,7 +1,7 @@
 //! A member that is ended in order.
 
-use crate::member::Member;
-use crate::wait::run;
+use kotoba_harness::member::Member;
+use kotoba_harness::wait::run;
 
 #[test]
 fn a_subscriber_does_not_hold_up_the_end() {

@@ -5,6 +5,9 @@ use std::time::Duration;
 use bytes::Bytes;
 use futures::future::join_all;
 use http_body_util::Full;
+use kotoba_harness::graph::{create_node, find_nodes, get_nodes, properties, update_node};
+use kotoba_harness::member::{Member, Ports, kotoba};
+use kotoba_harness::wait::{ensure, run, until};
 use kotoba_proto::ClusterError;
 use kotoba_proto::cluster::endpoint;
 use kotoba_proto::error::detail_of;
@@ -17,10 +20,6 @@ use tonic::Status;
 use tonic::body::Body;
 use tonic::codegen::{Service, http};
 use tonic::transport::Channel;
-
-use crate::graph::{create_node, find_nodes, get_nodes, properties, update_node};
-use crate::member::{Member, Ports, kotoba};
-use crate::wait::{ensure, run, until};
 
 const MEMORY_MIB: u64 = 768;
 

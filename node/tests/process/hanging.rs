@@ -3,10 +3,9 @@
 use std::time::{Duration, Instant};
 
 use futures::future::join_all;
-
-use crate::graph::{create_node, get_nodes, update_node};
-use crate::member::{Member, Ports};
-use crate::wait::run;
+use kotoba_harness::graph::{create_node, get_nodes, update_node};
+use kotoba_harness::member::{Member, Ports};
+use kotoba_harness::wait::run;
 
 /// An election and what it takes to learn of it; the time of a call between members is 5 s.
 const GO_ON_WITHIN: Duration = Duration::from_secs(4);

@@ -3,13 +3,12 @@
 use std::time::{Duration, Instant};
 
 use futures::{StreamExt, stream};
+use kotoba_harness::graph::create_node;
+use kotoba_harness::member::{Member, Ports, found, kotoba};
+use kotoba_harness::wait::{ensure, until};
 use kotoba_proto::KotobaCluster;
 use kotoba_proto::v1::{JoinClusterRequest, MemberState, Operation, ReplicaRole};
 use rand::distr::{Alphanumeric, SampleString};
-
-use crate::graph::create_node;
-use crate::member::{Member, Ports, found, kotoba};
-use crate::wait::{ensure, until};
 
 const WRITE_BYTES_PER_S: usize = 1_000_000;
 const LONGEST_WAIT: Duration = Duration::from_millis(1_500);

@@ -1,9 +1,8 @@
 //! What the others write to their logs while a member is down, with the settings that no user has changed.
 
+use kotoba_harness::member::{Member, Ports};
+use kotoba_harness::wait::{ensure, run, until};
 use kotoba_proto::v1::MemberHealth;
-
-use crate::member::{Member, Ports};
-use crate::wait::{ensure, run, until};
 
 #[test]
 fn the_log_tells_the_loss_of_a_member_once_and_its_return() {

@@ -3,9 +3,9 @@
 use std::path::Path;
 use std::process::Output;
 
-use crate::graph::{create_node, find_nodes};
-use crate::member::{Member, Ports, found, kotoba};
-use crate::wait::run;
+use kotoba_harness::graph::{create_node, find_nodes};
+use kotoba_harness::member::{Member, Ports, found, kotoba};
+use kotoba_harness::wait::run;
 
 async fn founded(folder: &Path, cluster_id: &str) -> Member {
     let member = Member::start_by(kotoba(), Ports::free(), &folder.join(cluster_id), "");

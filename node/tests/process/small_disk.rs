@@ -7,12 +7,11 @@ use std::process::Command;
 use std::time::Duration;
 
 use futures::future::join_all;
+use kotoba_harness::graph::{create_node, find_nodes, get_nodes, nodes};
+use kotoba_harness::member::Member;
+use kotoba_harness::wait::{becomes, run, until};
 use kotoba_proto::{ClusterError, KotobaCluster, RequestNumber};
 use tempfile::TempDir;
-
-use crate::graph::{create_node, find_nodes, get_nodes, nodes};
-use crate::member::Member;
-use crate::wait::{becomes, run, until};
 
 const SIZE: &str = "size=128m";
 const LARGER: &str = "size=256m";

@@ -5,9 +5,9 @@ use std::fs;
 use std::net::{SocketAddr, TcpListener};
 use std::path::{Path, PathBuf};
 
-use crate::graph::{create_node, find_nodes};
-use crate::member::{Member, Ports, kotoba};
-use crate::wait::{PATIENCE, becomes, run};
+use kotoba_harness::graph::{create_node, find_nodes};
+use kotoba_harness::member::{Member, Ports, kotoba};
+use kotoba_harness::wait::{PATIENCE, becomes, run};
 
 /// The only segment of a small log.
 const LOG: &str = "log/000000000001.segment";

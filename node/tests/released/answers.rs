@@ -3,6 +3,7 @@
 use std::collections::BTreeSet;
 use std::fmt::Write;
 
+use kotoba_harness::graph::{Properties, edges_of, find_edges, find_nodes, get_edges, get_nodes};
 use kotoba_proto::cluster::{Options, Search};
 use kotoba_proto::v1::value::Kind;
 use kotoba_proto::v1::{
@@ -11,7 +12,6 @@ use kotoba_proto::v1::{
 };
 use kotoba_proto::{ContentId, KotobaCluster};
 
-use crate::graph::{Properties, edges_of, find_edges, find_nodes, get_edges, get_nodes};
 use crate::story::{Story, numbered, receipt_of};
 
 /// Asks for everything that the story tells of, as of each of its chapters.

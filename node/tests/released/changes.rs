@@ -2,13 +2,13 @@
 
 use std::path::Path;
 
+use kotoba_harness::wait::{ensure, run, until};
 use serde_json::Value;
 
 use crate::archive::released_program;
 use crate::cluster::{Cluster, MEMBERS};
 use crate::documents::{add_batch, assert_batches, assert_constraints, create_schema};
 use crate::releases::this_build;
-use crate::wait::{ensure, run, until};
 
 #[test]
 fn an_archive_of_the_third_release_is_restored_to_a_timestamp_and_continued() {

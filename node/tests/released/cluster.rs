@@ -2,14 +2,14 @@
 
 use std::path::Path;
 
+use kotoba_harness::member::{Member, Ports, found, program};
+use kotoba_harness::wait::{ensure, until};
 use kotoba_proto::KotobaCluster;
 use serde_json::Value;
 use tempfile::TempDir;
 use tokio::process::Command;
 
-use crate::member::{Member, Ports, found, program};
 use crate::releases::this_build;
-use crate::wait::{ensure, until};
 
 pub const MEMBERS: usize = 3;
 

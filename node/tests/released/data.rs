@@ -2,6 +2,9 @@
 
 use std::path::Path;
 
+use kotoba_harness::graph::{edges, find_edges, find_nodes, get_nodes, nodes};
+use kotoba_harness::member::{Member, program};
+use kotoba_harness::wait::run;
 use kotoba_proto::KotobaCluster;
 use kotoba_proto::v1::{Node, Value};
 use tempfile::TempDir;
@@ -9,14 +12,11 @@ use tempfile::TempDir;
 use crate::answers::answers;
 use crate::archive::unpack;
 use crate::cluster::healthy;
-use crate::graph::{edges, find_edges, find_nodes, get_nodes, nodes};
 use crate::lists::releases;
 use crate::making::MEMBERS;
-use crate::member::{Member, program};
 use crate::releases::{folder, text, this_build};
 use crate::stored::{Addresses, client, replayed, start};
 use crate::story::{Pair, Story};
-use crate::wait::run;
 
 /// The data directories as the killed members left them.
 fn members(release: &Path) -> TempDir {

@@ -3,14 +3,14 @@
 use std::collections::BTreeSet;
 use std::net::SocketAddr;
 
+use kotoba_harness::request::{Answer, send};
+use kotoba_harness::wait::run;
 use serde_json::{Value, json};
 
 use crate::cluster::Cluster;
 use crate::lists::nothing_is_missing;
 use crate::releases::{folder, this_build};
-use crate::request::{Answer, send};
 use crate::scripts::fields;
-use crate::wait::run;
 
 pub const QUERY: &str = "/db/neo4j/query/v2";
 const PLAIN: &str = "content-type: application/json\r\n";

@@ -4,15 +4,15 @@ use std::fs;
 use std::path::Path;
 
 use futures::future::join_all;
+use kotoba_harness::member::{Member, kotoba};
+use kotoba_harness::wait::{ensure, run, until};
 
 use crate::answers::answers;
 use crate::cluster::healthy;
 use crate::lists::release_in_the_making;
-use crate::member::{Member, kotoba};
 use crate::releases::{folder, this_build};
 use crate::stored::{Addresses, client, ports, replayed, start};
 use crate::story::{Pair, Story};
-use crate::wait::{ensure, run, until};
 
 /// Three found the cluster; the fourth joins, so that partitions move to it.
 const FOUNDERS: [u8; 3] = [1, 2, 3];

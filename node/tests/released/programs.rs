@@ -1,8 +1,9 @@
 //! Programs that were written for released builds compile and run with this one. They are kept as they were.
 
+use kotoba_harness::wait::run;
+
 use crate::cluster::Cluster;
 use crate::releases::this_build;
-use crate::wait::run;
 
 #[path = "f78aa4f/examples/client.rs"]
 #[allow(dead_code, reason = "its main is for people")]

@@ -2,8 +2,9 @@
 
 use std::path::{Path, PathBuf};
 
+use kotoba_harness::member::binary;
+
 use crate::lists::program_of;
-use crate::member::binary;
 
 /// A folder beside this file for each release.
 pub fn folder() -> PathBuf {

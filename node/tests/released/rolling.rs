@@ -6,16 +6,16 @@ use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::{Arc, Mutex};
 use std::time::{Duration, Instant};
 
+use kotoba_harness::graph::{create_edge, create_node, find_edges, find_nodes, get_nodes, nodes, update_node};
+use kotoba_harness::member::program;
+use kotoba_harness::wait::{ensure, run, until};
 use kotoba_proto::KotobaCluster;
 use kotoba_proto::v1::{Node, Row, Value};
 
 use crate::archive::released_program;
 use crate::cluster::{Cluster, MEMBERS, healthy};
 use crate::documents::{add_batch, assert_batches, assert_constraints, create_schema};
-use crate::graph::{create_edge, create_node, find_edges, find_nodes, get_nodes, nodes, update_node};
-use crate::member::program;
 use crate::releases::this_build;
-use crate::wait::{ensure, run, until};
 
 const INDEX: &str = "CREATE INDEX IF NOT EXISTS FOR (n:Row) ON (n.number)";
 

@@ -5,14 +5,14 @@ use std::collections::BTreeSet;
 use std::fs;
 use std::path::Path;
 
+use kotoba_harness::member::{Ports, program};
+use kotoba_harness::wait::run;
 use serde_json::Value;
 
 use crate::cluster::{Cluster, MEMBERS};
 use crate::facts::{of_help, of_metrics};
 use crate::lists::nothing_is_missing;
-use crate::member::{Ports, program};
 use crate::releases::{folder, this_build};
-use crate::wait::run;
 
 #[test]
 fn every_command_flag_variable_and_setting_of_released_builds_is_still_there() {

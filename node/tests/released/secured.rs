@@ -7,6 +7,9 @@ use std::path::{Path, PathBuf};
 use std::time::{Duration, Instant};
 
 use data_encoding::BASE64;
+use kotoba_harness::member::{Member, Ports, program};
+use kotoba_harness::request::{Answer, send};
+use kotoba_harness::wait::{ensure, run, until};
 use serde::Deserialize;
 use serde_json::{Value, json};
 use tempfile::TempDir;
@@ -14,11 +17,8 @@ use tokio::net::TcpSocket;
 
 use crate::archive::unpack;
 use crate::http::{QUERY, TYPED};
-use crate::member::{Member, Ports, program};
 use crate::releases::{folder, text, this_build};
-use crate::request::{Answer, send};
 use crate::stored::Addresses;
-use crate::wait::{ensure, run, until};
 
 const SECOND_RELEASE: &str = "fb0dd75";
 const THIRD_RELEASE: &str = "8aa8fc0d";

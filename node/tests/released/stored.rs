@@ -6,11 +6,10 @@ use std::net::{Ipv4Addr, TcpListener};
 use std::path::{Path, PathBuf};
 use std::time::{Duration, Instant};
 
+use kotoba_harness::member::{Member, Ports, program};
+use kotoba_harness::wait::{ensure, until};
 use kotoba_proto::KotobaCluster;
 use redb::{ReadableDatabase, ReadableTable, TableDefinition};
-
-use crate::member::{Member, Ports, program};
-use crate::wait::{ensure, until};
 
 /// Below the ports that the system gives to connections, and on addresses of loopback that no other test uses.
 const PEER_PORT: u16 = 7600;

@@ -1,15 +1,14 @@
 //! What is stored in the data of each release: a graph that has changed, and transfers that its members were killed in.
 
+use kotoba_harness::graph::{
+    create_edge, create_edge_between, create_node, delete_edge, delete_node, properties, update_edge, update_node,
+};
 use kotoba_proto::v1::value::Kind;
 use kotoba_proto::v1::{
     Duration, LocalDateTime, NodeRef, Operation, Point, UpdateNode, Value, ZonedDateTime, ZonedTime,
 };
 use kotoba_proto::{KotobaCluster, RequestNumber};
 use serde::{Deserialize, Serialize};
-
-use crate::graph::{
-    create_edge, create_edge_between, create_node, delete_edge, delete_node, properties, update_edge, update_node,
-};
 
 const PEOPLE: usize = 24;
 const PAIRS: usize = 16;

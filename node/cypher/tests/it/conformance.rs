@@ -1,11 +1,11 @@
 //! The openCypher TCK, in memory. `node/tests/cluster` runs the same cases over Bolt.
 
+use kotoba_conformance::tck::{self, Database, Failure, Table};
 use kotoba_cypher::{Cell, Error, ErrorKind, Procedures, compile};
 use kotoba_graph::value::Value;
 
 use crate::local::Locality;
 use crate::memory::{Memory, Parameters};
-use crate::tck::{self, Database, Failure, Table};
 
 impl Database for Memory {
     fn set_procedures(&mut self, procedures: Procedures) {

@@ -5,6 +5,7 @@
 
 use std::ops::Range;
 
+use kotoba_conformance::naive::{Graph, INDEXES, random_pair};
 use kotoba_cypher::{Changes, Placement};
 use rand::SeedableRng;
 use rand::rngs::StdRng;
@@ -13,7 +14,6 @@ use rand::seq::IndexedRandom;
 use crate::examples::rows_text;
 use crate::local::Locality;
 use crate::memory::{Memory, Parameters};
-use crate::naive::{Graph, INDEXES, random_pair};
 
 const STATEMENTS_OF_A_GRAPH: usize = 48;
 

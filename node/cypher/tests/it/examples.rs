@@ -1,9 +1,9 @@
 //! What the TCK does not ask: the statements of `examples.txt`, transactions of several statements, and the number of round trips.
 
+use kotoba_conformance::tck::notation::Written;
 use kotoba_cypher::{Changes, compile};
 
 use crate::memory::{Memory, Outcome, Parameters};
-use crate::tck::notation::Written;
 
 pub fn rows_text(outcome: &Outcome) -> String {
     let rows = outcome

@@ -10,7 +10,5 @@ mod indexes;
 mod limits;
 mod local;
 mod memory;
-mod naive;
 mod paging;
 mod plans;
-mod tck;

@@ -9,8 +9,7 @@ use kotoba_cypher::{
     Placement, Plan, Planning, Procedures, Reply, Request, Rules, Run, SAMPLE_NODES, Statistics, Step, compile_for,
 };
 use kotoba_graph::count::Counts;
-use kotoba_graph::id::ALL_SLOTS;
-use kotoba_graph::id::Slot;
+use kotoba_graph::id::{ALL_SLOTS, Slot};
 use kotoba_graph::key;
 use kotoba_graph::key::Key;
 use kotoba_graph::operation::{self, Write};

@@ -4,15 +4,15 @@ use std::path::{Path, PathBuf};
 use std::process::Child;
 
 use kotoba_graph::change::time_text;
+use kotoba_harness::bolt::{Bolt, map};
+use kotoba_harness::cluster::Cluster;
+use kotoba_harness::command::{ended, kill};
+use kotoba_harness::wait::{ensure, run, until};
 
 use super::follower::Pair;
 use super::{command, done, files, fill, graph, lines, refused};
 use crate::changes::recording;
 use crate::changes::workload::{Workload, execute};
-use crate::cluster::Cluster;
-use crate::command::{ended, kill};
-use crate::cypher::bolt::{Bolt, map};
-use crate::wait::{ensure, run, until};
 
 pub fn archiver(cluster: &Cluster, folder: &Path) -> Child {
     command(cluster, folder, "backup archive store --interval-s 1")

@@ -4,6 +4,10 @@ use bytes::Bytes;
 use kotoba_graph::id::EntityId;
 use kotoba_graph::key;
 use kotoba_graph::record::NodeRecord;
+use kotoba_harness::cluster::Cluster;
+use kotoba_harness::graph::{create_node, find_nodes};
+use kotoba_harness::simulation::simulate;
+use kotoba_harness::wait::{PATIENCE, becomes};
 use kotoba_proto::cluster::BackupCalls;
 use kotoba_proto::v1::restore_status::State;
 use kotoba_proto::v1::{BackupSnapshot, BeginRestoreRequest, IngestRequest, NoteLoadedRequest, ReadBackupRequest};
@@ -11,9 +15,6 @@ use kotoba_state::ids::Timestamp;
 use kotoba_state::kv::LivePair;
 
 use super::holds;
-use crate::cluster::Cluster;
-use crate::graph::{create_node, find_nodes};
-use crate::wait::{PATIENCE, becomes, run};
 
 fn pair(key: &[u8], commit_ts: u64, value: &[u8]) -> Vec<u8> {
     let (mut pairs, commit_ts) = (Vec::new(), Timestamp(commit_ts));
@@ -31,7 +32,7 @@ fn says<T>(answer: Result<T, kotoba_proto::ClusterError>, words: &str) {
 
 #[test]
 fn reads_outside_an_issued_snapshot_of_this_cluster_are_refused() {
-    run(async {
+    simulate(async {
         let cluster = Cluster::of(1).await;
         let calls = BackupCalls(cluster.client());
         says(calls.open(String::new()).await, "an id has");
@@ -66,7 +67,7 @@ fn reads_outside_an_issued_snapshot_of_this_cluster_are_refused() {
 
 #[test]
 fn unsound_pairs_reach_no_log_and_a_cluster_with_another_digest_stays_closed() {
-    run(async {
+    simulate(async {
         let cluster = Cluster::of(1).await;
         let calls = BackupCalls(cluster.client());
         let begin = |change: fn(&mut BeginRestoreRequest)| {

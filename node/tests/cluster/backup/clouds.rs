@@ -11,15 +11,15 @@ use axum::body::Bytes;
 use axum::http::{HeaderMap, HeaderValue, Method, StatusCode, Uri, header};
 use axum::routing::{get, post};
 use data_encoding::{BASE64, BASE64URL_NOPAD};
+use kotoba_harness::cluster::Cluster;
+use kotoba_harness::command::ended;
+use kotoba_harness::wait::{ensure, run, until};
 use serde_json::json;
 use tokio::net::{TcpListener, TcpStream};
 
 use super::seaweed::make_certificate;
 use super::{command, done, fill, graph, lines, refused};
 use crate::changes::recording;
-use crate::cluster::Cluster;
-use crate::command::ended;
-use crate::wait::{ensure, run, until};
 
 const GOOGLE_TOKEN: &str = "token-of-the-pod";
 const GOOGLE_ACCOUNT: &str = "backups@project.test";

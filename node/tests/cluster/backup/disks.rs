@@ -4,14 +4,14 @@ use std::collections::BTreeMap;
 use std::fs;
 use std::path::{Path, PathBuf};
 
+use kotoba_harness::cluster::Cluster;
+use kotoba_harness::command::ended;
+use kotoba_harness::disks::state_file;
+use kotoba_harness::simulation::simulate;
+use kotoba_harness::writer::Writer;
 use kotoba_state::ids::{GroupId, PartitionId};
 
 use super::{command, done, fill, graph, refused};
-use crate::cluster::Cluster;
-use crate::command::ended;
-use crate::disks::state_file;
-use crate::wait::run;
-use crate::writer::Writer;
 
 fn content(directory: &Path) -> BTreeMap<PathBuf, blake3::Hash> {
     let entries = fs::read_dir(directory).unwrap().map(|entry| entry.unwrap().path());
@@ -34,7 +34,7 @@ fn from_disks(cluster: &Cluster, members: &[u64]) -> String {
 
 #[test]
 fn the_last_of_three_disks_gives_a_sound_graph_and_is_not_changed() {
-    run(async {
+    simulate(async {
         let (mut source, folder) = (Cluster::of(3).await, tempfile::tempdir().unwrap());
         let folder = folder.path();
         fill(&source.client(), 5).await;
@@ -79,7 +79,7 @@ fn the_last_of_three_disks_gives_a_sound_graph_and_is_not_changed() {
 
 #[test]
 fn a_majority_of_the_disks_has_every_acknowledged_write_also_where_one_is_behind_and_damaged() {
-    run(async {
+    simulate(async {
         let (mut source, folder) = (Cluster::of(3).await, tempfile::tempdir().unwrap());
         let writer = Writer::start(source.client(), "W");
         writer.progress(40).await;
@@ -100,10 +100,10 @@ fn a_majority_of_the_disks_has_every_acknowledged_write_also_where_one_is_behind
         let (nodes, edges) = graph(&target.client(), None).await;
         let is_certain = |id: &u64| !ledger.uncertain.contains(id);
         for (id, cid) in ledger.nodes.iter().filter(|(id, _)| is_certain(id)) {
-            assert_eq!(crate::graph::cid(&nodes[id].cid), *cid);
+            assert_eq!(kotoba_harness::graph::cid(&nodes[id].cid), *cid);
         }
         for (id, edge) in ledger.edges.iter().filter(|(id, _)| is_certain(id)) {
-            assert_eq!(crate::graph::cid(&edges[id].cid), edge.cid);
+            assert_eq!(kotoba_harness::graph::cid(&edges[id].cid), edge.cid);
         }
         assert!(
             ledger
@@ -117,7 +117,7 @@ fn a_majority_of_the_disks_has_every_acknowledged_write_also_where_one_is_behind
 
 #[test]
 fn backups_across_a_doubling_and_from_the_disks_after_it_hold_the_whole_graph() {
-    run(async {
+    simulate(async {
         let (mut source, folder) = (Cluster::of(1).await, tempfile::tempdir().unwrap());
         super::fill(&source.client(), 10).await;
         let whole = graph(&source.client(), None).await;

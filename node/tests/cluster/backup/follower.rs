@@ -5,6 +5,12 @@ use std::process::Child;
 use std::time::Duration;
 
 use kotoba_graph::change::Batch;
+use kotoba_harness::bolt::{Bolt, COMMIT, last_word};
+use kotoba_harness::cluster::{CLUSTER, Cluster};
+use kotoba_harness::command::{end_of, health_says, kill, outcome_of, stderr};
+use kotoba_harness::graph::create_node;
+use kotoba_harness::settings::Pace;
+use kotoba_harness::wait::{ensure, run, until};
 use kotoba_proto::cluster::ChangeCalls;
 use kotoba_proto::v1::ReadChangesRequest;
 use kotoba_proto::{ClusterError, KotobaCluster};
@@ -14,12 +20,6 @@ use tempfile::TempDir;
 use super::{command, done, fill, graph, refused};
 use crate::changes::workload::{Workload, execute};
 use crate::changes::{HOUR_S, enable, recording};
-use crate::cluster::{CLUSTER, Cluster};
-use crate::command::{end_of, health_says, kill, outcome_of, stderr};
-use crate::cypher::bolt::{Bolt, COMMIT, last_word};
-use crate::graph::create_node;
-use crate::settings::Pace;
-use crate::wait::{ensure, run, until};
 
 const RULES: &str = "SHOW INDEXES YIELD name, type, state WHERE type <> 'LOOKUP' RETURN name, state ORDER BY name";
 
@@ -208,7 +208,8 @@ fn a_switchover_that_is_killed_at_any_moment_loses_nothing_and_never_has_two_wri
         let mut lifetime = Duration::from_millis(20);
         loop {
             let mut promotion = pair.follow("promote").spawn().unwrap();
-            let ended = crate::wait::becomes(|| false, lifetime).await || promotion.try_wait().unwrap().is_some();
+            let ended =
+                kotoba_harness::wait::becomes(|| false, lifetime).await || promotion.try_wait().unwrap().is_some();
             if !ended {
                 promotion.kill().unwrap();
             }

@@ -1,10 +1,11 @@
 //! What the commands do differently as jobs of the operator.
 
+use kotoba_harness::command::{end_of, kill};
+use kotoba_harness::wait::run;
+
 use super::archive::archived;
 use super::{command, done};
 use crate::changes::recording;
-use crate::command::{end_of, kill};
-use crate::wait::run;
 
 #[test]
 fn only_the_archiver_of_a_job_ends_when_its_store_keeps_failing() {
@@ -18,7 +19,10 @@ fn only_the_archiver_of_a_job_ends_when_its_store_keeps_failing() {
                 .unwrap()
         };
         done(command(&source, folder, "backup create store")).await;
-        let obstacle = folder.join("store").join(crate::cluster::CLUSTER).join("changes");
+        let obstacle = folder
+            .join("store")
+            .join(kotoba_harness::cluster::CLUSTER)
+            .join("changes");
         std::fs::write(&obstacle, "").unwrap();
 
         let by_hand = archiver("");

@@ -15,13 +15,12 @@ use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
 use std::process::{Command, Output};
 
+use kotoba_harness::cluster::{CLUSTER, Cluster};
+use kotoba_harness::command::{ended, kotoba, stderr};
+use kotoba_harness::graph::{create_edge, create_node, edges, edges_of, find_edges, find_nodes, nodes};
 use kotoba_proto::v1::{Direction, Edge, Node};
 use kotoba_proto::{KotobaCluster, Options};
 use serde_json::Value;
-
-use crate::cluster::{CLUSTER, Cluster};
-use crate::command::{ended, kotoba, stderr};
-use crate::graph::{create_edge, create_node, edges, edges_of, find_edges, find_nodes, nodes};
 
 /// With ids and content ids.
 type Graph = (BTreeMap<u64, Node>, BTreeMap<u64, Edge>);
@@ -29,6 +28,10 @@ type Graph = (BTreeMap<u64, Node>, BTreeMap<u64, Edge>);
 /// Its output is JSON. No credentials but the test's own can be found.
 fn command(cluster: &Cluster, folder: &Path, line: &str) -> Command {
     let mut command = kotoba(cluster, folder, line.split(' ').chain(["-o", "json"]));
+    // A simulation reaches no object store.
+    if kotoba_simulator::is_active() {
+        return command;
+    }
     for (name, _) in std::env::vars().filter(|(name, _)| name.starts_with("AWS_")) {
         command.env_remove(name);
     }

@@ -3,18 +3,19 @@
 use std::path::Path;
 use std::process::Child;
 
+use kotoba_harness::cluster::Cluster;
+use kotoba_harness::command::{end_of, ended, kill, outcome_of};
+use kotoba_harness::graph::{create_node, find_nodes, update_node};
+use kotoba_harness::settings::Pace;
+use kotoba_harness::simulation::simulate;
+use kotoba_harness::wait::{PATIENCE, becomes, run, until};
+use kotoba_harness::writer::Writer;
 use kotoba_proto::v1::restore_status::State;
 use kotoba_proto::v1::{Consistency, MemberState};
 use kotoba_proto::{ClusterError, Options};
 use rustix::process::{Pid, Signal, kill_process};
 
 use super::{command, done, files, fill, graph, holds, lines, refused};
-use crate::cluster::Cluster;
-use crate::command::{end_of, ended, kill, outcome_of};
-use crate::graph::{create_node, find_nodes, update_node};
-use crate::settings::Pace;
-use crate::wait::{PATIENCE, becomes, run, until};
-use crate::writer::Writer;
 
 const UNIQUE: &str = "CREATE CONSTRAINT items FOR (i:Item) REQUIRE i.n IS UNIQUE";
 
@@ -131,7 +132,7 @@ fn a_backup_that_was_killed_goes_on_with_its_snapshot_unless_that_is_gone() {
 #[test]
 #[ignore = "takes long: make soak runs it"]
 fn a_restore_that_meets_damage_keeps_the_cluster_closed_and_goes_on_behind_a_crash_of_all_members() {
-    run(async {
+    simulate(async {
         let (source, folder) = (
             Cluster::with(Pace::default(), 1, 16).await,
             tempfile::tempdir().unwrap(),
@@ -219,7 +220,7 @@ fn a_restore_that_meets_damage_keeps_the_cluster_closed_and_goes_on_behind_a_cra
 /// Members remember timestamps and snapshots from before the restore.
 #[test]
 fn right_behind_a_restore_every_member_reads_and_changes_the_restored_graph() {
-    run(async {
+    simulate(async {
         let (mut source, folder) = (Cluster::of(1).await, tempfile::tempdir().unwrap());
         // Its timestamps go on in another window, far above those of a new cluster.
         source.restart(1).await;

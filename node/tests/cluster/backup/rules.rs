@@ -2,6 +2,10 @@
 
 use std::path::Path;
 
+use kotoba_harness::bolt::Bolt;
+use kotoba_harness::cluster::Cluster;
+use kotoba_harness::command::{kill, outcome_of};
+use kotoba_harness::wait::run;
 use kotoba_proto::cluster::ChangeCalls;
 
 use super::archive::{archived, archiver};
@@ -9,10 +13,6 @@ use super::follower::{Pair, batch_after, first_batch};
 use super::{command, done};
 use crate::changes::recording;
 use crate::changes::workload::execute;
-use crate::cluster::Cluster;
-use crate::command::{kill, outcome_of};
-use crate::cypher::bolt::Bolt;
-use crate::wait::run;
 
 const UNIQUE_MAIL: &str = "CREATE CONSTRAINT mail FOR (u:User) REQUIRE u.mail IS UNIQUE";
 const LAST_STEP: &str = "MATCH (s:Step) RETURN max(s.number)";

@@ -4,12 +4,12 @@ use std::sync::atomic::Ordering;
 use std::time::Duration;
 
 use futures::{StreamExt, stream};
+use kotoba_harness::cluster::{CLUSTER, Cluster};
+use kotoba_harness::command::{ended, stderr};
+use kotoba_harness::wait::run;
 
 use super::seaweed::{Fault, SECRET, Seaweed, program};
 use super::{command, done, fill, graph, lines, refused};
-use crate::cluster::{CLUSTER, Cluster};
-use crate::command::{ended, stderr};
-use crate::wait::run;
 
 const STORE: &str = "s3://backups/graphs/one";
 

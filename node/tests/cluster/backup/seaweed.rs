@@ -7,11 +7,10 @@ use std::sync::atomic::{AtomicUsize, Ordering};
 use std::sync::{Arc, Mutex};
 use std::time::Duration;
 
+use kotoba_harness::wait::{ensure, until};
 use tempfile::TempDir;
 use tokio::io::{AsyncReadExt, AsyncWriteExt};
 use tokio::net::{TcpListener, TcpStream};
-
-use crate::wait::{ensure, until};
 
 pub const KEY: &str = "key";
 pub const SECRET: &str = "secret-of-the-test";

@@ -1,8 +1,9 @@
 //! The shape of events, their order within a transaction, and selectors.
 
+use kotoba_harness::bolt::{Bolt, last_word, rows_text};
+use kotoba_harness::wait::run;
+
 use super::{after, changes, field, position, recording, text};
-use crate::cypher::bolt::{Bolt, last_word, rows_text};
-use crate::wait::run;
 
 fn shown(bolt: &mut Bolt, from: &str, selectors: &str, returned: &str) -> String {
     let statement =

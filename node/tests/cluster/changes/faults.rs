@@ -4,12 +4,13 @@
 use std::collections::BTreeMap;
 
 use kotoba_graph::value::Value;
+use kotoba_harness::bolt::{Bolt, map};
+use kotoba_harness::cluster::Cluster;
+use kotoba_harness::simulation::simulate;
+use kotoba_harness::wait::until;
 
 use super::workload::{Workload, execute};
 use super::{Change, after, changes_of, field, position, recording, text};
-use crate::cluster::Cluster;
-use crate::cypher::bolt::{Bolt, map};
-use crate::wait::{run, until};
 
 const GRAPH: &str = "CALL () { MATCH (x) RETURN x UNION ALL MATCH ()-[x]->() RETURN x } \
     RETURN elementId(x) AS id, cid(x) ORDER BY id";
@@ -142,11 +143,11 @@ async fn replay_under_faults(rounds: u64) {
 #[test]
 #[ignore = "takes long: make soak runs it"]
 fn the_changes_equal_the_graph_under_crashes_moves_and_index_builds() {
-    run(replay_under_faults(3));
+    simulate(replay_under_faults(3));
 }
 
 #[test]
 #[ignore = "takes long: make soak runs it"]
 fn the_changes_equal_the_graph_under_many_crashes() {
-    run(replay_under_faults(15));
+    simulate(replay_under_faults(15));
 }

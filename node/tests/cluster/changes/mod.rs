@@ -8,13 +8,12 @@ pub mod workload;
 
 use std::collections::BTreeMap;
 
+use kotoba_conformance::tck::Failure;
 use kotoba_graph::value::Value;
+use kotoba_harness::bolt::Bolt;
+use kotoba_harness::cluster::{Cluster, PARTITIONS};
+use kotoba_harness::settings::Pace;
 use kotoba_proto::cluster::ChangeCalls;
-
-use crate::cluster::{Cluster, PARTITIONS};
-use crate::cypher::bolt::Bolt;
-use crate::cypher::tck::Failure;
-use crate::settings::Pace;
 
 pub const HOUR_S: u32 = 3_600;
 const QUERY: &str = "CALL db.cdc.query($from)";

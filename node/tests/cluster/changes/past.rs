@@ -2,13 +2,12 @@
 
 use kotoba_graph::change::time_text;
 use kotoba_graph::value::{DateTime, Value};
+use kotoba_harness::bolt::{BEGIN, Bolt, COMMIT, last_word, map};
+use kotoba_harness::cluster::Cluster;
+use kotoba_harness::command::{ended, kotoba};
+use kotoba_harness::wait::{run, until};
 use kotoba_state::ids::Timestamp;
 use kotoba_state::meta::timeline;
-
-use crate::cluster::Cluster;
-use crate::command::{ended, kotoba};
-use crate::cypher::bolt::{BEGIN, Bolt, COMMIT, last_word, map};
-use crate::wait::{run, until};
 
 const NAMES: &str = "MATCH (n:Town) RETURN n.name";
 

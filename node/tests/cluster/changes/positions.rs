@@ -2,13 +2,14 @@
 
 use kotoba_graph::change::Position;
 use kotoba_graph::value::Value;
+use kotoba_harness::bolt::{BEGIN, Bolt, COMMIT, DISCARD, PULL, RUN, last_word, map};
+use kotoba_harness::cluster::{CLUSTER, Cluster};
+use kotoba_harness::command::{health_says, outcome_of};
+use kotoba_harness::simulation::simulate;
+use kotoba_harness::wait::{ensure, until};
 use kotoba_proto::cluster::ChangeCalls;
 
 use super::{Change, HOUR_S, QUERY, after, changes, changes_of, enable, position, recording};
-use crate::cluster::{CLUSTER, Cluster};
-use crate::command::{health_says, outcome_of};
-use crate::cypher::bolt::{BEGIN, Bolt, COMMIT, DISCARD, PULL, RUN, last_word, map};
-use crate::wait::{ensure, run, until};
 
 /// Takes one batch in a transaction of WRITE mode, and discards the rest. Without a change, it moves to the current position.
 fn poll(bolt: &mut Bolt, from: &mut String, batch: i64) -> Vec<Change> {
@@ -33,7 +34,7 @@ fn refusal(bolt: &mut Bolt, from: &str) -> (String, String) {
 
 #[test]
 fn a_consumer_that_polls_in_batches_goes_on_from_inside_a_transaction_of_ten_thousand_changes() {
-    run(async {
+    simulate(async {
         let cluster = recording(1).await;
         let bolt = &mut Bolt::connect(cluster.bolt(1));
         let start = position(bolt, "current");
@@ -67,7 +68,7 @@ fn a_consumer_that_polls_in_batches_goes_on_from_inside_a_transaction_of_ten_tho
 
 #[test]
 fn bad_positions_and_a_pause_are_refused_with_what_to_do() {
-    run(async {
+    simulate(async {
         let cluster = Cluster::of(1).await;
         let bolt = &mut Bolt::connect(cluster.bolt(1));
         let (code, message) = refusal(bolt, "");
@@ -131,7 +132,7 @@ async fn becomes_too_old(bolt: &mut Bolt, from: &str) {
 
 #[test]
 fn changes_outlive_the_history_and_go_after_their_retention_or_when_a_disk_is_full() {
-    run(async {
+    simulate(async {
         let cluster = recording(1).await;
         let bolt = &mut Bolt::connect(cluster.bolt(1));
         let start = position(bolt, "current");
@@ -159,7 +160,7 @@ fn changes_outlive_the_history_and_go_after_their_retention_or_when_a_disk_is_fu
 
 #[test]
 fn the_command_prints_changes_from_a_position_or_a_timestamp() {
-    run(async {
+    simulate(async {
         let cluster = recording(1).await;
         let bolt = &mut Bolt::connect(cluster.bolt(1));
         bolt.query("CREATE (:Person {name: 'A\\u001b[31mda'})");
@@ -192,7 +193,7 @@ fn the_command_prints_changes_from_a_position_or_a_timestamp() {
 
 #[test]
 fn a_consumer_at_the_level_eventual_gets_each_change_once() {
-    run(async {
+    simulate(async {
         let cluster = recording(3).await;
         let writer = &mut Bolt::connect(cluster.bolt(1));
         let mut consumers = [1, 2, 3].map(|member| Bolt::connect_at_level(cluster.bolt(member), "eventual"));

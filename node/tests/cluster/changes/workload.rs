@@ -3,13 +3,13 @@
 use std::sync::Arc;
 use std::sync::atomic::{AtomicU64, Ordering};
 
+use kotoba_harness::simulation::throttle;
+use kotoba_harness::wait::until_count;
 use kotoba_proto::{ClusterError, KotobaCluster};
 use rand::rngs::StdRng;
 use rand::{Rng, SeedableRng};
 use tokio::task::JoinSet;
 use tokio_util::sync::CancellationToken;
-
-use crate::wait::until_count;
 
 const CLIENTS: u64 = 3;
 const KEYS: i64 = 30;
@@ -48,6 +48,7 @@ impl Workload {
             clients.spawn(async move {
                 let mut random = StdRng::seed_from_u64(seed);
                 while !stop.is_cancelled() {
+                    throttle().await;
                     let statement = STATEMENTS[random.random_range(0..STATEMENTS.len())];
                     let keys = [(); 2].map(|()| random.random_range(0..KEYS));
                     committed.fetch_add(

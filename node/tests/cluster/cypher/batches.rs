@@ -3,10 +3,9 @@
 use std::collections::BTreeMap;
 
 use kotoba_graph::value::Value;
-
-use super::bolt::{Bolt, PULL, RUN, map};
-use crate::cluster::Cluster;
-use crate::wait::run;
+use kotoba_harness::bolt::{Bolt, PULL, RUN, map};
+use kotoba_harness::cluster::Cluster;
+use kotoba_harness::wait::run;
 
 const PAIR: &str = "CREATE (:E {i: 1})-[:T {w: 1}]->(:E {i: 2})";
 

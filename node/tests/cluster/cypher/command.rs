@@ -1,8 +1,8 @@
 //! `kotoba query`, and with it Cypher over gRPC.
 
-use crate::cluster::Cluster;
-use crate::command::{ended, kotoba, stderr};
-use crate::wait::run;
+use kotoba_harness::cluster::Cluster;
+use kotoba_harness::command::{ended, kotoba, stderr};
+use kotoba_harness::wait::run;
 
 #[test]
 fn statements_from_arguments_and_files_print_tables_json_and_csv() {

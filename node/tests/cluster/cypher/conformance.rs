@@ -3,13 +3,12 @@
 
 use std::collections::BTreeMap;
 
+use kotoba_conformance::tck::{self, Database, Failure, Table};
 use kotoba_cypher::Procedures;
 use kotoba_graph::value::Value;
-
-use super::bolt::Bolt;
-use super::tck::{self, Database, Failure, Table};
-use crate::cluster::Cluster;
-use crate::settings::Pace;
+use kotoba_harness::bolt::Bolt;
+use kotoba_harness::cluster::Cluster;
+use kotoba_harness::settings::Pace;
 
 struct Remote {
     cluster: Cluster,

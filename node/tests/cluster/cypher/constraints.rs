@@ -1,11 +1,11 @@
 //! When a violated constraint is reported, and what a constraint that cannot be created leaves behind.
 
 use kotoba_graph::schema::{Schema, State};
+use kotoba_harness::bolt::{Bolt, COMMIT, PULL, RUN, last_word, map};
+use kotoba_harness::cluster::Cluster;
+use kotoba_harness::wait::{ensure, run, until};
 
-use super::bolt::{Bolt, COMMIT, PULL, RUN, last_word, map};
 use super::indexes::CHECK;
-use crate::cluster::Cluster;
-use crate::wait::{ensure, run, until};
 
 const UNIQUE: &str = "CREATE CONSTRAINT u IF NOT EXISTS FOR (n:U) REQUIRE n.k IS UNIQUE";
 const VIOLATED: &str = "ConstraintValidationFailed";

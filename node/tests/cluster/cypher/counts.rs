@@ -3,11 +3,11 @@
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::thread;
 
-use super::bolt::Bolt;
-use super::comparison::query;
-use crate::cluster::Cluster;
-use crate::command::{ended, kotoba};
-use crate::wait::{ensure, run, until};
+use kotoba_harness::bolt::Bolt;
+use kotoba_harness::cluster::Cluster;
+use kotoba_harness::command::{ended, kotoba};
+use kotoba_harness::comparison::query;
+use kotoba_harness::wait::{ensure, run, until};
 
 #[test]
 fn kept_counts_equal_scans_at_every_snapshot_beside_writers() {

@@ -3,11 +3,11 @@
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, AtomicUsize, Ordering};
 
-use super::bolt::Bolt;
-use super::comparison::{compare, cycle_indexes, query};
-use crate::cluster::{Cluster, PARTITIONS};
-use crate::settings::Pace;
-use crate::wait::{ensure, run, until};
+use kotoba_harness::bolt::Bolt;
+use kotoba_harness::cluster::{Cluster, PARTITIONS};
+use kotoba_harness::comparison::{compare, cycle_indexes, query};
+use kotoba_harness::settings::Pace;
+use kotoba_harness::wait::{ensure, run, until};
 
 /// These change a property that no random statement reads.
 const WRITES: [&str; 2] = [

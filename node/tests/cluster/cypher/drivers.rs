@@ -3,8 +3,8 @@
 use std::io::{BufRead, BufReader, Write};
 use std::process::{Command, Stdio};
 
-use crate::cluster::Cluster;
-use crate::settings::Pace;
+use kotoba_harness::cluster::Cluster;
+use kotoba_harness::settings::Pace;
 
 /// The driver or its language cannot be had on this machine.
 pub const SKIPPED: i32 = 77;

@@ -1,12 +1,12 @@
 //! The first part of a plan runs on the members that have the partitions.
 
+use kotoba_harness::bolt::Bolt;
+use kotoba_harness::cluster::{Cluster, PARTITIONS};
+use kotoba_harness::comparison::query;
+use kotoba_harness::simulation::simulate;
 use serde_json::{Value, json};
 
-use super::bolt::Bolt;
-use super::comparison::query;
 use super::http::post;
-use crate::cluster::{Cluster, PARTITIONS};
-use crate::wait::run;
 
 const STATEMENTS: [(&str, &str); 5] = [
     (
@@ -35,7 +35,7 @@ fn operator<'a>(plan: &'a Value, name: &str) -> Option<&'a Value> {
 
 #[test]
 fn a_member_without_replicas_sends_fragments_and_needs_none_of_them() {
-    run(async {
+    simulate(async {
         let mut cluster = Cluster::of(3).await;
         let gateway = cluster.add().await;
         cluster.join(gateway, 1).await.unwrap();

@@ -3,13 +3,12 @@
 use std::net::{SocketAddr, TcpStream};
 
 use kotoba_bolt::{MAGIC, Version};
+use kotoba_harness::cluster::Cluster;
+use kotoba_harness::request::{Answer, connect, send};
+use kotoba_harness::wait::run;
 use serde_json::{Value, json};
 use tokio_tungstenite::tungstenite::client::IntoClientRequest;
 use tokio_tungstenite::tungstenite::{self, Message, WebSocket};
-
-use crate::cluster::Cluster;
-use crate::request::{Answer, connect, send};
-use crate::wait::run;
 
 const QUERY: &str = "POST /db/neo4j/query/v2";
 const JSON: &str = "content-type: application/json\r\n";

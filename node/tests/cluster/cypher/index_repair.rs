@@ -6,15 +6,15 @@ use std::thread;
 use kotoba_graph::id::Slot;
 use kotoba_graph::key::index::{marker, without_slot};
 use kotoba_graph::schema::Schema;
+use kotoba_harness::bolt::Bolt;
+use kotoba_harness::cluster::Cluster;
+use kotoba_harness::command::{ended, kotoba, stderr};
+use kotoba_harness::comparison::query;
+use kotoba_harness::wait::run;
 use kotoba_state::kv::{Key, Op};
 use kotoba_transaction::{Coordinator, Writes};
 
-use super::bolt::Bolt;
-use super::comparison::query;
 use super::indexes::CHECK;
-use crate::cluster::Cluster;
-use crate::command::{ended, kotoba, stderr};
-use crate::wait::run;
 
 /// The first slot of the last of four partitions.
 const LAST_PARTITION: u16 = 3_072;

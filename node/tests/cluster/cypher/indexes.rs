@@ -4,15 +4,15 @@ use std::future::ready;
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::thread;
 
+use kotoba_harness::bolt::{Bolt, COMMIT, last_word};
+use kotoba_harness::cluster::Cluster;
+use kotoba_harness::command::{ended, kotoba, stderr};
+use kotoba_harness::comparison::query;
+use kotoba_harness::graph::{create_edge, create_node, find_nodes, nodes, update_node};
+use kotoba_harness::simulation::simulate;
+use kotoba_harness::wait::{PATIENCE, run, until_count};
 use kotoba_proto::v1::property_filter::Test;
 use kotoba_proto::v1::{DeleteNode, FindEdges, FindNodes, PropertyFilter};
-
-use super::bolt::{Bolt, COMMIT, last_word};
-use super::comparison::query;
-use crate::cluster::Cluster;
-use crate::command::{ended, kotoba, stderr};
-use crate::graph::{create_edge, create_node, find_nodes, nodes, update_node};
-use crate::wait::{PATIENCE, run, until_count};
 
 pub const CHECK: &str = "CALL kotoba.checkIndexes() YIELD missing, surplus RETURN count(*), sum(missing), sum(surplus)";
 
@@ -67,7 +67,7 @@ fn rules_are_created_refused_and_dropped_in_the_words_of_neo4j() {
 #[test]
 #[ignore = "takes long: make soak runs it"]
 fn an_index_that_is_built_beside_writers_and_across_a_crash_of_its_builder_is_complete() {
-    run(async {
+    simulate(async {
         let mut cluster = Cluster::of(3).await;
         cluster.lead_all_from(3).await;
         let (mut bolt, has_ended) = (Bolt::connect(cluster.bolt(1)), AtomicBool::new(false));

@@ -1,14 +1,15 @@
 //! Transactions that need several log entries in one partition.
 
-use super::bolt::Bolt;
+use kotoba_harness::bolt::Bolt;
+use kotoba_harness::cluster::Cluster;
+use kotoba_harness::settings::Pace;
+use kotoba_harness::simulation::simulate;
+
 use super::transactions::commit;
-use crate::cluster::Cluster;
-use crate::settings::Pace;
-use crate::wait::run;
 
 #[test]
 fn a_transaction_of_many_log_entries_is_atomic_and_durable() {
-    run(async {
+    simulate(async {
         let mut cluster = Cluster::with(Pace::default(), 3, 1).await;
         let [mut bolt, mut other] = [1, 2].map(|member| Bolt::connect(cluster.bolt(member)));
         let text = "x".repeat(6_000);

@@ -6,10 +6,10 @@ use std::io::{BufRead, BufReader, Write};
 use std::net::{TcpListener, TcpStream};
 use std::sync::{Arc, Mutex};
 
-use super::bolt::Bolt;
-use crate::cluster::Cluster;
-use crate::settings::Pace;
-use crate::wait::run;
+use kotoba_harness::bolt::Bolt;
+use kotoba_harness::cluster::Cluster;
+use kotoba_harness::settings::Pace;
+use kotoba_harness::wait::run;
 
 /// A web server on loopback, which notes the paths that it is asked for.
 struct Server {

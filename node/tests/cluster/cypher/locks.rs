@@ -4,12 +4,13 @@ use std::sync::atomic::{AtomicBool, Ordering};
 use std::thread::{self, JoinHandle};
 
 use kotoba_graph::id::EntityId;
+use kotoba_harness::bolt::Bolt;
+use kotoba_harness::cluster::Cluster;
+use kotoba_harness::graph::update_node;
+use kotoba_harness::simulation::simulate;
+use kotoba_harness::wait::{PATIENCE, becomes, ensure, run, until};
 
-use super::bolt::Bolt;
 use super::transactions::commit;
-use crate::cluster::Cluster;
-use crate::graph::update_node;
-use crate::wait::{PATIENCE, becomes, ensure, run, until};
 
 const INCREMENT: &str = "MATCH (c:C {id: 0}) SET c.n = c.n + 1 RETURN c.n";
 
@@ -50,7 +51,7 @@ async fn blocked_for(observer: &mut Bolt, seconds: u8) -> String {
 
 #[test]
 fn plain_transactions_that_return_a_shared_counter_queue_for_it() {
-    run(async {
+    simulate(async {
         let (cluster, [mut bolt, ..]) = with_counters().await;
         let clients = [1, 2, 3, 1].map(|member| {
             let mut bolt = Bolt::connect(cluster.bolt(member));
@@ -71,7 +72,7 @@ fn plain_transactions_that_return_a_shared_counter_queue_for_it() {
 
 #[test]
 fn a_writer_of_many_nodes_commits_beside_writers_of_single_ones() {
-    run(async {
+    simulate(async {
         let (_cluster, [mut large, others @ ..]) = with_counters().await;
         large.query("UNWIND range(2, 499) AS id CREATE (:C {id: id, n: 0})");
         let is_over = &AtomicBool::new(false);
@@ -108,7 +109,7 @@ fn a_writer_of_many_nodes_commits_beside_writers_of_single_ones() {
 
 #[test]
 fn an_explicit_lock_excludes_others_and_shows_them_what_its_holder_wrote() {
-    run(async {
+    simulate(async {
         let (_cluster, [mut first, mut second, mut observer]) = with_counters().await;
         let ways = [
             "SET c._lock = true",
@@ -140,7 +141,7 @@ fn an_explicit_lock_excludes_others_and_shows_them_what_its_holder_wrote() {
 
 #[test]
 fn workers_that_lock_the_next_job_do_each_job_once() {
-    run(async {
+    simulate(async {
         let (_cluster, mut workers) = with_counters().await;
         workers[0].query("UNWIND range(1, 12) AS i CREATE (:Job {i: i})");
         let workers = workers.map(|mut bolt| {
@@ -161,7 +162,7 @@ fn workers_that_lock_the_next_job_do_each_job_once() {
 
 #[test]
 fn a_typed_update_waits_for_an_explicit_lock() {
-    run(async {
+    simulate(async {
         let (cluster, [mut holder, ..]) = with_counters().await;
         holder.begin();
         let id = holder.query(&format!("{} RETURN id(c)", lock(0))).parse().unwrap();
@@ -182,7 +183,7 @@ fn a_typed_update_waits_for_an_explicit_lock() {
 
 #[test]
 fn a_silent_client_loses_the_locks_that_it_has_not_asked_for() {
-    run(async {
+    simulate(async {
         let (_cluster, [mut silent, mut other, _]) = with_counters().await;
         silent.begin();
         assert_eq!(silent.query(INCREMENT), "1");
@@ -193,7 +194,7 @@ fn a_silent_client_loses_the_locks_that_it_has_not_asked_for() {
 
 #[test]
 fn a_deadlock_fails_one_side() {
-    run(async {
+    simulate(async {
         let (_cluster, [mut one, mut other, _]) = with_counters().await;
         for (bolt, id) in [(&mut one, 0), (&mut other, 1)] {
             bolt.begin();
@@ -208,7 +209,7 @@ fn a_deadlock_fails_one_side() {
 
 #[test]
 fn transactions_that_write_in_opposite_orders_all_commit() {
-    run(async {
+    simulate(async {
         let (cluster, [mut bolt, ..]) = with_counters().await;
         let clients = std::array::from_fn::<_, 10, _>(|client| {
             let mut bolt = Bolt::connect(cluster.bolt(client as u64 % 3 + 1));
@@ -230,7 +231,7 @@ fn transactions_that_write_in_opposite_orders_all_commit() {
 
 #[test]
 fn a_lock_ends_with_its_leader_and_with_its_member() {
-    run(async {
+    simulate(async {
         let (mut cluster, [mut holder, mut other, _]) = with_counters().await;
         cluster.lead_all_from(2).await;
         holder.begin();

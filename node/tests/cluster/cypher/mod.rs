@@ -1,9 +1,7 @@
 //! Cypher on real members: over Bolt, over gRPC, and from the command line.
 
 mod batches;
-pub mod bolt;
 mod command;
-mod comparison;
 mod conformance;
 mod constraints;
 mod counts;
@@ -23,8 +21,6 @@ mod replay;
 mod search;
 mod shell;
 mod status;
-#[path = "../../../cypher/tests/it/tck/mod.rs"]
-pub mod tck;
 mod tools;
 mod transactions;
 mod values;

@@ -1,10 +1,9 @@
 //! Warnings about unknown names and cartesian products, and the settings by which a driver switches them off.
 
 use kotoba_graph::value::Value;
-
-use super::bolt::{Bolt, PULL, RUN, map};
-use crate::cluster::Cluster;
-use crate::wait::run;
+use kotoba_harness::bolt::{Bolt, PULL, RUN, map};
+use kotoba_harness::cluster::Cluster;
+use kotoba_harness::wait::run;
 
 /// Returns the last word of the code of each notification.
 fn notifications(bolt: &mut Bolt, statement: &str, settings: Value) -> String {

@@ -6,15 +6,15 @@ use std::path::Path;
 use std::process::{Child, Command};
 use std::time::{Duration, Instant};
 
+use kotoba_conformance::naive::{Graph, INDEXES, random_pair};
+use kotoba_harness::cluster::Cluster;
+use kotoba_harness::host::Addresses;
+use kotoba_harness::settings::Pace;
 use rand::SeedableRng;
 use rand::rngs::StdRng;
 use tokio::runtime::Runtime;
 
-use super::comparison::naive::{Graph, INDEXES, random_pair};
 use super::drivers::SKIPPED;
-use crate::cluster::Cluster;
-use crate::process::Addresses;
-use crate::settings::Pace;
 
 const RANDOM_GRAPHS: u64 = 40;
 const CHANGES_PER_GRAPH: usize = 14;

@@ -5,10 +5,9 @@ use std::net::TcpStream;
 use std::time::{Duration, Instant};
 
 use kotoba_graph::value::{Date, Value};
-
-use super::bolt::{BEGIN, Bolt, COMMIT, DISCARD, HELLO, PULL, RESET, RUN, last_word, map, rows_text};
-use crate::cluster::Cluster;
-use crate::wait::{ensure, run, until};
+use kotoba_harness::bolt::{BEGIN, Bolt, COMMIT, DISCARD, HELLO, PULL, RESET, RUN, last_word, map, rows_text};
+use kotoba_harness::cluster::Cluster;
+use kotoba_harness::wait::{ensure, run, until};
 
 const ENDLESS: &str = "UNWIND range(1, 9223372036854775807) AS i RETURN count(*)";
 

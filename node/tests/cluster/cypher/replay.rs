@@ -1,8 +1,9 @@
 //! A transaction conflicts only with changes of what it has read, and commits if those change none of its results.
 
+use kotoba_harness::wait::run;
+
 use super::locks::with_counters;
 use super::transactions::commit;
-use crate::wait::run;
 
 #[test]
 fn a_transaction_commits_at_a_newer_snapshot_with_the_values_that_its_client_saw() {

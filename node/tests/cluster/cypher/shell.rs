@@ -5,11 +5,11 @@ use std::path::PathBuf;
 use std::process::Command;
 use std::time::Duration;
 
-use super::bolt::Bolt;
-use crate::cluster::Cluster;
-use crate::command::{ended, kotoba, stderr};
-use crate::settings::Pace;
-use crate::wait::{PATIENCE, becomes, run, until};
+use kotoba_harness::bolt::Bolt;
+use kotoba_harness::cluster::Cluster;
+use kotoba_harness::command::{ended, kotoba, stderr};
+use kotoba_harness::settings::Pace;
+use kotoba_harness::wait::{PATIENCE, becomes, run, until};
 
 #[test]
 fn behind_a_pipe_it_writes_plain_rows_and_stops_at_the_first_error() {

@@ -1,13 +1,14 @@
 //! `kotoba.status()`.
 
-use super::bolt::Bolt;
-use crate::cluster::Cluster;
-use crate::settings::Pace;
-use crate::wait::{run, until};
+use kotoba_harness::bolt::Bolt;
+use kotoba_harness::cluster::Cluster;
+use kotoba_harness::settings::Pace;
+use kotoba_harness::simulation::simulate;
+use kotoba_harness::wait::until;
 
 #[test]
 fn it_tells_of_a_failed_member_and_answers_without_a_majority() {
-    run(async {
+    simulate(async {
         let mut cluster = Cluster::with(Pace::with_quick_detection(), 3, 4).await;
         let address = cluster.bolt(1);
         let becomes = async |returned: &str, expected: &str| {

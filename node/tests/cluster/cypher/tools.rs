@@ -2,9 +2,10 @@
 
 use std::process::Command;
 
+use kotoba_harness::cluster::Cluster;
+use kotoba_harness::wait::run;
+
 use super::drivers::SKIPPED;
-use crate::cluster::Cluster;
-use crate::wait::run;
 
 #[test]
 fn neomodel_langchain_and_graphrag_find_what_they_look_for() {

@@ -3,9 +3,10 @@
 use std::thread;
 use std::time::{Duration, Instant};
 
-use super::bolt::{Bolt, COMMIT, ROLLBACK, last_word};
-use crate::cluster::Cluster;
-use crate::wait::{PATIENCE, becomes, run};
+use kotoba_harness::bolt::{Bolt, COMMIT, ROLLBACK, last_word};
+use kotoba_harness::cluster::Cluster;
+use kotoba_harness::simulation::simulate;
+use kotoba_harness::wait::{PATIENCE, becomes, run};
 
 pub fn commit(bolt: &mut Bolt) -> String {
     bolt.ask(COMMIT, &[])
@@ -84,7 +85,7 @@ fn of_two_transactions_that_cannot_both_be_right_the_second_is_told_to_begin_aga
 
 #[test]
 fn a_transaction_that_outlasts_the_outcomes_of_others_commits_unless_its_reads_have_changed() {
-    run(async {
+    simulate(async {
         let cluster = Cluster::of(3).await;
         let [mut calm, mut overtaken, mut other] = [1, 2, 3].map(|member| Bolt::connect(cluster.bolt(member)));
         other.query("CREATE (:Calm {n: 1}), (:Busy {n: 1})");
@@ -163,7 +164,7 @@ fn a_large_transaction_spreads_over_the_partitions_and_is_what_the_typed_api_see
                 slots.as_str(),
                 cluster
                     .client()
-                    .count(crate::graph::find_nodes("Link", []))
+                    .count(kotoba_harness::graph::find_nodes("Link", []))
                     .await
                     .unwrap()
             ),

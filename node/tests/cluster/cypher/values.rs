@@ -5,6 +5,10 @@
 use std::path::Path;
 
 use kotoba_graph::value::zone::offset_in_zone;
+use kotoba_harness::cluster::Cluster;
+use kotoba_harness::command::{ended, kotoba, stderr};
+use kotoba_harness::request::send;
+use kotoba_harness::wait::run;
 use kotoba_proto::KotobaCluster;
 use kotoba_proto::v1::value::Kind;
 use kotoba_proto::v1::{Duration, LocalDateTime, Point, Value, ZonedDateTime, ZonedTime, cell};
@@ -13,11 +17,6 @@ use rand::rngs::StdRng;
 use rand::seq::IndexedRandom;
 use rand::{Rng, SeedableRng};
 use serde_json::json;
-
-use crate::cluster::Cluster;
-use crate::command::{ended, kotoba, stderr};
-use crate::request::send;
-use crate::wait::run;
 
 const QUERY: &str = "POST /db/neo4j/query/v2";
 const TYPED: &str = "content-type: application/vnd.neo4j.query\r\naccept: application/vnd.neo4j.query\r\n";

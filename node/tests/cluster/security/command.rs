@@ -3,9 +3,10 @@
 use std::io::Write;
 use std::process::Stdio;
 
+use kotoba_harness::command::{end_of, kotoba, stderr};
+use kotoba_harness::wait::run;
+
 use super::{Secured, cert};
-use crate::command::{end_of, kotoba, stderr};
-use crate::wait::run;
 
 const PASSWORD: &str = "Ada's own password";
 const ADA: &str = "--ca ca/ca.crt --user ada --password-file ada.txt";
@@ -93,7 +94,7 @@ fn a_cluster_is_closed_and_used_from_the_command_line() {
         }
         let mut beside = kotoba(&secured.cluster, secured.folder.path(), ["user", "list"]);
         beside.env("KOTOBA_TLS_DIR", "member-1");
-        assert!(crate::command::ended(beside).await.status.success());
+        assert!(kotoba_harness::command::ended(beside).await.status.success());
         let audit = secured.text("audit.log");
         let backup = audit.lines().find(|line| line.contains("OpenBackup")).unwrap();
         assert!(backup.contains(r#""user":"etl","by":"certificate""#), "{backup}");

@@ -3,6 +3,8 @@
 use std::collections::BTreeSet;
 
 use futures::StreamExt;
+use kotoba_harness::graph::create_node;
+use kotoba_harness::wait::run;
 use kotoba_proto::calls::CallChannel;
 use kotoba_proto::v1::call_service_client::CallServiceClient;
 use kotoba_proto::v1::{CallFrame, CallHead, CallHeader, CallPart, Role, SubscribeEventsRequest};
@@ -12,8 +14,6 @@ use prost::Message;
 use tonic::{Code, Request};
 
 use super::{Secured, cert, password};
-use crate::graph::create_node;
-use crate::wait::run;
 
 const STATUS: &str = "GetStatus CheckHealth SubscribeEvents GetClusterConfig WhoAmI";
 const READ: &str = "ExecuteQuery GetHistory FindSnapshot";

@@ -10,16 +10,15 @@ mod users;
 use std::path::{Path, PathBuf};
 use std::time::SystemTime;
 
+use kotoba_harness::cluster::{Cluster, PARTITIONS};
+use kotoba_harness::settings::Pace;
+use kotoba_harness::wait::{PATIENCE, ensure, until};
 use kotoba_node::config::SecurityConfig;
 use kotoba_proto::cluster::AccessCalls;
 use kotoba_proto::v1::{Role, SetPolicyRequest, SetUserRequest};
 use kotoba_proto::{Credentials, KotobaCluster, Options};
 use kotoba_tls::{Authority, Files, Identity, Pair};
 use tempfile::TempDir;
-
-use crate::cluster::{Cluster, PARTITIONS};
-use crate::settings::Pace;
-use crate::wait::{PATIENCE, ensure, until};
 
 /// Each has the role of its name.
 const USERS: [(&str, Role); 5] = [

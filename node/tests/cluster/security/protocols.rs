@@ -2,15 +2,15 @@
 
 use std::process::Command;
 
+use kotoba_harness::bolt::{Bolt, COMMIT, HELLO, LOGON, RUN, last_word, map};
+use kotoba_harness::request::{Answer, send};
+use kotoba_harness::wait::{ensure, run, until};
 use kotoba_proto::ClusterError;
 use kotoba_proto::v1::Role;
 use serde_json::{Value, json};
 
 use super::{Secured, password};
-use crate::cypher::bolt::{Bolt, COMMIT, HELLO, LOGON, RUN, last_word, map};
 use crate::cypher::drivers::SKIPPED;
-use crate::request::{Answer, send};
-use crate::wait::{ensure, run, until};
 
 /// Each writes, however little it looks like it.
 const WRITES: [&str; 11] = [

@@ -1,9 +1,10 @@
 //! A backup remembers that its cluster required a login.
 
+use kotoba_harness::cluster::Cluster;
+use kotoba_harness::command::{ended, kotoba, stderr};
+use kotoba_harness::wait::run;
+
 use super::{Secured, password};
-use crate::cluster::Cluster;
-use crate::command::{ended, kotoba, stderr};
-use crate::wait::run;
 
 #[test]
 fn a_restore_does_not_open_restricted_data_unnoticed() {

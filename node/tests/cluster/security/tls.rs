@@ -2,6 +2,8 @@
 
 use std::fs;
 
+use kotoba_harness::wait::{ensure, run, until};
+use kotoba_harness::writer::Writer;
 use kotoba_proto::v1::peer_service_client::PeerServiceClient;
 use kotoba_proto::v1::{ObserveReplicasRequest, Role};
 use kotoba_proto::{ClusterError, Credentials};
@@ -9,8 +11,6 @@ use kotoba_tls::Identity;
 use tonic::Code;
 
 use super::{Secured, cert};
-use crate::wait::{ensure, run, until};
-use crate::writer::Writer;
 
 const YEARS_MS: i64 = 20 * 365 * 24 * 3_600_000;
 

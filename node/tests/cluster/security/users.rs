@@ -3,11 +3,11 @@
 use std::collections::BTreeMap;
 
 use kotoba_graph::value::Value;
+use kotoba_harness::bolt::Bolt;
+use kotoba_harness::wait::{ensure, run, until};
 
 use super::protocols::bolt;
 use super::{Secured, password};
-use crate::cypher::bolt::Bolt;
-use crate::wait::{ensure, run, until};
 
 fn login(secured: &Secured, user: &str) -> Bolt {
     bolt(secured, user, &password(user)).unwrap()

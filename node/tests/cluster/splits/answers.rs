@@ -1,15 +1,15 @@
 //! Statements, transactions and cursors give the same answers across splits.
 
 use kotoba_graph::value::Value;
+use kotoba_harness::bolt::{Bolt, COMMIT, PULL, RUN, last_word, map};
+use kotoba_harness::cluster::Cluster;
+use kotoba_harness::command::{health_says, outcome_of};
+use kotoba_harness::settings::Pace;
+use kotoba_harness::simulation::simulate;
+use kotoba_harness::writer::Writer;
 
 use super::{begin_scaling, create_index, scale, wait_for_partitions};
-use crate::cluster::Cluster;
-use crate::command::{health_says, outcome_of};
-use crate::cypher::bolt::{Bolt, COMMIT, PULL, RUN, last_word, map};
 use crate::cypher::indexes::CHECK;
-use crate::settings::Pace;
-use crate::wait::run;
-use crate::writer::Writer;
 
 const FILL: &str = "UNWIND range(1, 1200) AS i \
     CREATE (n:Item {k: i % 7, u: i, t: 'word' + (i % 5) + ' all', e: [toFloat(i), 1.0]})-[:TO {w: i}]->(:End)";
@@ -39,7 +39,7 @@ async fn filled(members: u64, partitions: u32) -> (Cluster, Bolt) {
 
 #[test]
 fn indexes_searches_and_the_past_give_the_same_answers_after_two_doublings() {
-    run(async {
+    simulate(async {
         let (cluster, mut bolt) = filled(3, 3).await;
         bolt.query("CREATE FULLTEXT INDEX t FOR (n:Item) ON EACH [n.t]");
         bolt.query(
@@ -84,7 +84,7 @@ fn indexes_searches_and_the_past_give_the_same_answers_after_two_doublings() {
 
 #[test]
 fn open_cursors_and_transactions_go_on_and_a_phantom_in_any_half_is_a_conflict() {
-    run(async {
+    simulate(async {
         let (cluster, mut bolt) = filled(1, 1).await;
         let pull = |count: i64| [map([("n", count.into())])];
         let mut cursors = ["MATCH (n:Item) WHERE n.k >= 0 RETURN n.u", "MATCH (n:End) RETURN id(n)"].map(|statement| {
@@ -127,7 +127,7 @@ fn open_cursors_and_transactions_go_on_and_a_phantom_in_any_half_is_a_conflict()
 
 #[test]
 fn halves_that_are_newer_than_the_last_observation_are_not_reported_as_leaderless() {
-    run(async {
+    simulate(async {
         let pace = Pace {
             driver_interval: std::time::Duration::from_millis(700),
             ..Pace::default()
@@ -147,7 +147,7 @@ fn halves_that_are_newer_than_the_last_observation_are_not_reported_as_leaderles
 
 #[test]
 fn wrong_counts_and_a_full_disk_are_refused_with_the_reason() {
-    run(async {
+    simulate(async {
         let cluster = Cluster::with(Pace::default(), 3, 2).await;
         begin_scaling(&cluster, 2).await;
         health_says(&cluster, true, "kotoba scale --partitions auto").await;
@@ -171,7 +171,7 @@ fn wrong_counts_and_a_full_disk_are_refused_with_the_reason() {
 #[test]
 #[ignore = "takes long: make soak runs it"]
 fn one_member_grows_to_five_with_three_copies_and_sixteen_partitions_under_a_writer() {
-    run(async {
+    simulate(async {
         let mut cluster = Cluster::with(Pace::default(), 1, 2).await;
         begin_scaling(&cluster, 2).await;
         outcome_of(&cluster, "scale --partitions auto").await.unwrap();
@@ -193,7 +193,7 @@ fn one_member_grows_to_five_with_three_copies_and_sixteen_partitions_under_a_wri
 
 #[test]
 fn the_halves_keep_their_regions_and_reach_a_read_replica_that_was_away() {
-    run(async {
+    simulate(async {
         let mut cluster = Cluster::in_regions(Pace::default(), &["ap", "eu", "us", "eu"], 2).await;
         outcome_of(&cluster, "region order eu us ap --wait").await.unwrap();
         let replica = cluster.add_read_replica("jp").await;
@@ -218,7 +218,7 @@ fn the_halves_keep_their_regions_and_reach_a_read_replica_that_was_away() {
 
 #[test]
 fn after_a_split_one_end_of_an_index_does_not_conflict_with_the_other() {
-    run(async {
+    simulate(async {
         let cluster = Cluster::with(Pace::default(), 1, 1).await;
         scale(&cluster, 2).await;
         let mut worker = Bolt::connect(cluster.bolt(1));
@@ -227,11 +227,25 @@ fn after_a_split_one_end_of_an_index_does_not_conflict_with_the_other() {
         producer.query("UNWIND range(1000, 2999) AS due CREATE (:Job {due: due})");
         producer.query("CALL db.awaitIndexes()");
         let gateway = cluster.running(1).gateway().unwrap();
+        let first_job = |order: &str| {
+            // Without an order, the planner would scan the label if the range held all jobs. A new job can lie anywhere in a label.
+            let least = if order.is_empty() { 2_800 } else { 0 };
+            format!("MATCH (j:Job) WHERE j.due >= {least} RETURN j.due {order} LIMIT 1")
+        };
+        worker
+            .ask(
+                RUN,
+                &[format!("EXPLAIN {}", first_job("")).as_str().into(), map([]), map([])],
+            )
+            .unwrap();
+        let (_, summary) = worker.ask(PULL, &[map([("n", (-1).into())])]).unwrap();
+        let plan = format!("{:?}", summary["plan"]);
+        assert!(plan.contains("IndexSeek") && !plan.contains("LabelScan"), "{plan}");
         // Returns whether the transaction has failed or has run again.
         let mut conflicts = |order: &str, added_due: i64| {
             let retried_before = gateway.outcomes().retried.get();
             worker.begin();
-            worker.query(&format!("MATCH (j:Job) WHERE j.due >= 0 RETURN j.due {order} LIMIT 1"));
+            worker.query(&first_job(order));
             assert_eq!(worker.query("CREATE (:Taken)"), "");
             assert_eq!(producer.query(&format!("CREATE (:Job {{due: {added_due}}})")), "");
             worker.ask(COMMIT, &[]).is_err() || gateway.outcomes().retried.get() > retried_before

@@ -2,6 +2,13 @@
 
 use std::sync::Arc;
 
+use kotoba_harness::bolt::Bolt;
+use kotoba_harness::cluster::Cluster;
+use kotoba_harness::command::{ended, kotoba, outcome_of, stderr};
+use kotoba_harness::settings::Pace;
+use kotoba_harness::simulation::simulate;
+use kotoba_harness::wait::{becomes, ensure, until};
+use kotoba_harness::writer::Writer;
 use kotoba_state::ids::{GroupId, MemberId, PartitionId};
 use kotoba_state::kv::{Reception, SplitState};
 use kotoba_state::meta::{Command, GrowthCommand};
@@ -10,13 +17,7 @@ use tokio::sync::Semaphore;
 
 use super::{begin_scaling, create_index, wait_for_partitions};
 use crate::changes::workload::Workload;
-use crate::cluster::Cluster;
-use crate::command::{ended, kotoba, outcome_of, stderr};
-use crate::cypher::bolt::Bolt;
 use crate::cypher::indexes::CHECK;
-use crate::settings::Pace;
-use crate::wait::{becomes, ensure, run, until};
-use crate::writer::Writer;
 
 const PARENT: PartitionId = PartitionId(0);
 
@@ -127,7 +128,7 @@ impl Stepped {
 
 #[test]
 fn the_leader_dies_between_every_two_steps_and_nothing_is_lost() {
-    run(async {
+    simulate(async {
         let mut split = Stepped::new(3).await;
         let (writer, workload) = (
             Writer::start(split.cluster.client(), "W"),
@@ -169,7 +170,7 @@ fn the_leader_dies_between_every_two_steps_and_nothing_is_lost() {
 
 #[test]
 fn a_member_that_is_away_catches_up_with_the_children_and_deletes_the_parent() {
-    run(async {
+    simulate(async {
         let mut split = Stepped::new(3).await;
         let writer = Writer::start(split.cluster.client(), "W");
         begin_scaling(&split.cluster, 2).await;
@@ -191,13 +192,13 @@ fn a_member_that_is_away_catches_up_with_the_children_and_deletes_the_parent() {
                 .iter()
                 .all(|(group, _)| *group != GroupId::Partition(PARENT))
         };
-        assert!(becomes(is_deleted, crate::wait::PATIENCE).await);
+        assert!(becomes(is_deleted, kotoba_harness::wait::PATIENCE).await);
     });
 }
 
 #[test]
 fn the_disk_of_a_member_that_lacks_the_halves_still_has_the_whole_partition() {
-    run(async {
+    simulate(async {
         let mut split = Stepped::new(3).await;
         split.cluster.agree().await;
         begin_scaling(&split.cluster, 2).await;
@@ -216,7 +217,7 @@ fn the_disk_of_a_member_that_lacks_the_halves_still_has_the_whole_partition() {
             let member = split.cluster.running(3);
             member.catalogue.get().layout().has_ended(PARENT) && member.groups.get(GroupId::Partition(PARENT)).is_none()
         };
-        assert!(becomes(has_left_the_parent, crate::wait::PATIENCE).await);
+        assert!(becomes(has_left_the_parent, kotoba_harness::wait::PATIENCE).await);
         split.cluster.crash_all(&[1, 2, 3]).await;
 
         let folder = tempfile::tempdir().unwrap();
@@ -236,7 +237,7 @@ fn the_disk_of_a_member_that_lacks_the_halves_still_has_the_whole_partition() {
 
 #[test]
 fn a_split_whose_founder_is_away_says_so_and_is_cancelled() {
-    run(async {
+    simulate(async {
         let mut split = Stepped::new(3).await;
         split.run_freely();
         split.cluster.crash(3).await;
@@ -247,7 +248,7 @@ fn a_split_whose_founder_is_away_says_so_and_is_cancelled() {
             leader: MemberId(3),
         });
         let meta = split.cluster.running(1).meta_client.clone();
-        meta.propose(&begin, crate::wait::PATIENCE).await.unwrap();
+        meta.propose(&begin, kotoba_harness::wait::PATIENCE).await.unwrap();
         until("the reason in the status", || async {
             let status = outcome_of(&split.cluster, "status").await?;
             let reason = "a half of partition 0 has no leader yet, and member 3 does not answer";
@@ -261,7 +262,7 @@ fn a_split_whose_founder_is_away_says_so_and_is_cancelled() {
 
 #[test]
 fn a_full_disk_and_a_drain_cancel_a_split_which_then_begins_again() {
-    run(async {
+    simulate(async {
         let split = Stepped::new(4).await;
         let writer = Writer::start(split.cluster.client(), "W");
         let catalogue = split.cluster.running(1).catalogue.get();
@@ -283,7 +284,7 @@ fn a_full_disk_and_a_drain_cancel_a_split_which_then_begins_again() {
                         .unwrap(),
                 ),
             }
-            assert!(becomes(is_cancelled, crate::wait::PATIENCE).await);
+            assert!(becomes(is_cancelled, kotoba_harness::wait::PATIENCE).await);
             split.run_freely();
             split.cancellations(cancellations).await;
             split.steps.forget_permits(usize::MAX);
@@ -300,7 +301,7 @@ fn a_full_disk_and_a_drain_cancel_a_split_which_then_begins_again() {
 
 #[test]
 fn a_writer_with_an_old_schema_is_fenced_in_every_half() {
-    run(async {
+    simulate(async {
         let cluster = Cluster::with(Pace::default(), 1, 1).await;
         begin_scaling(&cluster, 1).await;
         let mut bolt = Bolt::connect(cluster.bolt(1));

@@ -3,10 +3,10 @@
 mod answers;
 mod faults;
 
-use crate::cluster::Cluster;
-use crate::command::outcome_of;
-use crate::cypher::bolt::Bolt;
-use crate::wait::until;
+use kotoba_harness::bolt::Bolt;
+use kotoba_harness::cluster::Cluster;
+use kotoba_harness::command::outcome_of;
+use kotoba_harness::wait::until;
 
 /// A new cluster gets its format level a moment after its founding.
 pub async fn begin_scaling(cluster: &Cluster, partitions: u32) {
@@ -27,7 +27,7 @@ pub async fn wait_for_partitions(cluster: &Cluster, partitions: u32) {
             .await
             .map_or(0, |status| status.partitions.len() as u64)
     };
-    crate::wait::until_count("partitions", partitions.into(), count).await;
+    kotoba_harness::wait::until_count("partitions", partitions.into(), count).await;
 }
 
 fn create_index(bolt: &mut Bolt) {

@@ -7,10 +7,10 @@ use std::net::TcpListener;
 use std::os::unix::ffi::OsStrExt;
 use std::path::PathBuf;
 
+use kotoba_harness::wait::run;
 use serde_json::{Value, json};
 
 use super::{Site, command_in, fails, succeeds};
-use crate::wait::run;
 
 pub(super) fn folder_of(site: &Site, backup: &Value) -> PathBuf {
     let [cluster, id] = ["cluster_id", "id"].map(|key| backup[key].as_str().unwrap());

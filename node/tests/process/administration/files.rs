@@ -3,9 +3,10 @@
 use std::fs;
 use std::os::unix::fs::PermissionsExt;
 
+use kotoba_harness::member::kotoba;
+use kotoba_harness::wait::{ensure, run, until};
+
 use super::{Site, command_in, fails, succeeds};
-use crate::member::kotoba;
-use crate::wait::{ensure, run, until};
 
 /// Starts a member with certificates from the folder `ca`, and with the audit log `audit.log`.
 async fn with_tls() -> Site {

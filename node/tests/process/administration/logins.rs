@@ -1,12 +1,12 @@
 //! Impersonation, rights that change while a statement is open, and wrong passwords.
 
+use kotoba_harness::bolt::{BEGIN, COMMIT, PULL, RUN, last_word, map};
+use kotoba_harness::graph::find_nodes;
+use kotoba_harness::wait::run;
 use kotoba_proto::{Credentials, KotobaCluster, Options};
 use serde_json::json;
 
 use super::{PASSWORD, Site, login};
-use crate::bolt::{BEGIN, COMMIT, PULL, RUN, last_word, map};
-use crate::graph::find_nodes;
-use crate::wait::run;
 
 #[test]
 fn an_admin_acts_as_the_impersonated_user_over_bolt_and_nobody_else_may() {

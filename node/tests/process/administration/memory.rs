@@ -6,12 +6,12 @@ use std::path::PathBuf;
 use std::time::{Duration, Instant};
 
 use kotoba_graph::value::Value;
+use kotoba_harness::bolt::{Bolt, PULL, RUN, map};
+use kotoba_harness::member::kotoba;
+use kotoba_harness::wait::run;
 use serde_json::json;
 
 use super::Site;
-use crate::bolt::{Bolt, PULL, RUN, map};
-use crate::member::kotoba;
-use crate::wait::run;
 
 const MEMORY_MIB: u64 = 512;
 /// This allows for a debug build on a busy machine.

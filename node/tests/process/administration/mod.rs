@@ -11,12 +11,11 @@ use std::net::SocketAddr;
 use std::path::{Path, PathBuf};
 use std::process::{Command, Output};
 
+use kotoba_harness::bolt::{Bolt, HELLO, LOGON, map};
+use kotoba_harness::member::{Member, Ports, found, kotoba};
+use kotoba_harness::request::{Answer, send};
 use serde_json::Value;
 use tempfile::TempDir;
-
-use crate::bolt::{Bolt, HELLO, LOGON, map};
-use crate::member::{Member, Ports, found, kotoba};
-use crate::request::{Answer, send};
 
 const QUERY: &str = "POST /db/neo4j/query/v2";
 const JSON: &str = "content-type: application/json\r\n";

@@ -2,12 +2,12 @@
 
 use std::io::{BufRead, BufReader, Read, Write};
 
+use kotoba_harness::bolt::{Bolt, COMMIT, HELLO, PULL, ROLLBACK, RUN, last_word, map};
+use kotoba_harness::request::connect;
+use kotoba_harness::wait::{ensure, run, until};
 use serde_json::json;
 
 use super::{JSON, QUERY, Site};
-use crate::bolt::{Bolt, COMMIT, HELLO, PULL, ROLLBACK, RUN, last_word, map};
-use crate::request::connect;
-use crate::wait::{ensure, run, until};
 
 #[test]
 fn the_query_api_refuses_unknown_keys() {

@@ -8,10 +8,10 @@ use std::time::Instant;
 
 use kotoba_cypher::Cell;
 use kotoba_graph::value::Value;
+use kotoba_harness::bolt::Bolt;
 use serde_json::{Value as Json, json};
 
 use super::with_cluster;
-use crate::bolt::Bolt;
 
 const ROWS_AT_ONCE: usize = 1_000;
 const INTEGERS: [&str; 7] = [

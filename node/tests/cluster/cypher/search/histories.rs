@@ -6,22 +6,22 @@ use std::sync::Arc;
 use std::sync::atomic::Ordering::Relaxed;
 use std::sync::atomic::{AtomicBool, AtomicUsize};
 
+use kotoba_conformance::tck::Failure;
 use kotoba_cypher::Cell;
 use kotoba_graph::value::Value;
+use kotoba_harness::bolt::{Bolt, ROLLBACK};
+use kotoba_harness::cluster::{Cluster, PARTITIONS};
+use kotoba_harness::command::{ended, kotoba, stderr};
+use kotoba_harness::comparison::query;
+use kotoba_harness::settings::Pace;
+use kotoba_harness::wait::{run, until_count};
 use rand::rngs::StdRng;
 use rand::seq::IndexedRandom;
 use rand::{Rng, SeedableRng};
 use tokio::task::{JoinHandle, spawn_blocking};
 
 use super::naive::{Document, Query, cosine_score, random_vector, random_words};
-use crate::cluster::{Cluster, PARTITIONS};
-use crate::command::{ended, kotoba, stderr};
-use crate::cypher::bolt::{Bolt, ROLLBACK};
-use crate::cypher::comparison::query;
 use crate::cypher::indexes::CHECK;
-use crate::cypher::tck::Failure;
-use crate::settings::Pace;
-use crate::wait::{run, until_count};
 
 const KEYS: i64 = 300;
 const SCHEMA: [&str; 6] = [

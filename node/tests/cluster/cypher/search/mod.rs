@@ -5,11 +5,11 @@ mod naive;
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use super::bolt::{Bolt, COMMIT, last_word, rows_text};
-use super::comparison::query;
-use crate::cluster::{Cluster, PARTITIONS};
-use crate::settings::Pace;
-use crate::wait::run;
+use kotoba_harness::bolt::{Bolt, COMMIT, last_word, rows_text};
+use kotoba_harness::cluster::{Cluster, PARTITIONS};
+use kotoba_harness::comparison::query;
+use kotoba_harness::settings::Pace;
+use kotoba_harness::wait::run;
 
 /// Runs a test with two connections to different members.
 fn with_clients(partitions: u32, test: impl FnOnce(&mut Bolt, &mut Bolt) + Send + 'static) {

@@ -1,15 +1,15 @@
 //! A Bolt client that sends what a test says, and blocks.
 
 use std::collections::{BTreeMap, VecDeque};
-use std::io::{Read, Write};
+use std::io::{self, Read, Write};
 use std::net::{SocketAddr, TcpStream};
 
 use kotoba_bolt::{Dechunker, MAGIC, Metadata, Packer, Piece, Reply, Version};
+use kotoba_conformance::tck::notation::Written;
+use kotoba_conformance::tck::{Failure, Table};
 use kotoba_cypher::Cell;
 use kotoba_graph::value::Value;
 
-use super::tck::notation::Written;
-use super::tck::{Failure, Table};
 use crate::wait::PATIENCE;
 
 pub const HELLO: u8 = 0x01;
@@ -22,6 +22,10 @@ pub const DISCARD: u8 = 0x2f;
 pub const PULL: u8 = 0x3f;
 pub const ROUTE: u8 = 0x66;
 pub const LOGON: u8 = 0x6a;
+
+/// These are the codes of failures of the connection itself.
+pub const CLOSED: &str = "CLOSED";
+pub const TIMED_OUT: &str = "TIMED_OUT";
 
 pub struct Bolt {
     pub stream: TcpStream,
@@ -41,59 +45,72 @@ pub fn map<const N: usize>(entries: [(&str, Value); N]) -> Value {
 }
 
 impl Bolt {
-    /// Behind the handshake.
+    /// Connects and shakes hands, but does not log in.
     pub fn open(address: SocketAddr) -> Self {
-        let (mut stream, version, mut agreed) = (TcpStream::connect(address).unwrap(), Version(5, 4), [0; 4]);
-        stream
-            .set_nodelay(true)
-            .and(stream.set_read_timeout(Some(PATIENCE)))
-            .unwrap();
-        stream
-            .write_all([MAGIC, version.to_bytes(), [0; 4], [0; 4], [0; 4]].as_flattened())
-            .unwrap();
-        stream.read_exact(&mut agreed).unwrap();
+        Bolt::try_open(address).unwrap()
+    }
+
+    fn try_open(address: SocketAddr) -> io::Result<Self> {
+        let version = Version(5, 4);
+        let mut stream = TcpStream::connect(address)?;
+        stream.set_nodelay(true)?;
+        stream.set_read_timeout(Some(PATIENCE))?;
+        stream.write_all([MAGIC, version.to_bytes(), [0; 4], [0; 4], [0; 4]].as_flattened())?;
+        let mut agreed = [0; 4];
+        stream.read_exact(&mut agreed)?;
         assert_eq!(agreed, version.to_bytes());
-        Bolt {
+        Ok(Bolt {
             stream,
             packer: Packer::new(version.dialect()),
             dechunker: Dechunker::default(),
             messages: [Vec::new()].into(),
-        }
+        })
+    }
+
+    /// Connects and logs in at a member that may be down.
+    pub fn try_connect(address: SocketAddr, hello: Value) -> Result<Self, Failure> {
+        let mut bolt = Bolt::try_open(address).map_err(failure_of_connection)?;
+        bolt.try_ask(HELLO, &[hello])?;
+        bolt.try_ask(LOGON, &[map([("scheme", "none".into())])])?;
+        Ok(bolt)
     }
 
     /// Behind the login.
     pub fn connect(address: SocketAddr) -> Self {
-        Bolt::connect_with(address, map([]))
+        Bolt::try_connect(address, map([])).unwrap()
     }
 
     /// Connects as a driver whose address names a consistency level.
     pub fn connect_at_level(address: SocketAddr, level: &str) -> Self {
-        Bolt::connect_with(address, map([("routing", map([("consistency", level.into())]))]))
-    }
-
-    fn connect_with(address: SocketAddr, hello: Value) -> Self {
-        let mut bolt = Bolt::open(address);
-        bolt.ask(HELLO, &[hello]).unwrap();
-        bolt.ask(LOGON, &[map([("scheme", "none".into())])]).unwrap();
-        bolt
+        Bolt::try_connect(address, hello_at_level(level)).unwrap()
     }
 
     pub fn send(&mut self, tag: u8, fields: &[Value]) {
+        self.try_send(tag, fields).unwrap();
+    }
+
+    fn try_send(&mut self, tag: u8, fields: &[Value]) -> io::Result<()> {
         let mut bytes = Vec::new();
         self.packer.message(tag, fields, &mut bytes);
-        self.stream.write_all(&bytes).unwrap();
+        self.stream.write_all(&bytes)
     }
 
     /// The records and the metadata of the next answer. IGNORED and the end of the connection are failures of those names.
     pub fn answer(&mut self) -> Result<(Vec<Vec<Cell>>, Metadata), Failure> {
-        let failure = |code: &str, message: &str| Failure {
-            code: code.to_owned(),
-            message: message.to_owned(),
-            is_before_rows: false,
-        };
+        self.try_answer()
+            .inspect_err(|failure| assert_ne!(failure.code, TIMED_OUT, "no answer in time"))
+    }
+
+    /// Unlike [`Bolt::ask`], this does not panic if the member is gone. After a failure, the caller must connect again.
+    pub fn try_ask(&mut self, tag: u8, fields: &[Value]) -> Result<(Vec<Vec<Cell>>, Metadata), Failure> {
+        self.try_send(tag, fields).map_err(failure_of_connection)?;
+        self.try_answer()
+    }
+
+    fn try_answer(&mut self) -> Result<(Vec<Vec<Cell>>, Metadata), Failure> {
         let mut rows = Vec::new();
         loop {
-            let message = self.receive().ok_or_else(|| failure("CLOSED", ""))?;
+            let message = self.receive().map_err(failure_of_connection)?;
             match Reply::decode(&message).unwrap() {
                 Reply::Record(row) => rows.push(row),
                 Reply::Success(metadata) => return Ok((rows, metadata)),
@@ -103,13 +120,13 @@ impl Bolt {
         }
     }
 
-    fn receive(&mut self) -> Option<Vec<u8>> {
+    fn receive(&mut self) -> io::Result<Vec<u8>> {
         let mut buffer = [0; 8 << 10];
         while self.messages.len() == 1 {
-            let length = match self.stream.read(&mut buffer) {
-                Err(error) if error.kind() == std::io::ErrorKind::WouldBlock => panic!("no answer in time"),
-                read => read.ok().filter(|length| *length > 0)?,
-            };
+            let length = self.stream.read(&mut buffer)?;
+            if length == 0 {
+                return Err(io::ErrorKind::UnexpectedEof.into());
+            }
             let mut input = &buffer[..length];
             while let Some(piece) = self.dechunker.next(&mut input) {
                 match piece {
@@ -118,7 +135,7 @@ impl Bolt {
                 }
             }
         }
-        self.messages.pop_front()
+        Ok(self.messages.pop_front().unwrap())
     }
 
     /// Resets behind a failure.
@@ -173,6 +190,23 @@ impl Bolt {
     pub fn begin(&mut self) {
         self.ask(BEGIN, &[map([])]).unwrap();
     }
+}
+
+pub fn hello_at_level(level: &str) -> Value {
+    map([("routing", map([("consistency", level.into())]))])
+}
+
+fn failure(code: &str, message: &str) -> Failure {
+    Failure {
+        code: code.to_owned(),
+        message: message.to_owned(),
+        is_before_rows: false,
+    }
+}
+
+fn failure_of_connection(error: io::Error) -> Failure {
+    let has_timed_out = error.kind() == io::ErrorKind::WouldBlock;
+    failure(if has_timed_out { TIMED_OUT } else { CLOSED }, &error.to_string())
 }
 
 pub fn last_word(failure: &Failure) -> String {

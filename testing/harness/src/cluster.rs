@@ -1,4 +1,4 @@
-//! A cluster of such members: founded, stopped, crashed, grown, and watched until it is as a test wants it.
+//! A cluster of members in the test's process: founded, stopped, crashed, grown, and watched until it is as a test wants it.
 
 use std::collections::BTreeMap;
 use std::path::PathBuf;
@@ -13,16 +13,17 @@ use kotoba_proto::cluster::Options;
 use kotoba_proto::v1::admin_service_client::AdminServiceClient;
 use kotoba_proto::v1::{GetStatusResponse, JoinClusterRequest, JoinClusterResponse, RebalanceRequest, ReplicaRole};
 use kotoba_proto::{ClusterError, KotobaCluster};
-use kotoba_state::ids::{GroupId, MemberId, PartitionId, Timestamp};
+use kotoba_simulator::Machine;
+use kotoba_state::ids::{GroupId, PartitionId, Timestamp};
 use kotoba_state::kv::{Command, digest};
 use kotoba_state::meta::FirstMember;
 use tempfile::TempDir;
 use tonic::transport::Channel;
 
-use crate::clocks::TestClock;
+use crate::clock::TestClock;
 use crate::disks::{copy_crash_image, replica_directories};
+use crate::host::{Addresses, Host};
 use crate::links::Links;
-use crate::process::{Addresses, Host};
 use crate::settings::Pace;
 use crate::volumes::{RESERVE_BYTES, TestVolume};
 use crate::wait::{PATIENCE, ensure, until};
@@ -34,6 +35,8 @@ const ZONES: [&str; 3] = ["a", "b", "c"];
 
 /// What stays of a member while its process does not run.
 struct Place {
+    /// Only a simulation has machines.
+    machine: Option<Machine>,
     data_dir: PathBuf,
     addresses: Addresses,
     zone: &'static str,
@@ -54,10 +57,11 @@ pub struct StartOptions {
 /// Members by their numbers, which are their member ids too: the founders come first, the others join in order.
 pub struct Cluster {
     pub links: Arc<Links>,
-    directory: TempDir,
     pace: Pace,
     places: BTreeMap<u64, Place>,
     hosts: BTreeMap<u64, Host>,
+    /// It is deleted after the members have ended.
+    directory: TempDir,
 }
 
 impl Cluster {
@@ -134,12 +138,18 @@ impl Cluster {
     /// Room for one more process, with a disk that a test may fill.
     pub fn new_place(&mut self) -> u64 {
         let number = self.places.len() as u64 + 1;
+        let name = format!("member-{number}");
+        let data_dir = self.directory.path().join(&name);
+        let machine = kotoba_simulator::is_active().then(|| Machine::new(&name));
+        machine.inspect(|machine| machine.mount(self.directory.path()));
+        let mut addresses = machine.map_or_else(Addresses::any, |machine| Addresses::at(machine.address()));
+        if self.pace.has_usual_ports {
+            addresses = addresses.with_usual_ports();
+        }
         let place = Place {
-            data_dir: self.directory.path().join(format!("member-{number}")),
-            addresses: match self.pace.has_usual_ports {
-                true => Addresses::usual(),
-                false => Addresses::any(),
-            },
+            machine,
+            data_dir,
+            addresses,
             zone: ZONES[(number as usize - 1) % ZONES.len()],
             options: StartOptions::default(),
             volume: Arc::default(),
@@ -189,7 +199,8 @@ impl Cluster {
     }
 
     pub async fn try_start(&mut self, number: u64) -> anyhow::Result<()> {
-        let host = Host::start(self.places[&number].addresses, self.config(number)).await?;
+        let place = &self.places[&number];
+        let host = Host::start(place.machine, place.addresses, self.config(number)).await?;
         self.places.get_mut(&number).unwrap().addresses = host.addresses;
         self.hosts.insert(number, host);
         Ok(())
@@ -215,6 +226,9 @@ impl Cluster {
             .iter()
             .map(|number| self.hosts.remove(number).unwrap())
             .collect();
+        if kotoba_simulator::is_active() {
+            return drop(hosts);
+        }
         let stores = futures::future::join_all(hosts.into_iter().map(Host::kill)).await;
         for number in numbers {
             let place = self.places.get_mut(number).unwrap();
@@ -227,11 +241,34 @@ impl Cluster {
         drop(stores);
     }
 
+    /// Cuts the power of simulated members at one instant. They lose a part of what they have not synced.
+    pub fn lose_power(&mut self, numbers: &[u64]) {
+        for number in numbers {
+            self.machine(*number).lose_power();
+            self.hosts.remove(number);
+        }
+    }
+
+    pub fn machine(&self, number: u64) -> Machine {
+        self.places[&number].machine.expect("the test runs in a simulation")
+    }
+
+    /// Returns the numbers of all members, including those that do not run.
+    pub fn numbers(&self) -> Vec<u64> {
+        self.places.keys().copied().collect()
+    }
+
+    /// Returns the numbers of the members that were started, and not stopped or crashed since.
+    pub fn started(&self) -> Vec<u64> {
+        self.hosts.keys().copied().collect()
+    }
+
     /// Gives a member that does not run an empty disk, as a volume that was lost.
     pub fn lose_disk(&mut self, number: u64) {
         assert!(!self.hosts.contains_key(&number), "member {number} runs");
         let place = self.places.get_mut(&number).unwrap();
         std::fs::remove_dir_all(&place.data_dir).unwrap();
+        place.machine.inspect(|machine| machine.mount(self.directory.path()));
     }
 
     /// Where the members are, as the meta leader knows.
@@ -275,8 +312,12 @@ impl Cluster {
         connect(&self.places[&number].addresses.client.to_string(), deadline)
     }
 
+    pub fn peer_address(&self, number: u64) -> String {
+        self.places[&number].addresses.peer.to_string()
+    }
+
     pub fn admin(&self, number: u64) -> AdminServiceClient<Channel> {
-        let address = self.places[&number].addresses.peer.to_string();
+        let address = self.peer_address(number);
         AdminServiceClient::new(lazy_channel(&kotoba_tls::Connector::default(), &address, PATIENCE).unwrap())
     }
 
@@ -440,7 +481,7 @@ impl Cluster {
     fn only_placed_replicas(&self, number: u64) -> Result<(), String> {
         let running = self.running(number);
         let catalogue = running.catalogue.get();
-        let me = MemberId(number);
+        let me = running.me;
         let mut placed = vec![format!("0-{}", catalogue.members[&me].meta_replica)];
         for partition in catalogue.partitions.values() {
             let here = partition.replicas.iter().filter(|(_, replica)| replica.member == me);
@@ -456,7 +497,7 @@ impl Cluster {
     /// Waits until all replicas that run have applied the same entries, and hold the same.
     pub async fn agree(&self) {
         let partitions: Vec<PartitionId> = {
-            let any = self.hosts.values().next().unwrap().running();
+            let any = self.hosts.values().find_map(|host| host.process.running()).unwrap();
             any.catalogue.get().partitions.keys().copied().collect()
         };
         for partition in partitions {
@@ -467,7 +508,11 @@ impl Cluster {
     fn compare(&self, partition: PartitionId) -> Result<(), String> {
         let mut seen = Vec::new();
         for host in self.hosts.values() {
-            let Some(local) = host.running().partitions.get(partition) else {
+            let Some(local) = host
+                .process
+                .running()
+                .and_then(|member| member.partitions.get(partition))
+            else {
                 continue;
             };
             let view = local.group.view().map_err(|error| error.to_string())?;

@@ -1,16 +1,13 @@
 //! Random statements over Bolt against the naive evaluator.
 
-#[path = "../../../cypher/tests/it/naive.rs"]
-pub mod naive;
-
 use std::sync::atomic::{AtomicUsize, Ordering};
 use std::time::Instant;
 
+use kotoba_conformance::naive::{Graph, INDEXES, random_pair};
 use rand::SeedableRng;
 use rand::rngs::StdRng;
 
-use self::naive::{Graph, INDEXES, random_pair};
-use super::bolt::Bolt;
+use crate::bolt::Bolt;
 use crate::wait::PATIENCE;
 
 /// As a driver does, it repeats what has certainly applied nothing.

@@ -19,11 +19,7 @@ pub fn run(test: impl Future<Output = ()>) {
         .with_thread_names(true);
     // Another test of this process may have been first.
     let _ = log.with_writer(std::io::stderr).try_init();
-    let runtime = tokio::runtime::Builder::new_multi_thread()
-        .worker_threads(2)
-        .enable_all()
-        .build()
-        .unwrap();
+    let runtime = crate::host::new_runtime("test");
     let ended = runtime.block_on(async { tokio::time::timeout(TEST_DEADLINE, test).await });
     runtime.shutdown_background();
     assert!(ended.is_ok(), "the test took longer than {TEST_DEADLINE:?}");
@@ -35,18 +31,18 @@ where
     E: std::fmt::Debug,
     Check: Future<Output = Result<T, E>>,
 {
-    let deadline = Instant::now() + PATIENCE;
+    let began = Instant::now();
     loop {
         match check().await {
             Ok(value) => return value,
-            Err(seen) => assert!(Instant::now() < deadline, "not in time: {what}; last seen: {seen:?}"),
+            Err(seen) => assert!(began.elapsed() < PATIENCE, "not in time: {what}; last seen: {seen:?}"),
         }
-        tokio::time::sleep(LOOK_AGAIN_AFTER).await;
+        // The checks of a long wait would otherwise take most of a test's processor time.
+        tokio::time::sleep(LOOK_AGAIN_AFTER.max(began.elapsed() / 50)).await;
     }
 }
 
 /// Waits until a count reaches its goal. The deadline is for each step up, as the whole takes as long as the machine is slow.
-#[allow(dead_code, reason = "not every suite counts")]
 pub async fn until_count<Count: Future<Output = u64>>(what: &str, goal: u64, mut count: impl FnMut() -> Count) {
     let mut reached = count().await;
     while reached < goal {
@@ -62,7 +58,6 @@ pub async fn until_count<Count: Future<Output = u64>>(what: &str, goal: u64, mut
 }
 
 /// Whether a condition holds before the time is up.
-#[allow(dead_code, reason = "not every suite asks")]
 pub async fn becomes(condition: impl Fn() -> bool, within: Duration) -> bool {
     let deadline = Instant::now() + within;
     while !condition() {

@@ -7,7 +7,7 @@ use std::time::Duration;
 use kotoba_cluster::catalogue::membership::MembershipConfig;
 use kotoba_import::Sources;
 use kotoba_node::config::{Config, IntegrityConfig, MARK_EVERY, SecurityConfig, Settings, Timing};
-use kotoba_raft::{GroupSettings, Settings as RaftSettings};
+use kotoba_raft::Settings as RaftSettings;
 
 use crate::links::Links;
 
@@ -29,6 +29,9 @@ pub struct Pace {
     pub security: SecurityConfig,
     pub sources: Sources,
     pub driver_interval: Duration,
+    /// Raft, requests and the driver have the timers of the product instead of those for tests.
+    pub has_default_timers: bool,
+    pub checkpoint_age: Duration,
     /// A split takes one step for each permit.
     pub split_steps: Option<Arc<tokio::sync::Semaphore>>,
 }
@@ -48,6 +51,8 @@ impl Default for Pace {
             security: SecurityConfig::default(),
             sources: Sources::default(),
             driver_interval: Duration::from_millis(50),
+            has_default_timers: false,
+            checkpoint_age: Duration::from_millis(300),
             split_steps: None,
         }
     }
@@ -87,18 +92,14 @@ impl Pace {
 
     /// The settings of one member; its addresses are filled in when its ports are open.
     pub fn config(&self, data_dir: &Path, name: &str, zone: &str, links: &Arc<Links>) -> Config {
-        Config {
+        let defaults = Settings::default().into_config().unwrap();
+        let mut config = Config {
             data_dir: data_dir.to_owned(),
             name: name.to_owned(),
             zone: zone.to_owned(),
             membership: self.membership.clone(),
             integrity: self.integrity.clone(),
             mark_every: self.mark_every,
-            timing: Timing {
-                driver_interval: self.driver_interval,
-                request_timeout: Duration::from_secs(20),
-                peer_call_timeout: Duration::from_secs(3),
-            },
             security: SecurityConfig {
                 tls_dir: self.security.tls_dir.as_ref().map(|all| all.join(name)),
                 ..self.security.clone()
@@ -107,28 +108,41 @@ impl Pace {
             split_steps: self.split_steps.clone(),
             raft: self.raft(),
             link_filter: Some(links.clone()),
-            ..Settings::default().into_config().unwrap()
+            ..defaults
+        };
+        if !self.has_default_timers {
+            self.shorten_timers(&mut config);
         }
+        config
     }
 
     fn raft(&self) -> RaftSettings {
-        let timing = GroupSettings {
-            heartbeat_interval: Duration::from_millis(100),
-            election_timeout_min: Duration::from_millis(400),
-            election_timeout_max: Duration::from_millis(800),
-            snapshot_every_entries: self.snapshot_every_entries,
-            kept_entries: self.kept_entries,
-        };
-        RaftSettings {
-            meta: timing.clone(),
-            partition: timing,
+        let mut raft = RaftSettings {
             log_cache_bytes: 8 << 20,
             state_cache_bytes: self.state_cache_bytes,
             snapshot_bytes_per_s: self.snapshot_bytes_per_s,
-            checkpoint_age: Duration::from_millis(300),
-            propose_timeout: Duration::from_secs(5),
-            barrier_timeout: Duration::from_secs(2),
+            checkpoint_age: self.checkpoint_age,
             ..RaftSettings::default()
+        };
+        for group in [&mut raft.meta, &mut raft.partition] {
+            group.snapshot_every_entries = self.snapshot_every_entries;
+            group.kept_entries = self.kept_entries;
+        }
+        raft
+    }
+
+    fn shorten_timers(&self, config: &mut Config) {
+        config.timing = Timing {
+            driver_interval: self.driver_interval,
+            request_timeout: Duration::from_secs(20),
+            peer_call_timeout: Duration::from_secs(3),
+        };
+        config.raft.propose_timeout = Duration::from_secs(5);
+        config.raft.barrier_timeout = Duration::from_secs(2);
+        for group in [&mut config.raft.meta, &mut config.raft.partition] {
+            group.heartbeat_interval = Duration::from_millis(100);
+            group.election_timeout_min = Duration::from_millis(400);
+            group.election_timeout_max = Duration::from_millis(800);
         }
     }
 }

@@ -12,8 +12,10 @@ use kotoba_node::member::identity::Assignment;
 use kotoba_node::member::runtime::MemberRuntime;
 use kotoba_node::member::{AssignError, FoundError, FoundingRequest, Process};
 use kotoba_node::run::Member;
+use kotoba_simulator::Machine;
 use kotoba_state::ids::MemberId;
 use tokio::runtime::Runtime;
+use tokio::task::JoinHandle;
 
 /// Tasks end at their next await; only work on the blocking pool is waited for.
 const KILLED_WITHIN: Duration = Duration::from_secs(10);
@@ -32,8 +34,18 @@ impl Addresses {
     pub fn any() -> Self {
         static NEXT: AtomicU16 = AtomicU16::new(0);
         let [high, low] = NEXT.fetch_add(1, Ordering::Relaxed).to_be_bytes();
-        let process = u8::try_from(std::process::id() % 200).unwrap() + 10;
-        let free = SocketAddr::from((Ipv4Addr::new(127, process, high, low.wrapping_add(1)), 0));
+        let process_id = if kotoba_simulator::is_active() {
+            0
+        } else {
+            std::process::id()
+        };
+        let process = u8::try_from(process_id % 200).unwrap() + 10;
+        Addresses::at(Ipv4Addr::new(127, process, high, low.wrapping_add(1)))
+    }
+
+    /// Ports that the system gives, at this address.
+    pub fn at(ip: Ipv4Addr) -> Self {
+        let free = SocketAddr::from((ip, 0));
         Addresses {
             peer: free,
             client: free,
@@ -41,11 +53,10 @@ impl Addresses {
         }
     }
 
-    /// The same, with the default ports for clients and for Bolt.
-    pub fn usual() -> Self {
-        let mut addresses = Addresses::any();
-        addresses.client.set_port(DEFAULT_CLIENT_PORT);
-        addresses
+    /// The same address, with the default ports for clients and for Bolt.
+    pub fn with_usual_ports(mut self) -> Self {
+        self.client.set_port(DEFAULT_CLIENT_PORT);
+        self
     }
 
     fn bolt(self) -> SocketAddr {
@@ -66,6 +77,7 @@ impl Addresses {
 
 /// A member that runs.
 pub struct Host {
+    machine: Option<Machine>,
     runtime: Option<Runtime>,
     member: Option<Member>,
     pub process: Arc<Process>,
@@ -73,12 +85,12 @@ pub struct Host {
 }
 
 impl Host {
-    pub async fn start(addresses: Addresses, config: Config) -> anyhow::Result<Self> {
-        let runtime = tokio::runtime::Builder::new_multi_thread()
-            .worker_threads(2)
-            .thread_name(config.name.clone())
-            .enable_all()
-            .build()?;
+    /// In a simulation, the member needs a machine.
+    pub async fn start(machine: Option<Machine>, addresses: Addresses, config: Config) -> anyhow::Result<Self> {
+        let runtime = match machine {
+            Some(machine) => machine.start(|| new_runtime(&config.name)),
+            None => new_runtime(&config.name),
+        };
         let started = runtime.spawn(async move {
             let (ports, addresses) = addresses.open().await?;
             let config = Config {
@@ -92,15 +104,16 @@ impl Host {
             };
             anyhow::Ok((Member::start_on(ports, config).await?, addresses))
         });
-        match started.await? {
+        match unless_dead(machine, started).await.flatten() {
             Ok((member, addresses)) => Ok(Host {
                 process: member.process.clone(),
+                machine,
                 runtime: Some(runtime),
                 member: Some(member),
                 addresses,
             }),
             Err(error) => {
-                runtime.shutdown_background();
+                abandon(machine, runtime, None);
                 Err(error)
             }
         }
@@ -119,27 +132,31 @@ impl Host {
     /// Founds the cluster from this process.
     pub async fn found(&self, request: FoundingRequest) -> Result<MemberId, FoundError> {
         let process = self.process.clone();
-        self.within(async move { process.found(request).await }).await
+        self.spawn(async move { process.found(request).await }).await.unwrap()
     }
 
     /// Gives the process its identity.
     pub async fn assign(&self, assignment: Assignment) -> Result<(), AssignError> {
         let process = self.process.clone();
-        self.within(async move { process.assign(&process.disk_id(), assignment, 0).await })
+        self.spawn(async move { process.assign(&process.disk_id(), assignment, 0).await })
             .await
+            .unwrap()
     }
 
     /// Runs on the member's own runtime: what it starts there ends with the member.
-    async fn within<T: Send + 'static>(&self, work: impl Future<Output = T> + Send + 'static) -> T {
-        self.runtime.as_ref().unwrap().spawn(work).await.unwrap()
+    pub fn spawn<T: Send + 'static>(&self, work: impl Future<Output = T> + Send + 'static) -> JoinHandle<T> {
+        self.runtime.as_ref().unwrap().spawn(work)
     }
 
     /// Stops in order: requests end, states are made durable.
     pub async fn stop(mut self) {
         let member = self.member.take().unwrap();
-        let runtime = self.runtime.take().unwrap();
-        runtime.spawn(member.stop()).await.unwrap();
-        end(runtime).await;
+        let stopped = self.spawn(member.stop());
+        // The power of a simulated machine can fail meanwhile.
+        if unless_dead(self.machine, stopped).await.is_ok() {
+            self.machine.inspect(|machine| machine.repair_disk());
+            end(self.runtime.take().unwrap()).await;
+        }
     }
 
     /// Ends every task where it stands. The stores stay open until what is returned is dropped: closing them would make
@@ -148,6 +165,39 @@ impl Host {
         let stores = self.process.running();
         end(self.runtime.take().unwrap()).await;
         stores
+    }
+}
+
+/// A second worker would only add switches to a simulation, where one thread runs at a time.
+pub(crate) fn new_runtime(name: &str) -> Runtime {
+    tokio::runtime::Builder::new_multi_thread()
+        .worker_threads(if kotoba_simulator::is_active() { 1 } else { 2 })
+        .thread_name(name)
+        .enable_all()
+        .build()
+        .unwrap()
+}
+
+/// Waits for a task of a member. Fails if its simulated machine stops first.
+async fn unless_dead<T>(machine: Option<Machine>, mut task: JoinHandle<T>) -> anyhow::Result<T> {
+    while machine.is_none_or(Machine::is_running) {
+        if let Ok(result) = tokio::time::timeout(Duration::from_millis(50), &mut task).await {
+            return Ok(result.unwrap());
+        }
+    }
+    // The task may have finished, and its result must not be dropped.
+    std::mem::forget(task);
+    anyhow::bail!("the machine has lost its power")
+}
+
+/// A simulated process is killed, so none of its destructors may run.
+fn abandon(machine: Option<Machine>, runtime: Runtime, member: Option<Member>) {
+    match machine {
+        Some(machine) => {
+            machine.kill();
+            std::mem::forget((runtime, member));
+        }
+        None => runtime.shutdown_background(),
     }
 }
 
@@ -160,7 +210,7 @@ async fn end(runtime: Runtime) {
 impl Drop for Host {
     fn drop(&mut self) {
         if let Some(runtime) = self.runtime.take() {
-            runtime.shutdown_background();
+            abandon(self.machine, runtime, self.member.take());
         }
     }
 }

@@ -10,6 +10,7 @@ use tokio::task::JoinHandle;
 
 use crate::graph::{create_edge, create_node, delete_node, update_edge, update_node};
 use crate::ledger::{KnownEdge, Ledger};
+use crate::simulation::throttle;
 use crate::wait::until_count;
 
 /// A writer in the background.
@@ -79,6 +80,7 @@ impl Writing {
         while !stop.load(Ordering::Relaxed) {
             self.turn(turn).await;
             turn += 1;
+            throttle().await;
         }
         self.ledger
     }

@@ -263,7 +263,13 @@ pub async fn found(members: &[Member], flags: &[&str]) {
 
 /// Returns the binary that `KOTOBA_BINARY` names, or else the one that was built with the tests.
 pub fn binary() -> PathBuf {
-    std::env::var_os("KOTOBA_BINARY").map_or_else(|| env!("CARGO_BIN_EXE_kotoba").into(), PathBuf::from)
+    std::env::var_os("KOTOBA_BINARY").map_or_else(binary_of_the_tests, PathBuf::from)
+}
+
+/// Cargo puts the test programs into the folder `deps` beside the binary.
+pub fn binary_of_the_tests() -> PathBuf {
+    let test_program = std::env::current_exe().unwrap();
+    test_program.parent().unwrap().with_file_name("kotoba")
 }
 
 /// The binary, without the settings in the environment of the tests.

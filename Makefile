@@ -1,7 +1,7 @@
 # What a person types. `make help` lists it; each target is one line here and a script where it needs more.
 
 .DEFAULT_GOAL := help
-.PHONY: help dev plans test integration e2e soak check docs fix bench release up down generate console clean
+.PHONY: help dev plans test sim integration e2e soak check docs fix bench release up down generate console clean
 
 help: ## List the targets
 	@sed -n 's/^\([a-z0-9-]*\):.*## /  \1\t/p' $(MAKEFILE_LIST) | expand -t 15
@@ -11,6 +11,9 @@ dev: bin/kotoba ## A three-member database on this machine, without Kubernetes (
 
 test: ## Test every crate, and a cluster of real processes; needs only Rust and a C compiler
 	scripts/test.sh test
+
+sim: ## Simulate clusters under faults with new seeds (SEEDS=20); SEED=n repeats one run with its trace
+	scripts/sim.sh new_seeds_pass
 
 check: ## Check the format, lints, licences, generated files, manual and chart
 	scripts/check.sh

@@ -3,7 +3,7 @@
 set -euo pipefail
 cd "$(dirname "$0")/.."
 
-parts=(model faults fuzz conformance oracle programs histories regions large-moves large-transactions kubernetes oldest-kubernetes backups large-graph neighbours)
+parts=(model simulation planted-faults faults fuzz conformance oracle programs histories regions large-moves large-transactions kubernetes oldest-kubernetes backups large-graph neighbours)
 
 soak_model() {
   model() {
@@ -16,6 +16,19 @@ soak_model() {
   model walk lastopt 10
 }
 
+soak_simulation() {
+  scripts/sim.sh twenty_runs_repeat_exactly
+  SEEDS=100 scripts/sim.sh writes_resume_soon
+  SEEDS=1000 scripts/sim.sh new_seeds_pass
+}
+
+# This changes the checkout until it ends. The faults act only if a variable names them.
+soak_planted-faults() {
+  git apply node/tests/simulation/planted-faults.patch
+  trap 'git apply --reverse node/tests/simulation/planted-faults.patch' EXIT
+  scripts/sim.sh planted_faults_are_found
+}
+
 # These tests run with openraft's checks of its own state.
 ignored_tests() {
   cargo test-all --config profile.dev.package.validit.debug-assertions=true --tests --no-fail-fast -- --ignored "$@"
@@ -24,7 +37,7 @@ ignored_tests() {
 soak_faults() {
   KOTOBA_PROFILE=${KOTOBA_PROFILE:-quick} scripts/build-release.sh bin kotoba
   KOTOBA_BINARY=$PWD/bin/kotoba ignored_tests --test-threads=2 --skip conformance:: --skip cypher::oracle:: --skip large_move:: \
-    --skip the_data_of_a_release_is_made --skip large_transactions_
+    --skip the_data_of_a_release_is_made --skip large_transactions_ --skip seeds::
 }
 
 soak_fuzz() {

@@ -29,7 +29,7 @@ install_programs() {
 
 case ${1:-} in
   test)
-    targets=(--lib --test it)
+    targets=(--lib --test it --test simulation)
     phase compile cargo test-all --no-run "${targets[@]}"
     phase tests run_tests "${targets[@]}"
     ;;

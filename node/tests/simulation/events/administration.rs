@@ -1,0 +1,160 @@
+//! The requests of an administrator. They run in the background, and may fail or be refused.
+
+use std::time::Duration;
+
+use kotoba_graph::value::Value;
+use kotoba_proto::v1::scale_request::PartitionCount;
+use kotoba_proto::v1::{RebalanceRequest, ScaleRequest};
+use kotoba_simulator::{elapsed, trace};
+use kotoba_state::meta::MemberState;
+use rand::seq::IndexedRandom;
+use tokio::time::{sleep, timeout};
+
+use super::{Effect, Events, any};
+use crate::clients::cypher::Session;
+
+const MAX_JOINS: usize = 2;
+const MAX_PARTITIONS: u32 = 8;
+const REQUEST_TIMEOUT: Duration = Duration::from_secs(10);
+/// A new member has usually joined after this time.
+const TIME_TO_JOIN: Duration = Duration::from_secs(3);
+/// The first partitions have usually been split after this time.
+const TIME_TO_SPLIT: Duration = Duration::from_secs(2);
+const LATENCY_DURING_SPLITS: Duration = Duration::from_millis(60);
+
+impl Events {
+    /// Adds a member, unless there are enough, and starts a rebalance.
+    pub(super) fn join(&mut self) {
+        let mut admin = self.cluster.admin(any(&self.cluster.started()));
+        if self.cluster.numbers().len() < self.founders + MAX_JOINS {
+            let member = self.cluster.new_place();
+            self.name_peers(member);
+            self.restarts.insert(member, elapsed());
+        }
+        self.request("rebalance", async move {
+            sleep(TIME_TO_JOIN).await;
+            admin.rebalance(RebalanceRequest { dry_run: false }).await?;
+            Ok(None)
+        });
+    }
+
+    /// A member with an empty disk joins through its peers.
+    pub(super) fn name_peers(&mut self, member: u64) {
+        let founders = 1..=self.founders as u64;
+        let peers = founders.map(|founder| self.cluster.peer_address(founder)).collect();
+        self.cluster.options(member).peers = peers;
+    }
+
+    pub(super) fn drain(&mut self, member: u64) {
+        let Some(running) = self.cluster.host(member).process.started() else {
+            return;
+        };
+        // A member that is still joining may always leave, even if it was to replace a lost disk.
+        let state = running.catalogue.get().members.get(&running.me).map(|own| own.state);
+        if self.has_lost_disk && state != Some(MemberState::Active) {
+            return;
+        }
+        let id = running.me.0;
+        let client = self.cluster.client();
+        self.request("drain", async move {
+            client.leave_cluster(id).await?;
+            Ok(None)
+        });
+    }
+
+    pub(super) fn split(&mut self, member: u64) {
+        let mut count = 2 * self.founding_partitions;
+        if 2 * count <= MAX_PARTITIONS && rand::random() {
+            count *= 2;
+        }
+        if count > self.requested_partitions {
+            self.requested_partitions = count;
+            self.clients.keep_busy(TIME_TO_SPLIT);
+            // The intents of a distant coordinator last long enough to meet the end of a split.
+            let repair = self.delay_links(member, LATENCY_DURING_SPLITS);
+            self.repairs.push((elapsed() + TIME_TO_SPLIT, repair));
+        }
+        let mut admin = self.cluster.admin(member);
+        self.request("split", async move {
+            let request = ScaleRequest {
+                partition_count: Some(PartitionCount::FixedPartitionCount(count)),
+                ..ScaleRequest::default()
+            };
+            admin.scale(request).await?;
+            Ok(None)
+        });
+    }
+
+    pub(super) fn is_splitting(&self) -> bool {
+        let started = self.cluster.started().into_iter();
+        let mut members = started.filter_map(|member| self.cluster.host(member).process.started());
+        members.any(|member| member.catalogue.get().splits().next().is_some())
+    }
+
+    /// Makes the member the leader of one of its groups.
+    pub(super) fn transfer_leadership(&mut self, member: u64) {
+        let groups_of = |member| {
+            let running = self.cluster.host(member).process.started();
+            running.map(|running| running.groups.list()).unwrap_or_default()
+        };
+        let mut followers = groups_of(member);
+        followers.retain(|group| !group.leadership().leading);
+        let Some(follower) = followers.choose(&mut rand::rng()) else {
+            return;
+        };
+        let successor = follower.replica();
+        let transfer = self.cluster.started().into_iter().find_map(|other| {
+            let mut groups = groups_of(other).into_iter();
+            let leader = groups.find(|group| group.id() == follower.id() && group.leadership().leading)?;
+            Some(
+                self.cluster
+                    .host(other)
+                    .spawn(async move { leader.transfer_leader(successor).await }),
+            )
+        });
+        if let Some(transfer) = transfer {
+            self.request("transfer", async move {
+                transfer.await??;
+                Ok(Some(Effect::LeadershipTransfer))
+            });
+        }
+    }
+
+    pub(super) fn build_index(&mut self) {
+        let label = any(&["User", "Done"]);
+        let mut session = Session::new(&self.clients, "strong");
+        self.requests.spawn_blocking(move || {
+            let statements = [
+                format!("DROP INDEX by{label} IF EXISTS"),
+                format!("CREATE INDEX by{label} IF NOT EXISTS FOR (n:{label}) ON (n.number)"),
+                "CALL db.awaitIndexes()".to_owned(),
+            ];
+            let is_built = statements
+                .iter()
+                .all(|statement| session.run(statement, Value::Null).is_ok());
+            is_built.then_some(Effect::IndexBuild)
+        });
+    }
+
+    /// A few of these transactions fill a segment of the log, and make snapshots and splits take several steps.
+    pub(super) fn write_large_values(&mut self) {
+        const STATEMENT: &str = "UNWIND range(1, 8) AS i CREATE (:Large {text: apoc.text.repeat(randomUUID(), 6000)})";
+        let mut session = Session::new(&self.clients, "strong");
+        let write = move || session.run(STATEMENT, Value::Null).ok().map(|_| Effect::LargeWrite);
+        self.requests.spawn_blocking(write);
+    }
+
+    fn request(
+        &mut self,
+        name: &'static str,
+        request: impl Future<Output = anyhow::Result<Option<Effect>>> + Send + 'static,
+    ) {
+        self.requests.spawn(async move {
+            let answer = timeout(REQUEST_TIMEOUT, request).await;
+            let answer = answer.unwrap_or_else(|elapsed| Err(elapsed.into()));
+            answer
+                .inspect_err(|error| trace(&format!("== the {name} has failed: {error}")))
+                .ok()?
+        });
+    }
+}

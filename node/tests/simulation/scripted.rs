@@ -1,0 +1,157 @@
+//! Faults that random runs have found or should meet. A seed repeats a run only on the same code, so these tests spell them out.
+
+use std::sync::Arc;
+use std::time::Duration;
+
+use kotoba_harness::bolt::{Bolt, CLOSED};
+use kotoba_harness::cluster::Cluster;
+use kotoba_harness::command::outcome_of;
+use kotoba_harness::simulation::simulate;
+use kotoba_harness::wait::{PATIENCE, becomes, until};
+use kotoba_proto::v1::MemberState;
+use kotoba_simulator::{elapsed, trace};
+use kotoba_state::ids::MemberId;
+use tokio::time::sleep;
+
+use crate::clients::Clients;
+use crate::clients::cypher::Session;
+use crate::model::{LISTS, Step};
+use crate::recovery::{RECOVERY_TIME, by, wait_for_recovery};
+use crate::scenario::Scenario;
+
+/// Returns a cluster with the timers of the product.
+async fn found(members: u64, partitions: u32) -> Cluster {
+    let scenario = Scenario {
+        members,
+        partitions,
+        ..Scenario::of_seed(rand::random())
+    };
+    scenario.found_cluster().await
+}
+
+#[test]
+fn writes_resume_soon_after_all_members_die_during_a_split() {
+    simulate(async {
+        const RESUME_WITHIN: Duration = Duration::from_secs(20);
+        let mut cluster = found(rand::random_range(3..=5), 2).await;
+        let members = cluster.numbers();
+        let clients = Arc::<Clients>::default();
+        let list_ids = clients.create_graph(&cluster).await;
+        clients.keep_busy(PATIENCE);
+        let running_clients = clients.start(&cluster, &list_ids);
+        outcome_of(&cluster, "scale --partitions 4").await.unwrap();
+        let is_splitting = || cluster.running(1).catalogue.get().splits().next().is_some();
+        assert!(becomes(is_splitting, PATIENCE).await);
+        // A split of this size takes about 50 ms.
+        sleep(rand::random_range(Duration::ZERO..Duration::from_millis(50))).await;
+
+        trace(&format!("== all members die; a split is under way: {}", is_splitting()));
+        clients.stop();
+        if rand::random() {
+            cluster.crash_all(&members).await;
+        } else {
+            cluster.lose_power(&members);
+        }
+        for member in members {
+            sleep(rand::random_range(Duration::ZERO..Duration::from_secs(1))).await;
+            cluster.start(member).await;
+        }
+        let started = elapsed();
+        let mut session = Session::new(&clients, "strong");
+        by(started + RESUME_WITHIN, async || {
+            let everywhere = (0..LISTS).map(|list| Step::Append { list }).collect();
+            session
+                .write_in_statement(everywhere)
+                .map_err(|failure| failure.message)
+        })
+        .await;
+        running_clients.join_all().await;
+        wait_for_recovery(&cluster, &clients, started + RECOVERY_TIME).await;
+    });
+}
+
+/// Such a connection would use a catalogue that no longer changes, and wait for every timeout once the leaders have moved.
+#[test]
+fn a_removed_member_closes_its_bolt_connections() {
+    simulate(async {
+        let cluster = found(4, 1).await;
+        let mut session = Session::at(&Arc::default(), cluster.bolt(4));
+        session.run("CREATE (:Item)", 0.into()).unwrap();
+        cluster.client().leave_cluster(4).await.unwrap();
+        assert!(becomes(|| cluster.host(4).process.is_removed(), PATIENCE).await);
+
+        // Requests that are under way get two seconds to end.
+        sleep(Duration::from_secs(3)).await;
+        assert_eq!(session.run("CREATE (:Item)", 0.into()).unwrap_err().code, CLOSED);
+        let refusal = Bolt::connect(cluster.bolt(4)).read("RETURN 1").unwrap_err();
+        assert!(refusal.message.contains("was removed"), "{refusal:?}");
+    });
+}
+
+async fn remove(cluster: &Cluster, member: u64, through: u64) {
+    let client = cluster.client_of(through);
+    until("an accepted drain", || client.leave_cluster(member)).await;
+    until("a removed member", || async {
+        let status = client.get_status().await.unwrap().members.remove(member as usize - 1);
+        (status.state() == MemberState::Removed).then_some(()).ok_or(status)
+    })
+    .await;
+}
+
+async fn add_member_with_peers(cluster: &mut Cluster, peers: &[u64]) {
+    let member = cluster.new_place();
+    cluster.options(member).peers = peers.iter().map(|peer| cluster.peer_address(*peer)).collect();
+    cluster.start(member).await;
+    until("a new member", || async { cluster.host(member).process.ready() }).await;
+}
+
+#[test]
+fn a_member_joins_although_its_first_peer_was_removed() {
+    simulate(async {
+        let mut cluster = found(4, 1).await;
+        let mut peers = cluster.numbers();
+        // The answers of the peers are kept in this order.
+        peers.sort_by_key(|peer| cluster.host(*peer).process.disk_id());
+        remove(&cluster, peers[0], peers[1]).await;
+        assert!(becomes(|| cluster.host(peers[0]).process.is_removed(), PATIENCE).await);
+        add_member_with_peers(&mut cluster, &peers).await;
+    });
+}
+
+#[test]
+fn a_member_that_missed_its_drain_and_knows_no_meta_voter_learns_of_its_removal() {
+    simulate(async {
+        let mut cluster = found(5, 2).await;
+        assert!(cluster.running(5).catalogue.get().replicas_on(MemberId(5)) > 0);
+        cluster.links.isolate(MemberId(5));
+        remove(&cluster, 5, 4).await;
+        for _ in 0..2 {
+            add_member_with_peers(&mut cluster, &[4]).await;
+        }
+        for voter in 1..=3 {
+            remove(&cluster, voter, 4).await;
+            cluster.crash(voter).await;
+        }
+        // The only member that it still knows must not lead.
+        cluster.restart(4).await;
+        assert_ne!(cluster.meta_leader().await, 4);
+
+        cluster.links.heal();
+        assert!(becomes(|| cluster.host(5).process.is_removed(), PATIENCE).await);
+    });
+}
+
+#[test]
+fn after_a_scale_in_a_cut_link_is_bridged_by_a_remaining_member() {
+    simulate(async {
+        let mut cluster = found(5, 1).await;
+        for member in [4, 5] {
+            remove(&cluster, member, 1).await;
+            cluster.crash(member).await;
+        }
+        cluster.lead_all_from(1).await;
+        // Member 3 prefers the members with the next higher ids.
+        cluster.links.cut(MemberId(1), MemberId(3));
+        assert_eq!(Bolt::connect(cluster.bolt(3)).query("CREATE (:Item)"), "");
+    });
+}

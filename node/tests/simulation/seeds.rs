@@ -1,0 +1,159 @@
+//! Runs the scenario with fixed seeds, with new ones, or with one that has failed.
+
+use std::ops::Range;
+use std::process::Command;
+use std::sync::Mutex;
+use std::time::{Duration, Instant};
+
+use kotoba_harness::simulation::{number_in_variable, show_trace};
+use kotoba_simulator::Simulation;
+
+use crate::counts::Counts;
+use crate::scenario::Scenario;
+
+const FIXED_SEEDS: Range<u64> = 0..4;
+const DEFAULT_NEW_SEEDS: u64 = 20;
+/// From this number of seeds on, every kind of event must have taken effect.
+const SEEDS_FOR_EVERY_EVENT: u64 = 500;
+/// No further seeds are started after this many failures.
+const MAX_FAILURES: usize = 20;
+
+#[test]
+fn fixed_seeds_pass() {
+    if let Some(simulation) = Simulation::of_this_test(|seed| Scenario::of_seed(seed).run()) {
+        run_seeds(&simulation, FIXED_SEEDS);
+    }
+}
+
+#[test]
+#[ignore = "make sim runs it"]
+fn new_seeds_pass() {
+    let Some(simulation) = Simulation::of_this_test(|seed| Scenario::of_seed(seed).run()) else {
+        return;
+    };
+    let seed = number_in_variable("SEED");
+    let count = number_in_variable("SEEDS");
+    if let (Some(seed), None) = (seed, count) {
+        let outcome = simulation.run_with(seed, show_trace);
+        let report = outcome.unwrap_or_else(|failure| panic!("{failure}"));
+        return println!(
+            "{}Seed {seed} has passed with the fingerprint {:08x}.",
+            report.text, report.fingerprint
+        );
+    }
+    let first = seed.unwrap_or_else(|| rand::random::<u32>().into());
+    let count = count.unwrap_or(DEFAULT_NEW_SEEDS);
+    let counts = run_seeds(&simulation, first..first + count);
+    let missing = counts.kinds_without_effect();
+    assert!(
+        count < SEEDS_FOR_EVERY_EVENT || missing.is_empty(),
+        "these events never took effect: {missing:?}"
+    );
+}
+
+#[test]
+#[ignore = "needs a build with planted-faults.patch: make soak runs it"]
+fn planted_faults_are_found() {
+    const FAULTS: [&str; 5] = [
+        "log-sync",
+        "checkpoint-wait",
+        "current-sync",
+        "read-validation",
+        "split-intents",
+    ];
+    const MAX_SEEDS: u64 = 200;
+    let Some(simulation) = Simulation::of_this_test(|seed| Scenario::of_seed(seed).run()) else {
+        return;
+    };
+    in_parallel(0..FAULTS.len() as u64, |position| {
+        let fault = FAULTS[position as usize];
+        let plant = |run: &mut Command| {
+            run.env("KOTOBA_PLANTED_FAULT", fault);
+        };
+        let found = (0..MAX_SEEDS).find_map(|seed| Some((seed, simulation.run_with(seed, plant).err()?)));
+        let (seed, failure) = found.unwrap_or_else(|| panic!("{MAX_SEEDS} seeds have not found the fault {fault}"));
+        assert!(
+            simulation.run(seed).is_ok(),
+            "seed {seed} also fails without the fault {fault}"
+        );
+        let reason = failure.rsplit("panicked at").next().unwrap();
+        println!("Seed {seed} has found the fault {fault} at{reason:.600}\n");
+    });
+}
+
+#[test]
+fn a_short_run_repeats_exactly() {
+    check_determinism(0..2, Duration::from_secs(8));
+}
+
+#[test]
+#[ignore = "takes long: make soak runs it"]
+fn twenty_runs_repeat_exactly() {
+    check_determinism(0..20, Duration::from_secs(60));
+}
+
+/// The second run of each seed logs more, as a run does that repeats a failure. Parallel runs keep the machine busy.
+fn check_determinism(seeds: Range<u64>, duration: Duration) {
+    let scenario = |seed| Scenario {
+        duration,
+        ..Scenario::of_seed(seed)
+    };
+    let Some(simulation) = Simulation::of_this_test(|seed| scenario(seed).run()) else {
+        return;
+    };
+    let fingerprints = Mutex::new(std::collections::BTreeSet::new());
+    in_parallel(seeds, |seed| {
+        let [first, second] = ["error", "info,kotoba=debug"].map(|filter| {
+            let set_filter = |run: &mut Command| {
+                run.env("RUST_LOG", filter);
+            };
+            let outcome = simulation.run_with(seed, set_filter);
+            outcome.unwrap_or_else(|failure| panic!("{failure}"))
+        });
+        assert_eq!(first, second, "seed {seed} has given two different runs");
+        let is_new = fingerprints.lock().unwrap().insert(first.fingerprint);
+        assert!(is_new, "two seeds have given the same run");
+    });
+}
+
+fn run_seeds(simulation: &Simulation, seeds: Range<u64>) -> Counts {
+    let counts = Mutex::new(Counts::default());
+    let failures = Mutex::new(Vec::new());
+    in_parallel(seeds.clone(), |seed| {
+        if failures.lock().unwrap().len() >= MAX_FAILURES {
+            return;
+        }
+        let began = Instant::now();
+        match simulation.run(seed) {
+            Ok(report) => {
+                let position = format!("{} of {}", seed - seeds.start + 1, seeds.end - seeds.start);
+                let times = format!("{:.0?} of virtual time in {:.1?}", report.virtual_time, began.elapsed());
+                println!("seed {seed} ({position}) has passed: {times}");
+                counts.lock().unwrap().add_printed(&report.text);
+            }
+            Err(failure) => {
+                println!("{failure}");
+                failures.lock().unwrap().push(format!("make sim SEED={seed}"));
+            }
+        }
+    });
+    let counts = counts.into_inner().unwrap();
+    println!("{counts}");
+    let failures = failures.into_inner().unwrap();
+    assert!(
+        failures.is_empty(),
+        "Repeat the failed runs with:\n{}",
+        failures.join("\n")
+    );
+    counts
+}
+
+fn in_parallel(seeds: Range<u64>, run: impl Fn(u64) + Sync) {
+    let seeds = Mutex::new(seeds);
+    let next_seed = || seeds.lock().unwrap().next();
+    std::thread::scope(|scope| {
+        for _ in 0..std::thread::available_parallelism().map_or(1, usize::from) {
+            scope.spawn(|| std::iter::from_fn(next_seed).for_each(&run));
+        }
+    });
+}

@@ -1,5 +1,7 @@
-//! Whole members in one process: real disks, real ports on loopback, clients over gRPC; they are stopped, crashed, cut
-//! off, joined and started again while clients write.
+//! Whole members in one process. They are stopped, crashed, cut off, joined and started again while clients write.
+//!
+//! A test that injects faults or waits for timers begins with `simulate`, and runs in virtual time. A test that begins with `run`
+//! has real time, threads, ports and programs.
 
 #![allow(clippy::unwrap_used, reason = "a test fails where it unwraps")]
 

@@ -15,6 +15,7 @@ const TEST_DEADLINE: Duration = Duration::from_secs(600);
 const DEFAULT_LOG_FILTER: &str = "warn,openraft=off";
 const TRACE_LOG_FILTER: &str = "info,openraft=off";
 
+static FULL_SPEED_UNTIL: Mutex<Duration> = Mutex::new(Duration::ZERO);
 static LOGGED_ERRORS: Mutex<Vec<String>> = Mutex::new(Vec::new());
 
 /// Runs a test in a simulation. It must be the only statement of the test.
@@ -43,8 +44,16 @@ pub fn simulate(test: impl Future<Output = ()>) {
 /// Computing takes no virtual time. Without the pause, each virtual second would cost several real ones.
 pub async fn throttle() {
     const LONGEST_PAUSE: Duration = Duration::from_millis(50);
-    if kotoba_simulator::is_active() {
+    if kotoba_simulator::is_active() && *FULL_SPEED_UNTIL.lock().unwrap() < kotoba_simulator::elapsed() {
         tokio::time::sleep(rand::random_range(Duration::ZERO..LONGEST_PAUSE)).await;
+    }
+}
+
+/// Suspends [`throttle`] for a moment, so that the next fault of the test meets writes that are under way.
+pub fn lift_throttle() {
+    const MOMENT: Duration = Duration::from_millis(100);
+    if kotoba_simulator::is_active() {
+        *FULL_SPEED_UNTIL.lock().unwrap() = kotoba_simulator::elapsed() + MOMENT;
     }
 }
 

@@ -10,7 +10,7 @@ use tokio::task::JoinHandle;
 
 use crate::graph::{create_edge, create_node, delete_node, update_edge, update_node};
 use crate::ledger::{KnownEdge, Ledger};
-use crate::simulation::throttle;
+use crate::simulation::{lift_throttle, throttle};
 use crate::wait::until_count;
 
 /// A writer in the background.
@@ -55,6 +55,7 @@ impl Writer {
         let goal = self.acknowledged() + more;
         until_count("acknowledged writes", goal as u64, || async {
             assert!(!self.task.is_finished(), "the writer has failed");
+            lift_throttle();
             self.acknowledged() as u64
         })
         .await;

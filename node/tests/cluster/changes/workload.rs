@@ -3,7 +3,7 @@
 use std::sync::Arc;
 use std::sync::atomic::{AtomicU64, Ordering};
 
-use kotoba_harness::simulation::throttle;
+use kotoba_harness::simulation::{lift_throttle, throttle};
 use kotoba_harness::wait::until_count;
 use kotoba_proto::{ClusterError, KotobaCluster};
 use rand::rngs::StdRng;
@@ -67,7 +67,11 @@ impl Workload {
 
     pub async fn progress(&self, more: u64) {
         let committed = || self.committed.load(Ordering::Relaxed);
-        until_count("committed statements", committed() + more, || async { committed() }).await;
+        until_count("committed statements", committed() + more, || async {
+            lift_throttle();
+            committed()
+        })
+        .await;
     }
 
     pub async fn finish(self) {

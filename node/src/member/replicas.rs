@@ -47,7 +47,7 @@ pub struct ReplicaReconciler {
     /// Replicas that were rebuilt, each with the time of the report: the catalogue may say for a moment longer that they
     /// have diverged.
     pub rebuilt: Mutex<BTreeSet<(ReplicaId, u64)>>,
-    /// Replicas that go on with what they have, as those that they could be rebuilt from are damaged, too; until when.
+    /// Replicas that go on with what they have, as those that they could be rebuilt from are damaged or gone; until when.
     pub postponed: Mutex<BTreeMap<ReplicaId, Instant>>,
 }
 
@@ -91,7 +91,10 @@ impl ReplicaReconciler {
                 continue;
             }
             let diverged = catalogue.diverged.get(replica);
-            let diverged = diverged.filter(|row| row.to_rebuild && !self.is_postponed(*replica));
+            let is_postponed = diverged.is_some() && self.is_postponed(*replica);
+            let diverged = diverged.filter(|row| row.to_rebuild && !is_postponed);
+            // The end of a postponement does not change the catalogue, so the passes must continue until then.
+            complete &= !is_postponed;
             complete &= match placed.role {
                 ReplicaRole::Voter | ReplicaRole::Learner | ReplicaRole::Reader => match diverged {
                     Some(row) => self.rebuild(row, partition, *replica).await,

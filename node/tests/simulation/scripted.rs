@@ -10,7 +10,8 @@ use kotoba_harness::simulation::simulate;
 use kotoba_harness::wait::{PATIENCE, becomes, until};
 use kotoba_proto::v1::MemberState;
 use kotoba_simulator::{elapsed, trace};
-use kotoba_state::ids::MemberId;
+use kotoba_state::ids::{MemberId, PartitionId};
+use kotoba_state::meta::{Command, Evidence};
 use tokio::time::sleep;
 
 use crate::clients::Clients;
@@ -153,5 +154,36 @@ fn after_a_scale_in_a_cut_link_is_bridged_by_a_remaining_member() {
         // Member 3 prefers the members with the next higher ids.
         cluster.links.cut(MemberId(1), MemberId(3));
         assert_eq!(Bolt::connect(cluster.bolt(3)).query("CREATE (:Item)"), "");
+    });
+}
+
+/// A replica is reported as damaged after a failed checkpoint too, although its file is sound when it is opened again.
+#[test]
+fn a_partition_recovers_if_one_disk_is_lost_while_another_replica_waits_to_be_rebuilt() {
+    simulate(async {
+        let mut cluster = found(3, 1).await;
+        assert_eq!(Bolt::connect(cluster.bolt(1)).query("CREATE (:Item)"), "");
+        cluster.crash(3).await;
+        cluster.lose_disk(3);
+        let reporter = cluster.running(2);
+        let report = Command::ReportDiverged {
+            partition: PartitionId(0),
+            replica: reporter.partitions.get(PartitionId(0)).unwrap().group.replica(),
+            evidence: Evidence::Scrub,
+            now_ms: reporter.meta_client.now_ms(),
+        };
+        reporter.meta_client.propose(&report, PATIENCE).await.unwrap();
+
+        cluster.options(3).peers = vec![cluster.peer_address(1)];
+        cluster.start(3).await;
+        by(elapsed() + RECOVERY_TIME, async || {
+            outcome_of(&cluster, "health").await.map(drop)
+        })
+        .await;
+        assert!(reporter.catalogue.get().diverged.is_empty());
+        assert_eq!(
+            Bolt::connect(cluster.bolt(3)).query("MATCH (n:Item) RETURN count(n)"),
+            "1"
+        );
     });
 }

@@ -6,7 +6,7 @@ use std::time::Duration;
 use kotoba_cluster::catalogue::client::MetaClient;
 use kotoba_state::ids::{GroupId, MemberId, ReplicaId};
 use kotoba_state::kv::PartitionMachine;
-use kotoba_state::meta::{Answer, Command, Diverged, Evidence, Partition, ReplicaRole};
+use kotoba_state::meta::{Answer, Command, Diverged, Evidence, Health, Member, Partition, ReplicaRole};
 use tokio::time::Instant;
 use tracing::{error, info, warn};
 
@@ -48,10 +48,11 @@ impl ReplicaReconciler {
             }
             match self.fetch_from_leader(partition, replica).await {
                 Fetched::Whole => {}
-                Fetched::NotYet => return false,
-                Fetched::Damaged => {
+                Fetched::NotYet if !self.is_needed_as_it_is(found, partition) => return false,
+                Fetched::NotYet | Fetched::Damaged => {
                     self.postpone(replica);
-                    return self.run_replica(partition, replica).await;
+                    self.run_replica(partition, replica).await;
+                    return false;
                 }
             }
             self.note_rebuilt(this_time);
@@ -61,6 +62,21 @@ impl ReplicaReconciler {
             replica,
         };
         self.meta.propose(&rebuilt, REPORT_TIMEOUT).await.is_ok()
+    }
+
+    /// Returns whether the others can never elect a leader without this replica, because too many of their members were given up.
+    ///
+    /// A replica that a majority has contradicted stays stopped even then, because no checksum would reveal its wrong data.
+    fn is_needed_as_it_is(&self, found: &Diverged, partition: &Partition) -> bool {
+        let catalogue = self.catalogue.get();
+        let is_given_up = |member: &Member| member.health == Health::Failed && (member.gone || member.drain.is_some());
+        let may_return = |id: &MemberId| !catalogue.members.get(id).is_some_and(is_given_up);
+        let voters = partition
+            .replicas
+            .values()
+            .filter(|placed| placed.role == ReplicaRole::Voter);
+        found.evidence == Evidence::Scrub
+            && self.other_voters(partition).filter(may_return).count() <= voters.count() / 2
     }
 
     /// Any of the others may lead: those that do not refuse at once.

@@ -48,6 +48,10 @@ fn full_disks_refuse_writes_and_serve_reads_until_there_is_room_again() {
         for member in 1..=3 {
             cluster.volume(member).fill();
         }
+        // Until all members have noticed, a refusal may name only the disks of the followers.
+        let status = cluster
+            .status_where("three full disks", |status| full_members(status) == [1, 2, 3])
+            .await;
         let client = cluster.client();
         let refused = refusal(&client).await;
         assert!(refused.contains("MiB left and keeps 100 MiB in reserve"), "{refused}");
@@ -63,9 +67,6 @@ fn full_disks_refuse_writes_and_serve_reads_until_there_is_room_again() {
             let client = cluster.client_of(member);
             assert!(client.count(find_nodes("Nodefilling", [])).await.unwrap() > 0);
         }
-        let status = cluster
-            .status_where("three full disks", |status| full_members(status) == [1, 2, 3])
-            .await;
         let known = |member: &MemberStatus| member.disk_available_bytes > 0 && member.data_bytes > 0;
         assert!(status.members.iter().all(known), "{status:?}");
         until("a finding for each disk", || async {

@@ -72,10 +72,12 @@ async fn check_placement(cluster: &Cluster) -> Result<(), String> {
         })?;
     }
     for partition in &status.partitions {
-        let has_only_voters = partition
-            .replicas
-            .iter()
-            .all(|replica| replica.role() == ReplicaRole::Voter);
+        // A member that was given up cannot delete its old replicas. They stay listed until an administrator removes it.
+        let is_gone = |id| status.members.iter().any(|member| member.id == id && member.gone);
+        let has_only_voters = partition.replicas.iter().all(|replica| {
+            let is_left_behind = replica.role() == ReplicaRole::Retiring && is_gone(replica.member_id);
+            replica.role() == ReplicaRole::Voter || is_left_behind
+        });
         ensure(has_only_voters && partition.voters_in_sync == 3, || {
             format!("{partition:?}")
         })?;

@@ -47,7 +47,7 @@ pub struct ReplicaReconciler {
     /// Replicas that were rebuilt, each with the time of the report: the catalogue may say for a moment longer that they
     /// have diverged.
     pub rebuilt: Mutex<BTreeSet<(ReplicaId, u64)>>,
-    /// Replicas that go on with what they have, as those that they could be rebuilt from are damaged or gone; until when.
+    /// Each of these replicas keeps its present state until the given time, because the other copies are damaged or lost.
     pub postponed: Mutex<BTreeMap<ReplicaId, Instant>>,
 }
 

@@ -11,9 +11,10 @@ use std::{env, io, thread};
 
 use tempfile::TempDir;
 
+use crate::disk::{TEMPORARY_DIRECTORY, path_of_descriptor};
 use crate::world;
 
-/// The parent passes the seed and the number of the child's processor in this variable.
+/// The parent passes the seed, the number of the child's processor and its temporary directory in this variable.
 const CHILD_VARIABLE: &str = "KOTOBA_SIMULATION_CHILD";
 const REPORT_FILE: &str = "report";
 /// A failure shows this many of the last lines that the run has printed.
@@ -69,8 +70,8 @@ impl Simulation {
             .args(["--exact", &self.test_name, "--include-ignored", "--nocapture"])
             // The test must get a new thread, whose hash maps have no seed yet.
             .arg("--test-threads=2")
-            .env(CHILD_VARIABLE, format!("{seed} {}", processor.0))
-            .env("TMPDIR", directory.path())
+            .env(CHILD_VARIABLE, format!("{seed} {} {}", processor.0, directory.path().display()))
+            .env("TMPDIR", path_of_descriptor(TEMPORARY_DIRECTORY))
             // A larger cache in each thread saves time in the allocator.
             .env("GLIBC_TUNABLES", "glibc.malloc.tcache_count=1000")
             .stdin(Stdio::null())
@@ -90,10 +91,15 @@ impl Simulation {
 }
 
 fn run_as_child(order: &str, body: impl FnOnce(u64) -> String) -> ! {
-    let (seed, processor) = order.split_once(' ').expect("the parent passes two numbers");
+    let [seed, processor, directory] = order.splitn(3, ' ').collect::<Vec<_>>()[..] else {
+        panic!("the parent passes three fields");
+    };
     let seed = seed.parse().expect("the seed is a number");
     #[cfg(all(target_os = "linux", target_env = "gnu"))]
-    crate::interpose::confine_process(processor.parse().expect("the processor is a number"));
+    {
+        crate::interpose::confine_process(processor.parse().expect("the processor is a number"));
+        crate::interpose::open_temporary_directory(directory);
+    }
     let print_panic = std::panic::take_hook();
     std::panic::set_hook(Box::new(move |panic| {
         world::set_current_thread(None);

@@ -19,6 +19,10 @@ use self::names::UnsyncedNames;
 /// A sync takes between a quarter of this time and all of it.
 pub const DEFAULT_SYNC_TIME: Duration = Duration::from_millis(2);
 
+/// A run reaches its temporary directory through this descriptor, so that its paths are the same each time. The real name is
+/// random, and would change every message that names a file.
+pub const TEMPORARY_DIRECTORY: RawFd = 1_000;
+
 #[derive(Default)]
 pub struct Disk {
     /// Only the files below this directory are on the disk.

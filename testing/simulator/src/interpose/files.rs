@@ -12,7 +12,7 @@ use rand::Rng;
 
 use super::{adopt, fail, look_up};
 use crate::descriptors::Descriptor;
-use crate::disk::{DEFAULT_SYNC_TIME, Disk, Inode, path_of_descriptor};
+use crate::disk::{DEFAULT_SYNC_TIME, Disk, Inode, TEMPORARY_DIRECTORY, path_of_descriptor};
 use crate::machine::MachineId;
 use crate::scheduler::Event;
 use crate::world::{self, World};
@@ -76,7 +76,8 @@ replace! {
 
 fn open(path: &Path, flags: c_int, open_really: impl FnOnce() -> c_int) -> c_int {
     // These files describe the real computer.
-    if path.starts_with("/proc") || path.starts_with("/sys") {
+    let is_of_kernel = path.starts_with("/proc") || path.starts_with("/sys");
+    if is_of_kernel && !path.starts_with(path_of_descriptor(TEMPORARY_DIRECTORY)) {
         return fail(libc::ENOENT);
     }
     let Some(machine) = machine_that_holds(path) else {
@@ -188,6 +189,15 @@ fn path_of(name: &CStr) -> &Path {
 
 fn path_in(directory: c_int, name: &CStr) -> PathBuf {
     // `AT_FDCWD` has no link.
-    let parent = fs::read_link(path_of_descriptor(directory)).unwrap_or_default();
-    parent.join(path_of(name))
+    let Ok(parent) = fs::read_link(path_of_descriptor(directory)) else {
+        return path_of(name).to_owned();
+    };
+    let path = parent.join(path_of(name));
+    // The kernel reports the real name of the temporary directory.
+    let temporary = path_of_descriptor(TEMPORARY_DIRECTORY);
+    let real_name = fs::read_link(&temporary).expect("the temporary directory stays open");
+    match path.strip_prefix(real_name) {
+        Ok(inside) => temporary.join(inside),
+        Err(_) => path,
+    }
 }

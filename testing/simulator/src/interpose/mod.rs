@@ -35,7 +35,7 @@ use std::ffi::{c_int, c_void};
 use std::sync::atomic::{AtomicPtr, Ordering};
 
 pub use files::close_files_of;
-pub use process::confine_process;
+pub use process::{confine_process, open_temporary_directory};
 
 use crate::descriptors::Descriptor;
 use crate::world;

@@ -1,8 +1,12 @@
 //! The limits of the real process that holds a simulation.
 
 use std::ffi::{c_char, c_int, c_void};
+use std::fs::File;
+use std::os::fd::AsRawFd;
 
 use rustix::process::{Resource, Rlimit, Signal, getrlimit, set_parent_process_death_signal, setrlimit};
+
+use crate::disk::TEMPORARY_DIRECTORY;
 
 /// This ends a run that computes for ever. Unlike a limit on real time, it does not depend on the load of the computer.
 const MAX_PROCESSOR_S: u64 = 900;
@@ -32,6 +36,14 @@ pub fn confine_process(processor: usize) {
         libc::sched_setaffinity(0, size_of_val(&set), &set);
         libc::sched_setscheduler(0, libc::SCHED_BATCH, &libc::sched_param { sched_priority: 0 });
     }
+}
+
+/// Opens a directory as [`TEMPORARY_DIRECTORY`] for the life of the process.
+pub fn open_temporary_directory(path: &str) {
+    let directory = File::open(path).expect("the parent has created the directory");
+    // SAFETY: The first descriptor is open, and nothing else in this new process owns the second.
+    let descriptor = unsafe { libc::dup2(directory.as_raw_fd(), TEMPORARY_DIRECTORY) };
+    assert!(descriptor >= 0, "the simulation needs more open files; raise ulimit -n");
 }
 
 replace! {

@@ -4,7 +4,7 @@ use std::path::Path;
 use std::time::Duration;
 use std::{io, thread};
 
-use kotoba_simulator::Machine;
+use kotoba_simulator::{Machine, Simulation};
 
 use crate::assert_outcomes;
 
@@ -115,4 +115,13 @@ fn a_second_sync_does_not_save_what_a_failed_one_has_lost() {
             file.sync_all()
         })
     });
+}
+
+#[test]
+fn temporary_files_have_the_same_paths_in_every_run_of_a_seed() {
+    let name_a_file = |_| tempfile::NamedTempFile::new().unwrap().path().display().to_string();
+    if let Some(simulation) = Simulation::of_this_test(name_a_file) {
+        let [first, again] = [1, 1].map(|seed| simulation.run(seed).unwrap().text);
+        assert_eq!(first, again);
+    }
 }

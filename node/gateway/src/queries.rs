@@ -21,7 +21,7 @@ use kotoba_graph::read::{Answer, Read};
 use kotoba_graph::schema::Schema;
 use kotoba_state::ids::Timestamp;
 use kotoba_state::meta::LEVEL_OF_CHECKED_CURSORS;
-use kotoba_transaction::{LocalReads, ReadError, StepAnswers};
+use kotoba_transaction::{LocalViews, ReadError, StepAnswers};
 use tokio::sync::mpsc;
 use tokio::time::timeout;
 
@@ -209,9 +209,10 @@ impl<P: Part> RunningQuery<'_, P> {
     /// Answers at a snapshot, or ends before anything was sent.
     async fn answer(&mut self, ask: &QueryRequest, execution: Execution) -> Result<Attempt, QueryError> {
         let snapshot = execution.snapshot;
-        let (mut total, mut work, mut here) = (0, Work::default(), LocalReads::default());
+        let (mut total, mut work) = (0, Work::default());
+        let mut views = LocalViews::new(snapshot.at, snapshot.from);
         let candidates = match ask.lookup(&self.schema) {
-            Some(lookup) => Box::pin(self.candidates(lookup, snapshot, &mut work, &mut here)).await,
+            Some(lookup) => Box::pin(self.candidates(lookup, &mut work, &mut views)).await,
             None => Ok(None),
         };
         let candidates = candidates.map_err(|error| match error {
@@ -238,11 +239,7 @@ impl<P: Part> RunningQuery<'_, P> {
                 if cut.is_some() && !held.stands() {
                     return Ok(Attempt::Early);
                 }
-                match self.snapshots.coordinator.settle(here).await {
-                    Ok(()) => {}
-                    Err(ReadError::Changed) => return Ok(Attempt::Early),
-                    Err(error) => return Err(error.into()),
-                }
+                drop(views);
                 self.short_grant = None;
                 if !lost.is_empty() {
                     self.send_rows(held.take(), snapshot, total, None).await?;
@@ -261,7 +258,7 @@ impl<P: Part> RunningQuery<'_, P> {
                 let rows = held.take();
                 if !rows.is_empty() {
                     // The client may be slow.
-                    here.let_go();
+                    views.release();
                     self.send_rows(rows, snapshot, total, None).await?;
                 }
             } else if !held.stands() && held.is_full() {
@@ -273,14 +270,14 @@ impl<P: Part> RunningQuery<'_, P> {
             }
             work.reads += reads.len();
             let _turn = self.turn(&work).await?;
-            let StepAnswers { answers, deferred } = match self.read(snapshot, reads, &mut here).await {
+            let read = match self.read(&mut views, reads).await {
                 Ok(read) => read,
                 Err(ReadError::Changed) => return Ok(Attempt::Early),
                 Err(error) => return Err(too_old(error, ask)),
             };
-            work.bytes += answers.iter().map(Answer::bytes).sum::<usize>();
-            lost.extend(here.take_lost());
-            step = match plan.advance_but(answers, deferred) {
+            work.bytes += read.answers.iter().map(Answer::bytes).sum::<usize>();
+            lost.extend(read.lost);
+            step = match plan.advance_but(read.answers, read.deferred) {
                 Ok(step) => step,
                 // Replicas may have answered from different moments, so that what one names is missing at another.
                 Err(_) if !held.stands() => return Ok(Attempt::Early),
@@ -307,20 +304,14 @@ impl<P: Part> RunningQuery<'_, P> {
         self.answer(ask, execution).await
     }
 
-    async fn read(
-        &self,
-        snapshot: Snapshot,
-        reads: Vec<Read>,
-        here: &mut LocalReads,
-    ) -> Result<StepAnswers, ReadError> {
+    async fn read(&self, views: &mut LocalViews, reads: Vec<Read>) -> Result<StepAnswers, ReadError> {
         let max_bytes = match self.class {
             Class::Short => SHORT_BYTES,
             Class::Long => self.limits.memory_bytes / STEPS_IN_MEMORY,
         };
         let coordinator = self.snapshots.coordinator;
-        coordinator
-            .read_step(snapshot.at, snapshot.from, reads, max_bytes, here)
-            .await
+        let has_own_thread = self.class == Class::Long;
+        coordinator.read_step(views, reads, max_bytes, has_own_thread).await
     }
 
     /// A cursor goes on at the snapshot of the answer that gave it.

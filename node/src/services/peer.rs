@@ -7,7 +7,6 @@ use std::sync::Arc;
 use std::sync::atomic::Ordering;
 
 use futures::Stream;
-use futures::future::join_all;
 use futures::stream::FuturesUnordered;
 use kotoba_cluster::peers::clients::PEER_FORMAT;
 use kotoba_cluster::timestamps::oracle::Proof;
@@ -24,7 +23,7 @@ use kotoba_proto::v1::{
     WriteFenceRequest, WriteFenceResponse,
 };
 use kotoba_raft::{Group, MembershipError, ProposeError};
-use kotoba_state::ids::{GroupId, MemberId, PartitionId, ReplicaId, Timestamp};
+use kotoba_state::ids::{GroupId, MemberId, PartitionId, ReplicaId};
 use kotoba_state::kv::{self, TxnId};
 use kotoba_state::meta::LEVEL;
 use kotoba_transaction::{Failure, message};
@@ -192,17 +191,7 @@ impl PeerService for PeerEndpoint {
         if request.partitions.len() > MAX_PARTS {
             return Err(Status::invalid_argument(format!("more than {MAX_PARTS} partitions")));
         }
-        let at_least = Timestamp(request.at_least);
-        let tell = |partition: &u32| {
-            let local = running.partitions.get(PartitionId(*partition));
-            async move { Some(local?.leader.read_index(at_least).await? + 1) }
-        };
-        let told = join_all(request.partitions.iter().map(tell)).await;
-        let ends = told.into_iter().map(Option::unwrap_or_default).collect();
-        Ok(Response::new(ReadIndexesResponse {
-            ends,
-            leases_us: Vec::new(),
-        }))
+        Ok(Response::new(running.partitions.answer_read_indexes(&request).await))
     }
 
     async fn get_transaction(&self, request: Request<GetTransactionRequest>) -> Answer<GetTransactionResponse> {

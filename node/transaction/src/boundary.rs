@@ -13,8 +13,7 @@ use kotoba_state::store::Read;
 use tokio::sync::{oneshot, watch};
 
 use crate::message::{Failure, Reply, Request};
-use crate::participant::PartitionLeader;
-use crate::view::ReplicaView;
+use crate::participant::{PartitionLeader, ReadIndex};
 
 /// Why a group did not do what was asked.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
@@ -160,22 +159,17 @@ pub trait Partitions: Send + Sync + 'static {
     }
     /// Tells that the copy of a partition on a member, or on this one, is not what was written, so that it is rebuilt.
     fn report_damage(&self, _partition: PartitionId, _member: Option<MemberId>) {}
-    /// The replica of a partition that this member has, opened to be read; none where it has none, or it would have to wait.
-    fn open_local(&self, _partition: PartitionId, _at: Timestamp) -> Option<ReplicaView> {
-        None
-    }
     /// Returns this member's replica of a partition.
     fn local_replica(&self, _partition: PartitionId) -> Option<Arc<PartitionLeader>> {
         None
     }
-    /// Asks leaders how far replicas that follow have to have applied the log of each partition to show the present; none where
-    /// nothing is known without waiting.
-    async fn read_indexes(&self, _at_least: Timestamp, partitions: &[PartitionId]) -> Vec<Option<u64>> {
+    /// Asks the leaders of these partitions for their read indexes. An entry is none if a leader gives no index.
+    async fn read_indexes(&self, _at_least: Timestamp, partitions: &[PartitionId]) -> Vec<Option<ReadIndex>> {
         vec![None; partitions.len()]
     }
-    /// Whether this member has a follower of the partition, which needs its leader's read index to be read.
-    fn needs_index(&self, _partition: PartitionId) -> bool {
-        false
+    /// Returns the format level of the cluster, as far as this member knows.
+    fn format_level(&self) -> u32 {
+        0
     }
     /// Whether this member has a replica that does not lead.
     fn follows(&self) -> bool {

@@ -24,10 +24,9 @@ pub use boundary::{Admission, CallError, CoordinatorStatus, GroupError, Partitio
 pub use closed::{CLOSE_INTERVAL, ClosedSnapshot, ClosedSnapshots};
 pub use coordinator::outcomes::Outcomes;
 pub use coordinator::{
-    CommitError, Coordinator, Durability, LocalReads, MAX_TRANSACTION_BYTES, ReadError, ReadFrom, StatementViews,
-    StepAnswers, Transaction, Writes,
+    CommitError, Coordinator, Durability, LocalViews, MAX_TRANSACTION_BYTES, ReadError, ReadFrom, StepAnswers,
+    Transaction, Writes,
 };
-pub use latch::{LatchError, Latches};
+pub use latch::{LatchError, LatchedKeys, Latches};
 pub use message::{Failure, Newest, Reply, Request, Response};
-pub use participant::{LeaderSettings, PartitionLeader, SplitOutcome, Splitter};
-pub use view::ReplicaView;
+pub use participant::{LeaderSettings, PartitionLeader, ReadIndex, SplitOutcome, Splitter};

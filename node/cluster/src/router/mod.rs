@@ -26,7 +26,7 @@ use kotoba_state::kv::TxnId;
 use kotoba_state::meta::ReplicaRole;
 use kotoba_state::placement::Layout;
 use kotoba_transaction::{
-    ActiveTransactions, CallError, CoordinatorStatus, Failure, Partitions, ReplicaView, Reply, Request, Response,
+    ActiveTransactions, CallError, CoordinatorStatus, Failure, Partitions, ReadIndex, Reply, Request, Response,
     message,
 };
 use tokio::time::Instant;
@@ -304,11 +304,7 @@ impl Partitions for Router {
         Some(self.local.get(partition)?.leader)
     }
 
-    fn open_local(&self, partition: PartitionId, at: Timestamp) -> Option<ReplicaView> {
-        self.local.get(partition)?.leader.open(at)
-    }
-
-    async fn read_indexes(&self, at_least: Timestamp, partitions: &[PartitionId]) -> Vec<Option<u64>> {
+    async fn read_indexes(&self, at_least: Timestamp, partitions: &[PartitionId]) -> Vec<Option<ReadIndex>> {
         self.ask_indexes(at_least, partitions).await
     }
 
@@ -316,9 +312,8 @@ impl Partitions for Router {
         self.coordinator_status(txn).await
     }
 
-    fn needs_index(&self, partition: PartitionId) -> bool {
-        let here = self.local.get(partition);
-        here.is_some_and(|local| !local.group.leadership().leading)
+    fn format_level(&self) -> u32 {
+        self.catalogue.get().level
     }
 
     fn follows(&self) -> bool {

@@ -5,11 +5,10 @@ use kotoba_graph::query::{Candidate, Filter, Query, Test};
 use kotoba_graph::read::{Answer, Pair, Read};
 use kotoba_graph::record::Locator;
 use kotoba_graph::schema::{Lookup, Schema};
-use kotoba_transaction::{LocalReads, ReadError, StepAnswers};
+use kotoba_transaction::{LocalViews, ReadError, StepAnswers};
 
 use super::class::Work;
 use super::{Part, QueryError, QueryRequest, RunningQuery};
-use crate::snapshot::Snapshot;
 
 /// Each page of an answer reads them anew. Where there are more, a scan soon finds some.
 const MAX_CANDIDATES: usize = 10_000;
@@ -50,9 +49,8 @@ impl<P: Part> RunningQuery<'_, P> {
     pub(super) async fn candidates(
         &self,
         mut lookup: Lookup,
-        snapshot: Snapshot,
         work: &mut Work,
-        here: &mut LocalReads,
+        views: &mut LocalViews,
     ) -> Result<Option<Vec<Candidate>>, QueryError> {
         let (mut reads, mut found) = (
             vec![Read::Get {
@@ -71,7 +69,7 @@ impl<P: Part> RunningQuery<'_, P> {
             }
             work.reads += reads.len();
             let _turn = self.turn(work).await?;
-            let StepAnswers { answers, deferred } = self.read(snapshot, reads, here).await?;
+            let StepAnswers { answers, deferred, .. } = self.read(views, reads).await?;
             reads = deferred;
             for answer in answers {
                 match answer {

@@ -12,7 +12,7 @@ use kotoba_graph::read::{Answer, Pair, Read};
 use kotoba_graph::schema::{Entry, Rule, Schema, Violation};
 use kotoba_state::ids::Timestamp;
 use kotoba_state::kv::{Key, Op};
-use kotoba_transaction::{CommitError, Coordinator, LocalReads, ReadFrom, StepAnswers, Writes};
+use kotoba_transaction::{CommitError, Coordinator, LocalViews, ReadFrom, StepAnswers, Writes};
 
 const PAGE_KEYS: usize = 512;
 const STEP_BYTES: usize = 2 << 20;
@@ -146,7 +146,7 @@ impl Fill<'_> {
 
     async fn add_entries(&self, gets: &[Read]) -> Result<Added, CommitError> {
         let (snapshot, mut entries) = (self.coordinator.take_snapshot().await?, Vec::new());
-        let StepAnswers { answers, deferred } = self.read(snapshot, gets.to_vec()).await?;
+        let StepAnswers { answers, deferred, .. } = self.read(snapshot, gets.to_vec()).await?;
         for (key, answer) in gets.iter().filter_map(Read::single_key).zip(answers) {
             let Answer::Value(Some(record)) = answer else { continue };
             match self.entry_of(key, &record)? {
@@ -207,16 +207,12 @@ impl Fill<'_> {
     }
 
     async fn read(&self, at: Timestamp, reads: Vec<Read>) -> Result<StepAnswers, CommitError> {
-        let mut here = LocalReads::default();
-        let step = self
-            .coordinator
-            .read_step(at, ReadFrom::Leaders, reads, STEP_BYTES, &mut here)
-            .await?;
-        if let Some(lost) = here.take_lost().into_iter().next() {
-            return Err(CommitError::Broken(lost));
+        let mut views = LocalViews::new(at, ReadFrom::Leaders);
+        let mut step = self.coordinator.read_step(&mut views, reads, STEP_BYTES, false).await?;
+        match step.lost.pop() {
+            Some(lost) => Err(CommitError::Broken(lost)),
+            None => Ok(step),
         }
-        self.coordinator.settle(here).await?;
-        Ok(step)
     }
 
     async fn commit(&self, snapshot: Timestamp, writes: BTreeMap<Key, Op>) -> Result<(), CommitError> {

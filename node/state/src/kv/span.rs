@@ -56,7 +56,7 @@ pub(crate) fn after(key: &[u8]) -> Key {
 }
 
 /// The smallest key above all keys of a slot; `suffix_to` cuts it shorter unless empty.
-pub(crate) fn slot_end(slot: u16, suffix_to: &[u8]) -> Key {
+pub fn slot_end(slot: u16, suffix_to: &[u8]) -> Key {
     if !suffix_to.is_empty() {
         return slot_key(slot, suffix_to);
     }

@@ -97,6 +97,9 @@ pub struct Rules {
     pub local_index: bool,    // the follower has applied the read index
     pub local_latches: bool,  // the leader gives the index only after the earlier latches are gone
     pub local_after_ts: bool, // the index is asked for after the timestamp was issued
+    // A read index comes with the keys that are latched, and does not wait for them.
+    pub latched_tested: bool, // the reader asks the leader for these keys
+    pub latched_first: bool,  // the leader copies the keys before it reads its index
     // read leases: a follower shows the present without asking
     pub lease_index: bool,   // only once it has applied what its leader had
     pub lease_latch: bool,   // a latch waits until leases are back
@@ -172,6 +175,8 @@ impl Rules {
             local_index: true,
             local_latches: true,
             local_after_ts: true,
+            latched_tested: true,
+            latched_first: true,
             lease_index: true,
             lease_latch: true,
             lease_prepare: true,
@@ -248,6 +253,7 @@ pub struct Scen {
     pub dups: u8,
     pub retries: u8,
     pub followers: bool,
+    pub names_latched: bool, // read indexes come with the latched keys
     pub pushes: bool,
     pub giveups: bool,
     pub tso_failover: u8,
@@ -294,6 +300,8 @@ pub struct Tx {
     pub done: u8, // truth: commit_ts at the commit point
     pub view: [u8; P], // unchanged reads: entries in the view that was read, and one more; PRESENT
     pub told: [u8; P], // entries that the leader had when it was asked, and one more
+    pub copied: u8,    // partitions whose leaders have copied their latched keys for this reader
+    pub latched: u8,   // the keys in these copies
 }
 
 #[repr(C)]
@@ -379,7 +387,7 @@ kinds! {
     GET_TS_OLD_TSO = 27, VERSION_GC = 28, PUSH_TS = 29, READ_STALE = 30, REFRESH_STALE = 31,
     LATCH_EXPIRES = 32, ASK_LAST = 33,
     READ_FOLLOWER = 34, ASK_INDEX = 35, PROPOSE = 36, GIVE_LEASE = 37, TAKE_LEASE = 38, END_LEASE = 39,
-    STAGE = 40, STAGE_DUP = 41, STAGE_CONDITIONS = 42, RESOLVE_PIECE = 43,
+    STAGE = 40, STAGE_DUP = 41, STAGE_CONDITIONS = 42, RESOLVE_PIECE = 43, COPY_LATCHED = 44,
 }
 pub fn act(k: u16, a: usize, b: usize) -> u16 {
     (k << 8) | ((a as u16) << 4) | b as u16
@@ -691,6 +699,8 @@ impl Model {
         // forget what is only needed while reading
         s.tx[t].seen = 0;
         s.tx[t].told = [0; P];
+        s.tx[t].copied = 0;
+        s.tx[t].latched = 0;
         s.tx[t].known = [0; T];
         if self.keys(pr.need_absent).any(|k| s.tx[t].obs[k] != ABSENT) {
             s.tx[t].ph = ACKA;
@@ -925,14 +935,37 @@ impl Model {
         }
         Some(vals)
     }
+    /// Returns the state after the leader of p has copied its latched keys for the reader t, if that step is still to come.
+    fn copy_latched(&self, s: &St, t: usize, p: usize) -> Option<St> {
+        if !self.sc.names_latched || s.tx[t].copied >> p & 1 == 1 {
+            return None;
+        }
+        let mut z = *s;
+        z.tx[t].copied |= 1 << p;
+        for k in self.keys(self.sc.progs[t].reads & self.pmask(p)).filter(|&k| s.latch[k] != 0) {
+            z.tx[t].latched |= 1 << k;
+        }
+        Some(z)
+    }
+    /// Whether the leader of p may tell its index now. `is_unlatched` is the rule for a message without latched keys.
+    fn may_tell_index(&self, x: &Tx, p: usize, is_unlatched: bool) -> bool {
+        if self.sc.names_latched { x.copied >> p & 1 == 1 || !self.r.latched_first } else { is_unlatched }
+    }
+    /// Whether the read index of p holds for the keys that the reader wants there.
+    fn index_holds(&self, x: &Tx, p: usize) -> bool {
+        let is_blocked = self.r.latched_tested && x.latched & self.pmask(p) != 0;
+        !self.sc.names_latched || (x.copied >> p & 1 == 1 && !is_blocked)
+    }
     /// Whether all was read, and each view is known to show the present.
     fn settle(&self, s: &mut St, t: usize) {
         let need = self.parts_of(self.sc.progs[t].reads);
         let x = &s.tx[t];
-        let stands = |p: usize| x.view[p] == PRESENT || !self.r.un_index || (x.told[p] != 0 && x.told[p] <= x.view[p]);
+        let stands = |p: usize| x.view[p] == PRESENT || !self.r.un_index || (x.told[p] != 0 && x.told[p] <= x.view[p] && self.index_holds(x, p));
         if x.rdone == need && (0..self.sc.np).all(|p| need >> p & 1 == 0 || stands(p)) {
             s.tx[t].ph = ACKC;
             s.tx[t].view = [0; P];
+            s.tx[t].copied = 0;
+            s.tx[t].latched = 0;
             s.tx[t].told = [0; P];
         }
     }
@@ -962,7 +995,11 @@ impl Model {
                     }
                 }
             }
-            if self.sc.followers && free && x.told[p] == 0 && x.view[p] != PRESENT {
+            if let Some(mut z) = self.copy_latched(s, t, p).filter(|_| x.view[p] != PRESENT) {
+                self.settle(&mut z, t);
+                out.push((act(COPY_LATCHED, t, p), z));
+            }
+            if self.sc.followers && self.may_tell_index(x, p, free) && x.told[p] == 0 && x.view[p] != PRESENT {
                 let mut z = *s;
                 z.tx[t].told[p] = s.entries[p] + 1;
                 self.settle(&mut z, t);
@@ -976,13 +1013,17 @@ impl Model {
         for p in (0..self.sc.np).filter(|p| x.rdone >> p & 1 == 0) {
             let m = self.sc.progs[t].reads & self.pmask(p);
             let may_ask = x.ph == READ || (x.ph == IDLE && !self.r.local_after_ts);
-            if may_ask && x.told[p] == 0 && !(self.r.local_latches && self.waits_for_latch(s, t, m)) {
+            if let Some(z) = self.copy_latched(s, t, p).filter(|_| may_ask) {
+                out.push((act(COPY_LATCHED, t, p), z));
+            }
+            let is_unlatched = !(self.r.local_latches && self.waits_for_latch(s, t, m));
+            if may_ask && x.told[p] == 0 && self.may_tell_index(x, p, is_unlatched) {
                 let mut z = *s;
                 z.tx[t].told[p] = s.entries[p] + 1;
                 out.push((act(ASK_INDEX, t, p), z));
             }
             let is_complete = x.told[p] != 0 && (x.told[p] <= s.fentries[p] + 1 || !self.r.local_index);
-            if x.ph != READ || m == 0 || !is_complete || s.fvgc[p] > x.start {
+            if x.ph != READ || m == 0 || !is_complete || !self.index_holds(x, p) || s.fvgc[p] > x.start {
                 continue;
             }
             let mut z = *s;

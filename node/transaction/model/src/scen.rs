@@ -22,6 +22,7 @@ fn base(name: &'static str, part: &[u8], init: u8, progs: Vec<Prog>) -> Scen {
         dups: 0,
         retries: 0,
         followers: false,
+        names_latched: false,
         pushes: true,
         giveups: true,
         tso_failover: 0,
@@ -283,6 +284,20 @@ pub fn scenarios() -> Vec<Scen> {
     s.name = "local-large";
     s.large = 1;
     v.push(s);
+    // A read index comes with the latched keys. One writer takes one phase, and the other two.
+    for (name, with_new_leader, reader) in [("latched", "latched-leader", Local), ("latched-unchanged", "latched-unchanged-leader", Unchanged)] {
+        let mut s = base(name, &[0, 0, 1], A | B | C, vec![p(One, 0, A, 0), p(Rw, 0, B | C, 0), p(reader, B | C, 0, 0)]);
+        s.followers = true;
+        s.names_latched = true;
+        s.giveups = false;
+        s.pushes = false;
+        v.push(s.clone());
+        s.name = with_new_leader;
+        s.progs = vec![p(One, 0, A, 0), p(One, 0, B, 0), p(reader, A, 0, 0)];
+        s.lead_changes = 2;
+        s.retries = 1;
+        v.push(s);
+    }
     // The keys A, B and C are the entries of one unique value. Two transactions claim it by a condition, and one by a read.
     let claim = Prog { absent: B | C, ..p(One, 0, A, 0) };
     let prepared_claim = Prog { absent: A | C, ..p(Rw, 0, B | D, 1) };
@@ -416,6 +431,8 @@ pub fn mutations() -> Vec<Mut> {
         ("local: the follower has applied the read index", |r| r.local_index = false),
         ("local: the read index waits for earlier latches", |r| r.local_latches = false),
         ("local: the read index is asked for after the timestamp", |r| r.local_after_ts = false),
+        ("latched: the reader asks the leader for latched keys", |r| r.latched_tested = false),
+        ("latched: the keys are copied before the index is read", |r| r.latched_first = false),
         ("lease: the follower is as far as its leader was", |r| r.lease_index = false),
         ("lease: a latch waits until it is back", |r| r.lease_latch = false),
         ("lease: a Prepare waits until it is back", |r| r.lease_prepare = false),

@@ -14,10 +14,12 @@ use kotoba_state::kv::slot_of;
 use kotoba_state::store::{Read as View, Scope};
 use tokio::time::Instant;
 
-use super::local_reads::{COOLDOWN, SLOW};
-use super::{Coordinator, ReadFrom, StatementViews};
+use super::local_reads::SLOW;
+use super::local_views::COOLDOWN;
+use super::{Coordinator, LocalViews, ReadFrom};
 use crate::disk_reads::has_read_disk;
 use crate::participant::Horizon;
+use crate::view::CompleteView;
 use crate::view::cached::CacheReader;
 
 /// A long statement opens its replicas again after each pause. It may evict cached entries only in its first turns.
@@ -31,7 +33,7 @@ struct LocalReplicas {
     may_block: bool,
     /// For each slot, the position of its partition in `views` plus one. It is zero if the partition has not been tried.
     positions: Vec<u16>,
-    views: Vec<Option<Box<dyn View + Send + Sync>>>,
+    views: Vec<Option<CompleteView>>,
     reader: CacheReader,
     prefix: Vec<u8>,
     /// For each view, the subjects to prefetch. Only the buffers are kept between calls.
@@ -42,7 +44,7 @@ impl Coordinator {
     /// Returns the graph at the snapshot of a statement. It pins views, so it must not outlive a pause of the statement.
     pub fn local_graph(
         self: &Arc<Self>,
-        views: &StatementViews,
+        views: &LocalViews,
         may_block: bool,
         earlier_turns: usize,
     ) -> Box<dyn LocalGraph> {
@@ -98,20 +100,20 @@ impl LocalReplicas {
         }
         for (view, subjects) in self.views.iter().zip(&mut self.prefetched) {
             if let Some(view) = view.as_ref().filter(|_| !subjects.is_empty()) {
-                view.prefetch_extracts(scope, subjects, length);
+                view.prefetch(scope, subjects, length);
             }
             subjects.clear();
         }
     }
 
-    /// Returns what a reader finds in the replica of a key, if that is not newer than the snapshot.
+    /// Returns what a reader finds under a key or a prefix, if nothing there is latched or newer than the snapshot.
     fn read<T>(
         &mut self,
         key: &[u8],
         read: impl Fn(&mut CacheReader, &dyn View) -> Option<(T, Timestamp)>,
     ) -> Option<T> {
         let position = self.position_of(slot_of(key));
-        let view = self.views[position].as_deref()?;
+        let view = self.views[position].as_ref()?.for_prefix(key)?;
         let found = if self.may_block || !self.reader.may_load {
             read(&mut self.reader, view)
         } else {

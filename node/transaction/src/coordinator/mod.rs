@@ -10,13 +10,13 @@ mod copies;
 mod group_commit;
 mod local_graph;
 mod local_reads;
+mod local_views;
 mod optimistic_snapshot;
 pub mod outcomes;
 mod read;
 mod read_indexes;
 mod recent_latency;
 mod resolve;
-mod statement_reads;
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
@@ -26,11 +26,10 @@ use group_commit::GroupCommit;
 use kotoba_state::ids::{MemberId, PartitionId, Timestamp};
 use kotoba_state::kv::{Condition, ConditionKind, Key, Op, Resolved, Span, TxnHead, TxnId};
 use kotoba_state::placement::Layout;
-use local_reads::LaggingReplicas;
-pub use local_reads::LocalReads;
+use local_views::LaggingReplicas;
+pub use local_views::LocalViews;
 pub use read::{MAX_TRANSACTION_BYTES, ReadFrom, StepAnswers};
 use resolve::{Left, MAX_FORGOTTEN};
-pub use statement_reads::StatementViews;
 use tokio::sync::{Semaphore, mpsc};
 use tokio_util::sync::CancellationToken;
 

@@ -10,12 +10,9 @@
 //! itself, whenever it is read, so all of them together are the state at M. And what was acknowledged before the query began is at
 //! or below M.
 //!
-//! A leader of this member may be opened once for a query (`local_reads.rs`), where it holds no latch at all and its lease covers it:
-//! each commit at or below M is in that view or has its intents there, whenever it is read.
-//!
-//! A replica that follows may be opened in the leader's place: its leader tells, at a time t after the query began, how far it has
-//! applied the log, if it holds no latch at all. Then each commit at or below M is in the log up to there, or has its intents
-//! there, and what the replica gives once it has come as far is as above, whichever of the two was first.
+//! A replica of this member may be read in the leader's place (`local_reads.rs`). After the query began, the leader names the keys
+//! that are latched, and then its applied index. Each commit at or below M on any other key is in the log up to there, or has its
+//! intents there. A replica that has applied that index therefore gives the same as above.
 //!
 //! A transaction that writes begins in this way, too. To the protocol it is one that took L and was slow: what it has read and what
 //! it writes is looked at again when it commits. That what it has read is the present counts where it is refused for it.
@@ -23,7 +20,7 @@
 //! What is not read in this way is at L only. So a part of which it does not hold spoils what was read before, none of which may
 //! have been told; and nothing may go on later at L.
 //!
-//! Model: `node/transaction/model`, scenario `unchanged`.
+//! Model: `node/transaction/model`, scenarios `unchanged` and `latched-unchanged`.
 
 use std::time::Duration;
 
@@ -36,7 +33,7 @@ use super::{Coordinator, ReadError};
 const COOLDOWN: Duration = Duration::from_millis(100);
 
 impl Coordinator {
-    /// A timestamp at which a strong query may be read with [`ReadFrom::Optimistic`](super::ReadFrom::IfUnchanged),
+    /// A timestamp at which a strong query may be read with [`ReadFrom::Optimistic`](super::ReadFrom::Optimistic),
     /// not below a bookmark; none where it is better to read at one taken for it.
     pub async fn optimistic_snapshot(&self, bookmark: Timestamp) -> Option<Timestamp> {
         if self.changed.at(Instant::now()) {

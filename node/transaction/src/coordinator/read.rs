@@ -3,15 +3,17 @@
 use std::collections::BTreeMap;
 
 use bytes::Bytes;
-use futures::future::{BoxFuture, join_all};
+use futures::future::join_all;
 use kotoba_graph::key::index::follows_its_entity;
 use kotoba_graph::read::{Answer, Read};
 use kotoba_graph::sound;
 use kotoba_state::ids::{PartitionId, Timestamp};
 use kotoba_state::kv::{KeptVersions, Key};
+use kotoba_state::placement::Layout;
 
 use super::copies::{Damaged, note_damaged};
-use super::{Coordinator, LocalReads, ReadError, Transaction};
+use super::local_reads::Step;
+use super::{Coordinator, LocalViews, ReadError, Transaction};
 use crate::boundary::CallError;
 use crate::message::{Failure, Newest, Reply, Request, span_of};
 use crate::routing::{call_by_key, spread_read};
@@ -26,6 +28,8 @@ pub struct StepAnswers {
     pub answers: Vec<Answer>,
     /// Gets without an answer, in the order of their positions: with them the step would have taken more than it may.
     pub deferred: Vec<Read>,
+    /// Each message names a record that no copy can give.
+    pub lost: Vec<String>,
 }
 
 /// What the reads of one step of a transaction may give.
@@ -34,10 +38,9 @@ pub const MAX_TRANSACTION_BYTES: usize = 256 << 20;
 /// Which replicas answer reads.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum ReadFrom {
-    /// Any snapshot.
+    /// Leaders answer at any snapshot, and so do local followers that have reached a read index.
     Leaders,
-    /// Any snapshot, as long as nothing that is looked at has changed since; else it is [`ReadError::Changed`]. Replicas of this
-    /// member that follow are read beside leaders.
+    /// The same replicas answer, but a read fails with [`ReadError::Changed`] if its keys have changed since the snapshot.
     Optimistic,
     /// The nearest replica that has reached the snapshot, else the leader. For snapshots that are, or soon will be, closed.
     Replicas,
@@ -91,9 +94,9 @@ impl Coordinator {
         reads: Vec<Read>,
         max_bytes: usize,
     ) -> Result<Vec<Answer>, ReadError> {
-        let mut here = LocalReads::default();
-        let read = self.read_most(snapshot, from, reads, max_bytes, &mut here).await;
-        let (answers, left) = self.note_change(read)?;
+        let mut views = LocalViews::new(snapshot, from);
+        let read = self.read_most(&mut views, reads, max_bytes, false).await;
+        let Step { answers, left, lost } = self.note_change(read)?;
         if !left.is_empty() || bytes_of(&answers) > max_bytes {
             return Err(ReadError::TooMuch { limit: max_bytes });
         }
@@ -103,58 +106,42 @@ impl Coordinator {
                 .iter()
                 .any(|answer| matches!(answer, Answer::Lost(what) if **what == *lost))
         };
-        if let Some(lost) = here.take_lost().into_iter().find(|lost| !is_said(lost)) {
-            return Err(ReadError::Lost(lost));
+        match lost.into_iter().find(|lost| !is_said(lost)) {
+            Some(lost) => Err(ReadError::Lost(lost)),
+            None => Ok(answers),
         }
-        self.settle(here).await?;
-        Ok(answers)
     }
 
-    /// As [`Coordinator::read_at`], one step of several: what they gave stands when [`Coordinator::settle`] says so. Where answers
-    /// take more than `max_bytes` the rest is put off, but never all.
+    /// Answers one step of a typed query. If the answers take more than `max_bytes`, some reads are deferred, but never all.
+    ///
+    /// `may_block` tells that the caller has a thread of its own.
     pub async fn read_step(
         &self,
-        snapshot: Timestamp,
-        from: ReadFrom,
+        views: &mut LocalViews,
         reads: Vec<Read>,
         max_bytes: usize,
-        here: &mut LocalReads,
+        may_block: bool,
     ) -> Result<StepAnswers, ReadError> {
-        let read = self.read_most(snapshot, from, reads, max_bytes, here).await;
-        let (mut answers, left) = self.note_change(read)?;
+        let read = self.read_most(views, reads, max_bytes, may_block).await;
+        let Step { mut answers, left, lost } = self.note_change(read)?;
         let deferred = deferred(&mut answers, left);
-        Ok(StepAnswers { answers, deferred })
+        Ok(StepAnswers { answers, deferred, lost })
     }
 
-    /// Answers reads until what they give takes `max_bytes`; gives those that are left as well.
-    fn read_most<'a>(
-        &'a self,
-        snapshot: Timestamp,
-        from: ReadFrom,
+    /// Does the same as [`Coordinator::read_step`] for a Cypher statement, which fails if a record is lost.
+    pub async fn read_for_statement(
+        &self,
+        views: &mut LocalViews,
         reads: Vec<Read>,
         max_bytes: usize,
-        here: &'a mut LocalReads,
-    ) -> BoxFuture<'a, Result<(Vec<Answer>, Routed), ReadError>> {
-        Box::pin(async move {
-            let found = self.read_local(snapshot, from, &reads, max_bytes, here).await?;
-            let (mut answers, mut left) = (Vec::with_capacity(reads.len()), Routed::new());
-            let mut damaged = Vec::new();
-            for (read, found) in reads.into_iter().zip(found) {
-                answers.push(match found {
-                    Some(answer) => {
-                        note_damaged(answers.len(), &read, &answer, &mut damaged);
-                        answer
-                    }
-                    None => self.route(read, answers.len(), &mut left),
-                });
-            }
-            let asked = self.ask_most(snapshot, from, &mut answers, left, max_bytes, &mut damaged);
-            let left = asked.await?;
-            if !damaged.is_empty() {
-                here.lost.extend(self.mend(snapshot, &mut answers, damaged).await?);
-            }
-            Ok((answers, left))
-        })
+        may_block: bool,
+    ) -> Result<Vec<Answer>, ReadError> {
+        let mut step = self.read_most(views, reads, max_bytes, may_block).await?;
+        if let Some(lost) = step.lost.pop() {
+            return Err(ReadError::Lost(lost));
+        }
+        deferred(&mut step.answers, step.left);
+        Ok(step.answers)
     }
 
     /// Asks for what is left as it is asked of other members; gives what is still left.
@@ -173,8 +160,9 @@ impl Coordinator {
             let replies = self.read_once(snapshot, from, &left, max_bytes - bytes).await?;
             for ((partition, routed), reply) in std::mem::take(&mut left).into_iter().zip(replies) {
                 let Some(reply) = reply else {
+                    let layout = self.partitions.layout();
                     for (position, read) in routed {
-                        self.route(read, position, &mut left);
+                        route(&layout, read, position, &mut left);
                     }
                     continue;
                 };
@@ -310,20 +298,20 @@ impl Coordinator {
             other => Err(ReadError::Broken(format!("{other:?} is no history"))),
         }
     }
+}
 
-    /// Puts a read to those of the partitions that answer it; gives the answer without anything.
-    pub(super) fn route(&self, read: Read, position: usize, routed: &mut Routed) -> Answer {
-        let empty = match read {
-            Read::Get { .. } => Answer::Value(None),
-            _ => Answer::Pairs {
-                pairs: Vec::new(),
-                more: Vec::new(),
-            },
-        };
-        let mut put = |partition, read| routed.entry(partition).or_default().push((position, read));
-        spread_read(&self.partitions.layout(), read.for_others(), &mut put);
-        empty
-    }
+/// Adds a read to those of the partitions that answer it, and returns an empty answer.
+pub(super) fn route(layout: &Layout, read: Read, position: usize, routed: &mut Routed) -> Answer {
+    let empty = match read {
+        Read::Get { .. } => Answer::Value(None),
+        _ => Answer::Pairs {
+            pairs: Vec::new(),
+            more: Vec::new(),
+        },
+    };
+    let mut put = |partition, read| routed.entry(partition).or_default().push((position, read));
+    spread_read(layout, read, &mut put);
+    empty
 }
 
 fn bytes_of(answers: &[Answer]) -> usize {
@@ -331,7 +319,7 @@ fn bytes_of(answers: &[Answer]) -> usize {
 }
 
 /// Notes in the answers what is left: a scan goes on from there, and gets are given back.
-pub(super) fn deferred(answers: &mut [Answer], left: Routed) -> Vec<Read> {
+fn deferred(answers: &mut [Answer], left: Routed) -> Vec<Read> {
     let mut gets = BTreeMap::new();
     for (position, read) in left.into_values().flatten() {
         match &mut answers[position] {

@@ -1,4 +1,4 @@
-//! Asks leaders for read indexes. Each leader has one request in flight, and all statements that arrive meanwhile share the next.
+//! Asks leaders for read indexes. Each leader has one request in flight, and all queries that arrive meanwhile share the next.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
@@ -11,7 +11,7 @@ use tokio_util::sync::CancellationToken;
 use crate::boundary::{Partitions, Timestamps};
 use crate::participant::Horizon;
 
-/// After this time the statements ask the leaders for their keys instead.
+/// After this time the queries ask the leaders for their keys instead.
 pub const ANSWER_WITHIN: Duration = Duration::from_millis(250);
 
 pub struct ReadIndexes {

@@ -1,26 +1,28 @@
 //! Tracks up to which timestamp a replica is complete, whether it leads or follows.
 //!
-//! A replica is complete at T if it has a version or an intent for every write that commits at or below T. Suppose that the
-//! leader is asked after T was issued, and that the latches which it held then are gone. Its applied index is then a read index
-//! for T: every replica that has applied that index is complete at T. The model checks this in the scenarios `local*`.
+//! A replica is complete at T for a key if it has a version or an intent for every write of that key that commits at or below T.
+//! Suppose that the leader is asked after T was issued. It copies its latched keys, and then reads its applied index. Every
+//! replica that has applied this read index is complete at T for all other keys, because a commit latches before it takes its
+//! timestamp. The model checks this in the scenarios `local*` and `latched*`.
 //!
-//! A statement at an optimistic snapshot does not know T. It needs a read index that was asked for after it began.
+//! A query at an optimistic snapshot does not know T. It needs a read index that was asked for after it began.
 
 use std::sync::atomic::{AtomicU64, Ordering};
-use std::sync::{MutexGuard, PoisonError};
+use std::sync::{Arc, MutexGuard, PoisonError};
 use std::time::{Duration, Instant};
 
 use kotoba_state::ids::Timestamp;
 use kotoba_state::kv as state;
-use kotoba_state::store::Read as View;
 
 use super::{PartitionLeader, failure};
+use crate::latch::LatchedKeys;
 use crate::message::Failure;
+use crate::view::CompleteView;
 
 /// The leader waits so long for commits, and a follower so long for log entries.
 const MAX_WAIT: Duration = Duration::from_millis(10);
 
-/// This orders the beginnings of statements and the requests for read indexes within the process.
+/// This orders the beginnings of queries and the requests for read indexes within the process.
 static MOMENTS: AtomicU64 = AtomicU64::new(1);
 
 /// The commits that a reader must see, or that a read index covers.
@@ -48,87 +50,164 @@ impl Horizon {
     }
 }
 
-#[derive(Clone, Copy, Default)]
-struct ReadIndex {
-    horizon: Horizon,
-    index: u64,
+/// A leader's applied index, and the keys whose commits it may lack.
+#[derive(Clone, Debug, Default)]
+pub struct ReadIndex {
+    pub index: u64,
+    pub latched: Arc<LatchedKeys>,
 }
 
-impl ReadIndex {
-    fn merge(&mut self, other: ReadIndex) {
+/// A read index and the horizon for which it holds. The parts of two answers must never be combined.
+#[derive(Clone, Default)]
+struct Answer {
+    horizon: Horizon,
+    read_index: ReadIndex,
+}
+
+impl Answer {
+    fn advance_to(&mut self, other: &Answer) {
         if !self.horizon.covers(other.horizon) {
-            self.horizon.at = self.horizon.at.max(other.horizon.at);
-            self.horizon.moment = self.horizon.moment.max(other.horizon.moment);
-            self.index = self.index.max(other.index);
+            self.clone_from(other);
         }
     }
 }
 
 #[derive(Default)]
 pub struct Completeness {
-    /// The newest read index that this replica has applied.
-    reached: ReadIndex,
-    newest: ReadIndex,
+    /// The newest answer whose index this replica had not applied when it arrived.
+    pending: Answer,
+    /// The newest answer whose index this replica has applied.
+    reached: Answer,
+    /// The newest applied answer without latched keys. It keeps a long query from being delayed by later commits.
+    reached_for_all_keys: Answer,
+}
+
+impl Completeness {
+    fn reach(&mut self, answer: &Answer) {
+        self.reached.advance_to(answer);
+        if answer.read_index.latched.is_empty() {
+            self.reached_for_all_keys.advance_to(answer);
+        }
+    }
 }
 
 impl PartitionLeader {
+    /// Returns a read index for all timestamps that were issued before this call, or none if this replica does not lead.
+    pub async fn read_index(&self, at_least: Timestamp) -> Option<ReadIndex> {
+        let term = self.leading_term().ok()?;
+        let latched = self.latches.latched_keys(term).ok()?;
+        self.group.lease_barrier().await.ok()?;
+        self.finish_read_index(term, latched, at_least)
+    }
+
+    /// Does the same as [`PartitionLeader::read_index`] if that needs no message.
+    fn read_index_by_lease(&self, at_least: Timestamp) -> Option<ReadIndex> {
+        let term = self.leading_term().ok()?;
+        let latched = self.latches.latched_keys(term).ok()?;
+        self.group.is_covered_by_lease().then_some(())?;
+        self.finish_read_index(term, latched, at_least)
+    }
+
+    /// Returns an index that holds for all keys, or none if the commits in flight take too long.
     pub(super) async fn read_index_after_commits(&self, at_least: Timestamp) -> Result<Option<u64>, Failure> {
         let term = self.leading_term()?;
         if self.latches.wait_for_all_earlier(term, MAX_WAIT).await.is_err() {
             return Ok(None);
         }
         self.group.lease_barrier().await.map_err(failure)?;
+        let read_index = self.finish_read_index(term, Arc::default(), at_least);
+        Ok(read_index.map(|read_index| read_index.index))
+    }
+
+    /// The latches must have been examined in this term, and the leadership must have been proven after that.
+    fn finish_read_index(&self, term: u64, latched: Arc<LatchedKeys>, at_least: Timestamp) -> Option<ReadIndex> {
         self.note_seen(at_least);
-        Ok((self.leading_term()? == term).then(|| self.group.applied_index()))
+        let index = self.group.applied_index();
+        (self.leading_term() == Ok(term)).then_some(ReadIndex { index, latched })
     }
 
     fn completeness(&self) -> MutexGuard<'_, Completeness> {
         let mut known = self.completeness.lock().unwrap_or_else(PoisonError::into_inner);
-        if !known.reached.horizon.covers(known.newest.horizon) && known.newest.index <= self.group.applied_index() {
-            known.reached = known.newest;
+        let pending = &known.pending;
+        if !known.reached.horizon.covers(pending.horizon) && pending.read_index.index <= self.group.applied_index() {
+            let pending = pending.clone();
+            known.reach(&pending);
         }
         known
     }
 
     /// The horizon must have been taken before the leader was asked.
-    pub(crate) fn note_read_index(&self, horizon: Horizon, index: u64) {
-        self.completeness().newest.merge(ReadIndex { horizon, index });
-    }
-
-    pub(crate) fn has_read_index(&self, needed: Horizon) -> bool {
-        self.completeness().newest.horizon.covers(needed)
-    }
-
-    /// Waits a moment until the newest read index is applied.
-    pub(crate) async fn catch_up(&self) {
-        let wanted = self.completeness().newest;
-        self.group.wait_applied(wanted.index, Instant::now() + MAX_WAIT).await;
+    pub(crate) fn note_read_index(&self, horizon: Horizon, read_index: ReadIndex) {
+        let answer = Answer { horizon, read_index };
         let mut known = self.completeness();
-        if wanted.index <= self.group.applied_index() {
-            known.reached.merge(wanted);
+        if answer.read_index.index <= self.group.applied_index() {
+            known.reach(&answer);
+        } else {
+            known.pending.advance_to(&answer);
         }
+    }
+
+    /// Returns whether a query has to ask for a read index before it can open this replica.
+    pub(crate) fn needs_read_index(&self, needed: Horizon) -> bool {
+        if self.group.leadership().leading && self.group.is_covered_by_lease() {
+            return false;
+        }
+        let known = self.completeness();
+        !known.reached.horizon.covers(needed) && !known.pending.horizon.covers(needed)
+    }
+
+    pub(crate) fn has_reached(&self, needed: Horizon) -> bool {
+        self.completeness().reached.horizon.covers(needed)
+    }
+
+    /// Waits a moment until a read index that this replica has been told for this horizon is applied.
+    pub(crate) async fn catch_up(&self, needed: Horizon) {
+        let pending = self.completeness().pending.clone();
+        if pending.horizon.covers(needed) {
+            self.reach_read_index(pending.horizon, pending.read_index).await;
+        }
+    }
+
+    /// Waits a moment until this read index is applied, and remembers it.
+    pub(crate) async fn reach_read_index(&self, horizon: Horizon, read_index: ReadIndex) {
+        let deadline = Instant::now() + MAX_WAIT;
+        self.group.wait_applied(read_index.index, deadline).await;
+        self.note_read_index(horizon, read_index);
+    }
+
+    /// Returns the keys for which this replica may be incomplete at a horizon, or none if nothing is known.
+    fn incomplete_keys(&self, needed: Horizon) -> Option<Arc<LatchedKeys>> {
+        let remembered = {
+            let known = self.completeness();
+            let is_usable = |answer: &&Answer| {
+                answer.horizon.covers(needed) && answer.read_index.index <= self.group.applied_index()
+            };
+            let answer = [&known.reached_for_all_keys, &known.reached].into_iter().find(is_usable);
+            answer.map(|answer| answer.read_index.latched.clone())
+        };
+        if remembered.as_ref().is_some_and(|latched| latched.is_empty()) {
+            return remembered;
+        }
+        let Some(own) = self.read_index_by_lease(needed.at) else {
+            return remembered;
+        };
+        let latched = own.latched.clone();
+        self.note_read_index(needed, own);
+        Some(latched)
     }
 
     /// Returns a view if this replica is known to be complete up to a horizon, and still has the versions there.
-    pub(crate) fn open_complete(&self, needed: Horizon, may_be_closed: bool) -> Option<Box<dyn View + Send + Sync>> {
+    pub(crate) fn open_complete(&self, needed: Horizon, may_be_closed: bool) -> Option<CompleteView> {
         let snapshot = needed.at;
-        let reached = self.completeness().reached;
-        let mut is_complete = reached.horizon.covers(needed) && reached.index <= self.group.applied_index();
-        if !is_complete
-            && let Ok(term) = self.leading_term()
-            && self.latches.are_free(term) == Ok(true)
-            && self.group.is_covered_by_lease()
-        {
-            self.note_seen(snapshot);
-            self.note_read_index(needed, self.group.applied_index());
-            is_complete = true;
-        }
-        if !is_complete && !may_be_closed {
+        let incomplete = self.incomplete_keys(needed);
+        if incomplete.is_none() && !may_be_closed {
             return None;
         }
         let view = self.group.view().ok()?;
-        let is_complete = is_complete || state::closed_ts(view.as_ref()).ok()? >= snapshot;
+        let is_complete = incomplete.as_ref().is_some_and(|latched| latched.is_empty());
+        let is_closed = may_be_closed && !is_complete && state::closed_ts(view.as_ref()).ok()? >= snapshot;
+        let latched = if is_closed { Arc::default() } else { incomplete? };
         let keeps_all = state::version_floor(view.as_ref()).ok()? <= snapshot;
-        (is_complete && keeps_all && !state::has_ended(view.as_ref()).ok()?).then_some(view)
+        (keeps_all && !state::has_ended(view.as_ref()).ok()?).then(|| CompleteView::new(view, latched))
     }
 }

@@ -33,7 +33,7 @@ pub enum Size {
 }
 
 /// What a read counts for.
-pub fn keys_of(read: &Read) -> usize {
+fn keys_of(read: &Read) -> usize {
     match read {
         // Neighbours are mostly cached; after a miss the reader counts them as a range.
         Read::Get { .. } | Read::Ends { .. } => 1,

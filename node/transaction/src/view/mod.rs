@@ -4,23 +4,43 @@ pub mod cached;
 pub mod evaluate;
 mod search;
 
+use std::sync::Arc;
+
 use kotoba_graph::read::{Answer, Read};
 use kotoba_state::ids::Timestamp;
-use kotoba_state::store::{Read as View, StoreError};
+use kotoba_state::store::{Read as View, Scope};
 
-/// One view of a replica.
-pub struct ReplicaView {
-    pub(crate) view: Box<dyn View + Send + Sync>,
-    pub freshness: Freshness,
+use crate::latch::LatchedKeys;
+use crate::message::span_of;
+
+/// A view of a local replica that is complete at the snapshot of a query, except for some latched keys.
+///
+/// The view and its node cache can be reached only by naming the keys, so that no read can forget the exception.
+pub struct CompleteView {
+    view: Box<dyn View + Send + Sync>,
+    latched: Arc<LatchedKeys>,
 }
 
-/// What is sure to be in a view.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Freshness {
-    /// All that was acknowledged before it was opened.
-    Current,
-    /// What the log has up to here.
-    AppliedTo(u64),
+impl CompleteView {
+    pub fn new(view: Box<dyn View + Send + Sync>, latched: Arc<LatchedKeys>) -> Self {
+        CompleteView { view, latched }
+    }
+
+    /// Returns none if the leader has to answer this read.
+    pub fn for_read(&self, read: &Read) -> Option<&dyn View> {
+        let is_complete = self.latched.is_empty() || !self.latched.overlaps(&span_of(read));
+        is_complete.then_some(self.view.as_ref() as &dyn View)
+    }
+
+    /// Returns none if the leader has to answer a read of the keys with this prefix.
+    pub fn for_prefix(&self, prefix: &[u8]) -> Option<&dyn View> {
+        (!self.latched.overlaps_prefix(prefix)).then_some(self.view.as_ref() as &dyn View)
+    }
+
+    /// Makes later reads of these subjects faster.
+    pub fn prefetch(&self, scope: Scope, subjects: &[u8], subject_bytes: usize) {
+        self.view.prefetch_extracts(scope, subjects, subject_bytes);
+    }
 }
 
 /// What a read found.
@@ -32,11 +52,4 @@ pub struct Found {
     pub is_blocked: bool,
     /// Pages that were read for what could have been kept and was not: each took as long as a range.
     pub cold_pages: usize,
-}
-
-impl ReplicaView {
-    /// Answers one read at a snapshot.
-    pub fn read(&self, snapshot: Timestamp, read: &Read, max_bytes: usize) -> Result<Found, StoreError> {
-        evaluate::one(self.view.as_ref(), snapshot, read, max_bytes)
-    }
 }

@@ -124,12 +124,12 @@ async fn check(cluster: Arc<Cluster>, reads: fn(&Cluster) -> Arc<Coordinator>) -
     seen
 }
 
-/// Reads as a statement does. It asks for every account many times, so that it waits for lagging replicas.
+/// Reads as a statement does. Every second read asks for every account many times, which makes it a large one.
 async fn check_locally(cluster: Arc<Cluster>, reads: fn(&Cluster) -> Arc<Coordinator>) -> Vec<Seen> {
     let mut seen = Vec::new();
     for number in 0..4 * CHECKS {
         let snapshot = cluster.oracle.issue();
-        let mut views = kotoba_transaction::StatementViews::new(snapshot, ReadFrom::Leaders, true);
+        let mut views = kotoba_transaction::LocalViews::new(snapshot, ReadFrom::Leaders);
         let asked = vec![accounts(&cluster); if number % 2 == 0 { 1 } else { 8 }].concat();
         if let Ok(answers) = reads(&cluster)
             .read_for_statement(&mut views, asked, usize::MAX, false)

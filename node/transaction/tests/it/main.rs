@@ -14,6 +14,7 @@ mod harness;
 mod holes_of_one_phase;
 mod holes_of_outcomes;
 mod holes_of_reads;
+mod latched_keys;
 mod newest;
 mod optimistic_snapshot;
 mod reads;

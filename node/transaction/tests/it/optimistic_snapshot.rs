@@ -10,7 +10,7 @@ use kotoba_graph::query::PAGE_PAIRS;
 use kotoba_graph::read::{Answer, Read};
 use kotoba_state::ids::{PartitionId, Timestamp};
 use kotoba_state::kv::{Command, ConditionKind, Key};
-use kotoba_transaction::{Coordinator, LocalReads, ReadError, ReadFrom, Request};
+use kotoba_transaction::{Coordinator, LocalViews, ReadError, ReadFrom, Request};
 
 use crate::harness::gate::Gate;
 use crate::harness::router::{Fate, Has};
@@ -246,21 +246,20 @@ async fn a_latch_is_waited_for() {
         .on_next(Fate::HoldRequest, |_, request| matches!(request, Request::Refresh(_)));
     let commit = cluster.committing(writes);
     refreshing.reached().await;
-    let reading = |known| {
-        let (cluster, read) = (cluster.clone(), get(&key));
-        tokio::spawn(async move { read_from_leader(&cluster, known, read).await })
-    };
-    let (mut above, mut below) = (reading(cluster.oracle.newest()), reading(before));
-    still_waits(&mut above, "the key is latched").await;
-    still_waits(&mut below, "the key is latched").await;
-    for known in [cluster.oracle.newest(), before] {
-        let near = read_near(&cluster.following_coordinator(), known, get(&key)).await;
-        assert_eq!(near, Err(ReadError::Changed), "the key is latched");
+    let mut readings = Vec::new();
+    for has in [Has::Nothing, Has::Followers, Has::Leaders] {
+        for (known, expected) in [(cluster.oracle.newest(), holds("after")), (before, Err(ReadError::Changed))] {
+            let (reader, read) = (cluster.coordinator_with(has), get(&key));
+            let mut reading = tokio::spawn(async move { read_near(&reader, known, read).await });
+            still_waits(&mut reading, "the key is latched").await;
+            readings.push((reading, expected));
+        }
     }
     refreshing.open();
     joined(commit).await.expect("nothing is in the way");
-    assert_eq!(joined(above).await, holds("after"));
-    assert_eq!(joined(below).await, Err(ReadError::Changed));
+    for (reading, expected) in readings {
+        assert_eq!(joined(reading).await, expected);
+    }
 }
 
 #[tokio::test]
@@ -306,19 +305,16 @@ async fn a_follower_that_is_behind_tells_nothing() {
     cluster.wrote([put(&key, "after")]).await;
     let reader = cluster.following_coordinator();
     let now = cluster.oracle.newest();
-    let behind = Err(ReadError::Changed);
-    assert_eq!(read_near(&reader, now, get(&key)).await, behind);
-    // For a moment the leader of that partition is read, and of no other.
+    let indexes_asked = || cluster.router.indexes_asked.load(Ordering::SeqCst);
     assert_eq!(read_near(&reader, now, get(&key)).await, holds("after"));
-    cluster.group(1).hold_follower();
+    // For a moment the leader of that partition is read at once, and that of no other.
+    assert_eq!(read_near(&reader, now, get(&key)).await, holds("after"));
+    assert_eq!(indexes_asked(), 1);
     assert_eq!(read_near(&reader, now, get(&other)).await, holds("before"));
-    cluster.wrote([put(&other, "after")]).await;
-    assert_eq!(read_near(&reader, cluster.oracle.newest(), get(&other)).await, behind);
+    assert_eq!(indexes_asked(), 2);
     tokio::time::advance(A_MOMENT).await;
-    assert_eq!(read_near(&reader, now, get(&key)).await, behind);
-    cluster.group(0).release_follower();
-    let fresh = cluster.following_coordinator();
-    assert_eq!(read_near(&fresh, now, get(&key)).await, holds("after"));
+    assert_eq!(read_near(&reader, now, get(&key)).await, holds("after"));
+    assert_eq!(indexes_asked(), 3);
 }
 
 /// What its leader has decided it may not have heard of.
@@ -345,22 +341,21 @@ async fn what_a_follower_has_is_not_read_from_its_leader() {
         counted.fetch_add(1, Ordering::SeqCst);
         true
     });
-    let (reader, mut here) = (cluster.following_coordinator(), LocalReads::default());
+    let reader = cluster.following_coordinator();
+    let mut views = LocalViews::new(known, ReadFrom::Optimistic);
     for name in ["a", "b"] {
         let read = vec![get(&key(name))];
-        let step = reader.read_step(known, ReadFrom::Optimistic, read, usize::MAX, &mut here);
+        let step = reader.read_step(&mut views, read, usize::MAX, false);
         let step = within("no answer", step).await.unwrap();
         assert_eq!((step.answers, step.deferred), (vec![holds("1").unwrap()], vec![]));
     }
-    assert_eq!(within("no answer", reader.settle(here)).await, Ok(()));
     assert_eq!(asked.load(Ordering::SeqCst), 0);
     assert_eq!(cluster.router.indexes_asked.load(Ordering::SeqCst), 1);
 }
 
-/// The step before it may have been of before a commit that the later ones see, also where that was so long ago that the replica
-/// is opened anew.
+/// The follower catches up between the steps. After a long pause, it is opened again.
 #[tokio::test(start_paused = true)]
-async fn each_step_of_a_query_stands_or_none() {
+async fn no_step_of_a_query_shows_the_state_of_a_follower_that_lags() {
     for pause in [Duration::ZERO, Duration::from_secs(2)] {
         steps_with(pause).await;
     }
@@ -373,16 +368,16 @@ async fn steps_with(pause: Duration) {
     cluster.group(0).hold_follower();
     cluster.wrote([put(&first, "after")]).await;
     let known = cluster.oracle.newest();
-    let (reader, mut here) = (cluster.following_coordinator(), LocalReads::default());
-    for (at, key) in [&first, &second].into_iter().enumerate() {
+    let reader = cluster.following_coordinator();
+    let mut views = LocalViews::new(known, ReadFrom::Optimistic);
+    for (key, expected) in [(&second, "before"), (&first, "after")] {
         let read = vec![get(key)];
-        let step = reader.read_step(known, ReadFrom::Optimistic, read, usize::MAX, &mut here);
+        let step = reader.read_step(&mut views, read, usize::MAX, false);
         let step = within("no answer", step).await.expect("an answer");
-        assert_eq!(step.answers, [holds("before").expect("a value")], "{at}");
+        assert_eq!(step.answers, [holds(expected).expect("a value")]);
         cluster.group(0).release_follower();
         tokio::time::advance(pause).await;
     }
-    assert_eq!(within("no answer", reader.settle(here)).await, Err(ReadError::Changed));
 }
 
 #[tokio::test]

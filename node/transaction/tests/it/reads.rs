@@ -1,7 +1,7 @@
 //! What a step of reading may give.
 
 use kotoba_graph::read::{Answer, Read};
-use kotoba_transaction::{LocalReads, ReadError, ReadFrom, StepAnswers};
+use kotoba_transaction::{LocalViews, ReadError, ReadFrom, StepAnswers};
 
 use crate::harness::*;
 
@@ -34,9 +34,9 @@ async fn a_step_of_a_query_puts_off_what_would_be_more_than_it_may_give() {
     for (max_bytes, at_once) in [(1, 3), (300, 3), (600, 6), (1_200, 12)] {
         let mut reads: Vec<_> = keys.iter().map(get).collect();
         while !reads.is_empty() {
-            let (asked, mut here) = (reads.clone(), LocalReads::default());
-            let step = coordinator.read_step(snapshot, ReadFrom::Leaders, reads, max_bytes, &mut here);
-            let StepAnswers { answers, deferred } = step.await.unwrap();
+            let (asked, mut views) = (reads.clone(), LocalViews::new(snapshot, ReadFrom::Leaders));
+            let step = coordinator.read_step(&mut views, reads, max_bytes, false);
+            let StepAnswers { answers, deferred, .. } = step.await.unwrap();
             let (later, now): (Vec<_>, Vec<_>) = asked
                 .into_iter()
                 .zip(answers)
@@ -67,9 +67,9 @@ async fn a_scan_that_was_put_off_goes_on_from_its_page() {
     };
     let (mut reads, mut found, mut steps): (Vec<_>, _, _) = (keys.iter().map(scan).collect(), Vec::new(), 0);
     while !reads.is_empty() {
-        let mut here = LocalReads::default();
-        let step = coordinator.read_step(snapshot, ReadFrom::Leaders, reads, 250, &mut here);
-        let StepAnswers { answers, deferred } = step.await.unwrap();
+        let mut views = LocalViews::new(snapshot, ReadFrom::Leaders);
+        let step = coordinator.read_step(&mut views, reads, 250, false);
+        let StepAnswers { answers, deferred, .. } = step.await.unwrap();
         assert_eq!(deferred, []);
         reads = Vec::new();
         for answer in answers {

@@ -4,13 +4,13 @@ use futures::future::join_all;
 use kotoba_graph::read::{Answer, Read};
 use kotoba_state::ids::Timestamp;
 use kotoba_state::kv::Command;
-use kotoba_transaction::{Coordinator, ReadError, ReadFrom, Request, StatementViews};
+use kotoba_transaction::{Coordinator, ReadError, ReadFrom, Request, LocalViews};
 
 use crate::harness::router::Fate;
 use crate::harness::*;
 
 async fn read(reader: &Coordinator, snapshot: Timestamp, read: Read) -> Answer {
-    let mut views = StatementViews::new(snapshot, ReadFrom::Leaders, true);
+    let mut views = LocalViews::new(snapshot, ReadFrom::Leaders);
     let reading = reader.read_for_statement(&mut views, vec![read], 200, false);
     within("the read did not end", reading)
         .await
@@ -58,7 +58,7 @@ async fn an_optimistic_statement_uses_no_read_index_from_before_it_began() {
     let known = cluster.wrote([put(&key, "old")]).await;
     let reader = cluster.following_coordinator();
     let read_optimistically = async || {
-        let mut views = StatementViews::new(known, ReadFrom::Optimistic, true);
+        let mut views = LocalViews::new(known, ReadFrom::Optimistic);
         let reading = reader.read_for_statement(&mut views, vec![get(&key)], 200, false);
         let answers = within("the read did not end", reading).await;
         answers.map(|mut answers| value(answers.remove(0)))
@@ -77,7 +77,7 @@ async fn an_optimistic_statement_fails_only_for_a_change_of_what_it_reads() {
         let known = cluster.wrote([put(&stable, "old"), put(&changed, "old")]).await;
         cluster.wrote([delete(&changed)]).await;
         let reader = member(&cluster);
-        let mut views = StatementViews::new(known, ReadFrom::Optimistic, true);
+        let mut views = LocalViews::new(known, ReadFrom::Optimistic);
         for (key, expected) in [(stable, Ok(Some("old".to_owned()))), (changed, Err(ReadError::Changed))] {
             let answers = reader.read_for_statement(&mut views, vec![get(&key)], 200, false).await;
             assert_eq!(answers.map(|mut answers| value(answers.remove(0))), expected);

@@ -3,8 +3,7 @@
 use kotoba_cypher::Run;
 use kotoba_graph::read::{Answer, Read};
 use kotoba_state::ids::Timestamp;
-use kotoba_state::meta::LEVEL_OF_LOCAL_READS;
-use kotoba_transaction::StatementViews;
+use kotoba_transaction::LocalViews;
 
 use super::Attempt;
 use crate::cypher::{Failure, Options};
@@ -21,7 +20,7 @@ impl Attempt {
     pub(super) async fn open_local(
         &mut self,
         run: &mut Run,
-        views: &mut Option<StatementViews>,
+        views: &mut Option<LocalViews>,
     ) -> Result<(), Failure> {
         let is_input = run.reads_input_of_batches();
         let snapshot = if is_input {
@@ -47,7 +46,7 @@ impl Attempt {
         &mut self,
         reads: Vec<Read>,
         is_long: bool,
-        views: &mut Option<StatementViews>,
+        views: &mut Option<LocalViews>,
     ) -> Result<Vec<Answer>, Failure> {
         let snapshot = self.snapshot().await?;
         if let Some(running) = &mut self.running {
@@ -104,12 +103,9 @@ impl Attempt {
         Ok(self.gateway.snapshots().of(Reading { level, ..reading }).await?)
     }
 
-    fn views_at<'v>(&self, snapshot: Snapshot, views: &'v mut Option<StatementViews>) -> &'v mut StatementViews {
+    fn views_at<'v>(&self, snapshot: Snapshot, views: &'v mut Option<LocalViews>) -> &'v mut LocalViews {
         views.take_if(|views| views.snapshot() != snapshot.at);
-        views.get_or_insert_with(|| {
-            let has_read_indexes = self.gateway.schemas.level() >= LEVEL_OF_LOCAL_READS;
-            StatementViews::new(snapshot.at, snapshot.from, has_read_indexes)
-        })
+        views.get_or_insert_with(|| LocalViews::new(snapshot.at, snapshot.from))
     }
 
     async fn read_at(
@@ -117,7 +113,7 @@ impl Attempt {
         snapshot: Snapshot,
         reads: Vec<Read>,
         is_long: bool,
-        views: &mut Option<StatementViews>,
+        views: &mut Option<LocalViews>,
     ) -> Result<Vec<Answer>, Failure> {
         let max_bytes = if is_long {
             self.gateway.query_limits.memory_bytes / READ_PART

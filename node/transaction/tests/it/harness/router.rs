@@ -10,7 +10,7 @@ use kotoba_state::ids::{MemberId, PartitionId, Timestamp};
 use kotoba_state::kv::TxnId;
 use kotoba_state::placement::Layout;
 use kotoba_transaction::{
-    ActiveTransactions, CallError, CoordinatorStatus, Failure, PartitionLeader, Partitions, ReplicaView, Reply,
+    ActiveTransactions, CallError, CoordinatorStatus, Failure, PartitionLeader, Partitions, ReadIndex, Reply,
     Request, Response,
 };
 use rand::rngs::StdRng;
@@ -278,11 +278,7 @@ impl Partitions for Route {
         self.here(partition).cloned()
     }
 
-    fn open_local(&self, partition: PartitionId, at: Timestamp) -> Option<ReplicaView> {
-        self.here(partition)?.open(at)
-    }
-
-    async fn read_indexes(&self, at_least: Timestamp, partitions: &[PartitionId]) -> Vec<Option<u64>> {
+    async fn read_indexes(&self, at_least: Timestamp, partitions: &[PartitionId]) -> Vec<Option<ReadIndex>> {
         self.router.indexes_asked.fetch_add(1, Ordering::SeqCst);
         let mut indexes = Vec::new();
         for partition in partitions {
@@ -308,8 +304,8 @@ impl Partitions for Route {
         }
     }
 
-    fn needs_index(&self, partition: PartitionId) -> bool {
-        self.has == Has::Followers && self.here(partition).is_some()
+    fn format_level(&self) -> u32 {
+        kotoba_state::meta::LEVEL
     }
 
     fn layout(&self) -> Layout {

@@ -5,6 +5,8 @@
 //! They live in the leader's memory only. At step-down all vanish at once and all waiters fail: letting readers go on because
 //! "the latch is gone" would let them miss a commit that is still in flight (the protocol's hole 3).
 
+mod keys;
+
 use std::collections::BTreeMap;
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::time::Duration;
@@ -12,6 +14,8 @@ use std::time::Duration;
 use kotoba_state::kv::{Key, Span, TxnId};
 use tokio::sync::Notify;
 use tokio::time::{Instant, timeout_at};
+
+pub use self::keys::LatchedKeys;
 
 /// Why a latch was not had, or not waited out.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
@@ -32,6 +36,10 @@ struct Holder {
 #[derive(Debug, Default)]
 struct Table {
     held: BTreeMap<Key, Holder>,
+    /// The same keys in compact form, by acquisition.
+    compact: BTreeMap<u64, LatchedKeys>,
+    /// The union of `compact`. It is computed for the first reader after a change.
+    union: Option<Arc<LatchedKeys>>,
     /// The number of acquisitions so far.
     acquisitions: u64,
     /// What transactions read or require beside the keys they have latched: no transaction may latch a key in there.
@@ -55,6 +63,7 @@ pub struct LatchGuard {
     latches: Arc<Latches>,
     txn: TxnId,
     keys: Vec<Key>,
+    acquisition: u64,
     term: u64,
 }
 
@@ -71,6 +80,8 @@ impl Latches {
     ) -> Result<LatchGuard, LatchError> {
         let mut keys: Vec<Key> = keys.cloned().collect();
         keys.sort_unstable();
+        let mut compact = LatchedKeys::of_commit(&keys);
+        let mut acquisition = 0;
         self.wait_until(term, within, |table| {
             // Not even an earlier attempt of the same transaction shares its latches: whichever ended first would
             // take them from the other, whose commit timestamp is still in flight.
@@ -78,8 +89,10 @@ impl Latches {
                 && !table.is_any_guarded(txn, &keys)
                 && !table.foreign_inside(Some(txn), &guards);
             if free {
-                let acquisition = table.acquisitions;
+                acquisition = table.acquisitions;
                 table.acquisitions += 1;
+                table.compact.insert(acquisition, std::mem::take(&mut compact));
+                table.union = None;
                 let holder = Holder { txn, acquisition };
                 table.held.extend(keys.iter().map(|key| (key.clone(), holder)));
                 if !guards.is_empty() {
@@ -93,6 +106,7 @@ impl Latches {
             latches: self.clone(),
             txn,
             keys,
+            acquisition,
             term,
         })
     }
@@ -127,11 +141,13 @@ impl Latches {
             .await
     }
 
-    /// Whether no transaction holds a latch now, in the term of this leader.
-    pub fn are_free(&self, term: u64) -> Result<bool, LatchError> {
+    /// Returns the keys that are latched now, in the term of this leader.
+    pub fn latched_keys(&self, term: u64) -> Result<Arc<LatchedKeys>, LatchError> {
         let mut table = self.lock();
         table.enter(term)?;
-        Ok(table.held.is_empty())
+        let Table { compact, union, .. } = &mut *table;
+        let union = union.get_or_insert_with(|| Arc::new(LatchedKeys::union(compact.values())));
+        Ok(union.clone())
     }
 
     /// Whether an attempt of this transaction is under way.
@@ -191,6 +207,8 @@ impl Table {
 
     fn clear(&mut self) {
         self.held.clear();
+        self.compact.clear();
+        self.union = None;
         self.guarded.clear();
     }
 
@@ -236,6 +254,8 @@ impl Drop for LatchGuard {
                     table.held.remove(key);
                 }
             }
+            table.compact.remove(&self.acquisition);
+            table.union = None;
             table.guarded.remove(&self.txn);
         }
         drop(table);

@@ -22,6 +22,7 @@ use kotoba_state::ids::{GroupId, MemberId};
 use kotoba_state::meta::{Answer, Command, MetaMachine, Partition, Role};
 use kotoba_transaction::clock::WallClock;
 use kotoba_transaction::{ClosedSnapshots, Coordinator, LeaderSettings, PartitionLeader};
+use prometheus_client::metrics::counter::Counter;
 use tokio::sync::{Semaphore, watch};
 use tokio::time::sleep;
 use tracing::{error, info, warn};
@@ -101,6 +102,8 @@ pub struct MemberRuntime {
     pub zone_refusal: watch::Sender<Option<String>>,
     /// The position of a follower, as this member has last read it while it led the meta group.
     pub applied: watch::Sender<Option<kotoba_gateway::Applied>>,
+    /// The leaders exist before the coordinator, and count into the same metric.
+    shared_commits: Counter,
     gateway: OnceLock<Arc<Gateway>>,
 }
 
@@ -192,6 +195,7 @@ impl MemberRuntime {
             last_observed: watch::Sender::new(Instant::now()),
             zone_refusal: watch::Sender::new(None),
             applied: watch::Sender::new(None),
+            shared_commits: Counter::default(),
             gateway: OnceLock::new(),
         }
     }
@@ -204,7 +208,7 @@ impl MemberRuntime {
             meta: self.meta_client.clone(),
             catalogue: self.catalogue.clone(),
             partitions: self.partitions.clone(),
-            serve: self.serve_partition(leader_settings(config)),
+            serve: self.serve_partition(leader_settings(config, &self.shared_commits)),
             rebuilt: Mutex::default(),
             postponed: Mutex::default(),
         };
@@ -355,7 +359,8 @@ impl MemberRuntime {
             self.router.clone(),
             self.router.under_way.clone(),
             self.clock.clone(),
-        );
+        )
+        .with_shared_commits(self.shared_commits.clone());
         let gateway = Gateway::new(
             coordinator,
             ClosedSnapshots::new(self.timestamps.clone(), self.router.clone()),
@@ -401,11 +406,12 @@ impl MemberRuntime {
     }
 }
 
-fn leader_settings(config: &Config) -> LeaderSettings {
+fn leader_settings(config: &Config, shared_commits: &Counter) -> LeaderSettings {
     LeaderSettings {
         history_retention: config.history_retention.max(MIN_RETENTION),
         digest_interval: config.integrity.digest_interval,
         large_reads: Arc::new(Semaphore::new(config.processors)),
+        shared_commits: shared_commits.clone(),
         ..LeaderSettings::default()
     }
 }

@@ -1,5 +1,7 @@
 //! Applies a partition's log entries: one command in, one answer out.
 
+use bytes::Bytes;
+
 use super::check_txn::check_txn;
 use super::command::{Answer, Command, Decided};
 use super::digest::{DigestOfCopy, note_digest};
@@ -38,9 +40,20 @@ impl PartitionMachine {
                 floor: version_floor(store)?,
                 more: false,
             }),
+            // Each command of a batch queues its own rows.
+            (_, batch @ Command::Batch(_)) => Self::run(store, at, batch),
             (Some(SplitState::Sending(_)), command) => Self::run(&mut Queueing { store, index: at.index }, at, command),
             (_, command) => Self::run(store, at, command),
         }
+    }
+
+    fn run_batch(store: &mut dyn Write, at: EntryPosition, commands: &[Bytes]) -> Result<Answer, StoreError> {
+        let mut answers = Vec::with_capacity(commands.len());
+        for command in commands {
+            let command = Command::decode(command).map_err(StoreError::new)?;
+            answers.push(PartitionMachine.apply_command(store, at, command)?);
+        }
+        Ok(Answer::Batch(answers))
     }
 
     fn run(store: &mut dyn Write, at: EntryPosition, command: Command) -> Result<Answer, StoreError> {
@@ -85,6 +98,7 @@ impl PartitionMachine {
             Command::Split(command) => split::apply(store, &command).map(Answer::Split),
             Command::Receive(page) => receive(store, &page).map(Answer::Received),
             Command::Open(parent) => open(store, &parent).map(|()| Answer::Opened),
+            Command::Batch(commands) => Self::run_batch(store, at, &commands),
         }
     }
 }
@@ -100,7 +114,7 @@ impl StateMachine for PartitionMachine {
         /// A longer command lists its keys, so its length tells its cost; it is not decoded twice.
         const SHORT_BYTES: usize = 64;
         match (command.len() <= SHORT_BYTES).then(|| Command::decode(command)) {
-            Some(Ok(Command::ResolveIntents { txn, .. })) => intents::are_many(store, txn),
+            Some(Ok(Command::ResolveIntents { txn, .. })) => intents::has_many_intents(store, txn),
             decoded => matches!(
                 decoded,
                 Some(Ok(Command::RecordFloor { .. }

@@ -6,6 +6,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::fmt;
 
+use bytes::Bytes;
 use serde::de::DeserializeOwned;
 use serde::{Deserialize, Serialize};
 
@@ -247,6 +248,8 @@ pub enum Command {
     Receive(SplitPage),
     /// Lets a child serve.
     Open(Inheritance),
+    /// These encoded commands are applied in order, as if each had its own entry. From format level 3 on.
+    Batch(Vec<Bytes>),
 }
 
 /// Why a transaction was refused; nothing was written.
@@ -329,6 +332,8 @@ pub enum Answer {
     Opened,
     /// The partition has been split, so nothing was done.
     Ended,
+    /// One answer for each command of a batch.
+    Batch(Vec<Answer>),
 }
 
 /// Bytes that are no command or answer of this build's format.

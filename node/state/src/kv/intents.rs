@@ -180,7 +180,7 @@ fn parse_keys(bytes: &[u8]) -> Result<Vec<Key>, StoreError> {
 }
 
 /// Whether a transaction has hundreds of intents here.
-pub(super) fn are_many(store: &dyn Read, txn: TxnId) -> bool {
+pub fn has_many_intents(store: &dyn Read, txn: TxnId) -> bool {
     const MANY_KEY_BYTES: usize = 8 << 10;
     first_list(store, txn).is_ok_and(|list| list.is_some_and(|(_, keys)| keys.len() > MANY_KEY_BYTES))
 }

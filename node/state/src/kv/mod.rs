@@ -43,7 +43,7 @@ pub use conflict::precheck;
 pub use digest::{DigestScan, NotedDigest, StateDigest, digest, digest_by_scan, noted_digest};
 pub use floors::{Droppable, Floors, closed_ts, droppable, record_floor, version_floor};
 pub use history::{HistoryAt, KeptVersions, history_at};
-pub use intents::{Intent, MetIntent, expired_intents, has_intents, intent_of};
+pub use intents::{Intent, MetIntent, expired_intents, has_intents, has_many_intents, intent_of};
 pub use keys::user_key_of;
 pub use live::{LivePage, LivePair, live_at};
 pub use one_phase::would_commit;

@@ -29,6 +29,7 @@ use kotoba_state::placement::Layout;
 use local_views::LaggingReplicas;
 pub use local_views::LocalViews;
 pub use read::{MAX_TRANSACTION_BYTES, ReadFrom, StepAnswers};
+use prometheus_client::metrics::counter::Counter;
 use resolve::{Left, MAX_FORGOTTEN};
 use tokio::sync::{Semaphore, mpsc};
 use tokio_util::sync::CancellationToken;
@@ -209,6 +210,12 @@ impl Coordinator {
             lagging: LaggingReplicas::default(),
             slow_local: Cooldown::default(),
         }
+    }
+
+    /// Lets the metric of shared commits use the counter of this member's leaders.
+    pub fn with_shared_commits(mut self, counter: Counter) -> Self {
+        self.outcomes.shared = counter;
+        self
     }
 
     pub fn partitions(&self) -> &dyn Partitions {

@@ -80,7 +80,7 @@ impl Outcomes {
         );
         registry.register(
             "transactions_shared",
-            "Number of transaction attempts that shared one commit with concurrent transactions",
+            "Number of transaction attempts that shared one commit or one log entry with concurrent transactions",
             self.shared.clone(),
         );
     }

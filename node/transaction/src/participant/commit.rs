@@ -16,6 +16,7 @@ use kotoba_state::kv::{
 use kotoba_state::store::{Read as View, StoreError};
 use tokio::time::{Instant, sleep};
 
+use super::batches::Place;
 use super::pause::Held;
 use super::settle::Met;
 use super::small::Size;
@@ -51,7 +52,7 @@ pub(super) enum PrepareKind {
 
 impl PartitionLeader {
     pub(super) async fn prepare(
-        &self,
+        self: &Arc<Self>,
         holder: Option<LockHolder>,
         prepare: Prepare,
         kind: PrepareKind,
@@ -63,7 +64,7 @@ impl PartitionLeader {
 
     /// Puts intents, after giving those in the way a moment to go.
     async fn put_intents(
-        &self,
+        self: &Arc<Self>,
         holder: Option<LockHolder>,
         mut prepare: Prepare,
         mut kind: PrepareKind,
@@ -79,7 +80,7 @@ impl PartitionLeader {
                 PrepareKind::Whole | PrepareKind::Behind(_) => Command::Prepare(prepare),
                 PrepareKind::Piece(piece) => Command::Stage { piece: *piece, prepare },
             };
-            let answer = match self.propose(&command).await? {
+            let answer = match self.propose_in_batch(Place::Prepare, &command).await? {
                 state::Answer::Prepare(answer) => answer,
                 other => return Err(wrong_answer(&other)),
             };
@@ -172,7 +173,7 @@ impl PartitionLeader {
         held: LatchGuard,
     ) -> Result<OnePhaseAnswer, Failure> {
         let command = Command::CommitOnePhase(request.clone().into_command(commit_ts, term));
-        match self.propose_latched(&command).await {
+        match self.propose_in_batch(Place::Commit(commit_ts), &command).await {
             Ok(state::Answer::OnePhase(answer)) => Ok(answer),
             Ok(other) => Err(wrong_answer(&other)),
             Err(Failure::Unknown) => {

@@ -4,6 +4,7 @@
 //! undecided transactions, it reads again. Nothing that holds a latch can be cancelled by a client that goes away.
 
 mod backup;
+mod batches;
 mod changes;
 mod close;
 mod commit;
@@ -28,11 +29,13 @@ use std::time::Duration;
 
 use futures::future::BoxFuture;
 use kotoba_state::ids::{PartitionId, Timestamp};
-use kotoba_state::kv::{self as state, CheckTxn, Command, Key, Op, Push, Status, TxnHead, TxnStatus};
+use kotoba_state::kv::{self as state, CheckTxn, Command, Decided, Key, Op, Push, Status, TxnHead, TxnId, TxnStatus};
+use prometheus_client::metrics::counter::Counter;
 use tokio::sync::Semaphore;
 use tokio::time::{Instant, sleep};
 use tokio_util::sync::CancellationToken;
 
+use self::batches::{Batches, Place};
 use self::close::CloseRequests;
 use self::commit::PrepareKind;
 pub(crate) use self::completeness::Horizon;
@@ -73,6 +76,8 @@ pub struct LeaderSettings {
     pub digest_interval: Duration,
     /// Large reads that may run at once, in all partitions that were given clones of these settings.
     pub large_reads: Arc<Semaphore>,
+    /// Counts the commits that share a log entry, in the same partitions.
+    pub shared_commits: Counter,
 }
 
 impl Default for LeaderSettings {
@@ -84,6 +89,7 @@ impl Default for LeaderSettings {
             record_retention: Duration::from_secs(30),
             digest_interval: Duration::from_secs(60),
             large_reads: Arc::new(Semaphore::new(2)),
+            shared_commits: Counter::default(),
         }
     }
 }
@@ -98,6 +104,7 @@ pub struct PartitionLeader {
     pub(super) settings: LeaderSettings,
     pub(super) latches: Arc<Latches>,
     locks: Mutex<LockTable>,
+    batches: Batches,
     proposal_gate: ProposalGate,
     pause: Pause,
     close_requests: CloseRequests,
@@ -134,6 +141,7 @@ impl PartitionLeader {
             settings,
             latches: Arc::default(),
             locks: Mutex::default(),
+            batches: Batches::default(),
             proposal_gate: ProposalGate::default(),
             pause: Pause::default(),
             close_requests: CloseRequests::default(),
@@ -223,16 +231,10 @@ impl PartitionLeader {
             Request::Lock(request) => Box::pin(self.lock(request)).await.map(Reply::Lock),
             Request::RenewLocks(renewal) => self.renew_locks(renewal).await.map(Reply::ExplicitLocks),
             Request::CheckTxn { head, push } => self.check_txn(head, push).await.map(Reply::Status),
-            Request::Resolve { txn, decided } => {
-                if self.propose(&Command::ResolveIntents { txn, decided }).await? != state::Answer::PartlyResolved {
-                    return Ok(Reply::Resolved);
-                }
-                sleep(self.group.write_delay()).await;
-                Ok(Reply::PartlyResolved)
-            }
+            Request::Resolve { txn, decided } => self.resolve_for_coordinator(txn, decided).await,
             Request::Forget(resolved) => {
                 self.pause.pass(Held::AllWrites).await;
-                self.propose(&Command::Forget(resolved)).await?;
+                self.propose_in_batch(Place::Resolution, &Command::Forget(resolved)).await?;
                 Ok(Reply::Forgotten)
             }
             Request::History { snapshot, key, limit } => self.history(snapshot, key, limit).await,
@@ -270,6 +272,22 @@ impl PartitionLeader {
             Request::Receive(page) => Box::pin(self.receive(page)).await,
             Request::Open(inheritance) => self.propose(&Command::Open(inheritance)).await.map(|_| Reply::Opened),
         }
+    }
+
+    async fn resolve_for_coordinator(self: &Arc<Self>, txn: TxnId, decided: Decided) -> Response {
+        let command = Command::ResolveIntents { txn, decided };
+        // Replicas recognise an expensive resolution only if it has an entry of its own.
+        let is_expensive = state::has_many_intents(self.group.view().map_err(failure)?.as_ref(), txn);
+        let answer = if is_expensive {
+            self.propose(&command).await?
+        } else {
+            self.propose_in_batch(Place::Resolution, &command).await?
+        };
+        if answer != state::Answer::PartlyResolved {
+            return Ok(Reply::Resolved);
+        }
+        sleep(self.group.write_delay()).await;
+        Ok(Reply::PartlyResolved)
     }
 
     /// Refuses a write that meets a lock or a full disk. Delays a large one while checkpoints are behind, before it takes latches.
@@ -364,8 +382,12 @@ impl PartitionLeader {
 
     /// Proposes anything but a one-phase commit, whose keys are latched.
     pub(super) async fn propose(&self, command: &Command) -> Result<state::Answer, Failure> {
+        self.propose_unlatched(command.encode()).await
+    }
+
+    async fn propose_unlatched(&self, entry: Vec<u8>) -> Result<state::Answer, Failure> {
         let turn = self.proposal_gate.unlatched().await;
-        let answer = self.propose_latched(command).await;
+        let answer = self.propose_latched(entry).await;
         match &answer {
             Ok(_) | Err(Failure::Ended(_)) => turn.applied(),
             Err(
@@ -382,8 +404,8 @@ impl PartitionLeader {
         answer
     }
 
-    async fn propose_latched(&self, command: &Command) -> Result<state::Answer, Failure> {
-        let answer = self.group.propose(command.encode()).await.map_err(failure)?;
+    async fn propose_latched(&self, entry: Vec<u8>) -> Result<state::Answer, Failure> {
+        let answer = self.group.propose(entry).await.map_err(failure)?;
         self.decode(&answer)
     }
 

@@ -3,6 +3,7 @@
 
 mod abandoned;
 mod bank;
+mod batches;
 mod beside_writers;
 mod contention;
 mod edges;

@@ -340,6 +340,23 @@ proptest! {
     #![proptest_config(ProptestConfig::with_cases(400))]
 
     #[test]
+    fn a_batch_does_the_same_as_its_commands(log in log(), length in 1usize..10, is_splitting: bool) {
+        let (mut one_by_one, mut batched) = (MemoryStore::default(), MemoryStore::default());
+        let begin = is_splitting.then_some(Command::Split(SplitCommand::Begin(crate::ids::PartitionId(4))));
+        let log = Vec::from_iter(begin.into_iter().chain(log));
+        for (index, commands) in (1..).zip(log.chunks(length)) {
+            let at = EntryPosition { term: TERM, index };
+            let apply = |store: &mut MemoryStore, command: &Command| {
+                Answer::decode(&PartitionMachine.apply(store, at, &command.encode()).unwrap()).unwrap()
+            };
+            let answers = commands.iter().map(|command| apply(&mut one_by_one, command)).collect();
+            let batch = Command::Batch(commands.iter().map(|command| command.encode().into()).collect());
+            prop_assert_eq!(apply(&mut batched, &batch), Answer::Batch(answers));
+        }
+        prop_assert_eq!(batched, one_by_one);
+    }
+
+    #[test]
     fn answers_and_reads_equal_those_of_the_naive_model(log in log()) {
         let mut partition = Partition::default();
         let mut model = Model::default();

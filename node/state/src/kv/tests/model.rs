@@ -86,8 +86,9 @@ impl Model {
             | Command::SetChanges(_)
             | Command::Split(_)
             | Command::Receive(_)
-            | Command::Open(_) => {
-                unreachable!("restores, pieces and splits have tests of their own")
+            | Command::Open(_)
+            | Command::Batch(_) => {
+                unreachable!("restores, pieces, splits and batches have tests of their own")
             }
         }
     }

@@ -12,7 +12,7 @@ use kotoba_state::meta::check_region_name;
 use kotoba_transaction::clock::SystemClock;
 use tracing_subscriber::EnvFilter;
 
-use super::file::{LogSettings, MembershipSettings, QuerySettings, Settings, StorageSettings};
+use super::file::{LeaderPlacement, LogSettings, MembershipSettings, QuerySettings, Settings, StorageSettings};
 use super::{
     BoltListen, Config, DEFAULT_BOLT_PORT, DEFAULT_CLIENT_PORT, DEFAULT_HTTP_PORT, DEFAULT_MAX_CONNECTIONS,
     DEFAULT_PEER_PORT, Founding, IntegrityConfig, LogConfig, MARK_EVERY, SecurityConfig, Timing, memory,
@@ -229,6 +229,11 @@ impl MembershipSettings {
                 Some(after) => (!after.is_zero()).then_some(after),
             },
             balance_leaders: self.balance_leaders.unwrap_or(default.balance_leaders),
+            gather_leaders: match self.leaders {
+                None | Some(LeaderPlacement::Unchanged) => None,
+                Some(LeaderPlacement::Gathered) => Some(true),
+                Some(LeaderPlacement::Spread) => Some(false),
+            },
             upgrade_window: seconds("membership.upgrade_window_s", self.upgrade_window_s)?
                 .or(default.upgrade_window)
                 .filter(|window| !window.is_zero()),

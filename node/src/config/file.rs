@@ -254,7 +254,7 @@ pub struct MembershipSettings {
         env = "KOTOBA_REPLACEMENT_AFTER_S"
     )]
     pub replacement_after_s: Option<u64>,
-    /// Spread the leaders of the partitions over the members
+    /// Move the leaders of the partitions to the members on which they belong. If false, they stay where they are elected
     #[arg(
         id = "membership.balance_leaders",
         long = "balance-leaders",
@@ -262,6 +262,15 @@ pub struct MembershipSettings {
         env = "KOTOBA_BALANCE_LEADERS"
     )]
     pub balance_leaders: Option<bool>,
+    /// Where the leaders stand while every member holds every partition: `gathered` on one member, or `spread` over all.
+    /// `unchanged` keeps the cluster's own choice, which is `gathered` if it was founded with 0.4.0 or later
+    #[arg(
+        id = "membership.leaders",
+        long = "leaders",
+        value_name = "PLACEMENT",
+        env = "KOTOBA_LEADERS"
+    )]
+    pub leaders: Option<LeaderPlacement>,
     /// Time for which all members must run a new release before the upgrade is finished automatically, in seconds. A
     /// finished upgrade cannot be rolled back. 0 means never
     #[arg(
@@ -437,6 +446,14 @@ pub struct LogSettings {
         env = "KOTOBA_LOG_FORMAT"
     )]
     pub format: Option<LogFormat>,
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq, clap::ValueEnum, Deserialize, Serialize)]
+#[serde(rename_all = "lowercase")]
+pub enum LeaderPlacement {
+    Unchanged,
+    Gathered,
+    Spread,
 }
 
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, clap::ValueEnum, Deserialize, Serialize)]

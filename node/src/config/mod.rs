@@ -194,6 +194,11 @@ impl Config {
                 failure_timeout_ms: millis(self.membership.failure_timeout),
                 replacement_after_s: Some(self.membership.replacement_after.map_or(0, |after| after.as_secs())),
                 balance_leaders: Some(self.membership.balance_leaders),
+                leaders: Some(match self.membership.gather_leaders {
+                    None => file::LeaderPlacement::Unchanged,
+                    Some(true) => file::LeaderPlacement::Gathered,
+                    Some(false) => file::LeaderPlacement::Spread,
+                }),
                 upgrade_window_s: Some(self.membership.upgrade_window.map_or(0, |window| window.as_secs())),
             },
             storage: StorageSettings {

@@ -14,7 +14,7 @@ use kotoba_proto::v1::AssignRequest;
 use kotoba_state::ids::{MemberId, ReplicaId};
 use kotoba_state::meta::driver::PARTITIONS_PER_MEMBER;
 use kotoba_state::meta::{
-    Answer, Command, FirstMember, GrowthCommand, LEVEL, LEVEL_OF_SCALING, SAFE_REPLICATION_FACTOR, Scale,
+    Answer, Command, FirstMember, GrowthCommand, LEVEL, LEVEL_OF_GATHERED_LEADERS, LEVEL_OF_SCALING, SAFE_REPLICATION_FACTOR, Scale,
 };
 use kotoba_state::placement::{Candidate, choose_voters};
 use kotoba_tls::Connector;
@@ -258,8 +258,9 @@ pub(super) async fn finish(process: Arc<Process>, running: Arc<MemberRuntime>, f
     {
         return;
     }
+    let gathers_leaders = process.config.membership.gather_leaders.unwrap_or(true);
     loop {
-        match try_finish(&running, &founding).await {
+        match try_finish(&running, &founding, gathers_leaders).await {
             Ok(()) => break,
             Err(reason) => warn!(reason, "the cluster is not founded yet"),
         }
@@ -274,7 +275,7 @@ pub(super) async fn finish(process: Arc<Process>, running: Arc<MemberRuntime>, f
     }
 }
 
-async fn try_finish(running: &MemberRuntime, founding: &Founding) -> Result<(), String> {
+async fn try_finish(running: &MemberRuntime, founding: &Founding, gathers_leaders: bool) -> Result<(), String> {
     let voters = founding.meta_voters.iter().copied().collect();
     running
         .meta
@@ -303,6 +304,11 @@ async fn try_finish(running: &MemberRuntime, founding: &Founding) -> Result<(), 
                 let grow = Command::Grow(GrowthCommand::BeginAutomatic);
                 let begun = running.meta_client.propose(&grow, ASSIGN_TIMEOUT).await;
                 begun.map_err(|error| error.to_string())?;
+            }
+            if gathers_leaders && level >= LEVEL_OF_GATHERED_LEADERS {
+                let gather = Command::GatherLeaders(true);
+                let chosen = running.meta_client.propose(&gather, ASSIGN_TIMEOUT).await;
+                chosen.map_err(|error| error.to_string())?;
             }
         }
     }

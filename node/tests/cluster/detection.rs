@@ -17,6 +17,7 @@ const QUICK: MembershipConfig = MembershipConfig {
     failure_timeout: Duration::from_millis(1_500),
     replacement_after: None,
     balance_leaders: false,
+    gather_leaders: None,
 };
 /// What a member may have been heard of before it was stopped, and what a clock is read apart.
 const SLACK: Duration = Duration::from_millis(250);

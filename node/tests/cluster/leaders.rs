@@ -1,6 +1,7 @@
-//! Leaders spread over the members, also after one was away.
+//! Leaders spread over the members or gather on one, also after a member was away.
 
 use std::collections::BTreeMap;
+use std::time::Duration;
 
 use kotoba_harness::cluster::Cluster;
 use kotoba_harness::settings::Pace;
@@ -41,5 +42,62 @@ fn a_member_that_restarts_gets_its_share_of_the_leaders_back_and_no_request_fail
         assert_eq!(writer.failed(), 0);
         writer.finish().await.check(&cluster.client()).await;
         cluster.agree().await;
+    });
+}
+
+pub fn are_gathered(status: &GetStatusResponse) -> bool {
+    let mut leaders = status.partitions.iter().map(|partition| partition.leader_member_id);
+    status.leader_member_id != 0 && leaders.all(|leader| leader == status.leader_member_id)
+}
+
+/// A new cluster with the product's timers, whose members have no setting for their leaders.
+async fn gathered_cluster() -> Cluster {
+    let pace = Pace {
+        gather_leaders: None,
+        has_default_timers: true,
+        ..Pace::default()
+    };
+    let cluster = Cluster::with(pace, 3, PARTITIONS).await;
+    cluster.status_where("all leaders on one member", are_gathered).await;
+    cluster
+}
+
+#[test]
+fn writes_resume_within_two_seconds_after_the_member_with_all_leaders_is_killed() {
+    simulate(async {
+        let mut cluster = gathered_cluster().await;
+        let leader = cluster.meta_leader().await;
+        let writer = Writer::start(cluster.client_of(leader % 3 + 1), "A");
+        writer.progress(20).await;
+        cluster.crash(leader).await;
+        let killed_at = kotoba_simulator::elapsed();
+        writer.progress(10).await;
+        let waited = kotoba_simulator::elapsed() - killed_at;
+        assert!(waited < Duration::from_secs(2), "{waited:?}");
+
+        cluster.start(leader).await;
+        let status = cluster.status_where("leaders gathered again", are_gathered).await;
+        assert_ne!(status.leader_member_id, leader);
+        writer.finish().await.check(&cluster.client()).await;
+        cluster.agree().await;
+    });
+}
+
+#[test]
+fn gathered_leaders_spread_when_the_cluster_grows_to_five_members() {
+    simulate(async {
+        let mut cluster = gathered_cluster().await;
+        let writer = Writer::start(cluster.client(), "A");
+        for _ in 0..2 {
+            let member = cluster.add().await;
+            cluster.join(member, 1).await.unwrap();
+        }
+        cluster.ready().await;
+        cluster.rebalance(1).await;
+        cluster.balanced().await;
+        let is_even = |status: &GetStatusResponse| status.members.iter().all(|member| (1..=3).contains(&member.leaders));
+        cluster.status_where("leaders on all members", is_even).await;
+        assert_eq!(writer.failed(), 0);
+        writer.finish().await.check(&cluster.client()).await;
     });
 }

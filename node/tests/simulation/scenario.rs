@@ -34,6 +34,7 @@ pub struct Scenario {
     pub kept_entries: u64,
     pub checkpoint_age: Duration,
     pub state_cache_bytes: usize,
+    pub gathers_leaders: bool,
 }
 
 impl Scenario {
@@ -48,6 +49,7 @@ impl Scenario {
             kept_entries: *[5, 30, 1_000].choose(random).unwrap(),
             checkpoint_age: Duration::from_millis(*[100, 1_000, 5_000].choose(random).unwrap()),
             state_cache_bytes: *[64 << 10, 32 << 20].choose(random).unwrap(),
+            gathers_leaders: random.random(),
         }
     }
 
@@ -98,6 +100,7 @@ impl Scenario {
             kept_entries: self.kept_entries,
             checkpoint_age: self.checkpoint_age,
             state_cache_bytes: self.state_cache_bytes,
+            gather_leaders: Some(self.gathers_leaders),
             ..Pace::default()
         };
         let cluster = Cluster::with(pace, self.members, self.partitions).await;

@@ -80,6 +80,12 @@ pub struct Config {
     #[schemars(range(min = 0, max = 31536000))]
     pub replacement_after_s: Option<i64>,
 
+    /// Where the leaders stand while every member holds every partition: Gathered on one member, which is faster, or
+    /// Spread over all. If it is omitted, the cluster keeps its choice, which is Gathered if it was created with 0.4.0 or
+    /// later.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub leaders: Option<LeaderPlacement>,
+
     /// Memory for the caches of all state files together, in MiB. Default 512.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     #[schemars(range(min = 1, max = 1048576))]
@@ -148,6 +154,12 @@ pub struct ImportVolume {
 pub enum ImportVolumeKind {
     ConfigMap,
     PersistentVolumeClaim,
+}
+
+#[derive(JsonSchema, Clone, Copy, Debug, PartialEq, Eq, Deserialize, Serialize)]
+pub enum LeaderPlacement {
+    Gathered,
+    Spread,
 }
 
 /// How the log is written.
@@ -281,6 +293,13 @@ impl Config {
             };
             ("KOTOBA_LOG_FORMAT", format.to_owned())
         });
+        let leaders = self.leaders.map(|placement| {
+            let placement = match placement {
+                LeaderPlacement::Gathered => "gathered",
+                LeaderPlacement::Spread => "spread",
+            };
+            ("KOTOBA_LEADERS", placement.to_owned())
+        });
         let is_open = self
             .http_open_to_all
             .map(|is_open| ("KOTOBA_HTTP_OPEN_TO_ALL", is_open.to_string()));
@@ -291,6 +310,7 @@ impl Config {
             .chain(format)
             .chain(is_open)
             .chain(origins)
+            .chain(leaders)
             .collect()
     }
 }

@@ -20,6 +20,8 @@ pub struct Pace {
     pub snapshot_bytes_per_s: u64,
     pub cluster_id: &'static str,
     pub membership: MembershipConfig,
+    /// Unlike the product, tests spread their leaders by default, so that their transactions cross members.
+    pub gather_leaders: Option<bool>,
     pub integrity: IntegrityConfig,
     pub mark_every: Duration,
     pub state_cache_bytes: usize,
@@ -44,6 +46,7 @@ impl Default for Pace {
             snapshot_bytes_per_s: 64 << 20,
             cluster_id: crate::cluster::CLUSTER,
             membership: MembershipConfig::default(),
+            gather_leaders: Some(false),
             integrity: IntegrityConfig::default(),
             mark_every: MARK_EVERY,
             state_cache_bytes: 32 << 20,
@@ -97,7 +100,10 @@ impl Pace {
             data_dir: data_dir.to_owned(),
             name: name.to_owned(),
             zone: zone.to_owned(),
-            membership: self.membership.clone(),
+            membership: MembershipConfig {
+                gather_leaders: self.gather_leaders,
+                ..self.membership.clone()
+            },
             integrity: self.integrity.clone(),
             mark_every: self.mark_every,
             security: SecurityConfig {

@@ -11,8 +11,10 @@ pub struct MembershipConfig {
     pub failure_timeout: Duration,
     /// The replicas of a member that has failed for longer are placed elsewhere; none: never.
     pub replacement_after: Option<Duration>,
-    /// Leaders are spread over the members.
+    /// Leaders are moved to the members on which they belong.
     pub balance_leaders: bool,
+    /// Whether the leaders stand on one member while every member holds everything. None keeps the cluster's own choice.
+    pub gather_leaders: Option<bool>,
     /// How long a member runs before it agrees that an upgrade is finished; none: until a person says so.
     pub upgrade_window: Option<Duration>,
 }
@@ -27,6 +29,7 @@ impl Default for MembershipConfig {
             // Longer than a machine takes to restart: copying everything costs more than waiting for it.
             replacement_after: Some(Duration::from_secs(600)),
             balance_leaders: true,
+            gather_leaders: None,
             upgrade_window: Some(Duration::from_secs(24 * 3_600)),
         }
     }

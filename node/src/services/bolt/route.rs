@@ -14,7 +14,7 @@ use crate::config::Config;
 use crate::member::addresses::bolt_of;
 
 const TTL_S: i64 = 60;
-/// With regions or read replicas, a stale table sends requests to a distant member, and no error tells the driver.
+/// If the table prefers some members, a stale one sends requests to a slower member, and no error tells the driver.
 const SHORT_TTL_S: i64 = 10;
 
 /// The member that is asked.
@@ -57,11 +57,12 @@ pub fn table(driver: &Driver, own: &Own, catalogue: &Catalogue, database: &str) 
             .map(server)
             .into(),
     );
-    let is_spread = catalogue.has_regions() || catalogue.read_replicas().next().is_some();
+    let prefers_members =
+        catalogue.has_regions() || catalogue.read_replicas().next().is_some() || catalogue.are_leaders_gathered();
     metadata::of([(
         "rt",
         Value::Map(metadata::of([
-            ("ttl", if is_spread { SHORT_TTL_S } else { TTL_S }.into()),
+            ("ttl", if prefers_members { SHORT_TTL_S } else { TTL_S }.into()),
             ("db", database.into()),
             ("servers", servers),
         ])),
@@ -93,7 +94,8 @@ fn servers(driver: &Driver, own: &Own, catalogue: &Catalogue) -> Servers {
     let row = |id: Option<MemberId>| catalogue.members.get(&id?);
     let voting_in = |region: &str| list(&|member| !member.is_read_replica && member.region() == region);
     let home = row(own.meta_leader).filter(|_| catalogue.has_regions());
-    let writers = home.and_then(|leader| voting_in(leader.region())).unwrap_or(voting);
+    let at_home = home.and_then(|leader| voting_in(leader.region())).unwrap_or(voting);
+    let with_all_leaders = list(&|member| Some(member.id) == own.meta_leader && catalogue.are_leaders_gathered());
     // The voting members behind one name are in several regions. Read replicas have a name for each region.
     let first_asked = dialled_member.or(behind_name.filter(|member| member.is_read_replica));
     let region = driver
@@ -107,8 +109,8 @@ fn servers(driver: &Driver, own: &Own, catalogue: &Catalogue) -> Servers {
         routers: routers.into_iter().flatten().flatten().collect(),
         readers: nearby
             .filter(|_| driver.reads_nearby)
-            .unwrap_or_else(|| writers.clone()),
-        writers,
+            .unwrap_or_else(|| at_home.clone()),
+        writers: with_all_leaders.unwrap_or(at_home),
     }
 }
 
@@ -238,6 +240,34 @@ mod tests {
         assert_eq!(hosts(&servers.routers), "jp1 us1 eu1 eu2 sa1 eu3");
         catalogue.regions.clear();
         assert_eq!(hosts(&ask(&driver, 7687, &catalogue).readers), "us1 eu1 eu2 sa1");
+    }
+
+    #[test]
+    fn writes_go_to_the_member_with_all_leaders_while_it_serves_and_every_member_holds_everything() {
+        let gathering = |addresses: &[&str]| Catalogue {
+            gathers_leaders: true,
+            settings: Some(kotoba_state::meta::Settings {
+                cluster_id: String::new(),
+                replication_factor: 3,
+                partition_count: 1,
+                max_parallel_moves: 1,
+            }),
+            ..catalogue(addresses)
+        };
+        let driver = Driver {
+            dialled: Some("a:7687"),
+            ..Driver::default()
+        };
+        let mut three = gathering(&["a:7700", "b:7700", "c:7700"]);
+        let servers = ask(&driver, 7687, &three);
+        assert_eq!(hosts(&servers.writers), "b");
+        assert_eq!(hosts(&servers.readers), "a b c");
+        assert_eq!(told("graph:7687", 7687, &three), "graph:7687");
+
+        three.members.get_mut(&MemberId(2)).unwrap().health = Health::Suspected;
+        assert_eq!(told("a:7687", 7687, &three), "a:7687 c:7687");
+        let four = gathering(&["a:7700", "b:7700", "c:7700", "d:7700"]);
+        assert_eq!(told("a:7687", 7687, &four), "a:7687 b:7687 c:7687 d:7687");
     }
 
     #[test]

@@ -147,6 +147,10 @@ impl Catalogue {
             Command::FinishPromotion => Ok(self.finish_promotion()),
             Command::RefuseWrites { schema, version } => self.refuse_writes(schema, *version),
             Command::Grow(command) => self.grow(*command),
+            Command::GatherLeaders(gathers) => {
+                self.gathers_leaders = *gathers;
+                Ok(Answer::Done)
+            }
             Command::AllowWrites => {
                 self.read_only_since = None;
                 Ok(Answer::Done)

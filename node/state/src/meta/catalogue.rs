@@ -263,6 +263,8 @@ pub struct Catalogue {
     /// The version of the schema from which on clients may not write.
     pub read_only_since: Option<u64>,
     pub growth: Option<Growth>,
+    /// This is only the stored choice. [`Catalogue::are_leaders_gathered`] tells whether it applies now.
+    pub gathers_leaders: bool,
     /// This is derived from `growth` and `partitions`, and is not stored. Use [`Catalogue::layout`].
     pub grown_layout: Option<Layout>,
 }

@@ -245,6 +245,8 @@ pub enum Command {
     },
     AllowWrites,
     Grow(GrowthCommand),
+    /// Chooses whether the leaders stand on one member while every member holds everything. It is sent only from format level 3.
+    GatherLeaders(bool),
 }
 
 /// The leader of a group, as its own members tell.

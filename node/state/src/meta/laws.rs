@@ -341,6 +341,7 @@ fn gives_something(command: &Command) -> bool {
         | Command::RefuseWrites { .. }
         | Command::AllowWrites
         | Command::Grow(_)
+        | Command::GatherLeaders(_)
         | Command::NoteLeaders { .. } => false,
     }
 }

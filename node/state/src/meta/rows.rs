@@ -29,6 +29,7 @@ const CHANGES: &[u8] = b"j";
 const REPLAY: &[u8] = b"k";
 const READ_ONLY: &[u8] = b"x";
 const GROWTH: &[u8] = b"y";
+const GATHERS_LEADERS: &[u8] = b"z";
 const MEMBERS: u8 = b'm';
 const PARTITIONS: u8 = b'p';
 const MOVES: u8 = b'v';
@@ -52,6 +53,7 @@ pub(super) fn load(view: &dyn Read) -> Result<Catalogue, StoreError> {
         replay: single(view, REPLAY)?,
         read_only_since: single(view, READ_ONLY)?,
         growth: single(view, GROWTH)?,
+        gathers_leaders: single(view, GATHERS_LEADERS)?.unwrap_or_default(),
         grown_layout: None,
         members: all(view, MEMBERS)?,
         partitions: all(view, PARTITIONS)?,
@@ -105,6 +107,9 @@ pub(super) fn save(store: &mut dyn Write, before: &Catalogue, after: &Catalogue)
     )?;
     if before.changes != after.changes {
         store.put(CHANGES, &encode(&after.changes))?;
+    }
+    if before.gathers_leaders != after.gathers_leaders {
+        store.put(GATHERS_LEADERS, &encode(&after.gathers_leaders))?;
     }
     save_single(store, REPLAY, &before.replay, &after.replay)?;
     save_single(store, READ_ONLY, &before.read_only_since, &after.read_only_since)?;

@@ -4,6 +4,7 @@ mod batches;
 mod command;
 mod conformance;
 mod constraints;
+mod costs;
 mod counts;
 mod differential;
 pub mod drivers;

@@ -293,7 +293,7 @@ pub fn scenarios() -> Vec<Scen> {
         s.pushes = false;
         v.push(s.clone());
         s.name = with_new_leader;
-        s.progs = vec![p(One, 0, A, 0), p(One, 0, B, 0), p(reader, A, 0, 0)];
+        s.progs = vec![p(One, 0, A, 0), p(reader, A | B, 0, 0)];
         s.lead_changes = 2;
         s.retries = 1;
         v.push(s);
@@ -580,7 +580,8 @@ pub fn cli(a: Vec<String>) -> bool {
                 f(&mut r);
                 let mut best: Option<(usize, &'static str, String, Vec<String>)> = None;
                 let mut states = 0;
-                for sc in scenarios() {
+                let prefix = a.get(2).map_or("", String::as_str);
+                for sc in scenarios().into_iter().filter(|sc| sc.name.starts_with(prefix)) {
                     if r.op1 != Op1::Latch && sc.name.starts_with("one-remote") {
                         continue; // only the latch variant has remote reads
                     }

@@ -116,7 +116,7 @@ impl Driver {
         ));
         let meta = observation.meta_view();
         let steps = steps.chain(next_read_replica_steps(&catalogue, observed, &meta, &policy));
-        for action in steps.chain(place_leaders(&catalogue, observed, &policy)) {
+        for action in steps.chain(place_leaders(&catalogue, observed, &meta, &policy)) {
             self.execute(action, &observation).await;
         }
     }
@@ -158,6 +158,7 @@ impl Driver {
             leading_ms: millis(self.leading_since.elapsed()),
             replacement_after_ms: self.membership.replacement_after.map(millis),
             balance_leaders: self.membership.balance_leaders,
+            gather_leaders: self.membership.gather_leaders,
             settled_after_ms: millis(self.membership.settled_after()),
             absent,
         }

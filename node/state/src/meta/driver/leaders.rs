@@ -1,11 +1,13 @@
 //! Leaders spread over the members: at most one is transferred per pass, and only where that makes the spread better.
-//! In a cluster with regions they are first gathered in one region, and then spread over its members.
+//! In a cluster with regions they are first gathered in one region, and then spread over its members. `gathered.rs` has the
+//! rule for a cluster whose members all hold everything.
 //!
 //! The rule remembers nothing. It cannot flap by itself, for every transfer lowers the sum of the squares of what members
 //! lead; and it acts on a complete picture only, for a leader that was not seen would look like a member without work.
 
 use std::collections::BTreeMap;
 
+use super::gathered::{gather_on, store_choice};
 use super::regions::gather_leaders;
 use super::{Action, CAUGHT_UP_ENTRIES, LeaderView, Observed, Policy};
 use crate::ids::{GroupId, MemberId, PartitionId, ReplicaId};
@@ -22,8 +24,14 @@ const LED_AT_LEAST_MS: u64 = 3_000;
 /// A member that leads so many more than another gives one up.
 const UNEVEN: usize = 2;
 
-/// Returns the transfers of leaders for one pass.
-pub fn place_leaders(catalogue: &Catalogue, observed: &Observed, policy: &Policy) -> Vec<Action> {
+/// Returns the transfers of leaders for one pass of the meta leader `meta`.
+pub fn place_leaders(catalogue: &Catalogue, observed: &Observed, meta: &LeaderView, policy: &Policy) -> Vec<Action> {
+    if let Some(choice) = store_choice(catalogue, policy) {
+        return vec![choice];
+    }
+    if catalogue.are_leaders_gathered() {
+        return gather_on(meta.member, catalogue, observed, policy);
+    }
     let mut transfers = Vec::new();
     if catalogue.has_regions() && policy.balance_leaders {
         transfers = gather_leaders(catalogue, observed, policy);

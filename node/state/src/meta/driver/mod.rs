@@ -5,6 +5,7 @@
 //! promotes the new replica and drops the old one, and only then retires the old one.
 
 mod diverged;
+mod gathered;
 mod leaders;
 mod members;
 mod meta_group;
@@ -87,6 +88,8 @@ pub struct Policy {
     /// A member that has failed for longer counts as gone; none: never.
     pub replacement_after_ms: Option<u64>,
     pub balance_leaders: bool,
+    /// The member's setting, if it has one, replaces the choice in the catalogue.
+    pub gather_leaders: Option<bool>,
     /// Leaders return to an earlier region when its member has been alive for this long.
     pub settled_after_ms: u64,
     /// Members that did not answer when they were asked now, or hand over what they lead because their process ends: a

@@ -70,7 +70,7 @@ impl Cluster {
             &self.policy,
         ));
         let moves = next_step(&catalogue, &observed);
-        let leaders = place_leaders(&catalogue, &observed, &self.policy);
+        let leaders = place_leaders(&catalogue, &observed, &self.group, &self.policy);
         let of_partitions = members.into_iter().chain(moves).chain(leaders).map(Step::Of);
         meta.map(Step::OfMeta).into_iter().chain(of_partitions).collect()
     }

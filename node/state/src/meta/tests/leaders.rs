@@ -1,6 +1,7 @@
 //! Leaders spread over the members, and left alone once they are.
 
 use std::collections::BTreeMap;
+use std::ops::RangeInclusive;
 
 use proptest::prelude::*;
 
@@ -8,7 +9,7 @@ use super::Group;
 use super::cluster::{Cluster, Step};
 use crate::ids::{MemberId, PartitionId};
 use crate::meta::driver::{Action, Policy, balance_leaders};
-use crate::meta::{Command, MoveStep};
+use crate::meta::{Command, LEVEL, MoveStep};
 
 fn cluster(seed: &[u8]) -> Cluster {
     let mut cluster = Cluster::new(Group::founded(3), 4..=5);
@@ -159,4 +160,61 @@ fn a_partition_that_moves_keeps_its_leader() {
         cluster.pass();
     }
     assert!(moved > 0);
+}
+
+/// Three members at the newest format level, whose meta leader has the setting to gather the leaders.
+fn gathering_cluster() -> Cluster {
+    let mut meta = Group::founded(3);
+    let fenced = meta.catalogue().current_members().collect();
+    meta.apply(&Command::RaiseLevel { level: LEVEL, fenced });
+    let mut cluster = Cluster::new(meta, RangeInclusive::new(4, 3));
+    cluster.policy.balance_leaders = true;
+    cluster.policy.gather_leaders = Some(true);
+    cluster
+}
+
+fn members_that_lead(cluster: &Cluster) -> Vec<MemberId> {
+    let leading = led(cluster).into_iter().filter(|(_, partitions)| *partitions > 0);
+    leading.map(|(member, _)| member).collect()
+}
+
+#[test]
+fn leaders_follow_the_meta_leader_until_there_are_more_members_than_copies() {
+    let mut cluster = gathering_cluster();
+    cluster.settle();
+    assert_eq!(members_that_lead(&cluster), [cluster.group.member]);
+
+    // The choice is in the catalogue, so a meta leader without the setting keeps it.
+    cluster.policy.gather_leaders = None;
+    cluster.settle();
+    assert_eq!(members_that_lead(&cluster), [cluster.group.member]);
+
+    cluster.meta.add_member(4);
+    cluster.meta.apply(&Command::PlanRebalance { now_ms: 1 });
+    cluster.settle();
+    assert_eq!(members_that_lead(&cluster).len(), 4);
+}
+
+#[test]
+fn leaders_are_not_gathered_against_a_setting_or_on_a_member_that_stops() {
+    let changes: [fn(&mut Cluster); 4] = [
+        |cluster| cluster.policy.gather_leaders = None,
+        |cluster| cluster.policy.gather_leaders = Some(false),
+        |cluster| cluster.policy.balance_leaders = false,
+        |cluster| cluster.policy.absent.extend([cluster.group.member]),
+    ];
+    for change in changes {
+        let mut cluster = gathering_cluster();
+        change(&mut cluster);
+        cluster.settle();
+        assert_eq!(members_that_lead(&cluster).len(), 3);
+    }
+}
+
+#[test]
+fn the_choice_is_not_stored_below_format_level_3() {
+    let mut cluster = cluster(&[0]);
+    cluster.policy.gather_leaders = Some(true);
+    cluster.settle();
+    assert!(!cluster.meta.catalogue().gathers_leaders);
 }

@@ -1,0 +1,135 @@
+//! Counts the log entries, packets, syncs and requests that a statement costs on three members.
+//!
+//! The counts come from a simulation, so they do not depend on the machine. Each bound is a little above the present count.
+
+use std::collections::BTreeMap;
+use std::net::SocketAddr;
+
+use futures::future::join_all;
+use kotoba_graph::value::Value;
+use kotoba_harness::bolt::{Bolt, map};
+use kotoba_harness::cluster::Cluster;
+use kotoba_harness::settings::Pace;
+use kotoba_harness::simulation::simulate;
+use tokio::task::spawn_blocking;
+
+use crate::leaders::are_gathered;
+
+const USERS: i64 = 2_000;
+const STATEMENTS: usize = 320;
+const READ: &str = "MATCH (u:User {id: $a}) RETURN u.score";
+const SET: &str = "MATCH (u:User {id: $a}) SET u.score = $b";
+const RELATE: &str = "MATCH (u:User {id: $a}), (v:User {id: $b}) CREATE (u)-[:KNOWS]->(v)";
+const ATTACH: &str = "MATCH (u:User {id: $a}) CREATE (u)-[:NOTED]->(:Note {number: $b})";
+const MIX: [&str; 10] = [SET, READ, READ, READ, READ, READ, READ, READ, READ, READ];
+
+#[derive(Debug, Default)]
+struct Cost {
+    entries: f64,
+    /// These include heartbeats and the answers to clients.
+    packets: f64,
+    syncs: f64,
+    /// These are the messages to the leaders of partitions on other members.
+    requests: f64,
+}
+
+fn totals(cluster: &Cluster) -> Cost {
+    let mut total = Cost::default();
+    for member in cluster.numbers() {
+        let (running, effects) = (cluster.running(member), cluster.machine(member).effects());
+        total.entries += running.groups.counts().proposals as f64;
+        total.packets += effects.packets as f64;
+        total.syncs += effects.syncs as f64;
+        total.requests += running.router.messages_sent() as f64;
+    }
+    total
+}
+
+/// Returns the cost of one statement. The clients are divided among the servers, and each takes the statements in turn.
+async fn cost(cluster: &Cluster, servers: &[SocketAddr], clients: usize, statements: &'static [&str]) -> Cost {
+    let connect = |client: usize| {
+        let server = servers[client % servers.len()];
+        spawn_blocking(move || Bolt::connect(server))
+    };
+    let connections = join_all((0..clients).map(connect)).await;
+    let before = totals(cluster);
+    let running = connections.into_iter().enumerate().map(|(client, bolt)| {
+        let mut bolt = bolt.unwrap();
+        spawn_blocking(move || {
+            for turn in 0..STATEMENTS / clients {
+                let user = |name: &str| (name.to_owned(), Value::from(rand::random_range(0..USERS)));
+                let statement = statements[(client + turn) % statements.len()];
+                bolt.table(statement, &BTreeMap::from(["a", "b"].map(user))).unwrap();
+            }
+        })
+    });
+    join_all(running).await.into_iter().for_each(Result::unwrap);
+    let after = totals(cluster);
+    let each = |count: fn(&Cost) -> f64| (count(&after) - count(&before)) / STATEMENTS as f64;
+    let cost = Cost {
+        entries: each(|cost| cost.entries),
+        packets: each(|cost| cost.packets),
+        syncs: each(|cost| cost.syncs),
+        requests: each(|cost| cost.requests),
+    };
+    kotoba_simulator::trace(&format!("== {clients} clients of {:?}: {cost:.2?}", statements[0]));
+    cost
+}
+
+/// Founds a cluster with the product's defaults for leaders and timers. Returns it with the writers of its routing table.
+async fn loaded_cluster(partitions: u32) -> (Cluster, Vec<SocketAddr>) {
+    let pace = Pace {
+        gather_leaders: None,
+        has_default_timers: true,
+        has_usual_ports: true,
+        checkpoint_age: kotoba_raft::Settings::default().checkpoint_age,
+        ..Pace::default()
+    };
+    let cluster = Cluster::with(pace, 3, partitions).await;
+    cluster.status_where("all leaders on one member", are_gathered).await;
+    let dialled = cluster.bolt(2);
+    let writers = spawn_blocking(move || {
+        let mut bolt = Bolt::connect(dialled);
+        assert_eq!(bolt.query("CREATE CONSTRAINT FOR (u:User) REQUIRE u.id IS UNIQUE"), "");
+        let load = format!("UNWIND range(0, {USERS} - 1) AS id CREATE (:User {{id: id}})");
+        assert_eq!(bolt.query(&load), "");
+        bolt.servers(map([("address", dialled.to_string().as_str().into())]), "WRITE")
+    });
+    let writers = writers.await.unwrap();
+    assert_eq!(writers, [cluster.bolt(cluster.meta_leader().await)]);
+    (cluster, writers)
+}
+
+#[test]
+fn concurrent_writers_of_one_partition_share_entries_and_syncs() {
+    simulate(async {
+        let (cluster, writers) = loaded_cluster(1).await;
+        let lone = cost(&cluster, &writers, 1, &[SET]).await;
+        assert!(lone.entries < 1.05 && lone.syncs < 3.2 && lone.packets < 99.0, "{lone:?}");
+        for statement in [&[SET], &[RELATE]] {
+            let busy = cost(&cluster, &writers, 32, statement).await;
+            assert!(busy.entries < 0.25 && busy.syncs < 99.0 && busy.packets < 99.0, "{busy:?}");
+        }
+    });
+}
+
+#[test]
+fn commits_in_flight_send_few_reads_to_the_leader() {
+    simulate(async {
+        let (cluster, _) = loaded_cluster(1).await;
+        let all = Vec::from_iter(cluster.numbers().into_iter().map(|member| cluster.bolt(member)));
+        let mix = cost(&cluster, &all, 32, &MIX).await;
+        assert!(mix.requests < 0.4, "{mix:?}");
+    });
+}
+
+#[test]
+fn writers_that_follow_the_routing_table_send_no_request_to_another_member() {
+    simulate(async {
+        let (cluster, writers) = loaded_cluster(16).await;
+        for statement in [&[SET], &[RELATE], &[ATTACH]] {
+            let busy = cost(&cluster, &writers, 32, statement).await;
+            assert!(busy.requests == 0.0 && busy.entries < 99.0, "{busy:?}");
+        }
+    });
+}

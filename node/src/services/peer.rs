@@ -298,7 +298,7 @@ impl PeerService for PeerEndpoint {
         let groups = running.groups.clone();
         let observe = move || {
             let replicas = groups.list().iter().map(observed).collect();
-            (replicas, groups.disk_usage().data_bytes())
+            (replicas, groups.data_bytes())
         };
         let observed = tokio::task::spawn_blocking(observe).await;
         let (replicas, data_bytes) = observed.map_err(|panic| Status::internal(panic.to_string()))?;

@@ -71,13 +71,6 @@ pub struct DiskUsage {
     pub state_bytes: BTreeMap<GroupId, u64>,
 }
 
-impl DiskUsage {
-    /// Of all replicas together, without the log.
-    pub fn data_bytes(&self) -> u64 {
-        self.state_bytes.values().sum()
-    }
-}
-
 struct Inner {
     data_dir: PathBuf,
     cluster_id: Arc<str>,
@@ -320,6 +313,11 @@ impl Groups {
     pub fn unwritten_bytes(&self) -> u64 {
         let dirty = |group: &Group| u64::try_from(group.local().state.dirty_bytes()).unwrap_or(u64::MAX);
         self.list().iter().map(dirty).fold(0, u64::saturating_add)
+    }
+
+    /// Returns what the state files of all replicas took on disk when they were last written. It does not ask the file system.
+    pub fn data_bytes(&self) -> u64 {
+        self.list().iter().map(|group| group.local().state.file_bytes()).sum()
     }
 
     /// What the log and the running replicas take on disk now. Blocks.

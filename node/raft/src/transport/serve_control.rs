@@ -83,6 +83,8 @@ async fn heartbeat(replica: &LocalReplica, request: AppendRequest) -> Result<App
     let (vote, previous, received) = (request.vote, request.prev_log_id, TypeConfig::now());
     let needs_no_sync = request.entries.is_empty() && replica.log.vote() == Some(vote);
     let is_renewed = async {
+        // The core usually answers during this yield. Setting a short timer would wake another thread for every heartbeat.
+        tokio::task::yield_now().await;
         tokio::time::sleep(SYNC_WAIT).await;
         let check = replica.raft.with_raft_state(move |state| {
             let has_previous = state.log_ids.last().copied() >= previous;

@@ -551,6 +551,17 @@ spec:
                     - kind
                     - name
                     type: object
+                  leaders:
+                    description: |-
+                      Where the leaders stand while every member holds every partition: Gathered on one member, which is faster, or
+                      Spread over all. If it is omitted, the cluster keeps its choice, which is Gathered if it was created with 0.4.0 or
+                      later.
+                    enum:
+                    - Gathered
+                    - Spread
+                    - null
+                    nullable: true
+                    type: string
                   logCacheMib:
                     description: |-
                       Memory for the newest Raft log entries, in MiB. The leader sends these entries to followers without reading the

@@ -14,7 +14,8 @@ use kotoba_proto::v1::AssignRequest;
 use kotoba_state::ids::{MemberId, ReplicaId};
 use kotoba_state::meta::driver::PARTITIONS_PER_MEMBER;
 use kotoba_state::meta::{
-    Answer, Command, FirstMember, GrowthCommand, LEVEL, LEVEL_OF_GATHERED_LEADERS, LEVEL_OF_SCALING, SAFE_REPLICATION_FACTOR, Scale,
+    Answer, Command, FirstMember, GrowthCommand, LEVEL, LEVEL_OF_GATHERED_LEADERS, LEVEL_OF_SCALING,
+    SAFE_REPLICATION_FACTOR, Scale,
 };
 use kotoba_state::placement::{Candidate, choose_voters};
 use kotoba_tls::Connector;

@@ -95,7 +95,8 @@ fn gathered_leaders_spread_when_the_cluster_grows_to_five_members() {
         cluster.ready().await;
         cluster.rebalance(1).await;
         cluster.balanced().await;
-        let is_even = |status: &GetStatusResponse| status.members.iter().all(|member| (1..=3).contains(&member.leaders));
+        let is_even =
+            |status: &GetStatusResponse| status.members.iter().all(|member| (1..=3).contains(&member.leaders));
         cluster.status_where("leaders on all members", is_even).await;
         assert_eq!(writer.failed(), 0);
         writer.finish().await.check(&cluster.client()).await;

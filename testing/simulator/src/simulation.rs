@@ -70,7 +70,10 @@ impl Simulation {
             .args(["--exact", &self.test_name, "--include-ignored", "--nocapture"])
             // The test must get a new thread, whose hash maps have no seed yet.
             .arg("--test-threads=2")
-            .env(CHILD_VARIABLE, format!("{seed} {} {}", processor.0, directory.path().display()))
+            .env(
+                CHILD_VARIABLE,
+                format!("{seed} {} {}", processor.0, directory.path().display()),
+            )
             .env("TMPDIR", path_of_descriptor(TEMPORARY_DIRECTORY))
             // A larger cache in each thread saves time in the allocator.
             .env("GLIBC_TUNABLES", "glibc.malloc.tcache_count=1000")

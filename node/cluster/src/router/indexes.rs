@@ -65,7 +65,9 @@ impl Router {
 
 impl LocalPartitions {
     pub async fn answer_read_indexes(&self, request: &ReadIndexesRequest) -> ReadIndexesResponse {
-        let indexes = self.read_indexes(Timestamp(request.at_least), &request.partitions).await;
+        let indexes = self
+            .read_indexes(Timestamp(request.at_least), &request.partitions)
+            .await;
         let mut response = ReadIndexesResponse::default();
         for (partition, read_index) in request.partitions.iter().zip(indexes) {
             let usable = read_index.filter(|read_index| request.accepts_latched_keys || read_index.latched.is_empty());

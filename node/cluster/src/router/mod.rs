@@ -26,8 +26,7 @@ use kotoba_state::kv::TxnId;
 use kotoba_state::meta::ReplicaRole;
 use kotoba_state::placement::Layout;
 use kotoba_transaction::{
-    ActiveTransactions, CallError, CoordinatorStatus, Failure, Partitions, ReadIndex, Reply, Request, Response,
-    message,
+    ActiveTransactions, CallError, CoordinatorStatus, Failure, Partitions, ReadIndex, Reply, Request, Response, message,
 };
 use tokio::time::Instant;
 

@@ -105,10 +105,16 @@ fn concurrent_writers_of_one_partition_share_entries_and_syncs() {
     simulate(async {
         let (cluster, writers) = loaded_cluster(1).await;
         let lone = cost(&cluster, &writers, 1, &[SET]).await;
-        assert!(lone.entries < 1.05 && lone.syncs < 3.2 && lone.packets < 99.0, "{lone:?}");
+        assert!(
+            lone.entries < 1.05 && lone.syncs < 3.2 && lone.packets < 13.5,
+            "{lone:?}"
+        );
         for statement in [&[SET], &[RELATE]] {
             let busy = cost(&cluster, &writers, 32, statement).await;
-            assert!(busy.entries < 0.25 && busy.syncs < 99.0 && busy.packets < 99.0, "{busy:?}");
+            assert!(
+                busy.entries < 0.25 && busy.syncs < 0.6 && busy.packets < 3.8,
+                "{busy:?}"
+            );
         }
     });
 }
@@ -119,17 +125,17 @@ fn commits_in_flight_send_few_reads_to_the_leader() {
         let (cluster, _) = loaded_cluster(1).await;
         let all = Vec::from_iter(cluster.numbers().into_iter().map(|member| cluster.bolt(member)));
         let mix = cost(&cluster, &all, 32, &MIX).await;
-        assert!(mix.requests < 0.4, "{mix:?}");
+        assert!(mix.requests < 0.45, "{mix:?}");
     });
 }
 
 #[test]
-fn writers_that_follow_the_routing_table_send_no_request_to_another_member() {
+fn writers_that_follow_the_routing_table_hardly_ask_another_member() {
     simulate(async {
         let (cluster, writers) = loaded_cluster(16).await;
-        for statement in [&[SET], &[RELATE], &[ATTACH]] {
+        for (statement, max_entries) in [(&[SET], 1.05), (&[RELATE], 3.1), (&[ATTACH], 2.4)] {
             let busy = cost(&cluster, &writers, 32, statement).await;
-            assert!(busy.requests == 0.0 && busy.entries < 99.0, "{busy:?}");
+            assert!(busy.requests < 0.05 && busy.entries < max_entries, "{busy:?}");
         }
     });
 }

@@ -112,7 +112,10 @@ impl Coordinator {
             return Ok(round);
         }
         let began = Instant::now();
-        let mut opened = round.left.keys().filter(|partition| round.views.contains_key(*partition));
+        let mut opened = round
+            .left
+            .keys()
+            .filter(|partition| round.views.contains_key(*partition));
         if (is_large || self.slow_local.at(began))
             && let Some(replica) = opened.find_map(|partition| self.partitions.local_replica(*partition))
         {
@@ -158,8 +161,8 @@ impl Round {
                 let Some(view) = view.for_read(read).filter(|_| may_read) else {
                     return true;
                 };
-                let found =
-                    evaluate::one(view, at, read, bytes_left).inspect_err(|_| partitions.report_damage(*partition, None));
+                let found = evaluate::one(view, at, read, bytes_left)
+                    .inspect_err(|_| partitions.report_damage(*partition, None));
                 let Some(found) = found.ok().filter(|found| !found.is_blocked) else {
                     return true;
                 };

@@ -28,8 +28,8 @@ use kotoba_state::kv::{Condition, ConditionKind, Key, Op, Resolved, Span, TxnHea
 use kotoba_state::placement::Layout;
 use local_views::LaggingReplicas;
 pub use local_views::LocalViews;
-pub use read::{MAX_TRANSACTION_BYTES, ReadFrom, StepAnswers};
 use prometheus_client::metrics::counter::Counter;
+pub use read::{MAX_TRANSACTION_BYTES, ReadFrom, StepAnswers};
 use resolve::{Left, MAX_FORGOTTEN};
 use tokio::sync::{Semaphore, mpsc};
 use tokio_util::sync::CancellationToken;

@@ -123,9 +123,17 @@ impl Coordinator {
         may_block: bool,
     ) -> Result<StepAnswers, ReadError> {
         let read = self.read_most(views, reads, max_bytes, may_block).await;
-        let Step { mut answers, left, lost } = self.note_change(read)?;
+        let Step {
+            mut answers,
+            left,
+            lost,
+        } = self.note_change(read)?;
         let deferred = deferred(&mut answers, left);
-        Ok(StepAnswers { answers, deferred, lost })
+        Ok(StepAnswers {
+            answers,
+            deferred,
+            lost,
+        })
     }
 
     /// Does the same as [`Coordinator::read_step`] for a Cypher statement, which fails if a record is lost.

@@ -211,7 +211,10 @@ mod tests {
                 let is_in_span = keys.iter().any(|key| span.contains(key));
                 assert!(!is_in_span || latched.overlaps(&span), "seed {seed}: {span:?}");
                 let has_prefix = keys.iter().any(|key| key.starts_with(&prefix));
-                assert!(!has_prefix || latched.overlaps_prefix(&prefix), "seed {seed}: {prefix:?}");
+                assert!(
+                    !has_prefix || latched.overlaps_prefix(&prefix),
+                    "seed {seed}: {prefix:?}"
+                );
             }
         }
     }

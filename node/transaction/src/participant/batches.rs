@@ -147,7 +147,10 @@ impl Batches {
 
     fn count(&self, commands: usize) -> InFlight<'_> {
         self.in_flight.send_modify(|in_flight| *in_flight += commands);
-        InFlight { batches: self, commands }
+        InFlight {
+            batches: self,
+            commands,
+        }
     }
 
     fn waiting(&self) -> MutexGuard<'_, Vec<Waiting>> {
@@ -157,6 +160,8 @@ impl Batches {
 
 impl Drop for InFlight<'_> {
     fn drop(&mut self) {
-        self.batches.in_flight.send_modify(|in_flight| *in_flight -= self.commands);
+        self.batches
+            .in_flight
+            .send_modify(|in_flight| *in_flight -= self.commands);
     }
 }

@@ -182,7 +182,9 @@ impl PartitionLeader {
             let is_usable = |answer: &&Answer| {
                 answer.horizon.covers(needed) && answer.read_index.index <= self.group.applied_index()
             };
-            let answer = [&known.reached_for_all_keys, &known.reached].into_iter().find(is_usable);
+            let answer = [&known.reached_for_all_keys, &known.reached]
+                .into_iter()
+                .find(is_usable);
             answer.map(|answer| answer.read_index.latched.clone())
         };
         if remembered.as_ref().is_some_and(|latched| latched.is_empty()) {

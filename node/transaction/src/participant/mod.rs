@@ -234,7 +234,8 @@ impl PartitionLeader {
             Request::Resolve { txn, decided } => self.resolve_for_coordinator(txn, decided).await,
             Request::Forget(resolved) => {
                 self.pause.pass(Held::AllWrites).await;
-                self.propose_in_batch(Place::Resolution, &Command::Forget(resolved)).await?;
+                self.propose_in_batch(Place::Resolution, &Command::Forget(resolved))
+                    .await?;
                 Ok(Reply::Forgotten)
             }
             Request::History { snapshot, key, limit } => self.history(snapshot, key, limit).await,

@@ -30,13 +30,9 @@ fn is_batch(command: &Command) -> bool {
 
 /// Returns the commands of the only batch of partition 0.
 fn batched(cluster: &Cluster) -> Vec<Command> {
-    let mut log = cluster.group(0).log();
-    log.retain(is_batch);
-    let [Command::Batch(commands)] = &log[..] else {
-        panic!("there must be one batch: {log:?}");
-    };
-    let decode = |bytes: &[u8]| Command::decode(bytes).expect("the leader has encoded it");
-    commands.iter().map(|bytes| decode(bytes)).collect()
+    let mut batches = cluster.group(0).batches();
+    assert_eq!(batches.len(), 1, "{batches:?}");
+    batches.remove(0)
 }
 
 #[tokio::test(start_paused = true)]
@@ -91,8 +87,16 @@ async fn a_batch_without_an_answer_keeps_the_latches_of_all_its_commits() {
     // A real log keeps its order, so the entries that would reveal the outcome wait too.
     let mut later = Vec::new();
     for _ in &keys {
-        later.push(cluster.group(0).hold_next(|command| matches!(command, Command::CloseTs { .. })));
-        later.push(cluster.group(0).hold_next(|command| matches!(command, Command::CheckTxn(_))));
+        later.push(
+            cluster
+                .group(0)
+                .hold_next(|command| matches!(command, Command::CloseTs { .. })),
+        );
+        later.push(
+            cluster
+                .group(0)
+                .hold_next(|command| matches!(command, Command::CheckTxn(_))),
+        );
     }
     let commits = keys.each_ref().map(|key| cluster.committing(only([put(key, "1")])));
     batch.reached().await;

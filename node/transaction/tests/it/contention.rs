@@ -94,21 +94,25 @@ async fn a_writer_that_waits_for_one_that_commits_is_refused_without_another_pro
     }
     let mut wins = pin!(winner.begin().commit(both(&a, &b, "1")));
     run_until(&late, wins.as_mut()).await;
-    let before = cluster.group(1).entries();
     let lost = waiting
         .into_iter()
         .map(|transaction| transaction.commit(both(&a, &b, "2")));
     let mut lost = pin!(join_all(lost));
+    let prepares = |command: &Command| matches!(command, Command::Prepare(_));
+    let all_have_tried = async {
+        while count(&cluster, 1, prepares) < 9 {
+            tokio::task::yield_now().await;
+        }
+    };
     // All have been refused once, and wait now.
     tokio::select! {
         all = lost.as_mut() => panic!("they did not wait: {all:?}"),
-        () = cluster.group(1).grown_to(before + 8) => {}
+        () = all_have_tried => {}
     }
     late.open();
     let (won, lost) = within("no end", async { tokio::join!(wins, lost) }).await;
     won.expect("nobody may have rolled it back");
     assert!(lost.iter().all(is_conflict), "{lost:?}");
-    let prepares = |command: &Command| matches!(command, Command::Prepare(_));
     assert_eq!(count(&cluster, 1, prepares), 9, "each once");
 }
 

@@ -96,7 +96,12 @@ async fn the_keys_of_a_later_answer_are_not_combined_with_an_earlier_index() {
 
     let later = cluster.oracle.issue();
     read(&reader, &mut LocalViews::new(later, ReadFrom::Leaders), get(&other)).await;
-    let answer = read(&reader, &mut LocalViews::new(snapshot, ReadFrom::Leaders), get(&written)).await;
+    let answer = read(
+        &reader,
+        &mut LocalViews::new(snapshot, ReadFrom::Leaders),
+        get(&written),
+    )
+    .await;
     assert_eq!(value(answer).as_deref(), Some("new"));
 }
 
@@ -132,7 +137,11 @@ async fn a_scan_of_all_slots_waits_for_the_commit_and_is_read_in_place() {
         };
         let reader = member(&cluster);
         let mut views = LocalViews::new(cluster.oracle.issue(), ReadFrom::Leaders);
-        let scanning = read(&reader, &mut views, Read::ScanSlots(SlotScan::everywhere(range, 10, false)));
+        let scanning = read(
+            &reader,
+            &mut views,
+            Read::ScanSlots(SlotScan::everywhere(range, 10, false)),
+        );
         let finishing = async {
             waiting.reached().await;
             commit.finish().await;

@@ -248,7 +248,10 @@ async fn a_latch_is_waited_for() {
     refreshing.reached().await;
     let mut readings = Vec::new();
     for has in [Has::Nothing, Has::Followers, Has::Leaders] {
-        for (known, expected) in [(cluster.oracle.newest(), holds("after")), (before, Err(ReadError::Changed))] {
+        for (known, expected) in [
+            (cluster.oracle.newest(), holds("after")),
+            (before, Err(ReadError::Changed)),
+        ] {
             let (reader, read) = (cluster.coordinator_with(has), get(&key));
             let mut reading = tokio::spawn(async move { read_near(&reader, known, read).await });
             still_waits(&mut reading, "the key is latched").await;

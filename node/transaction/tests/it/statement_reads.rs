@@ -4,7 +4,7 @@ use futures::future::join_all;
 use kotoba_graph::read::{Answer, Read};
 use kotoba_state::ids::Timestamp;
 use kotoba_state::kv::Command;
-use kotoba_transaction::{Coordinator, ReadError, ReadFrom, Request, LocalViews};
+use kotoba_transaction::{Coordinator, LocalViews, ReadError, ReadFrom, Request};
 
 use crate::harness::router::Fate;
 use crate::harness::*;

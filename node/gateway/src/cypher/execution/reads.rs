@@ -17,11 +17,7 @@ const READ_PART: usize = 8;
 
 impl Attempt {
     /// Lets the statement read the replicas of this member by itself.
-    pub(super) async fn open_local(
-        &mut self,
-        run: &mut Run,
-        views: &mut Option<LocalViews>,
-    ) -> Result<(), Failure> {
+    pub(super) async fn open_local(&mut self, run: &mut Run, views: &mut Option<LocalViews>) -> Result<(), Failure> {
         let is_input = run.reads_input_of_batches();
         let snapshot = if is_input {
             self.input_snapshot().await?

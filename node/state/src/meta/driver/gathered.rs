@@ -30,7 +30,9 @@ pub(super) fn gather_on(home: MemberId, catalogue: &Catalogue, observed: &Observ
         return Vec::new();
     }
     let transfers = observed.iter().filter_map(|(&partition, view)| {
-        let view = view.as_ref().filter(|view| view.member != home && may_transfer(catalogue, partition, view))?;
+        let view = view
+            .as_ref()
+            .filter(|view| view.member != home && may_transfer(catalogue, partition, view))?;
         let (_, to) = successors(catalogue, view).find(|(member, _)| *member == home)?;
         Some(Action::TransferLeader { partition, to })
     });

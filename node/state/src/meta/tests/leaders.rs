@@ -162,13 +162,15 @@ fn a_partition_that_moves_keeps_its_leader() {
     assert!(moved > 0);
 }
 
-/// Three members at the newest format level, whose meta leader has the setting to gather the leaders.
+/// Three members at the newest format level, with spread leaders, whose meta leader has got the setting to gather the leaders.
 fn gathering_cluster() -> Cluster {
     let mut meta = Group::founded(3);
     let fenced = meta.catalogue().current_members().collect();
     meta.apply(&Command::RaiseLevel { level: LEVEL, fenced });
     let mut cluster = Cluster::new(meta, RangeInclusive::new(4, 3));
     cluster.policy.balance_leaders = true;
+    cluster.settle();
+    assert_eq!(members_that_lead(&cluster).len(), 3);
     cluster.policy.gather_leaders = Some(true);
     cluster
 }

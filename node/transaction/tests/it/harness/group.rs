@@ -222,9 +222,17 @@ impl TestGroup {
         store
     }
 
-    /// The commands of all entries.
+    /// The commands of all entries. A batch counts as its commands.
     pub fn log(&self) -> Vec<Command> {
-        self.lock().log.iter().map(|(_, command)| command.clone()).collect()
+        let state = self.lock();
+        state.log.iter().flat_map(|(_, entry)| commands_of(entry)).collect()
+    }
+
+    /// The commands of each batch in the log.
+    pub fn batches(&self) -> Vec<Vec<Command>> {
+        let state = self.lock();
+        let batches = state.log.iter().filter(|(_, entry)| matches!(entry, Command::Batch(_)));
+        batches.map(|(_, batch)| commands_of(batch)).collect()
     }
 
     pub fn entries(&self) -> usize {
@@ -273,6 +281,14 @@ impl TestGroup {
     fn lock(&self) -> MutexGuard<'_, State> {
         self.state.lock().unwrap_or_else(PoisonError::into_inner)
     }
+}
+
+fn commands_of(entry: &Command) -> Vec<Command> {
+    let Command::Batch(commands) = entry else {
+        return vec![entry.clone()];
+    };
+    let decoded = commands.iter().map(|bytes| Command::decode(bytes));
+    decoded.collect::<Result<_, _>>().expect("the leader has encoded them")
 }
 
 impl Replica {

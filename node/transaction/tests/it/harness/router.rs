@@ -10,8 +10,8 @@ use kotoba_state::ids::{MemberId, PartitionId, Timestamp};
 use kotoba_state::kv::TxnId;
 use kotoba_state::placement::Layout;
 use kotoba_transaction::{
-    ActiveTransactions, CallError, CoordinatorStatus, Failure, PartitionLeader, Partitions, ReadIndex, Reply,
-    Request, Response,
+    ActiveTransactions, CallError, CoordinatorStatus, Failure, PartitionLeader, Partitions, ReadIndex, Reply, Request,
+    Response,
 };
 use rand::rngs::StdRng;
 use rand::{Rng, SeedableRng};

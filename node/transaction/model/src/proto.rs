@@ -108,6 +108,8 @@ pub struct Rules {
     pub lease_free: bool,    // nor while a latch is held
     pub lease_void: bool,    // one that was given up does not come back by a late answer
     pub lease_promise: bool, // nobody else leads before it is over
+    pub holder_fence: bool,  // a commit that does not refresh a unique lookup checks the fence
+    pub holder_record: bool, // such a commit has the holder's record among its reads
 }
 
 impl Rules {
@@ -184,6 +186,8 @@ impl Rules {
             lease_free: true,
             lease_void: true,
             lease_promise: true,
+            holder_fence: true,
+            holder_record: true,
         }
     }
     /// The protocol as it was proposed (the silent points read charitably,
@@ -235,6 +239,9 @@ pub struct Prog {
     pub absent: u8,
     pub guarded: u8, // conditions that are not refreshed
     pub need_absent: u8, // keys the application must have read as absent (plain delete), else it writes nothing
+    pub need_present: u8, // keys the application must have read as present, else it writes nothing
+    pub implied: u8, // reads of unique entries that are not validated
+    pub fence: u8, // the absent key that only orders the commit in its partition's log
     pub primary: u8,
 }
 
@@ -604,7 +611,8 @@ impl Model {
     /// conditions of t on partition keys m, against the latest committed version
     fn conds(&self, s: &St, t: usize, m: u8, cts: u8) -> bool {
         let pr = &self.sc.progs[t];
-        for (mask, ex) in [(pr.exists, true), (pr.absent, false)] {
+        let fence = if self.r.holder_fence { pr.fence } else { 0 };
+        for (mask, ex) in [(pr.exists, true), (pr.absent | fence, false)] {
             for k in self.keys(mask & m) {
                 if !self.cond_val(&s.kv, k, 255, ex) {
                     return false;
@@ -626,7 +634,10 @@ impl Model {
     /// read keys that have to be validated
     fn vreads(&self, s: &St, t: usize) -> u8 {
         let pr = &self.sc.progs[t];
-        let mut m = pr.reads & !pr.writes;
+        let mut m = pr.reads & !pr.writes & !pr.implied;
+        if pr.implied != 0 && !self.r.holder_record {
+            m = 0;
+        }
         if !self.r.validate_absent {
             for k in self.keys(m) {
                 if s.tx[t].obs[k] == ABSENT {
@@ -702,7 +713,8 @@ impl Model {
         s.tx[t].copied = 0;
         s.tx[t].latched = 0;
         s.tx[t].known = [0; T];
-        if self.keys(pr.need_absent).any(|k| s.tx[t].obs[k] != ABSENT) {
+        let is_absent = |k: usize| s.tx[t].obs[k] == ABSENT;
+        if !self.keys(pr.need_absent).all(is_absent) || self.keys(pr.need_present).any(is_absent) {
             s.tx[t].ph = ACKA;
             return;
         }

@@ -3,7 +3,7 @@ use crate::bfs;
 use crate::proto::*;
 
 fn p(kind: Kind, reads: u8, writes: u8, primary: u8) -> Prog {
-    Prog { kind, reads, writes, dels: 0, exists: 0, absent: 0, guarded: 0, need_absent: 0, primary }
+    Prog { kind, reads, writes, dels: 0, exists: 0, absent: 0, guarded: 0, need_absent: 0, need_present: 0, implied: 0, fence: 0, primary }
 }
 fn base(name: &'static str, part: &[u8], init: u8, progs: Vec<Prog>) -> Scen {
     let mut a = [0; K];
@@ -307,6 +307,14 @@ pub fn scenarios() -> Vec<Scen> {
     s.lead_changes = 1;
     v.push(s);
     v.push(base("claims-delete", &[0, 0, 0, 1], C, vec![claim, prepared_claim, Prog { dels: C, ..p(One, C, C, 0) }]));
+    // A unique lookup has found node A through the entry C, and is not refreshed. B and D are the fences of the two partitions.
+    let found = Prog { implied: C, fence: B, ..p(One, A | C, 1 << 4, 0) };
+    v.push(base("holder-changes", &[0, 0, 1, 1, 0], A | C, vec![found, p(Rw, A, A | C, 1), p(Rw, A, A | C, 0)]));
+    // Only a writer that knows of the fence of a dropped constraint can give the value to another node.
+    let duplicate = Prog { need_present: D, ..p(One, D, C, 1) };
+    for (name, primary) in [("holder-drop-here", 0), ("holder-drop-there", 1)] {
+        v.push(base(name, &[0, 0, 1, 1, 0], A | C, vec![found, p(Rw, 0, B | D, primary), duplicate]));
+    }
     // TSO
     let mut s = base("tso-failover", &[0, 1], A | B, vec![p(Rw, A, A | B, 0), p(Rw, B, B | A, 1), p(Reader, A | B, 0, 0)]);
     s.tso_failover = 1;
@@ -433,6 +441,8 @@ pub fn mutations() -> Vec<Mut> {
         ("local: the read index is asked for after the timestamp", |r| r.local_after_ts = false),
         ("latched: the reader asks the leader for latched keys", |r| r.latched_tested = false),
         ("latched: the keys are copied before the index is read", |r| r.latched_first = false),
+        ("holder: the commit checks the fence of the schema", |r| r.holder_fence = false),
+        ("holder: the node's record is validated", |r| r.holder_record = false),
         ("lease: the follower is as far as its leader was", |r| r.lease_index = false),
         ("lease: a latch waits until it is back", |r| r.lease_latch = false),
         ("lease: a Prepare waits until it is back", |r| r.lease_prepare = false),
@@ -578,25 +588,23 @@ pub fn cli(a: Vec<String>) -> bool {
                 }
                 let mut r = Rules::fixed();
                 f(&mut r);
-                let mut best: Option<(usize, &'static str, String, Vec<String>)> = None;
-                let mut states = 0;
                 let prefix = a.get(2).map_or("", String::as_str);
-                for sc in scenarios().into_iter().filter(|sc| sc.name.starts_with(prefix)) {
-                    if r.op1 != Op1::Latch && sc.name.starts_with("one-remote") {
-                        continue; // only the latch variant has remote reads
-                    }
-                    let m = Model { sc: sc.clone(), r };
-                    let rep = bfs::run(&m, limit.min(3_000_000), best.as_ref().map_or(u32::MAX, |b| b.0 as u32 - 1));
+                let mut chosen = scenarios();
+                // Only the variant with latches has remote reads.
+                chosen.retain(|sc| sc.name.starts_with(prefix) && (r.op1 == Op1::Latch || !sc.name.starts_with("one-remote")));
+                // Any counterexample will do, so the scenarios of the rule's own topic and the short searches come first.
+                let topic = name.split(':').next().unwrap_or_default();
+                let of_topic = chosen.iter().filter(|sc| sc.name.starts_with(topic)).map(|sc| (sc, 3_000_000));
+                let others = [10_000, 100_000, 3_000_000].into_iter().flat_map(|most| chosen.iter().map(move |sc| (sc, most)));
+                let mut states = 0;
+                let found = of_topic.chain(others).find_map(|(sc, most)| {
+                    let rep = bfs::run(&Model { sc: sc.clone(), r }, limit.min(most), u32::MAX);
                     states += rep.states;
-                    if let Some((w, t)) = rep.bad {
-                        if best.as_ref().map_or(true, |b| t.len() < b.0) {
-                            best = Some((t.len(), sc.name, w, t));
-                        }
-                    }
-                }
-                match best {
-                    Some((n, sc, w, t)) => {
-                        println!("WITHOUT {name}: {w} [{sc}, {n} steps]");
+                    rep.bad.map(|(w, t)| (sc.name, w, t))
+                });
+                match found {
+                    Some((sc, w, t)) => {
+                        println!("WITHOUT {name}: {w} [{sc}, {} steps]", t.len());
                         for l in t {
                             println!("      {l}");
                         }

@@ -2,7 +2,7 @@
 
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { host, kill, kotoba, member, open, picture, query, result, run, shows, until } from "./rig.mjs";
+import { host, kill, member, open, picture, query, result, run, shows, until } from "./rig.mjs";
 
 const peers = [0, 1, 2].map((number) => `${host}:${7600 + number}`);
 const members = [0, 1, 2].map((number) => member(number, "--peers", peers.join()));
@@ -35,18 +35,14 @@ test("an index that is being built shows its progress", async (t) => {
   await shows(region(page, "Indexes"), /by_i[^]*online/);
 });
 
-test("a member that joins appears, and partitions are seen to move to it", async (t) => {
+test("a member that joins appears, and the partition is seen to be split and to move to it", async (t) => {
   const page = await open(t, `http://${host}:7680/#cluster`);
   await shows(region(page, "Health"), /^Healthy[^]*3 members/);
   member(3, "--peers", peers.join());
   await shows(region(page, "Members"), /m4/);
-  await until(
-    async () => (
-      kotoba("rebalance"),
-      assert.match(await region(page, "Moves").innerText(), /Partition \d+ from m\d to m4/)
-    ),
-  );
+  await shows(region(page, "Moves"), /Partition \d+ from m\d to m4/);
   await picture(page, "moves");
+  await shows(region(page, "Health"), /4 members, 8 partitions/);
   await shows(region(page, "Moves"), /No partition is moving/);
 });
 

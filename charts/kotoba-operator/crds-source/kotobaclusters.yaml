@@ -1158,7 +1158,8 @@ spec:
               partitions:
                 description: |-
                   Number of partitions that the graph is divided into. It can later be multiplied by a power of two, but never
-                  lowered. By default, a cluster starts with 16, or with at least 64 if it has nine or more members.
+                  lowered. By default, a cluster starts with 1 if every member holds a copy of everything and autoScale is not false.
+                  Otherwise it starts with 16, or with at least 64 if it has nine or more members.
                 format: int32
                 maximum: 1024.0
                 minimum: 1.0

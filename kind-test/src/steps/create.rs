@@ -13,7 +13,7 @@ use crate::settings::Installation;
 use crate::trial::Trial;
 
 pub const MEMBERS: usize = 3;
-/// Volumes, three starts, the founding, sixteen elections.
+/// Volumes, three starts, the founding and its elections.
 const READY_LIMIT: Duration = Duration::from_secs(300);
 
 /// Small disks, and never two members of three in one zone.

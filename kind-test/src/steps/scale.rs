@@ -24,7 +24,7 @@ pub const SCALED: usize = 5;
 const TOO_FEW: usize = 2;
 /// Pods, disks, and the first member taken in.
 const BEGIN_LIMIT: Duration = Duration::from_secs(300);
-/// Sixteen moves of a part of a hundred thousand records each, two at a time, on a small machine under load.
+/// Four doublings of a hundred thousand records, and then sixteen moves, two at a time, on a small machine under load.
 const BALANCED_LIMIT: Duration = Duration::from_secs(900);
 const REFUSED_LIMIT: Duration = Duration::from_secs(120);
 const WRITES_AFTER: usize = 40;
@@ -46,6 +46,11 @@ pub async fn out(trial: &mut Trial) -> Result<()> {
     ensure!(
         kept && after.len() == SCALED,
         "members were {before:?} and are {after:?}"
+    );
+    ensure!(
+        status.partitions.len() >= 2 * SCALED,
+        "{SCALED} members share only {} partitions",
+        status.partitions.len()
     );
     writer.wait_for_more(WRITES_AFTER).await?;
     trial.finish(writer, "three to five").await?;
@@ -88,7 +93,8 @@ async fn wait_until_done(trial: &mut Trial) -> Result<()> {
 
 fn is_done(status: &GetStatusResponse) -> bool {
     let balanced = status.rebalance.as_ref().is_some_and(|rebalance| rebalance.balanced);
-    active(status).count() == SCALED && balanced
+    let target = status.growth.as_ref().map_or(0, |growth| growth.target_partition_count);
+    active(status).count() == SCALED && balanced && status.partitions.len() >= target as usize
 }
 
 pub async fn spread(trial: &mut Trial) -> Result<()> {

@@ -125,7 +125,7 @@ async fn open(
         time_ms: now.as_millisecond(),
         order_ms: None,
         snapshot: snapshot.timestamp,
-        partition_count: opened.partition_count,
+        partition_count: Head::range_count(opened.partition_count, opened.level),
         next_sequence: opened.next_sequence,
         change_stream: Some(opened.change_stream).filter(|stream| *stream > 0),
         is_access_restricted,

@@ -9,7 +9,7 @@ use std::sync::atomic::{AtomicU64, Ordering};
 use bytes::Bytes;
 use futures::{StreamExt, TryStreamExt, stream};
 use kotoba_state::ids::PartitionId;
-use kotoba_state::kv::{Key, slot_key, slot_of};
+use kotoba_state::kv::{Key, LivePair, slot_key, slot_of};
 use kotoba_state::placement::{SLOTS, slots_of};
 
 use crate::listing::order_after_others;
@@ -150,7 +150,7 @@ impl<'a> Writer<'a> {
     ) -> Result<(ObjectEntry, Footer), Error> {
         let (mut object, mut next) = (ObjectWriter::new(from.clone()), Some(from));
         while let Some(from) = next.take_if(|_| object.stored_bytes() < self.object_bytes) {
-            let (pairs, resume) = source.page(&from).await?;
+            let (pairs, resume) = cut_after_slot(source.page(&from).await?, last_slot)?;
             self.advance(&from, resume.as_ref(), last_slot, pairs.len() as u64);
             let added = blocking(move || object.add(&pairs).map(|()| object)).await;
             object =
@@ -172,6 +172,22 @@ impl<'a> Writer<'a> {
         let bytes = self.bytes_done.fetch_add(bytes, Ordering::Relaxed) + bytes;
         self.progress.advance("backing up", slots, SLOTS.into(), bytes);
     }
+}
+
+/// Drops what a page has beyond the end of a range. A source knows only where its partition ends.
+fn cut_after_slot((pairs, resume): (Bytes, Option<Key>), last_slot: u16) -> Result<(Bytes, Option<Key>), Error> {
+    if resume.as_ref().is_some_and(|resume| slot_of(resume) <= last_slot) {
+        return Ok((pairs, resume));
+    }
+    let mut kept = Vec::with_capacity(pairs.len());
+    for pair in LivePair::all_in(&pairs) {
+        let pair = pair.map_err(|_| Error::Refused("a page of the snapshot is cut short".to_owned()))?;
+        if slot_of(pair.key) > last_slot {
+            break;
+        }
+        pair.put(&mut kept);
+    }
+    Ok((kept.into(), None))
 }
 
 /// None where it is damaged: its pairs are read anew then.

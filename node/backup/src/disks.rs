@@ -111,7 +111,7 @@ pub async fn back_up_disks(
         time_ms: now.as_millisecond(),
         order_ms: None,
         snapshot: catalogue.counters.next_timestamp.0,
-        partition_count: layout.original().count(),
+        partition_count: Head::range_count(layout.original().count(), catalogue.level),
         next_sequence: catalogue.counters.next_sequence,
         schema: catalogue.schema.bytes,
     };

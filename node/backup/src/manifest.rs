@@ -7,7 +7,8 @@ use jiff::Timestamp;
 use kotoba_graph::key;
 use kotoba_proto::v1::BackupSnapshot;
 use kotoba_state::kv::{LivePair, StateDigest};
-use kotoba_state::meta::LEVEL;
+use kotoba_state::meta::{LEVEL, LEVEL_OF_ONE_PARTITION};
+use kotoba_state::placement::USUAL_PARTITIONS;
 use serde::de::{DeserializeOwned, Error as _};
 use serde::{Deserialize, Deserializer, Serialize, Serializer};
 
@@ -44,6 +45,7 @@ pub struct Head {
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub order_ms: Option<i64>,
     pub snapshot: u64,
+    /// The number of equal ranges of slots that the objects are written in. See [`Head::range_count`].
     pub partition_count: u32,
     pub next_sequence: u64,
     /// The change stream that continues the snapshot, if the cluster recorded its changes.
@@ -103,6 +105,17 @@ struct Versioned<T> {
 }
 
 impl Head {
+    /// Returns the number of ranges for a cluster that was founded with so many partitions.
+    ///
+    /// A range lies within one founding partition. Few of those are divided, so that the backup has several streams. A program
+    /// of an earlier level would not stop at the end of such a range, but it refuses to resume a backup of a later level.
+    pub(crate) fn range_count(founding_count: u32, level: u32) -> u32 {
+        match level >= LEVEL_OF_ONE_PARTITION {
+            true => founding_count * (USUAL_PARTITIONS / founding_count).max(1),
+            false => founding_count,
+        }
+    }
+
     /// Ids sort by time, and two clients never make the same.
     pub fn new_id(now: Timestamp) -> String {
         format!("{}-{:06x}", now.strftime(TIME_IN_ID), rand::random::<u32>() >> 8)

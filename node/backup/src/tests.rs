@@ -93,6 +93,38 @@ async fn made(store: &Store, head: Head) -> Listed {
     writer.finish(manifest).await.unwrap()
 }
 
+/// One partition with a pair in every 100th slot. Its pages of three pairs take no notice of a backup's ranges.
+struct OnePartition;
+
+impl Source for OnePartition {
+    async fn page(&self, from: &[u8]) -> Result<(Bytes, Option<Key>), Error> {
+        let mut keys = (0..4_096).step_by(100).map(|slot| slot_key(slot, b"N"));
+        let mut keys = keys.by_ref().skip_while(|key| key.as_slice() < from);
+        let mut pairs = Vec::new();
+        for key in keys.by_ref().take(3) {
+            let (key, commit_ts, value) = (&key[..], Timestamp(7), &b"value"[..]);
+            LivePair { key, commit_ts, value }.put(&mut pairs);
+        }
+        Ok((pairs.into(), keys.next()))
+    }
+}
+
+#[tokio::test]
+async fn one_partition_is_saved_in_several_ranges_with_each_pair_once() {
+    let saved = async |level: u32| {
+        let (_folder, store) = store();
+        let head = Head {
+            partition_count: Head::range_count(1, level),
+            ..head("c", 0)
+        };
+        let writer = Writer::begin(&store, head, &()).await.unwrap();
+        writer.write_objects(&OnePartition, 4).await.unwrap()
+    };
+    let (whole, divided) = (saved(2).await, saved(3).await);
+    assert_eq!((whole.objects.len(), divided.objects.len()), (1, 16));
+    assert_eq!(whole.totals, divided.totals);
+}
+
 fn files_of(folder: &TempDir, backup: &Listed) -> Vec<PathBuf> {
     let entries = fs::read_dir(folder.path().join(backup.folder.as_ref())).unwrap();
     entries.map(|entry| entry.unwrap().path()).collect()

@@ -27,7 +27,7 @@ pub struct BootstrapArgs {
     /// Number of replicas of each partition; by default it follows the number of members, up to 3
     #[arg(long, default_value_t = 0, hide_default_value = true)]
     replication_factor: u32,
-    /// Number of partitions; by default it starts at 16, or at 64 for nine or more members, and doubles as needed
+    /// Number of partitions; by default it starts at 1 if every member holds a copy of everything, and doubles as needed
     #[arg(long, default_value_t = 0, hide_default_value = true)]
     partitions: u32,
 }

@@ -146,8 +146,13 @@ fn replication_line(status: &GetStatusResponse) -> String {
     } else {
         ""
     };
+    let partitions = if stats.partition_count == 1 {
+        "partition"
+    } else {
+        "partitions"
+    };
     let shape = format!(
-        "{} partitions, {} replicas each{automatic}",
+        "{} {partitions}, {} replicas each{automatic}",
         stats.partition_count, stats.replication_factor
     );
     let health = status.replication.clone().unwrap_or_default();

@@ -45,7 +45,10 @@ pub use meter::MemoryPool;
 pub use optimize::{Planning, Rules};
 pub use plan::{Effect, Plan};
 pub use procedure::{Procedure, Procedures};
-pub use run::{BatchOutcome, Environment, Handle, LocalRead, Reply, Request, Run, Step, TextRequest, User};
+pub use run::{
+    BatchOutcome, Environment, Handle, LocalRead, Neighbourhoods, Reply, Request, Run, Step, TextRequest, UniqueHolder,
+    User,
+};
 pub use statistics::{SAMPLE_NODES, Sample, Statistics};
 pub use syntax::MAX_TEXT_BYTES;
 pub use temporal::{Form as TemporalForm, parse as parse_temporal, parse_duration, temporal_text};

@@ -18,7 +18,7 @@ mod schema;
 mod snapshot;
 mod spread;
 
-use std::sync::Arc;
+use std::sync::{Arc, Mutex};
 use std::time::Duration;
 
 use admission::Admission;
@@ -29,6 +29,7 @@ use key_queue::KeyQueue;
 use kotoba_cluster::catalogue::client::MetaClient;
 use kotoba_cluster::catalogue::local::LocalCatalogue;
 use kotoba_cluster::catalogue::sequences::Sequences;
+use kotoba_cypher::Neighbourhoods;
 use kotoba_graph::value::Properties;
 use kotoba_import::Sources;
 use kotoba_transaction::{ClosedSnapshots, Coordinator, Outcomes};
@@ -57,6 +58,7 @@ pub struct Gateway {
     activities: cypher::Activities,
     statements: cypher::Statements,
     names: cypher::KnownNames,
+    neighbourhoods: Mutex<Arc<Neighbourhoods>>,
     /// What `LOAD CSV` may read.
     sources: Sources,
     status: Box<dyn Fn() -> BoxFuture<'static, Properties> + Send + Sync>,
@@ -86,6 +88,7 @@ impl Gateway {
             activities: cypher::Activities::default(),
             statements: cypher::Statements::default(),
             names: cypher::KnownNames::default(),
+            neighbourhoods: Mutex::default(),
             sources: Sources::default(),
             status: Box::new(|| Box::pin(async { Properties::new() })),
         }

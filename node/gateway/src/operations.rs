@@ -14,7 +14,7 @@ use kotoba_graph::receipt::{Outcome as ReceiptOutcome, RequestId};
 use kotoba_graph::record;
 use kotoba_state::ids::Timestamp;
 use kotoba_state::kv::{Condition as KeyCondition, ConditionKind as KeyConditionKind, Key, Op, Span};
-use kotoba_state::meta::LEVEL_OF_PACKED_LISTS;
+use kotoba_state::meta::{LEVEL_OF_LARGE_TRANSACTIONS, LEVEL_OF_PACKED_LISTS};
 use kotoba_transaction::lock::{LockSet, Locks, OutOfOrder};
 use kotoba_transaction::{CommitError, Durability, ReadError, Transaction, Writes};
 use rand::Rng;
@@ -35,6 +35,9 @@ const LOCK_WAIT: Duration = Duration::from_secs(5);
 
 /// Creations of more bytes are spread over the partitions: each takes a bounded proposal only.
 const MAX_BYTES_TOGETHER: usize = 1 << 20;
+
+/// A request that writes more bytes may commit in pieces, because one partition may have to take all of it.
+const MAX_BYTES_AT_ONCE: usize = 2 << 20;
 
 /// Operations as a client sent them.
 #[derive(Clone, Debug)]
@@ -258,8 +261,13 @@ impl Gateway {
             Step::Done(mutation) => {
                 let (writes, conditions, results) = to_write(mutation, commit);
                 let committed = match &mut standing.locks {
-                    Some(locks) => Box::pin(commit_under(locks, self.coordinator.begin(), writes)).await,
-                    None => self.coordinator.commit_shared(writes, request.durability).await,
+                    None if writes.size_bytes() <= MAX_BYTES_AT_ONCE => {
+                        self.coordinator.commit_shared(writes, request.durability).await
+                    }
+                    locks => {
+                        let transaction = self.coordinator.begin_with(request.durability);
+                        Box::pin(self.commit_alone(transaction, writes, locks)).await
+                    }
                 };
                 self.note_lock_out(&committed, &mut standing.locks);
                 let bookmark = committed.map_err(|error| explain(error, &conditions, place))?;
@@ -312,13 +320,26 @@ impl Gateway {
             }
         };
         let (writes, conditions, results) = to_write(mutation, commit);
-        let committed = match locks {
-            Some(locks) => Box::pin(commit_under(locks, transaction, writes)).await,
-            None => transaction.commit(writes).await,
-        };
+        let committed = self.commit_alone(transaction, writes, locks).await;
         self.note_lock_out(&committed, locks);
         let bookmark = committed.map_err(|error| explain(error, &conditions, commit.place))?;
         Ok(Outcome { results, bookmark })
+    }
+
+    /// Commits a transaction that shares no group commit.
+    async fn commit_alone(
+        &self,
+        mut transaction: Transaction<'_>,
+        writes: Writes,
+        locks: &mut Option<Locks>,
+    ) -> Result<Timestamp, CommitError> {
+        if writes.size_bytes() > MAX_BYTES_AT_ONCE && self.schemas.level() >= LEVEL_OF_LARGE_TRANSACTIONS {
+            transaction.allow_pieces(0);
+        }
+        match locks {
+            Some(locks) => Box::pin(commit_under(locks, transaction, writes)).await,
+            None => transaction.commit(writes).await,
+        }
     }
 }
 

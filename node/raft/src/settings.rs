@@ -98,6 +98,16 @@ impl Settings {
         self.state_cache_bytes / 4 * 3
     }
 
+    /// Returns how many times the usual memtable a replica of this weight may have.
+    ///
+    /// A checkpoint rewrites a page for nearly every scattered key, so a large file needs a large memtable. A checkpoint is due at
+    /// an eighth of the cache at the latest.
+    pub(super) fn memtable_factor(&self, weight: usize) -> usize {
+        weight
+            .min(self.state_cache_bytes / 8 / self.checkpoint_dirty_bytes.max(1))
+            .max(1)
+    }
+
     /// The page cache of one state file.
     pub(super) fn file_cache_bytes(&self, open_files: usize) -> usize {
         /// Below this, a B-tree's inner pages are read again and again.

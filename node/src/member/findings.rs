@@ -76,7 +76,8 @@ fn judge(status: &GetStatusResponse, refused: &Refused) -> CheckHealthResponse {
     match degraded_critical_partitions(status) {
         0 => findings.extend(of_missing_copies(status)),
         count => findings.push(format!(
-            "{count} partitions would stop with one more loss: {}",
+            "{count} {} would stop with one more loss: {}",
+            if count == 1 { "partition" } else { "partitions" },
             what_to_do_first(status)
         )),
     }
@@ -123,7 +124,8 @@ fn of_missing_copies(status: &GetStatusResponse) -> Option<String> {
         (false, None) if status.moves.is_empty() => "run `kotoba rebalance`".to_owned(),
         (false, _) => "`kotoba rebalance --wait` shows how the copies are added".to_owned(),
     };
-    (count > 0).then(|| format!("{count} partitions have fewer than {factor} copies: {what_to_do}"))
+    let have = if count == 1 { "partition has" } else { "partitions have" };
+    (count > 0).then(|| format!("{count} {have} fewer than {factor} copies: {what_to_do}"))
 }
 
 /// Gives advice to a cluster that has too few copies to survive the loss of a member. Such a cluster is still healthy.
@@ -160,9 +162,11 @@ fn of_partition_count(status: &GetStatusResponse) -> Option<String> {
         return Some(format!("the partitions cannot be split: {}", growth.waiting_for));
     }
     let (count, members) = (growth.target_partition_count, staying_members(status));
-    (!growth.is_automatic && (count as usize) < members).then(|| {
+    let copies = status.membership?.replication_factor as usize;
+    let partitions = if count == 1 { "partition" } else { "partitions" };
+    (!growth.is_automatic && members > copies && (count as usize) < members).then(|| {
         format!(
-            "the cluster has {members} members and only {count} partitions, so some members lead none: run `kotoba scale \
+            "the cluster has {members} members and only {count} {partitions}, so some members lead none: run `kotoba scale \
              --partitions auto`, or set spec.autoScale on Kubernetes"
         )
     })

@@ -14,10 +14,10 @@ use kotoba_proto::v1::AssignRequest;
 use kotoba_state::ids::{MemberId, ReplicaId};
 use kotoba_state::meta::driver::PARTITIONS_PER_MEMBER;
 use kotoba_state::meta::{
-    Answer, Command, FirstMember, GrowthCommand, LEVEL, LEVEL_OF_GATHERED_LEADERS, LEVEL_OF_SCALING,
-    SAFE_REPLICATION_FACTOR, Scale,
+    Answer, Command, FirstMember, GrowthCommand, LEVEL, LEVEL_OF_GATHERED_LEADERS, LEVEL_OF_ONE_PARTITION,
+    LEVEL_OF_SCALING, SAFE_REPLICATION_FACTOR, Scale,
 };
-use kotoba_state::placement::{Candidate, choose_voters};
+use kotoba_state::placement::{Candidate, USUAL_PARTITIONS, choose_voters};
 use kotoba_tls::Connector;
 use tokio::time::{Instant, sleep};
 use tracing::{info, warn};
@@ -36,7 +36,6 @@ const META_VOTERS: usize = 3;
 const META_VOTERS_LARGE: usize = 5;
 /// From this many members on there are more partitions and meta voters.
 const LARGE_CLUSTER: usize = 9;
-const PARTITIONS: u32 = 16;
 const PARTITIONS_LARGE: u32 = 64;
 const MAX_PARALLEL_MOVES: u32 = 2;
 
@@ -83,16 +82,13 @@ impl Process {
                 "this process is a read replica, which cannot found a cluster: name only voting members".to_owned(),
             ));
         }
-        let mut plan = plan(&self.disk_id(), request)?;
-        let levels = try_join_all(
-            plan.others
-                .iter()
-                .map(|(address, _)| level_of_other(&self.connector, address)),
-        )
-        .await?;
-        let level = levels.into_iter().fold(LEVEL, u32::min);
-        plan.others.iter_mut().for_each(|(_, request)| request.fence = level);
-        plan.own.founding.iter_mut().for_each(|founding| founding.level = level);
+        // The first plan checks the request, and names the members whose levels decide the second.
+        let others = plan(&self.disk_id(), request.clone(), LEVEL)?.others;
+        let levels = others
+            .iter()
+            .map(|(address, _)| level_of_other(&self.connector, address));
+        let level = try_join_all(levels).await?.into_iter().fold(LEVEL, u32::min);
+        let plan = plan(&self.disk_id(), request, level)?;
         try_join_all(plan.others.iter().map(|other| assign_other(&self.connector, other))).await?;
         let member = plan.own.member;
         self.assign(&self.disk_id(), plan.own, level).await?;
@@ -122,7 +118,7 @@ struct Plan {
 }
 
 /// Gives ids in the order of the request, which a repeated bootstrap keeps.
-fn plan(disk_id: &str, request: FoundingRequest) -> Result<Plan, FoundError> {
+fn plan(disk_id: &str, request: FoundingRequest, level: u32) -> Result<Plan, FoundError> {
     let count = request.members.len();
     let members = with_voters(request.members);
     let own = members.iter().position(|member| member.disk_id == disk_id);
@@ -131,20 +127,16 @@ fn plan(disk_id: &str, request: FoundingRequest) -> Result<Plan, FoundError> {
             "this process, with disk {disk_id}, is not among the first members"
         ))
     })?;
-    let large = count >= LARGE_CLUSTER;
     let most = u32::try_from(count).unwrap_or(u32::MAX);
     let or = |given: u32, default: u32| if given == 0 { default } else { given };
+    let replication_factor = or(request.replication_factor, SAFE_REPLICATION_FACTOR.min(most));
     let command = Command::Found {
         cluster_id: request.cluster_id.clone(),
         members: members.clone(),
-        replication_factor: or(request.replication_factor, SAFE_REPLICATION_FACTOR.min(most)),
+        replication_factor,
         partition_count: or(
             request.partition_count,
-            if large {
-                (PARTITIONS_PER_MEMBER * most).next_power_of_two().max(PARTITIONS_LARGE)
-            } else {
-                PARTITIONS
-            },
+            first_partition_count(most, replication_factor, level),
         ),
         max_parallel_moves: MAX_PARALLEL_MOVES,
     };
@@ -162,7 +154,7 @@ fn plan(disk_id: &str, request: FoundingRequest) -> Result<Plan, FoundError> {
     let founding = Founding {
         meta_voters: voters.map(|(at, _)| (ReplicaId(id(at)), MemberId(id(at)))).collect(),
         command,
-        level: 0,
+        level,
         is_factor_automatic: request.replication_factor == 0,
         is_count_automatic: request.partition_count == 0,
     };
@@ -177,7 +169,7 @@ fn plan(disk_id: &str, request: FoundingRequest) -> Result<Plan, FoundError> {
                 disk_id: member.disk_id.clone(),
                 meta_replica_id: id(at),
                 peers: peers.iter().map(wire_address).collect(),
-                fence: 0,
+                fence: level,
                 read_replica: false,
             };
             (member.peer_address.clone(), request)
@@ -192,6 +184,19 @@ fn plan(disk_id: &str, request: FoundingRequest) -> Result<Plan, FoundError> {
             founding: Some(founding),
         },
     })
+}
+
+/// While every member holds everything, more partitions would only add messages and log entries.
+fn first_partition_count(members: u32, copies: u32, level: u32) -> u32 {
+    if members as usize >= LARGE_CLUSTER {
+        (PARTITIONS_PER_MEMBER * members)
+            .next_power_of_two()
+            .max(PARTITIONS_LARGE)
+    } else if members <= copies && level >= LEVEL_OF_ONE_PARTITION {
+        1
+    } else {
+        USUAL_PARTITIONS
+    }
 }
 
 /// Refuses before anyone is told an identity what the state machine would refuse after.

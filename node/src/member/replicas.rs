@@ -106,6 +106,10 @@ impl ReplicaReconciler {
         complete
     }
 
+    fn weight_of(&self, partition: &Partition) -> usize {
+        self.catalogue.get().layout().weight(partition.id) as usize
+    }
+
     async fn run_replica(&self, partition: &Partition, replica: ReplicaId) -> bool {
         let group_id = GroupId::Partition(partition.id);
         let running = self.partitions.get(partition.id).map(|local| local.group);
@@ -115,7 +119,7 @@ impl ReplicaReconciler {
             Some(_) => return false,
             None => match self
                 .groups
-                .start_replica(group_id, replica, Arc::new(PartitionMachine))
+                .start_weighted_replica(group_id, replica, Arc::new(PartitionMachine), self.weight_of(partition))
                 .await
             {
                 Ok(group) => self.serve(partition, group),

@@ -67,7 +67,7 @@ impl BackupService for ClientEndpoint {
             }),
             is_held: catalogue.level >= LEVEL_OF_BACKUPS,
             level: catalogue.level,
-            // The ranges of a backup are the founding partitions, which no split changes.
+            // The ranges of a backup follow from the founding partitions, which no split changes.
             partition_count: catalogue.layout().original().count(),
             next_sequence: catalogue.counters.next_sequence,
             schema: recorded_rules.unwrap_or_else(|| catalogue.schema.bytes.clone()).into(),
@@ -114,7 +114,7 @@ impl BackupService for ClientEndpoint {
         let (running, bytes) = (self.serving()?, request.into_inner().bytes);
         let mut catalogue = newest_catalogue(&running).await?;
         for _ in 0..MAX_PARTITIONS.ilog2() {
-            if !should_double_for_restore(&catalogue, bytes) {
+            if !should_double_for_restore(&catalogue, bytes, running.space.reading().available_bytes) {
                 break;
             }
             let from = catalogue.target_partition_count();

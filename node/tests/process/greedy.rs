@@ -176,11 +176,11 @@ fn limits_are_named_and_errors_do_not_control_the_terminal() {
             r#type: "T".to_owned(),
             source: Some(NodeRef::id(node)),
             target: Some(NodeRef::id(node)),
-            properties: properties([("b", "x".repeat(900_000).into())]),
+            properties: properties([]),
         };
-        let error = client.execute_operations(vec![edge.into(); 5]).await.unwrap_err();
+        let error = client.execute_operations(vec![edge.into(); 1_001]).await.unwrap_err();
         assert!(
-            matches!(&error, ClusterError::Invalid(text) if text.contains("4194304 bytes in one partition")),
+            matches!(&error, ClusterError::Invalid(text) if text.contains("1 to 1000")),
             "{error}"
         );
         let join = JoinClusterRequest {

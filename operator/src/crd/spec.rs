@@ -139,7 +139,8 @@ pub struct KotobaClusterSpec {
     pub auto_scale: Option<bool>,
 
     /// Number of partitions that the graph is divided into. It can later be multiplied by a power of two, but never
-    /// lowered. By default, a cluster starts with 16, or with at least 64 if it has nine or more members.
+    /// lowered. By default, a cluster starts with 1 if every member holds a copy of everything and autoScale is not false.
+    /// Otherwise it starts with 16, or with at least 64 if it has nine or more members.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     #[schemars(range(min = 1, max = 1024))]
     pub partitions: Option<i32>,

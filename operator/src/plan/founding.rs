@@ -176,7 +176,7 @@ fn found(cluster: &ValidatedCluster, observed: &Observed, members: Vec<Candidate
         recorded: is_seed_recorded(cluster, observed),
         members,
         replication_factor: scale::first_factor(cluster),
-        partition_count: cluster.partition_count,
+        partition_count: scale::first_partition_count(cluster),
     };
     Next::step(Activity::Bootstrapping, Step::Bootstrap(step))
 }

@@ -39,7 +39,7 @@ pub use occupant::{Occupant, occupant};
 pub use places::{Places, seen_in};
 pub use read_replicas::{ReadReplicaChange, ReadReplicaPlan};
 pub use recovery::{RestoreJob, recovery_status};
-pub use scale::{SAFE_COPIES, applied_scale};
+pub use scale::{SAFE_COPIES, applied_scale, wanted_scale};
 pub use storage::MoveMark;
 pub use volumes::{ClaimGrowth, to_be_moved};
 pub use wait::{Predicate, Wait};
@@ -292,9 +292,12 @@ impl Next {
 
 /// Decides the next pass.
 pub fn plan(cluster: &ValidatedCluster, observed: &Observed) -> Plan {
-    let moving = moves::current(cluster, observed);
+    let auto_scale = wanted_scale(cluster, observed).auto_scale;
+    let may_add_spare = auto_scale == cluster.auto_scale || auto_scale == applied_scale(cluster, observed).auto_scale;
+    let moving = moves::current(cluster, observed).filter(|_| may_add_spare);
     let with_spare = &ValidatedCluster {
         replicas: cluster.replicas + u32::from(moving.is_some()),
+        auto_scale,
         ..cluster.clone()
     };
     let slots = slots(with_spare, observed);

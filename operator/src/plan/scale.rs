@@ -5,6 +5,7 @@
 
 use std::cmp::Ordering;
 
+use super::volumes::to_be_moved;
 use super::{Activity, Next, Number, Predicate, ScaleStep, Step};
 use crate::crd::{AppliedScale, Health, MemberState};
 use crate::observe::{Catalogue, Observed};
@@ -12,6 +13,10 @@ use crate::validate::ValidatedCluster;
 
 /// The lowest replication factor that survives the loss of a member. An automatic factor rises to it.
 pub const SAFE_COPIES: u32 = 3;
+/// A small cluster has so many partitions if their number is neither named nor automatic.
+const FIXED_PARTITIONS: u32 = 16;
+/// An automatic number of partitions rises to this when a fourth member joins.
+const PARTITIONS_OF_FOUR_MEMBERS: u32 = 8;
 
 /// Returns what the operator last acted on. At first that is the numbers of the spec, so only `autoScale` counts as an edit.
 pub fn applied_scale(cluster: &ValidatedCluster, observed: &Observed) -> AppliedScale {
@@ -21,9 +26,47 @@ pub fn applied_scale(cluster: &ValidatedCluster, observed: &Observed) -> Applied
     })
 }
 
+/// Returns the fields of the spec that the database should follow now.
+///
+/// The spare member of a move would make a small cluster split its partitions, which cannot be undone. The numbers are therefore
+/// fixed from before the first spare member until the last one has gone.
+pub fn wanted_scale(cluster: &ValidatedCluster, observed: &Observed) -> AppliedScale {
+    let spec = cluster.scale();
+    let would_split = observed.database.catalogue().is_some_and(|catalogue| {
+        let has_all_everywhere = (SAFE_COPIES..=catalogue.replication_factor).contains(&cluster.replicas);
+        catalogue.can_scale && has_all_everywhere && catalogue.least_partitions() < PARTITIONS_OF_FOUR_MEMBERS
+    });
+    let has_spare = observed
+        .stateful_set
+        .as_ref()
+        .is_some_and(|set| set.replicas > cluster.replicas);
+    let is_moving = !to_be_moved(cluster, observed).is_empty()
+        || (has_spare && applied_scale(cluster, observed).auto_scale == Some(false));
+    let is_automatic = spec.auto_scale.unwrap_or(spec.partitions.is_none());
+    AppliedScale {
+        auto_scale: if is_automatic && would_split && is_moving {
+            Some(false)
+        } else {
+            spec.auto_scale
+        },
+        ..spec
+    }
+}
+
 /// Returns the factor for the founding, where 0 stands for an automatic one.
 pub(super) fn first_factor(cluster: &ValidatedCluster) -> u32 {
     cluster.replication_factor.min(cluster.replicas)
+}
+
+/// Returns the number of partitions for the founding, where 0 stands for an automatic one.
+///
+/// The database starts a small cluster with one partition. A number that will never grow must suit a larger cluster too.
+pub(super) fn first_partition_count(cluster: &ValidatedCluster) -> u32 {
+    let is_small = cluster.replicas <= SAFE_COPIES.max(cluster.replication_factor);
+    match (cluster.partition_count, cluster.auto_scale) {
+        (0, Some(false)) if is_small => FIXED_PARTITIONS,
+        (named, _) => named,
+    }
 }
 
 /// Returns the step that passes an edit on, or why it has to wait. It returns none if there is no edit.

@@ -168,7 +168,10 @@ fn served_by(catalogue: &Catalogue) -> Verdict {
     }
     Verdict::yes(
         "QuorumHealthy",
-        format!("all {} partitions have a leader", catalogue.partitions),
+        match catalogue.partitions {
+            1 => "the only partition has a leader".to_owned(),
+            count => format!("all {count} partitions have a leader"),
+        },
     )
 }
 

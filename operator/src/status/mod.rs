@@ -38,7 +38,7 @@ use crate::crd::{
     KotobaClusterStatus, MemberState, MemberSummary, Operation, PartitionSummary, set_conditions,
 };
 use crate::observe::{Catalogue, Observed};
-use crate::plan::{Plan, Predicate, Step, applied_scale, recovery_status};
+use crate::plan::{Plan, Predicate, Step, applied_scale, recovery_status, wanted_scale};
 use crate::validate::{Invalid, ValidatedCluster};
 
 /// How often a status is written in which only the time of observation is new. Every write goes to every watcher.
@@ -161,7 +161,7 @@ pub fn derive(
         default_image: default_image(cluster, observed),
         partitions: view.current().map(partitions),
         scale: Some(match applied.step {
-            StepOutcome::Done(Done::Scaled { .. }) => cluster.scale(),
+            StepOutcome::Done(Done::Scaled { .. }) => wanted_scale(cluster, observed),
             // Before the founding an edit needs no step, because the founding takes the factor from the spec.
             _ if before.bootstrap.is_none() && cluster_id.is_none() => AppliedScale {
                 auto_scale: None,

@@ -25,7 +25,7 @@ use super::reads::{Promise, Reads};
 use super::request::RequestExchange;
 use super::search::Searches;
 use super::virtual_graph::{VirtualGraph, check_is_real};
-use super::{Environment, User};
+use super::{Environment, Neighbourhoods, UniqueHolder, User};
 use crate::cell::Cell;
 use crate::changes::{Changes, Counters, Entity};
 use crate::datum::Datum;
@@ -49,6 +49,8 @@ pub const MAX_BATCH_ROWS: usize = 1_024;
 const SMALL_VALUE_BYTES: usize = 512;
 /// New nodes go to the home slot while the transaction is smaller than this, and then anywhere: a partition takes a bounded write.
 const BYTES_AT_HOME: usize = 512 << 10;
+/// New nodes go beside their neighbours while the transaction is smaller than this. A larger one writes to many partitions anyway.
+const BYTES_BESIDE_NEIGHBOURS: usize = 8 << 10;
 const MAX_SEQUENCES: u64 = 1_024;
 /// A larger transaction might not commit within its lifetime, however much memory the member has.
 const MAX_CHANGES_BYTES: usize = 1 << 30;
@@ -81,6 +83,7 @@ pub struct Context {
     pub searches: Mutex<Searches>,
     /// See [`Run::take_counted`](super::Run::take_counted).
     pub counted: Mutex<BTreeSet<SlotRange>>,
+    pub holders: Mutex<Vec<UniqueHolder>>,
     /// Rows of the result that were not taken yet.
     pub output: Mutex<Option<Vec<Vec<Cell>>>>,
     /// Nodes that were deleted without their edges, which have to be gone too when the statement ends.
@@ -94,6 +97,7 @@ pub struct Context {
     largest_record: AtomicUsize,
     max_batch_rows: usize,
     home: Slot,
+    neighbourhoods: Option<Arc<Neighbourhoods>>,
 }
 
 #[derive(Default)]
@@ -177,6 +181,7 @@ impl Context {
             requests: Mutex::default(),
             searches: Mutex::default(),
             counted: Mutex::default(),
+            holders: Mutex::default(),
             output: Mutex::default(),
             deleted_alone: Mutex::default(),
             regexes: Mutex::default(),
@@ -186,6 +191,7 @@ impl Context {
             fuel: AtomicIsize::new(FUEL),
             largest_record: AtomicUsize::new(1),
             home: environment.home,
+            neighbourhoods: environment.neighbourhoods,
             max_batch_rows: MAX_BATCH_ROWS.min(meter.limit() / SMALL_VALUE_BYTES / plan.expressions.max(1)),
             keeps_counts: environment.keeps_counts,
             scans_backward: environment.scans_backward,
@@ -388,7 +394,7 @@ impl Context {
         .await
     }
 
-    pub async fn new_node(&self, labels: &[String], properties: &Properties) -> EntityId {
+    pub async fn new_node(&self, labels: &[String], properties: &Properties, neighbour: Option<EntityId>) -> EntityId {
         let sequence = self.sequence().await;
         if !self.schema.rules.is_empty()
             && let Some(slot) = self
@@ -397,9 +403,14 @@ impl Context {
         {
             return EntityId::for_node_in(slot, sequence);
         }
-        match lock(&self.changes).bytes() < BYTES_AT_HOME {
-            true => EntityId::for_node_in(self.home, sequence),
-            false => EntityId::for_node(sequence),
+        let bytes = lock(&self.changes).bytes();
+        match self.neighbourhoods.as_ref().zip(neighbour) {
+            Some((neighbourhoods, neighbour)) if bytes < BYTES_BESIDE_NEIGHBOURS => {
+                let slot = neighbourhoods.slot_beside(neighbour.slot(), self.home, &self.schema);
+                EntityId::for_node_in(slot, sequence)
+            }
+            _ if bytes < BYTES_AT_HOME => EntityId::for_node_in(self.home, sequence),
+            _ => EntityId::for_node(sequence),
         }
     }
 }

@@ -18,6 +18,7 @@ mod group;
 mod join;
 mod local;
 mod native;
+mod neighbours;
 mod nested;
 mod output;
 mod packed_edge;
@@ -53,6 +54,7 @@ use self::evaluate::{entries, prefetch, property};
 use self::join::Boxed;
 pub use self::local::LocalRead;
 pub(crate) use self::native::native_function;
+pub use self::neighbours::Neighbourhoods;
 use self::nested::Nested;
 use self::procedure::{Invocation, NativeProcedure};
 use self::profile::Profile;
@@ -93,6 +95,8 @@ pub struct Environment {
     pub pool: Option<Weak<dyn MemoryPool>>,
     /// Where the first nodes go that the transaction creates; a small one then commits in one partition.
     pub home: Slot,
+    /// This lets a small transaction place a new node in the partition of its neighbour instead.
+    pub neighbourhoods: Option<Arc<Neighbourhoods>>,
     /// The first and the last slot that the plan of a fragment scans.
     pub slots: (Slot, Slot),
     /// Whether all members answer [`Read::Count`].
@@ -101,6 +105,15 @@ pub struct Environment {
     pub scans_backward: bool,
     /// None where the client has not logged in.
     pub user: Option<User>,
+}
+
+/// A lookup has found the marker of a unique index, and one stored node that has a value.
+#[derive(Clone, Debug)]
+pub struct UniqueHolder {
+    pub index: u32,
+    /// The entries of the value begin with this.
+    pub value: Vec<u8>,
+    pub node: kotoba_graph::id::EntityId,
 }
 
 /// What SHOW CURRENT USER returns.
@@ -257,6 +270,11 @@ impl Run {
     /// Returns the keys whose number the statement has used since the last call. A [`Read::Count`] covers more than these.
     pub fn take_counted(&mut self) -> impl Iterator<Item = SlotRange> + use<> {
         std::mem::take(&mut *lock(&self.context.counted)).into_iter()
+    }
+
+    /// Returns what the lookups by unique values have found since the last call, if the statement lists its reads.
+    pub fn take_holders(&mut self) -> Vec<UniqueHolder> {
+        std::mem::take(&mut *lock(&self.context.holders))
     }
 
     /// Returns whether the current reads find the rows for `IN TRANSACTIONS`. All such reads need one snapshot, and no commit checks them.

@@ -74,9 +74,13 @@ impl Profile {
         let (operator, mut asked, slots) = (
             self.current.load(Relaxed),
             lock(&self.asked),
-            schema.first_slot(first)..=last,
+            schema.serving_partition(first).0..=last,
         );
-        let partitions = schema.first_slots().filter(|slot| slots.contains(slot));
+        let partitions = schema
+            .serving_slots()
+            .iter()
+            .copied()
+            .filter(|slot| slots.contains(slot));
         let messages = partitions.filter(|slot| asked.insert((operator, *slot))).count() as u64;
         if let Some(work) = lock(&self.work).get_mut(&operator) {
             (work.reads, work.messages) = (work.reads + 1, work.messages + messages);

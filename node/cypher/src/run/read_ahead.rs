@@ -39,7 +39,7 @@ pub async fn merge(context: &Context, search: &[Operator], rows: &[Row]) {
 /// Local reads take no round, so reading them twice would only cost time.
 async fn is_worthwhile(context: &Context, rows: &[Row]) -> bool {
     let is_local = |section: &mut Section| {
-        let mut partitions = context.schema.first_slots();
+        let mut partitions = context.schema.serving_slots().iter().copied();
         section
             .graph()
             .is_some_and(|graph| partitions.all(|slot| graph.has_slot(slot)))

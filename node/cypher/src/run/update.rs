@@ -138,6 +138,7 @@ fn only_clause(subquery: &Update) -> Option<(&Update, &[Column])> {
 }
 
 async fn create(context: &Context, creations: &[Creation], row: &mut Row, merges: bool) -> Result<()> {
+    let neighbour = bound_end(creations, row);
     for creation in creations {
         let (column, value) = match creation {
             Creation::Node {
@@ -152,7 +153,7 @@ async fn create(context: &Context, creations: &[Creation], row: &mut Row, merges
                     labels.to_mut().extend(names.as_names()?.into_iter().map(str::to_owned));
                 }
                 let properties = new_properties(context, properties.as_ref(), row, merges).await?;
-                let id = context.new_node(&labels, &properties).await;
+                let id = context.new_node(&labels, &properties, neighbour).await;
                 insert(context, &Entity::Node(id), labels.iter().cloned().collect(), properties).await?;
                 lock(&context.counters).nodes_created += 1;
                 (column, Datum::Node(id))
@@ -177,6 +178,14 @@ async fn create(context: &Context, creations: &[Creation], row: &mut Row, merges
         row.set(*column, value);
     }
     Ok(())
+}
+
+/// Returns a node that exists already, and at which one of the new relationships starts or ends.
+fn bound_end(creations: &[Creation], row: &Row) -> Option<EntityId> {
+    creations.iter().find_map(|creation| match creation {
+        Creation::Edge { ends, .. } => ends.iter().find_map(|end| row.get(*end).as_node()),
+        Creation::Node { .. } | Creation::Path(..) => None,
+    })
 }
 
 fn single_type(names: &Datum) -> Result<String> {

@@ -192,6 +192,7 @@ impl Memory {
             total_memory_bytes: self.memory_bytes,
             pool: None,
             home: Slot::new(self.transactions).unwrap(),
+            neighbourhoods: None,
             slots,
             keeps_counts: self.keeps_counts,
             scans_backward: self.scans_backward,

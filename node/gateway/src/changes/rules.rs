@@ -49,6 +49,7 @@ impl Gateway {
                 revision,
                 newest,
                 for_writers,
+                ..
             } = self.schemas.get()?;
             let mut wanted = Schema::clone(&newest);
             wanted.drop_all_but(&source);

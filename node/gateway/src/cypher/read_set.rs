@@ -13,10 +13,11 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::mem;
 use std::ops::Range;
 
-use kotoba_cypher::LocalRead;
+use kotoba_cypher::{LocalRead, UniqueHolder};
 use kotoba_graph::count::Counts;
 use kotoba_graph::key::{self, SlotRange};
 use kotoba_graph::read::{Answer, Pair, Read, SlotScan};
+use kotoba_graph::schema::{Schema, State};
 use kotoba_state::kv::{Key, SLOT_BYTES, Span, slot_key, slot_of};
 use kotoba_transaction::lock::LockSet;
 use rangemap::RangeSet;
@@ -35,6 +36,8 @@ pub struct ReadSet {
     /// Of each range of suffixes, the keys between these bounds were read. The bounds may lie in different slots.
     scans: BTreeMap<SlotRange, RangeSet<Key>>,
     key_count: usize,
+    /// These are sorted by the beginning of their entries.
+    holders: BTreeMap<Key, UniqueHolder>,
 }
 
 impl ReadSet {
@@ -81,6 +84,12 @@ impl ReadSet {
             }
             // The statement names the keys that matter through `add_counted`.
             Read::Count(_) => self.key_count += Counts::of_answer(pairs).map_or(0, |counts| counts.total() as usize),
+        }
+    }
+
+    pub fn add_holders(&mut self, holders: Vec<UniqueHolder>) {
+        for holder in holders.into_iter().take(MAX_SPANS.saturating_sub(self.holders.len())) {
+            self.holders.insert(holder.value.clone(), holder);
         }
     }
 
@@ -162,6 +171,28 @@ impl ReadSet {
         keys.chain(self.ranges.iter().cloned().map(span_of))
             .chain(scans)
             .collect()
+    }
+
+    /// Returns the spans without the unique lookups that cannot have changed.
+    ///
+    /// While a node's record is unchanged and its constraint is enforced, the node has its value, and no other node can have it.
+    /// The commit must check the fence that follows `schema`. A marker is deleted only together with such a fence.
+    pub fn spans_to_refresh(&self, schema: &Schema) -> Vec<Span> {
+        let is_enforced = |index: &u32| schema.rule(*index).is_some_and(|rule| rule.state == State::Online);
+        let indexes = self.holders.values().map(|holder| holder.index);
+        let enforced = BTreeSet::from_iter(indexes.filter(is_enforced));
+        let is_checked = |holder: &UniqueHolder| {
+            let record = key::node(holder.node);
+            enforced.contains(&holder.index) && (self.keys.contains(&record) || self.ranges.contains(&record))
+        };
+        let is_implied = |span: &Span| match span {
+            Span::Key(key) => key::index::index_of_marker(key).is_some_and(|index| enforced.contains(&index)),
+            Span::Range { from, to } => self.holders.get(from).is_some_and(is_checked) && *to == key::end_of(from),
+            Span::Slots { .. } => false,
+        };
+        let mut spans = self.spans();
+        spans.retain(|span| !is_implied(span));
+        spans
     }
 
     /// Returns exclusive locks for these keys, and for every range that was read and contains one of them.

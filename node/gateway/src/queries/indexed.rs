@@ -52,12 +52,9 @@ impl<P: Part> RunningQuery<'_, P> {
         work: &mut Work,
         views: &mut LocalViews,
     ) -> Result<Option<Vec<Candidate>>, QueryError> {
-        let (mut reads, mut found) = (
-            vec![Read::Get {
-                key: lookup.marker.clone(),
-            }],
-            Vec::new(),
-        );
+        let mut markers = lookup.marker_copy.take().into_iter().chain([lookup.marker.clone()]);
+        let mut next_marker = || markers.next().map(|key| Read::Get { key });
+        let (mut reads, mut found) = (Vec::from_iter(next_marker()), Vec::new());
         while found.len() <= MAX_CANDIDATES {
             while reads.len() < SCANS_AT_ONCE
                 && let Some(scans) = lookup.next_scans(&self.schema, PAGE_KEYS)
@@ -73,7 +70,11 @@ impl<P: Part> RunningQuery<'_, P> {
             reads = deferred;
             for answer in answers {
                 match answer {
-                    Answer::Value(None) | Answer::Lost(_) => return Ok(None),
+                    Answer::Value(None) => match next_marker() {
+                        Some(read) => reads.push(read),
+                        None => return Ok(None),
+                    },
+                    Answer::Lost(_) => return Ok(None),
                     Answer::Pairs { pairs, more } => {
                         reads.extend(more);
                         found.extend(pairs.iter().map(candidate).collect::<Result<Vec<_>, _>>()?);

@@ -18,6 +18,7 @@ use tracing::{info, warn};
 
 use super::Decoded;
 use super::fill::Fill;
+use super::marker_copies::Copied;
 use crate::Gateway;
 
 /// A member looks so often whether it has become the leader, and waits so long after a failure.
@@ -35,6 +36,7 @@ impl Gateway {
             let mut said = String::new();
             let mut failed_since = BTreeMap::new();
             let mut has_history = false;
+            let mut copied = Copied::default();
             loop {
                 let stepped = async {
                     let Decoded { revision, newest, .. } = self.schemas.get()?;
@@ -47,6 +49,7 @@ impl Gateway {
                         }
                         self.step_schema(&newest).await?;
                         self.drop_failed_constraints(&newest, &mut failed_since).await?;
+                        self.copy_markers(&newest, &mut copied).await?;
                     }
                     Ok::<_, CommitError>(Some(revision))
                 };

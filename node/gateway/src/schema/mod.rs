@@ -3,6 +3,7 @@
 mod builder;
 mod fill;
 mod history;
+mod marker_copies;
 mod repair;
 
 use std::sync::{Arc, Mutex, PoisonError};
@@ -14,6 +15,7 @@ use kotoba_cluster::peers::clients::PeerClients;
 use kotoba_graph::id::Slot;
 use kotoba_graph::schema::Schema;
 use kotoba_state::meta::{Answer, Catalogue, Command, StoredSchema};
+use kotoba_state::placement::Layout;
 use kotoba_transaction::{Coordinator, ReadError};
 use tokio::time::{Instant, timeout_at};
 
@@ -33,18 +35,14 @@ pub struct Schemas {
 #[derive(Clone)]
 pub struct Decoded {
     pub revision: u64,
+    partition_count: usize,
     pub newest: Arc<Schema>,
     pub for_writers: Arc<Schema>,
 }
 
 impl Schemas {
     pub fn new(catalogue: LocalCatalogue, meta: MetaClient, coordinator: &Coordinator) -> Self {
-        let partitions = coordinator.partitions().layout().original();
-        let first_slots = partitions
-            .all()
-            .into_iter()
-            .map(|partition| partitions.slots_of(partition).0);
-        let first_slots = Vec::from_iter(first_slots.filter_map(Slot::new));
+        let first_slots = first_slots_of(&coordinator.partitions().layout().original());
         let empty = Arc::new(Schema::decode(&[], &first_slots).unwrap_or_default());
         Schemas {
             catalogue,
@@ -52,6 +50,7 @@ impl Schemas {
             first_slots,
             decoded: Mutex::new(Decoded {
                 revision: 0,
+                partition_count: 0,
                 newest: empty.clone(),
                 for_writers: empty,
             }),
@@ -78,12 +77,14 @@ impl Schemas {
     pub fn get(&self) -> Result<Decoded, ReadError> {
         let catalogue = self.catalogue.get();
         let mut decoded = self.decoded.lock().unwrap_or_else(PoisonError::into_inner);
-        if decoded.revision < catalogue.schema.revision {
+        if decoded.revision < catalogue.schema.revision || decoded.partition_count < catalogue.partitions.len() {
             let newest = Schema::decode(&catalogue.schema.bytes, &self.first_slots).map_err(|error| {
                 ReadError::Broken(format!("the definitions of the indexes cannot be read: {error}"))
             })?;
+            let newest = newest.served_by(first_slots_of(&catalogue.layout()));
             *decoded = Decoded {
                 revision: catalogue.schema.revision,
+                partition_count: catalogue.partitions.len(),
                 for_writers: Arc::new(newest.for_writers()),
                 newest: Arc::new(newest),
             };
@@ -171,4 +172,9 @@ impl Schemas {
             }
         }
     }
+}
+
+fn first_slots_of(layout: &Layout) -> Vec<Slot> {
+    let first_slot = |partition| Slot::new(layout.slots_of(partition).0);
+    layout.all().into_iter().filter_map(first_slot).collect()
 }

@@ -5,7 +5,7 @@
 //! | `P` entry | the first of the founding partition of its entity | index, values, entity | empty; of an edge its locator |
 //! | `U` entry of a unique index | by the hash of its values | the same | the same |
 //! | `X` entry of a search index, from format level 2 on | that of its entity | index, entity | a digest of the indexed values; of an edge also its locator |
-//! | `S` marker: the index is complete | the first of each founding partition | 0, index | empty |
+//! | `S` marker: the index is complete | the first of each founding partition; from format level 3 on, a unique index gets a copy in the first of each other partition | 0, index | empty |
 //! | `S` fence: no writer with an older schema commits here | the first of each partition | 1, version | empty |
 //! | `S` rules, from format level 3 on | 0 | 2 | the indexes and constraints that are in force |
 
@@ -123,6 +123,12 @@ pub fn follow_their_entities(suffix_from: &[u8]) -> bool {
 
 pub fn is_fence(key: &[u8]) -> bool {
     without_slot(key).starts_with(&[SCHEMA, 1])
+}
+
+/// Returns the index whose marker a key is.
+pub fn index_of_marker(key: &[u8]) -> Option<u32> {
+    let index = without_slot(key).strip_prefix(&[SCHEMA, 0])?;
+    Some(u32::from_be_bytes(index.try_into().ok()?))
 }
 
 pub fn marker(slot: Slot, index: u32) -> Vec<u8> {

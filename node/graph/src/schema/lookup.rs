@@ -37,7 +37,10 @@ pub struct Choice {
 pub struct Lookup {
     /// They do not overlap. Each with the one slot that it lies in, where that is known.
     pub ranges: Vec<(SlotRange, Option<Slot>)>,
+    pub index: u32,
     pub marker: Vec<u8>,
+    /// A copy of the marker in a partition that has come from a split. It is read first, and may be missing.
+    pub marker_copy: Option<Vec<u8>>,
     /// The entries are spread over all slots.
     pub is_hashed: bool,
 }
@@ -131,10 +134,13 @@ impl Schema {
         };
         let ranges = Vec::from_iter(prefixes.iter().filter_map(range));
         // In a partition that is asked anyway.
-        let slot = self.first_slot(ranges.first().and_then(|(_, slot)| *slot).unwrap_or(Slot::FIRST));
+        let slot = ranges.first().and_then(|(_, slot)| *slot).unwrap_or(Slot::FIRST);
+        let (founding, (serving, _)) = (self.first_slot(slot), self.serving_partition(slot));
         Lookup {
             ranges,
-            marker: marker(slot, rule.id),
+            index: rule.id,
+            marker: marker(founding, rule.id),
+            marker_copy: (serving > founding).then(|| marker(serving, rule.id)),
             is_hashed,
         }
     }

@@ -32,9 +32,12 @@ pub struct Schema {
     /// The rules are sorted by id. Code that adds or removes a rule must reset `by_label`.
     pub rules: Vec<Rule>,
     last_id: u32,
-    /// Of the partitions behind the first, ascending.
+    /// Of the founding partitions behind the first, ascending.
     #[serde(skip)]
     later_slots: Vec<Slot>,
+    /// The first slots of the partitions that serve now, ascending. Only the speed of a statement may depend on them.
+    #[serde(skip)]
+    serving_slots: Vec<Slot>,
     #[serde(skip)]
     by_label: ByLabel,
 }
@@ -126,7 +129,7 @@ impl Rule {
 }
 
 impl Schema {
-    /// No bytes are the schema without rules. `first_slots` are those of all partitions.
+    /// No bytes are the schema without rules. `first_slots` are those of all founding partitions.
     pub fn decode(bytes: &[u8], first_slots: &[Slot]) -> Result<Self, record::Error> {
         let schema = match bytes.split_first() {
             None => Schema::default(),
@@ -138,7 +141,16 @@ impl Schema {
             .copied()
             .filter(|slot| *slot != Slot::FIRST)
             .collect();
-        Ok(Schema { later_slots, ..schema })
+        Ok(Schema {
+            later_slots,
+            serving_slots: first_slots.to_vec(),
+            ..schema
+        })
+    }
+
+    /// Tells the schema the first slots of the partitions that serve after splits.
+    pub fn served_by(self, serving_slots: Vec<Slot>) -> Self {
+        Schema { serving_slots, ..self }
     }
 
     pub fn encode(&self) -> Vec<u8> {
@@ -173,6 +185,7 @@ impl Schema {
             version: self.fenced,
             rules: self.rules.iter().filter_map(as_fenced).collect(),
             later_slots: self.later_slots.clone(),
+            serving_slots: self.serving_slots.clone(),
             by_label: ByLabel::default(),
             ..*self
         }
@@ -189,12 +202,29 @@ impl Schema {
         rule.state == State::Online && rule.since <= self.fenced
     }
 
-    /// Of each partition.
+    /// Returns the first slot of each partition that serves.
+    pub fn serving_slots(&self) -> &[Slot] {
+        match self.serving_slots.is_empty() {
+            true => &[Slot::FIRST],
+            false => &self.serving_slots,
+        }
+    }
+
+    /// Returns the first slot of the serving partition that has a slot, and the number of its slots.
+    pub fn serving_partition(&self, slot: Slot) -> (Slot, u16) {
+        let slots = self.serving_slots();
+        let next = slots.partition_point(|first| *first <= slot);
+        let first = slots[..next].last().copied().unwrap_or(Slot::FIRST);
+        let end = slots.get(next).map_or(Slot::LAST.number() + 1, |next| next.number());
+        (first, end - first.number())
+    }
+
+    /// Of each founding partition.
     pub fn first_slots(&self) -> impl Iterator<Item = Slot> + '_ {
         std::iter::once(Slot::FIRST).chain(self.later_slots.iter().copied())
     }
 
-    /// Of the partition that has a slot.
+    /// Of the founding partition that has a slot.
     pub fn first_slot(&self, slot: Slot) -> Slot {
         let behind = self.later_slots.partition_point(|first| *first <= slot);
         self.later_slots[..behind].last().copied().unwrap_or(Slot::FIRST)

@@ -55,7 +55,7 @@ pub async fn checkpoint(registry: Arc<Registry>, settings: Settings, disk_space:
             let dirty = running.filter_map(|replica| {
                 Some(Dirty {
                     state: replica,
-                    bytes: replica.state.dirty_bytes(),
+                    bytes: replica.state.relative_dirty_bytes(),
                     waited: replica.state.waited(policy)?,
                 })
             });

@@ -95,7 +95,11 @@ fn superfluous(replica: &LocalReplica, old: Option<u64>, replicas: usize) -> Opt
         .and_then(|old| everywhere(replica, old))
         .map(|upto| upto.min(replica.state.durable_index()))
         .filter(|upto| log.bytes_up_to(*upto) > KEPT_AT_REST_BYTES);
-    let beyond = log.beyond(kept_bytes(replica.state.file_bytes(), replicas));
+    let beyond = log.beyond(kept_bytes(
+        replica.state.file_bytes(),
+        replica.state.memtable_factor(),
+        replicas,
+    ));
     unneeded.max(beyond)
 }
 
@@ -123,10 +127,12 @@ async fn held_after(replica: &LocalReplica, disk_space: &Arc<dyn DiskSpace>, now
     has_room.unwrap_or(false).then_some(index)
 }
 
-/// What a log may have while a follower may need it.
-fn kept_bytes(state_bytes: u64, replicas: usize) -> usize {
+/// What a log may have while a follower may need it. A longer log forces a checkpoint, so the limit grows with the memtable.
+fn kept_bytes(state_bytes: u64, memtable_factor: usize, replicas: usize) -> usize {
     let part = usize::try_from(state_bytes / KEPT_PART).unwrap_or(usize::MAX);
-    KEPT_BYTES.max(part).min(KEPT_OF_A_MEMBER_BYTES / replicas.max(1))
+    (KEPT_BYTES * memtable_factor)
+        .max(part)
+        .min(KEPT_OF_A_MEMBER_BYTES / replicas.max(1))
 }
 
 /// The last entry up to `old` that no follower lacks. A follower knows of none, and keeps by age alone.
@@ -175,9 +181,10 @@ mod tests {
 
     #[test]
     fn a_log_may_have_some_bytes_or_a_part_of_its_state_but_no_more_than_its_part_of_all() {
-        assert_eq!(kept_bytes(0, 1), KEPT_BYTES);
-        assert_eq!(kept_bytes(800 << 20, 1), 100 << 20);
-        assert_eq!(kept_bytes(u64::MAX, 1), KEPT_OF_A_MEMBER_BYTES);
-        assert_eq!(kept_bytes(u64::MAX, 64), 3 << 20);
+        assert_eq!(kept_bytes(0, 1, 1), KEPT_BYTES);
+        assert_eq!(kept_bytes(0, 8, 2), 8 * KEPT_BYTES);
+        assert_eq!(kept_bytes(800 << 20, 1, 1), 100 << 20);
+        assert_eq!(kept_bytes(u64::MAX, 1, 1), KEPT_OF_A_MEMBER_BYTES);
+        assert_eq!(kept_bytes(u64::MAX, 1, 64), 3 << 20);
     }
 }

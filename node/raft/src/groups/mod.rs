@@ -163,6 +163,17 @@ impl Groups {
         replica: ReplicaId,
         machine: Arc<dyn StateMachine>,
     ) -> BoxFuture<'_, Result<Group, StartError>> {
+        self.start_weighted_replica(group, replica, machine, 1)
+    }
+
+    /// Does the same as [`Groups::start_replica`] for a replica that gets the memory of `weight` replicas.
+    pub fn start_weighted_replica(
+        &self,
+        group: GroupId,
+        replica: ReplicaId,
+        machine: Arc<dyn StateMachine>,
+        weight: usize,
+    ) -> BoxFuture<'_, Result<Group, StartError>> {
         Box::pin(async move {
             let key = ReplicaKey { group, replica };
             let this = self.clone();
@@ -170,7 +181,7 @@ impl Groups {
             let started = self
                 .inner
                 .tasks
-                .spawn(async move { this.start_in_slot(key, machine).await });
+                .spawn(async move { this.start_in_slot(key, machine, weight).await });
             started.await.unwrap_or_else(|panic| {
                 Err(StartError::Raft {
                     key,
@@ -180,7 +191,12 @@ impl Groups {
         })
     }
 
-    async fn start_in_slot(&self, key: ReplicaKey, machine: Arc<dyn StateMachine>) -> Result<Group, StartError> {
+    async fn start_in_slot(
+        &self,
+        key: ReplicaKey,
+        machine: Arc<dyn StateMachine>,
+        weight: usize,
+    ) -> Result<Group, StartError> {
         let ReplicaKey { group, replica } = key;
         let claim = match self.inner.slots.claim(group).await {
             Claim::Running(running) if running.replica() == replica => return Ok(running),
@@ -193,7 +209,7 @@ impl Groups {
         if self.inner.closed.is_cancelled() {
             return Err(StartError::Closed);
         }
-        let running = self.inner.start(key, machine).await?;
+        let running = self.inner.start(key, machine, weight).await?;
         self.inner.registry.insert(running.local());
         claim.fill(running.clone());
         Ok(running)
@@ -390,13 +406,15 @@ impl Inner {
         self.data_dir.join(REPLICAS).join(name)
     }
 
-    async fn start(&self, key: ReplicaKey, machine: Arc<dyn StateMachine>) -> Result<Group, StartError> {
+    async fn start(&self, key: ReplicaKey, machine: Arc<dyn StateMachine>, weight: usize) -> Result<Group, StartError> {
         let config = self.settings.of(key.group).config(&self.cluster_id);
         let config = config.map_err(|error| StartError::Settings(error.to_string()))?;
         let log = self.open_replica_log(key).await?;
         let lease = self.settings.of(key.group).lease();
         let votes_from = log.has_voted().then(|| Instant::now() + lease);
-        let state = self.open_state(key, machine, log.clone()).await?;
+        let state = self
+            .open_state(key, machine, log.clone(), self.file_settings(weight))
+            .await?;
         let parts = Parts {
             key,
             config,
@@ -416,9 +434,10 @@ impl Inner {
         })
     }
 
-    fn file_settings(&self) -> FileSettings {
+    fn file_settings(&self, weight: usize) -> FileSettings {
         FileSettings {
-            cache_bytes: self.settings.file_cache_bytes(self.registry.all().len()),
+            cache_bytes: weight * self.settings.file_cache_bytes(self.registry.all().len()),
+            memtable_factor: self.settings.memtable_factor(weight),
             cache_budget: self.cache_budget.clone(),
             disk_space: self.disk_space.clone(),
         }
@@ -443,9 +462,9 @@ impl Inner {
         key: ReplicaKey,
         machine: Arc<dyn StateMachine>,
         log: ReplicaLogHandle,
+        files: FileSettings,
     ) -> Result<ReplicaState, StartError> {
         let path = self.replica_directory(key);
-        let files = self.file_settings();
         let counters = self.counters.clone();
         let directory = path.clone();
         let open = move || ReplicaState::open(&directory, key, files, machine, log, counters);

@@ -28,13 +28,15 @@ impl Groups {
         replica: ReplicaId,
         leader: MemberId,
         machine: Arc<dyn StateMachine>,
+        weight: usize,
     ) -> BoxFuture<'_, Result<Group, RebuildError>> {
         Box::pin(async move {
             let key = ReplicaKey { group, replica };
             let this = self.clone();
             let rebuilt = self.inner.tasks.spawn(async move {
                 let claim = this.stop_to_rebuild(key).await?;
-                let running = this.rebuild(key, leader, machine).await?;
+                this.replace_state(key, leader, machine.clone()).await?;
+                let running = this.inner.start(key, machine, weight).await?;
                 this.inner.registry.insert(running.local());
                 claim.fill(running.clone());
                 Ok(running)
@@ -86,16 +88,6 @@ impl Groups {
         Ok(claim)
     }
 
-    async fn rebuild(
-        &self,
-        key: ReplicaKey,
-        leader: MemberId,
-        machine: Arc<dyn StateMachine>,
-    ) -> Result<Group, RebuildError> {
-        self.replace_state(key, leader, machine.clone()).await?;
-        Ok(self.inner.start(key, machine).await?)
-    }
-
     async fn replace_state(
         &self,
         key: ReplicaKey,
@@ -118,7 +110,7 @@ impl Groups {
 
     async fn open_directory(&self, key: ReplicaKey) -> Result<ReplicaDirectory, RebuildError> {
         let path = self.inner.replica_directory(key);
-        let files = self.inner.file_settings();
+        let files = self.inner.file_settings(1);
         blocking(move || ReplicaDirectory::open_to_replace(&path, key, files)).await
     }
 }

@@ -107,6 +107,7 @@ impl StoppedDisk {
             Err(_) if log.as_ref().is_some_and(|log| !log.is_purged()) => {
                 let settings = FileSettings {
                     cache_bytes: CACHE_BYTES,
+                    memtable_factor: 1,
                     cache_budget: CacheBudget::new(0),
                     disk_space: Arc::new(()),
                 };

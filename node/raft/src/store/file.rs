@@ -61,6 +61,8 @@ impl Applied {
 pub struct FileSettings {
     /// Each file caches so many bytes of its pages.
     pub cache_bytes: usize,
+    /// The limits of the memtable above the file are multiplied by this.
+    pub memtable_factor: usize,
     pub cache_budget: Arc<CacheBudget>,
     pub disk_space: Arc<dyn DiskSpace>,
 }
@@ -70,6 +72,7 @@ impl FileSettings {
     pub fn of_a_test() -> Self {
         FileSettings {
             cache_bytes: 1 << 20,
+            memtable_factor: 1,
             cache_budget: CacheBudget::new(1 << 20),
             disk_space: Arc::new(()),
         }

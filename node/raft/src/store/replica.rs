@@ -35,6 +35,7 @@ pub struct ReplicaState {
     pub(super) directory: ReplicaDirectory,
     pub(super) machine: Arc<dyn StateMachine>,
     log: ReplicaLogHandle,
+    memtable_factor: usize,
     /// Held while the file is rewritten.
     pub(super) rewrite_turn: Mutex<()>,
     /// Held while the file is changed: one checkpoint at a time.
@@ -91,6 +92,7 @@ impl ReplicaState {
         log: ReplicaLogHandle,
         counters: Arc<Counters>,
     ) -> Result<Self, StateError> {
+        let memtable_factor = files.memtable_factor;
         let (directory, file) = ReplicaDirectory::open(path, key, files, !log.is_purged())?;
         let applied = file.applied()?;
         Ok(ReplicaState {
@@ -98,6 +100,7 @@ impl ReplicaState {
             directory,
             machine,
             log,
+            memtable_factor,
             rewrite_turn: Mutex::default(),
             file_change: Mutex::default(),
             step: Mutex::default(),
@@ -216,7 +219,10 @@ impl ReplicaState {
     pub fn waited(&self, policy: CheckpointPolicy) -> Option<f64> {
         let current = lock(&self.current);
         let waited = current.dirty_since?.elapsed();
-        let patience = policy.patience(dirty_bytes(&current), current.applied_at.elapsed());
+        let patience = policy.patience(
+            dirty_bytes(&current) / self.memtable_factor,
+            current.applied_at.elapsed(),
+        );
         Some(match patience.is_zero() {
             true => 1.0,
             false => waited.div_duration_f64(patience),
@@ -225,12 +231,12 @@ impl ReplicaState {
 
     /// Whether applying waits for a checkpoint: the checkpointer cannot keep up.
     pub fn is_overdue(&self) -> bool {
-        self.dirty_bytes() > STOP_BYTES
+        self.relative_dirty_bytes() > STOP_BYTES
     }
 
     /// How long a large write should wait, so that checkpoints keep up.
     pub fn write_delay(&self) -> Duration {
-        write_delay(self.dirty_bytes())
+        write_delay(self.relative_dirty_bytes())
     }
 
     /// For how long nothing was applied and nothing written.
@@ -245,6 +251,16 @@ impl ReplicaState {
     /// About how much is not in the file.
     pub fn dirty_bytes(&self) -> usize {
         dirty_bytes(&lock(&self.current))
+    }
+
+    /// Returns the dirty bytes as the limits of a checkpoint count them, which are those of a usual replica.
+    pub fn relative_dirty_bytes(&self) -> usize {
+        self.dirty_bytes() / self.memtable_factor
+    }
+
+    /// Returns how many times the usual memtable this replica may have.
+    pub fn memtable_factor(&self) -> usize {
+        self.memtable_factor
     }
 
     /// Makes everything applied durable.
@@ -303,7 +319,7 @@ impl ReplicaState {
                 layers.rebase(base);
             }
         }
-        lock(&self.rewriting).miss(frozen);
+        lock(&self.rewriting).miss(frozen, self.memtable_factor);
         self.written_bytes.fetch_add(changes.bytes() as u64, Ordering::Relaxed);
         self.peak_content_bytes
             .fetch_max(file.content_bytes(), Ordering::Relaxed);

@@ -42,10 +42,10 @@ pub struct Rewriting {
 
 impl Rewriting {
     /// A checkpoint is in the old file.
-    pub fn miss(&mut self, frozen: &Frozen) {
+    pub fn miss(&mut self, frozen: &Frozen, memtable_factor: usize) {
         if let Some(missed) = &mut self.missed {
             missed.push(frozen.clone());
-            if missed.iter().map(|frozen| frozen.changes.bytes()).sum::<usize>() > MAX_MISSED_BYTES {
+            if missed.iter().map(|frozen| frozen.changes.bytes()).sum::<usize>() > MAX_MISSED_BYTES * memtable_factor {
                 self.give_up();
             }
         }
@@ -175,7 +175,7 @@ impl ReplicaState {
             generation,
             file: Some(file),
             spool,
-            max_spool_bytes: base.file().content_bytes() + MAX_SPOOL_EXCESS_BYTES,
+            max_spool_bytes: base.file().content_bytes() + MAX_SPOOL_EXCESS_BYTES * self.memtable_factor() as u64,
             applied: Arc::new(applied.clone()),
         };
         let mut pairs = base.all().map_err(|source| self.unreadable(source))?;

@@ -297,7 +297,7 @@ async fn a_replica_is_rebuilt_from_its_leader_and_from_nobody_else() {
     let mut others = cluster.members.keys().copied().filter(|member| *member != leader);
     let (rebuilt, follower) = (others.next().unwrap(), others.next().unwrap());
     let groups = &cluster.members[&rebuilt].groups;
-    let rebuild = |from| groups.rebuild_replica(GROUP, replica_of(rebuilt), from, Arc::new(Map));
+    let rebuild = |from| groups.rebuild_replica(GROUP, replica_of(rebuilt), from, Arc::new(Map), 1);
 
     let refused = rebuild(follower).await.err().unwrap().to_string();
     assert!(refused.contains("no state was given"), "{refused}");

@@ -85,7 +85,11 @@ impl ReplicaReconciler {
         let group = GroupId::Partition(partition.id);
         for leader in self.other_voters(partition) {
             let machine = Arc::new(PartitionMachine);
-            match self.groups.rebuild_replica(group, replica, leader, machine).await {
+            match self
+                .groups
+                .rebuild_replica(group, replica, leader, machine, self.weight_of(partition))
+                .await
+            {
                 Ok(running) => {
                     self.serve(partition, running);
                     info!(%replica, partition = %partition.id, "a diverged replica was rebuilt");

@@ -6,7 +6,7 @@
 
 use std::sync::Arc;
 
-use super::slots::{SLOTS, partition_of_slot, slots_of};
+use super::slots::{SLOTS, USUAL_PARTITIONS, partition_of_slot, slots_of};
 use crate::ids::PartitionId;
 
 /// The children of a cancelled split never come back, so each cancellation moves all later ids up by this much.
@@ -84,6 +84,11 @@ impl Layout {
     /// Returns how many partitions the cluster has if all are as large as this one.
     pub fn generation_count(&self, partition: PartitionId) -> u32 {
         self.place_in_generation(partition).1
+    }
+
+    /// Returns how many of the usual partitions this one stands for. Memory and parallel work are sized by that.
+    pub fn weight(&self, partition: PartitionId) -> u32 {
+        (USUAL_PARTITIONS / self.generation_count(partition)).max(1)
     }
 
     /// Returns whether smaller partitions serve in the place of this one.

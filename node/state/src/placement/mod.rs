@@ -25,7 +25,7 @@ pub use layout::Layout;
 pub use place::place;
 pub use ring::{Ring, VIRTUAL_NODES};
 use serde::{Deserialize, Serialize};
-pub use slots::{SLOTS, partition_of_slot, slots_of};
+pub use slots::{SLOTS, USUAL_PARTITIONS, partition_of_slot, slots_of};
 pub use stats::DistributionStats;
 
 use crate::ids::{MemberId, PartitionId};

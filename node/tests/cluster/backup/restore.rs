@@ -284,7 +284,8 @@ fn only_an_empty_cluster_with_automatic_partitions_is_split_for_a_large_backup()
         assert_eq!(target_count(&source), 2);
 
         let fixed = Cluster::with(Pace::default(), 1, 2).await;
-        for (cluster, count) in [(&automatic, 8), (&fixed, 2)] {
+        // The backup claims to be so large that no fewer partitions could later be split on this disk.
+        for (cluster, count) in [(&automatic, 16), (&fixed, 2)] {
             done(command(cluster, folder, "restore b")).await;
             let status = cluster.client().get_status().await.unwrap();
             assert_eq!((status.partitions.len() as u32, target_count(cluster)), (count, count));

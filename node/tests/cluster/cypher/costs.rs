@@ -11,16 +11,24 @@ use kotoba_harness::bolt::{Bolt, map};
 use kotoba_harness::cluster::Cluster;
 use kotoba_harness::settings::Pace;
 use kotoba_harness::simulation::simulate;
+use kotoba_proto::v1::GetStatusResponse;
 use tokio::task::spawn_blocking;
 
 use crate::leaders::are_gathered;
+use crate::splits::scale;
 
+/// This is the number of nodes that `LOAD` creates.
 const USERS: i64 = 2_000;
+/// A cluster that is founded with this number chooses its partitions itself.
+const AUTOMATIC: u32 = 0;
 const STATEMENTS: usize = 320;
 const READ: &str = "MATCH (u:User {id: $a}) RETURN u.score";
 const SET: &str = "MATCH (u:User {id: $a}) SET u.score = $b";
 const RELATE: &str = "MATCH (u:User {id: $a}), (v:User {id: $b}) CREATE (u)-[:KNOWS]->(v)";
 const ATTACH: &str = "MATCH (u:User {id: $a}) CREATE (u)-[:NOTED]->(:Note {number: $b})";
+const IMPORT: &str = "UNWIND range(1, 1000) AS number CREATE (:Author {number: number})-[:WROTE]->(:Note)";
+const CONSTRAINT: &str = "CREATE CONSTRAINT FOR (u:User) REQUIRE u.id IS UNIQUE";
+const LOAD: &str = "UNWIND range(0, 1999) AS id CREATE (:User {id: id})";
 const MIX: [&str; 10] = [SET, READ, READ, READ, READ, READ, READ, READ, READ, READ];
 
 #[derive(Debug, Default)]
@@ -47,6 +55,16 @@ fn totals(cluster: &Cluster) -> Cost {
 
 /// Returns the cost of one statement. The clients are divided among the servers, and each takes the statements in turn.
 async fn cost(cluster: &Cluster, servers: &[SocketAddr], clients: usize, statements: &'static [&str]) -> Cost {
+    cost_of(STATEMENTS, cluster, servers, clients, statements).await
+}
+
+async fn cost_of(
+    count: usize,
+    cluster: &Cluster,
+    servers: &[SocketAddr],
+    clients: usize,
+    statements: &'static [&str],
+) -> Cost {
     let connect = |client: usize| {
         let server = servers[client % servers.len()];
         spawn_blocking(move || Bolt::connect(server))
@@ -56,7 +74,7 @@ async fn cost(cluster: &Cluster, servers: &[SocketAddr], clients: usize, stateme
     let running = connections.into_iter().enumerate().map(|(client, bolt)| {
         let mut bolt = bolt.unwrap();
         spawn_blocking(move || {
-            for turn in 0..STATEMENTS / clients {
+            for turn in 0..count / clients {
                 let user = |name: &str| (name.to_owned(), Value::from(rand::random_range(0..USERS)));
                 let statement = statements[(client + turn) % statements.len()];
                 bolt.table(statement, &BTreeMap::from(["a", "b"].map(user))).unwrap();
@@ -65,7 +83,7 @@ async fn cost(cluster: &Cluster, servers: &[SocketAddr], clients: usize, stateme
     });
     join_all(running).await.into_iter().for_each(Result::unwrap);
     let after = totals(cluster);
-    let each = |count: fn(&Cost) -> f64| (count(&after) - count(&before)) / STATEMENTS as f64;
+    let each = |part: fn(&Cost) -> f64| (part(&after) - part(&before)) / count as f64;
     let cost = Cost {
         entries: each(|cost| cost.entries),
         packets: each(|cost| cost.packets),
@@ -78,6 +96,10 @@ async fn cost(cluster: &Cluster, servers: &[SocketAddr], clients: usize, stateme
 
 /// Founds a cluster with the product's defaults for leaders and timers. Returns it with the writers of its routing table.
 async fn loaded_cluster(partitions: u32) -> (Cluster, Vec<SocketAddr>) {
+    cluster_after([CONSTRAINT, LOAD], partitions).await
+}
+
+async fn cluster_after(statements: [&'static str; 2], partitions: u32) -> (Cluster, Vec<SocketAddr>) {
     let pace = Pace {
         gather_leaders: None,
         has_default_timers: true,
@@ -90,9 +112,9 @@ async fn loaded_cluster(partitions: u32) -> (Cluster, Vec<SocketAddr>) {
     let dialled = cluster.bolt(2);
     let writers = spawn_blocking(move || {
         let mut bolt = Bolt::connect(dialled);
-        assert_eq!(bolt.query("CREATE CONSTRAINT FOR (u:User) REQUIRE u.id IS UNIQUE"), "");
-        let load = format!("UNWIND range(0, {USERS} - 1) AS id CREATE (:User {{id: id}})");
-        assert_eq!(bolt.query(&load), "");
+        for statement in statements {
+            assert_eq!(bolt.query(statement), "");
+        }
         bolt.servers(map([("address", dialled.to_string().as_str().into())]), "WRITE")
     });
     let writers = writers.await.unwrap();
@@ -101,9 +123,9 @@ async fn loaded_cluster(partitions: u32) -> (Cluster, Vec<SocketAddr>) {
 }
 
 #[test]
-fn concurrent_writers_of_one_partition_share_entries_and_syncs() {
+fn concurrent_writers_of_a_new_cluster_share_entries_and_syncs() {
     simulate(async {
-        let (cluster, writers) = loaded_cluster(1).await;
+        let (cluster, writers) = loaded_cluster(AUTOMATIC).await;
         let lone = cost(&cluster, &writers, 1, &[SET]).await;
         assert!(
             lone.entries < 1.05 && lone.syncs < 3.2 && lone.packets < 13.5,
@@ -122,7 +144,7 @@ fn concurrent_writers_of_one_partition_share_entries_and_syncs() {
 #[test]
 fn commits_in_flight_send_few_reads_to_the_leader() {
     simulate(async {
-        let (cluster, _) = loaded_cluster(1).await;
+        let (cluster, _) = loaded_cluster(AUTOMATIC).await;
         let all = Vec::from_iter(cluster.numbers().into_iter().map(|member| cluster.bolt(member)));
         let mix = cost(&cluster, &all, 32, &MIX).await;
         assert!(mix.requests < 0.45, "{mix:?}");
@@ -133,9 +155,48 @@ fn commits_in_flight_send_few_reads_to_the_leader() {
 fn writers_that_follow_the_routing_table_hardly_ask_another_member() {
     simulate(async {
         let (cluster, writers) = loaded_cluster(16).await;
-        for (statement, max_entries) in [(&[SET], 1.05), (&[RELATE], 3.1), (&[ATTACH], 2.4)] {
+        for (statement, max_entries) in [(&[SET], 1.05), (&[RELATE], 3.1), (&[ATTACH], 1.2)] {
             let busy = cost(&cluster, &writers, 32, statement).await;
             assert!(busy.requests < 0.05 && busy.entries < max_entries, "{busy:?}");
         }
+    });
+}
+
+#[test]
+fn a_batch_of_an_import_is_one_entry() {
+    simulate(async {
+        let (cluster, writers) = loaded_cluster(AUTOMATIC).await;
+        let batch = cost_of(4, &cluster, &writers, 2, &[IMPORT]).await;
+        // The count includes the entries of the meta group and of closed timestamps.
+        assert!(batch.entries < 1.3, "{batch:?}");
+    });
+}
+
+#[test]
+fn a_node_that_is_older_than_its_constraint_costs_no_refresh() {
+    simulate(async {
+        let (cluster, writers) = cluster_after([LOAD, CONSTRAINT], 16).await;
+        let lone = cost_of(100, &cluster, &writers, 1, &[SET]).await;
+        assert!(lone.packets < 13.5, "{lone:?}");
+    });
+}
+
+#[test]
+fn a_grown_cluster_needs_no_more_requests_than_one_that_was_founded_so() {
+    simulate(async {
+        let requests = async |founding_partitions: u32| {
+            let cluster = Cluster::with(Pace::default(), 3, founding_partitions).await;
+            let mut bolt = Bolt::connect(cluster.bolt(1));
+            assert_eq!([CONSTRAINT, LOAD].map(|statement| bolt.query(statement)), ["", ""]);
+            scale(&cluster, 4).await;
+            let is_spread = |status: &GetStatusResponse| status.members.iter().all(|member| member.leaders > 0);
+            cluster.status_where("a leader on each member", is_spread).await;
+            let all = Vec::from_iter(cluster.numbers().into_iter().map(|member| cluster.bolt(member)));
+            // The first statements give the markers the time to be copied.
+            cost_of(60, &cluster, &all, 3, &[SET]).await;
+            cost_of(150, &cluster, &all, 3, &[SET]).await.requests
+        };
+        let (grown, founded) = (requests(1).await, requests(4).await);
+        assert!(grown < founded + 0.2, "{grown} and {founded}");
     });
 }

@@ -148,7 +148,7 @@ fn halves_that_are_newer_than_the_last_observation_are_not_reported_as_leaderles
 #[test]
 fn wrong_counts_and_a_full_disk_are_refused_with_the_reason() {
     simulate(async {
-        let cluster = Cluster::with(Pace::default(), 3, 2).await;
+        let cluster = Cluster::with(Pace::default(), 4, 2).await;
         begin_scaling(&cluster, 2).await;
         health_says(&cluster, true, "kotoba scale --partitions auto").await;
         let refusal = async |line: &str| outcome_of(&cluster, line).await.unwrap_err();
@@ -156,15 +156,13 @@ fn wrong_counts_and_a_full_disk_are_refused_with_the_reason() {
         assert!(refusal("scale --partitions 6").await.contains("use one of 2, 4, 8"));
         assert!(refusal("scale --partitions 2048").await.contains("from 1 to 1024"));
         assert!(refusal("scale").await.contains("--partitions"));
-        cluster.volume(2).fill();
+        let holder = cluster.client().get_status().await.unwrap().partitions[0].replicas[0].member_id;
+        cluster.volume(holder).fill();
         cluster
-            .status_where("a full disk", |status| status.members[1].disk_full)
+            .status_where("a full disk", |status| status.members[holder as usize - 1].disk_full)
             .await;
-        assert!(
-            refusal("scale --partitions 4")
-                .await
-                .contains("member 2 has no room for a split")
-        );
+        let reason = format!("member {holder} has no room for a split");
+        assert!(refusal("scale --partitions 4").await.contains(&reason));
     });
 }
 

@@ -2,6 +2,7 @@
 
 mod answers;
 mod faults;
+mod one_partition;
 
 use kotoba_harness::bolt::Bolt;
 use kotoba_harness::cluster::Cluster;

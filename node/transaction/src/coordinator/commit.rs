@@ -165,8 +165,10 @@ impl<'a> Transaction<'a> {
         let layout = &self.layout;
         let mut parts: BTreeMap<PartitionId, Part> = BTreeMap::new();
         for (key, op) in writes.writes {
-            if layout.has_split() && key::index::is_fence(&key) {
-                // The schema knows only the founding partitions, and each partition checks the fence in its own first slot.
+            let deletes_marker = || op == Op::Delete && key::index::index_of_marker(&key).is_some();
+            if layout.has_split() && (key::index::is_fence(&key) || deletes_marker()) {
+                // Each partition checks the fence in its own first slot, and may have a copy of a marker there. Only the layout
+                // of the commit is sure to name them all.
                 let (first, last) = layout.founding_slots(slot_of(&key));
                 for partition in layout.within(first, last) {
                     let own = slot_key(layout.slots_of(partition).0, key::index::without_slot(&key));

@@ -27,7 +27,7 @@ use crate::view::{CompleteView, evaluate};
 pub(super) const SLOW: Duration = Duration::from_millis(2);
 /// A step that may give more than this, and that has many reads, does not run on a thread of the runtime.
 const SHORT_STEP_BYTES: usize = 1 << 20;
-/// On a thread of the runtime, a step loads so many pages of neighbours from one replica. The leader reads the others.
+/// On a thread of the runtime, a step loads so many pages of neighbours for each weight of a replica. The leader reads the others.
 const MAX_COLD_PAGES: usize = SMALL_KEYS / KEYS_OF_A_RANGE;
 
 /// What one step has read.
@@ -151,11 +151,13 @@ impl Round {
         } else {
             self.snapshot
         };
+        let layout = partitions.layout();
         for (partition, reads) in &mut self.left {
             let Some(view) = self.views.get(partition) else {
                 continue;
             };
             let mut cold_pages = 0;
+            let max_cold_pages = max_cold_pages.saturating_mul(layout.weight(*partition) as usize);
             reads.retain(|(position, read)| {
                 let may_read = bytes_left > 0 && cold_pages < max_cold_pages && can_read_in_place(read);
                 let Some(view) = view.for_read(read).filter(|_| may_read) else {

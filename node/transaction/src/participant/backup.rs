@@ -22,7 +22,7 @@ impl PartitionLeader {
         let layout = self.partitions.layout();
         let last = layout.slots_of(self.partition).1;
         let to = slot_key(last + 1, &[]);
-        // The ranges of a backup are the founding partitions, so a split never changes them.
+        // A client reads on to the end of a founding partition, so a split never changes its ranges.
         let next_partition = (last < layout.founding_slots(last).1).then(|| to.clone());
         let span = Span::Range {
             from: from.clone(),

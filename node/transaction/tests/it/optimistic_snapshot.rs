@@ -188,7 +188,8 @@ async fn far_ends_of_several_pages_are_one_piece() {
 #[tokio::test]
 async fn far_ends_that_are_not_kept_are_taken_out_in_place_for_a_few_nodes_only() {
     const NODES: usize = 60;
-    let cluster = Cluster::new(1);
+    // The limit is for a sixteenth of the slots.
+    let cluster = Cluster::new(16);
     let slot = Slot::new(0).expect("there are more");
     let ends = |sequence: usize| Read::Ends {
         of: key::out_halves_begin(EntityId::for_edge(sequence as u64, slot), None),

@@ -76,7 +76,7 @@ impl State {
 
     pub(super) fn status(&self, pod: &str) -> v1::GetStatusResponse {
         let failed = self.current().filter(|(_, member)| !self.runs(member)).count();
-        let of = |bad: bool| if bad { PARTITIONS } else { 0 };
+        let of = |bad: bool| if bad { self.founded_partitions() } else { 0 };
         let leader = self.current().find(|(_, member)| self.runs(member));
         v1::GetStatusResponse {
             cluster_id: self.cluster_id.clone(),
@@ -89,7 +89,7 @@ impl State {
                 .map(|(id, member)| self.member_status(*id, member))
                 .collect(),
             membership: Some(v1::ClusterStats {
-                partition_count: PARTITIONS + self.splits_done,
+                partition_count: self.founded_partitions() + self.splits_done,
                 replication_factor: u32::try_from(self.replication_factor).unwrap(),
                 ..v1::ClusterStats::default()
             }),
@@ -120,7 +120,7 @@ impl State {
             }),
             follow: self.follow.clone(),
             growth: (!self.cannot_scale).then(|| v1::GrowthStatus {
-                target_partition_count: PARTITIONS + self.splits_wanted,
+                target_partition_count: self.founded_partitions() + self.splits_wanted,
                 ..v1::GrowthStatus::default()
             }),
             scale: (!self.cannot_scale).then_some(v1::ScaleStatus {

@@ -50,6 +50,10 @@ pub struct State {
     pub splits_done: u32,
     pub splits_wanted: u32,
     pub is_count_automatic: bool,
+    /// The number of partitions that the founding has asked for.
+    pub first_count: u32,
+    /// Otherwise it was founded with [`PARTITIONS`].
+    pub has_one_partition: bool,
     /// Its release cannot change the replication factor.
     pub cannot_scale: bool,
     /// Requests to change the replication factor that were accepted.
@@ -140,6 +144,10 @@ impl State {
         }
     }
 
+    pub(super) fn founded_partitions(&self) -> u32 {
+        if self.has_one_partition { 1 } else { PARTITIONS }
+    }
+
     pub(super) fn scale(&mut self, request: v1::ScaleRequest) -> Result<u32, Status> {
         use v1::scale_request::{PartitionCount, ReplicationFactor};
         assert!(!self.cannot_scale, "a database that cannot scale is asked to");
@@ -147,8 +155,11 @@ impl State {
             None => {}
             Some(PartitionCount::AutomaticPartitionCount(_)) => self.is_count_automatic = true,
             Some(PartitionCount::FixedPartitionCount(count)) => {
-                assert!(count >= PARTITIONS + self.splits_done, "the partitions are to fall");
-                (self.splits_wanted, self.is_count_automatic) = (count - PARTITIONS, false);
+                assert!(
+                    count >= self.founded_partitions() + self.splits_done,
+                    "the partitions are to fall"
+                );
+                (self.splits_wanted, self.is_count_automatic) = (count - self.founded_partitions(), false);
             }
         }
         match request.replication_factor {
@@ -245,6 +256,7 @@ impl State {
             return Err(Status::unavailable("the connection was lost"));
         }
         self.foundings += 1;
+        self.first_count = request.partition_count;
         self.is_factor_automatic = request.replication_factor == 0 && !self.cannot_scale;
         self.cluster_id = request.cluster_id;
         self.replication_factor = match request.replication_factor {

@@ -162,3 +162,21 @@ async fn claims_that_differ_from_the_spec_without_an_edit_stay() {
     assert_condition(&status, "VolumesHealthy False OtherClass", &["data-g-0", "fast"]);
     assert_eq!(uids(&world, CLAIMS), claims);
 }
+
+#[tokio::test]
+async fn a_spare_member_never_meets_an_automatic_number_that_it_would_double() {
+    let mut world = three_members().await;
+    {
+        let mut database = world.database.state();
+        (database.has_one_partition, database.is_count_automatic) = (true, true);
+    }
+    world.edit_spec(|spec| spec["storage"] = json!({ "storageClassName": "fast" }));
+    run_without_losing_copies(&mut world, |world| {
+        let database = world.database.state();
+        assert!(database.current().count() == 3 || !database.is_count_automatic);
+        database.drains == 6 && database.is_count_automatic && is(&world.status(), Ready)
+    })
+    .await;
+    let database = world.database.state();
+    assert!(database.is_factor_automatic && database.scalings == 2 && database.splits_wanted == 0);
+}

@@ -36,3 +36,16 @@ async fn auto_scale_makes_a_named_number_automatic_and_a_stale_number_changes_no
     assert_eq!(world.run_until_ready().await.partitions.unwrap().total, 16);
     assert_eq!(world.database.state().scalings, 1);
 }
+
+#[tokio::test]
+async fn a_small_cluster_whose_number_will_never_grow_is_not_founded_with_one_partition() {
+    for (spec, first_count) in [
+        (json!({ "replicas": 3 }), 0),
+        (json!({ "replicas": 3, "autoScale": false }), 16),
+        (json!({ "replicas": 5, "autoScale": false }), 0),
+    ] {
+        let mut world = World::new(spec);
+        world.run_until_ready().await;
+        assert_eq!(world.database.state().first_count, first_count);
+    }
+}

@@ -46,7 +46,7 @@ fn is_worthwhile(optimizer: &mut Optimizer, label: Option<&str>) -> bool {
     if placement.elsewhere > 0 {
         return true;
     }
-    if placement.threads.min(placement.here) < 2 {
+    if placement.threads < 2 || placement.here == 0 {
         return false;
     }
     optimizer.uses_statistics = true;

@@ -5,7 +5,7 @@
 use std::collections::VecDeque;
 use std::sync::Arc;
 
-use kotoba_graph::id::ALL_SLOTS;
+use kotoba_graph::id::{ALL_SLOTS, EntityId};
 use kotoba_graph::key;
 use kotoba_graph::local::Ids;
 use kotoba_graph::query::{Filter, Test};
@@ -21,13 +21,13 @@ use crate::changes::{Entity, damaged};
 use crate::datum::{Datum, Edge};
 use crate::error::Result;
 use crate::plan::{self, Column, Probe};
-use crate::run::Row;
 use crate::run::adjacency::limited;
 use crate::run::batch::Batch;
 use crate::run::context::{Context, lock};
 use crate::run::evaluate::evaluate;
 use crate::run::join::{Boxed, join};
 use crate::run::local::Section;
+use crate::run::{Row, UniqueHolder};
 
 /// Pages grow by a fixed rule, so that a lookup that is repeated finds them in the cache.
 const FIRST_PAGE: usize = 16;
@@ -114,15 +114,13 @@ pub async fn open<'a>(
         page_keys: FIRST_PAGE,
         found: VecDeque::new(),
     };
-    if let Some(marker) = found.lookup.as_ref().map(|lookup| lookup.marker.clone()) {
+    if let Some(lookup) = &mut found.lookup {
+        let markers = lookup.marker_copy.take().into_iter().chain([lookup.marker.clone()]);
         found.open_ranges().await;
-        if context.locally(|section| section.has_key(&marker)).await {
-            return Ok(Box::new(found));
-        }
-        let first = found.scans.iter().cloned().chain([Read::Get { key: marker.clone() }]);
-        join(first.map(|read| context.page(read))).await?;
-        if context.get(marker).await?.is_some() {
-            return Ok(Box::new(found));
+        for marker in markers {
+            if found.has_marker(marker).await? {
+                return Ok(Box::new(found));
+            }
         }
     }
     if !of_edges {
@@ -140,6 +138,16 @@ pub async fn open<'a>(
 }
 
 impl Found<'_> {
+    async fn has_marker(&self, marker: Vec<u8>) -> Result<bool> {
+        let context = self.context;
+        if context.locally(|section| section.has_key(&marker)).await {
+            return Ok(true);
+        }
+        let first = self.scans.iter().cloned().chain([Read::Get { key: marker.clone() }]);
+        join(first.map(|read| context.page(read))).await?;
+        Ok(context.get(marker).await?.is_some())
+    }
+
     async fn open_ranges(&mut self) {
         while let Some(lookup) = self.lookup.as_mut().filter(|_| self.scans.len() < SCANS_AT_ONCE)
             && let Some((range, _)) = lookup.ranges.last()
@@ -161,17 +169,20 @@ impl Found<'_> {
         self.page_keys = (4 * self.page_keys).min(LAST_PAGE);
         let is_unique = !self.of_edges && self.lookup.as_ref().is_some_and(|lookup| lookup.is_hashed);
         let cached = |section: &mut Section| {
-            Vec::from_iter(
-                scans
-                    .iter()
-                    .map(|scan| is_unique.then(|| holders_of_value(section, scan)).flatten()),
-            )
+            let holders = |scan| is_unique.then(|| holders_of_value(section, scan)).flatten();
+            (Vec::from_iter(scans.iter().map(holders)), section.lists_reads())
         };
-        let cached = context.locally(cached).await;
-        let uncached = scans.into_iter().zip(&cached).filter(|(_, ids)| ids.is_none());
-        let mut pages = join(uncached.map(|(scan, _)| context.page(scan))).await?.into_iter();
-        for ids in cached {
+        let (cached, lists_reads) = context.locally(cached).await;
+        // The input of batches is read at another snapshot than their commits check.
+        let notes_holders = is_unique && lists_reads && !context.plan.has_batches;
+        let uncached = scans.iter().zip(&cached).filter(|(_, ids)| ids.is_none());
+        let pages = uncached.map(|(scan, _)| context.page(scan.clone()));
+        let mut pages = join(pages).await?.into_iter();
+        for (scan, ids) in scans.iter().zip(cached) {
             if let Some(ids) = ids {
+                if notes_holders {
+                    self.note_holder(scan, ids.iter());
+                }
                 let changes = lock(&context.changes);
                 self.found.extend(
                     ids.iter()
@@ -184,6 +195,10 @@ impl Found<'_> {
             let (pairs, more) = page.parts()?;
             self.scans.extend(more.iter().map(|scan| limited(scan, self.page_keys)));
             context.work(pairs.len()).await;
+            if notes_holders && more.is_empty() {
+                let ids = pairs.iter().map(|(key, _)| key::index::entity_of(key));
+                self.note_holder(scan, ids.collect::<std::result::Result<Vec<_>, _>>()?.into_iter());
+            }
             for pair in pairs {
                 let entity = self.entity_of(pair)?;
                 self.found
@@ -192,6 +207,18 @@ impl Found<'_> {
         }
         self.open_ranges().await;
         Ok(())
+    }
+
+    /// Notes the node if a scan has asked for one value, and has found exactly one entry.
+    fn note_holder(&self, scan: &Read, mut ids: impl Iterator<Item = EntityId>) {
+        if let (Some(lookup), Some(value), Some(node), None) = (&self.lookup, only_value(scan), ids.next(), ids.next())
+        {
+            lock(&self.context.holders).push(UniqueHolder {
+                index: lookup.index,
+                value: value.to_vec(),
+                node,
+            });
+        }
     }
 
     fn entity_of(&self, pair: &Pair) -> Result<Option<Entity>> {
@@ -203,14 +230,19 @@ impl Found<'_> {
     }
 }
 
-/// Returns the nodes that have one value of a unique index, if a scan asks for exactly those and they are local.
+/// Returns the beginning of the entries of one value of a unique index, if a scan asks for exactly those.
 ///
-/// Such a scan covers one prefix. A scan of a range of values covers all slots, and so is of another kind.
+/// A scan of a range of values covers all slots, and so is of another kind.
+fn only_value(scan: &Read) -> Option<&[u8]> {
+    match scan {
+        Read::Scan { from, to, .. } if *to == key::end_of(from) => Some(from),
+        _ => None,
+    }
+}
+
+/// Returns the nodes that have one value of a unique index, if a scan asks for exactly those and they are local.
 fn holders_of_value(section: &mut Section, scan: &Read) -> Option<Ids> {
-    let Read::Scan { from, to, .. } = scan else {
-        return None;
-    };
-    let ids = (*to == key::end_of(from)).then(|| section.ids(from)).flatten()?;
+    let ids = section.ids(only_value(scan)?)?;
     section.list(1, || (scan.clone(), None));
     Some(ids)
 }

@@ -5,8 +5,9 @@ use std::time::Duration;
 
 use kotoba_cypher::{BatchOutcome, Changes};
 use kotoba_graph::id::EntityId;
+use kotoba_graph::schema::Schema;
 use kotoba_state::ids::Timestamp;
-use kotoba_state::meta::LEVEL_OF_LARGE_TRANSACTIONS;
+use kotoba_state::meta::{LEVEL_OF_FENCED_DROPS, LEVEL_OF_LARGE_TRANSACTIONS};
 use kotoba_transaction::completion::run_to_completion;
 use kotoba_transaction::lock::{LockSet, Locks};
 use kotoba_transaction::{CommitError, Durability, Writes};
@@ -166,21 +167,21 @@ impl Attempt {
         if let Some(locks) = self.locking.locks.as_ref().filter(|_| self.locking.is_promised) {
             locks.confirm_explicit().await.map_err(Failure::from)?;
         }
-        let (mutation, schema_version, claims) = self.mutation().await?;
+        let (mutation, schema, claims) = self.mutation().await?;
         let written = Vec::from_iter(mutation.writes.keys().cloned());
         let (mut writes, conditions, _) = to_write(
             mutation,
             Commit {
                 slot: None,
                 place: None,
-                schema_version,
+                schema_version: schema.version,
                 level: self.gateway.schemas.level(),
             },
         );
         let has_claims = !claims.is_empty();
         writes.conditions.extend(claims);
         self.claims_unread = false;
-        let error = match self.send(writes).await {
+        let error = match self.send(writes, &schema).await {
             Ok(bookmark) => {
                 self.locking.release().await;
                 return Ok(bookmark);
@@ -202,13 +203,15 @@ impl Attempt {
         })
     }
 
-    async fn send(&mut self, writes: Writes) -> Result<Timestamp, CommitError> {
+    async fn send(&mut self, writes: Writes, schema: &Schema) -> Result<Timestamp, CommitError> {
         if writes.writes.is_empty() && writes.conditions.is_empty() {
             return Ok(self.bookmark_of_reads());
         }
         let coordinator = &self.gateway.coordinator;
         let holder = self.locking.locks.as_ref().map(Locks::holder);
+        let checks_fence = !writes.writes.is_empty() && self.gateway.schemas.level() >= LEVEL_OF_FENCED_DROPS;
         let mut transaction = match self.snapshot {
+            Some(snapshot) if checks_fence => coordinator.resume(snapshot.at, self.read_set.spans_to_refresh(schema)),
             Some(snapshot) => coordinator.resume(snapshot.at, self.read_set.spans()),
             None if holder.is_some() || writes.size_bytes() > SHORT_BYTES => coordinator.begin(),
             None => return coordinator.commit_shared(writes, Durability::Quorum).await,

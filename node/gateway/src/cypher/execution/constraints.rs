@@ -1,10 +1,12 @@
 //! Checks the constraints of a transaction, after each statement and at the commit.
 
 use std::mem;
+use std::sync::Arc;
 
 use kotoba_cypher::{Claim, Taken};
 use kotoba_graph::operation::{Error as GraphError, Mutation, Step};
 use kotoba_graph::read::{Answer, Read};
+use kotoba_graph::schema::Schema;
 use kotoba_state::kv::{Condition, ConditionKind};
 use kotoba_state::meta::LEVEL_OF_CLAIMS;
 use kotoba_transaction::ReadFrom;
@@ -42,9 +44,9 @@ impl Attempt {
         Ok(())
     }
 
-    /// Returns what the commit writes, including index entries, and the version of the schema that these follow.
+    /// Returns what the commit writes, including index entries, and the schema that these follow.
     /// The conditions claim the unique values that were not read. A transaction without reads can share a group commit.
-    pub(super) async fn mutation(&mut self) -> Result<(Mutation, u64, Vec<Condition>), Failure> {
+    pub(super) async fn mutation(&mut self) -> Result<(Mutation, Arc<Schema>, Vec<Condition>), Failure> {
         self.claims_unread &= self.snapshot.is_none()
             && self.locking.locks.is_none()
             && self.changes.bytes() <= MAX_UNREAD_BYTES
@@ -66,7 +68,7 @@ impl Attempt {
                         kind: ConditionKind::Vacant,
                         guarded: false,
                     });
-                    return Ok((mutation, schema.version, claims.collect()));
+                    return Ok((mutation, schema.clone(), claims.collect()));
                 }
                 Err(error) => {
                     if let Some(stored_entry) = indexing.stored_rival() {

@@ -18,6 +18,7 @@ use kotoba_graph::value::Value;
 use kotoba_proto::v1::RunFragmentRequest;
 use kotoba_state::ids::{MemberId, Timestamp};
 use kotoba_state::meta::LEVEL_OF_FRAGMENTS;
+use kotoba_state::placement::USUAL_PARTITIONS;
 use kotoba_transaction::{ReadFrom, message};
 use serde::{Deserialize, Serialize};
 use tokio::time::timeout;
@@ -39,7 +40,7 @@ const MAX_RESULT_BYTES: usize = 4 << 20;
 /// One statement has at most so many calls to other members under way.
 const MAX_CALLS: usize = 16;
 
-/// A fragment to run for one partition.
+/// A fragment to run for one partition, or for a part of a large one.
 #[derive(Clone, Serialize, Deserialize)]
 struct Job {
     text: String,
@@ -180,7 +181,7 @@ impl Attempt {
         let results_bytes = gateway.query_limits.memory_bytes / RESULTS_PART;
         let snapshot = self.snapshot().await?;
         let partitions = gateway.coordinator.partitions();
-        let all = partitions.all();
+        let (all, layout) = (partitions.all(), partitions.layout());
         let job = Job {
             text: text.clone(),
             digest: fragment.digest,
@@ -190,7 +191,7 @@ impl Attempt {
             reads_followers: snapshot.from == ReadFrom::Replicas,
             statement_began: self.running().inputs.began,
             transaction_began: self.began,
-            max_result_bytes: results_bytes / all.len().max(1),
+            max_result_bytes: results_bytes / all.len().max(USUAL_PARTITIONS as usize),
         };
         let (mut here, mut elsewhere) = (Vec::new(), Vec::new());
         for partition in all {
@@ -199,7 +200,7 @@ impl Attempt {
                 continue;
             };
             if partitions.local_replica(partition).is_some() {
-                here.push(slots);
+                here.extend(divide(slots, layout.weight(partition)));
             } else if let Some(member) = partitions
                 .holder_nearby(partition)
                 .filter(|_| job.reads_followers)
@@ -228,6 +229,14 @@ impl Attempt {
         results.extend(remote);
         Ok(results)
     }
+}
+
+/// Divides the slots of a large partition into about equal ranges, so that several threads can work on it.
+fn divide((first, last): (Slot, Slot), parts: u32) -> impl Iterator<Item = (Slot, Slot)> {
+    let (first, last) = (first.number(), last.number());
+    let length = (last - first + 1).div_ceil(parts as u16);
+    let range_from = move |start: u16| Slot::new(start).zip(Slot::new(last.min(start + length - 1)));
+    (first..=last).step_by(length.into()).filter_map(range_from)
 }
 
 type Runs<'a> = Box<dyn Iterator<Item = BoxFuture<'a, Option<PartialResult>>> + Send + 'a>;

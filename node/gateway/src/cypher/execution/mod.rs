@@ -16,11 +16,12 @@ use std::collections::{BTreeMap, VecDeque};
 use std::mem;
 use std::ops::Range;
 use std::sync::atomic::{AtomicBool, Ordering};
-use std::sync::{Arc, Weak};
+use std::sync::{Arc, PoisonError, Weak};
 use std::time::{Duration, SystemTime};
 
 use kotoba_cypher::{
-    BatchOutcome, Cell, Changes, Counters, Description, Environment, MemoryPool, Plan, Request, Run, Step, User,
+    BatchOutcome, Cell, Changes, Counters, Description, Environment, MemoryPool, Neighbourhoods, Plan, Request, Run,
+    Step, User,
 };
 use kotoba_graph::change::Moment;
 use kotoba_graph::id::{ALL_SLOTS, Slot};
@@ -96,6 +97,7 @@ pub struct Attempt {
     /// If the attempt runs a fragment, these are the first and the last slot of its partition.
     fragment_slots: Option<(Slot, Slot)>,
     read_set: ReadSet,
+    neighbourhoods: Option<Arc<Neighbourhoods>>,
     /// While no statement has them.
     changes: Changes,
     changes_grant: Option<Grant>,
@@ -155,6 +157,7 @@ impl Attempt {
             snapshot: None,
             fragment_slots: None,
             read_set: ReadSet::default(),
+            neighbourhoods: None,
             changes: Changes::default(),
             changes_grant: None,
             running: None,
@@ -393,6 +396,7 @@ impl Attempt {
             };
             let step = run.advance()?;
             run.take_counted().for_each(|range| self.read_set.add_counted(range));
+            self.read_set.add_holders(run.take_holders());
             run.take_local_reads()
                 .into_iter()
                 .for_each(|read| self.read_set.add_local(read));
@@ -523,6 +527,7 @@ impl Attempt {
             pool: Some(Arc::downgrade(&self.running().memory) as Weak<dyn MemoryPool>),
             // Small transactions of one moment go to one partition, and share its log entries.
             home: Slot::new(open_slot(self.began, 0)).unwrap_or(Slot::FIRST),
+            neighbourhoods: self.neighbourhoods(),
             slots: self.fragment_slots.unwrap_or(ALL_SLOTS),
             keeps_counts: self.gateway.keeps_counts(),
             scans_backward: self.gateway.schemas.level() >= LEVEL_OF_BACKWARD_SCANS,
@@ -536,6 +541,22 @@ impl Attempt {
             changes,
             environment,
         )?)
+    }
+
+    /// Returns the member's period of the time at which the transaction first ran a statement that may write.
+    fn neighbourhoods(&mut self) -> Option<Arc<Neighbourhoods>> {
+        if self.neighbourhoods.is_none() && !self.options.is_read_only {
+            let mut current = self
+                .gateway
+                .neighbourhoods
+                .lock()
+                .unwrap_or_else(PoisonError::into_inner);
+            if let Some(next) = current.next() {
+                *current = Arc::new(next);
+            }
+            self.neighbourhoods = Some(current.clone());
+        }
+        self.neighbourhoods.clone()
     }
 
     fn counted(&mut self, rows: Vec<Vec<Cell>>) -> Result<Progress, Failure> {

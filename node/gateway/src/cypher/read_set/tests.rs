@@ -1,4 +1,5 @@
 use kotoba_graph::id::{EntityId, Slot};
+use kotoba_graph::schema::{Definition, Kind};
 use rand::rngs::StdRng;
 use rand::{Rng, SeedableRng};
 
@@ -117,4 +118,57 @@ fn pages_of_several_partitions_make_a_span_up_to_the_nearest_end_and_keys_beyond
     assert_eq!(set.spans(), [Span::Key(key(5)), span(0, 2)]);
     set.add(within(Slot::LAST, scan(2, 9)), &page([]));
     assert_eq!(set.spans(), [span(0, 9)]);
+}
+
+/// Returns a schema with a unique constraint, and the reads of a lookup that has found a node by it.
+fn found_by_unique_value(reads_record: bool) -> (Schema, ReadSet) {
+    let definition = Definition {
+        kind: Kind::Unique,
+        of_edges: false,
+        label: "User".to_owned(),
+        properties: vec!["id".to_owned()],
+    };
+    let mut schema = Schema::default();
+    schema.create(Some("once"), &definition).unwrap();
+    schema.set_state(1, State::Online);
+    let (mut set, node) = (ReadSet::default(), EntityId::for_node(1));
+    let marker = key::index::marker(Slot::FIRST, 1);
+    set.add(Read::Get { key: marker }, &page([]));
+    for value in [1, 2] {
+        let (from, to) = (value_of(value), key::end_of(&value_of(value)));
+        let (limit, keys_only) = (None, false);
+        set.add(
+            Read::Scan {
+                from,
+                to,
+                limit,
+                keys_only,
+            },
+            &page([]),
+        );
+    }
+    let (index, value) = (1, value_of(1));
+    set.add_holders(vec![UniqueHolder { index, value, node }]);
+    if reads_record {
+        set.add(Read::Get { key: key::node(node) }, &page([]));
+    }
+    (schema, set)
+}
+
+fn value_of(number: u8) -> Key {
+    vec![0, number, b'U', 0, 0, 0, 1, number]
+}
+
+#[test]
+fn a_unique_lookup_is_refreshed_unless_its_record_is_checked_and_its_constraint_is_enforced() {
+    let entries = |number| span_of(value_of(number)..key::end_of(&value_of(number)));
+    let (mut schema, set) = found_by_unique_value(true);
+    let record = Span::Key(key::node(EntityId::for_node(1)));
+    assert_eq!(set.spans_to_refresh(&schema), [record, entries(2)]);
+
+    let (_, without_record) = found_by_unique_value(false);
+    assert_eq!(without_record.spans_to_refresh(&schema), [entries(1), entries(2)]);
+
+    schema.drop("once", true).unwrap();
+    assert_eq!(set.spans_to_refresh(&schema), set.spans());
 }

@@ -4,13 +4,19 @@ use std::collections::BTreeMap;
 
 use super::{Action, LeaderView, Observed};
 use crate::ids::{MemberId, PartitionId};
-use crate::meta::{Catalogue, Command, Founding, Growth, GrowthCommand, Partition, ReplicaRole};
-use crate::placement::MAX_PARTITIONS;
+use crate::meta::{
+    Catalogue, Command, Founding, Growth, GrowthCommand, Partition, ReplicaRole, SAFE_REPLICATION_FACTOR,
+};
+use crate::placement::{MAX_PARTITIONS, USUAL_PARTITIONS};
 
-/// An automatic number of partitions is at least this many for each member.
+/// An automatic number of partitions is at least this many for each member, once there are more members than copies.
 pub const PARTITIONS_PER_MEMBER: u32 = 2;
 /// An automatic number doubles when the mean partition is larger.
 const MAX_MEAN_BYTES: u64 = 8 << 30;
+/// A split needs free space of twice the partition. A small number therefore doubles while there is still this many times as much.
+const MIN_ROOM_IN_PARTITIONS: u64 = 4;
+/// The pairs of a backup take about this many times their size in the state files.
+const STORED_BYTES_PER_BYTE: u64 = 2;
 /// An automatic number does not double if a member would then have more replicas.
 const MAX_REPLICAS_PER_MEMBER: u32 = 128;
 /// After a cancellation no split begins for this long, so a cause that persists does not keep the cluster copying.
@@ -60,21 +66,45 @@ pub fn should_double(catalogue: &Catalogue, disks: &Disks) -> bool {
         .filter_map(|member| disks.get(&member.id))
         .map(|disk| disk.data_bytes)
         .sum();
-    outgrows(catalogue, catalogue.partition_count(), bytes.div_ceil(copies.into()))
+    let is_cramped = well.iter().any(|member| {
+        let (disk, replicas) = (disks.get(&member.id), catalogue.replicas_on(member.id) as u64);
+        disk.is_some_and(|disk| replicas > 0 && is_cramped(disk.data_bytes / replicas, disk.available_bytes))
+    });
+    let bytes = bytes.div_ceil(copies.into());
+    outgrows(catalogue, catalogue.partition_count(), bytes, is_cramped)
         && check_room_to_double(catalogue, disks).is_ok()
 }
 
 /// Returns whether an empty cluster should double its target before it restores a backup of this size.
-pub fn should_double_for_restore(catalogue: &Catalogue, bytes: u64) -> bool {
+///
+/// `available_bytes` is the free space of one member, which stands for all.
+pub fn should_double_for_restore(catalogue: &Catalogue, bytes: u64, available_bytes: u64) -> bool {
     let is_empty = catalogue.restore.is_none() && !catalogue.has_been_written();
-    is_empty && outgrows(catalogue, catalogue.target_partition_count(), bytes)
+    let (count, stored) = (
+        catalogue.target_partition_count(),
+        bytes.saturating_mul(STORED_BYTES_PER_BYTE),
+    );
+    let is_cramped = is_cramped(stored / u64::from(count.max(1)), available_bytes.saturating_sub(stored));
+    is_empty && outgrows(catalogue, count, bytes, is_cramped)
+}
+
+/// Returns whether a partition will soon be too large to be split on a disk.
+fn is_cramped(partition_bytes: u64, available_bytes: u64) -> bool {
+    partition_bytes > available_bytes / MIN_ROOM_IN_PARTITIONS
 }
 
 /// Applies the rule for an automatic number to `count` partitions that hold `bytes` in one copy.
-fn outgrows(catalogue: &Catalogue, count: u32, bytes: u64) -> bool {
+fn outgrows(catalogue: &Catalogue, count: u32, bytes: u64, is_cramped: bool) -> bool {
     let members = catalogue.members.values().filter(|member| member.is_well()).count() as u32;
     let replicas = count * catalogue.replication_factor().min(members);
-    let is_too_small = count < PARTITIONS_PER_MEMBER * members || bytes > MAX_MEAN_BYTES * u64::from(count);
+    // A doubling cannot be undone, so the members are compared with the copies that the cluster is about to have.
+    let copies = match catalogue.is_factor_automatic() {
+        true => catalogue.replication_factor().max(SAFE_REPLICATION_FACTOR),
+        false => catalogue.replication_factor(),
+    };
+    let is_too_small = (members > copies && count < PARTITIONS_PER_MEMBER * members)
+        || (is_cramped && count < USUAL_PARTITIONS)
+        || bytes > MAX_MEAN_BYTES * u64::from(count);
     let is_allowed = 2 * count <= MAX_PARTITIONS && 2 * replicas <= MAX_REPLICAS_PER_MEMBER * members;
     let is_automatic = catalogue.growth.as_ref().is_some_and(|growth| growth.is_automatic);
     is_automatic && is_too_small && is_allowed && members > 0

@@ -3,8 +3,10 @@
 use super::Group;
 use super::cluster::Cluster;
 use crate::ids::MemberId;
-use crate::meta::driver::{Action, DiskUse, Disks, next_split_step, should_double, why_splits_wait};
-use crate::meta::{Answer, Command, GrowthCommand, PartitionCount};
+use crate::meta::driver::{
+    Action, DiskUse, Disks, next_split_step, should_double, should_double_for_restore, why_splits_wait,
+};
+use crate::meta::{Answer, Command, GrowthCommand, PartitionCount, ReplicationFactor};
 
 const GIB: u64 = 1 << 30;
 
@@ -151,4 +153,59 @@ fn a_doubling_lets_a_large_cluster_run_more_splits_and_moves_at_a_time() {
     assert_eq!(limit(&group), 2);
     grow(&mut group, fixed(32));
     assert_eq!(limit(&group), 4);
+}
+
+fn automatic(members: u64, partitions: u32) -> Group {
+    let mut founding = super::found("c", members);
+    if let Command::Found { partition_count, .. } = &mut founding {
+        *partition_count = partitions;
+    }
+    let mut group = Group {
+        store: Default::default(),
+        index: 0,
+    };
+    assert_eq!(group.apply(&founding), Answer::Done);
+    grow(&mut group, GrowthCommand::BeginAutomatic);
+    group
+}
+
+#[test]
+fn one_partition_doubles_only_when_there_are_more_members_than_copies() {
+    let doubles = |group: &Group| should_double(&group.catalogue(), &disks(group, 0, GIB));
+    let mut group = automatic(1, 1);
+    let replication_factor = ReplicationFactor::Automatic;
+    assert_eq!(group.apply(&Command::SetScale { replication_factor }), Answer::Done);
+    for number in 2..=4 {
+        assert!(!doubles(&group), "before member {number}");
+        group.add_member(number);
+    }
+    assert!(doubles(&group));
+
+    let mut one_copy = automatic(1, 1);
+    one_copy.add_member(2);
+    assert!(doubles(&one_copy));
+}
+
+#[test]
+fn few_partitions_double_while_the_disk_still_has_room_for_a_split() {
+    let doubles = |partitions: u32, data_gib: u64, available_gib: u64| {
+        let group = automatic(3, partitions);
+        should_double(&group.catalogue(), &disks(&group, data_gib * GIB, available_gib * GIB))
+    };
+    assert!(!doubles(1, 2, 8) && doubles(1, 3, 7));
+    assert!(doubles(2, 5, 5) && !doubles(4, 5, 5));
+    assert!(!doubles(1, 5, 5), "there is no room for the split");
+    assert!(doubles(8, 16, 5) && !doubles(16, 32, 5));
+}
+
+#[test]
+fn a_restore_doubles_beforehand_until_its_partitions_can_be_split_later() {
+    let doubles = |partitions: u32, available_gib: u64| {
+        should_double_for_restore(&automatic(3, partitions).catalogue(), 2 * GIB, available_gib * GIB)
+    };
+    assert!(!doubles(1, 100));
+    assert_eq!([1, 2, 4].map(|count| doubles(count, 10)), [true, true, false]);
+    assert!(!doubles(16, 1));
+    let for_size = |count| should_double_for_restore(&automatic(3, count).catalogue(), 40 * GIB, 1_000 * GIB);
+    assert_eq!([4, 8].map(for_size), [true, false]);
 }

@@ -20,6 +20,8 @@ const PIECE_KEYS: usize = 2_048;
 const PIECE_BYTES: usize = 1 << 20;
 /// A transaction is large if it has more than this many pieces in one partition.
 const PIECES_OF_ONE_ENTRY: usize = 2;
+/// With one or two partitions, all keys of an ordinary batch lie together. This many pieces then remain one entry.
+const PIECES_OF_FEW_PARTITIONS: usize = 8;
 /// A transaction is also large if it has read more keys than this.
 const READ_KEYS_OF_ONE_ENTRY: usize = 16_384;
 /// More pieces at once would keep the members' processors from Raft's heartbeats.
@@ -27,8 +29,9 @@ const PIECES_IN_FLIGHT: usize = 4;
 
 impl Transaction<'_> {
     pub(super) fn is_large(&self, parts: &BTreeMap<PartitionId, Part>) -> bool {
+        let pieces = PIECES_OF_ONE_ENTRY.max(PIECES_OF_FEW_PARTITIONS / self.layout.count() as usize);
         let writes_much = |part: &Part| {
-            part.writes.len() + part.conditions.len() > PIECES_OF_ONE_ENTRY * PIECE_KEYS
+            part.writes.len() + part.conditions.len() > pieces * PIECE_KEYS
                 || part.written_bytes() > PIECES_OF_ONE_ENTRY * PIECE_BYTES
         };
         self.read_keys

@@ -22,7 +22,7 @@ use crate::table::cell;
 const ABOUT: &str = "This section compares three members of KotobaDB with three members of etcd. A record is a \
 node in KotobaDB and a key in etcd, and its value has 256 bytes. `create` writes a new \
 record, `update` changes one of 10,000 records, and `batch` creates 100 records in one \
-transaction. `edge` creates a relationship, nearly always between two partitions. `read` is \
+transaction. `edge` creates a relationship between two of those records. `read` is \
 a strong read (linearizable in etcd), and `read-eventual` is an eventual read (serializable \
 in etcd).\n\n\
 Each database is used through the API that it offers to a Rust program. KotobaDB's client \

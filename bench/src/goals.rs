@@ -69,7 +69,7 @@ pub fn all(cells: &Cells) -> Vec<Goal> {
 
 fn of_medians(cells: &Cells) -> Vec<Goal> {
     use Bound::{AtLeast, AtMost};
-    use Operation::{Batch, Create, Edge, Read, ReadEventual};
+    use Operation::{Batch, Create, Edge, Read, ReadEventual, Update};
     let rate: Figure = |sample| sample.per_s;
     let cpu: Figure = |sample| sample.cpu_us;
     let p50: Figure = |sample| sample.p50_ms;
@@ -135,11 +135,16 @@ fn of_medians(cells: &Cells) -> Vec<Goal> {
             ratio(ReadEventual, 256, rate),
         ),
         goal(
-            "cross-partition edges per second with 64 clients, relative to etcd's puts",
+            "edges per second with 64 clients, relative to etcd's puts",
             AtLeast(0.4),
             ours(Edge, 64, rate)
                 .zip(value(cells, Peer::Etcd, Create, 64, rate))
                 .map(|(edges, puts)| edges / puts),
+        ),
+        goal(
+            "updates per second with 64 clients, relative to etcd",
+            AtLeast(1.2),
+            ratio(Update, 64, rate),
         ),
         goal(
             "records per second in batches of 100 with 16 clients",

@@ -26,7 +26,7 @@ pub enum Operation {
     Update,
     /// Create 100 of them in one transaction
     Batch,
-    /// A new relationship between two of 10,000 nodes, nearly always of two partitions
+    /// A new relationship between two of 10,000 nodes
     Edge,
     /// One record, as new as can be: strong, linearizable
     Read,

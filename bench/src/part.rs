@@ -14,7 +14,9 @@ use crate::{
 pub enum Part {
     /// Fourteen classes of Cypher statements on a social graph, compared with Neo4j
     Workload,
-    /// The same statements on a graph that is larger than the cache, and a scan on six members
+    /// Many clients that write to new clusters of three and five members, compared with a warm Neo4j
+    Writes,
+    /// The statements of `workload` on a graph that is larger than the cache, and a scan on six members
     Large,
     /// Vector and full-text search, compared with Neo4j
     Search,
@@ -64,8 +66,9 @@ pub enum Part {
 
 impl Part {
     /// The page has its sections in this order.
-    pub const ALL: [Part; 24] = [
+    pub const ALL: [Part; 25] = [
         Part::Workload,
+        Part::Writes,
         Part::Large,
         Part::Search,
         Part::Cypher,
@@ -113,6 +116,7 @@ impl Part {
             Part::Stream => stream::measure(settings).await,
             Part::Tls => tls::measure(settings).await,
             Part::Workload => workload::measure(settings).await,
+            Part::Writes => workload::writes::measure(settings).await,
             Part::Large => workload::large::measure(settings).await,
             Part::Search => search::measure(settings).await,
             Part::Writers => writers::measure(settings).await,

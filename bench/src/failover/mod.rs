@@ -26,7 +26,7 @@ const BETWEEN: Duration = Duration::from_secs(2);
 pub const LONGEST_WAIT_GOAL: &str = "longest client wait when a member is killed, in s";
 
 pub async fn measure(settings: &Settings) -> Result<Report> {
-    let mut cluster = Cluster::start(settings, Shape::default()).await?;
+    let mut cluster = Cluster::start(settings, Shape::new_cluster()).await?;
     let mut loads = Vec::new();
     for (number, load) in Load::all(&cluster.ids).into_iter().enumerate() {
         loads.push((load, cluster.members.cluster(number, Options::default())?));

@@ -48,6 +48,9 @@ pub struct Members {
     folder: TempDir,
 }
 
+/// A cluster that is founded with this number of partitions chooses the number itself.
+pub const DEFAULT_PARTITIONS: u32 = 0;
+
 /// Where a member is dialled, and where it listens.
 #[derive(Clone, Copy)]
 pub struct Ports {
@@ -261,6 +264,18 @@ impl Members {
         }
         ensure!(!values.is_empty(), "no member has the metric {name}");
         Ok(values.iter().sum())
+    }
+
+    /// Returns the Bolt addresses of the members that lead partitions. The routing table sends writes to these.
+    pub async fn writers(&self) -> Result<Vec<String>> {
+        let status = self.cluster(0, Options::default())?.get_status().await?;
+        let leads = |address: &String| {
+            let mut members = status.members.iter();
+            members.any(|member| member.client_address == *address && member.leaders > 0)
+        };
+        let addresses = self.addresses();
+        let leaders = (0..addresses.len()).filter(|number| leads(&addresses[*number]));
+        leaders.map(|number| self.bolt_address(number)).collect()
     }
 
     /// The member that leads the most partitions.

@@ -9,7 +9,7 @@ use rand::Rng;
 use rand::seq::IndexedRandom;
 
 use super::{CLIENTS_OF_A_CONNECTION, MEMBERS};
-use crate::members::Members;
+use crate::members::{DEFAULT_PARTITIONS, Members};
 use crate::operation::{BATCH, LOADED, Operation, SHARED, VALUE_BYTES, value};
 use crate::settings::Settings;
 
@@ -27,6 +27,16 @@ pub struct Shape {
     /// Records that are there to be read.
     pub loaded: u64,
     pub value_bytes: usize,
+}
+
+impl Shape {
+    /// Returns the shape of a cluster that was founded with the defaults.
+    pub fn new_cluster() -> Self {
+        Shape {
+            partitions: DEFAULT_PARTITIONS,
+            ..Shape::default()
+        }
+    }
 }
 
 impl Default for Shape {

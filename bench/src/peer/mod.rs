@@ -70,7 +70,7 @@ impl Running {
     pub async fn start(peer: Peer, settings: &Settings) -> Result<Self> {
         match (peer, &settings.programs.etcd) {
             (Peer::Kotoba, _) => {
-                let cluster = kotoba::Cluster::start(settings, kotoba::Shape::default());
+                let cluster = kotoba::Cluster::start(settings, kotoba::Shape::new_cluster());
                 cluster.await.map(Running::Kotoba)
             }
             (Peer::Etcd, Some(etcd)) => etcd::Cluster::start(etcd, settings).await.map(Running::Etcd),

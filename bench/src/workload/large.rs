@@ -4,10 +4,10 @@ use anyhow::{Context, Result, ensure};
 use tempfile::TempDir;
 
 use super::timings::Timings;
-use super::{GENERATOR, PARTITIONS, ldbc_folder, loaded_members, python};
+use super::{GENERATOR, ldbc_folder, loaded_members, python};
 use crate::cypher::clients::Bolt;
 use crate::goals::Bound::AtMost;
-use crate::members::Members;
+use crate::members::{DEFAULT_PARTITIONS, Members};
 use crate::report::Report;
 use crate::settings::Settings;
 use crate::table::Table;
@@ -77,7 +77,7 @@ async fn time_statements(settings: &Settings, scale: f64, cache_mib: u32) -> Res
 }
 
 async fn bytes_sent_by_scan(settings: &Settings, nodes: i64) -> Result<u64> {
-    let members = Members::start_with_bolt(settings, SCANNING_MEMBERS, PARTITIONS).await?;
+    let members = Members::start_with_bolt(settings, SCANNING_MEMBERS, DEFAULT_PARTITIONS).await?;
     let mut client = Bolt::connect(&members.bolt_address(0)?).await?;
     let text = "x".repeat(TEXT_BYTES as usize);
     // The constraint spreads the nodes over all partitions.

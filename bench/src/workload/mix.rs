@@ -1,6 +1,7 @@
 //! Many clients that read and write the social graph.
 
 use std::sync::Arc;
+use std::sync::atomic::{AtomicI64, Ordering};
 
 use anyhow::{Result, ensure};
 use kotoba_drive::Work;
@@ -17,9 +18,25 @@ pub const CLIENTS: u16 = 32;
 pub const RATE: &str = "per second";
 pub const ABOUT: &str = "Each client picks a random user for every statement. Of the statements, 40 % read the user, 30 % \
     list the user's friends, 20 % find the newest stories of these friends, 5 % update the user, and 5 % create a \
-    node with a relationship from the user. On three members the clients are spread over all members.";
+    node with a relationship from the user. The clients use the members that the routing table names for writes.";
 
-/// Each statement comes with its percentage.
+/// A statement gives up after so many deadlocks in a row.
+const ATTEMPTS: usize = 10;
+
+pub const SET: &str = "MATCH (u:User {id: $user}) SET u.visits = coalesce(u.visits, 0) + 1";
+pub const MIX: Load = Load {
+    clients: CLIENTS,
+    statements: &STATEMENTS,
+};
+
+/// What clients send. `$user` is a random user, and `$batch` is a number that no earlier statement had.
+#[derive(Clone, Copy)]
+pub struct Load {
+    pub clients: u16,
+    /// Each statement comes with its percentage.
+    pub statements: &'static [(u32, &'static str)],
+}
+
 const STATEMENTS: [(u32, &str); 5] = [
     (40, "MATCH (u:User {id: $user}) RETURN u.firstName, u.lastName, u.age"),
     (
@@ -31,7 +48,7 @@ const STATEMENTS: [(u32, &str); 5] = [
         "MATCH (:User {id: $user})-[:FRIEND]-(f)-[:WROTE]->(s:Story) \
          RETURN f.id, s.id, s.created ORDER BY s.created DESC LIMIT 10",
     ),
-    (5, "MATCH (u:User {id: $user}) SET u.visits = coalesce(u.visits, 0) + 1"),
+    (5, SET),
     (
         5,
         "MATCH (u:User {id: $user}) CREATE (u)-[:NOTED]->(:Note {text: 'seen'})",
@@ -39,23 +56,28 @@ const STATEMENTS: [(u32, &str); 5] = [
 ];
 
 pub struct Mix {
-    connections: Vec<Mutex<Bolt>>,
+    load: Load,
+    /// Each connection comes with its address.
+    connections: Vec<(String, Mutex<Bolt>)>,
     users: i64,
 }
+
+static NEXT_BATCH: AtomicI64 = AtomicI64::new(0);
 
 impl Mix {
     pub fn table() -> Table {
         Table::new(["database", "clients"], &[RATE, "p50 ms", "p99 ms", "CPU µs"])
     }
 
-    pub async fn connect(addresses: &[String]) -> Result<Arc<Self>> {
+    pub async fn connect(addresses: &[String], load: Load) -> Result<Arc<Self>> {
         let mut connections = Vec::new();
-        for address in addresses.iter().cycle().take(CLIENTS.into()) {
-            connections.push(Mutex::new(Bolt::connect(address).await?));
+        for address in addresses.iter().cycle().take(load.clients.into()) {
+            connections.push((address.clone(), Mutex::new(Bolt::connect(address).await?)));
         }
         let count = "MATCH (:User) RETURN count(*)";
-        let users = connections[0].get_mut().statement(count, "user", 0.into()).await?;
+        let users = connections[0].1.get_mut().statement(count, "user", 0.into()).await?;
         Ok(Arc::new(Mix {
+            load,
             connections,
             users: users.unwrap_or_default(),
         }))
@@ -63,7 +85,7 @@ impl Mix {
 
     /// Returns the values of a row of [`Mix::table`].
     pub async fn sample(self: &Arc<Self>, processes: &[Process], settings: &Settings) -> Result<[f64; 4]> {
-        let sample = sample(self, Drive::closed(CLIENTS), processes, settings).await?;
+        let sample = sample(self, Drive::closed(self.load.clients), processes, settings).await?;
         ensure!(
             sample.errors == 0,
             "{} statements of the mix have failed",
@@ -85,13 +107,26 @@ impl Work for Mix {
             rand::rng().random_range(0..self.users),
         );
         let mut total = 0;
-        let found = STATEMENTS.iter().find(|(percent, _)| {
+        let found = self.load.statements.iter().find(|(percent, _)| {
             total += percent;
             drawn < total
         });
         let (_, text) = found.ok_or("the percentages do not add up to 100")?;
-        let mut connection = self.connections[client].lock().await;
-        let answer = connection.statement(text, "user", user.into()).await;
-        answer.map(drop).map_err(|error| error.to_string())
+        let (name, value) = match text.contains("$batch") {
+            true => ("batch", NEXT_BATCH.fetch_add(1, Ordering::Relaxed)),
+            false => ("user", user),
+        };
+        let (address, connection) = &self.connections[client];
+        let mut connection = connection.lock().await;
+        for _ in 0..ATTEMPTS {
+            match connection.statement(text, name, value.into()).await {
+                // Neo4j leaves it to the client to repeat a statement. A connection takes no further statement after a failure.
+                Err(error) if error.to_string().contains("DeadlockDetected") => {
+                    *connection = Bolt::connect(address).await.map_err(|error| error.to_string())?;
+                }
+                answer => return answer.map(drop).map_err(|error| error.to_string()),
+            }
+        }
+        Err(format!("{ATTEMPTS} deadlocks in a row"))
     }
 }

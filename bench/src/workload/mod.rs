@@ -4,6 +4,7 @@ pub mod large;
 mod mix;
 pub mod stored;
 mod timings;
+pub mod writes;
 
 use std::path::Path;
 use std::process::Stdio;
@@ -15,7 +16,7 @@ use tokio::process::Command;
 use self::mix::Mix;
 use self::timings::{ONE, THREE, Timings};
 use crate::goals::Bound::{AtLeast, AtMost};
-use crate::members::Members;
+use crate::members::{DEFAULT_PARTITIONS, Members};
 use crate::neo4j::{self, NEO4J_IP};
 use crate::report::Report;
 use crate::settings::Settings;
@@ -23,7 +24,6 @@ use crate::table::Table;
 
 const TITLE: &str = "Cypher beside Neo4j";
 const GENERATOR: &str = "bench/workload/generate.py";
-const PARTITIONS: u32 = 16;
 /// So many of the first goals are repeated among the headlines.
 pub const HEADLINE_GOALS: usize = 5;
 const NAMES: [&str; 3] = ["Neo4j", "one member", "three members"];
@@ -72,11 +72,13 @@ pub async fn measure(settings: &Settings) -> Result<Report> {
     eprintln!("{}", quiet.classes().text());
 
     // The mix comes last, because it changes each graph in another way.
-    let all_three: Vec<String> = (0..3).map(|number| three.bolt_address(number)).collect::<Result<_>>()?;
     let databases = [
-        (Mix::connect(&addresses[..1]).await?, &neo4j_process[..]),
-        (Mix::connect(&addresses[1..2]).await?, &one.processes[..]),
-        (Mix::connect(&all_three).await?, &three.processes[..]),
+        (Mix::connect(&addresses[..1], mix::MIX).await?, &neo4j_process[..]),
+        (Mix::connect(&addresses[1..2], mix::MIX).await?, &one.processes[..]),
+        (
+            Mix::connect(&three.writers().await?, mix::MIX).await?,
+            &three.processes[..],
+        ),
     ];
     for _ in 0..WARM_UP_SAMPLES {
         databases[0].0.sample(&neo4j_process, settings).await?;
@@ -166,7 +168,7 @@ fn report(scale: f64, quiet: &Timings, busy: &Timings, hard: &Timings, rates: &T
 
 async fn loaded_members(settings: &Settings, count: usize, flags: Vec<String>, files: &str) -> Result<Members> {
     eprintln!("  loading the graph into {count} of KotobaDB's members");
-    let members = Members::start_all(settings, count, PARTITIONS, flags, true).await?;
+    let members = Members::start_all(settings, count, DEFAULT_PARTITIONS, flags, true).await?;
     let binary = settings.programs.kotoba.display().to_string();
     python(&[
         "bench/src/workload/load.py",

@@ -9,7 +9,7 @@ use tempfile::TempDir;
 use tokio::process::Command;
 
 use crate::goals::Bound::{AtLeast, AtMost};
-use crate::members::Members;
+use crate::members::{DEFAULT_PARTITIONS, Members};
 use crate::neo4j::{self, NEO4J_IP};
 use crate::process::Process;
 use crate::report::Report;
@@ -67,8 +67,8 @@ pub async fn measure(settings: &Settings) -> Result<Report> {
     for _ in 0..settings.rounds {
         round(settings, &mut tables).await?;
     }
-    let about = "Three members with 16 partitions and one Neo4j 5.26 take turns. The clients are threads of one Python \
-        process with Neo4j's driver and its default retries, spread evenly over the members. A failure is an error that \
+    let about = "Three members with the defaults and one Neo4j 5.26 take turns. The clients are threads of one Python \
+        process with Neo4j's driver and its default retries, connected to the member that takes the writes. A failure is an error that \
         reaches the application, or a client that has not finished 40 s after the end. An import merges 50 new people \
         and their 5 cities in each transaction. `bench/src/writers/workloads.py` has all statements.";
     let report = Report::new("Competing writers", about)
@@ -79,10 +79,9 @@ pub async fn measure(settings: &Settings) -> Result<Report> {
 }
 
 async fn round(settings: &Settings, tables: &mut Tables) -> Result<()> {
-    let members = Members::start_with_bolt(settings, 3, 16).await?;
-    let addresses = (0..3)
-        .map(|number| members.bolt_address(number))
-        .collect::<Result<Vec<_>>>()?;
+    let members = Members::start_with_bolt(settings, 3, DEFAULT_PARTITIONS).await?;
+    members.wait_until_leaders_rest().await?;
+    let addresses = members.writers().await?;
     let folder = TempDir::new_in(&settings.data_dir)?;
     let neo4j = match &settings.programs.neo4j {
         Some(script) => Some(start_neo4j(script, folder.path()).await?),

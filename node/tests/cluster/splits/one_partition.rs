@@ -56,9 +56,10 @@ fn one_partition_stays_up_to_three_members_and_is_split_for_the_fourth() {
         let written = writer.finish().await;
         wait_for_partitions(&cluster, 8).await;
         cluster.balanced().await;
+        // Each of the three zones holds all eight partitions, so two members share the replicas of one zone.
         let is_even = |status: &kotoba_proto::v1::GetStatusResponse| {
             let mut members = status.members.iter();
-            members.all(|member| (5..=7).contains(&member.replicas) && (1..=3).contains(&member.leaders))
+            members.all(|member| member.replicas >= 3 && (1..=3).contains(&member.leaders))
         };
         cluster.status_where("even replicas and leaders", is_even).await;
         written.check(&cluster.client()).await;

@@ -401,34 +401,48 @@ fn later_files_name_nodes_that_are_there_and_all_of_a_label_are_deleted() {
     });
 }
 
+/// Deletes a node that has so many relationships to itself, and returns what the command has said about it.
+async fn delete_node_with_edges(edge_type: &str, count: usize) -> String {
+    let folder = tempfile::tempdir().unwrap();
+    let folder = folder.path();
+    let rows = format!("0,0,{edge_type}\n").repeat(count);
+    std::fs::write(folder.join("n.csv"), ":ID\n0\n").unwrap();
+    std::fs::write(folder.join("r.csv"), format!(":START_ID,:END_ID,:TYPE\n{rows}")).unwrap();
+    let cluster = Cluster::of(1).await;
+    let client = cluster.client();
+    // An unoptimised build needs longer than the usual patience, so only the deadline of the test applies.
+    let output_of = async |arguments: &[&str]| {
+        let mut command = kotoba(&cluster, folder, arguments);
+        let output = tokio::task::spawn_blocking(move || command.output().unwrap());
+        let output = output.await.unwrap();
+        assert!(output.status.success(), "{}", stderr(&output));
+        output
+    };
+    output_of(&["load", "."]).await;
+    let (id, _) = nodes(client.fetch_rows(FindNodes::default()).await.unwrap())
+        .pop_first()
+        .unwrap();
+    let told = stderr(&output_of(&["node", "delete", &id.to_string(), "--detach"]).await);
+    assert_eq!(content(&cluster).await.counts, BTreeMap::new());
+    told
+}
+
+#[test]
+#[ignore = "takes long: make soak runs it"]
+fn a_node_with_more_edges_than_one_entry_holds_is_deleted_in_one_transaction() {
+    run(async {
+        // A long type is in two keys of each relationship.
+        let told = delete_node_with_edges(&"T".repeat(250), 9_000).await;
+        assert!(!told.contains("not one transaction"), "{told}");
+    });
+}
+
 #[test]
 #[ignore = "takes long: make soak runs it"]
 fn a_node_with_more_edges_than_one_transaction_holds_is_deleted() {
     run(async {
-        let folder = tempfile::tempdir().unwrap();
-        let folder = folder.path();
-        // By their bytes: a long type is in both keys of each.
-        let rows = format!("0,0,{}\n", "T".repeat(250)).repeat(9_000);
-        std::fs::write(folder.join("n.csv"), ":ID\n0\n").unwrap();
-        std::fs::write(folder.join("r.csv"), format!(":START_ID,:END_ID,:TYPE\n{rows}")).unwrap();
-        let cluster = Cluster::of(1).await;
-        let client = cluster.client();
-        succeeds(&cluster, folder, &["load", "."]).await;
-        let (id, _) = nodes(client.fetch_rows(FindNodes::default()).await.unwrap())
-            .pop_first()
-            .unwrap();
-        let deleted = ended(kotoba(
-            &cluster,
-            folder,
-            ["node", "delete", &id.to_string(), "--detach"],
-        ))
-        .await;
-        let told = stderr(&deleted);
-        assert!(
-            deleted.status.success() && told.contains("not one transaction"),
-            "{told}"
-        );
-        assert_eq!(content(&cluster).await.counts, BTreeMap::new());
+        let told = delete_node_with_edges("T", 100_001).await;
+        assert!(told.contains("not one transaction"), "{told}");
     });
 }
 

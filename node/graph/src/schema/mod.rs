@@ -32,7 +32,7 @@ pub struct Schema {
     /// The rules are sorted by id. Code that adds or removes a rule must reset `by_label`.
     pub rules: Vec<Rule>,
     last_id: u32,
-    /// Of the founding partitions behind the first, ascending.
+    /// These are the first slots of all founding partitions but the first, ascending.
     #[serde(skip)]
     later_slots: Vec<Slot>,
     /// The first slots of the partitions that serve now, ascending. Only the speed of a statement may depend on them.
@@ -219,12 +219,12 @@ impl Schema {
         (first, end - first.number())
     }
 
-    /// Of each founding partition.
+    /// Returns the first slot of each founding partition.
     pub fn first_slots(&self) -> impl Iterator<Item = Slot> + '_ {
         std::iter::once(Slot::FIRST).chain(self.later_slots.iter().copied())
     }
 
-    /// Of the founding partition that has a slot.
+    /// Returns the first slot of the founding partition that has a slot.
     pub fn first_slot(&self, slot: Slot) -> Slot {
         let behind = self.later_slots.partition_point(|first| *first <= slot);
         self.later_slots[..behind].last().copied().unwrap_or(Slot::FIRST)

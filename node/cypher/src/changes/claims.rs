@@ -14,6 +14,9 @@ use kotoba_graph::schema::{Entry, Rule, State, Violation};
 use super::{Changes, Entity};
 use crate::error::{ErrorKind, Result};
 
+/// Lookups note no further values as free, because a statement may never write them.
+const MAX_FREE_VALUES: usize = 4_096;
+
 /// A new entry of a unique index.
 pub struct Claim {
     rule: u32,
@@ -49,7 +52,7 @@ impl Changes {
                 if let Some(holder) = self.own_rival(&entry, id) {
                     return Err(ErrorKind::Constraint.error(rule.is_taken(&entry, holder).to_string()));
                 }
-                if !stored.contains(&entry.key) && !self.free_claims.contains(&entry.key) {
+                if !stored.contains(&entry.key) && !self.free_values.contains(without_entity(&entry.key)) {
                     claims.push(Claim { rule: rule.id, entry });
                 }
             }
@@ -73,9 +76,18 @@ impl Changes {
         }
         if pairs.is_empty() && more.is_empty() {
             self.bytes += claim.entry.key.len();
-            self.free_claims.insert(claim.entry.key);
+            self.free_values.insert(without_entity(&claim.entry.key).to_vec());
         }
         Ok(None)
+    }
+
+    /// Notes that a lookup has found no entry of a unique value, so that a claim of it needs no further read.
+    ///
+    /// The lookup must be among the reads that the commit checks.
+    pub(crate) fn note_free_value(&mut self, value: &[u8]) {
+        if self.free_values.len() < MAX_FREE_VALUES {
+            self.free_values.insert(value.to_vec());
+        }
     }
 
     /// Constraints that are still being built are left to the commit.

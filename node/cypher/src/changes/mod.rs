@@ -35,8 +35,8 @@ pub struct Changes {
     entries: BTreeMap<Vec<u8>, Entity>,
     /// The entities with unique values that were written since [`Changes::take_claims`] last ran.
     unchecked: BTreeMap<EntityId, Entity>,
-    /// The keys of new unique entries whose values no stored entry has.
-    free_claims: BTreeSet<Vec<u8>>,
+    /// The beginnings of the entries of unique values that no stored entry has. The commit checks that they are still free.
+    free_values: BTreeSet<Vec<u8>>,
     /// See [`Changes::take_explicit_locks`].
     explicit_locks: BTreeSet<Vec<u8>>,
     /// Deleted nodes that may still have edges. The first one has some.
@@ -392,8 +392,8 @@ impl Changes {
             true => Stored::new(),
             false => self.all().filter_map(read).collect(),
         };
-        let free_claims = std::mem::take(&mut self.free_claims);
-        Ok(Indexing::new(schema, self.into_mutation()?, stored).with_free_claims(free_claims))
+        let free_values = std::mem::take(&mut self.free_values);
+        Ok(Indexing::new(schema, self.into_mutation()?, stored).with_free_values(free_values))
     }
 
     /// With the nodes that have to exist for it. What is as it was is not written.

@@ -6,6 +6,7 @@ use rand::seq::IndexedRandom;
 use rand::{Rng, SeedableRng};
 
 use crate::examples::rows_text;
+use crate::local::Locality;
 use crate::memory::{Memory, Parameters};
 
 const LONG: &str = "reduce(text = '', i IN range(1, 300) | text + 'ab')";
@@ -194,4 +195,26 @@ fn the_checker_counts_entries_that_are_missing_and_those_without_a_record() {
     entry[9] ^= 1;
     memory.pairs.insert(entry, Vec::new());
     assert_eq!(check(&mut memory), "'i', 3, 1, 1");
+}
+
+#[test]
+fn a_unique_value_that_a_lookup_has_found_free_is_not_read_again() {
+    for locality in [Locality::Remote, Locality::Local] {
+        let mut memory = Memory::default();
+        memory.locality = locality;
+        memory
+            .run("CREATE CONSTRAINT FOR (n:A) REQUIRE n.id IS UNIQUE")
+            .unwrap();
+        memory.run("CREATE (:A {id: 1})").unwrap();
+        for (statement, unread_claims) in [
+            ("MERGE (:A {id: 2})", 0),
+            ("CREATE (:A {id: 2})", 1),
+            ("MERGE (n:A {id: 2}) SET n.id = 1", 1),
+            ("MATCH (:A {id: 1}) CREATE (:A {id: 1})", 1),
+        ] {
+            let plan = memory.compile(statement).unwrap();
+            let (_, mut changes) = memory.statement(plan, &Parameters::new(), Changes::default()).unwrap();
+            assert_eq!(changes.take_claims().unwrap().len(), unread_claims, "{statement}");
+        }
+    }
 }

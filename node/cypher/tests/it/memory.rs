@@ -204,7 +204,10 @@ impl Memory {
         };
         let (mut run, mut pauses) = (Run::new(plan.clone(), parameters, changes, environment)?, 0);
         loop {
-            match run.advance()? {
+            let step = run.advance()?;
+            // Nothing runs beside the statement, so its reads need no check.
+            drop(run.take_local_reads());
+            match step {
                 Step::Rows(rows) => outcome.rows.extend(rows),
                 Step::Read(reads) => {
                     assert!(!reads.is_empty(), "the statement waits for nothing");
@@ -218,14 +221,14 @@ impl Memory {
                     }
                     run.answer(answers)?;
                 }
-                Step::OpenLocal if self.locality == Locality::Remote => run.open_local(None, false),
+                Step::OpenLocal if self.locality == Locality::Remote => run.open_local(None, plan.writes),
                 Step::OpenLocal => {
                     let graph = Local {
                         pairs: Arc::new(self.pairs.clone()),
                         locality: self.locality,
                         reads: self.next_sequence as usize + outcome.rounds,
                     };
-                    run.open_local(Some(Box::new(graph)), false);
+                    run.open_local(Some(Box::new(graph)), plan.writes);
                 }
                 Step::Fragment => run.gather(self.run_fragments(&plan.fragment.as_ref().unwrap().plan, parameters)),
                 Step::Sequences(count) => {

@@ -26,7 +26,7 @@ pub struct Indexing {
     has_entries: bool,
     /// New entries of unique indexes, with the ids of their rules.
     claims: Vec<(u32, Entry)>,
-    /// The keys of claims that the transaction has checked already.
+    /// The beginnings of the entries of unique values that the transaction has found free.
     free: BTreeSet<Vec<u8>>,
     /// Whether rivals are read.
     reads_rivals: bool,
@@ -68,8 +68,8 @@ impl Indexing {
         }
     }
 
-    /// Names entries whose rivals the transaction has read without finding any. They are not read again.
-    pub fn with_free_claims(self, free: BTreeSet<Vec<u8>>) -> Self {
+    /// Names unique values whose entries the transaction has read without finding any. They are not read again.
+    pub fn with_free_values(self, free: BTreeSet<Vec<u8>>) -> Self {
         Indexing { free, ..self }
     }
 
@@ -154,7 +154,7 @@ impl Indexing {
             if let Some(rival) = claimed.insert(without_entity(&entry.key), &entry.key) {
                 return Err(self.taken(position, rival));
             }
-            if self.reads_rivals && !self.free.contains(&entry.key) {
+            if self.reads_rivals && !self.free.contains(without_entity(&entry.key)) {
                 self.waiting.push_back((Wanted::Rivals(position), entry.rivals()));
             }
         }

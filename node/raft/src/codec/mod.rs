@@ -42,7 +42,10 @@ pub trait Coded: Sized {
 
 /// A whole record: the format byte, then the value.
 pub fn to_bytes<T: Coded>(value: &T) -> Vec<u8> {
-    let mut out = vec![FORMAT];
+    /// A heartbeat and its answer fit into this.
+    const USUAL_BYTES: usize = 128;
+    let mut out = Vec::with_capacity(USUAL_BYTES);
+    out.push(FORMAT);
     value.encode(&mut out);
     out
 }

@@ -3,8 +3,8 @@
 //! One writer, any number of readers. Each change bears the step that made it, and a reader sees none above its own step: so
 //! a view stays as it is while the replica goes on, and costs nothing to take.
 //!
-//! Each space, the keys of one first byte, has a map of its own: what lives for moments only is found among its like, which are
-//! few, and not among all versions since the last checkpoint.
+//! Keys with the same first bytes form a group, which has a map of its own. A search then mostly compares small numbers, and
+//! touches few keys. The first bytes are the space and the slot, so there are at most a few thousand groups.
 
 use std::collections::btree_map::Entry;
 use std::collections::{BTreeMap, VecDeque};
@@ -55,22 +55,47 @@ pub struct Memtable {
 
 #[derive(Default)]
 struct Table {
-    spaces: Keyspaces,
+    groups: Groups,
     /// Keys with something that no later reader sees, each with the step since when; oldest first.
     superseded: VecDeque<(Step, Key)>,
 }
 
-/// Changes by key, by the first byte of the key. The empty key comes first.
-#[derive(Default)]
-struct Keyspaces(BTreeMap<Option<u8>, BTreeMap<Key, Changes>>);
+/// The first three bytes of a key, filled up with zeros. A larger key is never in a smaller group.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+struct Group(u32);
 
-impl Keyspaces {
+impl Group {
+    fn of(key: &[u8]) -> Self {
+        let byte = |position: usize| key.get(position).copied().unwrap_or(0);
+        Group(u32::from_be_bytes([0, byte(0), byte(1), byte(2)]))
+    }
+}
+
+/// Invariant: no group is empty, so that a scan does not have to step over those of forgotten keys.
+#[derive(Default)]
+struct Groups(BTreeMap<Group, BTreeMap<Key, Changes>>);
+
+impl Groups {
     fn get(&self, key: &[u8]) -> Option<&Changes> {
-        self.0.get(&key.first().copied())?.get(key)
+        self.0.get(&Group::of(key))?.get(key)
     }
 
+    fn get_mut(&mut self, key: &[u8]) -> Option<&mut Changes> {
+        self.0.get_mut(&Group::of(key))?.get_mut(key)
+    }
+
+    /// The caller must fill a vacant entry.
     fn entry(&mut self, key: Key) -> Entry<'_, Key, Changes> {
-        self.0.entry(key.first().copied()).or_default().entry(key)
+        self.0.entry(Group::of(&key)).or_default().entry(key)
+    }
+
+    fn remove(&mut self, key: &[u8]) {
+        if let Entry::Occupied(mut group) = self.0.entry(Group::of(key)) {
+            group.get_mut().remove(key);
+            if group.get().is_empty() {
+                group.remove();
+            }
+        }
     }
 
     /// In key order. The range must not be reversed.
@@ -78,14 +103,12 @@ impl Keyspaces {
         &'a self,
         bounds: (Bound<&'a [u8]>, Bound<&'a [u8]>),
     ) -> impl DoubleEndedIterator<Item = (&'a Key, &'a Changes)> {
-        let first = |bound: &Bound<&[u8]>| match bound {
-            Bound::Included(key) | Bound::Excluded(key) => Some(key.first().copied()),
-            Bound::Unbounded => None,
+        let group_of = |bound: Bound<&[u8]>| match bound {
+            Bound::Included(key) | Bound::Excluded(key) => Bound::Included(Group::of(key)),
+            Bound::Unbounded => Bound::Unbounded,
         };
-        let from = first(&bounds.0).unwrap_or(None);
-        let to = first(&bounds.1).unwrap_or(Some(u8::MAX));
         self.0
-            .range(from..=to)
+            .range((group_of(bounds.0), group_of(bounds.1)))
             .flat_map(move |(_, keys)| keys.range::<[u8], _>(bounds))
     }
 
@@ -177,7 +200,7 @@ impl Memtable {
         let is_deleted = change.is_none();
         let mut table = write(&self.table);
         let mut bytes = self.bytes() + bytes_of(&change);
-        let supersedes = match table.spaces.entry(Key::from_slice(key)) {
+        let supersedes = match table.groups.entry(Key::from_slice(key)) {
             Entry::Occupied(mut changes) => match changes.get_mut().put(step, change) {
                 Some(before) => {
                     bytes -= bytes_of(&before);
@@ -212,7 +235,7 @@ impl Memtable {
     /// Whether there may be more. Readers wait meanwhile, so it is not for long.
     fn forget_some(&self, oldest: Step, is_below: impl Fn(&[u8]) -> bool) -> bool {
         let mut table = write(&self.table);
-        let Table { spaces, superseded } = &mut *table;
+        let Table { groups, superseded } = &mut *table;
         let mut dropped = 0;
         let mut left = FORGOTTEN_AT_ONCE;
         while left > 0
@@ -220,15 +243,15 @@ impl Memtable {
             && let Some((_, key)) = superseded.pop_front()
         {
             left -= 1;
-            let Entry::Occupied(mut place) = spaces.entry(key) else {
+            let Some(changes) = groups.get_mut(&key) else {
                 continue;
             };
-            dropped += place.get_mut().forget_unseen(oldest);
-            let Made { step, change, before } = &place.get().newest;
+            dropped += changes.forget_unseen(oldest);
+            let Made { step, change, before } = &changes.newest;
             let is_gone = change.is_none() && *step <= oldest && before.is_none();
-            if is_gone && (place.get().below == Below::Nothing || !is_below(place.key())) {
-                dropped += bytes_of(&None) + place.key().len();
-                place.remove();
+            if is_gone && (changes.below == Below::Nothing || !is_below(&key)) {
+                dropped += bytes_of(&None) + key.len();
+                groups.remove(&key);
             }
         }
         self.bytes.store(self.bytes() - dropped, Ordering::Relaxed);
@@ -237,14 +260,14 @@ impl Memtable {
 
     /// Whether it says anything of a key.
     pub fn has(&self, key: &[u8]) -> bool {
-        read(&self.table).spaces.get(key).is_some()
+        read(&self.table).groups.get(key).is_some()
     }
 
     /// Counts the keys of all steps. The range must not be reversed.
     pub fn nth_key_back(&self, from: &[u8], to: &[u8], skipped: usize) -> Option<Bytes> {
         let bounds = (Bound::Included(from), Bound::Excluded(to));
         read(&self.table)
-            .spaces
+            .groups
             .range(bounds)
             .nth_back(skipped)
             .map(|(key, _)| Bytes::copy_from_slice(key))
@@ -252,14 +275,14 @@ impl Memtable {
 
     /// What became of a key by a step; none where nothing here changed it.
     pub fn get(&self, step: Step, key: &[u8]) -> Option<Change> {
-        read(&self.table).spaces.get(key)?.at(step).cloned()
+        read(&self.table).groups.get(key)?.at(step).cloned()
     }
 
     /// Lends what each key is by a step, in key order. Nothing is written to it meanwhile.
     pub fn with_all<T>(&self, step: Step, take: impl FnOnce(&mut dyn Iterator<Item = Changed<'_>>) -> T) -> T {
         let table = read(&self.table);
         let changed = |(key, changes)| Some((Key::as_slice(key), Changes::at(changes, step)?.as_deref()));
-        take(&mut table.spaces.iter().filter_map(changed))
+        take(&mut table.groups.iter().filter_map(changed))
     }
 
     /// The changes of a range by a step, in key order; none where there is no change. The range must not be reversed.
@@ -281,7 +304,7 @@ impl Memtable {
 
     fn chunk(&self, step: Step, bounds: (Bound<&[u8]>, Bound<&[u8]>), limit: usize) -> VecDeque<(Bytes, Change)> {
         read(&self.table)
-            .spaces
+            .groups
             .range(bounds)
             .filter_map(|(key, changes)| Some((key, changes.at(step)?)))
             .take(limit)
@@ -330,7 +353,10 @@ impl Iterator for Scan<'_> {
 
 #[cfg(test)]
 mod tests {
+    use std::collections::BTreeSet;
     use std::sync::Arc;
+
+    use proptest::prelude::*;
 
     use super::*;
     use crate::store::pins::Pin;
@@ -416,6 +442,34 @@ mod tests {
         assert_eq!((table.get(4, b"brief"), table.get(4, b"below")), (None, Some(None)));
         assert_eq!(table.get(4, b"other"), Some(Some(vec![4].into())));
         assert_eq!(table.bytes(), b"belowother".len() + 1 + 2 * CHANGE_OVERHEAD_BYTES);
+    }
+
+    /// The keys are shorter and longer than the name of a group, and have the zeros with which short ones are filled up.
+    fn key() -> impl Strategy<Value = Vec<u8>> {
+        prop::collection::vec(prop::sample::select(vec![0, 1, u8::MAX]), 0..5)
+    }
+
+    proptest! {
+        #[test]
+        fn groups_keep_the_order_of_keys(edits in prop::collection::vec((key(), any::<bool>()), 0..60), a in key(), b in key()) {
+            let (table, mut expected) = (Memtable::default(), BTreeSet::new());
+            for (key, is_put) in edits {
+                table.put(1, &key, is_put.then(Bytes::new), Below::Nothing);
+                if is_put {
+                    expected.insert(key);
+                } else {
+                    expected.remove(&key);
+                }
+            }
+            table.forget_unseen(1, |_| false);
+            prop_assert!(read(&table.table).groups.0.values().all(|group| !group.is_empty()));
+
+            let (from, to) = (a.clone().min(b.clone()), a.max(b));
+            let scanned = table.scan(1, &from, Bound::Excluded(&to)).into_iter().flatten();
+            let scanned = Vec::from_iter(scanned.map(|(key, _)| key.to_vec()));
+            prop_assert_eq!(table.nth_key_back(&from, &to, 0).map(Vec::from), scanned.last().cloned());
+            prop_assert_eq!(scanned, Vec::from_iter(expected.range(from..to).cloned()));
+        }
     }
 
     #[test]

@@ -150,6 +150,14 @@ fn check_write(
 
 /// (b), gaps included.
 fn check_read(store: &dyn Read, txn: TxnId, start_ts: Timestamp, span: &Span) -> Checked {
+    // A cached key has no intent, and its extract tells when it was last written.
+    if let Span::Key(key) = span
+        && store
+            .extract(Scope::Key, key)
+            .is_some_and(|cached| cached.since <= start_ts)
+    {
+        return Ok(None);
+    }
     let until = Timestamp(u64::MAX);
     for (from, to) in span.ranges() {
         if let Some(key) = version_between(store, &from, &to, start_ts, until)? {

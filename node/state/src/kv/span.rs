@@ -50,9 +50,7 @@ pub fn slot_key(slot: u16, suffix: &[u8]) -> Key {
 
 /// The smallest key above this one.
 pub(crate) fn after(key: &[u8]) -> Key {
-    let mut next = key.to_vec();
-    next.push(0);
-    next
+    [key, &[0]].concat()
 }
 
 /// The smallest key above all keys of a slot; `suffix_to` cuts it shorter unless empty.
@@ -78,6 +76,19 @@ impl Span {
                 suffix_from,
                 suffix_to,
             } => Box::new((*first..=*last).map(move |slot| (slot_key(slot, suffix_from), slot_end(slot, suffix_to)))),
+        }
+    }
+
+    /// Returns whether the span contains one of these keys, which must be in ascending order.
+    pub fn contains_any(&self, keys: &[Key]) -> bool {
+        let has_between = |from: &Key, to: &Key| {
+            let next = keys.get(keys.partition_point(|key| key < from));
+            next.is_some_and(|key| key < to)
+        };
+        match self {
+            Span::Key(key) => keys.binary_search(key).is_ok(),
+            Span::Range { from, to } => has_between(from, to),
+            Span::Slots { .. } => self.ranges().any(|(from, to)| has_between(&from, &to)),
         }
     }
 

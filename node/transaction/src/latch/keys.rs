@@ -3,13 +3,14 @@
 //! The copy may contain keys that are not latched, but it never lacks one. Members send it to each other from format level 3 on.
 
 use std::collections::BTreeMap;
+use std::sync::Arc;
 
 use kotoba_state::kv::{Key, SLOT_BYTES, Span, slot_end, slot_key, slot_of};
 use serde::{Deserialize, Serialize};
 
 /// A commit with more keys is described by their slots and kinds.
 const MAX_KEYS_OF_A_COMMIT: usize = 64;
-/// The same happens to all commits if together they have more keys.
+/// So is a commit that would bring the keys of all commits above this number.
 const MAX_KEYS: usize = 512;
 /// This is enough for the id of a node, and for the first 25 bytes of an indexed value.
 const BEGINNING_BYTES: usize = 32;
@@ -30,35 +31,60 @@ pub struct LatchedKeys {
     slots_by_kind: BTreeMap<u8, SlotSet>,
 }
 
-impl LatchedKeys {
-    /// The keys must be in ascending order.
-    pub(super) fn of_commit(keys: &[Key]) -> Self {
-        let mut latched = LatchedKeys::default();
+/// Keeps the copy up to date while commits take and release their latches.
+#[derive(Debug, Default)]
+pub(super) struct LatchedCommits {
+    /// The keys of each commit, by the number of its acquisition.
+    commits: BTreeMap<u64, LatchedKeys>,
+    /// The beginnings of all commits, in ascending order. They are kept sorted, because nearly every reader needs a new copy.
+    beginnings: Vec<Beginning>,
+    /// This is made for the first reader after a change.
+    copy: Option<Arc<LatchedKeys>>,
+}
+
+impl LatchedCommits {
+    pub fn add(&mut self, acquisition: u64, keys: &[Key]) {
+        let mut commit = LatchedKeys::default();
         let beginnings = keys.iter().map(|key| Beginning::of(key, 0));
-        if keys.len() <= MAX_KEYS_OF_A_COMMIT {
-            latched.beginnings.extend(beginnings);
+        if keys.len() <= MAX_KEYS_OF_A_COMMIT && self.beginnings.len() + keys.len() <= MAX_KEYS {
+            commit.beginnings.extend(beginnings);
         } else {
-            latched.add_slots_of(beginnings);
+            commit.add_slots_of(beginnings);
         }
-        latched
+        for beginning in &commit.beginnings {
+            let position = self.beginnings.partition_point(|other| other < beginning);
+            self.beginnings.insert(position, *beginning);
+        }
+        self.commits.insert(acquisition, commit);
+        self.copy = None;
     }
 
-    pub(super) fn union<'a>(commits: impl Iterator<Item = &'a LatchedKeys>) -> Self {
-        let mut all = LatchedKeys::default();
-        for commit in commits {
-            all.beginnings.extend(&commit.beginnings);
-            for (kind, slots) in &commit.slots_by_kind {
-                all.slots_by_kind.entry(*kind).or_default().add_all(slots);
+    pub fn remove(&mut self, acquisition: u64) {
+        for beginning in self.commits.remove(&acquisition).unwrap_or_default().beginnings {
+            // Several keys can have the same beginning, so only one is removed.
+            if let Ok(position) = self.beginnings.binary_search(&beginning) {
+                self.beginnings.remove(position);
             }
         }
-        if all.beginnings.len() > MAX_KEYS {
-            let beginnings = std::mem::take(&mut all.beginnings);
-            all.add_slots_of(beginnings.into_iter());
-        }
-        all.beginnings.sort_unstable();
-        all
+        self.copy = None;
     }
 
+    pub fn keys(&mut self) -> Arc<LatchedKeys> {
+        let copy = self.copy.get_or_insert_with(|| {
+            let mut slots_by_kind = BTreeMap::<u8, SlotSet>::new();
+            for (kind, slots) in self.commits.values().flat_map(|commit| &commit.slots_by_kind) {
+                slots_by_kind.entry(*kind).or_default().add_all(slots);
+            }
+            Arc::new(LatchedKeys {
+                beginnings: self.beginnings.clone(),
+                slots_by_kind,
+            })
+        });
+        copy.clone()
+    }
+}
+
+impl LatchedKeys {
     fn add_slots_of(&mut self, beginnings: impl Iterator<Item = Beginning>) {
         for (slot, kind) in beginnings.map(Beginning::slot_and_kind) {
             self.slots_by_kind.entry(kind).or_default().add(slot);
@@ -192,20 +218,31 @@ mod tests {
         }
     }
 
+    fn of_commit(keys: &[Key]) -> Arc<LatchedKeys> {
+        let mut commits = LatchedCommits::default();
+        commits.add(0, keys);
+        commits.keys()
+    }
+
     #[test]
     fn every_read_of_a_latched_key_overlaps() {
         for seed in 0..300 {
             let random = &mut StdRng::seed_from_u64(seed);
             let (commits, keys_each) = [(1, 1), (3, 2), (1, 65), (9, 60)][seed as usize % 4];
             let mut keys = Vec::new();
-            let mut parts = Vec::new();
-            for _ in 0..commits {
-                let mut own = Vec::from_iter((0..keys_each).map(|_| random_key(random)));
-                own.sort();
-                parts.push(LatchedKeys::of_commit(&own));
+            let mut all = LatchedCommits::default();
+            for commit in 0..commits {
+                let own = Vec::from_iter((0..keys_each).map(|_| random_key(random)));
+                all.add(2 * commit, &own);
+                // A commit with the same beginnings comes and goes.
+                all.add(2 * commit + 1, &own);
+                all.keys();
+                all.remove(2 * commit + 1);
                 keys.extend(own);
             }
-            let latched: LatchedKeys = decode(&encode(&LatchedKeys::union(parts.iter()))).unwrap();
+            let latched: LatchedKeys = decode(&encode(&*all.keys())).unwrap();
+            (0..commits).for_each(|commit| all.remove(2 * commit));
+            assert!(all.keys().is_empty(), "seed {seed}");
             for _ in 0..100 {
                 let (span, prefix) = (random_span(random), random_key(random));
                 let is_in_span = keys.iter().any(|key| span.contains(key));
@@ -221,7 +258,7 @@ mod tests {
 
     #[test]
     fn a_small_commit_blocks_only_its_keys() {
-        let latched = LatchedKeys::of_commit(&[slot_key(7, b"Nb")]);
+        let latched = of_commit(&[slot_key(7, b"Nb")]);
         let blocks = |slot, suffix: &[u8]| latched.overlaps_prefix(&slot_key(slot, suffix));
         assert!(blocks(7, b"Nb") && blocks(7, b"N"));
         assert!(!blocks(7, b"Na") && !blocks(7, b"Nc") && !blocks(8, b"Nb"));
@@ -229,7 +266,7 @@ mod tests {
 
     #[test]
     fn a_large_commit_blocks_only_its_kinds_in_its_slots() {
-        let latched = LatchedKeys::of_commit(&Vec::from_iter((0..1_000).map(|slot| slot_key(slot, b"Ob"))));
+        let latched = of_commit(&Vec::from_iter((0..1_000).map(|slot| slot_key(slot, b"Ob"))));
         let blocks = |slot, suffix: &[u8]| latched.overlaps_prefix(&slot_key(slot, suffix));
         assert!(blocks(7, b"Oa"));
         assert!(!blocks(7, b"Nb") && !blocks(1_000, b"Ob"));
@@ -240,6 +277,6 @@ mod tests {
             suffix_to: b"Lb".to_vec(),
         };
         assert!(!latched.overlaps(&labels));
-        assert!(encode(&latched).len() < 200);
+        assert!(encode(&*latched).len() < 200);
     }
 }

@@ -8,6 +8,7 @@
 mod keys;
 
 use std::collections::BTreeMap;
+use std::collections::btree_map::Entry;
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::time::Duration;
 
@@ -15,6 +16,7 @@ use kotoba_state::kv::{Key, Span, TxnId};
 use tokio::sync::Notify;
 use tokio::time::{Instant, timeout_at};
 
+use self::keys::LatchedCommits;
 pub use self::keys::LatchedKeys;
 
 /// Why a latch was not had, or not waited out.
@@ -36,10 +38,8 @@ struct Holder {
 #[derive(Debug, Default)]
 struct Table {
     held: BTreeMap<Key, Holder>,
-    /// The same keys in compact form, by acquisition.
-    compact: BTreeMap<u64, LatchedKeys>,
-    /// The union of `compact`. It is computed for the first reader after a change.
-    union: Option<Arc<LatchedKeys>>,
+    /// The same keys in compact form.
+    compact: LatchedCommits,
     /// The number of acquisitions so far.
     acquisitions: u64,
     /// What transactions read or require beside the keys they have latched: no transaction may latch a key in there.
@@ -75,12 +75,11 @@ impl Latches {
         term: u64,
         txn: TxnId,
         keys: impl Iterator<Item = &Key>,
-        guards: Vec<Span>,
+        mut guards: Vec<Span>,
         within: Duration,
     ) -> Result<LatchGuard, LatchError> {
         let mut keys: Vec<Key> = keys.cloned().collect();
         keys.sort_unstable();
-        let mut compact = LatchedKeys::of_commit(&keys);
         let mut acquisition = 0;
         self.wait_until(term, within, |table| {
             // Not even an earlier attempt of the same transaction shares its latches: whichever ended first would
@@ -91,12 +90,11 @@ impl Latches {
             if free {
                 acquisition = table.acquisitions;
                 table.acquisitions += 1;
-                table.compact.insert(acquisition, std::mem::take(&mut compact));
-                table.union = None;
+                table.compact.add(acquisition, &keys);
                 let holder = Holder { txn, acquisition };
                 table.held.extend(keys.iter().map(|key| (key.clone(), holder)));
                 if !guards.is_empty() {
-                    table.guarded.insert(txn, guards.clone());
+                    table.guarded.insert(txn, std::mem::take(&mut guards));
                 }
             }
             free
@@ -145,9 +143,7 @@ impl Latches {
     pub fn latched_keys(&self, term: u64) -> Result<Arc<LatchedKeys>, LatchError> {
         let mut table = self.lock();
         table.enter(term)?;
-        let Table { compact, union, .. } = &mut *table;
-        let union = union.get_or_insert_with(|| Arc::new(LatchedKeys::union(compact.values())));
-        Ok(union.clone())
+        Ok(table.compact.keys())
     }
 
     /// Whether an attempt of this transaction is under way.
@@ -207,19 +203,14 @@ impl Table {
 
     fn clear(&mut self) {
         self.held.clear();
-        self.compact.clear();
-        self.union = None;
+        self.compact = LatchedCommits::default();
         self.guarded.clear();
     }
 
     /// Whether another transaction guards a range that holds one of these sorted keys.
     fn is_any_guarded(&self, txn: TxnId, keys: &[Key]) -> bool {
         let foreign = self.guarded.iter().filter(|(holder, _)| **holder != txn);
-        let mut ranges = foreign.flat_map(|(_, spans)| spans.iter().flat_map(Span::ranges));
-        ranges.any(|(from, to)| {
-            keys.get(keys.partition_point(|key| *key < from))
-                .is_some_and(|key| *key < to)
-        })
+        foreign.flat_map(|(_, spans)| spans).any(|span| span.contains_any(keys))
     }
 
     fn foreign_inside(&self, txn: Option<TxnId>, spans: &[Span]) -> bool {
@@ -230,10 +221,13 @@ impl Table {
         if self.held.is_empty() {
             return false;
         }
-        spans
-            .iter()
-            .flat_map(Span::ranges)
-            .any(|(from, to)| from < to && self.held.range(from..to).any(|(_, holder)| counts(holder)))
+        let has_between =
+            |from: &Key, to: &Key| from < to && self.held.range::<Key, _>(from..to).any(|(_, holder)| counts(holder));
+        spans.iter().any(|span| match span {
+            Span::Key(key) => self.held.get(key).is_some_and(&counts),
+            Span::Range { from, to } => has_between(from, to),
+            Span::Slots { .. } => span.ranges().any(|(from, to)| has_between(&from, &to)),
+        })
     }
 }
 
@@ -249,13 +243,14 @@ impl Drop for LatchGuard {
     fn drop(&mut self) {
         let mut table = self.latches.lock();
         if table.term == self.term {
-            for key in &self.keys {
-                if table.held.get(key).is_some_and(|holder| holder.txn == self.txn) {
-                    table.held.remove(key);
+            for key in self.keys.drain(..) {
+                if let Entry::Occupied(held) = table.held.entry(key)
+                    && held.get().txn == self.txn
+                {
+                    held.remove();
                 }
             }
-            table.compact.remove(&self.acquisition);
-            table.union = None;
+            table.compact.remove(self.acquisition);
             table.guarded.remove(&self.txn);
         }
         drop(table);

@@ -209,15 +209,19 @@ impl Found<'_> {
         Ok(())
     }
 
-    /// Notes the node if a scan has asked for one value, and has found exactly one entry.
+    /// If a scan has asked for one value, this notes the node that has it, or that no node does.
     fn note_holder(&self, scan: &Read, mut ids: impl Iterator<Item = EntityId>) {
-        if let (Some(lookup), Some(value), Some(node), None) = (&self.lookup, only_value(scan), ids.next(), ids.next())
-        {
-            lock(&self.context.holders).push(UniqueHolder {
+        let (Some(lookup), Some(value)) = (&self.lookup, only_value(scan)) else {
+            return;
+        };
+        match (ids.next(), ids.next()) {
+            (None, _) if self.context.plan.writes => lock(&self.context.changes).note_free_value(value),
+            (Some(node), None) => lock(&self.context.holders).push(UniqueHolder {
                 index: lookup.index,
                 value: value.to_vec(),
                 node,
-            });
+            }),
+            _ => {}
         }
     }
 

@@ -87,7 +87,14 @@ pub struct Extract {
 /// The third byte of the keys whose writes a [`SearchCache`] notes. In the graph, these are the entries of search indexes.
 pub const SEARCH_KIND: u8 = b'X';
 
-/// What readers have built for one search index, in a form of their own.
+/// Names the slots of a search index that one thread searches.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub struct IndexPart {
+    pub index: u32,
+    pub last_slot: u16,
+}
+
+/// What readers have built for one part of a search index, in a form of their own.
 #[derive(Clone)]
 pub struct Built {
     pub value: Arc<dyn Any + Send + Sync>,
@@ -100,8 +107,8 @@ pub trait SearchCache {
     /// no view shows yet.
     fn last_write(&self, slot: u16) -> u64;
 
-    /// Lets one reader at a time replace what is kept for an index. The old value stays if there is no room for the new one.
-    fn update(&self, index: u32, change: &mut dyn FnMut(Option<&Built>) -> Option<Built>);
+    /// Lets one reader at a time replace what is kept for a part. The old value stays if there is no room for the new one.
+    fn update(&self, part: IndexPart, change: &mut dyn FnMut(Option<&Built>) -> Option<Built>);
 }
 
 /// One consistent view of a store.

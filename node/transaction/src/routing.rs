@@ -85,8 +85,10 @@ pub(crate) fn spread_read(layout: &Layout, read: Read, put: &mut dyn FnMut(Parti
         Read::Count(scan) => cut(layout, &scan).for_each(|(partition, part)| put(partition, Read::Count(part))),
         Read::Search { entries, question } => {
             for (partition, entries) in cut(layout, &entries) {
-                let question = question.clone();
-                put(partition, Read::Search { entries, question });
+                for entries in parts_of_search(layout, partition, &entries) {
+                    let question = question.clone();
+                    put(partition, Read::Search { entries, question });
+                }
             }
         }
     }
@@ -105,6 +107,12 @@ fn cut(layout: &Layout, scan: &SlotScan) -> impl Iterator<Item = (PartitionId, S
         let (first, last) = slots_of(layout, partition);
         Some((partition, scan.within(first, last)?))
     })
+}
+
+/// A part always ends at the same slot, because a replica names the cached rows of the part by that slot.
+fn parts_of_search(layout: &Layout, partition: PartitionId, entries: &SlotScan) -> impl Iterator<Item = SlotScan> {
+    let parts = layout.parts_of(partition);
+    parts.filter_map(|(first, last)| entries.within(Slot::new(first)?, Slot::new(last)?))
 }
 
 fn slots_of(layout: &Layout, partition: PartitionId) -> (Slot, Slot) {
@@ -175,4 +183,43 @@ pub(crate) async fn resolve_intents(
         }
     }
     resolved
+}
+
+#[cfg(test)]
+mod tests {
+    use kotoba_graph::key::index::Prefix;
+
+    use super::*;
+
+    /// Returns the first and the last slot of each part of a search that begins at a slot.
+    fn searched_slots(partitions: u32, first: u16) -> Vec<(u16, u16)> {
+        let everywhere = SlotScan::everywhere(Prefix::of_search(1).range(&[]), 0, false);
+        let search = Read::Search {
+            entries: everywhere.within(Slot::new(first).unwrap(), Slot::LAST).unwrap(),
+            question: Default::default(),
+        };
+        let mut parts = Vec::new();
+        spread_read(&Layout::founded(partitions), search, &mut |_, part| match part {
+            Read::Search { entries, .. } => parts.push((entries.first.number(), entries.last.number())),
+            other => panic!("{other:?} is no search"),
+        });
+        parts
+    }
+
+    #[test]
+    fn a_search_of_few_partitions_has_the_parts_of_a_search_of_sixteen() {
+        for partitions in [1, 2, 4, 8] {
+            assert_eq!(searched_slots(partitions, 0), searched_slots(16, 0));
+            assert_eq!(searched_slots(partitions, 300), searched_slots(16, 300));
+        }
+    }
+
+    #[test]
+    fn the_parts_of_a_search_cover_every_slot_once() {
+        for partitions in 1..=70 {
+            let parts = searched_slots(partitions, 0).into_iter();
+            let slots = parts.flat_map(|(first, last)| first..=last);
+            assert!(slots.eq(0..=Slot::LAST.number()), "{partitions} partitions");
+        }
+    }
 }

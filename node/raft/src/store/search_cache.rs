@@ -9,7 +9,7 @@ use std::sync::{Arc, Mutex, OnceLock, Weak};
 use std::time::{Duration, Instant};
 
 use kotoba_state::kv::slot_of;
-use kotoba_state::store::{self, Built, SEARCH_KIND};
+use kotoba_state::store::{self, Built, IndexPart, SEARCH_KIND};
 
 use super::memtable::Step;
 use super::node_cache::NodeCacheBudget;
@@ -33,7 +33,7 @@ pub struct SearchCache {
     budget: Arc<CacheBudget>,
     /// This has the last step that wrote in each slot. It is allocated by the first such write.
     written: OnceLock<Box<[AtomicU64]>>,
-    indexes: Mutex<BTreeMap<u32, Arc<Mutex<CachedIndex>>>>,
+    indexes: Mutex<BTreeMap<IndexPart, Arc<Mutex<CachedIndex>>>>,
 }
 
 struct CachedIndex {
@@ -124,7 +124,7 @@ impl SearchCache {
         }
     }
 
-    fn index(&self, id: u32, now: Instant) -> Arc<Mutex<CachedIndex>> {
+    fn index(&self, part: IndexPart, now: Instant) -> Arc<Mutex<CachedIndex>> {
         let register = || {
             let index = Arc::new(Mutex::new(CachedIndex {
                 budget: self.budget.clone(),
@@ -136,11 +136,11 @@ impl SearchCache {
             all.push(Arc::downgrade(&index));
             index
         };
-        lock(&self.indexes).entry(id).or_insert_with(register).clone()
+        lock(&self.indexes).entry(part).or_insert_with(register).clone()
     }
 
-    fn update_at(&self, id: u32, now: Instant, change: &mut dyn FnMut(Option<&Built>) -> Option<Built>) {
-        let index = self.index(id, now);
+    fn update_at(&self, part: IndexPart, now: Instant, change: &mut dyn FnMut(Option<&Built>) -> Option<Built>) {
+        let index = self.index(part, now);
         let mut index = lock(&index);
         index.last_use = now;
         let Some(new) = change(index.built.as_ref()) else {
@@ -160,8 +160,8 @@ impl store::SearchCache for SearchCache {
         mark.map_or(0, |mark| mark.load(Relaxed))
     }
 
-    fn update(&self, index: u32, change: &mut dyn FnMut(Option<&Built>) -> Option<Built>) {
-        self.update_at(index, Instant::now(), change);
+    fn update(&self, part: IndexPart, change: &mut dyn FnMut(Option<&Built>) -> Option<Built>) {
+        self.update_at(part, Instant::now(), change);
     }
 }
 
@@ -189,8 +189,9 @@ mod tests {
     fn offer(cache: &SearchCache, index: u32, bytes: usize, now: Instant) -> usize {
         let value = Arc::new(());
         let mut offered = Some(Built { value, bytes });
-        cache.update_at(index, now, &mut |_| offered.take());
-        lock(&cache.index(index, now)).bytes()
+        let part = IndexPart { index, last_slot: 0 };
+        cache.update_at(part, now, &mut |_| offered.take());
+        lock(&cache.index(part, now)).bytes()
     }
 
     #[test]

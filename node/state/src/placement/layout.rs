@@ -91,6 +91,14 @@ impl Layout {
         (USUAL_PARTITIONS / self.generation_count(partition)).max(1)
     }
 
+    /// Divides the slots of a partition by its weight, so that several threads can work on it. Both bounds of a part are included.
+    pub fn parts_of(&self, partition: PartitionId) -> impl Iterator<Item = (u16, u16)> + use<> {
+        let (first, last) = self.slots_of(partition);
+        let length = (last - first + 1).div_ceil(self.weight(partition) as u16);
+        let starts = (first..=last).step_by(length.into());
+        starts.map(move |start| (start, last.min(start + length - 1)))
+    }
+
     /// Returns whether smaller partitions serve in the place of this one.
     pub fn has_ended(&self, partition: PartitionId) -> bool {
         let serving = self.partition_of(self.slots_of(partition).0);

@@ -139,7 +139,7 @@ fn visits_slots(read: &Read) -> bool {
     matches!(read, Read::ScanSlots(_) | Read::Count(_))
 }
 
-/// Searches go to the leaders. Each index is then in memory only once, and the partitions are searched in parallel.
+/// Searches go to the leaders. Each index is then in memory only once, and its parts are searched in parallel.
 pub(super) fn can_read_in_place(read: &Read) -> bool {
     !matches!(read, Read::Search { .. })
 }

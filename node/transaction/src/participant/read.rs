@@ -3,9 +3,11 @@
 use std::sync::Arc;
 use std::time::Duration;
 
+use futures::{StreamExt, TryStreamExt, stream};
 use kotoba_graph::read::{Answer, Read};
 use kotoba_state::ids::Timestamp;
 use kotoba_state::kv::{self as state, Key, Known, RefreshOutcome, Refusal, Span};
+use kotoba_state::placement::USUAL_PARTITIONS;
 use kotoba_state::store::{Read as View, StoreError};
 use tokio::time::Instant;
 
@@ -23,10 +25,35 @@ const READ_WITHIN: Duration = Duration::from_secs(8);
 const REFRESH_LATCH_WITHIN: Duration = Duration::from_millis(100);
 /// Rounds of a refresh; each has resolved what the one before met.
 const REFRESH_ROUNDS: usize = 8;
+/// These are all parts of one search. The member's turns for large reads bound the threads.
+const SEARCHES_AT_ONCE: usize = USUAL_PARTITIONS as usize;
 
 impl PartitionLeader {
-    /// Answers all reads at a snapshot, from one view.
+    /// Answers reads at a snapshot, in their order, until the answers take `max_bytes`.
     pub(super) async fn read(
+        &self,
+        snapshot: Timestamp,
+        reads: Vec<Read>,
+        max_bytes: usize,
+    ) -> Result<Vec<Answer>, Failure> {
+        let are_searches = reads.len() > 1 && reads.iter().all(|read| matches!(read, Read::Search { .. }));
+        if !are_searches {
+            return self.read_from_one_view(snapshot, reads, max_bytes).await;
+        }
+        let search = |read| self.read_from_one_view(snapshot, vec![read], max_bytes);
+        let mut searches = stream::iter(reads).map(search).buffered(SEARCHES_AT_ONCE);
+        let (mut answers, mut bytes) = (Vec::new(), 0);
+        while let Some(answered) = searches.try_next().await? {
+            bytes += answered.iter().map(Answer::bytes).sum::<usize>();
+            answers.extend(answered);
+            if bytes >= max_bytes {
+                break;
+            }
+        }
+        Ok(answers)
+    }
+
+    async fn read_from_one_view(
         &self,
         snapshot: Timestamp,
         reads: Vec<Read>,

@@ -15,7 +15,7 @@ use kotoba_graph::sound;
 use kotoba_search::{Builder, Question, Rows};
 use kotoba_state::ids::Timestamp;
 use kotoba_state::kv::{Known, MetIntent, ReadAt, ScanLimits, read_at, scan_at};
-use kotoba_state::store::{self, Built, Pair, Read as View, SearchCache, StoreError};
+use kotoba_state::store::{self, Built, IndexPart, Pair, Read as View, SearchCache, StoreError};
 
 const _: () = assert!(store::SEARCH_KIND == key::index::SEARCH);
 
@@ -29,7 +29,7 @@ pub struct Searched {
     pub blocked: Vec<MetIntent>,
 }
 
-/// What the cache of a replica holds for one index.
+/// What the cache of a replica holds for one part of an index.
 #[derive(Clone)]
 struct Cached {
     definition: Definition,
@@ -44,7 +44,7 @@ struct Scan {
     since: Timestamp,
 }
 
-/// This maps slots to their scans. It is an array, because every search looks at all slots of the partition.
+/// This maps slots to their scans. It is an array, because every search looks at all slots of its part.
 #[derive(Clone, Default)]
 struct Scans {
     first_slot: usize,
@@ -173,7 +173,8 @@ impl Loader<'_> {
     /// Returns the rows, whether the cache had room for them or not, and the last slot that was brought up to date.
     fn update_cache(&self, cache: &dyn SearchCache, index: u32, step: u64) -> Result<(Arc<Cached>, Slot), StoreError> {
         let mut outcome = None;
-        cache.update(index, &mut |built| {
+        let last_slot = self.entries.last.number();
+        cache.update(IndexPart { index, last_slot }, &mut |built| {
             let kept = built.and_then(|built| built.value.clone().downcast::<Cached>().ok());
             // After a restore, the same id can belong to another index.
             let kept = kept.filter(|kept| kept.definition == *self.definition);

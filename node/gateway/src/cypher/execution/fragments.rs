@@ -193,14 +193,14 @@ impl Attempt {
             transaction_began: self.began,
             max_result_bytes: results_bytes / all.len().max(USUAL_PARTITIONS as usize),
         };
+        let as_slots = |(first, last)| Slot::new(first).zip(Slot::new(last));
         let (mut here, mut elsewhere) = (Vec::new(), Vec::new());
         for partition in all {
-            let (first, last) = partitions.slots_of(partition);
-            let Some(slots) = Slot::new(first).zip(Slot::new(last)) else {
+            let Some(slots) = as_slots(partitions.slots_of(partition)) else {
                 continue;
             };
             if partitions.local_replica(partition).is_some() {
-                here.extend(divide(slots, layout.weight(partition)));
+                here.extend(layout.parts_of(partition).filter_map(as_slots));
             } else if let Some(member) = partitions
                 .holder_nearby(partition)
                 .filter(|_| job.reads_followers)
@@ -229,14 +229,6 @@ impl Attempt {
         results.extend(remote);
         Ok(results)
     }
-}
-
-/// Divides the slots of a large partition into about equal ranges, so that several threads can work on it.
-fn divide((first, last): (Slot, Slot), parts: u32) -> impl Iterator<Item = (Slot, Slot)> {
-    let (first, last) = (first.number(), last.number());
-    let length = (last - first + 1).div_ceil(parts as u16);
-    let range_from = move |start: u16| Slot::new(start).zip(Slot::new(last.min(start + length - 1)));
-    (first..=last).step_by(length.into()).filter_map(range_from)
 }
 
 type Runs<'a> = Box<dyn Iterator<Item = BoxFuture<'a, Option<PartialResult>>> + Send + 'a>;

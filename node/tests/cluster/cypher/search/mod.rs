@@ -5,6 +5,8 @@ mod naive;
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use kotoba_graph::id::{EntityId, Slot};
+use kotoba_graph::key::index::Prefix;
 use kotoba_harness::bolt::{Bolt, COMMIT, last_word, rows_text};
 use kotoba_harness::cluster::{Cluster, PARTITIONS};
 use kotoba_harness::comparison::query;
@@ -57,13 +59,20 @@ fn codes_find_the_nearest_vectors_of_more_rows_than_one_request_builds() {
     with_clients(1, |bolt, _| {
         let vector =
             |seed: &str| format!("[d IN range(1, 80) | sin(d * ({seed} % 50 + 1)) + sin(d * d * ({seed} + 0.5))]");
-        for batch in 0..10 {
-            let range = format!("range({}, {})", batch * 500, batch * 500 + 499);
+        // The unique keys put all nodes into the slots that one thread searches.
+        expect(bolt, &[("CREATE CONSTRAINT FOR (n:P) REQUIRE n.key IS UNIQUE", "")]);
+        let is_in_first_part = |slot: Slot| slot.number() < 256;
+        let slot_of_key = |key: i64| Prefix::of(1, true).and(&key.into()).hashed_slot();
+        let mut keys = (0..).filter(|key| is_in_first_part(slot_of_key(*key)));
+        for first in (0..5_000).step_by(500) {
+            let rows = Vec::from_iter((first..first + 500).zip(&mut keys).map(|(i, key)| [i, key]));
             let create = format!(
-                "UNWIND {range} AS i CREATE (:P {{i: i, e: {}, t: 'w' + i % 7}})",
+                "UNWIND {rows:?} AS row WITH row[0] AS i, row[1] AS key CREATE (n:P {{i: i, key: key, e: {}, t: 'w' + i % 7}}) \
+                 RETURN max(id(n))",
                 vector("i")
             );
-            assert_eq!(query(bolt, &create), "");
+            let id = EntityId::from_short(query(bolt, &create).parse().unwrap()).unwrap();
+            assert!(is_in_first_part(id.slot()), "{id:?}");
         }
         expect(
             bolt,

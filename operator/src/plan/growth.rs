@@ -345,7 +345,9 @@ fn rebalance(catalogue: &Catalogue, census: &Census<'_>) -> Option<Next> {
         }
         return Some(Next::wait(Activity::Rebalancing, Predicate::MovesOpen, message));
     }
-    if let Some(wait) = scale::splits(catalogue).filter(|_| census.lost.is_empty()) {
+    // If new members take replicas over, the disks of the others get room for the splits.
+    let may_make_room = catalogue.growth.lacks_disk_room && !state.balanced;
+    if let Some(wait) = scale::splits(catalogue).filter(|_| census.lost.is_empty() && !may_make_room) {
         return Some(wait);
     }
     if state.balanced || !census.lost.is_empty() {

@@ -300,6 +300,7 @@ fn doing(view: &View<'_>) -> String {
         }
         StepOutcome::Done(Done::Scaled { factor, partitions }) => match partitions {
             None => format!("the replication factor is now {factor}"),
+            Some(1) => format!("the cluster is to have one partition with {factor} copies"),
             Some(count) => format!("the cluster is to have {count} partitions with {factor} copies each"),
         },
         StepOutcome::Done(Done::RegionsOrdered) => {

@@ -121,6 +121,7 @@ impl State {
             follow: self.follow.clone(),
             growth: (!self.cannot_scale).then(|| v1::GrowthStatus {
                 target_partition_count: self.founded_partitions() + self.splits_wanted,
+                lacks_disk_room: self.are_disks_cramped,
                 ..v1::GrowthStatus::default()
             }),
             scale: (!self.cannot_scale).then_some(v1::ScaleStatus {

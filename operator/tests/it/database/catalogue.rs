@@ -49,6 +49,8 @@ pub struct State {
     /// The partitions that splits have added, and those that they are to add in all.
     pub splits_done: u32,
     pub splits_wanted: u32,
+    /// The disks have no room for a split until replicas have been moved off them.
+    pub are_disks_cramped: bool,
     pub is_count_automatic: bool,
     /// The number of partitions that the founding has asked for.
     pub first_count: u32,

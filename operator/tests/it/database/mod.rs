@@ -73,7 +73,10 @@ impl Database {
         state.end_joins();
         state.end_a_move();
         state.move_off();
-        state.splits_done = state.splits_wanted.min(state.splits_done + 4);
+        state.are_disks_cramped &= state.moves_finished == 0;
+        if !state.are_disks_cramped {
+            state.splits_done = state.splits_wanted.min(state.splits_done + 4);
+        }
     }
 
     /// A write of the operator: it may die before or after it.

@@ -49,3 +49,14 @@ async fn a_small_cluster_whose_number_will_never_grow_is_not_founded_with_one_pa
         assert_eq!(world.database.state().first_count, first_count);
     }
 }
+
+#[tokio::test]
+async fn new_members_make_room_for_splits_that_lack_it() {
+    let mut world = World::new(json!({ "replicas": 3, "partitions": 16 }));
+    world.run_until_ready().await;
+    world.database.state().are_disks_cramped = true;
+    world.edit_spec(|spec| spec["partitions"] = json!(32));
+    assert_stalled(&settle(&mut world).await, &["16 of 32"]);
+    world.scale(5);
+    assert_eq!(world.run_until_ready().await.partitions.unwrap().total, 32);
+}

@@ -92,7 +92,7 @@ fn report(felt: &[Felt], gaps: &[Vec<Gap>]) -> Report {
     report
         .table(&table)
         .goal("median of the longest client wait per kill, in s", AtMost(1.5), middle)
-        .goal(LONGEST_WAIT_GOAL, AtMost(4.0), whole.last().copied())
+        .goal(LONGEST_WAIT_GOAL, AtMost(2.0), whole.last().copied())
         .plot(Plot {
             name: "failover".to_owned(),
             title: "longest client wait per kill, in ascending order".to_owned(),

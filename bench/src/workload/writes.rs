@@ -19,6 +19,8 @@ use crate::table::Table;
 const TITLE: &str = "Writes beside Neo4j";
 const NEO4J: &str = "Neo4j";
 const THREE: &str = "three members";
+const ALL_THREE: &str = "three members, clients on all";
+const SIXTEEN: &str = "three members, 16 partitions";
 const FIVE: &str = "five members";
 /// The statements below contain this number too.
 const USERS: i64 = 20_000;
@@ -54,7 +56,7 @@ const fn load(clients: u16, statements: &'static [(u32, &'static str)]) -> Load 
 struct Database<'a> {
     name: &'static str,
     processes: &'a [Process],
-    /// These are the clients of each of the loads.
+    /// These are the clients of each load that it runs.
     clients: Vec<Arc<Mix>>,
 }
 
@@ -71,8 +73,13 @@ impl<'a> Database<'a> {
                 bolt.rows(statement, "first", first.into()).await?;
             }
         }
+        Self::connect(name, processes, addresses, LOADS.len()).await
+    }
+
+    /// Connects the clients of the first `loads` loads.
+    async fn connect(name: &'static str, processes: &'a [Process], addresses: &[String], loads: usize) -> Result<Self> {
         let mut clients = Vec::new();
-        for (_, load, _) in LOADS {
+        for (_, load, _) in LOADS.into_iter().take(loads) {
             clients.push(Mix::connect(addresses, load).await?);
         }
         Ok(Database {
@@ -106,15 +113,18 @@ pub async fn measure(settings: &Settings) -> Result<Report> {
     }
     let three = Members::start_with_bolt(settings, 3, DEFAULT_PARTITIONS).await?;
     let five = Members::start_with_bolt(settings, 5, DEFAULT_PARTITIONS).await?;
-    for (name, members) in [(THREE, &three), (FIVE, &five)] {
+    let sixteen = Members::start_with_bolt(settings, 3, 16).await?;
+    for (name, members) in [(THREE, &three), (SIXTEEN, &sixteen), (FIVE, &five)] {
         members.wait_until_leaders_rest().await?;
         databases.push(Database::fill(name, &members.processes, &members.writers().await?).await?);
     }
+    let all = Result::<Vec<_>>::from_iter((0..3).map(|number| three.bolt_address(number)))?;
+    databases.push(Database::connect(ALL_THREE, &three.processes, &all, 1).await?);
 
     let mut rates = Table::new(["load", "clients"], &[mix::RATE, "p50 ms", "p99 ms", "CPU µs"]);
     for (position, (name, load, _)) in LOADS.into_iter().enumerate() {
         for _ in 0..settings.rounds {
-            for database in &databases {
+            for database in databases.iter().filter(|database| position < database.clients.len()) {
                 let values = database.clients[position].sample(database.processes, settings).await?;
                 eprintln!("  {name}, {} clients, {}: {values:.1?}", load.clients, database.name);
                 rates.enter(&row(name, database.name), load.clients.into(), values);
@@ -130,10 +140,12 @@ fn row(load: &str, database: &str) -> String {
 
 fn report(settings: &Settings, rates: &Table) -> Report {
     let about = format!(
-        "Neo4j 5.26 Community and two new clusters with the defaults hold 20,000 users with a story and four friendships each. \
+        "Neo4j 5.26 Community and three new clusters hold 20,000 users with a story and four friendships each. Two clusters \
+         have the defaults, and one was founded with 16 partitions. \
          They take turns, after Neo4j has run all loads for {} s. Every statement is a transaction of its own. An import \
          merges 50 new people and 5 shared cities in each statement. In the mix, 90 % of the statements are short reads. The \
-         clients use the members that the routing table names for writes. CPU time is that of all members for one statement. \
+         clients use the members that the routing table names for writes, except in the row that puts them on all members. \
+         CPU time is that of all members for one statement. \
          `bench/src/workload/writes.rs` has the statements.",
         (WARM_UP_SAMPLES * settings.duration).as_secs()
     );
@@ -149,6 +161,18 @@ fn report(settings: &Settings, rates: &Table) -> Report {
             &format!("rate of {whose} on three members ({name}), relative to Neo4j"),
             AtLeast(goal),
             rate(THREE).zip(rate(NEO4J)).map(|(own, other)| own / other),
+        );
+    }
+    let (mix, Load { clients, .. }, _) = LOADS[0];
+    let rate = |database| rates.value(&row(mix, database), clients.into(), mix::RATE);
+    for (database, how) in [
+        (ALL_THREE, "with clients on all members"),
+        (SIXTEEN, "with 16 partitions"),
+    ] {
+        report = report.goal(
+            &format!("rate of the {mix} {how}, relative to Neo4j"),
+            AtLeast(1.0),
+            rate(database).zip(rate(NEO4J)).map(|(own, other)| own / other),
         );
     }
     report

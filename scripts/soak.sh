@@ -37,7 +37,7 @@ ignored_tests() {
 soak_faults() {
   KOTOBA_PROFILE=${KOTOBA_PROFILE:-quick} scripts/build-release.sh bin kotoba
   KOTOBA_BINARY=$PWD/bin/kotoba ignored_tests --test-threads=2 --skip conformance:: --skip cypher::oracle:: --skip large_move:: \
-    --skip the_data_of_a_release_is_made --skip large_transactions_ --skip seeds::
+    --skip scale_out:: --skip the_data_of_a_release_is_made --skip large_transactions_ --skip seeds::
 }
 
 soak_fuzz() {
@@ -74,7 +74,7 @@ soak_regions() {
 # These tests are timed, so they run one after the other.
 soak_large-moves() {
   scripts/build-release.sh bin kotoba
-  KOTOBA_BINARY=$PWD/bin/kotoba ignored_tests --nocapture --test-threads=1 large_move::
+  KOTOBA_BINARY=$PWD/bin/kotoba ignored_tests --nocapture --test-threads=1 large_move:: scale_out::
 }
 
 soak_large-transactions() {

@@ -44,6 +44,8 @@ pub struct ReplicaReconciler {
     pub catalogue: LocalCatalogue,
     pub partitions: LocalPartitions,
     pub serve: ServePartition,
+    /// The size of the file system of the data directory.
+    pub disk_bytes: u64,
     /// Replicas that were rebuilt, each with the time of the report: the catalogue may say for a moment longer that they
     /// have diverged.
     pub rebuilt: Mutex<BTreeSet<(ReplicaId, u64)>>,
@@ -106,8 +108,11 @@ impl ReplicaReconciler {
         complete
     }
 
+    /// A replica's log and the room that is kept for its memtable grow with its weight, so a small disk limits the weight.
     fn weight_of(&self, partition: &Partition) -> usize {
-        self.catalogue.get().layout().weight(partition.id) as usize
+        const DISK_BYTES_PER_WEIGHT: u64 = 600 << 20;
+        let weight = u64::from(self.catalogue.get().layout().weight(partition.id));
+        weight.min(self.disk_bytes / DISK_BYTES_PER_WEIGHT).max(1) as usize
     }
 
     async fn run_replica(&self, partition: &Partition, replica: ReplicaId) -> bool {

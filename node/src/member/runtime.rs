@@ -209,6 +209,7 @@ impl MemberRuntime {
             catalogue: self.catalogue.clone(),
             partitions: self.partitions.clone(),
             serve: self.serve_partition(leader_settings(config, &self.shared_commits)),
+            disk_bytes: self.space.reading().total_bytes,
             rebuilt: Mutex::default(),
             postponed: Mutex::default(),
         };

@@ -8,7 +8,7 @@ use kotoba_cluster::catalogue::driver::Observation;
 use kotoba_proto::v1::GrowthStatus;
 use kotoba_state::ids::PartitionId;
 use kotoba_state::kv::Key;
-use kotoba_state::meta::driver::{check_room_to_double, should_double, why_splits_wait};
+use kotoba_state::meta::driver::{check_room_to_double, is_cramped, should_double, why_splits_wait};
 use kotoba_state::meta::{Catalogue, Command, GrowthCommand, LEVEL_OF_SCALING};
 use kotoba_transaction::{SplitOutcome, Splitter};
 use tokio::sync::Semaphore;
@@ -108,6 +108,11 @@ async fn try_to_carry_out(
         if let Some(steps) = steps {
             steps.acquire().await?.forget();
         }
+        splitter.set_urgent(is_cramped(
+            running.catalogue.get().partition_count(),
+            local.group.file_bytes(),
+            running.space.reading().available_bytes,
+        ));
         if let Some(outcome) = splitter.step().await? {
             break outcome;
         }

@@ -27,13 +27,13 @@ const SOME_WRITES: usize = 150;
 const CHECKPOINTS_WITHIN: Duration = Duration::from_secs(10);
 
 /// A mounted file system, unmounted when it is dropped.
-struct SmallDisk {
+pub struct SmallDisk {
     directory: TempDir,
 }
 
 impl SmallDisk {
     /// None where this user may not mount.
-    fn mount(size: &str) -> Option<Self> {
+    pub fn mount(size: &str) -> Option<Self> {
         let directory = tempfile::tempdir().unwrap();
         let mounted = Self::command("mount", &["-t", "tmpfs", "-o", size, "tmpfs"], directory.path());
         if !mounted {
@@ -48,7 +48,7 @@ impl SmallDisk {
         ended.is_ok_and(|output| output.status.success())
     }
 
-    fn data_dir(&self) -> PathBuf {
+    pub fn data_dir(&self) -> PathBuf {
         self.directory.path().join("data")
     }
 

@@ -177,6 +177,11 @@ impl Group {
         self.inner.state.applied().end().saturating_sub(1)
     }
 
+    /// Returns what the state file took on disk when it was last written.
+    pub fn file_bytes(&self) -> u64 {
+        self.inner.state.file_bytes()
+    }
+
     /// How long a large write should wait before it is proposed, so that this replica's checkpoints keep up.
     pub fn write_delay(&self) -> Duration {
         self.inner.state.write_delay()

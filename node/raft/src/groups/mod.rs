@@ -333,7 +333,7 @@ impl Groups {
 
     /// Returns what the state files of all replicas took on disk when they were last written. It does not ask the file system.
     pub fn data_bytes(&self) -> u64 {
-        self.list().iter().map(|group| group.local().state.file_bytes()).sum()
+        self.list().iter().map(Group::file_bytes).sum()
     }
 
     /// What the log and the running replicas take on disk now. Blocks.

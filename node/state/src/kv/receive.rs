@@ -9,6 +9,7 @@ use super::digest::{StateDigest, digest};
 use super::floors::raise;
 use super::keys::{self, Scalar};
 use super::records;
+use super::span::after;
 use super::versions::{Version, newest, write_one};
 use crate::ids::Timestamp;
 use crate::store::{Read, StoreError, Write};
@@ -76,12 +77,16 @@ pub(super) fn receive(store: &mut dyn Write, page: &SplitPage) -> Result<Receive
     let mut reception = Reception::load(store)?.unwrap_or(Reception::At(Key::new()));
     if matches!(&reception, Reception::At(position) if (&page.from..&page.to).contains(&position)) {
         let mut digest = StateDigest::load(store)?;
+        let are_keys_new = are_keys_new(store, &page.items)?;
+        let mut previous_key = None;
         for item in &page.items {
             match item {
                 Copied::Record(bytes) => records::save(store, &records::parse(bytes)?)?,
                 Copied::Version { key, commit_ts, bytes } => {
                     let version = Version::of_bytes(*commit_ts, bytes)?;
-                    add_version(store, &mut digest, key, &version, &page.parent)?;
+                    let is_first = are_keys_new && previous_key.replace(key) != Some(key);
+                    let known = if is_first { None } else { newest(store, key)? };
+                    add_version(store, &mut digest, key, &version, known, &page.parent)?;
                 }
             }
         }
@@ -95,18 +100,33 @@ pub(super) fn receive(store: &mut dyn Write, page: &SplitPage) -> Result<Receive
     })
 }
 
-/// The versions of a key can arrive in any order, and more than once.
+/// Returns whether the versions are sorted by key, and lie in a range in which the child has none yet.
+///
+/// This holds for most pages. One seek then replaces a lookup for each key.
+fn are_keys_new(store: &dyn Read, items: &[Copied]) -> Result<bool, StoreError> {
+    let copied_keys = Vec::from_iter(items.iter().filter_map(|item| match item {
+        Copied::Version { key, .. } => Some(key),
+        Copied::Record(_) => None,
+    }));
+    let (Some(first), Some(last)) = (copied_keys.first(), copied_keys.last()) else {
+        return Ok(false);
+    };
+    let (from, to) = keys::versions_in(first, &after(last));
+    Ok(copied_keys.is_sorted() && store.scan(&from, &to)?.next().transpose()?.is_none())
+}
+
+/// The versions of a key can arrive in any order, and more than once. `known` is the newest one that the child has.
 fn add_version(
     store: &mut dyn Write,
     digest: &mut StateDigest,
     key: &[u8],
     version: &Version,
+    known: Option<Version>,
     parent: &Inheritance,
 ) -> Result<(), StoreError> {
     if version.commit_ts > parent.version_floor {
         parent.recording.add(store, version.commit_ts, key, &version.op)?;
     }
-    let known = newest(store, key)?;
     match &known {
         Some(known) if known.commit_ts == version.commit_ts => return Ok(()),
         Some(known) if known.commit_ts > version.commit_ts => store.put(&keys::garbage(known.commit_ts, key), &[])?,

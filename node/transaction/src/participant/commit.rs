@@ -58,7 +58,7 @@ impl PartitionLeader {
         kind: PrepareKind,
     ) -> Result<Reply, Failure> {
         self.pause.pass(Held::NewIntents).await;
-        self.admit(holder, &prepare.writes).await?;
+        self.admit(holder, &prepare.head, &prepare.writes).await?;
         self.put_intents(holder, prepare, kind).await.map(Reply::Prepare)
     }
 

@@ -209,15 +209,15 @@ impl PartitionLeader {
             } => self.read(snapshot, reads, max_bytes).await.map(Reply::Read),
             Request::Refresh(refresh) => self.refresh(refresh).await.map(Reply::Refresh),
             Request::OnePhase(one_phase) => {
-                self.admit(None, &one_phase.writes).await?;
+                self.admit(None, &one_phase.head, &one_phase.writes).await?;
                 self.one_phase(None, one_phase).await.map(Reply::OnePhase)
             }
             Request::OnePhaseUnderLocks(holder, one_phase) => {
-                self.admit(Some(holder), &one_phase.writes).await?;
+                self.admit(Some(holder), &one_phase.head, &one_phase.writes).await?;
                 self.one_phase(Some(holder), one_phase).await.map(Reply::OnePhase)
             }
             Request::OnePhaseEventual(one_phase) => {
-                self.admit(None, &one_phase.writes).await?;
+                self.admit(None, &one_phase.head, &one_phase.writes).await?;
                 self.one_phase_eventual(one_phase).await.map(Reply::OnePhase)
             }
             Request::Prepare(prepare) => self.prepare(None, prepare, PrepareKind::Whole).await,
@@ -292,12 +292,22 @@ impl PartitionLeader {
     }
 
     /// Refuses a write that meets a lock or a full disk. Delays a large one while checkpoints are behind, before it takes latches.
-    async fn admit(&self, holder: Option<LockHolder>, writes: &BTreeMap<Key, Op>) -> Result<(), Failure> {
+    async fn admit(
+        &self,
+        holder: Option<LockHolder>,
+        head: &TxnHead,
+        writes: &BTreeMap<Key, Op>,
+    ) -> Result<(), Failure> {
         self.pause.pass(Held::AllWrites).await;
         self.check_locks(holder, writes)?;
         self.admission.admit(self.partition)?;
         if is_large(writes) {
-            let delay = self.group.write_delay();
+            let mut delay = self.group.write_delay();
+            // The delays of the many pieces of a large transaction could add up to more than its lifetime.
+            if !head.is_large() {
+                let bytes = writes.iter().map(|(key, op)| key.len() + op.size_bytes()).sum();
+                delay = delay.max(self.pause.write_delay(bytes));
+            }
             if !delay.is_zero() {
                 sleep(delay).await;
             }

@@ -1,6 +1,10 @@
 //! Holds writes back at a leader while a split ends. Safety does not depend on this, because the entry that ends a parent is
 //! refused if anything was written after the last page. A pause therefore needs no log entry, and ends with its leader.
+//!
+//! An urgent split also slows large writes down. A load would otherwise outrun the copying, and fill the disk so far that the
+//! partition could never be split.
 
+use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::Duration;
 
 use tokio::sync::watch;
@@ -8,6 +12,8 @@ use tokio::time::timeout;
 
 /// No write waits longer, even if the split's own proposal hangs.
 const MAX_WAIT: Duration = Duration::from_secs(2);
+/// One client's large writes are slowed to this rate during an urgent split. A split copies some tens of times as much.
+const SLOWED_BYTES_PER_S: f64 = (256 << 10) as f64;
 
 /// What a pause holds back. Each stage includes the ones before it.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord)]
@@ -20,32 +26,51 @@ pub(super) enum Held {
 }
 
 #[derive(Debug, Default)]
-pub(super) struct Pause(watch::Sender<Held>);
+pub(super) struct Pause {
+    held: watch::Sender<Held>,
+    is_split_urgent: AtomicBool,
+}
 
 /// Ends the pause when it is dropped.
 pub(super) struct Paused<'a>(&'a Pause);
 
 impl Pause {
     pub fn begin(&self) -> Paused<'_> {
-        self.0.send_replace(Held::NewIntents);
+        self.held.send_replace(Held::NewIntents);
         Paused(self)
     }
 
     /// Returns when a write that this stage holds back may go on.
     pub async fn pass(&self, stage: Held) {
-        if *self.0.borrow() >= stage {
-            let mut held = self.0.subscribe();
+        if *self.held.borrow() >= stage {
+            let mut held = self.held.subscribe();
             let _ = Box::pin(timeout(MAX_WAIT, async {
                 held.wait_for(|held| *held < stage).await.is_ok()
             }))
             .await;
         }
     }
+
+    pub fn set_split_urgent(&self, is_urgent: bool) {
+        self.is_split_urgent.store(is_urgent, Ordering::Relaxed);
+    }
+
+    pub fn is_split_urgent(&self) -> bool {
+        self.is_split_urgent.load(Ordering::Relaxed)
+    }
+
+    /// Returns how long a large write of this size should wait for a split.
+    pub fn write_delay(&self, bytes: usize) -> Duration {
+        if !self.is_split_urgent() {
+            return Duration::ZERO;
+        }
+        Duration::from_secs_f64(bytes as f64 / SLOWED_BYTES_PER_S).min(MAX_WAIT)
+    }
 }
 
 impl Paused<'_> {
     pub fn hold(&self, stage: Held) {
-        self.0.0.send_replace(stage);
+        self.0.held.send_replace(stage);
     }
 }
 

@@ -12,7 +12,7 @@ use kotoba_state::kv::{
     self as state, Answer, Command, Copied, Inheritance, Key, Known, LivePair, Received, Reception, SplitAnswer,
     SplitCommand, SplitPage, SplitState, StateDigest, slot_key,
 };
-use kotoba_state::placement::Layout;
+use kotoba_state::placement::{Layout, USUAL_PARTITIONS};
 use kotoba_state::store::{Read as View, StoreError};
 use tokio::time::{Instant, sleep};
 use tracing::{debug, error, warn};
@@ -25,7 +25,7 @@ use crate::routing::home_slot;
 const PAGE_BYTES: usize = 1 << 20;
 /// While clients write, pages are smaller, so that no commit waits long for the disk or the processor.
 const PAGE_BYTES_BESIDE_WRITERS: usize = 128 << 10;
-/// After such a page the copying rests twice as long as the page took, but no longer than this.
+/// The copying rests after such a page, but no longer than this.
 const MAX_REST: Duration = Duration::from_millis(30);
 /// The copying makes way for writers until the parent has applied nothing for this long.
 const WRITERS_ARE_GONE_AFTER: Duration = Duration::from_secs(1);
@@ -93,6 +93,11 @@ impl Splitter {
         self.position.as_ref()
     }
 
+    /// A split is urgent while the disk may soon have no room for it. It then slows large writes down, and makes no way for them.
+    pub fn set_urgent(&self, is_urgent: bool) {
+        self.leader.pause.set_split_urgent(is_urgent && !self.is_to_cancel);
+    }
+
     /// Takes one step. It can be called again after any failure.
     pub fn step(&mut self) -> BoxFuture<'_, Result<Option<SplitOutcome>, Failure>> {
         Box::pin(async move {
@@ -136,12 +141,19 @@ impl Splitter {
         if self.is_caught_up {
             sleep(BETWEEN_PAUSES / 10).await;
         }
-        if !self.makes_way_for_writers() {
+        if self.leader.pause.is_split_urgent() || !self.makes_way_for_writers() {
             return self.send_page(PAGE_BYTES).await;
         }
+        // Few partitions double up to four times in a row while new members wait for their share, so they copy faster.
+        let (page_bytes, rests_per_page) = match self.leader.partitions.layout().generation_count(self.leader.partition)
+        {
+            1 => (2 * PAGE_BYTES_BESIDE_WRITERS, 0.0),
+            2..USUAL_PARTITIONS => (2 * PAGE_BYTES_BESIDE_WRITERS, 0.5),
+            _ => (PAGE_BYTES_BESIDE_WRITERS, 2.0),
+        };
         let began = Instant::now();
-        self.send_page(PAGE_BYTES_BESIDE_WRITERS).await?;
-        sleep(MAX_REST.min(2 * began.elapsed())).await;
+        self.send_page(page_bytes).await?;
+        sleep(MAX_REST.min(began.elapsed().mul_f64(rests_per_page))).await;
         Ok(())
     }
 
@@ -258,6 +270,12 @@ impl Splitter {
             Answer::Split(answer) => Ok(answer),
             other => Err(wrong_answer(&other)),
         }
+    }
+}
+
+impl Drop for Splitter {
+    fn drop(&mut self) {
+        self.set_urgent(false);
     }
 }
 

@@ -28,7 +28,7 @@ pub use read_replicas::{next_read_replica_steps, partitions_in_sync};
 pub use regions::{can_be_lost, follow_leaders};
 pub use removal::{is_drained, next_removal, why_member_waits};
 pub use splits::{
-    DiskUse, Disks, PARTITIONS_PER_MEMBER, check_room_to_double, next_split_step, should_double,
+    DiskUse, Disks, PARTITIONS_PER_MEMBER, check_room_to_double, is_cramped, next_split_step, should_double,
     should_double_for_restore, why_splits_wait,
 };
 pub use upgrade::{Levels, Upgrade, upgrade};

@@ -13,8 +13,10 @@ use crate::placement::{MAX_PARTITIONS, USUAL_PARTITIONS};
 pub const PARTITIONS_PER_MEMBER: u32 = 2;
 /// An automatic number doubles when the mean partition is larger.
 const MAX_MEAN_BYTES: u64 = 8 << 30;
-/// A split needs free space of twice the partition. A small number therefore doubles while there is still this many times as much.
-const MIN_ROOM_IN_PARTITIONS: u64 = 4;
+/// A split needs free space of twice the partition. A single partition is therefore split while there is this many times as much.
+const MIN_ROOM_OF_ONE_PARTITION: u64 = 4;
+/// Several partitions double earlier. Few of them are hardly faster than many, and the graph may grow while they wait for their turns.
+const MIN_ROOM_IN_PARTITIONS: u64 = 8;
 /// The pairs of a backup take about this many times their size in the state files.
 const STORED_BYTES_PER_BYTE: u64 = 2;
 /// An automatic number does not double if a member would then have more replicas.
@@ -68,7 +70,13 @@ pub fn should_double(catalogue: &Catalogue, disks: &Disks) -> bool {
         .sum();
     let is_cramped = well.iter().any(|member| {
         let (disk, replicas) = (disks.get(&member.id), catalogue.replicas_on(member.id) as u64);
-        disk.is_some_and(|disk| replicas > 0 && is_cramped(disk.data_bytes / replicas, disk.available_bytes))
+        disk.filter(|_| replicas > 0).is_some_and(|disk| {
+            is_cramped(
+                catalogue.partition_count(),
+                disk.data_bytes / replicas,
+                disk.available_bytes,
+            )
+        })
     });
     let bytes = bytes.div_ceil(copies.into());
     outgrows(catalogue, catalogue.partition_count(), bytes, is_cramped)
@@ -84,13 +92,22 @@ pub fn should_double_for_restore(catalogue: &Catalogue, bytes: u64, available_by
         catalogue.target_partition_count(),
         bytes.saturating_mul(STORED_BYTES_PER_BYTE),
     );
-    let is_cramped = is_cramped(stored / u64::from(count.max(1)), available_bytes.saturating_sub(stored));
+    let is_cramped = is_cramped(
+        count,
+        stored / u64::from(count.max(1)),
+        available_bytes.saturating_sub(stored),
+    );
     is_empty && outgrows(catalogue, count, bytes, is_cramped)
 }
 
-/// Returns whether a partition will soon be too large to be split on a disk.
-fn is_cramped(partition_bytes: u64, available_bytes: u64) -> bool {
-    partition_bytes > available_bytes / MIN_ROOM_IN_PARTITIONS
+/// Returns whether one of `count` partitions will soon be too large to be split on a disk.
+pub fn is_cramped(count: u32, partition_bytes: u64, available_bytes: u64) -> bool {
+    let min_room = if count == 1 {
+        MIN_ROOM_OF_ONE_PARTITION
+    } else {
+        MIN_ROOM_IN_PARTITIONS
+    };
+    partition_bytes > available_bytes / min_room
 }
 
 /// Applies the rule for an automatic number to `count` partitions that hold `bytes` in one copy.
@@ -120,20 +137,37 @@ pub fn check_room_to_double(catalogue: &Catalogue, disks: &Disks) -> Result<(), 
 
 /// A split needs room for a second copy of a partition, and for the log of that copy.
 fn check_room_to_split(catalogue: &Catalogue, member: MemberId, disk: DiskUse) -> Result<(), String> {
-    let mean_bytes = disk.data_bytes / catalogue.replicas_on(member).max(1) as u64;
+    let replicas = catalogue.replicas_on(member);
     let running = catalogue
         .splits()
         .filter(|(parent, _)| catalogue.replica_on(*parent, member).is_some());
-    let needed = 2 * mean_bytes * (running.count() as u64 + 1);
+    let needed = 2 * largest_partition_bytes(catalogue, member, disk) * (running.count() as u64 + 1);
     if !disk.is_full && disk.available_bytes >= needed {
         return Ok(());
     }
+    // A new member would take a member's only replica whole.
+    let other_remedy = if replicas > 1 { ", or add members" } else { "" };
     Err(format!(
         "the disk of member {member} has no room for a split, which needs {} MiB besides the reserve; {} MiB are free: \
-         enlarge the disks, or add members",
+         enlarge the disks{other_remedy}",
         needed.div_ceil(1 << 20),
         disk.available_bytes >> 20
     ))
+}
+
+/// Estimates a size from the share of the slots. During a doubling, the partitions that are left are twice as large as the others.
+fn largest_partition_bytes(catalogue: &Catalogue, member: MemberId, disk: DiskUse) -> u64 {
+    let layout = catalogue.layout();
+    let held = catalogue
+        .partitions
+        .keys()
+        .filter(|partition| catalogue.replica_on(**partition, member).is_some());
+    let bounds = held.map(|partition| layout.slots_of(*partition));
+    let slots = Vec::from_iter(bounds.map(|(first, last)| u64::from(last - first) + 1));
+    let largest = slots.iter().max();
+    largest.map_or(disk.data_bytes, |largest| {
+        disk.data_bytes / slots.iter().sum::<u64>() * largest
+    })
 }
 
 fn split_to_cancel(catalogue: &Catalogue, disks: &Disks) -> Option<PartitionId> {

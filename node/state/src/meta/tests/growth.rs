@@ -193,7 +193,9 @@ fn few_partitions_double_while_the_disk_still_has_room_for_a_split() {
         should_double(&group.catalogue(), &disks(&group, data_gib * GIB, available_gib * GIB))
     };
     assert!(!doubles(1, 2, 8) && doubles(1, 3, 7));
-    assert!(doubles(2, 5, 5) && !doubles(4, 5, 5));
+    assert!(!doubles(2, 2, 8) && doubles(2, 3, 7));
+    assert!(!doubles(4, 3, 7) && doubles(4, 4, 6));
+    assert!(!doubles(8, 5, 5), "an eighth of the free space is enough");
     assert!(!doubles(1, 5, 5), "there is no room for the split");
     assert!(doubles(8, 16, 5) && !doubles(16, 32, 5));
 }
@@ -204,7 +206,7 @@ fn a_restore_doubles_beforehand_until_its_partitions_can_be_split_later() {
         should_double_for_restore(&automatic(3, partitions).catalogue(), 2 * GIB, available_gib * GIB)
     };
     assert!(!doubles(1, 100));
-    assert_eq!([1, 2, 4].map(|count| doubles(count, 10)), [true, true, false]);
+    assert_eq!([1, 4, 8].map(|count| doubles(count, 10)), [true, true, false]);
     assert!(!doubles(16, 1));
     let for_size = |count| should_double_for_restore(&automatic(3, count).catalogue(), 40 * GIB, 1_000 * GIB);
     assert_eq!([4, 8].map(for_size), [true, false]);

@@ -55,14 +55,13 @@ impl Scrubber {
         // One that is ended before it has read all begins elsewhere the next time.
         let mut turns = Turns::begin_at(rand::random_range(0..usize::MAX));
         loop {
-            let all = self.partitions.all();
-            let replicas: Vec<_> = all.iter().map(|(id, local)| (*id, local.group.replica())).collect();
-            sleep(turns.pause(&replicas, interval)).await;
-            let Some(at) = turns.next(&replicas) else {
+            sleep(turns.pause(&self.replicas(), interval)).await;
+            let replicas = self.replicas();
+            let next = turns.next(&replicas).map(|at| replicas[at].0);
+            let Some((partition, local)) = next.zip(next.and_then(|partition| self.partitions.get(partition))) else {
                 continue;
             };
-            let (partition, local) = all[at].clone();
-            match self.scrub(&local).await {
+            match self.scrub(partition, &local).await {
                 Found::Sound => debug!(%partition, "scrubbed"),
                 Found::Gone => {}
                 Found::Damaged => self.report(partition, &local).await,
@@ -70,13 +69,18 @@ impl Scrubber {
         }
     }
 
-    async fn scrub(&self, local: &LocalPartition) -> Found {
+    /// Returns only ids, because a handle would keep the file of a deleted replica open during a pause of hours.
+    fn replicas(&self) -> Vec<(PartitionId, ReplicaId)> {
+        let all = self.partitions.all().into_iter();
+        all.map(|(id, local)| (id, local.group.replica())).collect()
+    }
+
+    async fn scrub(&self, partition: PartitionId, local: &LocalPartition) -> Found {
         let Ok(view) = local.group.view() else {
             return Found::Gone;
         };
-        match self.agrees(view).await {
-            Ok(true) => Found::Sound,
-            Ok(false) => Found::Damaged,
+        match self.compare_with_digest(partition, view).await {
+            Ok(found) => found,
             Err(reason) => {
                 error!(replica = %local.group.replica(), %reason, "a replica's state cannot be read");
                 Found::Damaged
@@ -84,19 +88,21 @@ impl Scrubber {
         }
     }
 
-    async fn agrees(&self, view: StateView) -> Result<bool, StoreError> {
+    async fn compare_with_digest(&self, partition: PartitionId, view: StateView) -> Result<Found, StoreError> {
         let pause = Duration::from_secs(1).mul_f64(STEP_BYTES as f64 / self.config.scrub_bytes_per_s as f64);
         let mut scan = DigestScan::default();
-        loop {
+        while self.partitions.get(partition).is_some() {
             let of_step = view.clone();
             let step = move || scan.step(&of_step, STEP_BYTES).map(|is_done| (scan, is_done));
             let (read, is_done) = blocking(step).await?;
             scan = read;
             if is_done {
-                return blocking(move || scan.agrees_with(&view)).await;
+                let agrees = blocking(move || scan.agrees_with(&view)).await?;
+                return Ok(if agrees { Found::Sound } else { Found::Damaged });
             }
             sleep(pause).await;
         }
+        Ok(Found::Gone)
     }
 
     async fn report(&self, id: PartitionId, local: &LocalPartition) {

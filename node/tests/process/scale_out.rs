@@ -56,8 +56,10 @@ async fn write(client: &KotobaCluster, longest: &mut Duration) {
 }
 
 /// Returns whether five members hold three copies of 16 partitions, with even numbers of replicas and leaders.
+///
+/// The placement leaves a member alone if it has its share of 9.6 replicas to within a tenth, rounded outwards.
 fn is_even(status: &GetStatusResponse) -> bool {
-    let has_share = |member: &MemberStatus| (9..=10).contains(&member.replicas) && (3..=4).contains(&member.leaders);
+    let has_share = |member: &MemberStatus| (8..=11).contains(&member.replicas) && (3..=4).contains(&member.leaders);
     let is_done = status.members.len() == 5 && status.partitions.len() == 16 && status.moves.is_empty();
     is_done && status.members.iter().all(has_share)
 }
@@ -127,7 +129,8 @@ fn three_members_whose_data_fills_half_of_their_disks_become_five() {
         let data_dirs = Vec::from_iter(disks.iter().map(SmallDisk::data_dir));
         let members = three_members(&data_dirs[..3]).await;
         let begun = Instant::now();
-        load(&members[0].client(), ROWS_PER_GIB / 2).await;
+        // The ballast and the log take the rest of the half.
+        load(&members[0].client(), ROWS_PER_GIB * 46 / 100).await;
         let used = used_share(&data_dirs[0]);
         println!(
             "the load took {:.0?}, and {:.0} % are used",

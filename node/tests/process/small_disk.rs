@@ -9,7 +9,7 @@ use std::time::Duration;
 use futures::future::join_all;
 use kotoba_harness::graph::{create_node, find_nodes, get_nodes, nodes};
 use kotoba_harness::member::Member;
-use kotoba_harness::wait::{becomes, run, until};
+use kotoba_harness::wait::{becomes, ensure, run, until};
 use kotoba_proto::{ClusterError, KotobaCluster, RequestNumber};
 use tempfile::TempDir;
 
@@ -245,5 +245,30 @@ fn a_disk_that_another_process_fills_to_the_last_byte_stops_writes_only_and_only
         all_there(&client, &written).await;
         assert!(member.is_running(), "{}", member.log());
         member.stop().await;
+    });
+}
+
+#[test]
+fn a_partition_that_was_split_gives_its_disk_space_back() {
+    run(async {
+        let data = tempfile::tempdir().unwrap();
+        let member = Member::founded(data.path(), "[log]\nfilter = \"info,kotoba_node::member::scrub=debug\"").await;
+        // After its first round, the scrubber pauses for a day.
+        until("a scrub", || async {
+            ensure(member.log().contains("scrubbed"), || member.log())
+        })
+        .await;
+        member.ask(&["scale", "--partitions", "2", "--wait"]);
+        until(
+            "only the files of the halves and of the meta group to be open",
+            || async {
+                let descriptors = fs::read_dir(format!("/proc/{}/fd", member.pid())).unwrap();
+                let paths = descriptors.filter_map(|descriptor| fs::read_link(descriptor.ok()?.path()).ok());
+                let states = Vec::from_iter(paths.filter(|path| path.to_string_lossy().contains(".redb")));
+                let has_split = member.log().contains("a split ends");
+                ensure(has_split && states.len() == 3, || format!("{states:?}"))
+            },
+        )
+        .await;
     });
 }

@@ -50,8 +50,11 @@ async fn write(client: &KotobaCluster, longest: &mut Duration) {
         turn.tick().await;
         let begun = Instant::now();
         client.execute_operation(create_node("Note", [])).await.unwrap();
-        *longest = begun.elapsed().max(*longest);
-        assert!(*longest <= LONGEST_WAIT, "a write waited for {longest:?}");
+        let waited = begun.elapsed();
+        *longest = waited.max(*longest);
+        if waited > LONGEST_WAIT / 4 {
+            println!("a write waited for {waited:.1?}");
+        }
     }
 }
 
@@ -97,7 +100,8 @@ async fn add_two_members(first: &Member, data_dirs: &[PathBuf]) {
         () = write(&client, &mut longest) => {}
     }
     let took = begun.elapsed();
-    println!("three members became five in {took:.0?}; the longest write took {longest:.0?}");
+    println!("three members became five in {took:.0?}; the longest write took {longest:.1?}");
+    assert!(longest <= LONGEST_WAIT);
 }
 
 fn used_share(directory: &Path) -> f64 {

@@ -10,7 +10,7 @@ use serde::{Deserialize, Serialize};
 
 /// A commit with more keys is described by their slots and kinds.
 const MAX_KEYS_OF_A_COMMIT: usize = 64;
-/// So is a commit that would bring the keys of all commits above this number.
+/// A commit is also described in that way if it would bring the keys of all commits above this number.
 const MAX_KEYS: usize = 512;
 /// This is enough for the id of a node, and for the first 25 bytes of an indexed value.
 const BEGINNING_BYTES: usize = 32;

@@ -291,7 +291,7 @@ impl PartitionLeader {
         Ok(Reply::PartlyResolved)
     }
 
-    /// Refuses a write that meets a lock or a full disk. Delays a large one while checkpoints are behind, before it takes latches.
+    /// Refuses a write that meets a lock or a full disk. A large one waits for checkpoints and urgent splits before it takes latches.
     async fn admit(
         &self,
         holder: Option<LockHolder>,

@@ -10,6 +10,7 @@ mod counters;
 mod damaged;
 mod disk_space;
 mod fatal;
+mod gradual_delete;
 mod group;
 mod groups;
 mod lock;

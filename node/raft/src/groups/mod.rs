@@ -32,6 +32,7 @@ use self::slots::{Claim, Slots};
 use crate::counters::{Counters, Counts};
 use crate::disk_space::DiskSpace;
 use crate::fatal::FatalHook;
+use crate::gradual_delete::delete_directory;
 use crate::group::{Group, Parts, ROOM_BYTES};
 use crate::lock::sync_directory;
 use crate::log::{LogStore, ReplicaLogHandle};
@@ -261,7 +262,7 @@ impl Groups {
             self.inner.log.retire(key).await?;
         }
         let path = self.inner.replica_directory(key);
-        let removed = tokio::task::spawn_blocking(move || remove_directory(&path)).await;
+        let removed = tokio::task::spawn_blocking(move || delete_directory(&path)).await;
         removed
             .map_err(std::io::Error::other)
             .flatten()
@@ -540,11 +541,4 @@ fn file_bytes(path: &Path) -> u64 {
 fn directory_bytes(path: &Path) -> u64 {
     let entries = fs::read_dir(path).into_iter().flatten().flatten();
     entries.map(|entry| file_bytes(&entry.path())).sum()
-}
-
-fn remove_directory(path: &Path) -> std::io::Result<()> {
-    match fs::remove_dir_all(path) {
-        Err(error) if error.kind() != std::io::ErrorKind::NotFound => Err(error),
-        Ok(()) | Err(_) => Ok(()),
-    }
 }

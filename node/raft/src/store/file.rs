@@ -20,6 +20,7 @@ use super::search_cache::CacheBudget;
 use super::sorted::{Content, write_sorted};
 use crate::codec;
 use crate::disk_space::DiskSpace;
+use crate::gradual_delete::delete_file;
 use crate::lock::lock;
 use crate::retrying_file::{FileRetryingNoSpace, Patience};
 use crate::types::{LogId, ReplicaKey, StoredMembership};
@@ -374,12 +375,10 @@ impl Drop for StateFile {
             return;
         }
         let path = self.path();
-        if let Err(error) = fs::remove_file(&path)
-            && error.kind() != std::io::ErrorKind::NotFound
-        {
+        if let Err(error) = delete_file(&path) {
             tracing::warn!(path = %path.display(), %error, "an obsolete state file stays until the next start");
         }
-        // Closing syncs the file and frees its blocks, which may take seconds, and the last reader may be a thread of the runtime.
+        // Closing syncs the file, which may take seconds, and the last reader may be a thread of the runtime.
         self.patience.store(false, Ordering::Relaxed);
         let database = self.database.take();
         // Where no thread can be started the closure is dropped here, which closes the file as well.

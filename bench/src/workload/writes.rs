@@ -27,6 +27,13 @@ const USERS: i64 = 20_000;
 const USERS_PER_BATCH: usize = 250;
 /// Neo4j is warmed up for so many times the length of a sample. Its rate keeps rising for the first 200 s.
 const WARM_UP_SAMPLES: u32 = 44;
+/// The samples of a load that enlarges the graph are so many times as long as others.
+///
+/// An import causes a checkpoint about every 12 s, and runs at a third of its rate meanwhile. A short sample would either miss
+/// the checkpoint or consist of it.
+const LONG_SAMPLE: u32 = 3;
+/// The loads from this position on enlarge the graph with every statement.
+const FIRST_ADDING_LOAD: usize = 3;
 
 const CREATE_USERS: &str = "UNWIND range($first, $first + 249) AS id \
     CREATE (:User {id: id, firstName: 'first' + id, lastName: 'last' + id, age: 18 + id % 50})\
@@ -123,6 +130,11 @@ pub async fn measure(settings: &Settings) -> Result<Report> {
 
     let mut rates = Table::new(["load", "clients"], &[mix::RATE, "p50 ms", "p99 ms", "CPU µs"]);
     for (position, (name, load, _)) in LOADS.into_iter().enumerate() {
+        let length = if position < FIRST_ADDING_LOAD { 1 } else { LONG_SAMPLE };
+        let settings = &Settings {
+            duration: length * settings.duration,
+            ..settings.clone()
+        };
         for _ in 0..settings.rounds {
             for database in databases.iter().filter(|database| position < database.clients.len()) {
                 let values = database.clients[position].sample(database.processes, settings).await?;
@@ -145,9 +157,11 @@ fn report(settings: &Settings, rates: &Table) -> Report {
          They take turns, after Neo4j has run all loads for {} s. Every statement is a transaction of its own. An import \
          merges 50 new people and 5 shared cities in each statement. In the mix, 90 % of the statements are short reads. The \
          clients use the members that the routing table names for writes, except in the row that puts them on all members. \
+         The samples of new relationships and imports last {} s, so that they include checkpoints. \
          CPU time is that of all members for one statement. \
          `bench/src/workload/writes.rs` has the statements.",
-        (WARM_UP_SAMPLES * settings.duration).as_secs()
+        (WARM_UP_SAMPLES * settings.duration).as_secs(),
+        (LONG_SAMPLE * settings.duration).as_secs()
     );
     let mut report = Report::new(TITLE, &about).table(rates);
     for (name, Load { clients, .. }, goal) in LOADS {

@@ -13,6 +13,7 @@ soak_model() {
   model check lastopt
   model mutate
   model split
+  model remote-cache
   model walk lastopt 10
 }
 

@@ -16,6 +16,8 @@ pub enum Part {
     Workload,
     /// Many clients that write to new clusters of three and five members, compared with a warm Neo4j
     Writes,
+    /// Cypher reads and the estimated capacity of a cluster that grows from three members to five and to nine
+    Members,
     /// The statements of `workload` on a graph that is larger than the cache, and a scan on six members
     Large,
     /// Vector and full-text search, compared with Neo4j
@@ -48,7 +50,7 @@ pub enum Part {
     Recovery,
     /// Creates that arrive at a fixed rate
     Open,
-    /// Creates, reads and edges as members, clients, nodes or the graph grow
+    /// Creates, reads and edges as clients, nodes or the graph grow
     Growth,
     /// `kotoba load` of a large file
     Load,
@@ -66,9 +68,10 @@ pub enum Part {
 
 impl Part {
     /// The page has its sections in this order.
-    pub const ALL: [Part; 25] = [
+    pub const ALL: [Part; 26] = [
         Part::Workload,
         Part::Writes,
+        Part::Members,
         Part::Large,
         Part::Search,
         Part::Cypher,
@@ -117,6 +120,7 @@ impl Part {
             Part::Tls => tls::measure(settings).await,
             Part::Workload => workload::measure(settings).await,
             Part::Writes => workload::writes::measure(settings).await,
+            Part::Members => workload::members::measure(settings).await,
             Part::Large => workload::large::measure(settings).await,
             Part::Search => search::measure(settings).await,
             Part::Writers => writers::measure(settings).await,

@@ -3,7 +3,6 @@
 mod clients;
 mod degree;
 mod entities;
-mod members;
 mod values;
 
 use std::sync::Arc;
@@ -46,7 +45,6 @@ pub async fn measure(settings: &Settings) -> Result<Report> {
         cluster has three members and 16 partitions unless stated otherwise. CPU time is given per \
         operation.";
     let mut report = Report::new("Growth", about);
-    report = members::measure(settings).await?.onto(report);
     report = clients::measure(settings).await?.onto(report);
     report = values::measure(settings).await?.onto(report);
     report = entities::measure(settings).await?.onto(report);

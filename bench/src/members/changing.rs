@@ -10,10 +10,12 @@ use tokio::process::Command;
 use tokio::time::{Duration, sleep};
 
 use super::{ASK_EVERY, ASK_WHETHER_WELL_EVERY, Members, Ports, READY_LIMIT};
+use crate::process::free_ports;
 
 /// No leader has changed for so long: one is left alone for 3 s before it may be asked to hand over again, and the driver
 /// looks every half second.
 const LEADERS_REST: Duration = Duration::from_secs(5);
+const GROWTH_LIMIT: Duration = Duration::from_secs(600);
 
 impl Members {
     /// Starts a new member that asks the others to take it, and waits until it belongs to them. It holds no replica yet.
@@ -36,6 +38,30 @@ impl Members {
             );
             sleep(ASK_WHETHER_WELL_EVERY).await;
         }
+    }
+
+    /// Adds members with Bolt ports, and waits until the cluster has split its partitions and spread them over all members.
+    pub async fn grow_to(&mut self, count: usize, delay: Duration) -> Result<()> {
+        while self.ports.len() < count {
+            let [bolt] = free_ports()?;
+            let ports = Ports {
+                bolt: Some(bolt),
+                ..Ports::free(delay)?
+            };
+            self.join(ports).await?;
+        }
+        let begin = Instant::now();
+        let partitions = (2 * count).next_power_of_two();
+        while self.status().await?.partitions.len() < partitions {
+            ensure!(
+                begin.elapsed() < GROWTH_LIMIT,
+                "the cluster does not reach {partitions} partitions"
+            );
+            sleep(ASK_WHETHER_WELL_EVERY).await;
+        }
+        self.balance().await?;
+        self.wait_until_well().await?;
+        self.wait_until_leaders_rest().await.map(drop)
     }
 
     /// Moves replicas to where they belong, until none is left to be moved.

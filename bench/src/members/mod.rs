@@ -233,6 +233,10 @@ impl Members {
             .context("the member has no Bolt port")
     }
 
+    pub fn bolt_addresses(&self) -> Result<Vec<String>> {
+        (0..self.ports.len()).map(|number| self.bolt_address(number)).collect()
+    }
+
     /// Of their client ports.
     pub fn addresses(&self) -> Vec<String> {
         self.ports.iter().map(|ports| local(ports.client)).collect()

@@ -1,7 +1,7 @@
 //! Many clients that read and write the social graph.
 
 use std::sync::Arc;
-use std::sync::atomic::{AtomicI64, Ordering};
+use std::sync::atomic::{AtomicI64, AtomicU64, Ordering};
 
 use anyhow::{Result, ensure};
 use kotoba_drive::Work;
@@ -27,6 +27,12 @@ pub const SET: &str = "MATCH (u:User {id: $user}) SET u.visits = coalesce(u.visi
 pub const MIX: Load = Load {
     clients: CLIENTS,
     statements: &STATEMENTS,
+};
+
+/// These are the reads of [`MIX`], in about the same proportions.
+pub const SHORT_READS: Load = Load {
+    clients: CLIENTS,
+    statements: &[(45, STATEMENTS[0].1), (33, STATEMENTS[1].1), (22, STATEMENTS[2].1)],
 };
 
 /// What clients send. `$user` is a random user, and `$batch` is a number that no earlier statement had.
@@ -60,6 +66,7 @@ pub struct Mix {
     /// Each connection comes with its address.
     connections: Vec<(String, Mutex<Bolt>)>,
     users: i64,
+    sent: AtomicU64,
 }
 
 static NEXT_BATCH: AtomicI64 = AtomicI64::new(0);
@@ -80,6 +87,7 @@ impl Mix {
             load,
             connections,
             users: users.unwrap_or_default(),
+            sent: AtomicU64::new(0),
         }))
     }
 
@@ -92,6 +100,20 @@ impl Mix {
             sample.errors
         );
         Ok([sample.per_s, sample.p50_ms, sample.p99_ms, sample.cpu_us])
+    }
+
+    /// Returns the statements for each second of the busiest member's processor time, and the values of [`Mix::sample`].
+    pub async fn capacity(self: &Arc<Self>, processes: &[Process], settings: &Settings) -> Result<(f64, [f64; 4])> {
+        let times = || Result::<Vec<_>>::from_iter(processes.iter().map(Process::cpu));
+        let (before, sent) = (times()?, self.sent.load(Ordering::Relaxed));
+        let values = self.sample(processes, settings).await?;
+        let busiest = times()?
+            .into_iter()
+            .zip(before)
+            .map(|(after, before)| after - before)
+            .max();
+        let statements = self.sent.load(Ordering::Relaxed) - sent;
+        Ok((statements as f64 / busiest.unwrap_or_default().as_secs_f64(), values))
     }
 }
 
@@ -116,6 +138,7 @@ impl Work for Mix {
             true => ("batch", NEXT_BATCH.fetch_add(1, Ordering::Relaxed)),
             false => ("user", user),
         };
+        self.sent.fetch_add(1, Ordering::Relaxed);
         let (address, connection) = &self.connections[client];
         let mut connection = connection.lock().await;
         for _ in 0..ATTEMPTS {

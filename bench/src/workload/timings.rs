@@ -1,6 +1,7 @@
 //! Sums up the times that `measure.py` prints.
 
 use std::collections::BTreeMap;
+use std::ops::Range;
 
 use anyhow::Result;
 
@@ -53,6 +54,19 @@ impl Timings {
 
     fn time(&self, class: &str, database: usize) -> f64 {
         geometric_mean(self.0[class].values().map(|statement| statement.time(database)))
+    }
+
+    /// Returns each class with the number of its statements.
+    pub fn class_sizes(&self) -> impl Iterator<Item = (&str, u64)> {
+        self.0
+            .iter()
+            .map(|(class, statements)| (class.as_str(), statements.len() as u64))
+    }
+
+    /// Returns the time of a class for a client that uses these databases equally often.
+    pub fn mean_time(&self, class: &str, databases: Range<usize>) -> f64 {
+        let total = |statement: &Statement| databases.clone().map(|database| statement.time(database)).sum::<f64>();
+        geometric_mean(self.0[class].values().map(total)) / databases.len() as f64
     }
 
     fn ratio(&self, class: &str, database: usize) -> f64 {

@@ -41,7 +41,7 @@ const CREATE_USERS: &str = "UNWIND range($first, $first + 249) AS id \
 const CREATE_FRIENDS: &str = "UNWIND range($first, $first + 249) AS id UNWIND range(1, 4) AS since \
     MATCH (u:User {id: id}), (v:User {id: (id * 7919 + since * 104729) % 20000}) CREATE (u)-[:FRIEND {since: since}]->(v)";
 const RELATE: &str = "MATCH (u:User {id: $user}), (v:User {id: ($user * 7919 + 1) % 20000}) CREATE (u)-[:LIKES]->(v)";
-const IMPORT: &str = "UNWIND range(0, 49) AS row WITH 50 * $batch + row AS id, row / 10 AS city \
+pub const IMPORT: &str = "UNWIND range(0, 49) AS row WITH 50 * $batch + row AS id, row / 10 AS city \
     MERGE (p:Person {id: id}) MERGE (c:City {id: city}) MERGE (p)-[:IN]->(c)";
 const IMPORT_WITH_SET: &str = "UNWIND range(0, 49) AS row WITH 50 * $batch + row AS id, row / 10 AS city \
     MERGE (p:Person {id: id}) MERGE (c:City {id: city}) MERGE (p)-[:IN]->(c) SET c.last = id";
@@ -56,7 +56,7 @@ const LOADS: [(&str, Load, f64); 6] = [
     ("import with SET", load(8, &[(100, IMPORT_WITH_SET)]), 1.0),
 ];
 
-const fn load(clients: u16, statements: &'static [(u32, &'static str)]) -> Load {
+pub const fn load(clients: u16, statements: &'static [(u32, &'static str)]) -> Load {
     Load { clients, statements }
 }
 

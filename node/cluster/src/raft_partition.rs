@@ -7,7 +7,7 @@ use kotoba_raft::{BarrierError, Group, ProposeError, Proposed};
 use kotoba_state::ids::MemberId;
 use kotoba_state::machine::Leadership;
 use kotoba_state::store::Read;
-use kotoba_transaction::{GroupError, PartitionGroup};
+use kotoba_transaction::{GroupError, PartitionGroup, ViewWithJournal};
 use tokio::sync::{oneshot, watch};
 
 /// The local replica of a partition.
@@ -53,6 +53,12 @@ impl PartitionGroup for RaftPartition {
             Ok(view) => Ok(Box::new(view)),
             Err(error) => Err(GroupError::State(format!("{error:?}"))),
         }
+    }
+
+    fn view_with_journal(&self) -> Result<ViewWithJournal, GroupError> {
+        let view = self.0.view().map_err(|error| GroupError::State(format!("{error:?}")))?;
+        let journal = view.journal();
+        Ok((Box::new(view), Some(journal)))
     }
 
     fn leadership(&self) -> Leadership {

@@ -14,7 +14,7 @@ use serde::{Deserialize, Serialize};
 use crate::cell::{Cell, EdgeCell};
 use crate::datum::{Datum, Edge, Map, Path};
 use crate::description::{Description, Work};
-use crate::plan::{Liveness, Operator, Plan, Source};
+use crate::plan::{Analysis, Liveness, Operator, Plan, Source};
 use crate::syntax::tree::Mode;
 
 /// Where the partitions are, as seen from the member that plans a statement. By default no plan gets a fragment.
@@ -25,6 +25,8 @@ pub struct Placement {
     pub elsewhere: usize,
     /// The number of fragments that this member can run at the same time.
     pub threads: usize,
+    /// Whether this member caches what it reads of the partitions that are elsewhere.
+    pub caches_remote: bool,
 }
 
 #[derive(Debug)]
@@ -66,6 +68,8 @@ impl Fragment {
         let digest = blake3::hash(format!("{operators:?}{outputs:?}{:?}", whole.parameters).as_bytes());
         let plan = Plan {
             liveness: Liveness::of(&operators, &outputs, whole.columns),
+            // The scan itself reads only one partition.
+            reads_widely: operators[1..].to_vec().has_operator(Operator::reads_widely),
             operators,
             outputs,
             parameters: whole.parameters.clone(),
@@ -76,7 +80,6 @@ impl Fragment {
             command: None,
             mentions: Vec::new(),
             fragment: None,
-            reads_widely: false,
             ..*whole
         };
         (whole.mode != Mode::Explain).then(|| Fragment {

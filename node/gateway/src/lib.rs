@@ -32,7 +32,7 @@ use kotoba_cluster::catalogue::sequences::Sequences;
 use kotoba_cypher::Neighbourhoods;
 use kotoba_graph::value::Properties;
 use kotoba_import::Sources;
-use kotoba_transaction::{ClosedSnapshots, Coordinator, Outcomes};
+use kotoba_transaction::{ClosedSnapshots, Coordinator, Outcomes, RemoteCaches};
 pub use operations::{Numbered, OperationError, OperationRequest};
 pub use queries::{PARTS_IN_FLIGHT, Part, QueryError, QueryLimits, QueryRequest, RowBatch};
 pub use refusal::kind_of_refusal;
@@ -107,6 +107,10 @@ impl Gateway {
     /// How the transactions of this member's clients ended.
     pub fn outcomes(&self) -> &Outcomes {
         self.coordinator.outcomes()
+    }
+
+    pub fn remote_caches(&self) -> &RemoteCaches {
+        self.coordinator.remote_caches()
     }
 
     /// Whether transactions of several partitions share commits at the moment, so that others do best to come here, too.

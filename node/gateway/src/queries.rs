@@ -54,6 +54,8 @@ pub struct QueryLimits {
     pub slow: Option<Duration>,
     /// The rules that the optimizer applies to Cypher statements.
     pub rules: kotoba_cypher::Rules,
+    /// Whether Cypher statements cache what they read of partitions that have no copy on their member.
+    pub remote_cache: bool,
 }
 
 impl Default for QueryLimits {
@@ -63,6 +65,7 @@ impl Default for QueryLimits {
             memory_bytes: 64 << 20,
             is_memory_fixed: false,
             rules: kotoba_cypher::Rules::default(),
+            remote_cache: true,
             slow: Some(Duration::from_secs(1)),
         }
     }

@@ -1,6 +1,6 @@
-//! Reads that a member answers at once from its own replicas, and the packed forms in which it caches their answers.
+//! Reads that a member answers at once from its replicas and caches, and the packed forms in which it caches their answers.
 //!
-//! The forms exist only in memory, so they are no format.
+//! Members send these forms to each other from format level 3 on. They are never stored.
 
 use std::ops::Range;
 use std::sync::Arc;
@@ -44,7 +44,10 @@ pub trait LocalGraph: Send {
     /// Returns true if the key is known to exist.
     fn has_key(&mut self, key: &[u8]) -> bool;
 
-    /// Returns whether reads in this slot can have an answer.
+    /// Returns whether the last read had no answer, and the statement's next round will fetch one from another member.
+    fn is_fetching(&self) -> bool;
+
+    /// Returns whether reads in this slot can have an answer without a round.
     fn has_slot(&mut self, slot: Slot) -> bool;
 
     /// Returns false once the cache has had no room for what this reader has loaded.
@@ -53,7 +56,7 @@ pub trait LocalGraph: Send {
     /// Returns about how many keys were read from the store since the last call. A cache hit reads none.
     fn take_loaded_keys(&mut self) -> usize;
 
-    /// Tells that an ordinary read has ended. More replicas may be readable now.
+    /// Tells that a round has ended. More replicas and caches may be readable now.
     fn retry_replicas(&mut self);
 }
 
@@ -95,8 +98,7 @@ fn number_at(bytes: &[u8], at: usize) -> usize {
 /// Returns what follows the prefix of a key, if that is exactly so many ids.
 fn ids_of(key: &[u8], prefix_bytes: usize, count: usize) -> Option<&[u8]> {
     let ids = key.get(prefix_bytes..).filter(|ids| ids.len() == count * ID_BYTES)?;
-    let is_id = |id: &[u8; ID_BYTES]| EntityId::from_number(u64::from_be_bytes(*id)).is_some();
-    ids.as_chunks().0.iter().all(is_id).then_some(ids)
+    Ids::is_well_formed(ids).then_some(ids)
 }
 
 impl Ids {
@@ -107,6 +109,13 @@ impl Ids {
             bytes.extend_from_slice(ids_of(key, prefix.len(), 1)?);
         }
         Some(Ids(bytes.into()))
+    }
+
+    /// Checks bytes that another member has sent.
+    pub fn is_well_formed(bytes: &[u8]) -> bool {
+        let is_id = |id: &[u8; ID_BYTES]| EntityId::from_number(u64::from_be_bytes(*id)).is_some();
+        let (ids, rest) = bytes.as_chunks();
+        rest.is_empty() && ids.iter().all(is_id)
     }
 
     pub fn iter(&self) -> impl ExactSizeIterator<Item = EntityId> {
@@ -132,6 +141,31 @@ impl Halves {
             pairs.iter().for_each(|(_, record)| bytes.extend_from_slice(record));
         }
         Some(Halves(bytes.into()))
+    }
+
+    /// Checks bytes that another member has sent.
+    pub fn is_well_formed(bytes: &[u8]) -> bool {
+        let Some((header, body)) = bytes.split_at_checked(HEADER_BYTES) else {
+            return false;
+        };
+        let count = number_at(header, 0);
+        let Some((keys, rest)) = body.split_at_checked(count * HALF_BYTES) else {
+            return false;
+        };
+        let are_records_in_order = || {
+            let offsets = (0..=count).map(|position| number_at(rest, position * OFFSET_BYTES));
+            rest.len() >= (count + 1) * OFFSET_BYTES && offsets.chain([bytes.len()]).is_sorted()
+        };
+        Ids::is_well_formed(keys) && (header[HEADER_BYTES - 1] == 0 || are_records_in_order())
+    }
+
+    pub fn without_records(self) -> Self {
+        if !self.has_records() {
+            return self;
+        }
+        let mut bytes = self.0[..HEADER_BYTES + self.len() * HALF_BYTES].to_vec();
+        bytes[HEADER_BYTES - 1] = 0;
+        Halves(bytes.into())
     }
 
     pub fn len(&self) -> usize {
@@ -202,5 +236,11 @@ mod tests {
         let without_records = Halves::pack(&prefix, &pairs, false).unwrap();
         assert_eq!(without_records.record(id(4), id(3)), None);
         assert!(Halves::pack(&prefix[1..], &pairs, false).is_none());
+
+        assert_eq!(halves.clone().without_records().0, without_records.0);
+        for whole in [halves.0, without_records.0] {
+            assert!(Halves::is_well_formed(&whole));
+            assert!((0..whole.len()).all(|length| !Halves::is_well_formed(&whole[..length])));
+        }
     }
 }

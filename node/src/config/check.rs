@@ -262,6 +262,7 @@ impl QuerySettings {
         Ok(QueryLimits {
             max_rows: self.max_rows.unwrap_or(default.max_rows),
             is_memory_fixed: memory.is_some(),
+            remote_cache: self.remote_cache.unwrap_or(default.remote_cache),
             rules: kotoba_cypher::Rules::without(self.disabled_rules.as_deref().unwrap_or_default())
                 .map_err(|problem| Impossible::new("queries.disabled_rules", format!("is invalid: {problem}")))?,
             slow: self

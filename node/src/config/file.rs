@@ -404,6 +404,15 @@ pub struct QuerySettings {
         env = "KOTOBA_LEASE_READS"
     )]
     pub lease_reads: Option<bool>,
+    /// Cache the nodes and relationships that Cypher statements read from partitions without a copy on this member. They
+    /// share the memory of storage.state_cache_mib. No read becomes stale by this
+    #[arg(
+        id = "queries.remote_cache",
+        long = "remote-cache",
+        value_name = "BOOL",
+        env = "KOTOBA_REMOTE_CACHE"
+    )]
+    pub remote_cache: Option<bool>,
 }
 
 #[derive(Clone, Debug, Default, PartialEq, Args, Deserialize, Serialize)]

@@ -221,6 +221,7 @@ impl Config {
                     Some(0)
                 },
                 lease_reads: Some(self.raft.lease_reads),
+                remote_cache: Some(self.queries.remote_cache),
             },
             import: ImportSettings {
                 dir: Some(

@@ -361,7 +361,14 @@ impl MemberRuntime {
             self.router.under_way.clone(),
             self.clock.clone(),
         )
-        .with_shared_commits(self.shared_commits.clone());
+        .with_shared_commits(self.shared_commits.clone())
+        .with_remote_caches(
+            process
+                .config
+                .queries
+                .remote_cache
+                .then(|| self.groups.node_cache_budget()),
+        );
         let gateway = Gateway::new(
             coordinator,
             ClosedSnapshots::new(self.timestamps.clone(), self.router.clone()),

@@ -83,6 +83,7 @@ impl Metrics {
         cluster::register(registry, running);
         if let Some(gateway) = running.gateway() {
             gateway.outcomes().register(registry);
+            gateway.remote_caches().register(registry);
         }
     }
 

@@ -51,6 +51,17 @@ class Faults:
             founding.result()
         cluster.wait_until_healthy()
 
+    def outnumber_copies(self) -> None:
+        """Adds two members, so that each member reads some partitions through its cache of remote partitions.
+
+        The first one has the smallest cache that can be set, and so its journals hold only a few keys.
+        """
+        cluster = self._cluster
+        for flags in (["--state-cache-mib", "1"], []):
+            cluster.start_member(peers=cluster.members, flags=flags)
+            cluster.wait_until_healthy()
+        until("the end of the rebalance", lambda: cluster.succeeds("rebalance", "--wait"))
+
     def _kill(self) -> None:
         self._restart("kill", [self._choose_victim()], OUTAGES_S)
 

@@ -39,6 +39,7 @@ class Trial:
         self._name = f"cluster {number} of {options.clusters}"
         self._folder = folder
         self._fails_over = number % 2 == 1
+        self._has_five_members = number % 3 != 1
         self._random = Random(f"{options.seed} {number}")
         self._share = -(-options.transactions // options.clusters)
         self._workloads = new_workloads()
@@ -68,6 +69,8 @@ class Trial:
         faults = RegionFaults(network, cluster, self.history, random) if network else Faults(cluster, self.history, random)
         schema = Schema(cluster, self.history, Random(self._random.getrandbits(64)))
         faults.found()
+        if isinstance(faults, Faults) and self._has_five_members:
+            faults.outnumber_copies()
         schema.create([text for workload in self._workloads for text in workload.setup])
         if network:
             self._run_workloads(cluster, faults, schema, None)

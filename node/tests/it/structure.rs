@@ -8,7 +8,7 @@ use std::process::Command;
 use serde::Deserialize;
 
 /// Each crate, without `kotoba-`, and those of ours that it uses. docs/architecture.md draws the same.
-const ARROWS: [(&str, &[&str]); 26] = [
+const ARROWS: [(&str, &[&str]); 27] = [
     ("testing", &[]),
     ("simulator", &["testing"]),
     ("conformance", &["cypher", "graph", "testing"]),
@@ -35,15 +35,19 @@ const ARROWS: [(&str, &[&str]); 26] = [
     ("proto", &["temporal", "tls"]),
     ("graph", &["temporal"]),
     ("state", &[]),
+    ("cache", &["state"]),
     ("drive", &[]),
     ("import", &["tls"]),
     ("search", &["graph"]),
     ("cypher", &["graph", "search", "temporal"]),
     ("bolt", &["graph"]),
     ("wire", &["graph", "proto"]),
-    ("raft", &["proto", "state", "tls"]),
-    ("transaction", &["graph", "search", "state"]),
-    ("cluster", &["graph", "proto", "raft", "state", "tls", "transaction"]),
+    ("raft", &["cache", "proto", "state", "tls"]),
+    ("transaction", &["cache", "graph", "search", "state"]),
+    (
+        "cluster",
+        &["cache", "graph", "proto", "raft", "state", "tls", "transaction"],
+    ),
     (
         "gateway",
         &["cluster", "cypher", "graph", "import", "proto", "state", "transaction"],

@@ -48,7 +48,7 @@ impl Scenario {
             duration: Duration::from_secs(60),
             kept_entries: *[5, 30, 1_000].choose(random).unwrap(),
             checkpoint_age: Duration::from_millis(*[100, 1_000, 5_000].choose(random).unwrap()),
-            state_cache_bytes: *[64 << 10, 32 << 20].choose(random).unwrap(),
+            state_cache_bytes: *[64 << 10, 1 << 20, 32 << 20].choose(random).unwrap(),
             gathers_leaders: random.random(),
         }
     }

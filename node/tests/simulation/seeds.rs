@@ -54,12 +54,14 @@ fn new_seeds_pass() {
 #[test]
 #[ignore = "needs a build with planted-faults.patch: make soak runs it"]
 fn planted_faults_are_found() {
-    const FAULTS: [&str; 5] = [
+    const FAULTS: [&str; 7] = [
         "log-sync",
         "checkpoint-wait",
         "current-sync",
         "read-validation",
         "split-intents",
+        "dropped-invalidation",
+        "late-extract",
     ];
     const MAX_SEEDS: u64 = 200;
     let Some(simulation) = Simulation::of_this_test(|seed| Scenario::of_seed(seed).run()) else {

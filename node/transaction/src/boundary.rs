@@ -5,6 +5,7 @@ use std::time::Duration;
 
 use async_trait::async_trait;
 use futures::future::join_all;
+use kotoba_cache::{JournalView, Position};
 use kotoba_state::ids::{MemberId, PartitionId, Timestamp};
 use kotoba_state::kv::TxnId;
 use kotoba_state::machine::Leadership;
@@ -13,7 +14,7 @@ use kotoba_state::store::Read;
 use tokio::sync::{oneshot, watch};
 
 use crate::message::{Failure, Reply, Request};
-use crate::participant::{PartitionLeader, ReadIndex};
+use crate::participant::{IndexAnswer, PartitionLeader};
 
 /// Why a group did not do what was asked.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
@@ -31,6 +32,8 @@ pub enum GroupError {
     #[error("the state of the partition cannot be read: {0}")]
     State(String),
 }
+
+pub type ViewWithJournal = (Box<dyn Read + Send + Sync>, Option<JournalView>);
 
 /// The replica of a partition, as the transaction layer sees it.
 #[async_trait]
@@ -55,6 +58,10 @@ pub trait PartitionGroup: Send + Sync + 'static {
     }
     /// Pins the state as of the last applied entry.
     fn view(&self) -> Result<Box<dyn Read + Send + Sync>, GroupError>;
+    /// Does the same as `view`, and adds the journal up to that view. Without a journal, no other member caches the partition.
+    fn view_with_journal(&self) -> Result<ViewWithJournal, GroupError> {
+        Ok((self.view()?, None))
+    }
     fn leadership(&self) -> Leadership;
     fn watch_leadership(&self) -> watch::Receiver<Leadership>;
 }
@@ -123,6 +130,14 @@ pub enum CoordinatorStatus {
     },
 }
 
+/// Asks for the read index of one partition.
+#[derive(Clone, Copy, Debug)]
+pub struct IndexRequest {
+    pub partition: PartitionId,
+    /// This is set if the member has a cache of the partition instead of a replica.
+    pub position: Option<Position>,
+}
+
 /// The way to the leaders of all partitions.
 #[async_trait]
 pub trait Partitions: Send + Sync + 'static {
@@ -164,8 +179,12 @@ pub trait Partitions: Send + Sync + 'static {
         None
     }
     /// Asks the leaders of these partitions for their read indexes. An entry is none if a leader gives no index.
-    async fn read_indexes(&self, _at_least: Timestamp, partitions: &[PartitionId]) -> Vec<Option<ReadIndex>> {
-        vec![None; partitions.len()]
+    async fn read_indexes(&self, _at_least: Timestamp, requests: &[IndexRequest]) -> Vec<Option<IndexAnswer>> {
+        vec![None; requests.len()]
+    }
+    /// Returns the member that leads a partition, as far as this one knows.
+    fn known_leader(&self, _partition: PartitionId) -> Option<MemberId> {
+        None
     }
     /// Returns the format level of the cluster, as far as this member knows.
     fn format_level(&self) -> u32 {

@@ -20,13 +20,16 @@ pub mod routing;
 mod view;
 
 pub use active::ActiveTransactions;
-pub use boundary::{Admission, CallError, CoordinatorStatus, GroupError, PartitionGroup, Partitions, Timestamps};
+pub use boundary::{
+    Admission, CallError, CoordinatorStatus, GroupError, IndexRequest, PartitionGroup, Partitions, Timestamps,
+    ViewWithJournal,
+};
 pub use closed::{CLOSE_INTERVAL, ClosedSnapshot, ClosedSnapshots};
 pub use coordinator::outcomes::Outcomes;
 pub use coordinator::{
-    CommitError, Coordinator, Durability, LocalViews, MAX_TRANSACTION_BYTES, ReadError, ReadFrom, StepAnswers,
-    Transaction, Writes,
+    CommitError, Coordinator, Durability, Fetched, LocalViews, MAX_TRANSACTION_BYTES, ReadError, ReadFrom,
+    RemoteCaches, StepAnswers, Transaction, Writes,
 };
 pub use latch::{LatchError, LatchedKeys, Latches};
 pub use message::{Failure, Newest, Reply, Request, Response};
-pub use participant::{LeaderSettings, PartitionLeader, ReadIndex, SplitOutcome, Splitter};
+pub use participant::{IndexAnswer, Invalidation, LeaderSettings, PartitionLeader, ReadIndex, SplitOutcome, Splitter};

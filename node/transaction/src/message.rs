@@ -15,6 +15,7 @@ use serde::de::DeserializeOwned;
 use serde::{Deserialize, Serialize};
 
 use crate::lock::{LockHolder, LockReply, LockRequest, Renewal};
+use crate::view::fetch::{Extracts, Fetch};
 
 /// Of requests and responses; members of one cluster may run two versions for the time of an upgrade.
 const FORMAT: u8 = 6;
@@ -124,6 +125,8 @@ pub enum Request {
     /// A parent's leader sends this and the next request to its children.
     Receive(SplitPage),
     Open(Inheritance),
+    /// Asks for extracts of the newest versions. This needs format level 3.
+    Fetch(Fetch),
 }
 
 /// Whether what was read still holds at a later timestamp.
@@ -243,6 +246,7 @@ pub enum Reply {
     Floor(Timestamp),
     Received(Received),
     Opened,
+    Extracts(Extracts),
 }
 
 /// What was read is now.

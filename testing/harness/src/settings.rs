@@ -25,6 +25,7 @@ pub struct Pace {
     pub integrity: IntegrityConfig,
     pub mark_every: Duration,
     pub state_cache_bytes: usize,
+    pub remote_cache: bool,
     /// The members serve clients and Bolt on the default ports.
     pub has_usual_ports: bool,
     /// Each member has a folder of its name in that of the certificates.
@@ -50,6 +51,7 @@ impl Default for Pace {
             integrity: IntegrityConfig::default(),
             mark_every: MARK_EVERY,
             state_cache_bytes: 32 << 20,
+            remote_cache: true,
             has_usual_ports: false,
             security: SecurityConfig::default(),
             sources: Sources::default(),
@@ -116,6 +118,7 @@ impl Pace {
             link_filter: Some(links.clone()),
             ..defaults
         };
+        config.queries.remote_cache = self.remote_cache;
         if !self.has_default_timers {
             self.shorten_timers(&mut config);
         }

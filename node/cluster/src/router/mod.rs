@@ -26,7 +26,8 @@ use kotoba_state::kv::TxnId;
 use kotoba_state::meta::ReplicaRole;
 use kotoba_state::placement::Layout;
 use kotoba_transaction::{
-    ActiveTransactions, CallError, CoordinatorStatus, Failure, Partitions, ReadIndex, Reply, Request, Response, message,
+    ActiveTransactions, CallError, CoordinatorStatus, Failure, IndexAnswer, IndexRequest, Partitions, Reply, Request,
+    Response, message,
 };
 use tokio::time::Instant;
 
@@ -303,8 +304,12 @@ impl Partitions for Router {
         Some(self.local.get(partition)?.leader)
     }
 
-    async fn read_indexes(&self, at_least: Timestamp, partitions: &[PartitionId]) -> Vec<Option<ReadIndex>> {
-        self.ask_indexes(at_least, partitions).await
+    async fn read_indexes(&self, at_least: Timestamp, requests: &[IndexRequest]) -> Vec<Option<IndexAnswer>> {
+        self.ask_indexes(at_least, requests).await
+    }
+
+    fn known_leader(&self, partition: PartitionId) -> Option<MemberId> {
+        Router::known_leader(self, partition)
     }
 
     async fn ask_coordinator(&self, txn: TxnId) -> CoordinatorStatus {
@@ -355,6 +360,7 @@ fn may_be_done_twice(request: &Request) -> bool {
         | Request::Close { .. }
         | Request::ReadReplica { .. }
         | Request::ReadNewest { .. }
+        | Request::Fetch(_)
         | Request::ReadIndex { .. }
         | Request::ReadLive { .. }
         | Request::Ingest { .. }

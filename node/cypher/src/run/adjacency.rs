@@ -1,8 +1,9 @@
 //! The edges of one node as its transaction sees them, without their records.
 //!
-//! They come from the node cache if possible, and otherwise page by page from ordinary reads. Their order is the same either way.
+//! They come from a node cache if possible, here or on another member, and otherwise page by page from ordinary reads. Their order is the same either way.
 
 use std::collections::VecDeque;
+use std::mem;
 use std::ops::Range;
 
 use kotoba_graph::id::EntityId;
@@ -13,7 +14,7 @@ use smallvec::SmallVec;
 
 use super::context::Context;
 use super::join::join;
-use super::local::{Section, keys_in};
+use super::local::{MAX_FETCHES, Section, keys_in};
 use super::packed_edge::{PackedEdge, TypeNumber};
 use crate::error::Result;
 use crate::plan::Hop;
@@ -39,14 +40,20 @@ pub struct Adjacency {
     to: Option<EntityId>,
     /// The next part is the last one.
     parts: SmallVec<[Part; 2]>,
+    fetches: u8,
 }
 
 struct Part {
+    side: Side,
+    reach: Reach,
+    edges: Edges,
+}
+
+#[derive(Clone, Copy)]
+struct Side {
     is_out: bool,
     /// A loop has both halves at the node, and must be given only once.
     skips_loops: bool,
-    reach: Reach,
-    edges: Edges,
 }
 
 /// The keys that count as read with a cached list. A pattern without types also depends on the absence of other types.
@@ -65,13 +72,15 @@ enum Edges {
         rest: Range<usize>,
     },
     Paged(Box<Pages>),
+    /// The next round fetches the list of this type, or the types that the node has.
+    Awaited(Option<TypeNumber>),
 }
 
 #[derive(Default)]
 struct Pages {
     ready: VecDeque<PackedEdge>,
     unread: Option<Read>,
-    /// This is set if the pages make up one whole list.
+    /// This is set if the pages make up one whole list that may still be cached.
     edge_type: Option<TypeNumber>,
     count: usize,
 }
@@ -125,6 +134,7 @@ impl Adjacency {
             node,
             to,
             parts: SmallVec::new(),
+            fetches: 0,
         };
         let changes = &section.changes;
         let is_stored =
@@ -142,57 +152,95 @@ impl Adjacency {
     }
 
     fn add_stored(&mut self, context: &Context, section: &mut Section, pattern: &EdgePattern, is_out: bool) {
-        let first = self.parts.len();
-        let mut add = |edges| {
-            self.parts.push(Part {
-                is_out,
-                skips_loops: !is_out && pattern.direction == Direction::Both,
-                reach: Reach::OwnType,
-                edges,
-            });
+        let side = Side {
+            is_out,
+            skips_loops: !is_out && pattern.direction == Direction::Both,
         };
         for (name, number) in &pattern.types {
-            add(Edges::of_type(
-                section,
-                list_of(self.node, is_out, name),
-                *number,
-                self.to,
-            ));
+            self.add_type(section, side, name, *number);
         }
-        if !pattern.types.is_empty() {
-            return;
+        if pattern.types.is_empty() && pattern.uses_cache {
+            self.add_all_types(context, section, side);
+        } else if pattern.types.is_empty() {
+            self.add_pages_of_all_types(side);
         }
-        match pattern
-            .uses_cache
-            .then(|| section.edge_types(self.node, is_out))
-            .flatten()
-        {
-            Some(names) => {
-                for name in &names {
-                    let number = context.edge_types.number(name);
-                    add(Edges::of_type(
-                        section,
-                        list_of(self.node, is_out, name),
-                        number,
-                        self.to,
-                    ));
-                }
-                let parts = &mut self.parts[first..];
-                let is_walked =
-                    self.to.is_none() && parts.iter().all(|part| matches!(part.edges, Edges::Cached { .. }));
-                match parts.split_last_mut().filter(|_| is_walked) {
-                    Some((last, earlier)) => {
-                        earlier.iter_mut().for_each(|part| part.reach = Reach::EarlierTypes);
-                        last.reach = Reach::AllTypes;
-                    }
-                    None => section.list(0, || (keys_in(range_of(self.node, is_out, None, None)), None)),
-                }
-            }
-            None => add(Edges::Paged(Box::new(Pages {
-                unread: Some(keys_in(range_of(self.node, is_out, None, None))),
+    }
+
+    #[inline]
+    fn add(&mut self, side: Side, edges: Edges) {
+        let reach = Reach::OwnType;
+        self.parts.push(Part { side, reach, edges });
+    }
+
+    #[inline]
+    fn add_type(&mut self, section: &mut Section, side: Side, name: &str, edge_type: TypeNumber) {
+        let to = self.to;
+        let wanted = Wanted {
+            records: false,
+            max_loaded: if to.is_some() { 4 * LEAST_PAGE } else { SHORT_LIST },
+        };
+        let edges = match section.halves(list_of(self.node, side.is_out, name), wanted) {
+            Some(halves) => Edges::Cached {
+                rest: to.map_or(0..halves.len(), |to| halves.leading_to(to)),
+                halves,
+                edge_type,
+            },
+            None if self.may_await(section) => Edges::Awaited(Some(edge_type)),
+            None => Edges::Paged(Box::new(Pages {
+                unread: Some(keys_in(range_of(self.node, side.is_out, Some(name), to))),
+                edge_type: to.is_none().then_some(edge_type),
                 ..Pages::default()
-            }))),
+            })),
+        };
+        self.add(side, edges);
+    }
+
+    fn add_all_types(&mut self, context: &Context, section: &mut Section, side: Side) {
+        let names = match section.edge_types(self.node, side.is_out) {
+            Some(names) => names,
+            None if self.may_await(section) => return self.add(side, Edges::Awaited(None)),
+            None => return self.add_pages_of_all_types(side),
+        };
+        let first = self.parts.len();
+        for name in &names {
+            self.add_type(section, side, name, context.edge_types.number(name));
         }
+        let parts = &mut self.parts[first..];
+        let is_walked = self.to.is_none() && parts.iter().all(|part| matches!(part.edges, Edges::Cached { .. }));
+        match parts.split_last_mut().filter(|_| is_walked) {
+            Some((last, earlier)) => {
+                earlier.iter_mut().for_each(|part| part.reach = Reach::EarlierTypes);
+                last.reach = Reach::AllTypes;
+            }
+            None => section.list(0, || (keys_in(range_of(self.node, side.is_out, None, None)), None)),
+        }
+    }
+
+    fn add_pages_of_all_types(&mut self, side: Side) {
+        let pages = Pages {
+            unread: Some(keys_in(range_of(self.node, side.is_out, None, None))),
+            ..Pages::default()
+        };
+        self.add(side, Edges::Paged(Box::new(pages)));
+    }
+
+    fn may_await(&self, section: &Section) -> bool {
+        self.fetches < MAX_FETCHES && section.is_fetching()
+    }
+
+    /// Opens the parts again for which a round has fetched something.
+    fn open_awaited(&mut self, context: &Context, section: &mut Section) {
+        self.fetches += 1;
+        for part in mem::take(&mut self.parts).into_iter().rev() {
+            match part.edges {
+                Edges::Awaited(Some(number)) => {
+                    self.add_type(section, part.side, &context.edge_types.name(number), number);
+                }
+                Edges::Awaited(None) => self.add_all_types(context, section, part.side),
+                Edges::Cached { .. } | Edges::Paged(_) => self.parts.push(part),
+            }
+        }
+        self.parts.reverse();
     }
 
     fn add_created(&mut self, context: &Context, section: &mut Section, pattern: &EdgePattern) {
@@ -211,15 +259,15 @@ impl Adjacency {
         });
         let ready = VecDeque::from_iter(fitting.map(|edge| context.edge_types.pack(edge.id, &edge.locator)));
         if !ready.is_empty() {
-            self.parts.push(Part {
+            let side = Side {
                 is_out: true,
                 skips_loops: false,
-                reach: Reach::OwnType,
-                edges: Edges::Paged(Box::new(Pages {
-                    ready,
-                    ..Pages::default()
-                })),
-            });
+            };
+            let pages = Pages {
+                ready,
+                ..Pages::default()
+            };
+            self.add(side, Edges::Paged(Box::new(pages)));
         }
     }
 
@@ -255,7 +303,7 @@ impl Adjacency {
         while limit > 0
             && let Some(part) = self.parts.last_mut()
         {
-            let skips_loops = part.skips_loops;
+            let Side { is_out, skips_loops } = part.side;
             let changes = &section.changes;
             let mut offer = |edge: PackedEdge| {
                 let is_skipped = skips_loops && edge.source == edge.target;
@@ -272,7 +320,7 @@ impl Adjacency {
                     let count = limit.min(rest.len());
                     for position in rest.by_ref().take(count) {
                         let (far_end, id) = halves.get(position);
-                        let (source, target) = if part.is_out { (node, far_end) } else { (far_end, node) };
+                        let (source, target) = if is_out { (node, far_end) } else { (far_end, node) };
                         let edge_type = *edge_type;
                         offer(PackedEdge {
                             id,
@@ -288,6 +336,7 @@ impl Adjacency {
                     pages.ready.drain(..count).for_each(offer);
                     (count, pages.ready.is_empty() && pages.unread.is_none())
                 }
+                Edges::Awaited(_) => return,
             };
             limit -= count;
             section.units += count / 8;
@@ -295,7 +344,6 @@ impl Adjacency {
             if !is_done {
                 return;
             }
-            part.cache_if_long(context, section, node);
             self.parts.pop();
         }
     }
@@ -308,7 +356,7 @@ impl Adjacency {
             && let Edges::Cached { halves, rest, .. } = &mut part.edges
         {
             let keys = rest.len();
-            let loops = if part.skips_loops {
+            let loops = if part.side.skips_loops {
                 halves.leading_to(self.node).len()
             } else {
                 0
@@ -322,40 +370,34 @@ impl Adjacency {
         count
     }
 
-    /// Reads about so many further edges of each type and direction, in one round. Returns the number of edges.
+    /// Takes the lists that were fetched, or reads about so many further edges of each type and direction.
+    ///
+    /// Returns the number of edges that were read page by page.
     pub async fn read(&mut self, context: &Context, size: usize) -> Result<usize> {
+        if self.parts.iter().any(|part| matches!(part.edges, Edges::Awaited(_))) {
+            context.next_round().await;
+            context.locally(|section| self.open_awaited(context, section)).await;
+            return Ok(0);
+        }
         let unread = self.parts.iter_mut().filter_map(|part| match &mut part.edges {
             Edges::Paged(pages) if pages.ready.is_empty() => Some(pages.read(context, size.max(LEAST_PAGE))),
-            Edges::Paged(_) | Edges::Cached { .. } => None,
+            Edges::Paged(_) | Edges::Cached { .. } | Edges::Awaited(_) => None,
         });
-        Ok(join(unread).await?.into_iter().sum())
-    }
-}
-
-impl Edges {
-    fn of_type(section: &mut Section, list: HalvesOf, edge_type: TypeNumber, to: Option<EntityId>) -> Self {
-        let wanted = Wanted {
-            records: false,
-            max_loaded: if to.is_some() { 4 * LEAST_PAGE } else { SHORT_LIST },
-        };
-        match section.halves(list, wanted) {
-            Some(halves) => Edges::Cached {
-                rest: to.map_or(0..halves.len(), |to| halves.leading_to(to)),
-                halves,
-                edge_type,
-            },
-            None => Edges::Paged(Box::new(Pages {
-                unread: Some(keys_in(range_of(list.node, list.is_out, Some(list.edge_type), to))),
-                edge_type: to.is_none().then_some(edge_type),
-                ..Pages::default()
-            })),
+        let count = join(unread).await?.into_iter().sum();
+        for part in &mut self.parts {
+            part.cache_if_long(context, self.node).await;
         }
+        Ok(count)
     }
 }
 
 impl Part {
     fn must_read(&self) -> bool {
-        matches!(&self.edges, Edges::Paged(pages) if pages.ready.is_empty() && pages.unread.is_some())
+        match &self.edges {
+            Edges::Cached { .. } => false,
+            Edges::Paged(pages) => pages.ready.is_empty() && pages.unread.is_some(),
+            Edges::Awaited(_) => true,
+        }
     }
 
     /// Lists the range of a cached list up to the next edge.
@@ -369,9 +411,9 @@ impl Part {
         {
             section.list(keys, || {
                 let name = context.edge_types.name(*edge_type);
-                let mut range = range_of(node, self.is_out, Some(&name), to);
+                let mut range = range_of(node, self.side.is_out, Some(&name), to);
                 if self.reach != Reach::OwnType {
-                    let all = range_of(node, self.is_out, None, None);
+                    let all = range_of(node, self.side.is_out, None, None);
                     range.from = all.from;
                     if self.reach == Reach::AllTypes {
                         range.to = all.to;
@@ -379,7 +421,7 @@ impl Part {
                 }
                 if !rest.is_empty() {
                     let (far_end, edge) = halves.get(rest.start);
-                    let half = if self.is_out { key::out_half } else { key::in_half };
+                    let half = if self.side.is_out { key::out_half } else { key::in_half };
                     range.to = half(node, &name, far_end, edge);
                 }
                 (keys_in(range), None)
@@ -387,18 +429,20 @@ impl Part {
         }
     }
 
-    #[inline]
-    fn cache_if_long(&self, context: &Context, section: &mut Section, node: EntityId) {
-        if let Edges::Paged(pages) = &self.edges
-            && let Some(edge_type) = pages.edge_type
+    async fn cache_if_long(&mut self, context: &Context, node: EntityId) {
+        if let Edges::Paged(pages) = &mut self.edges
+            && pages.unread.is_none()
             && (SHORT_LIST..=LONG_LIST).contains(&pages.count)
-            && section.graph().is_some_and(|graph| graph.is_caching())
+            && let Some(edge_type) = pages.edge_type.take()
         {
+            let name = context.edge_types.name(edge_type);
+            let list = list_of(node, self.side.is_out, &name);
             let wanted = Wanted {
                 records: false,
                 max_loaded: pages.count + SHORT_LIST,
             };
-            section.halves(list_of(node, self.is_out, &context.edge_types.name(edge_type)), wanted);
+            let load = |section: &mut Section| section.graph()?.is_caching().then(|| section.halves(list, wanted))?;
+            context.with_fetches(load).await;
         }
     }
 }

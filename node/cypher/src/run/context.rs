@@ -259,9 +259,7 @@ impl Context {
     pub fn take_answers(&self, answers: Vec<Answer>) -> Result<()> {
         let records = answers.iter().filter(|answer| matches!(answer, Answer::Value(_)));
         self.note_record(records.map(Answer::bytes).max().unwrap_or(0));
-        if let Some(graph) = &mut lock(&self.local).graph {
-            graph.retry_replicas();
-        }
+        lock(&self.local).end_round();
         let bytes = lock(&self.reads).take(answers)?;
         self.fuel.fetch_sub((bytes / BYTES_PER_UNIT) as isize, Relaxed);
         self.meter.set_cached(lock(&self.reads).cached_bytes());
@@ -297,7 +295,7 @@ impl Context {
         };
         let record = match changed {
             Some(record) => record,
-            None => match self.locally(|section| self.local_record(section, entity)).await {
+            None => match self.with_fetches(|section| self.local_record(section, entity)).await {
                 Some(record) => Some(record),
                 None => self.get(entity.key()).await?,
             },

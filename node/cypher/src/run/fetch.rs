@@ -1,7 +1,8 @@
-//! Computes a value from the record of each of many entities, as far as the records are local.
+//! Computes a value from the record of each of many entities, as far as the records are local or can be fetched.
 //!
 //! The caller reads the remaining records in one round.
 
+use std::mem;
 use std::sync::Arc;
 
 use kotoba_graph::id::EntityId;
@@ -12,7 +13,7 @@ use kotoba_graph::read::Read;
 use super::adjacency::SHORT_LIST;
 use super::batch::Position;
 use super::context::Context;
-use super::local::Section;
+use super::local::{MAX_FETCHES, Section};
 use super::packed_edge::{PackedEdge, TypeNumber};
 use crate::datum::Datum;
 use crate::error::Result;
@@ -27,6 +28,8 @@ pub struct Fetched {
     pub values: Vec<Datum>,
     /// The values at these indexes are still null.
     pub missed: Vec<usize>,
+    /// Whether the next round fetches some of the records that were missed.
+    awaits_round: bool,
 }
 
 pub type KeptRecord = Option<Arc<[u8]>>;
@@ -42,7 +45,7 @@ impl Fetched {
     fn of(count: usize) -> Self {
         Fetched {
             values: Vec::with_capacity(count),
-            missed: Vec::new(),
+            ..Fetched::default()
         }
     }
 
@@ -51,6 +54,36 @@ impl Fetched {
         for (index, value) in self.missed.drain(..).zip(values) {
             self.values[index] = value;
         }
+    }
+
+    /// Tries the missed indexes again after each round that fetches some of their records.
+    async fn retry_missed(
+        &mut self,
+        context: &Context,
+        mut value_at: impl FnMut(&mut Section, usize) -> Option<Result<Datum>>,
+    ) -> Result<()> {
+        let mut fetches = 0;
+        while mem::take(&mut self.awaits_round) && fetches < MAX_FETCHES {
+            fetches += 1;
+            context.next_round().await;
+            let mut missed = mem::take(&mut self.missed).into_iter();
+            while missed.len() > 0 {
+                let fill = |section: &mut Section| {
+                    while !section.is_spent()
+                        && let Some(index) = missed.next()
+                    {
+                        match value_at(section, index) {
+                            Some(value) => self.values[index] = value?.charged(&context.meter)?,
+                            None => self.missed.push(index),
+                        }
+                    }
+                    self.awaits_round |= section.awaits_round;
+                    Result::<()>::Ok(())
+                };
+                context.locally(fill).await?;
+            }
+        }
+        Ok(())
     }
 
     #[inline]
@@ -107,10 +140,18 @@ pub async fn of_nodes(
             previous = value.is_some().then_some(node);
             found.push(context, value)?;
         }
+        found.awaits_round |= section.awaits_round;
         Result::<()>::Ok(())
     };
     while found.values.len() < subjects.len() {
         context.locally(|section| fill(section, &mut found)).await?;
+    }
+    if found.awaits_round {
+        let value_at = |section: &mut Section, index: usize| {
+            let place = kept.as_mut().map(|kept| &mut kept.by_row[kept.rows[index] as usize]);
+            from_node(section, subjects[index].as_node()?, place, &of_record)
+        };
+        Box::pin(found.retry_missed(context, value_at)).await?;
     }
     Ok(found)
 }
@@ -156,18 +197,25 @@ pub async fn of_edges(
 ) -> Result<Fetched> {
     let mut found = Fetched::of(edges.len());
     let mut records = EdgeRecords::default();
+    let mut value_at = |section: &mut Section, index: usize| {
+        let edge = edges[index];
+        let has_sibling = edges.get(index + 1).is_some_and(|next| next.source == edge.source);
+        let record = records.get(context, section, edge, has_sibling);
+        section.units += 1 + record.map_or(0, <[u8]>::len) / BYTES_PER_UNIT;
+        record.map(&of_record)
+    };
     while found.values.len() < edges.len() {
         let fill = |section: &mut Section| {
             while found.values.len() < edges.len() && !section.is_spent() {
-                let rest = &edges[found.values.len()..];
-                let has_sibling = rest.get(1).is_some_and(|next| next.source == rest[0].source);
-                let record = records.get(context, section, rest[0], has_sibling);
-                section.units += 1 + record.map_or(0, <[u8]>::len) / BYTES_PER_UNIT;
-                found.push(context, record.map(&of_record))?;
+                found.push(context, value_at(section, found.values.len()))?;
             }
+            found.awaits_round |= section.awaits_round;
             Result::<()>::Ok(())
         };
         context.locally(fill).await?;
+    }
+    if found.awaits_round {
+        Box::pin(found.retry_missed(context, value_at)).await?;
     }
     Ok(found)
 }
@@ -213,7 +261,8 @@ impl EdgeRecords {
                 records: true,
                 max_loaded: if is_worth_loading { SHORT_LIST } else { 0 },
             };
-            self.list = Some((edge.source, section.halves(list, wanted)));
+            let halves = section.halves(list, wanted);
+            self.list = (halves.is_some() || !section.is_fetching()).then_some((edge.source, halves));
         }
         let record = self.list.as_ref()?.1.as_ref()?.record(edge.target, edge.id)?;
         context.note_record(record.len());

@@ -1,11 +1,13 @@
-//! The statement's access to the replicas on its own member. Such reads are answered at once, so they need no round.
+//! The statement's access to the replicas and caches of its own member. Such reads are answered at once, so they need no round.
+//!
+//! If a read of a remote partition misses, the next round fetches what it lacked, and the read is tried again.
 //!
 //! The caller of the statement does not see them. If its transaction may write, the statement therefore lists what it has used.
 
 use std::mem;
 use std::sync::{Arc, MutexGuard};
 
-use kotoba_graph::id::EntityId;
+use kotoba_graph::id::{EntityId, Slot};
 use kotoba_graph::key;
 use kotoba_graph::local::{Halves, HalvesOf, Ids, LocalGraph, Wanted};
 use kotoba_graph::read::Read;
@@ -13,11 +15,14 @@ use kotoba_graph::read::Read;
 use super::context::{Context, lock};
 use super::join::until;
 use crate::changes::Changes;
+use crate::error::Result;
 
 /// Reading one key from the store takes about so many units of fuel.
 const UNITS_OF_A_LOADED_KEY: usize = 2;
 /// A statement checks its fuel after about so many units.
 const UNITS_OF_A_SECTION: usize = 4_096;
+/// A round may fetch only a part of what was missed. After so many rounds, the rest is left to ordinary reads.
+pub const MAX_FETCHES: u8 = 8;
 
 /// A read that the statement has made locally.
 #[derive(Debug)]
@@ -36,6 +41,7 @@ pub struct Local {
     pub is_wanted: bool,
     pub lists_reads: bool,
     pub reads: Vec<LocalRead>,
+    rounds: usize,
 }
 
 /// A stretch of work without any wait, during which the local graph and the transaction's changes are locked.
@@ -46,6 +52,8 @@ pub struct Section<'a> {
     /// The fuel that the section has used.
     pub units: usize,
     reads: usize,
+    /// Whether the next round fetches what any read of this section has missed.
+    pub awaits_round: bool,
 }
 
 impl Context {
@@ -65,17 +73,41 @@ impl Context {
                 changes: lock(&self.changes),
                 units: 0,
                 reads: 0,
+                awaits_round: false,
             };
             let result = work.take()?(&mut section);
             section.count_loads();
             if let Some(profile) = &self.profile {
-                profile.note_local_reads(section.reads);
+                profile.note_reads(section.reads);
             }
             Some((result, section.units))
         })
         .await;
         self.work(units).await;
         result
+    }
+
+    /// Does the same as [`Context::locally`], and repeats the work after each round that fetches what it has missed.
+    pub async fn with_fetches<T>(&self, mut work: impl FnMut(&mut Section) -> T) -> T {
+        let mut fetches = 0;
+        loop {
+            let (result, awaits_round) = self.locally(|section| (work(section), section.awaits_round)).await;
+            if !awaits_round || fetches == MAX_FETCHES {
+                return result;
+            }
+            fetches += 1;
+            self.next_round().await;
+        }
+    }
+
+    pub async fn next_round(&self) {
+        let rounds = lock(&self.local).rounds;
+        until(|| (lock(&self.local).rounds > rounds).then_some(())).await;
+    }
+
+    /// Returns whether a stored key exists.
+    pub async fn has_key(&self, key: &[u8]) -> Result<bool> {
+        Ok(self.with_fetches(|section| section.has_key(key)).await || self.get(key.to_vec()).await?.is_some())
     }
 }
 
@@ -96,12 +128,23 @@ impl Section<'_> {
     }
 
     #[inline]
-    fn read<T>(&mut self, read: impl FnOnce(&mut dyn LocalGraph) -> Option<T>) -> Option<T> {
+    fn read<T>(&mut self, slot: Slot, read: impl FnOnce(&mut dyn LocalGraph) -> Option<T>) -> Option<T> {
         let found = read(self.graph()?.as_mut());
         self.units += 1;
         self.reads += usize::from(found.is_some());
         self.count_loads();
+        if found.is_none() && self.is_fetching() {
+            self.awaits_round = true;
+            if let Some(profile) = &self.context.profile {
+                profile.note_messages(slot, slot, &self.context.schema);
+            }
+        }
         found
+    }
+
+    /// Returns whether the next round fetches what the last read has missed.
+    pub fn is_fetching(&self) -> bool {
+        self.local.graph.as_ref().is_some_and(|graph| graph.is_fetching())
     }
 
     pub fn lists_reads(&self) -> bool {
@@ -124,7 +167,7 @@ impl Section<'_> {
         if id.virtual_number().is_some() {
             return None;
         }
-        let record = self.read(|graph| graph.node(id))?;
+        let record = self.read(id.slot(), |graph| graph.node(id))?;
         self.context.note_record(record.len());
         self.list(1, || (Read::Get { key: key::node(id) }, None));
         Some(record)
@@ -132,7 +175,9 @@ impl Section<'_> {
 
     /// Returns true if a key is known to exist, and lists the read.
     pub fn has_key(&mut self, key: &[u8]) -> bool {
-        let exists = self.read(|graph| graph.has_key(key).then_some(())).is_some();
+        let exists = self
+            .read(slot_of(key), |graph| graph.has_key(key).then_some(()))
+            .is_some();
         if exists {
             self.list(1, || (Read::Get { key: key.to_vec() }, None));
         }
@@ -142,17 +187,17 @@ impl Section<'_> {
     /// The caller lists the part that it uses.
     #[inline]
     pub fn halves(&mut self, list: HalvesOf, wanted: Wanted) -> Option<Halves> {
-        self.read(|graph| graph.halves(list, wanted))
+        self.read(list.node.slot(), |graph| graph.halves(list, wanted))
     }
 
     /// The caller lists the part that it uses.
     pub fn ids(&mut self, prefix: &[u8]) -> Option<Ids> {
-        self.read(|graph| graph.ids(prefix))
+        self.read(slot_of(prefix), |graph| graph.ids(prefix))
     }
 
     /// The caller lists the keys between the types as read.
     pub fn edge_types(&mut self, node: EntityId, is_out: bool) -> Option<Vec<String>> {
-        self.read(|graph| graph.edge_types(node, is_out))
+        self.read(node.slot(), |graph| graph.edge_types(node, is_out))
     }
 }
 
@@ -162,9 +207,22 @@ impl Local {
         self.is_open = false;
     }
 
+    pub fn end_round(&mut self) {
+        self.rounds += 1;
+        if let Some(graph) = &mut self.graph {
+            graph.retry_replicas();
+        }
+    }
+
     pub fn take_reads(&mut self) -> Vec<LocalRead> {
         mem::take(&mut self.reads)
     }
+}
+
+#[inline]
+fn slot_of(key: &[u8]) -> Slot {
+    let number = key.first_chunk().map(|number| u16::from_be_bytes(*number));
+    number.and_then(Slot::new).unwrap_or(Slot::FIRST)
 }
 
 pub fn keys_in(key::Range { from, to }: key::Range) -> Read {

@@ -129,6 +129,8 @@ pub enum Step {
     /// A part of the result; the statement rests until it is advanced again.
     Rows(Vec<Vec<Cell>>),
     /// Give [`Run::answer`] one answer for each. Gets may be deferred, but not all of them.
+    ///
+    /// This is also the round in which the local graph fetches what it has missed, so there may be no reads.
     Read(Vec<Read>),
     /// Give [`Run::open_local`] the graph that can be read without waiting. The statement drops it at its next pause.
     OpenLocal,

@@ -71,6 +71,12 @@ impl Profile {
                 (slot, slot)
             }
         };
+        self.note_reads(1);
+        self.note_messages(first, last, schema);
+    }
+
+    /// Counts the partitions of these slots that the operator has not asked in this round yet.
+    pub fn note_messages(&self, first: Slot, last: Slot, schema: &Schema) {
         let (operator, mut asked, slots) = (
             self.current.load(Relaxed),
             lock(&self.asked),
@@ -83,11 +89,11 @@ impl Profile {
             .filter(|slot| slots.contains(slot));
         let messages = partitions.filter(|slot| asked.insert((operator, *slot))).count() as u64;
         if let Some(work) = lock(&self.work).get_mut(&operator) {
-            (work.reads, work.messages) = (work.reads + 1, work.messages + messages);
+            work.messages += messages;
         }
     }
 
-    pub fn note_local_reads(&self, reads: usize) {
+    pub fn note_reads(&self, reads: usize) {
         if let Some(work) = lock(&self.work).get_mut(&self.current.load(Relaxed)) {
             work.reads += reads as u64;
         }

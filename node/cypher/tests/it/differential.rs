@@ -34,7 +34,8 @@ fn compare_on_graphs(seeds: Range<u64>) {
     for seed in seeds {
         let (mut random, mut graph, mut memory) = (StdRng::seed_from_u64(seed), Graph::default(), Memory::default());
         (memory.page, memory.slots) = (*[1, 3, usize::MAX].choose(&mut random).unwrap(), 3);
-        memory.locality = [Locality::Remote, Locality::Mixed, Locality::Local][seed as usize / 3 % 3];
+        memory.locality =
+            [Locality::Remote, Locality::Mixed, Locality::Local, Locality::Fetched][seed as usize / 3 % 4];
         memory.placement = Placement {
             elsewhere: seed as usize / 9 % 2,
             ..Placement::default()

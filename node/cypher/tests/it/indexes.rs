@@ -199,7 +199,7 @@ fn the_checker_counts_entries_that_are_missing_and_those_without_a_record() {
 
 #[test]
 fn a_unique_value_that_a_lookup_has_found_free_is_not_read_again() {
-    for locality in [Locality::Remote, Locality::Local] {
+    for locality in [Locality::Remote, Locality::Local, Locality::Fetched] {
         let mut memory = Memory::default();
         memory.locality = locality;
         memory

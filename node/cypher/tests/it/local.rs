@@ -18,22 +18,37 @@ pub enum Locality {
     /// Every third local read has no answer.
     Mixed,
     Local,
+    /// A local read has an answer only after a round has fetched it. A round leaves out every third want.
+    Fetched,
 }
 
 pub struct Local {
     pub pairs: Arc<BTreeMap<Vec<u8>, Vec<u8>>>,
     pub locality: Locality,
     pub reads: usize,
+    pub fetches: Fetches,
+}
+
+#[derive(Default)]
+pub struct Fetches {
+    wanted: Vec<Vec<u8>>,
+    fetched: BTreeSet<Vec<u8>>,
+    is_fetching: bool,
 }
 
 impl Local {
     fn with_prefix(&mut self, prefix: &[u8]) -> Option<Vec<Pair>> {
         self.reads += 1;
+        self.fetches.is_fetching = self.locality == Locality::Fetched && !self.fetches.fetched.contains(prefix);
+        if self.fetches.is_fetching {
+            self.fetches.wanted.push(prefix.to_vec());
+            return None;
+        }
         let pairs = self
             .pairs
             .range(prefix.to_vec()..)
             .take_while(|(key, _)| key.starts_with(prefix));
-        let answers = self.locality == Locality::Local || !self.reads.is_multiple_of(3);
+        let answers = self.locality != Locality::Mixed || !self.reads.is_multiple_of(3);
         answers.then(|| {
             pairs
                 .map(|(key, value)| (key.clone().into(), value.clone().into()))
@@ -70,6 +85,7 @@ impl LocalGraph for Local {
     fn ids(&mut self, prefix: &[u8]) -> Option<Ids> {
         // Going through thousands of empty slots would make the tests slow.
         if prefix[..2] >= LOCAL_SLOTS.to_be_bytes()[..] {
+            self.fetches.is_fetching = false;
             return None;
         }
         Ids::pack(prefix, &self.with_prefix(prefix)?)
@@ -79,13 +95,17 @@ impl LocalGraph for Local {
         self.with_prefix(key).is_some_and(|pairs| !pairs.is_empty())
     }
 
+    fn is_fetching(&self) -> bool {
+        self.fetches.is_fetching
+    }
+
     fn has_slot(&mut self, slot: Slot) -> bool {
-        slot.number()
-            < if self.locality == Locality::Local {
-                LOCAL_SLOTS
-            } else {
-                2
-            }
+        let local_slots = match self.locality {
+            Locality::Local => LOCAL_SLOTS,
+            Locality::Mixed => 2,
+            Locality::Remote | Locality::Fetched => 0,
+        };
+        slot.number() < local_slots
     }
 
     fn is_caching(&self) -> bool {
@@ -96,5 +116,9 @@ impl LocalGraph for Local {
         0
     }
 
-    fn retry_replicas(&mut self) {}
+    fn retry_replicas(&mut self) {
+        let wanted = self.fetches.wanted.drain(..).enumerate();
+        let given = wanted.filter_map(|(position, prefix)| (position % 3 != 2).then_some(prefix));
+        self.fetches.fetched.extend(given);
+    }
 }

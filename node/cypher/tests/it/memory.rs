@@ -210,7 +210,8 @@ impl Memory {
             match step {
                 Step::Rows(rows) => outcome.rows.extend(rows),
                 Step::Read(reads) => {
-                    assert!(!reads.is_empty(), "the statement waits for nothing");
+                    let may_fetch = self.locality == Locality::Fetched;
+                    assert!(may_fetch || !reads.is_empty(), "the statement waits for nothing");
                     (outcome.rounds, outcome.reads) = (outcome.rounds + 1, outcome.reads + reads.len());
                     let answers = reads.into_iter().enumerate();
                     let answers = Vec::from_iter(answers.map(|(position, read)| self.answer(position, read)));
@@ -227,6 +228,7 @@ impl Memory {
                         pairs: Arc::new(self.pairs.clone()),
                         locality: self.locality,
                         reads: self.next_sequence as usize + outcome.rounds,
+                        fetches: Default::default(),
                     };
                     run.open_local(Some(Box::new(graph)), plan.writes);
                 }

@@ -42,6 +42,7 @@ fn plans_are_those_of_the_files() {
                 here: 1,
                 elsewhere: 3,
                 threads: 1,
+                caches_remote: false,
             };
             memory.slots = 4;
         }

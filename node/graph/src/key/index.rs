@@ -121,6 +121,11 @@ pub fn follow_their_entities(suffix_from: &[u8]) -> bool {
     suffix_from.first() == Some(&PROPERTY)
 }
 
+/// Returns whether a key or a prefix lies among the entries of unique indexes.
+pub fn is_unique_entry(key: &[u8]) -> bool {
+    key.get(2) == Some(&UNIQUE)
+}
+
 pub fn is_fence(key: &[u8]) -> bool {
     without_slot(key).starts_with(&[SCHEMA, 1])
 }

@@ -18,6 +18,7 @@ use std::time::Duration;
 
 pub use error::{OpenError, RebuildError, RetireError, StartError};
 use futures::future::BoxFuture;
+use kotoba_cache::NodeCacheBudget;
 use kotoba_proto::v1::raft_service_server::RaftServiceServer;
 use kotoba_state::ids::{GroupId, MemberId, ReplicaId};
 use kotoba_state::machine::StateMachine;
@@ -319,6 +320,11 @@ impl Groups {
             "Memory in use by vector and full-text indexes, whose limit is half of state_cache_mib",
             ConstGauge::new(self.inner.cache_budget.search_bytes() as u64),
         );
+    }
+
+    /// Returns the memory that the node caches of this member share.
+    pub fn node_cache_budget(&self) -> Arc<NodeCacheBudget> {
+        self.inner.cache_budget.nodes().clone()
     }
 
     /// Returns when a search last found no room in the cache for its index.

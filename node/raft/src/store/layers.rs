@@ -7,6 +7,7 @@ use std::panic::{AssertUnwindSafe, catch_unwind};
 use std::sync::Arc;
 
 use bytes::{Bytes, BytesMut};
+use kotoba_cache::{Journal, JournalView, NodeCache};
 use kotoba_state::kv::user_key_of;
 use kotoba_state::store::{self, Admit, Extract, Pair, Pairs, Read, Scope, StoreError};
 use redb::ReadableTable;
@@ -14,7 +15,6 @@ use redb::ReadableTable;
 use super::error::StateError;
 use super::file::{PinnedKeys, StateFile};
 use super::memtable::{Below, Change, Memtable, Scan, Step};
-use super::node_cache::NodeCache;
 use super::pins::Pin;
 use super::search_cache::SearchCache;
 
@@ -26,6 +26,7 @@ pub struct Layers {
     frozen: Option<Arc<Memtable>>,
     base: Arc<Base>,
     cache: Arc<NodeCache>,
+    journal: Arc<Journal>,
     search_cache: Arc<SearchCache>,
     step: Step,
 }
@@ -220,7 +221,8 @@ impl Layers {
         Layers {
             recent: Arc::default(),
             frozen: None,
-            cache: NodeCache::new(base.file.cache_budget().nodes()),
+            cache: NodeCache::new(base.file.cache_budget().nodes(), 0),
+            journal: Journal::new(base.file.cache_budget().nodes()),
             search_cache: SearchCache::new(base.file.cache_budget()),
             base,
             step: 0,
@@ -239,6 +241,10 @@ impl Layers {
         self.step
     }
 
+    pub fn journal(&self) -> JournalView {
+        self.journal.at(self.step)
+    }
+
     /// The same at another step.
     pub fn at(&self, step: Step) -> Self {
         Layers { step, ..self.clone() }
@@ -248,6 +254,7 @@ impl Layers {
         if let Some(user_key) = user_key_of(key) {
             self.cache.note_written(&user_key, self.step);
             self.search_cache.note_written(&user_key, self.step);
+            self.journal.note_written(user_key, self.step);
         }
         self.recent.put(self.step, key, change, below);
     }

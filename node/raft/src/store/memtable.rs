@@ -14,6 +14,7 @@ use std::sync::RwLock;
 use std::sync::atomic::{AtomicUsize, Ordering};
 
 use bytes::Bytes;
+pub use kotoba_cache::Step;
 use smallvec::SmallVec;
 
 use super::pins::Pins;
@@ -28,8 +29,6 @@ const LAST_CHUNK: usize = 256;
 /// Keys that are looked at under the lock at once, for what no reader sees any more.
 const FORGOTTEN_AT_ONCE: usize = 256;
 
-/// Entries applied in one go; counted up.
-pub type Step = u64;
 /// A new value; none where the key is deleted.
 pub type Change = Option<Bytes>;
 /// A key and its new value, lent.

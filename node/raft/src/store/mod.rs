@@ -10,7 +10,6 @@ mod machine;
 mod memtable;
 #[cfg(test)]
 mod model_tests;
-mod node_cache;
 #[cfg(test)]
 mod node_cache_tests;
 #[cfg(test)]

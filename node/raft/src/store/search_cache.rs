@@ -8,11 +8,11 @@ use std::sync::atomic::{AtomicU64, AtomicUsize};
 use std::sync::{Arc, Mutex, OnceLock, Weak};
 use std::time::{Duration, Instant};
 
+use kotoba_cache::NodeCacheBudget;
 use kotoba_state::kv::slot_of;
 use kotoba_state::store::{self, Built, IndexPart, SEARCH_KIND};
 
 use super::memtable::Step;
-use super::node_cache::NodeCacheBudget;
 use crate::lock::lock;
 
 const SLOTS: usize = 4_096;
@@ -53,7 +53,7 @@ impl CacheBudget {
         })
     }
 
-    pub(super) fn nodes(&self) -> &Arc<NodeCacheBudget> {
+    pub fn nodes(&self) -> &Arc<NodeCacheBudget> {
         &self.nodes
     }
 
@@ -182,8 +182,9 @@ mod tests {
     use kotoba_state::ids::Timestamp;
     use kotoba_state::store::{Admit, Extract, Scope, SearchCache as _};
 
+    use kotoba_cache::NodeCache;
+
     use super::*;
-    use crate::store::node_cache::NodeCache;
 
     /// Offers a value of this size, and returns the size of what is kept afterwards.
     fn offer(cache: &SearchCache, index: u32, bytes: usize, now: Instant) -> usize {
@@ -214,7 +215,7 @@ mod tests {
     #[test]
     fn full_node_caches_give_way_to_a_search() {
         let budget = CacheBudget::new(90_000);
-        let caches = [(); 5].map(|()| NodeCache::new(budget.nodes()));
+        let caches = [(); 5].map(|()| NodeCache::new(budget.nodes(), 0));
         for number in 0..1_000_usize {
             let extract = Extract {
                 bytes: vec![0; 100].into(),

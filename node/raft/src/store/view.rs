@@ -3,6 +3,7 @@
 use std::sync::Arc;
 
 use bytes::Bytes;
+use kotoba_cache::JournalView;
 use kotoba_state::store::{Admit, Extract, Pairs, Read, Scope, SearchCache, StoreError};
 
 use super::file::Applied;
@@ -33,6 +34,11 @@ impl StateView {
     /// Index of the last entry that this view contains; 0 where there is none.
     pub fn applied_index(&self) -> u64 {
         self.applied.end().saturating_sub(1)
+    }
+
+    /// Returns the keys that the steps up to this view have written.
+    pub fn journal(&self) -> JournalView {
+        self.layers.journal()
     }
 
     pub(crate) fn applied(&self) -> &Applied {

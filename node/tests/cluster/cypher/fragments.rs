@@ -3,6 +3,7 @@
 use kotoba_harness::bolt::Bolt;
 use kotoba_harness::cluster::{Cluster, PARTITIONS};
 use kotoba_harness::comparison::query;
+use kotoba_harness::settings::Pace;
 use kotoba_harness::simulation::simulate;
 use serde_json::{Value, json};
 
@@ -36,7 +37,12 @@ fn operator<'a>(plan: &'a Value, name: &str) -> Option<&'a Value> {
 #[test]
 fn a_member_without_replicas_sends_fragments_and_needs_none_of_them() {
     simulate(async {
-        let mut cluster = Cluster::of(3).await;
+        // A member with a cache would scan so few nodes itself.
+        let pace = Pace {
+            remote_cache: false,
+            ..Pace::default()
+        };
+        let mut cluster = Cluster::with(pace, 3, PARTITIONS).await;
         let gateway = cluster.add().await;
         cluster.join(gateway, 1).await.unwrap();
         cluster.ready().await;

@@ -18,6 +18,7 @@ mod locks;
 mod notifications;
 mod oracle;
 mod protocol;
+mod remote_cache;
 mod replay;
 mod search;
 mod shell;

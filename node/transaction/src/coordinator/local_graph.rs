@@ -1,7 +1,7 @@
-//! Gives a statement direct access to the node caches of the replicas on its member.
+//! Gives a statement direct access to the node caches of its member, which hold its replicas and remote partitions.
 //!
-//! A replica is read only if it is known to be complete for the statement. Nothing here waits for that or asks a leader.
-//! An ordinary read of the statement does so, and the replica is tried again afterwards.
+//! A cache is read only if it is known to be complete for the statement. Nothing here waits for that or asks a leader.
+//! The next round of the statement does so, and the cache is tried again afterwards.
 
 use std::mem;
 use std::sync::Arc;
@@ -9,18 +9,20 @@ use std::sync::Arc;
 use kotoba_graph::id::{EntityId, SLOTS, Slot};
 use kotoba_graph::key;
 use kotoba_graph::local::{Halves, HalvesOf, Ids, LocalGraph, Wanted};
-use kotoba_state::ids::Timestamp;
+use kotoba_state::ids::{PartitionId, Timestamp};
 use kotoba_state::kv::slot_of;
 use kotoba_state::store::{Read as View, Scope};
 use tokio::time::Instant;
 
 use super::local_reads::SLOW;
 use super::local_views::COOLDOWN;
-use super::{Coordinator, LocalViews, ReadFrom};
+use super::remote_partition::{Outcome, RemotePartition};
+use super::{Coordinator, Fetched, LocalViews, ReadFrom};
 use crate::disk_reads::has_read_disk;
 use crate::participant::Horizon;
 use crate::view::CompleteView;
 use crate::view::cached::CacheReader;
+use crate::view::fetch::Kind;
 
 /// A long statement opens its replicas again after each pause. It may evict cached entries only in its first turns.
 const EVICTING_TURNS: usize = 16;
@@ -31,13 +33,32 @@ struct LocalReplicas {
     from: ReadFrom,
     /// Whether the statement has a thread of its own, on which it may wait for the disk.
     may_block: bool,
-    /// For each slot, the position of its partition in `views` plus one. It is zero if the partition has not been tried.
+    /// For each slot, the position of its partition in `sources` plus one. It is zero if the partition has not been tried.
     positions: Vec<u16>,
-    views: Vec<Option<CompleteView>>,
+    sources: Vec<(PartitionId, Source)>,
+    fetched: Option<Fetched>,
+    is_fetching: bool,
     reader: CacheReader,
     prefix: Vec<u8>,
-    /// For each view, the subjects to prefetch. Only the buffers are kept between calls.
+    /// For each source, the subjects to prefetch. Only the buffers are kept between calls.
     prefetched: Vec<Vec<u8>>,
+}
+
+enum Source {
+    Replica(CompleteView),
+    Remote(RemotePartition),
+    /// Only ordinary reads can answer.
+    Closed,
+}
+
+impl Source {
+    fn view(&self) -> Option<&CompleteView> {
+        match self {
+            Source::Replica(view) => Some(view),
+            Source::Remote(remote) => remote.view(),
+            Source::Closed => None,
+        }
+    }
 }
 
 impl Coordinator {
@@ -59,7 +80,9 @@ impl Coordinator {
             from: views.from,
             may_block,
             positions: vec![0; SLOTS.into()],
-            views: Vec::new(),
+            sources: Vec::new(),
+            fetched: views.fetched.clone(),
+            is_fetching: false,
             reader,
             prefix: Vec::new(),
             prefetched: Vec::new(),
@@ -79,12 +102,23 @@ impl LocalReplicas {
     fn open(&mut self, slot: u16) {
         let partitions = self.coordinator.partitions();
         let partition = partitions.partition_of(slot);
-        let replica = partitions.local_replica(partition);
-        let view = replica.and_then(|replica| replica.open_complete(self.horizon, self.from == ReadFrom::Replicas));
-        let position = self.views.len();
-        self.views.push(view);
+        self.sources.push((partition, self.source_of(partition)));
         let (first, last) = partitions.slots_of(partition);
-        self.positions[usize::from(first)..=usize::from(last)].fill(position as u16 + 1);
+        self.positions[usize::from(first)..=usize::from(last)].fill(self.sources.len() as u16);
+    }
+
+    fn source_of(&self, partition: PartitionId) -> Source {
+        let coordinator = &self.coordinator;
+        if let Some(replica) = coordinator.partitions.local_replica(partition) {
+            let view = replica.open_complete(self.horizon, self.from == ReadFrom::Replicas);
+            return view.map_or(Source::Closed, Source::Replica);
+        }
+        let Some(fetched) = self.fetched.clone().filter(|_| coordinator.may_fetch(self.from)) else {
+            return Source::Closed;
+        };
+        let mut remote = RemotePartition::new(partition, coordinator.remote_caches.clone(), fetched);
+        remote.try_open(self.horizon);
+        Source::Remote(remote)
     }
 
     /// `put_subject` must append the same number of bytes for every node.
@@ -92,14 +126,14 @@ impl LocalReplicas {
         let mut length = 0;
         for node in nodes.iter().filter(|node| node.virtual_number().is_none()) {
             let position = self.position_of(node.slot().number());
-            self.prefetched.resize_with(self.views.len(), Vec::new);
+            self.prefetched.resize_with(self.sources.len(), Vec::new);
             let subjects = &mut self.prefetched[position];
             let before = subjects.len();
             put_subject(subjects, *node);
             length = subjects.len() - before;
         }
-        for (view, subjects) in self.views.iter().zip(&mut self.prefetched) {
-            if let Some(view) = view.as_ref().filter(|_| !subjects.is_empty()) {
+        for ((_, source), subjects) in self.sources.iter().zip(&mut self.prefetched) {
+            if let Some(view) = source.view().filter(|_| !subjects.is_empty()) {
                 view.prefetch(scope, subjects, length);
             }
             subjects.clear();
@@ -110,10 +144,23 @@ impl LocalReplicas {
     fn read<T>(
         &mut self,
         key: &[u8],
+        kind: Kind,
         read: impl Fn(&mut CacheReader, &dyn View) -> Option<(T, Timestamp)>,
     ) -> Option<T> {
         let position = self.position_of(slot_of(key));
-        let view = self.views[position].as_ref()?.for_prefix(key)?;
+        self.is_fetching = false;
+        let view = match &mut self.sources[position].1 {
+            Source::Replica(view) => view.for_prefix(key)?,
+            Source::Remote(remote) => {
+                let outcome = remote.read(key, kind, read);
+                self.is_fetching = matches!(outcome, Outcome::Fetching);
+                return match outcome {
+                    Outcome::Found((found, since)) if since <= self.horizon.at => Some(found),
+                    _ => None,
+                };
+            }
+            Source::Closed => return None,
+        };
         let found = if self.may_block || !self.reader.may_load {
             read(&mut self.reader, view)
         } else {
@@ -140,7 +187,7 @@ impl LocalReplicas {
 impl LocalGraph for LocalReplicas {
     fn node(&mut self, id: EntityId) -> Option<Arc<[u8]>> {
         let key = key::node_inline(id);
-        self.read(&key, |reader, view| {
+        self.read(&key, Kind::Node, |reader, view| {
             reader.node(view, &key).map(|extract| (extract.bytes, extract.since))
         })
     }
@@ -149,7 +196,9 @@ impl LocalGraph for LocalReplicas {
         let mut prefix = mem::take(&mut self.prefix);
         prefix.clear();
         key::put_halves_begin(&mut prefix, list.node, list.is_out, Some(list.edge_type));
-        let halves = self.read(&prefix, |reader, view| reader.halves(view, &prefix, wanted));
+        let Wanted { records, max_loaded } = wanted;
+        let kind = Kind::Halves { records, max_loaded };
+        let halves = self.read(&prefix, kind, |reader, view| reader.halves(view, &prefix, wanted));
         self.prefix = prefix;
         halves
     }
@@ -169,21 +218,27 @@ impl LocalGraph for LocalReplicas {
     fn edge_types(&mut self, node: EntityId, is_out: bool) -> Option<Vec<String>> {
         let mut head = Vec::with_capacity(key::HEAD_BYTES);
         key::put_halves_begin(&mut head, node, is_out, None);
-        self.read(&head, |reader, view| reader.edge_types(view, &head))
+        self.read(&head, Kind::Types, |reader, view| reader.edge_types(view, &head))
     }
 
     fn ids(&mut self, prefix: &[u8]) -> Option<Ids> {
-        self.read(prefix, |reader, view| reader.ids(view, prefix))
+        self.read(prefix, Kind::Ids, |reader, view| reader.ids(view, prefix))
     }
 
     fn has_key(&mut self, key: &[u8]) -> bool {
-        let found = self.read(key, |reader, view| Some(((), reader.exists_since(view, key)?)));
+        let found = self.read(key, Kind::Key, |reader, view| {
+            Some(((), reader.exists_since(view, key)?))
+        });
         found.is_some()
+    }
+
+    fn is_fetching(&self) -> bool {
+        self.is_fetching
     }
 
     fn has_slot(&mut self, slot: Slot) -> bool {
         let position = self.position_of(slot.number());
-        self.views[position].is_some()
+        matches!(self.sources[position].1, Source::Replica(_))
     }
 
     fn is_caching(&self) -> bool {
@@ -195,9 +250,17 @@ impl LocalGraph for LocalReplicas {
     }
 
     fn retry_replicas(&mut self) {
-        if self.views.iter().any(Option::is_none) {
-            self.views.clear();
-            self.positions.fill(0);
+        let layout = self.coordinator.partitions.layout();
+        for position in 0..self.sources.len() {
+            match &mut self.sources[position] {
+                (_, Source::Replica(_)) => {}
+                (partition, _) if layout.has_ended(*partition) => {
+                    self.sources.clear();
+                    return self.positions.fill(0);
+                }
+                (_, Source::Remote(remote)) => remote.try_open(self.horizon),
+                &mut (partition, Source::Closed) => self.sources[position].1 = self.source_of(partition),
+            }
         }
     }
 }

@@ -11,10 +11,10 @@ use kotoba_state::meta::LEVEL_OF_LOCAL_READS;
 use tokio::time::{Instant, timeout};
 use tokio_util::sync::CancellationToken;
 
-use super::Coordinator;
 use super::local_reads::can_read_in_place;
 use super::read::{ReadFrom, Routed};
 use super::read_indexes::ANSWER_WITHIN;
+use super::{Coordinator, Fetched};
 use crate::message::{Reply, Request};
 use crate::participant::{Horizon, PartitionLeader, ReadIndex};
 use crate::view::CompleteView;
@@ -34,6 +34,8 @@ pub struct LocalViews {
     pub(super) open: BTreeMap<PartitionId, CompleteView>,
     opened_at: Instant,
     requests: BTreeMap<PartitionId, CancellationToken>,
+    /// Only a Cypher statement fetches.
+    pub(super) fetched: Option<Fetched>,
 }
 
 impl LocalViews {
@@ -48,6 +50,16 @@ impl LocalViews {
             open: BTreeMap::new(),
             opened_at: Instant::now(),
             requests: BTreeMap::new(),
+            fetched: None,
+        }
+    }
+
+    /// Returns the views of a Cypher statement, which keeps what it fetches from remote partitions in `fetched`.
+    pub fn of_statement(fetched: Fetched, from: ReadFrom) -> Self {
+        let views = LocalViews::new(fetched.snapshot(), from);
+        LocalViews {
+            fetched: Some(fetched),
+            ..views
         }
     }
 
@@ -84,13 +96,13 @@ impl LaggingReplicas {
 }
 
 impl Coordinator {
-    /// Asks for the read indexes of all local followers, and waits for the answers.
+    /// Asks the leaders about all local followers and all caches of remote partitions, and waits for the answers.
     ///
-    /// A statement can then read them through the node cache from its first step, which is much faster than an ordinary read.
-    pub async fn prepare_followers(&self, views: &mut LocalViews) {
+    /// A statement can then read them through the node caches from its first step, which is much faster than an ordinary read.
+    pub async fn prepare_caches(&self, views: &mut LocalViews) {
         if let Some(replicas) = self.all_local_replicas().filter(|_| self.may_ask_leaders(views)) {
-            self.ask_for_indexes(views, &replicas);
-            for request in views.requests.values() {
+            let caches = self.remote_caches.unconfirmed(views.horizon);
+            for request in self.ask_for_indexes(views, &replicas, &caches).values() {
                 request.cancelled().await;
             }
         }
@@ -142,8 +154,10 @@ impl Coordinator {
     async fn open_after_read_indexes(&self, views: &mut LocalViews, mut closed: Vec<Arc<PartitionLeader>>) {
         let horizon = views.horizon;
         if closed.iter().any(|replica| replica.needs_read_index(horizon)) {
-            let all = self.all_local_replicas();
-            self.ask_for_indexes(views, all.as_ref().unwrap_or(&closed));
+            // A statement that reads widely has asked all leaders already. In a larger cluster, another one needs few of them.
+            let asks_all = |all: &Vec<_>| views.fetched.is_none() || all.len() == self.partitions.all().len();
+            let all = self.all_local_replicas().filter(asks_all);
+            self.ask_for_indexes(views, all.as_ref().unwrap_or(&closed), &[]);
         }
         for replica in &closed {
             if let Some(request) = views.requests.get(&replica.partition).cloned() {
@@ -160,22 +174,33 @@ impl Coordinator {
         }
     }
 
-    fn ask_for_indexes(&self, views: &mut LocalViews, replicas: &[Arc<PartitionLeader>]) {
-        let mut by_leader = BTreeMap::<MemberId, Vec<PartitionId>>::new();
+    /// Returns the request to each leader.
+    fn ask_for_indexes(
+        &self,
+        views: &mut LocalViews,
+        replicas: &[Arc<PartitionLeader>],
+        caches: &[PartitionId],
+    ) -> BTreeMap<MemberId, CancellationToken> {
+        let mut asked = Vec::new();
         for replica in replicas {
             if !views.requests.contains_key(&replica.partition)
                 && replica.needs_read_index(views.horizon)
                 && let Some((_, leader)) = replica.group.leadership().leader
             {
-                by_leader.entry(leader).or_default().push(replica.partition);
+                asked.push((leader, replica.partition));
             }
         }
-        for (leader, partitions) in by_leader {
-            let request = self.read_indexes.ask(leader, &partitions, views.horizon);
-            for partition in partitions {
-                views.requests.insert(partition, request.clone());
-            }
+        let followers = asked.clone();
+        asked.extend(
+            caches
+                .iter()
+                .filter_map(|partition| Some((self.partitions.known_leader(*partition)?, *partition))),
+        );
+        let requests = self.read_indexes.ask_all(asked, views.horizon);
+        for (leader, partition) in followers {
+            views.requests.insert(partition, requests[&leader].clone());
         }
+        requests
     }
 
     /// A scan overlaps nearly every commit. It waits once for those in flight, so that its pages need not come from the leader.

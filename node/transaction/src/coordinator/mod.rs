@@ -7,6 +7,8 @@
 mod commit;
 mod commit_queues;
 mod copies;
+mod fetch;
+mod fetched;
 mod group_commit;
 mod local_graph;
 mod local_reads;
@@ -16,13 +18,17 @@ pub mod outcomes;
 mod read;
 mod read_indexes;
 mod recent_latency;
+mod remote_caches;
+mod remote_partition;
 mod resolve;
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicU64, Ordering};
 
+pub use fetched::Fetched;
 use group_commit::GroupCommit;
+use kotoba_cache::NodeCacheBudget;
 use kotoba_state::ids::{MemberId, PartitionId, Timestamp};
 use kotoba_state::kv::{Condition, ConditionKind, Key, Op, Resolved, Span, TxnHead, TxnId};
 use kotoba_state::placement::Layout;
@@ -30,6 +36,7 @@ use local_views::LaggingReplicas;
 pub use local_views::LocalViews;
 use prometheus_client::metrics::counter::Counter;
 pub use read::{MAX_TRANSACTION_BYTES, ReadFrom, StepAnswers};
+pub use remote_caches::RemoteCaches;
 use resolve::{Left, MAX_FORGOTTEN};
 use tokio::sync::{Semaphore, mpsc};
 use tokio_util::sync::CancellationToken;
@@ -64,6 +71,9 @@ pub struct Coordinator {
     read_indexes: Arc<read_indexes::ReadIndexes>,
     /// Reads in place, after one had to wait for the disk.
     slow_local: Cooldown,
+    remote_caches: Arc<RemoteCaches>,
+    /// Fetches for reads that any replica may answer, after one had to wait too long.
+    slow_leaders: Cooldown,
 }
 
 /// A read did not get its answer; nothing is changed by it.
@@ -192,11 +202,12 @@ impl Coordinator {
     ) -> Self {
         let (forgetting, resolved) = mpsc::channel(MAX_FORGOTTEN);
         tokio::spawn(resolve::forget(partitions.clone(), resolved));
+        let remote_caches = RemoteCaches::new(None);
         Coordinator {
             member,
             incarnation,
             counter: AtomicU64::new(0),
-            read_indexes: read_indexes::ReadIndexes::new(partitions.clone(), timestamps.clone()),
+            read_indexes: read_indexes::ReadIndexes::new(partitions.clone(), timestamps.clone(), remote_caches.clone()),
             timestamps,
             partitions,
             clock,
@@ -209,6 +220,8 @@ impl Coordinator {
             changed: Cooldown::default(),
             lagging: LaggingReplicas::default(),
             slow_local: Cooldown::default(),
+            remote_caches,
+            slow_leaders: Cooldown::default(),
         }
     }
 
@@ -216,6 +229,18 @@ impl Coordinator {
     pub fn with_shared_commits(mut self, counter: Counter) -> Self {
         self.outcomes.shared = counter;
         self
+    }
+
+    /// Lets statements cache what they read of remote partitions within this budget.
+    pub fn with_remote_caches(mut self, budget: Option<Arc<NodeCacheBudget>>) -> Self {
+        self.remote_caches = RemoteCaches::new(budget);
+        let (partitions, timestamps) = (self.partitions.clone(), self.timestamps.clone());
+        self.read_indexes = read_indexes::ReadIndexes::new(partitions, timestamps, self.remote_caches.clone());
+        self
+    }
+
+    pub fn remote_caches(&self) -> &RemoteCaches {
+        &self.remote_caches
     }
 
     pub fn partitions(&self) -> &dyn Partitions {

@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 
 use bytes::Bytes;
-use futures::future::join_all;
+use futures::future::{join_all, try_join};
 use kotoba_graph::key::index::follows_its_entity;
 use kotoba_graph::read::{Answer, Read};
 use kotoba_graph::sound;
@@ -12,6 +12,7 @@ use kotoba_state::kv::{KeptVersions, Key};
 use kotoba_state::placement::Layout;
 
 use super::copies::{Damaged, note_damaged};
+use super::fetch::Fetcher;
 use super::local_reads::Step;
 use super::{Coordinator, LocalViews, ReadError, Transaction};
 use crate::boundary::CallError;
@@ -137,6 +138,8 @@ impl Coordinator {
     }
 
     /// Does the same as [`Coordinator::read_step`] for a Cypher statement, which fails if a record is lost.
+    ///
+    /// At the same time it fetches what the statement's local graph has missed.
     pub async fn read_for_statement(
         &self,
         views: &mut LocalViews,
@@ -144,7 +147,22 @@ impl Coordinator {
         max_bytes: usize,
         may_block: bool,
     ) -> Result<Vec<Answer>, ReadError> {
-        let mut step = self.read_most(views, reads, max_bytes, may_block).await?;
+        let wants = views.fetched.as_ref().map(|fetched| fetched.lock().0.take_wants());
+        let mut step = match wants.filter(|wants| !wants.is_empty()).zip(views.fetched.clone()) {
+            None => self.read_most(views, reads, max_bytes, may_block).await?,
+            Some((wants, fetched)) => {
+                let fetcher = Fetcher {
+                    fetched: &fetched,
+                    horizon: views.horizon,
+                    from: views.from,
+                    max_bytes,
+                };
+                let fetching = Box::pin(self.fetch(fetcher, wants));
+                try_join(fetching, self.read_most(views, reads, max_bytes, may_block))
+                    .await?
+                    .1
+            }
+        };
         if let Some(lost) = step.lost.pop() {
             return Err(ReadError::Lost(lost));
         }

@@ -93,7 +93,7 @@ impl Completeness {
 
 impl PartitionLeader {
     /// Returns a read index for all timestamps that were issued before this call, or none if this replica does not lead.
-    pub async fn read_index(&self, at_least: Timestamp) -> Option<ReadIndex> {
+    pub(super) async fn read_index(&self, at_least: Timestamp) -> Option<ReadIndex> {
         let term = self.leading_term().ok()?;
         let latched = self.latches.latched_keys(term).ok()?;
         self.group.lease_barrier().await.ok()?;

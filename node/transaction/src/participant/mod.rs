@@ -10,6 +10,7 @@ mod close;
 mod commit;
 mod completeness;
 mod eventual;
+mod fetch;
 mod liveness;
 mod locks;
 mod maintenance;
@@ -40,6 +41,7 @@ use self::close::CloseRequests;
 use self::commit::PrepareKind;
 pub(crate) use self::completeness::Horizon;
 pub use self::completeness::ReadIndex;
+pub use self::fetch::{IndexAnswer, Invalidation};
 use self::liveness::TransactionLiveness;
 use self::pause::{Held, Pause};
 use self::proposal_gate::ProposalGate;
@@ -182,6 +184,7 @@ impl PartitionLeader {
                 request,
                 Request::Read { .. }
                     | Request::ReadNewest { .. }
+                    | Request::Fetch(_)
                     | Request::ReadIndex { .. }
                     | Request::ReadLive { .. }
                     | Request::ReadChanges { .. }
@@ -250,6 +253,7 @@ impl PartitionLeader {
                 reads,
                 max_bytes,
             } => self.read_replica(snapshot, reads, max_bytes).await,
+            Request::Fetch(fetch) => Box::pin(self.fetch(fetch)).await.map(Reply::Extracts),
             Request::ReadIndex { at_least } => self.read_index_after_commits(at_least).await.map(Reply::ReadIndex),
             Request::GiveUpReadLease => Ok(Reply::ReadLeaseGivenUp),
             Request::ReadLive {

@@ -20,7 +20,7 @@ use crate::view::evaluate;
 use crate::view::evaluate::Evaluated;
 
 /// The longest that a read waits for latches and for undecided transactions together.
-const READ_WITHIN: Duration = Duration::from_secs(8);
+pub(super) const READ_WITHIN: Duration = Duration::from_secs(8);
 /// A refresh may be asked for by a commit that holds latches elsewhere: it waits only a moment, or two could wait for ever.
 const REFRESH_LATCH_WITHIN: Duration = Duration::from_millis(100);
 /// Rounds of a refresh; each has resolved what the one before met.

@@ -58,7 +58,7 @@ impl Size {
         Size::of_keys(keys + spans.into_iter().map(inside).sum::<usize>())
     }
 
-    fn of_keys(keys: usize) -> Self {
+    pub(super) fn of_keys(keys: usize) -> Self {
         match keys <= SMALL_KEYS {
             true => Size::Small,
             false => Size::Large,

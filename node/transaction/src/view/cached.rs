@@ -12,6 +12,8 @@ use kotoba_state::ids::Timestamp;
 use kotoba_state::kv::{Known, ReadAt, ScanLimits, ScanPage, read_at, scan_at};
 use kotoba_state::store::{Admit, Extract, Read as View, Scope};
 
+use super::fetch::{Kind, Want};
+
 const NEWEST: Timestamp = Timestamp(u64::MAX);
 /// One reader evicts other entries for so many of its own. After that it takes only free room, so a scan cannot empty the cache.
 const MAX_EVICTIONS: usize = 2_048;
@@ -31,6 +33,8 @@ pub struct CacheReader {
     pub may_load: bool,
     pub loaded_keys: usize,
     pub has_met_full_cache: bool,
+    /// A result was none only because the reader may not load.
+    has_missed: bool,
     evictions: usize,
 }
 
@@ -39,14 +43,59 @@ fn exceeded_length(extract: &Extract) -> Option<usize> {
     Some(u32::from_le_bytes((*extract.bytes).try_into().ok()?) as usize)
 }
 
+pub fn is_long_list(bytes: &[u8]) -> bool {
+    bytes.len() == size_of::<u32>()
+}
+
+pub fn is_worth_caching(scope: Scope, bytes: &[u8]) -> bool {
+    scope != Scope::Key || bytes.len() <= MAX_RECORD_BYTES
+}
+
 impl CacheReader {
     pub fn new() -> Self {
         CacheReader {
             may_load: true,
             loaded_keys: 0,
             has_met_full_cache: false,
+            has_missed: false,
             evictions: 0,
         }
+    }
+
+    pub fn without_loads() -> Self {
+        CacheReader {
+            may_load: false,
+            ..CacheReader::new()
+        }
+    }
+
+    /// Returns whether a load might have given a result since the last call.
+    pub fn take_miss(&mut self) -> bool {
+        std::mem::take(&mut self.has_missed)
+    }
+
+    /// Returns whether a reader without loads lacks an extract.
+    pub fn misses(&mut self, view: &dyn View, want: &Want) -> bool {
+        self.extract(view, want);
+        self.take_miss()
+    }
+
+    /// Returns the result of one of the other methods in the form in which it is cached.
+    pub fn extract(&mut self, view: &dyn View, Want { subject, kind }: &Want) -> Option<Extract> {
+        let (bytes, since) = match *kind {
+            Kind::Node => return self.node(view, subject),
+            Kind::Key => (Arc::default(), self.exists_since(view, subject)?),
+            Kind::Halves { records, max_loaded } => {
+                let (halves, since) = self.halves(view, subject, Wanted { records, max_loaded })?;
+                (if records { halves.0 } else { halves.without_records().0 }, since)
+            }
+            Kind::Types => {
+                let (types, since) = self.edge_types(view, subject)?;
+                (postcard::to_allocvec(&types).ok()?.into(), since)
+            }
+            Kind::Ids => self.ids(view, subject).map(|(ids, since)| (ids.0, since))?,
+        };
+        Some(Extract { bytes, since })
     }
 
     /// Returns the record of a node. A commit that only checks the node's existence caches an empty extract.
@@ -71,7 +120,7 @@ impl CacheReader {
         let value = value.filter(|value| sound::check(key, value).is_ok())?;
         self.loaded_keys += KEYS_PER_SEEK + value.len() / 256;
         let bytes = Arc::from(&value[..]);
-        if value.len() > MAX_RECORD_BYTES {
+        if !is_worth_caching(Scope::Key, &bytes) {
             return Some(Extract { bytes, since });
         }
         Some(self.keep(view, Scope::Key, key, bytes, since))
@@ -80,7 +129,7 @@ impl CacheReader {
     /// Returns the [`Halves`] with a prefix that names a node, a direction and a type.
     pub fn halves(&mut self, view: &dyn View, prefix: &[u8], wanted: Wanted) -> Option<(Halves, Timestamp)> {
         let cached = view.extract(Scope::WithoutLastTwoIds, prefix);
-        let is_cached = cached.is_some();
+        let has_list = cached.as_ref().is_some_and(|extract| !is_long_list(&extract.bytes));
         if let Some(extract) = cached {
             if let Some(exceeded) = exceeded_length(&extract) {
                 (exceeded < wanted.max_loaded).then_some(())?;
@@ -99,7 +148,7 @@ impl CacheReader {
         };
         let page = self.load_range(view, prefix, limits, !wanted.records)?;
         if page.resume.is_some() {
-            if !is_cached {
+            if !has_list {
                 let exceeded = u32::try_from(wanted.max_loaded).ok()?.to_le_bytes();
                 self.keep(view, Scope::WithoutLastTwoIds, prefix, Arc::new(exceeded), page.since);
             }
@@ -182,6 +231,7 @@ impl CacheReader {
     }
 
     fn begin_seek(&mut self) -> Option<()> {
+        self.has_missed = !self.may_load;
         self.may_load.then(|| self.loaded_keys += KEYS_PER_SEEK)
     }
 

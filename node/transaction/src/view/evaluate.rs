@@ -19,7 +19,7 @@ use crate::view::cached::CacheReader;
 use crate::view::search::search;
 
 /// Bytes of one request's answer, with room for its frame below the limit of a message between members.
-const MAX_ANSWER_BYTES: usize = 4 << 20;
+pub(super) const MAX_ANSWER_BYTES: usize = 4 << 20;
 /// Pairs of one scan where the reader names no limit.
 const DEFAULT_PAIRS: usize = 1_024;
 /// So many far ends of one node are given as one answer. A node with more is read page by page.

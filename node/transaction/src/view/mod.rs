@@ -2,18 +2,20 @@
 
 pub mod cached;
 pub mod evaluate;
+pub mod fetch;
 mod search;
 
 use std::sync::Arc;
 
+use bytes::Bytes;
 use kotoba_graph::read::{Answer, Read};
 use kotoba_state::ids::Timestamp;
-use kotoba_state::store::{Read as View, Scope};
+use kotoba_state::store::{Extract, Pairs, Read as View, Scope, StoreError};
 
 use crate::latch::LatchedKeys;
 use crate::message::span_of;
 
-/// A view of a local replica that is complete at the snapshot of a query, except for some latched keys.
+/// A view of a local replica, or a cache of a remote one, that is complete at the snapshot of a query, except for some latched keys.
 ///
 /// The view and its node cache can be reached only by naming the keys, so that no read can forget the exception.
 pub struct CompleteView {
@@ -40,6 +42,37 @@ impl CompleteView {
     /// Makes later reads of these subjects faster.
     pub fn prefetch(&self, scope: Scope, subjects: &[u8], subject_bytes: usize) {
         self.view.prefetch_extracts(scope, subjects, subject_bytes);
+    }
+}
+
+/// Holds extracts of partitions whose keys are on other members.
+pub trait ExtractSource {
+    fn extract(&self, scope: Scope, subject: &[u8]) -> Option<Extract>;
+
+    fn prefetch(&self, _scope: Scope, _subjects: &[u8], _length: usize) {}
+}
+
+/// A view for a [`CacheReader`](cached::CacheReader) that loads nothing.
+#[derive(Default)]
+pub struct OnlyExtracts<S>(pub S);
+
+const NO_KEYS: &str = "the keys of this partition are on other members";
+
+impl<S: ExtractSource> View for OnlyExtracts<S> {
+    fn get(&self, _: &[u8]) -> Result<Option<Bytes>, StoreError> {
+        Err(StoreError::new(NO_KEYS))
+    }
+
+    fn scan<'a>(&'a self, _: &[u8], _: &[u8]) -> Result<Pairs<'a>, StoreError> {
+        Err(StoreError::new(NO_KEYS))
+    }
+
+    fn extract(&self, scope: Scope, subject: &[u8]) -> Option<Extract> {
+        self.0.extract(scope, subject)
+    }
+
+    fn prefetch_extracts(&self, scope: Scope, subjects: &[u8], length: usize) {
+        self.0.prefetch(scope, subjects, length);
     }
 }
 

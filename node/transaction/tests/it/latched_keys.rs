@@ -113,7 +113,7 @@ async fn the_node_cache_gives_no_list_that_a_commit_in_flight_extends() {
         let commit = CommitInFlight::of(&cluster, &key::out_half(id(1), "KNOWS", id(2), id(3))).await;
         let reader = member(&cluster);
         let mut views = LocalViews::new(cluster.oracle.issue(), ReadFrom::Leaders);
-        reader.prepare_followers(&mut views).await;
+        reader.prepare_caches(&mut views).await;
         let mut graph = reader.local_graph(&views, true, 0);
         assert_eq!(graph.edge_types(id(1), true), None);
         assert_eq!(graph.edge_types(id(1), false), Some(Vec::new()));

@@ -19,6 +19,7 @@ mod latched_keys;
 mod newest;
 mod optimistic_snapshot;
 mod reads;
+mod remote_cache;
 mod statement_reads;
 mod updates;
 mod write_delay;

@@ -8,7 +8,7 @@ use crate::function::Aggregation;
 use crate::optimize::Optimizer;
 use crate::plan::{Aggregate, Analysis, Column, Columns, Expr, Gather, Grouping, Operator, Part, Source};
 
-/// A scan of fewer local nodes takes less time than it takes to start threads for it.
+/// A scan of fewer cached nodes takes less time than it takes to start threads for it, or to ask other members.
 const NODES_WORTH_THREADS: u64 = 20_000;
 
 pub(super) fn rewrite(optimizer: &mut Optimizer, statement: &mut Vec<Operator>) {
@@ -43,10 +43,10 @@ pub(super) fn rewrite(optimizer: &mut Optimizer, statement: &mut Vec<Operator>) 
 fn is_worthwhile(optimizer: &mut Optimizer, label: Option<&str>) -> bool {
     optimizer.uses_placement = true;
     let placement = optimizer.planning.placement;
-    if placement.elsewhere > 0 {
+    if placement.elsewhere > 0 && !placement.caches_remote {
         return true;
     }
-    if placement.threads < 2 || placement.here == 0 {
+    if placement.elsewhere == 0 && (placement.threads < 2 || placement.here == 0) {
         return false;
     }
     optimizer.uses_statistics = true;

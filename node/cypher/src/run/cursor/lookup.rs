@@ -80,8 +80,7 @@ pub async fn open_planned<'a>(context: &'a Context, planned: &'a plan::Lookup, m
     let lookup = index.map(|index| context.schema.lookup_in(index, &filters));
     if let Some((order, lookup)) = planned.order.zip(lookup.as_ref())
         && (context.scans_backward || !order.descends)
-        && (context.locally(|section| section.has_key(&lookup.marker)).await
-            || context.get(lookup.marker.clone()).await?.is_some())
+        && context.has_key(&lookup.marker).await?
     {
         return Ok(Box::new(Merge::new(context, planned, order, lookup)));
     }
@@ -138,13 +137,34 @@ pub async fn open<'a>(
 }
 
 impl Found<'_> {
+    fn is_unique(&self) -> bool {
+        !self.of_edges && self.lookup.as_ref().is_some_and(|lookup| lookup.is_hashed)
+    }
+
+    /// If the marker needs a round, the first entries are read or fetched in the same one.
     async fn has_marker(&self, marker: Vec<u8>) -> Result<bool> {
         let context = self.context;
-        if context.locally(|section| section.has_key(&marker)).await {
+        let look = |section: &mut Section| (section.has_key(&marker), section.awaits_round);
+        let (exists, is_fetched) = context.locally(look).await;
+        if exists {
             return Ok(true);
         }
-        let first = self.scans.iter().cloned().chain([Read::Get { key: marker.clone() }]);
-        join(first.map(|read| context.page(read))).await?;
+        let mut reads = self.scans.clone();
+        if !is_fetched {
+            reads.push(Read::Get { key: marker.clone() });
+        } else if self.is_unique() {
+            let is_covered = |section: &mut Section, value| section.ids(value).is_some() || section.is_fetching();
+            let scans = self.scans.iter();
+            let others = |section: &mut Section| {
+                let others = scans.filter(|scan| !only_value(scan).is_some_and(|value| is_covered(section, value)));
+                others.cloned().collect()
+            };
+            reads = context.locally(others).await;
+        }
+        join(reads.into_iter().map(|read| context.page(read))).await?;
+        if is_fetched {
+            return context.has_key(&marker).await;
+        }
         Ok(context.get(marker).await?.is_some())
     }
 
@@ -167,12 +187,19 @@ impl Found<'_> {
     async fn read(&mut self) -> Result<()> {
         let (context, scans) = (self.context, std::mem::take(&mut self.scans));
         self.page_keys = (4 * self.page_keys).min(LAST_PAGE);
-        let is_unique = !self.of_edges && self.lookup.as_ref().is_some_and(|lookup| lookup.is_hashed);
-        let cached = |section: &mut Section| {
-            let holders = |scan| is_unique.then(|| holders_of_value(section, scan)).flatten();
-            (Vec::from_iter(scans.iter().map(holders)), section.lists_reads())
+        let is_unique = self.is_unique();
+        let mut cached = vec![None; scans.len()];
+        let look_up = |section: &mut Section| {
+            for (scan, ids) in scans
+                .iter()
+                .zip(&mut cached)
+                .filter(|(_, ids)| is_unique && ids.is_none())
+            {
+                *ids = holders_of_value(section, scan);
+            }
+            section.lists_reads()
         };
-        let (cached, lists_reads) = context.locally(cached).await;
+        let lists_reads = context.with_fetches(look_up).await;
         // The input of batches is read at another snapshot than their commits check.
         let notes_holders = is_unique && lists_reads && !context.plan.has_batches;
         let uncached = scans.iter().zip(&cached).filter(|(_, ids)| ids.is_none());

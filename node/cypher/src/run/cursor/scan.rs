@@ -1,6 +1,7 @@
 //! Scans the nodes of a label, or all nodes, in the order of their keys. The transaction's own nodes come last.
 //!
-//! A local slot is read from the node cache. Other partitions are read page by page, all at the same time.
+//! A slot is read from a node cache, for which remote slots are fetched. If that fails, all remote partitions are read page by
+//! page at the same time.
 
 use std::collections::VecDeque;
 
@@ -16,11 +17,15 @@ use crate::run::adjacency::limited;
 use crate::run::batch::Batch;
 use crate::run::context::{Context, lock};
 use crate::run::join::{Boxed, join};
-use crate::run::local::Section;
+use crate::run::local::{MAX_FETCHES, Section};
 
 /// Keys from each partition. Pages grow by a fixed rule, so that a scan that is repeated finds them in the cache.
 const FIRST_PAGE: usize = 32;
 const LAST_PAGE: usize = 512;
+/// A scan fetches at least so many slots in a round.
+const LEAST_FETCHED_SLOTS: u16 = 16;
+/// It fetches so many slots for each one that it has passed since its last fetch.
+const FETCHED_PER_PASSED: u16 = 4;
 /// A statement may scan a label for each of its rows. It remembers the small ones, whose scans mostly visit empty slots.
 const MAX_REMEMBERED_NODES: usize = 1_024;
 const MAX_REMEMBERED_LABELS: usize = 16;
@@ -35,6 +40,8 @@ pub struct Scan<'a> {
     seen: Option<Vec<EntityId>>,
     has_own_nodes: bool,
     page_keys: usize,
+    /// The slot at which the last fetch began, and the number of fetches that began there.
+    last_fetch: (Slot, u8),
 }
 
 /// Nodes that were found, and the keys that follow them.
@@ -72,6 +79,7 @@ impl<'a> Scan<'a> {
             stretches: [whole].into(),
             has_own_nodes: false,
             page_keys: FIRST_PAGE,
+            last_fetch: (slots.0, 0),
         }
     }
 
@@ -97,7 +105,9 @@ impl<'a> Scan<'a> {
                 if !nodes.is_empty() {
                     break;
                 }
-                self.read_pages().await?;
+                if !Box::pin(self.fetch_slots()).await {
+                    self.read_pages().await?;
+                }
             }
             if self.stretches.is_empty() && !self.has_own_nodes {
                 self.remember();
@@ -128,6 +138,37 @@ impl<'a> Scan<'a> {
         let found = VecDeque::from_iter(lock(&self.context.changes).added_nodes(self.label.as_deref()));
         self.stretches
             .extend((!found.is_empty()).then_some(Stretch { found, unread: None }));
+    }
+
+    /// Fetches the slot that the first stretch has missed, and some later ones. Returns false if that slot cannot be fetched.
+    async fn fetch_slots(&mut self) -> bool {
+        let Some(scan) = self.stretches.front().and_then(|front| front.unread.as_ref()) else {
+            return false;
+        };
+        let (earlier, fetches) = self.last_fetch;
+        let passed = scan.first.number().saturating_sub(earlier.number());
+        let fetches = if passed == 0 { fetches } else { 0 };
+        let count = LEAST_FETCHED_SLOTS.max(FETCHED_PER_PASSED * passed);
+        let ask = |section: &mut Section| {
+            let (mut prefix, _) = scan.range.in_slot(scan.first);
+            let numbers = (scan.first.number()..=scan.last.number()).take(count.into());
+            for slot in numbers.filter_map(Slot::new) {
+                if !section.graph().is_none_or(|graph| graph.has_slot(slot)) {
+                    prefix[..2].copy_from_slice(&slot.number().to_be_bytes());
+                    section.ids(&prefix);
+                }
+                if !section.awaits_round {
+                    return false;
+                }
+            }
+            true
+        };
+        if fetches == MAX_FETCHES || !self.context.locally(ask).await {
+            return false;
+        }
+        self.last_fetch = (scan.first, fetches + 1);
+        self.context.next_round().await;
+        true
     }
 
     /// Reads a page of the first stretch, and of each later one that is neither local nor has nodes left.

@@ -134,8 +134,7 @@ impl<'a> Index<'a> {
 
 /// One transaction writes the markers of all partitions.
 async fn is_complete(context: &Context, rule: &Rule) -> Result<bool> {
-    let marker = marker(Slot::FIRST, rule.id);
-    Ok(context.locally(|section| section.has_key(&marker)).await || context.get(marker).await?.is_some())
+    context.has_key(&marker(Slot::FIRST, rule.id)).await
 }
 
 impl<'a> Turn<'a> {

@@ -70,6 +70,7 @@ impl Gateway {
             here,
             elsewhere: all.len() - here,
             threads: self.admission.parallel_steps,
+            caches_remote: self.coordinator.caches_remote_partitions(),
         }
     }
 

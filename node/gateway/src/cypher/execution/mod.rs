@@ -29,8 +29,8 @@ use kotoba_graph::value::Value;
 use kotoba_proto::cluster::open_slot;
 use kotoba_state::ids::Timestamp;
 use kotoba_state::meta::LEVEL_OF_BACKWARD_SCANS;
-use kotoba_transaction::ReadError;
 use kotoba_transaction::lock::LockSet;
+use kotoba_transaction::{Fetched, ReadError};
 use tokio::task::JoinHandle;
 use tokio::time::{Instant, timeout};
 
@@ -131,6 +131,8 @@ struct Running {
     rows: u64,
     /// How often the statement has opened its local replicas.
     local_turns: usize,
+    /// Its memory is not counted, so it is dropped whenever the statement may wait for long.
+    fetched: Option<Fetched>,
     optimism: Optimism,
     /// The client has discarded the rest of the result.
     is_discarded: bool,
@@ -231,6 +233,7 @@ impl Attempt {
             memory: StatementMemory::new(&self.gateway, self.client),
             rows: 0,
             local_turns: 0,
+            fetched: None,
             optimism: Optimism::default(),
             is_discarded: false,
             done: None,
@@ -436,6 +439,7 @@ impl Attempt {
                     drop(turn);
                     // A request can take long, and views must not be held meanwhile.
                     (views, place) = (None, None);
+                    self.running().fetched = None;
                     self.running().optimism.has_side_effects = true;
                     let ends_batch = matches!(request, Request::FinishCommit | Request::ReadChanges(_));
                     run.reply(Box::pin(self.reply_to(request)).await?);
@@ -466,6 +470,7 @@ impl Attempt {
                 }
                 Step::Rows(rows) => {
                     self.running().optimism.count(&rows);
+                    self.running().fetched = None;
                     if !self.running().inputs.statement.plan.has_batches {
                         self.running().memory.pause(&mut run)?;
                     }
@@ -475,6 +480,7 @@ impl Attempt {
                     let done = Progress::Done(counters, run.description().map(Box::new));
                     self.changes = run.into_changes();
                     self.running().memory.release();
+                    self.running().fetched = None;
                     self.running().digest.add_counters(&counters);
                     drop(turn);
                     if self.is_explicit {

@@ -3,7 +3,7 @@
 use kotoba_cypher::Run;
 use kotoba_graph::read::{Answer, Read};
 use kotoba_state::ids::Timestamp;
-use kotoba_transaction::LocalViews;
+use kotoba_transaction::{Fetched, LocalViews};
 
 use super::Attempt;
 use crate::cypher::{Failure, Options};
@@ -16,7 +16,7 @@ pub const SHORT_READ_BYTES: usize = 1 << 20;
 const READ_PART: usize = 8;
 
 impl Attempt {
-    /// Lets the statement read the replicas of this member by itself.
+    /// Lets the statement read the replicas and caches of this member by itself.
     pub(super) async fn open_local(&mut self, run: &mut Run, views: &mut Option<LocalViews>) -> Result<(), Failure> {
         let is_input = run.reads_input_of_batches();
         let snapshot = if is_input {
@@ -31,7 +31,7 @@ impl Attempt {
         let (is_long, earlier_turns) = (running.is_long, running.local_turns);
         running.local_turns += weight;
         if earlier_turns == 0 && running.inputs.statement.plan.reads_widely {
-            self.gateway.coordinator.prepare_followers(views).await;
+            self.gateway.coordinator.prepare_caches(views).await;
         }
         let graph = self.gateway.coordinator.local_graph(views, is_long, earlier_turns);
         run.open_local(Some(graph), !self.options.is_read_only && !is_input);
@@ -99,9 +99,16 @@ impl Attempt {
         Ok(self.gateway.snapshots().of(Reading { level, ..reading }).await?)
     }
 
-    fn views_at<'v>(&self, snapshot: Snapshot, views: &'v mut Option<LocalViews>) -> &'v mut LocalViews {
+    fn views_at<'v>(&mut self, snapshot: Snapshot, views: &'v mut Option<LocalViews>) -> &'v mut LocalViews {
         views.take_if(|views| views.snapshot() != snapshot.at);
-        views.get_or_insert_with(|| LocalViews::new(snapshot.at, snapshot.from))
+        views.get_or_insert_with(|| match &mut self.running {
+            Some(running) => {
+                running.fetched.take_if(|fetched| fetched.snapshot() != snapshot.at);
+                let fetched = running.fetched.get_or_insert_with(|| Fetched::new(snapshot.at));
+                LocalViews::of_statement(fetched.clone(), snapshot.from)
+            }
+            None => LocalViews::new(snapshot.at, snapshot.from),
+        })
     }
 
     async fn read_at(

@@ -8,11 +8,13 @@ use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::time::Duration;
 
 use async_trait::async_trait;
+use bytes::Bytes;
+use kotoba_cache::{Journal, NodeCacheBudget};
 use kotoba_state::ids::{MemberId, ReplicaId};
-use kotoba_state::kv::{Answer, Command, PartitionMachine};
+use kotoba_state::kv::{Answer, Command, PartitionMachine, user_key_of};
 use kotoba_state::machine::{EntryPosition, Leadership, StateMachine};
-use kotoba_state::store::{MemoryStore, Read};
-use kotoba_transaction::{GroupError, PartitionGroup};
+use kotoba_state::store::{MemoryStore, Pairs, Read, StoreError, Write};
+use kotoba_transaction::{GroupError, PartitionGroup, ViewWithJournal};
 use rand::rngs::StdRng;
 use rand::{Rng, SeedableRng};
 use tokio::sync::{oneshot, watch};
@@ -59,6 +61,47 @@ pub struct TestGroup {
     state: Mutex<State>,
     appended: watch::Sender<usize>,
     leaderships: Vec<watch::Sender<Leadership>>,
+    /// Each has room for about a dozen keys. A step is one entry.
+    journals: [Arc<Journal>; REPLICAS],
+}
+
+/// The store while an entry is applied.
+struct Journaled<'a> {
+    store: &'a mut MemoryStore,
+    journals: &'a [Arc<Journal>],
+    step: u64,
+}
+
+impl Journaled<'_> {
+    fn note(&self, key: &[u8]) {
+        if let Some(key) = user_key_of(key) {
+            self.journals
+                .iter()
+                .for_each(|journal| journal.note_written(key.clone(), self.step));
+        }
+    }
+}
+
+impl Read for Journaled<'_> {
+    fn get(&self, key: &[u8]) -> Result<Option<Bytes>, StoreError> {
+        self.store.get(key)
+    }
+
+    fn scan<'a>(&'a self, from: &[u8], to: &[u8]) -> Result<Pairs<'a>, StoreError> {
+        self.store.scan(from, to)
+    }
+}
+
+impl Write for Journaled<'_> {
+    fn put(&mut self, key: &[u8], value: &[u8]) -> Result<(), StoreError> {
+        self.note(key);
+        self.store.put(key, value)
+    }
+
+    fn delete(&mut self, key: &[u8]) -> Result<(), StoreError> {
+        self.note(key);
+        self.store.delete(key)
+    }
 }
 
 /// One replica of it.
@@ -83,6 +126,7 @@ impl TestGroup {
             }),
             appended: watch::channel(0).0,
             leaderships: (0..REPLICAS).map(|_| watch::channel(Leadership::default()).0).collect(),
+            journals: std::array::from_fn(|_| Journal::new(&NodeCacheBudget::new(1 << 20))),
         };
         group.elect(0);
         Arc::new(group)
@@ -266,7 +310,12 @@ impl TestGroup {
             term,
             index: state.log.len() as u64,
         };
-        let applied = PartitionMachine.apply(&mut state.store, at, bytes);
+        let mut store = Journaled {
+            store: &mut state.store,
+            journals: &self.journals,
+            step: at.index,
+        };
+        let applied = PartitionMachine.apply(&mut store, at, bytes);
         self.appended.send_replace(state.log.len());
         applied.expect("memory does not fail")
     }
@@ -397,6 +446,18 @@ impl PartitionGroup for Replica {
             false => self.group.store_at(entries),
         };
         Ok(Box::new(store))
+    }
+
+    fn view_with_journal(&self) -> Result<ViewWithJournal, GroupError> {
+        let entries = self.group.applied_by(self.number);
+        let state = self.group.lock();
+        let newest = (entries == state.log.len()).then(|| state.store.clone());
+        drop(state);
+        let store = newest.unwrap_or_else(|| self.group.store_at(entries));
+        Ok((
+            Box::new(store),
+            Some(self.group.journals[self.number].at(entries as u64)),
+        ))
     }
 
     fn leadership(&self) -> Leadership {

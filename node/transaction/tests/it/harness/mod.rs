@@ -16,6 +16,7 @@ use std::time::Duration;
 use futures::future::join_all;
 pub use gate::run_until;
 use group::{REPLICAS, TestGroup};
+use kotoba_cache::NodeCacheBudget;
 use kotoba_graph::read::{Answer, Read};
 use kotoba_state::ids::{MemberId, PartitionId, Timestamp};
 use kotoba_state::kv::{
@@ -151,7 +152,7 @@ impl Cluster {
             member,
             death: route.death.clone(),
         };
-        (self.coordinator_on(member, route), doom)
+        (Arc::new(self.coordinator_on(member, route)), doom)
     }
 
     /// A coordinator on a member that has the replicas which follow.
@@ -166,15 +167,22 @@ impl Cluster {
 
     pub fn coordinator_with(&self, has: Has) -> Arc<Coordinator> {
         let member = MemberId(self.members.fetch_add(1, Ordering::SeqCst));
-        self.coordinator_on(member, Route::of_member_with(has, self.router.clone()))
+        Arc::new(self.coordinator_on(member, Route::of_member_with(has, self.router.clone())))
     }
 
-    fn coordinator_on(&self, member: MemberId, route: Arc<Route>) -> Arc<Coordinator> {
+    /// Returns a coordinator on a member without replicas, which caches within this budget.
+    pub fn caching_coordinator(&self, budget: Option<Arc<NodeCacheBudget>>) -> Arc<Coordinator> {
+        let member = MemberId(self.members.fetch_add(1, Ordering::SeqCst));
+        let route = Route::new(self.router.clone(), FOR_EVER);
+        Arc::new(self.coordinator_on(member, route).with_remote_caches(budget))
+    }
+
+    fn coordinator_on(&self, member: MemberId, route: Arc<Route>) -> Coordinator {
         let under_way: Arc<ActiveTransactions> = Arc::default();
         let death = route.death.clone();
         self.router.coordinates(member, under_way.clone(), death);
         let (oracle, clock) = (self.oracle.clone(), Arc::new(SystemClock));
-        Arc::new(Coordinator::new(member, 1, oracle, route, under_way, clock))
+        Coordinator::new(member, 1, oracle, route, under_way, clock)
     }
 
     /// The process of a dead member is started again: it answers, and knows of nothing.

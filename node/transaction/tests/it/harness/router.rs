@@ -1,7 +1,7 @@
 //! The way to the partitions' leaders, with faults: messages that are held, lost, doubled or come late.
 
 use std::collections::BTreeMap;
-use std::sync::atomic::{AtomicI64, AtomicUsize, Ordering};
+use std::sync::atomic::{AtomicI64, AtomicU64, AtomicUsize, Ordering};
 use std::sync::{Arc, Mutex, OnceLock, PoisonError};
 use std::time::Duration;
 
@@ -10,8 +10,8 @@ use kotoba_state::ids::{MemberId, PartitionId, Timestamp};
 use kotoba_state::kv::TxnId;
 use kotoba_state::placement::Layout;
 use kotoba_transaction::{
-    ActiveTransactions, CallError, CoordinatorStatus, Failure, PartitionLeader, Partitions, ReadIndex, Reply, Request,
-    Response,
+    ActiveTransactions, CallError, CoordinatorStatus, Failure, IndexAnswer, IndexRequest, PartitionLeader, Partitions,
+    Reply, Request, Response,
 };
 use rand::rngs::StdRng;
 use rand::{Rng, SeedableRng};
@@ -60,6 +60,10 @@ pub struct Router {
     chaos: Mutex<Option<StdRng>>,
     /// How often leaders were asked how far they are.
     pub indexes_asked: AtomicUsize,
+    held_indexes: Mutex<Option<Arc<Gate>>>,
+    pub fetches: AtomicUsize,
+    /// This is added to the member that others take for a leader. Their requests reach the real one all the same.
+    pub leader_offset: AtomicU64,
     coordinating: Mutex<BTreeMap<MemberId, Coordinating>>,
     /// How often coordinators were asked whether they carry on.
     pub coordinators_asked: AtomicUsize,
@@ -117,6 +121,15 @@ impl Router {
             gate: gate.clone(),
         });
         gate
+    }
+
+    /// Holds back the next answer with read indexes.
+    pub fn hold_next_indexes(&self) -> Arc<Gate> {
+        self.held_indexes
+            .lock()
+            .unwrap_or_else(PoisonError::into_inner)
+            .insert(Arc::default())
+            .clone()
     }
 
     fn take_rule(&self, partition: PartitionId, request: &Request) -> Option<Rule> {
@@ -242,6 +255,9 @@ impl Partitions for Route {
         if self.death.is_cancelled() {
             std::future::pending::<()>().await;
         }
+        if matches!(request, Request::Fetch(_)) {
+            self.router.fetches.fetch_add(1, Ordering::SeqCst);
+        }
         let answer = match self.router.take_rule(partition, &request) {
             Some(rule) => self.router.clone().fated(rule, partition, request).await,
             None if self.router.loses_an_answer() => {
@@ -278,15 +294,31 @@ impl Partitions for Route {
         self.here(partition).cloned()
     }
 
-    async fn read_indexes(&self, at_least: Timestamp, partitions: &[PartitionId]) -> Vec<Option<ReadIndex>> {
+    async fn read_indexes(&self, at_least: Timestamp, requests: &[IndexRequest]) -> Vec<Option<IndexAnswer>> {
         self.router.indexes_asked.fetch_add(1, Ordering::SeqCst);
-        let mut indexes = Vec::new();
-        for partition in partitions {
-            let served = &self.router.served()[partition.0 as usize];
-            let index = served.leaders[served.group.leader()].read_index(at_least).await;
-            indexes.push(index.filter(|_| !self.router.loses_an_answer()));
+        let mut answers = Vec::new();
+        for request in requests {
+            let served = &self.router.served()[request.partition.0 as usize];
+            let leader = &served.leaders[served.group.leader()];
+            let answer = leader.answer_read_index(at_least, request.position).await;
+            answers.push(answer.filter(|_| !self.router.loses_an_answer()));
         }
-        indexes
+        let held = self
+            .router
+            .held_indexes
+            .lock()
+            .unwrap_or_else(PoisonError::into_inner)
+            .take();
+        if let Some(gate) = held {
+            gate.stand().await;
+            gate.pass();
+        }
+        answers
+    }
+
+    fn known_leader(&self, partition: PartitionId) -> Option<MemberId> {
+        let leader = self.router.served()[partition.0 as usize].group.leader() as u64;
+        Some(MemberId(leader + 1 + self.router.leader_offset.load(Ordering::SeqCst)))
     }
 
     async fn ask_coordinator(&self, txn: TxnId) -> CoordinatorStatus {

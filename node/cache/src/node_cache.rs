@@ -2,6 +2,8 @@
 //!
 //! An entry stays until one of its keys is written, or until it is evicted. The writer removes the entry before its step is
 //! published. The cache stands above all layers of a state, so a hit reads nothing else.
+//!
+//! A member also has such a cache for each remote partition that it reads. The steps are then those of the leader's state.
 
 use std::hash::BuildHasher;
 use std::sync::atomic::Ordering::Relaxed;
@@ -14,8 +16,7 @@ use hashbrown::HashTable;
 use kotoba_state::store::{Admit, Extract, Scope};
 use smallvec::SmallVec;
 
-use super::memtable::Step;
-use crate::lock::{lock, read, write};
+use crate::{Step, lock, read, write};
 
 /// The last write of a subject is remembered by its hash in a table of this size. A collision only causes a miss.
 const WRITE_MARKS: usize = 1_024;
@@ -31,7 +32,7 @@ const PREFETCHED_OFFSETS: [usize; 4] = [48, 112, 176, 240];
 /// foldhash would derive its seed from memory addresses, which a simulation cannot repeat.
 static HASH_SEED: LazyLock<SharedSeed> = LazyLock::new(|| SharedSeed::from_u64(rand::random()));
 
-/// The memory that the caches of all replicas of a member share.
+/// The memory that all node caches of a member share.
 pub struct NodeCacheBudget {
     limit: usize,
     used: AtomicUsize,
@@ -72,6 +73,10 @@ impl NodeCacheBudget {
         })
     }
 
+    pub(crate) fn limit(&self) -> usize {
+        self.limit
+    }
+
     pub fn used_bytes(&self) -> usize {
         self.used.load(Relaxed)
     }
@@ -82,7 +87,7 @@ impl NodeCacheBudget {
     }
 
     /// Takes memory for another cache. Returns false if too little can be evicted.
-    pub(super) fn take_by_evicting(&self, bytes: usize) -> bool {
+    pub fn take_by_evicting(&self, bytes: usize) -> bool {
         // One eviction takes from one cache. A second round makes up for what readers have added meanwhile.
         let evictions = 2 * lock(&self.caches).len();
         for _ in 0..evictions {
@@ -94,7 +99,7 @@ impl NodeCacheBudget {
         self.try_take(bytes)
     }
 
-    pub(super) fn give_back(&self, bytes: usize) {
+    pub fn give_back(&self, bytes: usize) {
         self.used.fetch_sub(bytes, Relaxed);
     }
 
@@ -112,14 +117,15 @@ impl NodeCacheBudget {
 }
 
 impl NodeCache {
-    pub fn new(budget: &Arc<NodeCacheBudget>) -> Arc<Self> {
+    /// The cache is told of no write up to `step`, so it refuses the extracts of earlier steps.
+    pub fn new(budget: &Arc<NodeCacheBudget>, step: Step) -> Arc<Self> {
         let cache = Arc::new(NodeCache {
             budget: budget.clone(),
             hasher: SeedableRandomState::with_seed(rand::random(), &HASH_SEED),
             bytes: AtomicUsize::new(0),
             table: RwLock::new(Table {
                 entries: HashTable::new(),
-                written: vec![0; WRITE_MARKS].into(),
+                written: vec![step; WRITE_MARKS].into(),
                 hand: 0,
             }),
         });
@@ -293,7 +299,7 @@ mod tests {
 
     #[test]
     fn an_entry_serves_all_steps_between_two_writes() {
-        let cache = NodeCache::new(&NodeCacheBudget::new(1 << 20));
+        let cache = NodeCache::new(&NodeCacheBudget::new(1 << 20), 0);
         let known = |step| cache.get(Scope::Key, b"key", step).is_some();
         cache.note_written(b"key", 3);
         assert!(cache.put(Scope::Key, b"key", extract(1), 5, Admit::ByEvicting));
@@ -305,7 +311,7 @@ mod tests {
     #[test]
     fn an_extract_of_a_view_from_before_a_write_is_refused() {
         let budget = NodeCacheBudget::new(1 << 20);
-        let cache = NodeCache::new(&budget);
+        let cache = NodeCache::new(&budget, 0);
         cache.note_written(b"key", 10);
         assert!(!cache.put(Scope::Key, b"key", extract(1), 9, Admit::ByEvicting));
         assert_eq!(cache.get(Scope::Key, b"key", 10), None);
@@ -313,8 +319,15 @@ mod tests {
     }
 
     #[test]
+    fn an_extract_from_before_the_cache_is_refused() {
+        let cache = NodeCache::new(&NodeCacheBudget::new(1 << 20), 10);
+        let is_kept = |step| cache.put(Scope::Key, b"key", extract(1), step, Admit::ByEvicting);
+        assert_eq!([9, 10].map(is_kept), [false, true]);
+    }
+
+    #[test]
     fn a_write_removes_its_subject_in_every_scope_and_no_other() {
-        let cache = NodeCache::new(&NodeCacheBudget::new(1 << 20));
+        let cache = NodeCache::new(&NodeCacheBudget::new(1 << 20), 0);
         let [written, other] = [[1; 30], [2; 30]];
         for scope in Scope::ALL {
             for key in [&written, &other] {
@@ -331,7 +344,7 @@ mod tests {
     #[test]
     fn replicas_share_the_budget_and_used_entries_stay() {
         let budget = NodeCacheBudget::new(50_000);
-        let caches = [NodeCache::new(&budget), NodeCache::new(&budget)];
+        let caches = [NodeCache::new(&budget, 0), NodeCache::new(&budget, 0)];
         for cache in &caches {
             for number in 0..2_000 {
                 assert!(put(cache, number, Admit::ByEvicting));
@@ -349,7 +362,7 @@ mod tests {
 
     #[test]
     fn a_scan_evicts_nothing() {
-        let cache = NodeCache::new(&NodeCacheBudget::new(50_000));
+        let cache = NodeCache::new(&NodeCacheBudget::new(50_000), 0);
         let kept = Vec::from_iter((0..2_000).filter(|number| put(&cache, *number, Admit::IfThereIsRoom)));
         assert_eq!(kept, Vec::from_iter(0..215));
         assert!(kept.iter().all(|number| has(&cache, *number)));
@@ -357,7 +370,7 @@ mod tests {
 
     #[test]
     fn an_extract_that_would_evict_many_is_refused() {
-        let cache = NodeCache::new(&NodeCacheBudget::new(16_000));
+        let cache = NodeCache::new(&NodeCacheBudget::new(16_000), 0);
         let is_kept = |bytes| cache.put(Scope::Key, b"key", extract(bytes), 0, Admit::ByEvicting);
         assert_eq!([500, 1_000].map(is_kept), [true, false]);
     }

@@ -28,6 +28,13 @@ soak_planted-faults() {
   git apply node/tests/simulation/planted-faults.patch
   trap 'git apply --reverse node/tests/simulation/planted-faults.patch' EXIT
   scripts/sim.sh planted_faults_are_found
+  # The simulation rarely lets an invalidation overtake an extract, so a test that holds the extract back must find this fault.
+  local test=remote_cache::an_extract_that_arrives_after_its_invalidation_is_not_kept
+  cargo test-all --test it "$test"
+  if KOTOBA_PLANTED_FAULT=late-extract cargo test-all --test it "$test"; then
+    echo "the fault late-extract was not found" >&2
+    return 1
+  fi
 }
 
 # These tests run with openraft's checks of its own state.

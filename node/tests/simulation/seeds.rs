@@ -54,14 +54,13 @@ fn new_seeds_pass() {
 #[test]
 #[ignore = "needs a build with planted-faults.patch: make soak runs it"]
 fn planted_faults_are_found() {
-    const FAULTS: [&str; 7] = [
+    const FAULTS: [&str; 6] = [
         "log-sync",
         "checkpoint-wait",
         "current-sync",
         "read-validation",
         "split-intents",
         "dropped-invalidation",
-        "late-extract",
     ];
     const MAX_SEEDS: u64 = 200;
     let Some(simulation) = Simulation::of_this_test(|seed| Scenario::of_seed(seed).run()) else {

@@ -16,7 +16,7 @@ use tokio::time::Instant;
 
 use super::local_reads::SLOW;
 use super::local_views::COOLDOWN;
-use super::remote_partition::{Outcome, RemotePartition};
+use super::remote_source::{Outcome, RemoteSource};
 use super::{Coordinator, Fetched, LocalViews, ReadFrom};
 use crate::disk_reads::has_read_disk;
 use crate::participant::Horizon;
@@ -46,7 +46,7 @@ struct LocalReplicas {
 
 enum Source {
     Replica(CompleteView),
-    Remote(RemotePartition),
+    Remote(RemoteSource),
     /// Only ordinary reads can answer.
     Closed,
 }
@@ -116,7 +116,7 @@ impl LocalReplicas {
         let Some(fetched) = self.fetched.clone().filter(|_| coordinator.may_fetch(self.from)) else {
             return Source::Closed;
         };
-        let mut remote = RemotePartition::new(partition, coordinator.remote_caches.clone(), fetched);
+        let mut remote = RemoteSource::new(partition, coordinator.remote_caches.clone(), fetched);
         remote.try_open(self.horizon);
         Source::Remote(remote)
     }

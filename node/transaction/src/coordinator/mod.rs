@@ -19,7 +19,7 @@ mod read;
 mod read_indexes;
 mod recent_latency;
 mod remote_caches;
-mod remote_partition;
+mod remote_source;
 mod resolve;
 
 use std::collections::BTreeMap;

@@ -171,16 +171,17 @@ impl Answering {
         let mut unloaded = Vec::new();
         for want in wants {
             if self.bytes_left == 0 {
-                break;
+                return Vec::new();
             }
             self.reader.may_load = self.reader.loaded_keys < max_loaded_keys;
             match self.reader.extract(self.view.as_ref(), &want) {
-                Some(extract) if extract.bytes.len() <= MAX_ANSWER_BYTES => self.give_with_sequel(want, extract),
+                Some(extract) if extract.bytes.len() <= MAX_ANSWER_BYTES => {
+                    self.give_with_sequel(want, extract, max_loaded_keys)
+                }
                 None if self.reader.take_miss() => unloaded.push(want),
                 _ => self.refuse(want),
             }
         }
-        unloaded.retain(|_| self.bytes_left > 0);
         unloaded
     }
 
@@ -194,12 +195,12 @@ impl Answering {
         self.extracts.refused.push(want);
     }
 
-    fn give_with_sequel(&mut self, want: Want, extract: Extract) {
+    fn give_with_sequel(&mut self, want: Want, extract: Extract, max_loaded_keys: usize) {
         let sequel = sequel_of(&want, &extract);
         self.give(want, extract);
-        // Without the sequel the reader would need another round, so it is loaded even if the want itself was cached.
-        self.reader.may_load |= self.reader.loaded_keys < MAX_SHORT_LIST;
         for want in sequel {
+            // Without the sequel the reader would need another round, so a short one is always loaded.
+            self.reader.may_load = self.reader.loaded_keys < max_loaded_keys.max(MAX_SHORT_LIST);
             if self.bytes_left > 0
                 && !self.latched.overlaps_prefix(&want.subject)
                 && let Some(extract) = self.reader.extract(self.view.as_ref(), &want)

@@ -12,7 +12,7 @@ use crate::view::CompleteView;
 use crate::view::cached::CacheReader;
 use crate::view::fetch::{Kind, Want};
 
-pub(super) struct RemotePartition {
+pub(super) struct RemoteSource {
     partition: PartitionId,
     caches: Arc<RemoteCaches>,
     fetched: Fetched,
@@ -30,9 +30,9 @@ pub(super) enum Outcome<T> {
     Refused,
 }
 
-impl RemotePartition {
+impl RemoteSource {
     pub fn new(partition: PartitionId, caches: Arc<RemoteCaches>, fetched: Fetched) -> Self {
-        RemotePartition {
+        RemoteSource {
             partition,
             caches,
             fetched,
@@ -83,7 +83,7 @@ impl RemotePartition {
     }
 }
 
-impl Drop for RemotePartition {
+impl Drop for RemoteSource {
     fn drop(&mut self) {
         if let Some((cache, _)) = &self.cache {
             self.caches.count_hits(cache, self.hits);

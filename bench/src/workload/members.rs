@@ -21,6 +21,8 @@ const TITLE: &str = "By the number of members";
 const DELAY: Duration = Duration::from_millis(1);
 /// The graph is so many times smaller than that of the comparison with Neo4j, because six clusters load it.
 const SMALLER: f64 = 5.0;
+/// The generator needs enough users to find typical ones.
+const LEAST_SCALE: f64 = 0.05;
 const RELATIVE: &str = "capacity, relative to three members";
 const CACHED: &str = "five members, ratio";
 const UNCACHED: &str = "five members without the cache, ratio";
@@ -58,7 +60,7 @@ struct Figures {
 pub async fn measure(settings: &Settings) -> Result<Report> {
     let home = TempDir::new_in(&settings.data_dir)?;
     let files = home.path().join("import").display().to_string();
-    let scale = settings.sizes.workload_percent as f64 / 100.0 / SMALLER;
+    let scale = LEAST_SCALE.max(settings.sizes.workload_percent as f64 / 100.0 / SMALLER);
     python(&[GENERATOR, &files, "--scale", &scale.to_string()]).await?;
     let near = grow(settings, &files, &[5, 9]).await?;
     let delayed = Settings {

@@ -11,7 +11,7 @@ pub use node_cache::{NodeCache, NodeCacheBudget};
 /// A replica applies its log in steps. They are counted from the moment at which its state was opened.
 pub type Step = u64;
 
-/// A poisoned lock means that an invalidation may be half done, so the process must not go on.
+/// A poisoned lock means that an invalidation may be half done, so the process must not continue.
 fn unpoisoned<T>(guard: LockResult<T>) -> T {
     guard.expect("nothing panics while it holds one of these locks")
 }

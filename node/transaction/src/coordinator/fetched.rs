@@ -1,4 +1,4 @@
-//! What one statement wants of remote partitions, and what it has fetched of late.
+//! What one statement wants of remote partitions, and what it has fetched recently.
 //!
 //! The member's cache may refuse an extract, or may not be confirmed for the statement. The statement then finds it here.
 

@@ -72,7 +72,7 @@ pub struct Coordinator {
     /// Reads in place, after one had to wait for the disk.
     slow_local: Cooldown,
     remote_caches: Arc<RemoteCaches>,
-    /// Fetches for reads that any replica may answer, after one had to wait too long.
+    /// After a fetch has waited too long, reads that any replica may answer do not fetch for a while.
     slow_leaders: Cooldown,
 }
 

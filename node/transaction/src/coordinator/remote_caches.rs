@@ -182,7 +182,7 @@ impl RemoteCaches {
         }
     }
 
-    /// Statements that have opened the cache may go on with it, because its entries stay valid for their horizons.
+    /// Statements that have opened the cache may keep using it, because its entries stay valid for their horizons.
     fn reset(&self, partition: PartitionId, cache: &Arc<RemoteCache>, paused_until: Option<Instant>) {
         let mut partitions = lock(&self.partitions);
         if matches!(partitions.get(&partition), Some(Caching::Cached(own)) if Arc::ptr_eq(own, cache)) {

@@ -44,7 +44,7 @@ pub struct Want {
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Fetch {
-    /// An issued timestamp.
+    /// This timestamp must have been issued.
     pub at_least: Timestamp,
     pub wants: Vec<Want>,
     /// The first want is answered even if it takes more.

@@ -54,6 +54,15 @@ struct Optimizer<'a> {
     uses_placement: bool,
 }
 
+/// Every partition holds a part of an index that is not unique.
+fn asks_all_partitions(operator: &Operator, schema: &Schema) -> bool {
+    let Operator::Expand(Source::Lookup(lookup)) = operator else {
+        return false;
+    };
+    let index = schema.rule(lookup.index_id);
+    index.is_some_and(|index| !index.definition.kind.is_unique())
+}
+
 pub(crate) fn optimize(mut plan: Plan, planning: Planning) -> Result<Plan> {
     if plan.reads {
         let logical_bytes = bytes_of(&plan.operators);
@@ -72,7 +81,9 @@ pub(crate) fn optimize(mut plan: Plan, planning: Planning) -> Result<Plan> {
         for_each_list(&mut plan.operators, |operators| optimizer.plan_matches(operators));
         optimizer.apply(&PHYSICAL, &mut plan.operators);
         plan.columns = optimizer.columns;
-        plan.reads_widely = plan.operators.has_operator(Operator::reads_widely);
+        let reads_widely =
+            |operator: &Operator| operator.reads_widely() || asks_all_partitions(operator, planning.schema);
+        plan.reads_widely = plan.operators.has_operator(reads_widely);
         plan.uses_statistics = optimizer.uses_statistics || plan.mode != Mode::Run;
         plan.placement = optimizer.uses_placement.then_some(planning.placement);
         if plan.mode != Mode::Run && !planning.statistics.samples.is_empty() && plan.operator_count() <= MAX_OPERATORS {

@@ -22,8 +22,12 @@ use crate::error::{Error, Result};
 use crate::meter::Charge;
 use crate::plan::{Column, Expr, Live, Operator, Update, identity};
 
-/// An operator's first batch; each is twice the one before. A LIMIT so costs little more than its rows.
+/// An operator's first batch is small. A LIMIT then costs little more than its rows, and large records are noticed early.
 const FIRST_BATCH_ROWS: usize = 16;
+/// Each batch is so many times as large as the one before.
+const GROWTH: usize = 2;
+/// This applies if a later operator takes all rows anyway. Each batch may need a round of messages.
+const GROWTH_IF_ALL_ARE_TAKEN: usize = 8;
 
 pub struct Pipeline<'a> {
     context: &'a Context,
@@ -48,6 +52,7 @@ struct Stage<'a> {
     /// This covers `finished`, and the input of an update.
     charge: Charge,
     batch_rows: usize,
+    growth: usize,
     /// It takes no more rows.
     has_ended: bool,
 }
@@ -95,12 +100,19 @@ impl<'a> Pipeline<'a> {
                 finished: VecDeque::new(),
                 charge: context.meter.open(),
                 batch_rows: FIRST_BATCH_ROWS,
+                growth: GROWTH,
                 has_ended: false,
             }
         };
+        let mut stages = Vec::from_iter(operators.iter().map(stage));
+        let mut growth = GROWTH;
+        for (stage, operator) in stages.iter_mut().zip(operators).rev() {
+            stage.growth = growth;
+            growth = growth_before(operator).unwrap_or(growth);
+        }
         Pipeline {
             context,
-            stages: operators.iter().map(stage).collect(),
+            stages,
             argument: Some(argument),
             batcher: None,
         }
@@ -253,7 +265,7 @@ impl<'a> Stage<'a> {
             _ => self.take_finished(wanted),
         };
         if batch.as_ref().is_some_and(|batch| batch.len() >= wanted) {
-            self.batch_rows = 2 * wanted;
+            self.batch_rows = self.growth * wanted;
         }
         Ok(batch)
     }
@@ -356,6 +368,21 @@ impl<'a> Stage<'a> {
             batch.retain_columns(|column| self.live.has(column));
         }
         self.charge.set(self.finished.iter().map(Batch::bytes).sum())
+    }
+}
+
+/// Returns how the batches before an operator grow, or none if that depends on the later operators.
+fn growth_before(operator: &Operator) -> Option<usize> {
+    match operator {
+        Operator::Aggregate(_) | Operator::Sort { rank: None, .. } | Operator::Update { .. } => {
+            Some(GROWTH_IF_ALL_ARE_TAKEN)
+        }
+        Operator::Limit(_) | Operator::Sort { rank: Some(_), .. } => Some(GROWTH),
+        Operator::Filter(_)
+        | Operator::Project(_)
+        | Operator::Expand(_)
+        | Operator::Distinct(_)
+        | Operator::Skip(_) => None,
     }
 }
 

@@ -21,6 +21,10 @@ use crate::run::context::{Context, lock};
 use crate::run::join::{Boxed, join};
 
 const ENTRY_BYTES: usize = 128;
+/// Each slot gives at least so many entries, because a further round costs more than they do.
+const LEAST_SHARE: usize = 8;
+/// That share is smaller if the slots together would give more than this.
+const MAX_SPARE_ENTRIES: usize = 256;
 
 pub struct Merge<'a> {
     context: &'a Context,
@@ -88,7 +92,10 @@ impl<'a> Merge<'a> {
             (Read::ScanBack { to, .. }, Some(last)) => without_slot(to) > last.as_slice(),
             _ => true,
         }));
-        let share = (2 * size).div_ceil(scans.len().max(1));
+        let slots = scans.len().max(1);
+        let share = (2 * size)
+            .div_ceil(slots)
+            .max(LEAST_SHARE.min(MAX_SPARE_ENTRIES / slots));
         for page in join(scans.iter().map(|scan| context.page(limited(scan, share)))).await? {
             let (pairs, more) = page.parts()?;
             self.unread.extend_from_slice(more);

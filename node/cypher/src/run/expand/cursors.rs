@@ -2,7 +2,6 @@
 
 use std::collections::VecDeque;
 
-use super::hop::MAX_OPEN;
 use super::{Expansion, Found};
 use crate::error::Result;
 use crate::meter::Charge;
@@ -12,6 +11,8 @@ use crate::run::context::{Context, MAX_BATCH_ROWS};
 use crate::run::cursor::{self, Opened};
 use crate::run::join::{Boxed, join};
 
+/// At most so many cursors read their first pages together.
+const MAX_OPEN: usize = 256;
 /// So many cursors read their later pages together.
 const READ_AHEAD: usize = 32;
 const LEAST_PAGE_ROWS: usize = 16;

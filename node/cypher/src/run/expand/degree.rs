@@ -1,6 +1,5 @@
 //! Counts the edges of the nodes of a batch. A node without edges gives no row.
 
-use super::hop::MAX_OPEN;
 use super::{Expansion, Found};
 use crate::datum::Datum;
 use crate::error::Result;
@@ -49,7 +48,7 @@ impl<'a> Degrees<'a> {
                 }
                 continue;
             }
-            if counting.opened == counting.degrees.len() || counting.frontier.len() == MAX_OPEN {
+            if counting.opened == counting.degrees.len() {
                 return !counting.frontier.is_empty();
             }
             let starts = input.get(self.hop.from);

@@ -15,9 +15,6 @@ use crate::run::local::Section;
 use crate::run::packed_edge::PackedEdge;
 use crate::run::sweep::Frontier;
 
-/// At most so many nodes wait for one round of reads.
-pub const MAX_OPEN: usize = 256;
-
 pub struct Hops<'a> {
     context: &'a Context,
     hop: &'a Hop,
@@ -91,7 +88,7 @@ impl<'a> Hops<'a> {
                 }
                 continue;
             }
-            if self.next_row == input.len() || self.frontier.len() >= wanted.min(MAX_OPEN) {
+            if self.next_row == input.len() || self.frontier.len() >= wanted {
                 return;
             }
             let row = self.next_row;

@@ -8,7 +8,7 @@ use kotoba_graph::id::{EntityId, Slot};
 use kotoba_graph::key;
 use kotoba_graph::local::{HalvesOf, LocalGraph, Wanted};
 use kotoba_state::ids::{PartitionId, Timestamp};
-use kotoba_state::kv::{Command, Key, Op};
+use kotoba_state::kv::{Command, Key, Op, SplitCommand, has_ended, outgoing};
 use kotoba_transaction::{Coordinator, Fetched, LocalViews, ReadFrom, Request};
 
 use crate::harness::router::Fate;
@@ -23,7 +23,16 @@ fn id(sequence: u64) -> EntityId {
     EntityId::for_edge(sequence, Slot::LAST)
 }
 
-/// Returns the key of an edge of the node whose edges the tests count.
+/// Names the edges that the tests count.
+fn list() -> HalvesOf<'static> {
+    HalvesOf {
+        node: id(1),
+        is_out: false,
+        edge_type: "KNOWS",
+    }
+}
+
+/// Returns the key of one of these edges.
 fn edge(number: u64) -> Key {
     key::in_half(id(1), "KNOWS", id(2), id(number))
 }
@@ -70,12 +79,7 @@ impl Statement {
     }
 
     async fn degree(mut self) -> Option<usize> {
-        let list = HalvesOf {
-            node: id(1),
-            is_out: false,
-            edge_type: "KNOWS",
-        };
-        self.read(|graph| Some(graph.halves(list, WANTED)?.len())).await
+        self.read(|graph| Some(graph.halves(list(), WANTED)?.len())).await
     }
 }
 
@@ -244,13 +248,32 @@ async fn a_new_leader_replaces_the_cache() {
 }
 
 #[tokio::test]
-async fn a_reader_that_the_journal_has_left_behind_begins_anew() {
+async fn a_reader_that_the_journal_has_left_behind_gets_a_new_cache() {
     let (cluster, member) = with_cached_edge(1).await;
     cluster.wrote([put(&edge(2), "")]).await;
     cluster
         .wrote((0..100).map(|number| put(&cluster.key(0, &number.to_string()), "")))
         .await;
     assert_eq!(degree_now(&cluster, &member).await, (Some(2), 1));
+}
+
+#[tokio::test]
+async fn the_cache_of_a_partition_that_was_split_is_not_read() {
+    let (cluster, member) = with_cached_edge(1).await;
+    let is_cached_now = async || {
+        let mut statement = Statement::at(&member, cluster.oracle.issue());
+        member.prepare_caches(&mut statement.views).await;
+        let mut graph = member.local_graph(&statement.views, true, 0);
+        graph.halves(list(), WANTED).is_some()
+    };
+    let (parent, attempt) = (cluster.group(0), PartitionId(1));
+    parent.apply(Command::Split(SplitCommand::Begin(attempt)));
+    assert!(is_cached_now().await);
+
+    let position = outgoing(&parent.store(), &[], usize::MAX).unwrap().to;
+    parent.apply(Command::Split(SplitCommand::End { attempt, position }));
+    assert!(has_ended(&parent.store()).unwrap());
+    assert!(!is_cached_now().await);
 }
 
 #[tokio::test]

@@ -165,22 +165,23 @@ impl MemberRuntime {
             process.config.clock.clone(),
         );
         let oracle = Oracle::start(meta.clone(), Votes::new(meta_client.clone(), peers.clone()));
+        let router = Arc::new(Router::new(
+            catalogue.clone(),
+            partitions.clone(),
+            peers.clone(),
+            groups.clone(),
+        ));
         MemberRuntime {
             me: assignment.member,
             cluster_id: assignment.cluster_id.clone(),
             timestamps: Arc::new(TimestampSource::start(
                 oracle.clone(),
                 meta_client.clone(),
-                peers.clone(),
+                router.clone(),
             )),
             oracle,
             meta_client,
-            router: Arc::new(Router::new(
-                catalogue.clone(),
-                partitions.clone(),
-                peers.clone(),
-                groups.clone(),
-            )),
+            router,
             groups,
             meta,
             catalogue,

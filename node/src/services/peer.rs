@@ -23,7 +23,7 @@ use kotoba_proto::v1::{
     WriteFenceRequest, WriteFenceResponse,
 };
 use kotoba_raft::{Group, MembershipError, ProposeError};
-use kotoba_state::ids::{GroupId, MemberId, PartitionId, ReplicaId};
+use kotoba_state::ids::{GroupId, MemberId, PartitionId, ReplicaId, Timestamp};
 use kotoba_state::kv::{self, TxnId};
 use kotoba_state::meta::LEVEL;
 use kotoba_transaction::{Failure, message};
@@ -145,7 +145,16 @@ impl PeerService for PeerEndpoint {
             .take(request.count, proof)
             .await
             .map_err(|error| Status::unavailable(error.to_string()))?;
-        Ok(Response::new(TakeTimestampsResponse { first: first.0 }))
+        let read_indexes = (!request.index_partitions.is_empty()).then(|| {
+            let last = Timestamp(first.0 + u64::from(request.count) - 1);
+            running
+                .partitions
+                .indexes_with_timestamps(last, &request.index_partitions)
+        });
+        Ok(Response::new(TakeTimestampsResponse {
+            first: first.0,
+            read_indexes,
+        }))
     }
 
     async fn get_meta_vote(&self, request: Request<GetMetaVoteRequest>) -> Answer<SavedVote> {

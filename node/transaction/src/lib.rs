@@ -27,9 +27,11 @@ pub use boundary::{
 pub use closed::{CLOSE_INTERVAL, ClosedSnapshot, ClosedSnapshots};
 pub use coordinator::outcomes::Outcomes;
 pub use coordinator::{
-    CommitError, Coordinator, Durability, Fetched, LocalViews, MAX_TRANSACTION_BYTES, ReadError, ReadFrom,
-    RemoteCaches, StepAnswers, Transaction, Writes,
+    CommitError, Coordinator, Durability, FEW_PARTITIONS, Fetched, LocalViews, MAX_TRANSACTION_BYTES, ReadError,
+    ReadFrom, RemoteCaches, StepAnswers, Transaction, Writes,
 };
 pub use latch::{LatchError, LatchedKeys, Latches};
 pub use message::{Failure, Newest, Reply, Request, Response};
-pub use participant::{IndexAnswer, Invalidation, LeaderSettings, PartitionLeader, ReadIndex, SplitOutcome, Splitter};
+pub use participant::{
+    Horizon, IndexAnswer, Invalidation, LeaderSettings, PartitionLeader, ReadIndex, SplitOutcome, Splitter,
+};

@@ -1,4 +1,6 @@
 //! Both ends of the request for read indexes. One message to a leader covers all partitions that it leads.
+//!
+//! If the meta leader leads all partitions, a request for timestamps also asks for their read indexes. That saves a round trip.
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
@@ -10,11 +12,34 @@ use kotoba_proto::v1::peer_service_client::PeerServiceClient;
 use kotoba_proto::v1::{ReadIndexesRequest, ReadIndexesResponse};
 use kotoba_state::ids::{MemberId, PartitionId, Timestamp};
 use kotoba_state::meta::LEVEL_OF_LATCHED_KEYS;
-use kotoba_transaction::{IndexAnswer, IndexRequest, Partitions, ReadIndex, message};
+use kotoba_transaction::{FEW_PARTITIONS, Horizon, IndexAnswer, IndexRequest, Partitions, ReadIndex, message};
 
 use super::{LocalPartitions, Router};
 
 impl Router {
+    /// Returns the partitions whose read indexes a reader should request together with its timestamp.
+    pub(crate) fn partitions_gathered_on(&self, leader: MemberId) -> Vec<u32> {
+        let all = self.all();
+        let follows = |partition: &PartitionId| {
+            self.local.get(*partition).is_some() && self.known_leader(*partition) == Some(leader)
+        };
+        if all.len() > FEW_PARTITIONS || self.format_level() < LEVEL_OF_LATCHED_KEYS || !all.iter().all(follows) {
+            return Vec::new();
+        }
+        all.iter().map(|partition| partition.0).collect()
+    }
+
+    /// Tells the local replicas the read indexes that came with timestamps. The leader must have taken them after the horizon.
+    pub(crate) fn note_indexes(&self, horizon: Horizon, partitions: &[u32], response: &ReadIndexesResponse) {
+        for (partition, end) in partitions.iter().zip(&response.ends) {
+            if let Some(answer) = answer_in(response, *partition, *end)
+                && let Some(local) = self.local.get(PartitionId(*partition))
+            {
+                local.leader.note_read_index(horizon, answer.read_index);
+            }
+        }
+    }
+
     /// An entry is none if the leader is not known, does not answer, or gives no index.
     pub(super) async fn ask_indexes(&self, at_least: Timestamp, requests: &[IndexRequest]) -> Vec<Option<IndexAnswer>> {
         let mut by_leader: BTreeMap<MemberId, Vec<usize>> = BTreeMap::new();
@@ -58,18 +83,7 @@ impl Router {
         let Ok(response) = self.peers.call(leader, ask).await else {
             return Vec::new();
         };
-        let answer = |(asked, end): (&IndexRequest, &u64)| {
-            let index = end.checked_sub(1)?;
-            let latched = match response.latched_keys.get(&asked.partition.0) {
-                Some(bytes) => Arc::new(message::decode(bytes).ok()?),
-                None => Arc::default(),
-            };
-            let invalidation = response.invalidations.get(&asked.partition.0);
-            Some(IndexAnswer {
-                read_index: ReadIndex { index, latched },
-                invalidation: invalidation.and_then(|bytes| message::decode(bytes).ok()),
-            })
-        };
+        let answer = |(asked, end): (&IndexRequest, &u64)| answer_in(&response, asked.partition.0, *end);
         asked.iter().zip(&response.ends).map(answer).collect()
     }
 }
@@ -86,29 +100,23 @@ impl LocalPartitions {
         let answers = self
             .read_indexes(Timestamp(request.at_least), &Vec::from_iter(asked))
             .await;
-        let mut response = ReadIndexesResponse::default();
-        for (partition, answer) in request.partitions.iter().zip(answers) {
-            let usable = answer.filter(|answer| request.accepts_latched_keys || answer.read_index.latched.is_empty());
-            let Some(IndexAnswer {
-                read_index,
-                invalidation,
-            }) = usable
-            else {
-                response.ends.push(0);
-                continue;
-            };
-            response.ends.push(read_index.index + 1);
-            if !read_index.latched.is_empty() {
-                let bytes = message::encode(read_index.latched.as_ref());
-                response.latched_keys.insert(*partition, bytes.into());
-            }
-            if let Some(invalidation) = invalidation {
-                response
-                    .invalidations
-                    .insert(*partition, message::encode(&invalidation).into());
-            }
-        }
-        response
+        let is_usable = |answer: &IndexAnswer| request.accepts_latched_keys || answer.read_index.latched.is_empty();
+        response_of(
+            &request.partitions,
+            answers.into_iter().map(|answer| answer.filter(is_usable)),
+        )
+    }
+
+    /// Returns the read indexes that leases cover. A timestamp must not wait for the majority of a partition.
+    pub fn indexes_with_timestamps(&self, last_issued: Timestamp, partitions: &[u32]) -> ReadIndexesResponse {
+        let answer = |partition: &u32| {
+            let local = self.get(PartitionId(*partition))?;
+            Some(IndexAnswer {
+                read_index: local.leader.read_index_by_lease(last_issued)?,
+                invalidation: None,
+            })
+        };
+        response_of(partitions, partitions.iter().take(FEW_PARTITIONS).map(answer))
     }
 
     async fn read_indexes(&self, at_least: Timestamp, asked: &[IndexRequest]) -> Vec<Option<IndexAnswer>> {
@@ -118,4 +126,42 @@ impl LocalPartitions {
         };
         join_all(asked.iter().map(answer)).await
     }
+}
+
+fn response_of(partitions: &[u32], answers: impl Iterator<Item = Option<IndexAnswer>>) -> ReadIndexesResponse {
+    let mut response = ReadIndexesResponse::default();
+    for (partition, answer) in partitions.iter().zip(answers) {
+        let Some(IndexAnswer {
+            read_index,
+            invalidation,
+        }) = answer
+        else {
+            response.ends.push(0);
+            continue;
+        };
+        response.ends.push(read_index.index + 1);
+        if !read_index.latched.is_empty() {
+            let bytes = message::encode(read_index.latched.as_ref());
+            response.latched_keys.insert(*partition, bytes.into());
+        }
+        if let Some(invalidation) = invalidation {
+            response
+                .invalidations
+                .insert(*partition, message::encode(&invalidation).into());
+        }
+    }
+    response
+}
+
+fn answer_in(response: &ReadIndexesResponse, partition: u32, end: u64) -> Option<IndexAnswer> {
+    let index = end.checked_sub(1)?;
+    let latched = match response.latched_keys.get(&partition) {
+        Some(bytes) => Arc::new(message::decode(bytes).ok()?),
+        None => Arc::default(),
+    };
+    let invalidation = response.invalidations.get(&partition);
+    Some(IndexAnswer {
+        read_index: ReadIndex { index, latched },
+        invalidation: invalidation.and_then(|bytes| message::decode(bytes).ok()),
+    })
 }

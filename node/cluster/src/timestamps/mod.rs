@@ -15,12 +15,12 @@ use kotoba_proto::v1::TakeTimestampsRequest;
 use kotoba_proto::v1::pass_on_request::Call;
 use kotoba_proto::v1::pass_on_response::Answer as Answered;
 use kotoba_state::ids::{MemberId, Timestamp};
-use kotoba_transaction::{CallError, Timestamps};
+use kotoba_transaction::{CallError, Horizon, Timestamps};
 use tokio::sync::{mpsc, oneshot};
 use tokio::time::Instant;
 
 use crate::catalogue::client::MetaClient;
-use crate::peers::clients::PeerClients;
+use crate::router::Router;
 use crate::timestamps::oracle::{MAX_PER_REQUEST, Oracle, Proof};
 use crate::timestamps::votes::Votes;
 
@@ -61,13 +61,13 @@ struct Latest {
 
 impl TimestampSource {
     /// Starts the batching tasks; they end when the last handle is dropped.
-    pub fn start(oracle: Oracle, meta: MetaClient, peers: Arc<PeerClients>) -> Self {
+    pub fn start(oracle: Oracle, meta: MetaClient, router: Arc<Router>) -> Self {
         let latest = Arc::new(Latest {
             timestamp: AtomicU64::new(0),
             at_ms: AtomicU64::new(0),
             started: Instant::now(),
         });
-        let votes = Votes::new(meta.clone(), peers.clone());
+        let votes = Votes::new(meta.clone(), router.peers.clone());
         let start = |to_read| {
             let (requests, waiting) = mpsc::channel(MAX_WAITING);
             let taker = Taker {
@@ -75,7 +75,7 @@ impl TimestampSource {
                 to_read,
                 meta: meta.clone(),
                 votes: votes.clone(),
-                peers: peers.clone(),
+                router: router.clone(),
                 latest: latest.clone(),
             };
             tokio::spawn(taker.run(waiting));
@@ -145,7 +145,7 @@ struct Taker {
     to_read: bool,
     meta: MetaClient,
     votes: Votes,
-    peers: Arc<PeerClients>,
+    router: Arc<Router>,
     latest: Arc<Latest>,
 }
 
@@ -183,22 +183,34 @@ impl Taker {
             // Looked at when the requests that it is for are here.
             false => self.votes.beside(member).await,
         };
-        if member == self.peers.me() {
+        if member == self.router.peers.me() {
             let proof = match self.to_read {
                 true => Proof::Lease,
                 false => Proof::Majority { vote },
             };
             return self.oracle.take(count, proof).await.ok();
         }
+        let index_partitions = if self.to_read {
+            self.router.partitions_gathered_on(member)
+        } else {
+            Vec::new()
+        };
+        let peers = &self.router.peers;
         let request = TakeTimestampsRequest {
-            envelope: self.peers.envelope(member),
+            envelope: peers.envelope(member),
             count,
             to_read: self.to_read,
             vote: vote.map(votes::sent),
+            index_partitions: index_partitions.clone(),
         };
-        match self.peers.ask(member, Call::TakeTimestamps(request)).await {
-            Ok(Answered::TakeTimestamps(taken)) => Some(Timestamp(taken.first)),
-            Ok(_) | Err(_) => None,
+        let mut horizon = Horizon::now(Timestamp::default());
+        let Ok(Answered::TakeTimestamps(taken)) = peers.ask(member, Call::TakeTimestamps(request)).await else {
+            return None;
+        };
+        if let Some(indexes) = &taken.read_indexes {
+            horizon.at = Timestamp(taken.first + u64::from(count) - 1);
+            self.router.note_indexes(horizon, &index_partitions, indexes);
         }
+        Some(Timestamp(taken.first))
     }
 }

@@ -7,7 +7,7 @@ use std::net::SocketAddr;
 
 use futures::future::join_all;
 use kotoba_graph::value::Value;
-use kotoba_harness::bolt::{Bolt, map};
+use kotoba_harness::bolt::{Bolt, COMMIT, map};
 use kotoba_harness::cluster::Cluster;
 use kotoba_harness::settings::Pace;
 use kotoba_harness::simulation::simulate;
@@ -148,6 +148,28 @@ fn commits_in_flight_send_few_reads_to_the_leader() {
         let all = Vec::from_iter(cluster.numbers().into_iter().map(|member| cluster.bolt(member)));
         let mix = cost(&cluster, &all, 32, &MIX).await;
         assert!(mix.requests < 0.45, "{mix:?}");
+    });
+}
+
+#[test]
+fn a_follower_gets_its_read_indexes_together_with_a_timestamp() {
+    simulate(async {
+        let (cluster, writers) = loaded_cluster(4).await;
+        let mut members = cluster.numbers().into_iter();
+        let follower = members.find(|member| cluster.bolt(*member) != writers[0]).unwrap();
+        let (mut writer, mut reader) = (Bolt::connect(writers[0]), Bolt::connect(cluster.bolt(follower)));
+        let router = &cluster.running(follower).router;
+        let before = router.messages_sent();
+        for score in 1..=50 {
+            let write = format!("MATCH (u:User {{id: {score}}}) SET u.score = {score}");
+            assert_eq!(writer.query(&write), "");
+            let read = format!("MATCH (u:User {{id: {score}}}) RETURN u.score");
+            reader.begin();
+            assert_eq!(reader.query(&read), score.to_string());
+            reader.ask(COMMIT, &[]).unwrap();
+        }
+        let requests = router.messages_sent() - before;
+        assert!(requests < 10, "{requests}");
     });
 }
 

@@ -25,7 +25,7 @@ pub(super) const COOLDOWN: Duration = Duration::from_millis(100);
 const HELD_FOR: Duration = Duration::from_secs(1);
 /// With so few partitions, a query asks for all read indexes at once. Its later steps will read other partitions, and each
 /// message costs more than its contents.
-const FEW_PARTITIONS: usize = 32;
+pub const FEW_PARTITIONS: usize = 32;
 
 /// The views that a query has opened. They keep memory from being freed, so they must not outlive a pause of the query.
 pub struct LocalViews {

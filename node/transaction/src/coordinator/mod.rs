@@ -33,7 +33,7 @@ use kotoba_state::ids::{MemberId, PartitionId, Timestamp};
 use kotoba_state::kv::{Condition, ConditionKind, Key, Op, Resolved, Span, TxnHead, TxnId};
 use kotoba_state::placement::Layout;
 use local_views::LaggingReplicas;
-pub use local_views::LocalViews;
+pub use local_views::{FEW_PARTITIONS, LocalViews};
 use prometheus_client::metrics::counter::Counter;
 pub use read::{MAX_TRANSACTION_BYTES, ReadFrom, StepAnswers};
 pub use remote_caches::RemoteCaches;

@@ -100,8 +100,8 @@ impl PartitionLeader {
         self.finish_read_index(term, latched, at_least)
     }
 
-    /// Does the same as [`PartitionLeader::read_index`] if that needs no message.
-    fn read_index_by_lease(&self, at_least: Timestamp) -> Option<ReadIndex> {
+    /// Does the same as `read_index` if that needs no message.
+    pub fn read_index_by_lease(&self, at_least: Timestamp) -> Option<ReadIndex> {
         let term = self.leading_term().ok()?;
         let latched = self.latches.latched_keys(term).ok()?;
         self.group.is_covered_by_lease().then_some(())?;
@@ -137,7 +137,7 @@ impl PartitionLeader {
     }
 
     /// The horizon must have been taken before the leader was asked.
-    pub(crate) fn note_read_index(&self, horizon: Horizon, read_index: ReadIndex) {
+    pub fn note_read_index(&self, horizon: Horizon, read_index: ReadIndex) {
         let answer = Answer { horizon, read_index };
         let mut known = self.completeness();
         if answer.read_index.index <= self.group.applied_index() {

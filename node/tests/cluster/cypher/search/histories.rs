@@ -381,8 +381,9 @@ fn searches_equal_the_naive_evaluator_through_a_crash_moves_and_a_restore() {
 #[test]
 #[ignore = "takes long: make soak runs it"]
 fn searches_equal_the_naive_evaluator_through_many_crashes_and_moves() {
-    for seed in 1..=5 {
-        compare_through_faults_and_a_restore(seed, 40);
+    // Each history has to end within the time limit of one test, also on a busy machine.
+    for seed in 1..=10 {
+        compare_through_faults_and_a_restore(seed, 20);
     }
 }
 

@@ -13,6 +13,8 @@ use rand::distr::{Alphanumeric, SampleString};
 const WRITE_BYTES_PER_S: usize = 1_000_000;
 const LONGEST_WAIT: Duration = Duration::from_millis(1_500);
 const FILL_NODE_BYTES: usize = 100_000;
+/// The log of a lone partition grows with the cache. By default it may hold all of 100 MiB, and then no snapshot is needed.
+const SHORT_LOG: &str = "state_cache_mib = 32";
 
 fn node_of(bytes: usize) -> Operation {
     let text = Alphanumeric.sample_string(&mut rand::rng(), bytes);
@@ -85,10 +87,10 @@ async fn write(client: &KotobaCluster, write_bytes: usize, longest: &mut Duratio
     }
 }
 
-fn moves_with_one_snapshot(state_mib: usize, snapshot_mib_per_s: usize, write_bytes: usize) {
+fn moves_with_one_snapshot(state_mib: usize, snapshot_mib_per_s: usize, write_bytes: usize, storage_setting: &str) {
     tokio::runtime::Runtime::new().unwrap().block_on(async {
         let data = tempfile::tempdir().unwrap();
-        let settings = format!("[storage]\nsnapshot_mib_per_s = {snapshot_mib_per_s}");
+        let settings = format!("[storage]\nsnapshot_mib_per_s = {snapshot_mib_per_s}\n{storage_setting}");
         let start = |name| Member::start_by(kotoba(), Ports::free(), &data.path().join(name), &settings);
         let members = [start("first"), start("second")];
         let [first, second] = &members;
@@ -124,17 +126,17 @@ fn moves_with_one_snapshot(state_mib: usize, snapshot_mib_per_s: usize, write_by
 #[test]
 #[ignore = "takes long: make soak runs it"]
 fn a_partition_moves_under_more_writes_than_its_log_keeps() {
-    moves_with_one_snapshot(100, 4, 10_000);
+    moves_with_one_snapshot(100, 4, 10_000, SHORT_LOG);
 }
 
 #[test]
 #[ignore = "takes long: make soak runs it"]
 fn a_partition_moves_under_few_large_writes_and_none_of_them_waits() {
-    moves_with_one_snapshot(100, 4, 100_000);
+    moves_with_one_snapshot(100, 4, 100_000, SHORT_LOG);
 }
 
 #[test]
 #[ignore = "takes long: make soak runs it"]
 fn a_partition_of_two_gib_moves_under_writes() {
-    moves_with_one_snapshot(2_048, 8, 50_000);
+    moves_with_one_snapshot(2_048, 8, 50_000, "");
 }

@@ -53,7 +53,7 @@ pub struct Plan {
     /// Of the result; none where the statement returns nothing.
     pub names: Vec<String>,
     pub reads: bool,
-    /// Whether it scans, follows edges or uses an index that is not unique, and so probably reads most partitions.
+    /// The plan probably reads most partitions, because it scans, follows edges or uses an index that is not unique.
     pub reads_widely: bool,
     /// Whether running the plan writes. This is false under EXPLAIN.
     pub writes: bool,

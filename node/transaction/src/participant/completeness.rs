@@ -64,30 +64,64 @@ struct Answer {
     read_index: ReadIndex,
 }
 
-impl Answer {
-    fn advance_to(&mut self, other: &Answer) {
-        if !self.horizon.covers(other.horizon) {
-            self.clone_from(other);
+/// The answers with the newest horizons.
+///
+/// An answer that comes with a timestamp can have a higher timestamp than one that was requested later. Neither covers the other,
+/// and queries wait for each, so both are kept.
+#[derive(Default)]
+struct Newest {
+    by_timestamp: Answer,
+    by_moment: Answer,
+}
+
+impl Newest {
+    fn add(&mut self, answer: &Answer) {
+        let timestamp_first = |answer: &Answer| (answer.horizon.at, answer.horizon.moment);
+        let moment_first = |answer: &Answer| (answer.horizon.moment, answer.horizon.at);
+        if timestamp_first(answer) > timestamp_first(&self.by_timestamp) {
+            self.by_timestamp.clone_from(answer);
         }
+        if moment_first(answer) > moment_first(&self.by_moment) {
+            self.by_moment.clone_from(answer);
+        }
+    }
+
+    fn both(&self) -> impl Iterator<Item = &Answer> {
+        [&self.by_moment, &self.by_timestamp].into_iter()
+    }
+
+    fn covering(&self, needed: Horizon) -> Option<&Answer> {
+        self.both().find(|answer| answer.horizon.covers(needed))
     }
 }
 
 #[derive(Default)]
 pub struct Completeness {
-    /// The newest answer whose index this replica had not applied when it arrived.
-    pending: Answer,
-    /// The newest answer whose index this replica has applied.
-    reached: Answer,
-    /// The newest applied answer without latched keys. It keeps a long query from being delayed by later commits.
-    reached_for_all_keys: Answer,
+    /// This replica had not applied the indexes of these answers when they arrived.
+    pending: Newest,
+    /// This replica has applied the indexes of these answers.
+    reached: Newest,
+    /// These are applied too, and have no latched keys. They keep a long query from being delayed by later commits.
+    reached_for_all_keys: Newest,
 }
 
 impl Completeness {
-    fn reach(&mut self, answer: &Answer) {
-        self.reached.advance_to(answer);
-        if answer.read_index.latched.is_empty() {
-            self.reached_for_all_keys.advance_to(answer);
+    fn note(&mut self, answer: &Answer, applied_index: u64) {
+        if answer.read_index.index > applied_index {
+            return self.pending.add(answer);
         }
+        self.reached.add(answer);
+        if answer.read_index.latched.is_empty() {
+            self.reached_for_all_keys.add(answer);
+        }
+    }
+
+    /// Returns a pending answer that no reached one covers, and whose index has been applied by now.
+    fn newly_reached(&self, applied_index: impl Fn() -> u64) -> Option<Answer> {
+        let is_new = |answer: &&Answer| {
+            self.reached.covering(answer.horizon).is_none() && answer.read_index.index <= applied_index()
+        };
+        self.pending.both().find(is_new).cloned()
     }
 }
 
@@ -128,10 +162,11 @@ impl PartitionLeader {
 
     fn completeness(&self) -> MutexGuard<'_, Completeness> {
         let mut known = self.completeness.lock().unwrap_or_else(PoisonError::into_inner);
-        let pending = &known.pending;
-        if !known.reached.horizon.covers(pending.horizon) && pending.read_index.index <= self.group.applied_index() {
-            let pending = pending.clone();
-            known.reach(&pending);
+        for _ in 0..2 {
+            let Some(answer) = known.newly_reached(|| self.group.applied_index()) else {
+                break;
+            };
+            known.note(&answer, answer.read_index.index);
         }
         known
     }
@@ -139,12 +174,7 @@ impl PartitionLeader {
     /// The horizon must have been taken before the leader was asked.
     pub fn note_read_index(&self, horizon: Horizon, read_index: ReadIndex) {
         let answer = Answer { horizon, read_index };
-        let mut known = self.completeness();
-        if answer.read_index.index <= self.group.applied_index() {
-            known.reach(&answer);
-        } else {
-            known.pending.advance_to(&answer);
-        }
+        self.completeness().note(&answer, self.group.applied_index());
     }
 
     /// Returns whether a query has to ask for a read index before it can open this replica.
@@ -153,17 +183,17 @@ impl PartitionLeader {
             return false;
         }
         let known = self.completeness();
-        !known.reached.horizon.covers(needed) && !known.pending.horizon.covers(needed)
+        known.reached.covering(needed).is_none() && known.pending.covering(needed).is_none()
     }
 
     pub(crate) fn has_reached(&self, needed: Horizon) -> bool {
-        self.completeness().reached.horizon.covers(needed)
+        self.completeness().reached.covering(needed).is_some()
     }
 
     /// Waits a moment until a read index that this replica has been told for this horizon is applied.
     pub(crate) async fn catch_up(&self, needed: Horizon) {
-        let pending = self.completeness().pending.clone();
-        if pending.horizon.covers(needed) {
+        let pending = self.completeness().pending.covering(needed).cloned();
+        if let Some(pending) = pending {
             self.reach_read_index(pending.horizon, pending.read_index).await;
         }
     }
@@ -179,12 +209,10 @@ impl PartitionLeader {
     fn incomplete_keys(&self, needed: Horizon) -> Option<Arc<LatchedKeys>> {
         let remembered = {
             let known = self.completeness();
-            let is_usable = |answer: &&Answer| {
-                answer.horizon.covers(needed) && answer.read_index.index <= self.group.applied_index()
-            };
             let answer = [&known.reached_for_all_keys, &known.reached]
                 .into_iter()
-                .find(is_usable);
+                .filter_map(|newest| newest.covering(needed))
+                .find(|answer| answer.read_index.index <= self.group.applied_index());
             answer.map(|answer| answer.read_index.latched.clone())
         };
         if remembered.as_ref().is_some_and(|latched| latched.is_empty()) {
@@ -211,5 +239,27 @@ impl PartitionLeader {
         let latched = if is_closed { Arc::default() } else { incomplete? };
         let keeps_all = state::version_floor(view.as_ref()).ok()? <= snapshot;
         (keeps_all && !state::has_ended(view.as_ref()).ok()?).then(|| CompleteView::new(view, latched))
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn an_index_that_comes_with_a_timestamp_and_one_that_was_requested_later_do_not_replace_each_other() {
+        let with_timestamp = Horizon::now(Timestamp(100));
+        let optimistic_query = Horizon::now(Timestamp(90));
+        let requested = Horizon::now(Timestamp(90));
+        for horizons in [[with_timestamp, requested], [requested, with_timestamp]] {
+            let mut known = Completeness::default();
+            for horizon in horizons {
+                let read_index = ReadIndex::default();
+                known.note(&Answer { horizon, read_index }, 0);
+            }
+            assert!(known.reached.covering(optimistic_query).is_some());
+            assert!(known.reached.covering(Horizon::at(Timestamp(100))).is_some());
+            assert!(known.reached.covering(Horizon::now(Timestamp(90))).is_none());
+        }
     }
 }

@@ -123,7 +123,10 @@ impl Bolt {
     fn receive(&mut self) -> io::Result<Vec<u8>> {
         let mut buffer = [0; 8 << 10];
         while self.messages.len() == 1 {
-            let length = self.stream.read(&mut buffer)?;
+            let length = match self.stream.read(&mut buffer) {
+                Err(error) if error.kind() == io::ErrorKind::Interrupted => continue,
+                read => read?,
+            };
             if length == 0 {
                 return Err(io::ErrorKind::UnexpectedEof.into());
             }

@@ -658,7 +658,7 @@ spec:
                     nullable: true
                     type: integer
                   stateCacheMib:
-                    description: Memory for the caches of all state files together, in MiB. Default 512.
+                    description: Memory for the caches of all state files together, in MiB. The default is a quarter of `memoryMib`, so 512 without a memory limit.
                     format: int64
                     maximum: 1048576.0
                     minimum: 1.0

@@ -9,6 +9,7 @@ mod cluster;
 mod create;
 mod disks;
 mod error;
+mod first_load;
 mod follow;
 #[doc(hidden)]
 pub mod fuzz;
@@ -31,6 +32,7 @@ pub use archive::{ArchiveOptions, Target, archive, reach, verify_archive};
 pub use cluster::{CreateOptions, back_up_cluster};
 pub use disks::{Disks, StoredReplica, back_up_disks};
 pub use error::Error;
+pub use first_load::{FIRST_LOAD_TIMESTAMP, back_up_first_load};
 pub use follow::{follow, follow_status};
 pub use listing::{Choice, Listed, State, choose, list};
 pub use manifest::{Head, Manifest, Totals};

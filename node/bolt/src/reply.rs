@@ -92,7 +92,7 @@ fn entity(tag: u8, fields: &[Value]) -> Option<Cell> {
             source,
             target,
             properties,
-            cid: None,
+            exists: true,
         }))
     };
     Some(match (tag, fields) {
@@ -103,7 +103,7 @@ fn entity(tag: u8, fields: &[Value]) -> Option<Cell> {
                 .map(|label| string(label).cloned())
                 .collect::<Option<_>>()?,
             properties: properties.clone(),
-            cid: None,
+            exists: true,
         })),
         (tag::RELATIONSHIP, [number, from, to, name, Map(properties), text, from_text, to_text]) => edge(
             id(number, text)?,

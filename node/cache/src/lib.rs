@@ -1,5 +1,6 @@
 //! The node cache, and the journal from which other members learn what to remove from theirs.
 
+mod empty_slots;
 mod journal;
 mod node_cache;
 

@@ -13,9 +13,11 @@ use std::sync::{Arc, LazyLock, Mutex, RwLock, Weak};
 use foldhash::SharedSeed;
 use foldhash::fast::SeedableRandomState;
 use hashbrown::HashTable;
+use kotoba_state::ids::Timestamp;
 use kotoba_state::store::{Admit, Extract, Scope};
 use smallvec::SmallVec;
 
+use crate::empty_slots::SlotBit;
 use crate::{Step, lock, read, write};
 
 /// The last write of a subject is remembered by its hash in a table of this size. A collision only causes a miss.
@@ -137,13 +139,27 @@ impl NodeCache {
 
     /// Returns the extract that a view of this step would give.
     pub fn get(&self, scope: Scope, subject: &[u8], step: Step) -> Option<Extract> {
-        let hash = self.hash(scope, subject);
         let table = read(&self.table);
+        if let Some(bit) = SlotBit::of(scope, subject)
+            && let Some(shared) = self.find(&table, scope, &bit.subject, step)
+            && bit.is_set(&shared.bytes)
+        {
+            return Some(Extract {
+                bytes: Arc::default(),
+                since: shared.since,
+            });
+        }
+        self.find(&table, scope, subject, step).cloned()
+    }
+
+    #[inline]
+    fn find<'t>(&self, table: &'t Table, scope: Scope, subject: &[u8], step: Step) -> Option<&'t Extract> {
+        let hash = self.hash(scope, subject);
         let entry = table.entries.find(hash, |entry| entry.is_of(scope, subject))?;
         if !entry.is_used.load(Relaxed) {
             entry.is_used.store(true, Relaxed);
         }
-        (entry.valid_from <= step).then(|| entry.extract.clone())
+        (entry.valid_from <= step).then_some(&entry.extract)
     }
 
     /// Brings entries into the processor's cache.
@@ -171,6 +187,38 @@ impl NodeCache {
 
     /// Caches an extract of a view of this step, unless a later step has written one of its keys.
     pub fn put(&self, scope: Scope, subject: &[u8], extract: Extract, step: Step, admit: Admit) -> bool {
+        if let Some(bit) = SlotBit::of(scope, subject).filter(|_| extract.bytes.is_empty()) {
+            if self.find(&read(&self.table), scope, &bit.subject, Step::MAX).is_none() {
+                let (bytes, since) = (SlotBit::none_set(), extract.since);
+                // An entry without bits says nothing, so no write can have overtaken it.
+                self.put_entry(scope, &bit.subject, Extract { bytes, since }, Step::MAX, admit);
+            }
+            if self.note_empty(scope, subject, &bit, extract.since, step) {
+                return true;
+            }
+        }
+        self.put_entry(scope, subject, extract, step, admit)
+    }
+
+    /// All slots of a shared entry report its timestamp. That never rises, or one deletion would make them all too new for a reader.
+    fn note_empty(&self, scope: Scope, subject: &[u8], bit: &SlotBit, since: Timestamp, step: Step) -> bool {
+        let mut table = write(&self.table);
+        let written = table.written[mark_of(self.hash(scope, subject))];
+        let shared = self.shared_entry(&mut table, scope, bit);
+        let Some(shared) = shared.filter(|shared| written <= step && since <= shared.extract.since) else {
+            return false;
+        };
+        shared.valid_from = shared.valid_from.max(written);
+        bit.set(&mut shared.extract.bytes, true);
+        true
+    }
+
+    fn shared_entry<'t>(&self, table: &'t mut Table, scope: Scope, bit: &SlotBit) -> Option<&'t mut Entry> {
+        let hash = self.hash(scope, &bit.subject);
+        table.entries.find_mut(hash, |entry| entry.is_of(scope, &bit.subject))
+    }
+
+    fn put_entry(&self, scope: Scope, subject: &[u8], extract: Extract, step: Step, admit: Admit) -> bool {
         let mut entry = Entry {
             scope,
             subject: SmallVec::from_slice(subject),
@@ -204,6 +252,11 @@ impl NodeCache {
                 let hash = self.hash(scope, subject);
                 table.written[mark_of(hash)] = step;
                 self.remove(&mut table, hash, scope, subject);
+                if let Some(bit) = SlotBit::of(scope, subject)
+                    && let Some(shared) = self.shared_entry(&mut table, scope, &bit)
+                {
+                    bit.set(&mut shared.extract.bytes, false);
+                }
             }
         }
     }
@@ -278,8 +331,6 @@ fn mark_of(hash: u64) -> usize {
 
 #[cfg(test)]
 mod tests {
-    use kotoba_state::ids::Timestamp;
-
     use super::*;
 
     fn extract(bytes: usize) -> Extract {
@@ -328,7 +379,7 @@ mod tests {
     #[test]
     fn a_write_removes_its_subject_in_every_scope_and_no_other() {
         let cache = NodeCache::new(&NodeCacheBudget::new(1 << 20), 0);
-        let [written, other] = [[1; 30], [2; 30]];
+        let [written, other] = [[b'I'; 30], [b'O'; 30]];
         for scope in Scope::ALL {
             for key in [&written, &other] {
                 cache.put(scope, scope.subject_of(key).unwrap(), extract(1), 0, Admit::ByEvicting);
@@ -339,6 +390,42 @@ mod tests {
             let is_cached = |key: &[u8; 30]| cache.get(scope, scope.subject_of(key).unwrap(), 1).is_some();
             assert_eq!([&written, &other].map(is_cached), [false, true], "{scope:?}");
         }
+    }
+
+    #[test]
+    fn empty_slots_share_one_entry_and_follow_the_rules_of_the_others() {
+        let budget = NodeCacheBudget::new(1 << 20);
+        let cache = NodeCache::new(&budget, 0);
+        let label = |slot: u16| [&slot.to_be_bytes()[..], b"LPerson"].concat();
+        let put_empty = |slot, since, step| {
+            let (bytes, since) = (Arc::default(), Timestamp(since));
+            cache.put(
+                Scope::WithoutLastId,
+                &label(slot),
+                Extract { bytes, since },
+                step,
+                Admit::ByEvicting,
+            )
+        };
+        let since_of = |slot, step| Some(cache.get(Scope::WithoutLastId, &label(slot), step)?.since.0);
+        assert!((0..4_000).all(|slot| put_empty(slot, 0, 0)));
+        assert!(budget.used_bytes() < 1_000);
+        assert_eq!(
+            [0, 3_999, 4_000].map(|slot| since_of(slot, 0)),
+            [Some(0), Some(0), None]
+        );
+
+        // A node is created in slot 7, and deleted at timestamp 9.
+        cache.note_written(&[label(7), vec![1; 8]].concat(), 5);
+        assert_eq!([6, 7, 8].map(|slot| since_of(slot, 5)), [Some(0), None, Some(0)]);
+        assert!(!put_empty(7, 0, 4) && since_of(7, 5).is_none());
+        assert!(put_empty(7, 9, 5));
+        assert_eq!([6, 7].map(|slot| since_of(slot, 5)), [Some(0), Some(9)]);
+
+        // The deletion is collected. An older view still has the node.
+        cache.note_written(&[label(7), vec![1; 8]].concat(), 6);
+        assert!(put_empty(7, 0, 6));
+        assert_eq!([5, 6].map(|step| since_of(7, step)), [None, Some(0)]);
     }
 
     #[test]

@@ -11,10 +11,10 @@ use kotoba_graph::operation::{
 };
 use kotoba_graph::read::Read;
 use kotoba_graph::receipt::{Outcome as ReceiptOutcome, RequestId};
-use kotoba_graph::record;
+use kotoba_graph::record::Format;
 use kotoba_state::ids::Timestamp;
 use kotoba_state::kv::{Condition as KeyCondition, ConditionKind as KeyConditionKind, Key, Op, Span};
-use kotoba_state::meta::{LEVEL_OF_LARGE_TRANSACTIONS, LEVEL_OF_PACKED_LISTS};
+use kotoba_state::meta::LEVEL_OF_LARGE_TRANSACTIONS;
 use kotoba_transaction::lock::{LockSet, Locks, OutOfOrder};
 use kotoba_transaction::{CommitError, Durability, ReadError, Transaction, Writes};
 use rand::Rng;
@@ -250,7 +250,7 @@ impl Gateway {
             slot: ids.slot,
             place,
             schema_version: schema.version,
-            level: self.schemas.level(),
+            format: self.schemas.record_format(),
         };
         match batch.advance(Vec::new())? {
             Step::Read(reads) => {
@@ -370,8 +370,7 @@ pub(super) struct Commit<'a> {
     pub slot: Option<Slot>,
     pub place: Option<&'a Place>,
     pub schema_version: u64,
-    /// The format level of the cluster.
-    pub level: u32,
+    pub format: Format,
 }
 
 /// What a transaction writes, under which conditions, those in the words of the graph too, and what it answers.
@@ -381,11 +380,9 @@ pub(super) fn to_write(mutation: Mutation, commit: Commit) -> (Writes, Vec<Condi
         conditions,
         results,
     } = mutation;
-    for (key, write) in writes.iter_mut().filter(|_| commit.level >= LEVEL_OF_PACKED_LISTS) {
-        if let Write::Create(value) | Write::Put(value) = write
-            && let Some(packed) = record::pack(key, value)
-        {
-            *value = packed;
+    for (key, write) in &mut writes {
+        if let Write::Create(value) | Write::Put(value) = write {
+            commit.format.convert(key, value);
         }
     }
     let mut writes = Writes {

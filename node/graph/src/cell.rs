@@ -3,6 +3,7 @@
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
+use crate::block::{edge_block, node_block_in_place};
 use crate::cid::VersionCid;
 use crate::id::EntityId;
 use crate::value::{Properties, Value};
@@ -28,8 +29,8 @@ pub struct NodeCell {
     pub id: EntityId,
     pub labels: Vec<String>,
     pub properties: Properties,
-    /// None where the transaction has deleted it.
-    pub cid: Option<VersionCid>,
+    /// This is false if the transaction has deleted it.
+    pub exists: bool,
 }
 
 /// An edge, likewise.
@@ -40,7 +41,7 @@ pub struct EdgeCell {
     pub source: EntityId,
     pub target: EntityId,
     pub properties: Properties,
-    pub cid: Option<VersionCid>,
+    pub exists: bool,
 }
 
 #[derive(Clone, Debug, PartialEq)]
@@ -48,6 +49,23 @@ pub struct PathCell {
     pub start: Arc<NodeCell>,
     /// Each edge with the node that it leads to.
     pub hops: Vec<(Arc<EdgeCell>, Arc<NodeCell>)>,
+}
+
+impl NodeCell {
+    /// Computes the content id. Most clients never ask for it.
+    pub fn cid(&self) -> Option<VersionCid> {
+        let labels = self.labels.iter().map(String::as_str);
+        let block = || node_block_in_place(self.id, labels, &(&self.properties).into());
+        self.exists.then(|| VersionCid::of_block(&block()))
+    }
+}
+
+impl EdgeCell {
+    /// Computes the content id.
+    pub fn cid(&self) -> Option<VersionCid> {
+        let block = || edge_block(self.id, &self.edge_type, self.source, self.target, &self.properties);
+        self.exists.then(|| VersionCid::of_block(&block()))
+    }
 }
 
 impl From<Value> for Cell {

@@ -71,13 +71,19 @@ impl Counts {
         self.0.into_iter().map(pair).collect()
     }
 
-    /// The form in which a partition keeps them in memory.
+    /// The form in which a partition keeps them in memory. It is empty for an empty slot, which then takes no cache.
     pub fn encode(&self) -> Vec<u8> {
+        if self.0.is_empty() {
+            return Vec::new();
+        }
         postcard::to_allocvec(&self.0).expect("a map of texts and numbers can be encoded")
     }
 
     pub fn decode(bytes: &[u8]) -> Option<Self> {
-        postcard::from_bytes(bytes).ok().map(Counts)
+        match bytes {
+            [] => Some(Counts::default()),
+            _ => postcard::from_bytes(bytes).ok().map(Counts),
+        }
     }
 
     pub fn add(&mut self, other: Counts) {

@@ -24,10 +24,13 @@ pub const MIN_PREFETCHED_NODES: usize = 32;
 /// A method returns none if it has no answer: the data is on another member, a transaction is writing it, a version is newer than
 /// the snapshot, or a list is too long. The caller then uses an ordinary [`Read`](crate::read::Read).
 pub trait LocalGraph: Send {
-    /// Returns the record of a node that exists. It has been compared with its content id.
+    /// Returns the record of a node that exists. It has been checked for damage.
     fn node(&mut self, id: EntityId) -> Option<Arc<[u8]>>;
 
     fn halves(&mut self, list: HalvesOf, wanted: Wanted) -> Option<Halves>;
+
+    /// Does the same as [`LocalGraph::node`], but does not read a state file.
+    fn cached_node(&mut self, id: EntityId) -> Result<Option<Arc<[u8]>>, NeedsLoad>;
 
     /// Tells that the records of these nodes will be asked for next. This only makes those calls faster.
     fn prefetch_nodes(&mut self, _nodes: &[EntityId]) {}
@@ -59,6 +62,10 @@ pub trait LocalGraph: Send {
     /// Tells that a round has ended. More replicas and caches may be readable now.
     fn retry_replicas(&mut self);
 }
+
+/// A replica of this member probably has the answer, but its cache does not.
+#[derive(Clone, Copy, Debug)]
+pub struct NeedsLoad;
 
 /// Names the edges of one node that have one direction and one type.
 #[derive(Clone, Copy, Debug)]
@@ -139,6 +146,18 @@ impl Halves {
                 offset += length;
             }
             pairs.iter().for_each(|(_, record)| bytes.extend_from_slice(record));
+        }
+        Some(Halves(bytes.into()))
+    }
+
+    /// Joins lists without records, which follow each other in the order of their keys.
+    pub fn join(parts: &[Halves]) -> Option<Self> {
+        let count: usize = parts.iter().map(Halves::len).sum();
+        let mut bytes = Vec::with_capacity(HEADER_BYTES + count * HALF_BYTES);
+        bytes.extend(u32::try_from(count).ok()?.to_le_bytes());
+        bytes.push(0);
+        for part in parts {
+            bytes.extend_from_slice(part.keys().as_flattened());
         }
         Some(Halves(bytes.into()))
     }

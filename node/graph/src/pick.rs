@@ -3,7 +3,7 @@
 //! This follows the postcard layout of [`record`](crate::record). It does not notice damage elsewhere in the record, so the
 //! record must have been checked before.
 
-use crate::record::{Error, FORMAT, PACKED_FORMAT};
+use crate::record::{Error, FORMAT, PACKED_FORMAT, SHORT_FORMAT};
 use crate::value::ValueRef;
 
 /// The positions of some variants of [`ValueRef`].
@@ -38,7 +38,7 @@ impl<'a> Input<'a> {
     #[inline]
     fn of(record: &'a [u8]) -> Result<Self, Error> {
         match record.split_first() {
-            Some((&(FORMAT | PACKED_FORMAT), body)) => Ok(Input(body)),
+            Some((&(FORMAT | PACKED_FORMAT | SHORT_FORMAT), body)) => Ok(Input(body)),
             Some((format, _)) => Err(Error::UnknownFormat(*format)),
             None => Err(Error::Empty),
         }

@@ -243,12 +243,12 @@ pub(crate) fn match_up<T>(asked: Vec<T>, answers: Vec<Answer>) -> Result<impl It
 
 /// Reads a node's record.
 pub(crate) fn node_record(id: EntityId, bytes: &[u8]) -> Result<NodeRecord, Error> {
-    NodeRecord::decode(bytes).map_err(|error| Error::record(&key::node(id), error))
+    NodeRecord::decode(id, bytes).map_err(|error| Error::record(&key::node(id), error))
 }
 
 /// Reads an edge's record.
 pub(crate) fn edge_record(id: EntityId, locator: &Locator, bytes: &[u8]) -> Result<EdgeRecord, Error> {
-    EdgeRecord::decode(bytes).map_err(|error| Error::record(&locator.out_half(id), error))
+    EdgeRecord::decode(id, locator, bytes).map_err(|error| Error::record(&locator.out_half(id), error))
 }
 
 /// As [`node_record`], in place.

@@ -4,23 +4,37 @@
 //! write a new one only when every member reads it. The bytes of format 1 are frozen by a test.
 //!
 //! Format 2 differs only in its [packed lists](PackedFloats). A commit converts to it from format level 2 on.
+//!
+//! Format 3 is format 2 without the content id at its end. Only [`Format::convert`] produces it.
 
+use std::borrow::Cow;
 use std::collections::BTreeSet;
 
 use serde::{Deserialize, Serialize};
 
-use crate::block::{edge_block, node_block};
+use crate::block::{edge_block, edge_block_in_place, node_block, node_block_in_place};
 use crate::cid::VersionCid;
 use crate::id::EntityId;
+use crate::key::Key;
 use crate::value::{PackedFloats, Properties, PropertiesRef, Value, ValueRef};
 use crate::{key, limits};
 
 pub(crate) const FORMAT: u8 = 1;
 pub(crate) const PACKED_FORMAT: u8 = 2;
-/// The record of a node or an edge ends with its content id.
+pub(crate) const SHORT_FORMAT: u8 = 3;
+/// In formats 1 and 2, the record of a node or an edge ends with its content id.
 const CID_BYTES: usize = 32;
 /// A shorter record cannot have a list that is worth packing.
 const MIN_BYTES_TO_PACK: usize = 160;
+
+/// The newest format that a commit may write.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Format {
+    Plain,
+    Packed,
+    /// Nothing in such a record shows damage, so it may be stored only in files that have checksums of their own.
+    WithoutCid,
+}
 
 /// One version of a node.
 #[derive(Clone, Debug, PartialEq, Serialize)]
@@ -40,13 +54,13 @@ pub struct EdgeRecord {
 }
 
 /// The record of a node or an edge, read in place: nothing is copied.
-#[derive(Debug, PartialEq, Deserialize)]
+#[derive(Debug, PartialEq)]
 pub struct RecordRef<'a> {
     /// An edge has none.
-    #[serde(borrow)]
     pub labels: Vec<&'a str>,
     pub properties: PropertiesRef<'a>,
-    pub cid: VersionCid,
+    /// This is none in format 3.
+    pub(crate) stored_cid: Option<VersionCid>,
 }
 
 /// Where an edge's halves are: it never changes while the edge lives.
@@ -62,7 +76,7 @@ pub struct Locator {
 pub enum Error {
     #[error("a record is empty")]
     Empty,
-    #[error("a record has format {0}, this version reads formats {FORMAT} and {PACKED_FORMAT}: upgrade this member")]
+    #[error("a record has format {0}, this version reads formats {FORMAT} to {SHORT_FORMAT}: upgrade this member")]
     UnknownFormat(u8),
     #[error("a record is malformed")]
     Malformed(#[source] postcard::Error),
@@ -70,6 +84,8 @@ pub enum Error {
     TooLong(usize),
     #[error("a record is not what was written: its content has another id than it says")]
     Content,
+    #[error("a key is not that of a node or an edge")]
+    OtherKey,
 }
 
 impl NodeRecord {
@@ -90,28 +106,66 @@ impl NodeRecord {
         encode(self)
     }
 
-    pub fn decode(bytes: &[u8]) -> Result<Self, Error> {
+    pub fn decode(id: EntityId, bytes: &[u8]) -> Result<Self, Error> {
         let record = RecordRef::of_node(bytes)?;
         Ok(NodeRecord {
+            cid: record.node_cid(id),
             labels: record.labels.into_iter().map(str::to_owned).collect(),
             properties: (&record.properties).into(),
-            cid: record.cid,
         })
     }
 }
 
 impl<'a> RecordRef<'a> {
     pub fn of_node(bytes: &'a [u8]) -> Result<Self, Error> {
-        decode(bytes)
+        let ((labels, properties), stored_cid) = decode_with_cid(bytes)?;
+        Ok(RecordRef {
+            labels,
+            properties,
+            stored_cid,
+        })
     }
 
     pub fn of_edge(bytes: &'a [u8]) -> Result<Self, Error> {
-        let (properties, cid) = decode(bytes)?;
+        let (properties, stored_cid) = decode_with_cid(bytes)?;
         Ok(RecordRef {
             labels: Vec::new(),
             properties,
-            cid,
+            stored_cid,
         })
+    }
+
+    /// Computes the content id if the record does not have it.
+    pub fn node_cid(&self, id: EntityId) -> VersionCid {
+        let block = || node_block_in_place(id, self.labels.iter().copied(), &self.properties);
+        self.stored_cid.unwrap_or_else(|| VersionCid::of_block(&block()))
+    }
+
+    /// Computes the content id if the record does not have it.
+    pub fn edge_cid(&self, id: EntityId, edge: &Locator) -> VersionCid {
+        let block = || edge_block_in_place(id, &edge.edge_type, edge.source, edge.target, &self.properties);
+        self.stored_cid.unwrap_or_else(|| VersionCid::of_block(&block()))
+    }
+
+    /// Also returns the content id.
+    fn at_key(key: &[u8], bytes: &'a [u8]) -> Result<(VersionCid, Self), Error> {
+        match Key::decode(key) {
+            Ok(Key::Node(id)) => RecordRef::of_node(bytes).map(|record| (record.node_cid(id), record)),
+            Ok(Key::Out {
+                source,
+                edge_type,
+                target,
+                edge,
+            }) => {
+                let locator = Locator {
+                    edge_type,
+                    source,
+                    target,
+                };
+                RecordRef::of_edge(bytes).map(|record| (record.edge_cid(edge, &locator), record))
+            }
+            Ok(_) | Err(_) => Err(Error::OtherKey),
+        }
     }
 }
 
@@ -137,11 +191,11 @@ impl EdgeRecord {
         encode(self)
     }
 
-    pub fn decode(bytes: &[u8]) -> Result<Self, Error> {
+    pub fn decode(id: EntityId, locator: &Locator, bytes: &[u8]) -> Result<Self, Error> {
         let record = RecordRef::of_edge(bytes)?;
         Ok(EdgeRecord {
             properties: (&record.properties).into(),
-            cid: record.cid,
+            cid: record.edge_cid(id, locator),
         })
     }
 }
@@ -162,11 +216,29 @@ impl Locator {
     }
 
     pub fn decode(bytes: &[u8]) -> Result<Self, Error> {
-        decode(bytes)
+        match bytes.split_first().ok_or(Error::Empty)? {
+            (&(FORMAT | PACKED_FORMAT), body) => decode_all(body),
+            (format, _) => Err(Error::UnknownFormat(*format)),
+        }
     }
 }
 
-/// Converts the value of a key to format 2. Returns none unless it is a record with a long list of floats.
+impl Format {
+    /// Converts the value of a key before its commit. Values that are no records stay as they are.
+    pub fn convert(self, key: &[u8], value: &mut Vec<u8>) {
+        if self != Format::Plain
+            && let Some(packed) = pack(key, value)
+        {
+            *value = packed;
+        }
+        if self == Format::WithoutCid && (key::is_node(key) || key::is_out_half(key)) && stored_cid(value).is_some() {
+            value.truncate(value.len() - CID_BYTES);
+            value[0] = SHORT_FORMAT;
+        }
+    }
+}
+
+/// Converts the value of a key to format 2. Returns none unless it is a record of format 1 with a long list of floats.
 pub fn pack(key: &[u8], value: &[u8]) -> Option<Vec<u8>> {
     if value.len() < MIN_BYTES_TO_PACK {
         return None;
@@ -177,6 +249,7 @@ pub fn pack(key: &[u8], value: &[u8]) -> Option<Vec<u8>> {
         false if key::is_out_half(key) => RecordRef::of_edge(value).ok()?,
         false => return None,
     };
+    let cid = record.stored_cid?;
     let mut buffers = vec![Vec::new(); record.properties.iter().len()];
     let mut properties = record.properties;
     let mut has_packed = false;
@@ -190,16 +263,49 @@ pub fn pack(key: &[u8], value: &[u8]) -> Option<Vec<u8>> {
     }
     let mut bytes = match is_node {
         _ if !has_packed => return None,
-        true => encode(&(record.labels, properties, record.cid)),
-        false => encode(&(properties, record.cid)),
+        true => encode(&(record.labels, properties, cid)),
+        false => encode(&(properties, cid)),
     };
     bytes[0] = PACKED_FORMAT;
     Some(bytes)
 }
 
-/// Returns the content id at the end of a record. It tells whether two records of any formats have the same content.
-pub fn cid_bytes(record: &[u8]) -> Option<&[u8; CID_BYTES]> {
-    record.last_chunk()
+/// Returns the content id of the record at a key. It is the same in all formats.
+pub fn content_id(key: &[u8], record: &[u8]) -> Result<VersionCid, Error> {
+    match stored_cid(record) {
+        Some(cid) => Ok(cid),
+        None => Ok(RecordRef::at_key(key, record)?.0),
+    }
+}
+
+/// Compares two records of one entity without computing a content id. Each must have a content id, or have its lists packed.
+pub fn have_same_content(one: &[u8], other: &[u8]) -> bool {
+    fn fields(record: &[u8]) -> Option<&[u8]> {
+        record.get(1..record.len() - stored_cid(record).map_or(0, |_| CID_BYTES))
+    }
+    match (stored_cid(one), stored_cid(other)) {
+        (Some(one), Some(other)) => one == other,
+        _ => fields(one) == fields(other),
+    }
+}
+
+/// Returns a record in format 1 or 2, so that its receiver can check it.
+pub fn with_content_id<'a>(key: &[u8], bytes: &'a [u8]) -> Result<Cow<'a, [u8]>, Error> {
+    let Some(fields) = bytes.strip_prefix(&[SHORT_FORMAT]) else {
+        return Ok(bytes.into());
+    };
+    let (cid, record) = RecordRef::at_key(key, bytes)?;
+    let mut values = record.properties.iter().map(|(_, value)| value);
+    let is_packed = values.any(|value| matches!(value, ValueRef::Floats(_)));
+    let format = if is_packed { PACKED_FORMAT } else { FORMAT };
+    Ok([&[format], fields, &cid.digest()].concat().into())
+}
+
+fn stored_cid(record: &[u8]) -> Option<VersionCid> {
+    match record.split_first()? {
+        (&(FORMAT | PACKED_FORMAT), body) => body.last_chunk().copied().map(VersionCid::of_digest),
+        _ => None,
+    }
 }
 
 fn without_nulls(properties: Properties) -> Properties {
@@ -218,11 +324,20 @@ fn encode(record: &impl Serialize) -> Vec<u8> {
     postcard::to_extend(record, bytes).expect("sequences and maps know their length, and a vector takes every byte")
 }
 
-fn decode<'a, T: Deserialize<'a>>(bytes: &'a [u8]) -> Result<T, Error> {
-    let (format, body) = bytes.split_first().ok_or(Error::Empty)?;
-    if ![FORMAT, PACKED_FORMAT].contains(format) {
-        return Err(Error::UnknownFormat(*format));
-    }
+fn decode_with_cid<'a, T: Deserialize<'a>>(bytes: &'a [u8]) -> Result<(T, Option<VersionCid>), Error> {
+    let (fields, cid) = match bytes.split_first().ok_or(Error::Empty)? {
+        (&SHORT_FORMAT, fields) => (fields, None),
+        (&(FORMAT | PACKED_FORMAT), body) => {
+            let cut_short = Error::Malformed(postcard::Error::DeserializeUnexpectedEnd);
+            let (fields, digest) = body.split_last_chunk().ok_or(cut_short)?;
+            (fields, Some(VersionCid::of_digest(*digest)))
+        }
+        (format, _) => return Err(Error::UnknownFormat(*format)),
+    };
+    Ok((decode_all(fields)?, cid))
+}
+
+fn decode_all<'a, T: Deserialize<'a>>(body: &'a [u8]) -> Result<T, Error> {
     match postcard::take_from_bytes(body).map_err(Error::Malformed)? {
         (record, []) => Ok(record),
         (_, rest) => Err(Error::TooLong(rest.len())),
@@ -274,10 +389,46 @@ mod tests {
         for (element, head, bytes) in [(1.5, "0140", "0000c03f"), (0.1, "008001", "9a9999999999b93f")] {
             let (key, record) = with_list([element; 16].into_iter());
             let plain = record.encode();
-            let cid = printable(cid_bytes(&plain).unwrap());
+            let cid = printable(&record.cid.digest());
             let expected = format!("020002016510{head}{}017a050107{cid}", bytes.repeat(16));
             assert_eq!(printable(&pack(&key, &plain).unwrap()), expected);
         }
+    }
+
+    #[test]
+    fn format_3_is_frozen_and_gives_the_same_content_id_as_the_others() {
+        let [source, target, id] = [1, 2, 3].map(EntityId::for_node);
+        let locator = Locator {
+            edge_type: "KNOWS".to_owned(),
+            source,
+            target,
+        };
+        let edge = EdgeRecord::new(id, &locator, record().properties).unwrap();
+        let (key, vector) = with_list([0.5; 40].into_iter());
+        for (key, plain, cid) in [
+            (key.clone(), record().encode(), record().cid),
+            (key, vector.encode(), vector.cid),
+            (locator.out_half(id), edge.encode(), edge.cid),
+        ] {
+            let [packed, mut short] = [Format::Packed, Format::WithoutCid].map(|format| {
+                let mut bytes = plain.clone();
+                format.convert(&key, &mut bytes);
+                bytes
+            });
+            assert_eq!(short, [&[3], &packed[1..packed.len() - 32]].concat());
+            assert_eq!(content_id(&key, &short).unwrap(), cid);
+            assert_eq!(with_content_id(&key, &short).unwrap(), packed);
+            assert!(have_same_content(&short, &packed) && have_same_content(&plain, &packed));
+            crate::sound::check(&key, &short).unwrap();
+
+            // The last 32 bytes of a short record say nothing about its beginning.
+            short[3] ^= 1;
+            assert!(!have_same_content(&short, &packed));
+            assert_ne!(content_id(&key, &short).ok(), Some(cid));
+        }
+        let mut of_locator = locator.encode();
+        Format::WithoutCid.convert(&key::locator(id), &mut of_locator);
+        assert_eq!(of_locator, locator.encode());
     }
 
     #[test]
@@ -287,8 +438,11 @@ mod tests {
             let plain = record.encode();
             let packed = pack(&key, &plain).unwrap();
             crate::sound::check(&key, &packed).unwrap();
-            assert_eq!(cid_bytes(&packed), cid_bytes(&plain));
-            assert_eq!(NodeRecord::decode(&packed).unwrap().encode(), plain);
+            assert_eq!(content_id(&key, &packed).unwrap(), record.cid);
+            assert_eq!(
+                NodeRecord::decode(EntityId::for_node(1), &packed).unwrap().encode(),
+                plain
+            );
             let picked = crate::pick::node_property(&packed, "z").unwrap();
             assert_eq!(picked, Some(ValueRef::Bytes(&[7])));
         }
@@ -307,7 +461,10 @@ mod tests {
     #[test]
     fn records_come_back_and_hold_no_null() {
         let record = record();
-        assert_eq!(NodeRecord::decode(&record.encode()).unwrap(), record);
+        assert_eq!(
+            NodeRecord::decode(EntityId::for_node(1), &record.encode()).unwrap(),
+            record
+        );
         assert!(!record.properties.contains_key("gone"));
         let locator = Locator {
             edge_type: "KNOWS".to_owned(),
@@ -316,7 +473,10 @@ mod tests {
         };
         assert_eq!(Locator::decode(&locator.encode()).unwrap(), locator);
         let edge = EdgeRecord::new(EntityId::for_node(3), &locator, record.properties).unwrap();
-        assert_eq!(EdgeRecord::decode(&edge.encode()).unwrap(), edge);
+        assert_eq!(
+            EdgeRecord::decode(EntityId::for_node(3), &locator, &edge.encode()).unwrap(),
+            edge
+        );
     }
 
     #[test]
@@ -324,7 +484,10 @@ mod tests {
         let record = record();
         let bytes = record.encode();
         let in_place = RecordRef::of_node(&bytes).unwrap();
-        assert_eq!((in_place.labels, in_place.cid), (vec!["Person"], record.cid));
+        assert_eq!(
+            (in_place.labels, in_place.stored_cid),
+            (vec!["Person"], Some(record.cid))
+        );
         for (key, value) in &record.properties {
             assert_eq!(in_place.properties.get(key).map(Value::from).as_ref(), Some(value));
         }
@@ -334,21 +497,24 @@ mod tests {
     #[test]
     fn an_unknown_format_says_what_to_do() {
         let mut bytes = record().encode();
-        bytes[0] = 3;
-        let error = NodeRecord::decode(&bytes).unwrap_err();
+        bytes[0] = 4;
+        let error = NodeRecord::decode(EntityId::for_node(1), &bytes).unwrap_err();
         assert_eq!(
             error.to_string(),
-            "a record has format 3, this version reads formats 1 and 2: upgrade this member"
+            "a record has format 4, this version reads formats 1 to 3: upgrade this member"
         );
     }
 
     #[test]
     fn damaged_records_are_refused() {
         let bytes = record().encode();
-        assert!(matches!(NodeRecord::decode(&[]), Err(Error::Empty)));
-        let cut = NodeRecord::decode(&bytes[..bytes.len() - 1]);
+        assert!(matches!(
+            NodeRecord::decode(EntityId::for_node(1), &[]),
+            Err(Error::Empty)
+        ));
+        let cut = NodeRecord::decode(EntityId::for_node(1), &bytes[..bytes.len() - 1]);
         assert!(matches!(cut, Err(Error::Malformed(_))));
-        let long = NodeRecord::decode(&[bytes.as_slice(), &[0]].concat());
+        let long = NodeRecord::decode(EntityId::for_node(1), &[bytes.as_slice(), &[0]].concat());
         assert!(matches!(long, Err(Error::TooLong(1))));
     }
 

@@ -9,14 +9,14 @@ use crate::record::{self, Locator, RecordRef};
 /// Compares a stored pair with what was written, as far as that can be told from the pair alone.
 ///
 /// Records are compared with their content ids, which cover the ids, types and ends in their keys, too. Other values only have to
-/// be readable: they carry no content id.
+/// be readable: they carry no content id. Records of format 3 are among those, and the checksums of their files cover them.
 pub fn check(key: &[u8], value: &[u8]) -> Result<(), Error> {
     let of_record = |source| Error::record(key, source);
     match Key::decode(key) {
         Ok(Key::Node(id)) => {
             let record = RecordRef::of_node(value).map_err(of_record)?;
-            let block = node_block_in_place(id, record.labels.iter().copied(), &record.properties);
-            same(record.cid, &block).map_err(of_record)
+            let block = || node_block_in_place(id, record.labels.iter().copied(), &record.properties);
+            same(record.stored_cid, block).map_err(of_record)
         }
         Ok(Key::Out {
             source,
@@ -25,8 +25,8 @@ pub fn check(key: &[u8], value: &[u8]) -> Result<(), Error> {
             edge,
         }) => {
             let record = RecordRef::of_edge(value).map_err(of_record)?;
-            let block = edge_block_in_place(edge, &edge_type, source, target, &record.properties);
-            same(record.cid, &block).map_err(of_record)
+            let block = || edge_block_in_place(edge, &edge_type, source, target, &record.properties);
+            same(record.stored_cid, block).map_err(of_record)
         }
         Ok(Key::Locator(edge)) => {
             let locator = Locator::decode(value).map_err(of_record)?;
@@ -41,8 +41,8 @@ pub fn check(key: &[u8], value: &[u8]) -> Result<(), Error> {
     }
 }
 
-fn same(expected: VersionCid, block: &[u8]) -> Result<(), record::Error> {
-    match VersionCid::of_block(block) == expected {
+fn same(stored: Option<VersionCid>, block: impl FnOnce() -> Vec<u8>) -> Result<(), record::Error> {
+    match stored.is_none_or(|stored| VersionCid::of_block(&block()) == stored) {
         true => Ok(()),
         false => Err(record::Error::Content),
     }

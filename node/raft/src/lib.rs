@@ -35,6 +35,7 @@ pub use group::{
 };
 pub use groups::{
     DiskUsage, Groups, GroupsConfig, OpenError, RebuildError, RetireError, StartError, StoppedDisk, StoppedReplica,
+    change_last_value,
 };
 pub use seconds::Seconds;
 pub use settings::{GroupSettings, MAX_PROPOSAL_BYTES, Settings};

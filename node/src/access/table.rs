@@ -56,7 +56,7 @@ pub const OWN_PASSWORD: Call = quiet("ALTER CURRENT USER", Need::Read);
 
 pub const IMPERSONATION: Call = call("Impersonation", Need::Admin);
 
-pub const GRPC: [Call; 66] = [
+pub const GRPC: [Call; 67] = [
     call("/kotoba.v1.ClusterService/ExecuteOperation", Need::Write),
     call("/kotoba.v1.ClusterService/ExecuteQuery", Need::Read),
     call("/kotoba.v1.ClusterService/GetHistory", Need::Read),
@@ -72,6 +72,7 @@ pub const GRPC: [Call; 66] = [
     quiet("/kotoba.v1.BackupService/KeepBackup", Need::Backup),
     quiet("/kotoba.v1.BackupService/ReadBackup", Need::Backup),
     call("/kotoba.v1.BackupService/CloseBackup", Need::Backup),
+    quiet("/kotoba.v1.BackupService/HoldExport", Need::Read),
     call("/kotoba.v1.BackupService/PrepareRestore", Need::Backup),
     call("/kotoba.v1.BackupService/BeginRestore", Need::Backup),
     quiet("/kotoba.v1.BackupService/Ingest", Need::Backup),

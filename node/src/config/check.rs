@@ -108,8 +108,12 @@ impl Settings {
         )?;
         let memory = typed_memory.map_or(default_memory, |bytes| usize::try_from(bytes).unwrap_or(usize::MAX));
         let integrity = self.storage.integrity()?;
+        let most_counted = match self.storage.state_cache_mib {
+            Some(_) => usize::MAX,
+            None => memory::COUNTED_DEFAULT_CACHE_BYTES,
+        };
         let raft = self.storage.into_config(heartbeat_interval, memory)?;
-        let caches = raft.state_cache_bytes + raft.log_cache_bytes;
+        let caches = raft.state_cache_bytes.min(most_counted) + raft.log_cache_bytes;
         Ok(Config {
             data_dir: self.data_dir.unwrap_or_else(|| PathBuf::from("kotoba-data")),
             peer_listen,
@@ -133,6 +137,7 @@ impl Settings {
             founding: Founding::default(),
             membership,
             split_steps: None,
+            highest_level: kotoba_state::meta::LEVEL,
             timing: Timing {
                 request_timeout: request_timeout.unwrap_or(timing.request_timeout),
                 ..timing
@@ -182,7 +187,7 @@ impl StorageSettings {
     fn into_config(self, heartbeat_interval: Duration, memory: usize) -> Result<kotoba_raft::Settings, Impossible> {
         let mut default = kotoba_raft::Settings::default();
         default.meta.heartbeat_interval = default.meta.heartbeat_interval.min(heartbeat_interval);
-        default.state_cache_bytes = default.state_cache_bytes.min(memory / 4);
+        default.state_cache_bytes = memory / 4;
         default.log_cache_bytes = default.log_cache_bytes.min(memory / 32);
         let memory = |key, typed: Option<u64>, default| {
             let bytes = mebibytes(key, typed, 1..=MOST_MIB)?;
@@ -557,5 +562,14 @@ mod tests {
         let text = format!("{defaults:?}");
         assert!(!text.contains("None"), "{text}");
         assert_eq!(defaults.clone().into_config().unwrap().into_settings(), defaults);
+    }
+
+    #[test]
+    fn the_default_cache_grows_with_the_memory_and_takes_nothing_from_the_budgets() {
+        let sizes = [1_024, 2_048, 16_384].map(|mib: usize| {
+            let config = Settings::default().into_config_in(mib << 20).unwrap();
+            (config.raft.state_cache_bytes >> 20, config.working_memory_bytes >> 20)
+        });
+        assert_eq!(sizes, [(256, 736), (512, 1_472), (4_096, 15_808)]);
     }
 }

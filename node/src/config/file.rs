@@ -287,7 +287,7 @@ pub struct MembershipSettings {
 #[serde(deny_unknown_fields, default)]
 pub struct StorageSettings {
     /// Total memory for caching the graph, in MiB. Three quarters hold nodes and relationships, and the rest holds pages of
-    /// the state files. Vector and full-text indexes can take up to half of the total. The default is limited to a quarter of memory_mib
+    /// the state files. Vector and full-text indexes can take up to half of the total. The default is a quarter of memory_mib
     #[arg(
         id = "storage.state_cache_mib",
         long = "state-cache-mib",

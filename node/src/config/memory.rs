@@ -6,6 +6,9 @@ use super::Impossible;
 
 /// Where no container has a limit.
 pub const DEFAULT_BYTES: usize = 2_048 << 20;
+/// Only so much of a default state cache reduces the budgets of requests. The rest of it fits into the two fifths of the memory
+/// that no budget takes.
+pub const COUNTED_DEFAULT_CACHE_BYTES: usize = 512 << 20;
 /// Of cgroups of version 2 and 1, as a container sees its own.
 const LIMIT_FILES: [&str; 2] = [
     "/sys/fs/cgroup/memory.max",

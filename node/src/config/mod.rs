@@ -79,6 +79,8 @@ pub struct Config {
     pub timing: Timing,
     /// Tests set this to let a split take one step for each permit.
     pub split_steps: Option<Arc<tokio::sync::Semaphore>>,
+    /// The highest format level that the member offers. Tests lower it to begin with the formats of a release.
+    pub highest_level: u32,
     pub history_retention: Duration,
     pub integrity: IntegrityConfig,
     /// What is kept free on the data directory's file system; less where that is small.

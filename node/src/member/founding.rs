@@ -14,7 +14,7 @@ use kotoba_proto::v1::AssignRequest;
 use kotoba_state::ids::{MemberId, ReplicaId};
 use kotoba_state::meta::driver::PARTITIONS_PER_MEMBER;
 use kotoba_state::meta::{
-    Answer, Command, FirstMember, GrowthCommand, LEVEL, LEVEL_OF_GATHERED_LEADERS, LEVEL_OF_ONE_PARTITION,
+    Answer, Command, FirstMember, GrowthCommand, LEVEL_OF_BLOCKS, LEVEL_OF_GATHERED_LEADERS, LEVEL_OF_ONE_PARTITION,
     LEVEL_OF_SCALING, SAFE_REPLICATION_FACTOR, Scale,
 };
 use kotoba_state::placement::{Candidate, USUAL_PARTITIONS, choose_voters};
@@ -83,11 +83,12 @@ impl Process {
             ));
         }
         // The first plan checks the request, and names the members whose levels decide the second.
-        let others = plan(&self.disk_id(), request.clone(), LEVEL)?.others;
+        let own_level = self.config.highest_level;
+        let others = plan(&self.disk_id(), request.clone(), own_level)?.others;
         let levels = others
             .iter()
             .map(|(address, _)| level_of_other(&self.connector, address));
-        let level = try_join_all(levels).await?.into_iter().fold(LEVEL, u32::min);
+        let level = try_join_all(levels).await?.into_iter().fold(own_level, u32::min);
         let plan = plan(&self.disk_id(), request, level)?;
         try_join_all(plan.others.iter().map(|other| assign_other(&self.connector, other))).await?;
         let member = plan.own.member;
@@ -301,6 +302,11 @@ async fn try_finish(running: &MemberRuntime, founding: &Founding, gathers_leader
             .propose(&Command::RaiseLevel { level, fenced }, ASSIGN_TIMEOUT)
             .await;
         if raised.map_err(|error| error.to_string())? == Answer::Done && level >= LEVEL_OF_SCALING {
+            // The first members have written their fences before their first state files.
+            if level >= LEVEL_OF_BLOCKS {
+                let noted = running.meta_client.propose(&Command::NoteBlocks, ASSIGN_TIMEOUT).await;
+                noted.map_err(|error| error.to_string())?;
+            }
             let scale = Command::InitializeScale(Scale {
                 is_factor_automatic: founding.is_factor_automatic,
             });

@@ -19,7 +19,7 @@ use kotoba_gateway::Gateway;
 use kotoba_proto::v1::GetStatusResponse;
 use kotoba_raft::{Group, Groups, GroupsConfig};
 use kotoba_state::ids::{GroupId, MemberId};
-use kotoba_state::meta::{Answer, Command, MetaMachine, Partition, Role};
+use kotoba_state::meta::{Answer, Command, LEVEL_OF_BLOCKS, MetaMachine, Partition, Role};
 use kotoba_transaction::clock::WallClock;
 use kotoba_transaction::{ClosedSnapshots, Coordinator, LeaderSettings, PartitionLeader};
 use prometheus_client::metrics::counter::Counter;
@@ -259,6 +259,8 @@ impl MemberRuntime {
         );
         let splits = super::splits::run(self.clone(), config.split_steps.clone());
         tokio::spawn(process.member_cancel.clone().run_until_cancelled_owned(splits));
+        let blocks = super::upgrade::write_blocks_when_allowed(self.clone());
+        tokio::spawn(process.member_cancel.clone().run_until_cancelled_owned(blocks));
         tokio::spawn(removed::watch(self.clone(), process.clone()));
     }
 
@@ -460,6 +462,7 @@ async fn open_groups(
         member_id: assignment.member,
         settings: process.config.raft.clone(),
         disk_space: process.space.clone(),
+        writes_blocks: process.fence() >= LEVEL_OF_BLOCKS,
         link_filter: Some(process.gate.clone()),
         connector: process.connector.clone(),
     };

@@ -15,7 +15,7 @@ use kotoba_proto::v1::{
 };
 use kotoba_state::ids::{MemberId, PartitionId};
 use kotoba_state::meta::driver::{
-    LeaderView, Observed, is_drained, partitions_in_sync, upgrade, why_member_waits, why_not_begin,
+    LeaderView, Observed, is_drained, partitions_in_sync, why_member_waits, why_not_begin,
 };
 use kotoba_state::meta::{
     Catalogue, Health, LEVEL_OF_SCALING, Member, MemberState, Move, MoveStep, Partition, ReplicaRole,
@@ -53,10 +53,7 @@ pub fn from_leader(running: &MemberRuntime, observation: &Observation) -> GetSta
     let leaders = leaders_of(observation);
     let mut status = GetStatusResponse {
         linearizable: true,
-        upgrade: Some(super::upgrade::status(
-            catalogue.level,
-            upgrade(&catalogue, &observation.levels()),
-        )),
+        upgrade: Some(super::upgrade::status(&catalogue, observation)),
         growth: super::splits::status(&catalogue, Some(observation)),
         meta_membership_log_id: observation.meta.membership_log_id.clone(),
         ..build(running, &catalogue, &observation.partitions, Some(&meta), &leaders)

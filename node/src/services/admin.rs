@@ -14,7 +14,7 @@ use kotoba_proto::v1::{
     SetRegionsRequest, SetRegionsResponse, WhoAmIRequest, WhoAmIResponse,
 };
 use kotoba_state::ids::MemberId;
-use kotoba_state::meta::{Answer, Command, FirstMember, LEVEL, LEVEL_OF_REGIONS, check_region_name};
+use kotoba_state::meta::{Answer, Command, FirstMember, LEVEL_OF_REGIONS, check_region_name};
 use kotoba_state::placement::MAX_REPLICATION_FACTOR;
 use tonic::{Request, Response, Status};
 
@@ -204,7 +204,7 @@ pub fn who_am_i(process: &Process) -> WhoAmIResponse {
         read_replica: config.is_read_replica,
         name: config.name.clone(),
         ready: process.ready().is_ok(),
-        readable_level: LEVEL,
+        readable_level: config.highest_level,
         certificates: process
             .certificates
             .loaded()

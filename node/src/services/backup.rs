@@ -9,15 +9,17 @@ use kotoba_proto::error::status;
 use kotoba_proto::v1::backup_service_server::BackupService;
 use kotoba_proto::v1::error_detail::Kind;
 use kotoba_proto::v1::{
-    BackupSnapshot, BeginRestoreRequest, BeginRestoreResponse, CloseBackupRequest, CloseBackupResponse, IngestRequest,
-    IngestResponse, KeepBackupRequest, KeepBackupResponse, NoteLoadedRequest, NoteLoadedResponse, OpenBackupRequest,
-    OpenBackupResponse, PrepareRestoreRequest, PrepareRestoreResponse, ReadBackupRequest, ReadBackupResponse,
+    BackupSnapshot, BeginRestoreRequest, BeginRestoreResponse, CloseBackupRequest, CloseBackupResponse,
+    HoldExportRequest, HoldExportResponse, IngestRequest, IngestResponse, KeepBackupRequest, KeepBackupResponse,
+    NoteLoadedRequest, NoteLoadedResponse, OpenBackupRequest, OpenBackupResponse, PrepareRestoreRequest,
+    PrepareRestoreResponse, ReadBackupRequest, ReadBackupResponse,
 };
 use kotoba_state::ids::Timestamp;
 use kotoba_state::kv::{LivePair, slot_of};
 use kotoba_state::meta::driver::should_double_for_restore;
 use kotoba_state::meta::{
-    self, Catalogue, Command, GrowthCommand, Hold, LEVEL_OF_BACKUPS, LEVEL_OF_LARGE_SCHEMAS, RestoredBackup,
+    self, Catalogue, Command, GrowthCommand, Hold, LEVEL_OF_BACKUPS, LEVEL_OF_BLOCKS, LEVEL_OF_LARGE_SCHEMAS,
+    RestoredBackup,
 };
 use kotoba_state::placement::{MAX_PARTITIONS, SLOTS};
 use kotoba_transaction::routing::call_by_key;
@@ -30,6 +32,11 @@ use crate::member::runtime::MemberRuntime;
 
 const PROPOSE_WITHIN: Duration = Duration::from_secs(10);
 const HOLD_MS: u64 = 60 * 60 * 1_000;
+/// An export cannot be resumed, so its hold need not outlive it by much.
+const EXPORT_HOLD_MS: u64 = 10 * 60 * 1_000;
+/// Every reader may export. Their holds have names of their own, and leave room for those of backups.
+const EXPORT_PREFIX: &str = "export ";
+const MAX_EXPORTS: usize = 16;
 /// A hold is logged anew when so much of its time is over.
 const RENEW_AFTER_MS: u64 = 60 * 1_000;
 /// The cluster that was backed up went on giving timestamps and sequences. Behind this gap no new entity has the id of a lost one,
@@ -51,7 +58,7 @@ impl BackupService for ClientEndpoint {
             .recorded_after()
             .is_some_and(|start| start <= snapshot);
         check_readable(&catalogue)?;
-        hold(&running, &backup_id, snapshot).await?;
+        hold(&running, &backup_id, snapshot, HOLD_MS).await?;
         // A follower's constraints count before it has built them, because its source has proved them.
         let recorded_rules = if catalogue.is_follower() {
             None
@@ -80,7 +87,7 @@ impl BackupService for ClientEndpoint {
         let running = self.serving()?;
         let timestamp = running.timestamps.take().await.map_err(of_call)?.0;
         let (backup, snapshot) = own_snapshot(&running, request.into_inner().snapshot).await?;
-        hold(&running, &backup, snapshot).await?;
+        hold(&running, &backup, snapshot, HOLD_MS).await?;
         Ok(Response::new(KeepBackupResponse { timestamp }))
     }
 
@@ -110,6 +117,27 @@ impl BackupService for ClientEndpoint {
         Ok(Response::new(CloseBackupResponse {}))
     }
 
+    async fn hold_export(&self, request: Request<HoldExportRequest>) -> Answer<HoldExportResponse> {
+        let (running, HoldExportRequest { export_id, timestamp }) = (self.serving()?, request.into_inner());
+        check_id(&export_id)?;
+        let (catalogue, own) = (running.catalogue.get(), format!("{EXPORT_PREFIX}{export_id}"));
+        let is_other_export = |(name, hold): &(&String, &Hold)| {
+            name.starts_with(EXPORT_PREFIX) && **name != own && hold.until_ms > running.clock.now_ms()
+        };
+        if catalogue.level < LEVEL_OF_BACKUPS {
+            let text = "the cluster holds no snapshot until its upgrade is finished";
+            return Err(status(Kind::Refused, text));
+        } else if timestamp == 0 {
+            propose(&running, Command::Release { backup: own }).await?;
+        } else if catalogue.holds.iter().filter(is_other_export).count() >= MAX_EXPORTS {
+            let text = format!("{MAX_EXPORTS} other exports are running, or were killed within the last ten minutes");
+            return Err(status(Kind::Refused, text));
+        } else {
+            hold(&running, &own, Timestamp(timestamp), EXPORT_HOLD_MS).await?;
+        }
+        Ok(Response::new(HoldExportResponse {}))
+    }
+
     async fn prepare_restore(&self, request: Request<PrepareRestoreRequest>) -> Answer<PrepareRestoreResponse> {
         let (running, bytes) = (self.serving()?, request.into_inner().bytes);
         let mut catalogue = newest_catalogue(&running).await?;
@@ -121,14 +149,17 @@ impl BackupService for ClientEndpoint {
             propose(&running, Command::Grow(GrowthCommand::Double { from })).await?;
             catalogue = newest_catalogue(&running).await?;
         }
-        let partition_count = catalogue.target_partition_count();
-        Ok(Response::new(PrepareRestoreResponse { partition_count }))
+        Ok(Response::new(PrepareRestoreResponse {
+            partition_count: catalogue.target_partition_count(),
+            is_written: catalogue.has_been_written(),
+            has_blocks: catalogue.has_blocks,
+        }))
     }
 
     async fn begin_restore(&self, request: Request<BeginRestoreRequest>) -> Answer<BeginRestoreResponse> {
         let running = self.serving()?;
         let catalogue = running.catalogue.get();
-        let backup = restored_backup(request.into_inner(), 0, catalogue.level)?;
+        let backup = restored_backup(request.into_inner(), 0, &catalogue)?;
         if catalogue.level < LEVEL_OF_BACKUPS {
             let text = "this cluster still writes the format of an earlier release: restore into a new one, or see `kotoba upgrade status`";
             // A new cluster gets its level a moment after its founding.
@@ -230,9 +261,9 @@ async fn own_snapshot(
     Ok((snapshot.backup_id, at))
 }
 
-async fn hold(running: &MemberRuntime, backup: &str, snapshot: Timestamp) -> Result<(), Status> {
+async fn hold(running: &MemberRuntime, backup: &str, snapshot: Timestamp, for_ms: u64) -> Result<(), Status> {
     let (catalogue, now_ms) = (running.catalogue.get(), running.clock.now_ms());
-    let until_ms = now_ms + HOLD_MS;
+    let until_ms = now_ms + for_ms;
     let is_fresh = |hold: &Hold| hold.snapshot <= snapshot && hold.until_ms + RENEW_AFTER_MS > until_ms;
     if catalogue.level < LEVEL_OF_BACKUPS || catalogue.holds.get(backup).is_some_and(is_fresh) {
         return Ok(());
@@ -245,8 +276,9 @@ async fn hold(running: &MemberRuntime, backup: &str, snapshot: Timestamp) -> Res
 pub(super) fn restored_backup(
     request: BeginRestoreRequest,
     last_timestamp: u64,
-    level: u32,
+    catalogue: &Catalogue,
 ) -> Result<RestoredBackup, Status> {
+    let level = catalogue.level;
     let invalid = |text: &str| status(Kind::Invalid, text);
     let snapshot = request.snapshot.unwrap_or_default();
     check_id(&snapshot.backup_id)?;
@@ -263,6 +295,11 @@ pub(super) fn restored_backup(
         let message = "the backup needs a higher format level than this cluster has, so it can be restored only after \
             the upgrade is finished: see `kotoba upgrade status`";
         // A new cluster gets its level a moment after its founding.
+        return Err(status(Kind::Transient, message));
+    }
+    if request.level >= LEVEL_OF_BLOCKS && !catalogue.has_blocks {
+        let message =
+            "the backup can be restored only after all state files are converted: see `kotoba upgrade status`";
         return Err(status(Kind::Transient, message));
     }
     let digest = request.digest.as_ref().try_into();
@@ -350,8 +387,15 @@ mod tests {
 
     use super::*;
 
+    fn at_level(level: u32) -> Catalogue {
+        Catalogue {
+            level,
+            ..Catalogue::default()
+        }
+    }
+
     #[test]
-    fn a_schema_of_level_2_is_not_restored_at_level_1() {
+    fn a_backup_is_not_restored_before_the_cluster_has_its_formats() {
         let request_with = |kind: schema::Kind, count: usize| {
             let mut schema = Schema::default();
             for number in 0..count {
@@ -372,21 +416,37 @@ mod tests {
             (snapshot.backup_id, snapshot.cluster_id) = ("backup".to_owned(), "cluster".to_owned());
             request
         };
-        assert!(restored_backup(request_with(schema::Kind::Range, 256), 0, 1).is_ok());
+        assert!(restored_backup(request_with(schema::Kind::Range, 256), 0, &at_level(1)).is_ok());
         let of_level_2 = || BeginRestoreRequest {
             level: 2,
             ..request_with(schema::Kind::Range, 0)
         };
         assert_eq!(
-            [1, 2].map(|level| restored_backup(of_level_2(), 0, level).is_ok()),
+            [1, 2].map(|level| restored_backup(of_level_2(), 0, &at_level(level)).is_ok()),
             [false, true]
         );
+        let of_level_3 = || BeginRestoreRequest {
+            level: 3,
+            ..of_level_2()
+        };
+        let is_restored = |has_blocks| {
+            restored_backup(
+                of_level_3(),
+                0,
+                &Catalogue {
+                    has_blocks,
+                    ..at_level(3)
+                },
+            )
+            .is_ok()
+        };
+        assert_eq!([false, true].map(is_restored), [false, true]);
         for (kind, count) in [
             (schema::Kind::Range, 257),
             (schema::Kind::Typed(PropertyTypes::default()), 1),
         ] {
-            assert!(restored_backup(request_with(kind.clone(), count), 0, 1).is_err());
-            assert!(restored_backup(request_with(kind, count), 0, 2).is_ok());
+            assert!(restored_backup(request_with(kind.clone(), count), 0, &at_level(1)).is_err());
+            assert!(restored_backup(request_with(kind, count), 0, &at_level(2)).is_ok());
         }
     }
 }

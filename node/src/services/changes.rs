@@ -83,7 +83,7 @@ impl ChangeService for ClientEndpoint {
             let snapshot = restore.snapshot.as_ref().map_or(0, |snapshot| snapshot.timestamp);
             last_timestamp = last_timestamp.max(snapshot.saturating_add(TIMESTAMP_GAP));
         }
-        let backup = restored_backup(restore, last_timestamp, catalogue.level)?;
+        let backup = restored_backup(restore, last_timestamp, &catalogue)?;
         let state = match Timestamp(request.until) {
             Timestamp(0) => ReplayState::Following,
             until if until >= backup.snapshot => ReplayState::Until(until),

@@ -25,7 +25,6 @@ use kotoba_proto::v1::{
 use kotoba_raft::{Group, MembershipError, ProposeError};
 use kotoba_state::ids::{GroupId, MemberId, PartitionId, ReplicaId, Timestamp};
 use kotoba_state::kv::{self, TxnId};
-use kotoba_state::meta::LEVEL;
 use kotoba_transaction::{Failure, message};
 use tonic::{Request, Response, Status};
 
@@ -320,7 +319,8 @@ impl PeerService for PeerEndpoint {
             disk_available_bytes: capacity.available_bytes,
             disk_full: capacity.is_short(),
             now_ms: self.process.config.clock.now_ms(),
-            readable_level: LEVEL,
+            readable_level: self.process.config.highest_level,
+            unconverted_files: running.groups.unconverted_files() as u32,
             fence: self.process.fence(),
             has_certificate: self.process.certificates.loaded().is_some(),
             window_left_ms: self.process.window_left().map(|left| left.as_millis() as u64),

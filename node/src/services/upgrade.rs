@@ -5,7 +5,6 @@ use std::sync::Arc;
 use kotoba_proto::error::{error_chain, status};
 use kotoba_proto::v1::error_detail::Kind;
 use kotoba_proto::v1::upgrade_status::State;
-use kotoba_state::meta::LEVEL;
 use tonic::Status;
 
 use super::client::not_running;
@@ -15,6 +14,7 @@ use crate::member::{self, Process};
 pub async fn finish(process: Arc<Process>) -> Result<(), Status> {
     let running = process.running().ok_or_else(|| not_running(&process))?;
     let cluster = member::status::gather(&running).await;
+    let level = process.config.highest_level;
     match cluster.upgrade {
         None if cluster.linearizable => Err(status(
             Kind::Refused,
@@ -22,13 +22,13 @@ pub async fn finish(process: Arc<Process>) -> Result<(), Status> {
         )),
         None => Err(status(Kind::NoLeader, "the leader of the meta group does not answer")),
         Some(upgrade) if upgrade.state() == State::Rolling => Err(status(Kind::Refused, upgrade.message)),
-        Some(upgrade) if upgrade.state() == State::Finished && upgrade.level >= LEVEL => Ok(()),
+        Some(upgrade) if upgrade.state() == State::Finished && upgrade.level >= level => Ok(()),
         // The other members may run an older release, so a fence would end the way back in the middle of a rolling upgrade.
         Some(upgrade) if upgrade.state() == State::Finished => Err(status(
             Kind::Refused,
             "the leader of the meta group has not yet seen that this member runs a new release: try again in a few seconds",
         )),
-        Some(_) => write_fence(process, LEVEL).await,
+        Some(_) => write_fence(process, level).await,
     }
 }
 

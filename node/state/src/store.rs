@@ -42,18 +42,21 @@ pub enum Scope {
     Head,
     /// In the graph, the subject is the slot and the kind of key.
     Group,
+    /// Only the halves of edges have this scope. The subject is that of their list, and the first byte of their far end.
+    Chunk,
 }
 
 impl Scope {
-    pub const ALL: [Scope; 5] = [
+    pub const ALL: [Scope; 6] = [
         Scope::Key,
         Scope::WithoutLastId,
         Scope::WithoutLastTwoIds,
         Scope::Head,
         Scope::Group,
+        Scope::Chunk,
     ];
 
-    /// Returns none if the key is too short to have a subject in this scope.
+    /// Returns none if the key is too short or of the wrong kind to have a subject in this scope.
     pub fn subject_of(self, key: &[u8]) -> Option<&[u8]> {
         const ID_BYTES: usize = 8;
         const GROUP_BYTES: usize = 3;
@@ -64,6 +67,8 @@ impl Scope {
                 Scope::WithoutLastTwoIds => key.len().checked_sub(2 * ID_BYTES)?,
                 Scope::Head => GROUP_BYTES + ID_BYTES,
                 Scope::Group => GROUP_BYTES,
+                Scope::Chunk if matches!(key.get(2), Some(b'O' | b'I')) => key.len().checked_sub(2 * ID_BYTES - 1)?,
+                Scope::Chunk => return None,
             },
         )
     }

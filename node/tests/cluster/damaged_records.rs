@@ -16,7 +16,7 @@ use kotoba_node::config::IntegrityConfig;
 use kotoba_proto::cluster::Options;
 use kotoba_proto::v1::{Consistency, Row};
 use kotoba_proto::{ClusterError, KotobaCluster};
-use kotoba_state::ids::GroupId;
+use kotoba_state::ids::{GroupId, PartitionId};
 use kotoba_state::kv::{digest, digest_by_scan};
 
 const CITIES: usize = 120;
@@ -35,6 +35,14 @@ fn unwatched() -> Pace {
         snapshot_every_entries: 20_000,
         kept_entries: 10_000,
         ..Pace::default()
+    }
+}
+
+/// Such a cluster has files without blocks, and only the content ids of its records show damage.
+fn unwatched_at_level_2() -> Pace {
+    Pace {
+        highest_level: 2,
+        ..unwatched()
     }
 }
 
@@ -125,35 +133,102 @@ async fn rebuilt(cluster: &Cluster, member: u64) {
 
 #[test]
 fn a_text_that_a_disk_changed_is_neither_served_nor_copied_by_updates() {
+    simulate(a_text_is_changed(unwatched()));
+}
+
+#[test]
+fn a_text_that_a_disk_changed_is_not_served_from_a_file_without_blocks_either() {
+    simulate(a_text_is_changed(unwatched_at_level_2()));
+}
+
+async fn a_text_is_changed(pace: Pace) {
+    let mut cluster = Cluster::with(pace, 3, PARTITIONS).await;
+    let ids = create_cities(&cluster.client()).await;
+    damage_second(&mut cluster, |bytes| replace(bytes, b"Bern", b"Born")).await;
+    let through_second = cluster.client_of(2);
+    for id in ids.iter().take(CITIES / 2) {
+        through_second
+            .execute_operation(update_node(*id, [("seen", "yes".into())]))
+            .await
+            .unwrap();
+    }
+    for member in 1..=3 {
+        for level in LEVELS {
+            let client = at_level(&cluster.client_of(member), level);
+            assert_named(client.fetch_rows(find_nodes("City", [])).await.unwrap());
+            assert_named(client.fetch_rows(get_nodes(ids.iter().copied())).await.unwrap());
+        }
+        let history = cluster.client_of(member).get_node_history(ids[0], 0).await.unwrap();
+        assert!(!format!("{history:?}").contains("Born"));
+    }
+    rebuilt(&cluster, 2).await;
+    cluster.agree().await;
+}
+
+/// A member reads the first pairs of a file when it opens it, so this returns a node that lies far behind those.
+async fn hidden_city(cluster: &Cluster) -> u64 {
+    let (client, mut ids) = (cluster.client(), Vec::new());
+    for _ in 0..3 {
+        let fillers = (0..1_000).map(|n| create_node("Filler", [("n", n.into())]));
+        let created = client.execute_operations(fillers.collect()).await.unwrap();
+        ids.extend(created.iter().map(|result| result.id));
+    }
+    let last = ids.into_iter().max().unwrap();
+    let update = update_node(last, [("city", "QxBernZj".into())]);
+    client.execute_operation(update).await.unwrap();
+    last
+}
+
+#[test]
+fn a_leader_that_meets_a_damaged_block_answers_from_another_copy_and_is_rebuilt() {
     simulate(async {
-        let mut cluster = Cluster::with(unwatched(), 3, PARTITIONS).await;
-        let ids = create_cities(&cluster.client()).await;
-        damage_second(&mut cluster, |bytes| replace(bytes, b"Bern", b"Born")).await;
-        let through_second = cluster.client_of(2);
-        for id in ids.iter().take(CITIES / 2) {
-            through_second
-                .execute_operation(update_node(*id, [("seen", "yes".into())]))
-                .await
-                .unwrap();
+        let mut cluster = Cluster::with(unwatched(), 3, 1).await;
+        let id = hidden_city(&cluster).await;
+        damage_second(&mut cluster, |bytes| replace(bytes, b"QxBernZj", b"QxBornZj")).await;
+        cluster.lead_all_from(2).await;
+        for level in LEVELS {
+            let client = at_level(&cluster.client_of(2), level);
+            let found = nodes(client.fetch_rows(get_nodes([id])).await.unwrap());
+            assert_eq!(found[&id].properties["city"], "QxBernZj".into());
         }
-        for member in 1..=3 {
-            for level in LEVELS {
-                let client = at_level(&cluster.client_of(member), level);
-                assert_named(client.fetch_rows(find_nodes("City", [])).await.unwrap());
-                assert_named(client.fetch_rows(get_nodes(ids.iter().copied())).await.unwrap());
-            }
-            let history = cluster.client_of(member).get_node_history(ids[0], 0).await.unwrap();
-            assert!(!format!("{history:?}").contains("Born"));
-        }
-        rebuilt(&cluster, 2).await;
+        let update = update_node(id, [("seen", "yes".into())]);
+        cluster.client_of(2).execute_operation(update).await.unwrap();
+        until("a sound replica", || async {
+            let local = cluster
+                .running(2)
+                .partitions
+                .get(PartitionId(0))
+                .ok_or("it is not served")?;
+            let view = local.group.view().map_err(|_| "it is closed")?;
+            digest_by_scan(&view).map_err(|_| "it is damaged")
+        })
+        .await;
         cluster.agree().await;
+    });
+}
+
+#[test]
+fn a_block_that_no_copy_can_give_fails_its_readers_and_no_others() {
+    simulate(async {
+        let mut cluster = Cluster::with(unwatched(), 1, 1).await;
+        let id = hidden_city(&cluster).await;
+        cluster.stop(1).await;
+        assert!(change_states(&cluster.data_dir(1), |bytes| replace(bytes, b"QxBernZj", b"QxBornZj")) > 0);
+        cluster.start(1).await;
+        cluster.ready().await;
+        let client = cluster.client();
+        for query in [get_nodes([id]), find_nodes("Filler", [])] {
+            let error = client.fetch_rows(query).await.unwrap_err().to_string();
+            assert!(error.contains("fails its checksum"), "{error}");
+        }
+        assert_eq!(client.fetch_rows(get_nodes([id - 500])).await.unwrap().len(), 1);
     });
 }
 
 #[test]
 fn a_record_that_cannot_be_decoded_fails_no_search() {
     simulate(async {
-        let mut cluster = Cluster::with(unwatched(), 3, PARTITIONS).await;
+        let mut cluster = Cluster::with(unwatched_at_level_2(), 3, PARTITIONS).await;
         create_cities(&cluster.client()).await;
         damage_second(&mut cluster, |bytes| replace(bytes, b"Bern7", b"Ber\xff7")).await;
         for member in 1..=3 {
@@ -209,7 +284,7 @@ fn a_row_that_is_damaged_on_every_member_fails_alone() {
 }
 
 async fn one_row_is_lost(members: u64) {
-    let mut cluster = Cluster::with(unwatched(), members, PARTITIONS).await;
+    let mut cluster = Cluster::with(unwatched_at_level_2(), members, PARTITIONS).await;
     let client = cluster.client();
     let ids = create_cities(&client).await;
     client

@@ -6,8 +6,9 @@ use std::path::Path;
 use kotoba_harness::cluster::Cluster;
 use kotoba_harness::command::{end_of, ended, kotoba, stderr};
 use kotoba_harness::graph::{Properties, create_node, edges, find_edges, find_nodes, nodes};
-use kotoba_harness::wait::{PATIENCE, becomes, run};
+use kotoba_harness::wait::{PATIENCE, becomes, run, until};
 use kotoba_harness::writer::Writer;
+use kotoba_proto::cluster::BackupCalls;
 use kotoba_proto::v1::value::Kind;
 use kotoba_proto::v1::{CreateEdge, CreateNode, NodeRef, Operation, Value};
 use kotoba_proto::value::{ValueType, from_json};
@@ -114,6 +115,10 @@ fn what_is_exported_beside_a_writer_loads_as_the_graph_of_its_snapshot() {
         for (expected, found) in expected.iter().zip(&found) {
             assert_eq!(found, expected);
         }
+        let new = Cluster::of(1).await;
+        let loaded = ended(kotoba(&new, folder.path(), ["load", "out", "--initial"])).await;
+        assert!(loaded.status.success(), "{}", stderr(&loaded));
+        assert_eq!(content(&new.client()).await, found);
         let counted = summary["nodes"].as_u64().unwrap() + summary["relationships"].as_u64().unwrap();
         assert_eq!((found.len(), counted as usize), (expected.len(), expected.len()));
     });
@@ -210,5 +215,39 @@ fn an_export_outlives_the_member_that_answers_it_and_has_each_node_once() {
         let distinct: BTreeSet<u64> = lines.iter().map(|line| line["id"].as_u64().unwrap()).collect();
         assert_eq!((lines.len(), distinct.len()), (ids.len(), ids.len()));
         assert!(lines.iter().all(|line| line["labels"] == json!(["N"])));
+    });
+}
+
+#[test]
+fn an_export_holds_its_snapshot_while_it_reads_and_leaves_room_for_backups() {
+    run(async {
+        let (cluster, folder) = (Cluster::of(1).await, tempfile::tempdir().unwrap());
+        let client = cluster.client();
+        for _ in 0..5 {
+            let batch = (0..1_000).map(|_| create_node("N", [("text", "x".repeat(1_000).into())]));
+            client.execute_operations(batch.collect()).await.unwrap();
+        }
+        let oldest_hold = || cluster.running(1).catalogue.get().oldest_hold(0);
+        let mut command = kotoba(&cluster, folder.path(), ["export", "out", "-o", "json"]);
+        let child = command.spawn().unwrap();
+        let held = until("a hold", || async { oldest_hold().ok_or("there is none") }).await;
+        let summary: serde_json::Value = serde_json::from_slice(&end_of(child).await.stdout).unwrap();
+        assert_eq!(
+            (&summary["snapshot"], &summary["nodes"]),
+            (&held.0.into(), &5_000.into())
+        );
+        assert!(becomes(|| oldest_hold().is_none(), PATIENCE).await);
+
+        let calls = BackupCalls(client);
+        for number in 0..16 {
+            calls.hold_export(&number.to_string(), Some(held.0)).await.unwrap();
+        }
+        assert!(becomes(|| cluster.running(1).catalogue.get().holds.len() == 16, PATIENCE).await);
+        let output = ended(kotoba(&cluster, folder.path(), ["export", "again"])).await;
+        assert!(
+            output.status.success() && stderr(&output).contains("16 other exports"),
+            "{output:?}"
+        );
+        calls.open("backup".to_owned()).await.unwrap();
     });
 }

@@ -15,6 +15,7 @@ mod changes;
 mod clocks;
 mod concurrency;
 mod consistency;
+mod conversion;
 mod copies;
 mod cut_link;
 mod cypher;

@@ -88,7 +88,7 @@ const ARROWS: [(&str, &[&str]); 27] = [
 const CONFINED: [(&str, &[&str]); 5] = [
     ("object_store", &["backup"]),
     ("openraft", &["raft"]),
-    ("redb", &["raft", "harness"]),
+    ("redb", &["raft"]),
     ("kube", &["operator", "kubectl", "kind-test"]),
     (
         "tonic",

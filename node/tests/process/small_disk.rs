@@ -11,6 +11,7 @@ use kotoba_harness::graph::{create_node, find_nodes, get_nodes, nodes};
 use kotoba_harness::member::Member;
 use kotoba_harness::wait::{becomes, ensure, run, until};
 use kotoba_proto::{ClusterError, KotobaCluster, RequestNumber};
+use rand::distr::{Alphanumeric, SampleString};
 use tempfile::TempDir;
 
 const SIZE: &str = "size=128m";
@@ -74,10 +75,14 @@ impl Drop for SmallDisk {
     }
 }
 
+fn incompressible_text() -> String {
+    Alphanumeric.sample_string(&mut rand::rng(), NODE_BYTES)
+}
+
 /// Writes until a write is refused for want of room; gives the ids of what was acknowledged.
 async fn write_until_full(client: &KotobaCluster) -> (Vec<u64>, String) {
     let mut written = Vec::new();
-    let value = "x".repeat(NODE_BYTES);
+    let value = incompressible_text();
     for _ in 0..MOST_WRITES / WRITERS {
         let writes =
             (0..WRITERS).map(|_| client.execute_operation(create_node("Large", [("value", value.as_str().into())])));
@@ -175,7 +180,7 @@ fn a_disk_that_is_filled_before_what_is_in_memory_is_written_stops_no_replica() 
             })
             .await;
             written.push(outcome.id);
-            let value = "x".repeat(NODE_BYTES);
+            let value = incompressible_text();
             let large = || vec![create_node("Large", [("value", value.as_str().into())])];
             // Under numbers of their own they lie in all partitions. One partition alone would write its own to the disk at once.
             let writes = (0..SOME_WRITES).map(|write| client.execute_numbered(number(filling, write as u64), large()));

@@ -168,6 +168,12 @@ async fn finish(cluster: &mut Cluster, clients: Clients) {
     upgrade(cluster, "status", "\"state\":\"window\"").await;
     upgrade(cluster, "finish", "\"can_go_back\":false").await;
     upgrade(cluster, "status", "\"level\":3").await;
+    until("converted state files", || async {
+        let said = cluster.client().get_status().await.map_err(|error| error.to_string())?;
+        let message = said.upgrade.ok_or("no leader has answered")?.message;
+        ensure(!message.contains("not yet converted"), || message.clone())
+    })
+    .await;
     until("the index is accepted", || cypher(cluster, INDEX)).await;
     cypher(cluster, "CALL db.awaitIndexes()").await.unwrap();
     let written = clients.end().await;

@@ -36,7 +36,7 @@ pub fn cell_message(value: &Cell) -> v1::Cell {
 fn node(node: &NodeCell) -> v1::Node {
     v1::Node {
         id: node.id.number(),
-        cid: cid(node.cid),
+        cid: cid(node.cid()),
         labels: node.labels.clone(),
         properties: properties(&node.properties),
     }
@@ -45,7 +45,7 @@ fn node(node: &NodeCell) -> v1::Node {
 fn edge(edge: &EdgeCell) -> v1::Edge {
     v1::Edge {
         id: edge.id.number(),
-        cid: cid(edge.cid),
+        cid: cid(edge.cid()),
         r#type: edge.edge_type.clone(),
         source: edge.source.number(),
         target: edge.target.number(),

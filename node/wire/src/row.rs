@@ -15,10 +15,9 @@ use prost::{Message, encode_length_delimiter, length_delimiter_len};
 /// A row as it is sent; `out` is where it is written, and may have room for more.
 pub fn row(row: &Row, out: &mut BytesMut) -> Result<Bytes, Error> {
     let record = row.entity.record()?;
-    let cid = record.cid.to_bytes();
     match &row.entity {
         Entity::Node { id, .. } => put_message(out, 1, |out| {
-            put_bytes(out, 2, &cid);
+            put_bytes(out, 2, &record.node_cid(*id).to_bytes());
             record
                 .labels
                 .iter()
@@ -33,7 +32,7 @@ pub fn row(row: &Row, out: &mut BytesMut) -> Result<Bytes, Error> {
             );
         }),
         Entity::Edge { id, locator, .. } => put_message(out, 2, |out| {
-            put_bytes(out, 2, &cid);
+            put_bytes(out, 2, &record.edge_cid(*id, locator).to_bytes());
             put_bytes(out, 3, locator.edge_type.as_bytes());
             put_entries(out, 6, &record.properties);
             let rest = v1::Edge {

@@ -86,7 +86,7 @@ pub struct Config {
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub leaders: Option<LeaderPlacement>,
 
-    /// Memory for the caches of all state files together, in MiB. Default 512.
+    /// Memory for the caches of all state files together, in MiB. The default is a quarter of `memoryMib`, so 512 without a memory limit.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     #[schemars(range(min = 1, max = 1048576))]
     pub state_cache_mib: Option<i64>,

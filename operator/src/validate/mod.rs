@@ -265,6 +265,8 @@ fn compute_of(resources: &Resources, config: &Config) -> Result<Compute, Invalid
 }
 
 /// Enough for full caches, whose sizes are as in docs/settings.md: the kubelet evicts first the pods that use more than they request.
+///
+/// A default cache counts for at most 512 MiB, because a higher request would replace the pods, and might not fit their nodes.
 fn default_memory(config: &Config) -> String {
     let memory = config.memory_mib.unwrap_or(2048);
     let state = config.state_cache_mib.unwrap_or((memory / 4).min(512));

@@ -6,9 +6,9 @@ use super::KotobaCluster;
 use super::routes::Routed;
 use crate::v1::backup_service_client::BackupServiceClient;
 use crate::v1::{
-    BackupSnapshot, BeginRestoreRequest, BeginRestoreResponse, CloseBackupRequest, IngestRequest, KeepBackupRequest,
-    NoteLoadedRequest, OpenBackupRequest, OpenBackupResponse, PrepareRestoreRequest, ReadBackupRequest,
-    ReadBackupResponse,
+    BackupSnapshot, BeginRestoreRequest, BeginRestoreResponse, CloseBackupRequest, HoldExportRequest, IngestRequest,
+    KeepBackupRequest, NoteLoadedRequest, OpenBackupRequest, OpenBackupResponse, PrepareRestoreRequest,
+    PrepareRestoreResponse, ReadBackupRequest, ReadBackupResponse,
 };
 use crate::{ClusterError, MAX_MESSAGE_BYTES};
 
@@ -53,14 +53,35 @@ impl BackupCalls {
         closed.await.map(drop)
     }
 
+    /// Holds the snapshot of an export for ten minutes. None releases it.
+    pub async fn hold_export(&self, export_id: &str, timestamp: Option<u64>) -> Result<(), ClusterError> {
+        let request = HoldExportRequest {
+            export_id: export_id.to_owned(),
+            timestamp: timestamp.unwrap_or(0),
+        };
+        let held = self.call(None, request, |mut client, request| async move {
+            client.hold_export(request).await
+        });
+        held.await.map(drop)
+    }
+
     /// Returns the number of partitions that the cluster is split into for a backup of this size.
     pub async fn prepare_restore(&self, bytes: u64) -> Result<u32, ClusterError> {
-        let prepared = self.call(
+        Ok(self.prepare(bytes).await?.partition_count)
+    }
+
+    /// Tells whether the cluster could take a backup, and changes nothing.
+    pub async fn check_restore(&self) -> Result<PrepareRestoreResponse, ClusterError> {
+        self.prepare(0).await
+    }
+
+    async fn prepare(&self, bytes: u64) -> Result<PrepareRestoreResponse, ClusterError> {
+        self.call(
             None,
             PrepareRestoreRequest { bytes },
             |mut client, request| async move { client.prepare_restore(request).await },
-        );
-        Ok(prepared.await?.partition_count)
+        )
+        .await
     }
 
     pub async fn begin_restore(&self, request: BeginRestoreRequest) -> Result<BeginRestoreResponse, ClusterError> {

@@ -184,6 +184,11 @@ impl Cluster {
         }
     }
 
+    /// Members that start from now on offer the newest format level, as after a change of their binary.
+    pub fn offer_newest_level(&mut self) {
+        self.pace.highest_level = kotoba_state::meta::LEVEL;
+    }
+
     /// The clock on a member's wall.
     pub fn clock(&self, number: u64) -> &TestClock {
         &self.places[&number].clock

@@ -4,7 +4,6 @@ use std::fs;
 use std::path::{Path, PathBuf};
 
 use kotoba_state::ids::GroupId;
-use redb::{Database, ReadableTable, TableDefinition};
 
 /// Copies a directory that something may still write for a moment, until the copy is of one point in time.
 pub fn copy_crash_image(from: &Path, to: &Path) {
@@ -81,19 +80,5 @@ pub fn state_file(data_dir: &Path, group: GroupId) -> PathBuf {
 
 /// Changes one bit of the last value whose key begins so, as a bad disk would, but with a checksum that is right.
 pub fn flip_bit(state_file: &Path, key_prefix: &[u8]) {
-    const KEYS: TableDefinition<&[u8], &[u8]> = TableDefinition::new("keys");
-    let database = Database::open(state_file).unwrap();
-    let write = database.begin_write().unwrap();
-    {
-        let mut keys = write.open_table(KEYS).unwrap();
-        let last = {
-            let pairs = keys.iter().unwrap().map(Result::unwrap);
-            let mut pairs = pairs.map(|(key, value)| (key.value().to_vec(), value.value().to_vec()));
-            pairs.rfind(|(key, _)| key.starts_with(key_prefix))
-        };
-        let (key, mut value) = last.unwrap();
-        *value.last_mut().unwrap() ^= 1;
-        keys.insert(key.as_slice(), value.as_slice()).unwrap();
-    }
-    write.commit().unwrap();
+    kotoba_raft::change_last_value(state_file, key_prefix, |value| *value.last_mut().unwrap() ^= 1).unwrap();
 }

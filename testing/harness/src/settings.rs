@@ -37,6 +37,7 @@ pub struct Pace {
     pub checkpoint_age: Duration,
     /// A split takes one step for each permit.
     pub split_steps: Option<Arc<tokio::sync::Semaphore>>,
+    pub highest_level: u32,
 }
 
 impl Default for Pace {
@@ -59,6 +60,7 @@ impl Default for Pace {
             has_default_timers: false,
             checkpoint_age: Duration::from_millis(300),
             split_steps: None,
+            highest_level: kotoba_state::meta::LEVEL,
         }
     }
 }
@@ -114,6 +116,7 @@ impl Pace {
             },
             sources: self.sources.clone(),
             split_steps: self.split_steps.clone(),
+            highest_level: self.highest_level,
             raft: self.raft(),
             link_filter: Some(links.clone()),
             ..defaults

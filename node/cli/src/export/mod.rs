@@ -2,6 +2,7 @@
 
 mod field;
 mod folder;
+mod hold;
 mod scan;
 mod tables;
 
@@ -22,9 +23,8 @@ use crate::{CliError, ClientArgs};
 /// Write all nodes and relationships of one snapshot into a folder
 #[derive(Debug, Args)]
 #[command(after_help = "\
-Clients can keep writing during an export. The whole graph must be read before the snapshot expires, which happens
-after storage.history_retention_s (ten minutes by default). Indexes, constraints and earlier versions are not
-exported. See docs/export.md.
+Clients can keep writing during an export. The cluster holds the snapshot until the export has read it, unless a disk
+runs short. Indexes, constraints and earlier versions are not exported. See docs/export.md.
 
 Examples:
   kotoba export graph/                    CSV with neo4j-admin's headers; `kotoba load graph/` reads it
@@ -64,32 +64,45 @@ pub(super) async fn run(
 async fn export(args: &ExportArgs, client: &ClientArgs, bar: Bar) -> Result<Record, CliError> {
     let folder = Folder::begin(&args.dir)?;
     let mut scan = Scan::begin(client.connect()?, client.deadline(), &bar).await?;
+    let read = read_all(args.format, &mut scan, &folder).await;
+    let snapshot = scan.snapshot;
+    scan.end().await;
+    let (counts, tables) = read?;
+    let remarks = tables.map(|tables| tables.write(&folder, &bar)).transpose()?;
+    let files = folder.finish()?;
+    drop(bar);
+    remarks.into_iter().flatten().for_each(note);
+    Ok(Record::new()
+        .field("snapshot", snapshot)
+        .field("nodes", counts[0])
+        .field("relationships", counts[1])
+        .field("files", files))
+}
+
+/// Returns the numbers of nodes and of relationships, and the tables that are still to be written.
+async fn read_all(
+    format: FileFormat,
+    scan: &mut Scan<'_>,
+    folder: &Folder,
+) -> Result<(Vec<u64>, Option<Tables>), CliError> {
     let mut counts = Vec::new();
-    let mut remarks = Vec::new();
-    match args.format {
+    match format {
         FileFormat::Jsonl => {
             for entities in Entities::BOTH {
                 let mut file = folder.create(&format!("{}.jsonl", entities.name()))?;
                 counts.push(scan.each(entities, |row| write_line(&mut file, row)).await?);
                 folder::close(file)?;
             }
+            Ok((counts, None))
         }
         FileFormat::Csv => {
-            let mut tables = Tables::new(&folder)?;
+            let mut tables = Tables::new(folder)?;
             for entities in Entities::BOTH {
                 counts.push(scan.each(entities, |row| tables.add(row)).await?);
             }
-            remarks = tables.write(&folder, &bar)?;
+            Ok((counts, Some(tables)))
         }
     }
-    let (snapshot, files) = (scan.snapshot, folder.finish()?);
-    drop(bar);
-    remarks.into_iter().for_each(note);
-    Ok(Record::new()
-        .field("snapshot", snapshot)
-        .field("nodes", counts[0])
-        .field("relationships", counts[1])
-        .field("files", files))
 }
 
 fn write_line(file: &mut impl Write, row: Row) -> Result<(), CliError> {

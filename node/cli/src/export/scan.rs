@@ -6,6 +6,7 @@ use kotoba_proto::cluster::Search;
 use kotoba_proto::v1::{FindEdges, FindNodes, Query, Row};
 use kotoba_proto::{KotobaCluster, Options};
 
+use super::hold::Hold;
 use crate::CliError;
 use crate::progress::Bar;
 use crate::search::PAGE_ROWS;
@@ -47,16 +48,18 @@ impl Entities {
 
 pub(super) struct Scan<'a> {
     pub snapshot: u64,
+    hold: Hold,
     cluster: KotobaCluster,
     bar: &'a Bar,
     read: u64,
 }
 
 impl<'a> Scan<'a> {
-    /// Takes the snapshot. From then on members that cannot be reached are waited for, for `patience`.
+    /// Takes the snapshot and holds it. From then on members that cannot be reached are waited for, for `patience`.
     pub(super) async fn begin(cluster: KotobaCluster, patience: Duration, bar: &'a Bar) -> Result<Self, CliError> {
         // A query that may give a cursor reads at a timestamp that holds for all partitions.
         let snapshot = cluster.execute_query(Entities::Nodes.query(1)).await?.snapshot().0;
+        let hold = Hold::take(cluster.clone(), snapshot, bar).await;
         let cluster = cluster.with_options(Options {
             as_of: Some(snapshot),
             unreachable_after: patience,
@@ -70,10 +73,16 @@ impl<'a> Scan<'a> {
         }
         Ok(Scan {
             snapshot,
+            hold,
             cluster,
             bar,
             read: 0,
         })
+    }
+
+    /// Releases the snapshot.
+    pub(super) async fn end(self) {
+        self.hold.release().await;
     }
 
     /// Hands each over once; gives their number.

@@ -54,7 +54,10 @@ pub(super) fn fitting(path: &Path) -> Result<Vec<PathBuf>, LoadError> {
     Err(LoadError::NoFileFits { path: path.to_owned() })
 }
 
-/// The tables of a folder, and what else there is.
+/// The default name of a load's progress begins with this.
+pub(super) const PROGRESS_PREFIX: &str = "kotoba-load-";
+
+/// The tables of a folder, and what else there is besides the progress of loads.
 pub(super) fn of_folder(folder: &Path) -> Result<(Vec<PathBuf>, Vec<PathBuf>), LoadError> {
     let is_table = |path: &PathBuf| {
         let name = name_of(path).unwrap_or_default().to_ascii_lowercase();
@@ -64,7 +67,9 @@ pub(super) fn of_folder(folder: &Path) -> Result<(Vec<PathBuf>, Vec<PathBuf>), L
             .unwrap_or(&name);
         !path.is_dir() && TABLES.iter().any(|ending| plain.ends_with(ending))
     };
-    Ok(listed(folder)?.into_iter().partition(is_table))
+    let is_input =
+        |path: &PathBuf| is_table(path) || !name_of(path).is_some_and(|name| name.starts_with(PROGRESS_PREFIX));
+    Ok(listed(folder)?.into_iter().filter(is_input).partition(is_table))
 }
 
 /// Files and folders in the order of their names, so that two runs read alike.

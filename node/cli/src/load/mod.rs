@@ -13,6 +13,7 @@ mod files;
 pub mod fuzz;
 mod header;
 mod ids;
+mod initial;
 mod input;
 mod journal;
 mod layout;
@@ -73,6 +74,7 @@ Examples:
   kotoba load --nodes people.csv=Person --relationships knows.csv=KNOWS
   kotoba load --nodes people.csv=Person --dry-run      lists the rows that cannot be loaded
   kotoba load --nodes header.csv,part-*.csv.gz=Person
+  kotoba load import/ --initial                        fills a new cluster several times as fast
   kotoba load import/                                  loads all CSV and TSV files in the folder
   kotoba load --relationships likes.csv=LIKES --existing Person.personId
   kotoba load --mapping ldbc-mini.toml data/ -o json")]
@@ -94,6 +96,10 @@ pub struct LoadArgs {
     dir: Option<PathBuf>,
     #[command(flatten)]
     dialect: Dialect,
+    /// Fill a cluster that was never written, without transactions. This is several times as fast, but it needs the role
+    /// backup or admin, and the cluster serves no other client until the load ends
+    #[arg(long, conflicts_with_all = ["existing", "batch", "concurrency", "not_resumable", "resend_in_doubt"])]
+    initial: bool,
     /// Number of rows per transaction, 1 to 1,000
     #[arg(long, default_value_t = MAX_OPERATIONS as u16, value_parser = clap::value_parser!(u16).range(1..=MAX_OPERATIONS as i64))]
     batch: u16,
@@ -109,7 +115,8 @@ pub struct LoadArgs {
     /// Read and check all files, but send nothing to the cluster
     #[arg(long)]
     dry_run: bool,
-    /// File that records the progress, so that a stopped load can resume; by default, a file in the current folder
+    /// File that records the progress, so that a stopped load can resume; by default, a file in the current folder. With
+    /// --initial, this names a folder
     #[arg(long, value_name = "FILE")]
     progress: Option<PathBuf>,
     /// Keep no progress file; if the load stops, the loaded rows stay, and a second run creates them again
@@ -124,6 +131,9 @@ pub struct LoadArgs {
 }
 
 pub(super) async fn run(args: LoadArgs, client: &ClientArgs, output: &mut Output<impl Write>) -> Result<(), CliError> {
+    if args.initial && !args.dry_run {
+        return initial::run(&args, client, output).await;
+    }
     let plan = args.plan()?;
     if args.dry_run {
         let existing = existing::find(&client.connect()?, &args.existing, &plan.edges).await?;
@@ -258,17 +268,19 @@ impl LoadArgs {
             inputs: journal::Inputs::of(plan, self.batch.into()),
             now: rows.snapshot().0,
         };
-        let path = self.progress.clone().unwrap_or_else(|| self.default_progress());
+        let path = self.progress.clone().unwrap_or_else(|| self.default_progress(""));
         Ok(Journal::open(&path, terms).map_err(LoadError::Journal)?)
     }
 
     /// The same for the same files and mapping; in the current folder, since that of the files is often not ours to write.
-    fn default_progress(&self) -> PathBuf {
+    ///
+    /// Loads of the same files that may run at the same time have different suffixes.
+    fn default_progress(&self, suffix: &str) -> PathBuf {
         let whole = |path: &PathBuf| path.canonicalize().unwrap_or_else(|_| path.clone());
         let (mapping, dir) = (self.mapping.as_ref().map(whole), self.dir.as_ref().map(whole));
-        let command = format!("{mapping:?} {dir:?} {:?} {:?}", self.nodes, self.relationships);
+        let command = format!("{mapping:?} {dir:?} {:?} {:?}{suffix}", self.nodes, self.relationships);
         let hash = blake3::hash(command.as_bytes()).to_hex();
-        PathBuf::from(format!("kotoba-load-{}.progress", &hash[..12]))
+        PathBuf::from(format!("{}{}.progress", files::PROGRESS_PREFIX, &hash[..12]))
     }
 
     fn bad_rows(&self) -> BadRows {

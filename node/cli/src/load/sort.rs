@@ -72,6 +72,15 @@ impl BucketSort {
         })
     }
 
+    /// Returns one of the chunks of a bucket, or none after its last one.
+    pub(super) fn chunk(&self, bucket: u32, position: usize) -> Option<io::Result<Vec<u8>>> {
+        let bucket = self.buckets.get(&bucket)?;
+        match bucket.spilled.get(position) {
+            Some((offset, length)) => Some(self.read(*offset, *length)),
+            None => (position == bucket.spilled.len()).then(|| Ok(bucket.buffered.clone())),
+        }
+    }
+
     fn read(&self, offset: u64, length: usize) -> io::Result<Vec<u8>> {
         let file = self.file.as_ref().expect("a spill creates the file");
         let mut chunk = vec![0; length];

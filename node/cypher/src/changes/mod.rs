@@ -8,6 +8,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
 use bytes::Bytes;
+use kotoba_graph::cid::VersionCid;
 use kotoba_graph::id::EntityId;
 use kotoba_graph::key::{self, SlotRange};
 use kotoba_graph::operation::{Condition, ConditionKind, Indexing, Mutation, Overlay, Stored};
@@ -60,9 +61,12 @@ impl Change {
     }
 }
 
-/// An older record has no packed lists, so equal contents need not have equal bytes.
+/// Records have several formats, so equal contents need not have equal bytes.
 fn has_same_content(one: &Option<Bytes>, other: &Option<Bytes>) -> bool {
-    one.as_deref().map(record::cid_bytes) == other.as_deref().map(record::cid_bytes)
+    match (one, other) {
+        (Some(one), Some(other)) => record::have_same_content(one, other),
+        _ => one == other,
+    }
 }
 
 /// What one statement did, as Neo4j counts it.
@@ -157,6 +161,10 @@ impl Entity {
             Entity::Node(_) => RecordRef::of_node(record).map_err(damaged),
             Entity::Edge(_) => RecordRef::of_edge(record).map_err(damaged),
         }
+    }
+
+    pub fn content_id(&self, record: &[u8]) -> Result<VersionCid> {
+        record::content_id(&self.key(), record).map_err(damaged)
     }
 
     /// Checks the limits of an entity; null properties are left out.
@@ -399,8 +407,11 @@ impl Changes {
     /// With the nodes that have to exist for it. What is as it was is not written.
     fn into_mutation(self) -> Result<Mutation> {
         let (mut writes, mut ends) = (BTreeMap::new(), BTreeSet::new());
-        let node = |record: &Option<Bytes>| record.as_deref().map(NodeRecord::decode).transpose().map_err(damaged);
         for (id, change) in self.nodes.iter().filter(|(_, change)| !change.is_void()) {
+            let node = |record: &Option<Bytes>| {
+                let decoded = record.as_deref().map(|record| NodeRecord::decode(*id, record));
+                decoded.transpose().map_err(damaged)
+            };
             let mut overlay = Overlay::default();
             overlay.load_node(*id, node(&change.stored)?);
             match node(&change.current)? {
@@ -414,7 +425,7 @@ impl Changes {
             match change
                 .current
                 .as_deref()
-                .map(EdgeRecord::decode)
+                .map(|record| EdgeRecord::decode(id, &locator, record))
                 .transpose()
                 .map_err(damaged)?
             {

@@ -1,5 +1,6 @@
 //! Computes a value from the record of each of many entities, as far as the records are local or can be fetched.
 //!
+//! The nodes that the cache lacks are loaded last, in the order of their keys, so that neighbours share a read of the file.
 //! The caller reads the remaining records in one round.
 
 use std::mem;
@@ -54,6 +55,40 @@ impl Fetched {
         for (index, value) in self.missed.drain(..).zip(values) {
             self.values[index] = value;
         }
+    }
+
+    /// Computes the values for nodes that have to be loaded. Each node comes with its index.
+    async fn load_in_order(
+        &mut self,
+        context: &Context,
+        mut unloaded: Vec<(EntityId, usize)>,
+        mut value_at: impl FnMut(&mut Section, usize) -> Option<Result<Datum>>,
+    ) -> Result<()> {
+        unloaded.sort_unstable();
+        let mut rest = unloaded.as_slice();
+        while !rest.is_empty() {
+            let fill = |section: &mut Section| {
+                while !section.is_spent()
+                    && let Some(&(node, first)) = rest.first()
+                {
+                    let (same, later) = rest.split_at(rest.partition_point(|(other, _)| *other == node));
+                    let indexes = same.iter().map(|(_, index)| *index);
+                    match value_at(section, first) {
+                        Some(value) => {
+                            let value = value?.charged(&context.meter)?;
+                            indexes.for_each(|index| self.values[index] = value.clone());
+                        }
+                        None => self.missed.extend(indexes),
+                    }
+                    rest = later;
+                }
+                self.awaits_round |= section.awaits_round;
+                Result::<()>::Ok(())
+            };
+            context.locally(fill).await?;
+        }
+        self.missed.sort_unstable();
+        Ok(())
     }
 
     /// Tries the missed indexes again after each round that fetches some of their records.
@@ -113,6 +148,7 @@ pub async fn of_nodes(
             .try_for_each(|subject| found.push(context, of_other(subject)))?;
         return Ok(found);
     }
+    let mut unloaded = Vec::new();
     let mut fill = |section: &mut Section, found: &mut Fetched| {
         let mut previous = None;
         let mut prefetched = 0;
@@ -136,9 +172,16 @@ pub async fn of_nodes(
                 prefetch(section, &subjects[index..prefetched]);
             }
             let place = kept.as_mut().map(|kept| &mut kept.by_row[kept.rows[index] as usize]);
-            let value = from_node(section, node, place, &of_record);
+            let mut needs_load = false;
+            let cached = |section: &mut Section| section.cached_node(node).map_err(|_| needs_load = true).ok()?;
+            let value = from_node(section, node, place, &of_record, cached);
             previous = value.is_some().then_some(node);
-            found.push(context, value)?;
+            if needs_load {
+                unloaded.push((node, index));
+                found.values.push(Datum::Null);
+            } else {
+                found.push(context, value)?;
+            }
         }
         found.awaits_round |= section.awaits_round;
         Result::<()>::Ok(())
@@ -146,11 +189,15 @@ pub async fn of_nodes(
     while found.values.len() < subjects.len() {
         context.locally(|section| fill(section, &mut found)).await?;
     }
+    let mut value_at = |section: &mut Section, index: usize| {
+        let node = subjects[index].as_node()?;
+        let place = kept.as_mut().map(|kept| &mut kept.by_row[kept.rows[index] as usize]);
+        from_node(section, node, place, &of_record, |section| section.node(node))
+    };
+    if !unloaded.is_empty() {
+        Box::pin(found.load_in_order(context, unloaded, &mut value_at)).await?;
+    }
     if found.awaits_round {
-        let value_at = |section: &mut Section, index: usize| {
-            let place = kept.as_mut().map(|kept| &mut kept.by_row[kept.rows[index] as usize]);
-            from_node(section, subjects[index].as_node()?, place, &of_record)
-        };
         Box::pin(found.retry_missed(context, value_at)).await?;
     }
     Ok(found)
@@ -171,6 +218,7 @@ fn from_node(
     node: EntityId,
     place: Option<&mut KeptRecord>,
     of_record: impl Fn(&[u8]) -> Result<Datum>,
+    read: impl FnOnce(&mut Section) -> Option<Arc<[u8]>>,
 ) -> Option<Result<Datum>> {
     if let Some(Some(record)) = &place {
         section.units += 1;
@@ -181,7 +229,7 @@ fn from_node(
         section.units += 1 + record.len() / BYTES_PER_UNIT;
         return Some(of_record(record));
     }
-    let record = section.node(node)?;
+    let record = read(section)?;
     section.units += record.len() / BYTES_PER_UNIT;
     let value = of_record(&record);
     if let Some(place) = place.filter(|_| record.len() <= MAX_KEPT_BYTES) {

@@ -9,7 +9,7 @@ use std::sync::{Arc, MutexGuard};
 
 use kotoba_graph::id::{EntityId, Slot};
 use kotoba_graph::key;
-use kotoba_graph::local::{Halves, HalvesOf, Ids, LocalGraph, Wanted};
+use kotoba_graph::local::{Halves, HalvesOf, Ids, LocalGraph, NeedsLoad, Wanted};
 use kotoba_graph::read::Read;
 
 use super::context::{Context, lock};
@@ -164,10 +164,30 @@ impl Section<'_> {
     /// Returns the stored record of a node, and lists the read.
     #[inline]
     pub fn node(&mut self, id: EntityId) -> Option<Arc<[u8]>> {
+        self.read_node(id, |graph| graph.node(id))
+    }
+
+    /// Does the same as [`Section::node`], unless the record would have to be loaded.
+    #[inline]
+    pub fn cached_node(&mut self, id: EntityId) -> std::result::Result<Option<Arc<[u8]>>, NeedsLoad> {
+        let mut outcome = Ok(());
+        let record = self.read_node(id, |graph| {
+            let cached = graph.cached_node(id);
+            cached.map_err(|needs_load| outcome = Err(needs_load)).ok()?
+        });
+        outcome.map(|()| record)
+    }
+
+    #[inline]
+    fn read_node(
+        &mut self,
+        id: EntityId,
+        read: impl FnOnce(&mut dyn LocalGraph) -> Option<Arc<[u8]>>,
+    ) -> Option<Arc<[u8]>> {
         if id.virtual_number().is_some() {
             return None;
         }
-        let record = self.read(id.slot(), |graph| graph.node(id))?;
+        let record = self.read(id.slot(), read)?;
         self.context.note_record(record.len());
         self.list(1, || (Read::Get { key: key::node(id) }, None));
         Some(record)

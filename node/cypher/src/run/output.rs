@@ -142,7 +142,7 @@ impl<'a> Records<'a> {
     fn insert(&mut self, entity: &Entity, record: Option<&[u8]>) -> Result<usize> {
         let bytes = ENTITY_BYTES + record.map_or(0, <[u8]>::len);
         let record = record.map(|record| entity.decode(record)).transpose()?;
-        let (id, cid) = (entity.id(), record.as_ref().map(|record| record.cid));
+        let (id, exists) = (entity.id(), record.is_some());
         let entries = record.iter().flat_map(|record| record.properties.iter());
         let properties: Properties = entries.map(|(key, value)| ((*key).to_owned(), value.into())).collect();
         self.reserve(ENTITY_BYTES + properties_memory(&properties))?;
@@ -160,7 +160,7 @@ impl<'a> Records<'a> {
                             id,
                             labels,
                             properties,
-                            cid,
+                            exists,
                         }),
                         bytes,
                     ),
@@ -173,7 +173,7 @@ impl<'a> Records<'a> {
                     source: edge.locator.source,
                     target: edge.locator.target,
                     properties,
-                    cid,
+                    exists,
                 };
                 self.edges.insert(id, (Arc::new(cell), bytes));
             }

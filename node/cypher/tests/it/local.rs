@@ -5,7 +5,7 @@ use std::sync::Arc;
 
 use kotoba_graph::id::{EntityId, Slot};
 use kotoba_graph::key;
-use kotoba_graph::local::{Halves, HalvesOf, Ids, LocalGraph, Wanted};
+use kotoba_graph::local::{Halves, HalvesOf, Ids, LocalGraph, NeedsLoad, Wanted};
 use kotoba_graph::read::{Pair, edge_of_half};
 
 /// Scans find only so many slots here.
@@ -66,6 +66,13 @@ fn begin(node: EntityId, is_out: bool, edge_type: Option<&str>) -> Vec<u8> {
 impl LocalGraph for Local {
     fn node(&mut self, id: EntityId) -> Option<Arc<[u8]>> {
         Some(Arc::from(&self.with_prefix(&key::node(id))?.pop()?.1[..]))
+    }
+
+    fn cached_node(&mut self, id: EntityId) -> Result<Option<Arc<[u8]>>, NeedsLoad> {
+        match self.locality != Locality::Fetched && id.sequence().is_multiple_of(2) {
+            true => Err(NeedsLoad),
+            false => Ok(self.node(id)),
+        }
     }
 
     fn halves(&mut self, list: HalvesOf, wanted: Wanted) -> Option<Halves> {

@@ -13,6 +13,7 @@ use kotoba_graph::change::{Batch, NetChange, ReplayError, net_changes};
 use kotoba_graph::key::REPLAY_POSITION;
 use kotoba_graph::operation::{Indexing, Mutation, Step};
 use kotoba_graph::read::Read;
+use kotoba_graph::record::Format;
 use kotoba_graph::schema::Schema;
 use kotoba_graph::short_id::USABLE_SEQUENCES;
 use kotoba_state::ids::Timestamp;
@@ -230,7 +231,7 @@ impl Gateway {
                 Err(ReadError::TooMuch { .. }) if part.len() > 1 => {
                     parts.extend(<[_; 2]>::from(part.split_at(part.len() / 2)))
                 }
-                stored => add_writes(schema, part, stored?, &mut writes)?,
+                stored => add_writes(schema, self.schemas.record_format(), part, stored?, &mut writes)?,
             }
         }
         let after = Applied {
@@ -256,6 +257,7 @@ impl Gateway {
 
 fn add_writes(
     schema: &Arc<Schema>,
+    format: Format,
     changes: &[(&[u8], NetChange)],
     records: Vec<Option<Bytes>>,
     writes: &mut Writes,
@@ -273,9 +275,13 @@ fn add_writes(
         return Err(broken("the index entries of a batch need a record that was not read"));
     };
     // A second applier may write the same new keys, so none of them may skip the checks of a commit as a creation does.
-    let op = |value: Option<&Vec<u8>>| value.cloned().map_or(Op::Delete, Op::Put);
-    let ops = mutation.writes.into_iter().map(|(key, write)| (key, op(write.value())));
-    writes.writes.extend(ops);
+    for (key, write) in mutation.writes {
+        let op = write.value().cloned().map_or(Op::Delete, |mut value| {
+            format.convert(&key, &mut value);
+            Op::Put(value)
+        });
+        writes.writes.insert(key, op);
+    }
     Ok(())
 }
 

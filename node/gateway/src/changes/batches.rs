@@ -1,8 +1,8 @@
 //! Reads changes as raw records, for a follower or an archive.
 
 use futures::future::BoxFuture;
-use kotoba_graph::change::{Batch, RawChange};
-use kotoba_graph::record::cid_bytes;
+use kotoba_graph::change::{Batch, RawChange, digest_of};
+use kotoba_graph::record::{self, with_content_id};
 use kotoba_state::ids::Timestamp;
 use kotoba_state::kv::ChangePlace;
 use kotoba_state::meta::timeline;
@@ -123,11 +123,15 @@ impl Gateway {
                     changes.truncate(length);
                     return Ok((changes, Stop::After(ended)));
                 }
+                let key = change.place.key();
+                let broken = |error: record::Error| ReadError::Broken(error.to_string());
+                let after = change.after.as_deref().map(|record| with_content_id(key, record));
+                let after = after.transpose().map_err(broken)?;
                 let raw = RawChange {
                     commit_ts: commit_ts.0,
-                    key: change.place.key(),
-                    before: change.before.as_deref().and_then(cid_bytes).copied(),
-                    after: change.after.as_deref(),
+                    key,
+                    before: digest_of(key, change.before.as_deref()).map_err(broken)?,
+                    after: after.as_deref(),
                 };
                 raw.put(&mut changes);
             }

@@ -130,7 +130,7 @@ impl Cursor {
             };
             let changes = page.changes.into_iter();
             source.waiting = changes
-                .filter(|change| !is_unchanged(change.before.as_deref(), change.after.as_deref()))
+                .filter(|change| !is_unchanged(change.place.key(), change.before.as_deref(), change.after.as_deref()))
                 .collect();
             source.next = page.next;
             source.page_bytes = (source.page_bytes * 2).min(max_page_bytes);

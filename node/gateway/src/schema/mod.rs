@@ -13,8 +13,9 @@ use kotoba_cluster::catalogue::client::MetaClient;
 use kotoba_cluster::catalogue::local::LocalCatalogue;
 use kotoba_cluster::peers::clients::PeerClients;
 use kotoba_graph::id::Slot;
+use kotoba_graph::record::Format;
 use kotoba_graph::schema::Schema;
-use kotoba_state::meta::{Answer, Catalogue, Command, StoredSchema};
+use kotoba_state::meta::{Answer, Catalogue, Command, LEVEL_OF_PACKED_LISTS, StoredSchema};
 use kotoba_state::placement::Layout;
 use kotoba_transaction::{Coordinator, ReadError};
 use tokio::time::{Instant, timeout_at};
@@ -71,6 +72,14 @@ impl Schemas {
 
     pub fn level(&self) -> u32 {
         self.catalogue.get().level
+    }
+
+    pub fn record_format(&self) -> Format {
+        match self.catalogue.get() {
+            catalogue if catalogue.has_blocks => Format::WithoutCid,
+            catalogue if catalogue.level >= LEVEL_OF_PACKED_LISTS => Format::Packed,
+            _ => Format::Plain,
+        }
     }
 
     /// It may lag behind the leader's: fences stop a writer that it misleads, and markers a reader.

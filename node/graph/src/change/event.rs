@@ -6,7 +6,7 @@ use crate::cid::VersionCid;
 use crate::id::EntityId;
 use crate::key::{self, Key};
 use crate::read;
-use crate::record::{Locator, RecordRef};
+use crate::record::{Locator, RecordRef, content_id};
 use crate::schema::{Definition, Kind, Schema, State};
 use crate::value::{Properties, Value};
 
@@ -73,6 +73,7 @@ impl KeyRules {
 
 impl EntityState {
     fn of(key: &[u8], record: &[u8], locator: Option<&Locator>) -> Result<Self, read::Error> {
+        let cid = content_id(key, record).map_err(|error| read::Error::record(key, error))?;
         let decoded = match locator {
             None => RecordRef::of_node(record),
             Some(_) => RecordRef::of_edge(record),
@@ -82,7 +83,7 @@ impl EntityState {
         Ok(EntityState {
             labels: labels.chain(locator.map(|edge| edge.edge_type.clone())).collect(),
             properties: (&record.properties).into(),
-            cid: record.cid,
+            cid,
         })
     }
 

@@ -4,9 +4,10 @@ use std::collections::BTreeMap;
 use std::collections::btree_map::Entry;
 
 use super::batch::{Batch, BatchError, RawChange};
+use super::digest_of;
 use crate::key::{self, Key};
 use crate::operation::Write;
-use crate::record::{Locator, RecordRef, cid_bytes};
+use crate::record::{Locator, RecordRef};
 use crate::{read, sound};
 
 /// What all changes of one record come to.
@@ -46,7 +47,9 @@ pub fn net_changes(batch: &Batch, after: u64) -> Result<BTreeMap<&[u8], NetChang
         let RawChange { before, after, .. } = change;
         match net.entry(change.key) {
             Entry::Vacant(first) => drop(first.insert(NetChange { before, after })),
-            Entry::Occupied(mut earlier) if cid_of(earlier.get().after) == before => earlier.get_mut().after = after,
+            Entry::Occupied(mut earlier) if cid_of(change.key, earlier.get().after)? == before => {
+                earlier.get_mut().after = after
+            }
             Entry::Occupied(_) => return Err(differs(change.key)),
         }
     }
@@ -61,7 +64,7 @@ impl NetChange<'_> {
         stored: Option<&[u8]>,
         writes: &mut BTreeMap<Vec<u8>, Write>,
     ) -> Result<(), ReplayError> {
-        if cid_of(stored) != self.before {
+        if cid_of(key, stored)? != self.before {
             return Err(differs(key));
         }
         let (before, after) = (derived(key, stored)?, derived(key, self.after)?);
@@ -111,8 +114,8 @@ fn derived(key: &[u8], record: Option<&[u8]>) -> Result<BTreeMap<Vec<u8>, Vec<u8
     })
 }
 
-fn cid_of(record: Option<&[u8]>) -> Option<[u8; 32]> {
-    record.and_then(cid_bytes).copied()
+fn cid_of(key: &[u8], record: Option<&[u8]>) -> Result<Option<[u8; 32]>, read::Error> {
+    digest_of(key, record).map_err(|error| read::Error::record(key, error))
 }
 
 fn differs(key: &[u8]) -> ReplayError {

@@ -23,7 +23,7 @@ fn batch(states: &[Option<&[u8]>]) -> Batch {
         let change = RawChange {
             commit_ts,
             key: &key,
-            before: pair[0].and_then(crate::record::cid_bytes).copied(),
+            before: digest_of(&key, pair[0]).unwrap(),
             after: pair[1],
         };
         change.put(&mut changes);

@@ -44,6 +44,15 @@ impl VersionCid {
         }
     }
 
+    pub(crate) fn of_digest(digest: [u8; 32]) -> Self {
+        VersionCid { digest }
+    }
+
+    /// Returns the hash without the prefix, which is the same in every id.
+    pub fn digest(self) -> [u8; 32] {
+        self.digest
+    }
+
     pub fn to_bytes(self) -> [u8; CID_BYTES] {
         let mut bytes = [0; CID_BYTES];
         bytes[..PREFIX.len()].copy_from_slice(&PREFIX);

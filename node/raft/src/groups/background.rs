@@ -1,5 +1,6 @@
 //! What runs beside the groups of a member: checkpoints, one at a time, logs that are shortened, and hints of links that came up.
 
+use std::collections::BTreeMap;
 use std::sync::Arc;
 use std::time::Duration;
 
@@ -18,6 +19,9 @@ use crate::transport::{LocalReplica, Registry};
 const SHORTEST_LOOK: Duration = Duration::from_millis(20);
 /// How often it is looked for states to rewrite.
 const REWRITE_LOOK: Duration = Duration::from_secs(1);
+/// A conversion that has failed is tried again after this pause, or after so many times its own duration if that is longer.
+const CONVERSION_PAUSE: Duration = Duration::from_secs(30);
+const CONVERSION_PAUSE_FACTOR: u32 = 10;
 /// A member with more than this in all its memtables is busy.
 const BUSY_DIRTY_BYTES: usize = 8 << 20;
 /// Looks within the age at which a state is due, at least.
@@ -113,12 +117,14 @@ pub(super) async fn write(replica: &LocalReplica, disk_space: &Arc<dyn DiskSpace
     is_written
 }
 
-/// Rewrites states that are mostly empty, one at a time. A look costs a few atomics.
+/// Rewrites states that are mostly empty or have an older format, one at a time. A look costs a few atomics.
 pub async fn rewrite(registry: Arc<Registry>, disk_space: Arc<dyn DiskSpace>) {
     let mut look = tokio::time::interval(REWRITE_LOOK);
     look.set_missed_tick_behavior(MissedTickBehavior::Delay);
+    let mut postponed_conversions = BTreeMap::new();
     loop {
         look.tick().await;
+        postponed_conversions.retain(|_, until| Instant::now() < *until);
         let replicas = registry.all();
         let is_busy = || {
             replicas
@@ -129,18 +135,32 @@ pub async fn rewrite(registry: Arc<Registry>, disk_space: Arc<dyn DiskSpace>) {
         };
         let mut was_busy = is_busy();
         for replica in &replicas {
-            if !replica.state.is_wasteful(was_busy) {
+            let converts = replica.state.is_outdated() && !postponed_conversions.contains_key(&replica.key);
+            if !converts && !replica.state.is_wasteful(was_busy) {
                 continue;
             }
-            let (state, disk_space) = (replica.state.clone(), disk_space.clone());
+            let (state, disk_space, began) = (replica.state.clone(), disk_space.clone(), Instant::now());
             let rewrite = tokio::task::spawn_blocking(move || match disk_space.has_to_spare(state.rewritten_bytes()) {
                 true => state.rewrite(),
                 false => Ok(false),
             });
-            match rewrite.await {
+            let outcome = rewrite.await;
+            if converts && replica.state.is_outdated() {
+                let pause = CONVERSION_PAUSE.max(began.elapsed() * CONVERSION_PAUSE_FACTOR);
+                postponed_conversions.insert(replica.key, Instant::now() + pause);
+            }
+            match outcome {
+                Ok(Ok(true)) if converts => {
+                    tracing::info!(replica = %replica.key, bytes = replica.state.file_bytes(), "a state file was converted to blocks");
+                }
                 Ok(Ok(true)) => {
                     tracing::debug!(replica = %replica.key, bytes = replica.state.file_bytes(), "a state file was rewritten");
                 }
+                Ok(Ok(false)) if converts => tracing::info!(
+                    replica = %replica.key,
+                    needed_bytes = replica.state.rewritten_bytes(),
+                    "a state file is converted later, because the disk lacks room or writes arrive too fast"
+                ),
                 Ok(Ok(false)) => {}
                 Ok(Err(error)) if replica.state.failure().is_none() => {
                     if matches!(error, StateError::DamagedCopy { .. } | StateError::Rewrite { .. }) {

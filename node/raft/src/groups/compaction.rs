@@ -96,7 +96,7 @@ fn superfluous(replica: &LocalReplica, old: Option<u64>, replicas: usize) -> Opt
         .map(|upto| upto.min(replica.state.durable_index()))
         .filter(|upto| log.bytes_up_to(*upto) > KEPT_AT_REST_BYTES);
     let beyond = log.beyond(kept_bytes(
-        replica.state.file_bytes(),
+        replica.state.snapshot_bytes(),
         replica.state.memtable_factor(),
         replicas,
     ));
@@ -119,7 +119,7 @@ async fn held_after(replica: &LocalReplica, disk_space: &Arc<dyn DiskSpace>, now
         .collect();
     let index = replica.holds.advance(&matched, replica.log.last_index()?, now)?;
     let held_bytes = replica.log.bytes().saturating_sub(replica.log.bytes_up_to(index)) as u64;
-    if held_bytes > MAX_HELD_STATES * replica.state.file_bytes() + KEPT_OF_A_MEMBER_BYTES as u64 {
+    if held_bytes > MAX_HELD_STATES * replica.state.snapshot_bytes() + KEPT_OF_A_MEMBER_BYTES as u64 {
         return None;
     }
     let disk_space = disk_space.clone();

@@ -14,6 +14,7 @@ use std::fs;
 use std::os::unix::fs::MetadataExt;
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
+use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::Duration;
 
 pub use error::{OpenError, RebuildError, RetireError, StartError};
@@ -23,7 +24,7 @@ use kotoba_proto::v1::raft_service_server::RaftServiceServer;
 use kotoba_state::ids::{GroupId, MemberId, ReplicaId};
 use kotoba_state::machine::StateMachine;
 use prometheus_client::metrics::gauge::ConstGauge;
-pub use stopped::{StoppedDisk, StoppedReplica};
+pub use stopped::{StoppedDisk, StoppedReplica, change_last_value};
 use tokio::sync::{Semaphore, mpsc};
 use tokio::time::Instant;
 use tokio_util::sync::CancellationToken;
@@ -55,6 +56,8 @@ pub struct GroupsConfig {
     pub member_id: MemberId,
     pub settings: Settings,
     pub disk_space: Arc<dyn DiskSpace>,
+    /// See [`Groups::write_blocks`].
+    pub writes_blocks: bool,
     /// Cuts links on purpose.
     pub link_filter: Option<Arc<dyn LinkFilter>>,
     pub connector: kotoba_tls::Connector,
@@ -86,6 +89,7 @@ struct Inner {
     counters: Arc<Counters>,
     byte_budget: Arc<Semaphore>,
     disk_space: Arc<dyn DiskSpace>,
+    writes_blocks: Arc<AtomicBool>,
     tasks: TaskTracker,
     closed: CancellationToken,
 }
@@ -136,6 +140,7 @@ impl Groups {
                 counters,
                 byte_budget: Arc::new(Semaphore::new(ROOM_BYTES)),
                 disk_space: config.disk_space.clone(),
+                writes_blocks: Arc::new(config.writes_blocks.into()),
                 tasks: TaskTracker::new(),
                 closed: CancellationToken::new(),
             };
@@ -285,6 +290,20 @@ impl Groups {
         let disk_space = self.inner.disk_space.clone();
         let has_room = tokio::task::spawn_blocking(move || disk_space.has_to_spare(directory_bytes(&path)));
         has_room.await.unwrap_or(false)
+    }
+
+    /// Lets new state files hold blocks, and converts the others in the background. Older builds cannot read such files.
+    pub fn write_blocks(&self) {
+        self.inner.writes_blocks.store(true, Ordering::Release);
+    }
+
+    /// Returns the number of stored replicas that do not run on a file of blocks.
+    pub fn unconverted_files(&self) -> usize {
+        let has_blocks = |(group, replica): &(GroupId, ReplicaId)| {
+            let running = self.get(*group).filter(|running| running.replica() == *replica);
+            running.is_some_and(|running| running.local().state.has_blocks())
+        };
+        self.stored().iter().filter(|stored| !has_blocks(stored)).count()
     }
 
     /// The service that peers' lanes end at, with its limits.
@@ -447,6 +466,7 @@ impl Inner {
             memtable_factor: self.settings.memtable_factor(weight),
             cache_budget: self.cache_budget.clone(),
             disk_space: self.disk_space.clone(),
+            writes_blocks: self.writes_blocks.clone(),
         }
     }
 

@@ -5,6 +5,7 @@
 use std::collections::BTreeSet;
 use std::error::Error;
 use std::fs;
+use std::ops::Bound;
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
@@ -105,13 +106,7 @@ impl StoppedDisk {
             .unwrap_or_else(|panic| Err(panic.into()))
         {
             Err(_) if log.as_ref().is_some_and(|log| !log.is_purged()) => {
-                let settings = FileSettings {
-                    cache_bytes: CACHE_BYTES,
-                    memtable_factor: 1,
-                    cache_budget: CacheBudget::new(0),
-                    disk_space: Arc::new(()),
-                };
-                StateFile::create(&self.scratch.join(name), key, &settings)?
+                StateFile::create(&self.scratch.join(name), key, &file_settings())?
             }
             opened => opened?,
         };
@@ -139,4 +134,29 @@ impl Drop for StoppedDisk {
     fn drop(&mut self) {
         self.log.iter().for_each(LogStore::close);
     }
+}
+
+fn file_settings() -> FileSettings {
+    FileSettings {
+        cache_bytes: CACHE_BYTES,
+        memtable_factor: 1,
+        cache_budget: CacheBudget::new(0),
+        disk_space: Arc::new(()),
+        writes_blocks: Arc::default(),
+    }
+}
+
+/// Lets tests change the last value under a prefix in a state file, with checksums that are right.
+#[doc(hidden)]
+pub fn change_last_value(path: &Path, prefix: &[u8], change: fn(&mut [u8])) -> Result<(), Cause> {
+    let name = path.parent().and_then(|folder| folder.file_name()?.to_str());
+    let replica = name.and_then(parse_directory).ok_or("it is no file of a replica")?;
+    let file = StateFile::open(path, replica, &file_settings())?;
+    let pairs = Result::<Vec<_>, _>::from_iter(file.keys()?.scan(prefix, Bound::Unbounded)?)?;
+    let last = pairs.into_iter().rfind(|(key, _)| key.starts_with(prefix));
+    let (key, value) = last.ok_or("no key has that prefix")?;
+    let mut value = value.to_vec();
+    change(&mut value);
+    file.change([(key.as_ref(), Some(value.as_slice()))].into_iter())?;
+    Ok(file.finish(&file.applied()?)?)
 }

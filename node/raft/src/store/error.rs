@@ -27,8 +27,12 @@ pub enum StateError {
     },
     #[error("the state file {path} is damaged: {what}; it is rebuilt where its group has a majority of others")]
     Damaged { path: PathBuf, what: String },
-    #[error("the state file {path} has format {found}, this version reads {known}; start the version that wrote it")]
-    Format { path: PathBuf, found: u8, known: u8 },
+    #[error(
+        "the state file {path} has format {found}, this version reads {} and {}; start the version that wrote it",
+        known[0],
+        known[1]
+    )]
+    Format { path: PathBuf, found: u8, known: [u8; 2] },
     #[error("the state file {path} belongs to {owner}, not to {expected}: was a directory copied?")]
     Owner {
         path: PathBuf,
@@ -89,6 +93,14 @@ impl StateError {
                 action,
                 source: Box::new(source),
             },
+        }
+    }
+
+    /// The source is an error of a read of this file.
+    pub fn of_read(path: &Path, source: StoreError) -> Self {
+        match source.0.downcast::<redb::StorageError>() {
+            Ok(source) => StateError::database(path, "read")(*source),
+            Err(source) => StateError::file(path, "read")(std::io::Error::other(source)),
         }
     }
 

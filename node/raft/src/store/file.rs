@@ -4,17 +4,19 @@ use std::fs::{self, File, OpenOptions};
 use std::ops::Bound;
 use std::os::unix::fs::MetadataExt;
 use std::path::{Path, PathBuf};
-use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
+use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::{Arc, Mutex};
 
 use kotoba_state::ids::GroupId;
 use redb::{
-    Builder, Database, DatabaseError, Durability, ReadOnlyTable, ReadableDatabase, ReadableTable, StorageBackend,
-    Table, TableDefinition, WriteTransaction,
+    Builder, Database, DatabaseError, Durability, ReadableDatabase, ReadableTable, StorageBackend, TableDefinition,
+    WriteTransaction,
 };
 
+use super::blocks::{self, BlockReader};
 use super::copy_on_write::CopyOnWrite;
 use super::error::StateError;
+use super::keys::{KeyTable, PinnedKeys};
 use super::memtable::{Changed, Memtable, Step};
 use super::search_cache::CacheBudget;
 use super::sorted::{Content, write_sorted};
@@ -25,9 +27,10 @@ use crate::lock::lock;
 use crate::retrying_file::{FileRetryingNoSpace, Patience};
 use crate::types::{LogId, ReplicaKey, StoredMembership};
 
-/// The version of the tables below and of what is in them. In 1 ids and timestamps had all their bytes; in 2 transactions
-/// prepared their primary, too.
-const FILE_FORMAT: u8 = 3;
+/// Each pair of the state is one pair of the table of keys. All releases up to format level 2 write this format.
+const FORMAT_OF_PAIRS: u8 = 3;
+/// The table of keys holds [`blocks`]. This format belongs to level 3.
+const FORMAT_OF_BLOCKS: u8 = 4;
 /// All keys of the state machine; the first byte of a key is its space.
 const KEYS: TableDefinition<&[u8], &[u8]> = TableDefinition::new("keys");
 /// What Raft needs to know of them.
@@ -37,11 +40,8 @@ const OWNER: &str = "owner";
 const APPLIED: &str = "applied";
 const MEMBERSHIP: &str = "membership";
 const CONTENT: &str = "content";
-
-/// The table of keys inside a write transaction.
-pub type KeyTable<'t> = Table<'t, &'static [u8], &'static [u8]>;
-/// The table of keys inside a read transaction.
-pub type PinnedKeys = ReadOnlyTable<&'static [u8], &'static [u8]>;
+/// Only a file of blocks has this row.
+const UNCOMPRESSED: &str = "uncompressed";
 
 /// How far the log is applied, and the membership as of then.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
@@ -66,6 +66,8 @@ pub struct FileSettings {
     pub memtable_factor: usize,
     pub cache_budget: Arc<CacheBudget>,
     pub disk_space: Arc<dyn DiskSpace>,
+    /// New files hold blocks once this is set. All files of a member share it.
+    pub writes_blocks: Arc<AtomicBool>,
 }
 
 #[cfg(test)]
@@ -76,8 +78,16 @@ impl FileSettings {
             memtable_factor: 1,
             cache_budget: CacheBudget::new(1 << 20),
             disk_space: Arc::new(()),
+            writes_blocks: Arc::new(true.into()),
         }
     }
+}
+
+/// The two are equal in a file of pairs.
+#[derive(Clone, Copy, Default)]
+struct Sizes {
+    stored: Content,
+    uncompressed: Content,
 }
 
 /// An open state file. Dropped while obsolete, it deletes itself: its readers are gone then.
@@ -87,8 +97,10 @@ pub struct StateFile {
     path: Mutex<PathBuf>,
     patience: Patience,
     obsolete: AtomicBool,
+    has_blocks: bool,
+    writes_blocks: Arc<AtomicBool>,
     /// As of the last transaction.
-    content: AtomicU64,
+    sizes: Mutex<Sizes>,
     cache_budget: Arc<CacheBudget>,
 }
 
@@ -102,17 +114,22 @@ impl StateFile {
         }
         let opened = File::create_new(path).and_then(|_| open_file(path));
         let opened = opened.map_err(StateError::file(path, "created"))?;
-        let file = Self::new(opened, path, settings, false).map_err(StateError::database(path, "created"))?;
+        let mut file = Self::new(opened, path, settings, false).map_err(StateError::database(path, "created"))?;
+        file.has_blocks = settings.writes_blocks.load(Ordering::Acquire);
+        let format = if file.has_blocks {
+            FORMAT_OF_BLOCKS
+        } else {
+            FORMAT_OF_PAIRS
+        };
         let create = || -> Result<(), redb::Error> {
             let write = file.begin_durable()?;
             {
                 let mut raft = write.open_table(RAFT)?;
-                raft.insert(FORMAT, [FILE_FORMAT].as_slice())?;
+                raft.insert(FORMAT, [format].as_slice())?;
                 raft.insert(OWNER, owner(key).as_slice())?;
-                raft.insert(CONTENT, [0; 8].as_slice())?;
             }
             write.open_table(KEYS)?;
-            Ok(write.commit()?)
+            file.commit(write, Sizes::default())
         };
         create().map_err(StateError::database(path, "created"))?;
         Ok(file)
@@ -138,7 +155,7 @@ impl StateFile {
         }
         // The meta group's state is small, and the whole member goes by it. The others are read while they serve.
         let is_checked = key.group == GroupId::Meta;
-        let file = Self::new(opened, path, settings, is_checked).map_err(StateError::database(path, "opened"))?;
+        let mut file = Self::new(opened, path, settings, is_checked).map_err(StateError::database(path, "opened"))?;
         file.check(key)?;
         file.put_into_use();
         Ok(file)
@@ -156,7 +173,7 @@ impl StateFile {
             Patience::default(),
             true,
         );
-        let file = file.map_err(StateError::database(path, "opened"))?;
+        let mut file = file.map_err(StateError::database(path, "opened"))?;
         file.check(key)?;
         Ok(file)
     }
@@ -165,14 +182,16 @@ impl StateFile {
     fn new(file: File, path: &Path, settings: &FileSettings, is_checked: bool) -> Result<Self, DatabaseError> {
         let patience = Patience::default();
         let backend = FileRetryingNoSpace::new(file, settings.disk_space.clone(), patience.clone());
-        Self::on_backend(
+        let mut file = Self::on_backend(
             backend,
             path,
             settings.cache_bytes,
             settings.cache_budget.clone(),
             patience,
             is_checked,
-        )
+        )?;
+        file.writes_blocks = settings.writes_blocks.clone();
+        Ok(file)
     }
 
     fn on_backend(
@@ -192,7 +211,9 @@ impl StateFile {
             path: Mutex::new(path.to_owned()),
             patience,
             obsolete: AtomicBool::new(false),
-            content: AtomicU64::new(0),
+            has_blocks: false,
+            writes_blocks: Arc::default(),
+            sizes: Mutex::default(),
             cache_budget,
         })
     }
@@ -207,26 +228,28 @@ impl StateFile {
         self.patience.store(true, Ordering::Relaxed);
     }
 
-    fn check(&self, key: ReplicaKey) -> Result<(), StateError> {
+    fn check(&mut self, key: ReplicaKey) -> Result<(), StateError> {
         let path = self.path();
         let read = || -> Result<_, redb::Error> {
             let raft = self.database().begin_read()?.open_table(RAFT)?;
             let get = |name| Ok::<_, redb::Error>(raft.get(name)?.map(|value| value.value().to_vec()));
-            let content = get(CONTENT)?.and_then(|bytes| Some(u64::from_be_bytes(bytes.try_into().ok()?)));
+            let size = |bytes: Vec<u8>| Some(Content(u64::from_be_bytes(bytes.try_into().ok()?)));
             Ok((
                 get(FORMAT)?.unwrap_or_default(),
                 get(OWNER)?.unwrap_or_default(),
-                content,
+                get(CONTENT)?.and_then(size),
+                get(UNCOMPRESSED)?.and_then(size),
             ))
         };
-        let (format, found, content) = read().map_err(StateError::database(&path, "read"))?;
+        let (format, found, stored, uncompressed) = read().map_err(StateError::database(&path, "read"))?;
         match format.as_slice() {
-            [FILE_FORMAT] => {}
+            [FORMAT_OF_PAIRS] => {}
+            [FORMAT_OF_BLOCKS] => self.has_blocks = true,
             [found, ..] => {
                 return Err(StateError::Format {
                     path,
                     found: *found,
-                    known: FILE_FORMAT,
+                    known: [FORMAT_OF_PAIRS, FORMAT_OF_BLOCKS],
                 });
             }
             [] => {
@@ -243,19 +266,33 @@ impl StateFile {
                 expected: key,
             });
         }
-        let Some(content) = content else {
+        let Some((stored, uncompressed)) = stored.zip(if self.has_blocks { uncompressed } else { stored }) else {
             return Err(StateError::Damaged {
                 path,
                 what: "it does not say how much it holds".to_owned(),
             });
         };
-        self.content.store(content, Ordering::Relaxed);
+        *lock(&self.sizes) = Sizes { stored, uncompressed };
         Ok(())
     }
 
-    /// What its pairs take; the rest is room around them.
+    /// Returns what its pairs or blocks take. The rest of the file is room around them.
     pub fn content_bytes(&self) -> u64 {
-        self.content.load(Ordering::Relaxed)
+        lock(&self.sizes).stored.0
+    }
+
+    /// Returns what its pairs would take without blocks. A copy of the state costs in proportion to this.
+    pub fn uncompressed_bytes(&self) -> u64 {
+        lock(&self.sizes).uncompressed.0
+    }
+
+    pub fn has_blocks(&self) -> bool {
+        self.has_blocks
+    }
+
+    /// Returns whether a new file would have another format.
+    pub fn is_outdated(&self) -> bool {
+        !self.has_blocks && self.writes_blocks.load(Ordering::Acquire)
     }
 
     pub fn cache_budget(&self) -> &Arc<CacheBudget> {
@@ -303,7 +340,11 @@ impl StateFile {
     /// The keys as of the last checkpoint.
     pub fn keys(&self) -> Result<PinnedKeys, StateError> {
         let open = || -> Result<_, redb::Error> { Ok(self.database().begin_read()?.open_table(KEYS)?) };
-        open().map_err(StateError::database(&self.path(), "read"))
+        let table = open().map_err(StateError::database(&self.path(), "read"))?;
+        Ok(match self.has_blocks {
+            true => PinnedKeys::Blocks(BlockReader::new(table)),
+            false => PinnedKeys::Pairs(table),
+        })
     }
 
     /// How far they are.
@@ -317,39 +358,46 @@ impl StateFile {
     /// Writes a memtable as of a step, and how far the log is applied in it, durably and all at once.
     pub fn checkpoint(&self, changes: &Memtable, step: Step, applied: &Applied) -> Result<(), redb::Error> {
         let write = self.begin_durable()?;
-        let mut content = Content(self.content_bytes());
-        {
-            let mut keys = open_keys(&write)?;
-            changes.with_all(step, |changes| write_sorted(&mut keys, &mut content, changes))?;
-        }
+        let sizes = changes.with_all(step, |changes| self.write_changes(&write, changes))?;
         write_applied(&write, applied)?;
-        self.commit(write, content)
+        self.commit(write, sizes)
     }
 
     /// Writes changes that are sorted by key into a file that is being loaded. They are durable after [`Self::finish`].
-    pub fn change<'a>(&self, mut changes: impl Iterator<Item = Changed<'a>>) -> Result<(), redb::Error> {
+    pub fn change<'a>(&self, changes: impl Iterator<Item = Changed<'a>>) -> Result<(), redb::Error> {
         let write = self.begin_lazy()?;
-        let mut content = Content(self.content_bytes());
-        write_sorted(&mut open_keys(&write)?, &mut content, &mut changes)?;
-        self.commit(write, content)
+        let sizes = self.write_changes(&write, changes)?;
+        self.commit(write, sizes)
     }
 
-    /// Adds pairs behind all that are there, lazily. A cursor at the end fills pages in order: half the file and half the time
-    /// of plain inserts.
+    fn write_changes<'a>(
+        &self,
+        write: &WriteTransaction,
+        changes: impl Iterator<Item = Changed<'a>>,
+    ) -> Result<Sizes, redb::Error> {
+        let (mut keys, changes) = (open_keys(write)?, Vec::from_iter(changes));
+        let mut sizes = *lock(&self.sizes);
+        if self.has_blocks {
+            blocks::write_changes(&mut keys, &mut sizes.stored, &mut sizes.uncompressed, &changes)?;
+        } else {
+            write_sorted(&mut keys, &mut sizes.stored, &changes)?;
+            sizes.uncompressed = sizes.stored;
+        }
+        Ok(sizes)
+    }
+
+    /// Adds pairs behind all that are there, lazily.
     pub fn append<B: AsRef<[u8]>>(&self, pairs: &[(B, B)]) -> Result<(), redb::Error> {
         let write = self.begin_lazy()?;
-        let mut content = Content(self.content_bytes());
-        {
-            let mut keys = open_keys(&write)?;
-            let mut end = keys.upper_bound_mut(Bound::<&[u8]>::Unbounded)?;
-            for (key, value) in pairs {
-                let (key, value) = (key.as_ref(), value.as_ref());
-                end.insert_before(key, value)?;
-                content.add(key, value);
-            }
-            end.close()?;
+        let mut sizes = *lock(&self.sizes);
+        for (key, value) in pairs {
+            sizes.uncompressed.add(key.as_ref(), value.as_ref());
         }
-        self.commit(write, content)
+        match self.has_blocks {
+            true => append_to(open_keys(&write)?, &mut sizes.stored, &blocks::pack(pairs))?,
+            false => append_to(open_keys(&write)?, &mut sizes.stored, pairs)?,
+        }
+        self.commit(write, sizes)
     }
 
     /// Makes what was appended durable, and says how far it is.
@@ -359,12 +407,16 @@ impl StateFile {
         Ok(write.commit()?)
     }
 
-    fn commit(&self, write: WriteTransaction, content: Content) -> Result<(), redb::Error> {
-        write
-            .open_table(RAFT)?
-            .insert(CONTENT, content.0.to_be_bytes().as_slice())?;
+    fn commit(&self, write: WriteTransaction, sizes: Sizes) -> Result<(), redb::Error> {
+        {
+            let mut raft = write.open_table(RAFT)?;
+            raft.insert(CONTENT, sizes.stored.0.to_be_bytes().as_slice())?;
+            if self.has_blocks {
+                raft.insert(UNCOMPRESSED, sizes.uncompressed.0.to_be_bytes().as_slice())?;
+            }
+        }
         write.commit()?;
-        self.content.store(content.0, Ordering::Relaxed);
+        *lock(&self.sizes) = sizes;
         Ok(())
     }
 }
@@ -393,6 +445,17 @@ fn open_file(path: &Path) -> std::io::Result<File> {
 /// The table of keys, to write to.
 fn open_keys(write: &WriteTransaction) -> Result<KeyTable<'_>, redb::Error> {
     Ok(write.open_table(KEYS)?)
+}
+
+/// A cursor at the end fills pages in order: half the file and half the time of plain inserts.
+fn append_to<B: AsRef<[u8]>>(mut keys: KeyTable, content: &mut Content, pairs: &[(B, B)]) -> Result<(), redb::Error> {
+    let mut end = keys.upper_bound_mut(Bound::<&[u8]>::Unbounded)?;
+    for (key, value) in pairs {
+        let (key, value) = (key.as_ref(), value.as_ref());
+        end.insert_before(key, value)?;
+        content.add(key, value);
+    }
+    Ok(end.close()?)
 }
 
 /// Notes in the same transaction how far its keys are.

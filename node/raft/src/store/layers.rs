@@ -3,17 +3,16 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::iter::Peekable;
 use std::ops::Bound;
-use std::panic::{AssertUnwindSafe, catch_unwind};
 use std::sync::Arc;
 
-use bytes::{Bytes, BytesMut};
+use bytes::Bytes;
 use kotoba_cache::{Journal, JournalView, NodeCache};
 use kotoba_state::kv::user_key_of;
 use kotoba_state::store::{self, Admit, Extract, Pair, Pairs, Read, Scope, StoreError};
-use redb::ReadableTable;
 
 use super::error::StateError;
-use super::file::{PinnedKeys, StateFile};
+use super::file::StateFile;
+use super::keys::PinnedKeys;
 use super::memtable::{Below, Change, Memtable, Scan, Step};
 use super::pins::Pin;
 use super::search_cache::SearchCache;
@@ -47,9 +46,6 @@ enum Keyspace {
     Many,
 }
 
-/// What a panic of redb comes to.
-const DAMAGED_PAGE: &str = "a page of it cannot be read";
-
 /// Keys of a space that are kept in mind. In tests few, so that random ones meet spaces of both kinds.
 const MANY: usize = if cfg!(test) { 4 } else { 4_096 };
 /// What is read of a space to know whether it has few: a start would read megabytes of each, where values are long.
@@ -60,7 +56,7 @@ struct Keyspaces(BTreeMap<u8, Keyspace>);
 
 impl Keyspaces {
     /// Those that had many keys have many still where none was deleted since, and are not counted anew.
-    fn of(keys: &PinnedKeys, before: Option<(&Self, BTreeSet<u8>)>) -> Result<Self, redb::Error> {
+    fn of(keys: &PinnedKeys, before: Option<(&Self, BTreeSet<u8>)>) -> Result<Self, StoreError> {
         let has_many_still = |space: u8| {
             before.as_ref().is_some_and(|(before, deleted_in)| {
                 matches!(before.0.get(&space), Some(Keyspace::Many)) && !deleted_in.contains(&space)
@@ -69,9 +65,9 @@ impl Keyspaces {
         let mut spaces = BTreeMap::new();
         let mut from = Some(0);
         while let Some(first) = from
-            && let Some(item) = keys.range([first].as_slice()..)?.next()
+            && let Some(item) = keys.scan(&[first], Bound::Unbounded)?.next()
         {
-            let found = item?.0.value().first().copied();
+            let found = item?.0.first().copied();
             let Some(space) = found else { break };
             let found = match has_many_still(space) {
                 true => Keyspace::Many,
@@ -108,15 +104,15 @@ impl Keyspaces {
 }
 
 impl Keyspace {
-    fn of(keys: &PinnedKeys, space: u8) -> Result<Self, redb::Error> {
+    fn of(keys: &PinnedKeys, space: u8) -> Result<Self, StoreError> {
         let (mut few, mut bytes) = (BTreeSet::new(), 0);
-        for item in keys.range([space].as_slice()..)? {
+        for item in keys.scan(&[space], Bound::Unbounded)? {
             let (key, value) = item?;
-            let key = key.value().to_vec();
+            let key = key.to_vec();
             if key.first() != Some(&space) {
                 break;
             }
-            bytes += key.len() + value.value().len();
+            bytes += key.len() + value.len();
             few.insert(key);
             if few.len() > MANY || bytes > MANY_BYTES {
                 return Ok(Keyspace::Many);
@@ -146,15 +142,7 @@ impl Base {
 
     fn pin_with(before: Option<(&Keyspaces, BTreeSet<u8>)>, file: Arc<StateFile>) -> Result<Arc<Self>, StateError> {
         let keys = file.keys()?;
-        let spaces = match catch_unwind(AssertUnwindSafe(|| Keyspaces::of(&keys, before))) {
-            Ok(spaces) => spaces.map_err(StateError::database(&file.path(), "read"))?,
-            Err(_) => {
-                return Err(StateError::Damaged {
-                    path: file.path(),
-                    what: DAMAGED_PAGE.to_owned(),
-                });
-            }
-        };
+        let spaces = Keyspaces::of(&keys, before).map_err(|source| StateError::of_read(&file.path(), source))?;
         Ok(Arc::new(Base { keys, spaces, file }))
     }
 
@@ -171,49 +159,15 @@ impl Base {
         if !self.spaces.may_have(key) {
             return Ok(None);
         }
-        guarded(|| {
-            let value = self.keys.get(key)?;
-            Ok(value.map(|value| Bytes::copy_from_slice(value.value())))
-        })
+        self.keys.get(key)
     }
 
     fn scan(&self, from: &[u8], to: Bound<&[u8]>) -> Result<Pairs<'_>, StoreError> {
         if !self.spaces.may_have_any(from, to) {
             return Ok(Box::new(std::iter::empty()));
         }
-        let bounds = (Bound::Included(from), to);
-        let range = guarded(|| self.keys.range(bounds))?;
-        Ok(Box::new(pairs_of(range)))
+        self.keys.scan(from, to)
     }
-}
-
-/// The pairs of a range.
-fn pairs_of<'a>(
-    mut range: redb::Range<'a, &'static [u8], &'static [u8]>,
-) -> impl Iterator<Item = Result<Pair, StoreError>> + 'a {
-    let mut next = move || {
-        let next = range.next().transpose()?;
-        Ok(next.map(|(key, value)| pair(key.value(), value.value())))
-    };
-    std::iter::from_fn(move || guarded(&mut next).transpose())
-}
-
-/// Reads of the file. redb trusts what is in its pages, and may panic on one that the disk has damaged: that is a failure of this
-/// replica's state, of which there are other copies, and not of its reader.
-fn guarded<T>(read: impl FnOnce() -> Result<T, redb::StorageError>) -> Result<T, StoreError> {
-    match catch_unwind(AssertUnwindSafe(read)) {
-        Ok(read) => read.map_err(StoreError::new),
-        Err(_) => Err(StoreError::new(DAMAGED_PAGE)),
-    }
-}
-
-/// In one piece of memory.
-fn pair(key: &[u8], value: &[u8]) -> Pair {
-    let mut both = BytesMut::with_capacity(key.len() + value.len());
-    both.extend_from_slice(key);
-    both.extend_from_slice(value);
-    let key = both.split_to(key.len()).freeze();
-    (key, both.freeze())
 }
 
 impl Layers {
@@ -345,10 +299,7 @@ impl Read for Layers {
             return Ok(None);
         }
         let skipped = count.saturating_sub(1);
-        let in_file = guarded(|| {
-            let found = self.base.keys.range(from..to)?.nth_back(skipped).transpose()?;
-            Ok(found.map(|(key, _)| Bytes::copy_from_slice(key.value())))
-        })?;
+        let in_file = self.base.keys.nth_key_back(from, to, skipped)?;
         Ok(self
             .memtables()
             .filter_map(|table| table.nth_key_back(from, to, skipped))

@@ -1,10 +1,12 @@
 //! The state of each replica: one redb file that is written at checkpoints, and memtables for what came since; for these the
 //! log stands when the power fails.
 
+mod blocks;
 mod copy_on_write;
 mod error;
 mod file;
 mod generation;
+mod keys;
 mod layers;
 mod machine;
 mod memtable;

@@ -2,6 +2,7 @@
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
+use std::sync::atomic::Ordering;
 
 use bytes::Bytes;
 use kotoba_state::ids::{GroupId, ReplicaId};
@@ -48,6 +49,8 @@ enum Step {
     Install,
     /// Puts a fresh file in the place of the one in use.
     Rewrite,
+    /// Later files hold blocks.
+    WriteBlocks,
 }
 
 fn edit() -> impl Strategy<Value = Edit> {
@@ -66,7 +69,8 @@ fn step() -> impl Strategy<Value = Step> {
         3 => Just(Step::Pin),
         1 => Just(Step::Reopen),
         1 => Just(Step::Install),
-        1 => Just(Step::Rewrite),
+        2 => Just(Step::Rewrite),
+        2 => Just(Step::WriteBlocks),
     ]
 }
 
@@ -107,6 +111,7 @@ fn command(edits: &[Edit]) -> Command {
 struct World {
     directory: tempfile::TempDir,
     log: ReplicaLogHandle,
+    settings: FileSettings,
     state: ReplicaState,
     model: Model,
     next_index: u64,
@@ -119,8 +124,13 @@ impl World {
         let directory = tempfile::tempdir().unwrap();
         let store = LogStore::of_a_test(directory.path(), true);
         let log = store.create(KEY).await.unwrap();
+        let settings = FileSettings {
+            writes_blocks: Arc::default(),
+            ..FileSettings::of_a_test()
+        };
         World {
-            state: open(&directory, &log),
+            state: open(&directory, &log, &settings),
+            settings,
             directory,
             log,
             model: Model::new(),
@@ -139,14 +149,15 @@ impl World {
                 // Views are of a file that is to be closed.
                 self.pinned.clear();
                 self.state.close().unwrap();
-                self.state = open(&self.directory, &self.log);
+                self.state = open(&self.directory, &self.log, &self.settings);
             }
             Step::Install if self.next_index > 0 => {
                 let view = self.state.durable_view().unwrap();
                 self.state.install(&meta_of(&view), SnapshotData::View(view)).unwrap();
             }
             Step::Install => {}
-            Step::Rewrite => assert!(self.state.rewrite().unwrap()),
+            Step::Rewrite => assert!(self.state.rewrite().unwrap() && !self.state.is_outdated()),
+            Step::WriteBlocks => self.settings.writes_blocks.store(true, Ordering::Release),
         }
         same(&self.state.view().unwrap(), &self.model)?;
         self.pinned.iter().try_for_each(|(view, model)| same(view, model))
@@ -170,12 +181,12 @@ impl World {
     }
 }
 
-fn open(directory: &tempfile::TempDir, log: &ReplicaLogHandle) -> ReplicaState {
+fn open(directory: &tempfile::TempDir, log: &ReplicaLogHandle, settings: &FileSettings) -> ReplicaState {
     let path = directory.path().join("state");
     ReplicaState::open(
         &path,
         KEY,
-        FileSettings::of_a_test(),
+        settings.clone(),
         Arc::new(Editor),
         log.clone(),
         Arc::default(),

@@ -12,7 +12,7 @@ use kotoba_state::machine::StateMachine;
 use tokio::sync::watch;
 
 use super::error::StateError;
-use super::file::{Applied, FileSettings};
+use super::file::{Applied, FileSettings, StateFile};
 use super::generation::ReplicaDirectory;
 use super::layers::{Base, Layers};
 use super::memtable::{Memtable, Step};
@@ -56,7 +56,7 @@ pub struct ReplicaState {
     /// Of memtables, since the file was opened or made.
     pub(super) written_bytes: AtomicU64,
     /// The most that the file has held since then.
-    pub(super) peak_content_bytes: AtomicU64,
+    pub(super) peak_uncompressed_bytes: AtomicU64,
     failed: OnceLock<String>,
     pub(super) counters: Arc<Counters>,
 }
@@ -109,7 +109,7 @@ impl ReplicaState {
             told_end: AtomicU64::new(0),
             file_bytes: AtomicU64::new(file.bytes()?),
             written_bytes: AtomicU64::new(0),
-            peak_content_bytes: AtomicU64::new(file.content_bytes()),
+            peak_uncompressed_bytes: AtomicU64::new(file.uncompressed_bytes()),
             current: Mutex::new(Current {
                 layers: Some(Layers::of_file(Base::pin(Arc::new(file))?)),
                 applied: Arc::new(applied),
@@ -150,6 +150,26 @@ impl ReplicaState {
     /// What the file takes on the disk, as of its last checkpoint.
     pub fn file_bytes(&self) -> u64 {
         self.file_bytes.load(Ordering::Relaxed)
+    }
+
+    /// Returns about how much a snapshot of this state sends.
+    pub fn snapshot_bytes(&self) -> u64 {
+        let uncompressed = self.of_file(StateFile::uncompressed_bytes);
+        uncompressed.unwrap_or(0).max(self.file_bytes())
+    }
+
+    pub fn has_blocks(&self) -> bool {
+        self.of_file(StateFile::has_blocks).unwrap_or(false)
+    }
+
+    /// Returns whether a rewrite would convert the file to a newer format.
+    pub fn is_outdated(&self) -> bool {
+        self.of_file(StateFile::is_outdated).unwrap_or(false)
+    }
+
+    /// Returns none once the state is closed.
+    pub(super) fn of_file<T>(&self, property: impl FnOnce(&StateFile) -> T) -> Option<T> {
+        Some(property(lock(&self.current).layers.as_ref()?.file()))
     }
 
     /// Why this state applies nothing any more; `None` while it does.
@@ -321,8 +341,8 @@ impl ReplicaState {
         }
         lock(&self.rewriting).miss(frozen, self.memtable_factor);
         self.written_bytes.fetch_add(changes.bytes() as u64, Ordering::Relaxed);
-        self.peak_content_bytes
-            .fetch_max(file.content_bytes(), Ordering::Relaxed);
+        self.peak_uncompressed_bytes
+            .fetch_max(file.uncompressed_bytes(), Ordering::Relaxed);
         self.durable_end.fetch_max(applied.end(), Ordering::AcqRel);
         count(&self.counters.checkpoints);
         self.counters.checkpoint.observe(begun.elapsed());

@@ -1,5 +1,7 @@
 //! Rewrites a state file that is mostly empty into a new one, in the order of its keys, while the replica goes on.
 //!
+//! The new file has the newest format that the member may write, so a rewrite also converts a file.
+//!
 //! The file is copied as of a checkpoint. What later checkpoints write is kept in a spool file and written after the copy. The
 //! next checkpoint waits only for the last of it, and for the exchange of the files. Views of the old file stay good.
 //!
@@ -98,16 +100,16 @@ impl ReplicaState {
     }
 
     pub(super) fn is_wasteful_after(&self, rest: Duration, is_member_busy: bool) -> bool {
-        let content = match &lock(&self.current).layers {
-            Some(layers) => layers.file().content_bytes(),
-            None => return false,
+        let Some((content, uncompressed)) = self.of_file(|file| (file.content_bytes(), file.uncompressed_bytes()))
+        else {
+            return false;
         };
-        let peak = self.peak_content_bytes.load(Ordering::Relaxed);
-        let has_shrunk = content < peak - peak / 8;
+        let peak = self.peak_uncompressed_bytes.load(Ordering::Relaxed);
+        let has_shrunk = uncompressed < peak - peak / 8;
         let is_calm = !is_member_busy && (has_shrunk || self.rest() >= rest);
         let (bound, worn) = match is_calm {
-            true => (content + content / 6, content / 4),
-            false => (content * 3, content / 2),
+            true => (content + content / 6, uncompressed / 4),
+            false => (content * 3, uncompressed / 2),
         };
         let is_worn = has_shrunk || self.written_bytes.load(Ordering::Relaxed) >= worn;
         let is_worn = is_worn || (is_calm && lock(&self.rewriting).came_too_early(content, self.file_bytes()));
@@ -116,8 +118,7 @@ impl ReplicaState {
 
     /// What a rewrite needs on the disk while the old file is there, too.
     pub fn rewritten_bytes(&self) -> u64 {
-        let layers = lock(&self.current).layers.clone();
-        layers.map_or(0, |layers| layers.file().content_bytes() * 5 / 4)
+        self.of_file(StateFile::content_bytes).unwrap_or(0) * 5 / 4
     }
 
     /// Rewrites the file; false where it was given up, and nothing has changed. Blocks for as long as a copy takes.
@@ -155,8 +156,8 @@ impl ReplicaState {
         let applied = base.file().applied().ok()?;
         // One that fails is not tried again at once.
         self.written_bytes.store(0, Ordering::Relaxed);
-        self.peak_content_bytes
-            .store(base.file().content_bytes(), Ordering::Relaxed);
+        self.peak_uncompressed_bytes
+            .store(base.file().uncompressed_bytes(), Ordering::Relaxed);
         *lock(&self.rewriting) = Rewriting {
             missed: Some(Vec::new()),
             rewritten: None,
@@ -175,7 +176,7 @@ impl ReplicaState {
             generation,
             file: Some(file),
             spool,
-            max_spool_bytes: base.file().content_bytes() + MAX_SPOOL_EXCESS_BYTES * self.memtable_factor() as u64,
+            max_spool_bytes: base.file().uncompressed_bytes() + MAX_SPOOL_EXCESS_BYTES * self.memtable_factor() as u64,
             applied: Arc::new(applied.clone()),
         };
         let mut pairs = base.all().map_err(|source| self.unreadable(source))?;

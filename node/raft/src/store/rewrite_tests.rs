@@ -29,7 +29,13 @@ impl StateMachine for Rows {
     fn apply(&self, store: &mut dyn Write, at: EntryPosition, command: &[u8]) -> Result<Vec<u8>, StoreError> {
         for row in command.chunks(2) {
             match at.index % 2 {
-                0 => store.put(row, &vec![at.index as u8; VALUE_BYTES])?,
+                0 => {
+                    // The tests compare sizes, so the values must not be compressible.
+                    let mut value = vec![0; VALUE_BYTES];
+                    let mut hasher = blake3::Hasher::new();
+                    hasher.update(&at.index.to_le_bytes()).finalize_xof().fill(&mut value);
+                    store.put(row, &value)?;
+                }
                 _ => store.delete(row)?,
             }
         }

@@ -5,7 +5,7 @@ use std::ops::Bound;
 
 use redb::ReadableTable;
 
-use super::file::KeyTable;
+use super::keys::KeyTable;
 use super::memtable::Changed;
 
 /// What a pair takes in a page beside its bytes.
@@ -22,7 +22,7 @@ impl Content {
         self.0 += Self::of(key, value);
     }
 
-    fn remove(&mut self, key: &[u8], value: &[u8]) {
+    pub fn remove(&mut self, key: &[u8], value: &[u8]) {
         self.0 = self.0.saturating_sub(Self::of(key, value));
     }
 
@@ -32,13 +32,8 @@ impl Content {
 }
 
 /// Writes changes in ascending order of their keys; none deletes. Keeps the content right.
-pub fn write_sorted<'a>(
-    keys: &mut KeyTable,
-    content: &mut Content,
-    changes: &mut dyn Iterator<Item = Changed<'a>>,
-) -> Result<(), redb::Error> {
-    let changes: Vec<Changed> = changes.collect();
-    let mut rest = changes.as_slice();
+pub fn write_sorted(keys: &mut KeyTable, content: &mut Content, changes: &[Changed]) -> Result<(), redb::Error> {
+    let mut rest = changes;
     while !rest.is_empty() {
         let run = new_run(keys, rest)?;
         let (taken, behind) = rest.split_at(run.max(SHORTEST_RUN).min(rest.len()));
@@ -105,8 +100,8 @@ mod tests {
 
     fn write(database: &Database, content: &mut Content, changes: &Changes) {
         let write = database.begin_write().unwrap();
-        let mut borrowed = changes.iter().map(|(key, change)| (key.as_slice(), change.as_deref()));
-        write_sorted(&mut write.open_table(KEYS).unwrap(), content, &mut borrowed).unwrap();
+        let borrowed = Vec::from_iter(changes.iter().map(|(key, change)| (key.as_slice(), change.as_deref())));
+        write_sorted(&mut write.open_table(KEYS).unwrap(), content, &borrowed).unwrap();
         write.commit().unwrap();
     }
 

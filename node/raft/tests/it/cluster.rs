@@ -291,6 +291,7 @@ pub async fn start_member(path: &Path, id: MemberId, settings: Settings, net: &A
         member_id: id,
         settings,
         disk_space: net.disk.clone(),
+        writes_blocks: true,
         link_filter: Some(net.clone()),
     };
     let groups = Groups::open(config, net.clone(), Box::new(|fatal| panic!("{fatal}")))

@@ -31,6 +31,7 @@ async fn open(cluster: &Cluster) -> Result<Groups, OpenError> {
         member_id: MEMBER,
         settings: quick(),
         disk_space: Arc::new(()),
+        writes_blocks: true,
         link_filter: None,
     };
     Groups::open(config, cluster.net.clone(), Box::new(|_| {})).await

@@ -5,6 +5,7 @@ use super::digest::StateDigest;
 use super::floors::raise;
 use super::keys::{self, Scalar};
 use super::live::LivePair;
+use super::span::after;
 use super::versions::{Version, newest, write_one};
 use crate::ids::Timestamp;
 use crate::store::{Read, StoreError, Write};
@@ -15,15 +16,26 @@ pub(super) fn ingest(store: &mut dyn Write, pairs: &[u8]) -> Result<(), StoreErr
         return Ok(());
     }
     let mut digest = StateDigest::load(store)?;
-    for pair in LivePair::all_in(pairs) {
-        let LivePair { key, commit_ts, value } = pair?;
-        if store.get(&keys::version(key, commit_ts))?.is_none() {
+    let pairs = Result::<Vec<_>, _>::from_iter(LivePair::all_in(pairs))?;
+    let are_all_new = are_all_new(store, &pairs)?;
+    for LivePair { key, commit_ts, value } in pairs {
+        if are_all_new || store.get(&keys::version(key, commit_ts))?.is_none() {
             // No transaction has this id.
             let (txn, op) = (TxnId::default(), Op::Put(value.to_vec()));
             write_one(store, &mut digest, key, None, &Version { commit_ts, txn, op })?;
         }
     }
     digest.save(store)
+}
+
+/// One seek can show that ascending pairs need no lookups. A pair that is counted twice would spoil the digest.
+fn are_all_new(store: &dyn Read, pairs: &[LivePair]) -> Result<bool, StoreError> {
+    let is_ascending = pairs.is_sorted_by(|one, next| one.key < next.key);
+    let Some((first, last)) = pairs.first().zip(pairs.last()).filter(|_| is_ascending) else {
+        return Ok(false);
+    };
+    let (from, to) = keys::versions_in(first.key, &after(last.key));
+    Ok(store.scan(&from, &to)?.next().transpose()?.is_none())
 }
 
 /// Ends the ingestion, and gives the digest of what was ingested; the same whenever it is asked again.

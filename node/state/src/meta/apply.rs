@@ -151,6 +151,10 @@ impl Catalogue {
                 self.gathers_leaders = *gathers;
                 Ok(Answer::Done)
             }
+            Command::NoteBlocks => {
+                self.has_blocks = true;
+                Ok(Answer::Done)
+            }
             Command::AllowWrites => {
                 self.read_only_since = None;
                 Ok(Answer::Done)

@@ -265,6 +265,8 @@ pub struct Catalogue {
     pub growth: Option<Growth>,
     /// This is only the stored choice. [`Catalogue::are_leaders_gathered`] tells whether it applies now.
     pub gathers_leaders: bool,
+    /// All state files hold blocks, whose checksums cover every pair. Only then may records omit their content ids.
+    pub has_blocks: bool,
     /// This is derived from `growth` and `partitions`, and is not stored. Use [`Catalogue::layout`].
     pub grown_layout: Option<Layout>,
 }

@@ -247,6 +247,8 @@ pub enum Command {
     Grow(GrowthCommand),
     /// Chooses whether the leaders stand on one member while every member holds everything. It is sent only from format level 3.
     GatherLeaders(bool),
+    /// Notes that the state files of all members hold blocks. It is sent only from format level 3.
+    NoteBlocks,
 }
 
 /// The leader of a group, as its own members tell.

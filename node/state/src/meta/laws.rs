@@ -342,6 +342,7 @@ fn gives_something(command: &Command) -> bool {
         | Command::AllowWrites
         | Command::Grow(_)
         | Command::GatherLeaders(_)
+        | Command::NoteBlocks
         | Command::NoteLeaders { .. } => false,
     }
 }

@@ -9,6 +9,9 @@ use super::level::StoredSchema;
 use super::replay::{Replay, ReplayState};
 use crate::ids::Timestamp;
 
+/// The backup that `kotoba load --initial` builds from files names this as its cluster.
+pub const FIRST_LOAD: &str = "kotoba-load-initial";
+
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Restore {
     pub backup: RestoredBackup,
@@ -55,7 +58,7 @@ impl Catalogue {
 
     /// Returns the id of the cluster whose backup was restored into this one.
     pub fn restored_from(&self) -> Option<&str> {
-        Some(&self.restore.as_ref()?.backup.of_cluster)
+        Some(self.restore.as_ref()?.backup.of_cluster.as_str()).filter(|cluster| *cluster != FIRST_LOAD)
     }
 
     pub(super) fn refuse_while_loading(&self) -> Result<(), Refusal> {

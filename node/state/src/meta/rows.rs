@@ -30,6 +30,8 @@ const REPLAY: &[u8] = b"k";
 const READ_ONLY: &[u8] = b"x";
 const GROWTH: &[u8] = b"y";
 const GATHERS_LEADERS: &[u8] = b"z";
+/// All lower-case letters are taken, some of them by the events and the timeline.
+const HAS_BLOCKS: &[u8] = b"B";
 const MEMBERS: u8 = b'm';
 const PARTITIONS: u8 = b'p';
 const MOVES: u8 = b'v';
@@ -54,6 +56,7 @@ pub(super) fn load(view: &dyn Read) -> Result<Catalogue, StoreError> {
         read_only_since: single(view, READ_ONLY)?,
         growth: single(view, GROWTH)?,
         gathers_leaders: single(view, GATHERS_LEADERS)?.unwrap_or_default(),
+        has_blocks: single(view, HAS_BLOCKS)?.unwrap_or_default(),
         grown_layout: None,
         members: all(view, MEMBERS)?,
         partitions: all(view, PARTITIONS)?,
@@ -110,6 +113,9 @@ pub(super) fn save(store: &mut dyn Write, before: &Catalogue, after: &Catalogue)
     }
     if before.gathers_leaders != after.gathers_leaders {
         store.put(GATHERS_LEADERS, &encode(&after.gathers_leaders))?;
+    }
+    if before.has_blocks != after.has_blocks {
+        store.put(HAS_BLOCKS, &encode(&after.has_blocks))?;
     }
     save_single(store, REPLAY, &before.replay, &after.replay)?;
     save_single(store, READ_ONLY, &before.read_only_since, &after.read_only_since)?;

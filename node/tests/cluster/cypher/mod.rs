@@ -1,6 +1,7 @@
 //! Cypher on real members: over Bolt, over gRPC, and from the command line.
 
 mod batches;
+mod chunks;
 mod command;
 mod conformance;
 mod constraints;

@@ -55,6 +55,12 @@ fn a_cluster_is_closed_and_used_from_the_command_line() {
                 r#""anonymous":"none""#,
             ),
             ("status", "", 1, "needs a login"),
+            (
+                "load . --initial --ca ca/ca.crt",
+                "",
+                1,
+                "needs the role backup or admin",
+            ),
             ("status --user ada", "", 2, "KOTOBA_PASSWORD"),
             (
                 "status --user ada --password-file empty.txt",

@@ -16,7 +16,7 @@ use tonic::{Code, Request};
 use super::{Secured, cert, password};
 
 const STATUS: &str = "GetStatus CheckHealth SubscribeEvents GetClusterConfig WhoAmI";
-const READ: &str = "ExecuteQuery GetHistory FindSnapshot";
+const READ: &str = "ExecuteQuery GetHistory FindSnapshot HoldExport";
 const WRITE: &str = "ExecuteOperation";
 const BACKUP: &str = "BackupService ReplayService ReadChanges NoteArchived BeginReplay";
 const ADMIN: &str = "AdminService AccessService JoinCluster LeaveCluster SetChanges SetReadOnly Promote";

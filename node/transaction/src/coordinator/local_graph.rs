@@ -8,7 +8,7 @@ use std::sync::Arc;
 
 use kotoba_graph::id::{EntityId, SLOTS, Slot};
 use kotoba_graph::key;
-use kotoba_graph::local::{Halves, HalvesOf, Ids, LocalGraph, Wanted};
+use kotoba_graph::local::{Halves, HalvesOf, Ids, LocalGraph, NeedsLoad, Wanted};
 use kotoba_state::ids::{PartitionId, Timestamp};
 use kotoba_state::kv::slot_of;
 use kotoba_state::store::{Read as View, Scope};
@@ -190,6 +190,17 @@ impl LocalGraph for LocalReplicas {
         self.read(&key, Kind::Node, |reader, view| {
             reader.node(view, &key).map(|extract| (extract.bytes, extract.since))
         })
+    }
+
+    fn cached_node(&mut self, id: EntityId) -> Result<Option<Arc<[u8]>>, NeedsLoad> {
+        let may_load = mem::replace(&mut self.reader.may_load, false);
+        self.reader.take_miss();
+        let record = self.node(id);
+        self.reader.may_load = may_load;
+        match record.is_none() && may_load && self.reader.take_miss() {
+            true => Err(NeedsLoad),
+            false => Ok(record),
+        }
     }
 
     fn halves(&mut self, list: HalvesOf, wanted: Wanted) -> Option<Halves> {

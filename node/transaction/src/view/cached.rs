@@ -24,6 +24,12 @@ const BYTES_PER_HALF: usize = 512;
 const MAX_LIST_BYTES: usize = 32 << 20;
 /// A larger record is not cached, because a few of them would evict many nodes.
 const MAX_RECORD_BYTES: usize = 64 << 10;
+/// A longer list is also cached in chunks, by the first byte of the far ends. A write then drops the list, but only one chunk.
+const MAX_UNCHUNKED_HALVES: usize = 1_024;
+/// The top bit of an id is zero.
+const CHUNKS: u8 = 128;
+/// Every reader loads so many halves if that completes a list whose other chunks are cached.
+const HALVES_TO_COMPLETE: usize = 8_192;
 /// A seek costs about as much as reading so many keys in order.
 const KEYS_PER_SEEK: usize = 6;
 
@@ -36,6 +42,19 @@ pub struct CacheReader {
     /// A result was none only because the reader may not load.
     has_missed: bool,
     evictions: usize,
+}
+
+/// The outcome of loading a list. The timestamp is that of the newest write that was seen.
+enum Loaded {
+    Whole(Halves, Timestamp),
+    TooLong(Timestamp),
+}
+
+fn limits_of_list(halves: usize) -> ScanLimits {
+    ScanLimits {
+        pairs: halves,
+        bytes: MAX_LIST_BYTES.min(halves.saturating_mul(BYTES_PER_HALF)),
+    }
 }
 
 /// In place of a list, the cache may hold the number of halves that the list is known to exceed. No packed list is that short.
@@ -142,17 +161,67 @@ impl CacheReader {
             }
         }
         (wanted.max_loaded > 0).then_some(())?;
-        let limits = ScanLimits {
-            pairs: wanted.max_loaded,
-            bytes: MAX_LIST_BYTES.min(wanted.max_loaded.saturating_mul(BYTES_PER_HALF)),
+        let whole = match wanted.records {
+            true => self.load_halves(view, prefix, wanted)?,
+            false => self.load_keys_of_halves(view, prefix, wanted.max_loaded)?,
         };
-        let page = self.load_range(view, prefix, limits, !wanted.records)?;
-        if page.resume.is_some() {
-            if !has_list {
-                let exceeded = u32::try_from(wanted.max_loaded).ok()?.to_le_bytes();
-                self.keep(view, Scope::WithoutLastTwoIds, prefix, Arc::new(exceeded), page.since);
+        match whole {
+            Loaded::Whole(halves, since) => {
+                self.keep(view, Scope::WithoutLastTwoIds, prefix, halves.0.clone(), since);
+                Some((halves, since))
             }
-            return None;
+            Loaded::TooLong(_) if has_list => None,
+            Loaded::TooLong(since) => {
+                let exceeded = u32::try_from(wanted.max_loaded).ok()?.to_le_bytes();
+                self.keep(view, Scope::WithoutLastTwoIds, prefix, Arc::new(exceeded), since);
+                None
+            }
+        }
+    }
+
+    /// An empty extract under the prefix as a key tells that the list has chunks. No such key exists, so no write removes it.
+    fn load_keys_of_halves(&mut self, view: &dyn View, prefix: &[u8], max_loaded: usize) -> Option<Loaded> {
+        if view.extract(Scope::Key, prefix).is_none() {
+            let short = Wanted {
+                records: false,
+                max_loaded: max_loaded.min(MAX_UNCHUNKED_HALVES),
+            };
+            match self.load_halves(view, prefix, short)? {
+                Loaded::TooLong(since) if max_loaded > MAX_UNCHUNKED_HALVES => {
+                    self.keep(view, Scope::Key, prefix, Arc::default(), since);
+                }
+                loaded => return Some(loaded),
+            }
+        }
+        self.join_chunks(view, prefix, max_loaded.max(HALVES_TO_COMPLETE))
+    }
+
+    fn join_chunks(&mut self, view: &dyn View, prefix: &[u8], mut halves_left: usize) -> Option<Loaded> {
+        let (mut chunks, mut since) = (Vec::with_capacity(CHUNKS.into()), Timestamp(0));
+        for number in 0..CHUNKS {
+            let subject = [prefix, &[number]].concat();
+            let chunk = match view.extract(Scope::Chunk, &subject) {
+                Some(chunk) => chunk,
+                None => {
+                    let page = self.load_range(view, &subject, limits_of_list(halves_left), true)?;
+                    if page.resume.is_some() {
+                        return Some(Loaded::TooLong(since.max(page.since)));
+                    }
+                    halves_left = halves_left.saturating_sub(page.pairs.len());
+                    let halves = Halves::pack(prefix, &page.pairs, false)?;
+                    self.keep(view, Scope::Chunk, &subject, halves.0, page.since)
+                }
+            };
+            since = since.max(chunk.since);
+            chunks.push(Halves(chunk.bytes));
+        }
+        Some(Loaded::Whole(Halves::join(&chunks)?, since))
+    }
+
+    fn load_halves(&mut self, view: &dyn View, prefix: &[u8], wanted: Wanted) -> Option<Loaded> {
+        let page = self.load_range(view, prefix, limits_of_list(wanted.max_loaded), !wanted.records)?;
+        if page.resume.is_some() {
+            return Some(Loaded::TooLong(page.since));
         }
         if wanted.records {
             self.loaded_keys += page.pairs.len() * KEYS_PER_SEEK / 2;
@@ -160,8 +229,7 @@ impl CacheReader {
             is_sound.then_some(())?;
         }
         let halves = Halves::pack(prefix, &page.pairs, wanted.records)?;
-        self.keep(view, Scope::WithoutLastTwoIds, prefix, halves.0.clone(), page.since);
-        Some((halves, page.since))
+        Some(Loaded::Whole(halves, page.since))
     }
 
     /// Returns the types of the halves with a prefix that names a node and a direction.
@@ -249,5 +317,84 @@ impl CacheReader {
     /// Makes the reader take only free room.
     pub fn stop_evicting(&mut self) {
         self.evictions = MAX_EVICTIONS;
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use bytes::Bytes;
+    use kotoba_cache::{NodeCache, NodeCacheBudget};
+    use kotoba_graph::id::EntityId;
+    use kotoba_state::kv::{Command, LivePair, PartitionMachine};
+    use kotoba_state::machine::{EntryPosition, StateMachine};
+    use kotoba_state::store::{MemoryStore, Pairs, StoreError};
+
+    use super::*;
+
+    struct Replica {
+        store: MemoryStore,
+        cache: Arc<NodeCache>,
+    }
+
+    impl View for Replica {
+        fn get(&self, key: &[u8]) -> Result<Option<Bytes>, StoreError> {
+            self.store.get(key)
+        }
+
+        fn scan<'a>(&'a self, from: &[u8], to: &[u8]) -> Result<Pairs<'a>, StoreError> {
+            self.store.scan(from, to)
+        }
+
+        fn extract(&self, scope: Scope, subject: &[u8]) -> Option<Extract> {
+            self.cache.get(scope, subject, 0)
+        }
+
+        fn keep_extract(&self, scope: Scope, subject: &[u8], extract: Extract, admit: Admit) -> bool {
+            self.cache.put(scope, subject, extract, 0, admit)
+        }
+    }
+
+    impl Replica {
+        fn add_follower(&mut self, hub: EntityId, number: u64) {
+            let follower = EntityId::for_node(number);
+            let key = key::in_half(hub, "T", follower, EntityId::for_edge(number, follower.slot()));
+            let (commit_ts, mut pairs) = (Timestamp(number), Vec::new());
+            LivePair {
+                key: &key,
+                commit_ts,
+                value: &[],
+            }
+            .put(&mut pairs);
+            let at = EntryPosition { term: 1, index: number };
+            PartitionMachine
+                .apply(&mut self.store, at, &Command::Ingest(pairs).encode())
+                .unwrap();
+            self.cache.note_written(&key, 0);
+        }
+    }
+
+    #[test]
+    fn after_a_write_only_one_chunk_of_a_long_list_is_loaded_again() {
+        let mut replica = Replica {
+            store: MemoryStore::default(),
+            cache: NodeCache::new(&NodeCacheBudget::new(16 << 20), 0),
+        };
+        let (hub, mut prefix) = (EntityId::for_node(0), Vec::new());
+        key::put_halves_begin(&mut prefix, hub, false, Some("T"));
+        let read = |replica: &Replica, max_loaded| {
+            let (mut reader, records) = (CacheReader::new(), false);
+            let list = reader.halves(replica, &prefix, Wanted { records, max_loaded });
+            (list, reader.loaded_keys)
+        };
+        (1..=10_000).for_each(|number| replica.add_follower(hub, number));
+        assert!(read(&replica, 1_024).0.is_none());
+        assert_eq!(read(&replica, 11_000).0.unwrap().0.len(), 10_000);
+
+        replica.add_follower(hub, 10_001);
+        let (list, loaded_keys) = read(&replica, 1_024);
+        let (halves, since) = list.unwrap();
+        assert_eq!((halves.len(), since), (10_001, Timestamp(10_001)));
+        assert!((1..halves.len()).all(|position| halves.get(position - 1) < halves.get(position)));
+        assert!((1..200).contains(&loaded_keys), "{loaded_keys}");
     }
 }

@@ -109,6 +109,15 @@ impl Observation {
             .collect()
     }
 
+    /// Returns the members that are silent, or that have state files without blocks.
+    pub fn unconverted_members(&self, catalogue: &Catalogue) -> Vec<MemberId> {
+        let is_unconverted = |member: &MemberId| {
+            let answer = self.members.get(member);
+            answer.is_none_or(|answer| answer.unconverted_files > 0)
+        };
+        catalogue.current_members().filter(is_unconverted).collect()
+    }
+
     /// Members whose disks are full, as they said. Read replicas are left out, because their disks must not end a backup.
     pub fn full_members(&self, catalogue: &Catalogue) -> BTreeSet<MemberId> {
         let full = self.members.iter().filter(|(_, answer)| answer.disk_full);

@@ -1,16 +1,22 @@
-//! Finishes an upgrade: all members write their fences, and then the level rises.
+//! Finishes an upgrade: all members write their fences, and then the level rises. The members then convert their files.
 
 use futures::future::join_all;
 use kotoba_proto::v1::WriteFenceRequest;
 use kotoba_state::ids::MemberId;
 use kotoba_state::meta::driver::{Upgrade, upgrade};
-use kotoba_state::meta::{Catalogue, Command};
+use kotoba_state::meta::{Catalogue, Command, LEVEL_OF_BLOCKS};
 use tracing::warn;
 
 use super::{Driver, Observation};
 
 impl Driver {
     pub(super) async fn drive_upgrade(&self, catalogue: &Catalogue, observation: &Observation) {
+        if catalogue.level >= LEVEL_OF_BLOCKS
+            && !catalogue.has_blocks
+            && observation.unconverted_members(catalogue).is_empty()
+        {
+            self.propose(Command::NoteBlocks).await;
+        }
         let Upgrade::Finishing { level, unfenced } = upgrade(catalogue, &observation.levels()) else {
             return;
         };

@@ -275,8 +275,7 @@ async fn part_of(context: &Context, part: RecordPart, subject: &Datum) -> Result
             node.decode(&record)?.labels.into_iter().map(Datum::from).collect()
         }
         (RecordPart::Cid, Some(entity)) => entity
-            .decode(&context.live_record(&entity).await?)?
-            .cid
+            .content_id(&context.live_record(&entity).await?)?
             .to_string()
             .into(),
         (RecordPart::Keys, _) => entries(context, subject)

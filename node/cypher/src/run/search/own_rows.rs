@@ -4,7 +4,6 @@ use std::collections::BTreeMap;
 
 use kotoba_graph::id::Slot;
 use kotoba_graph::key::index::Prefix;
-use kotoba_graph::record::cid_bytes;
 use kotoba_graph::schema::{Method, Rule};
 use kotoba_search::{Builder, Rows};
 
@@ -32,11 +31,11 @@ impl OwnRows {
         }
         context.work(records.len()).await;
         // These rows never meet stored ones, so a part of the content id can serve as their digest.
-        let digest_of = |record: &[u8]| cid_bytes(record).and_then(|cid| cid.first_chunk().copied());
-        let names = records
-            .iter()
-            .map(|(record, entity)| (entity.id(), digest_of(record).unwrap_or_default()));
-        let names = Vec::from_iter(names);
+        let mut names = Vec::with_capacity(records.len());
+        for (record, entity) in &records {
+            let digest = entity.content_id(record)?.digest().first_chunk().copied();
+            names.push((entity.id(), digest.unwrap_or_default()));
+        }
 
         let kept = lock(&context.searches)
             .own_rows

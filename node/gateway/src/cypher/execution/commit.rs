@@ -175,7 +175,7 @@ impl Attempt {
                 slot: None,
                 place: None,
                 schema_version: schema.version,
-                level: self.gateway.schemas.level(),
+                format: self.gateway.schemas.record_format(),
             },
         );
         let has_claims = !claims.is_empty();

@@ -11,7 +11,8 @@ use std::time::Duration;
 
 use kotoba_cypher::{Cell, Changes, Counters};
 use kotoba_graph::cell::properties_memory;
-use kotoba_graph::value::Value;
+use kotoba_graph::cell::{EdgeCell, NodeCell};
+use kotoba_graph::value::{Properties, Value};
 
 use super::{Attempt, Prepared, Progress, now};
 use crate::admission::{Grant, UNCOUNTED_BYTES};
@@ -152,7 +153,6 @@ impl Digest {
         self.0.finish()
     }
 
-    /// The content id of a node or an edge stands for its labels, its type, its ends and its properties.
     fn add(&mut self, cell: &Cell) {
         mem::discriminant(cell).hash(&mut self.0);
         match cell {
@@ -168,14 +168,35 @@ impl Digest {
                     self.add(cell);
                 }
             }
-            Cell::Node(node) => (node.id, node.cid).hash(&mut self.0),
-            Cell::Edge(edge) => (edge.id, edge.cid).hash(&mut self.0),
+            Cell::Node(node) => self.add_node(node),
+            Cell::Edge(edge) => self.add_edge(edge),
             Cell::Path(path) => {
-                (path.hops.len(), path.start.id, path.start.cid).hash(&mut self.0);
+                path.hops.len().hash(&mut self.0);
+                self.add_node(&path.start);
                 for (edge, node) in &path.hops {
-                    (edge.id, edge.cid, node.id, node.cid).hash(&mut self.0);
+                    self.add_edge(edge);
+                    self.add_node(node);
                 }
             }
+        }
+    }
+
+    fn add_node(&mut self, node: &NodeCell) {
+        (node.id, node.exists, &node.labels).hash(&mut self.0);
+        self.add_properties(&node.properties);
+    }
+
+    /// The type and the ends of an edge never change.
+    fn add_edge(&mut self, edge: &EdgeCell) {
+        (edge.id, edge.exists).hash(&mut self.0);
+        self.add_properties(&edge.properties);
+    }
+
+    fn add_properties(&mut self, properties: &Properties) {
+        properties.len().hash(&mut self.0);
+        for (key, value) in properties {
+            key.hash(&mut self.0);
+            self.add_value(value);
         }
     }
 

@@ -108,7 +108,7 @@ fn shortened(record: Bytes) -> Option<Bytes> {
     if record.len() <= MAX_RECORD_BYTES {
         return Some(Bytes::copy_from_slice(&record));
     }
-    let mut node = NodeRecord::decode(&record).ok()?;
+    let mut node = NodeRecord::decode(EntityId::for_node(0), &record).ok()?;
     for value in node.properties.values_mut() {
         match value {
             Value::String(text) => *text = text.chars().take(MAX_TEXT_CHARACTERS).collect(),

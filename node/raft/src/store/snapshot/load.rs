@@ -71,6 +71,10 @@ impl Loader {
         if self.total.is_some() {
             return Err(self.refused(&"a block follows the last one"));
         }
+        // The member may have reported by now that all its files are converted.
+        if self.loaded.file().is_outdated() {
+            return Err(self.refused(&"the format of state files has changed meanwhile"));
+        }
         let pairs = block.verified().and_then(|pairs| pairs.collect::<Result<Vec<_>, _>>());
         let pairs = pairs.map_err(|error| self.refused(&error))?;
         self.check_order(&pairs).map_err(|error| self.refused(&error))?;

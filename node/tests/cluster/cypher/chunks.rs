@@ -1,0 +1,135 @@
+//! Long lists are cached in chunks, and empty slots as bits. Readers beside a writer must still see exactly their snapshots.
+
+use std::collections::BTreeSet;
+use std::sync::{Arc, Mutex};
+
+use kotoba_harness::bolt::{Bolt, COMMIT};
+use kotoba_harness::cluster::Cluster;
+use kotoba_harness::comparison::query;
+use kotoba_harness::simulation::simulate;
+use tokio::task::spawn_blocking;
+
+const FANS: i64 = 1_200;
+const WRITES: usize = 25;
+/// Each write adds a follower and a rare node, or removes both.
+const READ: &str = "MATCH (hub:Hub {id: 0}) RETURN hub.version, COUNT { (hub)<-[:FOLLOWS]-() }, \
+    reduce(sum = 0, id IN [(hub)<-[:FOLLOWS]-(fan) | fan.id] | sum + id), COUNT { (:Rare) }, \
+    reduce(sum = 0, id IN COLLECT { MATCH (rare:Rare) RETURN rare.id } | sum + id)";
+
+/// The member that is returned has no replica.
+async fn cluster_with_hub() -> (Cluster, u64) {
+    let mut cluster = Cluster::of(3).await;
+    let without_replicas = cluster.add().await;
+    cluster.join(without_replicas, 1).await.unwrap();
+    cluster.ready().await;
+    let mut bolt = Bolt::connect(cluster.bolt(1));
+    // The constraints spread the nodes over all slots.
+    for label in ["Hub", "Fan", "Rare"] {
+        let constraint = format!("CREATE CONSTRAINT FOR (n:{label}) REQUIRE n.id IS UNIQUE");
+        assert_eq!(query(&mut bolt, &constraint), "");
+    }
+    let create = format!(
+        "CREATE (hub:Hub {{id: 0, version: 0}}) WITH hub UNWIND range(1, {FANS}) AS id CREATE (:Fan {{id: id}})-[:FOLLOWS]->(hub)"
+    );
+    assert_eq!(query(&mut bolt, &create), "");
+    (cluster, without_replicas)
+}
+
+fn write(id: i64, adds: bool) -> String {
+    let hub = "MATCH (hub:Hub {id: 0}) SET hub.version = hub.version + 1";
+    match adds {
+        true => format!("{hub} CREATE (:Fan {{id: {id}}})-[:FOLLOWS]->(hub), (:Rare {{id: {id}}})"),
+        false => {
+            format!("{hub} WITH hub MATCH (fan:Fan {{id: {id}}}), (rare:Rare {{id: {id}}}) DETACH DELETE fan, rare")
+        }
+    }
+}
+
+fn expected(version: usize, added: &BTreeSet<i64>) -> String {
+    let (count, sum) = (added.len() as i64, added.iter().sum::<i64>());
+    format!(
+        "{version}, {}, {}, {count}, {sum}",
+        FANS + count,
+        FANS * (FANS + 1) / 2 + sum
+    )
+}
+
+#[test]
+fn readers_beside_a_writer_see_a_state_that_was_current_while_they_read() {
+    simulate(async {
+        let (cluster, without_replicas) = cluster_with_hub().await;
+        let mut added = BTreeSet::new();
+        let (mut states, mut writes) = (vec![expected(0, &added)], Vec::new());
+        for version in 1..=WRITES {
+            let id = FANS + rand::random_range(1..=4);
+            let adds = added.insert(id) || !added.remove(&id);
+            writes.push(write(id, adds));
+            states.push(expected(version, &added));
+        }
+        let (states, acknowledged) = (Arc::new(states), Arc::new(Mutex::new(0)));
+        let mut old_snapshot = Bolt::connect(cluster.bolt(2));
+        old_snapshot.begin();
+        assert_eq!(old_snapshot.query(READ), states[0]);
+
+        let readers = [2, without_replicas].map(|member| {
+            let (mut bolt, states, acknowledged) = (
+                Bolt::connect(cluster.bolt(member)),
+                states.clone(),
+                acknowledged.clone(),
+            );
+            spawn_blocking(move || {
+                let mut first = 0;
+                while first < WRITES {
+                    first = *acknowledged.lock().unwrap();
+                    let answer = query(&mut bolt, READ);
+                    let last = WRITES.min(*acknowledged.lock().unwrap() + 1);
+                    assert!(
+                        states[first..=last].contains(&answer),
+                        "{answer} is none of {:?}",
+                        &states[first..=last]
+                    );
+                }
+            })
+        });
+        let mut writer = Bolt::connect(cluster.bolt(1));
+        for (version, write) in (1..).zip(writes) {
+            assert_eq!(query(&mut writer, &write), "");
+            *acknowledged.lock().unwrap() = version;
+            assert_eq!(query(&mut writer, READ), states[version]);
+        }
+        for reader in readers {
+            reader.await.unwrap();
+        }
+        assert_eq!(old_snapshot.query(READ), states[0]);
+    });
+}
+
+#[test]
+fn a_transaction_conflicts_with_a_write_to_a_cached_chunk_or_to_an_empty_slot() {
+    simulate(async {
+        let (cluster, without_replicas) = cluster_with_hub().await;
+        let mut writer = Bolt::connect(cluster.bolt(1));
+        for (member, id) in [(2, -1), (without_replicas, -2)] {
+            let mut reader = Bolt::connect(cluster.bolt(member));
+            for (read, write) in [
+                (
+                    "MATCH (:Hub {id: 0})<-[r:FOLLOWS]-() RETURN count(r)",
+                    format!("MATCH (hub:Hub {{id: 0}}) CREATE (:Fan {{id: {id}}})-[:FOLLOWS]->(hub)"),
+                ),
+                (
+                    "MATCH (rare:Rare) RETURN sum(rare.id)",
+                    format!("CREATE (:Rare {{id: {id}}})"),
+                ),
+            ] {
+                let before = query(&mut reader, read);
+                reader.begin();
+                assert_eq!(reader.query(read), before);
+                assert_eq!(reader.query("CREATE (:Note)"), "");
+                assert_eq!(query(&mut writer, &write), "");
+                let failure = reader.ask(COMMIT, &[]).unwrap_err();
+                assert!(failure.code.starts_with("Neo.TransientError."), "{failure:?}");
+                assert_ne!(query(&mut reader, read), before);
+            }
+        }
+    });
+}

@@ -4,6 +4,7 @@
 # It is ready after some ten seconds, when HOME_DIR/logs/neo4j.log says "Started".
 # NEO4J_VERSION=2026.08.1 runs that release instead, without APOC, which Maven lacks for it. It needs Java 21 or later, from JAVA_HOME or /usr/lib/jvm, and a HOME_DIR of its own.
 # Its default language is then Cypher 25; NEO4J_LANGUAGE=CYPHER_5 at the first start gives what an upgraded installation has.
+# Arguments after HEAP are given to neo4j-admin, which then runs instead of the server.
 # The first call installs the jars by Maven (Java 17) into ~/.cache/kotoba. Neo4j is GPL-3.0: it is run, never linked, shipped or copied from.
 set -euo pipefail
 home=$1 ip=$2 heap=${3:-1g}
@@ -53,6 +54,11 @@ dbms.security.procedures.unrestricted=apoc.*
 dbms.usage_report.enabled=false
 $(printf '%s\n' "${settings[@]:-}")
 CONF
+program=("org.neo4j.server.$main" --home-dir="$home" --config-dir="$home/conf")
+if [[ $# -gt 3 ]]; then
+  export NEO4J_HOME=$home NEO4J_CONF=$home/conf
+  program=(org.neo4j.cli.AdminTool "${@:4}")
+fi
 exec "$java" "-Xms$heap" "-Xmx$heap" -XX:+UseSerialGC \
   --add-opens=java.base/java.nio=ALL-UNNAMED --add-opens=java.base/java.io=ALL-UNNAMED --add-opens=java.base/sun.nio.ch=ALL-UNNAMED \
-  -cp "$cache/lib/*:$cache/plugins/*" "org.neo4j.server.$main" --home-dir="$home" --config-dir="$home/conf"
+  -cp "$cache/lib/*:$cache/plugins/*" "${program[@]}"

@@ -24,3 +24,14 @@ pub async fn start(script: &Path, folder: &Path) -> Result<Process> {
     }
     Ok(process)
 }
+
+/// Stops Neo4j in order, so that it writes its store files. Its log is removed, because [`start`] searches it.
+pub async fn stop(process: &mut Process) -> Result<()> {
+    process.terminate()?;
+    let deadline = Instant::now() + STARTS_WITHIN;
+    while !process.has_ended()? {
+        ensure!(Instant::now() < deadline, "Neo4j has not stopped");
+        tokio::time::sleep(Duration::from_millis(100)).await;
+    }
+    Ok(std::fs::remove_file(process.folder().join("logs/neo4j.log"))?)
+}

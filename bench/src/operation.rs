@@ -1,6 +1,7 @@
 //! What is measured, in words that hold for every peer.
 
 use clap::ValueEnum;
+use rand::distr::{Alphanumeric, SampleString};
 use serde::Serialize;
 
 /// Length of the value of every record.
@@ -12,9 +13,9 @@ pub const LOADED: u64 = 10_000;
 /// Of what is there, what changes have in common: few, so that they are in each other's way.
 pub const SHARED: usize = 100;
 
-/// The same text for every record of a length.
+/// The text is random, so that compression favours no database.
 pub fn value(bytes: usize) -> String {
-    "v".repeat(bytes)
+    Alphanumeric.sample_string(&mut rand::rng(), bytes)
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, ValueEnum, Serialize)]

@@ -18,6 +18,10 @@ pub enum Part {
     Writes,
     /// Cypher reads and the estimated capacity of a cluster that grows from three members to five and to nine
     Members,
+    /// The estimated capacity of five members with five copies, and of three members with two read replicas
+    Copies,
+    /// The time and disk space of a first and an ordinary load, and reads with a small cache, compared with Neo4j
+    FirstLoad,
     /// The statements of `workload` on a graph that is larger than the cache, and a scan on six members
     Large,
     /// Vector and full-text search, compared with Neo4j
@@ -68,10 +72,12 @@ pub enum Part {
 
 impl Part {
     /// The page has its sections in this order.
-    pub const ALL: [Part; 26] = [
+    pub const ALL: [Part; 28] = [
         Part::Workload,
         Part::Writes,
         Part::Members,
+        Part::Copies,
+        Part::FirstLoad,
         Part::Large,
         Part::Search,
         Part::Cypher,
@@ -121,6 +127,8 @@ impl Part {
             Part::Workload => workload::measure(settings).await,
             Part::Writes => workload::writes::measure(settings).await,
             Part::Members => workload::members::measure(settings).await,
+            Part::Copies => workload::copies::measure(settings).await,
+            Part::FirstLoad => workload::first_load::measure(settings).await,
             Part::Large => workload::large::measure(settings).await,
             Part::Search => search::measure(settings).await,
             Part::Writers => writers::measure(settings).await,

@@ -44,6 +44,11 @@ impl Bolt {
     const RECORD: u8 = 0x71;
 
     pub async fn connect(address: &str) -> Result<Self> {
+        Bolt::connect_at_level(address, None).await
+    }
+
+    /// Only KotobaDB has consistency levels.
+    pub async fn connect_at_level(address: &str, level: Option<&str>) -> Result<Self> {
         let version = Version(5, 0);
         let mut bolt = Bolt(dial(address).await?, Packer::new(version.dialect()));
         bolt.0
@@ -54,8 +59,12 @@ impl Bolt {
             "the member speaks another Bolt"
         );
         let hello = [("user_agent", "kotoba-bench"), ("scheme", "none")];
-        let hello = hello.map(|(key, value)| (key.to_owned(), Value::from(value)));
-        bolt.exchange(&[(Self::HELLO, vec![Value::Map(hello.into())])]).await?;
+        let mut hello = BTreeMap::from(hello.map(|(key, value)| (key.to_owned(), Value::from(value))));
+        if let Some(level) = level {
+            let routing = [("consistency".to_owned(), level.into())];
+            hello.insert("routing".to_owned(), Value::Map(routing.into()));
+        }
+        bolt.exchange(&[(Self::HELLO, vec![Value::Map(hello)])]).await?;
         Ok(bolt)
     }
 

@@ -64,6 +64,21 @@ impl Members {
         self.wait_until_leaders_rest().await.map(drop)
     }
 
+    /// Adds a read replica with a Bolt port, and waits until it has copied the graph.
+    pub async fn add_read_replica(&mut self, delay: Duration) -> Result<()> {
+        let [bolt] = free_ports()?;
+        let ports = Ports {
+            bolt: Some(bolt),
+            ..Ports::free(delay)?
+        };
+        let peers = self.ports.clone();
+        self.flags.push("--read-replica".to_owned());
+        let started = self.start_one(ports, &peers);
+        self.flags.pop();
+        started?;
+        self.wait_until_well().await
+    }
+
     /// Moves replicas to where they belong, until none is left to be moved.
     pub async fn balance(&self) -> Result<()> {
         self.kotoba(&["rebalance", "--wait"]).await.map(drop)

@@ -8,12 +8,11 @@ The LDBC data set is left out if LDBC_FOLDER does not exist.
 
 import subprocess
 import sys
-import tomllib
 from pathlib import Path
 
 from bolt import Connection
+from schema import create_schema
 
-STATEMENTS = Path(__file__).parents[2] / "workload/statements.toml"
 LDBC_KINDS = ["post", "person", "forum", "tag", "tagclass", "place", "organisation"]
 LDBC_INTEGERS = {"id", "creationDate", "birthday", "length", "joinDate", "classYear", "workFrom"}
 CONVERSIONS = {"": "", "int": "toInteger", "float": "toFloat"}
@@ -86,9 +85,7 @@ def load_ldbc(database: Connection, folder: Path) -> None:
 
 def main(ldbc: str, folder: str, address: str, *kotoba: str) -> None:
     database = Connection(address)
-    for command in tomllib.loads(STATEMENTS.read_text())["schema"]:
-        database.run(command)
-    database.run("CALL db.awaitIndexes()")
+    create_schema(database)
     if Path(ldbc).exists():
         load_ldbc(database, Path(ldbc, "data"))
     database.run(GRID)

@@ -19,7 +19,7 @@ from pathlib import Path
 from typing import Any
 
 from bolt import Connection, Rows
-from load import STATEMENTS
+from schema import STATEMENTS
 
 LDBC_STATEMENTS = Path(__file__).parents[3] / "node/tests/process/conformance/ldbc.cypher"
 # Neo4j reaches its speed only after its code has been compiled.

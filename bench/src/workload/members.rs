@@ -20,10 +20,10 @@ use crate::table::Table;
 const TITLE: &str = "By the number of members";
 const DELAY: Duration = Duration::from_millis(1);
 /// The graph is so many times smaller than that of the comparison with Neo4j, because six clusters load it.
-const SMALLER: f64 = 5.0;
+pub(super) const SMALLER: f64 = 5.0;
 /// The generator needs enough users to find typical ones.
-const LEAST_SCALE: f64 = 0.05;
-const RELATIVE: &str = "capacity, relative to three members";
+pub(super) const LEAST_SCALE: f64 = 0.05;
+pub(super) const RELATIVE: &str = "capacity, relative to three members";
 const CACHED: &str = "five members, ratio";
 const UNCACHED: &str = "five members without the cache, ratio";
 const MEAN: &str = "**geometric mean**";
@@ -45,7 +45,7 @@ const CONSTRAINTS_OF_IMPORTS: [&str; 2] = [
     "CREATE CONSTRAINT IF NOT EXISTS FOR (n:City) REQUIRE n.id IS UNIQUE",
 ];
 /// These read everything that the short reads may need.
-const WARM_UP: [&str; 2] = [
+pub(super) const WARM_UP: [&str; 2] = [
     "MATCH (a:User) WITH a.id AS id MATCH (u:User {id: id})-[k:FRIEND]-() RETURN count(DISTINCT k.since)",
     "MATCH (u:User)-[:WROTE]->(s) RETURN count(DISTINCT s.created)",
 ];

@@ -77,9 +77,16 @@ impl Mix {
     }
 
     pub async fn connect(addresses: &[String], load: Load) -> Result<Arc<Self>> {
+        Mix::connect_at_level(addresses, load, None).await
+    }
+
+    pub async fn connect_at_level(addresses: &[String], load: Load, level: Option<&str>) -> Result<Arc<Self>> {
         let mut connections = Vec::new();
         for address in addresses.iter().cycle().take(load.clients.into()) {
-            connections.push((address.clone(), Mutex::new(Bolt::connect(address).await?)));
+            connections.push((
+                address.clone(),
+                Mutex::new(Bolt::connect_at_level(address, level).await?),
+            ));
         }
         let count = "MATCH (:User) RETURN count(*)";
         let users = connections[0].1.get_mut().statement(count, "user", 0.into()).await?;

@@ -1,5 +1,7 @@
 //! The statements of `bench/workload` and the LDBC reads on Neo4j, on one member and on three.
 
+pub mod copies;
+pub mod first_load;
 pub mod large;
 pub mod members;
 mod mix;

@@ -20,7 +20,7 @@ use crate::report::Report;
 use crate::settings::Settings;
 use crate::table::Table;
 
-const TITLE: &str = "A first load, disk space and a small cache";
+const TITLE: &str = "The first load and a small cache";
 const NEO4J: &str = "Neo4j, `neo4j-admin database import`";
 const FIRST: &str = "one member, `kotoba load --initial`";
 const ORDINARY: &str = "one member, `kotoba load`";
@@ -65,7 +65,7 @@ pub async fn measure(settings: &Settings) -> Result<Report> {
     let (starved, _) = load_member(settings, vec![format!("--state-cache-mib={setting_mib}")], &initial).await?;
     let timings = time_reads(&files, &[&neo4j, &usual, &starved.bolt_address(0)?]).await?;
 
-    let about = "Each database loads the graph of the section Cypher beside Neo4j from the same files, and then builds its \
+    let about = "Each database loads a graph like that of the section Cypher beside Neo4j from CSV, and then builds its \
                  indexes. Disk space is that of the state files or the store files, without logs, once it no longer changes. A \
                  restart lasts from the request to stop until the database serves again.";
     let about_reads = format!(

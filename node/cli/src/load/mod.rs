@@ -74,7 +74,7 @@ Examples:
   kotoba load --nodes people.csv=Person --relationships knows.csv=KNOWS
   kotoba load --nodes people.csv=Person --dry-run      lists the rows that cannot be loaded
   kotoba load --nodes header.csv,part-*.csv.gz=Person
-  kotoba load import/ --initial                        fills a new cluster several times as fast
+  kotoba load import/ --initial                        fills a new cluster without transactions
   kotoba load import/                                  loads all CSV and TSV files in the folder
   kotoba load --relationships likes.csv=LIKES --existing Person.personId
   kotoba load --mapping ldbc-mini.toml data/ -o json")]
@@ -96,7 +96,7 @@ pub struct LoadArgs {
     dir: Option<PathBuf>,
     #[command(flatten)]
     dialect: Dialect,
-    /// Fill a cluster that was never written, without transactions. This is several times as fast, but it needs the role
+    /// Fill a cluster that was never written, without transactions. This is faster, but it needs the role
     /// backup or admin, and the cluster serves no other client until the load ends
     #[arg(long, conflicts_with_all = ["existing", "batch", "concurrency", "not_resumable", "resend_in_doubt"])]
     initial: bool,

@@ -283,11 +283,15 @@ pub(crate) fn by_partition(pairs: &[u8], partition_count: u32) -> Result<Vec<(u1
             .filter(|pair| slot_of(pair.key) < SLOTS)
             .ok_or("a pair cannot be read")?;
         let slot = slot_of(pair.key);
-        let mut piece = pieces
-            .pop_if(|(first, _)| partition(*first) == partition(slot))
-            .unwrap_or((slot, Vec::new()));
-        pair.put(&mut piece.1);
-        pieces.push(piece);
+        match pieces.last_mut() {
+            Some((first, piece)) if *first == slot || partition(*first) == partition(slot) => pair.put(piece),
+            _ => {
+                // A block usually has one piece.
+                let mut piece = Vec::with_capacity(if pieces.is_empty() { pairs.len() } else { 0 });
+                pair.put(&mut piece);
+                pieces.push((slot, piece));
+            }
+        }
     }
     Ok(pieces)
 }

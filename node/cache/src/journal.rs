@@ -79,6 +79,14 @@ impl Journal {
         }
     }
 
+    /// Does the same for a step that may write any key.
+    pub fn note_all_written(&self, step: Step) {
+        *lock(&self.keys) = Keys {
+            lost_through: step,
+            ..Keys::default()
+        };
+    }
+
     /// The step must be published.
     pub fn at(self: &Arc<Self>, step: Step) -> JournalView {
         JournalView {

@@ -261,6 +261,13 @@ impl NodeCache {
         }
     }
 
+    /// Does the same for a step that may write any key.
+    pub fn note_all_written(&self, step: Step) {
+        let mut table = write(&self.table);
+        table.written.fill(step);
+        self.release(table.entries.drain().map(|entry| entry.bytes()).sum());
+    }
+
     fn remove(&self, table: &mut Table, hash: u64, scope: Scope, subject: &[u8]) {
         if let Ok(found) = table.entries.find_entry(hash, |entry| entry.is_of(scope, subject)) {
             self.release(found.remove().0.bytes());
@@ -366,6 +373,17 @@ mod tests {
         cache.note_written(b"key", 10);
         assert!(!cache.put(Scope::Key, b"key", extract(1), 9, Admit::ByEvicting));
         assert_eq!(cache.get(Scope::Key, b"key", 10), None);
+        assert_eq!(budget.used_bytes(), 0);
+    }
+
+    #[test]
+    fn a_write_of_any_keys_empties_the_cache_and_refuses_earlier_extracts() {
+        let budget = NodeCacheBudget::new(1 << 20);
+        let cache = NodeCache::new(&budget, 0);
+        assert!(put(&cache, 1, Admit::ByEvicting));
+        cache.note_all_written(1);
+        assert!(!put(&cache, 2, Admit::ByEvicting));
+        assert_eq!(cache.get(Scope::Key, &1_u32.to_be_bytes(), 1), None);
         assert_eq!(budget.used_bytes(), 0);
     }
 

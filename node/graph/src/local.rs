@@ -2,7 +2,7 @@
 //!
 //! Members send these forms to each other from format level 3 on. They are never stored.
 
-use std::ops::Range;
+use std::ops::{Range, RangeInclusive};
 use std::sync::Arc;
 
 use crate::id::{EntityId, Slot};
@@ -19,6 +19,9 @@ pub const PREFETCHED_NODES: usize = 256;
 /// Prefetching fewer nodes gains nothing.
 pub const MIN_PREFETCHED_NODES: usize = 32;
 
+/// A long list is divided into so many chunks by the first byte of its far ends. The top bit of an id is zero.
+pub const CHUNKS: u8 = 128;
+
 /// The graph at one snapshot, as far as it can be read without waiting.
 ///
 /// A method returns none if it has no answer: the data is on another member, a transaction is writing it, a version is newer than
@@ -28,6 +31,9 @@ pub trait LocalGraph: Send {
     fn node(&mut self, id: EntityId) -> Option<Arc<[u8]>>;
 
     fn halves(&mut self, list: HalvesOf, wanted: Wanted) -> Option<Halves>;
+
+    /// Returns a long list without records in ascending stretches, so that a write hides only the stretch that it touches.
+    fn stretches(&mut self, list: HalvesOf) -> Option<Vec<Stretch>>;
 
     /// Does the same as [`LocalGraph::node`], but does not read a state file.
     fn cached_node(&mut self, id: EntityId) -> Result<Option<Arc<[u8]>>, NeedsLoad>;
@@ -90,6 +96,30 @@ pub struct Ids(pub Arc<[u8]>);
 /// The far ends and the ids of some edges in ascending order, and possibly their records.
 #[derive(Clone, Debug)]
 pub struct Halves(pub Arc<[u8]>);
+
+/// Consecutive chunks of a long list.
+#[derive(Debug)]
+pub struct Stretch {
+    pub chunks: RangeInclusive<u8>,
+    /// This is none if the chunks need an ordinary read.
+    pub halves: Option<Halves>,
+}
+
+impl Stretch {
+    /// Joins the neighbours among all chunks of a list that are both known or both unknown.
+    pub fn all_of(chunks: &[Option<Halves>]) -> Vec<Stretch> {
+        let mut next = 0;
+        let runs = chunks.chunk_by(|one, other| one.is_some() == other.is_some());
+        Vec::from_iter(runs.map(|run| {
+            let first = next;
+            next += run.len() as u8;
+            Stretch {
+                chunks: first..=next - 1,
+                halves: Option::<Vec<_>>::from_iter(run.iter().cloned()).and_then(|known| Halves::join(&known)),
+            }
+        }))
+    }
+}
 
 fn id_at(bytes: &[u8], at: usize) -> EntityId {
     let number = bytes[at..].first_chunk().map(|id| u64::from_be_bytes(*id));

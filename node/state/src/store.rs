@@ -153,6 +153,11 @@ pub trait Read {
 pub trait Write: Read {
     fn put(&mut self, key: &[u8], value: &[u8]) -> Result<(), StoreError>;
     fn delete(&mut self, key: &[u8]) -> Result<(), StoreError>;
+
+    /// Puts many pairs. This is fastest if their keys are new and ascending, and it may drop all extracts of the store.
+    fn put_all(&mut self, pairs: &[(&[u8], Bytes)]) -> Result<(), StoreError> {
+        pairs.iter().try_for_each(|(key, value)| self.put(key, value))
+    }
 }
 
 /// A store in memory, for tests and models.

@@ -15,7 +15,7 @@ pub const INDEXES: [&str; 2] = [
 ];
 
 /// A node's position is its property `i`.
-#[derive(Default)]
+#[derive(Clone, Default)]
 pub struct Graph {
     /// None where it was deleted.
     labels: Vec<Option<&'static str>>,
@@ -137,6 +137,12 @@ impl Graph {
             rows.push(nulls.chain(row.clone()).collect());
         }
         rows
+    }
+
+    /// Returns a statement that does the same.
+    pub fn delete_relationships(&mut self) -> String {
+        self.edges.clear();
+        "MATCH ()-[r]->() DELETE r".to_owned()
     }
 
     /// Changes the graph; gives a statement that does the same.

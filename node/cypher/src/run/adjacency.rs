@@ -8,7 +8,7 @@ use std::ops::Range;
 
 use kotoba_graph::id::EntityId;
 use kotoba_graph::key;
-use kotoba_graph::local::{Halves, HalvesOf, MIN_PREFETCHED_NODES, Wanted};
+use kotoba_graph::local::{Halves, HalvesOf, MIN_PREFETCHED_NODES, Stretch, Wanted};
 use kotoba_graph::read::{self, Read};
 use smallvec::SmallVec;
 
@@ -186,6 +186,7 @@ impl Adjacency {
                 edge_type,
             },
             None if self.may_await(section) => Edges::Awaited(Some(edge_type)),
+            None if to.is_none() && self.add_stretches(section, side, name, edge_type) => return,
             None => Edges::Paged(Box::new(Pages {
                 unread: Some(keys_in(range_of(self.node, side.is_out, Some(name), to))),
                 edge_type: to.is_none().then_some(edge_type),
@@ -193,6 +194,31 @@ impl Adjacency {
             })),
         };
         self.add(side, edges);
+    }
+
+    /// Adds a long list of which some chunks are being written. Returns false if the list is not cached in chunks.
+    #[cold]
+    fn add_stretches(&mut self, section: &mut Section, side: Side, name: &str, edge_type: TypeNumber) -> bool {
+        let Some(stretches) = section.stretches(list_of(self.node, side.is_out, name)) else {
+            return false;
+        };
+        for Stretch { chunks, halves } in stretches {
+            let edges = match halves {
+                Some(halves) => Edges::Cached {
+                    rest: 0..halves.len(),
+                    halves,
+                    edge_type,
+                },
+                None => Edges::Paged(Box::new(Pages {
+                    unread: Some(keys_in(
+                        range_of(self.node, side.is_out, Some(name), None).in_chunks(chunks),
+                    )),
+                    ..Pages::default()
+                })),
+            };
+            self.add(side, edges);
+        }
+        true
     }
 
     fn add_all_types(&mut self, context: &Context, section: &mut Section, side: Side) {

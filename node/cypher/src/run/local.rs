@@ -9,7 +9,7 @@ use std::sync::{Arc, MutexGuard};
 
 use kotoba_graph::id::{EntityId, Slot};
 use kotoba_graph::key;
-use kotoba_graph::local::{Halves, HalvesOf, Ids, LocalGraph, NeedsLoad, Wanted};
+use kotoba_graph::local::{CHUNKS, Halves, HalvesOf, Ids, LocalGraph, NeedsLoad, Stretch, Wanted};
 use kotoba_graph::read::Read;
 
 use super::context::{Context, lock};
@@ -208,6 +208,15 @@ impl Section<'_> {
     #[inline]
     pub fn halves(&mut self, list: HalvesOf, wanted: Wanted) -> Option<Halves> {
         self.read(list.node.slot(), |graph| graph.halves(list, wanted))
+    }
+
+    /// The caller lists the part that it uses.
+    pub fn stretches(&mut self, list: HalvesOf) -> Option<Vec<Stretch>> {
+        let stretches = self.graph()?.stretches(list)?;
+        self.units += usize::from(CHUNKS);
+        self.reads += 1;
+        self.count_loads();
+        Some(stretches)
     }
 
     /// The caller lists the part that it uses.

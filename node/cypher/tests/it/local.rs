@@ -5,7 +5,7 @@ use std::sync::Arc;
 
 use kotoba_graph::id::{EntityId, Slot};
 use kotoba_graph::key;
-use kotoba_graph::local::{Halves, HalvesOf, Ids, LocalGraph, NeedsLoad, Wanted};
+use kotoba_graph::local::{CHUNKS, Halves, HalvesOf, Ids, LocalGraph, NeedsLoad, Stretch, Wanted};
 use kotoba_graph::read::{Pair, edge_of_half};
 
 /// Scans find only so many slots here.
@@ -81,6 +81,27 @@ impl LocalGraph for Local {
             .with_prefix(&prefix)
             .filter(|pairs| pairs.len() <= wanted.max_loaded)?;
         Halves::pack(&prefix, &pairs, wanted.records)
+    }
+
+    /// Only the lists of every second node have chunks.
+    fn stretches(&mut self, list: HalvesOf) -> Option<Vec<Stretch>> {
+        (self.locality == Locality::Mixed && list.node.sequence().is_multiple_of(2)).then_some(())?;
+        let prefix = begin(list.node, list.is_out, Some(list.edge_type));
+        let chunks = (0..CHUNKS).map(|number| {
+            let subject = [&prefix[..], &[number]].concat();
+            let has_keys = self
+                .pairs
+                .range(subject.clone()..key::end_of(&subject))
+                .next()
+                .is_some();
+            let pairs = if has_keys {
+                self.with_prefix(&subject)?
+            } else {
+                Vec::new()
+            };
+            Halves::pack(&prefix, &pairs, false)
+        });
+        Some(Stretch::all_of(&Vec::from_iter(chunks)))
     }
 
     fn edge_types(&mut self, node: EntityId, is_out: bool) -> Option<Vec<String>> {

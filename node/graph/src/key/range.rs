@@ -1,5 +1,7 @@
 //! Ranges of keys: of one node, and of the same kind of key in every slot.
 
+use std::ops::RangeInclusive;
+
 use serde::{Deserialize, Serialize};
 
 use super::{HEAD_BYTES, Kind, bytes, prefix};
@@ -17,6 +19,14 @@ impl Range {
     pub fn leading_to(mut self, far_end: EntityId) -> Range {
         self.from.extend(far_end.number().to_be_bytes());
         all_with(self.from)
+    }
+
+    /// Narrows a node's halves of one type to some [chunks](crate::local::CHUNKS).
+    pub fn in_chunks(self, chunks: RangeInclusive<u8>) -> Range {
+        Range {
+            to: [&self.from[..], &[chunks.end() + 1]].concat(),
+            from: [&self.from[..], &[*chunks.start()]].concat(),
+        }
     }
 }
 

@@ -213,6 +213,14 @@ impl Layers {
         self.recent.put(self.step, key, change, below);
     }
 
+    /// Empties the caches, which is cheaper than telling them of each key.
+    pub fn put_all(&self, pairs: &[(&[u8], Bytes)]) {
+        self.cache.note_all_written(self.step);
+        self.search_cache.note_all_written(self.step);
+        self.journal.note_all_written(self.step);
+        self.recent.put_all(self.step, pairs);
+    }
+
     /// For the writer of this step: what it has written there already is not kept, and what it writes there later ends it.
     pub fn keep_extract_of_step_before(&self, scope: Scope, subject: &[u8], extract: Extract, admit: Admit) -> bool {
         self.cache.put(scope, subject, extract, self.step - 1, admit)

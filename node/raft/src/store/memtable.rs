@@ -28,6 +28,8 @@ const LAST_CHUNK: usize = 256;
 
 /// Keys that are looked at under the lock at once, for what no reader sees any more.
 const FORGOTTEN_AT_ONCE: usize = 256;
+/// Appending keys to a group rebuilds it. That pays only if the group has at most so many times their number.
+const MAX_REBUILT_PER_APPENDED: usize = 8;
 
 /// A new value; none where the key is deleted.
 pub type Change = Option<Bytes>;
@@ -222,6 +224,42 @@ impl Memtable {
             table.superseded.push_back((step, Key::from_slice(key)));
         }
         self.bytes.store(bytes, Ordering::Relaxed);
+    }
+
+    /// Does the same for many pairs. Ascending keys at the end of their group need no search.
+    pub fn put_all(&self, step: Step, pairs: &[(&[u8], Bytes)]) {
+        for run in pairs.chunk_by(|(one, _), (next, _)| Group::of(one) == Group::of(next) && one < next) {
+            if !self.append(step, run) {
+                for (key, value) in run {
+                    self.put(step, key, Some(value.clone()), Below::Unknown);
+                }
+            }
+        }
+    }
+
+    /// Adds ascending pairs of one group. Returns false, and changes nothing, if they have to be put one by one.
+    fn append(&self, step: Step, run: &[(&[u8], Bytes)]) -> bool {
+        let first = run[0].0;
+        let mut table = write(&self.table);
+        let group = table.groups.0.entry(Group::of(first)).or_default();
+        let overlaps = group.last_key_value().is_some_and(|(last, _)| last.as_slice() >= first);
+        if overlaps || group.len() > MAX_REBUILT_PER_APPENDED * run.len() {
+            return false;
+        }
+        let mut bytes = self.bytes();
+        let added = run.iter().map(|(key, value)| {
+            let newest = Made {
+                step,
+                change: Some(value.clone()),
+                before: None,
+            };
+            bytes += key.len() + bytes_of(&newest.change);
+            let below = Below::Unknown;
+            (Key::from_slice(key), Changes { newest, below })
+        });
+        group.append(&mut BTreeMap::from_iter(added));
+        self.bytes.store(bytes, Ordering::Relaxed);
+        true
     }
 
     /// Drops what no reader sees at a pinned step or from `published` on, and deletions of what is not below: what lived for
@@ -449,6 +487,27 @@ mod tests {
     }
 
     proptest! {
+        #[test]
+        fn putting_all_equals_putting_each(batches in prop::collection::vec((prop::collection::vec(key(), 0..20), any::<bool>()), 0..6)) {
+            let (at_once, one_by_one) = (Memtable::default(), Memtable::default());
+            for (step, (mut keys, is_sorted)) in (1..).zip(batches) {
+                if is_sorted {
+                    keys.sort();
+                }
+                let values = (0..).map(|number| Bytes::from(vec![step as u8, number]));
+                let pairs = Vec::from_iter(keys.iter().map(Vec::as_slice).zip(values));
+                at_once.put_all(step, &pairs);
+                for (key, value) in pairs {
+                    one_by_one.put(step, key, Some(value), Below::Unknown);
+                }
+            }
+            prop_assert_eq!(at_once.bytes(), one_by_one.bytes());
+            for step in 0..6 {
+                let all = |table: &Memtable| Vec::from_iter(table.scan(step, &[], Bound::Unbounded).into_iter().flatten());
+                prop_assert_eq!(all(&at_once), all(&one_by_one));
+            }
+        }
+
         #[test]
         fn groups_keep_the_order_of_keys(edits in prop::collection::vec((key(), any::<bool>()), 0..60), a in key(), b in key()) {
             let (table, mut expected) = (Memtable::default(), BTreeSet::new());

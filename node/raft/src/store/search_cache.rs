@@ -118,10 +118,19 @@ impl SearchCache {
         if key.get(2) != Some(&SEARCH_KIND) {
             return;
         }
-        let unwritten = || (0..SLOTS).map(|_| AtomicU64::new(0)).collect();
-        if let Some(mark) = self.written.get_or_init(unwritten).get(usize::from(slot_of(key))) {
+        if let Some(mark) = self.marks().get(usize::from(slot_of(key))) {
             mark.store(step, Relaxed);
         }
+    }
+
+    /// Does the same for a step that may write any key.
+    pub fn note_all_written(&self, step: Step) {
+        self.marks().iter().for_each(|mark| mark.store(step, Relaxed));
+    }
+
+    fn marks(&self) -> &[AtomicU64] {
+        self.written
+            .get_or_init(|| (0..SLOTS).map(|_| AtomicU64::new(0)).collect())
     }
 
     fn index(&self, part: IndexPart, now: Instant) -> Arc<Mutex<CachedIndex>> {

@@ -65,14 +65,25 @@ impl Read for Transaction {
     }
 }
 
+fn check_size(key: &[u8], value: &[u8]) -> Result<(), StoreError> {
+    let bytes = key.len() + value.len();
+    if bytes > MAX_PAIR_BYTES {
+        return Err(StoreError::new(format!(
+            "a pair of {bytes} bytes is above the limit of {MAX_PAIR_BYTES}: no snapshot could carry it"
+        )));
+    }
+    Ok(())
+}
+
 impl Write for Transaction {
+    fn put_all(&mut self, pairs: &[(&[u8], Bytes)]) -> Result<(), StoreError> {
+        pairs.iter().try_for_each(|(key, value)| check_size(key, value))?;
+        self.layers.put_all(pairs);
+        Ok(())
+    }
+
     fn put(&mut self, key: &[u8], value: &[u8]) -> Result<(), StoreError> {
-        let bytes = key.len() + value.len();
-        if bytes > MAX_PAIR_BYTES {
-            return Err(StoreError::new(format!(
-                "a pair of {bytes} bytes is above the limit of {MAX_PAIR_BYTES}: no snapshot could carry it"
-            )));
-        }
+        check_size(key, value)?;
         self.change(key, Some(Bytes::copy_from_slice(value)));
         Ok(())
     }

@@ -192,11 +192,22 @@ fn hash(key: &[u8], version: &Version) -> Option<StateDigest> {
 }
 
 fn hash_of_pair(pair: &LivePair) -> StateDigest {
-    let mut hasher = blake3::Hasher::new();
+    /// Most pairs fit, and hashing them in one call is faster.
+    const SHORT_BYTES: usize = 256;
     // The length keeps (key, value) pairs apart that are equal when joined.
-    hasher.update(&(pair.key.len() as u64).to_le_bytes());
-    hasher.update(pair.key);
-    hasher.update(&pair.commit_ts.0.to_le_bytes());
-    hasher.update(pair.value);
-    StateDigest::from_bytes(*hasher.finalize().as_bytes())
+    let (length, commit_ts) = ((pair.key.len() as u64).to_le_bytes(), pair.commit_ts.0.to_le_bytes());
+    let parts = [&length, pair.key, &commit_ts, pair.value];
+    if parts.iter().map(|part| part.len()).sum::<usize>() <= SHORT_BYTES {
+        let (mut joined, mut end) = ([0; SHORT_BYTES], 0);
+        for part in parts {
+            joined[end..end + part.len()].copy_from_slice(part);
+            end += part.len();
+        }
+        return StateDigest::from_bytes(blake3::hash(&joined[..end]).into());
+    }
+    let mut hasher = blake3::Hasher::new();
+    for part in parts {
+        hasher.update(part);
+    }
+    StateDigest::from_bytes(hasher.finalize().into())
 }

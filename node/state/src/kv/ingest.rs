@@ -6,7 +6,7 @@ use super::floors::raise;
 use super::keys::{self, Scalar};
 use super::live::LivePair;
 use super::span::after;
-use super::versions::{Version, newest, write_one};
+use super::versions::{Version, newest, write_first, write_one};
 use crate::ids::Timestamp;
 use crate::store::{Read, StoreError, Write};
 
@@ -17,9 +17,12 @@ pub(super) fn ingest(store: &mut dyn Write, pairs: &[u8]) -> Result<(), StoreErr
     }
     let mut digest = StateDigest::load(store)?;
     let pairs = Result::<Vec<_>, _>::from_iter(LivePair::all_in(pairs))?;
-    let are_all_new = are_all_new(store, &pairs)?;
+    if are_all_new(store, &pairs)? {
+        write_first(store, &mut digest, &pairs)?;
+        return digest.save(store);
+    }
     for LivePair { key, commit_ts, value } in pairs {
-        if are_all_new || store.get(&keys::version(key, commit_ts))?.is_none() {
+        if store.get(&keys::version(key, commit_ts))?.is_none() {
             // No transaction has this id.
             let (txn, op) = (TxnId::default(), Op::Put(value.to_vec()));
             write_one(store, &mut digest, key, None, &Version { commit_ts, txn, op })?;

@@ -46,9 +46,16 @@ pub(super) fn scalar(which: Scalar) -> Vec<u8> {
 }
 
 pub(super) fn version(key: &[u8], commit_ts: Timestamp) -> Vec<u8> {
-    let mut bytes = version_start(key);
-    put_newest_first(&mut bytes, commit_ts);
+    let mut bytes = Vec::with_capacity(key.len() + 12);
+    put_version(&mut bytes, key, commit_ts);
     bytes
+}
+
+/// Appends the same bytes to a buffer.
+pub(super) fn put_version(bytes: &mut Vec<u8>, key: &[u8], commit_ts: Timestamp) {
+    bytes.push(VERSION);
+    put_key(bytes, key);
+    put_newest_first(bytes, commit_ts);
 }
 
 /// All versions of a key at or below a timestamp, newest first.

@@ -2,8 +2,6 @@
 //!
 //! They travel and are stored side by side, each as postcard: key, commit timestamp, value. Backups hold this form, so it is frozen.
 
-use serde_bytes::Bytes;
-
 use super::command::Key;
 use super::intents::MetIntent;
 use super::merged::Merged;
@@ -41,8 +39,11 @@ pub struct LivePage {
 
 impl<'a> LivePair<'a> {
     pub fn put(&self, pairs: &mut Vec<u8>) {
-        let fields = (Bytes::new(self.key), self.commit_ts, Bytes::new(self.value));
-        *pairs = postcard::to_extend(&fields, std::mem::take(pairs)).expect("a vector takes every byte");
+        put_number(pairs, self.key.len() as u64);
+        pairs.extend_from_slice(self.key);
+        put_number(pairs, self.commit_ts.0);
+        put_number(pairs, self.value.len() as u64);
+        pairs.extend_from_slice(self.value);
     }
 
     /// Ends behind the first error.
@@ -58,6 +59,16 @@ impl<'a> LivePair<'a> {
             }))
         })
     }
+}
+
+/// Appends a number in LEB128, as postcard does.
+#[inline]
+fn put_number(bytes: &mut Vec<u8>, mut number: u64) {
+    while number >= 0x80 {
+        bytes.push(number as u8 | 0x80);
+        number >>= 7;
+    }
+    bytes.push(number as u8);
 }
 
 /// Reads `from <= key < to` at a snapshot, and takes the pairs that `is_wanted` agrees to. It looks at about `max_bytes`, wanted or
@@ -92,4 +103,28 @@ pub fn live_at(
         }
     }
     Ok(page)
+}
+
+#[cfg(test)]
+mod tests {
+    use proptest::collection::vec;
+    use proptest::prelude::*;
+    use serde_bytes::Bytes;
+
+    use super::*;
+
+    proptest! {
+        #[test]
+        fn a_pair_is_written_as_postcard_writes_it(
+            key in vec(any::<u8>(), 0..200),
+            value in vec(any::<u8>(), 0..200),
+            number: u64,
+            shift in 0..64,
+        ) {
+            let (commit_ts, mut bytes) = (Timestamp(number >> shift), Vec::new());
+            LivePair { key: &key, commit_ts, value: &value }.put(&mut bytes);
+            let fields = (Bytes::new(&key), commit_ts, Bytes::new(&value));
+            prop_assert_eq!(bytes, postcard::to_allocvec(&fields).unwrap());
+        }
+    }
 }

@@ -8,6 +8,7 @@ use super::changes::Recording;
 use super::command::{Key, Op, TxnId};
 use super::digest::StateDigest;
 use super::keys::{self, Bounds};
+use super::live::LivePair;
 use crate::ids::Timestamp;
 use crate::store::{Read, StoreError, Write};
 
@@ -231,6 +232,37 @@ pub(super) fn write_one(
         store.put(&keys::garbage(version.commit_ts, key), &[])?;
     }
     store.put(&keys::version(key, version.commit_ts), &version.bytes())
+}
+
+/// Writes the first versions of some keys. They belong to no transaction.
+pub(super) fn write_first(
+    store: &mut dyn Write,
+    digest: &mut StateDigest,
+    pairs: &[LivePair],
+) -> Result<(), StoreError> {
+    let header = Version {
+        commit_ts: Timestamp(0),
+        txn: TxnId::default(),
+        op: Op::Put(Vec::new()),
+    }
+    .bytes();
+    let mut places = Vec::new();
+    // The values share one allocation.
+    let mut values = Vec::with_capacity(pairs.iter().map(|pair| header.len() + pair.value.len()).sum());
+    let mut ranges = Vec::with_capacity(pairs.len());
+    for pair in pairs {
+        digest.add_pair(pair);
+        let (place, value) = (places.len(), values.len());
+        keys::put_version(&mut places, pair.key, pair.commit_ts);
+        values.extend_from_slice(&header);
+        values.extend_from_slice(pair.value);
+        ranges.push((place..places.len(), value..values.len()));
+    }
+    let values = Bytes::from(values);
+    let versions = ranges
+        .into_iter()
+        .map(|(place, value)| (&places[place], values.slice(value)));
+    store.put_all(&Vec::from_iter(versions))
 }
 
 #[cfg(test)]

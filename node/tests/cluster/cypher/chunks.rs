@@ -3,25 +3,34 @@
 use std::collections::BTreeSet;
 use std::sync::{Arc, Mutex};
 
+use kotoba_conformance::naive::{Graph, INDEXES, random_pair};
 use kotoba_harness::bolt::{Bolt, COMMIT};
 use kotoba_harness::cluster::Cluster;
 use kotoba_harness::comparison::query;
 use kotoba_harness::simulation::simulate;
+use rand::SeedableRng;
+use rand::rngs::StdRng;
 use tokio::task::spawn_blocking;
 
 const FANS: i64 = 1_200;
 const WRITES: usize = 25;
+const RANDOM_CHANGES: usize = 60;
 /// Each write adds a follower and a rare node, or removes both.
 const READ: &str = "MATCH (hub:Hub {id: 0}) RETURN hub.version, COUNT { (hub)<-[:FOLLOWS]-() }, \
     reduce(sum = 0, id IN [(hub)<-[:FOLLOWS]-(fan) | fan.id] | sum + id), COUNT { (:Rare) }, \
     reduce(sum = 0, id IN COLLECT { MATCH (rare:Rare) RETURN rare.id } | sum + id)";
 
 /// The member that is returned has no replica.
-async fn cluster_with_hub() -> (Cluster, u64) {
+async fn four_members() -> (Cluster, u64) {
     let mut cluster = Cluster::of(3).await;
     let without_replicas = cluster.add().await;
     cluster.join(without_replicas, 1).await.unwrap();
     cluster.ready().await;
+    (cluster, without_replicas)
+}
+
+async fn cluster_with_hub() -> (Cluster, u64) {
+    let (cluster, without_replicas) = four_members().await;
     let mut bolt = Bolt::connect(cluster.bolt(1));
     // The constraints spread the nodes over all slots.
     for label in ["Hub", "Fan", "Rare"] {
@@ -130,6 +139,74 @@ fn a_transaction_conflicts_with_a_write_to_a_cached_chunk_or_to_an_empty_slot() 
                 assert!(failure.code.starts_with("Neo.TransientError."), "{failure:?}");
                 assert_ne!(query(&mut reader, read), before);
             }
+        }
+    });
+}
+
+/// Returns changes that keep the first three nodes, and the graph before and after each.
+fn random_changes(first: Graph, random: &mut StdRng) -> (Vec<String>, Vec<Graph>) {
+    let (mut changes, mut states) = (Vec::new(), vec![first]);
+    while changes.len() < RANDOM_CHANGES {
+        let mut graph = states[changes.len()].clone();
+        // The naive evaluator is slow on dense graphs.
+        let change = match changes.len() % 10 {
+            9 => graph.delete_relationships(),
+            _ => graph.change(random),
+        };
+        let names_first_node = (0..3).any(|node| change.starts_with(&format!("MATCH (a {{i: {node}}})")));
+        if !(names_first_node && change.contains("DETACH")) {
+            changes.push(change);
+            states.push(graph);
+        }
+    }
+    (changes, states)
+}
+
+#[test]
+fn random_statements_on_chunked_lists_beside_a_writer_give_what_nested_loops_give() {
+    simulate(async {
+        let (cluster, without_replicas) = four_members().await;
+        let (mut random, mut graph) = (StdRng::seed_from_u64(rand::random()), Graph::default());
+        let mut writer = Bolt::connect(cluster.bolt(1));
+        let first_nodes = [(); 3].map(|()| graph.change(&mut random));
+        for statement in INDEXES.into_iter().chain(first_nodes.iter().map(String::as_str)) {
+            assert_eq!(query(&mut writer, statement), "");
+        }
+
+        // A list that was once long stays cached in chunks.
+        let mut readers = [2, without_replicas].map(|member| Bolt::connect(cluster.bolt(member)));
+        let pad = format!("MATCH (n) UNWIND range(1, {FANS}) AS number CREATE (n)-[:T]->(n)");
+        assert_eq!(query(&mut writer, &pad), "");
+        for reader in &mut readers {
+            let degrees = "MATCH (n) RETURN sum(COUNT { (n)-[:T]->() } + COUNT { (n)<-[:T]-() })";
+            assert_eq!(query(reader, degrees), (6 * FANS).to_string());
+        }
+        assert_eq!(query(&mut writer, &graph.delete_relationships()), "");
+
+        let (changes, states) = random_changes(graph, &mut random);
+        let (states, acknowledged) = (Arc::new(states), Arc::new(Mutex::new(0)));
+        let readers = readers.map(|mut bolt| {
+            let (states, acknowledged) = (states.clone(), acknowledged.clone());
+            spawn_blocking(move || {
+                let mut first = 0;
+                while first < RANDOM_CHANGES {
+                    let seed = rand::random();
+                    let pair_on = |graph| random_pair(graph, &mut StdRng::seed_from_u64(seed));
+                    first = *acknowledged.lock().unwrap();
+                    let (text, _) = pair_on(&states[first]);
+                    let answer = query(&mut bolt, &text);
+                    let last = RANDOM_CHANGES.min(*acknowledged.lock().unwrap() + 1);
+                    let is_expected = states[first..=last].iter().any(|graph| pair_on(graph).1 == answer);
+                    assert!(is_expected, "after {first} to {last} changes, {text} gives {answer}");
+                }
+            })
+        });
+        for (number, change) in (1..).zip(changes) {
+            assert_eq!(query(&mut writer, &change), "");
+            *acknowledged.lock().unwrap() = number;
+        }
+        for reader in readers {
+            reader.await.unwrap();
         }
     });
 }

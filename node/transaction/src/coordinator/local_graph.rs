@@ -8,7 +8,7 @@ use std::sync::Arc;
 
 use kotoba_graph::id::{EntityId, SLOTS, Slot};
 use kotoba_graph::key;
-use kotoba_graph::local::{Halves, HalvesOf, Ids, LocalGraph, NeedsLoad, Wanted};
+use kotoba_graph::local::{CHUNKS, Halves, HalvesOf, Ids, LocalGraph, NeedsLoad, Stretch, Wanted};
 use kotoba_state::ids::{PartitionId, Timestamp};
 use kotoba_state::kv::slot_of;
 use kotoba_state::store::{Read as View, Scope};
@@ -21,7 +21,7 @@ use super::{Coordinator, Fetched, LocalViews, ReadFrom};
 use crate::disk_reads::has_read_disk;
 use crate::participant::Horizon;
 use crate::view::CompleteView;
-use crate::view::cached::CacheReader;
+use crate::view::cached::{CacheReader, HALVES_TO_COMPLETE};
 use crate::view::fetch::Kind;
 
 /// A long statement opens its replicas again after each pause. It may evict cached entries only in its first turns.
@@ -212,6 +212,25 @@ impl LocalGraph for LocalReplicas {
         let halves = self.read(&prefix, kind, |reader, view| reader.halves(view, &prefix, wanted));
         self.prefix = prefix;
         halves
+    }
+
+    fn stretches(&mut self, list: HalvesOf) -> Option<Vec<Stretch>> {
+        let mut subject = Vec::new();
+        key::put_halves_begin(&mut subject, list.node, list.is_out, Some(list.edge_type));
+        let position = self.position_of(slot_of(&subject));
+        // Chunks are not fetched from other members.
+        matches!(&self.sources[position].1, Source::Replica(view) if view.has_chunks(&subject)).then_some(())?;
+        let last_loaded_key = self.reader.loaded_keys + HALVES_TO_COMPLETE;
+        let chunks = (0..CHUNKS).map(|number| {
+            subject.push(number);
+            let max_loaded = last_loaded_key.saturating_sub(self.reader.loaded_keys);
+            let records = false;
+            let kind = Kind::Halves { records, max_loaded };
+            let chunk = self.read(&subject, kind, |reader, view| reader.chunk(view, &subject, max_loaded));
+            subject.pop();
+            chunk
+        });
+        Some(Stretch::all_of(&Vec::from_iter(chunks)))
     }
 
     fn prefetch_nodes(&mut self, nodes: &[EntityId]) {

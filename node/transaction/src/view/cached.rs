@@ -5,7 +5,7 @@
 use std::sync::Arc;
 
 use kotoba_graph::key::{self, HEAD_BYTES};
-use kotoba_graph::local::{Halves, Ids, Wanted};
+use kotoba_graph::local::{CHUNKS, Halves, Ids, Wanted};
 use kotoba_graph::read::edge_of_half;
 use kotoba_graph::sound;
 use kotoba_state::ids::Timestamp;
@@ -26,10 +26,8 @@ const MAX_LIST_BYTES: usize = 32 << 20;
 const MAX_RECORD_BYTES: usize = 64 << 10;
 /// A longer list is also cached in chunks, by the first byte of the far ends. A write then drops the list, but only one chunk.
 const MAX_UNCHUNKED_HALVES: usize = 1_024;
-/// The top bit of an id is zero.
-const CHUNKS: u8 = 128;
 /// Every reader loads so many halves if that completes a list whose other chunks are cached.
-const HALVES_TO_COMPLETE: usize = 8_192;
+pub const HALVES_TO_COMPLETE: usize = 8_192;
 /// A seek costs about as much as reading so many keys in order.
 const KEYS_PER_SEEK: usize = 6;
 
@@ -64,6 +62,12 @@ fn exceeded_length(extract: &Extract) -> Option<usize> {
 
 pub fn is_long_list(bytes: &[u8]) -> bool {
     bytes.len() == size_of::<u32>()
+}
+
+/// Returns whether a list is cached in chunks, and is not known to lack too many of them.
+pub fn has_chunks(view: &dyn View, prefix: &[u8]) -> bool {
+    let whole = || view.extract(Scope::WithoutLastTwoIds, prefix);
+    view.extract(Scope::Key, prefix).is_some() && whole().is_none_or(|whole| !is_long_list(&whole.bytes))
 }
 
 pub fn is_worth_caching(scope: Scope, bytes: &[u8]) -> bool {
@@ -198,24 +202,40 @@ impl CacheReader {
 
     fn join_chunks(&mut self, view: &dyn View, prefix: &[u8], mut halves_left: usize) -> Option<Loaded> {
         let (mut chunks, mut since) = (Vec::with_capacity(CHUNKS.into()), Timestamp(0));
+        let mut subject = [prefix, &[0]].concat();
         for number in 0..CHUNKS {
-            let subject = [prefix, &[number]].concat();
-            let chunk = match view.extract(Scope::Chunk, &subject) {
-                Some(chunk) => chunk,
-                None => {
-                    let page = self.load_range(view, &subject, limits_of_list(halves_left), true)?;
-                    if page.resume.is_some() {
-                        return Some(Loaded::TooLong(since.max(page.since)));
-                    }
-                    halves_left = halves_left.saturating_sub(page.pairs.len());
-                    let halves = Halves::pack(prefix, &page.pairs, false)?;
-                    self.keep(view, Scope::Chunk, &subject, halves.0, page.since)
+            subject[prefix.len()] = number;
+            match self.load_chunk(view, &subject, &mut halves_left)? {
+                Loaded::Whole(chunk, own_since) => {
+                    since = since.max(own_since);
+                    chunks.push(chunk);
                 }
-            };
-            since = since.max(chunk.since);
-            chunks.push(Halves(chunk.bytes));
+                Loaded::TooLong(own_since) => return Some(Loaded::TooLong(since.max(own_since))),
+            }
         }
         Some(Loaded::Whole(Halves::join(&chunks)?, since))
+    }
+
+    /// Returns one chunk of a long list. The subject is the prefix of the list and the number of the chunk.
+    pub fn chunk(&mut self, view: &dyn View, subject: &[u8], mut max_loaded: usize) -> Option<(Halves, Timestamp)> {
+        match self.load_chunk(view, subject, &mut max_loaded)? {
+            Loaded::Whole(halves, since) => Some((halves, since)),
+            Loaded::TooLong(_) => None,
+        }
+    }
+
+    fn load_chunk(&mut self, view: &dyn View, subject: &[u8], halves_left: &mut usize) -> Option<Loaded> {
+        if let Some(chunk) = view.extract(Scope::Chunk, subject) {
+            return Some(Loaded::Whole(Halves(chunk.bytes), chunk.since));
+        }
+        let page = self.load_range(view, subject, limits_of_list(*halves_left), true)?;
+        if page.resume.is_some() {
+            return Some(Loaded::TooLong(page.since));
+        }
+        *halves_left = halves_left.saturating_sub(page.pairs.len());
+        let halves = Halves::pack(&subject[..subject.len() - 1], &page.pairs, false)?;
+        self.keep(view, Scope::Chunk, subject, halves.0.clone(), page.since);
+        Some(Loaded::Whole(halves, page.since))
     }
 
     fn load_halves(&mut self, view: &dyn View, prefix: &[u8], wanted: Wanted) -> Option<Loaded> {

@@ -39,6 +39,11 @@ impl CompleteView {
         (!self.latched.overlaps_prefix(prefix)).then_some(self.view.as_ref() as &dyn View)
     }
 
+    /// Returns whether a list may be read chunk by chunk. This says nothing about its keys, so latches do not matter.
+    pub fn has_chunks(&self, prefix: &[u8]) -> bool {
+        cached::has_chunks(self.view.as_ref(), prefix)
+    }
+
     /// Makes later reads of these subjects faster.
     pub fn prefetch(&self, scope: Scope, subjects: &[u8], subject_bytes: usize) {
         self.view.prefetch_extracts(scope, subjects, subject_bytes);

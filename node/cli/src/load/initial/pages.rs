@@ -39,7 +39,7 @@ impl Pages {
 
     /// Returns whole slots that fill a page, or a part of a large slot.
     fn read_run(&mut self) -> io::Result<Vec<u8>> {
-        let mut run = Vec::new();
+        let mut run = Vec::with_capacity(2 * PAGE_BYTES);
         while self.slot <= self.last_slot
             && run.len() < self.max_run_bytes
             && (self.chunk > 0 || run.len() < PAGE_BYTES)
@@ -57,19 +57,28 @@ impl Pages {
 
     fn sort_run(&mut self) -> io::Result<()> {
         let run = self.read_run()?;
-        let mut pairs = Result::<Vec<_>, _>::from_iter(LivePair::all_in(&run)).map_err(io::Error::other)?;
-        pairs.sort_unstable_by_key(|pair| pair.key);
+        let with_beginnings = LivePair::all_in(&run).map(|pair| pair.map(|pair| (beginning_of(pair.key), pair)));
+        let mut pairs = Result::<Vec<_>, _>::from_iter(with_beginnings).map_err(io::Error::other)?;
+        pairs.sort_unstable_by_key(|(beginning, pair)| (*beginning, pair.key));
         let page_bytes = run.len().div_ceil((run.len() / PAGE_BYTES).max(1));
-        for pair in pairs {
-            let mut page = self
-                .ready
-                .pop_back_if(|page| page.len() < page_bytes)
-                .unwrap_or_default();
-            pair.put(&mut page);
+        let mut pairs = pairs.into_iter().peekable();
+        while pairs.peek().is_some() {
+            let mut page = Vec::with_capacity(page_bytes + page_bytes / 16);
+            while let Some((_, pair)) = pairs.next_if(|_| page.len() < page_bytes) {
+                pair.put(&mut page);
+            }
             self.ready.push_back(page);
         }
         Ok(())
     }
+}
+
+/// Returns a number that orders keys by their first bytes. It decides most comparisons without reading the keys.
+fn beginning_of(key: &[u8]) -> u128 {
+    let mut bytes = [0; size_of::<u128>()];
+    let length = key.len().min(bytes.len());
+    bytes[..length].copy_from_slice(&key[..length]);
+    u128::from_be_bytes(bytes)
 }
 
 impl Iterator for Pages {

@@ -195,7 +195,7 @@ impl Builder {
 
 impl OpenBlock {
     fn push(&mut self, key: &[u8], value: &[u8]) {
-        let prefix = common_length(self.last_key.iter(), key.iter());
+        let prefix = common_prefix(&self.last_key, key);
         let suffix = common_length(self.last_key.iter().rev(), key[prefix..].iter().rev());
         let value_prefix = common_length(self.last_value.iter(), value.iter());
         let (own_key, own_value) = (&key[prefix..key.len() - suffix], &value[value_prefix..]);
@@ -219,6 +219,14 @@ impl OpenBlock {
         stored.extend(checksum(&self.last_key, &stored));
         (self.last_key, stored)
     }
+}
+
+/// Compares eight bytes at a time, since neighbouring keys share long prefixes.
+#[inline]
+fn common_prefix(one: &[u8], other: &[u8]) -> usize {
+    let words = one.as_chunks::<8>().0.iter().zip(other.as_chunks::<8>().0);
+    let equal = 8 * words.take_while(|(one, other)| one == other).count();
+    equal + common_length(one[equal..].iter(), other[equal..].iter())
 }
 
 #[inline]

@@ -20,6 +20,7 @@ mod load;
 mod machine;
 mod measure;
 mod members;
+mod memory_limit;
 mod neighbours;
 mod neo4j;
 mod open;

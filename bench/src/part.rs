@@ -22,6 +22,8 @@ pub enum Part {
     Copies,
     /// The time and disk space of a first and an ordinary load, and reads with a small cache, compared with Neo4j
     FirstLoad,
+    /// A graph that outgrows a member with 4 GiB, compared with Neo4j; its files stay in the data directory
+    BeyondMemory,
     /// The statements of `workload` on a graph that is larger than the cache, and a scan on six members
     Large,
     /// Vector and full-text search, compared with Neo4j
@@ -72,12 +74,13 @@ pub enum Part {
 
 impl Part {
     /// The page has its sections in this order.
-    pub const ALL: [Part; 28] = [
+    pub const ALL: [Part; 29] = [
         Part::Workload,
         Part::Writes,
         Part::Members,
         Part::Copies,
         Part::FirstLoad,
+        Part::BeyondMemory,
         Part::Large,
         Part::Search,
         Part::Cypher,
@@ -129,6 +132,7 @@ impl Part {
             Part::Members => workload::members::measure(settings).await,
             Part::Copies => workload::copies::measure(settings).await,
             Part::FirstLoad => workload::first_load::measure(settings).await,
+            Part::BeyondMemory => workload::beyond_memory::measure(settings).await,
             Part::Large => workload::large::measure(settings).await,
             Part::Search => search::measure(settings).await,
             Part::Writers => writers::measure(settings).await,

@@ -53,6 +53,7 @@ pub struct Sizes {
     pub load: u64,
     pub bulk_nodes: u64,
     pub workload_percent: u64,
+    pub beyond_memory_percent: u64,
     pub search_rows: u64,
 }
 
@@ -91,6 +92,9 @@ pub struct SizeArgs {
     /// Workload: size of the graph, in percent of 200,000 nodes and 2 million relationships [default: 100, quick 5]
     #[arg(long, value_parser = clap::value_parser!(u64).range(5..=10_000))]
     workload_percent: Option<u64>,
+    /// Beyond memory: size of the graph in the same unit [default: 2500, quick 5]
+    #[arg(long, value_parser = clap::value_parser!(u64).range(5..=10_000))]
+    beyond_memory_percent: Option<u64>,
     /// Search: rows of each index; the largest one has ten times as many [default: 100000, quick 5000]
     #[arg(long, value_parser = clap::value_parser!(u64).range(2_000..=10_000_000))]
     search_rows: Option<u64>,
@@ -109,6 +113,7 @@ impl SizeArgs {
             load,
             bulk_nodes,
             workload_percent,
+            beyond_memory_percent,
             search_rows,
         } = if self.quick { Sizes::QUICK } else { Sizes::WHOLE };
         Sizes {
@@ -122,6 +127,7 @@ impl SizeArgs {
             load: self.load_rows.unwrap_or(load),
             bulk_nodes: self.bulk_nodes.unwrap_or(bulk_nodes),
             workload_percent: self.workload_percent.unwrap_or(workload_percent),
+            beyond_memory_percent: self.beyond_memory_percent.unwrap_or(beyond_memory_percent),
             search_rows: self.search_rows.unwrap_or(search_rows),
         }
     }
@@ -139,6 +145,7 @@ impl Sizes {
         load: 10_000_000,
         bulk_nodes: 3_000_000,
         workload_percent: 100,
+        beyond_memory_percent: 2_500,
         search_rows: 100_000,
     };
 
@@ -153,6 +160,7 @@ impl Sizes {
         load: 200_000,
         bulk_nodes: 300_000,
         workload_percent: 5,
+        beyond_memory_percent: 5,
         search_rows: 5_000,
     };
 }

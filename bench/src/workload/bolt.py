@@ -62,7 +62,7 @@ def message(tag: int, *fields: Any) -> bytes:
 class Connection:
     def __init__(self, address: str) -> None:
         host, port = address.split(":")
-        self.socket = socket.create_connection((host, int(port)), timeout=600)
+        self.socket = socket.create_connection((host, int(port)), timeout=3600)
         self.socket.setsockopt(socket.IPPROTO_TCP, socket.TCP_NODELAY, 1)
         self.input = self.socket.makefile("rb")
         self.socket.sendall(bytes.fromhex("6060b017 00000005") + bytes(12))

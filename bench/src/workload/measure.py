@@ -138,6 +138,7 @@ def main() -> None:
     parser.add_argument("--only", default="", help="a regular expression for CLASS.NAME")
     parser.add_argument("--warm-up-ms", type=float, default=WARM_UP_MS)
     parser.add_argument("--beside-writer", action="store_true", help="update users on all databases but the first")
+    parser.add_argument("--new-parameters", action="store_true", help="give each round other parameters")
     arguments = parser.parse_args()
     bindings = [json.loads(line) for line in (arguments.csv_folder / "bindings.jsonl").read_text().splitlines()]
     databases = [Connection(address) for address in arguments.addresses]
@@ -155,7 +156,8 @@ def main() -> None:
                 warm_up(statement, databases[0], arguments.warm_up_ms)
             warm_up_rounds = 0 if is_large else 8 if changes_graph else 1
             for number in range(warm_up_rounds + (1 if is_large else arguments.rounds)):
-                times = one_round(statement, databases, number * statement.runs if changes_graph else 0)
+                first_binding = number * statement.runs if changes_graph or arguments.new_parameters else 0
+                times = one_round(statement, databases, first_binding)
                 if number >= warm_up_rounds:
                     print(json.dumps([statement.group, statement.name, statement.runs, times]), flush=True)
 

@@ -1,8 +1,10 @@
 //! The statements of `bench/workload` and the LDBC reads on Neo4j, on one member and on three.
 
+pub mod beyond_memory;
 pub mod copies;
 pub mod first_load;
 pub mod large;
+mod loaders;
 pub mod members;
 mod mix;
 pub mod stored;

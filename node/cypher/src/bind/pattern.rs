@@ -14,6 +14,9 @@ use crate::plan::{
 };
 use crate::syntax::tree::{self, EdgePattern, Element, ExprKind, Labels, Logic, Pattern, Quantifier};
 
+/// A quantified pattern with at most so many repetitions is cheap enough to be searched without all its conditions.
+const SHORT_REPETITION: usize = 4;
+
 /// The columns of one pattern.
 pub(super) struct Placed {
     pub name: Option<Column>,
@@ -64,20 +67,37 @@ impl<'a> Binder<'a> {
                 .flat_map(|placed| &placed.nodes)
                 .filter(|node| seen.insert(**node)),
         );
+        let elements = patterns
+            .iter()
+            .zip(&placed)
+            .flat_map(|(pattern, placed)| pattern.nodes().zip(&placed.nodes));
+        let has_repetition = patterns
+            .iter()
+            .flat_map(|pattern| &pattern.hops)
+            .any(|(edge, _)| edge.repeated.is_some());
+        let narrowed = elements.filter(|(node, _)| has_repetition && is_narrowed(node, filter));
+        let narrowed = Vec::from_iter(narrowed.map(|(_, column)| *column));
         for (pattern, placed) in patterns.iter().zip(&placed) {
             if pattern.selector.is_some() && (patterns.len() > 1 || pattern.shortest.is_some()) {
                 let message =
                     "a pattern with SHORTEST or ANY must be the only one in its MATCH, and cannot use shortestPath()";
                 return Err(Error::syntax(pattern.start.at.0, "InvalidClauseComposition", message));
             }
-            self.add_pattern(pattern, placed, &mut graph)?;
+            self.add_pattern(pattern, placed, &narrowed, &mut graph)?;
         }
         self.add_conjuncts(filter, &mut graph)?;
         self.spend(nodes * graph.conditions.len(), at)?;
         Ok((graph, placed))
     }
 
-    fn add_pattern(&mut self, pattern: &'a Pattern, placed: &Placed, graph: &mut QueryGraph) -> Result<()> {
+    /// The `narrowed` nodes have conditions by which an index may find them.
+    fn add_pattern(
+        &mut self,
+        pattern: &'a Pattern,
+        placed: &Placed,
+        narrowed: &[Column],
+        graph: &mut QueryGraph,
+    ) -> Result<()> {
         for (node, column) in pattern.nodes().zip(&placed.nodes) {
             self.node_conditions(node, *column, graph)?;
         }
@@ -90,6 +110,8 @@ impl<'a> Binder<'a> {
                 // The planner can bind these nodes before it searches the repetitions.
                 let early = match pattern.selector {
                     Some(_) => vec![placed.nodes[0], placed.nodes[pattern.hops.len()]],
+                    // Finding another node first would take a scan. Only a long search is worth that.
+                    None if edge.length.is_some_and(|length| length.max <= SHORT_REPETITION) => narrowed.to_vec(),
                     None => graph.nodes.clone(),
                 };
                 self.hoist_conditions(&mut repeated, link.column, &early, graph);
@@ -252,6 +274,7 @@ impl<'a> Binder<'a> {
             each: None,
             shortest: None,
             repeated: None,
+            clause: 0,
         };
         if edge.length.is_none() {
             graph.conditions.extend(has_type(column));
@@ -307,6 +330,31 @@ impl<'a> Binder<'a> {
             graph.conditions.extend(self.predicate(filter)?.into_conjuncts());
         }
         Ok(())
+    }
+}
+
+/// Returns whether a node has conditions in its pattern, or whether the `WHERE` compares one of its properties or its id.
+fn is_narrowed(node: &Element, filter: Option<&tree::Expr>) -> bool {
+    let is_compared = node
+        .name
+        .as_ref()
+        .zip(filter)
+        .is_some_and(|(name, filter)| compares(filter, &name.text));
+    node.properties.is_some() || node.filter.is_some() || is_compared
+}
+
+fn compares(condition: &tree::Expr, variable: &str) -> bool {
+    let is_variable = |expr: &tree::Expr| matches!(&*expr.kind, ExprKind::Variable(name) if name == variable);
+    let is_key = |expr: &tree::Expr| match &*expr.kind {
+        ExprKind::Property(subject, _) => is_variable(subject),
+        ExprKind::Call { arguments, .. } => arguments.iter().any(is_variable),
+        _ => false,
+    };
+    match &*condition.kind {
+        ExprKind::Logic(Logic::And, operands) => operands.iter().any(|operand| compares(operand, variable)),
+        ExprKind::Compare(first, rest) => is_key(first) || rest.iter().any(|(_, operand)| is_key(operand)),
+        ExprKind::Test(_, subject, _) => is_key(subject),
+        _ => false,
     }
 }
 

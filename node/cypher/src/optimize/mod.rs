@@ -6,6 +6,7 @@
 mod access;
 mod conditions;
 mod cost;
+mod duplicates;
 mod matching;
 mod ordering;
 mod predicates;

@@ -176,7 +176,7 @@ pub enum Source {
     Hop(Hop),
     /// One row whose edge column holds the number of the hop's edges, or no row if there are none.
     Degree(Hop),
-    /// Each end of the hop's trails once. The edge column holds the length of the shortest trail.
+    /// Each end of the hop's trails once. The edge column holds the length of the shortest trail, if the least length is at most 1.
     DistinctEnds(Hop),
     Paths(Box<PathSearch>),
 

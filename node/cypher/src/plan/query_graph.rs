@@ -13,6 +13,8 @@ pub struct QueryGraph {
     pub paths: Vec<NamedPath>,
     pub conditions: Vec<Expr>,
     pub selection: Option<Selection>,
+    /// The number of later `MATCH` clauses that were merged into it.
+    pub merged_clauses: usize,
 }
 
 /// An edge of a pattern, a trail of edges, or a quantified path pattern.
@@ -30,6 +32,8 @@ pub struct Link {
     pub shortest: Option<Shortest>,
     /// If this is set, the length counts repetitions of this pattern.
     pub repeated: Option<Box<Repeated>>,
+    /// The position of its `MATCH` among those that were merged. Links of different clauses may use the same edge.
+    pub clause: usize,
 }
 
 /// The inside of a quantified path pattern.
@@ -72,7 +76,7 @@ impl Link {
 
     /// Returns whether a search has to keep the edges of two links apart. A shortest path may use those of any other link.
     pub fn must_avoid_edges_of(&self, other: &Link) -> bool {
-        if self.shortest.is_some() || other.shortest.is_some() {
+        if self.shortest.is_some() || other.shortest.is_some() || self.clause != other.clause {
             return false;
         }
         self.types.is_empty()

@@ -1,7 +1,7 @@
 //! Orders the steps of one connected part of a pattern by dynamic programming.
 //!
 //! A state is a set of bound variables and followed links. The search extends all states by one step at a time, and keeps the
-//! cheapest way to each.
+//! cheapest way to each. A state has one estimate of its rows, so that no way to it can win by promising fewer.
 
 use std::collections::BTreeMap;
 use std::rc::Rc;
@@ -14,9 +14,11 @@ use crate::optimize::cost::{Edges, Estimate, HopShape};
 use crate::plan::{Column, Link, Operator};
 
 /// A larger part of a pattern is ordered greedily.
-const MAX_LINKS: usize = 10;
+const MAX_LINKS: usize = 32;
 /// Only so many of the cheapest states are extended. A chain or a cycle of ten links has fewer.
 const MAX_STATES: usize = 64;
+/// The search for a longer pattern extends fewer states, so that it ends within the effort that is left.
+const MAX_LINKS_FOR_ALL_STATES: usize = 10;
 /// The search for the edges between two nodes starts at the later one only if that has fewer edges by this factor.
 /// The earlier one's list is probably in the processor's cache.
 const DEGREE_ADVANTAGE: f64 = 4.0;
@@ -50,6 +52,12 @@ impl<'a> MatchPlanner<'a, '_> {
         };
         let mut open = vec![first.map_or_else(|| start.clone(), |first| self.extended(&start, first))];
         let mut best: Option<Order> = None;
+        let max_states = match component.links.len() {
+            ..=MAX_LINKS_FOR_ALL_STATES => MAX_STATES,
+            links => (self.optimizer.effort_left / (2 * links * links)).clamp(1, MAX_STATES),
+        };
+        // This has the least cost and the rows of each state. Ways to one state can have different numbers of steps.
+        let mut known = BTreeMap::<Progress, (f64, f64)>::new();
         while !open.is_empty() {
             let mut next = BTreeMap::<Progress, Order>::new();
             for order in open {
@@ -71,18 +79,23 @@ impl<'a> MatchPlanner<'a, '_> {
                     continue;
                 }
                 for step in steps {
-                    let longer = self.extended(&order, step);
-                    if next
-                        .get(&longer.progress)
-                        .is_none_or(|known| longer.estimate.cost < known.estimate.cost)
-                    {
-                        next.insert(longer.progress.clone(), longer);
+                    let mut longer = self.extended(&order, step);
+                    let Estimate { cost, rows, .. } = &mut longer.estimate;
+                    if let Some((least_cost, known_rows)) = known.get(&longer.progress) {
+                        if *least_cost <= *cost {
+                            continue;
+                        }
+                        if !next.contains_key(&longer.progress) {
+                            *rows = *known_rows;
+                        }
                     }
+                    known.insert(longer.progress.clone(), (*cost, *rows));
+                    next.insert(longer.progress.clone(), longer);
                 }
             }
             open = Vec::from_iter(next.into_values());
             open.sort_by(|one, other| one.estimate.cost.total_cmp(&other.estimate.cost));
-            open.truncate(MAX_STATES);
+            open.truncate(max_states);
         }
         best
     }

@@ -5,11 +5,12 @@
 
 mod anchors;
 mod components;
+mod cycle_joins;
 mod greedy;
 mod join_order;
 mod paths;
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 use std::mem;
 
 use self::components::Component;
@@ -73,36 +74,12 @@ pub(super) struct Input {
 }
 
 pub(super) fn plan(optimizer: &mut Optimizer, graph: &QueryGraph, input: Input) -> Vec<Operator> {
+    cycle_joins::plan(optimizer, graph, input).unwrap_or_else(|| plan_components(optimizer, graph, input))
+}
+
+fn plan_components(optimizer: &mut Optimizer, graph: &QueryGraph, input: Input) -> Vec<Operator> {
     let predicates = predicates::of_graph(graph);
-    let conditions = graph.conditions.iter().map(|expr| Condition {
-        expr,
-        // A random number is drawn once for each whole match.
-        needs: if expr.is_volatile() {
-            &graph.columns | &expr.needs()
-        } else {
-            expr.needs()
-        },
-        can_fail: !matches!(expr, Expr::IsNode(_)) && optimizer.condition_can_fail(expr),
-        has_tentative_copy: false,
-    });
-    let mut planner = MatchPlanner {
-        conditions: conditions.collect(),
-        optimizer,
-        graph,
-        predicates: &predicates,
-        link_needs: graph
-            .links
-            .iter()
-            .map(|link| &link.needs() - &Columns::from([link.column]))
-            .collect(),
-        progress: Progress {
-            bound: graph.needs(),
-            followed: BTreeSet::new(),
-        },
-        builds_join: false,
-        input,
-        operators: Vec::new(),
-    };
+    let mut planner = MatchPlanner::new(optimizer, graph, &predicates, input);
     planner.add_filters();
     if let Some(selection) = &graph.selection {
         planner.add_selection(selection);
@@ -117,7 +94,44 @@ pub(super) fn plan(optimizer: &mut Optimizer, graph: &QueryGraph, input: Input) 
     planner.operators
 }
 
-impl<'a> MatchPlanner<'a, '_> {
+impl<'a, 'p> MatchPlanner<'a, 'p> {
+    fn new(
+        optimizer: &'a mut Optimizer<'p>,
+        graph: &'a QueryGraph,
+        predicates: &'a ByEntity<'a>,
+        input: Input,
+    ) -> Self {
+        let conditions = graph.conditions.iter().map(|expr| Condition {
+            expr,
+            // A random number is drawn once for each whole match.
+            needs: if expr.is_volatile() {
+                &graph.columns | &expr.needs()
+            } else {
+                expr.needs()
+            },
+            can_fail: !matches!(expr, Expr::IsNode(_)) && optimizer.condition_can_fail(expr),
+            has_tentative_copy: false,
+        });
+        MatchPlanner {
+            conditions: conditions.collect(),
+            optimizer,
+            graph,
+            predicates,
+            link_needs: graph
+                .links
+                .iter()
+                .map(|link| &link.needs() - &Columns::from([link.column]))
+                .collect(),
+            progress: Progress {
+                bound: graph.needs(),
+                followed: BTreeSet::new(),
+            },
+            builds_join: false,
+            input,
+            operators: Vec::new(),
+        }
+    }
+
     fn has(&self, column: Column) -> bool {
         self.progress.bound.contains(&column)
     }
@@ -232,8 +246,13 @@ impl<'a> MatchPlanner<'a, '_> {
         if build_keys.is_empty() {
             return false;
         }
-        let own_edges = links().map(|link| link.column).collect();
-        let other_edges = Columns::from_iter(links().flat_map(|link| self.unlike(link)));
+        // For each clause, these are its edges in the component, and the earlier edges that they must avoid.
+        let mut edges = BTreeMap::<usize, (Vec<Column>, Columns)>::new();
+        for link in links() {
+            let (own, others) = edges.entry(link.clause).or_default();
+            own.push(link.column);
+            others.extend(self.unlike(link));
+        }
 
         let progress = mem::take(&mut self.progress);
         let operators = mem::take(&mut self.operators);
@@ -248,11 +267,9 @@ impl<'a> MatchPlanner<'a, '_> {
         self.progress.bound.extend(progress.bound);
         self.progress.followed.extend(progress.followed);
         self.operators.push(Operator::Expand(Source::Join(Box::new(join))));
-        if !other_edges.is_empty() {
-            self.operators.push(Operator::Filter(Expr::DifferentEdges(
-                own_edges,
-                Vec::from_iter(other_edges),
-            )));
+        for (own, others) in edges.into_values().filter(|(_, others)| !others.is_empty()) {
+            let condition = Expr::DifferentEdges(own, Vec::from_iter(others));
+            self.operators.push(Operator::Filter(condition));
         }
         self.add_filters();
         true
@@ -355,7 +372,13 @@ impl<'a> MatchPlanner<'a, '_> {
         while let Some(path) = self.ready_path() {
             self.operators.push(Operator::Project(vec![path]));
         }
-        let ready = self.ready_conditions(self.is_complete() && !self.builds_join);
+        let is_whole_match = self.is_complete() && !self.builds_join;
+        let can_fail = self.conditions.iter().any(|condition| condition.can_fail);
+        let ready = self.ready_conditions(is_whole_match);
+        // AND continues after a null. A later clause must not fail for a row that an earlier one has dropped in that way.
+        if is_whole_match && can_fail && self.graph.merged_clauses > 0 {
+            return self.operators.extend(ready.into_iter().map(Operator::Filter));
+        }
         self.operators.extend(Expr::all(ready).map(Operator::Filter));
     }
 

@@ -2,8 +2,12 @@
 
 use crate::function::Aggregation;
 use crate::optimize::Optimizer;
-use crate::plan::{Aggregate, Analysis, Column, Expr, Operator, PartMut, Source};
+use crate::optimize::duplicates::input_is_set;
+use crate::plan::{Column, Expr, Operator, PartMut, Source};
 use crate::syntax::tree::{Selector, Subquery};
+
+/// The nodes that are nearer than the least length need a search of their own. Beyond this length, that would be most nodes.
+const MAX_LEAST_LENGTH: usize = 6;
 
 pub(super) fn rewrite(optimizer: &mut Optimizer, statement: &mut Vec<Operator>) {
     let uses = optimizer.uses(statement);
@@ -24,10 +28,12 @@ fn prune(operators: &mut Vec<Operator>, mut is_set: bool, uses: &[usize]) {
         match source {
             _ if !is_set => {}
             Source::Apply { branches, .. } => branches.iter_mut().for_each(|branch| prune(branch, true, uses)),
-            Source::Hop(hop) if hop.length.is_some_and(|length| length.min <= 1) => {
+            Source::Hop(hop) if hop.length.is_some_and(|length| length.min <= MAX_LEAST_LENGTH) => {
                 if uses[hop.edge] == 0 {
                     *source = Source::DistinctEnds(hop.clone());
-                } else if let Some(length) = least_length(hop.edge, later, uses) {
+                } else if hop.length.is_some_and(|length| length.min <= 1)
+                    && let Some(length) = least_length(hop.edge, later, uses)
+                {
                     *length = Expr::Column(hop.edge);
                     *source = Source::DistinctEnds(hop.clone());
                     operators.remove(position + 1);
@@ -47,19 +53,6 @@ fn prune(operators: &mut Vec<Operator>, mut is_set: bool, uses: &[usize]) {
             _ => {}
         }
     }
-}
-
-fn input_is_set(operator: &Operator, output_is_set: bool) -> bool {
-    let ignores_duplicates = |aggregate: &Aggregate| {
-        aggregate.is_distinct || matches!(aggregate.aggregation, Aggregation::Min | Aggregation::Max)
-    };
-    let is_set = match operator {
-        Operator::Distinct(_) => true,
-        Operator::Aggregate(grouping) => grouping.aggregates.iter().all(ignores_duplicates),
-        Operator::Filter(_) | Operator::Project(_) | Operator::Expand(_) | Operator::Sort { .. } => output_is_set,
-        Operator::Skip(_) | Operator::Limit(_) | Operator::Update { .. } => false,
-    };
-    is_set && !operator.is_call() && !operator.is_volatile()
 }
 
 /// Returns the argument of `min(length(p))`, if that is the only use of a trail. The first operator then builds `p`.

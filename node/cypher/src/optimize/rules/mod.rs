@@ -6,13 +6,16 @@ mod filter_pushdown;
 pub mod fragments;
 pub(super) mod hash_joins;
 mod id_order;
+mod index_extremes;
 mod index_order;
 pub mod index_seeks;
 mod kept_counts;
 pub(super) mod late_projection;
+mod merged_matches;
 mod path_conditions;
 pub mod smallest_index;
 pub mod union_seeks;
+mod unused_optional;
 mod unused_paths;
 
 use super::Optimizer;
@@ -23,12 +26,16 @@ pub(super) enum Rule {
     FilterPushdown,
     PathConditions,
     UnusedPaths,
+    UnusedOptional,
+    MergedMatches,
+    IndexExtremes,
     IndexSeeks,
     SmallestIndex,
     UnionSeeks,
     HashJoins,
     JoinOrder,
     Anchors,
+    CycleJoins,
     KeptCounts,
     DegreeCounts,
     DistinctEnds,
@@ -42,12 +49,16 @@ const NAMES: &[(Rule, &str)] = &[
     (Rule::FilterPushdown, "filter_pushdown"),
     (Rule::PathConditions, "path_conditions"),
     (Rule::UnusedPaths, "unused_paths"),
+    (Rule::UnusedOptional, "unused_optional"),
+    (Rule::MergedMatches, "merged_matches"),
+    (Rule::IndexExtremes, "index_extremes"),
     (Rule::IndexSeeks, "index_seeks"),
     (Rule::SmallestIndex, "smallest_index"),
     (Rule::UnionSeeks, "union_seeks"),
     (Rule::HashJoins, "hash_joins"),
     (Rule::JoinOrder, "join_order"),
     (Rule::Anchors, "anchors"),
+    (Rule::CycleJoins, "cycle_joins"),
     (Rule::KeptCounts, "kept_counts"),
     (Rule::DegreeCounts, "degree_counts"),
     (Rule::DistinctEnds, "distinct_ends"),
@@ -61,10 +72,13 @@ const NAMES: &[(Rule, &str)] = &[
 pub(super) type Rewrite = fn(&mut Optimizer, &mut Vec<Operator>);
 
 /// These rules run in this order before the query graphs are planned. Rules that are in neither list take part in that planning.
-pub(super) const LOGICAL: [(Rule, Rewrite); 3] = [
+pub(super) const LOGICAL: [(Rule, Rewrite); 6] = [
     (Rule::FilterPushdown, filter_pushdown::rewrite),
     (Rule::PathConditions, path_conditions::rewrite),
     (Rule::UnusedPaths, unused_paths::rewrite),
+    (Rule::UnusedOptional, unused_optional::rewrite),
+    (Rule::MergedMatches, merged_matches::rewrite),
+    (Rule::IndexExtremes, index_extremes::rewrite),
 ];
 
 pub(super) const PHYSICAL: [(Rule, Rewrite); 7] = [

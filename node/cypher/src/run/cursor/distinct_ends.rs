@@ -2,6 +2,8 @@
 //!
 //! The start is an end only if a cycle without a repeated edge leads back to it. Without a direction, such a cycle exists if
 //! two nodes that were reached through different edges of the start are connected.
+//!
+//! If the least length is above one, the nodes that are nearer than that come last. [`NearEnds`] decides about them.
 
 use std::mem;
 
@@ -9,6 +11,7 @@ use hashbrown::hash_map::Entry;
 use kotoba_graph::id::EntityId;
 
 use super::Cursor;
+use super::near_ends::{Arrival, NearEnds};
 use super::trail::{fits, passable};
 use crate::datum::Datum;
 use crate::error::Result;
@@ -20,7 +23,7 @@ use crate::run::adjacency::EdgePattern;
 use crate::run::batch::{Batch, Vector};
 use crate::run::context::Context;
 use crate::run::join::Boxed;
-use crate::run::sweep::Sweep;
+use crate::run::sweep::{Sweep, Swept};
 use crate::syntax::tree::{Direction, Length};
 
 const VISIT_BYTES: usize = 64;
@@ -32,7 +35,7 @@ pub struct DistinctEnds<'a> {
     hop: &'a Hop,
     row: Row,
     start: EntityId,
-    max_length: usize,
+    length: Length,
     visited: HashMap<EntityId, Visit>,
     /// The distance of the nodes whose edges are being swept.
     depth: usize,
@@ -43,6 +46,9 @@ pub struct DistinctEnds<'a> {
     /// The length of the shortest known trail from the start to itself.
     cycle: Option<usize>,
     has_given_start: bool,
+    /// This is none if every node that is reached is an end.
+    near_ends: Option<NearEnds>,
+    near_nodes: Vec<EntityId>,
     is_done: bool,
     charge: Charge,
 }
@@ -60,7 +66,7 @@ impl<'a> DistinctEnds<'a> {
             hop,
             row,
             start,
-            max_length: length.max,
+            length,
             visited: HashMap::default(),
             depth: 0,
             level: vec![None],
@@ -72,6 +78,8 @@ impl<'a> DistinctEnds<'a> {
             next_level: Vec::new(),
             cycle: (length.min == 0).then_some(0),
             has_given_start: false,
+            near_ends: (length.min > 1).then(|| NearEnds::new(length)),
+            near_nodes: Vec::from_iter((length.min > 1).then_some(start)),
             is_done: false,
             charge: context.meter.open(),
         }
@@ -92,11 +100,29 @@ impl<'a> DistinctEnds<'a> {
             Entry::Vacant(place) => return Some(*place.insert(visit)),
         };
         self.cycle = cycle
-            .filter(|length| *length <= self.max_length)
+            .filter(|length| *length <= self.length.max)
             .into_iter()
             .chain(self.cycle)
             .min();
         None
+    }
+
+    /// Keeps an edge from the current level, unless no trail over it can end at a near node.
+    fn note_arrival(&mut self, swept: Swept) {
+        let depth = self.visited.get(&swept.to()).map_or(0, |visit| visit.depth);
+        let way_back = match self.hop.direction {
+            Direction::Both => (depth + 1).saturating_sub(self.length.min),
+            Direction::Out | Direction::In => usize::from(depth >= self.length.min),
+        };
+        let is_usable = self.depth + 1 + way_back <= self.length.max;
+        if let Some(near_ends) = self.near_ends.as_mut().filter(|_| is_usable) {
+            let arrival = Arrival {
+                edge: swept.edge.id,
+                from: swept.from,
+                distance: self.depth,
+            };
+            near_ends.add(swept.to(), arrival);
+        }
     }
 
     async fn next_rows(&mut self, size: usize) -> Result<Batch> {
@@ -108,13 +134,21 @@ impl<'a> DistinctEnds<'a> {
             let from = self.level[swept.position];
             if let Some(visit) = self.visit(from, swept.edge.id, swept.to()) {
                 self.next_level.push((swept.to(), visit));
-                found.push((swept.to(), visit.depth));
+                if visit.depth < self.length.min {
+                    self.near_nodes.push(swept.to());
+                } else {
+                    found.push((swept.to(), visit.depth));
+                }
+            }
+            if self.near_ends.is_some() {
+                self.note_arrival(swept);
             }
         }
-        self.charge.set(self.visited.len() * VISIT_BYTES)?;
+        let near_bytes = self.near_ends.as_ref().map_or(0, NearEnds::bytes);
+        self.charge.set(self.visited.len() * VISIT_BYTES + near_bytes)?;
 
         if self.sweep.is_done() {
-            if let Some(length) = self.cycle
+            if let Some(length) = self.cycle.filter(|_| self.near_ends.is_none())
                 && !mem::replace(&mut self.has_given_start, true)
             {
                 found.push((self.start, length));
@@ -127,7 +161,15 @@ impl<'a> DistinctEnds<'a> {
             self.sweep = Sweep::new(self.context, EdgePattern::of(self.context, self.hop), nodes);
             self.level = visits;
             self.depth += 1;
-            self.is_done = self.level.is_empty() || self.depth >= self.max_length;
+            self.is_done = self.level.is_empty() || self.depth >= self.length.max;
+        }
+        if let Some(near_ends) = self.near_ends.as_ref().filter(|_| self.is_done) {
+            for node in mem::take(&mut self.near_nodes) {
+                // No plan reads the lengths of such a search.
+                if fits(self.hop.to, &self.row, node) && near_ends.is_end(self.context, node).await {
+                    found.push((node, self.length.min));
+                }
+            }
         }
         found.retain(|(node, _)| fits(self.hop.to, &self.row, *node));
         self.is_done |= self.hop.to.is_bound && !found.is_empty();

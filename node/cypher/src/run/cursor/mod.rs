@@ -8,6 +8,7 @@ mod gather;
 mod in_order;
 mod index_order;
 mod lookup;
+mod near_ends;
 mod paths;
 mod scan;
 mod seek;
@@ -77,7 +78,7 @@ pub async fn open<'a>(context: &'a Context, source: &'a Source, live: Live<'a>, 
         }),
         Source::Degree(_) => unreachable!("degrees are counted for whole batches"),
         Source::DistinctEnds(hop) => match (row.get(hop.from), hop.length) {
-            (&Datum::Node(from), Some(length)) => {
+            (&Datum::Node(from), Some(length)) if length.min <= length.max => {
                 Box::new(distinct_ends::DistinctEnds::new(context, hop, from, length, row))
             }
             _ => given([]),

@@ -46,11 +46,11 @@ pub use optimize::{Planning, Rules};
 pub use plan::{Effect, Plan};
 pub use procedure::{Procedure, Procedures};
 pub use run::{
-    BatchOutcome, Environment, Handle, LocalRead, Neighbourhoods, Reply, Request, Run, Step, TextRequest, UniqueHolder,
-    User,
+    BatchOutcome, DeferredReads, Environment, Handle, LocalRead, Neighbourhoods, Reply, Request, Run, Step,
+    TextRequest, UniqueHolder, User,
 };
 pub use statistics::{SAMPLE_NODES, Sample, Statistics};
-pub use syntax::MAX_TEXT_BYTES;
+pub use syntax::{MAX_TEXT_BYTES, without_literals};
 pub use temporal::{Form as TemporalForm, parse as parse_temporal, parse_duration, temporal_text};
 
 /// The largest plan. Only a text whose parts are bound many times reaches this.

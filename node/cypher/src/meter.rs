@@ -17,7 +17,7 @@ pub trait MemoryPool: Send + Sync {
 #[derive(Debug)]
 pub struct Meter {
     used: AtomicUsize,
-    /// The size of the largest value. Batches and the cache are sized by it.
+    /// The size of the largest row of a result. Batches and the cache are sized by it.
     limit: usize,
     /// The limit of all charges together.
     total_limit: usize,
@@ -69,6 +69,14 @@ impl Meter {
         }
     }
 
+    /// Fails if a value is larger than all that the statement may hold.
+    pub fn check_value(&self, bytes: usize) -> Result<()> {
+        match bytes <= self.total_limit {
+            true => Ok(()),
+            false => Err(needs_more_than(self.total_limit)),
+        }
+    }
+
     /// Reserves room in the pool for what the statement holds, and for so many bytes more.
     pub fn reserve(&self, bytes: usize) -> Result<()> {
         let needed = self.held() + bytes;
@@ -98,7 +106,7 @@ impl Meter {
         self.used.load(Ordering::Relaxed) + self.cached.load(Ordering::Relaxed)
     }
 
-    /// Returns the error for a value that is too large.
+    /// Returns the error for a row that is too large.
     pub fn exceeded(&self) -> Error {
         needs_more_than(self.limit)
     }

@@ -56,7 +56,7 @@ pub const OWN_PASSWORD: Call = quiet("ALTER CURRENT USER", Need::Read);
 
 pub const IMPERSONATION: Call = call("Impersonation", Need::Admin);
 
-pub const GRPC: [Call; 67] = [
+pub const GRPC: [Call; 68] = [
     call("/kotoba.v1.ClusterService/ExecuteOperation", Need::Write),
     call("/kotoba.v1.ClusterService/ExecuteQuery", Need::Read),
     call("/kotoba.v1.ClusterService/GetHistory", Need::Read),
@@ -115,6 +115,7 @@ pub const GRPC: [Call; 67] = [
     call("/kotoba.v1.PeerService/GetReadIndexes", Need::Member),
     call("/kotoba.v1.PeerService/GetTransaction", Need::Member),
     call("/kotoba.v1.PeerService/ListTransactions", Need::Member),
+    call("/kotoba.v1.PeerService/GetStatementStatistics", Need::Member),
     call("/kotoba.v1.PeerService/RunFragment", Need::Member),
     call("/kotoba.v1.PeerService/LeaderStatus", Need::Member),
     call("/kotoba.v1.PeerService/ChangeReplicas", Need::Member),

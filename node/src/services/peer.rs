@@ -19,8 +19,8 @@ use kotoba_proto::v1::{
     ListTransactionsResponse, MetaAnswer, MetaCommand, NotedDigest, ObserveReplicasRequest, ObserveReplicasResponse,
     ObservedReplica, PartPartition, PartitionRequest, PartitionResponse, PartitionsRequest, PartitionsResponse,
     PassOnRequest, PassOnResponse, ReadIndexesRequest, ReadIndexesResponse, ReplicaProgress, RunFragmentRequest,
-    RunFragmentResponse, SavedVote, TakeTimestampsRequest, TakeTimestampsResponse, TellMarkRequest, TellMarkResponse,
-    WriteFenceRequest, WriteFenceResponse,
+    RunFragmentResponse, SavedVote, StatementStatisticsRequest, StatementStatisticsResponse, TakeTimestampsRequest,
+    TakeTimestampsResponse, TellMarkRequest, TellMarkResponse, WriteFenceRequest, WriteFenceResponse,
 };
 use kotoba_raft::{Group, MembershipError, ProposeError};
 use kotoba_state::ids::{GroupId, MemberId, PartitionId, ReplicaId, Timestamp};
@@ -222,6 +222,18 @@ impl PeerService for PeerEndpoint {
             .unwrap_or_default();
         Ok(Response::new(ListTransactionsResponse {
             rows: message::encode(&rows).into(),
+        }))
+    }
+
+    async fn get_statement_statistics(
+        &self,
+        request: Request<StatementStatisticsRequest>,
+    ) -> Answer<StatementStatisticsResponse> {
+        let request = request.into_inner();
+        let gateway = self.member(request.envelope.as_ref())?.gateway();
+        let statements = gateway.map(|gateway| gateway.statement_statistics(request.reset));
+        Ok(Response::new(StatementStatisticsResponse {
+            statements: statements.unwrap_or_default(),
         }))
     }
 

@@ -137,6 +137,12 @@ impl PeerService for Member {
     ) -> Result<Response<ListTransactionsResponse>, Status> {
         Err(Status::unimplemented("not in this test"))
     }
+    async fn get_statement_statistics(
+        &self,
+        _: Request<StatementStatisticsRequest>,
+    ) -> Result<Response<StatementStatisticsResponse>, Status> {
+        Err(Status::unimplemented("not in this test"))
+    }
     async fn run_fragment(&self, _: Request<RunFragmentRequest>) -> Result<Response<RunFragmentResponse>, Status> {
         Err(Status::unimplemented("not in this test"))
     }

@@ -265,6 +265,11 @@ UNWIND [] AS name RETURN name, null AS description, null AS attributes
 // READ kotoba.labelCounts() :: (label :: STRING, count :: INTEGER)
 // Returns the number of nodes for each label.
 
+// DBMS kotoba.statementStatistics(reset = false :: BOOLEAN) :: (statement :: STRING, calls :: INTEGER,
+//   totalMs :: FLOAT, longestMs :: FLOAT, rows :: INTEGER, reads :: INTEGER, retries :: INTEGER, isComplete :: BOOLEAN)
+// Returns the [statistics of statements](../transactions.md#statement-statistics), summed over all members. It needs the
+// role `admin`.
+
 // DBMS kotoba.status() :: (clusterId :: ANY, memberId :: ANY, leaderId :: ANY, isHealthy :: BOOLEAN,
 //   findings :: LIST<ANY>, members :: LIST<MAP>, partitions :: LIST<MAP>, moves :: LIST<MAP>)
 // Returns the state of the cluster: its health, members, partitions and moves.

@@ -5,13 +5,13 @@ mod arithmetic;
 mod compare;
 mod hash;
 mod kinds;
+mod map;
 mod reference_systems;
 mod shared;
 mod text;
 mod value_type;
 
-use std::collections::BTreeMap;
-use std::sync::Arc;
+use std::sync::{Arc, LazyLock};
 
 pub use arithmetic::{Arithmetic, calculate, negate};
 pub use compare::{Ordered, compare};
@@ -20,23 +20,28 @@ pub use kinds::Kinds;
 use kotoba_graph::id::EntityId;
 use kotoba_graph::record::Locator;
 use kotoba_graph::value::{Value, ValueRef};
+pub use map::{Map, MapShape};
 pub use reference_systems::{SYSTEMS, name_of_system};
-pub use shared::Shared;
 use shared::Weight;
+pub use shared::{Identity, Shared};
 pub use value_type::{BaseType, ValueType};
 
 use crate::error::{Error, ErrorKind, Result};
 use crate::meter::Meter;
 
 /// Lists and maps inside each other. Comparing and dropping a value recurse so deep.
-const MAX_DEPTH: usize = 64;
-/// An entry of a map, beside its key and its value.
-const ENTRY_BYTES: usize = 64;
-/// The first node of a B-tree.
-const MAP_BYTES: usize = 400;
+const MAX_DEPTH: u32 = 64;
+/// A key of a map takes this much beside its characters.
+const KEY_BYTES: usize = 40;
+/// The list of a map's keys takes this much beside them.
+const KEY_LIST_BYTES: usize = 48;
+/// Larger keys count for every map that shares them, because a single one of those maps can keep them.
+const MAX_SHARED_KEY_BYTES: usize = 1 << 10;
+/// A map in a result or in a value of the graph is a B-tree, whose first node takes this much.
+const TREE_BYTES: usize = 600;
+/// A larger value is not converted to a value of the graph, whose memory nothing would count.
+pub const MAX_CONVERTED_BYTES: usize = 64 << 20;
 pub const EDGE_BYTES: usize = 96;
-
-pub type Map = BTreeMap<String, Datum>;
 
 #[derive(Clone, Debug, Default)]
 pub enum Datum {
@@ -144,7 +149,7 @@ impl Datum {
 
     /// Returns the entries of a map. Any other value has none.
     pub fn as_entries(&self) -> &Map {
-        static EMPTY: Map = Map::new();
+        static EMPTY: LazyLock<Map> = LazyLock::new(Map::new);
         match self {
             Datum::Map(map) => map,
             _ => &EMPTY,
@@ -163,6 +168,47 @@ impl Datum {
 
     pub fn map_of<const N: usize>(entries: [(&str, Datum); N]) -> Self {
         Map::from(entries.map(|(key, value)| (key.to_owned(), value))).into()
+    }
+
+    /// Takes a map that shares its keys with so many maps, itself included.
+    pub fn of_one_of_maps(map: Map, maps: usize) -> Self {
+        let size = map.keys().map(String::len).sum();
+        let held = KEY_LIST_BYTES + KEY_BYTES * map.len() + size;
+        let keys = Weight {
+            size,
+            uncharged: if held > MAX_SHARED_KEY_BYTES {
+                held
+            } else {
+                held.div_ceil(maps)
+            },
+            depth: 0,
+            maps: 1,
+        };
+        let weight = map.values().fold(keys, |sum, value| sum + value.weight());
+        Datum::Map(Shared::new(map, weight.deeper()))
+    }
+
+    pub fn is_shared_list(&self) -> bool {
+        matches!(self, Datum::List(list) if list.has_clones())
+    }
+
+    /// Does the same as `+`. A list that nothing else holds grows in place.
+    pub fn plus(self, other: &Datum) -> Result<Self> {
+        let list = match self {
+            Datum::List(list) if !other.is_null() => list,
+            left => return calculate(Arithmetic::Add, &left, other),
+        };
+        match list.try_into_inner() {
+            Ok((mut elements, weight)) => {
+                let added = other.as_elements();
+                let added_weight = added
+                    .iter()
+                    .fold(Weight::flat(0), |sum, element| sum + element.weight());
+                elements.extend_from_slice(added);
+                Ok(Datum::List(Shared::new(elements, weight + added_weight.deeper())))
+            }
+            Err(list) => calculate(Arithmetic::Add, &Datum::List(list), other),
+        }
     }
 
     pub fn of_count(count: usize) -> Self {
@@ -212,8 +258,9 @@ impl Datum {
         ))
     }
 
-    /// The same as the graph's value; none where it holds a node, an edge or a path.
+    /// The same as the graph's value; none where it holds a node, an edge or a path, or is too large.
     pub fn to_value(&self) -> Option<Value> {
+        (self.converted_bytes() <= MAX_CONVERTED_BYTES).then_some(())?;
         Some(match self {
             Datum::Null => Value::Null,
             Datum::Boolean(boolean) => Value::Boolean(*boolean),
@@ -248,6 +295,12 @@ impl Datum {
     #[inline]
     pub fn size(&self) -> usize {
         self.weight().size
+    }
+
+    /// Returns about how much memory the value would take in a result.
+    pub fn converted_bytes(&self) -> usize {
+        let Weight { size, maps, .. } = self.weight();
+        size.saturating_add(maps as usize * TREE_BYTES)
     }
 
     /// The bytes that the value has not charged itself, and its holder has to.
@@ -309,9 +362,7 @@ impl FromIterator<Datum> for Datum {
 
 impl From<Map> for Datum {
     fn from(map: Map) -> Self {
-        let entry = |sum, (key, value): (&String, &Datum)| sum + Weight::flat(ENTRY_BYTES + key.len()) + value.weight();
-        let weight = map.iter().fold(Weight::flat(MAP_BYTES), entry);
-        Datum::Map(Shared::new(map, weight.deeper()))
+        Datum::of_one_of_maps(map, 1)
     }
 }
 

@@ -1,7 +1,7 @@
 //! The content of a value that its clones share, with what it weighs.
 
 use std::ops::{Add, Deref};
-use std::sync::{Arc, OnceLock};
+use std::sync::{Arc, OnceLock, Weak};
 
 use crate::error::Result;
 use crate::meter::{Charge, Meter};
@@ -17,6 +17,9 @@ impl<T: std::fmt::Debug> std::fmt::Debug for Shared<T> {
     }
 }
 
+/// Recognises the clones of one value without keeping its content.
+pub struct Identity<T>(Weak<Content<T>>);
+
 struct Content<T> {
     value: T,
     weight: Weight,
@@ -30,7 +33,9 @@ pub struct Weight {
     /// Bytes, without the parts that have a charge of their own.
     pub uncharged: usize,
     /// Of lists and maps.
-    pub depth: usize,
+    pub depth: u32,
+    /// The number of maps, each as often as it occurs.
+    pub maps: u32,
 }
 
 impl Weight {
@@ -39,6 +44,7 @@ impl Weight {
             size: bytes,
             uncharged: bytes,
             depth: 0,
+            maps: 0,
         }
     }
 
@@ -56,6 +62,7 @@ impl Add for Weight {
             size: self.size.saturating_add(other.size),
             uncharged: self.uncharged.saturating_add(other.uncharged),
             depth: self.depth.max(other.depth),
+            maps: self.maps.saturating_add(other.maps),
         }
     }
 }
@@ -67,6 +74,26 @@ impl<T> Shared<T> {
             weight: weight + Weight::flat(size_of::<Content<T>>()),
             charge: OnceLock::new(),
         }))
+    }
+
+    /// Returns the value and the weight that it was made with, unless it has clones. Its charge ends.
+    pub(super) fn try_into_inner(self) -> std::result::Result<(T, Weight), Self> {
+        let Content { value, mut weight, .. } = Arc::try_unwrap(self.0).map_err(Shared)?;
+        weight.size -= size_of::<Content<T>>();
+        weight.uncharged -= size_of::<Content<T>>();
+        Ok((value, weight))
+    }
+
+    pub(super) fn has_clones(&self) -> bool {
+        Arc::strong_count(&self.0) > 1
+    }
+
+    pub fn identity(&self) -> Identity<T> {
+        Identity(Arc::downgrade(&self.0))
+    }
+
+    pub fn is(&self, identity: &Identity<T>) -> bool {
+        identity.0.as_ptr() == Arc::as_ptr(&self.0)
     }
 
     pub(super) fn weight(&self) -> Weight {
@@ -82,15 +109,19 @@ impl<T> Shared<T> {
     /// A value whose parts repeat may be small in memory and still too large to be compared or sent.
     pub(super) fn charge(&self, meter: &Arc<Meter>) -> Result<()> {
         let Weight { size, uncharged, .. } = self.weight();
-        if size > meter.limit() {
-            return Err(meter.exceeded());
-        }
+        meter.check_value(size)?;
         if uncharged >= CHARGED_FROM {
             let mut charge = meter.open();
             charge.add(uncharged)?;
             self.0.charge.get_or_init(|| charge);
         }
         Ok(())
+    }
+}
+
+impl<T> Identity<T> {
+    pub fn is_dropped(&self) -> bool {
+        self.0.strong_count() == 0
     }
 }
 

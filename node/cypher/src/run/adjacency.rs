@@ -13,6 +13,7 @@ use kotoba_graph::read::{self, Read};
 use smallvec::SmallVec;
 
 use super::context::Context;
+use super::deferred_reads::{ListRead, Reach};
 use super::join::join;
 use super::local::{MAX_FETCHES, Section, keys_in};
 use super::packed_edge::{PackedEdge, TypeNumber};
@@ -54,15 +55,6 @@ struct Side {
     is_out: bool,
     /// A loop has both halves at the node, and must be given only once.
     skips_loops: bool,
-}
-
-/// The keys that count as read with a cached list. A pattern without types also depends on the absence of other types.
-#[derive(Clone, Copy, PartialEq, Eq)]
-enum Reach {
-    OwnType,
-    EarlierTypes,
-    /// This holds once the list is used up.
-    AllTypes,
 }
 
 enum Edges {
@@ -429,30 +421,35 @@ impl Part {
     /// Lists the range of a cached list up to the next edge.
     #[inline]
     fn list_read(&self, context: &Context, section: &mut Section, node: EntityId, to: Option<EntityId>, keys: usize) {
-        if let Edges::Cached {
+        let Edges::Cached {
             halves,
             edge_type,
             rest,
         } = &self.edges
-        {
-            section.list(keys, || {
-                let name = context.edge_types.name(*edge_type);
-                let mut range = range_of(node, self.side.is_out, Some(&name), to);
-                if self.reach != Reach::OwnType {
-                    let all = range_of(node, self.side.is_out, None, None);
-                    range.from = all.from;
-                    if self.reach == Reach::AllTypes {
-                        range.to = all.to;
-                    }
-                }
-                if !rest.is_empty() {
-                    let (far_end, edge) = halves.get(rest.start);
-                    let half = if self.side.is_out { key::out_half } else { key::in_half };
-                    range.to = half(node, &name, far_end, edge);
-                }
-                (keys_in(range), None)
-            });
+        else {
+            return;
+        };
+        let list = ListRead {
+            node,
+            is_out: self.side.is_out,
+            edge_type: *edge_type,
+            reach: self.reach,
+            to,
+            keys: keys as u32,
+        };
+        if rest.is_empty() {
+            return section.list_halves(list);
         }
+        section.list(keys, || {
+            let name = context.edge_types.name(*edge_type);
+            let (far_end, edge) = halves.get(rest.start);
+            let half = if list.is_out { key::out_half } else { key::in_half };
+            let range = key::Range {
+                to: half(node, &name, far_end, edge),
+                ..list.range(&name)
+            };
+            (keys_in(range), None)
+        });
     }
 
     async fn cache_if_long(&mut self, context: &Context, node: EntityId) {
@@ -502,7 +499,7 @@ fn list_of(node: EntityId, is_out: bool, edge_type: &str) -> HalvesOf<'_> {
 }
 
 /// Halves are ordered by type and far end, so the edges between two nodes are one short range.
-fn range_of(node: EntityId, is_out: bool, edge_type: Option<&str>, to: Option<EntityId>) -> key::Range {
+pub fn range_of(node: EntityId, is_out: bool, edge_type: Option<&str>, to: Option<EntityId>) -> key::Range {
     let halves = if is_out { key::out_halves } else { key::in_halves };
     let halves = halves(node, edge_type);
     match to {

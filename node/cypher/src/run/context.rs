@@ -15,6 +15,7 @@ use kotoba_graph::value::Properties;
 
 use super::batches::Exchange;
 use super::cursor::FragmentExchange;
+use super::evaluate::TestedLists;
 use super::fetch::EdgeRecords;
 use super::join::until;
 use super::local::{Local, Section};
@@ -89,6 +90,7 @@ pub struct Context {
     /// Nodes that were deleted without their edges, which have to be gone too when the statement ends.
     pub deleted_alone: Mutex<Vec<EntityId>>,
     pub regexes: Mutex<BTreeMap<String, Arc<Regex>>>,
+    pub tested_lists: Mutex<TestedLists>,
     pub virtual_graph: Mutex<VirtualGraph>,
     /// That are open now.
     pub pipelines: AtomicUsize,
@@ -185,6 +187,7 @@ impl Context {
             output: Mutex::default(),
             deleted_alone: Mutex::default(),
             regexes: Mutex::default(),
+            tested_lists: Mutex::default(),
             virtual_graph: Mutex::new(VirtualGraph::new(meter.open())),
             pipelines: AtomicUsize::new(0),
             changes_charge: Mutex::new(changes_charge),

@@ -7,13 +7,12 @@ use std::mem;
 use std::sync::Arc;
 
 use kotoba_graph::id::EntityId;
-use kotoba_graph::key;
 use kotoba_graph::local::{Halves, HalvesOf, MIN_PREFETCHED_NODES, PREFETCHED_NODES, Wanted};
-use kotoba_graph::read::Read;
 
 use super::adjacency::SHORT_LIST;
 use super::batch::Position;
 use super::context::Context;
+use super::deferred_reads::{ListRead, Reach};
 use super::local::{MAX_FETCHES, Section};
 use super::packed_edge::{PackedEdge, TypeNumber};
 use crate::datum::Datum;
@@ -314,9 +313,13 @@ impl EdgeRecords {
         }
         let record = self.list.as_ref()?.1.as_ref()?.record(edge.target, edge.id)?;
         context.note_record(record.len());
-        section.list(1, || {
-            let key = key::out_half(edge.source, edge_type, edge.target, edge.id);
-            (Read::Get { key }, None)
+        section.list_halves(ListRead {
+            node: edge.source,
+            is_out: true,
+            edge_type: edge.edge_type,
+            reach: Reach::OwnType,
+            to: Some(edge.target),
+            keys: 1,
         });
         Some(record)
     }

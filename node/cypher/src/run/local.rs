@@ -13,6 +13,7 @@ use kotoba_graph::local::{CHUNKS, Halves, HalvesOf, Ids, LocalGraph, NeedsLoad, 
 use kotoba_graph::read::Read;
 
 use super::context::{Context, lock};
+use super::deferred_reads::{ListRead, PlainReads};
 use super::join::until;
 use crate::changes::Changes;
 use crate::error::Result;
@@ -33,6 +34,12 @@ pub struct LocalRead {
     pub keys: usize,
 }
 
+impl LocalRead {
+    pub(super) fn whole(read: Read, keys: usize) -> Self {
+        LocalRead { read, rest: None, keys }
+    }
+}
+
 #[derive(Default)]
 pub struct Local {
     pub graph: Option<Box<dyn LocalGraph>>,
@@ -41,6 +48,9 @@ pub struct Local {
     pub is_wanted: bool,
     pub lists_reads: bool,
     pub reads: Vec<LocalRead>,
+    pub plain_reads: PlainReads,
+    /// The number of reads that had an answer.
+    pub read_count: usize,
     rounds: usize,
 }
 
@@ -77,6 +87,7 @@ impl Context {
             };
             let result = work.take()?(&mut section);
             section.count_loads();
+            section.local.read_count += section.reads;
             if let Some(profile) = &self.profile {
                 profile.note_reads(section.reads);
             }
@@ -161,6 +172,13 @@ impl Section<'_> {
         }
     }
 
+    #[inline]
+    pub fn list_halves(&mut self, list: ListRead) {
+        if self.local.lists_reads {
+            self.local.plain_reads.lists.push(list);
+        }
+    }
+
     /// Returns the stored record of a node, and lists the read.
     #[inline]
     pub fn node(&mut self, id: EntityId) -> Option<Arc<[u8]>> {
@@ -189,7 +207,9 @@ impl Section<'_> {
         }
         let record = self.read(id.slot(), read)?;
         self.context.note_record(record.len());
-        self.list(1, || (Read::Get { key: key::node(id) }, None));
+        if self.local.lists_reads {
+            self.local.plain_reads.nodes.push(id);
+        }
         Some(record)
     }
 

@@ -11,6 +11,7 @@ mod batches;
 mod context;
 mod counts;
 mod cursor;
+mod deferred_reads;
 mod evaluate;
 mod expand;
 mod fetch;
@@ -50,6 +51,7 @@ use self::adjacency::EdgePattern;
 pub use self::batches::BatchOutcome;
 use self::batches::{begin_input, commit_batch, end_input};
 use self::context::{Context, lock};
+pub use self::deferred_reads::DeferredReads;
 use self::evaluate::{entries, prefetch, property};
 use self::join::Boxed;
 pub use self::local::LocalRead;
@@ -232,9 +234,18 @@ impl Run {
         local.lists_reads = lists_reads;
     }
 
-    /// Returns the local reads since the last call. A transaction that writes must call this after every step.
-    pub fn take_local_reads(&mut self) -> Vec<LocalRead> {
-        lock(&self.context.local).take_reads()
+    /// Takes the local reads since the last call. A transaction that may write must call this after every step.
+    ///
+    /// The reads of records and of whole lists go into `deferred`, and the others are returned.
+    pub fn take_local_reads(&mut self, deferred: &mut DeferredReads) -> Vec<LocalRead> {
+        let mut local = lock(&self.context.local);
+        deferred.take_from(&mut local.plain_reads, &self.context.edge_types);
+        local.take_reads()
+    }
+
+    /// Returns the number of local reads since the last call.
+    pub fn take_read_count(&mut self) -> usize {
+        std::mem::take(&mut lock(&self.context.local).read_count)
     }
 
     /// Returns the bytes that the statement holds. It asks its pool again before it takes more.

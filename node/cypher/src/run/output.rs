@@ -80,7 +80,7 @@ async fn next_part(context: &Context, rows: &[&[Datum]]) -> (usize, Vec<Entity>)
     while count < rows.len() && bytes + entities.len() * context.largest_record() < PART_BYTES {
         for value in rows[count] {
             context.work_on(value.size()).await;
-            bytes += value.size();
+            bytes += value.converted_bytes();
             note_entities(value, &mut entities);
         }
         count += 1;
@@ -182,7 +182,7 @@ impl<'a> Records<'a> {
     }
 
     fn cells(&mut self, row: &[Datum]) -> Result<Vec<Cell>> {
-        self.row_bytes = row.iter().map(Datum::size).sum();
+        self.row_bytes = row.iter().map(Datum::converted_bytes).sum();
         let meter = &self.context.meter;
         let fits = |bytes| {
             if bytes <= meter.limit() {

@@ -17,7 +17,7 @@ pub struct PackedEdge {
     pub edge_type: TypeNumber,
 }
 
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub struct TypeNumber(u32);
 
 #[derive(Default)]

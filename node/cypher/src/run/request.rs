@@ -59,6 +59,10 @@ pub enum Request {
     SetMetadata(Properties),
     /// Drop the cached plans of this member.
     ClearPlans,
+    /// The reply has the rows of `kotoba.statementStatistics`. With `resets`, the members then forget them.
+    StatementStatistics {
+        resets: bool,
+    },
 }
 
 #[derive(Debug)]

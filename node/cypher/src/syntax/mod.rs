@@ -1,9 +1,11 @@
 //! From a text to its syntax tree. Nothing here knows what names mean.
 
 mod lexer;
+mod literals;
 mod parser;
 pub mod tree;
 
+pub use self::literals::without_literals;
 use crate::error::{Error, Result};
 
 /// The longest text of a statement. Data belongs into parameters.

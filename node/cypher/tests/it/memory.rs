@@ -206,7 +206,7 @@ impl Memory {
         loop {
             let step = run.advance()?;
             // Nothing runs beside the statement, so its reads need no check.
-            drop(run.take_local_reads());
+            drop(run.take_local_reads(&mut Default::default()));
             match step {
                 Step::Rows(rows) => outcome.rows.extend(rows),
                 Step::Read(reads) => {
@@ -239,7 +239,7 @@ impl Memory {
                 }
                 Step::Transactions { .. } => run.report_transactions(Vec::new()),
                 Step::Request(request) => run.reply(match request {
-                    Request::Settings | Request::Users => Reply::Rows(Vec::new()),
+                    Request::Settings | Request::Users | Request::StatementStatistics { .. } => Reply::Rows(Vec::new()),
                     Request::StartCommit(_) => Reply::Succeeded(false),
                     Request::RenewInput | Request::Sleep(_) | Request::Command(_) => Reply::Done,
                     Request::Elapsed => Reply::Elapsed(Duration::ZERO),

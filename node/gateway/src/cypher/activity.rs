@@ -13,6 +13,7 @@ use kotoba_state::kv::TxnId;
 use tokio::time::Instant;
 use tokio_util::sync::CancellationToken;
 
+use super::usage::Usage;
 use super::{Failure, Rights, code};
 use crate::Gateway;
 use crate::admission::ClientId;
@@ -33,6 +34,8 @@ pub struct Activity {
     pub terminated: CancellationToken,
     slow: Option<Duration>,
     state: Mutex<State>,
+    /// The time of the last statement is added to this.
+    usage: Mutex<Option<Arc<Usage>>>,
 }
 
 #[derive(Clone)]
@@ -74,7 +77,7 @@ impl Listed {
 impl Drop for Listed {
     fn drop(&mut self) {
         self.gateway.activities.all().remove(&self.activity.id);
-        self.activity.replace_statement("");
+        self.activity.replace_statement("", None);
     }
 }
 
@@ -95,6 +98,7 @@ impl Activity {
             began,
             terminated: CancellationToken::new(),
             slow: gateway.query_limits.slow,
+            usage: Mutex::default(),
             state: Mutex::new(State {
                 metadata: Properties::new(),
                 statement: String::new(),
@@ -121,8 +125,8 @@ impl Activity {
         self.state().metadata = metadata;
     }
 
-    /// Logs the previous statement if it was slow.
-    pub fn replace_statement(&self, text: &str) {
+    /// Counts the time of the previous statement, and logs the statement if it was slow.
+    pub fn replace_statement(&self, text: &str, usage: Option<Arc<Usage>>) {
         let mut state = self.state();
         let took = state.statement_time();
         let end = (0..=text.len().min(MAX_SHOWN_BYTES)).rfind(|end| text.is_char_boundary(*end));
@@ -132,6 +136,10 @@ impl Activity {
         state.busy = Duration::ZERO;
         state.since = Instant::now();
         drop(state);
+        let previous = mem::replace(&mut *self.usage.lock().unwrap_or_else(PoisonError::into_inner), usage);
+        if let Some(previous) = previous {
+            previous.add_time(took);
+        }
         if self.slow.is_some_and(|slow| took >= slow) && !statement.is_empty() {
             let (transaction, duration_ms) = (self.name(), took.as_millis() as u64);
             tracing::info!(

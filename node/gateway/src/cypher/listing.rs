@@ -15,7 +15,7 @@ use super::execution::Prepared;
 use crate::Gateway;
 
 /// A member that does not answer in this time is left out.
-const ANSWER_WITHIN: Duration = Duration::from_secs(2);
+pub(super) const ANSWER_WITHIN: Duration = Duration::from_secs(2);
 /// A member lists this many of its oldest transactions, which fit into one message.
 const MAX_ROWS: usize = 1_500;
 const ID: &str = "transactionId";

@@ -15,6 +15,7 @@ mod read_set;
 mod session;
 mod statements;
 mod statistics;
+mod usage;
 
 use std::collections::BTreeMap;
 use std::time::Duration;

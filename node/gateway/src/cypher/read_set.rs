@@ -13,7 +13,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::mem;
 use std::ops::Range;
 
-use kotoba_cypher::{LocalRead, UniqueHolder};
+use kotoba_cypher::{DeferredReads, LocalRead, Run, UniqueHolder};
 use kotoba_graph::count::Counts;
 use kotoba_graph::key::{self, SlotRange};
 use kotoba_graph::read::{Answer, Pair, Read, SlotScan};
@@ -29,8 +29,10 @@ const PREFIX_BYTES: usize = 3;
 /// A search does not tell how many entries it covers.
 const KEYS_OF_A_SEARCH: usize = 1_024;
 
-#[derive(Debug, Default)]
+#[derive(Default)]
 pub struct ReadSet {
+    /// These are not among the keys and the ranges yet.
+    deferred: DeferredReads,
     keys: BTreeSet<Key>,
     ranges: RangeSet<Key>,
     /// Of each range of suffixes, the keys between these bounds were read. The bounds may lie in different slots.
@@ -41,8 +43,21 @@ pub struct ReadSet {
 }
 
 impl ReadSet {
+    /// Takes what a statement has read by itself since its last step.
+    pub fn take_from(&mut self, run: &mut Run) {
+        run.take_counted().for_each(|range| self.add_counted(range));
+        self.add_holders(run.take_holders());
+        for read in run.take_local_reads(&mut self.deferred) {
+            self.add_local(read);
+        }
+    }
+
+    fn add_deferred(&mut self) {
+        mem::take(&mut self.deferred).drain(|read| self.add_local(read));
+    }
+
     /// A statement may repeat a local read many times, so the keys count only if they are new.
-    pub fn add_local(&mut self, LocalRead { read, rest, keys }: LocalRead) {
+    fn add_local(&mut self, LocalRead { read, rest, keys }: LocalRead) {
         let is_known = match &read {
             Read::Get { key } => self.keys.contains(key),
             Read::Scan { from, to, .. } => self.ranges.get(from).is_some_and(|known| *to <= known.end),
@@ -87,13 +102,13 @@ impl ReadSet {
         }
     }
 
-    pub fn add_holders(&mut self, holders: Vec<UniqueHolder>) {
+    fn add_holders(&mut self, holders: Vec<UniqueHolder>) {
         for holder in holders.into_iter().take(MAX_SPANS.saturating_sub(self.holders.len())) {
             self.holders.insert(holder.value.clone(), holder);
         }
     }
 
-    pub fn add_counted(&mut self, range: SlotRange) {
+    fn add_counted(&mut self, range: SlotRange) {
         self.add_slots(SlotScan::everywhere(range, 0, true), &[], &[]);
     }
 
@@ -153,11 +168,13 @@ impl ReadSet {
     }
 
     /// Returns about how many keys the commit has to look at.
-    pub fn key_count(&self) -> usize {
+    pub fn key_count(&mut self) -> usize {
+        self.add_deferred();
         self.key_count
     }
 
-    pub fn spans(&self) -> Vec<Span> {
+    pub fn spans(&mut self) -> Vec<Span> {
+        self.add_deferred();
         let keys = self
             .keys
             .iter()
@@ -177,7 +194,8 @@ impl ReadSet {
     ///
     /// While a node's record is unchanged and its constraint is enforced, the node has its value, and no other node can have it.
     /// The commit must check the fence that follows `schema`. A marker is deleted only together with such a fence.
-    pub fn spans_to_refresh(&self, schema: &Schema) -> Vec<Span> {
+    pub fn spans_to_refresh(&mut self, schema: &Schema) -> Vec<Span> {
+        let mut spans = self.spans();
         let is_enforced = |index: &u32| schema.rule(*index).is_some_and(|rule| rule.state == State::Online);
         let indexes = self.holders.values().map(|holder| holder.index);
         let enforced = BTreeSet::from_iter(indexes.filter(is_enforced));
@@ -190,7 +208,6 @@ impl ReadSet {
             Span::Range { from, to } => self.holders.get(from).is_some_and(is_checked) && *to == key::end_of(from),
             Span::Slots { .. } => false,
         };
-        let mut spans = self.spans();
         spans.retain(|span| !is_implied(span));
         spans
     }
@@ -198,7 +215,8 @@ impl ReadSet {
     /// Returns exclusive locks for these keys, and for every range that was read and contains one of them.
     ///
     /// Two transactions that search a range and then insert into it write different keys. Only the range makes them queue.
-    pub fn locks_for_writing(&self, written: &[Key]) -> LockSet {
+    pub fn locks_for_writing(&mut self, written: &[Key]) -> LockSet {
+        self.add_deferred();
         let mut locked = ReadSet::default();
         for key in written {
             match self.ranges.get(key) {

@@ -22,7 +22,7 @@ use super::activity::{Activity, Listed};
 use super::contention::Fingerprint;
 use super::execution::{Attempt, Lost, Prepared, Progress};
 use super::memory::NO_CLIENT;
-use super::statements::Planned;
+use super::statements::{Compiled, Planned};
 use super::{Failure, Options, Page, Rights, Statement, Summary, code};
 use crate::Gateway;
 use crate::admission::{ClientId, Grant, UNCOUNTED_BYTES};
@@ -182,7 +182,12 @@ impl Session {
                 return Err(Failure::new(code::UNAVAILABLE, reason));
             }
             self.set_idle(false)?;
-            let Planned { plan, grant, was_short } = self.gateway.plan(self.client, &statement.text).await?;
+            let Planned { compiled, grant } = self.gateway.plan(self.client, &statement.text).await?;
+            let Compiled {
+                plan,
+                without_literals,
+                was_short,
+            } = compiled;
             if plan.writes {
                 rights.may_write()?;
             }
@@ -210,10 +215,12 @@ impl Session {
                     "a transaction has at most {MAX_OPEN_RESULTS} open results: read or discard some"
                 )));
             }
-            self.activity()?.replace_statement(match &plan.command {
+            let usage = self.gateway.statements.usage.open_call(without_literals);
+            let shown = match &plan.command {
                 Some(Command::User(command)) => command.shown_text(),
                 _ => &statement.text,
-            });
+            };
+            self.activity()?.replace_statement(shown, Some(usage.clone()));
             let fingerprint = Fingerprint::of(&statement.text);
             let (
                 number,
@@ -235,6 +242,7 @@ impl Session {
                 fingerprint,
                 _plan_grant: grant,
                 was_short,
+                usage: Some(usage),
                 lacked_memory: AtomicBool::new(false),
             });
             self.has_writes |= statement.plan.writes;
@@ -272,7 +280,8 @@ impl Session {
                 .get_mut(&number)
                 .ok_or_else(|| invalid("there is no such result"))?;
             held.is_seen = true;
-            let rows = held.rows.drain(..most.min(PAGE_ROWS).min(held.rows.len())).collect();
+            let rows = Vec::from_iter(held.rows.drain(..most.min(PAGE_ROWS).min(held.rows.len())));
+            held.statement.usage.iter().for_each(|usage| usage.add_rows(rows.len()));
             if !held.rows.is_empty() {
                 return Ok(Page {
                     rows,

@@ -6,12 +6,14 @@ use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 
 use kotoba_cypher::{
     Command, Error, ErrorKind, MAX_PLAN_BYTES, Placement, Plan, Planning, Procedures, Statistics, compile_for,
+    without_literals,
 };
 use kotoba_state::meta::LEVEL_OF_INDEXES;
 
 use super::Failure;
 use super::memory::NO_CLIENT;
 use super::statistics::Sampler;
+use super::usage::UsageTable;
 use crate::Gateway;
 use crate::admission::{ClientId, Grant, on_own_thread};
 
@@ -31,11 +33,12 @@ const MAX_COMPILE_BYTES: usize = 64 << 20;
 pub struct Statements {
     cache: Mutex<Cache>,
     sampler: Arc<Sampler>,
+    pub(super) usage: UsageTable,
 }
 
 #[derive(Default)]
 struct Cache {
-    plans: HashMap<String, (Arc<Plan>, Arc<AtomicBool>)>,
+    plans: HashMap<String, Compiled>,
     bytes: usize,
     /// The plans use its indexes.
     schema_version: u64,
@@ -44,12 +47,19 @@ struct Cache {
     procedures: Arc<Procedures>,
 }
 
-pub struct Planned {
+#[derive(Clone)]
+pub struct Compiled {
     pub plan: Arc<Plan>,
-    /// The memory of the plan, if the cache does not hold it.
-    pub grant: Option<Grant>,
+    /// The statistics of statements are kept under this text.
+    pub without_literals: Arc<str>,
     /// Whether the previous run of this text was short.
     pub was_short: Arc<AtomicBool>,
+}
+
+pub struct Planned {
+    pub compiled: Compiled,
+    /// The memory of the plan, if the cache does not hold it.
+    pub grant: Option<Grant>,
 }
 
 impl Gateway {
@@ -74,11 +84,11 @@ impl Gateway {
 
     pub(super) async fn plan(&self, client: ClientId, text: &str) -> Result<Planned, Failure> {
         let planned = self.cached_or_compiled(client, text).await?;
-        if !planned.plan.uses_statistics || !self.keeps_counts() {
+        if !planned.compiled.plan.uses_statistics || !self.keeps_counts() {
             return Ok(planned);
         }
         let sampler = &self.statements.sampler;
-        if planned.plan.is_described() && Box::pin(sampler.renew_if_quick(&self.coordinator)).await {
+        if planned.compiled.plan.is_described() && Box::pin(sampler.renew_if_quick(&self.coordinator)).await {
             drop(planned);
             return Box::pin(self.cached_or_compiled(client, text)).await;
         }
@@ -114,26 +124,25 @@ impl Gateway {
                 (cache.plans, cache.bytes, cache.schema_version) = (HashMap::new(), 0, schema.version);
             }
             if !Arc::ptr_eq(&cache.statistics, &statistics) {
-                cache.plans.retain(|_, (plan, _)| !plan.uses_statistics);
+                cache.plans.retain(|_, compiled| !compiled.plan.uses_statistics);
                 (cache.bytes, cache.statistics) = (
                     cache
                         .plans
                         .iter()
-                        .map(|(text, (plan, _))| entry_bytes(text, plan))
+                        .map(|(text, compiled)| entry_bytes(text, compiled))
                         .sum(),
                     statistics.clone(),
                 );
             }
             (cache.plans.get(text).cloned(), cache.procedures.clone())
         };
-        if let Some((plan, was_short)) = cached
-            && plan.placement.is_none_or(|planned_for| planned_for == self.placement())
+        if let Some(compiled) = cached
+            && compiled
+                .plan
+                .placement
+                .is_none_or(|planned_for| planned_for == self.placement())
         {
-            return Ok(Planned {
-                plan,
-                grant: None,
-                was_short,
-            });
+            return Ok(Planned { compiled, grant: None });
         }
         let (schema_version, shared_text) = (schema.version, Arc::<str>::from(text));
         let (rules, placement) = (self.query_limits.rules, self.placement());
@@ -149,20 +158,19 @@ impl Gateway {
                     max_bytes,
                 },
             )
-            .map(Arc::new)
+            .map(|plan| Compiled {
+                plan: Arc::new(plan),
+                without_literals: without_literals(&shared_text).into(),
+                was_short: Arc::default(),
+            })
         };
         let is_too_large = |error: &Error| error.code() == ErrorKind::Memory.code();
         let mut bytes = (text.len() * BYTES_PER_BYTE).min(MAX_COMPILE_BYTES);
         if text.len() <= SHORT_TEXT_BYTES {
             match compile(SHORT_PLAN_BYTES) {
-                Ok(plan) => {
-                    let planned = Planned {
-                        plan,
-                        grant: None,
-                        was_short: Arc::default(),
-                    };
-                    self.remember(text, &planned, schema_version);
-                    return Ok(planned);
+                Ok(compiled) => {
+                    self.remember(text, &compiled, schema_version);
+                    return Ok(Planned { compiled, grant: None });
                 }
                 Err(error) if is_too_large(&error) => bytes = MAX_COMPILE_BYTES,
                 Err(error) => return Err(error.into()),
@@ -173,13 +181,9 @@ impl Gateway {
             let _compiling = budget.take_with_thread(client, bytes).await?;
             let compile = compile.clone();
             match on_own_thread(async move { compile(bytes.min(MAX_PLAN_BYTES)) }).await {
-                Ok(plan) => {
-                    let grant = budget.charge(NO_CLIENT, plan.bytes);
-                    return Ok(Planned {
-                        plan,
-                        grant: Some(grant),
-                        was_short: Arc::default(),
-                    });
+                Ok(compiled) => {
+                    let grant = Some(budget.charge(NO_CLIENT, compiled.plan.bytes));
+                    return Ok(Planned { compiled, grant });
                 }
                 Err(error) if is_too_large(&error) && bytes < MAX_PLAN_BYTES => bytes = MAX_COMPILE_BYTES,
                 Err(error) => return Err(error.into()),
@@ -187,21 +191,20 @@ impl Gateway {
         }
     }
 
-    fn remember(&self, text: &str, planned: &Planned, schema_version: u64) {
-        let Planned { plan, was_short, .. } = planned;
+    fn remember(&self, text: &str, compiled: &Compiled, schema_version: u64) {
         // Such a text can contain a password.
-        if matches!(plan.command, Some(Command::User(_))) {
+        if matches!(compiled.plan.command, Some(Command::User(_))) {
             return;
         }
-        let (mut cache, bytes) = (self.cache(), entry_bytes(text, plan));
+        let (mut cache, bytes) = (self.cache(), entry_bytes(text, compiled));
         // Compiling a short text takes microseconds, so a full cache is simply emptied.
         if cache.bytes + bytes > CACHE_BYTES {
             (cache.plans, cache.bytes) = (HashMap::new(), 0);
         }
         if cache.schema_version == schema_version {
             cache.bytes += bytes;
-            let replaced = cache.plans.insert(text.to_owned(), (plan.clone(), was_short.clone()));
-            cache.bytes -= replaced.map_or(0, |(plan, _)| entry_bytes(text, &plan));
+            let replaced = cache.plans.insert(text.to_owned(), compiled.clone());
+            cache.bytes -= replaced.map_or(0, |replaced| entry_bytes(text, &replaced));
         }
     }
 
@@ -210,6 +213,6 @@ impl Gateway {
     }
 }
 
-fn entry_bytes(text: &str, plan: &Plan) -> usize {
-    ENTRY_BYTES + text.len() + plan.bytes
+fn entry_bytes(text: &str, compiled: &Compiled) -> usize {
+    ENTRY_BYTES + text.len() + compiled.without_literals.len() + compiled.plan.bytes
 }

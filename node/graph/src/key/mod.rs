@@ -22,8 +22,9 @@ mod tests;
 use std::fmt::Write as _;
 
 pub use range::{
-    Range, SlotRange, end_of, in_halves, in_halves_begin, label_everywhere, labels_everywhere, labels_in,
-    nodes_everywhere, out_halves, out_halves_begin, out_halves_everywhere, put_halves_begin, successor, with_type,
+    Range, SlotRange, end_of, in_halves, in_halves_begin, in_halves_everywhere, label_everywhere, labels_everywhere,
+    labels_in, nodes_everywhere, out_halves, out_halves_begin, out_halves_everywhere, put_halves_begin, successor,
+    with_type,
 };
 
 use crate::id::{EntityId, Slot};

@@ -113,6 +113,11 @@ pub fn labels_in(slot: Slot) -> Range {
     all_with(prefix(slot, Kind::Label, 0))
 }
 
+/// The in halves of all edges.
+pub fn in_halves_everywhere() -> SlotRange {
+    of_suffix(vec![Kind::In.byte()])
+}
+
 /// All node records.
 pub fn nodes_everywhere() -> SlotRange {
     of_suffix(vec![Kind::Node.byte()])

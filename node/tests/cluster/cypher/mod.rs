@@ -23,6 +23,7 @@ mod remote_cache;
 mod replay;
 mod search;
 mod shell;
+mod statement_statistics;
 mod status;
 mod tools;
 mod transactions;

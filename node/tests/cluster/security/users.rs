@@ -97,6 +97,7 @@ fn only_an_admin_manages_users_and_a_procedure_gives_no_further_rights() {
                 "CREATE USER eve SET PASSWORD 'long enough'",
                 "ALTER USER admin SET PASSWORD 'long enough'",
                 "DROP USER admin",
+                "CALL kotoba.statementStatistics()",
             ] {
                 assert_eq!(bolt.query(statement), "Forbidden", "{user}: {statement}");
                 let nested = format!("CALL apoc.cypher.doIt(\"{statement}\", {{}})");

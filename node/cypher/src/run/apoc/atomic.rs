@@ -123,7 +123,7 @@ async fn evaluate_with(call: &Invocation<'_>, expression: &str, value: &Datum) -
     let rows = statement.rows(call.context).next().await?.unwrap_or_default();
     rows.into_iter()
         .next()
-        .and_then(|mut row| row.remove("value"))
+        .and_then(|row| row.get("value").cloned())
         .ok_or_else(refusal)
 }
 

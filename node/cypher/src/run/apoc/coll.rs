@@ -99,7 +99,7 @@ fn frequencies(arguments: &Arguments) -> Result<Datum> {
 }
 
 fn entry_bytes() -> usize {
-    Datum::map_of([("item", Datum::Null), ("count", Datum::Null)]).size()
+    Datum::map_of([("item", Datum::Null), ("count", Datum::Null)]).converted_bytes()
 }
 
 fn extreme(list: &[Datum], wanted: Ordering) -> Datum {
@@ -135,7 +135,7 @@ fn sort_multi(arguments: &Arguments) -> Result<Datum> {
     let keys = Vec::from_iter(keys.map(|key| key.strip_prefix('^').map_or((key, false), |name| (name, true))));
     let compare = |one: &Datum, other: &Datum| {
         let by_key = keys.iter().map(|(key, ascends)| {
-            let values = [one, other].map(|map| map.as_entries().get(*key).filter(|value| !value.is_null()));
+            let values = [one, other].map(|map| map.as_entries().get(key).filter(|value| !value.is_null()));
             let ordering = match values {
                 [Some(one), Some(other)] => one.ordered(other),
                 [one, other] => one.is_some().cmp(&other.is_some()),

@@ -83,8 +83,8 @@ async fn first_column(call: &Invocation<'_>) -> Result<()> {
     let statement = compile(call, call.text(0)?).await?;
     let mut rows = statement.rows(call.context);
     while let Some(rows) = rows.next().await? {
-        for mut row in rows {
-            call.give([row.remove(&statement.plan.names[0]).unwrap_or_default()])
+        for row in rows {
+            call.give([row.get(&statement.plan.names[0]).cloned().unwrap_or_default()])
                 .await?;
         }
     }

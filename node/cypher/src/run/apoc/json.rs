@@ -147,7 +147,7 @@ impl<'de> DeserializeSeed<'de> for Parsing<'_> {
     fn deserialize<D: de::Deserializer<'de>>(self, input: D) -> Result<Datum, D::Error> {
         let before = self.0.get();
         let value = input.deserialize_any(self)?;
-        self.0.set(before.saturating_sub(value.size()));
+        self.0.set(before.saturating_sub(value.converted_bytes()));
         if self.0.get() == 0 {
             return Err(de::Error::custom("the value is too large"));
         }
@@ -191,11 +191,11 @@ impl<'de> Visitor<'de> for Parsing<'_> {
     }
 
     fn visit_map<A: MapAccess<'de>>(self, mut entries: A) -> Result<Datum, A::Error> {
-        let mut map = Map::new();
+        let mut all = Vec::new();
         while let Some(key) = entries.next_key()? {
-            map.insert(key, entries.next_value_seed(self)?);
+            all.push((key, entries.next_value_seed(self)?));
         }
-        Ok(map.into())
+        Ok(Map::from_iter(all).into())
     }
 }
 

@@ -16,9 +16,9 @@ pub const GROUP: Group = Group {
 
 const FUNCTIONS: &[NativeFunction] = &[
     NativeFunction::strict("apoc.map.flatten", |a| {
-        let mut flat = Map::new();
+        let mut flat = Vec::new();
         flatten(a, a.map(0), "", &mut flat, &mut 0)?;
-        Ok(flat.into())
+        Ok(Map::from_iter(flat).into())
     }),
     NativeFunction::seeing_nulls("apoc.map.fromLists", |a| {
         if a.list(0).len() != a.list(1).len() {
@@ -55,13 +55,20 @@ const FUNCTIONS: &[NativeFunction] = &[
     NativeFunction::strict("apoc.map.removeKeys", |a| {
         let keys = a.list(1).iter().filter_map(Datum::as_str).collect();
         let is_recursive = Config(a.map(2)).flag("recursive", false)?;
-        a.meter.check(if is_recursive { a.get(0).size() } else { 0 })?;
+        a.meter
+            .check(if is_recursive { a.get(0).converted_bytes() } else { 0 })?;
         Ok(without(a.get(0), &keys, is_recursive))
     }),
 ];
 
 /// The keys repeat their prefixes, so `bytes` counts them.
-fn flatten(arguments: &Arguments, map: &Map, prefix: &str, flat: &mut Map, bytes: &mut usize) -> Result<()> {
+fn flatten(
+    arguments: &Arguments,
+    map: &Map,
+    prefix: &str,
+    flat: &mut Vec<(String, Datum)>,
+    bytes: &mut usize,
+) -> Result<()> {
     for (key, value) in map {
         *bytes += size_of::<(String, Datum)>() + prefix.len() + key.len();
         arguments.meter.check(*bytes)?;
@@ -73,7 +80,7 @@ fn flatten(arguments: &Arguments, map: &Map, prefix: &str, flat: &mut Map, bytes
                 flat,
                 bytes,
             )?,
-            _ => drop(flat.insert([prefix, key].concat(), value.clone())),
+            _ => flat.push(([prefix, key].concat(), value.clone())),
         }
     }
     Ok(())

@@ -303,7 +303,9 @@ async fn count_updates(call: &Invocation<'_>, statement: &Nested) -> Result<usiz
     let mut results = statement.rows(call.context);
     let mut updates = 0_usize;
     while let Some(rows) = results.next().await? {
-        let counts = rows.iter().filter_map(|row| row[&statement.plan.names[0]].as_integer());
+        let counts = rows
+            .iter()
+            .filter_map(|row| row.get(&statement.plan.names[0])?.as_integer());
         updates = counts
             .filter_map(|count| usize::try_from(count).ok())
             .fold(updates, usize::saturating_add);

@@ -85,7 +85,7 @@ impl Builder<'_> {
                 let mut child = self.subtree(edge.other_end(node), &group, depth + 1).await?;
                 let name = self.add_edge(edge, &mut child).await?;
                 let child = Datum::from(child);
-                charge.add(child.size())?;
+                charge.add(child.converted_bytes())?;
                 children.entry(name).or_default().push(child);
             }
             let mut map = self.node(node).await?;
@@ -98,7 +98,7 @@ impl Builder<'_> {
         let entity = Entity::Node(id);
         let record = self.call.context.live_record(&entity).await?;
         let labels = entity.decode(&record)?.labels;
-        let keys = labels.iter().find_map(|label| self.node_keys.get(*label));
+        let keys = labels.iter().find_map(|label| self.node_keys.get(label));
         let mut map = self.described(&Datum::Node(id), id, keys).await?;
         if !labels.is_empty() {
             map.insert("_type".to_owned(), labels.join(":").into());
@@ -126,8 +126,9 @@ impl Builder<'_> {
     async fn described(&self, entity: &Datum, id: EntityId, keys: Option<&Datum>) -> Result<Map> {
         let keys = Vec::from_iter(keys.into_iter().flat_map(Datum::as_elements).filter_map(Datum::as_str));
         let excludes = keys.first().is_none_or(|key| key.starts_with('-'));
-        let mut map = entries(self.call.context, entity).await?.into_owned();
-        map.retain(|key, _| keys.iter().any(|listed| listed.trim_start_matches('-') == key) != excludes);
+        let all = entries(self.call.context, entity).await?.into_owned();
+        let is_kept = |key: &str| keys.iter().any(|listed| listed.trim_start_matches('-') == key) != excludes;
+        let mut map = Map::from_iter(all.into_iter().filter(|(key, _)| is_kept(key)));
         map.insert("_id".to_owned(), Datum::Integer(id.to_signed_short()));
         map.insert("_elementId".to_owned(), id.to_signed_short().to_string().into());
         Ok(map)

@@ -18,7 +18,7 @@ use super::index_order::Merge;
 use super::scan::Scan;
 use super::{Cursor, Opened};
 use crate::changes::{Entity, damaged};
-use crate::datum::{Datum, Edge};
+use crate::datum::{Datum, Edge, MAX_CONVERTED_BYTES};
 use crate::error::Result;
 use crate::plan::{self, Column, Probe};
 use crate::run::adjacency::limited;
@@ -49,8 +49,10 @@ pub struct Found<'a> {
 
 /// The test of a probe. An operand that no property can be compared with finds nothing.
 pub fn test(probe: Probe, operand: &Datum) -> Test {
+    if probe == Probe::In && operand.converted_bytes() <= MAX_CONVERTED_BYTES {
+        return Test::In(operand.as_elements().iter().filter_map(Datum::to_value).collect());
+    }
     match (probe, operand.to_value()) {
-        (Probe::In, _) => Test::In(operand.as_elements().iter().filter_map(Datum::to_value).collect()),
         (Probe::Equal, value) => Test::Equal(value.unwrap_or(Value::Null)),
         // An index does not keep maps in the order in which `<` compares them.
         (Probe::AtMost | Probe::AtLeast, Some(value)) if contains_map(&value) => Test::Exists,
@@ -58,7 +60,7 @@ pub fn test(probe: Probe, operand: &Datum) -> Test {
         (Probe::AtLeast, Some(value)) => Test::GreaterOrEqual(value),
         (Probe::StartsWith, Some(Value::String(text))) => Test::StartsWith(text),
         (Probe::StartsWith, _) => Test::In(Vec::new()),
-        (Probe::AtMost | Probe::AtLeast | Probe::Exists, _) => Test::Exists,
+        (Probe::In | Probe::AtMost | Probe::AtLeast | Probe::Exists, _) => Test::Exists,
     }
 }
 

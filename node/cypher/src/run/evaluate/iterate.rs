@@ -1,7 +1,7 @@
 //! Expressions that go through a list: comprehensions, quantifiers and `reduce`. They run for one row at a time.
 
 use super::{Evaluator, Input, Values, evaluate, holds, prefetch};
-use crate::datum::Datum;
+use crate::datum::{Arithmetic, Datum};
 use crate::error::Result;
 use crate::plan::{Column, Expr, Iteration};
 use crate::run::Row;
@@ -123,8 +123,47 @@ async fn reduce(
     };
     while elements.next_passing(context, row).await? {
         row.set(total, value);
-        value = evaluate(context, step, row).await?;
+        value = next_total(context, total, step, row).await?;
     }
     row.set(total, Datum::Null);
     Ok(value)
+}
+
+/// Evaluates the step of `reduce`. If that adds something to the total, a list grows in place instead of being copied.
+async fn next_total(context: &Context, total: Column, mut step: &Expr, row: &mut Row) -> Result<Datum> {
+    if row.get(total).as_list().is_none() {
+        return evaluate(context, step, row).await;
+    }
+    while let Expr::Case {
+        subject: None,
+        branches,
+        otherwise,
+    } = step
+    {
+        step = otherwise;
+        for (when, then) in branches {
+            if holds(context, when, row).await? {
+                step = then;
+                break;
+            }
+        }
+    }
+    let is_addition = |(operator, _): &(Arithmetic, Expr)| *operator == Arithmetic::Add;
+    let operands = match step {
+        Expr::Arithmetic(first, rest) if first.as_column() == Some(total) && rest.iter().all(is_addition) => rest,
+        _ => return evaluate(context, step, row).await,
+    };
+    // The operands may read the total, so it stays in the row until they are known.
+    let mut added = Vec::with_capacity(operands.len());
+    for (_, operand) in operands {
+        added.push(evaluate(context, operand, row).await?);
+    }
+    let mut sum = row.get(total).clone();
+    row.set(total, Datum::Null);
+    for value in added {
+        let copied = if sum.is_shared_list() { sum.size() } else { 0 };
+        context.work_on(copied + value.size()).await;
+        sum = sum.plus(&value)?.charged(&context.meter)?;
+    }
+    Ok(sum)
 }

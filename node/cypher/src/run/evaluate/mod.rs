@@ -6,11 +6,13 @@
 mod call;
 mod conditional;
 mod iterate;
+mod membership;
 mod operator;
 mod record;
 mod subquery;
 mod values;
 
+pub use self::membership::TestedLists;
 pub use self::record::{entries, prefetch, property};
 pub use self::values::Values;
 use super::Row;
@@ -18,7 +20,7 @@ use super::batch::{Batch, Position, Vector};
 use super::context::Context;
 use super::fetch::KeptRecord;
 use super::join::Boxed;
-use crate::datum::{Datum, Map, Path, negate};
+use crate::datum::{Datum, MapShape, Path, negate};
 use crate::error::{ErrorKind, Result};
 use crate::plan::{Column, Expr};
 
@@ -228,9 +230,12 @@ impl<'a> Evaluator<'a> {
         for (_, value) in entries {
             columns.push(self.evaluate(value, rows).await?);
         }
+        let (shape, maps) = (MapShape::of(entries.iter().map(|(key, _)| key)), values::runs(&columns));
         let map = |row| {
-            let values = entries.iter().zip(&columns);
-            Ok(Map::from_iter(values.map(|((key, _), values)| (key.clone(), values.get(row).clone()))).into())
+            Ok(Datum::of_one_of_maps(
+                shape.map(|entry| columns[entry].get(row).clone()),
+                maps,
+            ))
         };
         values::compute(self.context, &columns, |_| 64 * entries.len(), map).await
     }

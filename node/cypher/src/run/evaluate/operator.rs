@@ -5,7 +5,7 @@ use std::sync::Arc;
 
 use super::conditional::Narrowing;
 use super::values::{compute, runs, size_at};
-use super::{Evaluator, Values, record};
+use super::{Evaluator, Values, membership, record};
 use crate::datum::{Datum, Kinds, calculate, compare};
 use crate::error::Result;
 use crate::function::{Regex, numeric_element_id};
@@ -109,12 +109,7 @@ impl Evaluator<'_> {
         let [values, others] = &operands;
         let work = |row| size_at(&operands, row);
         let holds: fn(&str, &str) -> bool = match test {
-            Test::In => {
-                return compute(context, &operands, work, |row| {
-                    Ok(is_in(left, values.get(row), others.get(row)).into())
-                })
-                .await;
-            }
+            Test::In => return membership::test_all(context, left, &operands).await,
             Test::Matches => {
                 let mut results = Vec::with_capacity(runs(&operands));
                 for row in 0..runs(&operands) {
@@ -219,23 +214,6 @@ async fn matches(context: &Context, text: &Datum, pattern: &Datum) -> Result<Opt
     }
 }
 
-fn is_in(expr: &Expr, value: &Datum, list: &Datum) -> Option<bool> {
-    if list.is_null() {
-        return None;
-    }
-    let number = second_form(expr, value);
-    let mut total = Some(false);
-    for element in list.as_elements() {
-        match value.same(element) {
-            Some(true) => return Some(true),
-            Some(false) if is_number(number.as_ref(), element) => return Some(true),
-            Some(false) => {}
-            None => total = None,
-        }
-    }
-    total
-}
-
 fn equals((left_expr, left): (&Expr, &Datum), (right_expr, right): (&Expr, &Datum)) -> Option<bool> {
     let is_same = left.same(right)?;
     Some(
@@ -247,11 +225,11 @@ fn equals((left_expr, left): (&Expr, &Datum), (right_expr, right): (&Expr, &Datu
 
 /// A call of `elementId()` also equals the number with its digits. Spring Data and neomodel take an element id that
 /// consists of digits for a numeric id, and send it back as an integer.
-fn second_form(expr: &Expr, value: &Datum) -> Option<Datum> {
+pub(super) fn second_form(expr: &Expr, value: &Datum) -> Option<Datum> {
     expr.is_element_id().then(|| numeric_element_id(value)).flatten()
 }
 
-fn is_number(number: Option<&Datum>, value: &Datum) -> bool {
+pub(super) fn is_number(number: Option<&Datum>, value: &Datum) -> bool {
     number.is_some_and(|number| number.same(value) == Some(true))
 }
 

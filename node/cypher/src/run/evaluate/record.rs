@@ -7,10 +7,10 @@ use kotoba_graph::record::RecordRef;
 use kotoba_graph::value::Value;
 
 use super::conditional::Narrowing;
-use super::values::compute;
+use super::values::{compute, runs};
 use super::{Evaluator, Input, Values};
 use crate::changes::{Entity, damaged};
-use crate::datum::{Datum, Kinds, Map};
+use crate::datum::{Datum, Kinds, Map, MapShape};
 use crate::error::{ErrorKind, Result, quoted};
 use crate::function::{RecordPart, field_of_point};
 use crate::plan::{Column, Expr};
@@ -143,14 +143,13 @@ impl Evaluator<'_> {
                 }
             });
         }
+        let (shape, count) = (MapShape::of(named.iter().map(|(key, _)| key)), runs(&operands));
         let map = |place| {
-            let mut map = match operands[0].get(place) {
-                Datum::Map(all) => Map::clone(all),
-                _ => Map::new(),
-            };
-            let values = named.iter().zip(&operands[1..]);
-            map.extend(values.map(|((key, _), values)| (key.clone(), values.get(place).clone())));
-            Ok(map.into())
+            let own = shape.map(|entry| operands[1 + entry].get(place).clone());
+            Ok(match operands[0].get(place) {
+                Datum::Map(all) => Map::from_iter(Map::clone(all).into_iter().chain(own)).into(),
+                _ => Datum::of_one_of_maps(own, count),
+            })
         };
         let mut maps = compute(
             context,

@@ -66,6 +66,9 @@ const PROCEDURES: &[(&str, NativeProcedure)] = &[
         Box::pin(counts_by_name(call, Counted::EdgeTypes))
     }),
     ("kotoba.settings", |call| Box::pin(settings(call))),
+    ("kotoba.statementStatistics", |call| {
+        Box::pin(statement_statistics(call))
+    }),
     ("kotoba.status", |call| Box::pin(status(call))),
     ("kotoba.terminateTransactions", |call| {
         Box::pin(transactions::terminate(call))
@@ -140,6 +143,19 @@ async fn status(call: &Invocation<'_>) -> Result<()> {
     let output = |name| status.get(name).cloned().map(Datum::from).unwrap_or_default();
     let row = Vec::from_iter(call.builtin.output_names().map(output));
     call.give(row).await
+}
+
+async fn statement_statistics(call: &Invocation<'_>) -> Result<()> {
+    let resets = matches!(call.arguments[0], Datum::Boolean(true));
+    for row in call
+        .context
+        .ask(Request::StatementStatistics { resets })
+        .await
+        .into_rows()
+    {
+        call.give(row.into_iter().map(Datum::from).collect::<Vec<_>>()).await?;
+    }
+    Ok(())
 }
 
 async fn current_user(call: &Invocation<'_>) -> Result<()> {

@@ -12,7 +12,7 @@ use std::time::Duration;
 use futures::StreamExt;
 use futures::future::{BoxFuture, join};
 use futures::stream::FuturesUnordered;
-use kotoba_cypher::{Fragment, MemoryPool, PartialResult, Placement};
+use kotoba_cypher::{Fragment, MemoryPool, PartialResult, Placement, without_literals};
 use kotoba_graph::id::Slot;
 use kotoba_graph::value::Value;
 use kotoba_proto::v1::RunFragmentRequest;
@@ -128,6 +128,7 @@ impl Gateway {
             _plan_grant: None,
             lacked_memory: AtomicBool::new(false),
             was_short: Arc::default(),
+            usage: Some(self.statements.usage.open_fragment(without_literals(&job.text).into())),
         });
         let inputs = Inputs {
             began: job.statement_began,

@@ -43,6 +43,7 @@ use super::activity::Activity;
 use super::contention::Fingerprint;
 use super::memory::StatementMemory;
 use super::read_set::ReadSet;
+use super::usage::Usage;
 use super::{Failure, Options, Rights, code};
 use crate::Gateway;
 use crate::admission::{ClientId, Grant, UNCOUNTED_BYTES, on_own_thread};
@@ -71,6 +72,8 @@ pub struct Prepared {
     pub lacked_memory: AtomicBool,
     /// All statements with the same text share this.
     pub was_short: Arc<AtomicBool>,
+    /// This is none for a statement of the member itself.
+    pub usage: Option<Arc<Usage>>,
 }
 
 pub enum Progress {
@@ -193,6 +196,7 @@ impl Attempt {
 
     fn start_with(&mut self, inputs: Inputs) -> Result<(), Failure> {
         let statement = &inputs.statement;
+        statement.usage.iter().for_each(|usage| usage.add_start());
         if statement.plan.writes && (self.options.is_read_only || self.options.reading.as_of.is_some()) {
             return Err(Failure::new(
                 code::ACCESS_MODE,
@@ -398,11 +402,11 @@ impl Attempt {
                 None
             };
             let step = run.advance()?;
-            run.take_counted().for_each(|range| self.read_set.add_counted(range));
-            self.read_set.add_holders(run.take_holders());
-            run.take_local_reads()
-                .into_iter()
-                .for_each(|read| self.read_set.add_local(read));
+            self.read_set.take_from(&mut run);
+            if let Some(usage) = &self.running().inputs.statement.usage {
+                let asked = if let Step::Read(reads) = &step { reads.len() } else { 0 };
+                usage.add_reads(run.take_read_count() + asked);
+            }
             if matches!(step, Step::Read(_) | Step::OpenLocal) && !is_long && place.is_none() {
                 place = Some(gateway.admission.short_queries.take(self.client, 1).await?);
             }

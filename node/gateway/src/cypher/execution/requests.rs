@@ -74,6 +74,17 @@ impl Attempt {
                 self.gateway.clear_plans();
                 Reply::Done
             }
+            Request::StatementStatistics { .. } if !statement.is_admin => {
+                return Err(Failure::new(
+                    code::FORBIDDEN,
+                    "the statistics of statements need the role admin",
+                ));
+            }
+            Request::StatementStatistics { resets } => {
+                // Another run would give other rows, and must not reset them again.
+                self.journal = None;
+                Reply::Rows(self.gateway.statement_statistics_of_cluster(resets).await)
+            }
             Request::Elapsed => Reply::Elapsed(now().saturating_sub(self.running().inputs.began)),
         })
     }
@@ -160,7 +171,7 @@ pub async fn read_alone(
     most: usize,
 ) -> Result<Vec<Vec<Cell>>, Failure> {
     let planned = gateway.plan(client, text).await?;
-    planned.plan.check(&parameters)?;
+    planned.compiled.plan.check(&parameters)?;
     let options = Options {
         is_read_only: true,
         ..Options::default()
@@ -168,7 +179,7 @@ pub async fn read_alone(
     let activity = Arc::new(Activity::anonymous(gateway, client));
     let mut attempt = Attempt::new(gateway.clone(), client, options, activity);
     attempt.start(Arc::new(Prepared {
-        plan: planned.plan,
+        plan: planned.compiled.plan,
         text: None,
         parameters,
         bytes: 0,
@@ -179,6 +190,7 @@ pub async fn read_alone(
         _plan_grant: planned.grant,
         lacked_memory: AtomicBool::new(false),
         was_short: Arc::default(),
+        usage: None,
     }))?;
     let mut rows = Vec::new();
     while rows.len() < most {

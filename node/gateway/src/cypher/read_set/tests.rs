@@ -162,11 +162,11 @@ fn value_of(number: u8) -> Key {
 #[test]
 fn a_unique_lookup_is_refreshed_unless_its_record_is_checked_and_its_constraint_is_enforced() {
     let entries = |number| span_of(value_of(number)..key::end_of(&value_of(number)));
-    let (mut schema, set) = found_by_unique_value(true);
+    let (mut schema, mut set) = found_by_unique_value(true);
     let record = Span::Key(key::node(EntityId::for_node(1)));
     assert_eq!(set.spans_to_refresh(&schema), [record, entries(2)]);
 
-    let (_, without_record) = found_by_unique_value(false);
+    let (_, mut without_record) = found_by_unique_value(false);
     assert_eq!(without_record.spans_to_refresh(&schema), [entries(1), entries(2)]);
 
     schema.drop("once", true).unwrap();

@@ -1,4 +1,4 @@
-// The page: its header, and one of three views. All it knows comes over Bolt.
+// The page: its header, and one of four views. All it knows comes over Bolt.
 
 import { signal } from "@preact/signals";
 import { render } from "preact";
@@ -9,8 +9,9 @@ import { LoginForm } from "./login";
 import { isDark, theme } from "./preferences";
 import { QueryView } from "./query/view";
 import { SchemaView } from "./schema/view";
+import { StatementsView } from "./statements/view";
 
-const VIEWS = ["Query", "Schema", "Cluster"];
+const VIEWS = ["Query", "Schema", "Statements", "Cluster"];
 const named = () => VIEWS.find((name) => `#${name.toLowerCase()}` === location.hash) ?? "Query";
 const view = signal(named());
 addEventListener("hashchange", () => (view.value = named()));
@@ -31,6 +32,7 @@ function Views() {
     <>
       <QueryView isHidden={view.value !== "Query"} />
       {view.value === "Schema" && <SchemaView />}
+      {view.value === "Statements" && <StatementsView />}
       {view.value === "Cluster" && <ClusterView />}
     </>
   );

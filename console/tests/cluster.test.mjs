@@ -35,6 +35,15 @@ test("an index that is being built shows its progress", async (t) => {
   await shows(region(page, "Indexes"), /by_i[^]*online/);
 });
 
+test("statements are shown while they run, and summed without their literals afterwards", async (t) => {
+  const page = await open(t, `http://${host}:7680/#statements`);
+  const sleeping = query("CALL apoc.util.sleep(6000) RETURN '<b>text</b>'");
+  await shows(region(page, "Running"), /sleep\(6000\) RETURN '<b>text<\/b>'/);
+  await Promise.all([sleeping, query("CALL apoc.util.sleep(1) RETURN 'other'")]);
+  await shows(region(page, "Statistics"), /CALL apoc\.util\.sleep\(\?\) RETURN \?\s+2\s/);
+  await picture(page, "statements");
+});
+
 test("a member that joins appears, and the partition is seen to be split and to move to it", async (t) => {
   const page = await open(t, `http://${host}:7680/#cluster`);
   await shows(region(page, "Health"), /^Healthy[^]*3 members/);

@@ -8,7 +8,7 @@ use std::time::Duration;
 
 use futures::future::join_all;
 use kotoba_harness::graph::{create_node, find_nodes, get_nodes, nodes};
-use kotoba_harness::member::Member;
+use kotoba_harness::member::{Member, Ports, found};
 use kotoba_harness::wait::{becomes, ensure, run, until};
 use kotoba_proto::{ClusterError, KotobaCluster, RequestNumber};
 use rand::distr::{Alphanumeric, SampleString};
@@ -169,7 +169,8 @@ fn number(filling: u8, write: u64) -> RequestNumber {
 fn a_disk_that_is_filled_before_what_is_in_memory_is_written_stops_no_replica() {
     let Some(disk) = SmallDisk::mount(LARGER) else { return };
     run(async {
-        let mut member = Member::founded(&disk.data_dir(), "").await;
+        let mut member = Member::start(Ports::free(), &disk.data_dir(), "");
+        found(std::slice::from_ref(&member), &["--partitions", "16"]).await;
         let client = member.client();
         let mut written = Vec::new();
         let mut waits = false;

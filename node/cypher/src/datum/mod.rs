@@ -39,7 +39,7 @@ const KEY_LIST_BYTES: usize = 48;
 const MAX_SHARED_KEY_BYTES: usize = 1 << 10;
 /// A map in a result or in a value of the graph is a B-tree, whose first node takes this much.
 const TREE_BYTES: usize = 600;
-/// A larger value is not converted to a value of the graph, whose memory nothing would count.
+/// A larger list or map is not converted to a value of the graph, whose memory nothing would count.
 pub const MAX_CONVERTED_BYTES: usize = 64 << 20;
 pub const EDGE_BYTES: usize = 96;
 
@@ -258,9 +258,11 @@ impl Datum {
         ))
     }
 
-    /// The same as the graph's value; none where it holds a node, an edge or a path, or is too large.
+    /// The same as the graph's value; none where it holds a node, an edge or a path, or is a list or a map that is too large.
     pub fn to_value(&self) -> Option<Value> {
-        (self.converted_bytes() <= MAX_CONVERTED_BYTES).then_some(())?;
+        if matches!(self, Datum::List(_) | Datum::Map(_)) && self.converted_bytes() > MAX_CONVERTED_BYTES {
+            return None;
+        }
         Some(match self {
             Datum::Null => Value::Null,
             Datum::Boolean(boolean) => Value::Boolean(*boolean),
@@ -411,5 +413,18 @@ impl From<&ValueRef<'_>> for Datum {
             ValueRef::Floats(floats) => floats.iter().map(Datum::Float).collect(),
             _ => Value::from(value).into(),
         }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    /// A result converts each of its strings, and its limit can be raised.
+    #[test]
+    fn a_string_of_any_size_is_converted_but_a_large_list_is_not() {
+        let text = Datum::from("x".repeat(MAX_CONVERTED_BYTES + 1));
+        assert!(text.to_value().is_some());
+        assert!(Datum::from(vec![text]).to_value().is_none());
     }
 }

@@ -19,13 +19,14 @@ pub struct SlotBit {
 }
 
 impl SlotBit {
-    /// Returns none unless the subject names the nodes, the nodes of a label, or the counts of a slot.
+    /// Returns none unless the subject names the nodes, the nodes of a label, or a summary of a slot.
     #[inline]
     pub fn of(scope: Scope, subject: &[u8]) -> Option<Self> {
         let (slot, rest) = subject.split_first_chunk()?;
         let is_scanned = match scope {
             Scope::WithoutLastId => matches!(rest.first(), Some(b'N' | b'L')),
-            Scope::Group => matches!(rest.first(), Some(b'N' | b'L' | b'O')),
+            // The subject of a region has only two bytes.
+            Scope::Summary => !rest.is_empty(),
             Scope::Key | Scope::WithoutLastTwoIds | Scope::Head | Scope::Chunk => false,
         };
         let slot = Some(u16::from_be_bytes(*slot)).filter(|slot| is_scanned && *slot < SLOTS)?;

@@ -18,7 +18,7 @@ use kotoba_state::store::{Admit, Extract, Scope};
 use smallvec::SmallVec;
 
 use crate::empty_slots::SlotBit;
-use crate::{Step, lock, read, write};
+use crate::{Step, Summary, lock, read, write};
 
 /// The last write of a subject is remembered by its hash in a table of this size. A collision only causes a miss.
 const WRITE_MARKS: usize = 1_024;
@@ -249,15 +249,20 @@ impl NodeCache {
         let mut table = write(&self.table);
         for scope in Scope::ALL {
             if let Some(subject) = scope.subject_of(key) {
-                let hash = self.hash(scope, subject);
-                table.written[mark_of(hash)] = step;
-                self.remove(&mut table, hash, scope, subject);
-                if let Some(bit) = SlotBit::of(scope, subject)
-                    && let Some(shared) = self.shared_entry(&mut table, scope, &bit)
-                {
-                    bit.set(&mut shared.extract.bytes, false);
-                }
+                self.outdate(&mut table, scope, subject, step);
             }
+        }
+        Summary::for_each_subject(key, |subject| self.outdate(&mut table, Scope::Summary, subject, step));
+    }
+
+    fn outdate(&self, table: &mut Table, scope: Scope, subject: &[u8], step: Step) {
+        let hash = self.hash(scope, subject);
+        table.written[mark_of(hash)] = step;
+        self.remove(table, hash, scope, subject);
+        if let Some(bit) = SlotBit::of(scope, subject)
+            && let Some(shared) = self.shared_entry(table, scope, &bit)
+        {
+            bit.set(&mut shared.extract.bytes, false);
         }
     }
 
@@ -398,16 +403,36 @@ mod tests {
     fn a_write_removes_its_subject_in_every_scope_and_no_other() {
         let cache = NodeCache::new(&NodeCacheBudget::new(1 << 20), 0);
         let [written, other] = [[b'I'; 30], [b'O'; 30]];
-        for scope in Scope::ALL {
+        let scopes = || Scope::ALL.into_iter().filter(|scope| *scope != Scope::Summary);
+        for scope in scopes() {
             for key in [&written, &other] {
                 cache.put(scope, scope.subject_of(key).unwrap(), extract(1), 0, Admit::ByEvicting);
             }
         }
         cache.note_written(&written, 1);
-        for scope in Scope::ALL {
+        for scope in scopes() {
             let is_cached = |key: &[u8; 30]| cache.get(scope, scope.subject_of(key).unwrap(), 1).is_some();
             assert_eq!([&written, &other].map(is_cached), [false, true], "{scope:?}");
         }
+    }
+
+    #[test]
+    fn a_label_outdates_the_counts_by_label_of_its_slot_and_its_region() {
+        let cache = NodeCache::new(&NodeCacheBudget::new(1 << 20), 0);
+        let subjects: [&[u8]; 6] = [
+            &Summary::InHalvesByLabel.of_slot(300),
+            &Summary::InHalvesByLabel.of_region(300),
+            &Summary::OutHalvesByLabel.of_slot(300),
+            &Summary::OutHalvesByLabel.of_slot(301),
+            &Summary::OutHalvesByLabel.of_region(255),
+            &Summary::EdgeTypes.of_slot(300),
+        ];
+        for subject in subjects {
+            assert!(cache.put(Scope::Summary, subject, extract(1), 0, Admit::ByEvicting));
+        }
+        cache.note_written(&[&300_u16.to_be_bytes()[..], b"LPerson and its id"].concat(), 1);
+        let are_cached = subjects.map(|subject| cache.get(Scope::Summary, subject, 1).is_some());
+        assert_eq!(are_cached, [false, false, false, true, true, true]);
     }
 
     #[test]

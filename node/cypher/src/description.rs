@@ -8,7 +8,9 @@ use serde::{Deserialize, Serialize};
 
 use crate::command::Command;
 use crate::fragment::Placement;
-use crate::plan::{Callee, Column, Count, Creation, Hop, Lookup, Operator, Part, Plan, Source, Update, identity};
+use crate::plan::{
+    Callee, Column, Count, Creation, Hop, Lookup, Operator, Part, Plan, Probe, Source, Update, identity,
+};
 use crate::syntax::tree::{Direction, Mode, Selector};
 
 /// A description is as deep as its plan is long, and drivers read it recursively.
@@ -266,13 +268,8 @@ fn source_words(source: &Source) -> (&'static str, String) {
             ),
             None => ("Repeat(Trail)", String::new()),
         },
-        Source::Count(Count { counted, names, .. }) => (
-            match counted {
-                Counted::EdgeTypes => "RelationshipCountFromCountStore",
-                Counted::Nodes | Counted::Labels => "NodeCountFromCountStore",
-            },
-            Vec::from_iter(names.iter().map(|name| format!(":{name}"))).join("|"),
-        ),
+        Source::Incident(incident) => ("RelationshipTypeScan", arrow_of(incident.direction, &incident.types)),
+        Source::Count(count) => count_words(count),
         Source::Seek { finds_edges: true, .. } => ("RelationshipByIdSeek", String::new()),
         Source::Seek { .. } => ("NodeByIdSeek", String::new()),
         Source::Hop(hop) => {
@@ -303,10 +300,22 @@ fn source_words(source: &Source) -> (&'static str, String) {
 fn lookup_words(lookups: &[Lookup]) -> (&'static str, String) {
     let details = lookups.iter().map(
         |Lookup {
-             label, index, order, ..
+             label,
+             index,
+             order,
+             probes,
+             ..
          }| {
+            let method = probes.iter().find_map(|(_, probe, _)| match probe {
+                Probe::Contains => Some(" CONTAINS"),
+                Probe::EndsWith => Some(" ENDS WITH"),
+                Probe::Near => Some(" distance"),
+                Probe::InBox => Some(" withinBBox"),
+                _ => None,
+            });
+            let method = method.unwrap_or_default();
             let order = order.map_or("", |order| if order.descends { " DESC" } else { " ASC" });
-            format!(":{label} by {index}{order}")
+            format!(":{label} by {index}{method}{order}")
         },
     );
     let name = if lookups[0].of_edges {
@@ -317,14 +326,32 @@ fn lookup_words(lookups: &[Lookup]) -> (&'static str, String) {
     (name, Vec::from_iter(details).join(" or "))
 }
 
+fn count_words(count: &Count) -> (&'static str, String) {
+    let names = Vec::from_iter(count.names.iter().map(|name| format!(":{name}"))).join("|");
+    match count.counted {
+        Counted::Nodes | Counted::Labels => ("NodeCountFromCountStore", names),
+        Counted::EdgeTypes => ("RelationshipCountFromCountStore", names),
+        Counted::HalvesByLabel { is_out } => {
+            let direction = if is_out { Direction::Out } else { Direction::In };
+            let arrow = arrow_of(direction, &Vec::from_iter(count.names.iter().cloned()));
+            let label = count.label.as_deref().unwrap_or_default();
+            ("RelationshipCountFromCountStore", format!("(:{label}){arrow}"))
+        }
+    }
+}
+
 /// In the direction in which it is walked.
 fn arrow(hop: &Hop) -> String {
-    let types = if hop.types.is_empty() {
+    arrow_of(hop.direction, &hop.types)
+}
+
+fn arrow_of(direction: Direction, types: &[String]) -> String {
+    let types = if types.is_empty() {
         String::new()
     } else {
-        format!("[:{}]", hop.types.join("|"))
+        format!("[:{}]", types.join("|"))
     };
-    match hop.direction {
+    match direction {
         Direction::Out => format!("-{types}->"),
         Direction::In => format!("<-{types}-"),
         Direction::Both => format!("-{types}-"),

@@ -7,6 +7,7 @@ use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use kotoba_graph::id::{EntityId, Slot};
+use kotoba_graph::key::{self, SlotRange};
 use kotoba_graph::record::Locator;
 use kotoba_graph::value::Value;
 use serde::{Deserialize, Serialize};
@@ -34,6 +35,8 @@ pub struct Fragment {
     /// This scans the slots that [`Environment::slots`](crate::Environment::slots) names.
     pub plan: Arc<Plan>,
     pub digest: [u8; 32],
+    /// These ranges cover all that the fragment can read. If there are none, only a read-only transaction lets others run it.
+    pub ranges: Option<Vec<SlotRange>>,
 }
 
 /// What a fragment has given for one partition.
@@ -66,6 +69,9 @@ impl Fragment {
         };
         let (operators, outputs) = (gather.operators.clone(), gather.outputs.clone());
         let digest = blake3::hash(format!("{operators:?}{outputs:?}{:?}", whole.parameters).as_bytes());
+        // Without remote caches, even the smallest label has a fragment. Its ranges would cause needless conflicts.
+        let is_large = gather.placement.elsewhere == 0 || gather.placement.caches_remote;
+        let ranges = ranges_of(&operators).filter(|_| is_large);
         let plan = Plan {
             liveness: Liveness::of(&operators, &outputs, whole.columns),
             // The scan itself reads only one partition.
@@ -85,8 +91,40 @@ impl Fragment {
         (whole.mode != Mode::Explain).then(|| Fragment {
             plan: Arc::new(plan),
             digest: digest.into(),
+            ranges,
         })
     }
+}
+
+/// The scan of a fragment reads so many nodes that a read set would keep little more than their kinds of key.
+///
+/// Returns none if an operator reads anything beside that scan, records and edges.
+fn ranges_of(operators: &Vec<Operator>) -> Option<Vec<SlotRange>> {
+    let Operator::Expand(Source::PartitionScan(_, label)) = operators.first()? else {
+        return None;
+    };
+    let follows_edges = |source: &Source| {
+        matches!(
+            source,
+            Source::Hop(_) | Source::Degree(_) | Source::DistinctEnds(_) | Source::Paths(_) | Source::Shortest { .. }
+        )
+    };
+    let is_covered = |source: &Source| {
+        follows_edges(source)
+            || matches!(
+                source,
+                Source::PartitionScan(..) | Source::Unwind(..) | Source::Apply { .. } | Source::Ends { .. }
+            )
+    };
+    if operators.has_operator(|operator| matches!(operator, Operator::Expand(source) if !is_covered(source))) {
+        return None;
+    }
+    let mut ranges = vec![key::nodes_everywhere()];
+    ranges.extend(label.as_deref().map(key::label_everywhere));
+    if operators.has_operator(|operator| matches!(operator, Operator::Expand(source) if follows_edges(source))) {
+        ranges.extend([key::out_halves_everywhere(), key::in_halves_everywhere()]);
+    }
+    Some(ranges)
 }
 
 impl PartialResult {

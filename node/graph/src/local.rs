@@ -5,6 +5,8 @@
 use std::ops::{Range, RangeInclusive};
 use std::sync::Arc;
 
+use serde::{Deserialize, Serialize};
+
 use crate::id::{EntityId, Slot};
 use crate::read::Pair;
 
@@ -21,6 +23,8 @@ pub const MIN_PREFETCHED_NODES: usize = 32;
 
 /// A long list is divided into so many chunks by the first byte of its far ends. The top bit of an id is zero.
 pub const CHUNKS: u8 = 128;
+/// A longer list is called huge. It is cached only in chunks, because joining them again after each write would take too long.
+pub const MAX_JOINED_HALVES: usize = 1 << 18;
 
 /// The graph at one snapshot, as far as it can be read without waiting.
 ///
@@ -34,6 +38,9 @@ pub trait LocalGraph: Send {
 
     /// Returns a long list without records in ascending stretches, so that a write hides only the stretch that it touches.
     fn stretches(&mut self, list: HalvesOf) -> Option<Vec<Stretch>>;
+
+    /// Caches one chunk of a list that the caller has read page by page.
+    fn cache_chunk(&mut self, list: HalvesOf, number: u8, wanted: WantedChunk);
 
     /// Does the same as [`LocalGraph::node`], but does not read a state file.
     fn cached_node(&mut self, id: EntityId) -> Result<Option<Arc<[u8]>>, NeedsLoad>;
@@ -89,6 +96,14 @@ pub struct Wanted {
     pub max_loaded: usize,
 }
 
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
+pub struct WantedChunk {
+    /// A longer chunk is given only if it is cached already.
+    pub max_loaded: usize,
+    /// The reader has found more than [`MAX_JOINED_HALVES`] in the whole list.
+    pub is_of_huge_list: bool,
+}
+
 /// Ids in ascending order.
 #[derive(Clone, Debug)]
 pub struct Ids(pub Arc<[u8]>);
@@ -106,16 +121,16 @@ pub struct Stretch {
 }
 
 impl Stretch {
-    /// Joins the neighbours among all chunks of a list that are both known or both unknown.
+    /// Takes all chunks of a list. Neighbours that are unknown become one stretch, and so need one read.
     pub fn all_of(chunks: &[Option<Halves>]) -> Vec<Stretch> {
         let mut next = 0;
-        let runs = chunks.chunk_by(|one, other| one.is_some() == other.is_some());
+        let runs = chunks.chunk_by(|one, other| one.is_none() && other.is_none());
         Vec::from_iter(runs.map(|run| {
             let first = next;
             next += run.len() as u8;
             Stretch {
                 chunks: first..=next - 1,
-                halves: Option::<Vec<_>>::from_iter(run.iter().cloned()).and_then(|known| Halves::join(&known)),
+                halves: run[0].clone(),
             }
         }))
     }

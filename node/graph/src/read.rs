@@ -59,6 +59,10 @@ pub enum Read {
     ///
     /// After a split, several partitions have entries under the same slot. A page of each goes on by such a read.
     Within { first: Slot, last: Slot, scan: Box<Read> },
+    /// The nodes that have a half of one type among all out halves, or among all in halves. This needs format level 3.
+    ///
+    /// It is answered by [`Answer::Pairs`], whose values are [`Ids`](crate::local::Ids). A node may come again in the next page.
+    IncidentNodes { halves: SlotScan, edge_type: String },
 }
 
 /// A range of key suffixes in each slot of a span of slots.

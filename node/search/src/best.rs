@@ -70,11 +70,7 @@ impl<'a> Best<'a> {
     /// The hits are in no particular order.
     pub fn into_hits(mut self) -> Vec<Hit> {
         self.truncate();
-        let hit = |(rank, segment, row): (f64, &Segment, usize)| Hit {
-            rank,
-            id: segment.ids[row],
-            locator: segment.locators.get(row).cloned().unwrap_or_default(),
-        };
+        let hit = |(rank, segment, row): (f64, &Segment, usize)| segment.hit(row, rank);
         self.found.into_iter().map(hit).collect()
     }
 }

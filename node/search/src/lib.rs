@@ -1,4 +1,4 @@
-//! Vector and full-text search over segments in memory. `docs/design/search.md` explains the design.
+//! Vector, full-text and substring search over segments in memory. `docs/design/search.md` explains the design.
 //!
 //! Nothing here reads the store. The caller lists the entries of an index, builds [`Rows`] from their records, and puts a
 //! [`Question`] to them.
@@ -13,6 +13,7 @@ mod best;
 mod question;
 mod rows;
 mod segment;
+mod strings;
 pub mod text;
 pub mod vector;
 

@@ -10,7 +10,7 @@ use serde::{Deserialize, Serialize};
 use crate::best::Hit;
 use crate::rows::Rows;
 use crate::text::{self, Query, Statistics};
-use crate::vector;
+use crate::{strings, vector};
 
 #[derive(Clone, Debug, Serialize, Deserialize)]
 pub struct Question {
@@ -41,6 +41,8 @@ pub enum Ask {
         after: Option<Hit>,
         limit: usize,
     },
+    /// Find any of the strings that contain a text, or that end with it. This needs format level 3.
+    Substring { text: String, at_end: bool, limit: usize },
 }
 
 #[derive(Clone, Debug, Serialize, Deserialize)]
@@ -82,6 +84,7 @@ impl Rows {
                 after,
                 limit,
             } => Reply::Hits(text::matches(&visible, query, statistics, after.as_ref(), *limit)?),
+            Ask::Substring { text, at_end, limit } => Reply::Hits(strings::containing(&visible, text, *at_end, *limit)),
         })
     }
 }

@@ -6,7 +6,9 @@ use std::ops::{Range, RangeInclusive};
 use kotoba_graph::id::{EntityId, Slot};
 use kotoba_graph::schema::{Digest, Indexed, Method};
 
+use crate::best::Hit;
 use crate::rows::Rows;
+use crate::strings::Strings;
 use crate::text::{Texts, TextsBuilder};
 use crate::vector::{Vectors, VectorsBuilder};
 
@@ -28,9 +30,18 @@ pub(crate) struct Segment {
 pub(crate) enum Content {
     Vectors(Vectors),
     Texts(Texts),
+    Strings(Strings),
 }
 
 impl Segment {
+    pub fn hit(&self, row: usize, rank: f64) -> Hit {
+        Hit {
+            rank,
+            id: self.ids[row],
+            locator: self.locators.get(row).cloned().unwrap_or_default(),
+        }
+    }
+
     pub fn rows_in(&self, slots: &RangeInclusive<Slot>) -> Range<usize> {
         let start = self.ids.partition_point(|id| id.slot() < *slots.start());
         start..self.ids.partition_point(|id| id.slot() <= *slots.end())
@@ -51,6 +62,7 @@ pub struct Builder {
 enum ContentBuilder {
     Vectors(VectorsBuilder),
     Texts(TextsBuilder),
+    Strings(Strings),
 }
 
 impl Builder {
@@ -72,10 +84,12 @@ impl Builder {
         let content = self.content.get_or_insert_with(|| match self.method {
             Method::Vector { similarity, .. } => ContentBuilder::Vectors(VectorsBuilder::new(similarity)),
             Method::Text(analyzer) => ContentBuilder::Texts(TextsBuilder::new(analyzer)),
+            Method::Substrings => ContentBuilder::Strings(Strings::default()),
         });
         self.input_bytes += match content {
             ContentBuilder::Vectors(vectors) => vectors.add(self.ids.len(), values),
             ContentBuilder::Texts(texts) => texts.add(self.ids.len(), &values),
+            ContentBuilder::Strings(strings) => strings.add(&values),
         };
         self.ids.push(id);
         self.digests.push(digest);
@@ -108,6 +122,10 @@ impl Builder {
                 let texts = texts.finish();
                 let bytes = texts.bytes();
                 (Content::Texts(texts), bytes)
+            }
+            Some(ContentBuilder::Strings(mut strings)) => {
+                let bytes = strings.shrink();
+                (Content::Strings(strings), bytes)
             }
         };
         let weight = self.weight();

@@ -19,7 +19,7 @@ use kotoba_state::kv::{LivePair, slot_of};
 use kotoba_state::meta::driver::should_double_for_restore;
 use kotoba_state::meta::{
     self, Catalogue, Command, GrowthCommand, Hold, LEVEL_OF_BACKUPS, LEVEL_OF_BLOCKS, LEVEL_OF_LARGE_SCHEMAS,
-    RestoredBackup,
+    LEVEL_OF_SUBSTRINGS, RestoredBackup,
 };
 use kotoba_state::placement::{MAX_PARTITIONS, SLOTS};
 use kotoba_transaction::routing::call_by_key;
@@ -313,6 +313,8 @@ pub(super) fn restored_backup(
         first_sequence: request.next_sequence + GAP,
         schema: if schema.rules.is_empty() {
             Vec::new()
+        } else if level >= LEVEL_OF_SUBSTRINGS {
+            schema.with_substrings().encode()
         } else {
             schema.encode()
         },

@@ -40,8 +40,8 @@ pub enum Scope {
     WithoutLastTwoIds,
     /// In the graph, the subject is the slot, the kind of key and the node.
     Head,
-    /// In the graph, the subject is the slot and the kind of key.
-    Group,
+    /// The extract sums up the keys of some kinds in one or more slots. The node cache defines these subjects.
+    Summary,
     /// Only the halves of edges have this scope. The subject is that of their list, and the first byte of their far end.
     Chunk,
 }
@@ -52,11 +52,11 @@ impl Scope {
         Scope::WithoutLastId,
         Scope::WithoutLastTwoIds,
         Scope::Head,
-        Scope::Group,
+        Scope::Summary,
         Scope::Chunk,
     ];
 
-    /// Returns none if the key is too short or of the wrong kind to have a subject in this scope.
+    /// Returns none if no beginning of the key is a subject in this scope.
     pub fn subject_of(self, key: &[u8]) -> Option<&[u8]> {
         const ID_BYTES: usize = 8;
         const GROUP_BYTES: usize = 3;
@@ -66,9 +66,8 @@ impl Scope {
                 Scope::WithoutLastId => key.len().checked_sub(ID_BYTES)?,
                 Scope::WithoutLastTwoIds => key.len().checked_sub(2 * ID_BYTES)?,
                 Scope::Head => GROUP_BYTES + ID_BYTES,
-                Scope::Group => GROUP_BYTES,
                 Scope::Chunk if matches!(key.get(2), Some(b'O' | b'I')) => key.len().checked_sub(2 * ID_BYTES - 1)?,
-                Scope::Chunk => return None,
+                Scope::Chunk | Scope::Summary => return None,
             },
         )
     }

@@ -325,7 +325,10 @@ pub fn span_of(read: &Read) -> Span {
             from: of.clone(),
             to: key::end_of(of),
         },
-        Read::ScanSlots(scan) | Read::Count(scan) | Read::Search { entries: scan, .. } => Span::Slots {
+        Read::ScanSlots(scan)
+        | Read::Count(scan)
+        | Read::IncidentNodes { halves: scan, .. }
+        | Read::Search { entries: scan, .. } => Span::Slots {
             first: scan.first.number(),
             last: scan.last.number(),
             suffix_from: scan.range.suffix_from.clone(),

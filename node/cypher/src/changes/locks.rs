@@ -63,10 +63,10 @@ fn keys_beside_record(
     };
     if !record.is_empty() {
         let entries = schema.entries(&entity.key(), record)?.into_iter();
-        for (rule, entry) in entries {
+        for (_, entry) in entries {
             let Ok(Some(entry)) = entry else { continue };
             // The entry of a search index keeps its key when it changes, so its digest has to tell.
-            let digest = if rule.definition.search().is_some() {
+            let digest = if key::index::is_search_entry(&entry.key) {
                 entry.value
             } else {
                 Vec::new()

@@ -1,6 +1,7 @@
 //! The functions of the language, each one row of a table: its name, what it takes and gives, and its body.
 
 mod aggregate;
+mod area;
 mod conversion;
 mod graph;
 mod list;
@@ -16,6 +17,7 @@ use std::sync::atomic::{AtomicU64, Ordering};
 
 pub use self::regex::{Groups, Regex, Searcher};
 pub use aggregate::{Accumulator, Aggregation};
+pub use area::{area_near, area_of_box};
 pub use conversion::AS_INTEGER;
 pub use graph::{ELEMENT_ID_FORMS, HAS_DYNAMIC_LABELS, RecordPart, entity_of, numeric_element_id};
 pub use list::Range;

@@ -7,7 +7,7 @@ use crate::datum::{Datum, Kinds, Map, SYSTEMS, name_of_system};
 use crate::error::{Error, ErrorKind, Result};
 
 /// Neo4j's, so that distances are the same.
-const EARTH_RADIUS_METRES: f64 = 6_378_140.0;
+pub(super) const EARTH_RADIUS_METRES: f64 = 6_378_140.0;
 
 pub const FUNCTIONS: &[Function] = &[
     Function::new("point", &[Kinds::KEYED], Kinds::POINT, point),
@@ -16,7 +16,7 @@ pub const FUNCTIONS: &[Function] = &[
     Function::new("point.withinBBox", &[Kinds::POINT; 3], Kinds::BOOLEAN, is_within).seeing_wrong_types(),
 ];
 
-fn is_geographic(point: &Point) -> bool {
+pub(super) fn is_geographic(point: &Point) -> bool {
     SYSTEMS
         .iter()
         .any(|(_, srid, is_geographic, _)| *srid == point.srid && *is_geographic)
@@ -85,16 +85,19 @@ fn wrapped(longitude: f64) -> f64 {
     within_one_turn - 360.0_f64.copysign(longitude)
 }
 
-/// None unless all are points of one system.
-fn points<const N: usize>(arguments: &Arguments) -> Option<[Point; N]> {
-    let point = |value: &Datum| match value.as_other()? {
+pub(super) fn as_point(value: &Datum) -> Option<Point> {
+    match value.as_other()? {
         Value::Point(point) => Some(*point),
         _ => None,
-    };
+    }
+}
+
+/// None unless all are points of one system.
+fn points<const N: usize>(arguments: &Arguments) -> Option<[Point; N]> {
     let points: [Point; N] = arguments
         .values
         .iter()
-        .map(point)
+        .map(as_point)
         .collect::<Option<Vec<_>>>()?
         .try_into()
         .ok()?;

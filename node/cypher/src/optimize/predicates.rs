@@ -24,7 +24,9 @@ pub struct IndexPredicate<'a> {
     pub key: Option<&'a str>,
     pub probe: Probe,
     pub operand: &'a Expr,
-    /// The columns that the operand reads.
+    /// Only a probe of an area has two operands.
+    pub second_operand: Option<&'a Expr>,
+    /// The columns that the operands read.
     pub needs: Columns,
 }
 
@@ -74,11 +76,23 @@ fn add_condition<'a>(condition: &'a Expr, found: &mut ByEntity<'a>) {
                 };
                 add_test(left, of_left, right, found);
                 add_test(right, of_right, left, found);
+                match of_left {
+                    Probe::AtMost => add_distance(left, right, found),
+                    Probe::AtLeast => add_distance(right, left, found),
+                    _ => {}
+                }
             }
         }
         Expr::Test(Test::In, operands) => add_test(&operands[0], Probe::In, &operands[1], found),
         Expr::Test(Test::StartsWith, operands) => add_test(&operands[0], Probe::StartsWith, &operands[1], found),
-        Expr::Test(_, operands) => add_test(&operands[0], Probe::Exists, &NO_OPERAND, found),
+        Expr::Test(Test::EndsWith, operands) => add_test(&operands[0], Probe::EndsWith, &operands[1], found),
+        Expr::Test(Test::Contains, operands) => add_test(&operands[0], Probe::Contains, &operands[1], found),
+        Expr::Test(Test::Matches, operands) => add_test(&operands[0], Probe::Exists, &NO_OPERAND, found),
+        Expr::Function(function, arguments) if function.name == "point.withinBBox" => {
+            if let [point, low, high] = arguments.as_slice() {
+                add_area(point, Probe::InBox, [low, high], found);
+            }
+        }
         Expr::Not(inner) => {
             if let Expr::IsNull(subject) = &**inner {
                 add_test(subject, Probe::Exists, &NO_OPERAND, found);
@@ -89,6 +103,10 @@ fn add_condition<'a>(condition: &'a Expr, found: &mut ByEntity<'a>) {
 }
 
 fn add_test<'a>(subject: &'a Expr, probe: Probe, operand: &'a Expr, found: &mut ByEntity<'a>) {
+    if probe.is_of_substring() {
+        // An index can use this test also if it cannot search for the substring.
+        add_test(subject, Probe::Exists, &NO_OPERAND, found);
+    }
     let of_id = subject.argument_of("id").or(subject.argument_of("elementId"));
     let (column, key) = match (subject.as_property(), of_id, probe) {
         (Some((column, key)), ..) => (column, Some(key)),
@@ -100,7 +118,33 @@ fn add_test<'a>(subject: &'a Expr, probe: Probe, operand: &'a Expr, found: &mut 
             key,
             probe,
             operand,
+            second_operand: None,
             needs: operand.needs(),
+        });
+    }
+}
+
+/// Takes the two sides of a comparison, the smaller one first.
+fn add_distance<'a>(distance: &'a Expr, bound: &'a Expr, found: &mut ByEntity<'a>) {
+    if let Expr::Function(function, arguments) = distance
+        && let ("point.distance" | "distance", [one, other]) = (function.name, arguments.as_slice())
+    {
+        add_area(one, Probe::Near, [other, bound], found);
+        add_area(other, Probe::Near, [one, bound], found);
+    }
+}
+
+fn add_area<'a>(point: &'a Expr, probe: Probe, [first, second]: [&'a Expr; 2], found: &mut ByEntity<'a>) {
+    if let Some((column, key)) = point
+        .as_property()
+        .filter(|_| is_copyable(first) && is_copyable(second))
+    {
+        found.entry(column).or_default().tests.push(IndexPredicate {
+            key: Some(key),
+            probe,
+            operand: first,
+            second_operand: Some(second),
+            needs: &first.needs() | &second.needs(),
         });
     }
 }

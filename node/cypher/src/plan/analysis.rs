@@ -61,7 +61,11 @@ impl Operator {
             Operator::Expand(Source::Hop(hop)) => !hop.to.is_bound,
             Operator::Expand(source) => matches!(
                 source,
-                Source::Scan(..) | Source::DistinctEnds(_) | Source::Paths(_) | Source::Shortest { .. }
+                Source::Scan(..)
+                    | Source::Incident(_)
+                    | Source::DistinctEnds(_)
+                    | Source::Paths(_)
+                    | Source::Shortest { .. }
             ),
             _ => false,
         }

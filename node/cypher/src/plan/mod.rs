@@ -160,6 +160,7 @@ pub enum Source {
         label: Option<String>,
         least: Option<Expr>,
     },
+    Incident(Incident),
     Lookup(Lookup),
     /// The rows of the lookup that finds the fewest entities.
     SmallestLookup(Vec<Lookup>),
@@ -222,6 +223,15 @@ pub enum Callee {
     },
 }
 
+/// The nodes that have an edge of some types, and possibly others. A filter behind it tests the label.
+#[derive(Clone, Debug)]
+pub struct Incident {
+    pub column: Column,
+    pub label: Option<String>,
+    pub direction: Direction,
+    pub types: Vec<String>,
+}
+
 /// The nodes with a label, or the edges of a type, that may pass some tests. Filters behind it test them.
 #[derive(Clone, Debug)]
 pub struct Lookup {
@@ -273,6 +283,8 @@ pub struct Count {
     pub counted: Counted,
     /// Labels or types; empty for all.
     pub names: BTreeSet<String>,
+    /// This is the label of the nodes whose halves are counted.
+    pub label: Option<String>,
     pub columns: Vec<Column>,
     /// The same row by a scan: for a transaction that has written, and while members may keep no counts.
     pub otherwise: Vec<Operator>,
@@ -286,7 +298,23 @@ pub enum Probe {
     AtMost,
     AtLeast,
     StartsWith,
+    Contains,
+    EndsWith,
+    /// The operand is a list of a point and the greatest distance from it.
+    Near,
+    /// The operand is a list of two corners.
+    InBox,
     Exists,
+}
+
+impl Probe {
+    pub fn is_of_substring(self) -> bool {
+        matches!(self, Probe::Contains | Probe::EndsWith)
+    }
+
+    pub fn is_of_area(self) -> bool {
+        matches!(self, Probe::Near | Probe::InBox)
+    }
 }
 
 /// An edge of a pattern, or a trail of them, from a node that the row has.

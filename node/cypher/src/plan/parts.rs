@@ -136,6 +136,7 @@ macro_rules! define_parts {
                         visit($Part::Fills(*column));
                     }
                     Source::Scan(column, _) | Source::PartitionScan(column, _) => visit($Part::Fills(*column)),
+                    Source::Incident(incident) => visit($Part::Fills(incident.column)),
                     Source::Gather(gather) => {
                         visit($Part::Operators(&$($mut)? gather.operators));
                         gather.outputs.$iter().map($Part::Reads).for_each(visit);

@@ -4,37 +4,28 @@
 
 use std::collections::VecDeque;
 use std::mem;
-use std::ops::Range;
+use std::ops::{Range, RangeInclusive};
 
 use kotoba_graph::id::EntityId;
 use kotoba_graph::key;
-use kotoba_graph::local::{Halves, HalvesOf, MIN_PREFETCHED_NODES, Stretch, Wanted};
+use kotoba_graph::local::{CHUNKS, Halves, HalvesOf, MAX_JOINED_HALVES, Stretch, Wanted, WantedChunk};
 use kotoba_graph::read::{self, Read};
 use smallvec::SmallVec;
 
 use super::context::Context;
 use super::deferred_reads::{ListRead, Reach};
+use super::edge_pattern::EdgePattern;
 use super::join::join;
 use super::local::{MAX_FETCHES, Section, keys_in};
 use super::packed_edge::{PackedEdge, TypeNumber};
 use crate::error::Result;
-use crate::plan::Hop;
 use crate::syntax::tree::Direction;
 
 /// Most nodes have fewer edges of a kind, and need one round.
 const LEAST_PAGE: usize = 64;
 /// A longer list is not loaded for a reader that may need only its beginning.
 pub const SHORT_LIST: usize = 1_024;
-/// A list of up to this length is cached after a statement has read all of it page by page.
-const LONG_LIST: usize = 1 << 18;
-
-/// Says which edges of a node are wanted.
-pub struct EdgePattern<'a> {
-    direction: Direction,
-    /// An empty list allows all types.
-    types: SmallVec<[(&'a str, TypeNumber); 2]>,
-    uses_cache: bool,
-}
+const ALL_CHUNKS: RangeInclusive<u8> = 0..=CHUNKS - 1;
 
 pub struct Adjacency {
     node: EntityId,
@@ -72,45 +63,9 @@ enum Edges {
 struct Pages {
     ready: VecDeque<PackedEdge>,
     unread: Option<Read>,
-    /// This is set if the pages make up one whole list that may still be cached.
-    edge_type: Option<TypeNumber>,
+    /// This is set if the pages make up some chunks of one list, and have not been offered to the cache yet.
+    cacheable: Option<(TypeNumber, RangeInclusive<u8>)>,
     count: usize,
-}
-
-impl<'a> EdgePattern<'a> {
-    pub fn new(context: &Context, direction: Direction, types: &'a [String]) -> Self {
-        let numbered = |name: &'a String| (name.as_str(), context.edge_types.number(name));
-        EdgePattern {
-            direction,
-            types: types.iter().map(numbered).collect(),
-            uses_cache: true,
-        }
-    }
-
-    pub fn of(context: &Context, hop: &'a Hop) -> Self {
-        EdgePattern::new(context, hop.direction, &hop.types)
-    }
-
-    /// Tells that the edges of these nodes will be opened next.
-    pub fn prefetch(&self, section: &mut Section, nodes: &[EntityId]) {
-        let Some(graph) = section.graph().filter(|_| nodes.len() >= MIN_PREFETCHED_NODES) else {
-            return;
-        };
-        for (is_out, excluded) in [(true, Direction::In), (false, Direction::Out)] {
-            for (name, _) in self.types.iter().filter(|_| self.direction != excluded) {
-                graph.prefetch_halves(nodes, is_out, name);
-            }
-        }
-    }
-
-    /// Matches all edges of a node that is being deleted. Caching them would be of no use.
-    pub fn of_deletion() -> Self {
-        EdgePattern {
-            direction: Direction::Both,
-            types: SmallVec::new(),
-            uses_cache: false,
-        }
-    }
 }
 
 impl Adjacency {
@@ -181,19 +136,23 @@ impl Adjacency {
             None if to.is_none() && self.add_stretches(section, side, name, edge_type) => return,
             None => Edges::Paged(Box::new(Pages {
                 unread: Some(keys_in(range_of(self.node, side.is_out, Some(name), to))),
-                edge_type: to.is_none().then_some(edge_type),
+                cacheable: to.is_none().then_some((edge_type, ALL_CHUNKS)),
                 ..Pages::default()
             })),
         };
         self.add(side, edges);
     }
 
-    /// Adds a long list of which some chunks are being written. Returns false if the list is not cached in chunks.
+    /// Adds a list that is huge, or of which some chunks are being written. Returns false if the list is not cached in chunks.
     #[cold]
     fn add_stretches(&mut self, section: &mut Section, side: Side, name: &str, edge_type: TypeNumber) -> bool {
         let Some(stretches) = section.stretches(list_of(self.node, side.is_out, name)) else {
             return false;
         };
+        if self.may_await(section) {
+            self.add(side, Edges::Awaited(Some(edge_type)));
+            return true;
+        }
         for Stretch { chunks, halves } in stretches {
             let edges = match halves {
                 Some(halves) => Edges::Cached {
@@ -203,8 +162,9 @@ impl Adjacency {
                 },
                 None => Edges::Paged(Box::new(Pages {
                     unread: Some(keys_in(
-                        range_of(self.node, side.is_out, Some(name), None).in_chunks(chunks),
+                        range_of(self.node, side.is_out, Some(name), None).in_chunks(chunks.clone()),
                     )),
+                    cacheable: Some((edge_type, chunks)),
                     ..Pages::default()
                 })),
             };
@@ -452,20 +412,34 @@ impl Part {
         });
     }
 
+    /// Caches a long list, or a long stretch of it, once the statement has read all of its pages.
     async fn cache_if_long(&mut self, context: &Context, node: EntityId) {
-        if let Edges::Paged(pages) = &mut self.edges
-            && pages.unread.is_none()
-            && (SHORT_LIST..=LONG_LIST).contains(&pages.count)
-            && let Some(edge_type) = pages.edge_type.take()
-        {
-            let name = context.edge_types.name(edge_type);
-            let list = list_of(node, self.side.is_out, &name);
-            let wanted = Wanted {
-                records: false,
-                max_loaded: pages.count + SHORT_LIST,
-            };
+        let Edges::Paged(pages) = &mut self.edges else {
+            return;
+        };
+        let is_complete = pages.unread.is_none() && pages.count >= SHORT_LIST;
+        let Some((edge_type, chunks)) = pages.cacheable.take_if(|_| is_complete) else {
+            return;
+        };
+        let name = context.edge_types.name(edge_type);
+        let list = list_of(node, self.side.is_out, &name);
+        let max_loaded = pages.count + SHORT_LIST;
+        let is_of_huge_list = pages.count > MAX_JOINED_HALVES;
+        if chunks == ALL_CHUNKS && !is_of_huge_list {
+            let records = false;
+            let wanted = Wanted { records, max_loaded };
             let load = |section: &mut Section| section.graph()?.is_caching().then(|| section.halves(list, wanted))?;
             context.with_fetches(load).await;
+            return;
+        }
+        let wanted = WantedChunk {
+            max_loaded,
+            is_of_huge_list,
+        };
+        for number in chunks {
+            context
+                .with_fetches(|section| section.cache_chunk(list, number, wanted))
+                .await;
         }
     }
 }
@@ -490,7 +464,7 @@ impl Pages {
     }
 }
 
-fn list_of(node: EntityId, is_out: bool, edge_type: &str) -> HalvesOf<'_> {
+pub(super) fn list_of(node: EntityId, is_out: bool, edge_type: &str) -> HalvesOf<'_> {
     HalvesOf {
         node,
         is_out,
@@ -514,7 +488,7 @@ pub fn limited(scan: &Read, pairs: usize) -> Read {
         Read::Scan { limit, .. } | Read::ScanSlots(read::SlotScan { limit, .. }) => *limit = Some(pairs),
         Read::ScanBack { limit, .. } => *limit = pairs,
         Read::Within { scan, .. } => **scan = limited(scan, pairs),
-        Read::Get { .. } | Read::Ends { .. } | Read::Count(_) | Read::Search { .. } => {}
+        Read::Get { .. } | Read::Ends { .. } | Read::Count(_) | Read::Search { .. } | Read::IncidentNodes { .. } => {}
     }
     scan
 }

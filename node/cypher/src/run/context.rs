@@ -68,6 +68,7 @@ pub struct Context {
     pub changes: Mutex<Changes>,
     pub schema: Arc<Schema>,
     pub keeps_counts: bool,
+    pub keeps_summaries: bool,
     pub scans_backward: bool,
     /// Whether a tentative condition has failed, so that its original has to be evaluated.
     pub has_suppressed_error: AtomicBool,
@@ -197,6 +198,7 @@ impl Context {
             neighbourhoods: environment.neighbourhoods,
             max_batch_rows: MAX_BATCH_ROWS.min(meter.limit() / SMALL_VALUE_BYTES / plan.expressions.max(1)),
             keeps_counts: environment.keeps_counts,
+            keeps_summaries: environment.keeps_summaries,
             scans_backward: environment.scans_backward,
             has_suppressed_error: AtomicBool::new(false),
             user: environment.user,

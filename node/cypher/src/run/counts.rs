@@ -10,10 +10,31 @@ use kotoba_graph::read::{Read, SlotScan};
 use super::context::{Context, lock};
 use super::join::join;
 use crate::error::Result;
+use crate::plan::Count;
 
 const PAGE_KEYS: usize = 1_024;
 /// What an entry of [`Counts`] takes beside its name.
 const NAME_BYTES: usize = 64;
+
+/// Returns none if the count needs a scan.
+pub async fn kept_count(context: &Context, count: &Count) -> Result<Option<u64>> {
+    let is_kept = match count.label {
+        Some(_) => context.keeps_summaries,
+        None => context.keeps_counts,
+    };
+    if !is_kept || !lock(&context.changes).is_empty() {
+        return Ok(None);
+    }
+    let mut counts = counts(context, count.counted, &count.names).await?;
+    if let Some(label) = &count.label {
+        lock(&context.counted).insert(key::label_everywhere(label));
+        counts = counts.with_label(label);
+    }
+    Ok(Some(match count.names.is_empty() {
+        true => counts.total(),
+        false => count.names.iter().map(|name| counts.of(name)).sum(),
+    }))
+}
 
 /// Where members may keep no counts, all keys are read.
 /// The caller must use only the counts of `names`, unless that is empty.

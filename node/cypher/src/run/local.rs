@@ -9,7 +9,7 @@ use std::sync::{Arc, MutexGuard};
 
 use kotoba_graph::id::{EntityId, Slot};
 use kotoba_graph::key;
-use kotoba_graph::local::{CHUNKS, Halves, HalvesOf, Ids, LocalGraph, NeedsLoad, Stretch, Wanted};
+use kotoba_graph::local::{CHUNKS, Halves, HalvesOf, Ids, LocalGraph, NeedsLoad, Stretch, Wanted, WantedChunk};
 use kotoba_graph::read::Read;
 
 use super::context::{Context, lock};
@@ -51,6 +51,8 @@ pub struct Local {
     pub plain_reads: PlainReads,
     /// The number of reads that had an answer.
     pub read_count: usize,
+    /// The number of lists that had to be loaded since the last prefetch of lists.
+    loaded_lists: usize,
     rounds: usize,
 }
 
@@ -227,7 +229,31 @@ impl Section<'_> {
     /// The caller lists the part that it uses.
     #[inline]
     pub fn halves(&mut self, list: HalvesOf, wanted: Wanted) -> Option<Halves> {
-        self.read(list.node.slot(), |graph| graph.halves(list, wanted))
+        let units = self.units;
+        let halves = self.read(list.node.slot(), |graph| graph.halves(list, wanted));
+        // A hit takes one unit.
+        self.local.loaded_lists += usize::from(self.units > units + 1);
+        halves
+    }
+
+    /// Returns how many lists had to be loaded since the last call.
+    pub fn take_loaded_lists(&mut self) -> usize {
+        mem::take(&mut self.local.loaded_lists)
+    }
+
+    /// Brings a list into the cache. This does not count as a read of the statement.
+    pub fn load_halves(&mut self, list: HalvesOf, wanted: Wanted) {
+        let reads = self.reads;
+        self.halves(list, wanted);
+        self.reads = reads;
+    }
+
+    pub fn cache_chunk(&mut self, list: HalvesOf, number: u8, wanted: WantedChunk) {
+        if let Some(graph) = self.graph() {
+            graph.cache_chunk(list, number, wanted);
+        }
+        self.count_loads();
+        self.awaits_round |= self.is_fetching();
     }
 
     /// The caller lists the part that it uses.
@@ -236,6 +262,7 @@ impl Section<'_> {
         self.units += usize::from(CHUNKS);
         self.reads += 1;
         self.count_loads();
+        self.awaits_round |= self.is_fetching();
         Some(stretches)
     }
 

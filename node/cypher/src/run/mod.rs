@@ -12,6 +12,7 @@ mod context;
 mod counts;
 mod cursor;
 mod deferred_reads;
+mod edge_pattern;
 mod evaluate;
 mod expand;
 mod fetch;
@@ -47,11 +48,11 @@ use kotoba_graph::local::LocalGraph;
 use kotoba_graph::read::{Answer, Read};
 use kotoba_graph::value::Value;
 
-use self::adjacency::EdgePattern;
 pub use self::batches::BatchOutcome;
 use self::batches::{begin_input, commit_batch, end_input};
 use self::context::{Context, lock};
 pub use self::deferred_reads::DeferredReads;
+use self::edge_pattern::EdgePattern;
 use self::evaluate::{entries, prefetch, property};
 use self::join::Boxed;
 pub use self::local::LocalRead;
@@ -103,6 +104,8 @@ pub struct Environment {
     pub slots: (Slot, Slot),
     /// Whether all members answer [`Read::Count`].
     pub keeps_counts: bool,
+    /// Whether all members count halves by label, and answer [`Read::IncidentNodes`].
+    pub keeps_summaries: bool,
     /// Whether all members answer [`Read::ScanBack`].
     pub scans_backward: bool,
     /// None where the client has not logged in.

@@ -61,7 +61,10 @@ impl Profile {
 
     pub fn note_read(&self, read: &Read, schema: &Schema) {
         let (first, last) = match read {
-            Read::ScanSlots(scan) | Read::Count(scan) | Read::Search { entries: scan, .. } => (scan.first, scan.last),
+            Read::ScanSlots(scan)
+            | Read::Count(scan)
+            | Read::IncidentNodes { halves: scan, .. }
+            | Read::Search { entries: scan, .. } => (scan.first, scan.last),
             Read::Within { first, last, .. } => (*first, *last),
             Read::Get { key }
             | Read::Scan { from: key, .. }

@@ -6,9 +6,9 @@
 use std::sync::atomic::Ordering::Relaxed;
 
 use super::Row;
-use super::adjacency::EdgePattern;
 use super::batch::Batch;
 use super::context::{Context, MAX_BATCH_ROWS};
+use super::edge_pattern::EdgePattern;
 use super::evaluate::{Evaluator, filter, prefetch, project};
 use super::expand::{Expander, runs_for_many_rows};
 use super::join::{Boxed, join};

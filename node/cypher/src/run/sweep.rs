@@ -5,8 +5,9 @@ use std::collections::VecDeque;
 use kotoba_graph::id::EntityId;
 use kotoba_graph::local::PREFETCHED_NODES;
 
-use super::adjacency::{Adjacency, EdgePattern};
+use super::adjacency::Adjacency;
 use super::context::Context;
+use super::edge_pattern::EdgePattern;
 use super::join::join;
 use super::local::Section;
 use super::packed_edge::PackedEdge;

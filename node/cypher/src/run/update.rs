@@ -10,8 +10,8 @@ use kotoba_graph::id::EntityId;
 use kotoba_graph::record::Locator;
 use kotoba_graph::value::{Properties, Value};
 
-use super::adjacency::EdgePattern;
 use super::context::{Context, MAX_BATCH_ROWS, lock};
+use super::edge_pattern::EdgePattern;
 use super::evaluate::{entries, evaluate, evaluate_all};
 use super::join::{Boxed, join};
 use super::pipeline::Pipeline;

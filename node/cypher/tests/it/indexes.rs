@@ -55,9 +55,22 @@ fn change(random: &mut StdRng, number: usize) -> String {
 }
 
 fn search(random: &mut StdRng) -> String {
-    let mut test = |key: &str| match *["=", "=", "<", "<=", ">", ">=", "<>", "IN", "STARTS WITH", "IS NOT NULL"]
-        .choose(random)
-        .unwrap()
+    let mut test = |key: &str| match *[
+        "=",
+        "=",
+        "<",
+        "<=",
+        ">",
+        ">=",
+        "<>",
+        "IN",
+        "STARTS WITH",
+        "ENDS WITH",
+        "CONTAINS",
+        "IS NOT NULL",
+    ]
+    .choose(random)
+    .unwrap()
     {
         "IN" => format!("e.{key} IN [{}, {}, {}]", value(random), value(random), value(random)),
         "IS NOT NULL" => format!("e.{key} IS NOT NULL"),
@@ -100,6 +113,7 @@ fn compare_with_and_without_indexes(seeds: std::ops::Range<u64>) {
         let mut both = [(); 2].map(|()| (Memory::default(), Changes::default()));
         (both[1].0.page, both[1].0.slots) = (*[2, usize::MAX].choose(&mut random).unwrap(), 4);
         both[1].0.scans_backward = seed % 5 > 0;
+        both[1].0.locality = [Locality::Remote, Locality::Mixed, Locality::Fetched][seed as usize % 3];
         for number in 0..60 {
             if number == 10 {
                 for place in [
@@ -109,6 +123,9 @@ fn compare_with_and_without_indexes(seeds: std::ops::Range<u64>) {
                     "()-[e:T]-() ON (e.y, e.x)",
                 ] {
                     both[1].0.run(&format!("CREATE INDEX FOR {place}")).unwrap();
+                }
+                for place in ["(e:A) ON (e.y)", "()-[e:T]-() ON (e.x)"] {
+                    both[1].0.run(&format!("CREATE TEXT INDEX FOR {place}")).unwrap();
                 }
             }
             for text in [change(&mut random, number), search(&mut random), search(&mut random)] {
@@ -133,9 +150,33 @@ fn compare_with_and_without_indexes(seeds: std::ops::Range<u64>) {
         let checked = both[1]
             .0
             .run("CALL kotoba.checkIndexes() YIELD missing, surplus RETURN count(*), sum(missing), sum(surplus)");
-        assert_eq!(rows_text(&checked.unwrap()), "4, 0, 0", "seed {seed}");
+        assert_eq!(rows_text(&checked.unwrap()), "6, 0, 0", "seed {seed}");
     }
     assert!(with_rows > 20 * graphs, "{with_rows}");
+}
+
+#[test]
+fn a_text_index_finds_substrings_among_stored_and_own_strings() {
+    let mut memory = Memory::default();
+    memory.run("CREATE TEXT INDEX FOR (n:A) ON (n.s)").unwrap();
+    memory
+        .run("UNWIND range(1, 9000) AS i CREATE (:A {s: 'user' + i + '@example.org'})")
+        .unwrap();
+    let outcome = memory.run("MATCH (n:A) WHERE n.s CONTAINS 'r777@' RETURN n.s").unwrap();
+    assert_eq!(rows_text(&outcome), "'user777@example.org'");
+    assert!(outcome.reads + outcome.keys < 10, "{outcome:?}");
+    for (text, expected) in [
+        // So many matches make the statement scan.
+        ("MATCH (n:A) WHERE n.s ENDS WITH '.org' RETURN count(*)", "9000"),
+        ("MATCH (n:A) WHERE n.s ENDS WITH 'example' RETURN count(*)", "0"),
+        (
+            "MATCH (n:A {s: 'user77@example.org'}) SET n.s = 'gone' CREATE (:A {s: 'new77@'}), (:A {s: ['77@']})
+             WITH n MATCH (m:A) WHERE m.s CONTAINS '77@' RETURN count(*), min(m.s)",
+            "90, 'new77@'",
+        ),
+    ] {
+        assert_eq!(rows_text(&memory.run(text).unwrap()), expected, "{text}");
+    }
 }
 
 #[test]

@@ -5,7 +5,7 @@ use std::sync::Arc;
 
 use kotoba_graph::id::{EntityId, Slot};
 use kotoba_graph::key;
-use kotoba_graph::local::{CHUNKS, Halves, HalvesOf, Ids, LocalGraph, NeedsLoad, Stretch, Wanted};
+use kotoba_graph::local::{CHUNKS, Halves, HalvesOf, Ids, LocalGraph, NeedsLoad, Stretch, Wanted, WantedChunk};
 use kotoba_graph::read::{Pair, edge_of_half};
 
 /// Scans find only so many slots here.
@@ -103,6 +103,8 @@ impl LocalGraph for Local {
         });
         Some(Stretch::all_of(&Vec::from_iter(chunks)))
     }
+
+    fn cache_chunk(&mut self, _: HalvesOf, _: u8, _: WantedChunk) {}
 
     fn edge_types(&mut self, node: EntityId, is_out: bool) -> Option<Vec<String>> {
         let pairs = self.with_prefix(&begin(node, is_out, None))?;

@@ -2,8 +2,10 @@
 
 #![allow(clippy::unwrap_used, reason = "a test fails where it unwraps")]
 
+mod areas;
 mod conformance;
 mod counts;
+mod derived_reads;
 mod differential;
 mod examples;
 mod indexes;

@@ -8,7 +8,6 @@ use kotoba_cypher::{
     BatchOutcome, Cell, Changes, Command, Counters, Description, Environment, Error, MAX_PLAN_BYTES, PartialResult,
     Placement, Plan, Planning, Procedures, Reply, Request, Rules, Run, SAMPLE_NODES, Statistics, Step, compile_for,
 };
-use kotoba_graph::count::Counts;
 use kotoba_graph::id::{ALL_SLOTS, Slot};
 use kotoba_graph::key;
 use kotoba_graph::key::Key;
@@ -131,7 +130,7 @@ impl Memory {
         let parameters = Parameters::new();
         let name = name.as_ref().map(|name| name.resolve(&parameters).unwrap());
         let schema = Arc::make_mut(&mut self.schema);
-        let name = schema.create(name, definition).unwrap();
+        let name = schema.create(name, &definition.with_substrings()).unwrap();
         schema.set_state(schema.named(&name).unwrap().id, State::Online);
         let verdicts = self
             .pairs
@@ -195,6 +194,7 @@ impl Memory {
             neighbourhoods: None,
             slots,
             keeps_counts: self.keeps_counts,
+            keeps_summaries: self.keeps_counts,
             scans_backward: self.scans_backward,
             user: None,
         };
@@ -292,7 +292,7 @@ impl Memory {
         }
     }
 
-    fn answer(&self, position: usize, read: Read) -> Answer {
+    pub fn answer(&self, position: usize, read: Read) -> Answer {
         let (limit, found): (_, Box<dyn Iterator<Item = &Vec<u8>>>) = match &read {
             Read::Get { .. } if position >= self.page => return Answer::Deferred,
             Read::Get { key } => return Answer::Value(self.pairs.get(key).cloned().map(Into::into)),
@@ -311,17 +311,9 @@ impl Memory {
                 )
             }
             Read::Within { .. } => unreachable!("this store is never split"),
-            Read::Count(scan) => {
-                let (keys, more) = self
-                    .answer(position, Read::ScanSlots(scan.clone()))
-                    .into_pairs()
-                    .unwrap();
-                let rest = keys.last().filter(|_| !more.is_empty());
-                return Answer::Pairs {
-                    more: Vec::from_iter(rest.map(|(last, _)| Read::Count(scan.continued_after(last).unwrap()))),
-                    pairs: Counts::of_keys(&keys).unwrap().into_answer(),
-                };
-            }
+            Read::Count(scan) => return self.count(scan),
+            Read::IncidentNodes { halves, edge_type } => return self.incident_nodes(halves, edge_type),
+            Read::Search { entries, question } => return self.search(entries, question),
             Read::ScanBack { from, to, limit } => {
                 let mut range = self.pairs.range(from.clone()..to.clone()).rev();
                 let last = range.by_ref().take(self.page.min(*limit));
@@ -340,7 +332,6 @@ impl Memory {
                 };
             }
             Read::Ends { .. } => panic!("no statement asks for ends"),
-            Read::Search { .. } => panic!("only members answer searches"),
         };
         let limit = limit.expect("every scan has a limit").min(self.page);
         let has_values = match &read {

@@ -4,6 +4,7 @@ use std::sync::Arc;
 
 use kotoba_graph::change::Batch;
 use kotoba_graph::schema::Schema;
+use kotoba_state::meta::LEVEL_OF_SUBSTRINGS;
 
 use super::apply::Applied;
 use super::refused;
@@ -43,7 +44,10 @@ impl Gateway {
         may_create: bool,
         is_due: impl Fn(Applied) -> bool,
     ) -> Result<Arc<Schema>, Failure> {
-        let source = Schema::decode(&batch.schema, &[]).map_err(refused)?;
+        let mut source = Schema::decode(&batch.schema, &[]).map_err(refused)?;
+        if self.schemas.level() >= LEVEL_OF_SUBSTRINGS {
+            source = source.with_substrings();
+        }
         for _ in 0..MAX_PASSES {
             let Decoded {
                 revision,

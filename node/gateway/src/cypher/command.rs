@@ -6,7 +6,7 @@ use kotoba_cypher::{Cell, Command, Counters, ErrorKind};
 use kotoba_graph::limits::shortened;
 use kotoba_graph::schema::{Definition, Kind, Refusal, Rule, Schema, State};
 use kotoba_graph::value::{Properties, Value};
-use kotoba_state::meta::{LEVEL_OF_INDEXES, LEVEL_OF_LARGE_SCHEMAS};
+use kotoba_state::meta::{LEVEL_OF_INDEXES, LEVEL_OF_LARGE_SCHEMAS, LEVEL_OF_SUBSTRINGS};
 use tokio::time::Instant;
 
 use super::{Failure, code};
@@ -70,6 +70,10 @@ impl Gateway {
         if_not_exists: bool,
     ) -> Result<bool, Failure> {
         let is_level_low = self.schemas.level() < LEVEL_OF_LARGE_SCHEMAS;
+        let definition = &match self.schemas.level() >= LEVEL_OF_SUBSTRINGS {
+            true => definition.with_substrings(),
+            false => definition.clone(),
+        };
         let create = |schema: &mut Schema| {
             let before = is_level_low.then(|| schema.clone());
             let (name, is_new) = match schema.create(name, definition) {

@@ -28,6 +28,8 @@ const MAX_SPANS: usize = 32_768;
 const PREFIX_BYTES: usize = 3;
 /// A search does not tell how many entries it covers.
 const KEYS_OF_A_SEARCH: usize = 1_024;
+/// Neither does a read of all keys of a kind. So many keys make the commit treat its transaction as a large one.
+const KEYS_OF_A_WIDE_READ: usize = 65_536;
 
 #[derive(Default)]
 pub struct ReadSet {
@@ -50,6 +52,12 @@ impl ReadSet {
         for read in run.take_local_reads(&mut self.deferred) {
             self.add_local(read);
         }
+    }
+
+    /// Takes ranges that cover all that the fragment of a statement may have read.
+    pub fn add_fragment(&mut self, ranges: &[SlotRange]) {
+        self.key_count += KEYS_OF_A_WIDE_READ;
+        ranges.iter().for_each(|range| self.add_counted(range.clone()));
     }
 
     fn add_deferred(&mut self) {
@@ -93,6 +101,10 @@ impl ReadSet {
             Read::Ends { of, .. } => self.add_page(of.clone()..key::end_of(&of), pairs, more),
             Read::ScanSlots(scan) => self.add_slots(scan, pairs, more),
             Read::Within { scan, .. } => self.add_spans(*scan, pairs, more),
+            Read::IncidentNodes { halves, .. } => {
+                self.key_count += KEYS_OF_A_WIDE_READ;
+                self.add_slots(halves, &[], &[]);
+            }
             Read::Search { entries, .. } => {
                 self.key_count += KEYS_OF_A_SEARCH;
                 self.add_slots(entries, &[], &[]);
@@ -141,6 +153,7 @@ impl ReadSet {
             | Read::Ends { .. }
             | Read::ScanBack { .. }
             | Read::Count(_)
+            | Read::IncidentNodes { .. }
             | Read::Within { .. }
             | Read::Search { .. } => None,
         });

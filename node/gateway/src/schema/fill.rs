@@ -73,7 +73,7 @@ impl Fill<'_> {
     }
 
     pub async fn remove(&self, first: Slot, last: Slot) -> Result<(), CommitError> {
-        let mut scans = vec![self.rule.stored_entries(first, last, PAGE_KEYS)];
+        let mut scans = self.rule.stored_entries(first, last, PAGE_KEYS);
         while let Some((snapshot, entries)) = self.next_page(&mut scans).await? {
             let deletions = entries.into_iter().map(|(key, _)| (key.to_vec(), Op::Delete));
             self.commit(snapshot, deletions.collect()).await?;
@@ -84,7 +84,7 @@ impl Fill<'_> {
     /// Deletes the entries that their records do not have. The right entry of such a record is written in the same transaction,
     /// so a search that found the record through a misplaced entry keeps finding it.
     pub async fn remove_surplus(&self, first: Slot, last: Slot) -> Result<(), CommitError> {
-        let mut scans = vec![self.rule.stored_entries(first, last, PAGE_KEYS)];
+        let mut scans = self.rule.stored_entries(first, last, PAGE_KEYS);
         while let Some((snapshot, page)) = self.next_page(&mut scans).await? {
             let mut unread = Vec::new();
             for (entry, value) in page {
@@ -103,12 +103,12 @@ impl Fill<'_> {
                         continue;
                     }
                     let right = match answer.into_value().map_err(broken)? {
-                        Some(record) => self.entry_of(&key, &record)?.unwrap_or_default(),
-                        None => None,
+                        Some(record) => self.entries_of(&key, &record)?.unwrap_or_default(),
+                        None => Vec::new(),
                     };
-                    if right.as_ref().is_none_or(|right| right.key != stored) {
+                    if right.iter().all(|right| right.key != stored) {
                         writes.insert(stored, Op::Delete);
-                        writes.extend(right.map(|right| (right.key, Op::Put(right.value))));
+                        writes.extend(right.into_iter().map(|right| (right.key, Op::Put(right.value))));
                     }
                 }
             }
@@ -126,11 +126,8 @@ impl Fill<'_> {
         self.commit(self.coordinator.take_snapshot().await?, writes).await
     }
 
-    /// Returns the entry that a record must have in this index, if any.
-    fn entry_of(&self, key: &[u8], record: &[u8]) -> Result<Result<Option<Entry>, Violation>, CommitError> {
-        let verdicts = self.schema.entries(key, record).map_err(broken)?;
-        let own = verdicts.into_iter().find(|(rule, _)| rule.id == self.rule.id);
-        Ok(own.map_or(Ok(None), |(_, entry)| entry))
+    fn entries_of(&self, key: &[u8], record: &[u8]) -> Result<Result<Vec<Entry>, Violation>, CommitError> {
+        self.schema.entries_in(self.rule, key, record).map_err(broken)
     }
 
     async fn next_page(&self, scans: &mut Vec<Read>) -> Result<Option<(Timestamp, Vec<Pair>)>, CommitError> {
@@ -149,8 +146,8 @@ impl Fill<'_> {
         let StepAnswers { answers, deferred, .. } = self.read(snapshot, gets.to_vec()).await?;
         for (key, answer) in gets.iter().filter_map(Read::single_key).zip(answers) {
             let Answer::Value(Some(record)) = answer else { continue };
-            match self.entry_of(key, &record)? {
-                Ok(entry) => entries.extend(entry),
+            match self.entries_of(key, &record)? {
+                Ok(own) => entries.extend(own),
                 Err(violation) => return Ok(Added::Broken(violation)),
             }
         }

@@ -126,6 +126,10 @@ pub fn is_unique_entry(key: &[u8]) -> bool {
     key.get(2) == Some(&UNIQUE)
 }
 
+pub fn is_search_entry(key: &[u8]) -> bool {
+    key.get(2) == Some(&SEARCH)
+}
+
 pub fn is_fence(key: &[u8]) -> bool {
     without_slot(key).starts_with(&[SCHEMA, 1])
 }

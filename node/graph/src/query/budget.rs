@@ -87,7 +87,12 @@ impl StepSize {
 /// A scan with another limit of its page.
 pub fn with_limit(read: Read, pairs: usize) -> Read {
     match read {
-        Read::Get { .. } | Read::Count(_) | Read::ScanBack { .. } | Read::Search { .. } | Read::Within { .. } => read,
+        Read::Get { .. }
+        | Read::Count(_)
+        | Read::IncidentNodes { .. }
+        | Read::ScanBack { .. }
+        | Read::Search { .. }
+        | Read::Within { .. } => read,
         Read::Scan {
             from, to, keys_only, ..
         } => Read::Scan {

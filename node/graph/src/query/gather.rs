@@ -300,6 +300,7 @@ impl Gather {
             Read::Scan { keys_only: true, .. }
             | Read::Ends { .. }
             | Read::Count(_)
+            | Read::IncidentNodes { .. }
             | Read::ScanBack { .. }
             | Read::Search { .. }
             | Read::Within { .. } => PAGE_PAIRS,

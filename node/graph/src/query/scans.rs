@@ -75,6 +75,7 @@ pub fn keys_only(read: Read) -> Read {
         Read::Get { .. }
         | Read::Ends { .. }
         | Read::Count(_)
+        | Read::IncidentNodes { .. }
         | Read::ScanBack { .. }
         | Read::Search { .. }
         | Read::Within { .. } => read,
@@ -97,7 +98,10 @@ pub fn first_key(read: &Read) -> Vec<u8> {
         Read::Get { key } => key.clone(),
         Read::Within { scan, .. } => first_key(scan),
         Read::ScanBack { from, .. } | Read::Scan { from, .. } | Read::Ends { of: from, .. } => from.clone(),
-        Read::ScanSlots(scan) | Read::Count(scan) | Read::Search { entries: scan, .. } => match &scan.after {
+        Read::ScanSlots(scan)
+        | Read::Count(scan)
+        | Read::IncidentNodes { halves: scan, .. }
+        | Read::Search { entries: scan, .. } => match &scan.after {
             Some(after) => key::successor(after),
             None => scan.range.in_slot(scan.first).0,
         },
@@ -113,11 +117,13 @@ pub fn covers(read: &Read, place: &[u8]) -> bool {
         Read::ScanBack { from, to, .. } | Read::Scan { from, to, .. } => {
             from.as_slice() <= place && place < to.as_slice()
         }
-        Read::ScanSlots(scan) | Read::Count(scan) | Read::Search { entries: scan, .. } => key::slot_of(place)
-            .is_ok_and(|slot| {
-                let (from, to) = scan.range.in_slot(slot);
-                (scan.first..=scan.last).contains(&slot) && from.as_slice() <= place && place < to.as_slice()
-            }),
+        Read::ScanSlots(scan)
+        | Read::Count(scan)
+        | Read::IncidentNodes { halves: scan, .. }
+        | Read::Search { entries: scan, .. } => key::slot_of(place).is_ok_and(|slot| {
+            let (from, to) = scan.range.in_slot(slot);
+            (scan.first..=scan.last).contains(&slot) && from.as_slice() <= place && place < to.as_slice()
+        }),
     }
 }
 
@@ -130,6 +136,7 @@ pub fn rest_of(read: Read, place: &[u8]) -> Result<Option<Read>, CursorError> {
         Read::Get { .. }
         | Read::Ends { .. }
         | Read::Count(_)
+        | Read::IncidentNodes { .. }
         | Read::ScanBack { .. }
         | Read::Search { .. }
         | Read::Within { .. } => None,

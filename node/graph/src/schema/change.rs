@@ -38,7 +38,7 @@ pub enum Refusal {
 impl Schema {
     /// Gives the name of the new rule.
     pub fn create(&mut self, name: Option<&str>, definition: &Definition) -> Result<String, Refusal> {
-        let name = name.map_or_else(|| definition.default_name(), str::to_owned);
+        let name = name.map_or_else(|| definition.as_declared().default_name(), str::to_owned);
         let properties = &definition.properties;
         let labels = BTreeSet::from_iter(definition.labels());
         let is_name = |text: &String| (1..=MAX_NAME_BYTES).contains(&text.len());
@@ -51,17 +51,18 @@ impl Schema {
         {
             return Err(Refusal::Invalid);
         }
+        let declared = definition.as_declared();
         let listed = || self.rules.iter().filter(|rule| rule.is_enforced());
         if let Some(rule) = listed()
             .find(|rule| rule.name == name)
-            .or_else(|| listed().find(|rule| rule.definition.serves_as(definition)))
+            .or_else(|| listed().find(|rule| rule.definition.as_declared().serves_as(&declared)))
         {
             let (is_same_name, name, is_constraint) = (
                 rule.name == name,
                 rule.name.clone(),
                 rule.definition.kind.is_constraint(),
             );
-            return Err(match (is_same_name, rule.definition == *definition) {
+            return Err(match (is_same_name, rule.definition.as_declared() == declared) {
                 (true, true) => Refusal::Equivalent { name },
                 (true, false) => Refusal::NameTaken { name, is_constraint },
                 (false, _) => Refusal::OtherName { name, is_constraint },
@@ -114,6 +115,7 @@ impl Schema {
         let settled = self.rules.iter().filter(is_settled).map(|rule| Rule {
             state: State::Online,
             since: 0,
+            definition: rule.definition.as_declared(),
             ..rule.clone()
         });
         Schema {
@@ -122,10 +124,19 @@ impl Schema {
         }
     }
 
+    /// Applies [`Definition::with_substrings`] to the rules of a backup or of another cluster, which have no entries here yet.
+    pub fn with_substrings(mut self) -> Schema {
+        for rule in &mut self.rules {
+            rule.definition = rule.definition.with_substrings();
+        }
+        self
+    }
+
     /// Drops the rules that another cluster does not have under the same name.
     pub fn drop_all_but(&mut self, source: &Schema) {
-        let wanted = BTreeMap::from_iter(source.rules.iter().map(|rule| (&rule.name, &rule.definition)));
-        let is_surplus = |rule: &&Rule| rule.is_enforced() && wanted.get(&rule.name) != Some(&&rule.definition);
+        let declared = |rule: &Rule| rule.definition.as_declared();
+        let wanted = BTreeMap::from_iter(source.rules.iter().map(|rule| (&rule.name, declared(rule))));
+        let is_surplus = |rule: &&Rule| rule.is_enforced() && wanted.get(&rule.name) != Some(&declared(rule));
         for id in Vec::from_iter(self.rules.iter().filter(is_surplus).map(|rule| rule.id)) {
             self.set_state(id, State::Dropping);
         }

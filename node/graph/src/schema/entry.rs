@@ -2,7 +2,7 @@
 
 use super::{Digest, Kind, Rule, Schema};
 use crate::id::{EntityId, Slot};
-use crate::key::index::{Prefix, entity_of, without_entity};
+use crate::key::index::{Prefix, entity_of, is_search_entry, without_entity};
 use crate::key::{self, Key};
 use crate::limits::shortened;
 use crate::read::{self, Read, SlotScan};
@@ -33,11 +33,19 @@ struct Subject<'a> {
     record: RecordRef<'a>,
 }
 
+impl Subject<'_> {
+    fn encoded_locator(&self) -> Vec<u8> {
+        self.locator.as_ref().map(Locator::encode).unwrap_or_default()
+    }
+}
+
 /// A rule with the entry that an entity has in it; an error where the entity lacks a property that the rule requires.
 pub type Verdict<'a> = (&'a Rule, Result<Option<Entry>, Violation>);
 
 impl Schema {
     /// What the rules that writers keep say of the record at a key. Keys of other kinds have no entries.
+    ///
+    /// A rule of the kind [`Kind::Substrings`] comes twice.
     pub fn entries(&self, key: &[u8], record: &[u8]) -> Result<Vec<Verdict<'_>>, read::Error> {
         let subject = match self.has_rules_for(key) {
             None => return Ok(Vec::new()),
@@ -64,8 +72,30 @@ impl Schema {
         };
         rules.sort_by_key(|rule| rule.id);
         rules.dedup_by_key(|rule| rule.id);
-        let rules = rules.into_iter().filter(|rule| rule.is_maintained());
-        Ok(rules.map(|rule| (rule, self.entry(rule, &subject))).collect())
+        let mut verdicts = Vec::with_capacity(rules.len());
+        for rule in rules.into_iter().filter(|rule| rule.is_maintained()) {
+            if rule.definition.search().is_none() {
+                verdicts.push((rule, self.entry(rule, &subject)));
+            }
+            if rule.definition.search_method().is_some() {
+                verdicts.push((rule, Ok(rule.search_entry(&subject))));
+            }
+        }
+        Ok(verdicts)
+    }
+
+    /// Returns the entries that a record has in one index.
+    pub fn entries_in(
+        &self,
+        rule: &Rule,
+        key: &[u8],
+        record: &[u8],
+    ) -> Result<Result<Vec<Entry>, Violation>, read::Error> {
+        let own = self
+            .entries(key, record)?
+            .into_iter()
+            .filter(|(own, _)| own.id == rule.id);
+        Ok(own.filter_map(|(_, entry)| entry.transpose()).collect())
     }
 
     /// The entity whose record a key holds, where a rule may apply to it.
@@ -92,14 +122,6 @@ impl Schema {
 
     fn entry(&self, rule: &Rule, subject: &Subject) -> Result<Option<Entry>, Violation> {
         let kind = &rule.definition.kind;
-        let locator = || subject.locator.as_ref().map(Locator::encode).unwrap_or_default();
-        if let Kind::Search(_) = kind {
-            return Ok(rule.definition.indexed(&subject.record).map(|indexed| Entry {
-                key: rule.prefix().entry(subject.id.slot(), subject.id),
-                value: [&indexed.digest()[..], &locator()].concat(),
-                values: Vec::new(),
-            }));
-        }
         if let (Kind::Typed(types), [property]) = (kind, &rule.definition.properties[..])
             && subject
                 .record
@@ -126,7 +148,7 @@ impl Schema {
         };
         Ok(Some(Entry {
             key: prefix.entry(slot, subject.id),
-            value: locator(),
+            value: subject.encoded_locator(),
             values,
         }))
     }
@@ -147,6 +169,15 @@ impl Rule {
             Kind::Search(_) => Prefix::of_search(self.id),
             kind => Prefix::of(self.id, kind.is_unique()),
         }
+    }
+
+    fn search_entry(&self, subject: &Subject) -> Option<Entry> {
+        let digest = self.definition.indexed(&subject.record)?.digest();
+        Some(Entry {
+            key: Prefix::of_search(self.id).entry(subject.id.slot(), subject.id),
+            value: [&digest[..], &subject.encoded_locator()].concat(),
+            values: Vec::new(),
+        })
     }
 
     /// Or the first property that is missing.
@@ -186,12 +217,15 @@ impl Rule {
     }
 
     /// Finds its entries in some slots.
-    pub fn stored_entries(&self, first: Slot, last: Slot, limit: usize) -> Read {
-        Read::ScanSlots(SlotScan {
+    pub fn stored_entries(&self, first: Slot, last: Slot, limit: usize) -> Vec<Read> {
+        let of_substrings = (self.definition.kind == Kind::Substrings).then(|| Prefix::of_search(self.id));
+        let scan = |prefix: Prefix| SlotScan {
             first,
             last,
-            ..SlotScan::everywhere(self.prefix().range(&[]), limit, false)
-        })
+            ..SlotScan::everywhere(prefix.range(&[]), limit, false)
+        };
+        let prefixes = [self.prefix()].into_iter().chain(of_substrings);
+        prefixes.map(scan).map(Read::ScanSlots).collect()
     }
 
     /// Returns the key of the record that a stored entry points to.
@@ -200,9 +234,9 @@ impl Rule {
         if !self.definition.of_edges {
             return Ok(key::node(id));
         }
-        let locator = match self.definition.kind {
-            Kind::Search(_) => value.get(size_of::<Digest>()..).unwrap_or_default(),
-            _ => value,
+        let locator = match is_search_entry(entry) {
+            true => value.get(size_of::<Digest>()..).unwrap_or_default(),
+            false => value,
         };
         let locator = Locator::decode(locator).map_err(|_| read::Error::foreign(entry))?;
         Ok(locator.out_half(id))

@@ -43,6 +43,8 @@ pub struct Lookup {
     pub marker_copy: Option<Vec<u8>>,
     /// The entries are spread over all slots.
     pub is_hashed: bool,
+    /// Each range holds the entries of one combination of values.
+    pub has_whole_values: bool,
 }
 
 impl Shape {
@@ -142,6 +144,7 @@ impl Schema {
             marker: marker(founding, rule.id),
             marker_copy: (serving > founding).then(|| marker(serving, rule.id)),
             is_hashed,
+            has_whole_values: open.is_none(),
         }
     }
 }

@@ -3,6 +3,7 @@
 //! Every change of the rules is a new version. A writer commits only where the fence of the next version is absent, so once
 //! a version's fences are written all later commits follow its rules.
 
+mod area;
 mod by_label;
 mod change;
 mod entry;
@@ -11,6 +12,7 @@ mod property_types;
 mod search;
 mod search_options;
 
+pub use area::Area;
 pub use change::Refusal;
 pub use entry::{Entry, Violation};
 pub use lookup::{Choice, Lookup, Shape};
@@ -62,7 +64,7 @@ pub struct Definition {
     pub properties: Vec<String>,
 }
 
-/// The first three kinds differ in name alone.
+/// The first three kinds have the same entries.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub enum Kind {
     Range,
@@ -76,6 +78,10 @@ pub enum Kind {
     Typed(PropertyTypes),
     /// A vector or full-text index. This needs format level 2.
     Search(Box<Search>),
+    /// A text index that also has the entries of a search index. This needs format level 3.
+    ///
+    /// Users and other clusters know it as [`Kind::Text`].
+    Substrings,
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]

@@ -31,6 +31,8 @@ pub enum Method {
         similarity: Similarity,
     },
     Text(Analyzer),
+    /// Only [`Kind::Substrings`] has this method.
+    Substrings,
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -77,6 +79,32 @@ impl Definition {
         }
     }
 
+    /// Returns none if the index has no entries that searches use.
+    pub fn search_method(&self) -> Option<Method> {
+        match self.kind {
+            Kind::Substrings => Some(Method::Substrings),
+            _ => Some(self.search()?.method),
+        }
+    }
+
+    /// Returns the definition that a cluster at format level 3 stores for a new index.
+    pub fn with_substrings(&self) -> Definition {
+        let mut definition = self.clone();
+        if self.kind == Kind::Text && self.properties.len() == 1 {
+            definition.kind = Kind::Substrings;
+        }
+        definition
+    }
+
+    /// Returns the definition as its user has written it.
+    pub fn as_declared(&self) -> Definition {
+        let mut definition = self.clone();
+        if self.kind == Kind::Substrings {
+            definition.kind = Kind::Text;
+        }
+        definition
+    }
+
     /// Returns its labels or types. Only a search index can have several.
     pub fn labels(&self) -> impl Iterator<Item = &String> {
         let more = self.search().into_iter().flat_map(|search| &search.more_labels);
@@ -86,7 +114,11 @@ impl Definition {
     /// Returns what a search index takes from a record, or none if the record has nothing for it. Labels are not tested.
     pub fn indexed<'a>(&self, record: &RecordRef<'a>) -> Option<Indexed<'a>> {
         let mut values = self.properties.iter().map(|name| record.properties.get(name));
-        match self.search()?.method {
+        match self.search_method()? {
+            Method::Substrings => match values.next()?? {
+                ValueRef::String(text) => Some(Indexed::Text(vec![vec![text]])),
+                _ => None,
+            },
             Method::Vector { dimensions, similarity } => {
                 let elements = numbers_of(values.next()??)?;
                 let fits = dimensions.is_none_or(|dimensions| elements.len() == usize::from(dimensions));

@@ -120,7 +120,7 @@ impl Search {
                 (None, _) => {
                     let known = match self.method {
                         Method::Vector { .. } => format!("`{DIMENSIONS}` or `{SIMILARITY}`"),
-                        Method::Text(_) => format!("`{ANALYZER}`"),
+                        Method::Text(_) | Method::Substrings => format!("`{ANALYZER}`"),
                     };
                     return Err(format!("this index has no option `{}`: use {known}", shortened(name)));
                 }
@@ -145,6 +145,7 @@ impl Search {
                 config.insert(SIMILARITY.to_owned(), similarity.name().into());
             }
             Method::Text(analyzer) => drop(config.insert(ANALYZER.to_owned(), analyzer.name().into())),
+            Method::Substrings => {}
         }
         config
     }

@@ -85,7 +85,11 @@ impl Store {
             }
             Read::ScanSlots(scan) => self.scan_slots(&scan, paging),
             Read::Ends { .. } => self.ends(read, paging),
-            Read::Count(_) | Read::ScanBack { .. } | Read::Search { .. } | Read::Within { .. } => {
+            Read::Count(_)
+            | Read::IncidentNodes { .. }
+            | Read::ScanBack { .. }
+            | Read::Search { .. }
+            | Read::Within { .. } => {
                 panic!("no typed query asks for {read:?}")
             }
         }

@@ -56,6 +56,10 @@ pub const LEVEL_OF_FENCED_DROPS: u32 = 3;
 pub const LEVEL_OF_FETCHES: u32 = 3;
 /// State files hold blocks. Records omit their content ids once all files do.
 pub const LEVEL_OF_BLOCKS: u32 = 3;
+/// Partitions count relationships by label, and list the nodes that have a type of relationship.
+pub const LEVEL_OF_SUMMARIES: u32 = 3;
+/// A new text index also has entries that searches for substrings use.
+pub const LEVEL_OF_SUBSTRINGS: u32 = 3;
 
 /// The definitions of indexes and constraints, in the graph's own form.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]

@@ -21,7 +21,7 @@ const READ: &str = "MATCH (hub:Hub {id: 0}) RETURN hub.version, COUNT { (hub)<-[
     reduce(sum = 0, id IN COLLECT { MATCH (rare:Rare) RETURN rare.id } | sum + id)";
 
 /// The member that is returned has no replica.
-async fn four_members() -> (Cluster, u64) {
+pub async fn four_members() -> (Cluster, u64) {
     let mut cluster = Cluster::of(3).await;
     let without_replicas = cluster.add().await;
     cluster.join(without_replicas, 1).await.unwrap();

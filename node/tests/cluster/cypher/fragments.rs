@@ -7,6 +7,8 @@ use kotoba_harness::settings::Pace;
 use kotoba_harness::simulation::simulate;
 use serde_json::{Value, json};
 
+use super::access_paths::{has_conflict_after_a_write, wait_for_operator};
+use super::chunks::four_members;
 use super::http::post;
 
 const STATEMENTS: [(&str, &str); 5] = [
@@ -82,5 +84,37 @@ fn a_member_without_replicas_sends_fragments_and_needs_none_of_them() {
         bolt.begin();
         assert_eq!(bolt.query("CREATE (:N {i: 1000})"), "");
         assert_eq!(bolt.query("MATCH (n:N) RETURN sum(n.i)"), "21100");
+    });
+}
+
+#[test]
+fn a_transaction_that_may_write_uses_fragments_and_conflicts_with_writes_to_what_they_have_read() {
+    simulate(async {
+        const READ: &str = "MATCH (n:N) RETURN sum(n.i + COUNT { (n)--() })";
+        let (cluster, gateway) = four_members().await;
+        let mut writer = Bolt::connect(cluster.bolt(1));
+        let create = "UNWIND range(1, 20000) AS i CALL (i) { CREATE (:N {i: i}) } IN TRANSACTIONS OF 2000 ROWS";
+        assert_eq!(query(&mut writer, create), "");
+        wait_for_operator(&cluster, gateway, READ, "Gather").await;
+
+        let mut reader = Bolt::connect(cluster.bolt(gateway));
+        for write in [
+            None,
+            Some("CREATE (:N {i: 1})"),
+            Some("MATCH (n:N) WITH n LIMIT 1 SET n.i = -5"),
+            Some("MATCH (n:N) WITH n LIMIT 1 CREATE (n)-[:T]->(n)"),
+        ] {
+            let before = query(&mut reader, READ);
+            reader.begin();
+            assert_eq!(reader.query(READ), before);
+            write.iter().for_each(|write| assert_eq!(query(&mut writer, write), ""));
+            assert_eq!(has_conflict_after_a_write(&mut reader), write.is_some(), "{write:?}");
+        }
+
+        // Each partition that ran the fragment has given a row of its own.
+        let profile = json!({"statement": format!("PROFILE {READ}")});
+        let plan = post(cluster.host(gateway).addresses.http, "/tx", profile).body["profiledQueryPlan"].take();
+        let partial_rows = operator(&plan, "PartialAggregation").map(|found| &found["records"]);
+        assert_eq!(partial_rows, Some(&json!(PARTITIONS)), "{plan}");
     });
 }

@@ -42,12 +42,12 @@ impl Store {
     }
 
     async fn entries(&self, index: &str) -> Vec<(Key, Vec<u8>)> {
-        let scan = self
+        let mut scans = self
             .schema
             .named(index)
             .unwrap()
             .stored_entries(Slot::FIRST, Slot::LAST, 10_000);
-        let (mut scans, mut entries) = (vec![scan], Vec::new());
+        let mut entries = Vec::new();
         while !scans.is_empty() {
             for answer in self.coordinator.begin().read(std::mem::take(&mut scans)).await.unwrap() {
                 let (pairs, more) = answer.into_pairs().unwrap();

@@ -1,5 +1,6 @@
 //! Cypher on real members: over Bolt, over gRPC, and from the command line.
 
+mod access_paths;
 mod batches;
 mod chunks;
 mod command;

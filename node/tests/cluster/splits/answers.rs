@@ -13,7 +13,9 @@ use crate::cypher::indexes::CHECK;
 
 const FILL: &str = "UNWIND range(1, 1200) AS i \
     CREATE (n:Item {k: i % 7, u: i, t: 'word' + (i % 5) + ' all', e: [toFloat(i), 1.0]})-[:TO {w: i}]->(:End)";
-const QUESTIONS: [&str; 11] = [
+const QUESTIONS: [&str; 13] = [
+    "MATCH (n:Item) WHERE n.t CONTAINS 'd3 ' RETURN count(n), sum(n.u)",
+    "MATCH (:End)<-[r:TO]-() RETURN count(r)",
     "MATCH (n:Item {k: 3}) RETURN count(n), sum(n.u)",
     "MATCH (n:Item) WHERE n.k > 1 RETURN count(n), sum(n.u)",
     "MATCH (n:Item {u: 77})-[r]->() RETURN r.w",
@@ -41,6 +43,7 @@ async fn filled(members: u64, partitions: u32) -> (Cluster, Bolt) {
 fn indexes_searches_and_the_past_give_the_same_answers_after_two_doublings() {
     simulate(async {
         let (cluster, mut bolt) = filled(3, 3).await;
+        bolt.query("CREATE TEXT INDEX parts FOR (n:Item) ON (n.t)");
         bolt.query("CREATE FULLTEXT INDEX t FOR (n:Item) ON EACH [n.t]");
         bolt.query(
             "CREATE VECTOR INDEX e FOR (n:Item) ON n.e OPTIONS {indexConfig: {`vector.similarity_function`: 'euclidean'}}",
@@ -76,6 +79,7 @@ fn indexes_searches_and_the_past_give_the_same_answers_after_two_doublings() {
         bolt.query("CREATE INDEX again FOR (n:Item) ON (n.k)");
         bolt.query("CALL db.awaitIndexes()");
         assert_eq!(bolt.query("CALL kotoba.repairIndex('again')"), "");
+        assert_eq!(bolt.query("CALL kotoba.repairIndex('parts')"), "");
         assert_eq!(QUESTIONS.map(|question| bolt.query(question)), present);
         cluster.balanced().await;
         cluster.agree().await;

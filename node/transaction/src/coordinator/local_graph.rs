@@ -8,7 +8,7 @@ use std::sync::Arc;
 
 use kotoba_graph::id::{EntityId, SLOTS, Slot};
 use kotoba_graph::key;
-use kotoba_graph::local::{CHUNKS, Halves, HalvesOf, Ids, LocalGraph, NeedsLoad, Stretch, Wanted};
+use kotoba_graph::local::{CHUNKS, Halves, HalvesOf, Ids, LocalGraph, NeedsLoad, Stretch, Wanted, WantedChunk};
 use kotoba_state::ids::{PartitionId, Timestamp};
 use kotoba_state::kv::slot_of;
 use kotoba_state::store::{Read as View, Scope};
@@ -21,7 +21,7 @@ use super::{Coordinator, Fetched, LocalViews, ReadFrom};
 use crate::disk_reads::has_read_disk;
 use crate::participant::Horizon;
 use crate::view::CompleteView;
-use crate::view::cached::{CacheReader, HALVES_TO_COMPLETE};
+use crate::view::cached::CacheReader;
 use crate::view::fetch::Kind;
 
 /// A long statement opens its replicas again after each pause. It may evict cached entries only in its first turns.
@@ -148,6 +148,17 @@ impl LocalReplicas {
         read: impl Fn(&mut CacheReader, &dyn View) -> Option<(T, Timestamp)>,
     ) -> Option<T> {
         let position = self.position_of(slot_of(key));
+        self.read_from(position, key, kind, read)
+    }
+
+    #[inline]
+    fn read_from<T>(
+        &mut self,
+        position: usize,
+        key: &[u8],
+        kind: Kind,
+        read: impl Fn(&mut CacheReader, &dyn View) -> Option<(T, Timestamp)>,
+    ) -> Option<T> {
         self.is_fetching = false;
         let view = match &mut self.sources[position].1 {
             Source::Replica(view) => view.for_prefix(key)?,
@@ -181,6 +192,33 @@ impl LocalReplicas {
         found
             .filter(|(_, since)| *since <= self.horizon.at)
             .map(|(found, _)| found)
+    }
+
+    fn chunk(&mut self, subject: &[u8], wanted: WantedChunk) -> Option<Halves> {
+        self.read(subject, Kind::Chunk(wanted), |reader, view| {
+            reader.chunk(view, subject, wanted)
+        })
+    }
+
+    /// Returns the entities with one value of an index that is not unique. After a split, several partitions have such entries.
+    fn entries_of_value(&mut self, prefix: &[u8]) -> Option<Ids> {
+        let layout = self.coordinator.partitions.layout();
+        let (first, last) = layout.founding_slots(slot_of(prefix));
+        let (mut next, mut all) = (first, Vec::new());
+        while next <= last {
+            let position = self.position_of(next);
+            let (partition, source) = &self.sources[position];
+            let own_slots = layout.slots_of(*partition);
+            // A statement keeps one fetched extract for each prefix, so it cannot fetch those of several partitions.
+            if own_slots != (first, last) && !matches!(source, Source::Replica(_)) {
+                self.is_fetching = false;
+                return None;
+            }
+            let ids = self.read_from(position, prefix, Kind::Ids, |reader, view| reader.ids(view, prefix))?;
+            all.extend_from_slice(&ids.0);
+            next = own_slots.1 + 1;
+        }
+        Some(Ids(all.into()))
     }
 }
 
@@ -218,19 +256,32 @@ impl LocalGraph for LocalReplicas {
         let mut subject = Vec::new();
         key::put_halves_begin(&mut subject, list.node, list.is_out, Some(list.edge_type));
         let position = self.position_of(slot_of(&subject));
-        // Chunks are not fetched from other members.
-        matches!(&self.sources[position].1, Source::Replica(view) if view.has_chunks(&subject)).then_some(())?;
-        let last_loaded_key = self.reader.loaded_keys + HALVES_TO_COMPLETE;
-        let chunks = (0..CHUNKS).map(|number| {
+        let halves_to_complete = match &self.sources[position].1 {
+            Source::Replica(view) => view.halves_to_complete(&subject),
+            Source::Remote(remote) => remote.halves_to_complete(&subject),
+            Source::Closed => None,
+        };
+        let last_loaded_key = self.reader.loaded_keys + halves_to_complete?;
+        let (mut chunks, mut is_fetching) = (Vec::with_capacity(CHUNKS.into()), false);
+        for number in 0..CHUNKS {
             subject.push(number);
-            let max_loaded = last_loaded_key.saturating_sub(self.reader.loaded_keys);
-            let records = false;
-            let kind = Kind::Halves { records, max_loaded };
-            let chunk = self.read(&subject, kind, |reader, view| reader.chunk(view, &subject, max_loaded));
+            let wanted = WantedChunk {
+                max_loaded: last_loaded_key.saturating_sub(self.reader.loaded_keys),
+                is_of_huge_list: false,
+            };
+            chunks.push(self.chunk(&subject, wanted));
+            is_fetching |= self.is_fetching;
             subject.pop();
-            chunk
-        });
-        Some(Stretch::all_of(&Vec::from_iter(chunks)))
+        }
+        self.is_fetching = is_fetching;
+        Some(Stretch::all_of(&chunks))
+    }
+
+    fn cache_chunk(&mut self, list: HalvesOf, number: u8, wanted: WantedChunk) {
+        let mut subject = Vec::new();
+        key::put_halves_begin(&mut subject, list.node, list.is_out, Some(list.edge_type));
+        subject.push(number);
+        self.chunk(&subject, wanted);
     }
 
     fn prefetch_nodes(&mut self, nodes: &[EntityId]) {
@@ -252,6 +303,9 @@ impl LocalGraph for LocalReplicas {
     }
 
     fn ids(&mut self, prefix: &[u8]) -> Option<Ids> {
+        if key::index::follows_its_entity(prefix) {
+            return self.entries_of_value(prefix);
+        }
         self.read(prefix, Kind::Ids, |reader, view| reader.ids(view, prefix))
     }
 

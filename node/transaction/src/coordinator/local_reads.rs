@@ -136,7 +136,7 @@ impl Coordinator {
 }
 
 fn visits_slots(read: &Read) -> bool {
-    matches!(read, Read::ScanSlots(_) | Read::Count(_))
+    matches!(read, Read::ScanSlots(_) | Read::Count(_) | Read::IncidentNodes { .. })
 }
 
 /// Searches go to the leaders. Each index is then in memory only once, and its parts are searched in parallel.

@@ -9,7 +9,7 @@ use super::remote_caches::RemoteCache;
 use super::{Fetched, RemoteCaches};
 use crate::participant::Horizon;
 use crate::view::CompleteView;
-use crate::view::cached::CacheReader;
+use crate::view::cached::{self, CacheReader};
 use crate::view::fetch::{Kind, Want};
 
 pub(super) struct RemoteSource {
@@ -52,6 +52,12 @@ impl RemoteSource {
 
     pub fn view(&self) -> Option<&CompleteView> {
         self.cache.as_ref().map(|(_, view)| view)
+    }
+
+    /// See [`cached::halves_to_complete`].
+    pub fn halves_to_complete(&self, prefix: &[u8]) -> Option<usize> {
+        let of_cache = self.view().and_then(|view| view.halves_to_complete(prefix));
+        of_cache.or_else(|| cached::halves_to_complete(&*self.fetched.lock(), prefix))
     }
 
     /// `read` must call the method of the reader that `kind` names.

@@ -103,6 +103,7 @@ fn keys_of(want: &Want) -> usize {
     match want.kind {
         Kind::Node | Kind::Key => 1,
         Kind::Halves { max_loaded, .. } if max_loaded > MAX_SHORT_LIST => MAX_SHORT_LIST,
+        Kind::Chunk(_) => MAX_SHORT_LIST,
         Kind::Halves { .. } | Kind::Types | Kind::Ids => KEYS_OF_A_RANGE,
     }
 }

@@ -39,7 +39,7 @@ fn keys_of(read: &Read) -> usize {
         Read::Get { .. } | Read::Ends { .. } => 1,
         Read::Scan { .. } | Read::ScanBack { .. } => KEYS_OF_A_RANGE,
         Read::Within { scan, .. } => keys_of(scan),
-        Read::ScanSlots(_) | Read::Count(_) | Read::Search { .. } => SMALL_KEYS + 1,
+        Read::ScanSlots(_) | Read::Count(_) | Read::IncidentNodes { .. } | Read::Search { .. } => SMALL_KEYS + 1,
     }
 }
 

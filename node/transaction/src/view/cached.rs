@@ -5,7 +5,7 @@
 use std::sync::Arc;
 
 use kotoba_graph::key::{self, HEAD_BYTES};
-use kotoba_graph::local::{CHUNKS, Halves, Ids, Wanted};
+use kotoba_graph::local::{CHUNKS, Halves, Ids, MAX_JOINED_HALVES, Wanted, WantedChunk};
 use kotoba_graph::read::edge_of_half;
 use kotoba_graph::sound;
 use kotoba_state::ids::Timestamp;
@@ -18,6 +18,8 @@ const NEWEST: Timestamp = Timestamp(u64::MAX);
 /// One reader evicts other entries for so many of its own. After that it takes only free room, so a scan cannot empty the cache.
 const MAX_EVICTIONS: usize = 2_048;
 const MAX_IDS: usize = 16_384;
+/// A reader of an index that is not unique may need only the first entries of a value.
+const MAX_ENTRIES_OF_A_VALUE: usize = 256;
 const MAX_TYPES: usize = 256;
 /// A list may have so many bytes for each half that the reader is willing to load.
 const BYTES_PER_HALF: usize = 512;
@@ -27,7 +29,8 @@ const MAX_RECORD_BYTES: usize = 64 << 10;
 /// A longer list is also cached in chunks, by the first byte of the far ends. A write then drops the list, but only one chunk.
 const MAX_UNCHUNKED_HALVES: usize = 1_024;
 /// Every reader loads so many halves if that completes a list whose other chunks are cached.
-pub const HALVES_TO_COMPLETE: usize = 8_192;
+const HALVES_TO_COMPLETE: usize = 8_192;
+const HALVES_TO_COMPLETE_HUGE_LIST: usize = 65_536;
 /// A seek costs about as much as reading so many keys in order.
 const KEYS_PER_SEEK: usize = 6;
 
@@ -40,6 +43,28 @@ pub struct CacheReader {
     /// A result was none only because the reader may not load.
     has_missed: bool,
     evictions: usize,
+}
+
+/// Tells that a list is cached in chunks. It is cached under the prefix of the list as a key, which no write has.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum Mark {
+    /// The chunks are also joined, and cached as a whole.
+    Long,
+    Huge,
+}
+
+impl Mark {
+    fn of(view: &dyn View, prefix: &[u8]) -> Option<Self> {
+        let is_empty = view.extract(Scope::Key, prefix)?.bytes.is_empty();
+        Some(if is_empty { Mark::Long } else { Mark::Huge })
+    }
+
+    fn bytes(self) -> Arc<[u8]> {
+        match self {
+            Mark::Long => Arc::default(),
+            Mark::Huge => Arc::new([1]),
+        }
+    }
 }
 
 /// The outcome of loading a list. The timestamp is that of the newest write that was seen.
@@ -64,10 +89,16 @@ pub fn is_long_list(bytes: &[u8]) -> bool {
     bytes.len() == size_of::<u32>()
 }
 
-/// Returns whether a list is cached in chunks, and is not known to lack too many of them.
-pub fn has_chunks(view: &dyn View, prefix: &[u8]) -> bool {
+/// Returns how many halves a reader may load to complete the chunks of a list.
+///
+/// Returns none if the list is not cached in chunks, or is known to lack too many of them.
+pub fn halves_to_complete(view: &dyn View, prefix: &[u8]) -> Option<usize> {
     let whole = || view.extract(Scope::WithoutLastTwoIds, prefix);
-    view.extract(Scope::Key, prefix).is_some() && whole().is_none_or(|whole| !is_long_list(&whole.bytes))
+    match Mark::of(view, prefix)? {
+        Mark::Huge => Some(HALVES_TO_COMPLETE_HUGE_LIST),
+        Mark::Long if whole().is_some_and(|whole| is_long_list(&whole.bytes)) => None,
+        Mark::Long => Some(HALVES_TO_COMPLETE),
+    }
 }
 
 pub fn is_worth_caching(scope: Scope, bytes: &[u8]) -> bool {
@@ -111,6 +142,10 @@ impl CacheReader {
             Kind::Halves { records, max_loaded } => {
                 let (halves, since) = self.halves(view, subject, Wanted { records, max_loaded })?;
                 (if records { halves.0 } else { halves.without_records().0 }, since)
+            }
+            Kind::Chunk(wanted) => {
+                let (halves, since) = self.chunk(view, subject, wanted)?;
+                (halves.0, since)
             }
             Kind::Types => {
                 let (types, since) = self.edge_types(view, subject)?;
@@ -183,42 +218,62 @@ impl CacheReader {
         }
     }
 
-    /// An empty extract under the prefix as a key tells that the list has chunks. No such key exists, so no write removes it.
     fn load_keys_of_halves(&mut self, view: &dyn View, prefix: &[u8], max_loaded: usize) -> Option<Loaded> {
-        if view.extract(Scope::Key, prefix).is_none() {
-            let short = Wanted {
-                records: false,
-                max_loaded: max_loaded.min(MAX_UNCHUNKED_HALVES),
-            };
-            match self.load_halves(view, prefix, short)? {
-                Loaded::TooLong(since) if max_loaded > MAX_UNCHUNKED_HALVES => {
-                    self.keep(view, Scope::Key, prefix, Arc::default(), since);
+        match Mark::of(view, prefix) {
+            Some(Mark::Huge) => return None,
+            Some(Mark::Long) => {}
+            None => {
+                let short = Wanted {
+                    records: false,
+                    max_loaded: max_loaded.min(MAX_UNCHUNKED_HALVES),
+                };
+                match self.load_halves(view, prefix, short)? {
+                    Loaded::TooLong(_) if max_loaded > MAX_UNCHUNKED_HALVES => self.mark(view, prefix, Mark::Long),
+                    loaded => return Some(loaded),
                 }
-                loaded => return Some(loaded),
             }
         }
         self.join_chunks(view, prefix, max_loaded.max(HALVES_TO_COMPLETE))
     }
 
+    fn mark(&mut self, view: &dyn View, prefix: &[u8], mark: Mark) {
+        self.keep(view, Scope::Key, prefix, mark.bytes(), Timestamp(0));
+    }
+
     fn join_chunks(&mut self, view: &dyn View, prefix: &[u8], mut halves_left: usize) -> Option<Loaded> {
         let (mut chunks, mut since) = (Vec::with_capacity(CHUNKS.into()), Timestamp(0));
         let mut subject = [prefix, &[0]].concat();
+        let mut length = 0;
         for number in 0..CHUNKS {
             subject[prefix.len()] = number;
             match self.load_chunk(view, &subject, &mut halves_left)? {
                 Loaded::Whole(chunk, own_since) => {
                     since = since.max(own_since);
+                    length += chunk.len();
                     chunks.push(chunk);
                 }
                 Loaded::TooLong(own_since) => return Some(Loaded::TooLong(since.max(own_since))),
+            }
+            if length > MAX_JOINED_HALVES {
+                self.mark(view, prefix, Mark::Huge);
+                return None;
             }
         }
         Some(Loaded::Whole(Halves::join(&chunks)?, since))
     }
 
     /// Returns one chunk of a long list. The subject is the prefix of the list and the number of the chunk.
-    pub fn chunk(&mut self, view: &dyn View, subject: &[u8], mut max_loaded: usize) -> Option<(Halves, Timestamp)> {
-        match self.load_chunk(view, subject, &mut max_loaded)? {
+    pub fn chunk(&mut self, view: &dyn View, subject: &[u8], wanted: WantedChunk) -> Option<(Halves, Timestamp)> {
+        let prefix = &subject[..subject.len() - 1];
+        let evictions = self.evictions;
+        // Only a long statement reads a huge list. If it took only free room, a full cache would never get the list.
+        if wanted.is_of_huge_list && self.may_load {
+            self.evictions = 0;
+            self.mark(view, prefix, Mark::Huge);
+        }
+        let loaded = self.load_chunk(view, subject, &mut wanted.max_loaded.min(MAX_JOINED_HALVES));
+        self.evictions = self.evictions.max(evictions);
+        match loaded? {
             Loaded::Whole(halves, since) => Some((halves, since)),
             Loaded::TooLong(_) => None,
         }
@@ -297,7 +352,10 @@ impl CacheReader {
                 .then_some((Ids(extract.bytes), extract.since));
         }
         let limits = ScanLimits {
-            pairs: MAX_IDS,
+            pairs: match key::index::follows_its_entity(prefix) {
+                true => MAX_ENTRIES_OF_A_VALUE,
+                false => MAX_IDS,
+            },
             bytes: MAX_LIST_BYTES / 8,
         };
         let page = self.load_range(view, prefix, limits, true)?;
@@ -416,5 +474,54 @@ mod tests {
         assert_eq!((halves.len(), since), (10_001, Timestamp(10_001)));
         assert!((1..halves.len()).all(|position| halves.get(position - 1) < halves.get(position)));
         assert!((1..200).contains(&loaded_keys), "{loaded_keys}");
+    }
+
+    #[test]
+    fn a_long_statement_caches_the_chunks_of_a_huge_list_in_a_full_cache() {
+        let mut replica = Replica {
+            store: MemoryStore::default(),
+            cache: NodeCache::new(&NodeCacheBudget::new(1 << 20), 0),
+        };
+        let (hub, mut prefix) = (EntityId::for_node(0), Vec::new());
+        key::put_halves_begin(&mut prefix, hub, false, Some("T"));
+        (1..=2_000).for_each(|number| replica.add_follower(hub, number));
+        let filler = |number: u32| {
+            let (bytes, since) = (Arc::default(), Timestamp(0));
+            replica.keep_extract(
+                Scope::Key,
+                &number.to_be_bytes(),
+                Extract { bytes, since },
+                Admit::IfThereIsRoom,
+            )
+        };
+        assert!((0..).find(|number| !filler(*number)).is_some());
+
+        // Returns the halves that were found, and the keys that were loaded for them.
+        let read = |replica: &Replica, is_of_huge_list| {
+            let mut reader = CacheReader::new();
+            reader.stop_evicting();
+            let wanted = WantedChunk {
+                max_loaded: 1_000,
+                is_of_huge_list,
+            };
+            let chunks = (0..CHUNKS).map(|number| reader.chunk(replica, &[&prefix[..], &[number]].concat(), wanted));
+            let halves: usize = chunks.map(|chunk| chunk.unwrap().0.len()).sum();
+            (halves, reader.loaded_keys)
+        };
+        assert_eq!(read(&replica, false).0, 2_000);
+        assert_eq!(halves_to_complete(&replica, &prefix), None);
+        read(&replica, true);
+        assert!(halves_to_complete(&replica, &prefix).is_some());
+        let (halves, loaded_keys) = read(&replica, false);
+        assert!(
+            halves == 2_000 && loaded_keys < 400,
+            "{halves} halves, {loaded_keys} keys"
+        );
+
+        let whole = Wanted {
+            records: false,
+            max_loaded: 10_000,
+        };
+        assert!(CacheReader::new().halves(&replica, &prefix, whole).is_none());
     }
 }

@@ -1,17 +1,15 @@
 //! Evaluating the reads of one request in one view. Pure: a view in, answers or what is in the way out.
 
 use bytes::Bytes;
-use kotoba_graph::count::{Counts, KEYS_AT_ONCE};
 use kotoba_graph::key;
 use kotoba_graph::local::Wanted;
 use kotoba_graph::query::PAGE_PAIRS;
 use kotoba_graph::read::{Answer, Pair, Read, SlotScan};
 use kotoba_state::ids::Timestamp;
 use kotoba_state::kv::{
-    self as state, HistoryAt, KeptVersions, Known, MetIntent, ReadAt, ScanLimits, ScanPage, history_at, read_at,
-    scan_at,
+    self as state, HistoryAt, KeptVersions, Known, MetIntent, ReadAt, ScanLimits, history_at, read_at, scan_at,
 };
-use kotoba_state::store::{Admit, Extract, Read as View, Scope, StoreError};
+use kotoba_state::store::{Extract, Read as View, StoreError};
 
 use crate::message::Newest;
 use crate::view::Found;
@@ -24,8 +22,6 @@ pub(super) const MAX_ANSWER_BYTES: usize = 4 << 20;
 const DEFAULT_PAIRS: usize = 1_024;
 /// So many far ends of one node are given as one answer. A node with more is read page by page.
 const MAX_ENDS: usize = 16 * PAGE_PAIRS;
-/// Keys of one slot whose count is kept.
-const KEYS_OF_A_COUNT: usize = 32_768;
 
 /// What came of evaluating a request.
 pub enum Evaluated<T> {
@@ -105,14 +101,14 @@ pub fn one(view: &dyn View, snapshot: Timestamp, read: &Read, max_bytes: usize) 
     })
 }
 
-struct Reader<'a> {
-    view: &'a dyn View,
-    snapshot: Timestamp,
-    known: &'a Known,
-    blocked: Vec<MetIntent>,
-    bytes_left: usize,
+pub(super) struct Reader<'a> {
+    pub view: &'a dyn View,
+    pub snapshot: Timestamp,
+    pub known: &'a Known,
+    pub blocked: Vec<MetIntent>,
+    pub bytes_left: usize,
     /// When the newest of all that was found was committed.
-    since: Timestamp,
+    pub since: Timestamp,
     /// Of far ends that were not kept and had to be taken out.
     cold_pages: usize,
     cache: CacheReader,
@@ -156,6 +152,7 @@ impl<'a> Reader<'a> {
             Read::ScanSlots(scan) => self.scan_slots(scan),
             Read::Ends { of, limit } => self.ends(of, *limit),
             Read::Count(scan) => self.count(scan),
+            Read::IncidentNodes { halves, edge_type } => self.incident_nodes(halves, edge_type),
             Read::ScanBack { from, to, limit } => self.scan_back(from, to, *limit),
             Read::Within { first, last, scan } => {
                 let (pairs, more) = self.answer(scan)?.into_pairs().map_err(StoreError::new)?;
@@ -273,59 +270,6 @@ impl<'a> Reader<'a> {
         Some((all, since))
     }
 
-    /// Slot after slot, until enough keys were read, or the names fill the answer.
-    fn count(&mut self, scan: &SlotScan) -> Result<Answer, StoreError> {
-        let (mut counts, mut keys, mut more) = (Counts::default(), 0, Vec::new());
-        for (position, (from, to)) in scan.ranges().enumerate() {
-            let next = if position > 0 && (keys >= KEYS_AT_ONCE || self.bytes_left == 0) {
-                Some(from)
-            } else {
-                let is_whole = position > 0 || scan.after.is_none();
-                let (own, page) = self.count_slot(&from, &to, is_whole)?;
-                let new_names = own.0.keys().filter(|name| counts.of(name) == 0);
-                self.spend(new_names.map(|name| name.len() + size_of::<u64>()).sum());
-                counts.add(own);
-                keys += page.as_ref().map_or(0, |page| page.pairs.len());
-                page.and_then(|page| page.resume)
-            };
-            if let Some(next) = next {
-                more.push(Read::Count(rest_of(scan, &next)?));
-                break;
-            }
-        }
-        let pairs = counts.into_answer();
-        Ok(Answer::Pairs { pairs, more })
-    }
-
-    /// With the page that was read for it, unless it was kept.
-    fn count_slot(&mut self, from: &[u8], to: &[u8], is_whole: bool) -> Result<(Counts, Option<ScanPage>), StoreError> {
-        if let Some(Extract { bytes, since }) = self.view.extract(Scope::Group, from).filter(|_| is_whole)
-            && since <= self.snapshot
-            && let Some(counts) = Counts::decode(&bytes)
-        {
-            self.since = self.since.max(since);
-            return Ok((counts, None));
-        }
-        let limits = ScanLimits {
-            pairs: KEYS_OF_A_COUNT,
-            bytes: MAX_ANSWER_BYTES,
-        };
-        let mut page = scan_at(self.view, from, to, Timestamp(u64::MAX), limits, true, &Known::new())?;
-        let is_newest = page.blocked.is_empty() && page.since <= self.snapshot;
-        if !is_newest {
-            page = scan_at(self.view, from, to, self.snapshot, limits, true, self.known)?;
-            self.blocked.append(&mut page.blocked);
-        }
-        self.since = self.since.max(page.since);
-        let counts = Counts::of_keys(&page.pairs).map_err(StoreError::new)?;
-        if is_newest && is_whole && page.resume.is_none() {
-            let (bytes, since) = (counts.encode().into(), page.since);
-            self.view
-                .keep_extract(Scope::Group, from, Extract { bytes, since }, Admit::ByEvicting);
-        }
-        Ok((counts, Some(page)))
-    }
-
     /// The same range slot after slot, until the page is full.
     fn scan_slots(&mut self, scan: &SlotScan) -> Result<Answer, StoreError> {
         let limit = scan.limit.unwrap_or(DEFAULT_PAIRS);
@@ -371,13 +315,13 @@ impl<'a> Reader<'a> {
         Ok((pairs, page.resume))
     }
 
-    fn spend(&mut self, bytes: usize) {
+    pub fn spend(&mut self, bytes: usize) {
         self.bytes_left = self.bytes_left.saturating_sub(bytes);
     }
 }
 
 /// From the slot of `next` on, above the key before it.
-fn rest_of(scan: &SlotScan, next: &[u8]) -> Result<SlotScan, StoreError> {
+pub(super) fn rest_of(scan: &SlotScan, next: &[u8]) -> Result<SlotScan, StoreError> {
     let slot = key::slot_of(next).map_err(StoreError::new)?;
     let (start, _) = scan.range.in_slot(slot);
     // Pages resume right above a key that was visited, which is that key with a zero byte behind it.

@@ -6,7 +6,7 @@ use std::sync::Arc;
 
 use kotoba_cache::Position;
 use kotoba_graph::key::{self, HEAD_BYTES};
-use kotoba_graph::local::{Halves, Ids};
+use kotoba_graph::local::{Halves, Ids, WantedChunk};
 use kotoba_state::ids::Timestamp;
 use kotoba_state::kv::{SLOT_BYTES, Span, slot_of};
 use kotoba_state::store::{Extract, Read as View, Scope};
@@ -33,6 +33,7 @@ pub enum Kind {
     },
     Types,
     Ids,
+    Chunk(WantedChunk),
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
@@ -94,6 +95,7 @@ impl Kind {
             Kind::Halves { .. } => Scope::WithoutLastTwoIds,
             Kind::Types => Scope::Head,
             Kind::Ids => Scope::WithoutLastId,
+            Kind::Chunk(_) => Scope::Chunk,
         }
     }
 }
@@ -102,6 +104,7 @@ impl Want {
     pub(crate) fn is_well_formed(&self) -> bool {
         match self.kind {
             Kind::Types => self.subject.len() == HEAD_BYTES,
+            Kind::Chunk(_) => self.subject.len() > HEAD_BYTES,
             Kind::Node | Kind::Key | Kind::Halves { .. } | Kind::Ids => self.subject.len() > SLOT_BYTES,
         }
     }
@@ -123,6 +126,7 @@ impl Given {
         match self.want.kind {
             Kind::Halves { .. } => is_long_list(&self.bytes) || Halves::is_well_formed(&self.bytes),
             Kind::Ids => is_long_list(&self.bytes) || Ids::is_well_formed(&self.bytes),
+            Kind::Chunk(_) => Halves::is_well_formed(&self.bytes),
             Kind::Node | Kind::Key | Kind::Types => true,
         }
     }
@@ -192,11 +196,26 @@ impl Answering {
         if let Some(extract) = cached.filter(|extract| is_list && is_long_list(&extract.bytes)) {
             self.give(want.clone(), extract);
         }
+        self.give_mark_of_chunks(&want);
         self.extracts.refused.push(want);
+    }
+
+    /// Tells the reader that it can ask for chunks whenever the whole list is being written, or is too long.
+    fn give_mark_of_chunks(&mut self, want: &Want) {
+        let subject = match want.kind {
+            Kind::Halves { records: false, .. } => &want.subject[..],
+            Kind::Chunk(wanted) if wanted.is_of_huge_list => &want.subject[..want.subject.len() - 1],
+            _ => return,
+        };
+        if let Some(mark) = self.view.extract(Scope::Key, subject) {
+            let (subject, kind) = (subject.to_vec(), Kind::Key);
+            self.give(Want { subject, kind }, mark);
+        }
     }
 
     fn give_with_sequel(&mut self, want: Want, extract: Extract, max_loaded_keys: usize) {
         let sequel = sequel_of(&want, &extract);
+        self.give_mark_of_chunks(&want);
         self.give(want, extract);
         for want in sequel {
             // Without the sequel the reader would need another round, so a short one is always loaded.
@@ -245,6 +264,6 @@ fn sequel_of(want: &Want, extract: &Extract) -> Vec<Want> {
             };
             here.take(1).map(record).collect()
         }
-        Kind::Node | Kind::Key | Kind::Halves { .. } | Kind::Ids => Vec::new(),
+        Kind::Node | Kind::Key | Kind::Halves { .. } | Kind::Ids | Kind::Chunk(_) => Vec::new(),
     }
 }

@@ -4,6 +4,7 @@ pub mod cached;
 pub mod evaluate;
 pub mod fetch;
 mod search;
+mod summaries;
 
 use std::sync::Arc;
 
@@ -39,9 +40,9 @@ impl CompleteView {
         (!self.latched.overlaps_prefix(prefix)).then_some(self.view.as_ref() as &dyn View)
     }
 
-    /// Returns whether a list may be read chunk by chunk. This says nothing about its keys, so latches do not matter.
-    pub fn has_chunks(&self, prefix: &[u8]) -> bool {
-        cached::has_chunks(self.view.as_ref(), prefix)
+    /// See [`cached::halves_to_complete`]. This says nothing about the keys of the list, so latches do not matter.
+    pub fn halves_to_complete(&self, prefix: &[u8]) -> Option<usize> {
+        cached::halves_to_complete(self.view.as_ref(), prefix)
     }
 
     /// Makes later reads of these subjects faster.

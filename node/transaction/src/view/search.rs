@@ -85,7 +85,7 @@ pub fn search(
     let loader = Loader {
         view,
         definition: &question.definition,
-        method: question.definition.search().ok_or_else(malformed)?.method,
+        method: question.definition.search_method().ok_or_else(malformed)?,
         entries,
     };
     let (cached, mut last) = match view.search_cache() {

@@ -8,7 +8,7 @@ mod selectivity;
 
 use std::collections::BTreeMap;
 
-pub use self::degrees::Edges;
+pub use self::degrees::{Edges, total as total_degree};
 pub use self::explain::estimate_rows;
 use self::selectivity::{Selectivities, length_of};
 use super::Planning;
@@ -127,6 +127,13 @@ impl<'p> CostModel<'p> {
                 estimate.reached_over.remove(column);
                 (SCAN + SCANNED_NODE * nodes, nodes)
             }
+            Source::Incident(incident) => {
+                let edges = Edges {
+                    direction: incident.direction,
+                    types: &incident.types,
+                };
+                (SCAN, degrees::total(self.planning.statistics, None, edges))
+            }
             Source::Seek { ids, .. } => (RECORD * length_of(ids), length_of(ids)),
             Source::Lookup(lookup) => self.lookup(estimate, lookup),
             Source::SmallestLookup(lookups) => {
@@ -153,7 +160,10 @@ impl<'p> CostModel<'p> {
         for (key, probe, operand) in &lookup.probes {
             rows *= self.selectivities.of(label, key, *probe, operand);
             values *= if *probe == Probe::In { length_of(operand) } else { 1.0 };
-            estimate.sought.push((lookup.column, key.clone()));
+            // The other conditions on the property are still to be tested.
+            if *probe != Probe::Exists {
+                estimate.sought.push((lookup.column, key.clone()));
+            }
         }
         let is_given = |name: &String| {
             let mut probes = lookup.probes.iter();
@@ -268,6 +278,8 @@ impl<'p> CostModel<'p> {
             }
             Expr::Test(Test::In, operands) => test(&operands[0], Probe::In, &operands[1]),
             Expr::Test(Test::StartsWith, operands) => test(&operands[0], Probe::StartsWith, &operands[1]),
+            Expr::Test(Test::EndsWith, operands) => test(&operands[0], Probe::EndsWith, &operands[1]),
+            Expr::Test(Test::Contains, operands) => test(&operands[0], Probe::Contains, &operands[1]),
             _ => None,
         };
         known.unwrap_or(ASSUMED_SELECTIVITY)

@@ -14,6 +14,8 @@ use crate::statistics::Statistics;
 const OF_EQUALITY: f64 = 0.05;
 const OF_RANGE: f64 = 0.3;
 const OF_PREFIX: f64 = 0.05;
+const OF_SUBSTRING: f64 = 0.05;
+const OF_AREA: f64 = 0.02;
 const OF_PRESENCE: f64 = 0.9;
 /// A list that is not a constant is assumed to have so many elements.
 pub const LIST_LENGTH: f64 = 10.0;
@@ -88,20 +90,22 @@ fn assumed(probe: Probe) -> f64 {
         Probe::Equal | Probe::In => OF_EQUALITY,
         Probe::AtMost | Probe::AtLeast => OF_RANGE,
         Probe::StartsWith => OF_PREFIX,
+        Probe::Contains | Probe::EndsWith => OF_SUBSTRING,
+        Probe::Near | Probe::InBox => OF_AREA,
         Probe::Exists => OF_PRESENCE,
     }
 }
 
 fn passes(value: &Datum, probe: Probe, operand: &Datum) -> bool {
+    let texts = value.as_str().zip(operand.as_str());
     match probe {
         Probe::Equal | Probe::In => value.same(operand) == Some(true),
         Probe::AtMost => compare(value, operand).holds(Ordering::is_le) == Some(true),
         Probe::AtLeast => compare(value, operand).holds(Ordering::is_ge) == Some(true),
-        Probe::StartsWith => value
-            .as_str()
-            .zip(operand.as_str())
-            .is_some_and(|(text, start)| text.starts_with(start)),
-        Probe::Exists => true,
+        Probe::StartsWith => texts.is_some_and(|(text, part)| text.starts_with(part)),
+        Probe::Contains => texts.is_some_and(|(text, part)| text.contains(part)),
+        Probe::EndsWith => texts.is_some_and(|(text, part)| text.ends_with(part)),
+        Probe::Near | Probe::InBox | Probe::Exists => true,
     }
 }
 

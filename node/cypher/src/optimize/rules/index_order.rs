@@ -41,5 +41,7 @@ fn ordered_property<'a>(optimizer: &Optimizer<'a>, lookup: &Lookup) -> Option<&'
     };
     let is_one_range =
         others.iter().all(|name| has(name, Probe::Equal)) && !has(last, Probe::Equal) && !has(last, Probe::In);
-    is_one_range.then_some(last)
+    let mut probes = lookup.probes.iter();
+    let is_searched = probes.any(|(_, probe, _)| probe.is_of_substring() || probe.is_of_area());
+    (is_one_range && !is_searched).then_some(last)
 }

@@ -2,7 +2,7 @@
 
 use std::cmp::Reverse;
 
-use kotoba_graph::schema::{self, Schema, Shape};
+use kotoba_graph::schema::{self, Kind, Schema, Shape};
 
 use crate::function::ELEMENT_ID_FORMS;
 use crate::optimize::access::{Merit, Target};
@@ -25,7 +25,7 @@ pub fn usable<'a>(target: &Target<'a>, schema: &'a Schema) -> Vec<IndexSeek<'a>>
         target
             .tests
             .iter()
-            .filter_map(|test| Some((test.key?, shape(test.probe)))),
+            .filter_map(|test| Some((test.key?, shape(test.probe)?))),
     );
     let mut seeks = Vec::new();
     for index in schema.rules.iter().filter(|index| index.is_searched()) {
@@ -38,11 +38,19 @@ pub fn usable<'a>(target: &Target<'a>, schema: &'a Schema) -> Vec<IndexSeek<'a>>
         if *of_edges != target.is_edge || !target.labels.contains(&label.as_str()) {
             continue;
         }
-        let Some(choice) = index.choice(&shapes) else {
-            continue;
-        };
         let mut tests = target.tests.clone();
         tests.retain(|test| properties.iter().any(|name| test.key == Some(name)));
+        let choice = index.choice(&shapes);
+        let is_narrow = choice.is_some_and(|choice| choice.equal > 0 || choice.has_range);
+        if let Some(test) = tests.iter().find(|test| !is_narrow && can_search(index, test.probe)) {
+            let (tests, merit) = (vec![*test], Merit::Range);
+            seeks.push(IndexSeek { index, tests, merit });
+            continue;
+        }
+        let Some(choice) = choice else {
+            continue;
+        };
+        tests.retain(|test| shape(test.probe).is_some());
         let has_one_value = |name: &String| {
             tests
                 .iter()
@@ -61,11 +69,22 @@ pub fn usable<'a>(target: &Target<'a>, schema: &'a Schema) -> Vec<IndexSeek<'a>>
     seeks
 }
 
-fn shape(probe: Probe) -> Shape {
+/// Returns none for a probe that the order of values does not help.
+fn shape(probe: Probe) -> Option<Shape> {
     match probe {
-        Probe::Equal | Probe::In => Shape::Equal,
-        Probe::AtMost | Probe::AtLeast | Probe::StartsWith => Shape::Range,
-        Probe::Exists => Shape::Present,
+        Probe::Equal | Probe::In => Some(Shape::Equal),
+        Probe::AtMost | Probe::AtLeast | Probe::StartsWith => Some(Shape::Range),
+        Probe::Exists => Some(Shape::Present),
+        Probe::Contains | Probe::EndsWith | Probe::Near | Probe::InBox => None,
+    }
+}
+
+/// Returns whether an index can find a substring or an area.
+fn can_search(index: &schema::Rule, probe: Probe) -> bool {
+    match index.definition.kind {
+        Kind::Substrings => probe.is_of_substring(),
+        Kind::Point | Kind::Range => probe.is_of_area() && index.definition.properties.len() == 1,
+        _ => false,
     }
 }
 
@@ -74,6 +93,9 @@ impl IndexSeek<'_> {
         let probe = |test: &&IndexPredicate| {
             let key = test.key?.to_owned();
             let operand = test.operand.clone();
+            if let Some(second) = test.second_operand {
+                return Some((key, test.probe, Expr::List(vec![operand, second.clone()])));
+            }
             if test.probe == Probe::Equal && operand.is_element_id() {
                 return Some((key, Probe::In, Expr::Function(&ELEMENT_ID_FORMS, vec![operand])));
             }

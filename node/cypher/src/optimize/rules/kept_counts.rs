@@ -1,4 +1,4 @@
-//! A count of all nodes, of those with a label, or of the edges of some types is asked of the partitions, which keep it.
+//! Asks the partitions for a count that they keep: that of all nodes, of a label, of some types, or of some types at a label.
 
 use std::collections::BTreeSet;
 use std::mem;
@@ -28,6 +28,7 @@ fn use_kept_counts(operators: &mut Vec<Operator>) {
     let [sources @ .., Operator::Aggregate(grouping)] = operators.as_slice() else {
         return;
     };
+    let mut label_of_halves = None;
     // Each row has another entity in `own`, and some node in the `others`.
     let (counted, names, own, others): (_, BTreeSet<String>, _, Vec<Column>) = match sources {
         [Operator::Expand(Source::Scan(node, None))] => (Counted::Nodes, BTreeSet::new(), *node, Vec::new()),
@@ -35,7 +36,7 @@ fn use_kept_counts(operators: &mut Vec<Operator>) {
             (Counted::Labels, BTreeSet::from([label.clone()]), *node, Vec::new())
         }
         [
-            Operator::Expand(Source::Scan(node, None)),
+            Operator::Expand(Source::Scan(node, label)),
             Operator::Expand(Source::Hop(hop)),
         ] if hop.from == *node
             && !hop.to.is_bound
@@ -45,7 +46,13 @@ fn use_kept_counts(operators: &mut Vec<Operator>) {
             && hop.direction != Direction::Both =>
         {
             let types = hop.types.iter().cloned().collect();
-            (Counted::EdgeTypes, types, hop.edge, vec![*node, hop.to.column])
+            let is_out = hop.direction == Direction::Out;
+            let counted = match label {
+                Some(_) => Counted::HalvesByLabel { is_out },
+                None => Counted::EdgeTypes,
+            };
+            label_of_halves.clone_from(label);
+            (counted, types, hop.edge, vec![*node, hop.to.column])
         }
         _ => return,
     };
@@ -61,6 +68,7 @@ fn use_kept_counts(operators: &mut Vec<Operator>) {
         let count = Count {
             counted,
             names,
+            label: label_of_halves,
             columns: grouping.aggregates.iter().map(|aggregate| aggregate.column).collect(),
             otherwise: mem::take(operators),
         };

@@ -13,6 +13,7 @@ mod kept_counts;
 pub(super) mod late_projection;
 mod merged_matches;
 mod path_conditions;
+mod rare_types;
 pub mod smallest_index;
 pub mod union_seeks;
 mod unused_optional;
@@ -41,6 +42,7 @@ pub(super) enum Rule {
     DistinctEnds,
     IdOrder,
     IndexOrder,
+    RareTypes,
     LateProjection,
     Fragments,
 }
@@ -64,6 +66,7 @@ const NAMES: &[(Rule, &str)] = &[
     (Rule::DistinctEnds, "distinct_ends"),
     (Rule::IdOrder, "id_order"),
     (Rule::IndexOrder, "index_order"),
+    (Rule::RareTypes, "rare_types"),
     (Rule::LateProjection, "late_projection"),
     (Rule::Fragments, "fragments"),
 ];
@@ -81,12 +84,13 @@ pub(super) const LOGICAL: [(Rule, Rewrite); 6] = [
     (Rule::IndexExtremes, index_extremes::rewrite),
 ];
 
-pub(super) const PHYSICAL: [(Rule, Rewrite); 7] = [
+pub(super) const PHYSICAL: [(Rule, Rewrite); 8] = [
     (Rule::KeptCounts, kept_counts::rewrite),
     (Rule::DegreeCounts, degree_counts::rewrite),
     (Rule::DistinctEnds, distinct_ends::rewrite),
     (Rule::IdOrder, id_order::rewrite),
     (Rule::IndexOrder, index_order::rewrite),
+    (Rule::RareTypes, rare_types::rewrite),
     (Rule::LateProjection, late_projection::rewrite),
     (Rule::Fragments, fragments::rewrite),
 ];

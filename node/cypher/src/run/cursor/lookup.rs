@@ -11,15 +11,16 @@ use kotoba_graph::local::Ids;
 use kotoba_graph::query::{Filter, Test};
 use kotoba_graph::read::{self, Pair, Read, SlotScan};
 use kotoba_graph::record::Locator;
-use kotoba_graph::schema::Lookup;
+use kotoba_graph::schema::{Kind, Lookup, Rule};
 use kotoba_graph::value::Value;
 
 use super::index_order::Merge;
 use super::scan::Scan;
-use super::{Cursor, Opened};
+use super::{Cursor, Opened, substring};
 use crate::changes::{Entity, damaged};
 use crate::datum::{Datum, Edge, MAX_CONVERTED_BYTES};
 use crate::error::Result;
+use crate::function::{area_near, area_of_box};
 use crate::plan::{self, Column, Probe};
 use crate::run::adjacency::limited;
 use crate::run::batch::Batch;
@@ -32,6 +33,8 @@ use crate::run::{Row, UniqueHolder};
 /// Pages grow by a fixed rule, so that a lookup that is repeated finds them in the cache.
 const FIRST_PAGE: usize = 16;
 const LAST_PAGE: usize = 256;
+/// Most entries of a strip lie outside its area, so its pages are so many times as long.
+const PAGES_OF_A_STRIP: usize = 16;
 /// Further ranges are opened while fewer scans are.
 const SCANS_AT_ONCE: usize = 256;
 
@@ -44,8 +47,12 @@ pub struct Found<'a> {
     of_edges: bool,
     scans: Vec<Read>,
     page_keys: usize,
+    /// The entries that fail this test lie outside an area.
+    is_in_area: Option<EntryTest>,
     found: VecDeque<Entity>,
 }
+
+type EntryTest = Box<dyn Fn(&[u8]) -> bool + Send + Sync>;
 
 /// The test of a probe. An operand that no property can be compared with finds nothing.
 pub fn test(probe: Probe, operand: &Datum) -> Test {
@@ -60,7 +67,8 @@ pub fn test(probe: Probe, operand: &Datum) -> Test {
         (Probe::AtLeast, Some(value)) => Test::GreaterOrEqual(value),
         (Probe::StartsWith, Some(Value::String(text))) => Test::StartsWith(text),
         (Probe::StartsWith, _) => Test::In(Vec::new()),
-        (Probe::In | Probe::AtMost | Probe::AtLeast | Probe::Exists, _) => Test::Exists,
+        (Probe::Contains | Probe::EndsWith, _) if operand.as_str().is_none() => Test::In(Vec::new()),
+        _ => Test::Exists,
     }
 }
 
@@ -69,16 +77,21 @@ fn contains_map(value: &Value) -> bool {
 }
 
 pub async fn open_planned<'a>(context: &'a Context, planned: &'a plan::Lookup, mut row: Row) -> Result<Opened<'a>> {
-    let mut filters = Vec::with_capacity(planned.probes.len());
-    for (key, probe, operand) in &planned.probes {
-        let operand = evaluate(context, operand, &mut row).await?;
-        context.work_on(operand.size()).await;
-        filters.push(Filter::new(key, test(*probe, &operand)));
-    }
     let index = context
         .schema
         .rule(planned.index_id)
         .filter(|index| index.is_searched());
+    let mut filters = Vec::with_capacity(planned.probes.len());
+    for (key, probe, operand) in &planned.probes {
+        let operand = evaluate(context, operand, &mut row).await?;
+        context.work_on(operand.size()).await;
+        if let Some(index) = index.filter(|_| probe.is_of_substring() || probe.is_of_area())
+            && let Some(cursor) = Box::pin(search(context, planned, index, *probe, &operand)).await?
+        {
+            return Ok(cursor);
+        }
+        filters.push(Filter::new(key, test(*probe, &operand)));
+    }
     let lookup = index.map(|index| context.schema.lookup_in(index, &filters));
     if let Some((order, lookup)) = planned.order.zip(lookup.as_ref())
         && (context.scans_backward || !order.descends)
@@ -87,6 +100,37 @@ pub async fn open_planned<'a>(context: &'a Context, planned: &'a plan::Lookup, m
         return Ok(Box::new(Merge::new(context, planned, order, lookup)));
     }
     open(context, planned.column, planned.of_edges, &planned.label, lookup).await
+}
+
+/// Finds a substring or an area. Returns none if the index has to be read in the ordinary way.
+async fn search<'a>(
+    context: &'a Context,
+    planned: &'a plan::Lookup,
+    index: &'a Rule,
+    probe: Probe,
+    operand: &Datum,
+) -> Result<Option<Opened<'a>>> {
+    let found = |lookup| Found::new(context, planned.column, planned.of_edges, &planned.label, lookup);
+    if let Some(text) = operand.as_str().filter(|_| index.definition.kind == Kind::Substrings) {
+        return match substring::open(context, planned.column, index, text, probe == Probe::EndsWith).await? {
+            // The nodes of a label come from the cache, so their scan is faster than one of all entries.
+            None if !planned.of_edges => found(None).open().await.map(Some),
+            cursor => Ok(cursor),
+        };
+    }
+    let area = match (probe, operand.as_elements()) {
+        (Probe::Near, [centre, distance]) => area_near(centre, distance),
+        (Probe::InBox, [low, high]) => area_of_box(low, high),
+        _ => None,
+    };
+    let Some(area) = area else {
+        return Ok(None);
+    };
+    let found = Found {
+        is_in_area: Some(Box::new(area.test_of_entries())),
+        ..found(Some(context.schema.lookup_area(index, &area)))
+    };
+    found.open().await.map(Some)
 }
 
 pub fn entity_of_entry((key, value): &Pair, of_edges: bool) -> Result<Entity> {
@@ -105,42 +149,63 @@ pub async fn open<'a>(
     label: &str,
     lookup: Option<Lookup>,
 ) -> Result<Opened<'a>> {
-    let mut found = Found {
-        context,
-        column,
-        lookup,
-        label: label.to_owned(),
-        of_edges,
-        scans: Vec::new(),
-        page_keys: FIRST_PAGE,
-        found: VecDeque::new(),
-    };
-    if let Some(lookup) = &mut found.lookup {
-        let markers = lookup.marker_copy.take().into_iter().chain([lookup.marker.clone()]);
-        found.open_ranges().await;
-        for marker in markers {
-            if found.has_marker(marker).await? {
-                return Ok(Box::new(found));
-            }
-        }
-    }
-    if !of_edges {
-        return Ok(Box::new(Scan::new(context, column, Some(label), ALL_SLOTS)));
-    }
-    found.lookup = None;
-    found.scans = vec![Read::ScanSlots(SlotScan::everywhere(
-        key::out_halves_everywhere(),
-        FIRST_PAGE,
-        true,
-    ))];
-    found.found = lock(&context.changes).live_edges().cloned().map(Entity::Edge).collect();
-    context.work(found.found.len()).await;
-    Ok(Box::new(found))
+    Found::new(context, column, of_edges, label, lookup).open().await
 }
 
-impl Found<'_> {
+impl<'a> Found<'a> {
+    fn new(context: &'a Context, column: Column, of_edges: bool, label: &str, lookup: Option<Lookup>) -> Self {
+        Found {
+            context,
+            column,
+            lookup,
+            label: label.to_owned(),
+            of_edges,
+            scans: Vec::new(),
+            page_keys: FIRST_PAGE,
+            is_in_area: None,
+            found: VecDeque::new(),
+        }
+    }
+
+    async fn open(mut self) -> Result<Opened<'a>> {
+        let context = self.context;
+        if let Some(lookup) = &mut self.lookup {
+            let markers = lookup.marker_copy.take().into_iter().chain([lookup.marker.clone()]);
+            self.open_ranges().await;
+            for marker in markers {
+                if self.has_marker(marker).await? {
+                    return Ok(Box::new(self));
+                }
+            }
+        }
+        if !self.of_edges {
+            return Ok(Box::new(Scan::new(context, self.column, Some(&self.label), ALL_SLOTS)));
+        }
+        self.lookup = None;
+        self.scans = vec![Read::ScanSlots(SlotScan::everywhere(
+            key::out_halves_everywhere(),
+            FIRST_PAGE,
+            true,
+        ))];
+        self.found = lock(&context.changes).live_edges().cloned().map(Entity::Edge).collect();
+        context.work(self.found.len()).await;
+        Ok(Box::new(self))
+    }
+
     fn is_unique(&self) -> bool {
         !self.of_edges && self.lookup.as_ref().is_some_and(|lookup| lookup.is_hashed)
+    }
+
+    /// The node cache can hold the nodes that have one value.
+    fn may_be_cached(&self) -> bool {
+        !self.of_edges && self.lookup.as_ref().is_some_and(|lookup| lookup.has_whole_values)
+    }
+
+    fn scaled(&self, page_keys: usize) -> usize {
+        match self.is_in_area {
+            Some(_) => PAGES_OF_A_STRIP * page_keys,
+            None => page_keys,
+        }
     }
 
     /// If the marker needs a round, the first entries are read or fetched in the same one.
@@ -154,7 +219,7 @@ impl Found<'_> {
         let mut reads = self.scans.clone();
         if !is_fetched {
             reads.push(Read::Get { key: marker.clone() });
-        } else if self.is_unique() {
+        } else if self.may_be_cached() {
             let is_covered = |section: &mut Section, value| section.ids(value).is_some() || section.is_fetching();
             let scans = self.scans.iter();
             let others = |section: &mut Section| {
@@ -171,17 +236,14 @@ impl Found<'_> {
     }
 
     async fn open_ranges(&mut self) {
+        let page_keys = self.scaled(FIRST_PAGE);
         while let Some(lookup) = self.lookup.as_mut().filter(|_| self.scans.len() < SCANS_AT_ONCE)
             && let Some((range, _)) = lookup.ranges.last()
         {
             let before = self.found.len();
             self.found.extend(lock(&self.context.changes).indexed(range));
-            self.scans.extend(
-                lookup
-                    .next_scans(&self.context.schema, FIRST_PAGE)
-                    .into_iter()
-                    .flatten(),
-            );
+            self.scans
+                .extend(lookup.next_scans(&self.context.schema, page_keys).into_iter().flatten());
             self.context.work(1 + self.found.len() - before).await;
         }
     }
@@ -189,13 +251,13 @@ impl Found<'_> {
     async fn read(&mut self) -> Result<()> {
         let (context, scans) = (self.context, std::mem::take(&mut self.scans));
         self.page_keys = (4 * self.page_keys).min(LAST_PAGE);
-        let is_unique = self.is_unique();
+        let (may_be_cached, page_keys) = (self.may_be_cached(), self.scaled(self.page_keys));
         let mut cached = vec![None; scans.len()];
         let look_up = |section: &mut Section| {
             for (scan, ids) in scans
                 .iter()
                 .zip(&mut cached)
-                .filter(|(_, ids)| is_unique && ids.is_none())
+                .filter(|(_, ids)| may_be_cached && ids.is_none())
             {
                 *ids = holders_of_value(section, scan);
             }
@@ -203,7 +265,7 @@ impl Found<'_> {
         };
         let lists_reads = context.with_fetches(look_up).await;
         // The input of batches is read at another snapshot than their commits check.
-        let notes_holders = is_unique && lists_reads && !context.plan.has_batches;
+        let notes_holders = self.is_unique() && lists_reads && !context.plan.has_batches;
         let uncached = scans.iter().zip(&cached).filter(|(_, ids)| ids.is_none());
         let pages = uncached.map(|(scan, _)| context.page(scan.clone()));
         let mut pages = join(pages).await?.into_iter();
@@ -222,7 +284,7 @@ impl Found<'_> {
             }
             let page = pages.next().expect("every scan without cached ids has a page");
             let (pairs, more) = page.parts()?;
-            self.scans.extend(more.iter().map(|scan| limited(scan, self.page_keys)));
+            self.scans.extend(more.iter().map(|scan| limited(scan, page_keys)));
             context.work(pairs.len()).await;
             if notes_holders && more.is_empty() {
                 let ids = pairs.iter().map(|(key, _)| key::index::entity_of(key));
@@ -256,16 +318,17 @@ impl Found<'_> {
 
     fn entity_of(&self, pair: &Pair) -> Result<Option<Entity>> {
         if self.lookup.is_some() {
-            return entity_of_entry(pair, self.of_edges).map(Some);
+            let is_wanted = self.is_in_area.as_ref().is_none_or(|is_in_area| is_in_area(&pair.0));
+            return is_wanted.then(|| entity_of_entry(pair, self.of_edges)).transpose();
         }
         let (id, locator) = read::edge_of_half(&pair.0)?;
         Ok((locator.edge_type == self.label).then(|| Entity::Edge(Arc::new(Edge { id, locator }))))
     }
 }
 
-/// Returns the beginning of the entries of one value of a unique index, if a scan asks for exactly those.
+/// Returns the beginning of the entries of one value, if a scan of a lookup of whole values asks for all of them.
 ///
-/// A scan of a range of values covers all slots, and so is of another kind.
+/// A scan of a range of unique values covers all slots, and so is of another kind.
 fn only_value(scan: &Read) -> Option<&[u8]> {
     match scan {
         Read::Scan { from, to, .. } if *to == key::end_of(from) => Some(from),
@@ -273,7 +336,7 @@ fn only_value(scan: &Read) -> Option<&[u8]> {
     }
 }
 
-/// Returns the nodes that have one value of a unique index, if a scan asks for exactly those and they are local.
+/// Returns the nodes that have one value, if a scan asks for exactly those and they are local.
 fn holders_of_value(section: &mut Section, scan: &Read) -> Option<Ids> {
     let ids = section.ids(only_value(scan)?)?;
     section.list(1, || (scan.clone(), None));

@@ -6,6 +6,7 @@ mod distinct_ends;
 mod ends;
 mod gather;
 mod in_order;
+mod incident;
 mod index_order;
 mod lookup;
 mod near_ends;
@@ -14,6 +15,7 @@ mod scan;
 mod seek;
 mod shortest;
 mod smallest;
+mod substring;
 mod trail;
 mod trails;
 
@@ -24,7 +26,7 @@ pub use self::gather::FragmentExchange;
 use super::Row;
 use super::batch::Batch;
 use super::context::{Context, lock};
-use super::counts::counts;
+use super::counts::kept_count;
 use super::evaluate::{evaluate, evaluate_all};
 use super::join::Boxed;
 use super::pipeline::Pipeline;
@@ -83,24 +85,22 @@ pub async fn open<'a>(context: &'a Context, source: &'a Source, live: Live<'a>, 
             }
             _ => given([]),
         },
-        Source::Count(count) if context.keeps_counts && lock(&context.changes).is_empty() => {
-            let counts = Box::pin(counts(context, count.counted, &count.names)).await?;
-            let sum = match count.names.is_empty() {
-                true => counts.total(),
-                false => count.names.iter().map(|name| counts.of(name)).sum(),
-            };
-            for column in &count.columns {
-                row.set(*column, Datum::Integer(sum.cast_signed()));
+        Source::Count(count) => match Box::pin(kept_count(context, count)).await? {
+            Some(sum) => {
+                for column in &count.columns {
+                    row.set(*column, Datum::Integer(sum.cast_signed()));
+                }
+                given([row])
             }
-            given([row])
-        }
-        Source::Count(count) => Box::new(Apply {
-            context,
-            branches: std::slice::from_ref(&count.otherwise),
-            running: None,
-            is_wanting: false,
-            row,
-        }),
+            None => Box::new(Apply {
+                context,
+                branches: std::slice::from_ref(&count.otherwise),
+                running: None,
+                is_wanting: false,
+                row,
+            }),
+        },
+        Source::Incident(planned) => incident::open(context, planned),
         Source::Seek {
             column,
             ids,

@@ -72,6 +72,7 @@ impl<'a> Cursors<'a> {
         let side_by_side = match source {
             Source::Scan(..)
             | Source::ScanInOrder { .. }
+            | Source::Incident(_)
             | Source::Shortest { .. }
             | Source::Paths(_)
             | Source::Choice(_) => 1,

@@ -1,12 +1,15 @@
 //! Counts the edges of the nodes of a batch. A node without edges gives no row.
 
+use kotoba_graph::local::PREFETCHED_NODES;
+
 use super::{Expansion, Found};
 use crate::datum::Datum;
 use crate::error::Result;
 use crate::plan::Hop;
-use crate::run::adjacency::{Adjacency, EdgePattern};
+use crate::run::adjacency::Adjacency;
 use crate::run::batch::{Batch, Position};
 use crate::run::context::{Context, MAX_BATCH_ROWS};
+use crate::run::edge_pattern::EdgePattern;
 use crate::run::join::Boxed;
 use crate::run::local::Section;
 use crate::run::sweep::Frontier;
@@ -52,7 +55,13 @@ impl<'a> Degrees<'a> {
                 return !counting.frontier.is_empty();
             }
             let starts = input.get(self.hop.from);
-            if let Some(node) = starts.and_then(|starts| starts.node(counting.first_row + counting.opened)) {
+            let node_at = |index: usize| starts?.node(counting.first_row + index);
+            if counting.opened.is_multiple_of(PREFETCHED_NODES) {
+                let indexes = (counting.opened..counting.degrees.len()).take(PREFETCHED_NODES);
+                self.pattern
+                    .prefetch(section, &Vec::from_iter(indexes.filter_map(node_at)));
+            }
+            if let Some(node) = node_at(counting.opened) {
                 let adjacency = Adjacency::open(self.context, section, &self.pattern, node, None);
                 counting.frontier.push(counting.opened, adjacency);
             }

@@ -39,7 +39,7 @@ async fn count_missing_markers(context: &Context, rule: &Rule) -> Result<i64> {
 }
 
 async fn count_entries(context: &Context, rule: &Rule) -> Result<i64> {
-    let (mut count, mut scans) = (0, vec![rule.stored_entries(Slot::FIRST, Slot::LAST, 4 * PAGE_KEYS)]);
+    let (mut count, mut scans) = (0, rule.stored_entries(Slot::FIRST, Slot::LAST, 4 * PAGE_KEYS));
     while let Some(scan) = scans.pop() {
         let page = context.page(scan).await?;
         let (pairs, more) = page.parts()?;
@@ -60,7 +60,7 @@ async fn look_for_entries(context: &Context, rule: &Rule) -> Result<(i64, i64)> 
             .split_off(..pairs.len().min(context.batch_rows()))
             .filter(|batch| !batch.is_empty())
         {
-            for is_found in join(batch.iter().map(|(subject, _)| has_entry(context, rule, subject)))
+            for is_found in join(batch.iter().map(|(subject, _)| has_entries(context, rule, subject)))
                 .await?
                 .into_iter()
                 .flatten()
@@ -81,35 +81,33 @@ fn is_found_under_earlier_label(rule: &Rule, subject: &[u8], record: &[u8]) -> R
     Ok(earlier.any(|earlier| pick::has_label(record, earlier).unwrap_or(false)))
 }
 
-/// None where it needs none.
-async fn has_entry(context: &Context, rule: &Rule, subject: &[u8]) -> Result<Option<bool>> {
-    Ok(match expected_entry(context, rule, subject).await? {
-        Ok(Some(entry)) => Some(context.get(entry.key).await?.is_some_and(|value| value == entry.value)),
-        Ok(None) => None,
-        Err(_) => Some(false),
-    })
+/// Returns for each entry that an entity needs whether it is stored.
+async fn has_entries(context: &Context, rule: &Rule, subject: &[u8]) -> Result<Vec<bool>> {
+    let Ok(entries) = expected_entries(context, rule, subject).await? else {
+        return Ok(vec![false]);
+    };
+    let mut are_stored = Vec::new();
+    for entry in entries {
+        are_stored.push(context.get(entry.key).await?.is_some_and(|value| value == entry.value));
+    }
+    Ok(are_stored)
 }
 
-/// Returns the entry that an entity should have in an index, or how its record breaks the constraint.
-pub(super) async fn expected_entry(
+/// Returns the entries that an entity should have in an index, or how its record breaks the constraint.
+pub(super) async fn expected_entries(
     context: &Context,
     rule: &Rule,
     subject: &[u8],
-) -> Result<std::result::Result<Option<Entry>, Violation>> {
+) -> Result<std::result::Result<Vec<Entry>, Violation>> {
     let Some(key) = rule.record_key(subject)? else {
-        return Ok(Ok(None));
+        return Ok(Ok(Vec::new()));
     };
     let missing = || read::Error::Missing {
         key: key::printable(&key),
     };
     let record = context.get(key.clone()).await?.ok_or_else(missing)?;
     if is_found_under_earlier_label(rule, subject, &record)? {
-        return Ok(Ok(None));
+        return Ok(Ok(Vec::new()));
     }
-    let own = context
-        .schema
-        .entries(&key, &record)?
-        .into_iter()
-        .find(|(own, _)| own.id == rule.id);
-    Ok(own.map_or(Ok(None), |(_, entry)| entry))
+    Ok(context.schema.entries_in(rule, &key, &record)?)
 }

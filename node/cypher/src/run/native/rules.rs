@@ -87,7 +87,7 @@ fn listed(schema: &Schema) -> impl Iterator<Item = &Rule> {
 
 fn index_type(kind: &Kind) -> &'static str {
     match kind {
-        Kind::Text => "TEXT",
+        Kind::Text | Kind::Substrings => "TEXT",
         Kind::Point => "POINT",
         Kind::Search(search) if search.is_of_vectors() => "VECTOR",
         Kind::Search(_) => "FULLTEXT",
@@ -97,7 +97,7 @@ fn index_type(kind: &Kind) -> &'static str {
 
 fn provider(kind: &Kind) -> &'static str {
     match kind {
-        Kind::Text => "text-2.0",
+        Kind::Text | Kind::Substrings => "text-2.0",
         Kind::Point => "point-1.0",
         Kind::Search(search) if search.is_of_vectors() => "vector-2.0",
         Kind::Search(_) => "fulltext-1.0",

@@ -5,7 +5,7 @@ use kotoba_graph::key::index::{entity_of, fence};
 use kotoba_graph::schema::{Rule, State, Violation};
 
 use super::Rows;
-use super::check::{PAGE_KEYS, expected_entry};
+use super::check::{PAGE_KEYS, expected_entries};
 use crate::datum::Datum;
 use crate::error::Result;
 use crate::run::context::Context;
@@ -45,7 +45,10 @@ async fn check_constraint(context: &Context, rule: &Rule) -> Result<Vec<Datum>> 
 
 /// Duplicates are found through the entries of the constraint, so a wrong index can hide or feign one.
 async fn violation_by(context: &Context, rule: &Rule, subject: &[u8]) -> Result<Option<Violation>> {
-    let entry = match expected_entry(context, rule, subject).await? {
+    let entry = match expected_entries(context, rule, subject)
+        .await?
+        .map(|mut entries| entries.pop())
+    {
         Ok(Some(entry)) => entry,
         Ok(None) => return Ok(None),
         Err(violation) => return Ok(Some(violation)),

@@ -29,7 +29,7 @@ pub struct Searches {
 }
 
 /// An index as one search sees it.
-pub(super) struct Index<'a> {
+pub struct Index<'a> {
     context: &'a Context,
     pub rule: &'a Rule,
     pub method: Method,
@@ -73,15 +73,23 @@ impl<'a> Index<'a> {
             };
             return Err(call.failure(format!("the index {} holds {held}, not {wanted}", quoted(name))));
         }
-        let hidden = lock(&context.changes).changed_stored_ids(of_edges);
-        context.work_on(size_of_val(&hidden[..])).await;
         Ok(Index {
+            own_rows: OwnRows::of(context, rule, method).await?,
+            ..Index::of_stored_rows(context, rule, method).await
+        })
+    }
+
+    /// Opens an index without the entities that the transaction has created or changed.
+    pub async fn of_stored_rows(context: &'a Context, rule: &'a Rule, method: Method) -> Self {
+        let hidden = lock(&context.changes).changed_stored_ids(rule.definition.of_edges);
+        context.work_on(size_of_val(&hidden[..])).await;
+        Index {
             context,
             rule,
             method,
             hidden,
-            own_rows: OwnRows::of(context, rule, method).await?,
-        })
+            own_rows: Rows::default(),
+        }
     }
 
     /// Returns replies that together cover every row once.

@@ -8,7 +8,7 @@ mod own_rows;
 mod text;
 mod vector;
 
-pub use self::index::Searches;
+pub use self::index::{Index, Searches};
 use super::procedure::NativeProcedure;
 
 pub const PROCEDURES: &[(&str, NativeProcedure)] = &[

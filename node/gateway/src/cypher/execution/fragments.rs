@@ -175,11 +175,16 @@ impl Attempt {
     pub(super) async fn run_fragments(&mut self) -> Result<Vec<PartialResult>, Failure> {
         let (gateway, client) = (self.gateway.clone(), self.client);
         let statement = self.running().inputs.statement.clone();
-        // A transaction that may write has to list its reads. A long statement holds a thread that its fragments may wait for.
-        let may_delegate = self.options.is_read_only && !self.running().is_long;
+        // A long statement holds a thread that its fragments may wait for.
+        let may_delegate = !self.running().is_long;
         let (Some(fragment), Some(text), true) = (&statement.plan.fragment, &statement.text, may_delegate) else {
             return Ok(Vec::new());
         };
+        match &fragment.ranges {
+            _ if self.options.is_read_only => {}
+            Some(ranges) => self.read_set.add_fragment(ranges),
+            None => return Ok(Vec::new()),
+        }
         let results_bytes = gateway.query_limits.memory_bytes / RESULTS_PART;
         let snapshot = self.snapshot().await?;
         let partitions = gateway.coordinator.partitions();

@@ -5,6 +5,7 @@
 
 mod commit;
 mod constraints;
+mod environment;
 mod fragments;
 mod locking;
 mod optimism;
@@ -14,21 +15,17 @@ mod requests;
 
 use std::collections::{BTreeMap, VecDeque};
 use std::mem;
-use std::ops::Range;
+use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
-use std::sync::{Arc, PoisonError, Weak};
 use std::time::{Duration, SystemTime};
 
 use kotoba_cypher::{
-    BatchOutcome, Cell, Changes, Counters, Description, Environment, MemoryPool, Neighbourhoods, Plan, Request, Run,
-    Step, User,
+    BatchOutcome, Cell, Changes, Counters, Description, Neighbourhoods, Plan, Request, Run, Step, User,
 };
 use kotoba_graph::change::Moment;
-use kotoba_graph::id::{ALL_SLOTS, Slot};
+use kotoba_graph::id::Slot;
 use kotoba_graph::value::Value;
-use kotoba_proto::cluster::open_slot;
 use kotoba_state::ids::Timestamp;
-use kotoba_state::meta::LEVEL_OF_BACKWARD_SCANS;
 use kotoba_transaction::lock::LockSet;
 use kotoba_transaction::{Fetched, ReadError};
 use tokio::task::JoinHandle;
@@ -506,67 +503,6 @@ impl Attempt {
         };
         self.running().run = Some(run);
         Ok(progress)
-    }
-
-    /// A statement that runs again gets the same sequences, so its new entities keep their ids.
-    async fn sequences(&mut self, count: u64) -> Result<Range<u64>, Failure> {
-        let running = self.running();
-        running.sequences_used += 1;
-        if let Some(earlier) = running.inputs.sequences.get(running.sequences_used - 1) {
-            return Ok(earlier.clone());
-        }
-        let taken = self.gateway.sequences.take(count).await;
-        let taken = taken.map_err(|error| Failure::new(code::OUTDATED, error))?;
-        let inputs = &mut self.running().inputs;
-        if !inputs.statement.plan.has_batches {
-            inputs.sequences.push(taken.clone());
-        }
-        Ok(taken)
-    }
-
-    fn take_run(&mut self) -> Result<Run, Failure> {
-        if let Some(run) = self.running().run.take() {
-            return Ok(run);
-        }
-        let environment = Environment {
-            statement_began: self.running().inputs.began.as_nanos().cast_signed(),
-            transaction_began: self.began.as_nanos().cast_signed(),
-            seed: self.running().inputs.seed,
-            total_memory_bytes: self.gateway.statement_limit_bytes(),
-            memory_bytes: self.gateway.query_limits.memory_bytes,
-            pool: Some(Arc::downgrade(&self.running().memory) as Weak<dyn MemoryPool>),
-            // Small transactions of one moment go to one partition, and share its log entries.
-            home: Slot::new(open_slot(self.began, 0)).unwrap_or(Slot::FIRST),
-            neighbourhoods: self.neighbourhoods(),
-            slots: self.fragment_slots.unwrap_or(ALL_SLOTS),
-            keeps_counts: self.gateway.keeps_counts(),
-            scans_backward: self.gateway.schemas.level() >= LEVEL_OF_BACKWARD_SCANS,
-            user: self.running().inputs.statement.user.clone(),
-        };
-        self.changes.follow(&self.gateway.schemas.get()?.newest);
-        let (statement, changes) = (self.running().inputs.statement.clone(), mem::take(&mut self.changes));
-        Ok(Run::new(
-            statement.plan.clone(),
-            &statement.parameters,
-            changes,
-            environment,
-        )?)
-    }
-
-    /// Returns the member's period of the time at which the transaction first ran a statement that may write.
-    fn neighbourhoods(&mut self) -> Option<Arc<Neighbourhoods>> {
-        if self.neighbourhoods.is_none() && !self.options.is_read_only {
-            let mut current = self
-                .gateway
-                .neighbourhoods
-                .lock()
-                .unwrap_or_else(PoisonError::into_inner);
-            if let Some(next) = current.next() {
-                *current = Arc::new(next);
-            }
-            self.neighbourhoods = Some(current.clone());
-        }
-        self.neighbourhoods.clone()
     }
 
     fn counted(&mut self, rows: Vec<Vec<Cell>>) -> Result<Progress, Failure> {

@@ -59,6 +59,6 @@ if [[ $# -gt 3 ]]; then
   export NEO4J_HOME=$home NEO4J_CONF=$home/conf
   program=(org.neo4j.cli.AdminTool "${@:4}")
 fi
-exec "$java" "-Xms$heap" "-Xmx$heap" -XX:+UseSerialGC \
+exec "$java" "-Xms$heap" "-Xmx$heap" -XX:+UseG1GC \
   --add-opens=java.base/java.nio=ALL-UNNAMED --add-opens=java.base/java.io=ALL-UNNAMED --add-opens=java.base/sun.nio.ch=ALL-UNNAMED \
   -cp "$cache/lib/*:$cache/plugins/*" "${program[@]}"

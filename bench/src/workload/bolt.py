@@ -6,7 +6,8 @@ import struct
 import time
 from typing import Any
 
-HELLO, RESET, RUN, PULL, RECORD, FAILURE = 0x01, 0x0F, 0x10, 0x3F, 0x71, 0x7F
+HELLO, RESET, RUN, BEGIN, COMMIT, PULL = 0x01, 0x0F, 0x10, 0x11, 0x12, 0x3F
+RECORD, FAILURE = 0x71, 0x7F
 MAX_CHUNK = 0xFFFF
 CONSTANTS = {0xC0: None, 0xC2: False, 0xC3: True}
 STRING, LIST, MAP = range(3)
@@ -60,7 +61,9 @@ def message(tag: int, *fields: Any) -> bytes:
 
 
 class Connection:
-    def __init__(self, address: str) -> None:
+    def __init__(self, address: str, uses_transactions: bool = False) -> None:
+        """With `uses_transactions`, each statement runs in a transaction that may write, as in a driver's default call."""
+        self.uses_transactions = uses_transactions
         host, port = address.split(":")
         self.socket = socket.create_connection((host, int(port)), timeout=3600)
         self.socket.setsockopt(socket.IPPROTO_TCP, socket.TCP_NODELAY, 1)
@@ -72,8 +75,12 @@ class Connection:
     def run(self, text: str, parameters: dict[str, Any] | None = None) -> tuple[Rows, float]:
         """Returns the rows of a statement, and its time in milliseconds."""
         requests = [message(RUN, text, parameters or {}, {}), message(PULL, {"n": -1})]
+        if self.uses_transactions:
+            requests.insert(0, message(BEGIN, {}))
         began = time.perf_counter()
         replies = self.exchange(requests)
+        if self.uses_transactions:
+            replies += self.exchange([message(COMMIT)])
         milliseconds = (time.perf_counter() - began) * 1000
         for reply in replies:
             if reply[1] == FAILURE:

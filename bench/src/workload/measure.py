@@ -19,7 +19,7 @@ from pathlib import Path
 from typing import Any
 
 from bolt import Connection, Rows
-from schema import STATEMENTS
+from schema import SHAPES, STATEMENTS
 
 LDBC_STATEMENTS = Path(__file__).parents[3] / "node/tests/process/conformance/ldbc.cypher"
 # Neo4j reaches its speed only after its code has been compiled.
@@ -64,7 +64,7 @@ def parameters_of(text: str, binding: dict[str, Any]) -> dict[str, Any]:
     return {name: binding[name] for name in re.findall(r"\$(\w+)", text)}
 
 
-def statements(ldbc: Path, bindings: list[dict[str, Any]]) -> Iterator[Statement]:
+def statements(ldbc: Path, bindings: list[dict[str, Any]], with_shapes: bool) -> Iterator[Statement]:
     for part in LDBC_STATEMENTS.read_text().split("\n// ")[1:]:
         name, text = part.split("\n", 1)
         if name.startswith("I") and (ldbc / "answers").exists():
@@ -72,6 +72,8 @@ def statements(ldbc: Path, bindings: list[dict[str, Any]]) -> Iterator[Statement
             group = "LDBC short" if name.startswith("IS") else "LDBC complex"
             yield Statement(group, name, text, [answer["params"] for answer in answers], runs=len(answers))
     groups = tomllib.loads(STATEMENTS.read_text())
+    if with_shapes:
+        groups.update(tomllib.loads(SHAPES.read_text()))
     del groups["schema"]
     for group, members in groups.items():
         for name, fields in members.items():
@@ -85,6 +87,8 @@ def comparable(value: Any) -> str:
     """Sums of floats and collected lists depend on the order in which a database finds its rows."""
     if isinstance(value, list):
         return str(sorted(map(comparable, value)))
+    if isinstance(value, dict):
+        return str(sorted((key, comparable(item)) for key, item in value.items()))
     return f"{value:.9g}" if isinstance(value, float) else repr(value)
 
 
@@ -139,14 +143,17 @@ def main() -> None:
     parser.add_argument("--warm-up-ms", type=float, default=WARM_UP_MS)
     parser.add_argument("--beside-writer", action="store_true", help="update users on all databases but the first")
     parser.add_argument("--new-parameters", action="store_true", help="give each round other parameters")
+    parser.add_argument("--first-binding", type=int, default=0, help="reads take their parameters from this line on")
+    parser.add_argument("--shapes", action="store_true", help="also run the statements of shapes.toml")
+    parser.add_argument("--transactions", action="store_true", help="run each statement as a driver does by default")
     arguments = parser.parse_args()
     bindings = [json.loads(line) for line in (arguments.csv_folder / "bindings.jsonl").read_text().splitlines()]
-    databases = [Connection(address) for address in arguments.addresses]
+    databases = [Connection(address, arguments.transactions) for address in arguments.addresses]
 
     with contextlib.ExitStack() as writers:
         for address in arguments.addresses[1:] if arguments.beside_writer else []:
             writers.enter_context(writer(address, [binding["user"] for binding in bindings]))
-        for statement in statements(arguments.ldbc_folder, bindings):
+        for statement in statements(arguments.ldbc_folder, bindings, arguments.shapes):
             if not re.search(arguments.only, f"{statement.group}.{statement.name}"):
                 continue
             # All databases must receive the same writes, so these are warmed up by whole rounds.
@@ -157,6 +164,8 @@ def main() -> None:
             warm_up_rounds = 0 if is_large else 8 if changes_graph else 1
             for number in range(warm_up_rounds + (1 if is_large else arguments.rounds)):
                 first_binding = number * statement.runs if changes_graph or arguments.new_parameters else 0
+                if not changes_graph:
+                    first_binding += arguments.first_binding
                 times = one_round(statement, databases, first_binding)
                 if number >= warm_up_rounds:
                     print(json.dumps([statement.group, statement.name, statement.runs, times]), flush=True)

@@ -40,7 +40,7 @@ pub async fn measure(settings: &Settings) -> Result<Report> {
     let Some(script) = &settings.programs.neo4j else {
         return Ok(Report::new(
             TITLE,
-            "This part was skipped, because Neo4j needs Java 17 and Maven.",
+            "This part was skipped, because Neo4j needs Java 21 and Maven.",
         ));
     };
     let home = TempDir::new_in(&settings.data_dir)?;
@@ -48,15 +48,19 @@ pub async fn measure(settings: &Settings) -> Result<Report> {
     let scale = settings.sizes.workload_percent as f64 / 100.0;
     python(&[GENERATOR, &files, "--scale", &scale.to_string()]).await?;
 
-    let neo4j_process = [neo4j::start(script, home.path()).await?];
+    let neo4j_process = [neo4j::start_newest(script, home.path()).await?];
     let neo4j = format!("{NEO4J_IP}:7687");
     let load_neo4j = async { python(&["bench/src/workload/load.py", &ldbc_folder(), &files, &neo4j]).await };
     let (_, one) = tokio::try_join!(load_neo4j, loaded_members(settings, 1, Vec::new(), &files))?;
     let three = loaded_members(settings, 3, Vec::new(), &files).await?;
 
     let addresses = [neo4j.clone(), one.bolt_address(0)?, three.bolt_address(1)?];
+    for address in &addresses {
+        python(&["bench/src/workload/schema.py", address, "--shapes"]).await?;
+    }
     let rounds = settings.rounds.clamp(3, 10).to_string();
-    let run = async |options: &[&str]| {
+    // Each pass begins at another line of the parameters.
+    let run = async |first_binding: &str, only: &str, options: &[&str]| {
         let command = [
             "bench/src/workload/measure.py",
             &ldbc_folder(),
@@ -66,14 +70,26 @@ pub async fn measure(settings: &Settings) -> Result<Report> {
             &addresses[2],
             "--rounds",
             &rounds,
+            "--shapes",
+            "--new-parameters",
+            "--first-binding",
+            first_binding,
+            "--only",
+            only,
         ];
         Timings::parse(&python(&[&command, options].concat()).await?)
     };
     eprintln!("  warming up Neo4j");
-    run(&["--only", READS]).await?;
-    let quiet = run(&["--only", "^(?!large|grid)", "--warm-up-ms", "500"]).await?;
-    let busy = run(&["--only", READS, "--warm-up-ms", "0", "--beside-writer"]).await?;
-    let hard = run(&["--only", "^(large|grid)", "--warm-up-ms", "500"]).await?;
+    run("0", READS, &["--transactions", "--rounds", "1"]).await?;
+    let quiet = run("400", "^(?!large|grid)", &["--transactions", "--warm-up-ms", "500"]).await?;
+    let alone = run("800", READS, &["--warm-up-ms", "0"]).await?;
+    let busy = run(
+        "1200",
+        READS,
+        &["--transactions", "--warm-up-ms", "0", "--beside-writer"],
+    )
+    .await?;
+    let hard = run("0", "^(large|grid)", &["--warm-up-ms", "500"]).await?;
     eprintln!("{}", quiet.classes().text());
 
     // The mix comes last, because it changes each graph in another way.
@@ -95,10 +111,10 @@ pub async fn measure(settings: &Settings) -> Result<Report> {
         }
     }
     eprintln!("{}", rates.text());
-    Ok(report(scale, &quiet, &busy, &hard, &rates))
+    Ok(report(scale, [&quiet, &alone, &busy, &hard], &rates))
 }
 
-fn report(scale: f64, quiet: &Timings, busy: &Timings, hard: &Timings, rates: &Table) -> Report {
+fn report(scale: f64, [quiet, alone, busy, hard]: [&Timings; 4], rates: &Table) -> Report {
     let [neo4j_rate, own_rate, _] = NAMES.map(|name| rates.value(name, mix::CLIENTS.into(), mix::RATE));
     let ldbc = if Path::new(&ldbc_folder()).join("answers").exists() {
         "They also hold the mini data set of LDBC SNB. These are not LDBC Benchmark Results."
@@ -106,17 +122,30 @@ fn report(scale: f64, quiet: &Timings, busy: &Timings, hard: &Timings, rates: &T
         "The LDBC data set was not found, so its two classes of statements are left out."
     };
     let about = format!(
-        "Neo4j 5.26 Community, one member and three members hold the same social graph of {:.0} nodes and ten times as \
-         many relationships. {ldbc} One client runs each \
-         statement on the three databases in turns, after a warm-up, and every answer must equal Neo4j's. A time \
-         runs from the first byte sent to the last byte received, and is the median of the rounds. A class has the geometric \
-         mean of its statements. A ratio below 1 means that KotobaDB is faster.",
+        "Neo4j 2026.08 Community, one member and three members hold the same social graph of {:.0} nodes and ten times as \
+         many relationships. {ldbc} Each server has 2 GiB, and Neo4j uses G1 and Cypher 5. One client runs each statement on \
+         the three databases in turns, after a warm-up, and every answer must equal Neo4j's. A statement runs in a \
+         transaction that may write, as a driver's default call does, and each round has other parameters. A time runs from \
+         the first byte sent to the reply to the commit, and is the median of the rounds. A class has the geometric mean of \
+         its statements. A ratio below 1 means that KotobaDB is faster.",
         scale * 200_000.0
     );
+    let extremes = [(ONE, "one member"), (THREE, "three members")].map(|(database, name)| {
+        let (worst, ratio) = quiet.worst_read(database).unwrap_or_default();
+        let median = quiet.median_ratio(database);
+        format!("On {name}, the median statement has a ratio of {median:.2}, and the worst read is `{worst}` with {ratio:.2}.")
+    });
+    let texts = "`statements.toml` and `shapes.toml` in `bench/workload` have the texts.";
+    let worst_read = |database| Some(quiet.worst_read(database)?.1);
     Report::new(TITLE, &about)
         .table(&quiet.classes())
-        .heading("Statements", "`bench/workload/statements.toml` has their texts.")
+        .heading("Statements", &format!("{texts} {}", extremes.join(" ")))
         .table(&quiet.statements())
+        .heading(
+            "Outside a transaction",
+            "Each read commits by itself, in one round trip.",
+        )
+        .table(&alone.classes())
         .heading(
             "Beside a writer",
             "Another client updates a user every 5 ms on each cluster, but not on Neo4j.",
@@ -131,28 +160,38 @@ fn report(scale: f64, quiet: &Timings, busy: &Timings, hard: &Timings, rates: &T
         .table(rates)
         .goal(
             "geometric mean of all classes on one member, relative to Neo4j",
-            AtMost(0.5),
+            AtMost(0.4),
             Some(quiet.mean_ratio(ONE)),
         )
         .goal(
             "geometric mean of all classes on three members, relative to Neo4j",
-            AtMost(0.7),
+            AtMost(0.5),
             Some(quiet.mean_ratio(THREE)),
         )
         .goal(
-            "worst class on one member, relative to Neo4j",
-            AtMost(2.0),
-            quiet.worst_ratio(ONE),
+            "worst read on one member, relative to Neo4j",
+            AtMost(3.0),
+            worst_read(ONE),
         )
         .goal(
-            "worst class on three members, relative to Neo4j",
-            AtMost(2.0),
-            quiet.worst_ratio(THREE),
+            "worst read on three members, relative to Neo4j",
+            AtMost(3.0),
+            worst_read(THREE),
         )
         .goal(
             "rate of 32 clients with 10 % writes on one member, relative to Neo4j",
             AtLeast(1.0),
             own_rate.zip(neo4j_rate).map(|(own, other)| own / other),
+        )
+        .goal(
+            "worst statement of the class `access` on one member, relative to Neo4j",
+            AtMost(2.0),
+            quiet.worst_ratio_in("access", ONE),
+        )
+        .goal(
+            "reads of 2 ms or more in a transaction, relative to the same outside one (one member)",
+            AtMost(1.2),
+            Some(quiet.relative_to(alone, 2.0)),
         )
         .goal(
             "reads on three members, relative to 1.2 times one member plus 0.4 ms (worst class)",

@@ -33,6 +33,10 @@ impl Statement {
     fn time(&self, database: usize) -> f64 {
         median(self.rounds.iter().map(|round| round[database]))
     }
+
+    fn ratio(&self, database: usize) -> f64 {
+        self.time(database) / self.time(NEO4J)
+    }
 }
 
 fn geometric_mean(values: impl ExactSizeIterator<Item = f64>) -> f64 {
@@ -77,8 +81,37 @@ impl Timings {
         geometric_mean(self.0.keys().map(|class| self.ratio(class, database)))
     }
 
-    pub fn worst_ratio(&self, database: usize) -> Option<f64> {
-        self.0.keys().map(|class| self.ratio(class, database)).reduce(f64::max)
+    /// Returns each statement that only reads, with its class and its name.
+    fn reads(&self) -> impl Iterator<Item = (&String, &String, &Statement)> {
+        let classes = self.0.iter().filter(|(class, _)| *class != "write");
+        classes.flat_map(|(class, statements)| statements.iter().map(move |(name, statement)| (class, name, statement)))
+    }
+
+    pub fn median_ratio(&self, database: usize) -> f64 {
+        let statements = self.0.values().flat_map(BTreeMap::values);
+        median(statements.map(|statement| statement.ratio(database)))
+    }
+
+    /// Returns the read that compares worst with Neo4j, and its ratio.
+    pub fn worst_read(&self, database: usize) -> Option<(String, f64)> {
+        let ratios = self
+            .reads()
+            .map(|(class, name, statement)| (format!("{class}: {name}"), statement.ratio(database)));
+        ratios.max_by(|one, other| one.1.total_cmp(&other.1))
+    }
+
+    pub fn worst_ratio_in(&self, class: &str, database: usize) -> Option<f64> {
+        let statements = self.0.get(class)?.values();
+        statements.map(|statement| statement.ratio(database)).reduce(f64::max)
+    }
+
+    /// Compares the times of these reads on one member with those of another run, as far as they took `least_ms` there.
+    pub fn relative_to(&self, other: &Timings, least_ms: f64) -> f64 {
+        let pairs = self.reads().filter_map(|(class, name, statement)| {
+            Some((statement.time(ONE), other.0.get(class)?.get(name)?.time(ONE)))
+        });
+        let long = pairs.filter(|(_, other)| *other >= least_ms);
+        geometric_mean(Vec::from_iter(long.map(|(own, other)| own / other)).into_iter())
     }
 
     /// Returns the name of each statement, its runs in a round, and its time on the first database.

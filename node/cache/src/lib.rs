@@ -3,13 +3,12 @@
 mod empty_slots;
 mod journal;
 mod node_cache;
-mod summary;
+pub mod summary;
 
 use std::sync::{LockResult, Mutex, MutexGuard, RwLock, RwLockReadGuard, RwLockWriteGuard};
 
 pub use journal::{Journal, JournalView, Position};
 pub use node_cache::{NodeCache, NodeCacheBudget};
-pub use summary::{SLOTS_OF_A_REGION, Summary};
 
 /// A replica applies its log in steps. They are counted from the moment at which its state was opened.
 pub type Step = u64;

@@ -18,7 +18,7 @@ use kotoba_state::store::{Admit, Extract, Scope};
 use smallvec::SmallVec;
 
 use crate::empty_slots::SlotBit;
-use crate::{Step, Summary, lock, read, write};
+use crate::{Step, lock, read, summary, write};
 
 /// The last write of a subject is remembered by its hash in a table of this size. A collision only causes a miss.
 const WRITE_MARKS: usize = 1_024;
@@ -252,7 +252,7 @@ impl NodeCache {
                 self.outdate(&mut table, scope, subject, step);
             }
         }
-        Summary::for_each_subject(key, |subject| self.outdate(&mut table, Scope::Summary, subject, step));
+        summary::for_each_subject(key, |subject| self.outdate(&mut table, Scope::Summary, subject, step));
     }
 
     fn outdate(&self, table: &mut Table, scope: Scope, subject: &[u8], step: Step) {
@@ -417,22 +417,24 @@ mod tests {
     }
 
     #[test]
-    fn a_label_outdates_the_counts_by_label_of_its_slot_and_its_region() {
+    fn a_half_outdates_the_counts_of_its_slot_and_its_region_and_the_degrees_of_its_type() {
         let cache = NodeCache::new(&NodeCacheBudget::new(1 << 20), 0);
-        let subjects: [&[u8]; 6] = [
-            &Summary::InHalvesByLabel.of_slot(300),
-            &Summary::InHalvesByLabel.of_region(300),
-            &Summary::OutHalvesByLabel.of_slot(300),
-            &Summary::OutHalvesByLabel.of_slot(301),
-            &Summary::OutHalvesByLabel.of_region(255),
-            &Summary::EdgeTypes.of_slot(300),
+        let list = |slot: u16, rest: &str| [&slot.to_be_bytes(), rest.as_bytes()].concat();
+        let subjects = [
+            summary::counts_of_slot(&list(300, "O")),
+            summary::counts_of_region(&list(511, "O")),
+            summary::degrees_of_slot(&list(300, "O-node-1-KNOWS")),
+            summary::degrees_of_slot(&list(300, "O-node-1-LIKES")),
+            summary::degrees_of_slot(&list(300, "I-node-1-KNOWS")),
+            summary::counts_of_slot(&list(301, "O")),
+            summary::counts_of_region(&list(255, "O")),
         ];
-        for subject in subjects {
+        for subject in &subjects {
             assert!(cache.put(Scope::Summary, subject, extract(1), 0, Admit::ByEvicting));
         }
-        cache.note_written(&[&300_u16.to_be_bytes()[..], b"LPerson and its id"].concat(), 1);
-        let are_cached = subjects.map(|subject| cache.get(Scope::Summary, subject, 1).is_some());
-        assert_eq!(are_cached, [false, false, false, true, true, true]);
+        cache.note_written(&list(300, "O-node-2-KNOWS-node-3--edge-4-"), 1);
+        let are_cached = subjects.map(|subject| cache.get(Scope::Summary, &subject, 1).is_some());
+        assert_eq!(are_cached, [false, false, false, true, true, true, true]);
     }
 
     #[test]

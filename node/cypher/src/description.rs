@@ -328,13 +328,12 @@ fn lookup_words(lookups: &[Lookup]) -> (&'static str, String) {
 
 fn count_words(count: &Count) -> (&'static str, String) {
     let names = Vec::from_iter(count.names.iter().map(|name| format!(":{name}"))).join("|");
-    match count.counted {
-        Counted::Nodes | Counted::Labels => ("NodeCountFromCountStore", names),
-        Counted::EdgeTypes => ("RelationshipCountFromCountStore", names),
-        Counted::HalvesByLabel { is_out } => {
-            let direction = if is_out { Direction::Out } else { Direction::In };
+    match (count.counted, &count.label) {
+        (Counted::Nodes | Counted::Labels, _) => ("NodeCountFromCountStore", names),
+        (Counted::EdgeTypes, None) => ("RelationshipCountFromCountStore", names),
+        (Counted::EdgeTypes, Some((label, is_out))) => {
+            let direction = if *is_out { Direction::Out } else { Direction::In };
             let arrow = arrow_of(direction, &Vec::from_iter(count.names.iter().cloned()));
-            let label = count.label.as_deref().unwrap_or_default();
             ("RelationshipCountFromCountStore", format!("(:{label}){arrow}"))
         }
     }

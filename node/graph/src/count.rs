@@ -6,8 +6,9 @@
 use std::collections::BTreeMap;
 
 use bytes::Bytes;
+use serde::{Deserialize, Serialize};
 
-use crate::id::EntityId;
+use crate::id::Slot;
 use crate::key::{self, Key, SlotRange};
 use crate::read::{Error, Pair, Read, SlotScan};
 
@@ -20,45 +21,54 @@ pub enum Counted {
     Nodes,
     Labels,
     EdgeTypes,
-    /// The out halves or the in halves of the nodes with each label, by their type. This needs format level 3.
-    HalvesByLabel {
-        is_out: bool,
-    },
 }
 
 impl Counted {
-    /// Returns the keys that are counted.
     pub fn range(self) -> SlotRange {
         match self {
             Counted::Nodes => key::nodes_everywhere(),
             Counted::Labels => key::labels_everywhere(),
-            Counted::EdgeTypes | Counted::HalvesByLabel { is_out: true } => key::out_halves_everywhere(),
-            Counted::HalvesByLabel { is_out: false } => key::in_halves_everywhere(),
+            Counted::EdgeTypes => key::out_halves_everywhere(),
         }
-    }
-
-    /// Returns a range that covers all keys on which the counts depend. It also tells the partition what to count.
-    fn range_of_read(self) -> SlotRange {
-        let (own, labels) = (self.range(), key::labels_everywhere());
-        match self {
-            Counted::HalvesByLabel { .. } => SlotRange {
-                suffix_from: own.suffix_from.min(labels.suffix_from),
-                suffix_to: own.suffix_to.max(labels.suffix_to),
-            },
-            Counted::Nodes | Counted::Labels | Counted::EdgeTypes => own,
-        }
-    }
-
-    pub fn of_read(scan: &SlotScan) -> Option<Self> {
-        let by_label = [true, false].map(|is_out| Counted::HalvesByLabel { is_out });
-        let mut all = [Counted::Nodes, Counted::Labels, Counted::EdgeTypes]
-            .into_iter()
-            .chain(by_label);
-        all.find(|counted| counted.range_of_read() == scan.range)
     }
 
     pub fn read(self) -> Read {
-        Read::Count(SlotScan::everywhere(self.range_of_read(), KEYS_AT_ONCE, true))
+        Read::Count(SlotScan::everywhere(self.range(), KEYS_AT_ONCE, true))
+    }
+}
+
+/// Asks for the nodes that have a half of one direction and one type. This needs format level 3.
+///
+/// The answer has one pair for each partition. Its value holds the ids of the nodes, or the count in eight bytes.
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
+pub struct Incidence {
+    pub is_out: bool,
+    pub edge_type: String,
+    /// If this is set, the answer counts those halves at the nodes with this label.
+    pub counted_label: Option<String>,
+}
+
+impl Incidence {
+    /// Returns the halves on which the answer depends.
+    pub fn halves(&self) -> SlotRange {
+        match self.is_out {
+            true => key::out_halves_everywhere(),
+            false => key::in_halves_everywhere(),
+        }
+    }
+
+    pub fn read(self, first: Slot, last: Slot) -> Read {
+        // A partition reads halves, labels and node records for it, and must wait for the writers of all these kinds.
+        let range = SlotRange {
+            suffix_from: key::in_halves_everywhere().suffix_from,
+            suffix_to: key::out_halves_everywhere().suffix_to,
+        };
+        let scan = SlotScan {
+            first,
+            last,
+            ..SlotScan::everywhere(range, KEYS_AT_ONCE, true)
+        };
+        Read::IncidentNodes { scan, question: self }
     }
 }
 
@@ -79,32 +89,6 @@ impl Counts {
             *counts.0.entry(name).or_default() += 1;
         }
         Ok(counts)
-    }
-
-    /// Counts halves under each label of their node. The keys of the labels must include those of all these nodes.
-    pub fn of_halves_by_label(halves: &[Pair], label_keys: &[Pair]) -> Result<Self, Error> {
-        let mut labels = BTreeMap::<EntityId, Vec<String>>::new();
-        for (key, _) in label_keys {
-            let Key::Label { label, node } = Key::decode(key)? else {
-                return Err(Error::foreign(key));
-            };
-            labels.entry(node).or_default().push(label);
-        }
-        let mut counts = Counts::default();
-        for list in lists_of(halves) {
-            let (node, edge_type, length) = list?;
-            for label in labels.get(&node).into_iter().flatten() {
-                *counts.0.entry(name_with_label(label, &edge_type)).or_default() += length as u64;
-            }
-        }
-        Ok(counts)
-    }
-
-    /// Takes the counts of one label out of those of [`Counted::HalvesByLabel`]. The result has them by type.
-    pub fn with_label(self, label: &str) -> Self {
-        let prefix = name_with_label(label, "");
-        let own = |(name, count): (String, u64)| Some((name.strip_prefix(&prefix)?.to_owned(), count));
-        Counts(self.0.into_iter().filter_map(own).collect())
     }
 
     /// Of an answer to [`Read::Count`], in which a name comes once for each partition.
@@ -163,27 +147,4 @@ impl Counts {
     pub fn total(&self) -> u64 {
         self.0.values().sum()
     }
-}
-
-/// The length comes first, because a label may contain any character.
-fn name_with_label(label: &str, edge_type: &str) -> String {
-    format!("{}:{label}{edge_type}", label.len())
-}
-
-/// Returns the node, the type and the length of each list among halves that are in the order of their keys.
-pub fn lists_of(halves: &[Pair]) -> impl Iterator<Item = Result<(EntityId, String, usize), Error>> {
-    let lists = halves.chunk_by(|(one, _), (next, _)| key::list_of_half(one) == key::list_of_half(next));
-    lists.map(|list| match Key::decode(&list[0].0)? {
-        Key::Out {
-            source: node,
-            edge_type,
-            ..
-        }
-        | Key::In {
-            target: node,
-            edge_type,
-            ..
-        } => Ok((node, edge_type, list.len())),
-        _ => Err(Error::foreign(&list[0].0)),
-    })
 }

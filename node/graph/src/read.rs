@@ -8,6 +8,7 @@ use std::sync::Arc;
 use bytes::Bytes;
 use serde::{Deserialize, Serialize};
 
+use crate::count::Incidence;
 use crate::id::{EntityId, Slot};
 use crate::key::{self, Key, SlotRange};
 use crate::record::{self, EdgeRecord, Locator, NodeRecord, RecordRef};
@@ -59,10 +60,8 @@ pub enum Read {
     ///
     /// After a split, several partitions have entries under the same slot. A page of each goes on by such a read.
     Within { first: Slot, last: Slot, scan: Box<Read> },
-    /// The nodes that have a half of one type among all out halves, or among all in halves. This needs format level 3.
-    ///
-    /// It is answered by [`Answer::Pairs`], whose values are [`Ids`](crate::local::Ids). A node may come again in the next page.
-    IncidentNodes { halves: SlotScan, edge_type: String },
+    /// This is answered by [`Answer::Pairs`], as [`Incidence`] describes.
+    IncidentNodes { scan: SlotScan, question: Incidence },
 }
 
 /// A range of key suffixes in each slot of a span of slots.

@@ -327,7 +327,7 @@ pub fn span_of(read: &Read) -> Span {
         },
         Read::ScanSlots(scan)
         | Read::Count(scan)
-        | Read::IncidentNodes { halves: scan, .. }
+        | Read::IncidentNodes { scan, .. }
         | Read::Search { entries: scan, .. } => Span::Slots {
             first: scan.first.number(),
             last: scan.last.number(),

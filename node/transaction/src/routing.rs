@@ -83,10 +83,10 @@ pub(crate) fn spread_read(layout: &Layout, read: Read, put: &mut dyn FnMut(Parti
         }
         Read::ScanSlots(scan) => cut(layout, &scan).for_each(|(partition, part)| put(partition, Read::ScanSlots(part))),
         Read::Count(scan) => cut(layout, &scan).for_each(|(partition, part)| put(partition, Read::Count(part))),
-        Read::IncidentNodes { halves, edge_type } => {
-            for (partition, halves) in cut(layout, &halves) {
-                let edge_type = edge_type.clone();
-                put(partition, Read::IncidentNodes { halves, edge_type });
+        Read::IncidentNodes { scan, question } => {
+            for (partition, scan) in cut(layout, &scan) {
+                let question = question.clone();
+                put(partition, Read::IncidentNodes { scan, question });
             }
         }
         Read::Search { entries, question } => {

@@ -283,8 +283,8 @@ pub struct Count {
     pub counted: Counted,
     /// Labels or types; empty for all.
     pub names: BTreeSet<String>,
-    /// This is the label of the nodes whose halves are counted.
-    pub label: Option<String>,
+    /// If this is set, only the edges at the nodes of this label are counted. The flag tells whether they lead away from those.
+    pub label: Option<(String, bool)>,
     pub columns: Vec<Column>,
     /// The same row by a scan: for a transaction that has written, and while members may keep no counts.
     pub otherwise: Vec<Operator>,

@@ -3,9 +3,10 @@
 use std::collections::BTreeSet;
 use std::mem;
 
-use kotoba_graph::count::{Counted, Counts};
+use kotoba_graph::count::{Counted, Counts, Incidence};
+use kotoba_graph::id::{ALL_SLOTS, Slot};
 use kotoba_graph::key;
-use kotoba_graph::read::{Read, SlotScan};
+use kotoba_graph::read::{self, Read, SlotScan};
 
 use super::context::{Context, lock};
 use super::join::join;
@@ -25,15 +26,52 @@ pub async fn kept_count(context: &Context, count: &Count) -> Result<Option<u64>>
     if !is_kept || !lock(&context.changes).is_empty() {
         return Ok(None);
     }
-    let mut counts = counts(context, count.counted, &count.names).await?;
-    if let Some(label) = &count.label {
-        lock(&context.counted).insert(key::label_everywhere(label));
-        counts = counts.with_label(label);
+    if let Some((label, is_out)) = &count.label {
+        return count_at_label(context, label, *is_out, &count.names).await.map(Some);
     }
+    let counts = counts(context, count.counted, &count.names).await?;
     Ok(Some(match count.names.is_empty() {
         true => counts.total(),
         false => count.names.iter().map(|name| counts.of(name)).sum(),
     }))
+}
+
+async fn count_at_label(context: &Context, label: &str, is_out: bool, types: &BTreeSet<String>) -> Result<u64> {
+    lock(&context.counted).insert(key::label_everywhere(label));
+    let questions = types.iter().map(|edge_type| Incidence {
+        is_out,
+        edge_type: edge_type.clone(),
+        counted_label: Some(label.to_owned()),
+    });
+    let mut sum = 0;
+    let take = |count: &[u8]| {
+        sum += u64::from_be_bytes(count.try_into().map_err(|_| read::Error::AnswerKind)?);
+        Ok(())
+    };
+    ask_of_incidence(context, questions.collect(), ALL_SLOTS, take).await?;
+    Ok(sum)
+}
+
+/// Puts questions to the partitions of some slots, and gives the values of all answers.
+pub async fn ask_of_incidence(
+    context: &Context,
+    questions: Vec<Incidence>,
+    (first, last): (Slot, Slot),
+    mut take: impl FnMut(&[u8]) -> Result<()>,
+) -> Result<()> {
+    lock(&context.counted).extend(questions.iter().map(Incidence::halves));
+    let mut reads = Vec::from_iter(questions.into_iter().map(|question| question.read(first, last)));
+    while !reads.is_empty() {
+        for page in join(mem::take(&mut reads).into_iter().map(|read| context.page(read))).await? {
+            let (pairs, more) = page.parts()?;
+            reads.extend_from_slice(more);
+            for (_, value) in pairs {
+                context.work_on(value.len()).await;
+                take(value)?;
+            }
+        }
+    }
+    Ok(())
 }
 
 /// Where members may keep no counts, all keys are read.

@@ -104,7 +104,7 @@ pub struct Environment {
     pub slots: (Slot, Slot),
     /// Whether all members answer [`Read::Count`].
     pub keeps_counts: bool,
-    /// Whether all members count halves by label, and answer [`Read::IncidentNodes`].
+    /// Whether all members answer [`Read::IncidentNodes`].
     pub keeps_summaries: bool,
     /// Whether all members answer [`Read::ScanBack`].
     pub scans_backward: bool,

@@ -63,7 +63,7 @@ impl Profile {
         let (first, last) = match read {
             Read::ScanSlots(scan)
             | Read::Count(scan)
-            | Read::IncidentNodes { halves: scan, .. }
+            | Read::IncidentNodes { scan, .. }
             | Read::Search { entries: scan, .. } => (scan.first, scan.last),
             Read::Within { first, last, .. } => (*first, *last),
             Read::Get { key }

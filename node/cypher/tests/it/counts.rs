@@ -40,7 +40,7 @@ fn what_only_counts_asks_for_kept_counts() {
         ("MATCH (a)-[:T]->() RETURN count(DISTINCT a)", false, "3"),
         ("MATCH (a)-->(a) RETURN count(*)", false, "3"),
         ("MATCH ()-[r]-() RETURN count(r)", false, "33"),
-        ("MATCH ()-->(:Few) RETURN count(*)", true, "3"),
+        ("MATCH ()-->(:Few) RETURN count(*)", false, "3"),
         ("MATCH (:Few)-[r:T]->() RETURN count(r)", true, "15"),
         ("MATCH (:Many)<-[r:T|LOOP]-() RETURN count(DISTINCT r)", true, "18"),
         ("MATCH (:Few)-[r]-() RETURN count(r)", false, "18"),

@@ -1,28 +1,15 @@
 //! Answers the reads that a partition derives from many keys, for a [`Memory`].
 
-use kotoba_graph::count::{Counted, Counts, lists_of};
+use kotoba_graph::count::{Counts, Incidence};
 use kotoba_graph::key::index::entity_of;
 use kotoba_graph::key::{self, SlotRange};
-use kotoba_graph::read::{Answer, Pair, Read, SlotScan};
+use kotoba_graph::read::{Answer, Pair, Read, SlotScan, edge_of_half};
 use kotoba_graph::record::RecordRef;
 use kotoba_search::{Builder, Question, Rows};
 
 use crate::memory::Memory;
 
 impl Memory {
-    /// Returns one page of the keys in a range, and the rest of the scan.
-    fn page_of(&self, scan: &SlotScan, range: SlotRange) -> (Vec<Pair>, Option<SlotScan>) {
-        let read = Read::ScanSlots(SlotScan {
-            range,
-            limit: Some(4_096),
-            ..scan.clone()
-        });
-        let (keys, more) = self.answer(0, read).into_pairs().unwrap();
-        let last = keys.last().filter(|_| !more.is_empty());
-        let rest = last.map(|(last, _)| scan.continued_after(last).unwrap());
-        (keys, rest)
-    }
-
     fn all_in(&self, range: &SlotRange) -> Vec<Pair> {
         let suffixes = &range.suffix_from[..]..&range.suffix_to[..];
         let pairs = self.pairs.iter().filter(|(key, _)| suffixes.contains(&&key[2..]));
@@ -30,27 +17,39 @@ impl Memory {
     }
 
     pub fn count(&self, scan: &SlotScan) -> Answer {
-        let counted = Counted::of_read(scan).unwrap();
-        let (keys, rest) = self.page_of(scan, counted.range());
-        let counts = match counted {
-            Counted::HalvesByLabel { .. } => Counts::of_halves_by_label(&keys, &self.all_in(&key::labels_everywhere())),
-            _ => Counts::of_keys(&keys),
-        };
+        let (keys, more) = self.answer(0, Read::ScanSlots(scan.clone())).into_pairs().unwrap();
+        let rest = keys.last().filter(|_| !more.is_empty());
         Answer::Pairs {
-            pairs: counts.unwrap().into_answer(),
-            more: Vec::from_iter(rest.map(Read::Count)),
+            more: Vec::from_iter(rest.map(|(last, _)| Read::Count(scan.continued_after(last).unwrap()))),
+            pairs: Counts::of_keys(&keys).unwrap().into_answer(),
         }
     }
 
-    pub fn incident_nodes(&self, halves: &SlotScan, edge_type: &str) -> Answer {
-        let (keys, rest) = self.page_of(halves, halves.range.clone());
-        let lists = lists_of(&keys).map(Result::unwrap);
-        let own = lists.filter(|(_, own_type, _)| own_type == edge_type);
-        let ids = Vec::from_iter(own.flat_map(|(node, ..)| node.number().to_be_bytes()));
-        let edge_type = edge_type.to_owned();
+    pub fn incident_nodes(&self, scan: &SlotScan, question: &Incidence) -> Answer {
+        let edges = self.all_in(&question.halves());
+        let locators = edges.iter().map(|(half, _)| edge_of_half(half).unwrap().1);
+        let nodes = locators
+            .filter(|locator| locator.edge_type == question.edge_type)
+            .map(|locator| {
+                if question.is_out {
+                    locator.source
+                } else {
+                    locator.target
+                }
+            })
+            .filter(|node| (scan.first..=scan.last).contains(&node.slot()));
+        let value = match &question.counted_label {
+            Some(label) => {
+                let count = nodes
+                    .filter(|node| self.pairs.contains_key(&key::label(label, *node)))
+                    .count();
+                (count as u64).to_be_bytes().to_vec()
+            }
+            None => Vec::from_iter(nodes.flat_map(|node| node.number().to_be_bytes())),
+        };
         Answer::Pairs {
-            pairs: vec![(Default::default(), ids.into())],
-            more: Vec::from_iter(rest.map(|halves| Read::IncidentNodes { halves, edge_type })),
+            pairs: vec![(Default::default(), value.into())],
+            more: Vec::new(),
         }
     }
 

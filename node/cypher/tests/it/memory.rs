@@ -312,7 +312,7 @@ impl Memory {
             }
             Read::Within { .. } => unreachable!("this store is never split"),
             Read::Count(scan) => return self.count(scan),
-            Read::IncidentNodes { halves, edge_type } => return self.incident_nodes(halves, edge_type),
+            Read::IncidentNodes { scan, question } => return self.incident_nodes(scan, question),
             Read::Search { entries, question } => return self.search(entries, question),
             Read::ScanBack { from, to, limit } => {
                 let mut range = self.pairs.range(from.clone()..to.clone()).rev();

@@ -101,16 +101,13 @@ impl ReadSet {
             Read::Ends { of, .. } => self.add_page(of.clone()..key::end_of(&of), pairs, more),
             Read::ScanSlots(scan) => self.add_slots(scan, pairs, more),
             Read::Within { scan, .. } => self.add_spans(*scan, pairs, more),
-            Read::IncidentNodes { halves, .. } => {
-                self.key_count += KEYS_OF_A_WIDE_READ;
-                self.add_slots(halves, &[], &[]);
-            }
             Read::Search { entries, .. } => {
                 self.key_count += KEYS_OF_A_SEARCH;
                 self.add_slots(entries, &[], &[]);
             }
             // The statement names the keys that matter through `add_counted`.
             Read::Count(_) => self.key_count += Counts::of_answer(pairs).map_or(0, |counts| counts.total() as usize),
+            Read::IncidentNodes { .. } => self.key_count += KEYS_OF_A_WIDE_READ,
         }
     }
 

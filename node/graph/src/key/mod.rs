@@ -210,11 +210,6 @@ pub fn is_out_half(key: &[u8]) -> bool {
     key.get(2) == Some(&Kind::Out.byte())
 }
 
-/// Returns the beginning of a half that names its node, its direction and its type.
-pub fn list_of_half(key: &[u8]) -> &[u8] {
-    &key[..key.len().saturating_sub(2 * ID_BYTES)]
-}
-
 /// Every edge has one.
 pub fn is_locator(key: &[u8]) -> bool {
     key.get(2) == Some(&Kind::Locator.byte())

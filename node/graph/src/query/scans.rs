@@ -100,7 +100,7 @@ pub fn first_key(read: &Read) -> Vec<u8> {
         Read::ScanBack { from, .. } | Read::Scan { from, .. } | Read::Ends { of: from, .. } => from.clone(),
         Read::ScanSlots(scan)
         | Read::Count(scan)
-        | Read::IncidentNodes { halves: scan, .. }
+        | Read::IncidentNodes { scan, .. }
         | Read::Search { entries: scan, .. } => match &scan.after {
             Some(after) => key::successor(after),
             None => scan.range.in_slot(scan.first).0,
@@ -119,7 +119,7 @@ pub fn covers(read: &Read, place: &[u8]) -> bool {
         }
         Read::ScanSlots(scan)
         | Read::Count(scan)
-        | Read::IncidentNodes { halves: scan, .. }
+        | Read::IncidentNodes { scan, .. }
         | Read::Search { entries: scan, .. } => key::slot_of(place).is_ok_and(|slot| {
             let (from, to) = scan.range.in_slot(slot);
             (scan.first..=scan.last).contains(&slot) && from.as_slice() <= place && place < to.as_slice()

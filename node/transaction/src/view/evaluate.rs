@@ -111,7 +111,7 @@ pub(super) struct Reader<'a> {
     pub since: Timestamp,
     /// Of far ends that were not kept and had to be taken out.
     cold_pages: usize,
-    cache: CacheReader,
+    pub cache: CacheReader,
 }
 
 impl<'a> Reader<'a> {
@@ -152,7 +152,7 @@ impl<'a> Reader<'a> {
             Read::ScanSlots(scan) => self.scan_slots(scan),
             Read::Ends { of, limit } => self.ends(of, *limit),
             Read::Count(scan) => self.count(scan),
-            Read::IncidentNodes { halves, edge_type } => self.incident_nodes(halves, edge_type),
+            Read::IncidentNodes { scan, question } => self.incident_nodes(scan, question),
             Read::ScanBack { from, to, limit } => self.scan_back(from, to, *limit),
             Read::Within { first, last, scan } => {
                 let (pairs, more) = self.answer(scan)?.into_pairs().map_err(StoreError::new)?;

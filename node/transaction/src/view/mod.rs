@@ -3,6 +3,7 @@
 pub mod cached;
 pub mod evaluate;
 pub mod fetch;
+mod incidence;
 mod search;
 mod summaries;
 

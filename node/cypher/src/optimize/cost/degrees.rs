@@ -78,6 +78,17 @@ pub fn mean(statistics: &Statistics, label: Option<&str>, reached_over: Option<E
     }
 }
 
+/// Returns the mean number of these edges at the nodes that have any.
+pub fn mean_of_incident_nodes(statistics: &Statistics, edges: Edges) -> f64 {
+    let incident = |(weight, sample): (f64, &Sample)| {
+        weight * edges.degrees_in(sample).iter().filter(|degree| **degree > 0.0).count() as f64
+    };
+    match samples(statistics, None).map(incident).sum::<f64>() {
+        nodes if nodes > 0.0 => total(statistics, None, edges) / nodes,
+        _ => mean(statistics, None, None, edges),
+    }
+}
+
 /// Returns the number of these edges at all nodes with a label, or at all nodes.
 pub fn total(statistics: &Statistics, label: Option<&str>, edges: Edges) -> f64 {
     let of_sample = |(weight, sample)| weight * f64::from(edges.degrees_in(sample).iter().sum::<f32>());

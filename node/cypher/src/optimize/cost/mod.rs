@@ -47,6 +47,8 @@ pub struct Estimate<'a> {
     pub cost: f64,
     /// The edges over which each node was reached, as seen from that node.
     reached_over: BTreeMap<Column, Edges<'a>>,
+    /// These nodes come from a scan.
+    scanned: Columns,
     /// An index has applied the tests of these properties already.
     sought: Vec<(Column, String)>,
     /// The records of these entities have been paid for.
@@ -68,6 +70,7 @@ impl Default for Estimate<'_> {
             rows: 1.0,
             cost: 0.0,
             reached_over: BTreeMap::new(),
+            scanned: Columns::new(),
             sought: Vec::new(),
             fetched: Columns::new(),
         }
@@ -125,6 +128,7 @@ impl<'p> CostModel<'p> {
             | Source::ScanInOrder { column, label, .. } => {
                 let nodes = self.nodes(label.as_deref());
                 estimate.reached_over.remove(column);
+                estimate.scanned.insert(*column);
                 (SCAN + SCANNED_NODE * nodes, nodes)
             }
             Source::Incident(incident) => {
@@ -183,7 +187,12 @@ impl<'p> CostModel<'p> {
     /// Returns the expected number of a node's edges.
     pub fn degree(&self, estimate: &Estimate, node: Column, edges: Edges) -> f64 {
         let reached_over = estimate.reached_over.get(&node).copied();
-        degrees::mean(self.planning.statistics, self.label(node), reached_over, edges)
+        let (statistics, label) = (self.planning.statistics, self.label(node));
+        // Nothing is known about this node. It is probably of a kind that has the edges which its statement follows.
+        if label.is_none() && reached_over.is_none() && !estimate.scanned.contains(&node) {
+            return degrees::mean_of_incident_nodes(statistics, edges);
+        }
+        degrees::mean(statistics, label, reached_over, edges)
     }
 
     pub fn hop<'a>(&self, estimate: &mut Estimate<'a>, hop: HopShape<'a>) {

@@ -43,16 +43,12 @@ fn use_kept_counts(operators: &mut Vec<Operator>) {
             && hop.length.is_none()
             && hop.each.is_none()
             && hop.unlike.is_empty()
+            && (label.is_none() || !hop.types.is_empty())
             && hop.direction != Direction::Both =>
         {
             let types = hop.types.iter().cloned().collect();
-            let is_out = hop.direction == Direction::Out;
-            let counted = match label {
-                Some(_) => Counted::HalvesByLabel { is_out },
-                None => Counted::EdgeTypes,
-            };
-            label_of_halves.clone_from(label);
-            (counted, types, hop.edge, vec![*node, hop.to.column])
+            label_of_halves = label.clone().map(|label| (label, hop.direction == Direction::Out));
+            (Counted::EdgeTypes, types, hop.edge, vec![*node, hop.to.column])
         }
         _ => return,
     };

@@ -1,11 +1,11 @@
 //! Gives the nodes that have edges of some types, in the order of their ids. The partitions keep lists of them in memory.
 
 use std::collections::VecDeque;
-use std::mem;
 
+use kotoba_graph::count::Incidence;
 use kotoba_graph::id::{ALL_SLOTS, EntityId, SLOTS, Slot};
 use kotoba_graph::key;
-use kotoba_graph::read::{self, Read, SlotScan};
+use kotoba_graph::read;
 
 use super::scan::Scan;
 use super::{Cursor, Opened};
@@ -15,7 +15,8 @@ use crate::meter::Charge;
 use crate::plan::Incident;
 use crate::run::batch::Batch;
 use crate::run::context::{Context, lock};
-use crate::run::join::{Boxed, join};
+use crate::run::counts::ask_of_incidence;
+use crate::run::join::Boxed;
 use crate::syntax::tree::Direction;
 
 /// A statement with a LIMIT asks for so many slots first, and then for four times as many in each round.
@@ -46,46 +47,30 @@ pub fn open<'a>(context: &'a Context, planned: &'a Incident) -> Opened<'a> {
 }
 
 impl IncidentNodes<'_> {
-    fn reads_of(&self, first: Slot, last: Slot) -> Vec<Read> {
-        let sides = [
-            (key::out_halves_everywhere(), Direction::In),
-            (key::in_halves_everywhere(), Direction::Out),
-        ];
-        let mut reads = Vec::new();
-        for (range, _) in sides.iter().filter(|(_, excluded)| self.planned.direction != *excluded) {
-            let halves = SlotScan {
-                first,
-                last,
-                ..SlotScan::everywhere(range.clone(), 0, true)
-            };
-            reads.extend(self.planned.types.iter().map(|edge_type| Read::IncidentNodes {
-                halves: halves.clone(),
-                edge_type: edge_type.clone(),
-            }));
-        }
-        reads
-    }
-
     async fn read(&mut self, first: Slot) -> Result<()> {
         let context = self.context;
         let last = Slot::new(first.number() + self.slots_at_once - 1).unwrap_or(Slot::LAST);
         self.next_slot = last.next();
         self.slots_at_once = SLOTS.min(4 * self.slots_at_once);
         self.charge.set(0)?;
-        let (mut reads, mut nodes) = (self.reads_of(first, last), Vec::new());
-        while !reads.is_empty() {
-            for page in join(mem::take(&mut reads).into_iter().map(|read| context.page(read))).await? {
-                let (pairs, more) = page.parts()?;
-                reads.extend_from_slice(more);
-                for (_, ids) in pairs {
-                    self.charge.add(ids.len())?;
-                    context.work_on(ids.len()).await;
-                    for node in key::far_ends(ids) {
-                        nodes.push(node.map_err(read::Error::from)?);
-                    }
-                }
-            }
+        let mut questions = Vec::new();
+        for (is_out, excluded) in [(true, Direction::In), (false, Direction::Out)] {
+            let types = self.planned.types.iter().filter(|_| self.planned.direction != excluded);
+            questions.extend(types.map(|edge_type| Incidence {
+                is_out,
+                edge_type: edge_type.clone(),
+                counted_label: None,
+            }));
         }
+        let mut nodes = Vec::new();
+        let take = |ids: &[u8]| {
+            self.charge.add(ids.len())?;
+            for node in key::far_ends(ids) {
+                nodes.push(node.map_err(read::Error::from)?);
+            }
+            Ok(())
+        };
+        ask_of_incidence(context, questions, (first, last), take).await?;
         nodes.sort_unstable();
         nodes.dedup();
         self.found = nodes.into();

@@ -17,7 +17,7 @@ pub fn text(reports: &Reports) -> String {
     let rows: String = goals.map(|goal| goal_row(report, goal)).collect();
     format!(
         "\n## Headline figures\n\n\
-         These figures compare KotobaDB with one server of Neo4j 2026.08 Community.\n\n{GOALS_HEAD}{rows}\n{}\n",
+         These figures compare KotobaDB with one server of Neo4j Community.\n\n{GOALS_HEAD}{rows}\n{}\n",
         workload::stored::bars(report).image()
     )
 }

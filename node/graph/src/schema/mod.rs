@@ -276,6 +276,33 @@ mod tests {
     }
 
     #[test]
+    fn a_text_index_with_substrings_is_a_plain_one_to_users_and_followers() {
+        let text = Definition {
+            kind: Kind::Text,
+            of_edges: false,
+            label: "L".to_owned(),
+            properties: vec!["p".to_owned()],
+        };
+        let (mut released, mut newer) = (Schema::default(), Schema::default());
+        let name = released.create(None, &text).unwrap();
+        assert_eq!(newer.create(None, &text.with_substrings()), Ok(name.clone()));
+        assert_eq!(newer.for_followers().encode(), released.for_followers().encode());
+
+        let source = newer.for_followers().with_substrings();
+        assert_eq!(source.rules[0].definition.kind, Kind::Substrings);
+        for schema in [&mut released, &mut newer] {
+            let (version, name) = (schema.version, name.clone());
+            assert_eq!(
+                schema.create(None, &text.with_substrings()),
+                Err(Refusal::Equivalent { name })
+            );
+            schema.drop_all_but(&source);
+            schema.create_missing(&source).unwrap();
+            assert_eq!(schema.version, version);
+        }
+    }
+
+    #[test]
     fn a_dropped_constraint_is_enforced_up_to_its_fence() {
         let mut schema = with_a_constraint(State::Online);
         schema.drop("once", true).unwrap();

@@ -13,10 +13,11 @@ use crate::cypher::indexes::CHECK;
 
 const FILL: &str = "UNWIND range(1, 1200) AS i \
     CREATE (n:Item {k: i % 7, u: i, t: 'word' + (i % 5) + ' all', e: [toFloat(i), 1.0]})-[:TO {w: i}]->(:End)";
+const ITEMS_WITH_ONE_KEY: &str = "MATCH (n:Item {k: 3}) RETURN count(n), sum(n.u)";
 const QUESTIONS: [&str; 13] = [
     "MATCH (n:Item) WHERE n.t CONTAINS 'd3 ' RETURN count(n), sum(n.u)",
     "MATCH (:End)<-[r:TO]-() RETURN count(r)",
-    "MATCH (n:Item {k: 3}) RETURN count(n), sum(n.u)",
+    ITEMS_WITH_ONE_KEY,
     "MATCH (n:Item) WHERE n.k > 1 RETURN count(n), sum(n.u)",
     "MATCH (n:Item {u: 77})-[r]->() RETURN r.w",
     "MATCH ()-[r:TO]->() WHERE r.w > 0 RETURN r.w ORDER BY r.w LIMIT 40",
@@ -68,9 +69,9 @@ fn indexes_searches_and_the_past_give_the_same_answers_after_two_doublings() {
         }
         assert_eq!(
             Bolt::connect_at_level(cluster.bolt(2), "eventual")
-                .read(QUESTIONS[0])
+                .read(ITEMS_WITH_ONE_KEY)
                 .unwrap(),
-            present[0]
+            bolt.query(ITEMS_WITH_ONE_KEY)
         );
 
         let taken = bolt.table("CREATE (:Item {u: 78})", &Default::default()).unwrap_err();
@@ -208,7 +209,7 @@ fn the_halves_keep_their_regions_and_reach_a_read_replica_that_was_away() {
         cluster.ready().await;
         scale(&cluster, 8).await;
         let mut nearby = Bolt::connect_at_level(cluster.bolt(replica), "eventual");
-        assert_eq!(nearby.read(QUESTIONS[0]).unwrap(), "100, 5050");
+        assert_eq!(nearby.read(ITEMS_WITH_ONE_KEY).unwrap(), "100, 5050");
         cluster
             .status_where("halves in every region, led at home", |status| {
                 let (home, copied) = (&status.regions[0], status.read_replicas[0].partitions_in_sync);

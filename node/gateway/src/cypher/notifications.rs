@@ -3,23 +3,28 @@
 //! A member remembers the names that it has seen. If a statement that only reads mentions another name, the member
 //! lists the names of the graph again. It warns only after such a fresh listing, and spends little time on listings. So
 //! a warning can be missing on a busy member or a large graph, but it is not outdated.
+//!
+//! A listing that takes long continues in the background, so that the names of a large graph become known too.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::time::Duration;
 
+use futures::future::join_all;
 use kotoba_cypher::{Cell, Effect, Mention, Mentioned, Plan, Position};
 use kotoba_graph::limits::shortened;
 use kotoba_graph::value::Value;
 use tokio::time::{Instant, timeout};
 
 use super::execution::read_alone;
+use super::memory::NO_CLIENT;
 use crate::Gateway;
 use crate::admission::ClientId;
 
 /// A statement waits so long for a listing, or longer under EXPLAIN and PROFILE.
-const LIST_WITHIN: Duration = Duration::from_millis(100);
-const DESCRIBED_WITHIN: Duration = Duration::from_secs(2);
+const WAIT: Duration = Duration::from_millis(100);
+const DESCRIBED_WAIT: Duration = Duration::from_secs(2);
+const LIST_WITHIN: Duration = Duration::from_secs(10);
 /// Listings take one part in so many of the time, after a burst of [`BURST`].
 const PATIENCE: u32 = 200;
 const BURST: Duration = Duration::from_millis(500);
@@ -45,6 +50,9 @@ struct Known {
     names: BTreeSet<String>,
     /// The time for the listings so far is paid off at this moment.
     paid_at: Option<Instant>,
+    is_listing: bool,
+    /// The last listing took longer than a statement waits, so the next statement does not wait.
+    is_slow: bool,
 }
 
 impl KnownNames {
@@ -62,24 +70,33 @@ impl KnownNames {
         plan.mentions.iter().filter(|mention| !is_known(mention)).collect()
     }
 
-    /// Reserves the longest time that a listing can take.
-    fn begin_listing(&self, what: Mentioned, within: Duration, is_forced: bool) -> bool {
-        let now = Instant::now();
+    /// Returns how long the statement should wait for the listing, or none if no listing may begin now.
+    fn begin_listing(&self, what: Mentioned) -> Option<Duration> {
         let mut all = self.lock();
         let known = all.entry(what).or_default();
-        let paid_at = known.paid_at.map_or(now, |paid_at| paid_at.max(now));
-        let is_allowed = known.names.len() < MAX_NAMES && (is_forced || paid_at < now + BURST * PATIENCE);
-        if is_allowed && !is_forced {
-            known.paid_at = Some(paid_at + within * PATIENCE);
+        let has_time = known
+            .paid_at
+            .is_none_or(|paid_at| paid_at < Instant::now() + BURST * PATIENCE);
+        if known.is_listing || !has_time {
+            return None;
         }
-        is_allowed
+        known.is_listing = true;
+        Some(if known.is_slow { Duration::ZERO } else { WAIT })
     }
 
-    fn end_listing(&self, what: Mentioned, unused: Duration, names: impl Iterator<Item = String>) {
+    fn end_listing(&self, what: Mentioned, began: Instant) {
         let mut all = self.lock();
         let known = all.entry(what).or_default();
-        known.paid_at = known.paid_at.map(|paid_at| paid_at - unused * PATIENCE);
-        known.names.extend(names.take(MAX_NAMES));
+        let paid_at = known.paid_at.map_or(began, |paid_at| paid_at.max(began));
+        known.paid_at = Some(paid_at + began.elapsed() * PATIENCE);
+        known.is_listing = false;
+        known.is_slow = began.elapsed() > WAIT;
+    }
+
+    fn is_full(&self, what: Mentioned) -> bool {
+        self.lock()
+            .get(&what)
+            .is_some_and(|known| known.names.len() >= MAX_NAMES)
     }
 }
 
@@ -95,16 +112,15 @@ impl Gateway {
         if has_written || plan.effect != Effect::Reads {
             return plan.mentions.iter().filter(is_product).map(notification).collect();
         }
-        let unknown = self.names.unknown(plan);
-        let mut listed = BTreeSet::new();
-        for what in BTreeSet::from_iter(unknown.iter().map(|mention| mention.what)) {
-            if Box::pin(self.list_names(client, what, plan.is_described())).await {
-                listed.insert(what);
-            }
-        }
-        if listed.is_empty() {
+        let kinds = BTreeSet::from_iter(self.names.unknown(plan).iter().map(|mention| mention.what));
+        if kinds.is_empty() {
             return Vec::new();
         }
+        let listings = kinds.into_iter().map(async |what| {
+            let is_complete = self.renew_names(client, what, plan.is_described()).await;
+            is_complete.then_some(what)
+        });
+        let listed = BTreeSet::from_iter(Box::pin(join_all(listings)).await.into_iter().flatten());
         let unknown = self.names.unknown(plan).into_iter();
         unknown
             .filter(|mention| listed.contains(&mention.what))
@@ -113,19 +129,35 @@ impl Gateway {
     }
 
     /// Returns whether the known names of this kind are complete now.
-    async fn list_names(self: &Arc<Self>, client: ClientId, what: Mentioned, is_described: bool) -> bool {
+    async fn renew_names(self: &Arc<Self>, client: ClientId, what: Mentioned, is_described: bool) -> bool {
         let text = match what {
             Mentioned::Label => "CALL db.labels()",
             Mentioned::RelationshipType => "CALL db.relationshipTypes()",
             Mentioned::PropertyKey => "CALL db.propertyKeys()",
             Mentioned::CartesianProduct => return true,
         };
-        let within = if is_described { DESCRIBED_WITHIN } else { LIST_WITHIN };
-        if !self.names.begin_listing(what, within, is_described) {
+        if self.names.is_full(what) {
             return false;
         }
-        let began = Instant::now();
-        let Ok(Ok(rows)) = timeout(within, read_alone(self, client, text, Default::default(), MAX_NAMES)).await else {
+        if is_described {
+            return timeout(DESCRIBED_WAIT, self.list_names(client, what, text)).await == Ok(true);
+        }
+        let Some(wait) = self.names.begin_listing(what) else {
+            return false;
+        };
+        let gateway = self.clone();
+        let listing = tokio::spawn(async move {
+            let began = Instant::now();
+            let outcome = timeout(LIST_WITHIN, gateway.list_names(NO_CLIENT, what, text)).await;
+            gateway.names.end_listing(what, began);
+            outcome == Ok(true)
+        });
+        !wait.is_zero() && matches!(timeout(wait, listing).await, Ok(Ok(true)))
+    }
+
+    /// Adds the names that a statement returns to the known ones. Returns whether those were all of its rows.
+    async fn list_names(self: &Arc<Self>, client: ClientId, what: Mentioned, text: &str) -> bool {
+        let Ok(rows) = read_alone(self, client, text, Default::default(), MAX_NAMES).await else {
             return false;
         };
         let is_complete = rows.len() < MAX_NAMES;
@@ -133,12 +165,7 @@ impl Gateway {
             Cell::Value(Value::String(name)) => Some(name),
             _ => None,
         });
-        let unused = if is_described {
-            Duration::ZERO
-        } else {
-            within.saturating_sub(began.elapsed())
-        };
-        self.names.end_listing(what, unused, names);
+        self.names.lock().entry(what).or_default().names.extend(names);
         is_complete
     }
 }
@@ -186,5 +213,28 @@ fn notification(mention: &Mention) -> Notification {
         severity,
         category,
         position: mention.position,
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use tokio::time::advance;
+
+    use super::*;
+
+    #[tokio::test(start_paused = true)]
+    async fn only_the_first_statement_waits_for_a_slow_listing() {
+        let (names, what) = (KnownNames::default(), Mentioned::PropertyKey);
+        let began = Instant::now();
+        assert_eq!(names.begin_listing(what), Some(WAIT));
+        assert_eq!(names.begin_listing(what), None);
+        advance(2 * BURST).await;
+        names.end_listing(what, began);
+        assert_eq!(names.begin_listing(what), None);
+
+        advance(BURST * PATIENCE).await;
+        assert_eq!(names.begin_listing(what), Some(Duration::ZERO));
+        names.end_listing(what, Instant::now());
+        assert_eq!(names.begin_listing(what), Some(WAIT));
     }
 }

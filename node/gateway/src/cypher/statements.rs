@@ -2,6 +2,7 @@
 
 use std::collections::HashMap;
 use std::sync::atomic::AtomicBool;
+use std::sync::atomic::Ordering::Relaxed;
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 
 use kotoba_cypher::{
@@ -88,12 +89,21 @@ impl Gateway {
             return Ok(planned);
         }
         let sampler = &self.statements.sampler;
-        if planned.compiled.plan.is_described() && Box::pin(sampler.renew_if_quick(&self.coordinator)).await {
-            drop(planned);
-            return Box::pin(self.cached_or_compiled(client, text)).await;
+        let may_have_changed = if planned.compiled.plan.is_described() {
+            let is_renewed = Box::pin(sampler.renew_if_quick(&self.coordinator)).await;
+            if !is_renewed {
+                sampler.renew_if_due(&self.coordinator);
+            }
+            is_renewed
+        } else {
+            sampler.renew_if_due(&self.coordinator);
+            !planned.compiled.was_short.load(Relaxed) && sampler.wait_if_outdated().await
+        };
+        if !may_have_changed {
+            return Ok(planned);
         }
-        sampler.renew_if_due(&self.coordinator);
-        Ok(planned)
+        drop(planned);
+        Box::pin(self.cached_or_compiled(client, text)).await
     }
 
     /// Plans a short text the way a member does that lacks some partitions.

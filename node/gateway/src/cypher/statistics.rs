@@ -1,5 +1,7 @@
-//! Keeps the planner's statistics. They are read in the background while plans that depend on them are used. Only EXPLAIN and
-//! PROFILE wait for them.
+//! Keeps the planner's statistics. They are read in the background while plans that depend on them are used.
+//!
+//! The sizes of the labels are cheap to read, and show whether the samples still describe the graph. After a start or a
+//! large load they do not, and a statement then waits briefly for new ones, because a bad plan can cost much more.
 
 mod sample;
 
@@ -11,7 +13,8 @@ use kotoba_cypher::Statistics;
 use kotoba_graph::count::{Counted, Counts};
 use kotoba_graph::read::{Answer, Read};
 use kotoba_transaction::{Coordinator, ReadFrom};
-use tokio::time::{Instant, timeout};
+use tokio::sync::watch;
+use tokio::time::{Instant, timeout, timeout_at};
 
 const GOOD_FOR: Duration = Duration::from_secs(10);
 /// Reading them takes one part of so many of the time, at most.
@@ -19,6 +22,13 @@ const PATIENCE: u32 = 50;
 const READ_WITHIN: Duration = Duration::from_secs(60);
 /// EXPLAIN and PROFILE wait so long for new statistics.
 const QUICK: Duration = Duration::from_secs(2);
+/// Other statements wait until a reading that replaces outdated statistics has taken so long.
+const OUTDATED_WAIT: Duration = Duration::from_secs(1);
+/// If reading the sizes took longer last time, no statement waits to learn whether the statistics are outdated.
+const QUICK_SIZES: Duration = Duration::from_millis(20);
+/// The statistics are outdated once a label has grown or shrunk by this factor, and by at least so many nodes.
+const OUTDATING_FACTOR: u64 = 2;
+const OUTDATING_NODES: u64 = 1_000;
 /// One round of reads may give so much.
 const MAX_READ_BYTES: usize = 16 << 20;
 /// A graph with more labels is planned without statistics.
@@ -32,14 +42,18 @@ pub struct Sampler {
     known: Mutex<Known>,
     /// One statement at a time reads the statistics for itself.
     turn: tokio::sync::Mutex<()>,
+    /// Holds the end of the wait while a reading may be replacing outdated statistics.
+    wait_until: watch::Sender<Option<Instant>>,
 }
 
 #[derive(Default)]
 struct Known {
     statistics: Arc<Statistics>,
-    due: Option<Instant>,
-    /// The last reading has taken longer than a statement waits.
+    sizes_due: Option<Instant>,
+    samples_due: Option<Instant>,
+    /// The last reading has taken longer than EXPLAIN waits.
     is_slow: bool,
+    are_sizes_slow: bool,
 }
 
 impl Sampler {
@@ -50,20 +64,51 @@ impl Sampler {
     /// After a failure the statistics stay what they were.
     pub fn renew_if_due(self: &Arc<Self>, coordinator: &Arc<Coordinator>) {
         let (began, mut known) = (Instant::now(), self.known());
-        if known.due.is_some_and(|due| began < due) {
+        if known.sizes_due.is_some_and(|due| began < due) {
             return;
         }
-        known.due = Some(began + 2 * READ_WITHIN);
+        known.sizes_due = Some(began + 2 * READ_WITHIN);
+        if !known.are_sizes_slow {
+            self.wait_until.send_replace(Some(began + OUTDATED_WAIT));
+        }
         let (sampler, coordinator) = (self.clone(), coordinator.clone());
         tokio::spawn(async move {
-            let statistics = timeout(READ_WITHIN, read_statistics(&coordinator)).await;
-            let mut known = sampler.known();
-            known.due = Some(Instant::now() + GOOD_FOR.max(PATIENCE * began.elapsed()));
-            known.is_slow = began.elapsed() > QUICK;
-            if let Ok(Some(statistics)) = statistics {
-                known.statistics = Arc::new(statistics);
+            let sizes = timeout(READ_WITHIN, read_label_sizes(&coordinator)).await;
+            let time_for_sizes = began.elapsed();
+            if let Ok(Some(sizes)) = sizes {
+                sampler.renew_samples(&coordinator, sizes, began).await;
             }
+            sampler.wait_until.send_replace(None);
+            let mut known = sampler.known();
+            known.are_sizes_slow = time_for_sizes > QUICK_SIZES;
+            known.sizes_due = Some(next_reading(time_for_sizes));
         });
+    }
+
+    /// Reads the samples if they are due or outdated.
+    async fn renew_samples(&self, coordinator: &Coordinator, sizes: Counts, began: Instant) {
+        if !differ_much(&self.statistics().labels, &sizes) {
+            self.wait_until.send_replace(None);
+            if self.known().samples_due.is_some_and(|due| began < due) {
+                return;
+            }
+        }
+        let statistics = timeout_at(began + READ_WITHIN, with_samples(coordinator, sizes)).await;
+        let mut known = self.known();
+        known.samples_due = Some(next_reading(began.elapsed()));
+        known.is_slow = began.elapsed() > QUICK;
+        if let Ok(statistics) = statistics {
+            known.statistics = Arc::new(statistics);
+        }
+    }
+
+    /// Waits for a reading that may be replacing outdated statistics. Returns whether there was one.
+    pub async fn wait_if_outdated(&self) -> bool {
+        let Some(deadline) = self.wait_until.borrow().filter(|deadline| Instant::now() < *deadline) else {
+            return false;
+        };
+        let mut changes = self.wait_until.subscribe();
+        timeout_at(deadline, changes.wait_for(Option::is_none)).await.is_ok()
     }
 
     /// Reads the statistics now, unless that takes long. Returns whether they are new.
@@ -73,7 +118,8 @@ impl Sampler {
         }
         let read_in_turn = async {
             let _turn = self.turn.lock().await;
-            read_statistics(coordinator).await
+            let sizes = read_label_sizes(coordinator).await?;
+            Some(with_samples(coordinator, sizes).await)
         };
         let outcome = timeout(QUICK, read_in_turn).await;
         let mut known = self.known();
@@ -89,9 +135,20 @@ impl Sampler {
     }
 }
 
-async fn read_statistics(coordinator: &Coordinator) -> Option<Statistics> {
+fn next_reading(time_taken: Duration) -> Instant {
+    Instant::now() + GOOD_FOR.max(PATIENCE * time_taken)
+}
+
+fn differ_much(old: &Counts, new: &Counts) -> bool {
+    old.0.keys().chain(new.0.keys()).any(|label| {
+        let (one, other) = (old.of(label), new.of(label));
+        one.abs_diff(other) >= OUTDATING_NODES && one.max(other) >= OUTDATING_FACTOR * one.min(other)
+    })
+}
+
+async fn with_samples(coordinator: &Coordinator, labels: Counts) -> Statistics {
     let mut statistics = Statistics {
-        labels: read_label_sizes(coordinator).await?,
+        labels,
         ..Statistics::default()
     };
     let mut labels = Vec::from_iter(&statistics.labels.0);
@@ -105,7 +162,7 @@ async fn read_statistics(coordinator: &Coordinator) -> Option<Statistics> {
             statistics.samples.insert(label.clone(), sample);
         }
     }
-    Some(statistics)
+    statistics
 }
 
 async fn read_label_sizes(coordinator: &Coordinator) -> Option<Counts> {

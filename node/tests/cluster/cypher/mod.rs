@@ -19,6 +19,7 @@ mod load_csv;
 mod locks;
 mod notifications;
 mod oracle;
+mod planner_statistics;
 mod protocol;
 mod remote_cache;
 mod replay;

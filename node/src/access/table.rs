@@ -137,11 +137,11 @@ pub const GRPC: [Call; 68] = [
 ];
 
 /// By the patterns of their routes.
-pub const HTTP: [Call; 13] = [
+pub const HTTP: [Call; 17] = [
     call("/livez", Need::Nothing),
     call("/readyz", Need::Nothing),
     call("/metrics", Need::Nothing),
-    // The console's page, which has the form to log in with; or a WebSocket, on which Bolt asks for the login.
+    // The console's page, which has the form to log in with; the discovery document; or a WebSocket, on which Bolt asks for the login.
     call("/", Need::Nothing),
     call("/console/console.js", Need::Nothing),
     call("/console/layout.js", Need::Nothing),
@@ -152,6 +152,10 @@ pub const HTTP: [Call; 13] = [
     call("/db/{database}/query/v2/tx", Need::Read),
     call("/db/{database}/query/v2/tx/{transaction}", Need::Read),
     call("/db/{database}/query/v2/tx/{transaction}/commit", Need::Read),
+    call("/db/{database}/tx", Need::Read),
+    call("/db/{database}/tx/commit", Need::Read),
+    call("/db/{database}/tx/{transaction}", Need::Read),
+    call("/db/{database}/tx/{transaction}/commit", Need::Read),
 ];
 
 pub fn find(table: &[Call], path: &str) -> Option<Call> {

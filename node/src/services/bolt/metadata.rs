@@ -15,6 +15,7 @@ use crate::access::Login;
 
 /// Older drivers want the beginning, and JavaScript's has a pattern for the rest.
 pub const SERVER: &str = concat!("Neo4j/5.26.0+kotoba-", env!("CARGO_PKG_VERSION"));
+pub const NEO4J_VERSION: &str = "5.26.0";
 /// The first two name the one database of a cluster, and the first is the default of most tools.
 const DATABASES: [&str; 3] = ["neo4j", "kotoba", SYSTEM];
 /// Tools send SHOW and the commands for users to this database.

@@ -64,7 +64,7 @@ impl Guard<'_> {
 }
 
 /// Without the port.
-fn name_in(address: &str) -> &str {
+pub fn name_in(address: &str) -> &str {
     match address.rsplit_once(':') {
         Some((name, port)) if !port.ends_with(']') => name,
         _ => address,

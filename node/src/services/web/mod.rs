@@ -1,6 +1,7 @@
-//! The graph over HTTP: the console's files, WebSockets for Bolt, and the Query API. `guard` says which requests are served.
+//! The graph over HTTP: the console's files, WebSockets for Bolt, and Neo4j's two HTTP APIs. `guard` says which requests are served.
 
 mod console;
+mod discovery;
 mod guard;
 pub(super) mod query;
 
@@ -86,6 +87,7 @@ impl Web {
     pub fn routes(self) -> Router {
         let root = async |State(web): State<Web>, request: Request| match wants_websocket(&request) {
             true => web.upgrade(request).await,
+            false if discovery::is_wanted(&request) => discovery::document(&web, &request),
             false => console::page(&web),
         };
         let routes = Router::new()
@@ -218,6 +220,12 @@ fn connection(request: &Request) -> &Arc<ConnectionHandle> {
 fn text(request: &Request, name: HeaderName) -> &str {
     let value = request.headers().get(name);
     value.and_then(|value| value.to_str().ok()).unwrap_or_default()
+}
+
+/// Returns the scheme and the authority by which the client has reached this port.
+fn base_url(request: &Request) -> String {
+    let scheme = if connection(request).has_tls() { "https" } else { "http" };
+    format!("{scheme}://{}", text(request, header::HOST))
 }
 
 fn wants_websocket(request: &Request) -> bool {

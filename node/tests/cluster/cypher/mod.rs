@@ -28,5 +28,6 @@ mod shell;
 mod statement_statistics;
 mod status;
 mod tools;
+mod transactional_api;
 mod transactions;
 mod values;

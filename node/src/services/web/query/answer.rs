@@ -11,6 +11,7 @@ use kotoba_gateway::admission::{Budget, ClientId, Grant, UNCOUNTED_BYTES};
 use kotoba_gateway::cypher::{Failure, Notification, Summary, code};
 use kotoba_proto::MAX_MESSAGE_BYTES;
 use kotoba_state::ids::Timestamp;
+use serde::Serialize;
 use serde_json::{Value, json};
 
 use super::encode::Encoded;
@@ -49,14 +50,29 @@ impl Answer {
     /// Its failures are not transient: a statement that writes has committed before its first row.
     pub fn rows(&mut self, rows: &[Vec<Cell>]) -> Result<(), Failure> {
         for row in rows {
-            self.element("");
-            let row = Encoded(self.format, row);
-            serde_json::to_writer(&mut *self, &row).map_err(|cause| {
-let advice = "return fewer rows, or use a driver; if the statement wrote outside an explicit transaction, its writes are committed";
-Failure::new(code::TOO_LARGE, format!("the answer {cause}: {advice}"))
-})?;
+            self.row(&Encoded(self.format, row))?;
         }
         Ok(())
+    }
+
+    /// Appends an element of a list. After a failure, the text is as it was before.
+    pub fn row(&mut self, row: &impl Serialize) -> Result<(), Failure> {
+        let before = self.text.len();
+        self.element("");
+        serde_json::to_writer(&mut *self, row).map_err(|cause| {
+            self.text.truncate(before);
+            too_large(cause)
+        })
+    }
+
+    /// Fails if the text is beyond its limit or its budget. Only rows are checked as they are written.
+    pub fn check_size(&mut self) -> Result<(), Failure> {
+        io::Write::write(self, &[]).map(drop).map_err(too_large)
+    }
+
+    /// Ends the lists and objects that these brackets close.
+    pub fn close(&mut self, brackets: &str) {
+        self.text.extend(brackets.bytes());
     }
 
     /// Ends the rows.
@@ -95,7 +111,7 @@ Failure::new(code::TOO_LARGE, format!("the answer {cause}: {advice}"))
         self.element(&format!(r#""{key}":{value}"#));
     }
 
-    fn element(&mut self, json: &str) {
+    pub fn element(&mut self, json: &str) {
         if !matches!(self.text.last(), Some(b'{' | b'[')) {
             self.text.push(b',');
         }
@@ -142,6 +158,12 @@ impl IntoResponse for Answer {
     }
 }
 
+fn too_large(cause: impl std::fmt::Display) -> Failure {
+    let advice = "return fewer rows, or use a driver; if the statement wrote outside an explicit transaction, its writes are \
+                  committed";
+    Failure::new(code::TOO_LARGE, format!("the answer {cause}: {advice}"))
+}
+
 pub fn of_failure(Failure { code, message }: &Failure) -> Response {
     let status = match *code {
         code::DATABASE_NOT_FOUND | NOT_FOUND => StatusCode::NOT_FOUND,
@@ -183,7 +205,7 @@ fn counters(counters: &Counters) -> Value {
     })
 }
 
-fn notification(notification: &Notification) -> serde_json::Value {
+pub fn notification(notification: &Notification) -> serde_json::Value {
     let position = notification.position;
     serde_json::json!({
         "code": notification.code,

@@ -146,6 +146,6 @@ impl Encode for PathCell {
     }
 }
 
-fn element_id(id: EntityId) -> String {
+pub fn element_id(id: EntityId) -> String {
     id.to_signed_short().to_string()
 }

@@ -1,4 +1,4 @@
-//! The entry point for fuzzing the bodies of the Query API.
+//! The entry point for fuzzing the bodies of the HTTP APIs.
 
 use kotoba_graph::value::Value;
 
@@ -9,6 +9,7 @@ use super::request::decode;
 /// Reads a body in both formats. Each parameter must come back unchanged from its typed JSON.
 pub fn read_body(body: &[u8]) {
     Format::accepted_by(&String::from_utf8_lossy(body));
+    drop(super::transactional::request::decode(body, Format::Plain, None));
     let typed = |value: &Value| serde_json::json!(Encoded(Format::Typed, value));
     for format in [Format::Plain, Format::Typed] {
         let Ok(asked) = decode(body, format, None) else {

@@ -1,12 +1,13 @@
 //! Neo4j's HTTP Query API: a statement in a POST, alone or in a transaction that spans requests.
 //!
-//! An answer is put together whole before it is sent, so its status tells the outcome.
+//! An answer is put together whole before it is sent, so its status tells the outcome. `transactional` is the older API.
 
 mod answer;
 mod encode;
 pub mod fuzz;
 mod json;
 mod request;
+mod transactional;
 mod transactions;
 
 use std::sync::Arc;
@@ -16,8 +17,10 @@ use axum::extract::{Path, Request, State};
 use axum::http::{StatusCode, header};
 use axum::response::{IntoResponse, Response};
 use axum::routing::{MethodRouter, post};
+use kotoba_gateway::admission::ClientId;
 use kotoba_gateway::cypher::{Failure, Session, code};
 use serde::Deserialize;
+use serde_json::json;
 
 use self::answer::Answer;
 use self::json::Format;
@@ -61,6 +64,7 @@ pub fn routes() -> Router<Web> {
             route(Action::Continue).delete(handler(Action::Rollback)),
         )
         .route("/db/{database}/query/v2/tx/{transaction}/commit", route(Action::Commit))
+        .merge(transactional::routes())
 }
 
 /// The guard has allowed the origin.
@@ -69,7 +73,7 @@ async fn preflight() -> impl IntoResponse {
         (header::ACCESS_CONTROL_ALLOW_METHODS, "POST, DELETE"),
         (
             header::ACCESS_CONTROL_ALLOW_HEADERS,
-            "authorization, content-type, neo4j-cluster-affinity",
+            "authorization, content-type, neo4j-cluster-affinity, access-mode, bookmarks, max-execution-time, x-stream",
         ),
     ];
     (StatusCode::NO_CONTENT, headers)
@@ -96,32 +100,65 @@ pub fn failed(web: &Web, failure: &Failure) -> Response {
     answer::of_failure(failure)
 }
 
-/// A failure drops the session, and so rolls its transaction back.
-async fn perform(web: &Web, action: Action, named: Named, format: Format, request: Request) -> Result<Answer, Failure> {
+/// The caller of a request, and the session that it continues or begins.
+struct Entered {
+    caller: Caller,
+    client: ClientId,
+    is_on_system: bool,
+    open: Open,
+}
+
+fn enter(web: &Web, named: &Named, request: &Request) -> Result<Entered, Failure> {
     let caller = request.extensions().get::<Caller>().cloned();
     let caller = caller.ok_or_else(|| Failure::new(code::BROKEN, "the request has not been authorised"))?;
-    let client = web.client(&request).ok_or_else(|| Failure::new(code::BUSY, TOO_MANY))?;
+    let client = web.client(request).ok_or_else(|| Failure::new(code::BUSY, TOO_MANY))?;
     if web.process.clients_cancel.is_cancelled() {
         return Err(Failure::new(code::UNAVAILABLE, "this member is stopping"));
     }
     let database = metadata::database(&metadata::of([("db", named.database.as_str().into())]))?;
-    let Open {
-        mut session,
-        mut impersonated,
-    } = match &named.transaction {
+    let open = match &named.transaction {
         Some(id) => web.transactions.take(caller.name(), id)?,
         None => Open {
             session: open_session(&web.process, client)?,
             impersonated: None,
         },
     };
+    Ok(Entered {
+        caller,
+        client,
+        is_on_system: database == metadata::SYSTEM,
+        open,
+    })
+}
+
+/// Returns the user whose rights the statements have.
+fn acting_user(web: &Web, caller: &Caller, impersonated: Option<&str>) -> Result<Caller, Failure> {
+    caller
+        .clone()
+        .impersonating(impersonated)
+        .and_then(|acting| acting.require(STATEMENT).map(|()| acting))
+        .map_err(|refusal| refusal_failure(&web.process, &refusal))
+}
+
+/// A failure drops the session, and so rolls its transaction back.
+async fn perform(web: &Web, action: Action, named: Named, format: Format, request: Request) -> Result<Answer, Failure> {
+    let Entered {
+        caller,
+        client,
+        is_on_system,
+        open,
+    } = enter(web, &named, &request)?;
+    let Open {
+        mut session,
+        mut impersonated,
+    } = open;
     let admission = &web.process.admission;
     let mut answer = Answer::new(format, client, admission.buffers.clone());
     if action == Action::Rollback {
         return Ok(answer);
     }
-    let mut asked = request::read(request, client, admission).await?;
-    asked.options.is_on_system = database == metadata::SYSTEM;
+    let mut asked = request::read(request, client, admission, request::decode).await?;
+    asked.options.is_on_system = is_on_system;
     asked.options.wants_notifications = true;
     if named.transaction.is_none() {
         impersonated.clone_from(&asked.impersonated);
@@ -131,11 +168,7 @@ async fn perform(web: &Web, action: Action, named: Named, format: Format, reques
             "impersonatedUser can be chosen only when a transaction begins",
         ));
     }
-    let acting = caller
-        .clone()
-        .impersonating(impersonated.as_deref())
-        .and_then(|acting| acting.require(STATEMENT).map(|()| acting))
-        .map_err(|refusal| refusal_failure(&web.process, &refusal))?;
+    let acting = acting_user(web, &caller, impersonated.as_deref())?;
     if action == Action::Begin {
         web.transactions.check_room()?;
         session.begin(asked.options, &acting)?;
@@ -151,11 +184,15 @@ async fn perform(web: &Web, action: Action, named: Named, format: Format, reques
     match action {
         Action::Run | Action::Rollback => {}
         Action::Commit => answer.bookmark(session.commit().await?),
-        Action::Begin | Action::Continue => answer.add(
-            "transaction",
-            web.transactions
-                .keep(caller.name(), named.transaction, Open { session, impersonated }),
-        ),
+        Action::Begin | Action::Continue => {
+            let id = named
+                .transaction
+                .unwrap_or_else(|| uuid::Uuid::new_v4().simple().to_string());
+            let expires = web
+                .transactions
+                .keep(caller.name(), &id, Open { session, impersonated });
+            answer.add("transaction", json!({"id": id, "expires": format!("{expires:.0}")}));
+        }
     }
     Ok(answer)
 }

@@ -10,10 +10,10 @@ use http_body_util::BodyExt;
 use kotoba_gateway::admission::{Admission, ClientId, Grant, UNCOUNTED_BYTES, on_own_thread};
 use kotoba_gateway::cypher::{Failure, Options, Statement, code};
 use kotoba_graph::limits::shortened;
-use kotoba_graph::value::Value;
+use kotoba_graph::value::{Properties, Value};
 use kotoba_proto::MAX_MESSAGE_BYTES;
 use serde::Deserialize;
-use serde::de::IgnoredAny;
+use serde::de::{DeserializeOwned, IgnoredAny};
 
 use super::json::{Format, oversized_integer};
 use crate::services::bolt::metadata;
@@ -53,7 +53,12 @@ pub struct Asked {
     _grant: Option<Grant>,
 }
 
-pub async fn read(request: Request, client: ClientId, admission: &Admission) -> Result<Asked, Failure> {
+pub async fn read<T: Send + 'static>(
+    request: Request,
+    client: ClientId,
+    admission: &Admission,
+    decode: fn(&[u8], Format, Option<Grant>) -> Result<T, Failure>,
+) -> Result<T, Failure> {
     let kind = text(&request, header::CONTENT_TYPE).to_ascii_lowercase();
     let format = Format::of(&kind);
     let received = tokio::time::timeout(BODY_WITHIN, receive(request.into_body(), client, admission)).await;
@@ -108,10 +113,11 @@ fn footprint(body: &[u8]) -> usize {
     body.iter().map(cost).sum()
 }
 
-pub(super) fn decode(body: &[u8], format: Format, grant: Option<Grant>) -> Result<Asked, Failure> {
+/// An empty body has the default fields.
+pub(super) fn fields<T: Default + DeserializeOwned>(body: &[u8], format: Format) -> Result<T, Failure> {
     // Windows' tools begin a file with a byte order mark.
     let fields = match body.strip_prefix("\u{feff}".as_bytes()).unwrap_or(body).trim_ascii() {
-        [] => Fields::default(),
+        [] => T::default(),
         json => serde_json::from_slice(json).map_err(|error| invalid(format!("the body cannot be read: {error}")))?,
     };
     if format == Format::Plain
@@ -122,39 +128,56 @@ pub(super) fn decode(body: &[u8], format: Format, grant: Option<Grant>) -> Resul
             shortened(integer)
         )));
     }
-    let mode = match fields.access_mode.map(|mode| mode.to_uppercase()).as_deref() {
-        Some("READ") => "r",
-        Some("WRITE") | None => "w",
-        Some(_) => return Err(invalid("accessMode must be READ or WRITE")),
-    };
-    let bookmarks = fields.bookmarks.into_iter().flatten().map(Value::String);
-    let timeout_ms = 1_000 * i64::from(fields.max_execution_time.unwrap_or_default());
+    Ok(fields)
+}
+
+pub(super) fn parameters(
+    sent: Option<BTreeMap<String, serde_json::Value>>,
+    format: Format,
+) -> Result<Properties, Failure> {
     let parameter = |(name, json): (String, _)| match format.value(json) {
         Ok(value) => Ok((name, value)),
         Err(fault) => Err(invalid(format!("parameter {:?}: {fault}", shortened(&name)))),
     };
+    sent.into_iter().flatten().map(parameter).collect()
+}
+
+pub(super) fn options(access_mode: Option<&str>, bookmarks: Vec<String>, timeout_ms: i64) -> Result<Options, Failure> {
+    let mode = match access_mode.map(str::to_uppercase).as_deref() {
+        Some("READ") => "r",
+        Some("WRITE") | None => "w",
+        Some(_) => return Err(invalid("accessMode must be READ or WRITE")),
+    };
+    metadata::options(&metadata::of([
+        ("mode", mode.into()),
+        (
+            "bookmarks",
+            Value::List(bookmarks.into_iter().map(Value::String).collect()),
+        ),
+        ("tx_timeout", timeout_ms.into()),
+    ]))
+}
+
+pub(super) fn decode(body: &[u8], format: Format, grant: Option<Grant>) -> Result<Asked, Failure> {
+    let fields: Fields = fields(body, format)?;
+    let timeout_ms = 1_000 * i64::from(fields.max_execution_time.unwrap_or_default());
     Ok(Asked {
         statement: Statement {
             text: fields.statement.unwrap_or_default(),
-            parameters: fields
-                .parameters
-                .into_iter()
-                .flatten()
-                .map(parameter)
-                .collect::<Result<_, _>>()?,
+            parameters: parameters(fields.parameters, format)?,
             bytes: body.len(),
         },
-        options: metadata::options(&metadata::of([
-            ("mode", mode.into()),
-            ("bookmarks", Value::List(bookmarks.collect())),
-            ("tx_timeout", timeout_ms.into()),
-        ]))?,
+        options: options(
+            fields.access_mode.as_deref(),
+            fields.bookmarks.unwrap_or_default(),
+            timeout_ms,
+        )?,
         wants_counters: fields.include_counters.unwrap_or_default(),
         impersonated: fields.impersonated_user.filter(|name| !name.is_empty()),
         _grant: grant,
     })
 }
 
-fn invalid(message: impl ToString) -> Failure {
+pub(super) fn invalid(message: impl ToString) -> Failure {
     Failure::new(code::INVALID_REQUEST, message)
 }

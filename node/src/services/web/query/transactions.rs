@@ -6,7 +6,6 @@ use std::sync::{Mutex, MutexGuard, PoisonError};
 use std::time::Duration;
 
 use kotoba_gateway::cypher::{Failure, Session, code};
-use serde_json::json;
 use tokio::time::{Instant, sleep};
 
 const IDLE_WITHIN: Duration = Duration::from_secs(60);
@@ -34,7 +33,7 @@ impl Transactions {
             return Ok(());
         }
         let message =
-            "too many transactions of the Query API are open on this member: commit or roll back each that you begin";
+            "too many transactions over HTTP are open on this member: commit or roll back each that you begin";
         Err(Failure::new(code::TOO_MANY_TRANSACTIONS, message))
     }
 
@@ -47,12 +46,11 @@ impl Transactions {
             .ok_or_else(|| Failure::new(NOT_FOUND, message))
     }
 
-    /// Gives what the client is told of it.
-    pub(super) fn keep(&self, user: &str, id: Option<String>, open: Open) -> serde_json::Value {
-        let id = id.unwrap_or_else(|| uuid::Uuid::new_v4().simple().to_string());
+    /// Returns the time at which it expires.
+    pub(super) fn keep(&self, user: &str, id: &str, open: Open) -> jiff::Timestamp {
         self.waiting()
-            .insert((user.to_owned(), id.clone()), (open, Instant::now() + IDLE_WITHIN));
-        json!({"id": id, "expires": format!("{:.0}", jiff::Timestamp::now() + IDLE_WITHIN)})
+            .insert((user.to_owned(), id.to_owned()), (open, Instant::now() + IDLE_WITHIN));
+        jiff::Timestamp::now() + IDLE_WITHIN
     }
 
     pub async fn expire(&self) -> Infallible {

@@ -3,7 +3,7 @@
 set -euo pipefail
 cd "$(dirname "$0")/.."
 
-parts=(model simulation planted-faults faults fuzz conformance oracle programs histories regions large-moves large-transactions kubernetes oldest-kubernetes backups large-graph neighbours)
+parts=(model simulation planted-faults faults fuzz conformance oracle migration programs histories regions large-moves large-transactions kubernetes oldest-kubernetes backups large-graph neighbours)
 
 soak_model() {
   model() {
@@ -44,7 +44,7 @@ ignored_tests() {
 
 soak_faults() {
   KOTOBA_PROFILE=${KOTOBA_PROFILE:-quick} scripts/build-release.sh bin kotoba
-  KOTOBA_BINARY=$PWD/bin/kotoba ignored_tests --test-threads=2 --skip conformance:: --skip cypher::oracle:: --skip large_move:: \
+  KOTOBA_BINARY=$PWD/bin/kotoba ignored_tests --test-threads=2 --skip conformance:: --skip cypher::oracle:: --skip real_neo4j --skip large_move:: \
     --skip scale_out:: --skip the_data_of_a_release_is_made --skip large_transactions_ --skip seeds::
 }
 
@@ -62,6 +62,10 @@ soak_conformance() {
 
 soak_oracle() {
   ignored_tests --nocapture cypher::oracle::
+}
+
+soak_migration() {
+  ignored_tests --test-threads=1 real_neo4j
 }
 
 soak_programs() {

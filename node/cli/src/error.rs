@@ -25,12 +25,14 @@ pub enum CliError {
     Refused(String),
     #[error("no member answers Bolt at {addresses}: {reason}")]
     NoBolt { addresses: String, reason: String },
+    #[error("Neo4j does not answer at {address}: {reason}")]
+    NoNeo4j { address: String, reason: String },
     /// Details were printed already.
     #[error("the cluster is not healthy")]
     Unhealthy,
     #[error("load: {0}")]
     Load(#[from] LoadError),
-    /// Of a backup or a restore that can go on.
+    /// Of a backup, a restore or a migration that can go on.
     #[error("{0}")]
     Interrupted(Box<CliError>),
     #[error("cannot write the output: {0}")]
@@ -67,7 +69,7 @@ impl CliError {
             CliError::Cluster(error)
             | CliError::Load(LoadError::Send { source: error, .. } | LoadError::Cluster(error)) => exit_code_of(error),
             CliError::Interrupted(cause) => cause.exit_code(),
-            CliError::NoBolt { .. } => UNREACHABLE,
+            CliError::NoBolt { .. } | CliError::NoNeo4j { .. } => UNREACHABLE,
             CliError::Usage(_)
             | CliError::Load(LoadError::Open { .. } | LoadError::Layout { .. } | LoadError::Mapping { .. }) => USAGE,
             CliError::NotFound { .. }
@@ -90,6 +92,9 @@ impl CliError {
             CliError::Interrupted(_) => Some("fix the cause and run the command again: it resumes where it stopped"),
             CliError::NoBolt { .. } => {
                 Some("give a member's Bolt address with --bolt HOST:PORT, or start a local cluster with `kotoba dev`")
+            }
+            CliError::NoNeo4j { .. } => {
+                Some("--from needs Neo4j's Bolt port, and a scheme with +s if and only if that port has TLS")
             }
             CliError::Load(LoadError::InDoubt { .. }) => Some(
                 "look for these rows in the graph and delete those that this load created; then run the command \

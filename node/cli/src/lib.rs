@@ -7,6 +7,7 @@ mod access;
 mod admin;
 pub mod backup;
 mod bench;
+mod bolt;
 mod bootstrap;
 mod cert;
 mod changes;
@@ -26,6 +27,7 @@ mod id;
 mod load;
 mod login;
 mod member;
+mod migrate;
 mod node;
 mod output;
 mod pace;
@@ -38,6 +40,7 @@ mod rebalance;
 mod region;
 mod sample;
 mod scale;
+mod scan;
 mod search;
 mod shell;
 mod status;
@@ -135,6 +138,7 @@ pub enum Command {
     Traverse(traverse::TraverseArgs),
     Path(path::PathArgs),
     Load(load::LoadArgs),
+    Migrate(migrate::MigrateArgs),
     Export(export::ExportArgs),
     #[command(subcommand)]
     Backup(backup::BackupCommand),
@@ -205,6 +209,7 @@ impl Command {
             Command::Traverse(args) => traverse::run(args, client, output).await,
             Command::Path(args) => path::run(args, client, output).await,
             Command::Load(args) => load::run(args, client, output).await,
+            Command::Migrate(args) => migrate::run(args, client, output).await,
             Command::Export(args) => export::run(args, client, output).await,
             Command::Backup(command) => backup::run(command, client, host, output).await,
             Command::Restore(args) => backup::run_restore(args, client, output).await,

@@ -12,6 +12,7 @@ use rustix::termios::{LocalModes, OptionalActions, tcgetattr, tcsetattr};
 use crate::{CliError, text_file};
 
 const PASSWORD: &str = "KOTOBA_PASSWORD";
+pub(crate) const NEO4J_PASSWORD: &str = "NEO4J_PASSWORD";
 const SOURCE_PASSWORD: &str = "KOTOBA_SOURCE_PASSWORD";
 /// A member's setting: beside a member, as in its pod, a command needs no flags.
 const TLS_DIR: &str = "KOTOBA_TLS_DIR";
@@ -80,6 +81,17 @@ impl LoginArgs {
     /// The source of a follower is another cluster, so the certificates of a member beside this command are not used.
     pub(crate) fn credentials_for_source(&self) -> Result<Credentials, CliError> {
         self.read(SOURCE_PASSWORD, "source-", None)
+    }
+
+    /// Unlike a member, Neo4j takes a line break at the end as a part of the password.
+    pub(crate) fn credentials_for_neo4j(&self) -> Result<Credentials, CliError> {
+        let credentials = self.read(NEO4J_PASSWORD, "from-", None)?;
+        Ok(match credentials.password() {
+            Some((user, password)) => credentials
+                .clone()
+                .with_password(user, password.trim_end_matches(['\r', '\n'])),
+            None => credentials,
+        })
     }
 
     /// `prefix` begins the names of the flags.

@@ -96,17 +96,21 @@ impl Pace {
 
     /// Whether a batch is to be sent again that may have been created, or could not be.
     pub(super) fn asks_again(&self, failure: &ClusterError) -> bool {
-        let may_pass = matches!(
-            failure,
-            ClusterError::UnknownOutcome(_)
-                | ClusterError::Timeout { .. }
-                | ClusterError::NoLeader(_)
-                | ClusterError::NotLeader { .. }
-                | ClusterError::Transient(_)
-                | ClusterError::NetworkError { .. }
-        );
-        may_pass && self.silence() < self.patience
+        may_pass(failure) && self.silence() < self.patience
     }
+}
+
+/// Returns whether the same request may succeed later, for example after an election.
+pub(super) fn may_pass(failure: &ClusterError) -> bool {
+    matches!(
+        failure,
+        ClusterError::UnknownOutcome(_)
+            | ClusterError::Timeout { .. }
+            | ClusterError::NoLeader(_)
+            | ClusterError::NotLeader { .. }
+            | ClusterError::Transient(_)
+            | ClusterError::NetworkError { .. }
+    )
 }
 
 #[cfg(test)]

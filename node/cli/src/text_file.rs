@@ -1,4 +1,4 @@
-//! Small files that people write in an editor: settings, mappings and scripts.
+//! Small files that people write in an editor: settings, mappings and passwords.
 
 use std::fs::File;
 use std::io::{self, Read};

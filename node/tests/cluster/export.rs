@@ -37,7 +37,7 @@ async fn content(client: &KotobaCluster) -> Vec<String> {
 fn awkward_values() -> Vec<Value> {
     let json = json!([
         "plain", " blanks ", "a,b;c|d\te", "\"quoted\"", "one\ntwo\r\nthree\rfour", "NULL", "\u{feff}言葉", "a\u{0}b", "back\\", "",
-        i64::MIN, 1250, 1.125, 1e300, 1234567.0, true, ["a", " b"], ["a;b"], [], [""], [1, 2], [1.5, 2.0], [1, "a"], [[1]], {"a": {"b": 1}},
+        i64::MIN, 1250, 1.125, 1e300, 1234567.0, true, ["a", " b"], ["a;b"], [], [""], [1, 2], [1.5, 2.0], [1, 2.5], [1, "a"], [[1]], {"a": {"b": 1}},
     ]);
     let typed = [
         ("bytes", "00ff"),
@@ -47,6 +47,8 @@ fn awkward_values() -> Vec<Value> {
         ("time", "13:45:09-02:30"),
         ("localdatetime", "2024-02-29T13:45:09"),
         ("datetime", "2024-10-27T02:30:00+01:00[Europe/Paris]"),
+        ("datetime", "1969-12-31T23:59:59.123456Z"),
+        ("bytes", ""),
         ("duration", "P1Y2M-3DT4H5M6.5S"),
         ("point", "{latitude:55.6, longitude:13, height:2}"),
         ("point[]", "{x:1,y:2};{x:3,y:4}"),
@@ -119,8 +121,43 @@ fn what_is_exported_beside_a_writer_loads_as_the_graph_of_its_snapshot() {
         let loaded = ended(kotoba(&new, folder.path(), ["load", "out", "--initial"])).await;
         assert!(loaded.status.success(), "{}", stderr(&loaded));
         assert_eq!(content(&new.client()).await, found);
+        std::fs::remove_dir_all(folder.path().join("out")).unwrap();
+        export(&new, folder.path(), &["--format", "parquet"]).await;
+        let third = Cluster::of(1).await;
+        let loaded = ended(kotoba(&third, folder.path(), ["load", "out"])).await;
+        assert!(loaded.status.success(), "{}", stderr(&loaded));
+        assert_eq!(content(&third.client()).await, found);
         let counted = summary["nodes"].as_u64().unwrap() + summary["relationships"].as_u64().unwrap();
         assert_eq!((found.len(), counted as usize), (expected.len(), expected.len()));
+    });
+}
+
+#[test]
+fn a_script_of_apoc_runs_and_the_exported_schema_creates_its_constraint_again() {
+    run(async {
+        let (cluster, other, folder) = (Cluster::of(1).await, Cluster::of(1).await, tempfile::tempdir().unwrap());
+        let printed = async |cluster: &Cluster, arguments: &[&str]| {
+            let output = ended(kotoba(cluster, folder.path(), arguments)).await;
+            assert!(output.status.success(), "{}", stderr(&output));
+            String::from_utf8_lossy(&output.stdout).into_owned() + &stderr(&output)
+        };
+        let script = concat!(env!("CARGO_MANIFEST_DIR"), "/cli/tests/files/apoc.cypher");
+        printed(&cluster, &["query", "--file", script]).await;
+        printed(
+            &cluster,
+            &["query", "CREATE TEXT INDEX names FOR (p:Person) ON (p.name)"],
+        )
+        .await;
+        assert_eq!(export(&cluster, folder.path(), &[]).await.0["nodes"], 3);
+        assert!(
+            printed(&other, &["load", "out"])
+                .await
+                .contains("kotoba query --file out/schema.cypher")
+        );
+        printed(&other, &["query", "--file", "out/schema.cypher"]).await;
+        let indexes = printed(&other, &["query", "--csv", "SHOW INDEXES YIELD name, type"]).await;
+        assert_eq!(indexes, "name,type\nnames,TEXT\nperson_id,RANGE\n");
+        assert_eq!(content(&other.client()).await, content(&cluster.client()).await);
     });
 }
 

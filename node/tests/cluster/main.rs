@@ -43,6 +43,8 @@ mod long_work;
 mod lost_disk;
 mod meta_voters;
 mod metrics;
+mod migration;
+mod neo4j;
 mod operations;
 mod queries;
 mod raw;

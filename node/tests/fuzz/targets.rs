@@ -10,12 +10,13 @@ use kotoba_search::{Ask, Builder, Rows};
 
 pub type Target = fn(&[u8]);
 
-pub const ALL: [(&str, Target); 6] = [
+pub const ALL: [(&str, Target); 7] = [
     ("cypher", cypher),
     ("search", search),
     ("bolt", bolt),
     ("query-api", kotoba_node::services::fuzz::read_body),
     ("load", load),
+    ("document", document),
     ("backup", kotoba_backup::fuzz::read_files),
 ];
 
@@ -79,9 +80,17 @@ fn without_chunks(mut chunks: &[u8]) -> Vec<u8> {
 }
 
 fn load(input: &[u8]) {
-    let file = tempfile::NamedTempFile::with_suffix(".csv").expect("a temporary file can be created");
+    kotoba_cli::fuzz::read_file(file_with(input, ".csv").path());
+}
+
+fn document(input: &[u8]) {
+    kotoba_cli::fuzz::read_document(file_with(input, ".txt").path());
+}
+
+fn file_with(input: &[u8], ending: &str) -> tempfile::NamedTempFile {
+    let file = tempfile::NamedTempFile::with_suffix(ending).expect("a temporary file can be created");
     std::fs::write(&file, input).expect("a temporary file can be written");
-    kotoba_cli::fuzz::read_file(file.path());
+    file
 }
 
 #[test]

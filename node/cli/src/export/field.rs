@@ -1,6 +1,6 @@
-//! A value as a field of a CSV file. Pure.
+//! A value as a field of a table. Pure.
 //!
-//! A type of neo4j-admin's is chosen where `kotoba load` reads the same value back from it; else `bytes` or `json`, which only
+//! A type of neo4j-admin's is chosen where `kotoba load` reads the same value back from it; else `json`, which only
 //! `kotoba load` knows.
 
 use kotoba_proto::v1::value::Kind;
@@ -10,39 +10,61 @@ use serde_json::json;
 
 use crate::load::read_back::{self, TYPE_KEY, VALUE_KEY};
 
-pub(super) const LIST_SEPARATOR: &str = ";";
+pub(super) const USUAL_SEPARATOR: &str = ";";
+/// This divides the elements of a list until the export knows that none contains the usual separator.
+pub(super) const SAFE_SEPARATOR: &str = "\u{1f}";
 
 #[derive(Debug, PartialEq)]
 pub(super) struct Field {
     pub column_type: ColumnType,
     pub text: String,
+    /// True if the column needs the option `verbatim`.
+    pub is_verbatim: bool,
     /// False if no text gives the value back, as for a date beyond the year 999,999,999. It then loads as a string.
     pub is_exact: bool,
 }
 
-/// The type of a column, as its header names it.
+/// The type of a column, as its header names it. The elements of an empty list have the type `Null`.
 #[derive(Clone, Debug, PartialEq)]
 pub(super) struct ColumnType {
     pub value_type: ValueType,
     /// True for JSON in which values name their types.
-    is_typed: bool,
+    pub is_typed: bool,
+    /// True if Parquet stores the values with a type of its own, and not as text.
+    pub is_native: bool,
 }
 
 impl Field {
     /// Chooses the simplest type of column from which the value is read back.
-    pub(super) fn of(value: &Value) -> Self {
+    pub(super) fn of(value: &Value, separator: &str) -> Self {
         let field = |value_type: ValueType, is_typed: bool, text: String| {
-            // A text that is not empty needs no check, and most fields are such.
-            let is_text = value_type == ValueType::String && !text.is_empty();
-            let is_exact =
-                is_text || read_back::value(&value_type, is_typed, &text).is_some_and(|read| is_same(&read, value));
+            let has_integers = value
+                .as_list()
+                .unwrap_or_default()
+                .iter()
+                .any(|element| element.as_integer().is_some());
+            let is_mixed = has_integers && value_type == ValueType::List(Box::new(ValueType::Float));
+            let is_verbatim = text.is_empty() || is_mixed || value_type == ValueType::Bytes;
+            let column_type = ColumnType {
+                value_type,
+                is_typed,
+                is_native: false,
+            };
+            let is_read_back = || {
+                let read = read_back::value(&column_type.name(is_verbatim), &text, separator.parse().ok()?)?;
+                Some(is_same(&read, value))
+            };
+            // Most fields are strings and integers, which need no check.
+            let is_exact = matches!(column_type.value_type, ValueType::String | ValueType::Integer)
+                || is_read_back() == Some(true);
             Field {
-                column_type: ColumnType { value_type, is_typed },
+                column_type,
                 text,
+                is_verbatim,
                 is_exact,
             }
         };
-        let plain = plain(value).map(|(value_type, text)| field(value_type, false, text));
+        let plain = plain(value, separator).map(|(value_type, text)| field(value_type, false, text));
         if let Some(plain) = plain.filter(|plain| plain.is_exact) {
             return plain;
         }
@@ -56,9 +78,28 @@ impl Field {
 }
 
 impl ColumnType {
-    pub(super) fn name(&self) -> String {
-        let options = if self.is_typed { "{typed:true}" } else { "" };
-        type_name(&self.value_type) + options
+    pub(super) fn name(&self, is_verbatim: bool) -> String {
+        match &self.value_type {
+            ValueType::Json if self.is_typed => "json{typed:true}".to_owned(),
+            ValueType::Bytes if is_verbatim => "byte[]{verbatim:true}".to_owned(),
+            other if is_verbatim => type_name(other) + "{verbatim:true}",
+            other => type_name(other),
+        }
+    }
+
+    pub(super) fn has_elements(&self) -> bool {
+        matches!(self.value_type, ValueType::List(_) | ValueType::Bytes)
+    }
+
+    /// Returns the one of two types that holds the values of both.
+    pub(super) fn common<'a>(&'a self, other: &'a ColumnType) -> Option<&'a ColumnType> {
+        match (&self.value_type, &other.value_type) {
+            _ if self == other => Some(self),
+            _ if self.is_native != other.is_native => None,
+            (ValueType::List(_), ValueType::List(element)) if **element == ValueType::Null => Some(self),
+            (ValueType::List(element), ValueType::List(_)) if **element == ValueType::Null => Some(other),
+            _ => None,
+        }
     }
 }
 
@@ -68,28 +109,28 @@ fn type_name(value_type: &ValueType) -> String {
         ValueType::Integer => "long".to_owned(),
         ValueType::Float => "double".to_owned(),
         ValueType::Boolean => "boolean".to_owned(),
+        ValueType::Null => "string".to_owned(),
         ValueType::List(element) => format!("{}[]", type_name(element)),
         other => other.to_string(),
     }
 }
 
-pub(super) fn is_known_to_neo4j(value_type: &ValueType) -> bool {
-    match value_type {
-        ValueType::Bytes | ValueType::Json => false,
-        ValueType::List(element) => is_known_to_neo4j(element),
-        _ => true,
+fn plain(value: &Value, separator: &str) -> Option<(ValueType, String)> {
+    if let Some(bytes) = value.as_bytes() {
+        let numbers = Vec::from_iter(bytes.iter().map(|byte| byte.cast_signed().to_string()));
+        return Some((ValueType::Bytes, numbers.join(separator)));
     }
-}
-
-fn plain(value: &Value) -> Option<(ValueType, String)> {
     let Some(elements) = value.as_list() else {
         return scalar(value);
     };
     let (types, texts): (Vec<ValueType>, Vec<String>) = elements.iter().map(scalar).collect::<Option<_>>()?;
-    Some((
-        ValueType::List(Box::new(types.into_iter().next()?)),
-        texts.join(LIST_SEPARATOR),
-    ))
+    // Neo4j stores a list of integers and floats as one of floats.
+    let element = types
+        .iter()
+        .find(|element| **element == ValueType::Float)
+        .or(types.first());
+    let element = element.cloned().unwrap_or(ValueType::Null);
+    Some((ValueType::List(Box::new(element)), texts.join(separator)))
 }
 
 fn scalar(value: &Value) -> Option<(ValueType, String)> {
@@ -180,10 +221,10 @@ mod tests {
     use super::*;
 
     fn written(value: &Value) -> String {
-        let field = Field::of(value);
+        let field = Field::of(value, USUAL_SEPARATOR);
         format!(
             "{} {}{}",
-            field.column_type.name(),
+            field.column_type.name(field.is_verbatim),
             field.text,
             if field.is_exact { "" } else { " ~" }
         )
@@ -197,16 +238,20 @@ mod tests {
             (json!(1.125), "double 1.125"),
             (json!([true, false]), "boolean[] true;false"),
             (json!(["a", "", " b"]), "string[] a;; b"),
-            (json!(""), "json \"\""),
-            (json!([]), "json []"),
+            (json!(""), "string{verbatim:true} "),
+            (json!([]), "string[]{verbatim:true} "),
             (json!(["a;b"]), "json [\"a;b\"]"),
-            (json!([1, 2.5]), "json [1,2.5]"),
+            (json!([1, 2.5]), "double[]{verbatim:true} 1;2.5"),
             (json!(["a", 1]), "json [\"a\",1]"),
             (json!({"a": [null]}), "json {\"a\":[null]}"),
         ] {
             assert_eq!(written(&from_json(value)), expected);
         }
         assert_eq!(written(&f64::NEG_INFINITY.into()), "double -Infinity");
+        assert_eq!(
+            written(&Kind::Bytes(vec![1, 254].into()).into()),
+            "byte[]{verbatim:true} 1;-2"
+        );
         assert_eq!(written(&f64::NAN.into()), "double NaN");
         assert_eq!(written(&Kind::Date(0).into()), "date 1970-01-01");
         assert_eq!(written(&(-f64::NAN).into()), "double NaN");
@@ -224,7 +269,7 @@ mod tests {
             Kind::Link(cid.into()).into(),
             Value::list([date(), Value::null()]),
         ] {
-            let field = Field::of(&value);
+            let field = Field::of(&value, USUAL_SEPARATOR);
             assert!(field.is_exact && field.column_type.is_typed, "{field:?}");
         }
     }
@@ -233,7 +278,7 @@ mod tests {
         #[test]
         fn every_finite_number_is_exact_in_its_own_type(float in any::<f64>(), integer in any::<i64>()) {
             for (value, value_type) in [(float.into(), ValueType::Float), (integer.into(), ValueType::Integer)] {
-                let field = Field::of(&value);
+                let field = Field::of(&value, USUAL_SEPARATOR);
                 prop_assert!(field.is_exact && field.column_type.value_type == value_type, "{field:?}");
             }
         }

@@ -1,9 +1,10 @@
 //! `kotoba export`: one snapshot of the whole graph, as files for other programs.
 
+mod csv;
 mod field;
 mod folder;
-mod hold;
-mod scan;
+mod parquet;
+mod schema;
 mod tables;
 
 use std::io::{self, Write};
@@ -12,22 +13,25 @@ use std::path::PathBuf;
 use clap::{Args, ValueEnum};
 use folder::Folder;
 use kotoba_proto::v1::Row;
-use scan::{Entities, Scan};
-use tables::Tables;
+use tables::{TableFormat, Tables};
 
 use crate::entity::row_record;
-use crate::output::{Output, Record, note};
+use crate::output::{Format, Output, Record, note};
 use crate::progress::Bar;
+use crate::scan::{Entities, Scan};
 use crate::{CliError, ClientArgs};
+
+pub(crate) const SCHEMA_FILE: &str = "schema.cypher";
 
 /// Write all nodes and relationships of one snapshot into a folder
 #[derive(Debug, Args)]
 #[command(after_help = "\
 Clients can keep writing during an export. The cluster holds the snapshot until the export has read it, unless a disk
-runs short. Indexes, constraints and earlier versions are not exported. See docs/export.md.
+runs short. Indexes and constraints go into schema.cypher. See docs/export.md.
 
 Examples:
   kotoba export graph/                    CSV with neo4j-admin's headers; `kotoba load graph/` reads it
+  kotoba export graph/ --format parquet   the same tables for Spark, pandas and DuckDB
   kotoba export graph/ --format jsonl     one JSON object per line, with ids and content ids
   kotoba export graph/ --as-of 4000127")]
 pub struct ExportArgs {
@@ -42,6 +46,8 @@ pub struct ExportArgs {
 enum FileFormat {
     /// A file for each label and each type
     Csv,
+    /// The same tables as Parquet files
+    Parquet,
     /// nodes.jsonl and relationships.jsonl
     Jsonl,
 }
@@ -63,20 +69,31 @@ pub(super) async fn run(
 
 async fn export(args: &ExportArgs, client: &ClientArgs, bar: Bar) -> Result<Record, CliError> {
     let folder = Folder::begin(&args.dir)?;
-    let mut scan = Scan::begin(client.connect()?, client.deadline(), &bar).await?;
+    let cluster = client.connect()?;
+    schema::write(&cluster, &folder).await?;
+    let mut scan = Scan::begin(cluster, client.deadline(), &bar).await?;
     let read = read_all(args.format, &mut scan, &folder).await;
     let snapshot = scan.snapshot;
     scan.end().await;
-    let (counts, tables) = read?;
-    let remarks = tables.map(|tables| tables.write(&folder, &bar)).transpose()?;
+    let (counts, mut tables) = read?;
+    if let Some(tables) = &mut tables {
+        tables.write(&folder, &bar)?;
+    }
     let files = folder.finish()?;
     drop(bar);
-    remarks.into_iter().flatten().for_each(note);
+    tables.iter().flat_map(Tables::remarks).for_each(note);
+    let neo4j_command = tables.as_ref().and_then(Tables::neo4j_command);
+    if let Some(command) = neo4j_command.as_ref().filter(|_| client.output == Format::Table) {
+        note(format!(
+            "Neo4j imports these files with this command, in their folder:\n  {command}"
+        ));
+    }
     Ok(Record::new()
         .field("snapshot", snapshot)
         .field("nodes", counts[0])
         .field("relationships", counts[1])
-        .field("files", files))
+        .field("files", files)
+        .json_only("neo4j_admin_command", neo4j_command))
 }
 
 /// Returns the numbers of nodes and of relationships, and the tables that are still to be written.
@@ -86,23 +103,22 @@ async fn read_all(
     folder: &Folder,
 ) -> Result<(Vec<u64>, Option<Tables>), CliError> {
     let mut counts = Vec::new();
-    match format {
+    let mut tables = match format {
+        FileFormat::Csv => Tables::new(TableFormat::Csv, folder)?,
+        FileFormat::Parquet => Tables::new(TableFormat::Parquet, folder)?,
         FileFormat::Jsonl => {
             for entities in Entities::BOTH {
                 let mut file = folder.create(&format!("{}.jsonl", entities.name()))?;
                 counts.push(scan.each(entities, |row| write_line(&mut file, row)).await?);
                 folder::close(file)?;
             }
-            Ok((counts, None))
+            return Ok((counts, None));
         }
-        FileFormat::Csv => {
-            let mut tables = Tables::new(folder)?;
-            for entities in Entities::BOTH {
-                counts.push(scan.each(entities, |row| tables.add(row)).await?);
-            }
-            Ok((counts, Some(tables)))
-        }
+    };
+    for entities in Entities::BOTH {
+        counts.push(scan.each(entities, |row| tables.add(row)).await?);
     }
+    Ok((counts, Some(tables)))
 }
 
 fn write_line(file: &mut impl Write, row: Row) -> Result<(), CliError> {

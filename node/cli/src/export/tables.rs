@@ -1,4 +1,4 @@
-//! The CSV files of an export: one for each first label and each type, and another where a property has another type.
+//! The tables of an export: one for each first label and each type, and another where a property has another type.
 //!
 //! A header is known only after the last row. So rows go to a scratch file first, and the cluster is read once.
 
@@ -7,15 +7,19 @@ use std::fs::File;
 use std::io::{self, BufReader, BufWriter, Read, Seek, Write};
 
 use kotoba_graph::limits::MAX_PROPERTIES;
-use kotoba_proto::v1::{Row, row};
-use kotoba_proto::value::Properties;
+use kotoba_proto::v1::{Row, Value, row};
+use kotoba_proto::value::{Properties, ValueType};
+use prost::Message;
+use serde::{Deserialize, Serialize};
 
-use super::field::{ColumnType, Field, LIST_SEPARATOR, is_known_to_neo4j};
-use super::folder::{self, Folder};
-use super::scan::Entities;
+use super::csv::{CsvFile, SAFE_SEPARATOR_NAME};
+use super::field::{ColumnType, Field, SAFE_SEPARATOR, USUAL_SEPARATOR};
+use super::folder::Folder;
+use super::parquet::{ParquetFile, native_type};
 use crate::entity::unknown_row;
 use crate::load::read_back;
 use crate::progress::Bar;
+use crate::scan::Entities;
 use crate::{CliError, id};
 
 const MOST_TABLES: usize = 10_000;
@@ -23,84 +27,126 @@ const MOST_TABLES: usize = 10_000;
 const OPEN_FILES: usize = 128;
 /// Characters of a label or type in the name of a file.
 const NAME_LENGTH: usize = 40;
+/// The open Parquet files together hold back so many bytes for their next row groups.
+const BUFFERED_BYTES: usize = 64 << 20;
 
-/// A row in the scratch file: its table, the fields before its properties, and the texts of those by their columns.
-type Spooled = (usize, Vec<String>, Vec<(usize, String)>);
-
-struct Table {
-    name: String,
-    entities: Entities,
-    /// By key: the place among the properties, and the type.
-    columns: BTreeMap<String, (usize, ColumnType)>,
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(super) enum TableFormat {
+    Csv,
+    Parquet,
 }
 
+/// A row in the scratch file.
+#[derive(Serialize, Deserialize)]
+pub(super) struct Spooled {
+    table: usize,
+    /// The id of a node, or those of the ends of a relationship.
+    pub ids: Vec<u64>,
+    /// The labels, or the type.
+    pub names: Vec<String>,
+    /// The place of each property, with its text or its encoded value.
+    pub values: Vec<(usize, Vec<u8>)>,
+}
+
+pub(super) struct Table {
+    pub name: String,
+    pub entities: Entities,
+    columns: BTreeMap<String, Column>,
+}
+
+pub(super) struct Column {
+    place: usize,
+    pub column_type: ColumnType,
+    is_verbatim: bool,
+}
+
+/// The number of some values, and where the first of them is.
+#[derive(Default)]
+struct Tally(Option<(u64, String)>);
+
 pub(super) struct Tables {
+    format: TableFormat,
     tables: Vec<Table>,
     /// The tables of each first label and each type.
     groups: BTreeMap<(Entities, String), Vec<usize>>,
     scratch: BufWriter<File>,
     rows: u64,
-    /// Values that do not come back as they are: their number, and where the first is.
-    inexact: Option<(u64, String)>,
+    /// This is true once an element of a list contains the usual separator.
+    keeps_safe_separator: bool,
+    has_line_breaks: bool,
+    inexact: Tally,
+    empty_lists: Tally,
 }
 
 impl Tables {
-    pub(super) fn new(folder: &Folder) -> io::Result<Self> {
+    pub(super) fn new(format: TableFormat, folder: &Folder) -> io::Result<Self> {
         Ok(Tables {
+            format,
             tables: Vec::new(),
             groups: BTreeMap::new(),
             scratch: BufWriter::new(folder.scratch()?),
             rows: 0,
-            inexact: None,
+            keeps_safe_separator: false,
+            has_line_breaks: false,
+            inexact: Tally::default(),
+            empty_lists: Tally::default(),
         })
     }
 
     pub(super) fn add(&mut self, row: Row) -> Result<(), CliError> {
-        let text = |id| id::short(id).to_string();
         match row.kind.ok_or_else(unknown_row)? {
             row::Kind::Node(node) => {
-                let entity = || format!("node {}", text(node.id));
-                if let Some(label) = node
-                    .labels
-                    .iter()
-                    .find(|label| label.contains(LIST_SEPARATOR) || label.trim() != *label)
-                {
-                    return Err(not_in_csv(&format!("the label {label:?} of {}", entity())));
+                let entity = || format!("node {}", id::short(node.id));
+                let is_odd = |label: &&String| {
+                    label.contains(USUAL_SEPARATOR) || label.contains(SAFE_SEPARATOR) || label.trim() != *label
+                };
+                if let Some(label) = node.labels.iter().find(is_odd) {
+                    return Err(not_in_tables(&format!("the label {label:?} of {}", entity())));
                 }
-                let group = (Entities::Nodes, node.labels.first().cloned().unwrap_or_default());
-                let fixed = vec![text(node.id), node.labels.join(LIST_SEPARATOR)];
-                self.spool(group, fixed, &node.properties, entity)
+                self.spool(Entities::Nodes, &[node.id], node.labels, &node.properties, entity)
             }
             row::Kind::Edge(edge) => {
-                let fixed = vec![text(edge.source), text(edge.target), edge.r#type.clone()];
-                let entity = || format!("relationship {}", text(edge.id));
-                self.spool((Entities::Relationships, edge.r#type), fixed, &edge.properties, entity)
+                let entity = || format!("relationship {}", id::short(edge.id));
+                let ends = [edge.source, edge.target];
+                self.spool(
+                    Entities::Relationships,
+                    &ends,
+                    vec![edge.r#type],
+                    &edge.properties,
+                    entity,
+                )
             }
         }
     }
 
     fn spool(
         &mut self,
-        group: (Entities, String),
-        fixed: Vec<String>,
+        entities: Entities,
+        ids: &[u64],
+        names: Vec<String>,
         properties: &Properties,
         entity: impl Fn() -> String,
     ) -> Result<(), CliError> {
-        let fields: Vec<(&String, Field)> = properties.iter().map(|(key, value)| (key, Field::of(value))).collect();
-        let number = self.table_for(group, &fields)?;
-        let mut texts = Vec::new();
-        for (key, field) in fields {
-            let property = || format!("the property {key:?} of {}", entity());
-            if !field.is_exact {
-                self.inexact.get_or_insert_with(|| (0, property())).0 += 1;
-            }
-            let place = self.tables[number].place_of(key, field.column_type);
-            texts.push((
-                place.ok_or_else(|| not_in_csv(&format!("the name of {}", property())))?,
-                field.text,
-            ));
+        let mut fields = Vec::new();
+        for (key, value) in properties {
+            let (column, bytes) = self.encode(value, || format!("the property {key:?} of {}", entity()));
+            fields.push((key, column, bytes));
         }
-        let spooled: Spooled = (number, fixed, texts);
+        self.has_line_breaks |= names.iter().any(|name| name.contains(['\n', '\r']));
+        let group = (entities, names.first().cloned().unwrap_or_default());
+        let table = self.table_for(group, &fields)?;
+        let mut values = Vec::new();
+        for (key, column, bytes) in fields {
+            let place = self.tables[table].place_of(key, column);
+            let odd_name = || not_in_tables(&format!("the name of the property {key:?} of {}", entity()));
+            values.push((place.ok_or_else(odd_name)?, bytes));
+        }
+        let spooled = Spooled {
+            table,
+            ids: ids.iter().copied().map(id::short).collect(),
+            names,
+            values,
+        };
         let bytes = postcard::to_stdvec(&spooled).map_err(io::Error::other)?;
         self.scratch.write_all(&bytes.len().to_le_bytes())?;
         self.scratch.write_all(&bytes)?;
@@ -108,14 +154,45 @@ impl Tables {
         Ok(())
     }
 
-    fn table_for(&mut self, group: (Entities, String), fields: &[(&String, Field)]) -> Result<usize, CliError> {
+    /// Returns the column that a value needs, which has no place yet, and the bytes for the scratch file.
+    fn encode(&mut self, value: &Value, property: impl Fn() -> String) -> (Column, Vec<u8>) {
+        let column = |column_type, is_verbatim| Column {
+            place: 0,
+            column_type,
+            is_verbatim,
+        };
+        let field = match self.format {
+            TableFormat::Csv => Field::of(value, SAFE_SEPARATOR),
+            TableFormat::Parquet => match native_type(value) {
+                Some(column_type) => return (column(column_type, false), value.encode_to_vec()),
+                None => Field::of(value, USUAL_SEPARATOR),
+            },
+        };
+        if !field.is_exact {
+            self.inexact.add(&property);
+        }
+        if field.column_type.has_elements() {
+            self.keeps_safe_separator |= field.text.contains(USUAL_SEPARATOR);
+            if field.text.is_empty() {
+                self.empty_lists.add(&property);
+            }
+        }
+        self.has_line_breaks |= field.text.contains(['\n', '\r']);
+        (column(field.column_type, field.is_verbatim), field.text.into_bytes())
+    }
+
+    fn table_for(
+        &mut self,
+        group: (Entities, String),
+        fields: &[(&String, Column, Vec<u8>)],
+    ) -> Result<usize, CliError> {
         let mut known = self.groups.get(&group).into_iter().flatten();
         if let Some(number) = known.find(|number| self.tables[**number].takes(fields)) {
             return Ok(*number);
         }
         let number = self.tables.len();
         if number == MOST_TABLES {
-            return Err(not_in_csv(&format!(
+            return Err(not_in_tables(&format!(
                 "a graph that needs more than {MOST_TABLES} different headers"
             )));
         }
@@ -126,8 +203,12 @@ impl Tables {
             .filter(|letter| letter.is_alphanumeric() || *letter == '_');
         let named: String = plain.take(NAME_LENGTH).collect();
         let name = format!("{}-{}-{named}", group.0.name(), number + 1);
+        let ending = match self.format {
+            TableFormat::Csv => "csv",
+            TableFormat::Parquet => "parquet",
+        };
         self.tables.push(Table {
-            name: format!("{}.csv", name.trim_end_matches('-')),
+            name: format!("{}.{ending}", name.trim_end_matches('-')),
             entities: group.0,
             columns: BTreeMap::new(),
         });
@@ -135,61 +216,123 @@ impl Tables {
         Ok(number)
     }
 
-    /// Writes the files; gives what their reader has to know.
-    pub(super) fn write(self, folder: &Folder, bar: &Bar) -> io::Result<Vec<String>> {
-        let remarks = self.remarks();
-        let mut scratch = BufReader::new(self.scratch.into_inner()?);
+    pub(super) fn write(&mut self, folder: &Folder, bar: &Bar) -> io::Result<()> {
+        self.scratch.flush()?;
+        let mut scratch = BufReader::new(self.scratch.get_ref());
         bar.set_total(self.rows);
         let mut written = 0;
         for (first, tables) in (0..).step_by(OPEN_FILES).zip(self.tables.chunks(OPEN_FILES)) {
-            let mut files = tables
-                .iter()
-                .map(|table| table.create(folder))
-                .collect::<io::Result<Vec<_>>>()?;
+            let mut files = OpenFiles::create(self, tables, folder)?;
             scratch.rewind()?;
             for _ in 0..self.rows {
-                let (number, fixed, texts) = read_spooled(&mut scratch)?;
-                let Some(at) = number.checked_sub(first).filter(|at| *at < tables.len()) else {
-                    continue;
-                };
-                let mut fields = vec![String::new(); tables[at].columns.len()];
-                texts.into_iter().for_each(|(place, text)| fields[place] = text);
-                write_line(&mut files[at], fixed.iter().chain(&fields))?;
-                written += 1;
-                bar.advance(written, || "writing files".to_owned());
+                let row = read_spooled(&mut scratch)?;
+                if let Some(position) = row.table.checked_sub(first).filter(|position| *position < tables.len()) {
+                    files.write(position, row)?;
+                    written += 1;
+                    bar.advance(written, || "writing files".to_owned());
+                }
             }
-            files.into_iter().try_for_each(folder::close)?;
+            files.close()?;
         }
-        Ok(remarks)
+        Ok(())
     }
 
-    fn remarks(&self) -> Vec<String> {
-        let is_own = |table: &&Table| {
-            table
-                .columns
-                .values()
-                .any(|(_, column_type)| !is_known_to_neo4j(&column_type.value_type))
+    /// Returns what a reader of the files has to know.
+    pub(super) fn remarks(&self) -> Vec<String> {
+        let mut remarks = Vec::from_iter(
+            self.inexact
+                .remark("values that become strings when they are loaded again"),
+        );
+        if self.format == TableFormat::Parquet {
+            return remarks;
+        }
+        let is_json = |column: &Column| match &column.column_type.value_type {
+            ValueType::List(element) => **element == ValueType::Bytes,
+            other => *other == ValueType::Json,
         };
-        let own: Vec<&Table> = self.tables.iter().filter(is_own).collect();
-        let of_types = own.first().map(|table| {
+        let own = Vec::from_iter(self.tables.iter().filter(|table| table.columns.values().any(is_json)));
+        remarks.extend(own.first().map(|table| {
             format!(
-                "files with columns of the type json or bytes, which `kotoba load` reads and neo4j-admin does not: {}, such as {}",
+                "files with values that Neo4j cannot store, which `kotoba load` reads and neo4j-admin does not: {}, such as {}",
                 own.len(),
                 table.name
             )
-        });
-        let of_values = self.inexact.as_ref().map(|(count, first)| {
-            format!("values that become strings when they are loaded again: {count}, such as {first}")
-        });
-        of_types.into_iter().chain(of_values).collect()
+        }));
+        remarks.extend(self.empty_lists.remark("empty lists, which neo4j-admin leaves out"));
+        remarks
+    }
+
+    /// Returns the command by which Neo4j imports the files. It has to run in their folder.
+    pub(super) fn neo4j_command(&self) -> Option<String> {
+        let mut command = "neo4j-admin database import full neo4j".to_owned();
+        if self.keeps_safe_separator {
+            command += &format!(" --array-delimiter={SAFE_SEPARATOR_NAME}");
+        }
+        if self.has_line_breaks {
+            command += " --multiline-fields=true";
+        }
+        // A name has only letters, digits and punctuation that a shell leaves alone.
+        for table in &self.tables {
+            command += &format!(" --{}={}", table.entities.name(), table.name);
+        }
+        (self.format == TableFormat::Csv && !self.tables.is_empty()).then_some(command)
+    }
+}
+
+enum OpenFiles {
+    Csv(Vec<CsvFile>),
+    Parquet(Vec<ParquetFile>),
+}
+
+impl OpenFiles {
+    fn create(all: &Tables, tables: &[Table], folder: &Folder) -> io::Result<Self> {
+        let csv = |table| CsvFile::create(table, all.keeps_safe_separator, folder);
+        let parquet = |table| ParquetFile::create(table, folder);
+        Ok(match all.format {
+            TableFormat::Csv => OpenFiles::Csv(tables.iter().map(csv).collect::<io::Result<_>>()?),
+            TableFormat::Parquet => OpenFiles::Parquet(tables.iter().map(parquet).collect::<io::Result<_>>()?),
+        })
+    }
+
+    fn write(&mut self, position: usize, row: Spooled) -> io::Result<()> {
+        match self {
+            OpenFiles::Csv(files) => files[position].write(row),
+            OpenFiles::Parquet(files) => {
+                files[position].write(row);
+                let is_full = files.iter().map(|file| file.buffered_bytes).sum::<usize>() > BUFFERED_BYTES;
+                let largest = is_full.then(|| files.iter_mut().max_by_key(|file| file.buffered_bytes));
+                largest.flatten().map_or(Ok(()), ParquetFile::write_group)
+            }
+        }
+    }
+
+    fn close(self) -> io::Result<()> {
+        match self {
+            OpenFiles::Csv(files) => files.into_iter().try_for_each(CsvFile::close),
+            OpenFiles::Parquet(files) => files.into_iter().try_for_each(ParquetFile::close),
+        }
     }
 }
 
 impl Table {
-    fn takes(&self, fields: &[(&String, Field)]) -> bool {
+    /// Returns the names of the columns before the properties.
+    pub(super) fn roles(&self) -> &'static [&'static str] {
+        match self.entities {
+            Entities::Nodes => &[":ID", ":LABEL"],
+            Entities::Relationships => &[":START_ID", ":END_ID", ":TYPE"],
+        }
+    }
+
+    pub(super) fn columns_in_order(&self) -> Vec<(&String, &Column)> {
+        let mut columns = Vec::from_iter(&self.columns);
+        columns.sort_by_key(|(_, column)| column.place);
+        columns
+    }
+
+    fn takes(&self, fields: &[(&String, Column, Vec<u8>)]) -> bool {
         let mut width = self.columns.len();
-        let fit = fields.iter().all(|(key, field)| match self.columns.get(*key) {
-            Some((_, column_type)) => *column_type == field.column_type,
+        let fit = fields.iter().all(|(key, needed, _)| match self.columns.get(*key) {
+            Some(column) => column.column_type.common(&needed.column_type).is_some(),
             None => {
                 width += 1;
                 true
@@ -199,42 +342,56 @@ impl Table {
     }
 
     /// The place of a property, which gets a column where it has none; none where no header can name it.
-    fn place_of(&mut self, key: &str, column_type: ColumnType) -> Option<usize> {
-        if let Some((place, _)) = self.columns.get(key) {
-            return Some(*place);
+    fn place_of(&mut self, key: &str, needed: Column) -> Option<usize> {
+        if let Some(column) = self.columns.get_mut(key) {
+            column.is_verbatim |= needed.is_verbatim;
+            if column.column_type != needed.column_type {
+                column.column_type = column.column_type.common(&needed.column_type)?.clone();
+            }
+            return Some(column.place);
         }
-        if key.contains(char::is_control) || read_back::key(&column(key, &column_type))? != key {
+        if key.contains(char::is_control) || read_back::key(&needed.header(key))? != key {
             return None;
         }
         let place = self.columns.len();
-        self.columns.insert(key.to_owned(), (place, column_type));
+        self.columns.insert(key.to_owned(), Column { place, ..needed });
         Some(place)
     }
+}
 
-    /// Its file, with the header.
-    fn create(&self, folder: &Folder) -> io::Result<BufWriter<File>> {
-        let fixed: &[&str] = match self.entities {
-            Entities::Nodes => &[":ID", ":LABEL"],
-            Entities::Relationships => &[":START_ID", ":END_ID", ":TYPE"],
-        };
-        let mut header: Vec<String> = fixed.iter().map(|role| (*role).to_owned()).collect();
-        header.resize(fixed.len() + self.columns.len(), String::new());
-        for (key, (place, column_type)) in &self.columns {
-            header[fixed.len() + place] = column(key, column_type);
-        }
-        let mut file = folder.create(&self.name)?;
-        write_line(&mut file, &header)?;
-        Ok(file)
+impl Column {
+    pub(super) fn header(&self, key: &str) -> String {
+        format!("{key}:{}", self.column_type.name(self.is_verbatim))
     }
 }
 
-fn column(key: &str, column_type: &ColumnType) -> String {
-    format!("{key}:{}", column_type.name())
+impl Spooled {
+    /// Returns about how much memory the row takes.
+    pub(super) fn memory(&self) -> usize {
+        const ALLOCATION_BYTES: usize = 48;
+        let lengths = self
+            .values
+            .iter()
+            .map(|(_, bytes)| bytes.len())
+            .chain(self.names.iter().map(String::len));
+        size_of::<Self>() + lengths.map(|length| length + ALLOCATION_BYTES).sum::<usize>()
+    }
 }
 
-fn not_in_csv(what: &str) -> CliError {
+impl Tally {
+    fn add(&mut self, place: impl Fn() -> String) {
+        self.0.get_or_insert_with(|| (0, place())).0 += 1;
+    }
+
+    fn remark(&self, what: &str) -> Option<String> {
+        let (count, first) = self.0.as_ref()?;
+        Some(format!("{what}: {count}, such as {first}"))
+    }
+}
+
+fn not_in_tables(what: &str) -> CliError {
     CliError::Refused(format!(
-        "CSV with neo4j-admin's headers cannot hold {what}: export with --format jsonl"
+        "tables with neo4j-admin's headers cannot hold {what}: export with --format jsonl"
     ))
 }
 
@@ -244,21 +401,4 @@ fn read_spooled(scratch: &mut impl Read) -> io::Result<Spooled> {
     let mut bytes = vec![0; usize::from_le_bytes(length)];
     scratch.read_exact(&mut bytes)?;
     postcard::from_bytes(&bytes).map_err(io::Error::other)
-}
-
-/// Quotes more than RFC 4180 asks for: a reader drops blanks around a field without quotes, and guesses the delimiter.
-fn write_line<'a>(file: &mut impl Write, fields: impl IntoIterator<Item = &'a String>) -> io::Result<()> {
-    for (place, field) in fields.into_iter().enumerate() {
-        if place > 0 {
-            file.write_all(b",")?;
-        }
-        match field
-            .chars()
-            .all(|letter| letter.is_alphanumeric() || "_:.+-[]".contains(letter))
-        {
-            true => file.write_all(field.as_bytes())?,
-            false => write!(file, "\"{}\"", field.replace('"', "\"\""))?,
-        }
-    }
-    file.write_all(b"\n")
 }

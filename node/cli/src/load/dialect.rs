@@ -48,6 +48,9 @@ pub(super) struct Dialect {
     /// Type of the property that a named :ID column creates, unless the header gives a type; default string
     #[arg(long, value_name = "TYPE")]
     pub id_type: Option<ValueType>,
+    /// Read a string that holds a JSON array as a list, and one that holds a point as APOC writes it as a point
+    #[arg(long)]
+    pub json_lists: bool,
 }
 
 /// How text becomes fields; decided.
@@ -103,6 +106,7 @@ impl Dialect {
             date_format: date_format.map_err(wrong("date_format"))?,
             nulls: mapping.null.clone(),
             id_type: None,
+            json_lists: false,
         })
     }
 
@@ -117,7 +121,15 @@ impl Dialect {
             date_format: self.date_format.clone().or(other.date_format.clone()),
             nulls: [self.nulls.as_slice(), &other.nulls].concat(),
             id_type: self.id_type.clone(),
+            json_lists: self.json_lists,
         }
+    }
+
+    /// Returns whether the user has given an option that only tables have.
+    pub(super) fn has_options_for_tables(&self) -> bool {
+        let separators = self.delimiter.or(self.array_delimiter).is_some() || self.quote.is_some();
+        let notation = self.decimal.is_some() || self.date_format.is_some() || !self.nulls.is_empty();
+        separators || notation || self.skip_lines.is_some() || self.id_type.is_some()
     }
 
     /// Decides for a file that begins so, and says how many bytes there are no row: Excel's line `sep=;`.

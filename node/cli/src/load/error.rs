@@ -93,11 +93,30 @@ pub enum LayoutError {
          header.csv,rows.csv, or set header = [\"…\"] in the mapping"
     )]
     NoHeader { first: String },
-    #[error(
-        "the file holds both nodes and relationships (_start, _end): export them to separate files, for example \
-         with APOC's option {{bulkImport: true}}"
-    )]
+    #[error("the file holds both nodes and relationships (_start, _end): load it by itself, as in kotoba load FILE")]
     BothKinds,
+    #[error("the file is {0}, which holds a whole graph: load it by itself, as in kotoba load FILE")]
+    WholeGraph(&'static str),
+    #[error("the file is {0}, to which the options for CSV do not apply: give only --encoding or --json-lists")]
+    NotCsv(&'static str),
+    #[error(
+        "the file is a dump or a backup of Neo4j, which only Neo4j can read: load it into a Neo4j with neo4j-admin, start \
+         that, and run kotoba migrate"
+    )]
+    Dump,
+    #[error("the file is XML, but not GraphML: export the graph as GraphML, CSV or Parquet")]
+    OtherXml,
+    #[error(
+        "the file is JSON, but not that of apoc.export.json: convert it to CSV or Parquet, or read it in a statement with \
+         apoc.load.json"
+    )]
+    OtherJson,
+    #[error("the file is a Cypher script: run it with kotoba query --file")]
+    Script,
+    #[error(
+        "the file has other columns than {0}, or only one of them is Parquet: give each its own --nodes or --relationships"
+    )]
+    OtherColumns(String),
     #[error("the file is empty: it has no header")]
     Empty,
     #[error("the header cannot be read: {0}")]
@@ -204,6 +223,9 @@ pub enum RowError {
     Unnamed { column: usize, text: String },
     #[error("this line repeats the header, perhaps because files were concatenated: remove the line")]
     Header,
+    /// A node or a relationship of a document lacks a part, or has a wrong one.
+    #[error("{0}")]
+    Entity(String),
     /// A limit that the members hold to.
     #[error("{0}")]
     Limit(String),

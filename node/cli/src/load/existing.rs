@@ -12,7 +12,7 @@ use kotoba_proto::v1::{FindNodes, ListValue, PropertyFilter, Value, row};
 
 use super::error::LoadError;
 use super::layout::EdgeLayout;
-use super::plan::Source;
+use super::plan::{Plan, Source};
 use crate::search::PAGE_ROWS;
 use kotoba_import::rows::Next;
 
@@ -54,16 +54,12 @@ pub(super) struct Known {
 }
 
 /// Looks up the ids that the files name where there is an index, and else reads all nodes of the label once.
-pub(super) async fn find(
-    cluster: &KotobaCluster,
-    existing: &[Existing],
-    edges: &[Source<EdgeLayout>],
-) -> Result<Vec<Known>, LoadError> {
+pub(super) async fn find(cluster: &KotobaCluster, existing: &[Existing], plan: &Plan) -> Result<Vec<Known>, LoadError> {
     let mut known = Vec::new();
     for existing in existing {
         let Existing { label, property, space } = existing;
-        let named = match existing.has_index(cluster).await {
-            true => named_ids(space, edges)?,
+        let named = match plan.edge_documents.is_empty() && existing.has_index(cluster).await {
+            true => named_ids(space, &plan.edges)?,
             false => None,
         };
         let before = known.len();

@@ -58,18 +58,39 @@ pub(super) fn fitting(path: &Path) -> Result<Vec<PathBuf>, LoadError> {
 pub(super) const PROGRESS_PREFIX: &str = "kotoba-load-";
 
 /// The tables of a folder, and what else there is besides the progress of loads.
+///
+/// Its Parquet files are its tables only if it has no CSV files, because they may hold the same rows.
 pub(super) fn of_folder(folder: &Path) -> Result<(Vec<PathBuf>, Vec<PathBuf>), LoadError> {
-    let is_table = |path: &PathBuf| {
-        let name = name_of(path).unwrap_or_default().to_ascii_lowercase();
-        let plain = PACKED
-            .iter()
-            .find_map(|ending| name.strip_suffix(ending))
-            .unwrap_or(&name);
-        !path.is_dir() && TABLES.iter().any(|ending| plain.ends_with(ending))
-    };
+    let all = listed(folder)?;
+    let has_csv = all.iter().any(|path| is_csv(path));
+    let is_table = |path: &PathBuf| if has_csv { is_csv(path) } else { is_parquet(path) };
     let is_input =
         |path: &PathBuf| is_table(path) || !name_of(path).is_some_and(|name| name.starts_with(PROGRESS_PREFIX));
-    Ok(listed(folder)?.into_iter().filter(is_input).partition(is_table))
+    Ok(all.into_iter().filter(is_input).partition(is_table))
+}
+
+/// Spark writes a table as a folder of parts. Any other path stands for itself.
+pub(super) fn parts_of(path: &Path) -> Result<Vec<PathBuf>, LoadError> {
+    let mut parts = if path.is_dir() { listed(path)? } else { Vec::new() };
+    parts.retain(|part| is_parquet(part) && !part.is_dir());
+    if parts.is_empty() {
+        parts.push(path.to_owned());
+    }
+    Ok(parts)
+}
+
+pub(super) fn is_csv(path: &Path) -> bool {
+    let name = name_of(path).unwrap_or_default().to_ascii_lowercase();
+    let plain = PACKED
+        .iter()
+        .find_map(|ending| name.strip_suffix(ending))
+        .unwrap_or(&name);
+    !path.is_dir() && TABLES.iter().any(|ending| plain.ends_with(ending))
+}
+
+fn is_parquet(path: &Path) -> bool {
+    path.extension()
+        .is_some_and(|ending| ending.eq_ignore_ascii_case("parquet"))
 }
 
 /// Files and folders in the order of their names, so that two runs read alike.

@@ -1,4 +1,4 @@
-//! The entry point for fuzzing the headers and fields of `kotoba load`.
+//! The entry point for fuzzing the readers of `kotoba load`.
 
 use std::path::Path;
 use std::sync::Arc;
@@ -7,6 +7,7 @@ use csv::StringRecord;
 
 use super::dialect::Dialect;
 use super::plan::Plan;
+use super::sender::Kind;
 use kotoba_import::rows::Next;
 
 /// Reads a file as one of relationships and as one of nodes. Returns the number of nodes that it would load.
@@ -23,4 +24,17 @@ pub fn read_file(path: &Path) -> Option<usize> {
             Next::End => return Some(nodes),
         }
     }
+}
+
+/// Reads a file as `kotoba load FILE` reads GraphML and APOC's JSON. Returns the number of entities that it would load.
+pub fn read_document(path: &Path) -> Option<usize> {
+    let plan = Plan::of_headers(&[], &[], Some(path), &Dialect::default()).ok()?;
+    let mut count = 0;
+    for kind in [Kind::Nodes, Kind::Edges] {
+        let mut entities = plan.node_documents.first()?.open(kind, &Arc::default()).ok()?;
+        while let Some((_, entity)) = entities.next().ok()? {
+            count += usize::from(entity.is_ok());
+        }
+    }
+    Some(count)
 }

@@ -4,9 +4,12 @@
 use csv::StringRecord;
 use kotoba_proto::value::ValueType;
 
+use super::dialect::parse_separator;
 use super::error::LayoutError;
 use super::field::{Defaults, Zone};
 use super::layout::{Column, EdgeLayout, End, LabelColumn, Layout, NodeLayout, Shared};
+
+pub(crate) const ARRAY_DELIMITER: &str = "array-delimiter";
 
 /// What one column of a header is.
 #[derive(Clone, Debug, PartialEq)]
@@ -228,10 +231,25 @@ pub(super) fn column_type(column: &str, text: &str) -> Result<(ValueType, Defaul
             }
             (ValueType::Point, "crs", _) if is_system("") || is_system(",z:0") => defaults.crs = Some(value.to_owned()),
             (ValueType::Json, "typed", _) if value == "true" => defaults.is_typed = true,
+            (_, "verbatim", _) if value == "true" => defaults.is_verbatim = true,
             _ => return Err(unknown_option(column, &option, value)),
         }
     }
-    Ok((value_type, defaults))
+    match (name.trim(), &value_type) {
+        ("byte[]", _) if defaults.is_verbatim => Ok((ValueType::Bytes, defaults)),
+        (_, ValueType::String | ValueType::List(_)) => Ok((value_type, defaults)),
+        _ if defaults.is_verbatim => Err(unknown_option(column, "verbatim", "true")),
+        _ => Ok((value_type, defaults)),
+    }
+}
+
+/// Returns the delimiter of lists that the first column names, as in `:ID{array-delimiter:U+001F}`.
+pub(super) fn array_delimiter(header: &StringRecord) -> Result<Option<char>, LayoutError> {
+    let column = header.get(0).unwrap_or_default();
+    let mut options = split_options(cut_brackets(column, '{', '}').1);
+    let named = options.find(|(option, _)| option == ARRAY_DELIMITER);
+    let parsed = named.map(|(_, value)| parse_separator(value)).transpose();
+    parsed.map_err(|problem| column_error(column, &problem))
 }
 
 fn id_type(column: &str, options: &str) -> Result<Option<ValueType>, LayoutError> {
@@ -240,7 +258,7 @@ fn id_type(column: &str, options: &str) -> Result<Option<ValueType>, LayoutError
         match option.as_str() {
             "id-type" => id_type = Some(column_type(column, value)?.0),
             // It tells neo4j-admin which constraint has the ids, and labels no node.
-            "label" => {}
+            "label" | ARRAY_DELIMITER => {}
             _ => return Err(unknown_option(column, &option, value)),
         }
     }
@@ -259,7 +277,7 @@ fn split_options(options: &str) -> impl Iterator<Item = (String, &str)> {
 
 fn unknown_option(column: &str, option: &str, value: &str) -> LayoutError {
     let known = "the options are id-type and label for :ID, timezone for a time or datetime, typed:true for json, \
-                 and crs for a point (WGS-84, WGS-84-3D, cartesian or cartesian-3D)";
+                 verbatim:true for a string or a list, and crs for a point (WGS-84, WGS-84-3D, cartesian or cartesian-3D)";
     column_error(column, &format!("{option}:{value} is not understood; {known}"))
 }
 

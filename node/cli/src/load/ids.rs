@@ -5,6 +5,9 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use kotoba_proto::v1::NodeRef;
+
+use super::error::{RowError, excerpt};
 use super::existing::Known;
 
 type HashMap<K, V> = std::collections::HashMap<K, V, foldhash::fast::RandomState>;
@@ -91,6 +94,21 @@ impl Ids {
                 None if self.get(space, id) == Named::One(*entity) => {}
                 None => self.several.extend(self.index.get(space, id)),
             }
+        }
+    }
+
+    /// Returns the end of a relationship. An error shows the id as it is `written` in the file.
+    pub(super) fn node(&self, space: &str, id: &str, written: &str) -> Result<NodeRef, RowError> {
+        match self.get(space, id) {
+            Named::One(entity) => Ok(NodeRef::id(entity)),
+            Named::None => Err(RowError::UnknownNode {
+                space: space.to_owned(),
+                id: excerpt(written),
+            }),
+            Named::Several => Err(RowError::SeveralNodes {
+                space: space.to_owned(),
+                id: excerpt(written),
+            }),
         }
     }
 

@@ -56,6 +56,10 @@ impl Input {
         self.copy.as_deref().map_or(&self.path, |copy| copy)
     }
 
+    pub(super) fn file(&self) -> Result<File, LoadError> {
+        File::open(self.readable()).map_err(|source| self.unreadable(source))
+    }
+
     /// Its text as UTF-8, as far as it is text; `count` grows by what was read of the file.
     pub(super) fn text(
         &self,

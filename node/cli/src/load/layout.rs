@@ -7,9 +7,9 @@ use csv::StringRecord;
 use kotoba_proto::v1::{CreateEdge, CreateNode, NodeRef};
 use kotoba_proto::value::{Properties, ValueType};
 
-use super::error::{LayoutError, RowError, excerpt};
+use super::error::{LayoutError, RowError};
 use super::field::{Defaults, Notation};
-use super::ids::{Ids, Named};
+use super::ids::Ids;
 
 /// How the rows of one file become operations.
 #[derive(Clone, Debug, PartialEq)]
@@ -151,18 +151,7 @@ impl End {
 
     fn node(&self, record: &StringRecord, ids: &Ids) -> Result<NodeRef, RowError> {
         let id = external_id(record, &self.columns)?;
-        let space = || self.space.clone();
-        match ids.get(&self.space, id.strip_prefix(&self.prefix).unwrap_or(&id)) {
-            Named::One(entity) => Ok(NodeRef::id(entity)),
-            Named::None => Err(RowError::UnknownNode {
-                space: space(),
-                id: excerpt(&id),
-            }),
-            Named::Several => Err(RowError::SeveralNodes {
-                space: space(),
-                id: excerpt(&id),
-            }),
-        }
+        ids.node(&self.space, id.strip_prefix(&self.prefix).unwrap_or(&id), &id)
     }
 }
 

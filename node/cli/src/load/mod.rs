@@ -1,14 +1,18 @@
-//! `kotoba load`: fills a graph from CSV files, first all nodes, then the relationships between them.
+//! `kotoba load`: fills a graph from files, first all nodes, then the relationships between them.
 //!
-//! `plan` decides which file is what, `input` gives its text and `rows` its rows, `layout` turns these into operations (pure),
-//! `reader` streams them in batches, `sender` has each created once, `journal` keeps what was created on disk. No file is ever whole in memory; the ids of the nodes are.
+//! `plan` decides which file is what. A `table` is a CSV or Parquet file, whose rows `layout` turns into operations, and a
+//! `document` describes its entities itself. `reader` streams both in batches, `sender` has each batch created once, and
+//! `journal` records on disk what was created. No file is ever whole in memory, but the ids of the nodes are.
 
+mod apoc_csv;
 mod batch;
 mod dialect;
+mod document;
 mod doubt;
 mod error;
 mod existing;
 mod field;
+mod file_kind;
 mod files;
 pub mod fuzz;
 mod header;
@@ -19,20 +23,22 @@ mod journal;
 mod layout;
 mod limits;
 mod mapping;
+mod parquet;
 mod pipeline;
 mod plan;
 mod progress;
 pub(super) mod read_back;
 mod reader;
+mod rows;
 mod sender;
 mod sink;
 mod sort;
-mod summary;
+pub(super) mod spooled;
+pub(super) mod summary;
 mod table;
 
-use std::collections::BTreeSet;
 use std::io::Write;
-use std::path::PathBuf;
+use std::path::{Path, PathBuf};
 use std::sync::Arc;
 use std::time::Instant;
 
@@ -48,16 +54,15 @@ use pipeline::Pipeline;
 use plan::Plan;
 use progress::Progress;
 use reader::BadRows;
-use sender::Sender;
 use sink::{DryRun, Sink};
-use summary::Summary;
 use tokio_util::sync::CancellationToken;
 
 use crate::output::{Output, note};
-use crate::pace::{PATIENCE, Pace};
 use crate::{CliError, ClientArgs};
 
-/// Load nodes and relationships from CSV files
+const CONCURRENCY: u16 = 32;
+
+/// Load nodes and relationships from CSV, Parquet or GraphML files, or from APOC's exports
 #[derive(Debug, Args)]
 #[command(after_help = "\
 A file with a neo4j-admin header describes its own columns:
@@ -76,14 +81,15 @@ Examples:
   kotoba load --nodes header.csv,part-*.csv.gz=Person
   kotoba load import/ --initial                        fills a new cluster without transactions
   kotoba load import/                                  loads all CSV and TSV files in the folder
+  kotoba load graph.graphml                            also an export of apoc.export.json or apoc.export.csv
   kotoba load --relationships likes.csv=LIKES --existing Person.personId
   kotoba load --mapping ldbc-mini.toml data/ -o json")]
 pub struct LoadArgs {
-    /// CSV file of nodes, with labels to add to those of its :LABEL column; repeatable. Several files can share the
+    /// CSV or Parquet file of nodes, with labels to add to those of its :LABEL column; repeatable. Several files can share the
     /// header of the first, as in header.csv,part-*.csv
     #[arg(long, value_name = "FILE[=LABEL[:LABEL]]")]
     nodes: Vec<String>,
-    /// CSV file of relationships, with the type for rows that have none in a :TYPE column; repeatable
+    /// CSV or Parquet file of relationships, with the type for rows that have none in a :TYPE column; repeatable
     #[arg(long, value_name = "FILE[=TYPE]")]
     relationships: Vec<String>,
     /// Look up the start and end nodes of relationships in the graph, by this label and id property; repeatable
@@ -92,7 +98,8 @@ pub struct LoadArgs {
     /// TOML file that describes the files in DIR, if they have no neo4j-admin headers
     #[arg(long, value_name = "FILE", conflicts_with_all = ["nodes", "relationships"])]
     mapping: Option<PathBuf>,
-    /// Folder that holds the files; the file names in a mapping are relative to it
+    /// Folder that holds the files, or one file that describes itself; the file names in a mapping are relative to the
+    /// folder
     dir: Option<PathBuf>,
     #[command(flatten)]
     dialect: Dialect,
@@ -104,7 +111,7 @@ pub struct LoadArgs {
     #[arg(long, default_value_t = MAX_OPERATIONS as u16, value_parser = clap::value_parser!(u16).range(1..=MAX_OPERATIONS as i64))]
     batch: u16,
     /// Maximum number of concurrent transactions, 1 to 256; fewer are used while the cluster answers slowly
-    #[arg(long, default_value_t = 32, value_parser = clap::value_parser!(u16).range(1..=256))]
+    #[arg(long, default_value_t = CONCURRENCY, value_parser = clap::value_parser!(u16).range(1..=256))]
     concurrency: u16,
     /// Skip rows that cannot be loaded, instead of stopping at the first one
     #[arg(long)]
@@ -136,15 +143,18 @@ pub(super) async fn run(args: LoadArgs, client: &ClientArgs, output: &mut Output
     }
     let plan = args.plan()?;
     if args.dry_run {
-        let existing = existing::find(&client.connect()?, &args.existing, &plan.edges).await?;
+        let existing = existing::find(&client.connect()?, &args.existing, &plan).await?;
         return load(&args, plan, DryRun::default(), (existing.into(), None), output).await;
     }
     // A load outlives the restart of a member: it waits for one as long as for any answer.
     let cluster = client.connect_with_patience(client.deadline())?;
-    let existing: Arc<[Known]> = existing::find(&cluster, &args.existing, &plan.edges).await?.into();
+    let existing: Arc<[Known]> = existing::find(&cluster, &args.existing, &plan).await?.into();
     let journal = match args.not_resumable {
         true => None,
-        false => Some(Arc::new(args.journal(&plan, &cluster).await?)),
+        false => {
+            let path = args.progress.clone().unwrap_or_else(|| args.default_progress(""));
+            Some(open_journal(&path, &plan, args.batch.into(), &cluster).await?)
+        }
     };
     load(&args, plan, cluster, (existing, journal), output).await
 }
@@ -163,7 +173,7 @@ async fn load(
     let progress = Progress::start(output.format, plan.total_bytes(), args.dry_run);
     // No node is created where a relationship names one that is not there. Relationships are all read before any is sent.
     let is_new = journal.as_ref().is_none_or(|journal| journal.is_of_nothing());
-    let checks_first = is_new && !(existing.is_empty() || plan.nodes.is_empty() || args.skip_bad_rows || args.dry_run);
+    let checks_first = is_new && !(existing.is_empty() || !plan.has_nodes() || args.skip_bad_rows || args.dry_run);
     let mut check = args.pipeline(DryRun::default(), existing.clone(), None, Progress::silent());
     let mut pipeline = args.pipeline(sink, existing, journal.clone(), progress);
     let stop = pipeline.stop.clone();
@@ -206,6 +216,21 @@ async fn load(
     Ok(output.either(&summary.to_json(began.elapsed()), &summary.to_text(began.elapsed()))?)
 }
 
+async fn open_journal(
+    path: &Path,
+    plan: &Plan,
+    batch_rows: usize,
+    cluster: &KotobaCluster,
+) -> Result<Arc<Journal>, CliError> {
+    let rows = cluster.execute_query(GetNodes::default()).await?;
+    let terms = journal::Terms {
+        cluster_id: &cluster.get_status().await?.cluster_id,
+        inputs: journal::Inputs::of(plan, batch_rows),
+        now: rows.snapshot().0,
+    };
+    Ok(Arc::new(Journal::open(path, terms).map_err(LoadError::Journal)?))
+}
+
 /// The first time what is under way is waited for, so that less is in doubt afterwards.
 async fn interrupted_twice(stop: &CancellationToken) {
     // Where signals cannot be heard the load goes on to its end.
@@ -228,21 +253,11 @@ impl LoadArgs {
         progress: Progress,
     ) -> Pipeline<S> {
         Pipeline {
-            sender: Sender {
-                sink,
-                pace: Pace::new(self.concurrency.into(), PATIENCE),
-                client_id: rand::random(),
-                journal,
-            },
             batch: self.batch.into(),
             bad_rows: self.bad_rows(),
-            progress,
-            summary: Summary::default(),
             existing,
             resend_in_doubt: self.resend_in_doubt,
-            next_batch: 0,
-            unsettled: BTreeSet::new(),
-            stop: CancellationToken::new(),
+            ..Pipeline::new(sink, self.concurrency.into(), journal, progress)
         }
     }
 
@@ -254,22 +269,11 @@ impl LoadArgs {
         plan.notes.iter().for_each(note);
         match plan.is_empty() {
             true => Err(CliError::Usage(
-                "nothing to load: name files with --nodes and --relationships, or a folder that has .csv or .tsv files"
+                "nothing to load: name files with --nodes and --relationships, or a folder that has .csv, .tsv or .parquet files"
                     .into(),
             )),
             false => Ok(plan),
         }
-    }
-
-    async fn journal(&self, plan: &Plan, cluster: &KotobaCluster) -> Result<Journal, CliError> {
-        let rows = cluster.execute_query(GetNodes::default()).await?;
-        let terms = journal::Terms {
-            cluster_id: &cluster.get_status().await?.cluster_id,
-            inputs: journal::Inputs::of(plan, self.batch.into()),
-            now: rows.snapshot().0,
-        };
-        let path = self.progress.clone().unwrap_or_else(|| self.default_progress(""));
-        Ok(Journal::open(&path, terms).map_err(LoadError::Journal)?)
     }
 
     /// The same for the same files and mapping; in the current folder, since that of the files is often not ours to write.
@@ -292,6 +296,8 @@ impl LoadArgs {
     }
 }
 
+#[cfg(test)]
+mod formats_tests;
 #[cfg(test)]
 mod forms_tests;
 #[cfg(test)]

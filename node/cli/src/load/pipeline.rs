@@ -9,6 +9,7 @@ use std::time::Duration;
 
 use futures::StreamExt;
 use futures::stream::FuturesUnordered;
+use kotoba_proto::cluster::MAX_OPERATIONS;
 use tokio::sync::mpsc;
 use tokio_util::sync::CancellationToken;
 
@@ -17,12 +18,14 @@ use super::doubt::{CreatedSequences, InDoubt, Verdict};
 use super::error::{LoadError, Rows};
 use super::existing::Known;
 use super::ids::{Ids, settle};
+use super::journal::Journal;
 use super::plan::Plan;
 use super::progress::Progress;
 use super::reader::{BadRows, Item, Phase};
 use super::sender::{Kind, Outcome, Sender};
 use super::sink::{Answer, Sink};
 use super::summary::Summary;
+use crate::pace::{PATIENCE, Pace};
 
 /// A person who watches hears why nothing moves.
 const REMIND_EVERY: Duration = Duration::from_secs(30);
@@ -56,6 +59,29 @@ struct Tally {
     in_doubt: Vec<InDoubt>,
 }
 
+impl<S> Pipeline<S> {
+    /// The load has full batches, and stops at the first bad row.
+    pub(super) fn new(sink: S, concurrency: usize, journal: Option<Arc<Journal>>, progress: Progress) -> Self {
+        Pipeline {
+            sender: Sender {
+                sink,
+                pace: Pace::new(concurrency, PATIENCE),
+                client_id: rand::random(),
+                journal,
+            },
+            batch: MAX_OPERATIONS,
+            bad_rows: BadRows::allowing(0),
+            progress,
+            summary: Summary::default(),
+            existing: Arc::default(),
+            resend_in_doubt: false,
+            next_batch: 0,
+            unsettled: BTreeSet::new(),
+            stop: CancellationToken::new(),
+        }
+    }
+}
+
 impl<S: Sink> Pipeline<S> {
     pub(super) async fn run(&mut self, plan: Plan) -> Result<(), LoadError> {
         let Err(error) = self.both_phases(plan).await else {
@@ -72,11 +98,11 @@ impl<S: Sink> Pipeline<S> {
     async fn both_phases(&mut self, plan: Plan) -> Result<(), LoadError> {
         let partitions = self.sender.sink.partitions().await.map_err(LoadError::Cluster)?;
         let node_bytes = plan.node_bytes();
-        let Plan { nodes, edges, .. } = plan;
-        let (index, entities) = self.phase(Kind::Nodes, 0, move |phase| phase.nodes(&nodes)).await?;
+        let own_plan = plan.clone();
+        let (index, entities) = self.phase(Kind::Nodes, 0, move |phase| phase.nodes(&own_plan)).await?;
         let mut ids = Ids::new(index, entities);
         ids.add(&self.existing);
-        let read = move |phase: &mut Phase| phase.edges(&edges, &ids, partitions);
+        let read = move |phase: &mut Phase| phase.edges(&plan, &ids, partitions);
         self.phase(Kind::Edges, node_bytes, read).await.map(drop)
     }
 

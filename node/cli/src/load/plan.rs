@@ -3,13 +3,19 @@
 use std::path::Path;
 
 use super::dialect::Dialect;
+use super::document::{Document, Syntax};
 use super::error::{LayoutError, LoadError};
 use super::field::{Decimal, Notation};
+use super::file_kind::{FileKind, recognise};
 use super::input::Input;
 use super::layout::{EdgeLayout, Layout, NodeLayout};
 use super::mapping::Mapping;
+use super::rows::RowFilter;
 use super::table::{Header, Table};
-use super::{files, header};
+use super::{apoc_csv, files, header};
+use crate::export::SCHEMA_FILE;
+
+const KEEPS_TYPES: &str = "`kotoba migrate` keeps all types of a running Neo4j";
 
 /// One file and the meaning of its columns.
 #[derive(Clone, Debug)]
@@ -23,12 +29,15 @@ pub(super) struct Source<L> {
 pub(super) struct Plan {
     pub nodes: Vec<Source<NodeLayout>>,
     pub edges: Vec<Source<EdgeLayout>>,
+    /// A document with both kinds of entity is in both lists.
+    pub node_documents: Vec<Document>,
+    pub edge_documents: Vec<Document>,
     /// What a person should know before it begins.
     pub notes: Vec<String>,
 }
 
 impl Plan {
-    /// Files whose headers say what they hold: those named, and all tables of `dir`.
+    /// Files whose headers say what they hold: those named, and `dir`, which is a folder of tables or one file.
     pub(super) fn of_headers(
         nodes: &[String],
         relationships: &[String],
@@ -55,25 +64,78 @@ impl Plan {
                 header::edges(header, edge_type, separator).map(Layout::Edges)
             })?;
         }
-        if let Some(dir) = dir {
-            plan.add_folder(dir, dialect)?;
+        match dir {
+            Some(dir) if dir.is_dir() => plan.add_folder(dir, dialect)?,
+            Some(file) => plan.add_file(Input::of(file)?, dialect)?,
+            None => {}
         }
         Ok(plan)
     }
 
     fn add_folder(&mut self, dir: &Path, dialect: &Dialect) -> Result<(), LoadError> {
-        let (tables, others) = files::of_folder(dir)?;
+        let (tables, mut others) = files::of_folder(dir)?;
         for path in tables {
-            let tables = Table::of(vec![Input::of(&path)?], None, dialect)?;
-            self.add(tables, |header, separator| {
-                header::either(header, separator, dialect.id_type.as_ref())
-            })?;
+            self.add_tables(inputs_of(vec![path])?, dialect)?;
+        }
+        if let Some(position) = others.iter().position(|path| path.ends_with(SCHEMA_FILE)) {
+            self.notes.push(format!(
+                "to create the indexes and constraints after the load, run: kotoba query --file {}",
+                others.remove(position).display()
+            ));
         }
         if !others.is_empty() {
             let names: Vec<String> = others.iter().map(|path| path.display().to_string()).collect();
             let names = names.join(", ");
             self.notes
                 .push(format!("skipped, because they are not .csv or .tsv files: {names}"));
+        }
+        Ok(())
+    }
+
+    /// Adds a file of any format.
+    fn add_file(&mut self, input: Input, dialect: &Dialect) -> Result<(), LoadError> {
+        let has_json_lists = dialect.json_lists;
+        let (name, syntax, declared) = match recognise(&input, dialect.encoding)? {
+            FileKind::Csv | FileKind::Parquet => return self.add_tables(vec![input], dialect),
+            FileKind::ApocJson => ("APOC's JSON", Syntax::ApocJson, None),
+            FileKind::GraphMl(declared) => ("GraphML", Syntax::GraphMl { has_json_lists }, declared),
+        };
+        if dialect.has_options_for_tables() {
+            return Err(input.misunderstood(LayoutError::NotCsv(name)));
+        }
+        self.notes.push(format!(
+            "{name} has no types for dates, times and durations, so these are loaded as strings; {KEEPS_TYPES}"
+        ));
+        let document = Document {
+            input,
+            syntax,
+            encoding: dialect.encoding.or(declared),
+        };
+        self.node_documents.push(document.clone());
+        self.edge_documents.push(document);
+        Ok(())
+    }
+
+    /// Adds files whose one header says what they hold.
+    fn add_tables(&mut self, inputs: Vec<Input>, dialect: &Dialect) -> Result<(), LoadError> {
+        let tables = Table::of(inputs, None, dialect)?;
+        let first = &tables[0];
+        let Some(column) = apoc_csv::start_column(&first.header) else {
+            return self.add(tables, |header, separator| {
+                header::either(header, separator, dialect.id_type.as_ref())
+            });
+        };
+        let layouts = apoc_csv::layouts(&first.header, column);
+        let (nodes, edges) = layouts.map_err(|problem| first.input.misunderstood(problem))?;
+        self.notes.push(format!(
+            "APOC's CSV has few types or none, so its values are loaded as strings; {KEEPS_TYPES}"
+        ));
+        for (layout, is_empty) in [(Layout::Nodes(nodes), true), (Layout::Edges(edges), false)] {
+            let mut tables = tables.clone();
+            for table in &mut tables {
+                table.filter = Some(RowFilter { column, is_empty });
+            }
+            self.add(tables, |_, _| Ok(layout))?;
         }
         Ok(())
     }
@@ -125,15 +187,19 @@ impl Plan {
     }
 
     pub(super) fn is_empty(&self) -> bool {
-        self.nodes.is_empty() && self.edges.is_empty()
+        !self.has_nodes() && self.edges.is_empty() && self.edge_documents.is_empty()
+    }
+
+    pub(super) fn has_nodes(&self) -> bool {
+        !self.nodes.is_empty() || !self.node_documents.is_empty()
     }
 
     pub(super) fn total_bytes(&self) -> u64 {
-        self.node_bytes() + self.edges.iter().map(|source| source.table.input.bytes).sum::<u64>()
+        self.node_bytes() + bytes_of(&self.edges, &self.edge_documents)
     }
 
     pub(super) fn node_bytes(&self) -> u64 {
-        self.nodes.iter().map(|source| source.table.input.bytes).sum()
+        bytes_of(&self.nodes, &self.node_documents)
     }
 
     /// Adds files that have one header.
@@ -150,7 +216,15 @@ impl Plan {
         let mut notation = first.notation.clone();
         // The first may hold the header alone.
         for table in tables.iter().take(2) {
-            table.sample(&layout.shared().properties, &mut notation)?;
+            let lists = table.sample(&layout.shared().properties, &mut notation)?;
+            if !lists.is_empty() && !notation.has_json_lists {
+                self.notes.push(format!(
+                    "{}: these properties hold lists or points as JSON, and are loaded as strings unless you add \
+                     --json-lists: {}",
+                    table.name(),
+                    lists.join(", ")
+                ));
+            }
         }
         self.notes
             .extend(recognised(first, &notation).map(|note| format!("{}: {note}", first.name())));
@@ -163,6 +237,12 @@ impl Plan {
         }
         Ok(())
     }
+}
+
+fn bytes_of<L>(sources: &[Source<L>], documents: &[Document]) -> u64 {
+    let tables = sources.iter().map(|source| &source.table.input);
+    let inputs = tables.chain(documents.iter().map(|document| &document.input));
+    inputs.map(|input| input.bytes).sum()
 }
 
 /// What was concluded from the first lines of a file, for the user to check.
@@ -183,13 +263,16 @@ fn inputs(name: &str) -> Result<Vec<Input>, LoadError> {
 }
 
 fn inputs_of(files: Vec<std::path::PathBuf>) -> Result<Vec<Input>, LoadError> {
-    files.iter().map(|file| Input::of(file)).collect()
+    let parts = files.iter().map(|file| files::parts_of(file));
+    let parts = parts.collect::<Result<Vec<_>, _>>()?;
+    parts.iter().flatten().map(|file| Input::of(file)).collect()
 }
 
 /// `FILE`, `FILE=NAME`, or `NAME=FILE` as neo4j-admin takes it.
 fn split_argument(argument: &str) -> (&str, Option<&str>) {
     let exists = |name: &str| {
-        let is_file = |file: &std::path::PathBuf| name == "-" || (file.exists() && !file.is_dir());
+        let is_table = |parts: Vec<std::path::PathBuf>| parts[0].exists() && !parts[0].is_dir();
+        let is_file = |file: &std::path::PathBuf| name == "-" || files::parts_of(file).is_ok_and(is_table);
         files::named(name).is_ok_and(|files| files.first().is_some_and(is_file))
     };
     match (argument.rsplit_once('='), argument.split_once('=')) {

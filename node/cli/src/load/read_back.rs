@@ -2,22 +2,17 @@
 
 use csv::StringRecord;
 use kotoba_proto::v1::Value;
-use kotoba_proto::value::ValueType;
 
 use super::dialect::Format;
+use super::field::Notation;
 pub(crate) use super::field::typed_json::{TYPE_KEY, VALUE_KEY};
-use super::field::{Defaults, Notation};
+pub(crate) use super::header::ARRAY_DELIMITER;
 use super::{header, table};
 
-/// The value of a field in a column of that type; none where it is missing or refused.
-pub(crate) fn value(value_type: &ValueType, is_typed: bool, text: &str) -> Option<Value> {
-    let (notation, separator) = (Notation::default(), Format::default().array_delimiter);
-    let defaults = Defaults {
-        is_typed,
-        ..Defaults::default()
-    };
-    let read = || notation.read(value_type, &defaults, text, separator).ok();
-    (!notation.is_missing(text)).then(read).flatten()
+/// The value of a field in a column of that type; none where it is refused.
+pub(crate) fn value(column_type: &str, text: &str, separator: char) -> Option<Value> {
+    let (value_type, defaults) = header::column_type("", column_type).ok()?;
+    Notation::default().read(&value_type, &defaults, text, separator).ok()
 }
 
 /// The key of the property that a column of a header names; none where it names no property, or runs into the next column.

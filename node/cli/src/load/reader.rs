@@ -8,17 +8,20 @@ use std::sync::atomic::{AtomicU64, Ordering};
 
 use csv::StringRecord;
 use kotoba_proto::cluster::slot_of_entity;
-use kotoba_proto::v1::{CreateNode, NodeRef, Operation, node_ref};
+use kotoba_proto::v1::{CreateEdge, CreateNode, NodeRef, Operation, node_ref};
 use kotoba_state::placement;
 use prost::Message;
 use tokio::sync::mpsc;
 
 use super::batch::{Batch, OpenBatches, Row};
+use super::document::{Document, Entity};
 use super::error::{BadRow, LayoutError, LoadError, Place, RowError};
 use super::ids::{Ids, Index, Ordinal};
-use super::layout::{EdgeLayout, NodeLayout};
+use super::layout::EdgeLayout;
 use super::limits;
-use super::plan::Source;
+use super::plan::{Plan, Source};
+use super::rows::FileRows;
+use super::sender::Kind;
 use super::sort::BucketSort;
 use super::table::Table;
 use kotoba_import::rows::Next;
@@ -79,44 +82,80 @@ type Sorted<'a> = (usize, u64, Row<'a>);
 
 impl Phase {
     /// Reads all files of nodes; gives back the index of their ids.
-    pub(super) fn nodes(&mut self, sources: &[Source<NodeLayout>]) -> Result<Index, LoadError> {
+    pub(super) fn nodes(&mut self, plan: &Plan) -> Result<Index, LoadError> {
         let mut index = Index::default();
-        for source in sources {
-            let parse = |record: &StringRecord| node(source, record, &mut index);
-            self.file(&source.table, parse, |phase, parsed, place| {
-                phase.add(&parsed.row(), place)
-            })?;
+        let take = |phase: &mut Self, parsed: Parsed, place| phase.add(&parsed.row(), place);
+        for Source { table, layout } in &plan.nodes {
+            let parse = |record: &StringRecord, rows: &mut FileRows| {
+                let mut row = layout.row(record, &table.notation)?;
+                rows.complete(&layout.shared, record, &mut row.operation.properties)?;
+                node(row.operation, &layout.space, row.id.as_deref(), &mut index)
+            };
+            self.file(table, parse, take)?;
+            self.flush()?;
+        }
+        for document in &plan.node_documents {
+            let parse = |entity| match entity {
+                Entity::Node { id, node: operation } => node(operation, "", Some(&id), &mut index),
+                Entity::Edge { .. } => unreachable!("only nodes were asked for"),
+            };
+            self.document(document, Kind::Nodes, parse, take)?;
             self.flush()?;
         }
         Ok(index)
     }
 
     /// Reads all files of relationships. Without partitions, as in a dry run, their order does not matter.
-    pub(super) fn edges(
-        &mut self,
-        sources: &[Source<EdgeLayout>],
-        ids: &Ids,
-        partitions: Option<u32>,
-    ) -> Result<(), LoadError> {
+    pub(super) fn edges(&mut self, plan: &Plan, ids: &Ids, partitions: Option<u32>) -> Result<(), LoadError> {
         let (begin, mut count) = (self.position, 0);
         let mut sort = BucketSort::new(SORT_MEMORY_BYTES);
-        for (file, source) in sources.iter().enumerate() {
+        let mut take = |phase: &mut Self, parsed: Parsed, place: Place, file: usize| {
+            if partitions.is_none() {
+                return phase.add(&parsed.row(), place);
+            }
+            if count % REPORT_EVERY_ROWS == 0 {
+                phase.send(Item::Sorting(count))?;
+            }
+            count += 1;
+            let sorted: Sorted = (file, place.line, parsed.row());
+            let record = postcard::to_extend(&sorted, Vec::with_capacity(128)).expect("memory takes every byte");
+            sort.push(parsed.bucket, &record).map_err(LoadError::Sort)
+        };
+        let mut files = Vec::new();
+        for source @ Source { table, layout } in &plan.edges {
             check_header(source, ids)?;
-            let parse = |record: &StringRecord| edge(source, record, ids, partitions.unwrap_or(1));
-            self.file(&source.table, parse, |phase, parsed, place| {
-                if partitions.is_none() {
-                    return phase.add(&parsed.row(), place);
-                }
-                if count % REPORT_EVERY_ROWS == 0 {
-                    phase.send(Item::Sorting(count))?;
-                }
-                count += 1;
-                let sorted: Sorted = (file, place.line, parsed.row());
-                let record = postcard::to_extend(&sorted, Vec::with_capacity(128)).expect("memory takes every byte");
-                sort.push(parsed.bucket, &record).map_err(LoadError::Sort)
+            let parse = |record: &StringRecord, rows: &mut FileRows| {
+                let mut operation = layout.row(record, &table.notation, ids)?;
+                rows.complete(&layout.shared, record, &mut operation.properties)?;
+                edge(operation, partitions)
+            };
+            self.file(table, parse, |phase, parsed, place| {
+                take(phase, parsed, place, files.len())
             })?;
+            files.push(table.name());
         }
-        let files: Vec<_> = sources.iter().map(|source| source.table.name()).collect();
+        for document in &plan.edge_documents {
+            let parse = |entity| match entity {
+                Entity::Edge {
+                    ends: [start, end],
+                    edge_type,
+                    properties,
+                } => {
+                    let operation = CreateEdge {
+                        r#type: edge_type,
+                        source: Some(ids.node("", &start, &start)?),
+                        target: Some(ids.node("", &end, &end)?),
+                        properties,
+                    };
+                    edge(operation, partitions)
+                }
+                Entity::Node { .. } => unreachable!("only relationships were asked for"),
+            };
+            self.document(document, Kind::Edges, parse, |phase, parsed, place| {
+                take(phase, parsed, place, files.len())
+            })?;
+            files.push(document.name());
+        }
         self.add_sorted(&sort, &files, begin, count)?;
         self.flush()
     }
@@ -149,7 +188,7 @@ impl Phase {
     fn file(
         &mut self,
         table: &Table,
-        mut parse: impl FnMut(&StringRecord) -> Result<Parsed, RowError>,
+        mut parse: impl FnMut(&StringRecord, &mut FileRows) -> Result<Parsed, RowError>,
         mut take: impl FnMut(&mut Self, Parsed, Place) -> Result<(), LoadError>,
     ) -> Result<(), LoadError> {
         let (begin, read) = (self.position, Arc::<AtomicU64>::default());
@@ -161,15 +200,17 @@ impl Phase {
             let (line, parsed) = match next.map_err(|source| table.input.unreadable(source))? {
                 Next::End => break,
                 Next::Bad { line, problem } => (line, Err(problem.into())),
-                Next::Row { line } if record == *table.header => match is_first && !table.has_header {
-                    // Each part of a table that was written in parts may have its header.
-                    true => continue,
-                    false => (line, Err(RowError::Header)),
-                },
+                Next::Row { line } if !table.is_parquet && record == *table.header => {
+                    match is_first && !table.has_header {
+                        // Each part of a table that was written in parts may have its header.
+                        true => continue,
+                        false => (line, Err(RowError::Header)),
+                    }
+                }
                 Next::Row { line } if table.is_decoded() && has_replacement(&record) => {
                     (line, Err(RowError::NotEncoded))
                 }
-                Next::Row { line } => (line, parse(&record)),
+                Next::Row { line } => (line, parse(&record, &mut rows)),
             };
             is_first = false;
             sums = (parsed.is_ok() && begins_like_sums(&record)).then_some(line);
@@ -182,6 +223,27 @@ impl Phase {
         }
         self.position = begin + table.input.bytes;
         sums.map_or(Ok(()), |line| self.send(Item::MaybeSums(Place { file, line })))
+    }
+
+    fn document(
+        &mut self,
+        document: &Document,
+        kind: Kind,
+        mut parse: impl FnMut(Entity) -> Result<Parsed, RowError>,
+        mut take: impl FnMut(&mut Self, Parsed, Place) -> Result<(), LoadError>,
+    ) -> Result<(), LoadError> {
+        let (begin, read) = (self.position, Arc::<AtomicU64>::default());
+        let (mut entities, file) = (document.open(kind, &read)?, document.name());
+        while let Some((line, entity)) = entities.next().map_err(|source| document.input.unreadable(source))? {
+            self.position = begin + read.load(Ordering::Relaxed);
+            let file = file.clone();
+            match entity.and_then(&mut parse) {
+                Ok(parsed) => take(self, parsed, Place { file, line })?,
+                Err(problem) => self.bad_row(Place { file, line }, problem)?,
+            }
+        }
+        self.position = begin + document.input.bytes;
+        Ok(())
     }
 
     fn add(&mut self, row: &Row, place: Place) -> Result<(), LoadError> {
@@ -240,20 +302,18 @@ impl Parsed {
     }
 }
 
-fn node(source: &Source<NodeLayout>, record: &StringRecord, index: &mut Index) -> Result<Parsed, RowError> {
-    let layout = &source.layout;
-    let row = layout.row(record, &source.table.notation)?;
-    limits::check_node(&row.operation)?;
-    let ordinal = match row.id {
+fn node(node: CreateNode, space: &str, id: Option<&str>, index: &mut Index) -> Result<Parsed, RowError> {
+    limits::check_node(&node)?;
+    let ordinal = match id {
         None => index.insert_anonymous(),
-        Some(id) => index.insert(&layout.space, &id).ok_or_else(|| RowError::DuplicateId {
-            space: layout.space.clone(),
-            id: id.into_owned(),
+        Some(id) => index.insert(space, id).ok_or_else(|| RowError::DuplicateId {
+            space: space.to_owned(),
+            id: id.to_owned(),
         })?,
     };
     Ok(Parsed {
-        counted_as: labels_text(&row.operation),
-        operation: Operation::from(row.operation).encode_length_delimited_to_vec(),
+        counted_as: labels_text(&node),
+        operation: Operation::from(node).encode_length_delimited_to_vec(),
         ordinal,
         pair: (0, 0),
         bucket: 0,
@@ -267,11 +327,10 @@ fn labels_text(node: &CreateNode) -> String {
     }
 }
 
-fn edge(source: &Source<EdgeLayout>, record: &StringRecord, ids: &Ids, partitions: u32) -> Result<Parsed, RowError> {
-    let edge = source.layout.row(record, &source.table.notation, ids)?;
+fn edge(edge: CreateEdge, partitions: Option<u32>) -> Result<Parsed, RowError> {
     limits::check_edge(&edge)?;
     let slots = [&edge.source, &edge.target].map(|end| slot_of_entity(node_id(end)));
-    let [from, to] = slots.map(|slot| placement::partition_of_slot(slot, partitions).0);
+    let [from, to] = slots.map(|slot| placement::partition_of_slot(slot, partitions.unwrap_or(1)).0);
     Ok(Parsed {
         counted_as: edge.r#type.clone(),
         operation: Operation::from(edge).encode_length_delimited_to_vec(),

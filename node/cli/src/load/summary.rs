@@ -6,10 +6,11 @@ use std::time::Duration;
 use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
 
+use crate::scan::Entities;
 use crate::table::Table;
 
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
-pub(super) struct Summary {
+pub(crate) struct Summary {
     /// By the labels of a node together, `Message:Post`.
     nodes: BTreeMap<String, u64>,
     /// By type.
@@ -28,6 +29,19 @@ impl Summary {
         add(&mut self.edges, counts);
     }
 
+    pub(crate) fn count(&mut self, entities: Entities, name: String, count: u64) {
+        let counts = match entities {
+            Entities::Nodes => &mut self.nodes,
+            Entities::Relationships => &mut self.edges,
+        };
+        *counts.entry(name).or_default() += count;
+    }
+
+    pub(crate) fn add(&mut self, other: &Summary) {
+        self.add_nodes(&other.nodes);
+        self.add_edges(&other.edges);
+    }
+
     pub(super) fn node_count(&self) -> u64 {
         self.nodes.values().sum()
     }
@@ -36,24 +50,29 @@ impl Summary {
         self.edges.values().sum()
     }
 
-    pub(super) fn totals(&self) -> String {
+    pub(crate) fn totals(&self) -> String {
         totals((self.node_count(), self.edge_count()))
     }
 
-    pub(super) fn to_json(&self, took: Duration) -> Value {
+    pub(crate) fn counts_json(&self) -> Value {
         json!({
             "nodes": self.node_count(),
             "relationships": self.edge_count(),
             "labels": self.nodes,
             "types": self.edges,
-            "skipped_rows": self.skipped,
-            "created_earlier": self.earlier,
-            "seconds": took.as_secs_f64(),
-            "rows_per_second": self.rate(took),
         })
     }
 
-    pub(super) fn to_text(&self, took: Duration) -> String {
+    pub(super) fn to_json(&self, took: Duration) -> Value {
+        let mut json = self.counts_json();
+        json["skipped_rows"] = json!(self.skipped);
+        json["created_earlier"] = json!(self.earlier);
+        json["seconds"] = json!(took.as_secs_f64());
+        json["rows_per_second"] = json!(self.rate(took));
+        json
+    }
+
+    pub(crate) fn table(&self) -> String {
         let mut table = Table::new(["kind", "name", "count"]);
         let of_kind = |kind: &'static str, counts: &BTreeMap<String, u64>| -> Vec<[String; 3]> {
             let row = |(name, count): (&String, &u64)| [kind.to_owned(), name.clone(), grouped(*count)];
@@ -61,6 +80,10 @@ impl Summary {
         };
         let rows = [of_kind("node", &self.nodes), of_kind("relationship", &self.edges)].concat();
         rows.into_iter().for_each(|row| table.push(row));
+        table.render()
+    }
+
+    pub(super) fn to_text(&self, took: Duration) -> String {
         let skipped = match self.skipped {
             0 => String::new(),
             count => format!(", {} rows left out", grouped(count)),
@@ -72,7 +95,7 @@ impl Summary {
         let (totals, rate) = (self.totals(), grouped(self.rate(took)));
         format!(
             "{}\n{totals} in {:.1} s ({rate} a second){earlier}{skipped}\n",
-            table.render(),
+            self.table(),
             took.as_secs_f64()
         )
     }
@@ -96,7 +119,7 @@ fn add(total: &mut BTreeMap<String, u64>, counts: &BTreeMap<String, u64>) {
 }
 
 /// 1234567 as `1,234,567`.
-pub(super) fn grouped(number: u64) -> String {
+pub(crate) fn grouped(number: u64) -> String {
     let digits = number.to_string();
     let mut text = String::new();
     for (index, digit) in digits.char_indices() {

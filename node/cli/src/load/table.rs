@@ -1,23 +1,27 @@
 //! One file as a table: how its text becomes fields, and the names of its columns.
 
-use std::io::Read;
+use std::collections::BTreeMap;
 use std::sync::Arc;
 use std::sync::atomic::AtomicU64;
 
 use csv::StringRecord;
 use encoding_rs::{Encoding, UTF_8, UTF_16BE, UTF_16LE};
+use kotoba_proto::value::ValueType;
 
 use super::dialect::{Dialect, Format, lines_above_header};
-use super::error::{LayoutError, LoadError};
+use super::document::apoc_json;
+use super::error::{LayoutError, LoadError, RowError};
 use super::field::Notation;
+use super::file_kind::{FileKind, recognise};
+use super::header;
 use super::input::Input;
 use super::layout::Column;
+use super::parquet::ParquetRows;
+use super::rows::{FileRows, RowFilter, TextRows};
 use kotoba_import::rows::{Next, Rows};
 
 /// The names of the columns.
 pub(super) type Header = StringRecord;
-/// The rows of a file.
-pub(super) type FileRows = Rows<Box<dyn Read + Send>>;
 
 #[derive(Clone, Debug)]
 pub(super) struct Table {
@@ -29,6 +33,8 @@ pub(super) struct Table {
     /// Lines above the header.
     pub skipped_lines: u16,
     pub notation: Notation,
+    pub filter: Option<RowFilter>,
+    pub is_parquet: bool,
     encoding: Option<&'static Encoding>,
 }
 
@@ -38,18 +44,24 @@ impl Table {
         let Some(first) = inputs.first() else {
             return Ok(Vec::new());
         };
-        let (mut rows, format, skipped_lines) = open(first, dialect)?;
+        match recognise(first, dialect.encoding)? {
+            FileKind::Csv => {}
+            FileKind::Parquet => return Self::of_parquet(inputs, header, dialect),
+            FileKind::ApocJson => return Err(first.misunderstood(LayoutError::WholeGraph("APOC's JSON"))),
+            FileKind::GraphMl(_) => return Err(first.misunderstood(LayoutError::WholeGraph("GraphML"))),
+        }
+        let (mut rows, mut format, skipped_lines) = open(first, dialect)?;
         let has_header = header.is_none();
         let header = Arc::new(match header {
             Some(header) => header,
             None => read_header(first, &mut rows)?,
         });
+        let named_delimiter = header::array_delimiter(&header).map_err(|problem| first.misunderstood(problem))?;
+        format.array_delimiter = named_delimiter.unwrap_or(format.array_delimiter);
         let notation = Notation {
-            decimal: dialect.decimal,
             // Spreadsheets divide columns by semicolons where the comma is taken.
             may_group_by_points: dialect.delimiter.is_none() && format.delimiter == b';',
-            date_format: dialect.date_format.clone(),
-            nulls: dialect.nulls.clone(),
+            ..notation_of(dialect)
         };
         let table = |(at, input)| Table {
             input,
@@ -58,13 +70,54 @@ impl Table {
             has_header: has_header && at == 0,
             skipped_lines: if at == 0 { skipped_lines } else { 0 },
             notation: notation.clone(),
+            filter: None,
+            is_parquet: false,
             encoding: dialect.encoding,
         };
         Ok(inputs.into_iter().enumerate().map(table).collect())
     }
 
+    /// All files must have the same columns. A header that is given renames them.
+    fn of_parquet(inputs: Vec<Input>, names: Option<Header>, dialect: &Dialect) -> Result<Vec<Self>, LoadError> {
+        let format = Format {
+            array_delimiter: dialect.array_delimiter.unwrap_or(Format::default().array_delimiter),
+            ..Format::default()
+        };
+        let columns_of = |input: &Input| open_parquet(input, format, &Arc::default()).map(|rows| rows.header());
+        let (first, columns) = (inputs[0].path.display().to_string(), columns_of(&inputs[0])?);
+        let header = Arc::new(names.unwrap_or_else(|| columns.clone()));
+        let table = |input: Input| {
+            if recognise(&input, None)? != FileKind::Parquet || columns_of(&input)? != columns {
+                return Err(input.misunderstood(LayoutError::OtherColumns(first.clone())));
+            }
+            if header.len() != columns.len() {
+                let (found, expected) = (columns.len(), header.len());
+                return Err(input.misunderstood(LayoutError::Header(RowError::Fields { found, expected })));
+            }
+            Ok(Table {
+                input,
+                format,
+                header: header.clone(),
+                has_header: false,
+                skipped_lines: 0,
+                notation: notation_of(dialect),
+                filter: None,
+                is_parquet: true,
+                encoding: None,
+            })
+        };
+        inputs.into_iter().map(table).collect()
+    }
+
     /// Its rows behind the header; `count` grows by the bytes that are read.
     pub(super) fn rows(&self, count: &Arc<AtomicU64>) -> Result<FileRows, LoadError> {
+        if self.is_parquet {
+            return Ok(FileRows::Parquet(Box::new(open_parquet(
+                &self.input,
+                self.format,
+                count,
+            )?)));
+        }
         let known = Dialect {
             delimiter: Some(char::from(self.format.delimiter)),
             array_delimiter: Some(self.format.array_delimiter),
@@ -77,23 +130,30 @@ impl Table {
         if self.has_header {
             read_header(&self.input, &mut rows)?;
         }
-        Ok(rows)
+        Ok(FileRows::Text(rows, self.filter))
     }
 
-    /// Completes a notation by what the first rows show.
-    pub(super) fn sample(&self, columns: &[Column], notation: &mut Notation) -> Result<(), LoadError> {
+    /// Completes a notation by what the first rows show. Returns the keys of the strings that all hold lists as JSON.
+    pub(super) fn sample(&self, columns: &[Column], notation: &mut Notation) -> Result<Vec<String>, LoadError> {
         const SAMPLED_ROWS: usize = 10_000;
         let (mut rows, mut record) = (self.rows(&Arc::default())?, StringRecord::new());
+        let mut has_only_lists = BTreeMap::new();
         for _ in 0..SAMPLED_ROWS {
             // The load itself reports what is wrong with a row.
             let Ok(Next::Row { .. }) = rows.next(&mut record) else {
                 break;
             };
             for column in columns {
-                notation.learn(&column.value_type, record.get(column.index).unwrap_or_default());
+                let text = record.get(column.index).unwrap_or_default();
+                notation.learn(&column.value_type, text);
+                if column.value_type == ValueType::String && !text.is_empty() {
+                    let is_list = has_only_lists.entry(&column.key).or_insert(true);
+                    *is_list = *is_list && apoc_json::list_or_point(text).is_some();
+                }
             }
         }
-        Ok(())
+        has_only_lists.retain(|_, is_list| *is_list);
+        Ok(has_only_lists.into_keys().cloned().collect())
     }
 
     pub(super) fn name(&self) -> Arc<str> {
@@ -107,7 +167,21 @@ impl Table {
     }
 }
 
-fn open(input: &Input, dialect: &Dialect) -> Result<(FileRows, Format, u16), LoadError> {
+fn notation_of(dialect: &Dialect) -> Notation {
+    Notation {
+        decimal: dialect.decimal,
+        may_group_by_points: false,
+        date_format: dialect.date_format.clone(),
+        nulls: dialect.nulls.clone(),
+        has_json_lists: dialect.json_lists,
+    }
+}
+
+fn open_parquet(input: &Input, format: Format, count: &Arc<AtomicU64>) -> Result<ParquetRows, LoadError> {
+    ParquetRows::open(input.file()?, format.array_delimiter, count.clone()).map_err(|source| input.unreadable(source))
+}
+
+fn open(input: &Input, dialect: &Dialect) -> Result<(TextRows, Format, u16), LoadError> {
     let text = input.text(dialect.encoding, &Arc::default())?;
     let mut rows = Rows::new(text, Format::default().into());
     let (format, skipped_lines) = begin(input, &mut rows, dialect)?;
@@ -115,7 +189,7 @@ fn open(input: &Input, dialect: &Dialect) -> Result<(FileRows, Format, u16), Loa
 }
 
 /// Goes to the header; gives the format, and the number of lines above the header.
-fn begin(input: &Input, rows: &mut FileRows, dialect: &Dialect) -> Result<(Format, u16), LoadError> {
+fn begin(input: &Input, rows: &mut TextRows, dialect: &Dialect) -> Result<(Format, u16), LoadError> {
     let unreadable = |source| input.unreadable(source);
     let beginning = rows.beginning().map_err(unreadable)?;
     let skipped_lines = dialect.skip_lines.unwrap_or_else(|| lines_above_header(beginning));
@@ -130,7 +204,7 @@ fn begin(input: &Input, rows: &mut FileRows, dialect: &Dialect) -> Result<(Forma
     Ok((format, skipped_lines))
 }
 
-fn read_header(input: &Input, rows: &mut FileRows) -> Result<Header, LoadError> {
+fn read_header(input: &Input, rows: &mut TextRows) -> Result<Header, LoadError> {
     let mut header = Header::new();
     match rows.next(&mut header).map_err(|source| input.unreadable(source))? {
         Next::Row { .. } => Ok(join_options(&header)),

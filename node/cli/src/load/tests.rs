@@ -11,6 +11,7 @@ use tempfile::TempDir;
 use super::error::LayoutError;
 use super::sink::Answer;
 use super::*;
+use crate::pace::Pace;
 
 /// Keeps what it is sent; the batch with the node of id `fails_at` has an unknown outcome.
 #[derive(Default)]
@@ -41,6 +42,10 @@ impl Sink for &Memory {
 impl Memory {
     pub fn nodes(&self) -> Vec<CreateNode> {
         self.nodes.lock().unwrap().clone()
+    }
+
+    pub fn edges(&self) -> Vec<CreateEdge> {
+        self.edges.lock().unwrap().clone()
     }
 
     /// The ids that the files gave to the ends of each relationship.
@@ -74,7 +79,7 @@ impl Memory {
     }
 
     /// The node that an edge's end names.
-    fn node(&self, end: &Option<kotoba_proto::v1::NodeRef>) -> CreateNode {
+    pub fn node(&self, end: &Option<kotoba_proto::v1::NodeRef>) -> CreateNode {
         match end.as_ref().and_then(|end| end.kind.as_ref()) {
             Some(node_ref::Kind::Id(id)) => self.nodes.lock().unwrap()[*id as usize].clone(),
             other => panic!("a load names nodes by id, not {other:?}"),
@@ -87,23 +92,11 @@ pub fn pipeline<S>(sink: S, batch: usize, allowed_bad_rows: u64) -> Pipeline<S> 
 }
 
 fn patient<S>(sink: S, batch: usize, allowed_bad_rows: u64, patience: std::time::Duration) -> Pipeline<S> {
-    Pipeline {
-        sender: Sender {
-            sink,
-            pace: Pace::new(4, patience),
-            client_id: [7; 16],
-            journal: None,
-        },
-        batch,
-        bad_rows: BadRows::allowing(allowed_bad_rows),
-        progress: Progress::start(crate::output::Format::Json, 0, false),
-        summary: Summary::default(),
-        existing: [].into(),
-        resend_in_doubt: false,
-        next_batch: 0,
-        unsettled: Default::default(),
-        stop: Default::default(),
-    }
+    let mut pipeline = Pipeline::new(sink, 4, None, Progress::silent());
+    pipeline.sender.pace = Pace::new(4, patience);
+    pipeline.batch = batch;
+    pipeline.bad_rows = BadRows::allowing(allowed_bad_rows);
+    pipeline
 }
 
 pub fn files(files: &[(&str, &str)]) -> TempDir {

@@ -3,6 +3,7 @@
 use kotoba_proto::v1::cell::Kind;
 use kotoba_proto::v1::{Cell, Edge, Node, Path};
 use kotoba_proto::value::{Properties, to_json};
+use kotoba_proto::{ClusterError, KotobaCluster};
 use serde_json::{Value, json};
 
 use crate::entity::{edge_record, node_record, table_json};
@@ -25,6 +26,16 @@ pub fn json(cell: &Cell) -> Value {
             json!({"nodes": Vec::from_iter(path.nodes.iter().map(node)), "edges": Vec::from_iter(path.edges.iter().map(edge))})
         }
     }
+}
+
+/// Runs a statement with few rows, and returns each row as an object.
+pub async fn table(cluster: &KotobaCluster, statement: &str) -> Result<Vec<Value>, ClusterError> {
+    let mut records = cluster.run(statement, Default::default()).await?;
+    let mut rows = Vec::new();
+    while let Some(row) = records.next().await? {
+        rows.push(records.columns().iter().cloned().zip(row.iter().map(json)).collect());
+    }
+    Ok(rows)
 }
 
 /// Bolt tells no content id, and a deleted entity has none.

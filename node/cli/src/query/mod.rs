@@ -4,27 +4,33 @@ pub mod cell;
 pub mod formulas;
 pub mod index;
 pub mod script;
+pub mod script_reader;
 
 use std::io::Write;
-use std::path::{Path, PathBuf};
+use std::path::PathBuf;
 
 use clap::Args;
+use kotoba_graph::limits::MAX_STATEMENT_BYTES;
 use kotoba_proto::cluster::Records;
 use kotoba_proto::terminal::{printable_json, printable_lines};
 use kotoba_proto::v1::{Cell, Summary};
 
 use self::formulas::Formulas;
+use self::script::{line_breaks, pieces};
+use self::script_reader::{Part, ScriptReader};
 use crate::output::{Format, Output, ROWS_PER_TABLE, note};
 use crate::property::{PROPERTY_HELP, PropertyArg, properties};
 use crate::table::Table;
-use crate::{CliError, ClientArgs, text_file};
+use crate::{CliError, ClientArgs, shell};
 
 /// Run Cypher statements, each in its own transaction, and stop at the first error
 #[derive(Debug, Args)]
 #[command(after_help = "Examples:
   kotoba query \"CREATE (:Person {name: 'Ada'})-[:KNOWS]->(:Person {name: 'Bob'})\"
   kotoba query 'MATCH (p:Person {name: $name})-->(friend) RETURN friend.name' --param name=Ada
-  kotoba query --file report.cypher --csv")]
+  kotoba query --file report.cypher --csv
+
+A script may have any size. From its first command of the shell on, such as :begin, it runs as in `kotoba shell`.")]
 pub struct QueryArgs {
     /// Statements, separated by ';'; if neither they nor --file are given, statements are read from standard input
     #[arg(value_name = "CYPHER", conflicts_with = "file")]
@@ -46,40 +52,43 @@ pub(super) async fn run(args: QueryArgs, client: &ClientArgs, output: &mut Outpu
     if args.formulas.are_escaped && !args.csv {
         return Err(CliError::Usage("--escape-formulas needs --csv".to_owned()));
     }
-    let text = match (args.text, &args.file) {
-        (Some(text), _) => text,
-        (None, file) => {
-            let path = file.as_deref().unwrap_or(Path::new("/dev/stdin"));
-            let read = if file.is_some() {
-                text_file::read(path)
-            } else {
-                text_file::read_from(std::io::stdin())
-            };
-            read.map_err(|error| CliError::Usage(format!("cannot read {}: {error}", path.display())))?
-        }
+    let mut script = match (args.text, &args.file) {
+        (Some(text), _) => ScriptReader::of_text(text),
+        (None, Some(file)) => ScriptReader::of_file(file)?,
+        (None, None) => ScriptReader::of_standard_input(),
     };
-    let (statements, parameters) = (script::statements(&text), properties(args.parameters)?);
-    if statements.is_empty() {
-        return Err(CliError::Usage("there is no statement to run".to_owned()));
-    }
-    let cluster = client.connect()?;
-    for (done, (line, statement)) in statements.iter().enumerate() {
-        let ran = async {
-            print(
-                cluster.run(*statement, parameters.clone()).await?,
-                args.csv.then_some(args.formulas),
-                output,
-                |_| (),
-            )
-            .await
-        };
-        ran.await.inspect_err(|_| {
-            if statements.len() > 1 {
-                note(format!(
-                    "the statement in line {line} has failed; the {done} before it are committed"
-                ));
+    let (parameters, cluster, mut done) = (properties(args.parameters)?, client.connect()?, 0_u64);
+    while let Some(part) = script.next_part(MAX_STATEMENT_BYTES)? {
+        let mut pieces = pieces(&part.text).peekable();
+        while let Some(piece) = pieces.next() {
+            let line = || part.first_line + line_breaks(&part.text[..piece.start]);
+            if piece.is_command() && args.csv {
+                return Err(CliError::Usage(format!(
+                    "line {} has a command of the shell, which --csv cannot run; the {done} statements before it are committed",
+                    line()
+                )));
             }
-        })?;
+            if piece.is_command() {
+                let (first_line, text) = (line(), part.text[piece.start..].to_owned());
+                return shell::continue_script(Part { first_line, text }, script, parameters, client, output).await;
+            }
+            let ran = async {
+                let records = cluster.run(piece.text, parameters.clone()).await?;
+                print(records, args.csv.then_some(args.formulas), output, |_| ()).await
+            };
+            ran.await.inspect_err(|_| {
+                if done > 0 || pieces.peek().is_some() {
+                    note(format!(
+                        "the statement in line {} has failed; the {done} before it are committed",
+                        line()
+                    ));
+                }
+            })?;
+            done += 1;
+        }
+    }
+    if done == 0 {
+        return Err(CliError::Usage("there is no statement to run".to_owned()));
     }
     Ok(())
 }

@@ -5,19 +5,20 @@ use std::path::Path;
 
 use kotoba_bolt::Metadata;
 use kotoba_graph::cell::Cell;
+use kotoba_graph::limits::MAX_STATEMENT_BYTES;
 use kotoba_graph::value::Value;
 use kotoba_proto::terminal::printable;
 use kotoba_wire::cell_message;
 
-use super::connection::map;
-use super::input::pieces;
 use super::printer::Printer;
 use super::session::{Session, Transaction};
+use crate::CliError;
+use crate::bolt::map;
 use crate::output::{Output, note};
 use crate::query::cell::literal;
 use crate::query::formulas::Formulas;
-use crate::query::script::line_breaks;
-use crate::{CliError, text_file};
+use crate::query::script::{line_breaks, pieces};
+use crate::query::script_reader::ScriptReader;
 
 pub const COMMANDS: [&str; 10] = [
     ":asof",
@@ -83,7 +84,7 @@ impl<'a, W: Write> Shell<'a, W> {
     /// Stops at the first error, and then names its line if the text is from a file: its name, and its first line.
     pub async fn run_text(&mut self, text: &str, origin: Option<(&str, usize)>) -> Result<Flow, CliError> {
         for piece in pieces(text) {
-            let ran = match piece.text.starts_with(':') {
+            let ran = match piece.is_command() {
                 true => self.command(piece.text.trim_end_matches(';')).await,
                 false => self.statement(piece.text).await.map(|()| Flow::Continue),
             };
@@ -97,6 +98,16 @@ impl<'a, W: Write> Shell<'a, W> {
                 ));
             }
             if ran? == Flow::Exit {
+                return Ok(Flow::Exit);
+            }
+        }
+        Ok(Flow::Continue)
+    }
+
+    /// `read_ahead` is the number of bytes that are checked for their encoding before a statement in them runs.
+    pub async fn run_script(&mut self, mut script: ScriptReader, read_ahead: usize) -> Result<Flow, CliError> {
+        while let Some(part) = script.next_part(read_ahead)? {
+            if self.run_text(&part.text, Some((&script.name, part.first_line))).await? == Flow::Exit {
                 return Ok(Flow::Exit);
             }
         }
@@ -168,10 +179,9 @@ impl<'a, W: Write> Shell<'a, W> {
                 ":source nests deeper than {MAX_NESTING} files"
             )));
         }
-        let text = text_file::read(Path::new(path))
-            .map_err(|error| CliError::Usage(format!("cannot read {path}: {error}")))?;
+        let script = ScriptReader::of_file(Path::new(path))?;
         self.nesting += 1;
-        let ran = Box::pin(self.run_text(&text, Some((path, 1)))).await;
+        let ran = Box::pin(self.run_script(script, MAX_STATEMENT_BYTES)).await;
         self.nesting -= 1;
         ran
     }

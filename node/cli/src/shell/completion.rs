@@ -5,8 +5,8 @@ use kotoba_graph::value::Value;
 use kotoba_proto::terminal::printable;
 
 use super::command::COMMANDS;
-use super::connection::map;
 use super::session::Session;
+use crate::bolt::map;
 
 const KEYWORDS: &str = "AND AS ASC CALL CASE CONSTRAINT CONSTRAINTS CONTAINS CREATE DELETE DESC DETACH DISTINCT DROP ELSE END ENDS EXISTS \
     EXPLAIN FOR FOREACH IN INDEX INDEXES IS LIMIT MATCH MERGE NOT NULL ON OPTIONAL OR ORDER PROFILE REMOVE REQUIRE RETURN SET SHOW SKIP \

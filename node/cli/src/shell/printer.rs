@@ -10,7 +10,8 @@ use kotoba_proto::terminal::{printable, printable_json, printable_lines};
 use kotoba_wire::cell_message;
 
 use super::grid::Grid;
-use super::session::{Rows, field};
+use super::session::Rows;
+use crate::bolt::field;
 use crate::output::{Format, Output, ROWS_PER_TABLE};
 use crate::query::cell;
 use crate::query::formulas::Formulas;

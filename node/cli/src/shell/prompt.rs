@@ -13,10 +13,10 @@ use rustyline::{CompletionType, Config, Context, Editor, Helper};
 
 use super::command::{Flow, Shell};
 use super::completion::Names;
-use super::input::complete_length;
 use super::session::Transaction;
 use crate::CliError;
 use crate::output::note;
+use crate::query::script::complete_length;
 
 const HISTORY_ENTRIES: usize = 2_000;
 

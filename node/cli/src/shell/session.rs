@@ -10,8 +10,8 @@ use kotoba_proto::ClusterError;
 use kotoba_proto::Credentials;
 use tokio::signal::unix::{Signal, SignalKind, signal};
 
-use super::connection::{BEGIN, COMMIT, Connection, PULL, RESET, ROUTE, RUN, map};
 use crate::CliError;
+use crate::bolt::{BEGIN, COMMIT, Connection, PULL, RESET, ROUTE, RUN, field, map, strings};
 
 const FAILED: &str = "the transaction has failed, and its changes are discarded: end it with :rollback";
 
@@ -170,7 +170,7 @@ impl Session {
         }
         let mut reasons = Vec::new();
         for position in 0..self.addresses.len() {
-            match Connection::open(&self.addresses[position], &self.credentials).await {
+            match Connection::open(&self.addresses[position], &self.credentials, "kotoba-shell").await {
                 Ok(connection) => {
                     self.addresses.rotate_left(position);
                     return Ok(connection);
@@ -252,25 +252,4 @@ fn routed(answer: &Metadata) -> Option<Vec<String>> {
         Value::List(servers) => Some(strings(field(servers.first(), "addresses"))),
         _ => None,
     }
-}
-
-pub fn field<'a>(map: Option<&'a Value>, key: &str) -> Option<&'a Value> {
-    match map? {
-        Value::Map(entries) => entries.get(key),
-        _ => None,
-    }
-}
-
-fn strings(list: Option<&Value>) -> Vec<String> {
-    let Some(Value::List(values)) = list else {
-        return Vec::new();
-    };
-    let string = |value: &Value| {
-        if let Value::String(text) = value {
-            Some(text.clone())
-        } else {
-            None
-        }
-    };
-    values.iter().filter_map(string).collect()
 }

@@ -3,24 +3,20 @@
 use std::fs;
 use std::net::SocketAddr;
 use std::path::Path;
-use std::process::{Child, Command};
-use std::time::{Duration, Instant};
+use std::process::Command;
 
 use kotoba_conformance::naive::{Graph, INDEXES, random_pair};
 use kotoba_harness::cluster::Cluster;
-use kotoba_harness::host::Addresses;
 use kotoba_harness::settings::Pace;
 use rand::SeedableRng;
 use rand::rngs::StdRng;
 use tokio::runtime::Runtime;
 
 use super::drivers::SKIPPED;
+use crate::neo4j::Neo4j;
 
 const RANDOM_GRAPHS: u64 = 40;
 const CHANGES_PER_GRAPH: usize = 14;
-/// The first start downloads Neo4j.
-const NEO4J_STARTS_WITHIN: Duration = Duration::from_secs(900);
-const NEO4J_BOLT_PORT: u16 = 7687;
 const IMPORT_DIRECTORY: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/tests/oracle/import");
 
 #[test]
@@ -32,7 +28,7 @@ fn the_cases_give_the_recorded_answers_of_neo4j() {
 #[ignore = "starts Neo4j"]
 fn a_running_neo4j_gives_the_recorded_answers_and_agrees_on_random_statements() {
     let directory = tempfile::tempdir().unwrap();
-    let Some(neo4j) = Neo4j::start(&directory.path().join("neo4j")) else {
+    let Some(neo4j) = Neo4j::start_as_oracle(&directory.path().join("neo4j")) else {
         return;
     };
     oracle("verify", neo4j.bolt, None);
@@ -88,42 +84,4 @@ fn random_case(seed: u64) -> String {
 /// Neo4j refuses a pattern that has both a quantified path and a relationship of variable length.
 fn mixes_kinds_of_repetition(query: &str) -> bool {
     query.contains("){") && query.contains("..")
-}
-
-/// A Neo4j server, which is killed when this is dropped.
-struct Neo4j {
-    process: Child,
-    bolt: SocketAddr,
-}
-
-impl Neo4j {
-    /// Returns `None`, and reports the test as skipped, if Neo4j cannot be installed.
-    fn start(home: &Path) -> Option<Self> {
-        let script = concat!(env!("CARGO_MANIFEST_DIR"), "/../bench/peers/neo4j.sh");
-        let ip = Addresses::any().client.ip();
-        let mut command = Command::new(concat!(env!("CARGO_MANIFEST_DIR"), "/tests/oracle/neo4j.sh"));
-        let mut neo4j = Neo4j {
-            process: command.arg(script).arg(home).arg(ip.to_string()).spawn().unwrap(),
-            bolt: SocketAddr::new(ip, NEO4J_BOLT_PORT),
-        };
-        let log = home.join("logs/neo4j.log");
-        let deadline = Instant::now() + NEO4J_STARTS_WITHIN;
-        while !fs::read_to_string(&log).is_ok_and(|text| text.contains("Started.")) {
-            if neo4j.process.try_wait().unwrap().is_some() {
-                assert!(!log.exists(), "Neo4j has ended: {:?}", fs::read_to_string(&log));
-                kotoba_testing::missing("Neo4j could not be installed; it needs Java 17 and Maven");
-                return None;
-            }
-            assert!(Instant::now() < deadline, "Neo4j did not start in time");
-            std::thread::sleep(Duration::from_millis(100));
-        }
-        Some(neo4j)
-    }
-}
-
-impl Drop for Neo4j {
-    fn drop(&mut self) {
-        let _ = self.process.kill();
-        let _ = self.process.wait();
-    }
 }

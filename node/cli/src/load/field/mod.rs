@@ -6,12 +6,14 @@ mod number;
 mod temporal;
 pub(super) mod typed_json;
 
+use bytes::Bytes;
 use kotoba_graph::limits::{MAX_ELEMENTS, MAX_ENTITY_BYTES};
 use kotoba_proto::v1::Value;
 use kotoba_proto::value::ValueType;
 pub(super) use number::Decimal;
 pub(super) use temporal::{Zone, parse_date_format};
 
+use super::document::apoc_json;
 use super::error::excerpt;
 
 /// A longer field cannot fit an entity, even as hexadecimal digits; it is refused before it takes memory as a value.
@@ -29,6 +31,8 @@ pub(super) struct Notation {
     pub date_format: Option<String>,
     /// Texts that stand for a missing value.
     pub nulls: Vec<String>,
+    /// A string may hold a list or a point, as APOC writes them.
+    pub has_json_lists: bool,
 }
 
 /// What the header of a column supplies where a value leaves it out.
@@ -39,6 +43,8 @@ pub(super) struct Defaults {
     pub crs: Option<String>,
     /// True if objects in JSON can name a type; see [`typed_json`].
     pub is_typed: bool,
+    /// True if `""` is an empty value, and if a whole number in a list of floats stays an integer.
+    pub is_verbatim: bool,
 }
 
 impl Notation {
@@ -64,6 +70,9 @@ impl Notation {
         text: &str,
         separator: char,
     ) -> Result<Value, String> {
+        if defaults.is_verbatim && *value_type == ValueType::Bytes {
+            return signed_bytes(text, separator);
+        }
         if text.len() > MAX_FIELD_BYTES {
             return Err(format!(
                 "the value has {} bytes, but a node or relationship can hold at most {MAX_ENTITY_BYTES}",
@@ -71,8 +80,13 @@ impl Notation {
             ));
         }
         let ValueType::List(element) = value_type else {
-            return self.scalar(value_type, defaults, text);
+            let may_be_list = self.has_json_lists && *value_type == ValueType::String;
+            let list = may_be_list.then(|| apoc_json::list_or_point(text)).flatten();
+            return list.map_or_else(|| self.scalar(value_type, defaults, text), Ok);
         };
+        if text.is_empty() {
+            return Ok(Value::list([]));
+        }
         if text.split(separator).nth(MAX_ELEMENTS).is_some() {
             return Err(format!("the list has more than {MAX_ELEMENTS} elements"));
         }
@@ -86,6 +100,9 @@ impl Notation {
             // Blanks belong to texts alone.
             ValueType::String => return Ok(whole.into()),
             ValueType::Integer => number::plain_integer(text, self)?,
+            ValueType::Float if defaults.is_verbatim => {
+                return parse(&ValueType::Integer, text).or_else(|_| parse(value_type, text));
+            }
             ValueType::Float => number::plain_float(text, self)?,
             ValueType::Boolean => plain_boolean(text),
             ValueType::Date
@@ -102,6 +119,15 @@ impl Notation {
         let read = plain.and_then(|plain| value_type.parse(&plain, ';').ok());
         read.map_or_else(|| parse(value_type, text), Ok)
     }
+}
+
+/// Reads bytes as neo4j-admin does, from numbers between -128 and 127.
+fn signed_bytes(text: &str, separator: char) -> Result<Value, String> {
+    let parts = text.split_terminator(separator);
+    let bytes: Result<Bytes, _> = parts.map(|part| part.parse().map(i8::cast_unsigned)).collect();
+    bytes
+        .map(Value::from)
+        .map_err(|_| format!("{:?} is not a list of bytes from -128 to 127", excerpt(text)))
 }
 
 fn plain_boolean(text: &str) -> Option<String> {

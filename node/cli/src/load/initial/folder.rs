@@ -16,7 +16,7 @@ const LOCK: &str = "first-load.lock";
 const PREPARED: &str = "prepared.json";
 const BACKUP: &str = "backup";
 
-pub(super) struct Folder {
+pub(in crate::load) struct Folder {
     path: PathBuf,
     _lock: File,
 }

@@ -7,6 +7,7 @@ mod pages;
 mod pairs;
 
 use std::io::Write;
+use std::path::PathBuf;
 use std::sync::{Arc, Mutex, PoisonError};
 use std::time::{Duration, Instant};
 
@@ -19,8 +20,12 @@ use kotoba_proto::{ClusterError, KotobaCluster};
 use pages::Pages;
 use pairs::Pairs;
 
-use super::LoadArgs;
+use super::pipeline::Pipeline;
+use super::plan::Plan;
 use super::progress::Progress;
+use super::reader::BadRows;
+use super::summary::Summary;
+use super::{CONCURRENCY, LoadArgs};
 use crate::backup::Shown;
 use crate::output::{Format, Output};
 use crate::{CliError, ClientArgs};
@@ -31,11 +36,41 @@ const LOOK_EVERY: Duration = Duration::from_millis(200);
 const ORDINARY_LOAD: &str = "run the command without --initial for an ordinary load";
 
 pub(super) async fn run(args: &LoadArgs, client: &ClientArgs, output: &mut Output<impl Write>) -> Result<(), CliError> {
-    let cluster = client.connect_with_patience(client.deadline())?;
-    let is_written = check_cluster(&cluster).await?;
+    let (cluster, format) = (client.connect_with_patience(client.deadline())?, output.format);
+    let path_for = |cluster_id: &str| {
+        let default_path = || args.default_progress(cluster_id).with_extension("initial");
+        args.progress.clone().unwrap_or_else(default_path)
+    };
+    let reading = || Ok((args.plan()?, args.bad_rows()));
+    let (folder, summary, took) = fill(&cluster, path_for, reading, format).await?;
+    folder.remove()?;
+    Ok(output.either(&summary.to_json(took), &summary.to_text(took))?)
+}
+
+/// Begins or resumes a first load. Running it again does no harm until the returned folder is removed.
+pub(super) async fn fill(
+    cluster: &KotobaCluster,
+    path_for: impl FnOnce(&str) -> PathBuf,
+    reading: impl FnOnce() -> Result<(Plan, BadRows), CliError>,
+    format: Format,
+) -> Result<(Folder, Summary, Duration), CliError> {
+    let is_written = match readiness(cluster).await? {
+        Readiness::Unwritten => false,
+        Readiness::Written => true,
+        Readiness::OldLevel => {
+            return Err(CliError::Refused(format!(
+                "a first load needs a cluster whose upgrade to format level 3 is finished: see `kotoba upgrade status`, \
+                 or {ORDINARY_LOAD}"
+            )));
+        }
+        Readiness::Forbidden(cause) => {
+            return Err(CliError::Refused(format!(
+                "a first load needs the role backup or admin ({cause}): log in with it, or {ORDINARY_LOAD}"
+            )));
+        }
+    };
     let status = cluster.get_status().await?;
-    let default_path = || args.default_progress(&status.cluster_id).with_extension("initial");
-    let folder = Folder::open(&args.progress.clone().unwrap_or_else(default_path))?;
+    let folder = Folder::open(&path_for(&status.cluster_id))?;
     let earlier = folder.prepared()?;
     if let Some(other) = earlier
         .as_ref()
@@ -57,7 +92,7 @@ pub(super) async fn run(args: &LoadArgs, client: &ClientArgs, output: &mut Outpu
     let prepared = match earlier.filter(has_begun) {
         Some(earlier) => Ok(earlier),
         None if is_written => Err(already_written(status.restore.as_ref())),
-        None => prepare(args, &folder, status.cluster_id.clone(), output.format).await,
+        None => prepare(reading, &folder, status.cluster_id.clone(), format).await,
     };
     let prepared = match prepared {
         Ok(prepared) => prepared,
@@ -67,31 +102,28 @@ pub(super) async fn run(args: &LoadArgs, client: &ClientArgs, output: &mut Outpu
     };
 
     let began = Instant::now();
-    restore(&cluster, &folder, &prepared, output.format).await?;
-    folder.remove()?;
-    let (summary, took) = (prepared.summary, prepared.took + began.elapsed());
-    Ok(output.either(&summary.to_json(took), &summary.to_text(took))?)
+    restore(cluster, &folder, &prepared, format).await?;
+    Ok((folder, prepared.summary, prepared.took + began.elapsed()))
 }
 
-/// Returns whether the cluster has been written. It fails if the user or the cluster cannot make a first load at all.
-async fn check_cluster(cluster: &KotobaCluster) -> Result<bool, CliError> {
+/// Whether this user can make a first load into a cluster.
+pub(super) enum Readiness {
+    Unwritten,
+    Written,
+    OldLevel,
+    Forbidden(String),
+}
+
+pub(super) async fn readiness(cluster: &KotobaCluster) -> Result<Readiness, ClusterError> {
     let (calls, began) = (BackupCalls(cluster.clone()), Instant::now());
     loop {
         match calls.check_restore().await {
-            Ok(checked) if checked.has_blocks || checked.is_written => return Ok(checked.is_written),
+            Ok(checked) if checked.is_written => return Ok(Readiness::Written),
+            Ok(checked) if checked.has_blocks => return Ok(Readiness::Unwritten),
             Ok(_) if began.elapsed() < LEVEL_WITHIN => tokio::time::sleep(LOOK_EVERY).await,
-            Ok(_) | Err(ClusterError::Unsupported { .. }) => {
-                return Err(CliError::Refused(format!(
-                    "a first load needs a cluster whose upgrade to format level 3 is finished: see `kotoba upgrade status`, \
-                     or {ORDINARY_LOAD}"
-                )));
-            }
-            Err(ClusterError::Refused(cause)) => {
-                return Err(CliError::Refused(format!(
-                    "a first load needs the role backup or admin ({cause}): log in with it, or {ORDINARY_LOAD}"
-                )));
-            }
-            Err(error) => return Err(error.into()),
+            Ok(_) | Err(ClusterError::Unsupported { .. }) => return Ok(Readiness::OldLevel),
+            Err(ClusterError::Refused(cause)) => return Ok(Readiness::Forbidden(cause)),
+            Err(error) => return Err(error),
         }
     }
 }
@@ -111,12 +143,20 @@ fn already_written(restore: Option<&RestoreStatus>) -> CliError {
 }
 
 /// Reads all files, and writes the backup.
-async fn prepare(args: &LoadArgs, folder: &Folder, cluster_id: String, format: Format) -> Result<Prepared, CliError> {
+async fn prepare(
+    reading: impl FnOnce() -> Result<(Plan, BadRows), CliError>,
+    folder: &Folder,
+    cluster_id: String,
+    format: Format,
+) -> Result<Prepared, CliError> {
     let began = Instant::now();
     folder.clear()?;
-    let plan = args.plan()?;
+    let (plan, bad_rows) = reading()?;
     let progress = Progress::start(format, plan.total_bytes(), false);
-    let mut pipeline = args.pipeline(Mutex::<Pairs>::default(), Arc::default(), None, progress);
+    let mut pipeline = Pipeline {
+        bad_rows,
+        ..Pipeline::new(Mutex::<Pairs>::default(), CONCURRENCY.into(), None, progress)
+    };
     pipeline.run(plan).await?;
     drop(pipeline.progress);
 

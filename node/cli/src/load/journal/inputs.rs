@@ -59,10 +59,18 @@ impl Inputs {
     pub(in crate::load) fn of(plan: &Plan, batch_rows: usize) -> Self {
         let nodes = plan.nodes.iter().map(input);
         let edges = plan.edges.iter().map(input);
+        let documents = plan
+            .node_documents
+            .iter()
+            .chain(&plan.edge_documents)
+            .map(|document| Input {
+                path: document.name().to_string(),
+                meaning: [0; 16],
+            });
         Inputs {
             batching: BATCHING,
             batch_rows: batch_rows as u64,
-            files: nodes.chain(edges).collect(),
+            files: nodes.chain(edges).chain(documents).collect(),
         }
     }
 

@@ -1,12 +1,14 @@
 //! Reads all nodes, or all relationships, of one snapshot; page by page, so that any member can go on.
 
+mod hold;
+
 use std::time::Duration;
 
 use kotoba_proto::cluster::Search;
 use kotoba_proto::v1::{FindEdges, FindNodes, Query, Row};
 use kotoba_proto::{KotobaCluster, Options};
 
-use super::hold::Hold;
+use self::hold::Hold;
 use crate::CliError;
 use crate::progress::Bar;
 use crate::search::PAGE_ROWS;

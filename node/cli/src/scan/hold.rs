@@ -1,4 +1,4 @@
-//! Keeps the cluster from dropping the versions of an export's snapshot.
+//! Keeps the cluster from dropping the versions of the snapshot that an export or a comparison reads.
 
 use std::time::Duration;
 

@@ -1,11 +1,11 @@
-//! A Bolt connection as its client has it.
+//! The client's end of a Bolt connection, to a member or to Neo4j.
 
 use std::collections::VecDeque;
 use std::io;
 use std::time::Duration;
 
 use futures::FutureExt;
-use kotoba_bolt::{Dechunker, MAGIC, Packer, Piece, Reply, Version};
+use kotoba_bolt::{Dechunker, MAGIC, Metadata, Packer, Piece, Reply, Version};
 use kotoba_graph::value::Value;
 use kotoba_proto::Credentials;
 use kotoba_tls::{Protocol, explain};
@@ -20,7 +20,9 @@ pub const BEGIN: u8 = 0x11;
 pub const COMMIT: u8 = 0x12;
 pub const PULL: u8 = 0x3f;
 pub const ROUTE: u8 = 0x66;
-const VERSION: Version = Version(5, 4);
+/// These propose the versions 5.4 down to 5.0, and then 4.4.
+const PROPOSALS: [[u8; 4]; 4] = [[0, 4, 4, 5], [0, 0, 4, 4], [0; 4], [0; 4]];
+const FIRST_WITH_BOLT_AGENT: Version = Version(5, 3);
 const OPEN_WITHIN: Duration = Duration::from_secs(3);
 /// A login may wait behind a wrong one.
 const LOGIN_WITHIN: Duration = Duration::from_secs(10);
@@ -33,6 +35,7 @@ impl<T: AsyncRead + AsyncWrite + Send + Sync + Unpin> Transport for T {}
 
 pub struct Connection {
     pub address: String,
+    version: Version,
     stream: Box<dyn Transport>,
     dechunker: Dechunker,
     partial: Vec<u8>,
@@ -43,11 +46,32 @@ pub fn map<const N: usize>(entries: [(&str, Value); N]) -> Value {
     Value::Map(entries.map(|(key, value)| (key.to_owned(), value)).into())
 }
 
+pub fn field<'a>(map: Option<&'a Value>, key: &str) -> Option<&'a Value> {
+    match map? {
+        Value::Map(entries) => entries.get(key),
+        _ => None,
+    }
+}
+
+pub fn strings(list: Option<&Value>) -> Vec<String> {
+    let Some(Value::List(values)) = list else {
+        return Vec::new();
+    };
+    let string = |value: &Value| {
+        if let Value::String(text) = value {
+            Some(text.clone())
+        } else {
+            None
+        }
+    };
+    values.iter().filter_map(string).collect()
+}
+
 impl Connection {
     /// Fails with [`io::ErrorKind::PermissionDenied`] where a certificate or the login is refused.
-    pub async fn open(address: &str, credentials: &Credentials) -> io::Result<Self> {
+    pub async fn open(address: &str, credentials: &Credentials, program: &str) -> io::Result<Self> {
         let mut connection = tokio::time::timeout(OPEN_WITHIN, Self::shake_hands(address, credentials)).await??;
-        tokio::time::timeout(LOGIN_WITHIN, connection.log_in(credentials)).await??;
+        tokio::time::timeout(LOGIN_WITHIN, connection.log_in(credentials, program)).await??;
         Ok(connection)
     }
 
@@ -59,16 +83,16 @@ impl Connection {
             Some(tls) => Box::new(tls.connect(host, plain, Protocol::Http1).await?),
             None => Box::new(plain),
         };
-        stream
-            .write_all([MAGIC, VERSION.to_bytes(), [0; 4], [0; 4], [0; 4]].as_flattened())
-            .await?;
-        match stream.read_exact(&mut agreed).await.map_err(explain) {
-            Err(refusal) if refusal.kind() == io::ErrorKind::PermissionDenied => return Err(refusal),
-            Ok(_) if agreed == VERSION.to_bytes() => {}
+        stream.write_all(&[&MAGIC, PROPOSALS.as_flattened()].concat()).await?;
+        let version = match (stream.read_exact(&mut agreed).await.map_err(explain), agreed) {
+            (Err(refusal), _) if refusal.kind() == io::ErrorKind::PermissionDenied => return Err(refusal),
+            (Ok(_), [0, 0, minor @ 0..=4, major @ 5] | [0, 0, minor @ 4, major @ 4]) => Version(major, minor),
+            (Ok(_), [0, 0, 0, 0]) => return Err(io::Error::other("the server speaks none of Bolt 4.4 to 5.4")),
             _ => return Err(io::Error::other("this port does not speak Bolt")),
-        }
+        };
         Ok(Connection {
             address: address.to_owned(),
+            version,
             stream,
             dechunker: Dechunker::default(),
             partial: Vec::new(),
@@ -76,18 +100,29 @@ impl Connection {
         })
     }
 
-    async fn log_in(&mut self, credentials: &Credentials) -> io::Result<()> {
-        let agent = concat!("kotoba-shell/", env!("CARGO_PKG_VERSION"));
+    async fn log_in(&mut self, credentials: &Credentials, program: &str) -> io::Result<()> {
+        let agent = Value::String(format!("{program}/{}", env!("CARGO_PKG_VERSION")));
+        let mut hello = Metadata::from([("user_agent".to_owned(), agent.clone())]);
+        if self.version >= FIRST_WITH_BOLT_AGENT {
+            hello.insert("bolt_agent".to_owned(), map([("product", agent)]));
+        }
+        if !self.version.dialect().is_utc {
+            // Without this patch, a time in the hour that occurs twice does not say which of the two it is.
+            hello.insert("patch_bolt".to_owned(), Value::List(vec!["utc".into()]));
+        }
         let token = match credentials.password() {
-            Some((user, password)) => map([
-                ("scheme", "basic".into()),
-                ("principal", user.into()),
-                ("credentials", password.into()),
-            ]),
-            None => map([("scheme", "none".into())]),
+            Some((user, password)) => vec![("scheme", "basic"), ("principal", user), ("credentials", password)],
+            None => vec![("scheme", "none")],
         };
-        for (tag, field) in [(HELLO, map([("user_agent", agent.into())])), (LOGON, token)] {
-            self.send(tag, &[field]).await?;
+        let token = Metadata::from_iter(token.into_iter().map(|(key, text)| (key.to_owned(), text.into())));
+        let requests = if self.version.has_logon() {
+            vec![(HELLO, hello), (LOGON, token)]
+        } else {
+            hello.extend(token);
+            vec![(HELLO, hello)]
+        };
+        for (tag, entries) in requests {
+            self.send(tag, &[Value::Map(entries)]).await?;
             if let Reply::Failure { message, .. } = self.receive().await? {
                 return Err(io::Error::new(io::ErrorKind::PermissionDenied, message));
             }
@@ -102,20 +137,30 @@ impl Connection {
 
     pub async fn send(&mut self, tag: u8, fields: &[Value]) -> io::Result<()> {
         let mut bytes = Vec::new();
-        Packer::new(VERSION.dialect()).message(tag, fields, &mut bytes);
+        Packer::new(self.version.dialect()).message(tag, fields, &mut bytes);
         self.stream.write_all(&bytes).await?;
         self.stream.flush().await
     }
 
     /// Nothing is lost where it is dropped.
     pub async fn receive(&mut self) -> io::Result<Reply> {
+        Reply::decode(&self.receive_bytes().await?).map_err(io::Error::other)
+    }
+
+    /// Returns the next message if all of it has arrived.
+    pub fn take_arrived(&mut self) -> Option<Vec<u8>> {
+        self.complete.pop_front()
+    }
+
+    /// Returns the next message without decoding it.
+    pub async fn receive_bytes(&mut self) -> io::Result<Vec<u8>> {
         loop {
-            if let Some(message) = self.complete.pop_front() {
-                return Reply::decode(&message).map_err(io::Error::other);
+            if let Some(message) = self.take_arrived() {
+                return Ok(message);
             }
             let mut buffer = Vec::with_capacity(64 << 10);
             if self.stream.read_buf(&mut buffer).await? == 0 {
-                return Err(io::Error::other("the member has closed the connection"));
+                return Err(io::Error::other("the server has closed the connection"));
             }
             let mut input = &buffer[..];
             while let Some(piece) = self.dechunker.next(&mut input) {

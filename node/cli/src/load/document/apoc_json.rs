@@ -1,0 +1,248 @@
+//! Reads the files of `apoc.export.json`, in each of its values of `jsonFormat`.
+//!
+//! The formats differ only in the lists and maps around the objects of the entities. This reader finds the text of one such
+//! object at a time, so a file of any size is read in little memory.
+
+use std::io::{self, BufRead};
+
+use kotoba_proto::v1::value::Kind as ValueKind;
+use kotoba_proto::v1::{CreateNode, Point, Value};
+use kotoba_proto::value::{Properties, from_json};
+use serde::Deserialize;
+use serde_json::{Map, Value as Json};
+
+use super::lines::Lines;
+use super::{Entity, Found, Reader, invalid};
+use crate::load::error::RowError;
+use crate::load::sender::Kind;
+
+/// APOC puts at most a map and another map or a list around an entity.
+const MAX_OUTER_DEPTH: usize = 2;
+
+#[derive(Deserialize)]
+#[serde(tag = "type", rename_all = "lowercase")]
+enum Object {
+    Node {
+        id: Id,
+        #[serde(default)]
+        labels: Vec<String>,
+        #[serde(default)]
+        properties: Map<String, Json>,
+    },
+    Relationship {
+        label: String,
+        start: End,
+        end: End,
+        #[serde(default)]
+        properties: Map<String, Json>,
+    },
+}
+
+#[derive(Deserialize)]
+struct End {
+    id: Id,
+}
+
+#[derive(Deserialize)]
+#[serde(untagged, expecting = "an id must be a string or an integer")]
+enum Id {
+    Text(String),
+    Number(i64),
+}
+
+impl From<Id> for String {
+    fn from(id: Id) -> Self {
+        match id {
+            Id::Text(text) => text,
+            Id::Number(number) => number.to_string(),
+        }
+    }
+}
+
+/// Follows the brackets and strings of JSON, one byte at a time.
+#[derive(Default)]
+struct Nesting {
+    depth: usize,
+    is_in_string: bool,
+    is_escaped: bool,
+}
+
+impl Nesting {
+    fn take(&mut self, byte: u8) {
+        match byte {
+            _ if self.is_escaped => self.is_escaped = false,
+            b'\\' if self.is_in_string => self.is_escaped = true,
+            b'"' => self.is_in_string = !self.is_in_string,
+            _ if self.is_in_string => {}
+            b'{' | b'[' => self.depth += 1,
+            b'}' | b']' => self.depth = self.depth.saturating_sub(1),
+            _ => {}
+        }
+    }
+}
+
+pub(super) struct Objects {
+    text: Lines,
+    kind: Kind,
+    nesting: Nesting,
+    /// So many lists and maps are around each entity. It is none until the beginning of the file was seen.
+    outer_depth: Option<usize>,
+    object: Vec<u8>,
+}
+
+impl Objects {
+    pub(super) fn new(text: Lines, kind: Kind) -> Self {
+        Objects {
+            text,
+            kind,
+            nesting: Nesting::default(),
+            outer_depth: None,
+            object: Vec::new(),
+        }
+    }
+
+    /// Passes over the text before the next entity. Returns false at the end of the file.
+    fn find_object(&mut self) -> io::Result<bool> {
+        loop {
+            let buffer = self.text.fill_buf()?;
+            let outer_depth = *self.outer_depth.get_or_insert_with(|| outer_depth(buffer));
+            let Some(&byte) = buffer.first() else {
+                return match self.nesting.depth {
+                    0 if !self.nesting.is_in_string => Ok(false),
+                    _ => Err(self.cut_short()),
+                };
+            };
+            let Nesting {
+                depth, is_in_string, ..
+            } = self.nesting;
+            let is_expected = match byte {
+                b'{' if !is_in_string && depth == outer_depth => return Ok(true),
+                b',' | b':' => true,
+                b'{' | b'[' if !is_in_string => depth < outer_depth,
+                b'}' | b']' | b'"' => depth > 0,
+                _ => is_in_string || byte.is_ascii_whitespace(),
+            };
+            if !is_expected {
+                return Err(invalid(format!(
+                    "line {} of this JSON file has text that is neither a node nor a relationship of apoc.export.json",
+                    self.text.line
+                )));
+            }
+            self.nesting.take(byte);
+            self.text.consume(1);
+        }
+    }
+
+    fn read_object(&mut self) -> io::Result<()> {
+        self.object.clear();
+        let outer_depth = self.nesting.depth;
+        loop {
+            let buffer = self.text.fill_buf()?;
+            if buffer.is_empty() {
+                return Err(self.cut_short());
+            }
+            let last = buffer.iter().position(|byte| {
+                self.nesting.take(*byte);
+                self.nesting.depth == outer_depth
+            });
+            let length = last.map_or(buffer.len(), |last| last + 1);
+            self.object.extend(&buffer[..length]);
+            self.text.consume(length);
+            if last.is_some() {
+                return Ok(());
+            }
+        }
+    }
+
+    fn cut_short(&self) -> io::Error {
+        invalid(format!(
+            "the JSON is not complete at its end in line {}: export it again",
+            self.text.line
+        ))
+    }
+}
+
+fn outer_depth(beginning: &[u8]) -> usize {
+    let beginning = beginning.trim_ascii_start();
+    let first_key = beginning.strip_prefix(b"{").unwrap_or_default().trim_ascii_start();
+    if first_key.starts_with(br#""nodes""#) || first_key.starts_with(br#""rels""#) {
+        MAX_OUTER_DEPTH
+    } else {
+        usize::from(beginning.starts_with(b"["))
+    }
+}
+
+impl Reader for Objects {
+    fn next(&mut self) -> io::Result<Option<Found>> {
+        loop {
+            self.text.begin_entity();
+            if !self.find_object()? {
+                return Ok(None);
+            }
+            let line = self.text.line;
+            self.read_object()?;
+            let entity = match (serde_json::from_slice(&self.object), self.kind) {
+                (Ok(Object::Node { id, labels, properties }), Kind::Nodes) => {
+                    let properties = properties_of(properties);
+                    let (id, node) = (id.into(), CreateNode { labels, properties });
+                    Ok(Entity::Node { id, node })
+                }
+                (
+                    Ok(Object::Relationship {
+                        label,
+                        start,
+                        end,
+                        properties,
+                    }),
+                    Kind::Edges,
+                ) => Ok(Entity::Edge {
+                    ends: [start.id.into(), end.id.into()],
+                    edge_type: label,
+                    properties: properties_of(properties),
+                }),
+                // A bad object is reported once, with the nodes.
+                (Err(error), Kind::Nodes) => Err(RowError::Entity(format!(
+                    "this JSON is neither a node nor a relationship of apoc.export.json: {error}"
+                ))),
+                (Ok(_), _) | (Err(_), Kind::Edges) => continue,
+            };
+            return Ok(Some((line, entity)));
+        }
+    }
+}
+
+fn properties_of(entries: Map<String, Json>) -> Properties {
+    let present = entries.into_iter().filter(|(_, json)| !json.is_null());
+    present.map(|(key, json)| (key, value(json))).collect()
+}
+
+/// Converts JSON into a value, and the objects that APOC writes for points into points.
+pub(super) fn value(json: Json) -> Value {
+    match json {
+        Json::Array(elements) => Value::list(elements.into_iter().map(value)),
+        other => point(&other).unwrap_or_else(|| from_json(other)),
+    }
+}
+
+/// Returns the list or the point that APOC has written into a text.
+pub(in crate::load) fn list_or_point(text: &str) -> Option<Value> {
+    match text.as_bytes().first()? {
+        b'[' => serde_json::from_str(text).ok().map(value),
+        b'{' => point(&serde_json::from_str(text).ok()?),
+        _ => None,
+    }
+}
+
+fn point(json: &Json) -> Option<Value> {
+    let (srid, [x, y, z]) = match json.get("crs")?.as_str()? {
+        "cartesian" => (7203, ["x", "y", "z"]),
+        "cartesian-3d" => (9157, ["x", "y", "z"]),
+        "wgs-84" => (4326, ["longitude", "latitude", "height"]),
+        "wgs-84-3d" => (4979, ["longitude", "latitude", "height"]),
+        _ => return None,
+    };
+    let (x, y, z) = (json[x].as_f64()?, json[y].as_f64()?, json[z].as_f64());
+    let has_other_keys = json.as_object()?.len() > 4;
+    let is_spatial = matches!(srid, 9157 | 4979);
+    (!has_other_keys && z.is_some() == is_spatial).then(|| ValueKind::Point(Point { srid, x, y, z }).into())
+}

@@ -1,0 +1,84 @@
+//! Recognises the format of a file by its beginning.
+
+use std::io::{self, Read};
+use std::sync::{Arc, LazyLock};
+
+use encoding_rs::Encoding;
+use regex::bytes::Regex;
+
+use super::error::{LayoutError, LoadError};
+use super::files;
+use super::input::Input;
+
+/// Comments and a document type may come before the first element of XML.
+const TEXT_BYTES: u64 = 16 << 10;
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(super) enum FileKind {
+    Csv,
+    Parquet,
+    ApocJson,
+    /// This has the encoding that the file declares.
+    GraphMl(Option<&'static Encoding>),
+}
+
+fn pattern(text: &str) -> Regex {
+    Regex::new(text).expect("the pattern is valid")
+}
+
+/// Fails for the formats that are known, but cannot be loaded.
+pub(super) fn recognise(input: &Input, encoding: Option<&'static Encoding>) -> Result<FileKind, LoadError> {
+    static ARCHIVE: LazyLock<Regex> = LazyLock::new(|| pattern(r"^[BD][GZ]V\d(?-u:[\x00-\x08\x1f\x28])"));
+    static XML: LazyLock<Regex> = LazyLock::new(|| pattern(r"^\s*<(\?xml|!--|!DOCTYPE|(\w+:)?graphml)"));
+    static GRAPHML: LazyLock<Regex> = LazyLock::new(|| pattern(r"<(\w+:)?graphml[\s>]"));
+    static DECLARED: LazyLock<Regex> = LazyLock::new(|| pattern(r#"^<\?xml[^>]*encoding=["']([\w-]+)"#));
+    static JSON: LazyLock<Regex> = LazyLock::new(|| pattern(r#"^\s*(\[\s*)?\{\s*"[^"]*"\s*:"#));
+    static APOC: LazyLock<Regex> =
+        LazyLock::new(|| pattern(r#""type"\s*:\s*"(node|relationship)"|^\s*\{\s*"nodes"\s*:\s*(\[\s*\]|\{\s*\})"#));
+    static CYPHER: LazyLock<Regex> =
+        LazyLock::new(|| pattern(r"^(:begin\s|BEGIN\r?\n|(CREATE|UNWIND|MERGE) [A-Z(\[].*[({])"));
+
+    let beginning = |reader: &mut dyn Read, bytes| -> io::Result<Vec<u8>> {
+        let mut beginning = Vec::new();
+        reader.take(bytes).read_to_end(&mut beginning)?;
+        Ok(beginning)
+    };
+    let magic = beginning(&mut input.file()?, 8).map_err(|error| input.unreadable(error))?;
+    if magic.starts_with(b"PAR1\x15") {
+        return Ok(FileKind::Parquet);
+    }
+    // The dumps of Neo4j 4 are compressed archives without a mark of their own.
+    let is_named_dump = input
+        .path
+        .extension()
+        .is_some_and(|ending| ending == "dump" || ending == "backup");
+    let is_compressed = magic.starts_with(b"\x28\xb5\x2f\xfd") || magic.starts_with(b"\x1f\x8b");
+    if ARCHIVE.is_match(&magic) || (is_named_dump && is_compressed) {
+        return Err(input.misunderstood(LayoutError::Dump));
+    }
+    let text = beginning(&mut input.text(encoding, &Arc::default())?, TEXT_BYTES);
+    let text = text.map_err(|error| input.unreadable(error))?;
+    let refuse = |problem| Err(input.misunderstood(problem));
+    if files::is_csv(&input.path) {
+        // The first field of a table without a header may hold any text.
+        Ok(FileKind::Csv)
+    } else if XML.is_match(&text) && GRAPHML.is_match(&text) {
+        let declared = DECLARED
+            .captures(&text)
+            .and_then(|found| Encoding::for_label(&found[1]));
+        // UTF-16 is recognised by its bytes, and a declaration of it may have outlived a conversion.
+        Ok(FileKind::GraphMl(
+            declared.filter(|declared| declared.is_ascii_compatible()),
+        ))
+    } else if XML.is_match(&text) {
+        refuse(LayoutError::OtherXml)
+    } else if JSON.is_match(&text) && APOC.is_match(&text) {
+        Ok(FileKind::ApocJson)
+    } else if JSON.is_match(&text) {
+        refuse(LayoutError::OtherJson)
+    } else if CYPHER.is_match(&text) {
+        refuse(LayoutError::Script)
+    } else {
+        Ok(FileKind::Csv)
+    }
+}

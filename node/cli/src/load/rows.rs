@@ -1,0 +1,116 @@
+//! The rows of a table, whether it is text or Parquet.
+
+use std::io::{self, Read};
+
+use csv::StringRecord;
+use kotoba_import::rows::{Next, Rows};
+use kotoba_proto::v1::Value;
+use kotoba_proto::v1::value::Kind;
+use kotoba_proto::value::{Properties, ValueType};
+
+use super::error::RowError;
+use super::field::Notation;
+use super::layout::{Column, Shared};
+use super::parquet::ParquetRows;
+
+pub(super) type TextRows = Rows<Box<dyn Read + Send>>;
+
+pub(super) enum FileRows {
+    Text(TextRows, Option<RowFilter>),
+    Parquet(Box<ParquetRows>),
+}
+
+/// Selects the nodes or the relationships of a table that has both, by whether a column is empty.
+#[derive(Clone, Copy, Debug)]
+pub(super) struct RowFilter {
+    pub column: usize,
+    pub is_empty: bool,
+}
+
+impl FileRows {
+    pub(super) fn next(&mut self, record: &mut StringRecord) -> io::Result<Next> {
+        match self {
+            FileRows::Parquet(rows) => rows.next(record),
+            FileRows::Text(rows, None) => rows.next(record),
+            FileRows::Text(rows, Some(filter)) => loop {
+                let next = rows.next(record)?;
+                let is_selected = match next {
+                    Next::Row { .. } => record.get(filter.column).unwrap_or_default().is_empty() == filter.is_empty,
+                    // A bad line is reported once.
+                    Next::Bad { .. } => filter.is_empty,
+                    Next::End => true,
+                };
+                if is_selected {
+                    return Ok(next);
+                }
+            },
+        }
+    }
+
+    /// Adds the properties of the last row that its texts do not give: empty values, and the typed values of Parquet.
+    pub(super) fn complete(
+        &mut self,
+        shared: &Shared,
+        record: &StringRecord,
+        properties: &mut Properties,
+    ) -> Result<(), RowError> {
+        for column in &shared.properties {
+            let text = &record[column.index];
+            let value = match self {
+                FileRows::Text(rows, _)
+                    if column.defaults.is_verbatim && text.is_empty() && rows.was_quoted(column.index) =>
+                {
+                    let empty =
+                        Notation::default().read(&column.value_type, &column.defaults, "", shared.array_delimiter);
+                    empty.map(Some)
+                }
+                FileRows::Text(..) => continue,
+                FileRows::Parquet(rows) => {
+                    let cell = std::mem::replace(&mut rows.cells[column.index], Ok(Value::null()));
+                    cell.and_then(|value| typed_value(column, text, value))
+                }
+            };
+            let value = value.map_err(|problem| RowError::Value {
+                column: column.key.clone(),
+                problem,
+            })?;
+            properties.extend(value.map(|value| (column.key.clone(), value)));
+        }
+        Ok(())
+    }
+}
+
+/// Returns none if the property is missing, or was read from the text of the value.
+///
+/// A column without a declared type has the type `string`, and takes the types of the file.
+fn typed_value(column: &Column, text: &str, value: Value) -> Result<Option<Value>, String> {
+    let is_declared = column.value_type != ValueType::String;
+    match &value.kind {
+        None | Some(Kind::Null(_)) => Ok(None),
+        Some(Kind::String(_)) => Ok((text.is_empty() && !is_declared).then_some(value)),
+        Some(Kind::Integer(_) | Kind::Float(_)) if is_declared && !text.is_empty() => Ok(None),
+        Some(_) if !is_declared || has_type(&value, &column.value_type) => Ok(Some(value)),
+        Some(_) => Err(format!(
+            "the Parquet file has another type than {}: declare no type for the column",
+            column.value_type
+        )),
+    }
+}
+
+fn has_type(value: &Value, value_type: &ValueType) -> bool {
+    match (&value.kind, value_type) {
+        (Some(Kind::List(list)), ValueType::List(element)) => list.values.iter().all(|value| has_type(value, element)),
+        (Some(Kind::Boolean(_)), ValueType::Boolean)
+        | (Some(Kind::Integer(_)), ValueType::Integer)
+        | (Some(Kind::Float(_)), ValueType::Float)
+        | (Some(Kind::String(_)), ValueType::String)
+        | (Some(Kind::Bytes(_)), ValueType::Bytes)
+        | (Some(Kind::Date(_)), ValueType::Date)
+        | (Some(Kind::LocalTime(_)), ValueType::LocalTime)
+        | (Some(Kind::LocalDateTime(_)), ValueType::LocalDateTime)
+        | (Some(Kind::DateTime(_)), ValueType::DateTime)
+        | (Some(Kind::Duration(_)), ValueType::Duration)
+        | (_, ValueType::Json) => true,
+        _ => false,
+    }
+}

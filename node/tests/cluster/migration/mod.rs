@@ -1,0 +1,238 @@
+//! `kotoba migrate`. Each scenario reads another KotobaDB over Bolt here, and a real Neo4j in `real_neo4j`.
+
+mod real_neo4j;
+
+use std::collections::BTreeMap;
+use std::io::{BufRead, BufReader};
+use std::net::SocketAddr;
+use std::os::unix::fs::PermissionsExt;
+use std::path::Path;
+use std::process::{Child, Command};
+
+use kotoba_graph::value::Value;
+use kotoba_harness::bolt::{Bolt, map};
+use kotoba_harness::cluster::Cluster;
+use kotoba_harness::command::{end_of, ended, kill, kotoba, outcome_of, stderr};
+use kotoba_harness::graph::find_nodes;
+use kotoba_harness::wait::{PATIENCE, becomes, ensure, run, until};
+use tokio::task::block_in_place;
+
+/// Each line is a statement. Together they make a graph with every type of value and every kind of index.
+const GRAPH: &str = include_str!("graph.cypher");
+const CONTENT: [&str; 4] = [
+    "MATCH (a) RETURN a.n, COLLECT { UNWIND labels(a) AS label RETURN label ORDER BY label }, properties(a)",
+    "MATCH (a)-[r]->(b) RETURN a.n, type(r), b.n, properties(r)",
+    "SHOW INDEXES YIELD name, type, entityType, state WHERE type <> 'LOOKUP' RETURN name, type, entityType, state",
+    "SHOW CONSTRAINTS YIELD name, labelsOrTypes, properties",
+];
+
+fn rows(bolt: SocketAddr, statement: &str) -> Vec<String> {
+    let parameters = BTreeMap::from([("bytes".to_owned(), Value::Bytes(vec![0, 1, 254]))]);
+    let hello = map([
+        ("user_agent", "test".into()),
+        ("bolt_agent", map([("product", "test".into())])),
+    ]);
+    let table = block_in_place(|| Bolt::try_connect(bolt, hello)?.table(statement, &parameters));
+    let (_, rows) = table.unwrap_or_else(|failure| panic!("{statement}: {failure:?}"));
+    let mut rows = Vec::from_iter(rows.iter().map(|row| format!("{row:?}")));
+    rows.sort();
+    rows
+}
+
+fn fill(source: SocketAddr) {
+    for statement in GRAPH.lines().chain(["CALL db.awaitIndexes()"]) {
+        rows(source, statement);
+    }
+}
+
+/// This does not rely on the comparison that the command makes.
+fn assert_same_content(one: SocketAddr, other: SocketAddr) {
+    for statement in CONTENT {
+        let (one, other) = (rows(one, statement), rows(other, statement));
+        for (one, other) in one.iter().zip(&other) {
+            assert_eq!(one, other);
+        }
+        assert!(one.len() == other.len() && !one.is_empty(), "{statement}");
+    }
+}
+
+fn command(source: SocketAddr, target: &Cluster, folder: &Path, more: &[&str]) -> Command {
+    let from = format!("neo4j://{source}");
+    kotoba(target, folder, [&["migrate", "--from", &from], more].concat())
+}
+
+/// Returns all that the command has printed, as an error if it has failed.
+async fn migrate(source: SocketAddr, target: &Cluster, more: &[&str]) -> Result<String, String> {
+    let folder = tempfile::tempdir().unwrap();
+    let output = ended(command(source, target, folder.path(), more)).await;
+    assert_eq!(
+        std::fs::read_dir(folder.path()).unwrap().count(),
+        0,
+        "{}",
+        stderr(&output)
+    );
+    let printed = stderr(&output) + &String::from_utf8_lossy(&output.stdout);
+    if output.status.success() {
+        Ok(printed)
+    } else {
+        Err(printed)
+    }
+}
+
+#[track_caller]
+fn assert_says(printed: &str, all: &[&str]) {
+    assert!(all.iter().all(|words| printed.contains(words)), "{printed}");
+}
+
+/// The source must hold the graph of [`fill`]. Returns a cluster with a copy of it.
+async fn moves_every_value_and_finds_later_differences(source: SocketAddr) -> Cluster {
+    let target = Cluster::of(1).await;
+    let printed = migrate(source, &target, &["--dry-run"]).await.unwrap();
+    assert_says(&printed, &["45 nodes, 46 relationships can be moved"]);
+    let printed = migrate(source, &target, &[]).await.unwrap();
+    assert_says(&printed, &["Odd `one:Second", "45 nodes, 46 relationships were moved"]);
+    assert!(!printed.contains("by transactions"), "{printed}");
+    assert_same_content(source, target.bolt(1));
+    assert_says(
+        &migrate(source, &target, &[]).await.unwrap_err(),
+        &["already has nodes"],
+    );
+
+    rows(target.bolt(1), "MATCH (a:Value {n: 8}) SET a.v = 1");
+    rows(target.bolt(1), "DROP INDEX has_v");
+    let printed = migrate(source, &target, &["--verify-only"]).await.unwrap_err();
+    let differences = [
+        "nodes Value: both have 43, but their contents differ",
+        "(Value) {n: 8, v: 1.0}",
+        "(Value) {n: 8, v: 1}",
+        "only in Neo4j: RANGE INDEX `has_v`",
+    ];
+    assert_says(&printed, &differences);
+    rows(target.bolt(1), "MATCH (a:Value {n: 8}) SET a.v = 1.0");
+    rows(target.bolt(1), "CREATE INDEX has_v FOR ()-[r:HAS]-() ON (r.v)");
+    assert_says(
+        &migrate(source, &target, &["--verify-only"]).await.unwrap(),
+        &["are equal"],
+    );
+    target
+}
+
+/// Starts the command, and returns it when it has printed these words.
+fn run_until(mut command: Command, words: &str) -> Child {
+    let mut child = command.spawn().unwrap();
+    let (mut output, mut printed) = (BufReader::with_capacity(1, child.stderr.take().unwrap()), String::new());
+    while !printed.contains(words) {
+        assert!(
+            block_in_place(|| output.read_line(&mut printed)).unwrap() > 0,
+            "{printed}"
+        );
+    }
+    child.stderr = Some(output.into_inner());
+    child
+}
+
+fn add_many(source: SocketAddr) {
+    let statement = "UNWIND range(100, 2099) AS n CREATE (a:Many {n: n})-[:TO]->(b:Many {n: -n}), (a)-[:TO]->(b)";
+    rows(source, statement);
+}
+
+async fn survives_kills(source: SocketAddr, is_written: bool) {
+    let (mut target, folder) = (Cluster::of(3).await, tempfile::tempdir().unwrap());
+    if is_written {
+        rows(target.bolt(1), "CREATE (a) WITH a RETURN 1");
+        rows(target.bolt(1), "MATCH (a) DELETE a");
+    }
+    let again = |target: &Cluster| command(source, target, folder.path(), &[]);
+    kill(run_until(again(&target), "copying the nodes"));
+    kill(run_until(again(&target), "copying the relationships"));
+    let work_dir = std::fs::read_dir(folder.path()).unwrap().next().unwrap().unwrap();
+    assert_eq!(work_dir.metadata().unwrap().permissions().mode() & 0o777, 0o700);
+
+    let child = run_until(
+        again(&target),
+        if is_written {
+            "by transactions"
+        } else {
+            "loading the graph"
+        },
+    );
+    if is_written {
+        until("a loaded node", || async {
+            ensure(
+                target.client().count(find_nodes("", [])).await.unwrap() > 0,
+                String::new,
+            )
+        })
+        .await;
+    } else {
+        assert!(becomes(|| target.running(1).catalogue.get().restore.is_some(), PATIENCE).await);
+    }
+    kill(child);
+    let other_options = ended(command(source, &target, folder.path(), &["--keep-id", "old"])).await;
+    assert_says(
+        &stderr(&other_options),
+        &["an unfinished migration with another --keep-id"],
+    );
+
+    let child = run_until(again(&target), "resuming");
+    target.crash(target.meta_leader().await).await;
+    let output = end_of(child).await;
+    assert!(output.status.success(), "{}", stderr(&output));
+    assert_eq!(std::fs::read_dir(folder.path()).unwrap().count(), 0);
+    assert_same_content(source, target.bolt(target.started()[0]));
+}
+
+#[test]
+fn every_value_and_index_is_moved_and_later_differences_are_found() {
+    run(async {
+        let source = Cluster::of(1).await;
+        fill(source.bolt(1));
+        moves_every_value_and_finds_later_differences(source.bolt(1)).await;
+    });
+}
+
+#[test]
+fn a_migration_survives_kills_of_the_command_and_of_a_member() {
+    for is_written in [false, true] {
+        run(async {
+            let source = Cluster::of(1).await;
+            fill(source.bolt(1));
+            add_many(source.bolt(1));
+            survives_kills(source.bolt(1), is_written).await;
+        });
+    }
+}
+
+#[test]
+fn nothing_is_written_if_a_value_an_index_or_an_option_is_in_the_way() {
+    run(async {
+        let (source, target) = (Cluster::of(1).await, Cluster::of(1).await);
+        // A map stands for a value that Bolt 5 has no type for.
+        let odd = "node create --label A --property kept:int=1 --property odd:json={}";
+        outcome_of(&source, odd).await.unwrap();
+        rows(source.bolt(1), "CREATE INDEX taken FOR (a:A) ON (a.kept)");
+        rows(target.bolt(1), "CREATE INDEX taken FOR (a:B) ON (a.kept)");
+        let refusal = async |more: &[&str]| migrate(source.bolt(1), &target, more).await.unwrap_err();
+        assert_says(&refusal(&[]).await, &["stands in the way"]);
+        rows(target.bolt(1), "DROP INDEX taken");
+        assert_says(
+            &refusal(&[]).await,
+            &["(A): property odd has the type", "--skip-unsupported"],
+        );
+        assert_says(
+            &refusal(&["--keep-id", "kept"]).await,
+            &["already has the property kept"],
+        );
+        assert_says(&refusal(&["--from-database", "absent"]).await, &["DatabaseNotFound"]);
+
+        let options = ["--skip-unsupported", "--keep-id", "old"];
+        assert_says(
+            &migrate(source.bolt(1), &target, &options).await.unwrap(),
+            &["leaving out"],
+        );
+        assert_eq!(
+            rows(target.bolt(1), "MATCH (a) RETURN properties(a)"),
+            rows(source.bolt(1), "MATCH (a) RETURN {kept: 1, old: id(a)}")
+        );
+    });
+}

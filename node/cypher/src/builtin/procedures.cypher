@@ -118,6 +118,14 @@ RETURN true AS success
 // DBMS db.clearQueryCaches() :: (value :: STRING)
 // Drops the cached plans of the member that runs it.
 
+// READ db.resampleOutdatedIndexes()
+// Does nothing, because the planner renews its statistics by itself.
+FINISH
+
+// DBMS dbms.info() :: (id :: STRING, name :: STRING, creationDate :: STRING)
+// Returns the name of the system database. The other columns are null.
+RETURN null AS id, 'system' AS name, null AS creationDate
+
 // DBMS tx.setMetaData(data :: MAP)
 // Sets the metadata that `SHOW TRANSACTIONS` shows for the current transaction.
 
@@ -181,14 +189,22 @@ RETURN 'Neo4j Kernel' AS name, ['5.26.0'] AS versions, 'community' AS edition
 
 // DBMS dbms.databases() :: (name :: STRING, type :: STRING, aliases :: LIST<STRING>, access :: STRING,
 //   currentStatus :: STRING, default :: BOOLEAN, home :: BOOLEAN, address :: STRING, role :: STRING, writer :: BOOLEAN,
-//   requestedStatus :: STRING, statusMessage :: STRING, constituents :: LIST<STRING>)
-// Describes the database and `system`, like `SHOW DATABASES`.
+//   requestedStatus :: STRING, statusMessage :: STRING, constituents :: LIST<STRING>, databaseID :: STRING,
+//   serverID :: STRING, currentPrimariesCount :: INTEGER, currentSecondariesCount :: INTEGER,
+//   requestedPrimariesCount :: INTEGER, requestedSecondariesCount :: INTEGER, creationTime :: ZONED DATETIME,
+//   lastStartTime :: ZONED DATETIME, lastStopTime :: ZONED DATETIME, store :: STRING, lastCommittedTxn :: INTEGER,
+//   replicationLag :: INTEGER, options :: MAP)
+// Describes the database and `system`, like `SHOW DATABASES`. The columns from `databaseID` to `replicationLag` are
+// null.
 CALL kotoba.settings(['server.bolt.advertised_address']) YIELD value AS address
 UNWIND ['neo4j', 'system'] AS name
 WITH name, address, name = 'neo4j' AS isGraph
 RETURN name, CASE WHEN isGraph THEN 'standard' ELSE 'system' END AS type, [alias IN ['kotoba'] WHERE isGraph] AS aliases,
   'read-write' AS access, 'online' AS currentStatus, isGraph AS default, isGraph AS home, address, 'primary' AS role,
-  true AS writer, 'online' AS requestedStatus, '' AS statusMessage, [] AS constituents
+  true AS writer, 'online' AS requestedStatus, '' AS statusMessage, [] AS constituents, null AS databaseID, null AS serverID,
+  null AS currentPrimariesCount, null AS currentSecondariesCount, null AS requestedPrimariesCount,
+  null AS requestedSecondariesCount, null AS creationTime, null AS lastStartTime, null AS lastStopTime, null AS store,
+  null AS lastCommittedTxn, null AS replicationLag, {} AS options
 
 // DBMS dbms.showCurrentUser() :: (username :: STRING, roles :: LIST<STRING>, flags :: LIST<STRING>, user :: STRING)
 // Returns the name and the roles of the current user. `flags` is always empty, and `user` is the same as `username`.
@@ -282,5 +298,11 @@ UNWIND [] AS name RETURN name, null AS description, null AS attributes
 //   currentQueryId :: STRING, connectionId :: STRING, clientAddress :: STRING, username :: STRING,
 //   currentQuery :: STRING, startTime :: STRING, status :: STRING, elapsedTime :: DURATION, metaData :: MAP,
 //   currentQueryStatus :: STRING, currentQueryElapsedTime :: DURATION, waitTime :: DURATION, idleTime :: DURATION,
-//   memberId :: ANY)
-// Returns the open transactions of the cluster, as `SHOW TRANSACTIONS` does.
+//   memberId :: ANY, outerTransactionId :: STRING, parameters :: MAP, planner :: STRING, runtime :: STRING,
+//   indexes :: LIST<MAP>, currentQueryStartTime :: STRING, protocol :: STRING, requestUri :: STRING,
+//   statusDetails :: STRING, resourceInformation :: MAP, activeLockCount :: INTEGER,
+//   currentQueryActiveLockCount :: INTEGER, cpuTime :: DURATION, currentQueryCpuTime :: DURATION,
+//   currentQueryWaitTime :: DURATION, currentQueryIdleTime :: DURATION, currentQueryAllocatedBytes :: INTEGER,
+//   allocatedDirectBytes :: INTEGER, estimatedUsedHeapMemory :: INTEGER, pageHits :: INTEGER, pageFaults :: INTEGER,
+//   currentQueryPageHits :: INTEGER, currentQueryPageFaults :: INTEGER, initializationStackTrace :: STRING)
+// Returns the open transactions of the cluster, as `SHOW TRANSACTIONS` does. The columns after `memberId` are null.

@@ -15,9 +15,21 @@ apoc.coll.indexOf(coll, value) >= 0
 // Returns true if the first list is not empty and contains all values of the second.
 coalesce(size(coll1) > 0 AND apoc.coll.removeAll(coll2, coll1) = [], false)
 
+// FUNCTION apoc.coll.containsAllSorted(coll1 :: LIST<ANY>, coll2 :: LIST<ANY>) :: BOOLEAN
+// Is another name for `apoc.coll.containsAll`.
+apoc.coll.containsAll(coll1, coll2)
+
 // FUNCTION apoc.coll.containsDuplicates(coll :: LIST<ANY>) :: BOOLEAN
 // Returns true if a value occurs more than once.
 coalesce(size(apoc.coll.toSet(coll)) < size(coll), false)
+
+// FUNCTION apoc.coll.containsSorted(coll :: LIST<ANY>, value :: ANY) :: BOOLEAN
+// Is another name for `apoc.coll.contains`.
+apoc.coll.contains(coll, value)
+
+// FUNCTION apoc.coll.different(coll :: LIST<ANY>) :: BOOLEAN
+// Returns true if no value occurs more than once.
+coalesce(size(apoc.coll.toSet(coll)) = size(coll), false)
 
 // FUNCTION apoc.coll.disjunction(list1 :: LIST<ANY>, list2 :: LIST<ANY>) :: LIST<ANY>
 // Returns the distinct values that occur in exactly one of two lists.
@@ -29,6 +41,14 @@ apoc.coll.subtract(apoc.coll.union(list1, list2), apoc.coll.intersection(list1, 
 // FUNCTION apoc.coll.duplicates(coll :: LIST<ANY>) :: LIST<ANY>
 // Returns the values that occur more than once.
 [entry IN apoc.coll.frequencies(coll) WHERE entry.count > 1 | entry.item]
+
+// FUNCTION apoc.coll.duplicatesWithCount(coll :: LIST<ANY>) :: LIST<ANY>
+// Returns a map of `item` and `count` for each value that occurs more than once.
+[entry IN apoc.coll.frequencies(coll) WHERE entry.count > 1]
+
+// FUNCTION apoc.coll.fill(item :: STRING, count :: INTEGER) :: LIST<ANY>
+// Returns a list that has one value so many times.
+[i IN range(1, count) | item]
 
 // FUNCTION apoc.coll.flatten(coll :: LIST<ANY>, recursive = false :: BOOLEAN) :: LIST<ANY>
 // Replaces each inner list by its elements. With `recursive`, it does so at all levels.
@@ -47,6 +67,10 @@ apoc.map.fromPairs([entry IN apoc.coll.frequencies(coll) | [entry.item, entry.co
 // Inserts a value at a position.
 CASE WHEN 0 <= index <= size(coll) AND value IS NOT NULL THEN coll[..index] + [value] + coll[index..] ELSE coll END
 
+// FUNCTION apoc.coll.insertAll(coll :: LIST<ANY>, index :: INTEGER, values :: LIST<ANY>) :: LIST<ANY>
+// Inserts several values at a position.
+CASE WHEN 0 <= index <= size(coll) AND values IS NOT NULL THEN coll[..index] + values + coll[index..] ELSE coll END
+
 // FUNCTION apoc.coll.intersection(list1 :: LIST<ANY>, list2 :: LIST<ANY>) :: LIST<ANY>
 // Returns the distinct values that occur in both lists.
 coalesce(apoc.coll.subtract(list1, apoc.coll.removeAll(list1, list2)), [])
@@ -64,6 +88,12 @@ apoc.coll.sort(coll) = apoc.coll.sort(values)
 // FUNCTION apoc.coll.occurrences(coll :: LIST<ANY>, item :: ANY) :: INTEGER
 // Returns how often a value occurs in a list.
 coalesce(size([value IN coll WHERE value = item]), 0)
+
+// FUNCTION apoc.coll.pairWithOffset(coll :: LIST<ANY>, offset :: INTEGER) :: LIST<ANY>
+// Pairs each element with the one that is `offset` positions later, or with null if there is none.
+CASE WHEN coll IS NOT NULL THEN
+  [i IN range(0, size(coll) - 1) | [coll[i], CASE WHEN i + offset >= 0 THEN coll[i + offset] END]]
+END
 
 // FUNCTION apoc.coll.pairs(list :: LIST<ANY>) :: LIST<ANY>
 // Pairs each element with the next one. The last element is paired with null.
@@ -131,6 +161,10 @@ apoc.coll.sortMulti(list, [prop])
 // Sorts strings by their letters, then by accents, and then by case. `conf.locale` selects the alphabet of a
 // language with the Latin or the Cyrillic script. Other scripts have the order of Unicode.
 
+// FUNCTION apoc.coll.stdev(list :: LIST<ANY>, isBiasCorrected = true :: BOOLEAN) :: INTEGER | FLOAT
+// Returns the standard deviation of a sample, or of a whole population if `isBiasCorrected` is false. A whole number
+// is returned as an integer.
+
 // FUNCTION apoc.coll.subtract(list1 :: LIST<ANY>, list2 :: LIST<ANY>) :: LIST<ANY>
 // Returns the distinct values of the first list that the second does not have.
 CASE WHEN list2 IS NULL THEN list1 ELSE apoc.coll.toSet(apoc.coll.removeAll(list1, list2)) END
@@ -168,3 +202,11 @@ UNWIND apoc.coll.partition(coll, batchSize) AS value RETURN value
 WITH coll, [-1] + [i IN range(0, coalesce(size(coll), 0) - 1) WHERE coll[i] = value] + [size(coll)] AS borders
 UNWIND [pair IN apoc.coll.pairsMin(borders) WHERE pair[1] > pair[0] + 1 | coll[pair[0] + 1..pair[1]]] AS part
 RETURN part AS value
+
+// DEFAULT apoc.coll.pairWithOffset(coll :: LIST<ANY>, offset :: INTEGER) :: (value :: LIST<ANY>)
+// Returns a row for each pair of the function of the same name.
+UNWIND apoc.coll.pairWithOffset(coll, offset) AS value RETURN value
+
+// DEFAULT apoc.coll.zipToRows(list1 :: LIST<ANY>, list2 :: LIST<ANY>) :: (value :: LIST<ANY>)
+// Returns a row for each element of the first list, paired with the element at the same position of the second.
+UNWIND range(0, coalesce(size(list1), 0) - 1) AS i RETURN [list1[i], list2[i]] AS value

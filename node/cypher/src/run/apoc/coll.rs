@@ -42,6 +42,7 @@ const FUNCTIONS: &[NativeFunction] = &[
     }),
     NativeFunction::seeing_nulls("apoc.coll.sortMulti", sort_multi),
     NativeFunction::seeing_nulls("apoc.coll.sortText", super::collation::sort_text),
+    NativeFunction::strict("apoc.coll.stdev", standard_deviation),
     NativeFunction::strict("apoc.coll.toSet", |a| Ok(distinct(a.list(0)).into())),
 ];
 
@@ -128,6 +129,28 @@ fn running_total(arguments: &Arguments) -> Result<Datum> {
         totals.push(total.clone());
     }
     Ok(if totals.is_empty() { Datum::Null } else { totals.into() })
+}
+
+fn standard_deviation(arguments: &Arguments) -> Result<Datum> {
+    let number = |value: &Datum| {
+        value
+            .as_float()
+            .ok_or_else(|| value.mismatch("apoc.coll.stdev()", Kinds::NUMBER))
+    };
+    let numbers = arguments.list(0).iter().map(number).collect::<Result<Vec<_>>>()?;
+    if numbers.is_empty() {
+        return Ok(Datum::Null);
+    }
+    let mean = numbers.iter().sum::<f64>() / numbers.len() as f64;
+    let squares: f64 = numbers.iter().map(|number| (number - mean).powi(2)).sum();
+    let degrees_of_freedom = (numbers.len() - usize::from(arguments.is_true(1))).max(1);
+    let deviation = (squares / degrees_of_freedom as f64).sqrt();
+    let whole = deviation as i64;
+    Ok(if whole as f64 == deviation {
+        Datum::Integer(whole)
+    } else {
+        Datum::Float(deviation)
+    })
 }
 
 fn sort_multi(arguments: &Arguments) -> Result<Datum> {

@@ -149,3 +149,51 @@ CALL apoc.merge.node(labels, identProps, onCreateProps, onMatchProps) YIELD node
 //   endNode :: NODE, onMatchProps = {} :: MAP) :: (rel :: RELATIONSHIP)
 // Is another name for `apoc.merge.relationship`.
 CALL apoc.merge.relationship(startNode, relType, identProps, onCreateProps, endNode, onMatchProps) YIELD rel RETURN rel
+
+// FUNCTION kotoba.mergeCounters(counters :: MAP) :: MAP
+// Completes the counters of a merge with zeros.
+apoc.map.merge({
+  nodesCreated: 0, nodesDeleted: 0, relationshipsCreated: 0, relationshipsDeleted: 0, propertiesSet: 0, labelsAdded: 0,
+  labelsRemoved: 0, indexesAdded: 0, indexesRemoved: 0, constraintsAdded: 0, constraintsRemoved: 0
+}, counters)
+
+// WRITE apoc.merge.nodeWithStats(labels :: LIST<STRING>, identProps :: MAP, onCreateProps = {} :: MAP,
+//   onMatchProps = {} :: MAP) :: (stats :: MAP, node :: NODE)
+// Works like `apoc.merge.node`, and also returns the counters of its changes.
+CALL (labels, identProps) {
+  CALL kotoba.candidates(labels[0], coalesce(identProps, {})) YIELD node
+  WHERE all(label IN coalesce(labels, []) WHERE label IN labels(node)) AND all(key IN keys(identProps) WHERE node[key] = identProps[key])
+  RETURN count(node) AS found
+}
+CALL apoc.merge.node(labels, identProps, onCreateProps, onMatchProps) YIELD node
+RETURN kotoba.mergeCounters(CASE found
+  WHEN 0 THEN {
+    nodesCreated: 1, labelsAdded: size(labels(node)), propertiesSet: size(keys(identProps) + coalesce(keys(onCreateProps), []))
+  }
+  ELSE {propertiesSet: found * size(coalesce(keys(onMatchProps), []))}
+END) AS stats, node
+
+// WRITE apoc.merge.relationshipWithStats(startNode :: NODE, relType :: STRING, identProps :: MAP, onCreateProps :: MAP,
+//   endNode :: NODE, onMatchProps = {} :: MAP) :: (stats :: MAP, rel :: RELATIONSHIP)
+// Works like `apoc.merge.relationship`, and also returns the counters of its changes.
+CALL (startNode, relType, identProps, endNode) {
+  MATCH (startNode)-[rel]->(endNode)
+  WHERE type(rel) = relType AND all(key IN coalesce(keys(identProps), []) WHERE rel[key] = identProps[key])
+  RETURN count(rel) AS found
+}
+CALL apoc.merge.relationship(startNode, relType, identProps, onCreateProps, endNode, onMatchProps) YIELD rel
+RETURN kotoba.mergeCounters(CASE found
+  WHEN 0 THEN {relationshipsCreated: 1, propertiesSet: size(coalesce(keys(identProps), []) + coalesce(keys(onCreateProps), []))}
+  ELSE {propertiesSet: found * size(coalesce(keys(onMatchProps), []))}
+END) AS stats, rel
+
+// WRITE apoc.merge.nodeWithStats.eager(labels :: LIST<STRING>, identProps :: MAP, onCreateProps = {} :: MAP,
+//   onMatchProps = {} :: MAP) :: (stats :: MAP, node :: NODE)
+// Is another name for `apoc.merge.nodeWithStats`.
+CALL apoc.merge.nodeWithStats(labels, identProps, onCreateProps, onMatchProps) YIELD stats, node RETURN stats, node
+
+// WRITE apoc.merge.relationshipWithStats.eager(startNode :: NODE, relType :: STRING, identProps :: MAP,
+//   onCreateProps :: MAP, endNode :: NODE, onMatchProps = {} :: MAP) :: (stats :: MAP, rel :: RELATIONSHIP)
+// Is another name for `apoc.merge.relationshipWithStats`.
+CALL apoc.merge.relationshipWithStats(startNode, relType, identProps, onCreateProps, endNode, onMatchProps) YIELD stats, rel
+RETURN stats, rel

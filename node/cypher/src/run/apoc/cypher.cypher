@@ -15,6 +15,10 @@
 // are parameters. The rows of each statement are followed by a row -1 with its counters, unless `statistics` in
 // `config` is false.
 
+// READ apoc.cypher.runManyReadOnly(statement :: STRING, params :: MAP,
+//   config = {} :: MAP) :: (row :: INTEGER, result :: MAP)
+// Works like `apoc.cypher.runMany`, for statements that only read.
+
 // FUNCTION apoc.cypher.runFirstColumnMany(statement :: STRING, params :: MAP) :: LIST<ANY>
 // Runs a statement as `apoc.cypher.run` does, and returns the values of its first column.
 COLLECT { CALL kotoba.firstColumn(statement, params) YIELD value RETURN value }

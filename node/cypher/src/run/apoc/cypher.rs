@@ -22,6 +22,7 @@ const PROCEDURES: &[(&str, NativeProcedure)] = &[
     ("apoc.cypher.doIt", |call| Box::pin(run_first(call))),
     ("apoc.cypher.run", |call| Box::pin(run_first(call))),
     ("apoc.cypher.runMany", |call| Box::pin(run_many(call))),
+    ("apoc.cypher.runManyReadOnly", |call| Box::pin(run_many(call))),
     ("apoc.cypher.runWrite", |call| Box::pin(run_first(call))),
     ("apoc.do.case", |call| Box::pin(case(call))),
     ("apoc.do.when", |call| Box::pin(when(call))),
@@ -70,7 +71,10 @@ async fn run(call: &Invocation<'_>, text: &str) -> Result<()> {
 /// The last argument has the parameters.
 async fn compile(call: &Invocation<'_>, text: &str) -> Result<Nested> {
     let given = entries(call.context, call.arguments.last().unwrap_or(&Datum::Null)).await?;
-    let statement = Nested::compile(call, text, &given, &given).await?;
+    permitted(call, Nested::compile(call, text, &given, &given).await?)
+}
+
+fn permitted(call: &Invocation<'_>, statement: Nested) -> Result<Nested> {
     // The caller's rights were checked for the mode of this procedure, before the statement was known.
     if statement.plan.writes && call.builtin.mode != Mode::Write {
         let refusal = call.failure("the statement writes: use apoc.cypher.doIt, apoc.do.when or apoc.do.case");
@@ -101,7 +105,7 @@ async fn run_many(call: &Invocation<'_>) -> Result<()> {
         .split(call.text(0)?)
         .filter(|text| !text.trim().is_empty())
     {
-        let statement = Nested::compile(call, text, &Map::new(), &parameters).await?;
+        let statement = permitted(call, Nested::compile(call, text, &Map::new(), &parameters).await?)?;
         let before = *lock(&context.counters);
         let began = elapsed(call).await;
         let mut count = 0;

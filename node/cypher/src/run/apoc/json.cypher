@@ -12,6 +12,16 @@
 // FUNCTION apoc.json.path(json :: STRING, path = '$' :: STRING, pathOptions = null :: LIST<STRING>) :: ANY
 // Parses any JSON value. `path` is as in `apoc.convert.fromJsonList`.
 
+// FUNCTION apoc.convert.getJsonProperty(node :: NODE, key :: STRING, path = '' :: STRING,
+//   pathOptions = null :: LIST<STRING>) :: ANY
+// Parses the JSON in a property. `path` is as in `apoc.convert.fromJsonList`.
+apoc.json.path(node[key], path, pathOptions)
+
+// FUNCTION apoc.convert.getJsonPropertyMap(node :: NODE, key :: STRING, path = '' :: STRING,
+//   pathOptions = null :: LIST<STRING>) :: MAP
+// Parses the JSON object in a property. `path` is as in `apoc.convert.fromJsonList`.
+apoc.convert.fromJsonMap(node[key], path, pathOptions)
+
 // FUNCTION apoc.convert.toJson(value :: ANY) :: STRING
 // Writes a value as JSON, with the keys of maps in sorted order.
 head(COLLECT { CALL kotoba.toJson(value) YIELD json RETURN json })
@@ -23,6 +33,22 @@ CASE WHEN value IS :: LIST<ANY> THEN value END
 // FUNCTION apoc.convert.toMap(map :: ANY) :: MAP
 // Returns the properties of a node, a relationship or a map, and null for any other value.
 apoc.any.properties(map)
+
+// FUNCTION apoc.convert.toNode(node :: ANY) :: NODE
+// Returns a node unchanged, and null for any other value.
+CASE WHEN node IS :: NODE THEN node END
+
+// FUNCTION apoc.convert.toNodeList(list :: ANY) :: LIST<ANY>
+// Replaces the elements of a list that are not nodes by null.
+[element IN apoc.convert.toList(list) | apoc.convert.toNode(element)]
+
+// FUNCTION apoc.convert.toRelationship(rel :: ANY) :: RELATIONSHIP
+// Returns a relationship unchanged, and null for any other value.
+CASE WHEN rel IS :: RELATIONSHIP THEN rel END
+
+// FUNCTION apoc.convert.toRelationshipList(relList :: ANY) :: LIST<ANY>
+// Replaces the elements of a list that are not relationships by null.
+[element IN apoc.convert.toList(relList) | apoc.convert.toRelationship(element)]
 
 // FUNCTION apoc.convert.toSet(list :: ANY) :: LIST<ANY>
 // Returns the distinct values of a list, and null for any other value.
@@ -56,3 +82,7 @@ CALL apoc.load.jsonParams(url, {}, null, path, config) YIELD value RETURN value
 
 // READ kotoba.toJson(value :: ANY) :: (json :: STRING)
 // Does the work of `apoc.convert.toJson`.
+
+// WRITE apoc.convert.setJsonProperty(node :: NODE, key :: STRING, value :: ANY)
+// Stores a value in a property, as JSON.
+SET node[key] = apoc.convert.toJson(value)

@@ -13,6 +13,10 @@ apoc.map.fromPairs([
 // FUNCTION apoc.map.fromLists(keys :: LIST<STRING>, values :: LIST<ANY>) :: MAP
 // Makes a map of a list of keys and a list of values.
 
+// FUNCTION apoc.map.fromNodes(label :: STRING, prop :: STRING) :: MAP
+// Makes a map from the values of a property to the nodes of a label that have them.
+apoc.map.groupBy(COLLECT { CALL kotoba.candidates(label, {}) YIELD node WHERE label IS NOT NULL RETURN node }, prop)
+
 // FUNCTION apoc.map.fromPairs(pairs :: LIST<LIST<ANY>>) :: MAP
 // Makes a map of a list of pairs of a key and a value.
 
@@ -43,6 +47,12 @@ apoc.map.fromPairs(COLLECT {
 // Returns the entries of several maps. Later ones take precedence.
 apoc.map.fromPairs(apoc.coll.flatten([map IN maps | [key IN coalesce(keys(map), []) | [key, map[key]]]]))
 
+// FUNCTION apoc.map.mget(map :: MAP, keys :: LIST<STRING>, values = [] :: LIST<ANY>, fail = true :: BOOLEAN) :: LIST<ANY>
+// Returns the values of some keys. A missing key is treated as in `apoc.map.get`, with its default from `values`.
+CASE WHEN map IS NOT NULL AND keys IS NOT NULL THEN
+  [i IN range(0, size(keys) - 1) | apoc.map.get(map, keys[i], values[i], fail)]
+END
+
 // FUNCTION apoc.map.removeKey(map :: MAP, key :: STRING, config = {} :: MAP) :: MAP
 // Returns a map without a key, as `apoc.map.removeKeys` does.
 apoc.map.removeKeys(map, [key], config)
@@ -59,6 +69,18 @@ apoc.map.setKey(map, key, value)
 // Returns a map in which a key has a value.
 apoc.map.merge(map, CASE WHEN key IS NOT NULL THEN apoc.map.fromPairs([[key, value]]) END)
 
+// FUNCTION apoc.map.setLists(map :: MAP, keys :: LIST<STRING>, values :: LIST<ANY>) :: MAP
+// Returns a map in which the keys of one list have the values of another.
+apoc.map.merge(map, apoc.map.fromLists(keys, values))
+
+// FUNCTION apoc.map.setPairs(map :: MAP, pairs :: LIST<LIST<ANY>>) :: MAP
+// Returns a map with further pairs of a key and a value.
+apoc.map.merge(map, apoc.map.fromPairs(pairs))
+
+// FUNCTION apoc.map.setValues(map :: MAP, pairs :: LIST<ANY>) :: MAP
+// Returns a map with further entries from a list in which keys and values alternate.
+apoc.map.merge(map, apoc.map.fromValues(pairs))
+
 // FUNCTION apoc.map.sortedProperties(map :: MAP, ignoreCase = true :: BOOLEAN) :: LIST<ANY>
 // Returns the pairs of a key and a value, sorted by key.
 [key IN CASE WHEN ignoreCase THEN apoc.coll.sortText(keys(map)) ELSE apoc.coll.sort(keys(map)) END | [key, map[key]]]
@@ -68,6 +90,12 @@ apoc.map.merge(map, CASE WHEN key IS NOT NULL THEN apoc.map.fromPairs([[key, val
 CASE WHEN map IS NOT NULL AND keys IS NOT NULL THEN
   apoc.map.fromPairs([i IN range(0, size(keys) - 1) | [keys[i], apoc.map.get(map, keys[i], values[i], fail)]])
 END
+
+// FUNCTION apoc.map.unflatten(map :: MAP, delimiter = '.' :: STRING) :: MAP
+// Divides the keys at a delimiter, and makes inner maps of their parts. This reverses `apoc.map.flatten`.
+
+// FUNCTION apoc.map.updateTree(tree :: MAP, key :: STRING, data :: LIST<LIST<ANY>>) :: MAP
+// Adds entries to the maps of a tree. `data` has pairs of a value and a map, which is added where `key` has that value.
 
 // FUNCTION apoc.map.values(map :: MAP, keys = [] :: LIST<STRING>, addNullsForMissing = false :: BOOLEAN) :: LIST<ANY>
 // Returns the values of some keys.

@@ -95,6 +95,24 @@ CALL (nodes, config) {
 }
 RETURN nodes, relationships
 
+// READ apoc.meta.graphSample(config = {} :: MAP) :: (nodes :: LIST<NODE>, relationships :: LIST<RELATIONSHIP>)
+// Is another name for `apoc.meta.graph`.
+CALL apoc.meta.graph(config) YIELD nodes, relationships RETURN nodes, relationships
+
+// FUNCTION apoc.meta.nodes.count(nodes = [] :: LIST<STRING>, config = {} :: MAP) :: INTEGER
+// Adds up the numbers of nodes with some labels, or with each label. With `includeRels` in `config`, as in
+// `['KNOWS>']`, it counts only the nodes that have such a relationship.
+apoc.coll.sumLongs(COLLECT {
+  WITH kotoba.option(config, 'includeRels', []) AS filters
+  CALL kotoba.labelCounts() YIELD label, count
+  WHERE coalesce(nodes, []) = [] OR label IN nodes
+  RETURN CASE WHEN filters = [] THEN count ELSE COUNT {
+    CALL kotoba.candidates(label, {}) YIELD node
+    WHERE apoc.node.relationship.exists(node, apoc.text.join(filters, '|'))
+    RETURN node
+  } END
+})
+
 // READ apoc.meta.subGraph(config :: MAP) :: (nodes :: LIST<NODE>, relationships :: LIST<RELATIONSHIP>)
 // Returns a part of `apoc.meta.graph`. `config` also takes `includeLabels`, `excludeLabels`, `includeRels` and
 // `excludeRels`.

@@ -6,6 +6,20 @@
 // FUNCTION apoc.text.base64Encode(text :: STRING) :: STRING
 // Encodes a string in Base64.
 
+// FUNCTION apoc.text.base64UrlDecode(url :: STRING) :: STRING
+// Decodes the form of Base64 that is safe in a URL.
+apoc.text.base64Decode(replace(replace(url, '-', '+'), '_', '/'))
+
+// FUNCTION apoc.text.base64UrlEncode(url :: STRING) :: STRING
+// Encodes a string in the form of Base64 that is safe in a URL.
+replace(replace(apoc.text.base64Encode(url), '+', '-'), '/', '_')
+
+// FUNCTION apoc.text.byteCount(text :: STRING, charset = 'UTF-8' :: STRING) :: INTEGER
+// Returns the number of bytes of a string in an encoding of `apoc.text.bytes`.
+
+// FUNCTION apoc.text.bytes(text :: STRING, charset = 'UTF-8' :: STRING) :: LIST<ANY>
+// Returns the bytes of a string in UTF-8, UTF-16, UTF-16BE, UTF-16LE, ISO-8859-1 or US-ASCII.
+
 // FUNCTION apoc.text.camelCase(text :: STRING) :: STRING
 // Joins the words of a string, as in `fooBar`.
 apoc.text.decapitalize(apoc.text.upperCamelCase(text))
@@ -18,6 +32,9 @@ toUpper(left(text, 1)) + substring(text, 1)
 // Converts the first character of each word to upper case.
 apoc.text.join([word IN split(text, ' ') | apoc.text.capitalize(word)], ' ')
 
+// FUNCTION apoc.text.charAt(text :: STRING, index :: INTEGER) :: INTEGER
+// Returns the code point at a position, or null if there is none.
+
 // FUNCTION apoc.text.clean(text :: STRING) :: STRING
 // Keeps only letters and digits, in lower case and without accents. German umlauts become `ae`, `oe` and `ue`.
 apoc.text.replace(
@@ -28,6 +45,9 @@ apoc.text.replace(
   '[^\\p{L}\\p{N}]+', ''
 )
 
+// FUNCTION apoc.text.code(codepoint :: INTEGER) :: STRING
+// Returns the character with a code point of at most 65,535.
+
 // FUNCTION apoc.text.compareCleaned(text1 :: STRING, text2 :: STRING) :: BOOLEAN
 // Returns true if two strings are equal after `apoc.text.clean`.
 coalesce(apoc.text.clean(text1) = apoc.text.clean(text2), false)
@@ -35,6 +55,10 @@ coalesce(apoc.text.clean(text1) = apoc.text.clean(text2), false)
 // FUNCTION apoc.text.decapitalize(text :: STRING) :: STRING
 // Converts the first character to lower case.
 toLower(left(text, 1)) + substring(text, 1)
+
+// FUNCTION apoc.text.decapitalizeAll(text :: STRING) :: STRING
+// Converts the first character of each word to lower case.
+apoc.text.join([word IN split(text, ' ') | apoc.text.decapitalize(word)], ' ')
 
 // FUNCTION apoc.text.distance(text1 :: STRING, text2 :: STRING) :: INTEGER
 // Is another name for `apoc.text.levenshteinDistance`.
@@ -46,6 +70,16 @@ apoc.text.levenshteinDistance(text1, text2)
 // FUNCTION apoc.text.fuzzyMatch(text1 :: STRING, text2 :: STRING) :: BOOLEAN
 // Returns true if two strings differ in at most two characters, or fewer if the first is short.
 apoc.text.levenshteinDistance(text1, text2) <= CASE WHEN size(text1) < 3 THEN 0 WHEN size(text1) < 5 THEN 1 ELSE 2 END
+
+// FUNCTION apoc.text.hammingDistance(text1 :: STRING, text2 :: STRING) :: INTEGER
+// Returns the number of positions at which two strings of the same length differ.
+
+// FUNCTION apoc.text.hexCharAt(text :: STRING, index :: INTEGER) :: STRING
+// Returns the code point at a position in hexadecimal digits.
+apoc.text.hexValue(apoc.text.charAt(text, index))
+
+// FUNCTION apoc.text.hexValue(value :: INTEGER) :: STRING
+// Writes a number in 4, 8 or 16 hexadecimal digits.
 
 // FUNCTION apoc.text.indexOf(text :: STRING, lookup :: STRING, from = 0 :: INTEGER, to = -1 :: INTEGER) :: INTEGER
 // Returns the position of the first occurrence of a string between two positions, or -1.
@@ -86,6 +120,9 @@ apoc.text.join(
 
 // FUNCTION apoc.text.regexGroups(text :: STRING, regex :: STRING) :: LIST<ANY>
 // Returns a list for each match of a regular expression, with the match and its groups.
+
+// FUNCTION apoc.text.regexGroupsByName(text :: STRING, regex :: STRING) :: LIST<ANY>
+// Returns a map for each match of a regular expression. `group` has the match, and `matches` its named groups.
 
 // FUNCTION apoc.text.regreplace(text :: STRING, regex :: STRING, replacement :: STRING) :: STRING
 // Is another name for `apoc.text.replace`.
@@ -135,3 +172,10 @@ apoc.text.join([word IN apoc.text.split(toLower(text), '[^\\p{L}0-9]+') | apoc.t
 
 // FUNCTION apoc.text.urlencode(text :: STRING) :: STRING
 // Encodes a string as a value of a URL's query.
+
+// DEFAULT apoc.text.phoneticDelta(text1 :: STRING, text2 :: STRING) :: (phonetic1 :: STRING, phonetic2 :: STRING,
+//   delta :: INTEGER)
+// Returns the Soundex codes of two strings, and the number of their characters that agree.
+WITH [text IN [text1, text2] | apoc.text.phonetic(apoc.text.replace(text, '[^A-Za-z]', ''))] AS codes
+RETURN codes[0] AS phonetic1, codes[1] AS phonetic2,
+  size([i IN range(0, 3) WHERE '' <> substring(codes[0], i, 1) = substring(codes[1], i, 1)]) AS delta

@@ -6,7 +6,7 @@ use data_encoding::{BASE64, BASE64_NOPAD};
 
 use super::java_format::formatted;
 use super::{failure, text_of};
-use crate::datum::Datum;
+use crate::datum::{Datum, Map};
 use crate::error::Result;
 use crate::function::{Arguments, Groups, NativeFunction, Searcher};
 use crate::run::native::Group;
@@ -30,11 +30,45 @@ const FUNCTIONS: &[NativeFunction] = &[
     NativeFunction::strict("apoc.text.base64Encode", |a| {
         Ok(BASE64.encode(a.text(0).as_bytes()).into())
     }),
+    NativeFunction::strict("apoc.text.byteCount", |a| Ok(Datum::of_count(encoded(a)?.len()))),
+    NativeFunction::strict("apoc.text.bytes", |a| {
+        let bytes = encoded(a)?;
+        a.meter.check(bytes.len() * size_of::<Datum>())?;
+        Ok(bytes.into_iter().map(|byte| Datum::Integer(byte.into())).collect())
+    }),
+    NativeFunction::strict("apoc.text.charAt", |a| {
+        let position = a
+            .get(1)
+            .as_integer()
+            .and_then(|position| usize::try_from(position).ok());
+        let character = position.and_then(|position| a.text(0).chars().nth(position));
+        Ok(character.map_or(Datum::Null, |character| Datum::Integer(u32::from(character).into())))
+    }),
+    NativeFunction::strict("apoc.text.code", |a| {
+        let character = u16::try_from(a.integer(0))
+            .ok()
+            .and_then(|code| char::from_u32(code.into()));
+        Ok(character.map_or(Datum::Null, |character| character.to_string().into()))
+    }),
     NativeFunction::seeing_nulls("apoc.text.format", |a| {
         if a.get(0).is_null() || a.get(1).is_null() {
             return Ok(a.get(0).clone());
         }
         Ok(formatted(a.text(0), a.list(1), a.text(2))?.into())
+    }),
+    NativeFunction::strict("apoc.text.hammingDistance", |a| {
+        let distance = strsim::hamming(a.text(0), a.text(1));
+        distance
+            .map(Datum::of_count)
+            .map_err(|_| failure("the strings must have the same length"))
+    }),
+    NativeFunction::strict("apoc.text.hexValue", |a| {
+        let digits = match a.integer(0) {
+            short @ 0..=0xffff => format!("{short:04X}"),
+            medium @ -0x8000_0000..=0xffff_ffff => format!("{:08X}", medium as u32),
+            long => format!("{long:016X}"),
+        };
+        Ok(digits.into())
     }),
     NativeFunction::seeing_nulls("apoc.text.indexesOf", indexes_of),
     NativeFunction::strict("apoc.text.jaroWinklerDistance", |a| {
@@ -56,6 +90,7 @@ const FUNCTIONS: &[NativeFunction] = &[
         Ok(String::from_iter(words.map(soundex)).into())
     }),
     NativeFunction::seeing_nulls("apoc.text.regexGroups", regex_groups),
+    NativeFunction::seeing_nulls("apoc.text.regexGroupsByName", regex_groups_by_name),
     NativeFunction::strict("apoc.text.repeat", |a| {
         let count = usize::try_from(a.integer(1)).unwrap_or(0);
         a.meter.check(count.saturating_mul(a.text(0).len()))?;
@@ -76,6 +111,38 @@ const FUNCTIONS: &[NativeFunction] = &[
         Ok(String::from_iter(form_urlencoded::byte_serialize(a.text(0).as_bytes())).into())
     }),
 ];
+
+/// A character that the encoding lacks becomes a question mark.
+fn encoded(arguments: &Arguments) -> Result<Vec<u8>> {
+    let text = arguments.text(0);
+    arguments.meter.check(2 * text.len())?;
+    let one_byte = |last: u8| {
+        let byte_of = |character| u8::try_from(character).ok().filter(|byte| *byte <= last);
+        text.chars()
+            .map(|character| byte_of(character).unwrap_or(b'?'))
+            .collect()
+    };
+    let byte_order_mark = (!text.is_empty()).then_some(0xfeff);
+    Ok(
+        match arguments.text(1).replace(['-', '_'], "").to_ascii_uppercase().as_str() {
+            "UTF8" => text.into(),
+            "UTF16" => byte_order_mark
+                .into_iter()
+                .chain(text.encode_utf16())
+                .flat_map(u16::to_be_bytes)
+                .collect(),
+            "UTF16BE" => text.encode_utf16().flat_map(u16::to_be_bytes).collect(),
+            "UTF16LE" => text.encode_utf16().flat_map(u16::to_le_bytes).collect(),
+            "ISO88591" | "LATIN1" => one_byte(0xff),
+            "USASCII" | "ASCII" => one_byte(0x7f),
+            _ => {
+                return Err(failure(
+                    "the charset must be UTF-8, UTF-16, UTF-16BE, UTF-16LE, ISO-8859-1 or US-ASCII",
+                ));
+            }
+        },
+    )
+}
 
 fn compared<T>(arguments: &Arguments, compare: fn(&str, &str) -> T) -> Result<T> {
     let (one, other) = (arguments.text(0), arguments.text(1));
@@ -172,6 +239,27 @@ fn regex_groups(arguments: &Arguments) -> Result<Datum> {
         ))
     };
     Searcher::for_text(pattern, text)?.matches(text).map(groups).collect()
+}
+
+fn regex_groups_by_name(arguments: &Arguments) -> Result<Datum> {
+    let all = regex_groups(arguments)?;
+    if all.as_elements().is_empty() {
+        return Ok(all);
+    }
+    let searcher = Searcher::for_text(arguments.text(1), arguments.text(0))?;
+    let mut bytes = 0;
+    let named = |groups: &Datum| {
+        let (whole, groups) = groups
+            .as_elements()
+            .split_first()
+            .expect("the match is the first group");
+        let pairs = searcher.group_names.iter().cloned().zip(groups.iter().cloned());
+        let matches = Map::from_iter(pairs.filter(|(name, text)| !name.is_empty() && !text.is_null()));
+        let entry = Datum::map_of([("group", whole.clone()), ("matches", matches.into())]);
+        bytes += entry.converted_bytes();
+        arguments.meter.check(bytes).map(|()| entry)
+    };
+    all.as_elements().iter().map(named).collect()
 }
 
 fn replace(arguments: &Arguments) -> Result<Datum> {

@@ -20,6 +20,8 @@ const SHOWN: [(&[&str], &str); 8] = [
     (&["USERS", "USER"], "kotoba.users"),
     (&["SETTINGS", "SETTING"], "kotoba.settings"),
 ];
+/// SHOW DATABASES has further columns only with YIELD.
+const DEFAULT_DATABASE_COLUMNS: usize = 13;
 /// Words before INDEXES and CONSTRAINTS, each with the column that has to contain it.
 const FILTERS: [(&str, &str); 15] = [
     ("RANGE", "type"),
@@ -87,9 +89,13 @@ impl Parser<'_> {
             yields: Yields::Named(builtin.output_names().map(|output| (name(output), None)).collect()),
             filter: (!filters.is_empty()).then(|| ExprKind::Logic(Logic::And, filters).at(at)),
         };
+        let default_count = match builtin.name {
+            "dbms.databases" => DEFAULT_DATABASE_COLUMNS,
+            _ => builtin.outputs.len(),
+        };
         let mut yielded = self
             .behind("YIELD", Self::projection)?
-            .unwrap_or_else(|| columns(builtin.output_names(), at));
+            .unwrap_or_else(|| columns(builtin.output_names().take(default_count), at));
         yielded.filter = self.filter()?;
         let all = builtin
             .output_names()

@@ -84,6 +84,55 @@ test("a double click opens neighbours, those of a hub in portions", async (t) =>
   await query("MATCH (n:Hub|Leaf) DETACH DELETE n");
 });
 
+test("the rarest label styles a node, the legend has all labels and types, and a node can be hidden", async (t) => {
+  await query(
+    "CREATE (:Entity:Pilot {callSign: 'Kite'})-[:LANDS_AT {runway: 27}]->(:Entity:Place)-[:NEAR]->(:Entity:Place)",
+  );
+  const page = await open(t, address);
+  await page.getByRole("group", { name: "Property keys" }).getByRole("button", { name: "runway" }).click();
+  await shows(result(page).getByRole("table"), /relationship\s+27/);
+
+  await run(page, "MATCH (n:Entity) RETURN n");
+  const legend = result(page).getByRole("group", { name: "Legend" });
+  await shows(result(page), /3 nodes, 2 relationships/);
+  for (const entry of [/Entity\s+3/, /Pilot\s+1/, /Place\s+2/, /LANDS_AT\s+1/, /NEAR\s+1/]) await shows(legend, entry);
+  for (const [label, colour] of Object.entries({ Entity: "#ff0000", Pilot: "#00ff00", Place: "#0000ff" })) {
+    await legend.getByRole("button", { name: label }).click();
+    await page.getByLabel("Colour").fill(colour);
+  }
+  const drawnColours = () =>
+    canvas(page).evaluate((own) => {
+      const pixels = new Uint32Array(own.getContext("2d").getImageData(0, 0, own.width, own.height).data.buffer);
+      const colours = { red: 0xff0000ff, green: 0xff00ff00, blue: 0xffff0000 };
+      return Object.keys(colours).filter((name) => pixels.includes(colours[name]));
+    });
+  await until(async () => assert.deepEqual(await drawnColours(), ["green", "blue"]));
+
+  const { width } = await canvas(page).boundingBox();
+  await button(page, "Full size").click();
+  await until(async () => assert.ok((await canvas(page).boundingBox()).width > width + 100));
+  await picture(page, "full");
+  await button(page, "Normal size").click();
+  await until(async () => assert.equal((await canvas(page).boundingBox()).width, width));
+
+  await run(page, "MATCH (n:Pilot) RETURN n");
+  await shows(result(page), /1 node, 0 relationships/);
+  await settled(page);
+  await page.mouse.dblclick(...(await middle(page)));
+  await shows(result(page), /2 nodes, 1 relationship/);
+  await shows(selection(page), /Kite/);
+  const [drawing, panel] = [await canvas(page).boundingBox(), await selection(page).boundingBox()];
+  assert.ok(panel.x >= drawing.x + drawing.width, "the selection covers the graph");
+  await selection(page).getByRole("button", { name: "Hide" }).click();
+  await shows(result(page), /1 node, 0 relationships/);
+  await until(async () => assert.deepEqual(await drawnColours(), ["blue"]));
+  for (const key of ["ArrowRight", "Enter"]) await page.keyboard.press(key);
+  await shows(result(page), /3 nodes, 2 relationships/);
+  await page.keyboard.press("Delete");
+  await shows(result(page), /2 nodes, 0 relationships/);
+  assert.deepEqual(await query("MATCH (n:Entity) DETACH DELETE n RETURN count(*)"), [[3]]);
+});
+
 test("the editor completes names, and shows an error at its place", async (t) => {
   const page = await open(t, address);
   const editor = page.getByRole("textbox", { name: "Cypher" });
@@ -251,7 +300,7 @@ async function longestPause(t) {
   const [x, y] = await middle(page);
   await page.mouse.move(x, y);
   await page.mouse.down();
-  await page.mouse.move(x - 470, y + 40, { steps: 60 });
+  await page.mouse.move(x - 330, y + 40, { steps: 60 });
   await page.mouse.up();
   const dragged = await selection(page).innerText();
   await settled(page);
@@ -260,7 +309,7 @@ async function longestPause(t) {
     `${pauses.length} frames; median ${pauses[pauses.length >> 1]} ms, longest ${pauses.slice(0, 3).join(", ")} ms`,
   );
   await page.keyboard.press("Escape");
-  await page.mouse.click(x - 470, y + 40);
+  await page.mouse.click(x - 330, y + 40);
   assert.equal(await selection(page).innerText(), dragged);
   await button(page, "Fit").click();
   await picture(page, "many");

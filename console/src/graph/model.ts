@@ -1,4 +1,4 @@
-// The nodes and edges that are drawn, with their places. It only grows, so a node keeps its index.
+// The nodes and edges that are drawn, with their places. A node keeps its index until another is removed.
 
 import { signal } from "@preact/signals";
 
@@ -37,7 +37,7 @@ export interface GraphEdge extends Entity {
 export class Graph {
   readonly nodes: GraphNode[] = [];
   readonly edges: GraphEdge[] = [];
-  /** Counted up after each addition. */
+  /** Counted up after each change. */
   readonly version = signal(0);
   /** The result had more than can be drawn. */
   isFull = false;
@@ -70,5 +70,18 @@ export class Graph {
     this.bundles.set(pair, bundle);
     this.edges.push(edge);
     this.edgeIds.add(edge.id);
+  }
+
+  /** Removes a node and its edges from the picture. */
+  removeNode(node: GraphNode) {
+    if (this.nodes[node.index] !== node) return;
+    this.nodes.splice(node.index, 1);
+    this.nodes.forEach((other, index) => (other.index = index));
+    this.nodesById.delete(node.id);
+    // The keys of the bundles contain indexes, so the remaining edges are added again.
+    this.edgeIds.clear();
+    this.bundles.clear();
+    for (const edge of this.edges.splice(0)) this.addEdge(edge, edge.source.id, edge.target.id);
+    this.version.value++;
   }
 }

@@ -4,7 +4,7 @@ import type { ZoomTransform } from "d3-zoom";
 import type { Graph, GraphEdge, GraphNode } from "./model";
 import { FEW_NODES } from "./sizes";
 import { Space } from "./space";
-import { captionOf, colourOf } from "./style";
+import { captionOf, colourOf, mainLabel } from "./style";
 import { type Measure, placeWords, type Point, type Words } from "./words";
 
 export const RADIUS = 16;
@@ -60,7 +60,7 @@ export function paint(context: Context, scene: Scene) {
   context.lineWidth = isDetailed ? 1.25 : 1 / ratio;
   if (isDetailed) edges.forEach((edge) => arrow(context, view, edge));
   else lines(context, view, edges);
-  for (const node of nodes) disc(context, view.apply([node.x, node.y]), radius, colourOf(node.labels[0]));
+  for (const node of nodes) disc(context, view.apply([node.x, node.y]), radius, colourOf(mainLabel(node)));
 
   context.strokeStyle = context.fillStyle = colours.ink;
   context.lineWidth = 2;

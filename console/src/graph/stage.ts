@@ -9,6 +9,7 @@ import { isDark, styles } from "../preferences";
 import type { Progress, Request } from "./layout";
 import type { Graph, GraphNode } from "./model";
 import { middleOf, paint, RADIUS, type Selection } from "./paint";
+import { labelSizes } from "./style";
 
 const DIRECTIONS: Record<string, [number, number]> = {
   ArrowLeft: [-1, 0],
@@ -18,8 +19,8 @@ const DIRECTIONS: Record<string, [number, number]> = {
 };
 /** How far beside a small thing a click still hits it, in pixels. */
 const TOLERANCE = 7;
-/** What captions, the legend and the buttons need around the nodes, in pixels. */
-const MARGINS = { width: 120, height: 136 };
+/** What captions and the buttons need around the nodes, in pixels. */
+const MARGINS = { width: 120, height: 110 };
 /** How far a layout moves nodes: from nothing, after an addition, and hardly at all. */
 const HEAT = { first: 1, grown: 0.5, resumed: 0.05 };
 
@@ -76,13 +77,13 @@ export class Stage {
     this.sight.observe(canvas);
     this.effects = [
       effect(() => this.lay(graph.version.value === 0 ? HEAT.first : HEAT.grown)),
-      effect(() => this.repaint(isDark.value, styles.value, this.selected.value)),
+      effect(() => this.repaint(isDark.value, styles.value, labelSizes.value, this.selected.value)),
     ];
   }
 
   close() {
     this.effects.forEach((end) => end());
-    this.worker?.terminate();
+    this.endLayout();
     this.sight.disconnect();
     this.resizes.disconnect();
     cancelAnimationFrame(this.frame);
@@ -90,6 +91,7 @@ export class Stage {
   }
 
   fit() {
+    if (this.graph.nodes.length === 0) return;
     const [xs, ys] = [this.graph.nodes.map(({ x }) => x), this.graph.nodes.map(({ y }) => y)];
     const [left, right, top, bottom] = [Math.min(...xs), Math.max(...xs), Math.min(...ys), Math.max(...ys)];
     const scale = Math.min(1.4, this.room.width / (right - left + 1), this.room.height / (bottom - top + 1));
@@ -106,6 +108,23 @@ export class Stage {
     select(this.canvas).call(this.zoom.scaleBy, factor);
   }
 
+  /** Removes the selected node from the picture, and not from the database. */
+  hideSelected() {
+    const node = this.selected.value;
+    if (!node || !("index" in node)) return;
+    this.selected.value = undefined;
+    // A running layout still reports places by the old indexes.
+    this.endLayout();
+    this.graph.removeNode(node);
+    this.canvas.focus();
+  }
+
+  private endLayout() {
+    if (this.worker) this.worker.onmessage = null;
+    this.worker?.terminate();
+    this.worker = undefined;
+  }
+
   private get room() {
     return { width: Math.max(40, this.width - MARGINS.width), height: Math.max(40, this.height - MARGINS.height) };
   }
@@ -116,8 +135,7 @@ export class Stage {
       this.resize();
       if (this.heat !== undefined) this.lay(this.heat);
     } else {
-      this.worker?.terminate();
-      this.worker = undefined;
+      this.endLayout();
       this.canvas.width = this.canvas.height = 0;
     }
   }
@@ -231,6 +249,7 @@ export class Stage {
     else if (key === "+" || key === "=") this.scale(1.4);
     else if (key === "-") this.scale(1 / 1.4);
     else if (key === "0") this.fit();
+    else if (key === "Delete" || key === "Backspace") this.hideSelected();
     else if (key === "Escape") this.selected.value = undefined;
     else return false;
     return true;

@@ -1,6 +1,8 @@
 // Colours and captions, by label.
 
+import { computed } from "@preact/signals";
 import { metLabels, type Style, styles } from "../preferences";
+import { labels as knownLabels } from "../schema/names";
 import { shortened } from "../text";
 import { text } from "../values";
 import type { GraphNode } from "./model";
@@ -24,6 +26,16 @@ const KEPT_LABELS = 500;
 /** Labels take the colours in the order in which this browser has met them. */
 const met = new Map(metLabels.peek().map((label, position) => [label, position]));
 
+/** The number of nodes in the database that have each label. */
+export const labelSizes = computed(() => new Map(knownLabels.value.map(({ name, count }) => [name, count])));
+
+/** Returns the label that styles a node. It is the rarest, because a label that most nodes have tells them apart least. */
+export function mainLabel({ labels }: GraphNode): string | undefined {
+  if (labels.length < 2) return labels[0];
+  const sizeOf = (label: string) => labelSizes.value.get(label) ?? 0n;
+  return labels.reduce((rarest, label) => (sizeOf(label) < sizeOf(rarest) ? label : rarest));
+}
+
 export function colourOf(label: string | undefined): string {
   if (label === undefined) return UNLABELLED;
   if (!met.has(label)) {
@@ -42,9 +54,11 @@ export function choose(label: string, change: Partial<Style>) {
   styles.value = [...styles.value.filter((other) => other.label !== label), style];
 }
 
-export function captionOf({ caption, labels, properties }: GraphNode): string {
+export function captionOf(node: GraphNode): string {
+  const { caption, properties } = node;
+  const label = mainLabel(node);
   const keys = Object.keys(properties);
   const likely = LIKELY_CAPTIONS.flatMap((pattern) => keys.filter((key) => pattern.test(key)));
-  const key = [chosen(labels[0])?.caption ?? "", ...likely, ...keys].find((key) => Object.hasOwn(properties, key));
-  return shortened(caption ?? (key === undefined ? (labels[0] ?? "") : text(properties[key])), 28);
+  const key = [chosen(label)?.caption ?? "", ...likely, ...keys].find((key) => Object.hasOwn(properties, key));
+  return shortened(caption ?? (key === undefined ? (label ?? "") : text(properties[key])), 28);
 }

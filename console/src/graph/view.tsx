@@ -3,13 +3,11 @@
 import { useSignal } from "@preact/signals";
 import { useEffect, useMemo, useRef } from "preact/hooks";
 import { download } from "../download";
-import { counted, grouped, messageOf, shortened } from "../text";
+import { counted, messageOf, shortened } from "../text";
 import { text } from "../values";
+import { Legend } from "./legend";
 import type { Graph, GraphEdge, GraphNode } from "./model";
 import { Stage } from "./stage";
-import { choose, chosen, colourOf } from "./style";
-
-const LEGEND_LABELS = 12;
 
 interface Props {
   graph: Graph;
@@ -17,61 +15,16 @@ interface Props {
   open?: (graph: Graph, node: GraphNode) => Promise<string>;
 }
 
-function Legend({ graph }: { graph: Graph }) {
-  const edited = useSignal<string | undefined>(undefined);
-  const byLabel = useMemo(() => {
-    const nodes = new Map<string, GraphNode[]>();
-    for (const node of graph.nodes.filter(({ labels }) => labels.length > 0))
-      nodes.get(node.labels[0])?.push(node) ?? nodes.set(node.labels[0], [node]);
-    return nodes;
-  }, [graph, graph.version.value]);
-  const label = edited.value;
-  const keys =
-    label === undefined ? [] : [...new Set(byLabel.get(label)?.flatMap(({ properties }) => Object.keys(properties)))];
-  return (
-    <div class="legend chips" role="group" aria-label="Legend">
-      {[...byLabel].slice(0, LEGEND_LABELS).map(([name, nodes]) => (
-        <button
-          aria-expanded={label === name}
-          title="Colour and caption"
-          onClick={() => (edited.value = label === name ? undefined : name)}
-        >
-          <i class="dot" style={{ color: colourOf(name) }} /> <bdi>{shortened(name, 30)}</bdi>{" "}
-          <small>{grouped(nodes[0].count ?? nodes.length)}</small>
-        </button>
-      ))}
-      {label !== undefined && (
-        <div class="card">
-          <label>
-            Colour{" "}
-            <input
-              type="color"
-              value={colourOf(label)}
-              onInput={(event) => choose(label, { colour: event.currentTarget.value })}
-            />
-          </label>
-          <label>
-            Caption{" "}
-            <select
-              value={chosen(label)?.caption ?? ""}
-              onChange={(event) => choose(label, { caption: event.currentTarget.value })}
-            >
-              <option value="">automatic</option>
-              {keys.map((key) => (
-                <option value={key}>{shortened(key, 40)}</option>
-              ))}
-            </select>
-          </label>
-        </div>
-      )}
-    </div>
-  );
+interface InspectorProps {
+  entity: GraphNode | GraphEdge;
+  open?: (node: GraphNode) => void;
+  hide: () => void;
 }
 
-function Inspector({ entity, open }: { entity: GraphNode | GraphEdge; open?: (node: GraphNode) => void }) {
+function Inspector({ entity, open, hide }: InspectorProps) {
   const isNode = "index" in entity;
   return (
-    <div class="inspector card" role="region" aria-label="Selection" aria-live="polite" tabIndex={0}>
+    <div class="inspector" role="region" aria-label="Selection" aria-live="polite" tabIndex={0}>
       <h3>{shortened(isNode ? entity.labels.join(", ") || "Node" : entity.type, 200)}</h3>
       <small>
         {entity.count === undefined ? `id ${entity.id}` : counted(entity.count, isNode ? "node" : "relationship")}
@@ -84,7 +37,12 @@ function Inspector({ entity, open }: { entity: GraphNode | GraphEdge; open?: (no
           </>
         ))}
       </dl>
-      {isNode && open && <button onClick={() => open(entity)}>Open neighbours</button>}
+      {isNode && open && <button onClick={() => open(entity)}>Open neighbours</button>}{" "}
+      {isNode && (
+        <button title="Remove from the picture, not from the database" onClick={hide}>
+          Hide
+        </button>
+      )}
     </div>
   );
 }
@@ -111,28 +69,32 @@ export function GraphView({ graph, open }: Props) {
   const selected = stage.value?.selected.value;
   return (
     <div class="graph">
-      <canvas
-        ref={canvas}
-        tabIndex={0}
-        role="application"
-        aria-label="Graph. Arrow keys select a node, Enter opens its neighbours, plus and minus zoom, 0 shows all."
-      />
-      <Legend graph={graph} />
-      {selected && <Inspector entity={selected} open={open && openNode} />}
-      <div class="foot">
-        <span role="status">
-          {open && `${size}. ${said.value || "A double click opens the neighbours of a node."}`}
-        </span>
-        <button aria-label="Zoom in" onClick={() => stage.value?.scale(1.4)}>
-          +
-        </button>
-        <button aria-label="Zoom out" onClick={() => stage.value?.scale(1 / 1.4)}>
-          −
-        </button>
-        <button onClick={() => stage.value?.fit()}>Fit</button>
-        <button onClick={() => canvas.current!.toBlob((image) => image && download("graph.png", image))}>
-          Save PNG
-        </button>
+      <div class="stage">
+        <canvas
+          ref={canvas}
+          tabIndex={0}
+          role="application"
+          aria-label="Graph. Arrow keys select a node, Enter opens its neighbours, Delete hides it, plus and minus zoom, 0 shows all."
+        />
+        <div class="foot">
+          <span role="status">
+            {open && `${size}. ${said.value || "A double click opens the neighbours of a node."}`}
+          </span>
+          <button aria-label="Zoom in" onClick={() => stage.value?.scale(1.4)}>
+            +
+          </button>
+          <button aria-label="Zoom out" onClick={() => stage.value?.scale(1 / 1.4)}>
+            −
+          </button>
+          <button onClick={() => stage.value?.fit()}>Fit</button>
+          <button onClick={() => canvas.current!.toBlob((image) => image && download("graph.png", image))}>
+            Save PNG
+          </button>
+        </div>
+      </div>
+      <div class="panel">
+        {selected && <Inspector entity={selected} open={open && openNode} hide={() => stage.value?.hideSelected()} />}
+        <Legend graph={graph} />
       </div>
     </div>
   );

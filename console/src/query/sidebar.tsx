@@ -1,13 +1,20 @@
-// Labels and types, each with a statement that shows it; examples for the sample; saved queries; the history.
+// Labels, types and property keys, each with a statement that shows it; examples for the sample; saved queries; the history.
 
 import { colourOf } from "../graph/style";
 import { history, saved, wantsExamples } from "../preferences";
-import { labels, types } from "../schema/names";
+import { labels, propertyKeys, types } from "../schema/names";
 import { grouped, quoted, shortened } from "../text";
 import { editor, show } from "./runner";
 import { examples } from "./sample";
 
 const SHOWN_NAMES = 200;
+
+/** Returns a statement that shows some values of a property, from nodes and from relationships. */
+function valuesOf(key: string): string {
+  const part = (pattern: string, kind: string) =>
+    `MATCH ${pattern} WHERE x.${quoted(key)} IS NOT NULL RETURN '${kind}' AS entity, x.${quoted(key)} AS value LIMIT 25`;
+  return `${part("(x)", "node")}\nUNION ALL\n${part("()-[x]->()", "relationship")}`;
+}
 
 function Examples() {
   if (examples.value.length === 0) return null;
@@ -44,6 +51,14 @@ export function Sidebar() {
         {types.value.slice(0, SHOWN_NAMES).map(({ name, count }) => (
           <button onClick={() => show(`MATCH p = ()-[:${quoted(name)}]->() RETURN p LIMIT 100`)}>
             <bdi>{shortened(name, 40)}</bdi> <small>{grouped(count)}</small>
+          </button>
+        ))}
+      </div>
+      <h2>Property keys</h2>
+      <div class="chips" role="group" aria-label="Property keys">
+        {propertyKeys.value.slice(0, SHOWN_NAMES).map((key) => (
+          <button onClick={() => show(valuesOf(key))}>
+            <bdi>{shortened(key, 40)}</bdi>
           </button>
         ))}
       </div>

@@ -1,5 +1,6 @@
 // The frames, one below the other: each with its script, its buttons and its outcome.
 
+import { signal } from "@preact/signals";
 import { useEffect, useRef } from "preact/hooks";
 import { wantsExamples } from "../preferences";
 import { shortened } from "../text";
@@ -8,6 +9,9 @@ import { Notifications } from "./notifications";
 import { ResultView } from "./result";
 import { editor, OVERVIEW, runFrame, running, show } from "./runner";
 import { SAMPLE } from "./sample";
+
+const fullScreenElement = signal<Element | null>(null);
+document.addEventListener("fullscreenchange", () => (fullScreenElement.value = document.fullscreenElement));
 
 function Welcome({ frame }: { frame: Frame }) {
   const create = async () => {
@@ -72,13 +76,15 @@ function Outcome({ frame }: { frame: Frame }) {
 
 function FrameView({ frame }: { frame: Frame }) {
   const now = frame.outcome.value;
+  const article = useRef<HTMLElement>(null);
+  const isFullSize = fullScreenElement.value !== null && fullScreenElement.value === article.current;
   const close = () => {
     if (now.kind === "running") now.cancel();
     closeFrame(frame);
     editor.view.focus();
   };
   return (
-    <article class="frame card" aria-busy={now.kind === "running"}>
+    <article ref={article} class="frame card" aria-busy={now.kind === "running"}>
       <div class="script">
         <button class="code" title="Edit" onClick={() => editor.offer(frame.text)}>
           {shortened(frame.text, 300)}
@@ -86,6 +92,11 @@ function FrameView({ frame }: { frame: Frame }) {
         <button aria-disabled={running.value !== undefined} onClick={() => runFrame(frame)}>
           Run again
         </button>
+        {document.fullscreenEnabled && (
+          <button onClick={() => (isFullSize ? document.exitFullscreen() : article.current!.requestFullscreen())}>
+            {isFullSize ? "Normal size" : "Full size"}
+          </button>
+        )}
         <button aria-label="Close" title="Close" onClick={close}>
           ✕
         </button>

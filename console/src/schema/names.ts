@@ -21,6 +21,7 @@ export const SAMPLE = 100;
 
 export const labels = signal<Counted[]>([]);
 export const types = signal<Counted[]>([]);
+export const propertyKeys = signal<string[]>([]);
 export const sampled = signal<Sampled[]>([]);
 export const functions = signal<string[]>([]);
 export const procedures = signal<string[]>([]);
@@ -32,5 +33,6 @@ export async function readNames() {
   types.value = await records("CALL kotoba.relationshipCounts() YIELD type, count RETURN type AS name, count");
   functions.value = await names("SHOW FUNCTIONS");
   procedures.value = await names("SHOW PROCEDURES");
+  propertyKeys.value = await names("CALL db.propertyKeys() YIELD propertyKey RETURN propertyKey AS name ORDER BY name");
   sampled.value = await records(`CALL apoc.meta.data({sample: ${SAMPLE}})`);
 }

@@ -271,9 +271,9 @@ impl Tables {
         if self.has_line_breaks {
             command += " --multiline-fields=true";
         }
-        // A name has only letters, digits and punctuation that a shell leaves alone.
+        // A name has only letters, digits and punctuation that a shell leaves alone. Neo4j 2026 needs a folder before it.
         for table in &self.tables {
-            command += &format!(" --{}={}", table.entities.name(), table.name);
+            command += &format!(" --{}=./{}", table.entities.name(), table.name);
         }
         (self.format == TableFormat::Csv && !self.tables.is_empty()).then_some(command)
     }

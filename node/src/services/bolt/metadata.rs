@@ -169,6 +169,12 @@ pub fn summary(summary: Summary, version: Version, database: &str, took: Duratio
         let mut root = operator(description);
         if let Some(Value::Map(arguments)) = root.get_mut("args") {
             arguments.insert("string-representation".to_owned(), Value::String(description.table()));
+            // Neo4j Browser and cypher-shell print these under the plan.
+            arguments.extend(of([
+                ("version", "5".into()),
+                ("planner", "COST".into()),
+                ("runtime", "KOTOBADB".into()),
+            ]));
         }
         metadata.insert(key.to_owned(), Value::Map(root));
     }

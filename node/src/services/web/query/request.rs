@@ -53,11 +53,13 @@ pub struct Asked {
     _grant: Option<Grant>,
 }
 
+type Decode<T> = fn(&[u8], Format, Option<Grant>) -> Result<T, Failure>;
+
 pub async fn read<T: Send + 'static>(
     request: Request,
     client: ClientId,
     admission: &Admission,
-    decode: fn(&[u8], Format, Option<Grant>) -> Result<T, Failure>,
+    decode: Decode<T>,
 ) -> Result<T, Failure> {
     let kind = text(&request, header::CONTENT_TYPE).to_ascii_lowercase();
     let format = Format::of(&kind);

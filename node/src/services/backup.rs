@@ -18,8 +18,8 @@ use kotoba_state::ids::Timestamp;
 use kotoba_state::kv::{LivePair, slot_of};
 use kotoba_state::meta::driver::should_double_for_restore;
 use kotoba_state::meta::{
-    self, Catalogue, Command, GrowthCommand, Hold, LEVEL_OF_BACKUPS, LEVEL_OF_BLOCKS, LEVEL_OF_LARGE_SCHEMAS,
-    LEVEL_OF_SUBSTRINGS, RestoredBackup,
+    self, Catalogue, Command, GrowthCommand, Hold, LEVEL_OF_BACKUPS, LEVEL_OF_BLOCKS, LEVEL_OF_LANGUAGES,
+    LEVEL_OF_LARGE_SCHEMAS, LEVEL_OF_SUBSTRINGS, RestoredBackup,
 };
 use kotoba_state::placement::{MAX_PARTITIONS, SLOTS};
 use kotoba_transaction::routing::call_by_key;
@@ -291,7 +291,9 @@ pub(super) fn restored_backup(
     let schema = schema.and_then(|bytes| Schema::decode(&bytes, &[]).ok()?.unbuilt().ok());
     let schema =
         schema.ok_or_else(|| invalid("the indexes of the backup cannot be read: is it of a later release?"))?;
-    if level.max(LEVEL_OF_BACKUPS) < request.level || level < LEVEL_OF_LARGE_SCHEMAS && schema.needs_level_2() {
+    let is_schema_too_new = level < LEVEL_OF_LARGE_SCHEMAS && schema.needs_level_2()
+        || level < LEVEL_OF_LANGUAGES && schema.has_languages();
+    if level.max(LEVEL_OF_BACKUPS) < request.level || is_schema_too_new {
         let message = "the backup needs a higher format level than this cluster has, so it can be restored only after \
             the upgrade is finished: see `kotoba upgrade status`";
         // A new cluster gets its level a moment after its founding.

@@ -29,7 +29,7 @@ fn cypher(input: &[u8]) {
 /// The input is both the text of a row and the query that searches it.
 fn search(input: &[u8]) {
     let text = String::from_utf8_lossy(input);
-    let analyzer = Analyzer::ALL[input.len() % Analyzer::ALL.len()];
+    let analyzer = Analyzer::all().nth(input.len() % Analyzer::all().count()).unwrap();
     let (mut rows, mut builder) = (Rows::default(), Builder::new(Method::Text(analyzer)));
     builder.add(
         &mut rows,

@@ -45,6 +45,9 @@ impl Gateway {
         is_due: impl Fn(Applied) -> bool,
     ) -> Result<Arc<Schema>, Failure> {
         let mut source = Schema::decode(&batch.schema, &[]).map_err(refused)?;
+        if source.has_languages() {
+            self.check_level_of_languages()?;
+        }
         if self.schemas.level() >= LEVEL_OF_SUBSTRINGS {
             source = source.with_substrings();
         }

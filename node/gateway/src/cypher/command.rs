@@ -6,7 +6,7 @@ use kotoba_cypher::{Cell, Command, Counters, ErrorKind};
 use kotoba_graph::limits::shortened;
 use kotoba_graph::schema::{Definition, Kind, Refusal, Rule, Schema, State};
 use kotoba_graph::value::{Properties, Value};
-use kotoba_state::meta::{LEVEL_OF_INDEXES, LEVEL_OF_LARGE_SCHEMAS, LEVEL_OF_SUBSTRINGS};
+use kotoba_state::meta::{LEVEL_OF_INDEXES, LEVEL_OF_LANGUAGES, LEVEL_OF_LARGE_SCHEMAS, LEVEL_OF_SUBSTRINGS};
 use tokio::time::Instant;
 
 use super::{Failure, code};
@@ -62,6 +62,15 @@ impl Gateway {
         Ok(counters)
     }
 
+    pub(crate) fn check_level_of_languages(&self) -> Result<(), Failure> {
+        if self.schemas.level() >= LEVEL_OF_LANGUAGES {
+            return Ok(());
+        }
+        let message = "the analyzers of European languages other than English cannot be used until the upgrade is finished: \
+            see `kotoba upgrade status`";
+        Err(Failure::new(code::LEVEL_TOO_LOW, message))
+    }
+
     /// False where it was there already.
     async fn create_rule(
         &self,
@@ -69,6 +78,9 @@ impl Gateway {
         definition: &Definition,
         if_not_exists: bool,
     ) -> Result<bool, Failure> {
+        if definition.has_language() {
+            self.check_level_of_languages()?;
+        }
         let is_level_low = self.schemas.level() < LEVEL_OF_LARGE_SCHEMAS;
         let definition = &match self.schemas.level() >= LEVEL_OF_SUBSTRINGS {
             true => definition.with_substrings(),

@@ -201,6 +201,11 @@ impl Schema {
         self.rules.len() > MAX_RULES_OF_LEVEL_1 || self.rules.iter().any(is_new)
     }
 
+    /// Returns whether an index has an analyzer that needs format level 3.
+    pub fn has_languages(&self) -> bool {
+        self.rules.iter().any(|rule| rule.definition.has_language())
+    }
+
     /// The fences and markers of the versions that are not fenced yet, each with whether it is put or deleted.
     pub fn fence_writes(&self) -> Vec<(Vec<u8>, bool)> {
         let mut writes = Vec::new();

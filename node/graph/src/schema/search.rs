@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 
 use serde::{Deserialize, Serialize};
 
-use super::{Definition, Kind};
+use super::{Definition, Kind, Language};
 use crate::record::RecordRef;
 use crate::value::{Value, ValueRef};
 
@@ -51,6 +51,7 @@ pub enum Analyzer {
     Simple,
     Whitespace,
     Keyword,
+    Of(Language),
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -85,6 +86,11 @@ impl Definition {
             Kind::Substrings => Some(Method::Substrings),
             _ => Some(self.search()?.method),
         }
+    }
+
+    /// Returns whether it has an analyzer that needs format level 3.
+    pub fn has_language(&self) -> bool {
+        matches!(self.search_method(), Some(Method::Text(Analyzer::Of(_))))
     }
 
     /// Returns the definition that a cluster at format level 3 stores for a new index.

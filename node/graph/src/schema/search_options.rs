@@ -2,6 +2,7 @@
 
 use std::collections::BTreeMap;
 
+use super::Language;
 use super::search::{Analyzer, MAX_DIMENSIONS, Method, Search, Similarity, UnusedOption};
 use crate::limits::shortened;
 use crate::value::{Properties, Value};
@@ -11,7 +12,7 @@ const SIMILARITY: &str = "vector.similarity_function";
 const ANALYZER: &str = "fulltext.analyzer";
 
 impl Analyzer {
-    pub const ALL: [Analyzer; 8] = [
+    const OF_LEVEL_2: [Analyzer; 8] = [
         Analyzer::StandardNoStopWords,
         Analyzer::Standard,
         Analyzer::StandardFolding,
@@ -21,6 +22,10 @@ impl Analyzer {
         Analyzer::Whitespace,
         Analyzer::Keyword,
     ];
+
+    pub fn all() -> impl Iterator<Item = Analyzer> {
+        Self::OF_LEVEL_2.into_iter().chain(Language::ALL.map(Analyzer::Of))
+    }
 
     pub fn name(self) -> &'static str {
         match self {
@@ -32,14 +37,15 @@ impl Analyzer {
             Analyzer::Simple => "simple",
             Analyzer::Whitespace => "whitespace",
             Analyzer::Keyword => "keyword",
+            Analyzer::Of(language) => language.name(),
         }
     }
 
     /// The error lists the analyzers that exist.
     pub fn named(name: &str) -> Result<Self, String> {
-        let found = Self::ALL.into_iter().find(|analyzer| analyzer.name() == name);
+        let found = Self::all().find(|analyzer| analyzer.name() == name);
         found.ok_or_else(|| {
-            let names = Self::ALL.map(Analyzer::name).join(", ");
+            let names = Vec::from_iter(Self::all().map(Analyzer::name)).join(", ");
             format!("there is no analyzer {:?}: use one of {names}", shortened(name))
         })
     }

@@ -7,6 +7,8 @@ use unicode_normalization::char::is_combining_mark;
 use unicode_properties::UnicodeEmoji;
 use unicode_segmentation::UnicodeSegmentation;
 
+use super::language;
+
 /// A longer word is cut into pieces of this length.
 const MAX_WORD_CHARACTERS: usize = 255;
 
@@ -25,6 +27,7 @@ pub fn stop_words(analyzer: Analyzer) -> &'static [&'static str] {
     match analyzer {
         Analyzer::Standard | Analyzer::StandardFolding | Analyzer::English => ENGLISH_STOP_WORDS,
         Analyzer::Cjk => CJK_STOP_WORDS,
+        Analyzer::Of(language) => language::stop_words(language),
         Analyzer::StandardNoStopWords | Analyzer::Simple | Analyzer::Whitespace | Analyzer::Keyword => &[],
     }
 }
@@ -70,6 +73,7 @@ pub(super) fn normalize(analyzer: Analyzer, text: &str) -> String {
     let mut normalized = String::new();
     match analyzer {
         Analyzer::Whitespace | Analyzer::Keyword => normalized.push_str(text),
+        Analyzer::Of(language) => return language::normalize(language, text),
         Analyzer::Cjk => push_lower_case(&with_usual_widths(text), &mut normalized),
         _ => push_lower_case(text, &mut normalized),
     }
@@ -81,6 +85,7 @@ fn make_term(analyzer: Analyzer, word: &str, term: &mut String) -> bool {
     term.clear();
     match analyzer {
         Analyzer::Whitespace | Analyzer::Keyword => term.push_str(word),
+        Analyzer::Of(language) => return language::term(language, word).map(|stem| *term = stem).is_some(),
         Analyzer::English => push_lower_case(without_possessive(word), term),
         _ => push_lower_case(word, term),
     }

@@ -5,6 +5,7 @@
 
 mod analyzer;
 mod automaton;
+mod language;
 mod lexer;
 mod parser;
 mod phrase;

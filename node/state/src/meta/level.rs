@@ -60,6 +60,8 @@ pub const LEVEL_OF_BLOCKS: u32 = 3;
 pub const LEVEL_OF_SUMMARIES: u32 = 3;
 /// A new text index also has entries that searches for substrings use.
 pub const LEVEL_OF_SUBSTRINGS: u32 = 3;
+/// A full-text index can have the analyzer of a European language other than English.
+pub const LEVEL_OF_LANGUAGES: u32 = 3;
 
 /// The definitions of indexes and constraints, in the graph's own form.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]

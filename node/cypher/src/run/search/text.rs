@@ -120,7 +120,7 @@ impl Options {
 }
 
 pub async fn list_analyzers(call: &Invocation<'_>) -> Result<()> {
-    for analyzer in Analyzer::ALL {
+    for analyzer in Analyzer::all() {
         let description = match analyzer {
             Analyzer::StandardNoStopWords => "Finds words by the rules of Unicode, in lower case. This is the default.",
             Analyzer::Standard => "Finds words by the rules of Unicode, in lower case, without English stop words.",
@@ -130,6 +130,7 @@ pub async fn list_analyzers(call: &Invocation<'_>) -> Result<()> {
             Analyzer::Simple => "Finds runs of letters, in lower case.",
             Analyzer::Whitespace => "Splits the text at white space, and keeps its case.",
             Analyzer::Keyword => "Indexes the whole value as one term.",
+            Analyzer::Of(_) => "Finds the words of its language, in lower case, and reduces them to their stems.",
         };
         let words = stop_words(analyzer).iter().map(|word| Datum::from(*word));
         call.give([analyzer.name().into(), description.into(), words.collect()])

@@ -160,6 +160,11 @@ impl ClusterName {
         format!("{}-follow", self.name)
     }
 
+    /// Returns the name of the job that copies a Neo4j, which is also that of its volume claim.
+    pub fn migrate_job(&self) -> String {
+        format!("{}-migrate", self.name)
+    }
+
     pub fn restore_job(&self) -> String {
         format!("{}-restore", self.name)
     }

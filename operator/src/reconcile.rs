@@ -310,6 +310,8 @@ async fn apply(
         {
             refusals.note(apply::delete_job(client, &valid.name.namespace, job).await)?;
         }
+        let migrating = apply::apply_migration(client, &valid.name, plan.migration, &objects, &observed.migration);
+        refusals.note(Box::pin(migrating).await)?;
     }
     still_leading(context)?;
     let step = plan.step.as_ref().filter(|step| refusals.allow(step, observed));

@@ -44,9 +44,10 @@
   resources: [pods/resize]
   verbs: [patch]
 # They grow; and one is deleted when its member was removed, if the resource says so or its name is needed again.
+# One is created and deleted for the job that copies a Neo4j.
 - apiGroups: [""]
   resources: [persistentvolumeclaims]
-  verbs: [get, list, watch, patch, delete]
+  verbs: [get, list, watch, create, patch, delete]
 # Backups, drills and restores. Their pods get the Secret of a store; the operator never reads it.
 - apiGroups: [batch]
   resources: [jobs]

@@ -456,6 +456,11 @@ pub const ALL: &[Step] = &[
         life::import::file_and_url
     ),
     life_step!(
+        "migration",
+        "a job copies a Bolt server into a new cluster, after its login has been corrected",
+        life::migration::from_bolt_server
+    ),
+    life_step!(
         "regions",
         "the home region is lost and returns, and a read replica is added, read and removed",
         life::regions::loss_and_read_replica

@@ -3,7 +3,7 @@
 use k8s_openapi::api::batch::v1::Job;
 use kube::Client;
 
-use super::{Error, Refusals, create_job, delete_job};
+use super::{Error, Refusals, create, delete_job};
 use crate::admin::Admin;
 use crate::names::ClusterName;
 use crate::observe::{Observed, Run, SeenJob, target};
@@ -25,7 +25,7 @@ pub async fn keep_job(
 ) -> Result<Option<String>, Error> {
     let mut refusals = Refusals::default();
     match (wanted, seen) {
-        (Some(wanted), None) => match create_job(client, wanted).await {
+        (Some(wanted), None) => match create(client, wanted).await {
             Err(Error::Object {
                 source: kube::Error::Api(status),
                 name,

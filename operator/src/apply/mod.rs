@@ -5,6 +5,7 @@
 mod changes;
 mod claims;
 mod deletions;
+mod migration;
 mod objects;
 mod outcome;
 mod owners;
@@ -17,7 +18,8 @@ mod step;
 
 pub use changes::{keep_job, set_retention};
 pub use claims::{grow_claims, mark_claims, mark_move};
-pub use objects::{apply_objects, apply_or_delete, create_job, delete_job};
+pub use migration::apply_migration;
+pub use objects::{apply_objects, apply_or_delete, create, delete_job};
 pub use outcome::{Applied, Done, StepOutcome};
 pub use owners::disown_claims;
 pub use read_replicas::apply_read_replicas;

@@ -48,7 +48,7 @@ pub async fn apply_objects(
     );
     refusals.note(apply_or_delete(client, objects.external_service.as_ref(), service).await)?;
     if let Some(job) = &objects.restore_job {
-        refusals.note(create_job(client, job).await)?;
+        refusals.note(create(client, job).await)?;
     }
     let mut set = None;
     if account.is_some()
@@ -68,13 +68,16 @@ pub async fn apply_objects(
     Ok(set.is_none_or(is_unseen))
 }
 
-/// Creates and never applies: the pod of a job cannot be changed, and a job of another owner is not taken over.
-pub async fn create_job(client: &Client, job: &Job) -> Result<(), Error> {
-    let api: Api<Job> = Api::namespaced(client.clone(), &job.namespace().unwrap_or_default());
-    let created = api.create(&PostParams::default(), job).await;
+/// Creates and never applies: the pod of a job cannot be changed, and an object of another owner is not taken over.
+pub async fn create<K>(client: &Client, object: &K) -> Result<(), Error>
+where
+    K: Resource<Scope = NamespaceResourceScope, DynamicType = ()> + Clone + Debug + Serialize + DeserializeOwned,
+{
+    let api: Api<K> = Api::namespaced(client.clone(), &object.namespace().unwrap_or_default());
+    let created = api.create(&PostParams::default(), object).await;
     created.map(drop).map_err(|source| Error::Object {
-        kind: "Job".to_owned(),
-        name: job.name_any(),
+        kind: K::kind(&()).into_owned(),
+        name: object.name_any(),
         source,
     })
 }

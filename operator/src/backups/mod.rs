@@ -15,7 +15,9 @@ pub use schedule::reconcile_schedule;
 pub use single::reconcile_backup;
 
 use crate::build::job::Jobs;
-use crate::crd::{ConditionType, KotobaCluster, KotobaClusterSpec, MemberTls, RecoveryState, Resources};
+use crate::crd::{
+    ConditionType, KotobaCluster, KotobaClusterSpec, MemberTls, MigrationState, RecoveryState, Resources,
+};
 use crate::names::ClusterName;
 use crate::observe::{get, serving_recipe};
 use crate::recipe::Recipe;
@@ -57,9 +59,10 @@ impl Source {
             Err(reason) => return Ok(Err(format!("the cluster {name} is invalid: {reason}"))),
         };
         let status = resource.status.unwrap_or_default();
-        let is_open = status
-            .recovery
-            .is_none_or(|recovery| recovery.state == RecoveryState::Done);
+        let is_open = status.migration != Some(MigrationState::Copying)
+            && status
+                .recovery
+                .is_none_or(|recovery| recovery.state == RecoveryState::Done);
         let Some(cluster_id) = status.cluster_id.filter(|_| is_open) else {
             return Ok(Err(format!("the cluster {name} is not founded or restored yet")));
         };

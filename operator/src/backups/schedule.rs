@@ -8,7 +8,7 @@ use kube::{Resource, ResourceExt};
 
 use super::archive::keep_archiver;
 use super::{RECHECK_AT_REST, RECHECK_WHILE_RUNNING, Source, in_time};
-use crate::apply::{Refusals, apply_or_delete, create_job, delete_job, write_status_of};
+use crate::apply::{Refusals, apply_or_delete, create, delete_job, write_status_of};
 use crate::build::job::{ARCHIVE, BACKUP, DRILL, replacement};
 use crate::crd::{
     BackupReport, ConditionStatus, ConditionType, KotobaBackupSchedule, KotobaBackupScheduleStatus, set_conditions,
@@ -115,7 +115,7 @@ async fn replace_outdated(
         still_leading(context)?;
         let is_created = seen.iter().any(|job| job.name == wanted.name_any());
         if job.task == BACKUP && !schedule.spec.suspend && !is_created {
-            create_job(&context.client, &wanted).await?;
+            create(&context.client, &wanted).await?;
         }
         delete_job(&context.client, namespace, job).await?;
     }

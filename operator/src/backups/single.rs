@@ -7,7 +7,7 @@ use kube::ResourceExt;
 use kube::runtime::controller::Action;
 
 use super::{RECHECK_WHILE_RUNNING, Source, in_time};
-use crate::apply::{create_job, delete_job, write_status_of};
+use crate::apply::{create, delete_job, write_status_of};
 use crate::crd::{BackupReport, ConditionStatus, ConditionType, KotobaBackup, KotobaBackupStatus, set_conditions};
 use crate::observe::{Run, SeenJob, get, read_jobs};
 use crate::reconcile::{Context, Error, now, still_leading};
@@ -134,7 +134,7 @@ async fn begin(backup: &KotobaBackup, namespace: &str, context: &Context) -> Res
     };
     still_leading(context)?;
     let job = source.jobs(context).backup(backup);
-    match create_job(&context.client, &job).await {
+    match create(&context.client, &job).await {
         Ok(()) => Ok(of_run(Run::Running(None), &job.name_any()).0),
         Err(crate::apply::Error::Object {
             source: refusal @ kube::Error::Api(_),

@@ -1,6 +1,7 @@
-//! Jobs that run `kotoba backup` and `kotoba restore` from the cluster's own image. They alone get the credentials of a store.
+//! Jobs that run `kotoba backup`, `restore` and `migrate` from the cluster's own image. They alone get the credentials of a store.
 
 mod endless;
+mod migration;
 
 use std::collections::BTreeMap;
 
@@ -26,6 +27,7 @@ pub const BACKUP: &str = "backup";
 pub const DRILL: &str = "drill";
 pub const ARCHIVE: &str = "archive";
 const RESTORE: &str = "restore";
+const MIGRATE: &str = "migrate";
 const PROMOTE: &str = "promote";
 const WITH_USERS: &str = "--with-users";
 const STORE_DIRECTORY: &str = "/backups";
@@ -55,18 +57,15 @@ struct Task<'a> {
     name: &'static str,
     owner: OwnerReference,
     generation: i64,
-    /// A follower's job has none.
+    /// The jobs of a follower and of a migration have none.
     store: Option<&'a Store>,
     options: &'a JobOptions,
     arguments: Vec<String>,
 }
 
 impl Jobs<'_> {
-    /// The services have no endpoints yet, so it asks the members by their own names.
     pub fn restore(&self, recovery: &Recovery) -> Job {
-        let name = &self.cluster.name;
-        let members = Vec::from_iter((0..self.cluster.replicas).map(|slot| name.client_address(slot)));
-        let mut arguments = vec![RESTORE.to_owned(), format!("--cluster={}", members.join(","))];
+        let mut arguments = vec![RESTORE.to_owned(), self.member_addresses()];
         arguments.extend(recovery.backup.iter().map(|id| format!("--backup={id}")));
         arguments.extend(recovery.cluster_id.iter().map(|id| format!("--of-cluster={id}")));
         arguments.extend(recovery.to.iter().map(|target| format!("--to={target}")));
@@ -80,7 +79,7 @@ impl Jobs<'_> {
             options: &recovery.job,
             arguments,
         };
-        let mut job = self.job(name.restore_job(), &task);
+        let mut job = self.job(self.cluster.name.restore_job(), &task);
         let codes = json!({ "containerName": CONTAINER, "operator": "In", "values": [USAGE_EXIT_CODE] });
         let policy = json!({ "rules": [{ "action": "FailJob", "onExitCodes": codes }] });
         job.spec.get_or_insert_default().pod_failure_policy = Some(typed(policy));
@@ -131,11 +130,7 @@ impl Jobs<'_> {
             format!("--dir={SCRATCH_DIRECTORY}"),
         ];
         let task = Task::of(DRILL, schedule, (&spec.store, &spec.job), arguments.into());
-        let claim = json!({
-            "accessModes": ["ReadWriteOnce"],
-            "storageClassName": self.cluster.storage_class,
-            "resources": { "requests": { "storage": drill.storage_size.clone().unwrap_or_else(|| self.size_of_one_copy()) } },
-        });
+        let claim = self.scratch_claim(drill.storage_size.as_ref());
         let mut pod = self.pod(&task);
         let volume = json!({ "ephemeral": { "volumeClaimTemplate": { "spec": claim } } });
         add_volume(&mut pod, "scratch", volume, SCRATCH_DIRECTORY, false);
@@ -151,6 +146,20 @@ impl Jobs<'_> {
             ..self.job_spec(&task, pod)
         };
         self.cron_job(schedule, &task, job, &drill.schedule, spec.suspend || !has_backup)
+    }
+
+    /// The services of a closed cluster have no endpoints, so a job asks the members by their own names.
+    fn member_addresses(&self) -> String {
+        let members = Vec::from_iter((0..self.cluster.replicas).map(|slot| self.cluster.name.client_address(slot)));
+        format!("--cluster={}", members.join(","))
+    }
+
+    fn scratch_claim(&self, size: Option<&String>) -> Value {
+        json!({
+            "accessModes": ["ReadWriteOnce"],
+            "storageClassName": self.cluster.storage_class,
+            "resources": { "requests": { "storage": size.cloned().unwrap_or_else(|| self.size_of_one_copy()) } },
+        })
     }
 
     fn size_of_one_copy(&self) -> String {
@@ -295,11 +304,11 @@ impl Jobs<'_> {
         };
         // A drill asks the store alone.
         if self.has_certificate && task.name != DRILL {
-            // Only the certificate of the members has the rights for the users, and for a promotion.
+            // Only the certificate of the members has the rights for the users, for a promotion and for a first load.
             let needs_admin = task
                 .arguments
                 .iter()
-                .any(|argument| [WITH_USERS, PROMOTE].contains(&argument.as_str()));
+                .any(|argument| [WITH_USERS, PROMOTE, MIGRATE].contains(&argument.as_str()));
             self.add_certificate(&mut pod, if needs_admin { MEMBER } else { BACKUP_KEYS });
         }
         if let Some(claim) = task.store.and_then(|store| store.claim_name.as_ref()) {

@@ -16,14 +16,14 @@ mod stateful_set;
 
 use k8s_openapi::api::apps::v1::StatefulSet;
 use k8s_openapi::api::batch::v1::Job;
-use k8s_openapi::api::core::v1::{ConfigMap, Pod, Service, ServiceAccount};
+use k8s_openapi::api::core::v1::{ConfigMap, PersistentVolumeClaim, Pod, Service, ServiceAccount};
 use k8s_openapi::api::networking::v1::NetworkPolicy;
 use k8s_openapi::api::policy::v1::PodDisruptionBudget;
 use k8s_openapi::apimachinery::pkg::apis::meta::v1::{LabelSelector, ObjectMeta};
 
 use crate::crd::{Expose, MemberTls, Metadata, Role};
 use crate::observe::Observed;
-use crate::plan::{Plan, RestoreJob};
+use crate::plan::{MigrationStep, Plan, RestoreJob};
 use crate::platform::Platform;
 use crate::validate::ValidatedCluster;
 
@@ -45,6 +45,7 @@ pub struct Objects {
     pub dry_run: Option<Pod>,
     /// Where the plan wants one to be made.
     pub restore_job: Option<Job>,
+    pub migration: Option<(PersistentVolumeClaim, Job)>,
 }
 
 /// Builds all objects.
@@ -68,6 +69,10 @@ pub fn build(cluster: &ValidatedCluster, observed: &Observed, plan: &Plan, platf
         .recovery
         .as_ref()
         .filter(|_| plan.restore_job == RestoreJob::Create);
+    let neo4j = cluster
+        .neo4j
+        .as_ref()
+        .filter(|_| plan.migration == MigrationStep::Create);
     Objects {
         service_account: service_account::build(cluster),
         config_map: config_map::build(cluster),
@@ -79,6 +84,7 @@ pub fn build(cluster: &ValidatedCluster, observed: &Observed, plan: &Plan, platf
         disruption_budget: cluster.has_disruption_budget.then(budget),
         dry_run: dry_run::build(cluster, observed, &stateful_set),
         restore_job: recovery.map(|recovery| jobs(cluster, observed, plan, platform).restore(recovery)),
+        migration: neo4j.map(|source| jobs(cluster, observed, plan, platform).migration(source)),
         stateful_set,
     }
 }

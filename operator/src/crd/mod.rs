@@ -7,6 +7,7 @@ mod backup;
 mod changes;
 mod conditions;
 mod config;
+mod neo4j;
 mod network;
 mod read_replicas;
 mod security;
@@ -22,6 +23,7 @@ pub use backup::{
 pub use changes::{Changes, Follow, Promotion};
 pub use conditions::{ConditionStatus, ConditionType, condition_of, set_conditions, truth_of};
 pub use config::{Config, ImportVolume, ImportVolumeKind, LogFormat, Number};
+pub use neo4j::{MigrationState, Neo4jSource};
 pub use network::{
     Expose, ExposeType, IpFamilyPolicy, NetworkPolicyOptions, NodePorts, ServiceOptions, limits_sources,
 };

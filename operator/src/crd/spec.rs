@@ -92,6 +92,12 @@ fn quantity_schema() -> Value {
         .message("bootstrap.recovery cannot be added later: a backup is restored into a new cluster"),
     validation = Rule::new("(has(self.spec.bootstrap) && has(self.spec.bootstrap.recovery)) || !has(oldSelf.spec.bootstrap) || !has(oldSelf.spec.bootstrap.recovery) || !has(oldSelf.status) || !has(oldSelf.status.recovery) || oldSelf.status.recovery.state != 'Loading'")
         .message("bootstrap.recovery cannot be removed while the backup is being loaded: wait until the cluster is Ready, or delete the cluster and its volume claims"),
+    validation = Rule::new("!has(self.spec.bootstrap) || !has(self.spec.bootstrap.neo4j) || !has(self.spec.bootstrap.recovery)")
+        .message("a cluster begins with either bootstrap.neo4j or bootstrap.recovery: remove one of them"),
+    validation = Rule::new("!has(self.spec.bootstrap) || !has(self.spec.bootstrap.neo4j) || (has(oldSelf.spec.bootstrap) && has(oldSelf.spec.bootstrap.neo4j))")
+        .message("bootstrap.neo4j cannot be added later: create a new cluster, or run `kotoba migrate` against this one"),
+    validation = Rule::new("(has(self.spec.bootstrap) && has(self.spec.bootstrap.neo4j)) || !has(oldSelf.spec.bootstrap) || !has(oldSelf.spec.bootstrap.neo4j) || !has(oldSelf.status) || !has(oldSelf.status.recovery) || oldSelf.status.recovery.state != 'Loading'")
+        .message("bootstrap.neo4j cannot be removed while the graph is being loaded: wait until the cluster is Ready, or delete the cluster and its volume claims"),
     validation = Rule::new("!has(self.spec.follow) || has(self.status) || (has(self.spec.bootstrap) && has(self.spec.bootstrap.recovery))")
         .message("a follower begins with a backup of its source: name one in bootstrap.recovery"),
     validation = Rule::new("!has(self.spec.follow) || !has(self.spec.bootstrap) || !has(self.spec.bootstrap.recovery) || (!has(self.spec.bootstrap.recovery.to) && !(has(self.spec.bootstrap.recovery.withUsers) && self.spec.bootstrap.recovery.withUsers))")

@@ -5,7 +5,7 @@ use kube::KubeSchema;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
-use super::{BackupSummary, RecoveryStatus, SecuritySummary};
+use super::{BackupSummary, MigrationState, RecoveryStatus, SecuritySummary};
 
 /// The `observedGeneration` that the API server gives a resource without a status, so that Flux and Argo CD wait for an operator.
 pub const NOT_OBSERVED: i64 = -1;
@@ -101,6 +101,11 @@ pub struct KotobaClusterStatus {
     /// The progress of the restore, if the cluster was created from a backup.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub recovery: Option<RecoveryStatus>,
+
+    /// The state of the copy, if the cluster was created from a Neo4j: Copying, Verified or Done. The cluster serves
+    /// from Verified on. Done means that the job and its volume are deleted.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub migration: Option<MigrationState>,
 
     /// The time that the archive of changes is known to reach. The archiver reports it about once a minute.
     #[serde(default, skip_serializing_if = "Option::is_none")]

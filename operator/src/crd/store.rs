@@ -8,7 +8,7 @@ use kube::KubeSchema;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
-use super::Metadata;
+use super::{Metadata, Neo4jSource};
 
 /// Where backups are stored: in a bucket or on a volume.
 #[derive(KubeSchema, Clone, Debug, Default, PartialEq, Deserialize, Serialize)]
@@ -136,6 +136,11 @@ pub struct BootstrapOptions {
     /// cannot be added later or removed while the backup is being loaded, and has no effect after the restore.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub recovery: Option<Recovery>,
+
+    /// Copies a running Neo4j into the new cluster, with its indexes and constraints. The cluster serves no clients
+    /// until the copy is verified. This field cannot be added later, and has no effect after the copy.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub neo4j: Option<Neo4jSource>,
 }
 
 /// The backup that a new cluster begins with.

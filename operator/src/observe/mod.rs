@@ -5,6 +5,7 @@
 mod api;
 mod ask;
 mod jobs;
+mod migration;
 mod objects;
 mod owners;
 mod pod;
@@ -25,6 +26,7 @@ use crate::recipe::{Compute, Recipe};
 pub use api::{Error, get};
 pub use ask::{ask_database, target};
 pub use jobs::{Backups, Run, SeenJob, read_jobs};
+pub use migration::MigrationObjects;
 pub use owners::{is_orphan_of, owns_claims, takes_along};
 pub use read::{read_kubernetes, serving_recipe};
 pub use read_replicas::{ReadReplicaObjects, ReadSet};
@@ -52,6 +54,7 @@ pub struct Observed {
     /// Only looked for until a recovery is done.
     pub restore_job: Option<SeenJob>,
     pub follow_job: Option<SeenJob>,
+    pub migration: MigrationObjects,
     /// Kubernetes can give a running pod other CPU and memory. Only asked for where a pod could use it.
     pub resizes_pods: bool,
     /// Whether the namespace has the annotation that protects it from deletion. It is read only for a protected cluster, and

@@ -76,6 +76,7 @@ pub async fn read_kubernetes(
         secrets: Box::pin(super::secrets::read(client, cluster)).await?,
         backups: Box::pin(read_backups(client, name)).await,
         restore_job,
+        migration: Box::pin(super::migration::read(client, cluster, recorded.migration)).await?,
         follow_job: job(name.follow_job()),
         read_replicas: Box::pin(super::read_replicas::read(client, cluster, platform)).await?,
         resizes_pods: could_resize(stateful_set.as_ref(), &slots) && resizes_pods(client).await?,

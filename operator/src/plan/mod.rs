@@ -13,6 +13,7 @@ mod drift;
 mod founding;
 mod growth;
 mod marks;
+mod migration;
 mod moves;
 mod occupant;
 mod places;
@@ -35,6 +36,7 @@ pub use budget::Budget;
 pub use certificates::{CertificateStep, hosts, is_due, users_certificate};
 pub use changes::{ChangePlan, FollowJob};
 pub use drift::{Drift, drift};
+pub use migration::{MigrationStep, is_migrating, migration_state};
 pub use occupant::{Occupant, occupant};
 pub use places::{Places, seen_in};
 pub use read_replicas::{ReadReplicaChange, ReadReplicaPlan};
@@ -82,6 +84,7 @@ pub struct Plan {
     /// The services for clients have no endpoints.
     pub is_closed: bool,
     pub restore_job: RestoreJob,
+    pub migration: MigrationStep,
     pub certificates: CertificateStep,
     pub member_tls: MemberTls,
     pub access: AccessPlan,
@@ -322,7 +325,7 @@ pub fn plan(cluster: &ValidatedCluster, observed: &Observed) -> Plan {
         CertificateStep::Impossible(..) => RECHECK_AT_REST,
         _ => RECHECK_WHILE_MOVING,
     };
-    let is_closed = recovery::is_closed(cluster, observed);
+    let is_closed = recovery::is_closed(cluster, observed) || is_migrating(cluster, observed);
     let read_replicas = read_replicas::plan(cluster, observed, hold_objects, is_closed);
     let is_waiting = read_replicas.applies_objects && !cluster.suspend && read_replicas::is_waiting(cluster, observed);
     let changes = changes::plan(cluster, observed, hold_objects, is_closed);
@@ -348,6 +351,7 @@ pub fn plan(cluster: &ValidatedCluster, observed: &Observed) -> Plan {
         replicas: replicas(cluster, observed, slots),
         is_closed,
         restore_job: recovery::job(cluster, observed),
+        migration: migration::step(cluster, observed),
         hold_objects,
         recheck_after: recheck_after(&next, observed, slots)
             .min(for_security)
@@ -391,7 +395,9 @@ fn next(cluster: &ValidatedCluster, observed: &Observed, slots: u32, moving: Opt
     match &observed.recorded.cluster_id {
         None => founding::next(cluster, observed, slots),
         Some(cluster_id) => match growth::next(cluster, observed, cluster_id, slots, moving) {
-            next if next.is_rest() => recovery::next(cluster, observed).unwrap_or(next),
+            next if next.is_rest() => migration::next(cluster, observed)
+                .or_else(|| recovery::next(cluster, observed))
+                .unwrap_or(next),
             next => next,
         },
     }

@@ -46,12 +46,14 @@ pub(super) fn is_closed(cluster: &ValidatedCluster, observed: &Observed) -> bool
     unfinished(cluster, observed).is_some()
 }
 
-/// Disks with data beside a backup: either may be the wanted one, so no pod runs until a person has chosen.
+/// Disks with data beside a backup or a Neo4j: either may be the wanted one, so no pod runs until a person has chosen.
 pub(super) fn disks_in_the_way(cluster: &ValidatedCluster, observed: &Observed) -> Option<Next> {
-    if cluster.recovery.is_none()
-        || observed.recorded.cluster_id.is_some()
-        || founding::founding_began(cluster, observed)
-    {
+    let (source, action) = match (&cluster.recovery, &cluster.neo4j) {
+        (Some(_), _) => ("spec.bootstrap.recovery names a backup", "restore the backup"),
+        (None, Some(_)) => ("spec.bootstrap.neo4j names a database", "copy the database"),
+        (None, None) => return None,
+    };
+    if observed.recorded.cluster_id.is_some() || founding::founding_began(cluster, observed) {
         return None;
     }
     let used = observed.slots.iter().filter(|(_, slot)| {
@@ -64,8 +66,8 @@ pub(super) fn disks_in_the_way(cluster: &ValidatedCluster, observed: &Observed) 
     });
     let claims = Vec::from_iter(used.map(|(slot, _)| cluster.name.claim(*slot)));
     let message = format!(
-        "spec.bootstrap.recovery names a backup, and the disks {} hold data; neither is opened. To open the disks, remove \
-         spec.bootstrap. To restore the backup, annotate these claims kotoba.dev/deletion-allowed=true and delete them, or make \
+        "{source}, and the disks {} hold data; neither is opened. To open the disks, remove \
+         spec.bootstrap. To {action}, annotate these claims kotoba.dev/deletion-allowed=true and delete them, or make \
          the cluster under another name",
         claims.join(", ")
     );
@@ -124,12 +126,16 @@ fn is_about_to_close(cluster: &ValidatedCluster, catalogue: &Catalogue) -> bool 
     is_open && catalogue.restore.is_none() && cluster.security.anonymous().is_some_and(|role| role != Role::Admin)
 }
 
-pub(super) fn job(cluster: &ValidatedCluster, observed: &Observed) -> RestoreJob {
-    let serves = observed.recorded.cluster_id.is_some()
+pub(super) fn can_receive_data(cluster: &ValidatedCluster, observed: &Observed) -> bool {
+    observed.recorded.cluster_id.is_some()
         && observed
             .database
             .catalogue()
-            .is_some_and(|catalogue| catalogue.linearizable && !is_about_to_close(cluster, catalogue));
+            .is_some_and(|catalogue| catalogue.linearizable && !is_about_to_close(cluster, catalogue))
+}
+
+pub(super) fn job(cluster: &ValidatedCluster, observed: &Observed) -> RestoreJob {
+    let serves = can_receive_data(cluster, observed);
     match (&observed.restore_job, unfinished(cluster, observed)) {
         // Without the job the database would stay closed.
         (Some(_), _) if cluster.recovery.is_none() && is_loading(cluster, observed) => RestoreJob::Leave,

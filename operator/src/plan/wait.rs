@@ -55,11 +55,14 @@ pub enum Predicate {
     DisksNotEmpty,
     Restoring,
     RestoreFailed,
+    /// A job copies a Neo4j.
+    Migrating,
+    MigrationFailed,
 }
 
 impl Predicate {
     /// All of them, so that a name leads to the rule.
-    pub const ALL: [Predicate; 32] = [
+    pub const ALL: [Predicate; 34] = [
         Predicate::NameTaken,
         Predicate::PodsStarting,
         Predicate::ForeignData,
@@ -92,6 +95,8 @@ impl Predicate {
         Predicate::DisksNotEmpty,
         Predicate::Restoring,
         Predicate::RestoreFailed,
+        Predicate::Migrating,
+        Predicate::MigrationFailed,
     ];
 
     pub fn as_str(self) -> &'static str {
@@ -128,6 +133,8 @@ impl Predicate {
             Predicate::DisksNotEmpty => "DisksNotEmpty",
             Predicate::Restoring => "Restoring",
             Predicate::RestoreFailed => "RestoreFailed",
+            Predicate::Migrating => "Migrating",
+            Predicate::MigrationFailed => "MigrationFailed",
         }
     }
 
@@ -146,6 +153,7 @@ impl Predicate {
             | Predicate::Suspended
             | Predicate::DisksNotEmpty
             | Predicate::RestoreFailed
+            | Predicate::MigrationFailed
             | Predicate::CopiesRefused
             | Predicate::PartitionsRefused
             | Predicate::RegionsRefused
@@ -165,6 +173,7 @@ impl Predicate {
             | Predicate::MinReadySeconds
             | Predicate::ResizePending
             | Predicate::Restoring
+            | Predicate::Migrating
             | Predicate::PodsStopping => false,
         }
     }

@@ -11,7 +11,7 @@ use super::{
 use crate::apply::{Done, StepOutcome};
 use crate::crd::{ConditionStatus, ConditionType, Health, MemberState, MemberSummary, RecoveryState};
 use crate::observe::Catalogue;
-use crate::plan::{Activity, Predicate, recovery_status};
+use crate::plan::{Activity, Predicate, is_migrating, recovery_status};
 
 const UNSEEN: &str = "Kubernetes has not seen the last change of the pod template yet";
 /// How many names a message lists before it only counts them; a message is read on one line of `kubectl get`.
@@ -73,6 +73,7 @@ fn ready(view: &View<'_>) -> Verdict {
         Predicate::Suspended,
         Predicate::DisksNotEmpty,
         Predicate::RestoreFailed,
+        Predicate::MigrationFailed,
     ] {
         if let Some(message) = view.waits_for(still) {
             return Verdict::no(still.as_str(), message);
@@ -85,8 +86,10 @@ fn ready(view: &View<'_>) -> Verdict {
     if let Some(stuck) = stuck::of_resources(view).or_else(|| changes::cannot_catch_up(view)) {
         return Verdict::no(stuck.reason, stuck.message);
     }
-    if let Some(message) = view.waits_for(Predicate::Restoring) {
-        return Verdict::no(Predicate::Restoring.as_str(), message);
+    for loading in [Predicate::Restoring, Predicate::Migrating] {
+        if let Some(message) = view.waits_for(loading) {
+            return Verdict::no(loading.as_str(), message);
+        }
     }
     let refused = view.plan.waits.as_ref().filter(|wait| wait.predicate.needs_person());
     if available.status == ConditionStatus::False {
@@ -122,6 +125,12 @@ pub(super) fn available(view: &View<'_>) -> Verdict {
     }
     if view.cluster_id.is_none() {
         return Verdict::no("Bootstrapping", "the database is not initialized yet");
+    }
+    if is_migrating(view.cluster, view.observed) {
+        return Verdict::no(
+            Predicate::Migrating.as_str(),
+            "the cluster is closed until its copy of Neo4j is verified",
+        );
     }
     let recovery = recovery_status(view.cluster, view.observed);
     if let Some(recovery) = recovery.filter(|recovery| recovery.state != RecoveryState::Done) {
@@ -231,6 +240,8 @@ fn progressing(view: &View<'_>) -> Verdict {
             | Predicate::DisksNotEmpty
             | Predicate::Restoring
             | Predicate::RestoreFailed
+            | Predicate::Migrating
+            | Predicate::MigrationFailed
             | Predicate::RemovedDisk => "Blocked",
         };
         return Verdict::no(reason, message);

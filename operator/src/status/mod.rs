@@ -38,7 +38,7 @@ use crate::crd::{
     KotobaClusterStatus, MemberState, MemberSummary, Operation, PartitionSummary, set_conditions,
 };
 use crate::observe::{Catalogue, Observed};
-use crate::plan::{Plan, Predicate, Step, applied_scale, recovery_status, wanted_scale};
+use crate::plan::{Plan, Predicate, Step, applied_scale, migration_state, recovery_status, wanted_scale};
 use crate::validate::{Invalid, ValidatedCluster};
 
 /// How often a status is written in which only the time of observation is new. Every write goes to every watcher.
@@ -176,6 +176,7 @@ pub fn derive(
         leaving: leaving(&view),
         bootstrap: bootstrap(&view),
         recovery: recovery_status(cluster, observed),
+        migration: migration_state(cluster, observed),
         archived_until: changes::archived_until(&view),
         backups: match observed.backups.unreadable {
             Some(_) => before.backups.clone(),

@@ -82,6 +82,7 @@ fn phase_of_wait(predicate: Predicate) -> &'static str {
         | Predicate::PartitionsRefused
         | Predicate::RegionsRefused => "Refused",
         Predicate::Restoring => "RestoreBackup",
+        Predicate::Migrating => "CopyNeo4j",
         Predicate::NameTaken
         | Predicate::ForeignData
         | Predicate::ClusterIdMismatch
@@ -93,6 +94,7 @@ fn phase_of_wait(predicate: Predicate) -> &'static str {
         | Predicate::Suspended
         | Predicate::DisksNotEmpty
         | Predicate::RestoreFailed
+        | Predicate::MigrationFailed
         | Predicate::RemovedDisk => "Blocked",
         Predicate::DatabaseSilent
         | Predicate::NoQuorum

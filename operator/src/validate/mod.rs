@@ -15,7 +15,7 @@ use std::collections::{BTreeMap, BTreeSet};
 pub use self::read_replicas::ReadGroup;
 pub use self::security::Security;
 use crate::crd::{
-    Access, AppliedScale, Changes, ClaimTemplate, Config, Expose, Follow, KotobaCluster, Metadata,
+    Access, AppliedScale, Changes, ClaimTemplate, Config, Expose, Follow, KotobaCluster, Metadata, Neo4jSource,
     NetworkPolicyOptions, PullPolicy, Reclaim, Recovery, Replacement, Resources, Role, ServiceOptions, Topology,
     Update,
 };
@@ -86,6 +86,7 @@ pub struct ValidatedCluster {
     /// Members that another may follow, because a person says that their disk is lost for good.
     pub replace: BTreeSet<u64>,
     pub recovery: Option<Recovery>,
+    pub neo4j: Option<Neo4jSource>,
     pub changes: Option<Changes>,
     pub follow: Option<Follow>,
     pub suspend: bool,
@@ -208,6 +209,7 @@ pub fn validate(cluster: &KotobaCluster, default_image: Option<&str>) -> Result<
         replacement: spec.replacement.clone(),
         replace: replace_of(cluster)?,
         recovery: spec.bootstrap.clone().and_then(|bootstrap| bootstrap.recovery),
+        neo4j: spec.bootstrap.clone().and_then(|bootstrap| bootstrap.neo4j),
         changes: spec.changes,
         follow: spec.follow.clone(),
         suspend: spec.suspend,

@@ -308,6 +308,20 @@ fn a_recovery_cannot_be_removed_while_it_loads_but_can_be_added_again_then() {
 }
 
 #[test]
+fn a_neo4j_is_named_only_for_a_new_cluster_and_stays_while_its_graph_loads() {
+    let neo4j = json!({ "address": "neo4j://old" });
+    let (with, without) = (json!({ "bootstrap": { "neo4j": neo4j } }), json!({}));
+    created(&cluster(with.clone())).unwrap();
+    let both = json!({ "bootstrap": { "neo4j": neo4j, "recovery": { "store": { "claimName": "c" } } } });
+    assert!(refusal(created(&cluster(both))).contains("remove one of them"));
+    let (mut with, without) = (running(with), running(without));
+    assert!(refusal(edited(&without, &with)).contains("cannot be added later"));
+    edited(&with, &without).unwrap();
+    with["status"]["recovery"] = json!({ "state": "Loading", "message": "" });
+    assert!(refusal(edited(&with, &without)).contains("while the graph is being loaded"));
+}
+
+#[test]
 fn a_follower_begins_with_a_whole_backup_and_may_drop_that_later() {
     let follow = json!({ "source": "a:7700" });
     let with = |recovery: Value| cluster(json!({ "follow": follow, "bootstrap": { "recovery": recovery } }));

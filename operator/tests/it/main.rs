@@ -27,6 +27,7 @@ mod life;
 #[path = "../../../node/tests/released/lists.rs"]
 mod lists;
 mod memory;
+mod migration;
 mod objects;
 mod operations;
 mod overlay;

@@ -21,7 +21,7 @@ pub async fn waits_for(world: &mut World, wanted: &str, words: &str) -> KotobaCl
         .await
 }
 
-fn has_endpoints(world: &World) -> bool {
+pub fn has_endpoints(world: &World) -> bool {
     world.object("services", "g")["spec"]["selector"] == json!({ "kotoba.dev/cluster": "g" })
 }
 

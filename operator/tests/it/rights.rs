@@ -170,6 +170,7 @@ async fn nothing_is_granted_that_is_not_used() {
     let mut used = world.api.calls();
     used.extend(calls_of_the_lease().await);
     used.extend(crate::backups::calls_of_backups().await);
+    used.extend(crate::migration::while_copying().await.api.calls());
     used.extend(unseen());
     let superfluous: Vec<_> = GRANTED.difference(&used).collect();
     assert!(superfluous.is_empty(), "{superfluous:?}");

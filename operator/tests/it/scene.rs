@@ -98,6 +98,7 @@ pub fn cluster(replicas: u32) -> ValidatedCluster {
         replacement: Replacement::default(),
         replace: BTreeSet::new(),
         recovery: None,
+        neo4j: None,
         suspend: false,
         paused: false,
         is_protected: false,

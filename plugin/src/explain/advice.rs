@@ -118,10 +118,15 @@ pub(super) fn on_predicate(predicate: Predicate) -> OnPredicate {
             "upgrade the database and run `kotoba upgrade finish`, or take the edit back",
         ),
         Predicate::DisksNotEmpty => (
-            "it is set to start from a backup, but its disks already hold data",
-            "choose either the backup or the existing data, as the message says",
+            "it is set to start from a backup or a Neo4j, but its disks already hold data",
+            "choose either that source or the existing data, as the message says",
         ),
         Predicate::Restoring => ("its backup is being restored", WAIT),
+        Predicate::Migrating => ("a job is copying the graph of a Neo4j", WAIT),
+        Predicate::MigrationFailed => (
+            "the copy of the Neo4j has failed",
+            "fix what the message names; the job starts again after an edit of the spec, or after you delete it",
+        ),
         Predicate::RestoreFailed => (
             "its backup was not restored",
             "do what the message says; data that is already restored is not loaded again",

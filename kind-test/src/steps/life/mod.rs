@@ -11,6 +11,7 @@ pub mod import;
 pub mod logins;
 pub mod long_waits;
 pub mod maintenance;
+pub mod migration;
 pub mod older_operator;
 pub mod regions;
 pub mod resource;

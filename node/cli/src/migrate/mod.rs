@@ -34,6 +34,9 @@ use crate::output::{Format, Output, note};
 use crate::scan::Entities;
 use crate::{CliError, ClientArgs};
 
+/// Kubernetes keeps only the end of a message that has more than 4 KiB.
+const REPORT_CHARACTERS: usize = 1_000;
+
 /// Copy the graph and the schema of a running Neo4j into an empty cluster, and verify the copy
 #[derive(Debug, Args)]
 #[command(after_help = "\
@@ -76,6 +79,9 @@ pub struct MigrateArgs {
     /// Only compare the two databases
     #[arg(long, conflicts_with = "work_dir")]
     verify_only: bool,
+    /// For the operator's job: an error goes into this file, too
+    #[arg(long, value_name = "FILE", hide = true)]
+    report: Option<PathBuf>,
 }
 
 struct Migration {
@@ -90,6 +96,20 @@ pub(super) async fn run(
     client: &ClientArgs,
     output: &mut Output<impl Write>,
 ) -> Result<(), CliError> {
+    let report = args.report.clone();
+    let outcome = migrate(args, client, output).await;
+    if let (Err(error), Some(file)) = (&outcome, report)
+        && let Err(cause) = std::fs::write(
+            &file,
+            String::from_iter(error.to_string().chars().take(REPORT_CHARACTERS)),
+        )
+    {
+        note(format!("cannot write {}: {cause}", file.display()));
+    }
+    outcome
+}
+
+async fn migrate(args: MigrateArgs, client: &ClientArgs, output: &mut Output<impl Write>) -> Result<(), CliError> {
     let began = Instant::now();
     let mut migration = Migration::connect(&args, client, output.format).await?;
     let (summary, conclusion) = if args.dry_run {

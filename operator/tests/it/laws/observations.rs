@@ -224,6 +224,7 @@ pub fn observed() -> impl Strategy<Value = Observed> {
             read_replicas: Default::default(),
             follow_job: None,
             restore_job: None,
+            migration: Default::default(),
             is_namespace_protected: None,
             refused_pods: BTreeMap::new(),
             resizes_pods,

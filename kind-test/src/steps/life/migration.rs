@@ -1,0 +1,66 @@
+//! `spec.bootstrap.neo4j` copies a database over Bolt. The source is another cluster, because no image of Neo4j is at hand.
+
+use anyhow::{Result, ensure};
+use kotoba_proto::KotobaCluster;
+use serde_json::json;
+
+use super::disasters::rows;
+use super::{LIMIT, apply, create, delete_with_disks, expect_stall, wait_until_ready};
+use crate::kubectl::Kubectl;
+use crate::trial::Trial;
+use crate::wait::{until, when_none};
+
+const GRAPH: &str = "MATCH (a:Person)-[r]->(b) RETURN a.number, r.since, b.number ORDER BY a.number";
+
+pub async fn from_bolt_server(trial: &mut Trial) -> Result<()> {
+    let (name, namespace) = (trial.installation.cluster, trial.installation.namespace);
+    // This test needs no login for the source, but a password that is given must be right.
+    create(trial, json!({"access": {"anonymous": "Admin"}})).await?;
+    let source = KotobaCluster::connect(&trial.address().await?)?;
+    rows(
+        &source,
+        "CREATE CONSTRAINT number FOR (p:Person) REQUIRE p.number IS UNIQUE",
+    )
+    .await?;
+    let creation = "UNWIND range(1, 500) AS i CREATE (:Person {number: i})-[:KNOWS {since: i}]->(:Person {number: -i})";
+    rows(&source, creation).await?;
+
+    let kubectl = Kubectl::find(trial).await?;
+    kubectl
+        .run("create secret generic wrong-login --from-literal username=admin --from-literal password=wrong")
+        .await?;
+    let spec = |secret: &str| {
+        let neo4j = json!({
+            "address": format!("bolt+s://{name}.{namespace}.svc:7687"), "secret": secret, "caConfigMap": format!("{name}-ca"),
+        });
+        json!({"replicas": 3, "access": {"anonymous": "Reader"}, "bootstrap": {"neo4j": neo4j}})
+    };
+    let mut second = trial.neighbour("moved")?;
+    let resource = apply(&second, spec("wrong-login")).await?;
+    expect_stall(
+        &resource,
+        "MigrationFailed",
+        &["password", "Correct spec.bootstrap.neo4j"],
+    )
+    .await?;
+    apply(&second, spec(&format!("{name}-admin"))).await?;
+    wait_until_ready(&resource).await?;
+
+    let moved = KotobaCluster::connect(&second.address().await?)?;
+    for statement in [GRAPH, "SHOW CONSTRAINTS YIELD name"] {
+        let expected = rows(&source, statement).await?;
+        ensure!(
+            !expected.is_empty() && rows(&moved, statement).await? == expected,
+            "the clusters differ in {statement}"
+        );
+    }
+    until("end of the job and its volume", LIMIT, || async {
+        let left = kubectl
+            .run("get job,pvc moved-migrate --ignore-not-found --output name")
+            .await?;
+        Ok(when_none((!left.is_empty()).then_some(left)))
+    })
+    .await?;
+    kubectl.run("delete secret wrong-login").await?;
+    delete_with_disks(&mut second).await
+}

@@ -1,0 +1,87 @@
+//! A cluster that begins with a Neo4j.
+
+use kotoba_operator::crd::ConditionType::{Available, Stalled};
+use kotoba_operator::crd::MigrationState;
+use kotoba_proto::v1::restore_status::State;
+use serde_json::{Value, json};
+
+use crate::jobs::Pod;
+use crate::recovery::{has_endpoints, restore_is, waits_for};
+use crate::world::{World, is};
+
+const NAME: &str = "g-migrate";
+
+fn spec() -> Value {
+    json!({ "replicas": 3, "bootstrap": { "neo4j": { "address": "neo4j://old:7687", "secret": "login" } } })
+}
+
+/// Returns the uids of the job and of its claim, which are null for an object that is absent.
+fn uids(world: &World) -> [Value; 2] {
+    ["jobs", "persistentvolumeclaims"].map(|plural| world.object(plural, NAME)["metadata"]["uid"].clone())
+}
+
+pub async fn while_copying() -> World {
+    let mut world = World::new(spec());
+    waits_for(&mut world, "Migrating", "kubectl logs job/g-migrate").await;
+    assert!(uids(&world).iter().all(Value::is_string) && !has_endpoints(&world));
+    world
+}
+
+#[tokio::test]
+async fn the_cluster_opens_when_the_job_has_verified_the_copy() {
+    let mut world = while_copying().await;
+    restore_is(&world, State::Loading, 1);
+    waits_for(&mut world, "Migrating", "Loading 1").await;
+    // The schema and the comparison come after the load.
+    restore_is(&world, State::Done, 4);
+    let status = waits_for(&mut world, "Migrating", "kubectl logs").await;
+    assert!(!is(&status, Available) && !has_endpoints(&world));
+
+    world.run_job(NAME, Pod::Succeeds(0));
+    world
+        .run_until(|status| status.migration == Some(MigrationState::Done))
+        .await;
+    world.run_until_ready().await;
+    world.pass().await.unwrap();
+    assert!(has_endpoints(&world));
+    assert_eq!(uids(&world), [Value::Null, Value::Null]);
+}
+
+#[tokio::test]
+async fn a_corrected_spec_gets_a_new_job_on_the_same_volume() {
+    let mut world = while_copying().await;
+    let [failed_job, claim] = uids(&world);
+    world.run_job(NAME, Pod::Fails("leave them out with --skip-unsupported"));
+    let status = waits_for(
+        &mut world,
+        "MigrationFailed",
+        "with spec.bootstrap.neo4j.skipUnsupported",
+    )
+    .await;
+    assert!(is(&status, Stalled) && !has_endpoints(&world));
+
+    world.edit_spec(|spec| spec["bootstrap"]["neo4j"]["skipUnsupported"] = json!(true));
+    waits_for(&mut world, "Migrating", "copies").await;
+    let [job, same_claim] = uids(&world);
+    assert!(job != failed_job && same_claim == claim);
+    assert!(world.object("jobs", NAME).to_string().contains("--skip-unsupported"));
+}
+
+#[tokio::test]
+async fn a_migration_that_is_taken_out_of_the_spec_leaves_nothing() {
+    let mut world = while_copying().await;
+    world.edit_spec(|spec| spec["bootstrap"] = Value::Null);
+    world.run_until(|status| status.migration.is_none()).await;
+    assert!(has_endpoints(&world));
+    assert_eq!(uids(&world), [Value::Null, Value::Null]);
+}
+
+#[tokio::test]
+async fn disks_with_data_are_not_opened_beside_a_migration() {
+    let mut world = World::new(json!({ "replicas": 3 }));
+    world.run_until_ready().await;
+    world.delete_cluster();
+    world.put_cluster(spec());
+    waits_for(&mut world, "DisksNotEmpty", "spec.bootstrap.neo4j names a database").await;
+    assert_eq!(uids(&world), [Value::Null, Value::Null]);
+}

@@ -201,7 +201,10 @@ impl Command {
             Command::Access(args) => access::run_access(args, client, output).await,
             Command::Cert(command) => cert::run(command, output),
             Command::Shell(args) => shell::run(args, client, output).await,
-            Command::Query(args) => query::run(args, client, output).await,
+            Command::Query(args) => match query::run(args, client, output).await? {
+                Some(remainder) => shell::continue_script(remainder, client, output).await,
+                None => Ok(()),
+            },
             Command::Status(args) => status::run(args, client, output).await,
             Command::Health(args) => health::run(args, client, output).await,
             Command::Node(command) => node::run(command, client, output).await,

@@ -21,8 +21,6 @@ use crate::progress::Bar;
 use crate::scan::{Entities, Scan};
 use crate::{CliError, ClientArgs};
 
-pub(crate) const SCHEMA_FILE: &str = "schema.cypher";
-
 /// Write all nodes and relationships of one snapshot into a folder
 #[derive(Debug, Args)]
 #[command(after_help = "\

@@ -4,9 +4,9 @@ use std::io::Write;
 
 use kotoba_proto::{ClusterError, KotobaCluster, Options};
 
-use super::SCHEMA_FILE;
 use super::folder::{self, Folder};
 use crate::CliError;
+use crate::load::read_back::SCHEMA_FILE;
 use crate::output::note;
 use crate::query::cell;
 

@@ -10,10 +10,10 @@ use super::file_kind::{FileKind, recognise};
 use super::input::Input;
 use super::layout::{EdgeLayout, Layout, NodeLayout};
 use super::mapping::Mapping;
+use super::read_back::SCHEMA_FILE;
 use super::rows::RowFilter;
 use super::table::{Header, Table};
 use super::{apoc_csv, files, header};
-use crate::export::SCHEMA_FILE;
 
 const KEEPS_TYPES: &str = "`kotoba migrate` keeps all types of a running Neo4j";
 

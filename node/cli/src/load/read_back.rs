@@ -9,6 +9,9 @@ pub(crate) use super::field::typed_json::{TYPE_KEY, VALUE_KEY};
 pub(crate) use super::header::ARRAY_DELIMITER;
 use super::{header, table};
 
+/// An export writes its indexes and constraints into this file, which a load does not take for a table.
+pub(crate) const SCHEMA_FILE: &str = "schema.cypher";
+
 /// The value of a field in a column of that type; none where it is refused.
 pub(crate) fn value(column_type: &str, text: &str, separator: char) -> Option<Value> {
     let (value_type, defaults) = header::column_type("", column_type).ok()?;

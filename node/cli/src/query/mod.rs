@@ -14,6 +14,7 @@ use kotoba_graph::limits::MAX_STATEMENT_BYTES;
 use kotoba_proto::cluster::Records;
 use kotoba_proto::terminal::{printable_json, printable_lines};
 use kotoba_proto::v1::{Cell, Summary};
+use kotoba_proto::value::Properties;
 
 use self::formulas::Formulas;
 use self::script::{line_breaks, pieces};
@@ -21,7 +22,7 @@ use self::script_reader::{Part, ScriptReader};
 use crate::output::{Format, Output, ROWS_PER_TABLE, note};
 use crate::property::{PROPERTY_HELP, PropertyArg, properties};
 use crate::table::Table;
-use crate::{CliError, ClientArgs, shell};
+use crate::{CliError, ClientArgs};
 
 /// Run Cypher statements, each in its own transaction, and stop at the first error
 #[derive(Debug, Args)]
@@ -48,7 +49,19 @@ pub struct QueryArgs {
     formulas: Formulas,
 }
 
-pub(super) async fn run(args: QueryArgs, client: &ClientArgs, output: &mut Output<impl Write>) -> Result<(), CliError> {
+/// The rest of a script, from its first command of the shell on.
+pub(crate) struct Remainder {
+    pub part: Part,
+    pub rest: ScriptReader,
+    pub parameters: Properties,
+}
+
+/// Returns what only the shell can run.
+pub(super) async fn run(
+    args: QueryArgs,
+    client: &ClientArgs,
+    output: &mut Output<impl Write>,
+) -> Result<Option<Remainder>, CliError> {
     if args.formulas.are_escaped && !args.csv {
         return Err(CliError::Usage("--escape-formulas needs --csv".to_owned()));
     }
@@ -70,7 +83,11 @@ pub(super) async fn run(args: QueryArgs, client: &ClientArgs, output: &mut Outpu
             }
             if piece.is_command() {
                 let (first_line, text) = (line(), part.text[piece.start..].to_owned());
-                return shell::continue_script(Part { first_line, text }, script, parameters, client, output).await;
+                return Ok(Some(Remainder {
+                    part: Part { first_line, text },
+                    rest: script,
+                    parameters,
+                }));
             }
             let ran = async {
                 let records = cluster.run(piece.text, parameters.clone()).await?;
@@ -90,7 +107,7 @@ pub(super) async fn run(args: QueryArgs, client: &ClientArgs, output: &mut Outpu
     if done == 0 {
         return Err(CliError::Usage("there is no statement to run".to_owned()));
     }
-    Ok(())
+    Ok(None)
 }
 
 async fn print(

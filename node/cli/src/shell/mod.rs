@@ -18,8 +18,9 @@ use self::command::{Flow, Shell};
 use self::session::Session;
 use crate::output::Output;
 use crate::property::{PROPERTY_HELP, PropertyArg, properties};
+use crate::query::Remainder;
 use crate::query::formulas::Formulas;
-use crate::query::script_reader::{Part, ScriptReader};
+use crate::query::script_reader::ScriptReader;
 use crate::{CliError, ClientArgs};
 
 /// Open an interactive Cypher shell, with history, completion and transactions
@@ -52,11 +53,9 @@ pub(super) async fn run(args: ShellArgs, client: &ClientArgs, output: &mut Outpu
     shell.finish()
 }
 
-/// Runs the rest of a script of `kotoba query`, from its first command of the shell on.
+/// Runs what `kotoba query` has left of a script.
 pub(super) async fn continue_script(
-    part: Part,
-    rest: ScriptReader,
-    parameters: Properties,
+    Remainder { part, rest, parameters }: Remainder,
     client: &ClientArgs,
     output: &mut Output<impl Write>,
 ) -> Result<(), CliError> {

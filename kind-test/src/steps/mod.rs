@@ -457,7 +457,7 @@ pub const ALL: &[Step] = &[
     ),
     life_step!(
         "migration",
-        "a job copies a Bolt server into a new cluster, after its login has been corrected",
+        "a job copies a Bolt server into a new cluster, after the name of its database has been corrected",
         life::migration::from_bolt_server
     ),
     life_step!(

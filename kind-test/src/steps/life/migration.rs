@@ -14,7 +14,6 @@ const GRAPH: &str = "MATCH (a:Person)-[r]->(b) RETURN a.number, r.since, b.numbe
 
 pub async fn from_bolt_server(trial: &mut Trial) -> Result<()> {
     let (name, namespace) = (trial.installation.cluster, trial.installation.namespace);
-    // This test needs no login for the source, but a password that is given must be right.
     create(trial, json!({"access": {"anonymous": "Admin"}})).await?;
     let source = KotobaCluster::connect(&trial.address().await?)?;
     rows(
@@ -25,25 +24,24 @@ pub async fn from_bolt_server(trial: &mut Trial) -> Result<()> {
     let creation = "UNWIND range(1, 500) AS i CREATE (:Person {number: i})-[:KNOWS {since: i}]->(:Person {number: -i})";
     rows(&source, creation).await?;
 
-    let kubectl = Kubectl::find(trial).await?;
-    kubectl
-        .run("create secret generic wrong-login --from-literal username=admin --from-literal password=wrong")
-        .await?;
-    let spec = |secret: &str| {
+    let spec = |database: &str| {
         let neo4j = json!({
-            "address": format!("bolt+s://{name}.{namespace}.svc:7687"), "secret": secret, "caConfigMap": format!("{name}-ca"),
+            "address": format!("bolt+s://{name}.{namespace}.svc:7687"),
+            "secret": format!("{name}-admin"),
+            "caConfigMap": format!("{name}-ca"),
+            "database": database,
         });
         json!({"replicas": 3, "access": {"anonymous": "Reader"}, "bootstrap": {"neo4j": neo4j}})
     };
     let mut second = trial.neighbour("moved")?;
-    let resource = apply(&second, spec("wrong-login")).await?;
+    let resource = apply(&second, spec("misspelt")).await?;
     expect_stall(
         &resource,
         "MigrationFailed",
-        &["password", "Correct spec.bootstrap.neo4j"],
+        &["misspelt", "Correct spec.bootstrap.neo4j"],
     )
     .await?;
-    apply(&second, spec(&format!("{name}-admin"))).await?;
+    apply(&second, spec("neo4j")).await?;
     wait_until_ready(&resource).await?;
 
     let moved = KotobaCluster::connect(&second.address().await?)?;
@@ -54,6 +52,7 @@ pub async fn from_bolt_server(trial: &mut Trial) -> Result<()> {
             "the clusters differ in {statement}"
         );
     }
+    let kubectl = Kubectl::find(trial).await?;
     until("end of the job and its volume", LIMIT, || async {
         let left = kubectl
             .run("get job,pvc moved-migrate --ignore-not-found --output name")
@@ -61,6 +60,5 @@ pub async fn from_bolt_server(trial: &mut Trial) -> Result<()> {
         Ok(when_none((!left.is_empty()).then_some(left)))
     })
     .await?;
-    kubectl.run("delete secret wrong-login").await?;
     delete_with_disks(&mut second).await
 }

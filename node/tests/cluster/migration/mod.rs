@@ -2,6 +2,7 @@
 
 mod real_neo4j;
 
+use std::cell::RefCell;
 use std::collections::BTreeMap;
 use std::io::{BufRead, BufReader};
 use std::net::SocketAddr;
@@ -174,9 +175,12 @@ async fn survives_kills(source: SocketAddr, is_written: bool) {
         &["an unfinished migration with another --keep-id"],
     );
 
-    let child = run_until(again(&target), "resuming");
+    let child = RefCell::new(run_until(again(&target), "resuming"));
     target.crash(target.meta_leader().await).await;
-    let output = end_of(child).await;
+    // This run waits for elections, loads the graph, builds all indexes and compares the databases.
+    let has_ended = || child.borrow_mut().try_wait().unwrap().is_some();
+    assert!(becomes(has_ended, 3 * PATIENCE).await, "the command still runs");
+    let output = end_of(child.into_inner()).await;
     assert!(output.status.success(), "{}", stderr(&output));
     assert_eq!(std::fs::read_dir(folder.path()).unwrap().count(), 0);
     assert_same_content(source, target.bolt(target.started()[0]));

@@ -32,7 +32,7 @@ pub enum CliError {
     Unhealthy,
     #[error("load: {0}")]
     Load(#[from] LoadError),
-    /// Of a backup, a restore or a migration that can go on.
+    /// A backup, a restore or a migration has stopped, and can be resumed.
     #[error("{0}")]
     Interrupted(Box<CliError>),
     #[error("cannot write the output: {0}")]

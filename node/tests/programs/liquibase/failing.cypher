@@ -1,0 +1,5 @@
+-- liquibase formatted cypher
+
+-- changeset kotoba:duplicate
+CREATE (:Person {name: 'Alan'});
+CREATE (:Person {name: 'Ada'});

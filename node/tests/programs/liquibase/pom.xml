@@ -1,0 +1,18 @@
+<project>
+  <modelVersion>4.0.0</modelVersion>
+  <groupId>kotoba</groupId>
+  <artifactId>liquibase</artifactId>
+  <version>0</version>
+  <dependencies>
+    <dependency>
+      <groupId>org.liquibase.ext</groupId>
+      <artifactId>liquibase-neo4j</artifactId>
+      <version>4.27.0.1</version>
+    </dependency>
+    <dependency>
+      <groupId>org.liquibase</groupId>
+      <artifactId>liquibase-core</artifactId>
+      <version>4.27.0</version>
+    </dependency>
+  </dependencies>
+</project>

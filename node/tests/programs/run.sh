@@ -13,6 +13,7 @@ source "$here/../../../scripts/needs.sh"
 all=(
   mcp-neo4j-cypher spring-data-neo4j neo4j-migrations jdbc graphql cognee neomodel cypher-shell bolt-4 cartography
   graphiti llama-index langchain-neo4j neo4j-graphrag mem0 mcp-neo4j-memory lightrag java-cdc
+  neo4j-browser spark neo4j-ogm liquibase langchain-js neogma neode haystack spring-ai
 )
 cache=${KOTOBA_CACHE:-$HOME/.cache/kotoba}/programs
 start_timeout_s=60
@@ -21,6 +22,7 @@ check_timeout_s=900
 
 export DO_NOT_TRACK=1 TELEMETRY_DISABLED=1 OTEL_SDK_DISABLED=true
 export GRAPHITI_TELEMETRY_ENABLED=false MEM0_TELEMETRY=False LANGSMITH_TRACING=false
+export HAYSTACK_TELEMETRY_ENABLED=False
 # Otherwise, importing cognee makes LiteLLM download a price list.
 export LITELLM_LOCAL_MODEL_COST_MAP=True
 # These keep cognee from logging into the home directory, and from burying a failure in its log.
@@ -30,23 +32,37 @@ export MEM0_DIR=mem0
 
 # install PROGRAM: installs the program into its folder of the cache, unless the same versions are already there.
 install() (
-  local folder=$cache/$1 manifest
-  manifest=$(find "$here/$1" -name requirements.txt -o -name package.json -o -name pom.xml)
-  cmp --silent "$manifest" "$folder/installed" && exit
-  rm -rf "$folder" && mkdir -p "$folder" && cp "$manifest" "$folder" && cd "$folder" || exit
-  case $manifest in
-    *.txt) python3 -m venv venv && venv/bin/pip install --quiet --disable-pip-version-check -r requirements.txt ;;
-    *.json) npm install --silent --no-audit --no-fund --ignore-scripts ;;
-    *.xml) mvn --quiet --batch-mode dependency:copy-dependencies -DoutputDirectory=lib ;;
-  esac && cp "$manifest" installed
+  local folder=$cache/$1 manifests manifest
+  mapfile -t manifests < <(find "$here/$1" -name requirements.txt -o -name package.json -o -name pom.xml | sort)
+  cat "${manifests[@]}" | cmp --silent - "$folder/installed" && exit
+  rm -rf "$folder" && mkdir -p "$folder" && cp "${manifests[@]}" "$folder" && cd "$folder" || exit
+  for manifest in "${manifests[@]}"; do
+    case $manifest in
+      *.txt) python3 -m venv venv && venv/bin/pip install --quiet --disable-pip-version-check -r requirements.txt ;;
+      *.json) npm install --silent --no-audit --no-fund --ignore-scripts ;;
+      *.xml) mvn --quiet --batch-mode dependency:copy-dependencies -DoutputDirectory=lib ;;
+    esac || exit
+  done
+  cat "${manifests[@]}" >installed
 )
+
+find_chromium() {
+  command -v "${KOTOBA_CHROMIUM:-chromium}" || command -v chromium-browser || command -v google-chrome
+}
+
+# Sets KOTOBA_CHROMIUM to the path of a browser, and installs Chromium if there is none.
+provide_chromium() {
+  find_chromium >/dev/null || install_packages chromium fonts-dejavu-core || return
+  KOTOBA_CHROMIUM=$(find_chromium) && export KOTOBA_CHROMIUM
+}
 
 # check PROGRAM HOST:PORT: runs the check in a new folder, because some programs write into the current one.
 check() (
   local source=$here/$1 folder=$cache/$1 limit=(timeout --foreground --verbose "$check_timeout_s")
   mkdir "$work/$1" && cd "$work/$1" || exit
-  export CLASSPATH="$folder/lib/*:$source:." NODE_PATH=$folder/node_modules
-  export PYTHONPATH=$here/steps PATH=$folder/venv/bin:$PATH
+  export CLASSPATH="$folder/lib/*:$source:." NODE_PATH=$folder/node_modules:$here/steps
+  export PYTHONPATH=$here/steps PATH=$folder/venv/bin:$PATH PROGRAM_FOLDER=$folder
+  [[ ! -e $source/java.options ]] || export JDK_JAVA_OPTIONS=@$source/java.options
   if [[ -e $source/check.py ]]; then
     "${limit[@]}" python3 -u "$source/check.py" "$2"
   elif [[ -e $source/check.js ]]; then
@@ -60,8 +76,11 @@ check() (
 # The cluster gets a random loopback address, so that its standard ports are free.
 start_cluster() {
   local host=127.$((RANDOM % 250 + 1)).$((RANDOM % 250 + 1)).1 deadline=$((SECONDS + start_timeout_s))
+  local options=(--members 1 --address "$host:7600")
+  # The check of Neo4j Browser serves its pages from this origin.
+  [[ $program != neo4j-browser ]] || options+=(--allowed-origins "http://$host:8080")
   address=$host:7687
-  "$target" dev --members 1 --address "$host:7600" >"$work/server.log" 2>&1 &
+  "$target" dev "${options[@]}" >"$work/server.log" 2>&1 &
   server=$!
   until "$target" --cluster "$host:7700" --timeout-s 2 query 'RETURN 1' >/dev/null 2>&1; do
     if ((SECONDS > deadline)) || ! kill -0 "$server" 2>/dev/null; then
@@ -111,6 +130,10 @@ failed=0
 for program in "${chosen[@]}"; do
   if ! install "$program" >&2; then
     missing "$program could not be installed"
+    continue
+  fi
+  if [[ $program == neo4j-browser ]] && ! provide_chromium; then
+    missing "$program needs Chromium: name one in KOTOBA_CHROMIUM"
     continue
   fi
   started=$SECONDS

@@ -3,6 +3,7 @@ const assert = require("node:assert/strict");
 const { Neo4jGraphQL } = require("@neo4j/graphql");
 const { graphql } = require("graphql");
 const neo4j = require("neo4j-driver");
+const { ADDRESS, run } = require("steps");
 
 const typeDefs = `
   type Author @node {
@@ -28,7 +29,7 @@ const typeDefs = `
     text: String!
   }
 `;
-const driver = neo4j.driver(`bolt://${process.argv[2]}`, neo4j.auth.basic("neo4j", "any"));
+const driver = neo4j.driver(`bolt://${ADDRESS}`, neo4j.auth.basic("neo4j", "any"));
 const library = new Neo4jGraphQL({ typeDefs, driver, features: { authorization: { key: "unused" } } });
 
 /** Returns the data of the operation as plain objects, or throws its first error. */
@@ -100,17 +101,4 @@ const steps = {
   },
 };
 
-async function main() {
-  for (const [name, step] of Object.entries(steps)) {
-    try {
-      await step();
-      console.log(`ok: ${name}`);
-    } catch (error) {
-      console.log(`FAILED: ${name}\n${error.message}`);
-      process.exitCode = 1;
-    }
-  }
-  await driver.close();
-}
-
-main();
+run(steps, () => driver.close());

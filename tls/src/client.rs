@@ -3,7 +3,7 @@
 use std::io;
 use std::sync::Arc;
 
-use rustls::client::Resumption;
+use rustls::client::{Resumption, WebPkiServerVerifier};
 use rustls::pki_types::{CertificateDer, ServerName};
 use rustls::sign::SingleCertAndKey;
 use rustls::{AlertDescription, CertificateError, ClientConfig, RootCertStore};
@@ -11,6 +11,7 @@ use tokio::io::{AsyncBufReadExt, AsyncRead, AsyncWrite};
 use tokio_rustls::TlsConnector;
 use tokio_rustls::client::TlsStream;
 
+use crate::pinning::PinningVerifier;
 use crate::{Clock, Error, Identity, MEMBER_NAME, Pair, Protocol, pem, provider};
 
 const NO_TLS: &str = "it does not use TLS: it has no certificate (tls.dir), or runs an older release";
@@ -34,11 +35,17 @@ impl Client {
 
     pub(crate) fn with_clock(ca: Option<&str>, own: Option<&Pair>, clock: Clock) -> Result<Self, Error> {
         let roots = ca.map_or_else(|| Ok(public_roots()), |ca| pem::roots(ca, "the CA's file"))?;
+        let usual = WebPkiServerVerifier::builder_with_provider(Arc::new(roots), provider());
+        let verifier = PinningVerifier {
+            usual: usual.build().expect("there is a root"),
+            trusted: ca.map_or(Ok(Vec::new()), |ca| pem::chain(ca, "the CA's file"))?,
+        };
         let own = own.map(|own| own.load("the client's certificate")).transpose()?;
         let builder = ClientConfig::builder_with_details(provider(), Arc::new(clock))
             .with_safe_default_protocol_versions()
             .expect("ring has both versions")
-            .with_root_certificates(roots);
+            .dangerous()
+            .with_custom_certificate_verifier(Arc::new(verifier));
         let mut config = match own.clone() {
             Some(own) => builder.with_client_cert_resolver(Arc::new(SingleCertAndKey::from(own))),
             None => builder.with_no_client_auth(),
@@ -124,6 +131,11 @@ pub fn explain(error: io::Error) -> io::Error {
                 format!(
                     "{fault}: connect to one of those names, or add the name to the certificate (spec.tls.clients.names, `kotoba cert member`)"
                 )
+            }
+            CertificateError::Other(other)
+                if matches!(other.0.downcast_ref(), Some(webpki::Error::CaUsedAsEndEntity)) =>
+            {
+                "its certificate is self-signed, and is not trusted here: give that certificate as the CA".to_owned()
             }
             _ => format!("its certificate is not valid ({fault}): check the clock here, or renew the certificate"),
         },

@@ -8,6 +8,7 @@ mod connector;
 pub mod files;
 mod identity;
 mod pem;
+mod pinning;
 mod server;
 #[cfg(test)]
 mod tests;

@@ -57,6 +57,46 @@ async fn a_server_knows_each_client_by_its_certificate() {
 }
 
 #[tokio::test]
+async fn a_self_signed_certificate_is_trusted_only_if_it_was_given_and_has_not_expired() {
+    let self_signed = |last_year: i32| {
+        let (key, mut parameters) = (rcgen::KeyPair::generate().unwrap(), rcgen::CertificateParams::default());
+        parameters.is_ca = rcgen::IsCa::Ca(rcgen::BasicConstraints::Unconstrained);
+        parameters.not_after = rcgen::date_time_ymd(last_year, 1, 1);
+        Pair {
+            certificate: parameters.self_signed(&key).unwrap().pem(),
+            key: key.serialize_pem(),
+        }
+    };
+    let (valid, other, expired) = (self_signed(4000), self_signed(4000), self_signed(2000));
+    let with_other_key = rustls::sign::CertifiedKey {
+        key: other.load("").unwrap().key.clone(),
+        ..rustls::sign::CertifiedKey::clone(&valid.load("").unwrap())
+    };
+    for (trusted, shown, refusal) in [
+        (&valid, valid.load("").unwrap(), None),
+        (&valid, other.load("").unwrap(), Some("self-signed")),
+        (&valid, with_other_key.into(), Some("not trusted")),
+        (&expired, expired.load("").unwrap(), Some("expired")),
+    ] {
+        let config = rustls::ServerConfig::builder_with_provider(provider());
+        let config = config
+            .with_safe_default_protocol_versions()
+            .unwrap()
+            .with_no_client_auth();
+        let config = config.with_cert_resolver(Arc::new(rustls::sign::SingleCertAndKey::from(shown)));
+        let (near, far) = tokio::io::duplex(1 << 16);
+        let client = Client::new(Some(&trusted.certificate), None).unwrap();
+        let accepted = tokio_rustls::TlsAcceptor::from(Arc::new(config)).accept(far);
+        let (connected, _) = tokio::join!(client.connect("db.example", near, Protocol::Http1), accepted);
+        match (connected.map(drop), refusal) {
+            (Ok(()), None) => {}
+            (Err(error), Some(cause)) if error.to_string().contains(cause) => {}
+            outcome => panic!("{outcome:?}"),
+        }
+    }
+}
+
+#[tokio::test]
 async fn a_handshake_that_fails_says_what_to_do() {
     let (ca, other) = (Authority::generate(None).unwrap(), Authority::generate(None).unwrap());
     let (trusted, user) = (Some(ca.certificate()), Identity::User("ada".to_owned()));

@@ -3,6 +3,8 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::Path;
 
+use kotoba_graph::cell::Cell;
+use kotoba_harness::bolt::Bolt;
 use kotoba_harness::cluster::Cluster;
 use kotoba_harness::command::{end_of, ended, kotoba, stderr};
 use kotoba_harness::graph::{Properties, create_node, edges, find_edges, find_nodes, nodes};
@@ -129,6 +131,77 @@ fn what_is_exported_beside_a_writer_loads_as_the_graph_of_its_snapshot() {
         assert_eq!(content(&third.client()).await, found);
         let counted = summary["nodes"].as_u64().unwrap() + summary["relationships"].as_u64().unwrap();
         assert_eq!((found.len(), counted as usize), (expected.len(), expected.len()));
+    });
+}
+
+#[test]
+fn the_streamed_exports_of_apoc_create_the_same_graph_again() {
+    // JSON and GraphML have no temporal types, so only the script has to keep those.
+    const GRAPH: &str = r#"
+        CREATE (a:Keyed:`Odd ``one` {id: 1, text: 'it\'s "<&>]]>;\r\n\\', `a b`: [1, 2], f: 1e300, none: ''})
+        CREATE (a)-[:`IS "ODD"` {w: [1.5], s: ['a;', '']}]->(b:Keyed {at: point({x: 1, y: 2})}), (b)-[:R]->(b)
+        WITH b UNWIND range(1, 7) AS i CREATE (b)<-[:R {i: i}]-({i: i})"#;
+    const TEMPORAL: &str = "
+        CREATE (:Times {d: date('-0044-03-15'), z: datetime('2024-10-27T02:30+01:00[Europe/Paris]'), p: duration('P1Y-3DT6.5S'),
+            t: [time('13:45-02:30')], l: localtime('13:45:09.000000001'), min: -9223372036854775808, inf: -1.0 / 0})";
+    run(async {
+        let (source, folder) = (Cluster::of(3).await, tempfile::tempdir().unwrap());
+        let mut bolt = Bolt::connect(source.bolt(1));
+        let mut texts = |statement: &str| {
+            let (_, rows) = bolt.table(statement, &BTreeMap::new()).unwrap();
+            String::from_iter(rows.iter().map(|row| match &row[0] {
+                Cell::Value(kotoba_graph::value::Value::String(text)) => text.as_str(),
+                other => panic!("{other:?} is not a string"),
+            }))
+        };
+        texts("CREATE CONSTRAINT keyed FOR (n:Keyed) REQUIRE n.id IS UNIQUE");
+        texts("CREATE FULLTEXT INDEX words FOR (n:Keyed) ON EACH [n.text]");
+        texts(GRAPH);
+        let script = "CALL apoc.export.cypher.all(null, {stream: true, batchSize: 4, OPTIONS}) YIELD cypherStatements RETURN cypherStatements";
+        let exports = [
+            (
+                "all.json",
+                "CALL apoc.export.json.all(null, {stream: true}) YIELD data RETURN data".to_owned(),
+            ),
+            (
+                "all.graphml",
+                "CALL apoc.export.graphml.all(null, {stream: true, useTypes: true}) YIELD data RETURN data".to_owned(),
+            ),
+            (
+                "all.cypher",
+                script.replace("OPTIONS", "useOptimizations: {unwindBatchSize: 2}"),
+            ),
+            (
+                "merging.cypher",
+                script.replace(
+                    "OPTIONS",
+                    "format: 'plain', cypherFormat: 'updateAll', ifNotExists: true",
+                ),
+            ),
+        ];
+        for (file, statement) in exports {
+            let command = match file {
+                "all.json" => vec!["load", file],
+                "all.graphml" => vec!["load", file, "--json-lists"],
+                _ => vec!["query", "--file", file],
+            };
+            if file == "all.cypher" {
+                texts(TEMPORAL);
+            }
+            std::fs::write(folder.path().join(file), texts(&statement)).unwrap();
+            let target = Cluster::of(1).await;
+            let output = ended(kotoba(&target, folder.path(), command)).await;
+            assert!(output.status.success(), "{file}: {}", stderr(&output));
+            assert_eq!(
+                content(&target.client()).await,
+                content(&source.client()).await,
+                "{file}"
+            );
+            if file.ends_with(".cypher") {
+                let indexes = Bolt::connect(target.bolt(1)).query("SHOW INDEXES YIELD name ORDER BY name");
+                assert_eq!(indexes, "'keyed'; 'words'");
+            }
+        }
     });
 }
 

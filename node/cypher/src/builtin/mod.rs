@@ -23,6 +23,7 @@ const FILES: &[&str] = &[
     include_str!("../run/apoc/create.cypher"),
     include_str!("../run/apoc/cypher.cypher"),
     include_str!("../run/apoc/date.cypher"),
+    include_str!("../run/apoc/export.cypher"),
     include_str!("../run/apoc/json.cypher"),
     include_str!("../run/apoc/map.cypher"),
     include_str!("../run/apoc/meta.cypher"),

@@ -30,6 +30,25 @@ pub struct NestedRows<'a> {
 impl Nested {
     /// The values of the variables and the parameters become constants of the plan.
     pub async fn compile(call: &Invocation<'_>, text: &str, variables: &Map, parameters: &Map) -> Result<Self> {
+        let nested = Nested::compile_any(call, text, variables, parameters).await?;
+        if nested.plan.command.is_some() {
+            return Err(call.failure("the statement cannot be a command"));
+        }
+        Ok(nested)
+    }
+
+    /// Compiles a statement that must not write.
+    pub async fn compile_reading(call: &Invocation<'_>, text: &str, parameters: &Map) -> Result<Self> {
+        let nested = Nested::compile(call, text, &Map::new(), parameters).await?;
+        if nested.plan.writes {
+            let refusal = call.failure("the statement must not write");
+            return Err(refusal.with_code("Neo.ClientError.Security.Forbidden"));
+        }
+        Ok(nested)
+    }
+
+    /// The statement may be a command, which has no rows and which the caller has to run.
+    pub async fn compile_any(call: &Invocation<'_>, text: &str, variables: &Map, parameters: &Map) -> Result<Self> {
         if call.depth >= MAX_DEPTH {
             return Err(call.failure(format!("statements in strings nest at most {MAX_DEPTH} levels")));
         }
@@ -60,10 +79,8 @@ impl Nested {
                     call.failure(error)
                 }
             })?;
-        if plan.command.is_some() || plan.has_batches || plan.mode != Mode::Run {
-            return Err(
-                call.failure("the statement cannot be a command, have batches, or begin with EXPLAIN or PROFILE")
-            );
+        if plan.has_batches || plan.mode != Mode::Run {
+            return Err(call.failure("the statement cannot have batches, or begin with EXPLAIN or PROFILE"));
         }
         Ok(Nested { plan })
     }

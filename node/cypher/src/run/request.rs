@@ -108,6 +108,19 @@ pub struct RequestExchange {
 struct Turn<'a>(&'a Context);
 
 impl Context {
+    /// Returns whether a request is open. A further one would have to wait for it.
+    pub fn is_asking(&self) -> bool {
+        lock(&self.requests).is_asking
+    }
+
+    /// Returns the time since the statement began.
+    pub async fn elapsed(&self) -> Duration {
+        match self.ask(Request::Elapsed).await {
+            Reply::Elapsed(time) => time,
+            _ => unreachable!("the reply fits its request"),
+        }
+    }
+
     pub async fn ask(&self, request: Request) -> Reply {
         let exchange = || lock(&self.requests);
         until(|| (!exchange().is_asking).then_some(())).await;

@@ -65,3 +65,25 @@ RETURN apoc.meta.nodes.count() AS a, apoc.meta.nodes.count(['A'], {includeRels: 
 :vary MATCH (a)-[]->(b) CALL @apoc.merge.relationshipWithStats.eager(a, 'R', {w: 5}, {c: 'x'}, b, {m: 'y'}) YIELD stats, rel RETURN stats, rel
 CALL db.resampleOutdatedIndexes()
 CALL dbms.info() YIELD name RETURN name
+
+:vary CALL @apoc.coll.elements([1, 'a', 2.5], 2, 1) YIELD _1, _1s, _2i, _2f, _3, elements RETURN *
+CALL apoc.coll.elements([null, [1], {a: 1}, true] + range(1, 20)) YIELD _1, _2l, _2m, _3m, _4b, _4s, _5f, _10, elements RETURN *
+:vary RETURN @apoc.text.doubleMetaphone('Apoc Smith') AS v
+RETURN [text IN [' ', 'Schmidt-Müller, ça', '123', 'Thumbelina', 'Xavier Gnocchi', 'a_b Wright', 'Caesar Jose'] | apoc.text.doubleMetaphone(text)] AS v
+:vary RETURN @apoc.text.toCypher({a: 1, b: 'x'}, {skipKeys: ['a']}) AS v
+RETURN apoc.text.toCypher({b: 1, c: [2.0, null], `d e`: true}, {skipValues: [1]}) AS a, apoc.text.toCypher({b: 1, c: 2}, {keepValues: [1]}) AS b
+RETURN apoc.text.toCypher(["it's", date('2020-01-02')]) AS v
+:vary CALL @apoc.cypher.runTimeboxed('RETURN $a AS a', {a: 1}, 60000)
+CALL apoc.cypher.runTimeboxed('UNWIND range(1, 100000) AS i UNWIND range(1, 100000) AS j RETURN sum(i % j) AS s', {}, 100)
+:try CALL apoc.cypher.runTimeboxed('RETURN 1 / 0 AS a', {}, 60000)
+:vary CALL @apoc.cypher.runSchema('RETURN $a AS a', {a: 1})
+CALL apoc.cypher.runSchema('CREATE INDEX by_z FOR (n:Z) ON (n.z)', {})
+CALL apoc.cypher.runSchema('SHOW INDEXES YIELD name WHERE name = "by_z"', {})
+CALL apoc.cypher.runSchema('DROP INDEX by_z', {})
+SHOW INDEXES YIELD name WHERE name = 'by_z'
+
+CREATE (:A {k: 1})-[:R {w: 'x'}]->(:`B b` {`a b`: 'y'})-[:S]->(:C {z: 1.5})
+MATCH p = (a:A)-[r]->(b) RETURN apoc.text.toCypher(p) AS path, apoc.text.toCypher(b, {node: 'n'}) AS node, apoc.text.toCypher(r, {start: 's', end: 'e', relationship: 'r'}) AS rel
+:vary CALL @apoc.meta.data.of('MATCH (a:A)-[r]->(b) RETURN *', {}) YIELD label, property, type, other, elementType WHERE elementType = 'node' OR type <> 'RELATIONSHIP' RETURN *
+MATCH (a:A)-[r]->(b) CALL apoc.meta.data.of({nodes: [a, b], relationships: [r]}) YIELD label, property, type, elementType WHERE elementType = 'node' RETURN label, property, type
+:vary CALL @apoc.meta.graph.of('MATCH (a:A)-[r]->(b) RETURN *', {}) YIELD nodes, relationships RETURN apoc.coll.sort([node IN nodes | apoc.any.property(node, 'name') + apoc.any.property(node, 'count')]) AS nodes, [rel IN relationships | [type(rel), apoc.any.property(rel, 'count')]] AS rels

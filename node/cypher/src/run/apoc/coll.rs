@@ -6,11 +6,12 @@ use std::collections::{BTreeMap, BTreeSet};
 use crate::datum::{Arithmetic, Datum, Kinds, Ordered, calculate};
 use crate::error::Result;
 use crate::function::{Arguments, NativeFunction};
+use crate::run::Invocation;
 use crate::run::native::Group;
 
 pub const GROUP: Group = Group {
     functions: FUNCTIONS,
-    procedures: &[],
+    procedures: &[("apoc.coll.elements", |call| Box::pin(elements(call)))],
 };
 
 const FUNCTIONS: &[NativeFunction] = &[
@@ -45,6 +46,28 @@ const FUNCTIONS: &[NativeFunction] = &[
     NativeFunction::strict("apoc.coll.stdev", standard_deviation),
     NativeFunction::strict("apoc.coll.toSet", |a| Ok(distinct(a.list(0)).into())),
 ];
+
+/// The outputs are ten groups of ten columns, and the number of elements. Each group has one type.
+async fn elements(call: &Invocation<'_>) -> Result<()> {
+    const COLUMNS: usize = 10;
+    let count = |position: usize| usize::try_from(call.arguments[position].as_integer()?).ok();
+    let list = call.arguments[0].as_list().unwrap_or_default().iter();
+    let limit = count(1).unwrap_or(COLUMNS).min(COLUMNS);
+    let chosen = Vec::from_iter(list.skip(count(2).unwrap_or(0)).take(limit));
+    let mut row = Vec::new();
+    for (position, output) in call.builtin.outputs[..COLUMNS * COLUMNS].iter().enumerate() {
+        let element = chosen.get(position % COLUMNS).copied().unwrap_or(&Datum::Null);
+        row.push(match output.type_name.as_str() {
+            "INTEGER" => element.as_truncated_integer().map(Datum::Integer).unwrap_or_default(),
+            "FLOAT" => element.as_float().map(Datum::Float).unwrap_or_default(),
+            "MAP" if element.is_entity() => Datum::Null,
+            _ if element.kind().meets(output.kinds) => element.clone(),
+            _ => Datum::Null,
+        });
+    }
+    row.push(Datum::of_count(chosen.len()));
+    call.give(row).await
+}
 
 pub(super) fn distinct(list: &[Datum]) -> Vec<Datum> {
     let mut seen = BTreeSet::new();

@@ -19,6 +19,14 @@
 //   config = {} :: MAP) :: (row :: INTEGER, result :: MAP)
 // Works like `apoc.cypher.runMany`, for statements that only read.
 
+// SCHEMA apoc.cypher.runSchema(statement :: STRING, params :: MAP) :: (value :: MAP)
+// Runs a command that creates or drops an index or a constraint, or a statement that only reads. A command cannot have
+// parameters.
+
+// READ apoc.cypher.runTimeboxed(statement :: STRING, params :: MAP, timeout :: INTEGER) :: (value :: MAP)
+// Works like `apoc.cypher.run`, but ends without an error after `timeout` milliseconds. It returns the rows that are
+// complete by then. A wait for a file or in `apoc.util.sleep` is not interrupted.
+
 // FUNCTION apoc.cypher.runFirstColumnMany(statement :: STRING, params :: MAP) :: LIST<ANY>
 // Runs a statement as `apoc.cypher.run` does, and returns the values of its first column.
 COLLECT { CALL kotoba.firstColumn(statement, params) YIELD value RETURN value }

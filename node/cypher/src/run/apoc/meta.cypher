@@ -22,6 +22,29 @@ apoc.map.fromPairs([key IN keys(apoc.any.properties(props)) | [key, apoc.meta.cy
 // Describes the properties and outgoing relationships of each label, from a sample of its nodes. `config.sample` is
 // the number of nodes per label, and is 1,000 by default. `left` and `right` are the mean numbers of outgoing and
 // incoming relationships of a type, over the nodes that have an outgoing one.
+CALL kotoba.describe(null, config)
+YIELD label, property, count, unique, index, existence, type, array, sample, left, right, other, otherLabels, elementType
+RETURN label, property, count, unique, index, existence, type, array, sample, left, right, other, otherLabels, elementType
+
+// READ apoc.meta.data.of(graph :: ANY, config = {} :: MAP) :: (label :: STRING, property :: STRING,
+//   count :: INTEGER, unique :: BOOLEAN, index :: BOOLEAN, existence :: BOOLEAN, type :: STRING, array :: BOOLEAN,
+//   sample :: LIST<ANY>, left :: INTEGER, right :: INTEGER, other :: LIST<STRING>, otherLabels :: LIST<STRING>,
+//   elementType :: STRING)
+// Works like `apoc.meta.data`, for all nodes and relationships that a statement returns, or that a map has in its lists
+// `nodes` and `relationships`.
+CALL kotoba.subgraph(graph) YIELD nodes, relationships
+CALL kotoba.describe({nodes: nodes, relationships: relationships}, config)
+YIELD label, property, count, unique, index, existence, type, array, sample, left, right, other, otherLabels, elementType
+RETURN label, property, count, unique, index, existence, type, array, sample, left, right, other, otherLabels, elementType
+
+// READ kotoba.subgraph(graph :: ANY) :: (nodes :: LIST<NODE>, relationships :: LIST<RELATIONSHIP>)
+// Returns the distinct nodes and relationships of the first argument of `apoc.meta.data.of`.
+
+// READ kotoba.describe(part :: MAP, config :: MAP) :: (label :: STRING, property :: STRING, count :: INTEGER,
+//   unique :: BOOLEAN, index :: BOOLEAN, existence :: BOOLEAN, type :: STRING, array :: BOOLEAN,
+//   sample :: LIST<ANY>, left :: INTEGER, right :: INTEGER, other :: LIST<STRING>, otherLabels :: LIST<STRING>,
+//   elementType :: STRING)
+// Does the work of `apoc.meta.data` if `part` is null, and otherwise that of `apoc.meta.data.of`.
 CALL () {
   CALL db.indexes() YIELD entityType, labelsOrTypes, properties
   RETURN collect({on: [toLower(entityType), labelsOrTypes[0]], properties: properties}) AS indexes
@@ -30,21 +53,29 @@ CALL () {
   CALL db.constraints() YIELD type, entityType, labelsOrTypes, properties
   RETURN collect({on: [toLower(entityType), labelsOrTypes[0]], properties: properties, type: type}) AS constraints
 }
-CALL (config) {
-  CALL db.labels() YIELD label
-  CALL kotoba.candidates(label, {}, kotoba.option(config, 'sample', 1000)) YIELD node
-  CALL (label, node) {
+CALL (part, config) {
+  CALL (part, config) {
+    WITH config WHERE part IS NULL
+    CALL db.labels() YIELD label
+    CALL kotoba.candidates(label, {}, kotoba.option(config, 'sample', 1000)) YIELD node
+    RETURN label, node
+    UNION ALL
+    UNWIND part.nodes AS node
+    UNWIND labels(node) AS label
+    RETURN label, node
+  }
+  CALL (part, label, node) {
     UNWIND keys(node) AS property
     RETURN label AS owner, property, apoc.meta.cypher.type(node[property]) AS type, [] AS far, 'node' AS elementType,
       0 AS outgoing, 0 AS incoming
     UNION ALL
-    MATCH (node)-[rel]->(target)
+    MATCH (node)-[rel]->(target) WHERE part IS NULL OR rel IN part.relationships
     WITH rel, target LIMIT 1000
     WITH type(rel) AS relType, count(*) AS outgoing, collect(DISTINCT labels(target)) AS far
     RETURN label AS owner, relType AS property, 'RELATIONSHIP' AS type, far, 'node' AS elementType, outgoing,
       COUNT { MATCH (node)<-[back]-() WITH back LIMIT 1000 WHERE type(back) = relType RETURN back } AS incoming
     UNION ALL
-    MATCH (node)-[rel]->()
+    MATCH (node)-[rel]->() WHERE part IS NULL OR rel IN part.relationships
     WITH rel LIMIT 1000
     UNWIND keys(rel) AS property
     RETURN type(rel) AS owner, property, apoc.meta.cypher.type(rel[property]) AS type, [] AS far, 'relationship' AS elementType,
@@ -91,6 +122,32 @@ CALL (nodes, config) {
   WITH nodes, types, source, type, farLabel ORDER BY type, source.name, farLabel
   UNWIND [node IN nodes WHERE node.name = farLabel] AS target
   CALL apoc.create.vRelationship(source, type, head([one IN types WHERE one.type = type]), target) YIELD rel
+  RETURN collect(rel) AS relationships
+}
+RETURN nodes, relationships
+
+// READ apoc.meta.graph.of(graph = {} :: ANY, config = {} :: MAP) :: (nodes :: LIST<NODE>,
+//   relationships :: LIST<RELATIONSHIP>)
+// Works like `apoc.meta.subGraph`, for the part of the graph that `apoc.meta.data.of` would describe.
+CALL kotoba.subgraph(graph) YIELD nodes AS members, relationships AS links
+CALL (members, config) {
+  UNWIND members AS member
+  UNWIND labels(member) AS label
+  WITH label, count(*) AS count ORDER BY label WHERE kotoba.isIncluded(label, 'Labels', config)
+  CALL apoc.create.vNode([label], {name: label, count: count}) YIELD node
+  RETURN collect(node) AS nodes
+}
+CALL (nodes, links, config) {
+  UNWIND links AS link
+  WITH type(link) AS type, collect(link) AS ofType ORDER BY type WHERE kotoba.isIncluded(type, 'Rels', config)
+  CALL (nodes, ofType) {
+    UNWIND ofType AS link
+    WITH DISTINCT labels(startNode(link)) AS sources, labels(endNode(link)) AS targets
+    UNWIND [node IN nodes WHERE node.name IN sources] AS source
+    UNWIND [node IN nodes WHERE node.name IN targets] AS target
+    RETURN DISTINCT source, target
+  }
+  CALL apoc.create.vRelationship(source, type, {type: type, count: size(ofType)}, target) YIELD rel
   RETURN collect(rel) AS relationships
 }
 RETURN nodes, relationships

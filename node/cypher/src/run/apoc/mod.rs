@@ -13,11 +13,13 @@ mod date;
 mod dijkstra;
 mod edge_filter;
 mod expander;
+mod export;
 mod java_format;
 mod java_text;
 mod json;
 mod json_path;
 mod lenient_json;
+mod literal;
 mod map;
 mod meta;
 mod neighbors;
@@ -27,6 +29,7 @@ mod path;
 mod periodic;
 mod refactor;
 mod schema;
+mod subgraph;
 mod text;
 mod tree;
 mod util;
@@ -41,7 +44,9 @@ pub const GROUPS: &[Group] = &[
     create::GROUP,
     cypher::GROUP,
     date::GROUP,
+    export::GROUP,
     json::GROUP,
+    literal::GROUP,
     map::GROUP,
     meta::GROUP,
     neighbors::GROUP,
@@ -51,6 +56,7 @@ pub const GROUPS: &[Group] = &[
     periodic::GROUP,
     refactor::GROUP,
     schema::GROUP,
+    subgraph::GROUP,
     text::GROUP,
     tree::GROUP,
     util::GROUP,

@@ -53,6 +53,13 @@ impl<'a> Config<'a> {
         Ok(self.of_kind(name, Kinds::STRING)?.as_str())
     }
 
+    /// Returns the allowed value that an option has, without regard to case. The first one is the default.
+    pub fn choice(self, name: &str, allowed: &[&'static str]) -> Result<&'static str> {
+        let given = self.text(name)?.unwrap_or(allowed[0]);
+        let chosen = allowed.iter().copied().find(|value| value.eq_ignore_ascii_case(given));
+        chosen.ok_or_else(|| failure(format!("the option {name} must be {}", allowed.join(" or "))))
+    }
+
     pub fn map(self, name: &str) -> Result<&'a Map> {
         Ok(self.of_kind(name, Kinds::MAP)?.as_entries())
     }

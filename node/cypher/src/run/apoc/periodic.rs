@@ -7,7 +7,7 @@ use crate::changes::Counters;
 use crate::datum::{Datum, Map};
 use crate::error::Result;
 use crate::run::native::Group;
-use crate::run::{Invocation, NativeProcedure, Nested, Reply, Request, begin_input, commit_batch, end_input, lock};
+use crate::run::{Invocation, NativeProcedure, Nested, Request, begin_input, commit_batch, end_input, lock};
 
 pub const GROUP: Group = Group {
     functions: &[],
@@ -128,10 +128,7 @@ async fn begin(call: &Invocation<'_>) -> Result<u64> {
 }
 
 pub async fn elapsed(call: &Invocation<'_>) -> u64 {
-    match call.context.ask(Request::Elapsed).await {
-        Reply::Elapsed(time) => time.as_secs(),
-        _ => unreachable!("the reply fits its request"),
-    }
+    call.context.elapsed().await.as_secs()
 }
 
 impl Action<'_> {

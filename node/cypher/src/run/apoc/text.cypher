@@ -64,6 +64,9 @@ apoc.text.join([word IN split(text, ' ') | apoc.text.decapitalize(word)], ' ')
 // Is another name for `apoc.text.levenshteinDistance`.
 apoc.text.levenshteinDistance(text1, text2)
 
+// FUNCTION apoc.text.doubleMetaphone(value :: STRING) :: STRING
+// Returns the Double Metaphone codes of the words of a string.
+
 // FUNCTION apoc.text.format(text :: STRING, params :: LIST<ANY>, language = 'en' :: STRING) :: STRING
 // Formats values as `apoc.util.validate` does. `language` selects the separators of numbers.
 
@@ -156,6 +159,14 @@ replace(toLower(apoc.text.toUpperCase(text)), '_', '-')
 // FUNCTION apoc.text.swapCase(text :: STRING) :: STRING
 // Exchanges upper and lower case.
 apoc.text.join([c IN split(text, '') | CASE c WHEN toUpper(c) THEN toLower(c) ELSE toUpper(c) END], '')
+
+// FUNCTION apoc.text.toCypher(value :: ANY, config = {} :: MAP) :: STRING
+// Writes a value as the text of Cypher. `config` selects the entries of maps by `keepKeys`, `skipKeys`, `keepValues`,
+// `skipValues` and `skipNull`, and names variables by `node`, `relationship`, `start` and `end`.
+head(COLLECT { CALL kotoba.toCypher(value, config) YIELD text RETURN text })
+
+// READ kotoba.toCypher(value :: ANY, config :: MAP) :: (text :: STRING)
+// Does the work of `apoc.text.toCypher`.
 
 // FUNCTION apoc.text.toUpperCase(text :: STRING) :: STRING
 // Joins the words of a string, as in `FOO_BAR`.

@@ -3,6 +3,7 @@
 use std::collections::BTreeMap;
 
 use data_encoding::{BASE64, BASE64_NOPAD};
+use rphonetic::{DoubleMetaphone, Encoder};
 
 use super::java_format::formatted;
 use super::{failure, text_of};
@@ -49,6 +50,15 @@ const FUNCTIONS: &[NativeFunction] = &[
             .ok()
             .and_then(|code| char::from_u32(code.into()));
         Ok(character.map_or(Datum::Null, |character| character.to_string().into()))
+    }),
+    NativeFunction::strict("apoc.text.doubleMetaphone", |a| {
+        if a.text(0).trim().is_empty() {
+            return Ok(a.get(0).clone());
+        }
+        // As in APOC, only ASCII forms words. The encoder would panic on some other characters.
+        let words = a.text(0).split(|c: char| !c.is_ascii_alphanumeric() && c != '_');
+        let encoder = DoubleMetaphone::default();
+        Ok(String::from_iter(words.map(|word| encoder.encode(word))).into())
     }),
     NativeFunction::seeing_nulls("apoc.text.format", |a| {
         if a.get(0).is_null() || a.get(1).is_null() {

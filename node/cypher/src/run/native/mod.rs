@@ -16,6 +16,7 @@ use kotoba_graph::count::Counted;
 use kotoba_graph::value::Value;
 
 pub use self::code::{Group, native_function, native_procedure};
+pub use self::rules::creating_statement;
 use super::context::lock;
 use super::counts::counts;
 use super::cursor::candidates;

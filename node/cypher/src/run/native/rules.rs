@@ -145,19 +145,24 @@ fn config_text(search: &Search) -> String {
     Vec::from_iter(search.config().into_iter().map(entry)).join(",")
 }
 
+fn escaped(name: &str) -> String {
+    format!("`{}`", name.replace('`', "``"))
+}
+
 /// What creates it again.
-fn statement(Rule { name, definition, .. }: &Rule) -> String {
-    let escaped = |name: &String| format!("`{}`", name.replace('`', "``"));
-    let (name, label) = (
-        escaped(name),
-        Vec::from_iter(definition.labels().map(escaped)).join("|"),
-    );
+fn statement(rule: &Rule) -> String {
+    creating_statement(&format!(" {}", escaped(&rule.name)), &rule.definition)
+}
+
+/// `naming` stands between `INDEX` or `CONSTRAINT` and `FOR`. It is empty, or begins with a space.
+pub fn creating_statement(naming: &str, definition: &Definition) -> String {
+    let label = Vec::from_iter(definition.labels().map(|label| escaped(label))).join("|");
     let (variable, subject) = if definition.of_edges {
         ("r", format!("()-[r:{label}]-()"))
     } else {
         ("n", format!("(n:{label})"))
     };
-    let property = |key| format!("{variable}.{}", escaped(key));
+    let property = |key: &String| format!("{variable}.{}", escaped(key));
     let listed = Vec::from_iter(definition.properties.iter().map(property));
     let properties = listed.join(", ");
     let requirement = match &definition.kind {
@@ -168,7 +173,7 @@ fn statement(Rule { name, definition, .. }: &Rule) -> String {
                 _ => format!("({properties})"),
             };
             let (kind, config) = (index_type(kind), config_text(search));
-            return format!("CREATE {kind} INDEX {name} FOR {subject} ON {on} OPTIONS {{indexConfig: {{{config}}}}}");
+            return format!("CREATE {kind} INDEX{naming} FOR {subject} ON {on} OPTIONS {{indexConfig: {{{config}}}}}");
         }
         Kind::Unique => "UNIQUE",
         Kind::Key => "KEY",
@@ -176,10 +181,10 @@ fn statement(Rule { name, definition, .. }: &Rule) -> String {
         Kind::Typed(types) => &format!(":: {types}"),
         index => {
             return format!(
-                "CREATE {} INDEX {name} FOR {subject} ON ({properties})",
+                "CREATE {} INDEX{naming} FOR {subject} ON ({properties})",
                 index_type(index)
             );
         }
     };
-    format!("CREATE CONSTRAINT {name} FOR {subject} REQUIRE ({properties}) IS {requirement}")
+    format!("CREATE CONSTRAINT{naming} FOR {subject} REQUIRE ({properties}) IS {requirement}")
 }

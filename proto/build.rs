@@ -7,8 +7,17 @@ use prost::Message;
 use tonic_prost_build::{Builder, configure};
 
 fn main() -> Result<(), Box<dyn std::error::Error>> {
-    let files = ["client", "admin", "peer", "calls", "backup", "changes", "access"]
-        .map(|name| format!("proto/kotoba/v1/{name}.proto"));
+    let files = [
+        "client",
+        "admin",
+        "peer",
+        "calls",
+        "backup",
+        "changes",
+        "access",
+        "databases",
+    ]
+    .map(|name| format!("proto/kotoba/v1/{name}.proto"));
     println!("cargo:rerun-if-changed=proto");
     let mut descriptors = protox::compile(files, ["proto"])?;
     let out = PathBuf::from(std::env::var("OUT_DIR")?);

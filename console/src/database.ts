@@ -16,6 +16,8 @@ export const notice = signal("");
 /** Set while the cluster asks for a login; the text says why the last one was refused. */
 export const asksForLogin = signal<{ refusal: string } | undefined>(undefined);
 export const user = signal("");
+/** The database of all statements. It is empty for the user's home database. */
+export const database = signal("");
 
 export interface Result {
   columns: string[];
@@ -29,6 +31,7 @@ interface Limits {
   timeoutMs?: number;
   cancel?: AbortSignal;
   metadata?: Record<string, string>;
+  inDatabase?: string;
 }
 
 /** The first is in use. */
@@ -73,7 +76,8 @@ async function findMember() {
   for (let tries = Math.max(addresses.length, LEAST_TRIES); tries > 0; tries--) {
     const address = addresses[0];
     try {
-      await run("RETURN 1", {}, { cancel: AbortSignal.timeout(PING_WITHIN_MS) });
+      // The chosen database may have been dropped, and a user may have no right to the home database.
+      await run("CALL db.ping()", {}, { cancel: AbortSignal.timeout(PING_WITHIN_MS), inDatabase: "system" });
       if (gone)
         notice.value =
           gone === address
@@ -103,9 +107,9 @@ async function findMember() {
 export function run(
   text: string,
   parameters: object = {},
-  { maxRows = Infinity, timeoutMs, cancel, metadata }: Limits = {},
+  { maxRows = Infinity, timeoutMs, cancel, metadata, inDatabase = database.value }: Limits = {},
 ): Promise<Result> {
-  const [session, result] = [driver.session(), { columns: [], rows: [] } as Result];
+  const [session, result] = [driver.session({ database: inDatabase }), { columns: [], rows: [] } as Result];
   let onCancel = () => {};
   const ran = new Promise<Result>((resolve, reject) => {
     cancel?.throwIfAborted();

@@ -4,7 +4,7 @@ import { signal } from "@preact/signals";
 import { render } from "preact";
 import { ClusterView } from "./cluster/view";
 import { status, watchStatus } from "./cluster/status";
-import { asksForLogin, link, notice, user } from "./database";
+import { asksForLogin, database, link, notice, user } from "./database";
 import { LoginForm } from "./login";
 import { isDark, theme } from "./preferences";
 import { QueryView } from "./query/view";
@@ -53,6 +53,7 @@ function Page() {
           ))}
         </nav>
         <Link />
+        {database.value && <span title="The command :use chooses another database">{database.value}</span>}
         {user.value && <button onClick={() => location.reload()}>Log out {user.value}</button>}
         <button onClick={() => (theme.value = isDark.value ? "light" : "dark")}>
           {isDark.value ? "Light" : "Dark"}

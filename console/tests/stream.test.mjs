@@ -131,7 +131,13 @@ test("other commands act or give a hint, and one that is refused ends its script
     ":use neo4j\n:auto UNWIND [1]\nAS i CALL (i) { RETURN 2 AS two } IN TRANSACTIONS RETURN two",
     /two\s+2/,
   );
-  await answers(page, ":use movies\nCREATE (:Never)", /one graph/);
+  await answers(page, ":use movies\nCREATE (:Never)", /no database "movies"/);
+  await answers(
+    page,
+    "CREATE DATABASE books;\n:use books\nCREATE (:Never);\nCALL db.info() YIELD name",
+    /name\s+"?books/,
+  );
+  await answers(page, ":use", /in the database neo4j/);
   await answers(page, ":begin\nCREATE (:Never);\n:rollback", /its own transaction/);
   await answers(page, ":<b>what", /:<b>what is no command[^]*:help/);
   assert.deepEqual(await query("MATCH (n:Never) RETURN count(n)"), [[0]]);

@@ -18,6 +18,7 @@ static PUBLIC: LazyLock<Client> = LazyLock::new(|| Client::new(None, None).expec
 #[derive(Clone, Default)]
 pub struct Credentials {
     password: Option<(String, String)>,
+    database: Option<HeaderValue>,
     tls: Option<Client>,
     /// Of addresses that name none.
     is_https: Option<bool>,
@@ -27,6 +28,22 @@ impl Credentials {
     pub fn with_password(self, user: impl Into<String>, password: impl Into<String>) -> Self {
         let password = Some((user.into(), password.into()));
         Credentials { password, ..self }
+    }
+
+    /// Chooses the database of operations, queries and statements. Otherwise they reach the user's home database.
+    ///
+    /// A member of a release before format level 3 ignores this. [`DatabaseCalls::get`](crate::cluster::DatabaseCalls::get)
+    /// fails there.
+    ///
+    /// # Errors
+    /// `Invalid` where the name has characters that no name of a database has.
+    pub fn with_database(self, name: &str) -> Result<Self, ClusterError> {
+        let value = HeaderValue::from_str(name)
+            .ok()
+            .filter(|_| name.is_ascii() && !name.is_empty());
+        let database =
+            Some(value.ok_or_else(|| ClusterError::Invalid(format!("{name:?} is not the name of a database")))?);
+        Ok(Credentials { database, ..self })
     }
 
     /// Trusts the CA, in PEM, instead of the public ones; and shows a certificate, where there is one.
@@ -72,6 +89,7 @@ impl Credentials {
     pub fn over(&self, channel: tonic::transport::Channel) -> CallChannel {
         CallChannel::new(channel, None)
             .with_authorization(self.authorization())
+            .with_database(self.database.clone())
             .without_stream()
     }
 
@@ -84,7 +102,9 @@ impl Credentials {
                 .connect_with_connector_lazy(Connector::new(Some(client.clone()), true).within(CONNECT_TIMEOUT)),
             None => endpoint.connect_lazy(),
         };
-        Ok(CallChannel::new(channel, None).with_authorization(self.authorization()))
+        Ok(CallChannel::new(channel, None)
+            .with_authorization(self.authorization())
+            .with_database(self.database.clone()))
     }
 
     fn authorization(&self) -> Option<HeaderValue> {

@@ -1,7 +1,8 @@
 // The commands that begin with a colon. Those of Neo4j Browser and of the shell that the console lacks say what to do
 // instead. They end a script, because what follows may rely on them, as on `:begin`.
 
-import { records } from "../database";
+import { connect, database, records, run } from "../database";
+import { readNames } from "../schema/names";
 import { quoted, shortened } from "../text";
 import { literal } from "../values";
 import { type Frame, frames, type Outcome } from "./frames";
@@ -15,6 +16,7 @@ const HELP: [string, string][] = [
   [":params clear", "forgets them"],
   [":asof TIME", "reads the graph as of a time or a bookmark, in all later statements"],
   [":asof now", "reads the present again"],
+  [":use NAME", "runs all later statements in that database"],
   [":clear", "closes all results"],
   [":schema, :sysinfo", "opens the schema, or the cluster"],
   [":play", "offers a sample graph, if the database is empty"],
@@ -65,7 +67,7 @@ export async function runCommand(line: string, frame: Frame, cancel: AbortSignal
     case ":guide":
       return play();
     case ":use":
-      return use(argument.replaceAll("`", "").toLowerCase());
+      return use(argument.replaceAll("`", "").toLowerCase(), cancel);
     default:
       throw new Refusal(HINTS.get(name) ?? `${shortened(typed, 40)} is no command of the console. :help lists them.`);
   }
@@ -90,10 +92,13 @@ async function play(): Promise<Outcome> {
   };
 }
 
-function use(database: string): Outcome {
-  if (["", "neo4j", "kotoba"].includes(database))
-    return { kind: "note", message: "Statements run in the database neo4j." };
-  if (database === "system")
-    throw new Refusal("The console stays in neo4j. Begin a statement with USE system instead.");
-  throw new Refusal("A cluster has one graph, in the database neo4j, and the console always uses that.");
+/** An empty name chooses the user's home database. */
+async function use(name: string, cancel: AbortSignal): Promise<Outcome> {
+  if (name === "system")
+    throw new Refusal("The database system has no graph. Commands about users, roles and databases run in any other.");
+  await connect();
+  const { rows } = await run("CALL db.info() YIELD name", {}, { cancel, inDatabase: name });
+  database.value = name;
+  readNames().catch(() => {});
+  return { kind: "note", message: `Statements run in the database ${String(rows[0][0])}.` };
 }

@@ -13,6 +13,7 @@ use kotoba_state::placement::MAX_PARTITIONS;
 use tokio::time::{sleep, timeout};
 
 use crate::create::{Source, Writer};
+use crate::databases::check_store;
 use crate::throttle::{PULSE, Throttle};
 use crate::users::{self, SavedUser};
 use crate::{Error, Head, Listed, Manifest, Progress, State, Store, list};
@@ -32,6 +33,8 @@ pub struct CreateOptions {
     /// No unfinished backup is taken up.
     pub anew: bool,
     pub with_users: bool,
+    /// Only the database with this normal name is saved.
+    pub database: Option<String>,
 }
 
 struct Held<'a> {
@@ -53,6 +56,7 @@ pub async fn back_up_cluster(
         true => Some(users::of_cluster(cluster).await?),
         false => None,
     };
+    check_store(store, &status.cluster_id, options.database.as_deref()).await?;
     if !options.anew
         && let Some(head) = unfinished(store, &status.cluster_id, &options.tag).await?
     {
@@ -68,9 +72,13 @@ pub async fn back_up_cluster(
             done => return done,
         }
     }
-    let head = open(&calls, &options.tag, users::is_access_restricted(&status), progress).await?;
+    let mut head = open(&calls, &options.tag, users::is_access_restricted(&status), progress).await?;
     let snapshot = head.to_snapshot();
-    match Writer::begin(store, head, progress).await {
+    let begun = async {
+        head.limit_to(options.database.as_deref())?;
+        Writer::begin(store, head, progress).await
+    };
+    match begun.await {
         Ok(writer) => write(&calls, snapshot, writer, users, options).await,
         Err(error) => {
             release(&calls, &snapshot).await;
@@ -129,6 +137,7 @@ async fn open(
         next_sequence: opened.next_sequence,
         change_stream: Some(opened.change_stream).filter(|stream| *stream > 0),
         is_access_restricted,
+        database: None,
         schema: opened.schema.into(),
     })
 }
@@ -138,7 +147,7 @@ async fn write(
     calls: &BackupCalls,
     snapshot: BackupSnapshot,
     writer: Writer<'_>,
-    users: Option<Vec<SavedUser>>,
+    users: Option<(Vec<SavedUser>, Vec<u8>)>,
     options: &CreateOptions,
 ) -> Result<Listed, Error> {
     let held = Held {
@@ -150,7 +159,18 @@ async fn write(
         written = writer.write_objects(&held, options.parallel) => written,
         never = held.keep() => match never {},
     };
-    let finished = async { writer.finish(Manifest { users, ..written? }).await }.await;
+    let (users, roles) = users.unzip();
+    let roles = roles.unwrap_or_default();
+    let finished = async {
+        writer
+            .finish(Manifest {
+                users,
+                roles,
+                ..written?
+            })
+            .await
+    }
+    .await;
     if matches!(finished, Ok(_) | Err(Error::SnapshotGone)) {
         release(calls, &held.snapshot).await;
     }

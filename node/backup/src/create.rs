@@ -12,6 +12,7 @@ use kotoba_state::ids::PartitionId;
 use kotoba_state::kv::{Key, LivePair, slot_key, slot_of};
 use kotoba_state::placement::{SLOTS, slots_of};
 
+use crate::databases::keep_databases;
 use crate::listing::order_after_others;
 use crate::manifest::{self, BEGUN, Hash, Head, MANIFEST, Manifest, ObjectEntry, Totals};
 use crate::object::{self, Footer, ObjectWriter, TAIL_BYTES};
@@ -95,6 +96,7 @@ impl<'a> Writer<'a> {
             head: self.head.clone(),
             remarks: Vec::new(),
             users: None,
+            roles: Vec::new(),
             totals,
             objects: objects.into_iter().map(|(_, entry)| entry).collect(),
         })
@@ -148,9 +150,11 @@ impl<'a> Writer<'a> {
         from: Key,
         last_slot: u16,
     ) -> Result<(ObjectEntry, Footer), Error> {
+        let databases = self.head.database_numbers()?;
         let (mut object, mut next) = (ObjectWriter::new(from.clone()), Some(from));
         while let Some(from) = next.take_if(|_| object.stored_bytes() < self.object_bytes) {
             let (pairs, resume) = cut_after_slot(source.page(&from).await?, last_slot)?;
+            let pairs = keep_databases(pairs, &databases)?;
             self.advance(&from, resume.as_ref(), last_slot, pairs.len() as u64);
             let added = blocking(move || object.add(&pairs).map(|()| object)).await;
             object =

@@ -21,6 +21,7 @@ use kotoba_state::placement::Layout;
 use kotoba_state::store::{Read, StoreError};
 
 use crate::create::{Source, Writer};
+use crate::databases::check_store;
 use crate::{CreateOptions, Error, Head, Listed, Progress, Store, blocking};
 
 const NEWEST: Timestamp = Timestamp(u64::MAX);
@@ -96,7 +97,7 @@ pub async fn back_up_disks(
         return Err(refusal(&text, &disks));
     }
     let now = jiff::Timestamp::now();
-    let head = Head {
+    let mut head = Head {
         level: catalogue.level.max(crate::manifest::FIRST_LEVEL),
         id: Head::new_id(now),
         change_stream: None,
@@ -113,8 +114,11 @@ pub async fn back_up_disks(
         snapshot: catalogue.counters.next_timestamp.0,
         partition_count: Head::range_count(layout.original().count(), catalogue.level),
         next_sequence: catalogue.counters.next_sequence,
-        schema: catalogue.schema.bytes,
+        database: None,
+        schema: catalogue.cluster_schema().encode(),
     };
+    check_store(store, &head.cluster_id, options.database.as_deref()).await?;
+    head.limit_to(options.database.as_deref())?;
     let source = Arc::new(Newest {
         layout,
         views,
@@ -125,6 +129,9 @@ pub async fn back_up_disks(
     // The catalogue may be older than a partition.
     manifest.head.snapshot = manifest.head.snapshot.max(manifest.totals.newest_commit);
     manifest.remarks = disks.remarks;
+    if options.with_users {
+        manifest.roles = catalogue.access.roles.encode();
+    }
     manifest.users = options.with_users.then(|| crate::users::of_catalogue(catalogue.access));
     if !missing.is_empty() {
         manifest.remarks.push(format!(
@@ -298,7 +305,7 @@ impl Newest {
             } => key::out_half(source, &edge_type, target, edge),
             GraphKey::Node(_) | GraphKey::Label { .. } | GraphKey::Receipt { .. } => return Ok(true),
         };
-        self.exists(&other)
+        self.exists(&key::DatabaseId::of(pair.key).stored(other))
     }
 
     fn exists(&self, key: &[u8]) -> Result<bool, StoreError> {

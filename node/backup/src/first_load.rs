@@ -42,6 +42,7 @@ pub async fn back_up_first_load<P: Iterator<Item = io::Result<Vec<u8>>> + Send +
         next_sequence,
         change_stream: None,
         is_access_restricted: false,
+        database: None,
         schema: Vec::new(),
     };
     let ranges = (0..head.partition_count).map(|number| {

@@ -7,6 +7,7 @@
 mod archive;
 mod cluster;
 mod create;
+mod databases;
 mod disks;
 mod error;
 mod first_load;
@@ -19,6 +20,7 @@ mod object;
 mod promote;
 mod prune;
 mod restore;
+mod restore_database;
 mod store;
 mod stream;
 #[cfg(test)]
@@ -30,6 +32,7 @@ mod verify;
 
 pub use archive::{ArchiveOptions, Target, archive, reach, verify_archive};
 pub use cluster::{CreateOptions, back_up_cluster};
+pub use databases::normal_name;
 pub use disks::{Disks, StoredReplica, back_up_disks};
 pub use error::Error;
 pub use first_load::{FIRST_LOAD_TIMESTAMP, back_up_first_load};
@@ -39,6 +42,7 @@ pub use manifest::{Head, Manifest, Totals};
 pub use promote::{promote, switch_over};
 pub use prune::{Retention, Series, prune};
 pub use restore::{Goal, Logins, restore, restore_as};
+pub use restore_database::{DatabaseChoice, restore_database};
 pub use store::{Store, StoreOptions};
 pub use users::is_access_restricted;
 pub use verify::verify;

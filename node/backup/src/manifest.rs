@@ -54,7 +54,10 @@ pub struct Head {
     /// Clients without a login did not have all rights. Backups of earlier releases do not record this.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub is_access_restricted: bool,
-    /// The definitions of indexes and constraints.
+    /// The name of the only database in the backup. It is none for a backup of the whole cluster.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub database: Option<String>,
+    /// The databases with their indexes and constraints, as an encoded `ClusterSchema`.
     #[serde(serialize_with = "to_base64", deserialize_with = "from_base64")]
     pub schema: Vec<u8>,
 }
@@ -71,6 +74,14 @@ pub struct Manifest {
     /// This is none unless the backup was made with its users.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub users: Option<Vec<SavedUser>>,
+    /// The roles of those users, as the catalogue encodes them.
+    #[serde(
+        default,
+        skip_serializing_if = "Vec::is_empty",
+        serialize_with = "to_base64",
+        deserialize_with = "from_base64"
+    )]
+    pub roles: Vec<u8>,
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]

@@ -126,7 +126,7 @@ pub async fn restore_as(
     }
     // The users come first, so that they exist when the cluster opens.
     if let Some(saved) = manifest.users.as_ref().filter(|_| logins.with_users) {
-        users::restore(cluster, saved, progress).await?;
+        users::restore(cluster, saved, &manifest.roles, progress).await?;
     }
     let sender = Sender {
         calls,

@@ -74,6 +74,7 @@ fn head(cluster_id: &str, days_ago: i64) -> Head {
         level: 1,
         change_stream: None,
         is_access_restricted: false,
+        database: None,
         id: Head::new_id(jiff::Timestamp::from_millisecond(time_ms).unwrap()),
         cluster_id: cluster_id.to_owned(),
         restored_from: None,
@@ -478,6 +479,7 @@ mod disks {
             tag: String::new(),
             anew: true,
             with_users: false,
+            database: None,
         };
         let backup = back_up_disks(
             Disks {

@@ -25,7 +25,8 @@ pub struct SavedUser {
     password_hash: PasswordHash,
 }
 
-pub async fn of_cluster(cluster: &KotobaCluster) -> Result<Vec<SavedUser>, ClusterError> {
+/// Returns the users, and their encoded roles.
+pub async fn of_cluster(cluster: &KotobaCluster) -> Result<(Vec<SavedUser>, Vec<u8>), ClusterError> {
     let saved = |user: ExportedUser| {
         let known = ROLES.into_iter().find(|(_, role)| *role == user.role());
         let (role, _) =
@@ -36,12 +37,9 @@ pub async fn of_cluster(cluster: &KotobaCluster) -> Result<Vec<SavedUser>, Clust
             password_hash: PasswordHash(user.password_hash),
         })
     };
-    AccessCalls(cluster.clone())
-        .export_users()
-        .await?
-        .into_iter()
-        .map(saved)
-        .collect()
+    let exported = AccessCalls(cluster.clone()).export_users_and_roles().await?;
+    let users: Result<_, ClusterError> = exported.users.into_iter().map(saved).collect();
+    Ok((users?, exported.roles.into()))
 }
 
 pub fn of_catalogue(access: Access) -> Vec<SavedUser> {
@@ -66,7 +64,12 @@ pub async fn check_restore(cluster: &KotobaCluster, manifest: &Manifest) -> Resu
     Ok(AccessCalls(cluster.clone()).import_users(Vec::new()).await?)
 }
 
-pub async fn restore(cluster: &KotobaCluster, users: &[SavedUser], progress: &dyn Progress) -> Result<(), Error> {
+pub async fn restore(
+    cluster: &KotobaCluster,
+    users: &[SavedUser],
+    roles: &[u8],
+    progress: &dyn Progress,
+) -> Result<(), Error> {
     let calls = AccessCalls(cluster.clone());
     let present = BTreeSet::from_iter(calls.list_users().await?.into_iter().map(|user| user.name));
     let exported = |user: &SavedUser| ExportedUser {
@@ -77,7 +80,11 @@ pub async fn restore(cluster: &KotobaCluster, users: &[SavedUser], progress: &dy
             .map_or(0, |(_, role)| role.into()),
         password_hash: user.password_hash.0.clone(),
     };
-    calls.import_users(users.iter().map(exported).collect()).await?;
+    let request = v1::ImportUsersRequest {
+        users: users.iter().map(exported).collect(),
+        roles: roles.to_vec().into(),
+    };
+    calls.import_users_and_roles(request).await?;
     let kept = Vec::from_iter(
         users
             .iter()

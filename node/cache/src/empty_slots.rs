@@ -4,6 +4,7 @@
 
 use std::sync::Arc;
 
+use kotoba_state::kv::kind_of;
 use kotoba_state::placement::SLOTS;
 use kotoba_state::store::Scope;
 use smallvec::SmallVec;
@@ -24,8 +25,8 @@ impl SlotBit {
     pub fn of(scope: Scope, subject: &[u8]) -> Option<Self> {
         let (slot, rest) = subject.split_first_chunk()?;
         let is_scanned = match scope {
-            Scope::WithoutLastId => matches!(rest.first(), Some(b'N' | b'L')),
-            // The subject of a region has only two bytes.
+            Scope::WithoutLastId => matches!(kind_of(subject), Some(b'N' | b'L')),
+            // The subject of a region has only two bytes, or begins with no slot.
             Scope::Summary => !rest.is_empty(),
             Scope::Key | Scope::WithoutLastTwoIds | Scope::Head | Scope::Chunk => false,
         };

@@ -6,8 +6,9 @@ use std::time::Duration;
 
 use clap::{Args, Subcommand, value_parser};
 use kotoba_graph::change::{Moment, Position};
+use kotoba_graph::key::DatabaseId;
 use kotoba_proto::KotobaCluster;
-use kotoba_proto::cluster::ChangeCalls;
+use kotoba_proto::cluster::{ChangeCalls, DatabaseCalls};
 use kotoba_proto::terminal::{printable, printable_json};
 use kotoba_state::meta::MAX_CHANGE_RETENTION_S;
 use serde_json::Value;
@@ -47,6 +48,13 @@ pub struct ChangesArgs {
     no_wait: bool,
 }
 
+impl ChangesArgs {
+    /// Returns whether the command prints the changes of one database. The subcommands concern the whole cluster.
+    pub(super) fn reads_events(&self) -> bool {
+        self.command.is_none()
+    }
+}
+
 #[derive(Debug, Subcommand)]
 enum ChangesCommand {
     /// Begin to record changes, or change how long they are kept
@@ -72,7 +80,11 @@ pub(super) async fn run(
     let cluster = client.connect()?;
     let retention_s = match args.command {
         None => {
-            let after = first_position(&cluster, args.after.as_deref()).await?;
+            let database = match client.database.is_some() {
+                true => DatabaseId(DatabaseCalls(cluster.clone()).get().await?.number),
+                false => DatabaseId::DEFAULT,
+            };
+            let after = first_position(&cluster, database, args.after.as_deref()).await?;
             let cluster = client.connect_with_patience(client.deadline())?;
             return tokio::select! {
                 printed = print_all(&cluster, after, &args, output) => printed,
@@ -105,13 +117,17 @@ pub(super) async fn timestamp_of(cluster: &KotobaCluster, moment: Moment) -> Res
     }
 }
 
-async fn first_position(cluster: &KotobaCluster, after: Option<&str>) -> Result<String, CliError> {
+async fn first_position(
+    cluster: &KotobaCluster,
+    database: DatabaseId,
+    after: Option<&str>,
+) -> Result<String, CliError> {
     match after.map(|text| (text, text.parse::<Moment>())) {
         None => position(cluster, "current").await,
         Some(("earliest", _)) => position(cluster, "earliest").await,
         Some((_, Ok(moment))) => {
             let position = Position::after(timestamp_of(cluster, moment).await?);
-            Ok(position.to_text(&cluster.get_status().await?.cluster_id))
+            Ok(position.to_text(&Position::owner(&cluster.get_status().await?.cluster_id, database)))
         }
         Some((text, Err(_))) if !text.is_empty() && text.bytes().all(|byte| byte.is_ascii_alphanumeric()) => {
             Ok(text.to_owned())

@@ -57,6 +57,7 @@ use clap::{Args, Subcommand, ValueEnum};
 pub use error::CliError;
 use futures::future::LocalBoxFuture;
 use kotoba_graph::change::Moment;
+use kotoba_proto::cluster::DatabaseCalls;
 use kotoba_proto::v1::Consistency;
 use kotoba_proto::{ClusterError, Credentials, KotobaCluster, Options};
 #[doc(hidden)]
@@ -81,6 +82,9 @@ pub struct ClientArgs {
         help_heading = "Client"
     )]
     pub cluster: String,
+    /// Database to use [default: the user's home database, or else neo4j]
+    #[arg(long, global = true, value_name = "NAME", value_parser = |name: &str| Ok::<_, String>(kotoba_backup::normal_name(name)), help_heading = "Client")]
+    database: Option<String>,
     /// Output format: a table, or one JSON object per line
     #[arg(short, long, global = true, value_enum, default_value_t = Format::Table, help_heading = "Client")]
     pub output: Format,
@@ -177,6 +181,36 @@ impl Command {
         Box::pin(self.dispatch(client, host, output))
     }
 
+    /// Refuses `--database` where it would have no effect. A member of an earlier release would ignore it, too.
+    async fn check_database(&self, client: &ClientArgs) -> Result<(), CliError> {
+        match self {
+            // The shell speaks Bolt, and the other two name a database of a snapshot.
+            Command::Shell(_) | Command::Backup(backup::BackupCommand::Create(_)) | Command::Restore(_) => Ok(()),
+            Command::Query(_) if client.database.as_deref() == Some("system") => Ok(()),
+            Command::Query(_)
+            | Command::Index(_)
+            | Command::Node(_)
+            | Command::Edge(_)
+            | Command::Traverse(_)
+            | Command::Path(_)
+            | Command::Load(_)
+            | Command::Migrate(_)
+            | Command::Export(_)
+            | Command::Bench(_) => {
+                if client.database.as_deref() != Some("neo4j") {
+                    DatabaseCalls(client.connect()?).get().await?;
+                }
+                Ok(())
+            }
+            Command::Changes(args) if args.reads_events() => {
+                Ok(DatabaseCalls(client.connect()?).get().await.map(drop)?)
+            }
+            _ => Err(CliError::Usage(
+                "this command concerns the whole cluster: leave out --database".to_owned(),
+            )),
+        }
+    }
+
     async fn dispatch(
         self,
         client: &ClientArgs,
@@ -191,6 +225,10 @@ impl Command {
             credentials,
             ..client.clone()
         };
+        if let Some(name) = &client.database {
+            client.credentials = client.credentials.clone().with_database(name)?;
+            self.check_database(&client).await?;
+        }
         // The shell may know only a Bolt address, so it passes the moment on.
         if let Some(moment) = client.moment.filter(|_| !matches!(self, Command::Shell(_))) {
             client.as_of = Some(changes::timestamp_of(&client.connect()?, moment).await?);
@@ -265,5 +303,18 @@ impl From<ConsistencyArg> for Consistency {
             ConsistencyArg::ReadYourWrites => Consistency::ReadYourWrites,
             ConsistencyArg::Eventual => Consistency::Eventual,
         }
+    }
+}
+
+/// Returns a text that names the cluster and the database which a client reaches. A load resumes only where it has begun.
+async fn target_id(cluster: &KotobaCluster, cluster_id: String) -> Result<String, ClusterError> {
+    match DatabaseCalls(cluster.clone()).get().await {
+        Ok(database) if database.number > 0 => Ok(format!(
+            "{cluster_id} (database {}, number {})",
+            database.name, database.number
+        )),
+        // A cluster that is being restored refuses this call, and takes its first load in the default database.
+        Ok(_) | Err(ClusterError::Unsupported { .. } | ClusterError::Refused(_)) => Ok(cluster_id),
+        Err(error) => Err(error),
     }
 }

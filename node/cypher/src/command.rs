@@ -1,4 +1,4 @@
-//! Statements that change the schema or the users, or wait for the schema. The caller runs them, outside any transaction.
+//! Statements that change the schema, the users, the roles or the databases, or wait for the schema. The caller runs them, outside any transaction.
 
 use std::collections::BTreeMap;
 use std::fmt;
@@ -36,7 +36,72 @@ pub enum Command {
     Repair {
         name: String,
     },
+    Administration(Administration),
+}
+
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub enum Administration {
     User(UserCommand),
+    Role(RoleCommand),
+    Database(DatabaseCommand),
+}
+
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub enum DatabaseCommand {
+    Create {
+        name: Argument,
+        if_not_exists: bool,
+        replaces: bool,
+    },
+    Drop {
+        name: Argument,
+        if_exists: bool,
+    },
+}
+
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub enum RoleCommand {
+    Create {
+        name: Argument,
+        copy_of: Option<Argument>,
+        if_not_exists: bool,
+        replaces: bool,
+    },
+    Drop {
+        name: Argument,
+        if_exists: bool,
+    },
+    /// `GRANT ROLE`, or `REVOKE ROLE`.
+    Assign {
+        roles: Vec<Argument>,
+        users: Vec<Argument>,
+        revokes: bool,
+    },
+    Privilege {
+        verb: PrivilegeVerb,
+        /// The words of each single privilege, such as `CREATE INDEX`. Privileges that allow nothing more are left out.
+        actions: Vec<&'static str>,
+        /// This is none for all databases.
+        databases: Option<Vec<Argument>>,
+        roles: Vec<Argument>,
+    },
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum PrivilegeVerb {
+    Grant,
+    Deny,
+    RevokeGrant,
+    RevokeDeny,
+    RevokeBoth,
+}
+
+/// What `CREATE USER` and `ALTER USER` set beside the password. What is none stays as it is.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub struct UserSettings {
+    /// An inner none removes the home database.
+    pub home: Option<Option<Argument>>,
+    pub is_suspended: Option<bool>,
 }
 
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -44,12 +109,14 @@ pub enum UserCommand {
     Create {
         name: Argument,
         password: Password,
+        settings: UserSettings,
         if_not_exists: bool,
         replaces: bool,
     },
     Alter {
         name: Argument,
         password: Option<Password>,
+        settings: UserSettings,
         if_exists: bool,
     },
     Drop {
@@ -93,15 +160,18 @@ pub(crate) fn missing_parameter(name: &str) -> Error {
     ErrorKind::ParameterMissing.error(message)
 }
 
-impl UserCommand {
-    /// Returns the text that logs and lists show in place of the statement, which may contain a password.
-    pub fn shown_text(&self) -> &'static str {
-        match self {
+impl Administration {
+    /// Returns the text that logs and lists show in place of a statement that may contain a password.
+    pub fn shown_text(&self) -> Option<&'static str> {
+        let Administration::User(command) = self else {
+            return None;
+        };
+        Some(match command {
             UserCommand::Create { .. } => "CREATE USER ... SET PASSWORD ******",
             UserCommand::Alter { .. } => "ALTER USER ... SET PASSWORD ******",
             UserCommand::Drop { .. } => "DROP USER ...",
             UserCommand::ChangeOwnPassword { .. } => "ALTER CURRENT USER SET PASSWORD FROM ****** TO ******",
-        }
+        })
     }
 }
 

@@ -151,7 +151,7 @@ fn command_operator(command: &Command) -> &'static str {
     match command {
         Command::Create { definition, .. } if definition.kind.is_constraint() => "CreateConstraint",
         Command::Create { .. } | Command::CreateLookupIndex { .. } => "CreateIndex",
-        Command::User(_) => "AdministrationCommand",
+        Command::Administration(_) => "AdministrationCommand",
         Command::Drop {
             is_constraint: true, ..
         } => "DropConstraint",

@@ -86,6 +86,7 @@ impl Fragment {
             command: None,
             mentions: Vec::new(),
             fragment: None,
+            database: None,
             ..*whole
         };
         (whole.mode != Mode::Explain).then(|| Fragment {

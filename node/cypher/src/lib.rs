@@ -33,7 +33,9 @@ mod temporal;
 
 pub use cell::{Cell, EdgeCell, NodeCell, PathCell};
 pub use changes::{Changes, Claim, Counters, Taken};
-pub use command::{Argument, Command, Password, UserCommand};
+pub use command::{
+    Administration, Argument, Command, DatabaseCommand, Password, PrivilegeVerb, RoleCommand, UserCommand, UserSettings,
+};
 pub use datum::Kinds;
 pub use description::{Description, Work};
 pub use error::{Error, ErrorKind};
@@ -46,11 +48,11 @@ pub use optimize::{Planning, Rules};
 pub use plan::{Effect, Plan};
 pub use procedure::{Procedure, Procedures};
 pub use run::{
-    BatchOutcome, DeferredReads, Environment, Handle, LocalRead, Neighbourhoods, Reply, Request, Run, Step,
+    BatchOutcome, DeferredReads, Environment, Handle, Listing, LocalRead, Neighbourhoods, Reply, Request, Run, Step,
     TextRequest, UniqueHolder, User,
 };
 pub use statistics::{SAMPLE_NODES, Sample, Statistics};
-pub use syntax::{MAX_TEXT_BYTES, without_literals};
+pub use syntax::{MAX_TEXT_BYTES, leading_database, without_literals};
 pub use temporal::{Form as TemporalForm, parse as parse_temporal, parse_duration, temporal_text};
 
 /// The largest plan. Only a text whose parts are bound many times reaches this.
@@ -79,9 +81,13 @@ fn compile_nested(
     planning: Planning,
     nesting: Option<&plan::Nesting>,
 ) -> Result<Plan, Error> {
-    let planned = syntax::parse(text)
-        .and_then(|statement| bind::bind(&statement, procedures, planning.max_bytes, nesting))
-        .and_then(|plan| optimize::optimize(plan, planning));
+    let planned = syntax::parse(text).and_then(|(statement, database)| {
+        let plan = bind::bind(&statement, procedures, planning.max_bytes, nesting)?;
+        Ok(Plan {
+            database,
+            ..optimize::optimize(plan, planning)?
+        })
+    });
     let mut plan = planned.map_err(|error| error.located_in(text))?;
     plan.mentions.iter_mut().for_each(|mention| mention.locate(text));
     Ok(plan)

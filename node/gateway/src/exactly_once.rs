@@ -124,6 +124,7 @@ impl Gateway {
         match self.coordinator.begin().commit(writes).await {
             Ok(_) => Err(OperationError::Refused(refusal)),
             Err(CommitError::ConditionFailed(_)) => self.replay_receipt(place).await,
+            Err(CommitError::Dropped) => Err(OperationError::Dropped),
             Err(CommitError::DiskFull(cause)) => Err(OperationError::DiskFull(cause)),
             Err(CommitError::Broken(cause)) => Err(OperationError::Broken(cause)),
             Err(error) => Err(OperationError::Transient(error.to_string())),

@@ -52,6 +52,9 @@ pub mod code {
     pub const CHANGES_GONE: &str = "Neo.DatabaseError.ChangeDataCapture.ScanFailure";
     pub const INVALID_POSITION: &str = "Neo.ClientError.ChangeDataCapture.InvalidIdentifier";
     pub const DATABASE_NOT_FOUND: &str = "Neo.ClientError.Database.DatabaseNotFound";
+    pub const DATABASE_EXISTS: &str = "Neo.ClientError.Database.ExistingDatabaseFound";
+    pub const TOO_MANY_DATABASES: &str = "Neo.ClientError.Database.DatabaseLimitReached";
+    pub const UNSUPPORTED_COMMAND: &str = "Neo.ClientError.Statement.UnsupportedAdministrationCommand";
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
@@ -127,6 +130,7 @@ impl From<ReadError> for Failure {
     fn from(error: ReadError) -> Self {
         let code = match error {
             ReadError::Unavailable(_) | ReadError::TooOld | ReadError::Changed => code::OUTDATED,
+            ReadError::Dropped => code::DATABASE_NOT_FOUND,
             ReadError::TooMuch { .. } => code::TOO_LARGE,
             ReadError::Lost(_) | ReadError::Broken(_) => code::BROKEN,
         };
@@ -160,6 +164,7 @@ impl From<CommitError> for Failure {
             CommitError::TooLarge(_) => {
                 Failure::new(code::TOO_LARGE, format!("{error}, or use CALL {{ }} IN TRANSACTIONS"))
             }
+            CommitError::Dropped => ReadError::Dropped.into(),
             CommitError::DiskFull(_) => Failure::new(code::DISK_FULL, error),
             CommitError::UnknownOutcome(_) | CommitError::Broken(_) => Failure::new(code::UNKNOWN_OUTCOME, error),
         }

@@ -43,6 +43,7 @@ impl Gateway {
             max_staleness: None,
         };
         let snapshot = self.snapshots().of(reading).await?.at;
+        self.coordinator.check_exists(snapshot).await?;
         let history = match subject {
             Subject::Node(id) => self.node_history(snapshot, id, limit).await,
             Subject::Edge(id) => self.edge_history(snapshot, id, limit).await,

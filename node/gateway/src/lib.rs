@@ -5,6 +5,7 @@
 pub mod admission;
 mod changes;
 pub mod cypher;
+mod databases;
 mod exactly_once;
 mod failure;
 mod history;
@@ -18,11 +19,13 @@ mod schema;
 mod snapshot;
 mod spread;
 
+use std::collections::BTreeMap;
 use std::sync::{Arc, Mutex};
 use std::time::Duration;
 
 use admission::Admission;
 pub use changes::{Applied, BatchPage, BatchRequest, TIMESTAMP_GAP};
+pub use databases::{DatabaseRestore, Existing};
 use futures::future::BoxFuture;
 pub use history::Subject;
 use key_queue::KeyQueue;
@@ -32,6 +35,7 @@ use kotoba_cluster::catalogue::sequences::Sequences;
 use kotoba_cypher::Neighbourhoods;
 use kotoba_graph::value::Properties;
 use kotoba_import::Sources;
+use kotoba_state::meta::DEFAULT_DATABASE;
 use kotoba_transaction::{ClosedSnapshots, Coordinator, Outcomes, RemoteCaches};
 pub use operations::{Numbered, OperationError, OperationRequest};
 pub use queries::{PARTS_IN_FLIGHT, Part, QueryError, QueryLimits, QueryRequest, RowBatch};
@@ -41,27 +45,37 @@ use schema::Schemas;
 use snapshot::{ForeignTimestamps, Snapshots};
 pub use snapshot::{Level, Reading};
 
-/// Runs the operations and queries of this member's clients.
+/// Runs the operations and queries of this member's clients in one database.
+///
+/// A member has the gateway of the default database. That one also does what concerns the whole cluster, and opens the others.
 pub struct Gateway {
+    // These belong to the database.
+    name: Arc<str>,
     coordinator: Arc<Coordinator>,
-    closed: Arc<ClosedSnapshots>,
-    sequences: Sequences,
     schemas: Schemas,
     key_queue: KeyQueue,
+    statements: cypher::Statements,
+    names: cypher::KnownNames,
+    neighbourhoods: Mutex<Arc<Neighbourhoods>>,
+    /// The other databases that were used on this member, by their numbers. Only the default database has any.
+    others: Mutex<BTreeMap<u32, Arc<Gateway>>>,
+
+    // All gateways of a member share these.
+    closed: Arc<ClosedSnapshots>,
+    sequences: Arc<Sequences>,
     /// A member applies one batch of another cluster's changes at a time.
     replay_turn: Arc<tokio::sync::Mutex<()>>,
+    /// All databases record their rules in one key, so their transactions would conflict.
+    rules_turn: Arc<tokio::sync::Mutex<()>>,
     /// The longest a request may take, all attempts included.
     request_timeout: Duration,
     query_limits: QueryLimits,
     admission: Arc<Admission>,
-    contention: cypher::Contention,
-    activities: cypher::Activities,
-    statements: cypher::Statements,
-    names: cypher::KnownNames,
-    neighbourhoods: Mutex<Arc<Neighbourhoods>>,
+    contention: Arc<cypher::Contention>,
+    activities: Arc<cypher::Activities>,
     /// What `LOAD CSV` may read.
     sources: Sources,
-    status: Box<dyn Fn() -> BoxFuture<'static, Properties> + Send + Sync>,
+    status: Arc<dyn Fn() -> BoxFuture<'static, Properties> + Send + Sync>,
 }
 
 impl Gateway {
@@ -75,7 +89,10 @@ impl Gateway {
         admission: Arc<Admission>,
     ) -> Self {
         Gateway {
-            sequences: Sequences::new(meta.clone()),
+            name: DEFAULT_DATABASE.into(),
+            others: Mutex::default(),
+            rules_turn: Arc::default(),
+            sequences: Arc::new(Sequences::new(meta.clone())),
             schemas: Schemas::new(catalogue, meta, &coordinator),
             coordinator: Arc::new(coordinator),
             closed,
@@ -84,19 +101,19 @@ impl Gateway {
             request_timeout,
             query_limits,
             admission,
-            contention: cypher::Contention::default(),
-            activities: cypher::Activities::default(),
+            contention: Arc::default(),
+            activities: Arc::default(),
             statements: cypher::Statements::default(),
             names: cypher::KnownNames::default(),
             neighbourhoods: Mutex::default(),
             sources: Sources::default(),
-            status: Box::new(|| Box::pin(async { Properties::new() })),
+            status: Arc::new(|| Box::pin(async { Properties::new() })),
         }
     }
 
     /// Says where `kotoba.status()` gets its outputs.
     pub fn with_status(self, status: impl Fn() -> BoxFuture<'static, Properties> + Send + Sync + 'static) -> Self {
-        let status = Box::new(status);
+        let status = Arc::new(status);
         Gateway { status, ..self }
     }
 

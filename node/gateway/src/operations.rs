@@ -95,6 +95,8 @@ pub enum OperationError {
     /// The cluster is read-only, or a follower.
     #[error("{0}")]
     ReadOnly(String),
+    #[error("the database was dropped")]
+    Dropped,
     /// Another transaction was in the way; nothing was applied.
     #[error("{0}")]
     Conflict(String),
@@ -222,7 +224,7 @@ impl Gateway {
             true => 0,
             false => wanted + spread::SPARE_SEQUENCES * partitions.all().len() as u64,
         };
-        let taken = self.sequences.take(wanted + spare).await;
+        let taken = self.take_sequences(wanted + spare).await;
         let taken = taken.map_err(|error| OperationError::Transient(error.to_string()))?;
         let sequences = match spare {
             0 => taken.collect(),
@@ -428,6 +430,7 @@ fn explain(error: CommitError, conditions: &[Condition], place: Option<&Place>) 
         },
         CommitError::Conflict(_) | CommitError::Locked => OperationError::Conflict(error.to_string()),
         CommitError::Unavailable(_) => OperationError::Transient(error.to_string()),
+        CommitError::Dropped => OperationError::Dropped,
         CommitError::TooLarge(cause) => OperationError::TooLarge(cause),
         CommitError::DiskFull(cause) => OperationError::DiskFull(cause),
         CommitError::UnknownOutcome(_) => OperationError::UnknownOutcome(error.to_string()),

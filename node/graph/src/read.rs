@@ -134,6 +134,11 @@ impl Read {
         }
     }
 
+    /// Returns whether the pairs of its answer are stored pairs. Other answers use their keys as names.
+    pub fn is_answered_by_keys(&self) -> bool {
+        !matches!(self, Read::Count(_) | Read::Search { .. } | Read::IncidentNodes { .. })
+    }
+
     /// Returns the read without its limitation to some partitions.
     pub fn unrestricted(&self) -> &Read {
         match self {
@@ -167,6 +172,11 @@ impl SlotScan {
             limit: Some(limit),
             keys_only,
         }
+    }
+
+    /// Returns the database of a scan in its stored form.
+    pub fn database(&self) -> key::DatabaseId {
+        key::database::split_suffix(&self.range.suffix_from).0
     }
 
     /// The part of this scan within a span of slots, for the partition that owns them; `None` where it has none.

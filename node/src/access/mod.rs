@@ -4,6 +4,7 @@
 
 mod login;
 mod passwords;
+mod privileges;
 pub mod table;
 
 use std::sync::{Arc, Weak};
@@ -22,6 +23,8 @@ use crate::member::Process;
 
 /// In the audit log, for a name that is no user's: it may be a password that was typed in the wrong place.
 const UNKNOWN: &str = "(unknown)";
+/// The name of a client with the certificate for backups.
+const BACKUP_JOB: &str = "(backup)";
 const HOW_TO_LOG_IN: &str = "give a user and a password (--user and KOTOBA_PASSWORD), or a certificate (--cert, --key)";
 
 /// Only an admin is told whether a user exists.
@@ -49,6 +52,16 @@ pub enum Refusal {
         call: &'static str,
         need: Need,
     },
+    #[error(
+        "{user} does not have the privilege {privilege} on the database {database}: log in as another user, or ask an admin"
+    )]
+    Privilege {
+        user: String,
+        privilege: &'static str,
+        database: String,
+    },
+    #[error("the user is suspended: an admin ends that with ALTER USER ... SET STATUS ACTIVE")]
+    Suspended,
     #[error(
         "members of this cluster must authenticate to each other with certificates: set tls.dir to a folder created by `kotoba cert member`"
     )]
@@ -174,6 +187,9 @@ impl Authorizer {
             {
                 Err(Refusal::Starting)
             }
+            Ok(Principal::User { name, .. }) if access.roles.is_suspended(&name) => {
+                Err(caller.refuse(call, Refusal::Suspended))
+            }
             Ok(principal) => {
                 caller.principal = principal;
                 Ok(caller)
@@ -213,7 +229,7 @@ impl Caller {
             None => Principal::Anonymous,
             Some(Identity::Member) => Principal::Member,
             Some(Identity::Operator) => Principal::Operator,
-            Some(Identity::Backup) => user("(backup)", Role::Backup),
+            Some(Identity::Backup) => user(BACKUP_JOB, Role::Backup),
             Some(Identity::User(name)) => {
                 self.principal = user(name, access.users.get(name).map_or(Role::None, |user| user.role));
                 self.note_login(blake3::hash(name.as_bytes()), call);
@@ -333,15 +349,21 @@ impl Caller {
         self.connection.remote
     }
 
+    /// In a cluster without logins, impersonation would otherwise drop no rights.
+    fn has_anonymous_rights(&self, anonymous: Role) -> bool {
+        self.impersonated_by.is_none() || anonymous != Role::Admin
+    }
+
+    /// A user with granted roles passes this for reads and writes. [`Caller::require_in`] then decides for each database.
     pub fn may(&self, need: Need) -> bool {
-        // In a cluster without logins, impersonation would otherwise drop no rights.
-        let has_anonymous_rights = self.impersonated_by.is_none() || self.anonymous != Role::Admin;
-        (has_anonymous_rights && need.is_met_by(self.anonymous))
+        (self.has_anonymous_rights(self.anonymous) && need.is_met_by(self.anonymous))
             || match &self.principal {
                 Principal::Anonymous => false,
                 Principal::Member => true,
                 Principal::Operator => matches!(need, Need::Status | Need::Admin),
-                Principal::User { role, .. } => need.is_met_by(*role),
+                Principal::User { name, role } => {
+                    need.is_met_by(*role) || (need.is_met_by(Role::Writer) && self.has_granted_roles(name))
+                }
             }
     }
 
@@ -356,17 +378,6 @@ impl Caller {
             Principal::Member => "(member)",
             Principal::Operator => "(operator)",
             Principal::User { name, .. } => name,
-        }
-    }
-
-    /// None for an anonymous client, a member and the operator.
-    pub fn user(&self) -> Option<kotoba_cypher::User> {
-        match &self.principal {
-            Principal::User { name, role } => Some(kotoba_cypher::User {
-                name: name.clone(),
-                role: format!("{role:?}").to_lowercase(),
-            }),
-            Principal::Anonymous | Principal::Member | Principal::Operator => None,
         }
     }
 

@@ -52,11 +52,16 @@ pub const WRITING_STATEMENT: Call = call("Cypher that writes", Need::Write);
 
 /// These write their own lines in the audit log, which name the change.
 pub const USER_COMMAND: Call = quiet("Cypher about users", Need::Admin);
+pub const ROLE_COMMAND: Call = quiet("Cypher about roles", Need::Admin);
+pub const DATABASE_COMMAND: Call = quiet("Cypher about databases", Need::Admin);
 pub const OWN_PASSWORD: Call = quiet("ALTER CURRENT USER", Need::Read);
+
+/// The audit log has this name for a privilege that is missing in a database.
+pub const PRIVILEGE: Call = quiet("Privilege", Need::Read);
 
 pub const IMPERSONATION: Call = call("Impersonation", Need::Admin);
 
-pub const GRPC: [Call; 68] = [
+pub const GRPC: [Call; 72] = [
     call("/kotoba.v1.ClusterService/ExecuteOperation", Need::Write),
     call("/kotoba.v1.ClusterService/ExecuteQuery", Need::Read),
     call("/kotoba.v1.ClusterService/GetHistory", Need::Read),
@@ -85,6 +90,10 @@ pub const GRPC: [Call; 68] = [
     call("/kotoba.v1.ChangeService/SetReadOnly", Need::Admin),
     call("/kotoba.v1.ChangeService/Promote", Need::Admin),
     quiet("/kotoba.v1.ReplayService/ApplyChanges", Need::Backup),
+    call("/kotoba.v1.DatabaseService/GetDatabase", Need::Read),
+    call("/kotoba.v1.DatabaseService/BeginDatabaseRestore", Need::Admin),
+    quiet("/kotoba.v1.DatabaseService/RestoreRecords", Need::Admin),
+    call("/kotoba.v1.DatabaseService/FinishDatabaseRestore", Need::Admin),
     quiet("/kotoba.v1.AccessService/ListUsers", Need::Admin),
     call("/kotoba.v1.AccessService/ExportUsers", Need::Admin),
     // These write their own lines, which name the change.

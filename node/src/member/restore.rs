@@ -45,7 +45,7 @@ async fn step(running: &MemberRuntime) -> anyhow::Result<()> {
             RestorePhase::Indexing if replay_until(&catalogue).is_some() => RestorePhase::Replaying,
             phase => phase,
         }),
-        RestorePhase::Indexing => built(&Schema::decode(&catalogue.schema.bytes, &[])?),
+        RestorePhase::Indexing => built(&catalogue)?,
         RestorePhase::Replaying | RestorePhase::Done(_) | RestorePhase::Failed => None,
     };
     if let Some(phase) = next {
@@ -76,16 +76,26 @@ async fn seal(running: &MemberRuntime, backup: &RestoredBackup) -> anyhow::Resul
 }
 
 /// A constraint that the data break does not keep the data from their users.
-fn built(schema: &Schema) -> Option<RestorePhase> {
+fn built(catalogue: &Catalogue) -> anyhow::Result<Option<RestorePhase>> {
+    let others = catalogue
+        .databases
+        .existing()
+        .map(|(_, row)| (format!(" in {}", row.name), &row.schema));
     let mut broken = Vec::new();
-    for rule in &schema.rules {
-        match &rule.state {
-            State::Building { .. } => return None,
-            State::Failed(reason) => broken.push(format!("{}: {reason}", rule.name)),
-            State::Online | State::Dropping | State::Removing { .. } => {}
+    for (place, stored) in [(String::new(), &catalogue.schema)].into_iter().chain(others) {
+        let schema = Schema::decode(&stored.bytes, &[])?;
+        for rule in &schema.rules {
+            match &rule.state {
+                State::Building { .. } => return Ok(None),
+                State::Failed(reason) => broken.push(format!("{}{place}: {reason}", rule.name)),
+                State::Online | State::Dropping | State::Removing { .. } => {}
+            }
+        }
+        if schema.fenced < schema.version {
+            return Ok(None);
         }
     }
-    (schema.fenced == schema.version).then_some(RestorePhase::Done(broken))
+    Ok(catalogue.databases.are_recorded().then_some(RestorePhase::Done(broken)))
 }
 
 fn replay_until(catalogue: &Catalogue) -> Option<u64> {

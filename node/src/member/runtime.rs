@@ -386,7 +386,7 @@ impl MemberRuntime {
         let gateway = gateway.with_status(move || Box::pin(super::report::of(owner.clone())));
         let gateway = self.gateway.get_or_init(|| Arc::new(gateway)).clone();
         let cancel = process.member_cancel.clone();
-        tokio::spawn(async move { cancel.run_until_cancelled(gateway.build_indexes()).await });
+        tokio::spawn(async move { cancel.run_until_cancelled(gateway.work_in_background()).await });
         info!(member = %self.me, incarnation, "serving clients");
     }
 

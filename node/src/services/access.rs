@@ -11,8 +11,8 @@ use kotoba_proto::v1::{
     SetUserRequest, SetUserResponse,
 };
 use kotoba_state::meta::{
-    AccessChange, ClientTls, Command, LEVEL_OF_ACCESS, LEVEL_OF_IMPORTED_USERS, MAX_USERS, PasswordHash, Role, User,
-    check_user_name,
+    AccessChange, ClientTls, Command, LEVEL_OF_ACCESS, LEVEL_OF_DATABASES, LEVEL_OF_IMPORTED_USERS, MAX_USERS,
+    PasswordHash, Role, RoleChange, Roles, User, check_user_name,
 };
 use tonic::codegen::http::Extensions;
 use tonic::{Request, Response, Status};
@@ -106,16 +106,20 @@ impl AccessService for ClientEndpoint {
     async fn export_users(&self, request: Request<ExportUsersRequest>) -> Answer<ExportUsersResponse> {
         self.check_private(&caller_of(request.extensions())?.0)?;
         let catalogue = super::backup::newest_catalogue(&*self.member()?).await?;
+        let roles = catalogue.access.roles.encode().into();
         let users = catalogue.access.users.into_iter().map(|(name, user)| ExportedUser {
             name,
             role: role_message(user.role).into(),
             password_hash: user.password.0,
         });
-        Ok(Response::new(ExportUsersResponse { users: users.collect() }))
+        Ok(Response::new(ExportUsersResponse {
+            users: users.collect(),
+            roles,
+        }))
     }
 
     async fn import_users(&self, request: Request<ImportUsersRequest>) -> Answer<ImportUsersResponse> {
-        let (_, extensions, ImportUsersRequest { users }) = request.into_parts();
+        let (_, extensions, ImportUsersRequest { users, roles }) = request.into_parts();
         self.check_private(&caller_of(&extensions)?.0)?;
         if self.member()?.catalogue.get().level < LEVEL_OF_IMPORTED_USERS {
             // A new cluster gets its level a moment after its founding.
@@ -131,16 +135,38 @@ impl AccessService for ClientEndpoint {
             ));
         }
         let users: BTreeMap<String, User> = users.into_iter().map(imported).collect::<Result<_, _>>()?;
-        if !users.is_empty() {
+        if !users.is_empty() || !roles.is_empty() {
             let named = Vec::from_iter(users.iter().map(|(name, user)| format!("{name} ({:?})", user.role)));
-            let detail = format!("users are added unless they exist: {}", named.join(", "));
-            self.change(&extensions, AccessChange::AddUsers(users), &detail).await?;
+            let mut detail = format!("users are added unless they exist: {}", named.join(", "));
+            let mut change = AccessChange::AddUsers(users);
+            if let Some(roles) = self.imported_roles(&roles).await? {
+                detail += &format!("; {} roles are added unless they exist", roles.roles.len());
+                change = AccessChange::All(vec![change, AccessChange::Role(RoleChange::Import(roles))]);
+            }
+            self.change(&extensions, change, &detail).await?;
         }
         Ok(Response::new(ImportUsersResponse {}))
     }
 }
 
 impl ClientEndpoint {
+    /// A user who exists here gets no roles from a backup.
+    async fn imported_roles(&self, encoded: &[u8]) -> Result<Option<Roles>, Status> {
+        if encoded.is_empty() {
+            return Ok(None);
+        }
+        let catalogue = super::backup::newest_catalogue(&*self.member()?).await?;
+        if catalogue.level < LEVEL_OF_DATABASES {
+            let message = "roles can be restored only after the upgrade is finished: see `kotoba upgrade status`";
+            return Err(status(Kind::Transient, message));
+        }
+        let mut roles = Roles::decode(encoded).map_err(|error| status(Kind::Invalid, error.to_string()))?;
+        roles
+            .profiles
+            .retain(|user, _| !catalogue.access.users.contains_key(user));
+        Ok(Some(roles))
+    }
+
     fn check_private(&self, caller: &Caller) -> Result<(), Status> {
         if !caller.may_send_passwords() {
             return Err(refusal_status(&self.process, &Refusal::NoTls("passwords")));

@@ -6,12 +6,13 @@ use std::task::{Context, Poll};
 
 use futures::future::{BoxFuture, Either};
 use futures::{Stream, StreamExt};
-use kotoba_cypher::UserCommand;
+use kotoba_cypher::{Administration, Listing};
 use kotoba_gateway::cypher::{Failure, Rights, code};
 use kotoba_graph::value::{Properties, Value};
 use kotoba_proto::error::{status, to_status};
 use kotoba_proto::v1::ErrorDetail;
 use kotoba_proto::v1::error_detail::Kind;
+use kotoba_state::meta::Actions;
 use tonic::body::Body;
 use tonic::codegen::{Service, http};
 use tonic::server::NamedService;
@@ -93,14 +94,19 @@ pub fn caller_of(extensions: &http::Extensions) -> Result<&(Caller, Call), Statu
 pub fn while_authorized<T>(
     parts: impl Stream<Item = Result<T, Status>>,
     (caller, call): (Caller, Call),
+    database: String,
 ) -> impl Stream<Item = Result<T, Status>> {
-    futures::stream::try_unfold((Box::pin(parts), caller), move |(mut parts, caller)| async move {
+    let state = (Box::pin(parts), caller, database);
+    futures::stream::try_unfold(state, move |(mut parts, caller, database)| async move {
         let Some(part) = parts.next().await.transpose()? else {
             return Ok(None);
         };
-        let confirmed = caller.confirm(call).await;
+        let confirmed = caller
+            .confirm(call)
+            .await
+            .and_then(|()| caller.require_in(&database, Actions::READING));
         confirmed.map_err(|refusal| refused(Code::PermissionDenied, refusal.to_string()))?;
-        Ok(Some((part, (parts, caller))))
+        Ok(Some((part, (parts, caller, database))))
     })
 }
 
@@ -109,9 +115,12 @@ pub fn refusal_status(process: &Process, refusal: &Refusal) -> Status {
         Refusal::Starting if process.running().is_none() => return not_running(process),
         Refusal::Starting => return status(Kind::NoLeader, NO_MAJORITY),
         Refusal::Later(_) => return status(Kind::Transient, refusal.to_string()),
-        Refusal::Role { .. } | Refusal::NobodyToImpersonate | Refusal::NoMember => Code::PermissionDenied,
+        Refusal::Role { .. } | Refusal::Privilege { .. } | Refusal::NobodyToImpersonate | Refusal::NoMember => {
+            Code::PermissionDenied
+        }
         Refusal::NoLogin
         | Refusal::WrongPassword
+        | Refusal::Suspended
         | Refusal::Unreadable
         | Refusal::NoTls(_)
         | Refusal::BootstrapWithoutTls => Code::Unauthenticated,
@@ -137,9 +146,12 @@ pub fn refusal_failure(process: &Process, refusal: &Refusal) -> Failure {
         }
         Refusal::Starting => return Failure::new(code::UNAVAILABLE, NO_MAJORITY),
         Refusal::Later(_) => code::RATE_LIMIT,
-        Refusal::Role { .. } | Refusal::NobodyToImpersonate | Refusal::NoMember => code::FORBIDDEN,
+        Refusal::Role { .. } | Refusal::Privilege { .. } | Refusal::NobodyToImpersonate | Refusal::NoMember => {
+            code::FORBIDDEN
+        }
         Refusal::NoLogin
         | Refusal::WrongPassword
+        | Refusal::Suspended
         | Refusal::Unreadable
         | Refusal::NoTls(_)
         | Refusal::BootstrapWithoutTls => code::UNAUTHORIZED,
@@ -158,6 +170,15 @@ impl Rights for Caller {
 
     fn address(&self) -> std::net::IpAddr {
         self.remote()
+    }
+
+    fn actions_in(&self, database: &str) -> Actions {
+        Caller::actions_in(self, database)
+    }
+
+    fn require(&self, database: &str, needed: Actions) -> Result<(), Failure> {
+        self.require_in(database, needed)
+            .map_err(|refusal| Failure::new(code::FORBIDDEN, refusal))
     }
 
     fn may_write(&self) -> Result<(), Failure> {
@@ -182,15 +203,15 @@ impl Rights for Caller {
         super::settings::rows(self)
     }
 
-    fn users(&self) -> BoxFuture<'_, Result<Vec<Vec<Value>>, Failure>> {
-        Box::pin(super::user_commands::list(self))
+    fn list(&self, listing: Listing) -> BoxFuture<'_, Result<Vec<Vec<Value>>, Failure>> {
+        Box::pin(super::administration::list(self, listing))
     }
 
-    fn change_user<'a>(
+    fn administer<'a>(
         &'a self,
-        command: &'a UserCommand,
+        command: &'a Administration,
         parameters: &'a Properties,
     ) -> BoxFuture<'a, Result<bool, Failure>> {
-        Box::pin(super::user_commands::run(self, command, parameters))
+        Box::pin(super::administration::run(self, command, parameters))
     }
 }

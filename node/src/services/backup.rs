@@ -18,8 +18,9 @@ use kotoba_state::ids::Timestamp;
 use kotoba_state::kv::{LivePair, slot_of};
 use kotoba_state::meta::driver::should_double_for_restore;
 use kotoba_state::meta::{
-    self, Catalogue, Command, GrowthCommand, Hold, LEVEL_OF_BACKUPS, LEVEL_OF_BLOCKS, LEVEL_OF_LANGUAGES,
-    LEVEL_OF_LARGE_SCHEMAS, LEVEL_OF_SUBSTRINGS, RestoredBackup,
+    self, Catalogue, ClusterSchema, Command, GrowthCommand, Hold, LEVEL_OF_BACKUPS, LEVEL_OF_BLOCKS,
+    LEVEL_OF_DATABASES, LEVEL_OF_LANGUAGES, LEVEL_OF_LARGE_SCHEMAS, LEVEL_OF_SUBSTRINGS, MAX_DATABASES, RestoredBackup,
+    check_database_name,
 };
 use kotoba_state::placement::{MAX_PARTITIONS, SLOTS};
 use kotoba_transaction::routing::call_by_key;
@@ -44,7 +45,8 @@ const RENEW_AFTER_MS: u64 = 60 * 1_000;
 const GAP: u64 = meta::SEQUENCE_GAP;
 /// Every status repeats the ids of a restore, and every change of the catalogue reads its schema.
 const MAX_ID_BYTES: usize = 256;
-const MAX_SCHEMA_BYTES: usize = 2 << 20;
+/// The rules of all databases take 2 MiB, and the rest is for their names.
+const MAX_SCHEMA_BYTES: usize = (2 << 20) + (256 << 10);
 
 #[tonic::async_trait]
 impl BackupService for ClientEndpoint {
@@ -59,12 +61,11 @@ impl BackupService for ClientEndpoint {
             .is_some_and(|start| start <= snapshot);
         check_readable(&catalogue)?;
         hold(&running, &backup_id, snapshot, HOLD_MS).await?;
-        // A follower's constraints count before it has built them, because its source has proved them.
-        let recorded_rules = if catalogue.is_follower() {
-            None
-        } else {
-            let read = self.gateway()?.rules_at(snapshot).await;
-            read.map_err(|error| status(Kind::Transient, error.to_string()))?
+        let recorded = self.gateway()?.rules_at(snapshot).await;
+        let schema = match recorded.map_err(|error| status(Kind::Transient, error.to_string()))? {
+            Some(recorded) if catalogue.is_follower() => with_present_rules(&recorded, &catalogue)?,
+            Some(recorded) => recorded,
+            None => catalogue.schema.bytes.clone(),
         };
         Ok(Response::new(OpenBackupResponse {
             snapshot: Some(BackupSnapshot {
@@ -77,7 +78,7 @@ impl BackupService for ClientEndpoint {
             // The ranges of a backup follow from the founding partitions, which no split changes.
             partition_count: catalogue.layout().original().count(),
             next_sequence: catalogue.counters.next_sequence,
-            schema: recorded_rules.unwrap_or_else(|| catalogue.schema.bytes.clone()).into(),
+            schema: schema.into(),
             change_stream: if is_continued { catalogue.changes.stream } else { 0 },
             restored_from_cluster_id: catalogue.restored_from().unwrap_or_default().to_owned(),
         }))
@@ -204,6 +205,18 @@ impl ClientEndpoint {
     }
 }
 
+/// A follower's constraints count before it has built them, because its source has proved them.
+fn with_present_rules(recorded: &[u8], catalogue: &Catalogue) -> Result<Vec<u8>, Status> {
+    let mut all = ClusterSchema::decode(recorded).map_err(|error| Status::internal(error.to_string()))?;
+    all.default_rules.clone_from(&catalogue.schema.bytes);
+    for (number, listed) in &mut all.databases {
+        if let Some(present) = catalogue.schema_of(*number) {
+            listed.rules.clone_from(&present.bytes);
+        }
+    }
+    Ok(all.encode())
+}
+
 /// No partition is split while a restore is open, so the number in the answer holds until its end.
 pub(super) async fn begin_restore(running: &MemberRuntime, command: Command) -> Result<BeginRestoreResponse, Status> {
     if let Err(refusal) = propose(running, command).await {
@@ -287,12 +300,9 @@ pub(super) fn restored_backup(
     if last_timestamp.max(request.next_sequence) >= USABLE_SEQUENCES - 2 * GAP {
         return Err(invalid("the counters of the backup leave no room for new entities"));
     }
-    let schema = Some(request.schema).filter(|bytes| bytes.len() <= MAX_SCHEMA_BYTES);
-    let schema = schema.and_then(|bytes| Schema::decode(&bytes, &[]).ok()?.unbuilt().ok());
-    let schema =
+    let schema = unbuilt_schema(&request.schema, level);
+    let (schema, is_schema_too_new) =
         schema.ok_or_else(|| invalid("the indexes of the backup cannot be read: is it of a later release?"))?;
-    let is_schema_too_new = level < LEVEL_OF_LARGE_SCHEMAS && schema.needs_level_2()
-        || level < LEVEL_OF_LANGUAGES && schema.has_languages();
     if level.max(LEVEL_OF_BACKUPS) < request.level || is_schema_too_new {
         let message = "the backup needs a higher format level than this cluster has, so it can be restored only after \
             the upgrade is finished: see `kotoba upgrade status`";
@@ -313,14 +323,37 @@ pub(super) fn restored_backup(
         objects: request.objects,
         first_timestamp: Timestamp(last_timestamp + GAP),
         first_sequence: request.next_sequence + GAP,
-        schema: if schema.rules.is_empty() {
+        schema,
+    })
+}
+
+/// Returns the databases and rules of a backup as a restore creates them, and whether they need a higher level than this one.
+fn unbuilt_schema(bytes: &[u8], level: u32) -> Option<(Vec<u8>, bool)> {
+    let mut all = ClusterSchema::decode(Some(bytes).filter(|bytes| bytes.len() <= MAX_SCHEMA_BYTES)?).ok()?;
+    let is_number = |number: &u32| (1..=all.last_number).contains(number);
+    let is_sound = all.last_number < u32::MAX / 2
+        && all.databases.len() <= MAX_DATABASES
+        && all.databases.keys().chain(&all.dropped).all(is_number)
+        && all
+            .databases
+            .values()
+            .all(|listed| check_database_name(&listed.name).is_ok());
+    is_sound.then_some(())?;
+    let mut is_too_new = all.last_number > 0 && level < LEVEL_OF_DATABASES;
+    let others = all.databases.values_mut().map(|listed| &mut listed.rules);
+    for rules in others.chain([&mut all.default_rules]) {
+        let schema = Schema::decode(rules, &[]).ok()?.unbuilt().ok()?;
+        is_too_new |= level < LEVEL_OF_LARGE_SCHEMAS && schema.needs_level_2()
+            || level < LEVEL_OF_LANGUAGES && schema.has_languages();
+        *rules = if schema.rules.is_empty() {
             Vec::new()
         } else if level >= LEVEL_OF_SUBSTRINGS {
             schema.with_substrings().encode()
         } else {
             schema.encode()
-        },
-    })
+        };
+    }
+    Some((all.encode(), is_too_new))
 }
 
 /// The snapshot of the backup that this cluster restores. Another member may have begun the restore a moment ago.

@@ -2,6 +2,9 @@
 
 use std::sync::Arc;
 
+use bytes::Bytes;
+use futures::{Stream, TryStreamExt};
+use kotoba_gateway::admission::ClientId;
 use kotoba_gateway::cypher::{Failure, code};
 use kotoba_gateway::{BatchRequest, Gateway, TIMESTAMP_GAP};
 use kotoba_graph::change::Moment;
@@ -118,10 +121,25 @@ impl ChangeService for ClientEndpoint {
 impl ReplayService for ClientEndpoint {
     async fn apply_changes(&self, request: Request<Streaming<ApplyChangesRequest>>) -> Answer<ApplyChangesResponse> {
         let (gateway, client) = (self.gateway_even_if_closed()?, client_of(request.extensions()));
-        let (mut parts, mut batch) = (request.into_inner(), Vec::new());
+        let parts = request.into_inner().map_ok(|message| message.part);
+        let batch = self.receive_batch(&gateway, client, parts).await?;
+        let timestamp = gateway.apply_batch(client, batch).await.map_err(status_of)?.through;
+        Ok(Response::new(ApplyChangesResponse { timestamp }))
+    }
+}
+
+impl ClientEndpoint {
+    /// Joins the parts of a batch, and counts their memory as they come.
+    pub(super) async fn receive_batch(
+        &self,
+        gateway: &Gateway,
+        client: ClientId,
+        mut parts: impl Stream<Item = Result<Bytes, Status>> + Unpin,
+    ) -> Result<Vec<u8>, Status> {
+        let mut batch = Vec::new();
         let (budget, max_bytes) = (&self.process.admission.requests, gateway.max_batch_bytes());
         let mut received = budget.charge(client, 0);
-        while let Some(ApplyChangesRequest { part }) = parts.message().await? {
+        while let Some(part) = parts.try_next().await? {
             let bytes = batch.len() + part.len();
             if bytes > max_bytes {
                 let text = format!(
@@ -136,13 +154,9 @@ impl ReplayService for ClientEndpoint {
             }
             batch.extend_from_slice(&part);
         }
-        drop(received);
-        let timestamp = gateway.apply_batch(client, batch).await.map_err(status_of)?.through;
-        Ok(Response::new(ApplyChangesResponse { timestamp }))
+        Ok(batch)
     }
-}
 
-impl ClientEndpoint {
     fn gateway_even_if_closed(&self) -> Result<Arc<Gateway>, Status> {
         self.member()?
             .gateway()
@@ -150,7 +164,7 @@ impl ClientEndpoint {
     }
 }
 
-fn status_of(failure: Failure) -> Status {
+pub(super) fn status_of(failure: Failure) -> Status {
     let kind = match failure.code {
         code::CHANGES_GONE => Kind::NotFound,
         code::DISK_FULL => Kind::DiskFull,

@@ -19,7 +19,7 @@ use kotoba_proto::v1::{
     JoinClusterResponse, LeaveClusterRequest, LeaveClusterResponse, Query, SubscribeEventsRequest, Version, query,
 };
 use kotoba_state::ids::{MemberId, Timestamp};
-use kotoba_state::meta::Command;
+use kotoba_state::meta::{Actions, Command};
 use kotoba_state::placement::VIRTUAL_NODES;
 use kotoba_transaction::ReadError;
 use kotoba_transaction::completion::run_to_completion;
@@ -30,6 +30,7 @@ use tonic::{Code, Request, Response, Status};
 
 use super::admitted::{busy, client_of};
 use super::authorized::{caller_of, while_authorized};
+use super::databases::chosen_database;
 use super::joining::{self, Purpose};
 use super::{convert, cypher, events, home_slots, leaving};
 use crate::member::findings;
@@ -78,7 +79,9 @@ impl ClusterService for ClientEndpoint {
     type SubscribeEventsStream = Streamed<ClusterEvent>;
 
     async fn execute_operation(&self, request: Request<ExecuteOperationRequest>) -> Answer<ExecuteOperationResponse> {
-        let gateway = self.gateway()?;
+        let gateway = self
+            .database(request.metadata(), request.extensions(), Actions::WRITING)
+            .await?;
         let running = self.member()?;
         let asked = gateway.clone();
         let route = self.route(request.metadata());
@@ -99,9 +102,9 @@ impl ClusterService for ClientEndpoint {
     }
 
     async fn execute_query(&self, request: Request<ExecuteQueryRequest>) -> Answer<Self::ExecuteQueryStream> {
-        let gateway = self.gateway()?;
         let route = self.route(request.metadata());
-        let (_, admitted, request) = request.into_parts();
+        let (headers, admitted, request) = request.into_parts();
+        let default = self.gateway()?;
         let reading = convert::reading(&request).map_err(invalid)?;
         let is_plain = request.cursor.is_empty() && request.order_by.is_empty() && !request.count_only;
         let query = match request.query {
@@ -110,7 +113,8 @@ impl ClusterService for ClientEndpoint {
             }) if is_plain => {
                 return Ok(Response::new(Box::pin(
                     Box::pin(cypher::execute(
-                        gateway,
+                        default,
+                        chosen_database(&headers, &admitted)?,
                         self.process.admission.clone(),
                         admitted,
                         statement,
@@ -128,14 +132,15 @@ impl ClusterService for ClientEndpoint {
             cursor: request.cursor.into(),
             count_only: request.count_only,
         };
-        let authorized = caller_of(&admitted)?.clone();
+        let gateway = self.database(&headers, &admitted, Actions::READING).await?;
+        let (authorized, database) = (caller_of(&admitted)?.clone(), gateway.database_name().to_owned());
         let (sender, parts) = mpsc::channel(PARTS_IN_FLIGHT);
         let parts = begun_in_place(
             async move { gateway.query(client_of(&admitted), ask, sender).await },
             parts,
         );
         let answer = parts.map(|part| part.map_err(query_status));
-        let answer = while_authorized(answer, authorized).flat_map(|part| {
+        let answer = while_authorized(answer, authorized, database).flat_map(|part| {
             stream::iter(match part {
                 Ok(convert::EncodedPart { messages, .. }) => messages.into_iter().map(Ok).collect(),
                 Err(error) => vec![Err(error)],
@@ -145,7 +150,9 @@ impl ClusterService for ClientEndpoint {
     }
 
     async fn get_history(&self, request: Request<GetHistoryRequest>) -> Answer<GetHistoryResponse> {
-        let gateway = self.gateway()?;
+        let gateway = self
+            .database(request.metadata(), request.extensions(), Actions::READING)
+            .await?;
         let (client, request) = (client_of(request.extensions()), request.into_inner());
         let subject = convert::subject(&request).map_err(invalid)?;
         let as_of = Some(Timestamp(request.as_of)).filter(|at| at.0 > 0);
@@ -289,7 +296,8 @@ fn operation_status(error: OperationError) -> Status {
         OperationError::RefusedBefore { kind, .. } => {
             status(Kind::try_from(i32::from(kind)).unwrap_or(Kind::Refused), text)
         }
-        OperationError::Repeated | OperationError::Long => status(Kind::Transient, text),
+        // The next attempt finds the database that has replaced a dropped one, or is told that there is none.
+        OperationError::Repeated | OperationError::Long | OperationError::Dropped => status(Kind::Transient, text),
         OperationError::OtherContent(_) | OperationError::NeverIssued(_) => status(Kind::Invalid, text),
         OperationError::ReadOnly(_) => status(Kind::Refused, text),
         OperationError::Expired(_) => status(Kind::ReceiptExpired, text),
@@ -317,7 +325,7 @@ fn query_status(error: QueryError) -> Status {
         QueryError::Read(ReadError::Broken(_)) => Status::internal(text),
         // Trying again would read an even older past; a present snapshot is only ever too old by chance.
         QueryError::TooFarBack(_) | QueryError::BeforeRestore(_) => status(Kind::Invalid, text),
-        QueryError::Read(ReadError::Unavailable(_) | ReadError::TooOld | ReadError::Changed) => {
+        QueryError::Read(ReadError::Unavailable(_) | ReadError::TooOld | ReadError::Changed | ReadError::Dropped) => {
             status(Kind::Transient, text)
         }
         QueryError::Busy(_) | QueryError::Long => status(Kind::Transient, text),

@@ -33,6 +33,7 @@ struct Answering {
 
 pub async fn execute(
     gateway: Arc<Gateway>,
+    database: String,
     admission: Arc<Admission>,
     admitted: Extensions,
     cypher: Cypher,
@@ -50,6 +51,7 @@ pub async fn execute(
         ..Options::default()
     };
     let (caller, _) = caller_of(&admitted)?;
+    session.use_database(&database, caller).await.map_err(failure_status)?;
     let (_, columns) = session
         .run(statement, options, Arc::new(caller.clone()))
         .await

@@ -2,6 +2,7 @@
 
 mod access;
 pub mod admin;
+mod administration;
 mod admitted;
 mod authorized;
 mod backup;
@@ -10,6 +11,7 @@ mod changes;
 pub mod client;
 mod convert;
 mod cypher;
+mod databases;
 mod events;
 mod failures;
 mod footprint;
@@ -24,7 +26,6 @@ mod raft;
 mod scale;
 mod settings;
 mod upgrade;
-mod user_commands;
 mod web;
 
 #[doc(hidden)]
@@ -42,6 +43,7 @@ use kotoba_proto::v1::admin_service_server::AdminServiceServer;
 use kotoba_proto::v1::backup_service_server::BackupServiceServer;
 use kotoba_proto::v1::call_service_server::CallServiceServer;
 use kotoba_proto::v1::change_service_server::ChangeServiceServer;
+use kotoba_proto::v1::database_service_server::DatabaseServiceServer;
 use kotoba_proto::v1::peer_service_server::PeerServiceServer;
 use kotoba_proto::v1::replay_service_server::ReplayServiceServer;
 use tokio::net::TcpListener;
@@ -69,7 +71,8 @@ use crate::services::peer::PeerEndpoint;
 /// A frame of a shared stream is decoded before its calls are admitted. Those of the client library stay below 400 KiB.
 const MAX_CALL_FRAME_BYTES: usize = 512 << 10;
 const MAX_PART_MESSAGE_BYTES: usize = (1 << 20) + 16;
-const MAX_ACCESS_MESSAGE_BYTES: usize = 16 << 10;
+/// The users and roles of a backup come in one message, and so do the rules of a database.
+const MAX_ADMIN_MESSAGE_BYTES: usize = 3 << 20;
 
 /// Serves members until cancelled.
 pub async fn serve_peers(
@@ -125,7 +128,8 @@ pub async fn serve_clients(
     };
     // It counts the parts of its stream itself.
     let replay = ReplayServiceServer::new(endpoint.clone()).max_decoding_message_size(MAX_PART_MESSAGE_BYTES);
-    let access = AccessServiceServer::new(endpoint.clone()).max_decoding_message_size(MAX_ACCESS_MESSAGE_BYTES);
+    let access = AccessServiceServer::new(endpoint.clone()).max_decoding_message_size(MAX_ADMIN_MESSAGE_BYTES);
+    let databases = DatabaseServiceServer::new(endpoint.clone()).max_decoding_message_size(MAX_ADMIN_MESSAGE_BYTES);
     let service = ClusterServiceServer::new(Metered::new(endpoint, metrics.requests.clone()))
         .max_decoding_message_size(kotoba_proto::MAX_MESSAGE_BYTES)
         .max_encoding_message_size(kotoba_proto::MAX_MESSAGE_BYTES);
@@ -143,6 +147,7 @@ pub async fn serve_clients(
         name_of(&changes),
         name_of(&replay),
         name_of(&access),
+        name_of(&databases),
     ];
     let health = HealthServer::new(HealthEndpoint {
         process: process.clone(),
@@ -159,6 +164,7 @@ pub async fn serve_clients(
         .add_service(authorized(&authorizer, calls))
         .add_service(service)
         .add_service(authorized(&authorizer, access))
+        .add_service(authorized(&authorizer, databases))
         .add_service(authorized(&authorizer, backups))
         .add_service(authorized(&authorizer, changes))
         .add_service(authorized(&authorizer, replay))

@@ -10,6 +10,7 @@ use std::sync::Arc;
 use bytes::Bytes;
 
 use crate::ids::Timestamp;
+use crate::kv::{kind_of, kind_position};
 
 /// The disk failed or holds something unreadable. The replica stops; nothing is retried.
 #[derive(Debug, thiserror::Error)]
@@ -38,7 +39,7 @@ pub enum Scope {
     WithoutLastId,
     /// In the graph, these are the edges of one node that have one direction and one type.
     WithoutLastTwoIds,
-    /// In the graph, the subject is the slot, the kind of key and the node.
+    /// In the graph, the subject is the slot, the database, the kind of key and the node.
     Head,
     /// The extract sums up the keys of some kinds in one or more slots. The node cache defines these subjects.
     Summary,
@@ -59,14 +60,13 @@ impl Scope {
     /// Returns none if no beginning of the key is a subject in this scope.
     pub fn subject_of(self, key: &[u8]) -> Option<&[u8]> {
         const ID_BYTES: usize = 8;
-        const GROUP_BYTES: usize = 3;
         key.get(
             ..match self {
                 Scope::Key => key.len(),
                 Scope::WithoutLastId => key.len().checked_sub(ID_BYTES)?,
                 Scope::WithoutLastTwoIds => key.len().checked_sub(2 * ID_BYTES)?,
-                Scope::Head => GROUP_BYTES + ID_BYTES,
-                Scope::Chunk if matches!(key.get(2), Some(b'O' | b'I')) => key.len().checked_sub(2 * ID_BYTES - 1)?,
+                Scope::Head => kind_position(key) + 1 + ID_BYTES,
+                Scope::Chunk if matches!(kind_of(key), Some(b'O' | b'I')) => key.len().checked_sub(2 * ID_BYTES - 1)?,
                 Scope::Chunk | Scope::Summary => return None,
             },
         )
@@ -88,12 +88,13 @@ pub struct Extract {
     pub since: Timestamp,
 }
 
-/// The third byte of the keys whose writes a [`SearchCache`] notes. In the graph, these are the entries of search indexes.
+/// The kind of the keys whose writes a [`SearchCache`] notes. In the graph, these are the entries of search indexes.
 pub const SEARCH_KIND: u8 = b'X';
 
 /// Names the slots of a search index that one thread searches.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub struct IndexPart {
+    pub database: u32,
     pub index: u32,
     pub last_slot: u16,
 }

@@ -21,6 +21,7 @@ mod cut_link;
 mod cypher;
 mod damaged_records;
 mod data_directory;
+mod databases;
 mod detection;
 mod diverged;
 mod drain;

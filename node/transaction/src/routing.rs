@@ -8,6 +8,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use kotoba_graph::id::Slot;
 use kotoba_graph::key::index::{self, follow_their_entities, follows_its_entity};
+use kotoba_graph::key::{DatabaseId, SlotRange};
 use kotoba_graph::read::{Read, SlotScan};
 use kotoba_state::ids::PartitionId;
 use kotoba_state::kv::{Decided, Span, TxnId, slot_of};
@@ -28,6 +29,31 @@ pub fn partition_of_key(layout: &Layout, key: &[u8]) -> PartitionId {
 /// Returns whether a range that begins with this key can lie in several partitions.
 pub(crate) fn is_spread(layout: &Layout, from: &[u8]) -> bool {
     layout.has_split() && follows_its_entity(from)
+}
+
+/// Returns the stored form of a span of plain keys.
+pub(crate) fn stored_span(database: DatabaseId, span: Span) -> Span {
+    match span {
+        Span::Key(key) => Span::Key(database.stored(key)),
+        Span::Range { from, to } => Span::Range {
+            from: database.stored(from),
+            to: database.stored(to),
+        },
+        Span::Slots {
+            first,
+            last,
+            suffix_from,
+            suffix_to,
+        } => {
+            let SlotRange { suffix_from, suffix_to } = database.stored_range(SlotRange { suffix_from, suffix_to });
+            Span::Slots {
+                first,
+                last,
+                suffix_from,
+                suffix_to,
+            }
+        }
+    }
 }
 
 /// Cuts a span at the borders of partitions.

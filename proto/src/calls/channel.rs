@@ -40,6 +40,8 @@ pub struct CallChannel {
     within: Option<Duration>,
     /// Goes with the stream, and with each ordinary call.
     authorization: Option<HeaderValue>,
+    /// Goes with each call.
+    database: Option<HeaderValue>,
 }
 
 /// The stream of a channel.
@@ -62,11 +64,16 @@ impl CallChannel {
             stream: Arc::new(Mutex::new(Stream::None { until: None })),
             within,
             authorization: None,
+            database: None,
         }
     }
 
     pub(crate) fn with_authorization(self, authorization: Option<HeaderValue>) -> Self {
         CallChannel { authorization, ..self }
+    }
+
+    pub(crate) fn with_database(self, database: Option<HeaderValue>) -> Self {
+        CallChannel { database, ..self }
     }
 
     /// For services that a stream does not carry.
@@ -137,7 +144,12 @@ impl Service<http::Request<Body>> for CallChannel {
         Poll::Ready(Ok(()))
     }
 
-    fn call(&mut self, request: http::Request<Body>) -> Self::Future {
+    fn call(&mut self, mut request: http::Request<Body>) -> Self::Future {
+        if let Some(database) = &self.database {
+            request
+                .headers_mut()
+                .insert(crate::cluster::DATABASE_KEY, database.clone());
+        }
         let session = match request.extensions().get::<Ordinary>() {
             Some(Ordinary) => None,
             None => self.session(),

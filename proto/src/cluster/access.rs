@@ -7,8 +7,8 @@ use super::routes::Routed;
 use crate::ClusterError;
 use crate::v1::access_service_client::AccessServiceClient;
 use crate::v1::{
-    ExportUsersRequest, ExportedUser, ImportUsersRequest, ListUsersRequest, RemoveUserRequest, SetPolicyRequest,
-    SetUserRequest, User,
+    ExportUsersRequest, ExportUsersResponse, ExportedUser, ImportUsersRequest, ListUsersRequest, RemoveUserRequest,
+    SetPolicyRequest, SetUserRequest, User,
 };
 
 /// `AccessService` of access.proto, which describes the calls.
@@ -46,14 +46,26 @@ impl AccessCalls {
     }
 
     pub async fn export_users(&self) -> Result<Vec<ExportedUser>, ClusterError> {
-        let exported = self.call(ExportUsersRequest {}, |mut client, request| async move {
+        Ok(self.export_users_and_roles().await?.users)
+    }
+
+    pub async fn export_users_and_roles(&self) -> Result<ExportUsersResponse, ClusterError> {
+        self.call(ExportUsersRequest {}, |mut client, request| async move {
             client.export_users(request).await
-        });
-        Ok(exported.await?.users)
+        })
+        .await
     }
 
     pub async fn import_users(&self, users: Vec<ExportedUser>) -> Result<(), ClusterError> {
-        let imported = self.call(ImportUsersRequest { users }, |mut client, request| async move {
+        self.import_users_and_roles(ImportUsersRequest {
+            users,
+            ..ImportUsersRequest::default()
+        })
+        .await
+    }
+
+    pub async fn import_users_and_roles(&self, request: ImportUsersRequest) -> Result<(), ClusterError> {
+        let imported = self.call(request, |mut client, request| async move {
             client.import_users(request).await
         });
         imported.await.map(drop)

@@ -13,7 +13,7 @@ use crate::v1::{
 };
 use crate::{ClusterError, MAX_MESSAGE_BYTES};
 
-const PART_BYTES: usize = 1 << 20;
+pub(super) const PART_BYTES: usize = 1 << 20;
 
 /// `ChangeService` and `ReplayService` of changes.proto, which describes the calls.
 #[derive(Clone)]

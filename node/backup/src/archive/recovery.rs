@@ -8,6 +8,7 @@ use kotoba_proto::KotobaCluster;
 
 use super::Archive;
 use super::object::{self, Name};
+use crate::databases::last_schema;
 use crate::transfer::apply_batch;
 use crate::{Error, Head, Listed, Progress, Store, list};
 
@@ -26,12 +27,12 @@ pub(crate) struct Recovery {
     pub backup: Listed,
     /// The last timestamp whose changes are applied.
     pub until: u64,
-    /// The indexes and constraints of that moment.
+    /// The databases, indexes and constraints of that moment.
     pub schema: Vec<u8>,
     /// The newest counters of the source that the archive knows, also after the target.
     pub last_timestamp: u64,
     pub next_sequence: u64,
-    objects: Vec<Name>,
+    pub objects: Vec<Name>,
 }
 
 /// What the objects after one backup have shown.
@@ -113,17 +114,25 @@ impl Recovery {
                     .next_sequence
                     .max(contents.map_or(0, |newest| newest.batch.next_sequence));
             }
-            let schema = seen.schemas.into_iter().rfind(|(since, _)| *since <= until);
+            let passed = seen.schemas.iter().filter(|(since, _)| *since <= until);
+            let schema = last_schema(&head.schema, passed.map(|(_, schema)| schema.as_slice()))?;
             return Ok(Recovery {
                 backup: backup.clone(),
                 until,
-                schema: schema.map_or_else(|| head.schema.clone(), |(_, schema)| schema.into_vec()),
+                schema,
                 last_timestamp: newest.map_or(0, |name| name.through),
                 next_sequence: seen.next_sequence,
                 objects: seen.objects,
             });
         }
         Err(unreachable("no backup lies before it"))
+    }
+
+    /// Returns the changes of an object up to the target.
+    pub async fn batches_of(&self, store: &Store, name: Name) -> Result<Vec<Batch>, Error> {
+        let cluster_id = &self.backup.manifest(store)?.head.cluster_id;
+        let whole = object::read(store, cluster_id, name).await?.batch;
+        split(whole, self.until).map_err(|what| store.damaged(&name.path(cluster_id), what))
     }
 
     /// The cluster skips the changes that it already has, so this resumes by itself.
@@ -141,9 +150,7 @@ impl Recovery {
             if applied >= name.through.min(self.until) {
                 continue;
             }
-            let whole = object::read(store, &head.cluster_id, *name).await?.batch;
-            let batches = split(whole, self.until).map_err(|what| store.damaged(&name.path(&head.cluster_id), what))?;
-            for batch in batches {
+            for batch in self.batches_of(store, *name).await? {
                 applied = apply_batch(cluster, batch.encode().into(), progress).await?;
                 bytes += batch.changes.len() as u64;
                 progress.advance("applying changes", done, self.objects.len() as u64, bytes);

@@ -3,7 +3,9 @@
 use std::path::PathBuf;
 
 use clap::{Args, Subcommand, value_parser};
-use kotoba_backup::{Choice, Goal, Retention, Target};
+use kotoba_backup::{Choice, DatabaseChoice, Goal, Retention, Target, normal_name};
+
+use crate::CliError;
 
 /// Create, list, check and delete backups
 #[derive(Debug, Subcommand)]
@@ -26,6 +28,7 @@ AWS_SECRET_ACCESS_KEY, and the region from AWS_REGION. See docs/backups.md, and 
 Examples:
   kotoba backup create backups/
   kotoba backup create s3://backups/graph --endpoint https://s3.example:9000 --verify --keep 14
+  kotoba backup create shop-backups/ --database shop      back up one database instead of all
   kotoba backup create backups/ --from-disk data/m0       after losing a majority, back up a stopped member's disk")]
 pub struct CreateArgs {
     #[command(flatten)]
@@ -137,7 +140,7 @@ pub struct PruneArgs {
     pub dry_run: bool,
 }
 
-/// Restore a backup into a new cluster, which may have any number of members and partitions
+/// Restore a backup into a new cluster of any size, or one of its databases into a running cluster
 #[derive(Debug, Args)]
 #[command(after_help = "\
 The cluster refuses clients until its data matches the backup's digest and its indexes are built. If a restore is
@@ -147,7 +150,8 @@ Examples:
   kotoba restore backups/
   kotoba restore s3://backups/graph --backup 20270114T030000Z-5f2a91
   kotoba restore backups/ --to 2027-01-14T09:30:00Z       apply the archived changes up to that time
-  kotoba restore backups/ --follower                      make a follower of the cluster that was backed up")]
+  kotoba restore backups/ --follower                      make a follower of the cluster that was backed up
+  kotoba restore backups/ --database shop --as shop-old   restore one database into a running cluster")]
 pub struct RestoreArgs {
     #[command(flatten)]
     pub store: StoreArgs,
@@ -162,12 +166,32 @@ pub struct RestoreArgs {
     /// Make the cluster a follower, which takes no writes; `kotoba follow run` then keeps it up to date
     #[arg(long, conflicts_with_all = ["to", "with_users"])]
     pub follower: bool,
+    /// With --database: the name of the restored database, which must not exist [default: its name in the backup]
+    #[arg(long = "as", value_name = "NAME")]
+    new_name: Option<String>,
     /// For the operator's jobs: refuse to restore a cluster that required a login into one that does not
     #[arg(long, env = "KOTOBA_REFUSE_OPENING", hide = true)]
     pub refuse_opening: bool,
 }
 
 impl RestoreArgs {
+    /// Returns none if the whole backup is to be restored.
+    pub fn database_choice(&self, database: Option<&str>) -> Result<Option<DatabaseChoice>, CliError> {
+        match database {
+            None if self.new_name.is_some() => Err(CliError::Usage("--as needs --database".to_owned())),
+            None => Ok(None),
+            Some(_) if self.follower || self.with_users => Err(CliError::Usage(
+                "--follower and --with-users concern the whole cluster: leave them out, or leave out --database"
+                    .to_owned(),
+            )),
+            Some(name) => Ok(Some(DatabaseChoice {
+                saved_name: name.to_owned(),
+                new_name: normal_name(self.new_name.as_deref().unwrap_or(name)),
+                target: self.to,
+            })),
+        }
+    }
+
     pub fn goal(&self) -> Goal {
         match self.to {
             Some(target) => Goal::At(target),

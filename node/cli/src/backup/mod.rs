@@ -118,6 +118,14 @@ pub(super) async fn run_restore(
             open(&args.store, client, false, &shown).await?,
             connect(client, &args.store).await?,
         );
+        if let Some(database) = args.database_choice(client.database.as_deref())? {
+            let choice = args.choice.to_choice();
+            let restored = backup::restore_database(&cluster, &store, &choice, &database, &shown).await;
+            let record = Record::new().field("id", restored.map_err(resumable)?.id);
+            return Ok(record
+                .field("database", database.saved_name)
+                .field("restored_as", database.new_name));
+        }
         let restored = backup::restore_as(
             &cluster,
             &store,
@@ -162,6 +170,7 @@ async fn create(args: &CreateArgs, client: &ClientArgs, host: &dyn Host, shown: 
         tag: args.tag.clone(),
         anew: args.anew,
         with_users: args.with_users,
+        database: client.database.clone(),
     };
     let (store, made) = if args.from_disk.is_empty() {
         let (cluster, store) = (
@@ -383,6 +392,7 @@ fn record(backup: &Listed) -> Record {
     record
         .json_only("time", head.map(|head| head.time().to_string()))
         .json_only("tag", head.map(|head| head.tag.as_str()))
+        .json_only("database", head.and_then(|head| head.database.as_deref()))
         .json_only("remarks", remarks(backup).to_vec())
         .json_only(
             "users",

@@ -224,7 +224,7 @@ async fn open_journal(
 ) -> Result<Arc<Journal>, CliError> {
     let rows = cluster.execute_query(GetNodes::default()).await?;
     let terms = journal::Terms {
-        cluster_id: &cluster.get_status().await?.cluster_id,
+        cluster_id: &crate::target_id(cluster, cluster.get_status().await?.cluster_id).await?,
         inputs: journal::Inputs::of(plan, batch_rows),
         now: rows.snapshot().0,
     };

@@ -37,8 +37,8 @@ impl Target {
             return Err(CliError::Usage("a migration needs --consistency strong".to_owned()));
         }
         Ok(Target {
+            cluster_id: crate::target_id(&cluster, status.cluster_id).await?,
             cluster,
-            cluster_id: status.cluster_id,
             has_restore: status.restore.is_some(),
         })
     }

@@ -20,7 +20,7 @@ use crate::query::formulas::Formulas;
 use crate::query::script::{line_breaks, pieces};
 use crate::query::script_reader::ScriptReader;
 
-pub const COMMANDS: [&str; 10] = [
+pub const COMMANDS: [&str; 11] = [
     ":asof",
     ":begin",
     ":commit",
@@ -31,6 +31,7 @@ pub const COMMANDS: [&str; 10] = [
     ":rollback",
     ":schema",
     ":source",
+    ":use",
 ];
 const HELP: &str = "\
 A statement ends with ; and may have several lines.
@@ -42,6 +43,7 @@ A statement ends with ; and may have several lines.
   :params [clear]        list the parameters, or forget them
   :schema                labels, types and indexes
   :source FILE           run a file, up to its first error
+  :use [NAME]            choose a database, or the home database again
   :exit                  leave; Ctrl-D does the same
 
   Tab completes. Up and Down go through the history, and Ctrl-R searches it.
@@ -138,6 +140,7 @@ impl<'a, W: Write> Shell<'a, W> {
             (":exit" | ":quit" | ":q", "") => return Ok(Flow::Exit),
             (":help" | ":?", _) => self.output.text(HELP)?,
             (":asof", moment) if !moment.is_empty() => self.travel(moment).await?,
+            (":use", name) => self.use_database(name.trim_matches('`')).await?,
             (":begin", "") => self.session.begin().await?,
             (":commit", "") => self.session.commit().await?,
             (":rollback", "") => self.session.rollback()?,
@@ -153,6 +156,26 @@ impl<'a, W: Write> Shell<'a, W> {
             }
         }
         Ok(Flow::Continue)
+    }
+
+    async fn use_database(&mut self, name: &str) -> Result<(), CliError> {
+        if self.session.transaction != Transaction::None {
+            return Err(CliError::Usage(
+                "a transaction stays in one database: end it with :commit or :rollback".to_owned(),
+            ));
+        }
+        let name = Some(name.to_owned()).filter(|name| !name.is_empty());
+        let before = std::mem::replace(&mut self.session.database, name);
+        let probed = self
+            .session
+            .run("RETURN 1", &Metadata::new(), map([]), &mut Vec::new())
+            .await;
+        if probed.is_err() {
+            self.session.database = before;
+        }
+        // The names for completion are those of the database.
+        self.has_written = true;
+        probed.map(drop)
     }
 
     async fn travel(&mut self, moment: &str) -> Result<(), CliError> {

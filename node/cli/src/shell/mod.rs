@@ -81,6 +81,7 @@ async fn open<'a, W: Write>(
     };
     let mut session = Session::connect(addresses::find(bolt, client).await?, credentials).await?;
     session.as_of = client.moment;
+    session.database.clone_from(&client.database);
     Ok(Shell::new(session, parameters, formulas, output))
 }
 

@@ -45,6 +45,8 @@ pub struct Session {
     pub transaction: Transaction,
     /// The moment that statements read, if it is not the present.
     pub as_of: Option<Moment>,
+    /// Without a name, statements run in the user's home database.
+    pub database: Option<String>,
 }
 
 impl Session {
@@ -56,10 +58,15 @@ impl Session {
             connection: None,
             transaction: Transaction::None,
             as_of: None,
+            database: None,
         };
         let context = map([("address", session.address().await?.as_str().into())]);
         let table = session
-            .ask(ROUTE, &[context, Value::List(Vec::new()), map([])], &mut Vec::new())
+            .ask(
+                ROUTE,
+                &[context, Value::List(Vec::new()), map([("db", "system".into())])],
+                &mut Vec::new(),
+            )
             .await?;
         let others = routed(&table).unwrap_or_default();
         let others = Vec::from_iter(others.into_iter().filter(|other| !session.addresses.contains(other)));
@@ -87,10 +94,21 @@ impl Session {
         rows: &mut impl Rows,
     ) -> Result<Metadata, CliError> {
         let accepted = self
-            .ask(RUN, &[text.into(), Value::Map(parameters.clone()), extra], rows)
+            .ask(
+                RUN,
+                &[text.into(), Value::Map(parameters.clone()), self.with_database(extra)],
+                rows,
+            )
             .await?;
         rows.columns(strings(accepted.get("fields")))?;
         self.ask(PULL, &[map([("n", (-1).into())])], rows).await
+    }
+
+    fn with_database(&self, mut extra: Value) -> Value {
+        if let (Value::Map(entries), Some(name)) = (&mut extra, &self.database) {
+            entries.insert("db".to_owned(), name.as_str().into());
+        }
+        extra
     }
 
     /// Returns the `extra` of a user's statement or transaction.
@@ -109,7 +127,8 @@ impl Session {
                 "a transaction is open: end it with :commit or :rollback".to_owned(),
             ));
         }
-        self.ask(BEGIN, &[self.extra()], &mut Vec::new()).await?;
+        self.ask(BEGIN, &[self.with_database(self.extra())], &mut Vec::new())
+            .await?;
         self.transaction = Transaction::Open;
         Ok(())
     }

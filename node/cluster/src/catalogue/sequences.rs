@@ -70,6 +70,18 @@ impl Sequences {
         }
     }
 
+    /// Does the same as [`Sequences::take`], but discards a block that was leased before the counter had reached `least`.
+    pub async fn take_from(&self, least: u64, count: u64) -> Result<Range<u64>, SequenceError> {
+        loop {
+            let taken = self.take(count).await?;
+            if taken.is_empty() || taken.start >= least {
+                return Ok(taken);
+            }
+            let left = &mut lock(&self.stock).left;
+            left.start = left.start.max(least).min(left.end);
+        }
+    }
+
     /// The lease that others wait for already, or a new one.
     fn lease_under_way(&self, stock: &mut Stock, count: u64) -> Shared<Lease> {
         if let Some(lease) = stock.under_way.as_ref().and_then(WeakShared::upgrade) {

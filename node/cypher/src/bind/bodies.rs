@@ -11,7 +11,7 @@ type Parsed<T> = Mutex<BTreeMap<&'static str, &'static T>>;
 pub fn query(text: &'static str) -> &'static Query {
     static PARSED: Parsed<Query> = Mutex::new(BTreeMap::new());
     parsed_once(&PARSED, text, || match parse(text) {
-        Ok(Statement::Query(_, query)) => query,
+        Ok((Statement::Query(_, query), _)) => query,
         other => panic!("this body is not a query: {text}: {:?}", other.err()),
     })
 }

@@ -69,8 +69,8 @@ pub fn bind(
 }
 
 fn of_command(command: &Command) -> Plan {
-    // The rights for a command about users are checked when it runs.
-    let writes = !matches!(command, Command::Await { .. } | Command::User(_));
+    // The rights for an administration command are checked when it runs.
+    let writes = !matches!(command, Command::Await { .. } | Command::Administration(_));
     Plan {
         operators: Vec::new(),
         outputs: Vec::new(),
@@ -89,6 +89,7 @@ fn of_command(command: &Command) -> Plan {
         command: Some(command.clone()),
         has_batches: false,
         needs_implicit_transaction: false,
+        database: None,
         has_limit: false,
         mentions: Vec::new(),
         is_check: false,
@@ -160,6 +161,7 @@ fn of_query(
     let (names, outputs) = outputs.into_iter().unzip();
     let variables = binder.variables.into_iter().filter(|_| mode != Mode::Run);
     Ok(Plan {
+        database: None,
         has_limit: operators.has_operator(|operator| matches!(operator, Operator::Limit(_))),
         operators: given.into_iter().chain(operators).collect(),
         outputs,

@@ -108,15 +108,14 @@ RETURN nodes, [
 // Waits until all indexes are online.
 
 // DEFAULT db.info() :: (id :: STRING, name :: STRING, creationDate :: STRING)
-// Returns the name of the database, which is always `neo4j`. The other columns are null.
-RETURN null AS id, 'neo4j' AS name, null AS creationDate
+// Returns the name of the database. The other columns are null.
 
 // DEFAULT db.ping() :: (success :: BOOLEAN)
 // Returns true. Clients use it to test a connection.
 RETURN true AS success
 
 // DBMS db.clearQueryCaches() :: (value :: STRING)
-// Drops the cached plans of the member that runs it.
+// Drops the plans that the member which runs it has cached for the database.
 
 // READ db.resampleOutdatedIndexes()
 // Does nothing, because the planner renews its statistics by itself.
@@ -194,13 +193,13 @@ RETURN 'Neo4j Kernel' AS name, ['5.26.0'] AS versions, 'community' AS edition
 //   requestedPrimariesCount :: INTEGER, requestedSecondariesCount :: INTEGER, creationTime :: ZONED DATETIME,
 //   lastStartTime :: ZONED DATETIME, lastStopTime :: ZONED DATETIME, store :: STRING, lastCommittedTxn :: INTEGER,
 //   replicationLag :: INTEGER, options :: MAP)
-// Describes the database and `system`, like `SHOW DATABASES`. The columns from `databaseID` to `replicationLag` are
-// null.
+// Describes the databases that the user may access, and `system`, like `SHOW DATABASES`. The columns from `databaseID`
+// to `replicationLag` are null.
 CALL kotoba.settings(['server.bolt.advertised_address']) YIELD value AS address
-UNWIND ['neo4j', 'system'] AS name
-WITH name, address, name = 'neo4j' AS isGraph
-RETURN name, CASE WHEN isGraph THEN 'standard' ELSE 'system' END AS type, [alias IN ['kotoba'] WHERE isGraph] AS aliases,
-  'read-write' AS access, 'online' AS currentStatus, isGraph AS default, isGraph AS home, address, 'primary' AS role,
+CALL kotoba.databases() YIELD name, status, home
+WITH name, status, home, address, name = 'neo4j' AS isDefault
+RETURN name, CASE name WHEN 'system' THEN 'system' ELSE 'standard' END AS type, [alias IN ['kotoba'] WHERE isDefault] AS aliases,
+  'read-write' AS access, status AS currentStatus, isDefault AS default, home, address, 'primary' AS role,
   true AS writer, 'online' AS requestedStatus, '' AS statusMessage, [] AS constituents, null AS databaseID, null AS serverID,
   null AS currentPrimariesCount, null AS currentSecondariesCount, null AS requestedPrimariesCount,
   null AS requestedSecondariesCount, null AS creationTime, null AS lastStartTime, null AS lastStopTime, null AS store,
@@ -260,6 +259,19 @@ UNWIND [] AS name RETURN name, null AS description, null AS attributes
 // DBMS kotoba.users() :: (user :: STRING, roles :: LIST<STRING>, passwordChangeRequired :: BOOLEAN,
 //   suspended :: BOOLEAN, home :: STRING)
 // Lists the users, like `SHOW USERS`. It needs the role `admin`.
+
+// DBMS kotoba.databases() :: (name :: STRING, status :: STRING, home :: BOOLEAN)
+// Lists the [databases](../databases.md) that the user may access, and `system`.
+
+// DBMS kotoba.roles(withUsers = false :: BOOLEAN, populated = false :: BOOLEAN) :: (role :: STRING, member :: STRING,
+//   immutable :: BOOLEAN)
+// Lists the [roles](../roles.md), like `SHOW ROLES`. It needs the role `admin`.
+
+// DBMS kotoba.privileges(ofUsers = false :: BOOLEAN, names = [] :: LIST<STRING>, commands = '' :: STRING) ::
+//   (access :: STRING, action :: STRING, resource :: STRING, graph :: STRING, segment :: STRING, role :: STRING,
+//   user :: STRING, immutable :: BOOLEAN, command :: STRING)
+// Lists the privileges of roles or users, like `SHOW PRIVILEGES`. `commands` is `grant`, `revoke` or empty. Only a user's
+// own privileges need no role `admin`.
 
 // READ kotoba.searchVectors(index :: STRING, limit :: INTEGER, vector :: ANY, filters :: LIST<ANY>,
 //   ofRelationships :: BOOLEAN) :: (entity :: ANY, score :: FLOAT)

@@ -72,6 +72,8 @@ pub struct Plan {
     pub needs_implicit_transaction: bool,
     /// Whether it has a LIMIT, so that some rows may never be needed.
     pub(crate) has_limit: bool,
+    /// The database that the `USE` clauses of the statement name, unless that is `system`.
+    pub(crate) database: Option<String>,
     pub mentions: Vec<Mention>,
     /// It reads all of the graph on purpose, and may take as long as its snapshot lives.
     pub is_check: bool,

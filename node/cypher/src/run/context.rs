@@ -73,6 +73,7 @@ pub struct Context {
     /// Whether a tentative condition has failed, so that its original has to be evaluated.
     pub has_suppressed_error: AtomicBool,
     pub user: Option<User>,
+    pub database: Arc<str>,
     pub counters: Mutex<Counters>,
     pub batch: Mutex<Exchange>,
     pub fragments: Mutex<FragmentExchange>,
@@ -202,6 +203,7 @@ impl Context {
             scans_backward: environment.scans_backward,
             has_suppressed_error: AtomicBool::new(false),
             user: environment.user,
+            database: environment.database,
             meter,
         })
     }

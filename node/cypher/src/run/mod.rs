@@ -61,7 +61,7 @@ pub use self::neighbours::Neighbourhoods;
 use self::nested::Nested;
 use self::procedure::{Invocation, NativeProcedure};
 use self::profile::Profile;
-pub use self::request::{Handle, Reply, Request, TextRequest};
+pub use self::request::{Handle, Listing, Reply, Request, TextRequest};
 use self::sweep::Sweep;
 use self::update::{create_edge, properties_of, set_property};
 use crate::cell::Cell;
@@ -108,6 +108,8 @@ pub struct Environment {
     pub keeps_summaries: bool,
     /// Whether all members answer [`Read::ScanBack`].
     pub scans_backward: bool,
+    /// The name of the database.
+    pub database: Arc<str>,
     /// None where the client has not logged in.
     pub user: Option<User>,
 }
@@ -125,7 +127,8 @@ pub struct UniqueHolder {
 #[derive(Clone, Debug)]
 pub struct User {
     pub name: String,
-    pub role: String,
+    pub roles: Vec<String>,
+    pub home: Option<String>,
 }
 
 /// What a statement wants next.
@@ -315,6 +318,16 @@ impl Run {
 }
 
 impl Plan {
+    /// Refuses a statement that names another database than the one in which it is about to run.
+    pub fn check_database(&self, name: &str) -> Result<()> {
+        match &self.database {
+            Some(used) if used != name => Err(ErrorKind::Semantic.error(format!(
+                "a statement runs in one database, which is {name} here: to choose another one, begin the statement with USE"
+            ))),
+            _ => Ok(()),
+        }
+    }
+
     /// Whether all parameters that it uses are given.
     pub fn check(&self, parameters: &BTreeMap<String, Value>) -> Result<()> {
         match self.parameters.iter().find(|name| !parameters.contains_key(*name)) {

@@ -72,6 +72,7 @@ impl Nested {
         let plan = compile_nested(text, &Procedures::default(), planning, Some(&nesting));
         let plan = plan
             .and_then(|plan| plan.check(&Default::default()).map(|()| plan))
+            .and_then(|plan| plan.check_database(&context.database).map(|()| plan))
             .map_err(|error| {
                 if error.is_of_system() {
                     error

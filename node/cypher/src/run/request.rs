@@ -10,7 +10,7 @@ use kotoba_graph::value::{Properties, Value};
 use super::context::{Context, lock};
 use super::join::until;
 use crate::changes::Changes;
-use crate::command::Command;
+use crate::command::{Command, PrivilegeVerb};
 
 /// An open file or cursor of the caller. It is closed when the statement drops its handle.
 pub type Handle = Arc<dyn Any + Send + Sync>;
@@ -28,8 +28,8 @@ pub enum Request {
     ReadText(Box<TextRequest>),
     /// The reply has the rows of `kotoba.settings`.
     Settings,
-    /// The reply has a name and a role for each user.
-    Users,
+    /// The reply has the rows of the procedure that shows the list.
+    List(Listing),
     Command(Box<Command>),
     /// Wait until the index with this name is built. This does not succeed if there is no such index.
     AwaitIndex(String),
@@ -62,6 +62,23 @@ pub enum Request {
     /// The reply has the rows of `kotoba.statementStatistics`. With `resets`, the members then forget them.
     StatementStatistics {
         resets: bool,
+    },
+}
+
+#[derive(Debug)]
+pub enum Listing {
+    Users,
+    /// A row has only the name, the status and whether the database is the user's home.
+    Databases,
+    Roles {
+        with_users: bool,
+        is_populated: bool,
+    },
+    /// Without names, this lists all roles or the current user. With a verb, each row is another command.
+    Privileges {
+        of_users: bool,
+        names: Vec<String>,
+        verb: Option<PrivilegeVerb>,
     },
 }
 

@@ -71,6 +71,22 @@ pub fn tokens(text: &str) -> Result<Vec<Token<'_>>> {
     }
 }
 
+/// Gives the tokens one by one, up to the end or the first error. Brackets are not paired.
+pub fn first_tokens(text: &str) -> impl Iterator<Item = Token<'_>> {
+    let mut end = 0;
+    (0..).map_while(move |last| {
+        let offset = behind_blanks(text, end).ok()?;
+        let (kind, length) = next(&text[offset..]).ok().filter(|(kind, _)| *kind != Kind::End)?;
+        end = offset + length;
+        Some(Token {
+            kind,
+            text: &text[offset..end],
+            offset,
+            last,
+        })
+    })
+}
+
 fn behind_blanks(text: &str, offset: usize) -> Result<usize> {
     let mut rest = &text[offset..];
     loop {

@@ -184,6 +184,7 @@ impl Memory {
     ) -> Result<(Outcome, Changes), Error> {
         changes.follow(&self.schema);
         let environment = Environment {
+            database: "neo4j".into(),
             statement_began: 1_700_000_000_123_456_789,
             transaction_began: 1_700_000_000_000_000_000,
             seed: self.next_sequence,
@@ -239,7 +240,12 @@ impl Memory {
                 }
                 Step::Transactions { .. } => run.report_transactions(Vec::new()),
                 Step::Request(request) => run.reply(match request {
-                    Request::Settings | Request::Users | Request::StatementStatistics { .. } => Reply::Rows(Vec::new()),
+                    Request::List(kotoba_cypher::Listing::Databases) => {
+                        Reply::Rows(vec![vec!["neo4j".into(), "online".into(), true.into()]])
+                    }
+                    Request::Settings | Request::List(_) | Request::StatementStatistics { .. } => {
+                        Reply::Rows(Vec::new())
+                    }
                     Request::StartCommit(_) => Reply::Succeeded(false),
                     Request::RenewInput | Request::Sleep(_) | Request::Command(_) => Reply::Done,
                     Request::Elapsed => Reply::Elapsed(Duration::ZERO),

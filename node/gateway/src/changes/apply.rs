@@ -1,7 +1,7 @@
 //! Applies the changes of another cluster. A batch is one ordinary transaction, which also writes the position.
 //!
 //! Every batch and the promotion write that one key, so they conflict with each other. A batch that comes twice changes nothing,
-//! and none commits after the promotion.
+//! and none commits after the promotion. A database that is being restored takes its records in the same way, with a key of its own.
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
@@ -10,19 +10,21 @@ use std::time::Duration;
 use bytes::Bytes;
 use futures::future::BoxFuture;
 use kotoba_graph::change::{Batch, NetChange, ReplayError, net_changes};
-use kotoba_graph::key::REPLAY_POSITION;
+use kotoba_graph::key::index::fence;
+use kotoba_graph::key::{DatabaseId, REPLAY_POSITION};
 use kotoba_graph::operation::{Indexing, Mutation, Step};
 use kotoba_graph::read::Read;
 use kotoba_graph::record::Format;
 use kotoba_graph::schema::Schema;
 use kotoba_graph::short_id::USABLE_SEQUENCES;
 use kotoba_state::ids::Timestamp;
-use kotoba_state::kv::Op;
+use kotoba_state::kv::{Condition, ConditionKind, Op};
 use kotoba_state::meta::{Command, ReplayState, RestorePhase, SEQUENCE_GAP};
 use kotoba_transaction::{CommitError, ReadError, ReadFrom, Writes};
 use serde::{Deserialize, Serialize};
 use tokio::time::{Instant, sleep};
 
+use super::rules::{Schemas, outdated};
 use super::{broken, refused};
 use crate::Gateway;
 use crate::admission::{COPIES, ClientId, on_own_thread};
@@ -67,7 +69,9 @@ impl Gateway {
                 Some(_) | None => Err(broken("the position of this follower has an unknown format")),
             },
             None => Ok(Applied {
-                through: (self.schemas.catalogue().restore.as_ref()).map_or(0, |restore| restore.backup.snapshot.0),
+                through: (self.schemas.catalogue().restore.as_ref())
+                    .filter(|_| self.database().is_default())
+                    .map_or(0, |restore| restore.backup.snapshot.0),
                 time_ms: 0,
                 source_retention_s: 0,
                 is_promoted: false,
@@ -92,12 +96,32 @@ impl Gateway {
                 let _held = (turn, grant);
                 let batch = Batch::decode(&encoded).map_err(refused)?;
                 drop(encoded);
-                self.apply_decoded(&batch).await
+                match self.database().is_default() {
+                    true => self.apply_decoded(&batch).await,
+                    false => self.apply_to_hidden_database(&batch).await,
+                }
             }));
             applied
                 .await
                 .map_err(|error| Failure::new(code::UNKNOWN_OUTCOME, error))?
         })
+    }
+
+    async fn apply_to_hidden_database(&self, batch: &Batch) -> Result<Applied, Failure> {
+        let writes_of_batch = |position| async move {
+            let schemas = Schemas::from([(DatabaseId::DEFAULT, self.schemas.get()?.for_writers)]);
+            self.check_writable()?;
+            let catalogue = self.schemas.catalogue();
+            if catalogue
+                .databases
+                .get(self.database().0)
+                .is_none_or(|row| row.restore.is_none())
+            {
+                return Err(refused(format!("the database {} is not being restored", self.name)));
+            }
+            self.writes_of(batch, &schemas, None, position).await
+        };
+        self.write_position(writes_of_batch).await
     }
 
     async fn apply_decoded(&self, batch: &Batch) -> Result<Applied, Failure> {
@@ -110,12 +134,15 @@ impl Gateway {
             self.keep_sequences_above(batch.next_sequence).await?;
         }
         let writes_of_batch = |position| async move {
-            let schema = if is_following {
-                self.adopt_rules_before(batch).await?
-            } else {
-                self.schemas.get()?.for_writers
-            };
-            self.writes_of(batch, &schema, position).await
+            if is_following {
+                return self
+                    .writes_of(batch, &self.adopt_rules_before(batch).await?, None, position)
+                    .await;
+            }
+            // A recovery creates its databases and their indexes after the last batch.
+            let schema = self.schemas.get()?.for_writers;
+            let schemas = Schemas::from([(DatabaseId::DEFAULT, schema.clone())]);
+            self.writes_of(batch, &schemas, Some(&schema), position).await
         };
         let applied = self.write_position(writes_of_batch).await?;
         if is_following {
@@ -167,7 +194,7 @@ impl Gateway {
     }
 
     /// Commits the writes and the new position that `change` makes of the snapshot and the position there.
-    pub(super) async fn write_position<Change: Future<Output = Result<(Writes, Applied), Failure>>>(
+    pub(crate) async fn write_position<Change: Future<Output = Result<(Writes, Applied), Failure>>>(
         &self,
         change: impl Fn((Timestamp, Applied)) -> Change,
     ) -> Result<Applied, Failure> {
@@ -191,7 +218,7 @@ impl Gateway {
             match committed.await {
                 Ok(_) => return Ok(after),
                 // The position tells whether a commit without an outcome was applied.
-                Err(CommitError::Conflict(_) | CommitError::UnknownOutcome(_)) => {
+                Err(CommitError::Conflict(_) | CommitError::ConditionFailed(_) | CommitError::UnknownOutcome(_)) => {
                     sleep(FIRST_PAUSE * (1 << attempt)).await
                 }
                 Err(error) => return Err(error.into()),
@@ -203,10 +230,12 @@ impl Gateway {
         ))
     }
 
+    /// `unlisted` is the schema of the databases that `schemas` lacks. Without it, the batch must not write there.
     async fn writes_of(
         &self,
         batch: &Batch,
-        schema: &Arc<Schema>,
+        schemas: &Schemas,
+        unlisted: Option<&Arc<Schema>>,
         (snapshot, applied): (Timestamp, Applied),
     ) -> Result<(Writes, Applied), Failure> {
         if applied.is_promoted {
@@ -222,10 +251,27 @@ impl Gateway {
         if batch.through <= applied.through {
             return Ok((writes, applied));
         }
-        writes.schema_version = Some(schema.version);
-        let net = Vec::from_iter(net_changes(batch, applied.through).map_err(not_replayable)?);
-        let mut parts = Vec::from_iter(net.chunks(RECORDS_PER_READ));
+        writes.schema_version = schemas.get(&DatabaseId::DEFAULT).map(|schema| schema.version);
+        let mut net = Vec::from_iter(net_changes(batch, applied.through).map_err(not_replayable)?);
+        net.sort_by_key(|(key, _)| DatabaseId::of(key));
+        let mut parts = Vec::new();
+        for changes in net.chunk_by(|(one, _), (other, _)| DatabaseId::of(one) == DatabaseId::of(other)) {
+            let database = DatabaseId::of(changes[0].0);
+            // The commit checks only the fence of the coordinator's own database by itself.
+            if let Some(schema) = schemas.get(&database).filter(|_| !database.is_default()) {
+                writes.conditions.push(Condition {
+                    key: database.stored(fence(0, schema.version + 1)),
+                    kind: ConditionKind::Absent,
+                    guarded: false,
+                });
+            }
+            parts.extend(changes.chunks(RECORDS_PER_READ));
+        }
         while let Some(part) = parts.pop() {
+            let schema = schemas
+                .get(&DatabaseId::of(part[0].0))
+                .or(unlisted)
+                .ok_or_else(outdated)?;
             let keys = Vec::from_iter(part.iter().map(|(key, _)| *key));
             match self.read_records(snapshot, &keys).await {
                 Err(ReadError::TooMuch { .. }) if part.len() > 1 => {
@@ -255,6 +301,7 @@ impl Gateway {
     }
 }
 
+/// All of these changes belong to one database.
 fn add_writes(
     schema: &Arc<Schema>,
     format: Format,
@@ -263,8 +310,10 @@ fn add_writes(
     writes: &mut Writes,
 ) -> Result<(), Failure> {
     let (mut mutation, mut stored) = (Mutation::default(), BTreeMap::new());
+    let database = DatabaseId::of(changes[0].0);
     for ((key, change), record) in changes.iter().zip(records) {
-        let added = change.add_writes(key, record.as_deref(), &mut mutation.writes);
+        let key = database.plain(key);
+        let added = change.add_writes(&key, record.as_deref(), &mut mutation.writes);
         added.map_err(not_replayable)?;
         stored.extend(record.map(|record| (key.to_vec(), record)));
     }
@@ -280,7 +329,7 @@ fn add_writes(
             format.convert(&key, &mut value);
             Op::Put(value)
         });
-        writes.writes.insert(key, op);
+        writes.writes.insert(database.stored(key), op);
     }
     Ok(())
 }

@@ -2,19 +2,22 @@
 
 use futures::future::BoxFuture;
 use kotoba_graph::change::{Batch, RawChange, digest_of};
+use kotoba_graph::key::DatabaseId;
 use kotoba_graph::record::{self, with_content_id};
 use kotoba_state::ids::Timestamp;
 use kotoba_state::kv::ChangePlace;
-use kotoba_state::meta::timeline;
+use kotoba_state::meta::{ClusterSchema, timeline};
 use kotoba_transaction::ReadError;
 
 use super::cursor::Cursor;
-use super::refused;
+use super::{broken, refused};
 use crate::Gateway;
 use crate::admission::ClientId;
 use crate::failure::Failure;
 
 const PAGE_BYTES: usize = 1 << 20;
+/// A page ends after it has passed over so many deletions in dropped databases.
+const SKIPPED_BYTES: usize = 16 << 20;
 /// A page covers at most about so many seconds of writing, which bounds its list of times.
 const MAX_MARKS: usize = 4_096;
 
@@ -73,7 +76,8 @@ impl Gateway {
             let end = period.last;
             let first = request.resume.unwrap_or_else(|| ChangePlace::after(from));
             let mut cursor = Cursor::open(self, client, stream, first, end).await?;
-            let (changes, stop) = self.read_transactions(&mut cursor).await?;
+            let listed = ClusterSchema::decode(period.rules.as_deref().unwrap_or_default()).map_err(broken)?;
+            let (changes, stop) = self.read_transactions(&mut cursor, &listed).await?;
             let (through, resume) = match stop {
                 Stop::AtSnapshot => (end.max(from), None),
                 Stop::After(commit_ts) => (commit_ts, None),
@@ -105,8 +109,8 @@ impl Gateway {
     }
 
     /// Reads whole transactions up to the size of a page, or a part of one that is larger.
-    async fn read_transactions(&self, cursor: &mut Cursor) -> Result<(Vec<u8>, Stop), Failure> {
-        let (mut changes, mut last_ts) = (Vec::new(), None);
+    async fn read_transactions(&self, cursor: &mut Cursor, listed: &ClusterSchema) -> Result<(Vec<u8>, Stop), Failure> {
+        let (mut changes, mut last_ts, mut skipped_bytes) = (Vec::new(), None, 0);
         // The last whole transaction, and the length of the changes up to its end.
         let mut whole = None;
         while !cursor.is_done() {
@@ -116,7 +120,7 @@ impl Gateway {
                 if let Some(ended) = last_ts.replace(commit_ts).filter(|last| *last != commit_ts) {
                     whole = Some((ended, changes.len()));
                 }
-                if changes.len() >= PAGE_BYTES {
+                if changes.len() >= PAGE_BYTES || (skipped_bytes >= SKIPPED_BYTES && whole.is_some()) {
                     let Some((ended, length)) = whole else {
                         return Ok((changes, Stop::Inside(change.place)));
                     };
@@ -124,6 +128,10 @@ impl Gateway {
                     return Ok((changes, Stop::After(ended)));
                 }
                 let key = change.place.key();
+                if listed.rules_of(DatabaseId::of(key).0).is_none() {
+                    skipped_bytes += change.size_bytes();
+                    continue;
+                }
                 let broken = |error: record::Error| ReadError::Broken(error.to_string());
                 let after = change.after.as_deref().map(|record| with_content_id(key, record));
                 let after = after.transpose().map_err(broken)?;

@@ -1,11 +1,12 @@
 //! The rows of `db.cdc.current`, `db.cdc.earliest` and `db.cdc.query`.
 
 use std::collections::{BTreeMap, BTreeSet};
+use std::sync::Arc;
 
 use futures::{StreamExt, TryStreamExt, stream};
 use kotoba_graph::change::{End, Event, KeyRules, Position, Selectors};
 use kotoba_graph::id::EntityId;
-use kotoba_graph::key;
+use kotoba_graph::key::{self, DatabaseId};
 use kotoba_graph::read::Read;
 use kotoba_graph::value::{DateTime, Value};
 use kotoba_state::ids::Timestamp;
@@ -33,6 +34,9 @@ pub(crate) struct EventCursor {
     stream: Stream,
     cursor: Cursor,
     cluster_id: String,
+    owner_of_positions: String,
+    database: DatabaseId,
+    database_name: Arc<str>,
     selectors: Selectors,
     rules: KeyRules,
     /// The commit timestamp of the last change, and its number within that transaction.
@@ -50,12 +54,12 @@ type Ends = BTreeMap<(Timestamp, EntityId), End>;
 impl Gateway {
     pub(crate) async fn current_position(&self, snapshot: Timestamp) -> Result<String, Failure> {
         let start = self.stream().await?.start;
-        Ok(Position::after(snapshot.max(start).0).to_text(&self.cluster_id()))
+        Ok(Position::after(snapshot.max(start).0).to_text(&self.owner_of_positions()))
     }
 
     pub(crate) async fn earliest_position(&self) -> Result<String, Failure> {
         let earliest = self.earliest(self.stream().await?).await?;
-        Ok(Position::after(earliest.0).to_text(&self.cluster_id()))
+        Ok(Position::after(earliest.0).to_text(&self.owner_of_positions()))
     }
 }
 
@@ -69,9 +73,11 @@ impl EventCursor {
         snapshot: Timestamp,
     ) -> Result<Self, Failure> {
         let (stream, cluster_id) = (gateway.stream().await?, gateway.cluster_id());
+        let (database, owner_of_positions) = (gateway.database(), gateway.owner_of_positions());
+        gateway.coordinator.check_exists(snapshot).await?;
         let position = match from {
             "" => Position::after(snapshot.max(stream.start).0),
-            text => Position::parse(text, &cluster_id)
+            text => Position::parse(text, &owner_of_positions)
                 .map_err(|error| Failure::new(code::INVALID_POSITION, format!("the change identifier {error}")))?,
         };
         let commit_ts = Timestamp(position.timestamp);
@@ -85,6 +91,9 @@ impl EventCursor {
             stream,
             cursor: Cursor::open(gateway, client, stream, from, snapshot).await?,
             cluster_id,
+            owner_of_positions,
+            database,
+            database_name: gateway.name.clone(),
             selectors,
             rules: KeyRules::of(&gateway.schemas.get()?.newest),
             last,
@@ -114,6 +123,9 @@ impl EventCursor {
             && let Some(change) = self.cursor.pop()
         {
             bytes += change.size_bytes();
+            if DatabaseId::of(change.place.key()) != self.database {
+                continue;
+            }
             let commit_ts = change.place.commit_ts.0;
             let earlier = self.last.filter(|(last_ts, _)| *last_ts == commit_ts);
             let seq = earlier.map_or(0, |(_, seq)| seq.saturating_add(1));
@@ -181,7 +193,7 @@ impl EventCursor {
             inside: Some((seq, place.within)),
         };
         Some(vec![
-            Value::String(position.to_text(&self.cluster_id)),
+            Value::String(position.to_text(&self.owner_of_positions)),
             Value::Integer(position.timestamp.cast_signed()),
             Value::Integer(seq.cast_signed()),
             self.metadata(time_ms),
@@ -203,7 +215,7 @@ impl EventCursor {
             ("connectionClient", Value::Null),
             ("connectionServer", Value::Null),
             ("connectionType", "bolt".into()),
-            ("databaseName", "neo4j".into()),
+            ("databaseName", (&*self.database_name).into()),
             ("executingUser", "".into()),
             ("serverId", self.cluster_id.as_str().into()),
             ("txCommitTime", time.clone()),

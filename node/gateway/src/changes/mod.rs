@@ -58,6 +58,11 @@ impl Gateway {
         settings.map(|settings| settings.cluster_id.clone()).unwrap_or_default()
     }
 
+    /// A position is valid only in the database that has given it.
+    fn owner_of_positions(&self) -> String {
+        Position::owner(&self.cluster_id(), self.database())
+    }
+
     /// Returns the oldest timestamp after which a consumer may begin.
     async fn earliest(&self, stream: Stream) -> Result<Timestamp, Failure> {
         let retention = std::time::Duration::from_secs(stream.retention_s.into());
@@ -74,7 +79,7 @@ impl Gateway {
                  the start of the stream, or because a disk was full. The oldest position is {}, of {}. Begin again from an \
                  export or a backup",
                 stream.retention_s,
-                Position::after(earliest.0).to_text(&self.cluster_id()),
+                Position::after(earliest.0).to_text(&self.owner_of_positions()),
                 time_text(self.time_of(earliest).await?)
             );
             Ok(Failure::new(code::CHANGES_GONE, message))

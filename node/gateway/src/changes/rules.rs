@@ -1,10 +1,12 @@
-//! Keeps the indexes and constraints of a follower equal to those of its source.
+//! Keeps the databases, indexes and constraints of a follower equal to those of its source.
 
+use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use kotoba_graph::change::Batch;
+use kotoba_graph::key::DatabaseId;
 use kotoba_graph::schema::Schema;
-use kotoba_state::meta::LEVEL_OF_SUBSTRINGS;
+use kotoba_state::meta::{ClusterSchema, DatabaseCommand, LEVEL_OF_SUBSTRINGS};
 
 use super::apply::Applied;
 use super::refused;
@@ -15,16 +17,58 @@ use crate::schema::Decoded;
 /// One pass writes the schema, one waits for its fence, and one finds nothing left to do. Index builds can cause more passes.
 const MAX_PASSES: usize = 16;
 
+/// The schema that a batch is written with in each database.
+pub(super) type Schemas = BTreeMap<DatabaseId, Arc<Schema>>;
+
 impl Gateway {
     /// Comes before the changes of a batch, so that a constraint is dropped before the changes that break it.
     ///
     /// The commit that changed the source's rules wrote no data. A follower that stops after this step is therefore in a state
     /// that its source had.
     ///
-    /// Returns the schema to write the batch with. If this member's catalogue lags, a fence refuses that commit.
-    pub(super) async fn adopt_rules_before(&self, batch: &Batch) -> Result<Arc<Schema>, Failure> {
+    /// Returns the schemas to write the batch with. If this member's catalogue lags, a fence refuses that commit.
+    pub(super) async fn adopt_rules_before(&self, batch: &Batch) -> Result<Schemas, Failure> {
         let is_next = |applied: Applied| (batch.from..batch.through).contains(&applied.through);
-        self.adopt_rules(batch, batch.has_exact_schema, is_next).await
+        let source = ClusterSchema::decode(&batch.schema).map_err(refused)?;
+        let of_default = self
+            .adopt_rules(self, &source.default_rules, batch.has_exact_schema, is_next)
+            .await?;
+        let mut schemas = Schemas::from([(DatabaseId::DEFAULT, of_default)]);
+        if batch.has_exact_schema && self.adopt_databases(&source, is_next).await? {
+            for (number, listed) in &source.databases {
+                let target = self.other_database(*number).map_err(|_| outdated())?;
+                schemas.insert(
+                    target.database(),
+                    self.adopt_rules(&target, &listed.rules, true, is_next).await?,
+                );
+            }
+        }
+        Ok(schemas)
+    }
+
+    /// Returns false if the batch is not the next one. The catalogue is read before the position, as in [`Self::adopt_rules`].
+    async fn adopt_databases(&self, source: &ClusterSchema, is_due: impl Fn(Applied) -> bool) -> Result<bool, Failure> {
+        for _ in 0..MAX_PASSES {
+            let catalogue = self.schemas.catalogue();
+            if catalogue.databases.are_those_of(source) {
+                let state = "the source's databases are stored, but not every partition has them yet";
+                self.wait_for_catalogue(state, |now| now.databases.are_recorded())
+                    .await?;
+                return Ok(true);
+            }
+            let applied = self.applied().await?;
+            if applied.is_promoted || !is_due(applied) {
+                return Ok(false);
+            }
+            let (revision, mut source) = (catalogue.databases.counters.revision, source.clone());
+            source.default_rules.clear();
+            source.databases.values_mut().for_each(|listed| listed.rules.clear());
+            // After a refusal, the next pass sees what has changed.
+            let _ = self
+                .change_databases(DatabaseCommand::Adopt { revision, source })
+                .await?;
+        }
+        Err(outdated())
     }
 
     /// A source below format level 3 sends its present rules. Only its present data are known to obey them.
@@ -32,7 +76,7 @@ impl Gateway {
         if batch.has_exact_schema || !batch.is_current {
             return Ok(());
         }
-        self.adopt_rules(batch, true, |applied| applied.through == batch.through)
+        self.adopt_rules(self, &batch.schema, true, |applied| applied.through == batch.through)
             .await?;
         Ok(())
     }
@@ -40,11 +84,12 @@ impl Gateway {
     /// The schema is read before the position. If a faster applier or a promotion intervenes, the compare-and-set fails.
     async fn adopt_rules(
         &self,
-        batch: &Batch,
+        target: &Gateway,
+        rules: &[u8],
         may_create: bool,
         is_due: impl Fn(Applied) -> bool,
     ) -> Result<Arc<Schema>, Failure> {
-        let mut source = Schema::decode(&batch.schema, &[]).map_err(refused)?;
+        let mut source = Schema::decode(rules, &[]).map_err(refused)?;
         if source.has_languages() {
             self.check_level_of_languages()?;
         }
@@ -57,7 +102,7 @@ impl Gateway {
                 newest,
                 for_writers,
                 ..
-            } = self.schemas.get()?;
+            } = target.schemas.get()?;
             let mut wanted = Schema::clone(&newest);
             wanted.drop_all_but(&source);
             if may_create {
@@ -67,19 +112,16 @@ impl Gateway {
                 if newest.fenced == newest.version {
                     return Ok(for_writers);
                 }
-                self.wait_for_fence(newest.version).await?;
+                target.wait_for_fence(newest.version).await?;
                 continue;
             }
             let applied = self.applied().await?;
             if applied.is_promoted || !is_due(applied) {
                 return Ok(for_writers);
             }
-            self.schemas.replace(revision, &wanted).await?;
+            target.schemas.replace(revision, &wanted).await?;
         }
-        Err(Failure::new(
-            code::OUTDATED,
-            "the batch has met other changes of the schema: send it again",
-        ))
+        Err(outdated())
     }
 
     async fn wait_for_fence(&self, version: u64) -> Result<(), Failure> {
@@ -89,4 +131,11 @@ impl Gateway {
         })
         .await
     }
+}
+
+pub(super) fn outdated() -> Failure {
+    Failure::new(
+        code::OUTDATED,
+        "the batch has met other changes of the schema: send it again",
+    )
 }

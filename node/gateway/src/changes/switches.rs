@@ -1,9 +1,11 @@
 //! What an administrator switches: the recording of changes, read-only, and the promotion of a follower.
 
+use std::sync::Arc;
+
 use futures::future::BoxFuture;
 use kotoba_graph::schema::{Rule, Schema};
 use kotoba_state::ids::Timestamp;
-use kotoba_state::meta::{Catalogue, Command, ReplayState};
+use kotoba_state::meta::{Catalogue, Command, DatabaseCommand, ReplayState};
 use kotoba_transaction::{ReadError, Writes};
 use tokio::time::Instant;
 
@@ -38,20 +40,42 @@ impl Gateway {
             return self.propose(Command::AllowWrites).await;
         }
         let raise_version = |schema: &mut Schema| schema.version += 1;
-        let command = |schema, version| Command::RefuseWrites { schema, version };
-        self.schemas.change_by(raise_version, command).await?;
+        let refuse_writes = async |gateway: &Gateway| {
+            let command = |schema, version| gateway.schemas.command(schema, Some(version));
+            gateway.schemas.change_by(raise_version, command).await
+        };
+        // No database is created after the first of these commands.
+        refuse_writes(self).await?;
+        for other in self.other_databases() {
+            if other.schemas.read_only_since().is_none() {
+                refuse_writes(&other).await?;
+            }
+        }
         let what = "new writes are refused, but not every partition has confirmed that yet";
         self.wait_for_catalogue(what, |_| self.is_read_only() == Ok(true)).await
     }
 
     /// Returns whether the cluster is read-only, and all its commits lie below every timestamp that is taken from now on.
     pub(super) fn is_read_only(&self) -> Result<bool, ReadError> {
-        let fenced = self.schemas.get()?.newest.fenced;
-        Ok(self
-            .schemas
-            .catalogue()
-            .read_only_since
-            .is_some_and(|version| version <= fenced))
+        let is_fenced = |gateway: &Gateway| {
+            let fenced = gateway.schemas.get()?.newest.fenced;
+            Ok::<_, ReadError>(
+                gateway
+                    .schemas
+                    .read_only_since()
+                    .is_some_and(|version| version <= fenced),
+            )
+        };
+        if !is_fenced(self)? || !self.schemas.catalogue().databases.are_recorded() {
+            return Ok(false);
+        }
+        Ok(self.other_databases().iter().all(|other| is_fenced(other) == Ok(true)))
+    }
+
+    fn other_databases(&self) -> Vec<Arc<Gateway>> {
+        let catalogue = self.schemas.catalogue();
+        let numbers = catalogue.databases.existing().map(|(number, _)| number);
+        numbers.filter_map(|number| self.other_database(number).ok()).collect()
     }
 
     /// Stops following, and returns when the cluster takes writes. The meta leader completes a promotion that is interrupted, or
@@ -90,6 +114,18 @@ impl Gateway {
         if schema.newest.incomplete_rules().any(is_constraint) {
             return Ok(());
         }
+        let counters = self.schemas.catalogue().databases.counters;
+        for other in self.other_databases() {
+            if other.schemas.get()?.newest.incomplete_rules().any(is_constraint) {
+                return Ok(());
+            }
+        }
+        let confirm = DatabaseCommand::Confirm {
+            revision: counters.revision,
+        };
+        if counters.last_number > 0 && self.change_databases(confirm).await?.is_err() {
+            return Ok(());
+        }
         // The new revision proves that this schema is the newest, and stops an applier that is about to change it.
         if !self.schemas.replace(schema.revision, &schema.newest).await? {
             return Ok(());
@@ -98,7 +134,7 @@ impl Gateway {
         self.propose(Command::Promote { first_timestamp }).await
     }
 
-    pub(super) async fn wait_for_catalogue(
+    pub(crate) async fn wait_for_catalogue(
         &self,
         state: &str,
         is_done: impl Fn(&Catalogue) -> bool,

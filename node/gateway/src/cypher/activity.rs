@@ -26,6 +26,7 @@ pub struct Activities(Mutex<BTreeMap<TxnId, Arc<Activity>>>);
 
 pub struct Activity {
     pub id: TxnId,
+    pub database: Arc<str>,
     pub client: ClientId,
     pub address: IpAddr,
     /// This is empty if the client has not logged in.
@@ -92,6 +93,7 @@ impl Activity {
         let began = Instant::now();
         Activity {
             id: gateway.coordinator.next_id(),
+            database: gateway.name.clone(),
             client,
             address: IpAddr::from([0; 4]),
             user: String::new(),
@@ -115,7 +117,10 @@ impl Activity {
 
     /// Returns an id of Neo4j's form. No two starts of members have the same incarnation.
     pub fn name(&self) -> String {
-        format!("neo4j-transaction-{}{:012}", self.id.incarnation, self.id.counter)
+        format!(
+            "{}-transaction-{}{:012}",
+            self.database, self.id.incarnation, self.id.counter
+        )
     }
 
     pub fn set_metadata(&self, mut metadata: Properties) {

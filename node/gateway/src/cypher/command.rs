@@ -6,12 +6,13 @@ use kotoba_cypher::{Cell, Command, Counters, ErrorKind};
 use kotoba_graph::limits::shortened;
 use kotoba_graph::schema::{Definition, Kind, Refusal, Rule, Schema, State};
 use kotoba_graph::value::{Properties, Value};
-use kotoba_state::meta::{LEVEL_OF_INDEXES, LEVEL_OF_LANGUAGES, LEVEL_OF_LARGE_SCHEMAS, LEVEL_OF_SUBSTRINGS};
+use kotoba_state::meta::{Actions, LEVEL_OF_INDEXES, LEVEL_OF_LANGUAGES, LEVEL_OF_LARGE_SCHEMAS, LEVEL_OF_SUBSTRINGS};
+use kotoba_transaction::ReadError;
 use tokio::time::Instant;
 
 use super::{Failure, code};
 use crate::Gateway;
-use crate::schema::Repaired;
+use crate::schema::{Repaired, check_total_size};
 
 /// An index of a small graph is online when its statement returns; that of a large one is built meanwhile.
 const INDEX_WITHIN: Duration = Duration::from_secs(2);
@@ -55,7 +56,7 @@ impl Gateway {
                 let message = "labels and types can always be looked up: add IF NOT EXISTS to ignore this";
                 return Err(Failure::new(code::INDEX_EXISTS, message));
             }
-            Command::User(_) => unreachable!("the rights of the client run these"),
+            Command::Administration(_) => unreachable!("the rights of the client run these"),
             Command::Await { name, within } => self.await_indexes(name.as_deref(), *within).await?,
             Command::Repair { name } => self.repair_index(name).await?,
         }
@@ -87,11 +88,20 @@ impl Gateway {
             false => definition.clone(),
         };
         let create = |schema: &mut Schema| {
-            let before = is_level_low.then(|| schema.clone());
+            let catalogue = self.schemas.catalogue();
+            let has_room = match catalogue.databases.rows.is_empty() {
+                true => Ok(()),
+                false => check_total_size(&catalogue, Some(self.database()), schema.encode().len()),
+            };
+            let before = (is_level_low || has_room.is_err()).then(|| schema.clone());
             let (name, is_new) = match schema.create(name, definition) {
                 Ok(_) if is_level_low && schema.needs_level_2() => {
                     *schema = before.unwrap_or_default();
                     return Err(needs_level_2());
+                }
+                Ok(_) if has_room.is_err() => {
+                    *schema = before.unwrap_or_default();
+                    return Err(Refusal::TooMany.into());
                 }
                 Ok(name) => (name, true),
                 Err(
@@ -129,7 +139,7 @@ impl Gateway {
     /// A switchover does not wait for the builds of its source, and must lose nothing that was acknowledged.
     fn check_built_before_read_only(&self, id: u32) -> Result<(), Failure> {
         let online_since = self.schemas.get()?.newest.rule(id).map(|rule| rule.since);
-        let read_only_since = self.schemas.catalogue().read_only_since;
+        let read_only_since = self.schemas.read_only_since();
         if read_only_since.is_some() && online_since > read_only_since {
             let message = "this cluster became read-only while the constraint was being built: it exists here, but create it \
                 again in the cluster that has taken this one's place";
@@ -138,7 +148,7 @@ impl Gateway {
         Ok(())
     }
 
-    async fn await_indexes(&self, name: Option<&str>, within: Duration) -> Result<(), Failure> {
+    pub(crate) async fn await_indexes(&self, name: Option<&str>, within: Duration) -> Result<(), Failure> {
         let within = within.min(LONGEST_WAIT);
         let Some(name) = name else {
             self.refresh_schema().await?;
@@ -187,7 +197,9 @@ impl Gateway {
 
     /// Brings this member's copy of the schema, and so its catalogue, up to date.
     pub(crate) async fn refresh_schema(&self) -> Result<(), Failure> {
-        if self.schemas.level() >= LEVEL_OF_INDEXES {
+        if !self.database().is_default() {
+            self.refresh_catalogue().await?;
+        } else if self.schemas.level() >= LEVEL_OF_INDEXES {
             self.schemas.change(|_| ()).await?;
         }
         Ok(())
@@ -208,18 +220,19 @@ impl Gateway {
                 "indexes and constraints cannot be used until the upgrade is finished, because the previous release cannot read them: see `kotoba upgrade status`",
             ));
         }
-        let unknown = |error| {
-            Failure::new(
+        let unknown = |error| match error {
+            ReadError::Dropped => error.into(),
+            _ => Failure::new(
                 code::UNKNOWN_OUTCOME,
                 format!("{error}; run SHOW INDEXES to see whether the schema was changed"),
-            )
+            ),
         };
         let change = |schema: &mut Schema| self.check_writable().map(|()| change(schema));
         self.schemas.change(change).await.map_err(unknown)?
     }
 
     /// Drivers do not repeat a transaction after this failure.
-    pub(super) fn check_writable(&self) -> Result<(), Failure> {
+    pub(crate) fn check_writable(&self) -> Result<(), Failure> {
         match self.schemas.write_refusal() {
             Some(reason) => Err(Failure::new(code::ACCESS_MODE, reason)),
             None => Ok(()),
@@ -250,6 +263,19 @@ impl Gateway {
                 return Ok(outcome);
             }
         }
+    }
+}
+
+/// Returns what a user needs for a command beside the right to read.
+pub(super) fn actions_of(command: &Command) -> Actions {
+    match command {
+        Command::Create { definition, .. } if definition.kind.is_constraint() => Actions::CREATE_CONSTRAINT,
+        Command::Create { .. } | Command::CreateLookupIndex { .. } | Command::Repair { .. } => Actions::CREATE_INDEX,
+        Command::Drop {
+            is_constraint: true, ..
+        } => Actions::DROP_CONSTRAINT,
+        Command::Drop { .. } => Actions::DROP_INDEX,
+        Command::Await { .. } | Command::Administration(_) => Actions::NONE,
     }
 }
 

@@ -5,6 +5,7 @@ use std::hash::{DefaultHasher, Hash, Hasher};
 use std::sync::{Mutex, MutexGuard, PoisonError};
 use std::time::Duration;
 
+use kotoba_graph::key::DatabaseId;
 use kotoba_transaction::lock::Acquired;
 use tokio::time::Instant;
 
@@ -34,6 +35,10 @@ impl Fingerprint {
         let mut hasher = DefaultHasher::new();
         text.hash(&mut hasher);
         Fingerprint(hasher.finish())
+    }
+
+    pub fn in_database(self, database: DatabaseId) -> Self {
+        Fingerprint(self.0 ^ u64::from(database.0))
     }
 }
 

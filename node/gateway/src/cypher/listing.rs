@@ -7,6 +7,7 @@ use futures::future::join_all;
 use kotoba_graph::value::{self, Properties, Value};
 use kotoba_proto::v1::ListTransactionsRequest;
 use kotoba_state::ids::MemberId;
+use kotoba_state::meta::{Actions, DEFAULT_DATABASE};
 use kotoba_transaction::message;
 use tokio::time::timeout;
 
@@ -25,13 +26,29 @@ const BLOCKER: &str = "blocker";
 
 impl Gateway {
     pub(super) async fn transactions_of_cluster(&self, asker: &Prepared, terminate: Vec<String>) -> Vec<Properties> {
+        let needed = if terminate.is_empty() {
+            Actions::SHOW_TRANSACTION
+        } else {
+            Actions::TERMINATE_TRANSACTION
+        };
+        let catalogue = self.schemas.catalogue();
+        let others = catalogue.databases.existing().map(|(_, row)| row.name.as_str());
+        let is_allowed = |name: &&str| {
+            asker
+                .rights
+                .as_ref()
+                .is_some_and(|rights| rights.actions_in(name).contains(needed))
+        };
+        let (allowed, denied): (Vec<_>, Vec<_>) = others.chain([DEFAULT_DATABASE]).partition(is_allowed);
+        let all_users = asker.is_admin && denied.is_empty();
         let request = ListTransactionsRequest {
             envelope: None,
-            all_users: asker.is_admin,
+            all_users,
+            databases: allowed.into_iter().filter(|_| !all_users).map(str::to_owned).collect(),
             user: asker.user.as_ref().map(|user| user.name.clone()).unwrap_or_default(),
             terminate,
         };
-        let members = Vec::from_iter(self.schemas.catalogue().current_members());
+        let members = Vec::from_iter(catalogue.current_members());
         let answers = join_all(
             members
                 .into_iter()
@@ -67,9 +84,11 @@ impl Gateway {
     /// Lists or terminates the transactions that this member coordinates.
     pub fn list_transactions(&self, request: &ListTransactionsRequest) -> Vec<Properties> {
         let all = Vec::from_iter(self.activities.all().values().cloned());
-        let visible = all
-            .iter()
-            .filter(|activity| request.all_users || activity.user == request.user);
+        let visible = all.iter().filter(|activity| {
+            request.all_users
+                || activity.user == request.user
+                || request.databases.iter().any(|name| **name == *activity.database)
+        });
         if request.terminate.is_empty() {
             return visible.take(MAX_ROWS).map(|activity| describe(activity)).collect();
         }
@@ -112,7 +131,7 @@ fn describe(activity: &Activity) -> Properties {
     };
     let age = activity.began.elapsed();
     row_of([
-        ("database", "neo4j".into()),
+        ("database", (&*activity.database).into()),
         (ID, Value::String(activity.name())),
         ("currentQueryId", Value::String(format!("query-{}", state.statements))),
         ("connectionId", Value::String(activity.client.connection_name())),

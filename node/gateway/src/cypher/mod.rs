@@ -24,9 +24,10 @@ pub use crate::failure::{Failure, code};
 pub(crate) use activity::Activities;
 pub(crate) use contention::Contention;
 use futures::future::BoxFuture;
-use kotoba_cypher::{Cell, Counters, Description, User, UserCommand};
+use kotoba_cypher::{Administration, Cell, Counters, Description, Listing, User};
 use kotoba_graph::value::Value;
 use kotoba_state::ids::Timestamp;
+use kotoba_state::meta::Actions;
 pub(crate) use notifications::KnownNames;
 pub use notifications::Notification;
 pub use session::Session;
@@ -48,11 +49,16 @@ pub trait Rights: Send + Sync {
     /// Returns none if the client has not logged in.
     fn user(&self) -> Option<User>;
 
-    /// Returns whether the client may see and terminate the transactions of other users.
     fn is_admin(&self) -> bool;
 
     /// Returns the address that the client has connected from.
     fn address(&self) -> std::net::IpAddr;
+
+    /// Returns what the client may do in a database at this moment.
+    fn actions_in(&self, database: &str) -> Actions;
+
+    /// Refuses a client that may not do all of this in a database at this moment.
+    fn require(&self, database: &str, needed: Actions) -> Result<(), Failure>;
 
     /// Is asked once, before a statement begins whose plan writes.
     fn may_write(&self) -> Result<(), Failure>;
@@ -63,13 +69,13 @@ pub trait Rights: Send + Sync {
     /// Returns the rows of `kotoba.settings` that the client may see.
     fn settings(&self) -> Vec<Vec<Value>>;
 
-    /// Returns the name and the role of each user, if the client may see them.
-    fn users(&self) -> BoxFuture<'_, Result<Vec<Vec<Value>>, Failure>>;
+    /// Returns the rows of a list of users, roles, privileges or databases that the client may see.
+    fn list(&self, listing: Listing) -> BoxFuture<'_, Result<Vec<Vec<Value>>, Failure>>;
 
     /// Runs a command if the client may do so. Returns whether it has changed anything.
-    fn change_user<'a>(
+    fn administer<'a>(
         &'a self,
-        command: &'a UserCommand,
+        command: &'a Administration,
         parameters: &'a BTreeMap<String, Value>,
     ) -> BoxFuture<'a, Result<bool, Failure>>;
 }
@@ -82,8 +88,6 @@ pub struct Options {
     pub reading: Reading,
     /// Of the whole transaction. A statement has the time of a request at most.
     pub timeout: Option<Duration>,
-    /// The client has chosen the database `system`, which has no graph.
-    pub is_on_system: bool,
     pub wants_notifications: bool,
 }
 
@@ -98,7 +102,6 @@ impl Default for Options {
                 max_staleness: None,
             },
             timeout: None,
-            is_on_system: false,
             wants_notifications: false,
         }
     }

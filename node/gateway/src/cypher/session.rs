@@ -2,6 +2,7 @@
 //!
 //! A failure, or a call that is dropped, ends the transaction: the session is then to be reset.
 
+mod database;
 mod retry;
 
 use std::collections::{BTreeMap, VecDeque};
@@ -12,10 +13,11 @@ use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::Duration;
 
 use futures::future::BoxFuture;
-use kotoba_cypher::{Cell, Command, Effect, ErrorKind, Plan};
+use kotoba_cypher::{Cell, Command, Effect, ErrorKind, Plan, leading_database};
 use kotoba_graph::change::Moment;
 use kotoba_graph::value::Properties;
 use kotoba_state::ids::Timestamp;
+use kotoba_state::meta::Actions;
 use tokio::time::Instant;
 
 use super::activity::{Activity, Listed};
@@ -35,7 +37,14 @@ const PAGE_ROWS: usize = 1_024;
 const HELD_BACK_BYTES: usize = 4 << 20;
 
 pub struct Session {
+    /// The gateway of the default database.
+    default: Arc<Gateway>,
+    /// The gateway of the present or the next transaction.
     gateway: Arc<Gateway>,
+    /// The client has chosen the database `system`, which has no graph.
+    is_on_system: bool,
+    /// What the statements of the transaction have needed so far.
+    needed: Actions,
     client: ClientId,
     /// Between BEGIN and its end.
     transaction: Option<Grant>,
@@ -74,7 +83,10 @@ struct Held {
 impl Session {
     pub fn new(gateway: Arc<Gateway>, client: ClientId) -> Self {
         Session {
+            default: gateway.clone(),
             gateway,
+            is_on_system: false,
+            needed: Actions::NONE,
             client,
             transaction: None,
             rights: None,
@@ -115,6 +127,7 @@ impl Session {
         self.rights = None;
         self.listed = None;
         self.has_writes = false;
+        self.needed = Actions::NONE;
     }
 
     /// Returns the value of `reading.as_of` for a moment.
@@ -181,7 +194,14 @@ impl Session {
             if let Some(reason) = self.gateway.closed_because() {
                 return Err(Failure::new(code::UNAVAILABLE, reason));
             }
+            if let Some(name) = leading_database(&statement.text) {
+                Box::pin(self.follow_use(&name, rights.as_ref())).await?;
+            }
             self.set_idle(false)?;
+            if self.is_idle() {
+                self.needed = Actions::NONE;
+            }
+            self.require(Actions::READING, rights.as_ref())?;
             let Planned { compiled, grant } = self.gateway.plan(self.client, &statement.text).await?;
             let Compiled {
                 plan,
@@ -191,9 +211,18 @@ impl Session {
             if plan.writes {
                 rights.may_write()?;
             }
+            // A command checks its own rights when it runs.
+            if plan.writes && plan.command.is_none() {
+                self.require(Actions::WRITING, rights.as_ref())?;
+            }
+            plan.check_database(&self.gateway.name)?;
             plan.check(&statement.parameters)?;
             let in_force = self.attempt.as_ref().filter(|_| self.is_in_transaction());
-            check_place(&plan, in_force.map_or(options, |attempt| attempt.options()))?;
+            check_place(
+                &plan,
+                self.is_on_system,
+                in_force.map_or(options, |attempt| attempt.options()),
+            )?;
             if self.is_in_transaction() && plan.needs_implicit_transaction {
                 let message = "a query with CALL { … } IN TRANSACTIONS can only be executed in an implicit transaction, \
                     but tried to execute in an explicit transaction: use session.run";
@@ -217,11 +246,11 @@ impl Session {
             }
             let usage = self.gateway.statements.usage.open_call(without_literals);
             let shown = match &plan.command {
-                Some(Command::User(command)) => command.shown_text(),
+                Some(Command::Administration(command)) => command.shown_text().unwrap_or(&statement.text),
                 _ => &statement.text,
             };
             self.activity()?.replace_statement(shown, Some(usage.clone()));
-            let fingerprint = Fingerprint::of(&statement.text);
+            let fingerprint = Fingerprint::of(&statement.text).in_database(self.gateway.database());
             let (
                 number,
                 names,
@@ -232,7 +261,7 @@ impl Session {
                 },
             ) = (self.statements, plan.names.clone(), statement);
             let statement = Arc::new(Prepared {
-                text: plan.fragment.is_some().then_some(text),
+                text: (plan.fragment.is_some() || !self.gateway.database().is_default()).then_some(text),
                 plan,
                 parameters,
                 bytes,
@@ -326,6 +355,11 @@ impl Session {
             }
             false => self.step(true).await,
         };
+        if let Err(failure) = &produced
+            && failure.code == code::DATABASE_NOT_FOUND
+        {
+            return Box::pin(self.begin_in_replacement(failure.clone(), statement.clone(), can_repeat)).await;
+        }
         let is_outdated = self.options.is_read_only
             && produced.as_ref().is_err_and(|failure| failure.code == code::OUTDATED)
             && !mem::replace(&mut self.was_outdated, true);
@@ -354,10 +388,11 @@ impl Session {
     }
 
     async fn confirm_rights(&mut self) -> Result<(), Failure> {
-        match &self.rights {
-            Some(rights) => rights.confirm(self.has_writes).await,
-            None => Ok(()),
-        }
+        let Some(rights) = &self.rights else {
+            return Ok(());
+        };
+        rights.confirm(self.has_writes).await?;
+        rights.require(&self.gateway.name, self.needed)
     }
 
     /// Statements whose results are open run to their end first.
@@ -369,7 +404,12 @@ impl Session {
             self.set_idle(false)?;
             self.discard(None);
             self.finish_statement(false).await?;
-            let committed = self.commit_transaction().await;
+            let committed = match self.commit_transaction().await {
+                Err(failure) if failure.code == code::DATABASE_NOT_FOUND => {
+                    Err(Box::pin(self.explain_drop(failure)).await)
+                }
+                committed => committed,
+            };
             self.reset();
             committed
         })
@@ -507,13 +547,13 @@ impl Held {
 }
 
 /// Refuses a statement that does not fit its database or its access mode.
-fn check_place(plan: &Plan, options: Options) -> Result<(), Failure> {
-    if options.is_on_system && (plan.reads || plan.writes) {
+fn check_place(plan: &Plan, is_on_system: bool, options: Options) -> Result<(), Failure> {
+    if is_on_system && (plan.reads || plan.writes) {
         let message = "the database `system` has no graph: use the database `neo4j`";
         return Err(Failure::new(ErrorKind::Semantic.code(), message));
     }
-    if options.is_read_only && matches!(plan.command, Some(Command::User(_))) {
-        let message = "the statement changes a user, but its transaction is read-only";
+    if options.is_read_only && matches!(plan.command, Some(Command::Administration(_))) {
+        let message = "the statement changes a user, a role or a database, but its transaction is read-only";
         return Err(Failure::new(code::ACCESS_MODE, message));
     }
     Ok(())

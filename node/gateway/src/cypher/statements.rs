@@ -1,6 +1,6 @@
 //! What all sessions of a member share: the plans of recent texts, and the procedures.
 
-use std::collections::HashMap;
+use std::collections::{BTreeMap, HashMap};
 use std::sync::atomic::AtomicBool;
 use std::sync::atomic::Ordering::Relaxed;
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
@@ -9,6 +9,7 @@ use kotoba_cypher::{
     Command, Error, ErrorKind, MAX_PLAN_BYTES, Placement, Plan, Planning, Procedures, Statistics, compile_for,
     without_literals,
 };
+use kotoba_graph::key::DatabaseId;
 use kotoba_state::meta::LEVEL_OF_INDEXES;
 
 use super::Failure;
@@ -30,11 +31,18 @@ const ENTRY_BYTES: usize = 1 << 10;
 const BYTES_PER_BYTE: usize = 100;
 const MAX_COMPILE_BYTES: usize = 64 << 20;
 
+/// The sampler belongs to one database. All databases of a member share the rest.
 #[derive(Default)]
 pub struct Statements {
-    cache: Mutex<Cache>,
+    caches: Arc<Mutex<Caches>>,
     sampler: Arc<Sampler>,
     pub(super) usage: UsageTable,
+}
+
+#[derive(Default)]
+struct Caches {
+    by_database: BTreeMap<DatabaseId, Cache>,
+    procedures: Arc<Procedures>,
 }
 
 #[derive(Default)]
@@ -45,7 +53,16 @@ struct Cache {
     schema_version: u64,
     /// The plans use these statistics.
     statistics: Arc<Statistics>,
-    procedures: Arc<Procedures>,
+}
+
+impl Statements {
+    pub fn for_another_database(&self) -> Self {
+        Statements {
+            caches: self.caches.clone(),
+            sampler: Arc::default(),
+            usage: self.usage.clone(),
+        }
+    }
 }
 
 #[derive(Clone)]
@@ -64,18 +81,16 @@ pub struct Planned {
 }
 
 impl Gateway {
-    /// Drops the cached plans of this member.
-    pub(super) fn clear_plans(&self) {
-        let mut cache = self.cache();
-        cache.plans.clear();
-        cache.bytes = 0;
+    /// Drops the plans that this member has cached for the database.
+    pub(crate) fn clear_plans(&self) {
+        self.caches().by_database.remove(&self.database());
     }
 
     /// Replaces the procedures that statements on this member can call.
     pub fn set_procedures(&self, procedures: Procedures) {
-        *self.cache() = Cache {
+        *self.caches() = Caches {
             procedures: Arc::new(procedures),
-            ..Cache::default()
+            ..Caches::default()
         };
     }
 
@@ -89,6 +104,9 @@ impl Gateway {
             return Ok(planned);
         }
         let sampler = &self.statements.sampler;
+        if !self.database().is_default() {
+            sampler.share_memory_among(self.schemas.catalogue().databases.rows.len());
+        }
         let may_have_changed = if planned.compiled.plan.is_described() {
             let is_renewed = Box::pin(sampler.renew_if_quick(&self.coordinator)).await;
             if !is_renewed {
@@ -108,7 +126,7 @@ impl Gateway {
 
     /// Plans a short text the way a member does that lacks some partitions.
     pub(super) fn plan_for_peer(&self, text: &str) -> Option<Plan> {
-        let procedures = self.cache().procedures.clone();
+        let procedures = self.caches().procedures.clone();
         let planning = Planning {
             schema: &self.schemas.get().ok()?.newest,
             statistics: &self.statements.sampler.statistics(),
@@ -129,7 +147,11 @@ impl Gateway {
     async fn cached_or_compiled(&self, client: ClientId, text: &str) -> Result<Planned, Failure> {
         let (schema, statistics) = (self.schemas.get()?.newest, self.statements.sampler.statistics());
         let (cached, procedures) = {
-            let mut cache = self.cache();
+            let Caches {
+                by_database,
+                procedures,
+            } = &mut *self.caches();
+            let cache = by_database.entry(self.database()).or_default();
             if cache.schema_version < schema.version {
                 (cache.plans, cache.bytes, cache.schema_version) = (HashMap::new(), 0, schema.version);
             }
@@ -144,7 +166,7 @@ impl Gateway {
                     statistics.clone(),
                 );
             }
-            (cache.plans.get(text).cloned(), cache.procedures.clone())
+            (cache.plans.get(text).cloned(), procedures.clone())
         };
         if let Some(compiled) = cached
             && compiled
@@ -203,23 +225,28 @@ impl Gateway {
 
     fn remember(&self, text: &str, compiled: &Compiled, schema_version: u64) {
         // Such a text can contain a password.
-        if matches!(compiled.plan.command, Some(Command::User(_))) {
+        if matches!(compiled.plan.command, Some(Command::Administration(_))) {
             return;
         }
-        let (mut cache, bytes) = (self.cache(), entry_bytes(text, compiled));
-        // Compiling a short text takes microseconds, so a full cache is simply emptied.
-        if cache.bytes + bytes > CACHE_BYTES {
-            (cache.plans, cache.bytes) = (HashMap::new(), 0);
+        let (caches, bytes) = (&mut self.caches().by_database, entry_bytes(text, compiled));
+        // Compiling a short text takes microseconds, so full caches are simply emptied.
+        if caches.values().map(|cache| cache.bytes).sum::<usize>() + bytes > CACHE_BYTES {
+            for cache in caches.values_mut() {
+                (cache.plans, cache.bytes) = (HashMap::new(), 0);
+            }
         }
-        if cache.schema_version == schema_version {
+        if let Some(cache) = caches
+            .get_mut(&self.database())
+            .filter(|cache| cache.schema_version == schema_version)
+        {
             cache.bytes += bytes;
             let replaced = cache.plans.insert(text.to_owned(), compiled.clone());
             cache.bytes -= replaced.map_or(0, |replaced| entry_bytes(text, &replaced));
         }
     }
 
-    fn cache(&self) -> MutexGuard<'_, Cache> {
-        self.statements.cache.lock().unwrap_or_else(PoisonError::into_inner)
+    fn caches(&self) -> MutexGuard<'_, Caches> {
+        self.statements.caches.lock().unwrap_or_else(PoisonError::into_inner)
     }
 }
 

@@ -6,6 +6,8 @@
 mod sample;
 
 use std::cmp::Reverse;
+use std::sync::atomic::AtomicUsize;
+use std::sync::atomic::Ordering::Relaxed;
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::time::Duration;
 
@@ -36,10 +38,14 @@ const MAX_LABELS: usize = 10_000;
 /// The largest labels get samples, until one of these bounds is reached.
 const MAX_SAMPLES: usize = 64;
 const MAX_SAMPLED_BYTES: usize = 8 << 20;
+/// The databases beside the default one divide this among themselves.
+const SHARED_SAMPLED_BYTES: usize = 64 << 20;
 
 #[derive(Default)]
 pub struct Sampler {
     known: Mutex<Known>,
+    /// The number of databases that share memory with this one, itself included. It is 0 for the default database.
+    sharing: AtomicUsize,
     /// One statement at a time reads the statistics for itself.
     turn: tokio::sync::Mutex<()>,
     /// Holds the end of the wait while a reading may be replacing outdated statistics.
@@ -59,6 +65,14 @@ struct Known {
 impl Sampler {
     pub fn statistics(&self) -> Arc<Statistics> {
         self.known().statistics.clone()
+    }
+
+    pub fn share_memory_among(&self, databases: usize) {
+        self.sharing.store(databases, Relaxed);
+    }
+
+    fn max_bytes(&self) -> usize {
+        MAX_SAMPLED_BYTES.min(SHARED_SAMPLED_BYTES / self.sharing.load(Relaxed).max(1))
     }
 
     /// After a failure the statistics stay what they were.
@@ -93,7 +107,7 @@ impl Sampler {
                 return;
             }
         }
-        let statistics = timeout_at(began + READ_WITHIN, with_samples(coordinator, sizes)).await;
+        let statistics = timeout_at(began + READ_WITHIN, with_samples(coordinator, sizes, self.max_bytes())).await;
         let mut known = self.known();
         known.samples_due = Some(next_reading(began.elapsed()));
         known.is_slow = began.elapsed() > QUICK;
@@ -119,7 +133,7 @@ impl Sampler {
         let read_in_turn = async {
             let _turn = self.turn.lock().await;
             let sizes = read_label_sizes(coordinator).await?;
-            Some(with_samples(coordinator, sizes).await)
+            Some(with_samples(coordinator, sizes, self.max_bytes()).await)
         };
         let outcome = timeout(QUICK, read_in_turn).await;
         let mut known = self.known();
@@ -146,7 +160,7 @@ fn differ_much(old: &Counts, new: &Counts) -> bool {
     })
 }
 
-async fn with_samples(coordinator: &Coordinator, labels: Counts) -> Statistics {
+async fn with_samples(coordinator: &Coordinator, labels: Counts, max_bytes: usize) -> Statistics {
     let mut statistics = Statistics {
         labels,
         ..Statistics::default()
@@ -155,7 +169,7 @@ async fn with_samples(coordinator: &Coordinator, labels: Counts) -> Statistics {
     labels.sort_by_key(|(_, nodes)| Reverse(**nodes));
     let mut bytes = 0;
     for (label, _) in labels.into_iter().take(MAX_SAMPLES) {
-        if bytes < MAX_SAMPLED_BYTES
+        if bytes < max_bytes
             && let Some(sample) = sample::of_label(coordinator, label).await
         {
             bytes += sample.bytes();

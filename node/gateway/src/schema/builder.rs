@@ -4,14 +4,15 @@
 //! catalogue says, and a deposed one does no harm.
 
 use std::collections::BTreeMap;
+use std::sync::Arc;
 use std::time::Duration;
 
-use futures::future::BoxFuture;
+use futures::future::{BoxFuture, join3};
 use kotoba_graph::id::Slot;
 use kotoba_graph::key::index::RULES;
 use kotoba_graph::schema::{Rule, Schema, State, Violation};
 use kotoba_state::kv::Op;
-use kotoba_state::meta::LEVEL_OF_SCHEMA_HISTORY;
+use kotoba_state::meta::{Catalogue, ClusterSchema, DatabasePhase, LEVEL_OF_SCHEMA_HISTORY};
 use kotoba_transaction::{CommitError, Writes};
 use tokio::time::{Instant, sleep};
 use tracing::{info, warn};
@@ -29,14 +30,69 @@ pub(super) const SLOTS_AT_ONCE: u16 = 64;
 /// A failed constraint is dropped after this time. Until then, a client that waits for it can read why it has failed.
 const KEEP_FAILED_FOR: Duration = Duration::from_secs(5);
 
+/// What the builder remembers of one database.
+#[derive(Default)]
+struct Building {
+    /// When this member first saw each failed constraint.
+    failed_since: BTreeMap<u32, Instant>,
+    copied: Copied,
+    /// The revision of the schema and the number of partitions at which nothing was left to do.
+    settled: Option<(u64, usize)>,
+}
+
 impl Gateway {
-    /// Never returns.
-    pub fn build_indexes(&self) -> BoxFuture<'_, ()> {
+    /// Does the meta leader's work on indexes and on databases. Never returns.
+    pub fn work_in_background(self: Arc<Self>) -> BoxFuture<'static, ()> {
+        Box::pin(async move {
+            let others = Box::pin(self.build_in_other_databases());
+            join3(self.build_indexes(), others, Box::pin(self.manage_databases())).await;
+        })
+    }
+
+    /// The databases take turns. One whose schema has not changed costs a comparison.
+    async fn build_in_other_databases(&self) {
+        let (mut all, mut said) = (BTreeMap::<u32, Building>::new(), String::new());
+        loop {
+            let catalogue = self.schemas.catalogue();
+            all.retain(|number, _| catalogue.databases.get(*number).is_some());
+            let is_leader = self.schemas.meta.is_leader();
+            for (number, row) in catalogue.databases.existing().take_while(|_| is_leader) {
+                let (building, seen) = (
+                    all.entry(number).or_default(),
+                    (row.schema.revision, catalogue.partitions.len()),
+                );
+                if row.phase != DatabasePhase::Ready || row.schema.bytes.is_empty() || building.settled == Some(seen) {
+                    continue;
+                }
+                let stepped = async {
+                    let gateway = self.other_database(number)?;
+                    let schema = gateway.schemas.get()?.newest;
+                    gateway.step_all(&schema, building).await?;
+                    Ok(schema.fenced == schema.version && schema.rules.iter().all(|rule| rule.state == State::Online))
+                };
+                match stepped.await {
+                    Ok(is_settled) => building.settled = is_settled.then_some(seen),
+                    Err(CommitError::Dropped) => {}
+                    Err(error) if std::mem::replace(&mut said, error.to_string()) == said => {}
+                    Err(error) => warn!(%error, database = row.name, "the work on indexes waits"),
+                }
+            }
+            let has_changed = |now: &Catalogue| now.databases.counters != catalogue.databases.counters;
+            self.schemas.wait_for(Instant::now() + LOOK_EVERY, has_changed).await;
+        }
+    }
+
+    async fn step_all(&self, schema: &Schema, building: &mut Building) -> Result<(), CommitError> {
+        self.step_schema(schema).await?;
+        self.drop_failed_constraints(schema, &mut building.failed_since).await?;
+        self.copy_markers(schema, &mut building.copied).await
+    }
+
+    fn build_indexes(&self) -> BoxFuture<'_, ()> {
         Box::pin(async move {
             let mut said = String::new();
-            let mut failed_since = BTreeMap::new();
             let mut has_history = false;
-            let mut copied = Copied::default();
+            let mut building = Building::default();
             loop {
                 let stepped = async {
                     let Decoded { revision, newest, .. } = self.schemas.get()?;
@@ -47,9 +103,7 @@ impl Gateway {
                             has_history = true;
                             return Ok(None);
                         }
-                        self.step_schema(&newest).await?;
-                        self.drop_failed_constraints(&newest, &mut failed_since).await?;
-                        self.copy_markers(&newest, &mut copied).await?;
+                        self.step_all(&newest, &mut building).await?;
                     }
                     Ok::<_, CommitError>(Some(revision))
                 };
@@ -93,7 +147,6 @@ impl Gateway {
         Ok(())
     }
 
-    /// `failed_since` records when this member first saw each failed constraint.
     async fn drop_failed_constraints(
         &self,
         schema: &Schema,
@@ -130,17 +183,21 @@ impl Gateway {
             conditions: Vec::new(),
             schema_version: Some(schema.version),
         };
+        let turn = self.rules_turn.lock().await;
         let snapshot = self.coordinator.take_snapshot().await?;
         if self.keeps_schema_history() {
-            let rules = schema.for_followers().encode();
-            if self.version_at(&RULES, snapshot).await?.value.as_ref() != Some(&rules) {
-                writes.writes.insert(RULES.to_vec(), Op::Put(rules));
+            let before = self.version_at(&RULES, snapshot).await?.value.unwrap_or_default();
+            let mut all = ClusterSchema::decode(&before).map_err(|error| CommitError::Broken(error.to_string()))?;
+            *all.rules_mut(self.database().0).ok_or(CommitError::Dropped)? = schema.for_followers().encode();
+            if all.encode() != before {
+                writes.writes.insert(RULES.to_vec(), Op::Put(all.encode()));
             }
         }
         if writes.writes.is_empty() {
             return Ok(());
         }
         self.coordinator.resume(snapshot, Vec::new()).commit(writes).await?;
+        drop(turn);
         Ok(self
             .schemas
             .change(|now| now.fenced = now.fenced.max(schema.version))

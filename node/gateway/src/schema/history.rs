@@ -1,7 +1,8 @@
 //! The indexes and constraints as of a timestamp. This exists from format level 3.
 //!
 //! The transaction that writes the fences of a version also writes its rules into one key. The versions of that key are the
-//! history of the schema. They are kept, moved and split like those of the graph.
+//! history of the schema. They are kept, moved and split like those of the graph. The key holds a
+//! [`ClusterSchema`](kotoba_state::meta::ClusterSchema), so it also tells when each database was created and dropped.
 
 use kotoba_graph::key::index::{RULES, fence};
 use kotoba_graph::schema::Schema;
@@ -13,7 +14,7 @@ use crate::Gateway;
 
 /// A period in which the rules did not change.
 pub(crate) struct SchemaPeriod {
-    /// The encoded rules. They are unknown for the time before the cluster reached format level 3.
+    /// The encoded rules of all databases. They are unknown for the time before the cluster reached format level 3.
     pub rules: Option<Vec<u8>>,
     pub last: Timestamp,
 }

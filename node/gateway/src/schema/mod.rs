@@ -13,9 +13,10 @@ use kotoba_cluster::catalogue::client::MetaClient;
 use kotoba_cluster::catalogue::local::LocalCatalogue;
 use kotoba_cluster::peers::clients::PeerClients;
 use kotoba_graph::id::Slot;
+use kotoba_graph::key::DatabaseId;
 use kotoba_graph::record::Format;
-use kotoba_graph::schema::Schema;
-use kotoba_state::meta::{Answer, Catalogue, Command, LEVEL_OF_PACKED_LISTS, StoredSchema};
+use kotoba_graph::schema::{Refusal, Schema};
+use kotoba_state::meta::{Answer, Catalogue, Command, DatabaseCommand, LEVEL_OF_PACKED_LISTS, StoredSchema};
 use kotoba_state::placement::Layout;
 use kotoba_transaction::{Coordinator, ReadError};
 use tokio::time::{Instant, timeout_at};
@@ -23,8 +24,17 @@ use tokio::time::{Instant, timeout_at};
 pub use self::repair::Repaired;
 
 const CHANGE_WITHIN: Duration = Duration::from_secs(10);
+/// The schemas of all databases are recorded in one key, and must fit into one log entry.
+const MAX_TOTAL_BYTES: usize = 2 << 20;
+/// The schema of a database that has never had a rule.
+static UNWRITTEN: StoredSchema = StoredSchema {
+    revision: 0,
+    bytes: Vec::new(),
+};
 
+/// The schema of one database.
 pub struct Schemas {
+    database: DatabaseId,
     catalogue: LocalCatalogue,
     meta: MetaClient,
     /// Of the founding partitions. The keys of indexes keep these slots across splits.
@@ -37,6 +47,8 @@ pub struct Schemas {
 pub struct Decoded {
     pub revision: u64,
     partition_count: usize,
+    /// The catalogue has no bytes for a schema that was never changed.
+    is_written: bool,
     pub newest: Arc<Schema>,
     pub for_writers: Arc<Schema>,
 }
@@ -46,15 +58,52 @@ impl Schemas {
         let first_slots = first_slots_of(&coordinator.partitions().layout().original());
         let empty = Arc::new(Schema::decode(&[], &first_slots).unwrap_or_default());
         Schemas {
+            database: coordinator.database(),
             catalogue,
             meta,
             first_slots,
             decoded: Mutex::new(Decoded {
                 revision: 0,
                 partition_count: 0,
+                is_written: false,
                 newest: empty.clone(),
                 for_writers: empty,
             }),
+        }
+    }
+
+    /// Returns the schemas of the coordinator's database.
+    pub fn of_database(&self, coordinator: &Coordinator) -> Self {
+        Schemas::new(self.catalogue.clone(), self.meta.clone(), coordinator)
+    }
+
+    /// Returns none if the database is dropped.
+    fn stored_in<'c>(&self, catalogue: &'c Catalogue) -> Option<&'c StoredSchema> {
+        match self.database {
+            DatabaseId::EMPTY => Some(&UNWRITTEN),
+            DatabaseId(number) => catalogue.schema_of(number),
+        }
+    }
+
+    /// Returns the command that stores a schema. With a version, it also makes the database read-only from that version on.
+    pub fn command(&self, schema: StoredSchema, read_only_since: Option<u64>) -> Command {
+        match (self.database, read_only_since) {
+            (DatabaseId::DEFAULT, None) => Command::SetSchema(schema),
+            (DatabaseId::DEFAULT, Some(version)) => Command::RefuseWrites { schema, version },
+            (DatabaseId(number), _) => Command::Database(DatabaseCommand::SetSchema {
+                number,
+                schema,
+                read_only_since,
+            }),
+        }
+    }
+
+    /// Returns the version of the schema from which on clients may not write.
+    pub fn read_only_since(&self) -> Option<u64> {
+        let catalogue = self.catalogue.get();
+        match self.database {
+            DatabaseId::DEFAULT => catalogue.read_only_since,
+            DatabaseId(number) => catalogue.databases.get(number)?.read_only_since,
         }
     }
 
@@ -85,14 +134,16 @@ impl Schemas {
     /// It may lag behind the leader's: fences stop a writer that it misleads, and markers a reader.
     pub fn get(&self) -> Result<Decoded, ReadError> {
         let catalogue = self.catalogue.get();
+        let stored = self.stored_in(&catalogue).ok_or(ReadError::Dropped)?;
         let mut decoded = self.decoded.lock().unwrap_or_else(PoisonError::into_inner);
-        if decoded.revision < catalogue.schema.revision || decoded.partition_count < catalogue.partitions.len() {
-            let newest = Schema::decode(&catalogue.schema.bytes, &self.first_slots).map_err(|error| {
+        if decoded.revision < stored.revision || decoded.partition_count < catalogue.partitions.len() {
+            let newest = Schema::decode(&stored.bytes, &self.first_slots).map_err(|error| {
                 ReadError::Broken(format!("the definitions of the indexes cannot be read: {error}"))
             })?;
             let newest = newest.served_by(first_slots_of(&catalogue.layout()));
             *decoded = Decoded {
-                revision: catalogue.schema.revision,
+                revision: stored.revision,
+                is_written: !stored.bytes.is_empty(),
                 partition_count: catalogue.partitions.len(),
                 for_writers: Arc::new(newest.for_writers()),
                 newest: Arc::new(newest),
@@ -103,8 +154,11 @@ impl Schemas {
 
     /// False where the deadline came first.
     pub async fn changed_since(&self, revision: u64, deadline: Instant) -> bool {
-        self.wait_for(deadline, |catalogue| catalogue.schema.revision > revision)
-            .await
+        self.wait_for(deadline, |catalogue| {
+            self.stored_in(catalogue)
+                .is_none_or(|stored| stored.revision > revision)
+        })
+        .await
     }
 
     /// Returns false if the deadline came first.
@@ -124,22 +178,28 @@ impl Schemas {
     /// Returns why clients may not write. A writer must ask after it has got its schema: it then either sees the refusal, or
     /// has a version of the schema that is fenced.
     pub fn write_refusal(&self) -> Option<String> {
-        self.catalogue.get().write_refusal()
+        match self.database {
+            DatabaseId::EMPTY => Some("the database `system` has no graph: choose another database".to_owned()),
+            _ => self.catalogue.get().write_refusal(),
+        }
     }
 
     /// By compare-and-set, so `change` may run more than once. What changes nothing is proposed, too: the leader then confirms that
     /// the copy here was the newest. After an error the change may still be applied.
     pub async fn change<T>(&self, change: impl FnMut(&mut Schema) -> T) -> Result<T, ReadError> {
-        self.change_by(change, |stored, _| Command::SetSchema(stored)).await
+        self.change_by(change, |stored, _| self.command(stored, None)).await
     }
 
     /// Stores a schema as the revision after the given one. Returns false if another change came first.
     pub async fn replace(&self, revision: u64, schema: &Schema) -> Result<bool, ReadError> {
         let deadline = Instant::now() + CHANGE_WITHIN;
-        let command = Command::SetSchema(StoredSchema {
-            revision: revision + 1,
-            bytes: schema.encode(),
-        });
+        let command = self.command(
+            StoredSchema {
+                revision: revision + 1,
+                bytes: schema.encode(),
+            },
+            None,
+        );
         let answer = self.meta.propose(&command, CHANGE_WITHIN).await;
         let answer = answer.map_err(|error| ReadError::Unavailable(error.to_string()))?;
         self.changed_since(revision, deadline).await;
@@ -154,12 +214,17 @@ impl Schemas {
     ) -> Result<T, ReadError> {
         let deadline = Instant::now() + CHANGE_WITHIN;
         loop {
-            let Decoded { revision, newest, .. } = self.get()?;
+            let Decoded {
+                revision,
+                newest,
+                is_written,
+                ..
+            } = self.get()?;
             let mut schema = Schema::clone(&newest);
             let (outcome, is_changed) = (change(&mut schema), schema != *newest);
             let stored = StoredSchema {
                 revision: revision + u64::from(is_changed),
-                bytes: if is_changed || revision > 0 {
+                bytes: if is_changed || is_written {
                     schema.encode()
                 } else {
                     Vec::new()
@@ -180,6 +245,20 @@ impl Schemas {
                 ));
             }
         }
+    }
+}
+
+/// Refuses a schema of this size if there is no room beside the schemas of the other databases.
+pub fn check_total_size(catalogue: &Catalogue, database: Option<DatabaseId>, bytes: usize) -> Result<(), Refusal> {
+    let all = catalogue
+        .databases
+        .existing()
+        .map(|(number, row)| (number, &row.schema))
+        .chain([(0, &catalogue.schema)]);
+    let others = all.filter(|(number, _)| Some(DatabaseId(*number)) != database);
+    match others.map(|(_, schema)| schema.bytes.len()).sum::<usize>() {
+        other_bytes if other_bytes > 0 && other_bytes + bytes > MAX_TOTAL_BYTES => Err(Refusal::TooMany),
+        _ => Ok(()),
     }
 }
 

@@ -22,13 +22,21 @@ pub enum PositionError {
     #[error("is not a position: use the id of a change, of db.cdc.current() or of db.cdc.earliest()")]
     Malformed,
     #[error(
-        "is a position of another cluster; a restored or promoted cluster has a stream of its own, which begins at \
+        "is a position of another cluster or database; a restored or promoted cluster has a stream of its own, which begins at \
          db.cdc.earliest()"
     )]
     OtherCluster,
 }
 
 impl Position {
+    /// Returns the text that takes the place of the cluster's id in the positions of a database.
+    pub fn owner(cluster_id: &str, database: crate::key::DatabaseId) -> String {
+        match database.is_default() {
+            true => cluster_id.to_owned(),
+            false => format!("{cluster_id}/{}", database.0),
+        }
+    }
+
     /// Returns the position after all changes at or below a timestamp.
     pub fn after(timestamp: u64) -> Self {
         Position {

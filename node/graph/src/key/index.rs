@@ -7,9 +7,10 @@
 //! | `X` entry of a search index, from format level 2 on | that of its entity | index, entity | a digest of the indexed values; of an edge also its locator |
 //! | `S` marker: the index is complete | the first of each founding partition; from format level 3 on, a unique index gets a copy in the first of each other partition | 0, index | empty |
 //! | `S` fence: no writer with an older schema commits here | the first of each partition | 1, version | empty |
-//! | `S` rules, from format level 3 on | 0 | 2 | the indexes and constraints that are in force |
+//! | `S` rules, from format level 3 on | 0 | 2 | the databases, indexes and constraints that are in force |
 
-use super::{Error, ID_BYTES, SlotRange, end_of, take_id};
+use super::database::{from_kind, split_suffix};
+use super::{Error, ID_BYTES, SlotRange, end_of, kind_of, take_id};
 use crate::id::{EntityId, Slot};
 use crate::value::Value;
 
@@ -101,7 +102,7 @@ pub fn without_slot(entry: &[u8]) -> &[u8] {
 /// Returns whether a key, or the beginning of a range, is of the kind `P`. Such an entry lies in the partition of its entity,
 /// which after a split need not be the partition of the slot in its key.
 pub fn follows_its_entity(key: &[u8]) -> bool {
-    without_slot(key).first() == Some(&PROPERTY)
+    kind_of(key) == Some(PROPERTY)
 }
 
 /// Returns the slot that decides which partition has a key, given the slots of the founding partition of the key's own slot.
@@ -118,16 +119,16 @@ pub fn home_slot(key: &[u8], founding_slots: impl FnOnce(u16) -> (u16, u16)) -> 
 
 /// Does the same as [`follows_its_entity`] for a range in many slots.
 pub fn follow_their_entities(suffix_from: &[u8]) -> bool {
-    suffix_from.first() == Some(&PROPERTY)
+    split_suffix(suffix_from).1.first() == Some(&PROPERTY)
 }
 
 /// Returns whether a key or a prefix lies among the entries of unique indexes.
 pub fn is_unique_entry(key: &[u8]) -> bool {
-    key.get(2) == Some(&UNIQUE)
+    kind_of(key) == Some(UNIQUE)
 }
 
 pub fn is_search_entry(key: &[u8]) -> bool {
-    key.get(2) == Some(&SEARCH)
+    kind_of(key) == Some(SEARCH)
 }
 
 pub fn is_fence(key: &[u8]) -> bool {
@@ -136,7 +137,7 @@ pub fn is_fence(key: &[u8]) -> bool {
 
 /// Returns the index whose marker a key is.
 pub fn index_of_marker(key: &[u8]) -> Option<u32> {
-    let index = without_slot(key).strip_prefix(&[SCHEMA, 0])?;
+    let index = from_kind(key).strip_prefix(&[SCHEMA, 0])?;
     Some(u32::from_be_bytes(index.try_into().ok()?))
 }
 

@@ -1,6 +1,8 @@
 //! Every key of the graph. No other module makes or takes apart a key.
 //!
 //! A key is slot (two bytes, big endian), kind (one letter), then its fields so that bytes sort as fields do.
+//! Outside the default [`database`], the number of the database is stored before the kind. The functions that take a key apart
+//! pass over it.
 //!
 //! | kind | fields | value |
 //! |---|---|---|
@@ -14,6 +16,7 @@
 //! | `P`, `U`, `X`, `S` | see [`index`] | |
 
 mod bytes;
+pub mod database;
 pub mod index;
 mod range;
 #[cfg(test)]
@@ -21,6 +24,7 @@ mod tests;
 
 use std::fmt::Write as _;
 
+pub use database::DatabaseId;
 pub use range::{
     Range, SlotRange, end_of, in_halves, in_halves_begin, in_halves_everywhere, label_everywhere, labels_everywhere,
     labels_in, nodes_everywhere, out_halves, out_halves_begin, out_halves_everywhere, put_halves_begin, successor,
@@ -70,7 +74,7 @@ pub enum Error {
     UnknownKind(u8),
 }
 
-/// The third byte of a key.
+/// The third byte of a plain key.
 #[derive(Clone, Copy)]
 enum Kind {
     Node,
@@ -188,9 +192,19 @@ pub fn slot_of(key: &[u8]) -> Result<Slot, Error> {
     Slot::new(number).ok_or(Error::Slot(number))
 }
 
+#[inline]
+fn kind_of(key: &[u8]) -> Option<u8> {
+    database::from_kind(key).first().copied()
+}
+
+/// Returns whether a key, in either form, ends behind the node of a half or before that.
+pub fn is_head(key: &[u8]) -> bool {
+    database::from_kind(key).len() <= 1 + ID_BYTES
+}
+
 /// Whether a key stands for a part of the graph. The others are derived from those, or last for minutes: no backup holds them.
 pub fn is_of_graph(key: &[u8]) -> bool {
-    let kind = key.get(2).copied().unwrap_or_default();
+    let kind = kind_of(key).unwrap_or_default();
     ![
         Kind::Receipt.byte(),
         POSITION,
@@ -203,16 +217,16 @@ pub fn is_of_graph(key: &[u8]) -> bool {
 }
 
 pub fn is_node(key: &[u8]) -> bool {
-    key.get(2) == Some(&Kind::Node.byte())
+    kind_of(key) == Some(Kind::Node.byte())
 }
 
 pub fn is_out_half(key: &[u8]) -> bool {
-    key.get(2) == Some(&Kind::Out.byte())
+    kind_of(key) == Some(Kind::Out.byte())
 }
 
 /// Every edge has one.
 pub fn is_locator(key: &[u8]) -> bool {
-    key.get(2) == Some(&Kind::Locator.byte())
+    kind_of(key) == Some(Kind::Locator.byte())
 }
 
 /// Of a half: its near end, and the shortest type.
@@ -221,7 +235,7 @@ const BEFORE_FAR_END: usize = PREFIX_BYTES + ID_BYTES + 2;
 /// Whether a half is an out half, and the node that it leads to; none for a key of another kind. What lies between is not looked
 /// at: a walk asks this of every edge that it meets.
 pub fn far_end(key: &[u8]) -> Result<Option<(bool, EntityId)>, Error> {
-    let outgoing = match Kind::of_byte(*key.get(2).ok_or(Error::Malformed)?)? {
+    let outgoing = match Kind::of_byte(kind_of(key).ok_or(Error::Malformed)?)? {
         Kind::Out => true,
         Kind::In => false,
         Kind::Node | Kind::Locator | Kind::Label | Kind::Receipt => return Ok(None),
@@ -270,10 +284,10 @@ impl Key {
         }
     }
 
-    /// Takes a key apart; only what [`Key::encode`] gives is accepted.
+    /// Takes a key apart; only what [`Key::encode`] gives is accepted, in any database.
     pub fn decode(key: &[u8]) -> Result<Self, Error> {
         let slot = slot_of(key)?;
-        let mut rest = key.get(2..).unwrap_or_default();
+        let mut rest = database::from_kind(key);
         let kind = Kind::of_byte(bytes::take_byte(&mut rest)?)?;
         let decoded = Key::decode_fields(slot, kind, &mut rest)?;
         if !rest.is_empty() {

@@ -67,6 +67,20 @@ proptest! {
     }
 
     #[test]
+    fn a_stored_key_has_its_fields_and_lies_only_in_its_own_database(key in keys(), number in 1..u32::MAX, other in 0..4u32) {
+        let (database, plain) = (DatabaseId(number), key.encode());
+        let stored = database.stored(plain.clone());
+        prop_assert_eq!((DatabaseId::of(&stored), database.plain(&stored).into_owned()), (database, plain.clone()));
+        prop_assert_eq!(Key::decode(&stored), Ok(key.clone()));
+        let facts = |key: &[u8]| (is_node(key), is_locator(key), is_of_graph(key), far_end(key));
+        prop_assert_eq!(facts(&stored), facts(&plain));
+        let (from, to) = database.all_keys()[0].in_slot(key.slot());
+        let all = Range { from, to };
+        prop_assert!(contains(&all, &stored));
+        prop_assert_eq!(contains(&all, &DatabaseId(other).stored(plain)), other == number);
+    }
+
+    #[test]
     fn the_far_end_is_that_of_the_whole_key(key in keys(), cut in any::<prop::sample::Index>()) {
         let bytes = key.encode();
         let expected = match &key {
@@ -138,6 +152,9 @@ fn the_layout_is_frozen() {
             "0fff497ff80000000000024b000109180000000000010918000000000003",
         ),
         (label("P", source), "01234c5000010918000000000001"),
+        (DatabaseId(7).stored(node(source)), "012344000000074e0918000000000001"),
+        (DatabaseId(7).stored(index::fence(1, 2)), "000153010000000700000002"),
+        (DatabaseId(7).tombstone(1), "000153010000000700000000"),
     ];
     for (key, hex) in cases {
         assert_eq!(printable(&key), hex);

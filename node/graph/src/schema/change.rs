@@ -31,7 +31,9 @@ pub enum Refusal {
         "an index or a constraint must have 1 to {MAX_PROPERTIES} different properties, or one if it requires a type, and at most {MAX_LABELS} different labels; each name must have 1 to {MAX_NAME_BYTES} bytes"
     )]
     Invalid,
-    #[error("a graph has at most {MAX_RULES} indexes and constraints, whose names take at most 2 MiB: drop some")]
+    #[error(
+        "a graph has at most {MAX_RULES} indexes and constraints, whose names take at most 2 MiB in all databases: drop some"
+    )]
     TooMany,
 }
 

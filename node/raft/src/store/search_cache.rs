@@ -9,7 +9,7 @@ use std::sync::{Arc, Mutex, OnceLock, Weak};
 use std::time::{Duration, Instant};
 
 use kotoba_cache::NodeCacheBudget;
-use kotoba_state::kv::slot_of;
+use kotoba_state::kv::{kind_of, slot_of};
 use kotoba_state::store::{self, Built, IndexPart, SEARCH_KIND};
 
 use super::memtable::Step;
@@ -115,7 +115,7 @@ impl SearchCache {
 
     /// The step must not be published yet. Its publication then orders this mark before every view that shows the write.
     pub fn note_written(&self, key: &[u8], step: Step) {
-        if key.get(2) != Some(&SEARCH_KIND) {
+        if kind_of(key) != Some(SEARCH_KIND) {
             return;
         }
         if let Some(mark) = self.marks().get(usize::from(slot_of(key))) {
@@ -199,7 +199,11 @@ mod tests {
     fn offer(cache: &SearchCache, index: u32, bytes: usize, now: Instant) -> usize {
         let value = Arc::new(());
         let mut offered = Some(Built { value, bytes });
-        let part = IndexPart { index, last_slot: 0 };
+        let part = IndexPart {
+            database: 0,
+            index,
+            last_slot: 0,
+        };
         cache.update_at(part, now, &mut |_| offered.take());
         lock(&cache.index(part, now)).bytes()
     }

@@ -15,6 +15,7 @@ use kotoba_bolt::{Answer, HANDSHAKE_BYTES, MAGIC, Metadata, Packer, Request, Ver
 use kotoba_gateway::admission::{ClientId, Grant, on_own_thread};
 use kotoba_gateway::cypher::{Failure, Options, Session, Statement, code};
 use kotoba_graph::value::Value;
+use kotoba_state::meta::{SYSTEM_DATABASE, normal_database_name};
 use tokio::io::{AsyncRead, AsyncReadExt, AsyncWrite, AsyncWriteExt};
 use tokio::time::{Instant, timeout, timeout_at};
 
@@ -73,7 +74,8 @@ struct Peer {
     state: State,
     /// From the first statement on: a member that starts has no gateway yet.
     session: Option<Session>,
-    database: &'static str,
+    /// The name by which the client has chosen the database of its present transaction, or that of its home database.
+    database: String,
     /// The notifications that the connection wants, and those that its present transaction wants.
     default_filter: Filter,
     filter: Filter,
@@ -123,7 +125,7 @@ pub async fn serve(
         version,
         state: State::Connected,
         session: None,
-        database: "",
+        database: String::new(),
         default_filter: Filter::default(),
         filter: Filter::default(),
         consistency: Choice::default(),
@@ -238,7 +240,7 @@ impl Peer {
             (State::Ready, Request::Begin(extra)) => {
                 self.impersonated = metadata::impersonated(&extra)?;
                 let caller = self.admit(BOLT).await?;
-                self.database = metadata::database(&extra)?;
+                self.use_database(&extra, &caller).await?;
                 self.session()?.set_metadata(metadata::of_transaction(&extra));
                 let options = self.options(&extra).await?;
                 self.session()?.begin(options, &caller)?;
@@ -387,13 +389,13 @@ impl Peer {
     }
 
     /// Before Bolt 4.3, a driver asks for the routing table by a procedure. It gets a statement that returns the table.
-    fn routing_statement(&self, statement: Statement) -> Result<Statement, Failure> {
+    async fn routing_statement(&mut self, statement: Statement, caller: &Caller) -> Result<Statement, Failure> {
         let context = match statement.parameters.get("context") {
             Some(Value::Map(context)) => context.clone(),
             _ => Metadata::new(),
         };
-        let database = statement.parameters.get("database").cloned().unwrap_or(Value::Null);
-        let table = self.routing_table(&context, &metadata::of([("db", database)]))?;
+        let database = caller.chosen_database(metadata::text(&statement.parameters, "database"));
+        let table = self.routing_table(&context, &database).await?;
         Ok(Statement {
             text: "RETURN $rt.ttl AS ttl, $rt.servers AS servers".to_owned(),
             parameters: table,
@@ -421,12 +423,28 @@ impl Peer {
         if !self.is_in_transaction() {
             self.impersonated = metadata::impersonated(extra)?;
         }
-        self.admit(BOLT).await?;
-        self.routing_table(context, extra)
+        let database = self.admit(BOLT).await?.chosen_database(metadata::text(extra, "db"));
+        self.routing_table(context, &database).await
     }
 
-    fn routing_table(&self, context: &Metadata, extra: &Metadata) -> Result<Metadata, Failure> {
+    async fn use_database(&mut self, extra: &Metadata, caller: &Caller) -> Result<(), Failure> {
+        let database = caller.chosen_database(metadata::text(extra, "db"));
+        self.session()?.use_database(&database, caller).await?;
+        self.database = database;
+        Ok(())
+    }
+
+    /// All databases have the same table.
+    async fn routing_table(&mut self, context: &Metadata, database: &str) -> Result<Metadata, Failure> {
         let running = self.process.running();
+        let name = normal_database_name(database);
+        if let Some(gateway) = running
+            .as_ref()
+            .and_then(|running| running.gateway())
+            .filter(|_| name != SYSTEM_DATABASE)
+        {
+            gateway.open_database(&name).await?;
+        }
         let own = route::Own {
             config: &self.process.config,
             port: self.port,
@@ -439,19 +457,21 @@ impl Peer {
             reads_nearby: Choice::of_address(context)?.is_weak(),
         };
         let catalogue = running.map(|running| running.catalogue.get()).unwrap_or_default();
-        Ok(route::table(&driver, &own, &catalogue, metadata::database(extra)?))
+        Ok(route::table(&driver, &own, &catalogue, database))
     }
 
     async fn run(&mut self, statement: Statement, extra: &Metadata) -> Result<Metadata, Failure> {
         let (began, is_in_transaction) = (Instant::now(), self.is_in_transaction());
         if !is_in_transaction {
             self.impersonated = metadata::impersonated(extra)?;
-            self.database = metadata::database(extra)?;
         }
         let caller = Arc::new(self.admit(STATEMENT).await?);
+        if !is_in_transaction {
+            self.use_database(extra, &caller).await?;
+        }
         let options = self.options(extra).await?;
         let statement = if statement.text.starts_with(ROUTING_CALL) {
-            self.routing_statement(statement)?
+            Box::pin(self.routing_statement(statement, &caller)).await?
         } else {
             statement
         };
@@ -468,7 +488,7 @@ impl Peer {
     fn named_database(&self) -> Option<(String, Value)> {
         self.version
             .names_database()
-            .then(|| ("db".to_owned(), self.database.into()))
+            .then(|| ("db".to_owned(), self.database.as_str().into()))
     }
 
     async fn fetch(&mut self, result: Option<u64>, rows: Option<u64>, discards: bool) -> Result<Metadata, Failure> {
@@ -494,7 +514,12 @@ impl Peer {
                 summary
                     .notifications
                     .retain(|notification| self.filter.allows(notification));
-                return Ok(metadata::summary(summary, self.version, self.database, began.elapsed()));
+                return Ok(metadata::summary(
+                    summary,
+                    self.version,
+                    &self.database,
+                    began.elapsed(),
+                ));
             }
         }
         Ok(metadata::of([("has_more", true.into())]))

@@ -6,7 +6,6 @@ use kotoba_bolt::{Metadata, Version};
 use kotoba_cypher::Description;
 use kotoba_gateway::cypher::{Failure, Options, Summary, code};
 use kotoba_graph::change::Moment;
-use kotoba_graph::limits::shortened;
 use kotoba_graph::value::Value;
 use kotoba_state::ids::Timestamp;
 
@@ -16,10 +15,6 @@ use crate::access::Login;
 /// Older drivers want the beginning, and JavaScript's has a pattern for the rest.
 pub const SERVER: &str = concat!("Neo4j/5.26.0+kotoba-", env!("CARGO_PKG_VERSION"));
 pub const NEO4J_VERSION: &str = "5.26.0";
-/// The first two name the one database of a cluster, and the first is the default of most tools.
-const DATABASES: [&str; 3] = ["neo4j", "kotoba", SYSTEM];
-/// Tools send SHOW and the commands for users to this database.
-pub const SYSTEM: &str = "system";
 const AS_OF: &str = "kotoba.asOf";
 const BOOKMARK_PREFIX: &str = "kotoba:";
 
@@ -69,27 +64,9 @@ pub fn impersonated(extra: &Metadata) -> Result<Option<String>, Failure> {
     }
 }
 
-/// The name that the client has used for the database.
-pub fn database(extra: &Metadata) -> Result<&'static str, Failure> {
-    let named = text(extra, "db")
-        .filter(|name| !name.is_empty())
-        .unwrap_or(DATABASES[0]);
-    DATABASES
-        .into_iter()
-        .find(|name| name.eq_ignore_ascii_case(named))
-        .ok_or_else(|| {
-            let message = format!(
-                "there is no database {:?}: a cluster has one, named neo4j or kotoba",
-                shortened(named)
-            );
-            Failure::new(code::DATABASE_NOT_FOUND, message)
-        })
-}
-
 pub fn options(extra: &Metadata) -> Result<Options, Failure> {
     let mut options = Options {
         is_read_only: text(extra, "mode") == Some("r"),
-        is_on_system: text(extra, "db").is_some_and(|name| name.eq_ignore_ascii_case(SYSTEM)),
         ..Options::default()
     };
     if let Some(&Value::Integer(milliseconds @ 1..)) = extra.get("tx_timeout") {

@@ -10,7 +10,7 @@ use super::command::{Key, Op};
 use super::intents::{MetIntent, one_of_each_transaction};
 use super::keys::{self, Scalar};
 use super::read::{Known, Seen, see};
-use super::span::SLOT_BYTES;
+use super::span::kind_of;
 use super::versions::stored_at;
 use crate::ids::Timestamp;
 use crate::store::{Read, StoreError, Write};
@@ -20,7 +20,7 @@ use crate::store::{Read, StoreError, Write};
 pub struct Recording {
     /// Identifies one period of recording, or one pause. A later one has a larger number.
     pub stream: u64,
-    /// The bytes that follow the slot in the recorded keys. A kind may depend on those before it. It is empty during a pause.
+    /// The kinds of the recorded keys. A kind may depend on those before it. It is empty during a pause.
     pub kinds: Vec<u8>,
 }
 
@@ -66,7 +66,7 @@ impl Recording {
 
     /// The rank puts deletions first, in the reverse order of the kinds, so that a transaction can be replayed in this order.
     pub(super) fn add(&self, store: &mut dyn Write, at: Timestamp, key: &[u8], op: &Op) -> Result<(), StoreError> {
-        let Some(position) = self.kinds.iter().position(|kind| key.get(SLOT_BYTES) == Some(kind)) else {
+        let Some(position) = self.kinds.iter().position(|kind| kind_of(key) == Some(*kind)) else {
             return Ok(());
         };
         let rank = match op {

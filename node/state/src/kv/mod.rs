@@ -52,7 +52,7 @@ pub use receive::{Copied, Inheritance, Received, Reception, SplitPage};
 pub use records::{Unfinished, unfinished};
 pub use refresh::{RefreshOutcome, foreign_intents, refresh};
 pub use scan::{ScanLimits, ScanPage, scan_at, start_of_last};
-pub use span::{ReadSet, SLOT_BYTES, Span, slot_end, slot_key, slot_of};
+pub use span::{ReadSet, SLOT_BYTES, Span, kind_of, kind_position, slot_end, slot_key, slot_of};
 pub use split::{Outgoing, SplitAnswer, SplitCommand, SplitState, has_ended, inheritance, is_in_queue, outgoing};
 
 #[cfg(test)]

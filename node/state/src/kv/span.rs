@@ -11,6 +11,10 @@ use super::command::Key;
 /// Leading bytes of a key that are its slot.
 pub const SLOT_BYTES: usize = 2;
 
+/// Outside the default database, this byte and the number of the database stand between the slot and the kind of a key.
+const DATABASE_MARK: u8 = b'D';
+const DATABASE_BYTES: usize = 1 + size_of::<u32>();
+
 /// Everything a transaction read; equal reads are kept once.
 pub type ReadSet = BTreeSet<Span>;
 
@@ -39,6 +43,20 @@ pub enum Span {
 pub fn slot_of(key: &[u8]) -> u16 {
     let byte = |at: usize| key.get(at).copied().unwrap_or(0);
     u16::from_be_bytes([byte(0), byte(1)])
+}
+
+/// Returns the position of the byte that says what kind of key this is.
+#[inline]
+pub fn kind_position(key: &[u8]) -> usize {
+    match key.get(SLOT_BYTES) {
+        Some(&DATABASE_MARK) => SLOT_BYTES + DATABASE_BYTES,
+        _ => SLOT_BYTES,
+    }
+}
+
+#[inline]
+pub fn kind_of(key: &[u8]) -> Option<u8> {
+    key.get(kind_position(key)).copied()
 }
 
 /// The key of a slot with a suffix.

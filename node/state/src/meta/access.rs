@@ -6,6 +6,7 @@ use serde::{Deserialize, Serialize};
 
 use super::apply::Refusal;
 use super::command::Answer;
+use super::roles::{RoleChange, Roles};
 
 /// The catalogue is read whole, so it has to stay small.
 pub const MAX_USERS: usize = 1_000;
@@ -20,6 +21,9 @@ pub struct Access {
     /// Invariant: once set it stays.
     pub members_require_tls: bool,
     pub users: BTreeMap<String, User>,
+    /// This is stored in a row of its own, because the stored form of the other fields is frozen.
+    #[serde(skip)]
+    pub roles: Roles,
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -80,6 +84,10 @@ pub enum AccessChange {
     RequireMemberTls,
     /// Adds those of the users that do not exist. It is sent only from format level 2.
     AddUsers(BTreeMap<String, User>),
+    /// This change and the next are sent only from format level 3.
+    Role(RoleChange),
+    /// Applies all of these changes, or none.
+    All(Vec<AccessChange>),
 }
 
 /// Names stand in certificates and in logs, and before the colon of a header.
@@ -95,6 +103,11 @@ pub fn check_user_name(name: &str) -> Result<(), String> {
 
 impl Access {
     pub(super) fn change(&mut self, change: &AccessChange) -> Result<Answer, Refusal> {
+        self.apply(change)?;
+        self.refuse_lockout().map(|()| Answer::Done)
+    }
+
+    fn apply(&mut self, change: &AccessChange) -> Result<(), Refusal> {
         match change {
             AccessChange::SetUser {
                 name,
@@ -102,7 +115,12 @@ impl Access {
                 password,
                 source,
             } => self.set_user(name, *role, password.as_ref(), source)?,
-            AccessChange::RemoveUser { name } => drop(self.users.remove(name)),
+            AccessChange::RemoveUser { name } => {
+                self.users.remove(name);
+                self.roles.profiles.remove(name);
+            }
+            AccessChange::Role(change) => self.change_roles(change)?,
+            AccessChange::All(changes) => changes.iter().try_for_each(|change| self.apply(change))?,
             AccessChange::SetPolicy { anonymous, client_tls } => {
                 self.anonymous = anonymous.or(self.anonymous);
                 self.client_tls = client_tls.unwrap_or(self.client_tls);
@@ -116,7 +134,7 @@ impl Access {
                 }
             }
         }
-        self.refuse_lockout().map(|()| Answer::Done)
+        Ok(())
     }
 
     fn set_user(
@@ -152,7 +170,8 @@ impl Access {
             return Err("TLS cannot be required before every member has a certificate: set tls.dir".to_owned());
         }
         let can_log_in = |user: &User| self.members_require_tls || !user.password.0.is_empty();
-        let mut admins = self.users.values().filter(|user| user.role == Role::Admin);
+        let active = self.users.iter().filter(|(name, _)| !self.roles.is_suspended(name));
+        let mut admins = active.map(|(_, user)| user).filter(|user| user.role == Role::Admin);
         match self.anonymous.is_none_or(|role| role == Role::Admin) || admins.any(can_log_in) {
             true => Ok(()),
             false => Err(

@@ -155,8 +155,12 @@ impl Catalogue {
                 self.has_blocks = true;
                 Ok(Answer::Done)
             }
+            Command::Database(command) => self.change_databases(command),
             Command::AllowWrites => {
                 self.read_only_since = None;
+                for row in self.databases.rows.values_mut() {
+                    row.read_only_since = None;
+                }
                 Ok(Answer::Done)
             }
         }

@@ -7,6 +7,7 @@ use serde::{Deserialize, Serialize};
 use super::access::Access;
 use super::addresses::AnnouncedAddresses;
 use super::changes::ChangeSettings;
+use super::databases::Databases;
 use super::diverged::Diverged;
 use super::growth::Growth;
 use super::holds::Hold;
@@ -267,6 +268,7 @@ pub struct Catalogue {
     pub gathers_leaders: bool,
     /// All state files hold blocks, whose checksums cover every pair. Only then may records omit their content ids.
     pub has_blocks: bool,
+    pub databases: Databases,
     /// This is derived from `growth` and `partitions`, and is not stored. Use [`Catalogue::layout`].
     pub grown_layout: Option<Layout>,
 }

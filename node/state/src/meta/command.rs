@@ -8,6 +8,7 @@ use serde::{Deserialize, Serialize};
 use super::access::AccessChange;
 use super::addresses::ServiceAddresses;
 use super::catalogue::{Health, MemberState, MoveStep};
+use super::databases::DatabaseCommand;
 use super::diverged::Evidence;
 use super::growth::GrowthCommand;
 use super::holds::Hold;
@@ -249,6 +250,8 @@ pub enum Command {
     GatherLeaders(bool),
     /// Notes that the state files of all members hold blocks. It is sent only from format level 3.
     NoteBlocks,
+    /// It is sent only from format level 3.
+    Database(DatabaseCommand),
 }
 
 /// The leader of a group, as its own members tell.

@@ -298,6 +298,7 @@ fn gives_something(command: &Command) -> bool {
         | Command::Plan { .. }
         | Command::ExtendTimestamps { .. }
         | Command::LeaseSequences { .. }
+        | Command::Database(_)
         | Command::NextIncarnation => true,
         Command::Found { .. }
         | Command::Join { .. }

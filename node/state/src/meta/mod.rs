@@ -8,7 +8,9 @@ mod addresses;
 mod apply;
 mod catalogue;
 mod changes;
+mod cluster_schema;
 mod command;
+mod databases;
 mod departures;
 mod diverged;
 pub mod driver;
@@ -26,6 +28,7 @@ mod read_replicas;
 mod regions;
 mod replay;
 mod restore;
+mod roles;
 mod rows;
 mod scale;
 #[cfg(test)]
@@ -40,15 +43,20 @@ pub use catalogue::{
     Rebalance, Replica, ReplicaRole, Settings,
 };
 pub use changes::{ChangeSettings, MAX_CHANGE_RETENTION_S};
+pub use cluster_schema::{ClusterSchema, DatabaseSchema};
 pub use command::{Answer, Command, ElectedLeader, FirstMember, FormatError, PlannedMove, Proposed};
+pub use databases::{
+    DEFAULT_DATABASE, Database, DatabaseCommand, DatabasePhase, Databases, MAX_DATABASES, SYSTEM_DATABASE,
+    check_database_name, normal_database_name,
+};
 pub use diverged::{Diverged, Evidence};
 pub use growth::{Growth, GrowthCommand, PartitionCount, Split};
 pub use holds::Hold;
 pub use level::{
     LEVEL, LEVEL_OF_ACCESS, LEVEL_OF_ADDRESSES, LEVEL_OF_BACKUPS, LEVEL_OF_BACKWARD_SCANS, LEVEL_OF_BATCHES,
-    LEVEL_OF_BLOCKS, LEVEL_OF_CHANGES, LEVEL_OF_CHECKED_CURSORS, LEVEL_OF_CLAIMS, LEVEL_OF_FENCED_DROPS,
-    LEVEL_OF_FETCHES, LEVEL_OF_FRAGMENTS, LEVEL_OF_GATHERED_LEADERS, LEVEL_OF_IMPORTED_USERS, LEVEL_OF_INDEXES,
-    LEVEL_OF_LANGUAGES, LEVEL_OF_LARGE_SCHEMAS, LEVEL_OF_LARGE_TRANSACTIONS, LEVEL_OF_LATCHED_KEYS,
+    LEVEL_OF_BLOCKS, LEVEL_OF_CHANGES, LEVEL_OF_CHECKED_CURSORS, LEVEL_OF_CLAIMS, LEVEL_OF_DATABASES,
+    LEVEL_OF_FENCED_DROPS, LEVEL_OF_FETCHES, LEVEL_OF_FRAGMENTS, LEVEL_OF_GATHERED_LEADERS, LEVEL_OF_IMPORTED_USERS,
+    LEVEL_OF_INDEXES, LEVEL_OF_LANGUAGES, LEVEL_OF_LARGE_SCHEMAS, LEVEL_OF_LARGE_TRANSACTIONS, LEVEL_OF_LATCHED_KEYS,
     LEVEL_OF_LOCAL_READS, LEVEL_OF_LOCKS, LEVEL_OF_NAMED_TRANSFERS, LEVEL_OF_ONE_PARTITION, LEVEL_OF_PACKED_LISTS,
     LEVEL_OF_REGIONS, LEVEL_OF_SCALING, LEVEL_OF_SCHEMA_HISTORY, LEVEL_OF_SUBSTRINGS, LEVEL_OF_SUMMARIES, StoredSchema,
 };
@@ -56,4 +64,7 @@ pub use plan::{PlacementInput, PlanKind, WantedPlacement};
 pub use regions::{check_region_name, region_of_zone};
 pub use replay::{Replay, ReplayState, SEQUENCE_GAP};
 pub use restore::{FIRST_LOAD, Restore, RestorePhase, RestoredBackup};
+pub use roles::{
+    ALL_DATABASES, Actions, BUILT_IN_ROLES, Privileges, Profile, RoleChange, RolePrivileges, Roles, is_reserved_role,
+};
 pub use scale::{ReplicationFactor, SAFE_REPLICATION_FACTOR, Scale};

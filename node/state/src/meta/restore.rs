@@ -4,6 +4,7 @@ use serde::{Deserialize, Serialize};
 
 use super::apply::Refusal;
 use super::catalogue::{Catalogue, Counters};
+use super::cluster_schema::ClusterSchema;
 use super::command::Answer;
 use super::level::StoredSchema;
 use super::replay::{Replay, ReplayState};
@@ -31,7 +32,7 @@ pub struct RestoredBackup {
     /// The counters go on here.
     pub first_timestamp: Timestamp,
     pub first_sequence: u64,
-    /// Its indexes and constraints, none of them built; empty where it has none.
+    /// A [`ClusterSchema`] of its databases, indexes and constraints, none of them built; empty where it has none.
     #[serde(with = "serde_bytes")]
     pub schema: Vec<u8>,
 }
@@ -72,7 +73,9 @@ impl Catalogue {
 
     /// Every entity needs a sequence, so a cluster that has leased none holds none.
     pub fn has_been_written(&self) -> bool {
-        self.counters.next_sequence != Counters::default().next_sequence || self.schema.revision > 0
+        self.counters.next_sequence != Counters::default().next_sequence
+            || self.schema.revision > 0
+            || self.databases.counters.last_number > 0
     }
 
     pub(super) fn begin_restore(&mut self, backup: &RestoredBackup, replay: Option<Replay>) -> Result<Answer, Refusal> {
@@ -139,8 +142,10 @@ impl Catalogue {
         let restore = self.restore.as_mut().ok_or("no restore was begun")?;
         match (&restore.phase, to) {
             (from, RestorePhase::Indexing) if *from == before_indexing => {
-                if !restore.backup.schema.is_empty() {
-                    let bytes = restore.backup.schema.clone();
+                let saved = ClusterSchema::decode(&restore.backup.schema).map_err(|error| error.to_string())?;
+                self.databases.add_all(&saved, true);
+                if !saved.default_rules.is_empty() {
+                    let bytes = saved.default_rules;
                     self.schema = StoredSchema { revision: 1, bytes };
                 }
             }

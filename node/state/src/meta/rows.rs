@@ -1,4 +1,4 @@
-//! The catalogue as rows of the store: one key per member, partition, move and diverged replica, and
+//! The catalogue as rows of the store: one key per member, partition, move, diverged replica and database, and
 //! some single ones.
 //!
 //! A change writes only the rows that differ, so that the log of changes stays small on disk.
@@ -8,6 +8,7 @@ use serde::de::DeserializeOwned;
 
 use super::catalogue::Catalogue;
 use super::command::{decode, encode};
+use super::databases::Databases;
 use crate::ids::MemberId;
 use crate::store::{Read, StoreError, Write};
 
@@ -32,6 +33,9 @@ const GROWTH: &[u8] = b"y";
 const GATHERS_LEADERS: &[u8] = b"z";
 /// All lower-case letters are taken, some of them by the events and the timeline.
 const HAS_BLOCKS: &[u8] = b"B";
+const ROLES: &[u8] = b"R";
+const DATABASE_COUNTERS: &[u8] = b"C";
+const DATABASES: u8 = b'E';
 const MEMBERS: u8 = b'm';
 const PARTITIONS: u8 = b'p';
 const MOVES: u8 = b'v';
@@ -57,6 +61,10 @@ pub(super) fn load(view: &dyn Read) -> Result<Catalogue, StoreError> {
         growth: single(view, GROWTH)?,
         gathers_leaders: single(view, GATHERS_LEADERS)?.unwrap_or_default(),
         has_blocks: single(view, HAS_BLOCKS)?.unwrap_or_default(),
+        databases: Databases {
+            rows: all(view, DATABASES)?,
+            counters: single(view, DATABASE_COUNTERS)?.unwrap_or_default(),
+        },
         grown_layout: None,
         members: all(view, MEMBERS)?,
         partitions: all(view, PARTITIONS)?,
@@ -64,6 +72,7 @@ pub(super) fn load(view: &dyn Read) -> Result<Catalogue, StoreError> {
         diverged: all(view, DIVERGED)?,
         addresses: all(view, ADDRESSES)?,
     };
+    catalogue.access.roles = single(view, ROLES)?.unwrap_or_default();
     let read_replicas: Vec<MemberId> = single(view, READ_REPLICAS)?.unwrap_or_default();
     for member in catalogue.members.values_mut() {
         member.is_read_replica = read_replicas.contains(&member.id);
@@ -117,6 +126,19 @@ pub(super) fn save(store: &mut dyn Write, before: &Catalogue, after: &Catalogue)
     if before.has_blocks != after.has_blocks {
         store.put(HAS_BLOCKS, &encode(&after.has_blocks))?;
     }
+    if before.access.roles != after.access.roles {
+        store.put(ROLES, &encode(&after.access.roles))?;
+    }
+    if before.databases.counters != after.databases.counters {
+        store.put(DATABASE_COUNTERS, &encode(&after.databases.counters))?;
+    }
+    save_all(
+        store,
+        DATABASES,
+        &before.databases.rows,
+        &after.databases.rows,
+        |number| u64::from(*number),
+    )?;
     save_single(store, REPLAY, &before.replay, &after.replay)?;
     save_single(store, READ_ONLY, &before.read_only_since, &after.read_only_since)?;
     save_single(store, RESTORE, &before.restore, &after.restore)?;

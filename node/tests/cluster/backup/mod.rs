@@ -3,6 +3,7 @@
 mod archive;
 mod calls;
 mod clouds;
+mod databases;
 mod disks;
 mod follower;
 mod jobs;

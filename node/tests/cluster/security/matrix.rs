@@ -16,10 +16,11 @@ use tonic::{Code, Request};
 use super::{Secured, cert, password};
 
 const STATUS: &str = "GetStatus CheckHealth SubscribeEvents GetClusterConfig WhoAmI";
-const READ: &str = "ExecuteQuery GetHistory FindSnapshot HoldExport";
+const READ: &str = "ExecuteQuery GetHistory FindSnapshot HoldExport GetDatabase";
 const WRITE: &str = "ExecuteOperation";
 const BACKUP: &str = "BackupService ReplayService ReadChanges NoteArchived BeginReplay";
-const ADMIN: &str = "AdminService AccessService JoinCluster LeaveCluster SetChanges SetReadOnly Promote";
+const ADMIN: &str = "AdminService AccessService JoinCluster LeaveCluster SetChanges SetReadOnly Promote \
+    BeginDatabaseRestore RestoreRecords FinishDatabaseRestore";
 const MEMBER: &str = "RaftService PeerService";
 
 fn methods() -> Vec<(String, String)> {

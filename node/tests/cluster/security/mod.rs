@@ -4,6 +4,7 @@ mod command;
 mod matrix;
 mod protocols;
 mod restore;
+mod roles;
 mod tls;
 mod users;
 

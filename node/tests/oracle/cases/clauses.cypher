@@ -112,28 +112,14 @@ EXPLAIN MATCH (n) DELETE n
 PROFILE CREATE (:W)
 PROFILE DROP INDEX kept
 
-// Administration commands have a code of their own.
-CREATE DATABASE other
-CREATE DATABASE other IF NOT EXISTS WAIT
-CREATE OR REPLACE DATABASE other
+// Administration commands that KotobaDB and the Community edition both lack have a code of their own.
 CREATE COMPOSITE DATABASE other
-DROP DATABASE other IF EXISTS
 ALTER DATABASE other SET ACCESS READ ONLY
 START DATABASE other
 STOP DATABASE other
 CREATE ALIAS other FOR DATABASE neo4j
 DROP ALIAS other FOR DATABASE
-CREATE ROLE other
-DROP ROLE other
 RENAME ROLE other TO another
-SHOW ROLES
-SHOW ALL ROLES
-SHOW PRIVILEGES
-SHOW USER PRIVILEGES
-GRANT ROLE reader TO other
-DENY WRITE ON GRAPH * TO other
-REVOKE ROLE reader FROM other
 ENABLE SERVER 'other'
-EXPLAIN CREATE DATABASE other
 CREATE database = (:A)-[:R]->(:B) RETURN length(database)
 CREATE role = (:A) RETURN length(role)

@@ -79,5 +79,4 @@ SHOW USER DEFINED FUNCTIONS YIELD name, aggregating WHERE name IN ['toUpper', 'a
 SHOW SETTINGS 'dbms.security.auth_enabled' YIELD name, value
 CALL dbms.listConfig('auth_enabled') YIELD name, value
 CALL dbms.clientConfig() YIELD name, value WHERE name = 'dbms.security.auth_enabled' RETURN value
-GRANT ROLE reader TO ada
 CREATE ALIAS other FOR DATABASE neo4j

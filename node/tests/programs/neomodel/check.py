@@ -93,9 +93,9 @@ def a_duplicate_is_refused_by_its_statement() -> None:
     same(len(Person.nodes), 2)
 
 
-def a_second_database_is_refused_as_in_the_community_edition() -> None:
+def an_alias_is_refused_as_in_the_community_edition() -> None:
     with raises(ClientError, "Neo.ClientError.Statement.UnsupportedAdministrationCommand"):
-        db.cypher_query("CREATE DATABASE other")
+        db.cypher_query("CREATE ALIAS other FOR DATABASE neo4j")
 
 
 def models_are_derived_from_the_database() -> None:
@@ -154,7 +154,7 @@ run(
     nodes_and_relationships_are_saved_and_found,
     an_element_id_finds_its_node,
     a_duplicate_is_refused_by_its_statement,
-    a_second_database_is_refused_as_in_the_community_edition,
+    an_alias_is_refused_as_in_the_community_edition,
     models_are_derived_from_the_database,
     search_indexes_can_be_installed_twice,
     nodes_are_found_by_their_vectors,

@@ -117,6 +117,18 @@ impl Session {
         self.ask(PULL, &[map([("n", (-1).into())])])
     }
 
+    /// Unlike the other requests, this one may fail for any reason. The session cannot be used afterwards.
+    pub fn can_read(mut self, database: &str) -> bool {
+        let run = [
+            "MATCH (n) RETURN count(n)".into(),
+            map([]),
+            map([("db", database.into())]),
+        ];
+        self.connect().is_ok_and(|bolt| {
+            bolt.try_ask(RUN, &run).is_ok() && bolt.try_ask(PULL, &[map([("n", (-1).into())])]).is_ok()
+        })
+    }
+
     fn ask(&mut self, tag: u8, fields: &[Value]) -> Result<Vec<Vec<Value>>, Failure> {
         let (rows, _) = self.connect()?.try_ask(tag, fields).inspect_err(|failure| {
             let is_expected = is_refusal(failure) || leaves_outcome_unknown(failure);

@@ -144,6 +144,31 @@ impl Events {
         self.requests.spawn_blocking(write);
     }
 
+    /// Creates, replaces and drops a database, each step at any member. Its nodes have a label that the checks of the default
+    /// database count.
+    pub(super) fn replace_database(&mut self) {
+        let (clients, name) = (self.clients.clone(), format!("tenant{}", rand::random::<u32>()));
+        self.requests.spawn_blocking(move || {
+            let run = |statement: String| Session::new(&clients, "strong").run(&statement, Value::Null);
+            let count = || run(format!("USE {name} MATCH (n:Done) RETURN count(n)"));
+            for command in ["CREATE", "CREATE OR REPLACE"] {
+                run(format!("{command} DATABASE {name}")).ok()?;
+                assert_eq!(count().ok()?, [[Value::from(0)]], "{name} is not empty");
+                run(format!(
+                    "USE {name} UNWIND range(1, 20) AS i CREATE (:Done {{number: i}})"
+                ))
+                .ok()?;
+                assert_eq!(count().ok()?, [[Value::from(20)]], "{name} has lost a write");
+            }
+            run(format!("DROP DATABASE {name}")).ok()?;
+            assert!(
+                !Session::new(&clients, "strong").can_read(&name),
+                "{name} is served after its drop"
+            );
+            Some(Effect::DatabaseReplacement)
+        });
+    }
+
     fn request(
         &mut self,
         name: &'static str,

@@ -20,9 +20,10 @@ pub enum Effect {
     LeadershipTransfer,
     IndexBuild,
     LargeWrite,
+    DatabaseReplacement,
 }
 
-const NAMES: [(Effect, &str); 14] = [
+const NAMES: [(Effect, &str); 15] = [
     (Effect::Kill, "kills"),
     (Effect::KillOfAll, "kills of all members"),
     (Effect::KillOfAllInSplit, "kills of all members during a split"),
@@ -37,6 +38,7 @@ const NAMES: [(Effect, &str); 14] = [
     (Effect::LeadershipTransfer, "leadership transfers"),
     (Effect::IndexBuild, "index builds"),
     (Effect::LargeWrite, "large writes"),
+    (Effect::DatabaseReplacement, "databases replaced and dropped"),
 ];
 
 impl Events {

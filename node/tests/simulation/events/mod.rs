@@ -53,10 +53,11 @@ pub enum Event {
     LeadershipTransfer,
     IndexBuild,
     LargeWrite,
+    DatabaseReplacement,
 }
 
 impl Event {
-    pub const ALL: [Event; 22] = [
+    pub const ALL: [Event; 23] = [
         Event::Kill,
         Event::KillOfAll,
         Event::PowerLoss,
@@ -79,6 +80,7 @@ impl Event {
         Event::LeadershipTransfer,
         Event::IndexBuild,
         Event::LargeWrite,
+        Event::DatabaseReplacement,
     ];
 }
 
@@ -188,6 +190,7 @@ impl Events {
             Event::LeadershipTransfer => self.transfer_leadership(member),
             Event::IndexBuild => self.build_index(),
             Event::LargeWrite => self.write_large_values(),
+            Event::DatabaseReplacement => self.replace_database(),
         }
     }
 

@@ -24,7 +24,7 @@ use crate::coordinator::outcomes::Phases;
 use crate::message::{
     Failure, OnePhase, OnePhaseReply, Refresh, RefreshReply, RemotePartition, RemoteReads, Reply, Request,
 };
-use crate::routing::{call_by_key, home_slot, partition_of_key, spread};
+use crate::routing::{call_by_key, home_slot, partition_of_key, spread, stored_span};
 
 /// How long the truth about a commit is asked for before it is called unknown.
 const ASK_OUTCOME_FOR: Duration = Duration::from_secs(10);
@@ -83,7 +83,8 @@ impl<'a> Transaction<'a> {
             .spans
             .iter()
             .cloned()
-            .chain(changed.map(|(key, _)| Span::Key(key.clone())));
+            .chain(changed.map(|(key, _)| Span::Key(key.clone())))
+            .map(|span| stored_span(self.coordinator.database, span));
         let layout = self.coordinator.partitions.layout();
         let mut spans = Vec::from_iter(spans.flat_map(|span| spread(&layout, span)));
         let now = self.coordinator.timestamp().await.map_err(CommitError::Unavailable)?;
@@ -99,10 +100,17 @@ impl<'a> Transaction<'a> {
     }
 
     /// As [`Transaction::commit`], for so many transactions that share it. One that failed was one attempt.
-    pub(super) fn commit_for(self, writes: Writes, sharing: u64) -> BoxFuture<'a, Result<Timestamp, CommitError>> {
+    pub(super) fn commit_for(mut self, writes: Writes, sharing: u64) -> BoxFuture<'a, Result<Timestamp, CommitError>> {
         Box::pin(async move {
-            let outcomes = self.coordinator.outcomes();
-            let (phases, ended) = self.run_across_splits(writes).await;
+            let (outcomes, database) = (self.coordinator.outcomes(), self.coordinator.database);
+            let writes = self.coordinator.stored_writes(writes);
+            if !database.is_default() {
+                self.spans = self.spans.drain(..).map(|span| stored_span(database, span)).collect();
+            }
+            let (phases, mut ended) = self.run_across_splits(writes).await;
+            if let Err(CommitError::ConditionFailed(key)) = &mut ended {
+                *key = database.plain(key).into_owned();
+            }
             let failed_for_all = ended.as_ref().is_err_and(CommitError::applied_nothing);
             outcomes.note(phases, &ended, if failed_for_all { 1 } else { sharing });
             if sharing > 1 {
@@ -338,12 +346,18 @@ impl<'a> Transaction<'a> {
         // One transaction writes a version's fences in all partitions. Once it has committed, every commit point that came before
         // it in any log has its timestamp, so that a later snapshot shows it. No latch is needed for that.
         let slot = self.layout.slots_of(primary).0;
-        let fence = self.schema_version.map(|version| key::index::fence(slot, version + 1));
-        own.conditions.extend(fence.clone().map(|key| Condition {
-            key,
-            kind: ConditionKind::Absent,
-            guarded: true,
-        }));
+        let database = self.coordinator.database;
+        let fence = self
+            .schema_version
+            .map(|version| database.stored(key::index::fence(slot, version + 1)));
+        // The same holds for the tombstones of a database.
+        let tombstone = (fence.is_some() && !database.is_default()).then(|| database.tombstone(slot));
+        own.conditions
+            .extend(tombstone.iter().chain(&fence).map(|key| Condition {
+                key: key.clone(),
+                kind: ConditionKind::Absent,
+                guarded: true,
+            }));
         let one_phase = OnePhase {
             head: head.clone(),
             writes: own.writes,
@@ -365,6 +379,7 @@ impl<'a> Transaction<'a> {
                 CommitError::ConditionFailed(key) if Some(&key) == fence.as_ref() => {
                     CommitError::Conflict("an index or a constraint was changed meanwhile".to_owned())
                 }
+                CommitError::ConditionFailed(key) if Some(&key) == tombstone.as_ref() => CommitError::Dropped,
                 other => other,
             }),
             Ok(other) => Err(CommitError::Broken(format!("{other:?} is no answer to a commit"))),

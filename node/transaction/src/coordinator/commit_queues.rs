@@ -8,6 +8,7 @@
 use std::collections::{BTreeMap, HashSet, VecDeque};
 use std::hash::{BuildHasher, RandomState};
 
+use kotoba_graph::key::DatabaseId;
 use kotoba_state::ids::PartitionId;
 use kotoba_state::kv::{Condition, ConditionKind, Key};
 use smallvec::SmallVec;
@@ -27,6 +28,8 @@ const MAX_SHARED_BYTES: usize = 128 << 10;
 /// Where transactions go that may share a commit.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub struct QueueId {
+    /// A commit checks the fence of one database.
+    pub database: DatabaseId,
     /// The one that all of it is in; none where several take part.
     pub partition: Option<PartitionId>,
     pub durability: Durability,
@@ -257,6 +260,7 @@ mod tests {
     use super::*;
 
     const QUEUE_ID: QueueId = QueueId {
+        database: DatabaseId::DEFAULT,
         partition: None,
         durability: Durability::Quorum,
     };

@@ -74,6 +74,7 @@ impl Coordinator {
             // An edge within a partition goes with those between partitions, where they commit in all of them anyway.
             let goes_along = durability == Durability::Quorum && writes.requires_existing() && self.shares_commits();
             let queue_id = QueueId {
+                database: self.database,
                 partition: partition.filter(|_| !goes_along),
                 durability,
             };

@@ -5,13 +5,16 @@
 
 use std::mem;
 use std::sync::Arc;
+use std::sync::atomic::AtomicBool;
+use std::sync::atomic::Ordering::Relaxed;
 
 use kotoba_graph::id::{EntityId, SLOTS, Slot};
-use kotoba_graph::key;
+use kotoba_graph::key::{self, DatabaseId};
 use kotoba_graph::local::{CHUNKS, Halves, HalvesOf, Ids, LocalGraph, NeedsLoad, Stretch, Wanted, WantedChunk};
 use kotoba_state::ids::{PartitionId, Timestamp};
-use kotoba_state::kv::slot_of;
+use kotoba_state::kv::{Known, ReadAt, SLOT_BYTES, read_at, slot_of};
 use kotoba_state::store::{Read as View, Scope};
+use smallvec::SmallVec;
 use tokio::time::Instant;
 
 use super::local_reads::SLOW;
@@ -29,6 +32,9 @@ const EVICTING_TURNS: usize = 16;
 
 struct LocalReplicas {
     coordinator: Arc<Coordinator>,
+    database: DatabaseId,
+    /// See [`LocalViews::exists`].
+    exists: Arc<AtomicBool>,
     horizon: Horizon,
     from: ReadFrom,
     /// Whether the statement has a thread of its own, on which it may wait for the disk.
@@ -76,6 +82,8 @@ impl Coordinator {
         }
         Box::new(LocalReplicas {
             coordinator: self.clone(),
+            database: self.database,
+            exists: views.exists.clone(),
             horizon: views.horizon,
             from: views.from,
             may_block,
@@ -111,7 +119,11 @@ impl LocalReplicas {
         let coordinator = &self.coordinator;
         if let Some(replica) = coordinator.partitions.local_replica(partition) {
             let view = replica.open_complete(self.horizon, self.from == ReadFrom::Replicas);
+            let view = view.filter(|view| self.is_known_to_exist() || self.shows_no_tombstone(partition, view));
             return view.map_or(Source::Closed, Source::Replica);
+        }
+        if !self.is_known_to_exist() {
+            return Source::Closed;
         }
         let Some(fetched) = self.fetched.clone().filter(|_| coordinator.may_fetch(self.from)) else {
             return Source::Closed;
@@ -119,6 +131,30 @@ impl LocalReplicas {
         let mut remote = RemoteSource::new(partition, coordinator.remote_caches.clone(), fetched);
         remote.try_open(self.horizon);
         Source::Remote(remote)
+    }
+
+    fn is_known_to_exist(&self) -> bool {
+        self.database.is_default() || self.exists.load(Relaxed)
+    }
+
+    /// If this returns false, an ordinary read finds out whether the database was dropped.
+    fn shows_no_tombstone(&self, partition: PartitionId, view: &CompleteView) -> bool {
+        let key = self
+            .database
+            .tombstone(self.coordinator.partitions.slots_of(partition).0);
+        let found = view
+            .for_prefix(&key)
+            .map(|view| read_at(view, &key, Timestamp(u64::MAX), &Known::new()));
+        let is_absent = matches!(found, Some(Ok(ReadAt::Value { value: None, .. })));
+        self.exists.fetch_or(is_absent, Relaxed);
+        is_absent
+    }
+
+    /// Appends the stored beginning of a node's halves.
+    fn put_halves_begin(&self, buffer: &mut Vec<u8>, node: EntityId, is_out: bool, edge_type: Option<&str>) {
+        let start = buffer.len();
+        key::put_halves_begin(buffer, node, is_out, edge_type);
+        self.database.insert_prefix(buffer, start);
     }
 
     /// `put_subject` must append the same number of bytes for every node.
@@ -130,6 +166,7 @@ impl LocalReplicas {
             let subjects = &mut self.prefetched[position];
             let before = subjects.len();
             put_subject(subjects, *node);
+            self.database.insert_prefix(subjects, before);
             length = subjects.len() - before;
         }
         for ((_, source), subjects) in self.sources.iter().zip(&mut self.prefetched) {
@@ -222,11 +259,25 @@ impl LocalReplicas {
     }
 }
 
+/// Returns the stored form of a key. A short key needs no allocation, and one of the default database no copy.
+#[inline]
+fn stored<'k>(database: DatabaseId, key: &'k [u8], buffer: &'k mut SmallVec<[u8; 64]>) -> &'k [u8] {
+    if database.is_default() {
+        return key;
+    }
+    let (slot, rest) = key.split_at(SLOT_BYTES);
+    for part in [slot, &database.prefix(), rest] {
+        buffer.extend_from_slice(part);
+    }
+    buffer
+}
+
 impl LocalGraph for LocalReplicas {
     fn node(&mut self, id: EntityId) -> Option<Arc<[u8]>> {
-        let key = key::node_inline(id);
-        self.read(&key, Kind::Node, |reader, view| {
-            reader.node(view, &key).map(|extract| (extract.bytes, extract.since))
+        let (key, mut buffer) = (key::node_inline(id), SmallVec::new());
+        let key = stored(self.database, &key, &mut buffer);
+        self.read(key, Kind::Node, |reader, view| {
+            reader.node(view, key).map(|extract| (extract.bytes, extract.since))
         })
     }
 
@@ -244,7 +295,7 @@ impl LocalGraph for LocalReplicas {
     fn halves(&mut self, list: HalvesOf, wanted: Wanted) -> Option<Halves> {
         let mut prefix = mem::take(&mut self.prefix);
         prefix.clear();
-        key::put_halves_begin(&mut prefix, list.node, list.is_out, Some(list.edge_type));
+        self.put_halves_begin(&mut prefix, list.node, list.is_out, Some(list.edge_type));
         let Wanted { records, max_loaded } = wanted;
         let kind = Kind::Halves { records, max_loaded };
         let halves = self.read(&prefix, kind, |reader, view| reader.halves(view, &prefix, wanted));
@@ -254,7 +305,7 @@ impl LocalGraph for LocalReplicas {
 
     fn stretches(&mut self, list: HalvesOf) -> Option<Vec<Stretch>> {
         let mut subject = Vec::new();
-        key::put_halves_begin(&mut subject, list.node, list.is_out, Some(list.edge_type));
+        self.put_halves_begin(&mut subject, list.node, list.is_out, Some(list.edge_type));
         let position = self.position_of(slot_of(&subject));
         let halves_to_complete = match &self.sources[position].1 {
             Source::Replica(view) => view.halves_to_complete(&subject),
@@ -279,7 +330,7 @@ impl LocalGraph for LocalReplicas {
 
     fn cache_chunk(&mut self, list: HalvesOf, number: u8, wanted: WantedChunk) {
         let mut subject = Vec::new();
-        key::put_halves_begin(&mut subject, list.node, list.is_out, Some(list.edge_type));
+        self.put_halves_begin(&mut subject, list.node, list.is_out, Some(list.edge_type));
         subject.push(number);
         self.chunk(&subject, wanted);
     }
@@ -298,11 +349,13 @@ impl LocalGraph for LocalReplicas {
 
     fn edge_types(&mut self, node: EntityId, is_out: bool) -> Option<Vec<String>> {
         let mut head = Vec::with_capacity(key::HEAD_BYTES);
-        key::put_halves_begin(&mut head, node, is_out, None);
+        self.put_halves_begin(&mut head, node, is_out, None);
         self.read(&head, Kind::Types, |reader, view| reader.edge_types(view, &head))
     }
 
     fn ids(&mut self, prefix: &[u8]) -> Option<Ids> {
+        let mut buffer = SmallVec::new();
+        let prefix = stored(self.database, prefix, &mut buffer);
         if key::index::follows_its_entity(prefix) {
             return self.entries_of_value(prefix);
         }
@@ -310,6 +363,8 @@ impl LocalGraph for LocalReplicas {
     }
 
     fn has_key(&mut self, key: &[u8]) -> bool {
+        let mut buffer = SmallVec::new();
+        let key = stored(self.database, key, &mut buffer);
         let found = self.read(key, Kind::Key, |reader, view| {
             Some(((), reader.exists_since(view, key)?))
         });

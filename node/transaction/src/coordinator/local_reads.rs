@@ -15,6 +15,7 @@ use kotoba_state::ids::{PartitionId, Timestamp};
 use tokio::time::Instant;
 
 use super::copies::{Damaged, note_damaged};
+use super::database::route_tombstone;
 use super::local_views::{COOLDOWN, LocalViews};
 use super::read::{ReadFrom, Routed, merge, route};
 use super::{Coordinator, ReadError};
@@ -59,12 +60,32 @@ impl Coordinator {
         max_bytes: usize,
         may_block: bool,
     ) -> BoxFuture<'a, Result<Step, ReadError>> {
+        match self.database.is_default() {
+            true => self.read_stored(views, reads, false, max_bytes, may_block),
+            false => Box::pin(self.read_in_database(views, reads, max_bytes, may_block)),
+        }
+    }
+
+    /// Answers reads of stored keys. With `reads_tombstone`, the answer for the database's tombstone follows the others.
+    pub(super) fn read_stored<'a>(
+        &'a self,
+        views: &'a mut LocalViews,
+        reads: Vec<Read>,
+        reads_tombstone: bool,
+        max_bytes: usize,
+        may_block: bool,
+    ) -> BoxFuture<'a, Result<Step, ReadError>> {
         Box::pin(async move {
             let snapshot = views.snapshot();
             let is_large = reads.iter().any(visits_slots) || (reads.len() > SMALL_KEYS && max_bytes > SHORT_STEP_BYTES);
             let (layout, mut left) = (self.partitions.layout(), Routed::new());
             let numbered = reads.into_iter().enumerate();
-            let answers = Vec::from_iter(numbered.map(|(position, read)| route(&layout, read, position, &mut left)));
+            let mut answers =
+                Vec::from_iter(numbered.map(|(position, read)| route(&layout, read, position, &mut left)));
+            if reads_tombstone {
+                route_tombstone(&layout, self.database, answers.len(), &mut left);
+                answers.push(Answer::Value(None));
+            }
             self.open_views(views, &left).await;
 
             let round = Round {

@@ -1,6 +1,7 @@
 //! Opens the replicas of this member for one query. It asks their leaders for read indexes, and lets followers catch up.
 
 use std::collections::BTreeMap;
+use std::sync::atomic::AtomicBool;
 use std::sync::{Arc, Mutex, PoisonError};
 use std::time::Duration;
 
@@ -36,6 +37,8 @@ pub struct LocalViews {
     requests: BTreeMap<PartitionId, CancellationToken>,
     /// Only a Cypher statement fetches.
     pub(super) fetched: Option<Fetched>,
+    /// A read has shown that the database is not dropped at the snapshot. The default database does not use this.
+    pub(super) exists: Arc<AtomicBool>,
 }
 
 impl LocalViews {
@@ -51,6 +54,7 @@ impl LocalViews {
             opened_at: Instant::now(),
             requests: BTreeMap::new(),
             fetched: None,
+            exists: Arc::default(),
         }
     }
 

@@ -7,6 +7,7 @@
 mod commit;
 mod commit_queues;
 mod copies;
+mod database;
 mod fetch;
 mod fetched;
 mod group_commit;
@@ -23,12 +24,14 @@ mod remote_source;
 mod resolve;
 
 use std::collections::BTreeMap;
+use std::ops::Deref;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicU64, Ordering};
 
 pub use fetched::Fetched;
 use group_commit::GroupCommit;
 use kotoba_cache::NodeCacheBudget;
+use kotoba_graph::key::DatabaseId;
 use kotoba_state::ids::{MemberId, PartitionId, Timestamp};
 use kotoba_state::kv::{Condition, ConditionKind, Key, Op, Resolved, Span, TxnHead, TxnId};
 use kotoba_state::placement::Layout;
@@ -51,8 +54,24 @@ use crate::lock::{LockHolder, Locks};
 /// Transactions whose secondaries are resolved in the background at once; beyond that, readers do it as they meet them.
 const MAX_RESOLVING: usize = 1_024;
 
-/// Coordinates the transactions of one member.
+/// Coordinates the transactions of one member in one database.
+///
+/// Its callers give and get plain keys, so they cannot name a key of another database. See `database.rs`.
 pub struct Coordinator {
+    database: DatabaseId,
+    common: Arc<Common>,
+}
+
+impl Deref for Coordinator {
+    type Target = Common;
+
+    fn deref(&self) -> &Common {
+        &self.common
+    }
+}
+
+/// What the coordinators of all databases of a member share.
+pub struct Common {
     member: MemberId,
     incarnation: u64,
     counter: AtomicU64,
@@ -93,6 +112,8 @@ pub enum ReadError {
     Lost(String),
     #[error("a partition failed: {0}")]
     Broken(String),
+    #[error("the database was dropped")]
+    Dropped,
 }
 
 /// A transaction did not commit, or no member can say.
@@ -120,6 +141,8 @@ pub enum CommitError {
     UnknownOutcome(String),
     #[error("a partition failed: {0}")]
     Broken(String),
+    #[error("the database was dropped")]
+    Dropped,
 }
 
 impl CommitError {
@@ -131,6 +154,7 @@ impl CommitError {
             | CommitError::ConditionFailed(_)
             | CommitError::Unavailable(_)
             | CommitError::TooLarge(_)
+            | CommitError::Dropped
             | CommitError::DiskFull(_) => true,
             CommitError::UnknownOutcome(_) | CommitError::Broken(_) => false,
         }
@@ -143,6 +167,7 @@ pub struct Writes {
     pub writes: BTreeMap<Key, Op>,
     pub conditions: Vec<Condition>,
     /// The version of the schema whose index entries are among the writes. They conflict with the fence of the next one.
+    /// With a version, they are also refused once the database is dropped.
     pub schema_version: Option<u64>,
 }
 
@@ -203,7 +228,7 @@ impl Coordinator {
         let (forgetting, resolved) = mpsc::channel(MAX_FORGOTTEN);
         tokio::spawn(resolve::forget(partitions.clone(), resolved));
         let remote_caches = RemoteCaches::new(None);
-        Coordinator {
+        let common = Common {
             member,
             incarnation,
             counter: AtomicU64::new(0),
@@ -222,20 +247,29 @@ impl Coordinator {
             slow_local: Cooldown::default(),
             remote_caches,
             slow_leaders: Cooldown::default(),
+        };
+        Coordinator {
+            database: DatabaseId::DEFAULT,
+            common: Arc::new(common),
         }
+    }
+
+    fn common_mut(&mut self) -> &mut Common {
+        Arc::get_mut(&mut self.common).expect("a coordinator is configured before it is shared")
     }
 
     /// Lets the metric of shared commits use the counter of this member's leaders.
     pub fn with_shared_commits(mut self, counter: Counter) -> Self {
-        self.outcomes.shared = counter;
+        self.common_mut().outcomes.shared = counter;
         self
     }
 
     /// Lets statements cache what they read of remote partitions within this budget.
     pub fn with_remote_caches(mut self, budget: Option<Arc<NodeCacheBudget>>) -> Self {
-        self.remote_caches = RemoteCaches::new(budget);
-        let (partitions, timestamps) = (self.partitions.clone(), self.timestamps.clone());
-        self.read_indexes = read_indexes::ReadIndexes::new(partitions, timestamps, self.remote_caches.clone());
+        let common = self.common_mut();
+        common.remote_caches = RemoteCaches::new(budget);
+        let (partitions, timestamps) = (common.partitions.clone(), common.timestamps.clone());
+        common.read_indexes = read_indexes::ReadIndexes::new(partitions, timestamps, common.remote_caches.clone());
         self
     }
 
@@ -280,7 +314,7 @@ impl Coordinator {
 
     /// Returns a new owner of locks, which releases them early if `terminated` is cancelled. Locks need format level 2.
     pub fn locks(&self, terminated: &CancellationToken) -> Locks {
-        Locks::new(self.next_id(), self.partitions.clone(), terminated)
+        Locks::new(self.next_id(), self.database, self.partitions.clone(), terminated)
     }
 
     /// A transaction whose caller has done its reads: these spans, from leaders, at a snapshot that was taken for it.
@@ -383,6 +417,7 @@ impl From<ReadError> for CommitError {
             ReadError::Unavailable(_) | ReadError::TooOld | ReadError::Changed => {
                 CommitError::Unavailable(error.to_string())
             }
+            ReadError::Dropped => CommitError::Dropped,
             ReadError::TooMuch { .. } => CommitError::TooLarge(error.to_string()),
             ReadError::Lost(cause) | ReadError::Broken(cause) => CommitError::Broken(cause),
         }

@@ -92,7 +92,7 @@ fn name(phases: Phases, ended: &Result<Timestamp, CommitError>) -> &'static str 
         (Ok(_), Phases::One) => "one_phase",
         (Ok(_), Phases::Two) => "two_phase",
         (Err(CommitError::Conflict(_) | CommitError::Locked), _) => "conflict",
-        (Err(CommitError::ConditionFailed(_)), _) => "condition",
+        (Err(CommitError::ConditionFailed(_) | CommitError::Dropped), _) => "condition",
         (Err(CommitError::Unavailable(_)), _) => "unavailable",
         (Err(CommitError::TooLarge(_)), _) => "too_large",
         (Err(CommitError::UnknownOutcome(_)), _) => "unknown",

@@ -283,6 +283,10 @@ impl Coordinator {
         key: Key,
         at_least: Timestamp,
     ) -> Result<Option<(Timestamp, Option<Bytes>)>, ReadError> {
+        // Only a round of reads checks that the database exists.
+        if !self.database.is_default() {
+            return Ok(None);
+        }
         let request = Request::ReadNewest {
             at_least,
             reads: vec![Read::Get { key: key.clone() }],
@@ -305,6 +309,7 @@ impl Coordinator {
 
     /// The kept versions of a key up to a snapshot, newest first, and whether older ones were left out.
     pub async fn history_of(&self, snapshot: Timestamp, key: Key, limit: u32) -> Result<KeptVersions, ReadError> {
+        let key = self.database.stored(key);
         let request = Request::History {
             snapshot,
             key: key.clone(),

@@ -4,6 +4,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::time::Duration;
 
+use kotoba_graph::key::DatabaseId;
 use kotoba_state::ids::{PartitionId, Timestamp};
 use kotoba_state::kv::{Key, TxnId};
 use tokio::task::JoinHandle;
@@ -13,7 +14,7 @@ use tokio_util::sync::{CancellationToken, DropGuard};
 use super::{Keeps, LEASE, LockHolder, LockReply, LockRequest, LockSet, RENEW_INTERVAL, Renewal};
 use crate::boundary::{CallError, Partitions};
 use crate::message::{Failure, Reply, Request};
-use crate::routing::{partition_of_key, spread, successors};
+use crate::routing::{partition_of_key, spread, stored_span, successors};
 
 /// A client that is silent for this long loses the locks that it has not asked for.
 const IDLE_LIMIT: Duration = Duration::from_secs(1);
@@ -23,6 +24,7 @@ const FIRST_WAIT_OF_A_HOLDER: Duration = Duration::from_millis(20);
 const RENEW_WITHIN: Duration = Duration::from_millis(500);
 
 pub struct Locks {
+    database: DatabaseId,
     shared: Arc<Shared>,
     renewing: JoinHandle<()>,
     end: DropGuard,
@@ -76,7 +78,12 @@ pub enum LockError {
 
 impl Locks {
     /// The locks are also released when `terminated` is cancelled.
-    pub(crate) fn new(owner: TxnId, partitions: Arc<dyn Partitions>, terminated: &CancellationToken) -> Self {
+    pub(crate) fn new(
+        owner: TxnId,
+        database: DatabaseId,
+        partitions: Arc<dyn Partitions>,
+        terminated: &CancellationToken,
+    ) -> Self {
         let shared = Arc::new(Shared {
             owner,
             partitions,
@@ -84,6 +91,7 @@ impl Locks {
         });
         let end = terminated.child_token();
         Locks {
+            database,
             renewing: tokio::spawn(shared.clone().renew_until(end.clone())),
             shared,
             end: end.drop_guard(),
@@ -101,7 +109,7 @@ impl Locks {
         on_wait: impl Fn(TxnId),
     ) -> Result<Acquired, LockError> {
         let is_first = self.shared.state().asked.is_empty();
-        let mut parts = self.split(locks);
+        let mut parts = self.split(self.stored(locks));
         let partitions = parts.len();
         while let Some((partition, locks)) = parts.pop_first() {
             let highest = self.shared.state().asked.keys().next_back().copied();
@@ -137,6 +145,19 @@ impl Locks {
         })
     }
 
+    fn stored(&self, locks: LockSet) -> LockSet {
+        let spans = |spans: Vec<_>| spans.into_iter().map(|span| stored_span(self.database, span)).collect();
+        LockSet {
+            shared: spans(locks.shared),
+            exclusive: spans(locks.exclusive),
+            explicit: locks
+                .explicit
+                .into_iter()
+                .map(|key| self.database.stored(key))
+                .collect(),
+        }
+    }
+
     fn split(&self, locks: LockSet) -> BTreeMap<PartitionId, LockSet> {
         let layout = self.shared.partitions.layout();
         let mut parts = BTreeMap::<PartitionId, LockSet>::new();
@@ -166,7 +187,7 @@ impl Locks {
     ) -> Result<Option<bool>, LockError> {
         let shared = &self.shared;
         // A lock that was lost must not be taken again, or the commit would not notice the gap.
-        request.locks.explicit.retain(|key| !self.has_explicit(key));
+        request.locks.explicit.retain(|key| !self.has_stored(key));
         shared.state().asked.entry(partition).or_default();
         loop {
             let (blocker, mut chain) = match shared.partitions.call(partition, Request::Lock(request.clone())).await {
@@ -208,6 +229,10 @@ impl Locks {
     }
 
     pub fn has_explicit(&self, key: &Key) -> bool {
+        self.has_stored(&self.database.stored(key.clone()))
+    }
+
+    fn has_stored(&self, key: &Key) -> bool {
         let partition = partition_of_key(&self.shared.partitions.layout(), key);
         self.shared
             .state()

@@ -4,7 +4,7 @@
 
 use std::sync::Arc;
 
-use kotoba_graph::key::{self, HEAD_BYTES};
+use kotoba_graph::key;
 use kotoba_graph::local::{CHUNKS, Halves, Ids, MAX_JOINED_HALVES, Wanted, WantedChunk};
 use kotoba_graph::read::edge_of_half;
 use kotoba_graph::sound;
@@ -311,7 +311,7 @@ impl CacheReader {
     ///
     /// The timestamp covers only the types that are missing. Later writes of a listed type cannot change that it is listed.
     pub fn edge_types(&mut self, view: &dyn View, head: &[u8]) -> Option<(Vec<String>, Timestamp)> {
-        debug_assert_eq!(head.len(), HEAD_BYTES);
+        debug_assert_eq!(Scope::Head.subject_of(head), Some(head));
         if let Some(extract) = view.extract(Scope::Head, head) {
             return Some((postcard::from_bytes(&extract.bytes).ok()?, extract.since));
         }

@@ -254,7 +254,7 @@ impl<'a> Reader<'a> {
     }
 
     fn cached_ends(&mut self, of: &[u8], wanted: Wanted) -> Option<(Vec<u8>, Timestamp)> {
-        if of.len() > key::HEAD_BYTES {
+        if !key::is_head(of) {
             let (halves, since) = self.cache.halves(self.view, of, wanted)?;
             let ends = (0..halves.len()).map(|position| halves.get(position).0.number().to_be_bytes());
             return (halves.len() <= MAX_ENDS).then(|| (Vec::from_iter(ends).into_flattened(), since));

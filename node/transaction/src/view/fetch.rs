@@ -5,7 +5,7 @@
 use std::sync::Arc;
 
 use kotoba_cache::Position;
-use kotoba_graph::key::{self, HEAD_BYTES};
+use kotoba_graph::key::{self, DatabaseId};
 use kotoba_graph::local::{Halves, Ids, WantedChunk};
 use kotoba_state::ids::Timestamp;
 use kotoba_state::kv::{SLOT_BYTES, Span, slot_of};
@@ -103,8 +103,8 @@ impl Kind {
 impl Want {
     pub(crate) fn is_well_formed(&self) -> bool {
         match self.kind {
-            Kind::Types => self.subject.len() == HEAD_BYTES,
-            Kind::Chunk(_) => self.subject.len() > HEAD_BYTES,
+            Kind::Types => Scope::Head.subject_of(&self.subject) == Some(&self.subject[..]),
+            Kind::Chunk(_) => !key::is_head(&self.subject),
             Kind::Node | Kind::Key | Kind::Halves { .. } | Kind::Ids => self.subject.len() > SLOT_BYTES,
         }
     }
@@ -259,7 +259,7 @@ fn sequel_of(want: &Want, extract: &Extract) -> Vec<Want> {
                 .iter()
                 .filter(|node| node.slot().number() == slot_of(&want.subject));
             let record = |node| Want {
-                subject: key::node(node),
+                subject: DatabaseId::of(&want.subject).stored(key::node(node)),
                 kind: Kind::Node,
             };
             here.take(1).map(record).collect()

@@ -9,7 +9,7 @@ use bytes::Bytes;
 use kotoba_cache::summary::degrees_of_slot;
 use kotoba_graph::count::{Incidence, KEYS_AT_ONCE};
 use kotoba_graph::id::{EntityId, Slot};
-use kotoba_graph::key;
+use kotoba_graph::key::{self, DatabaseId};
 use kotoba_graph::local::{Ids, MAX_JOINED_HALVES, Wanted};
 use kotoba_graph::read::{Answer, Pair, Read, SlotScan};
 use kotoba_state::store::StoreError;
@@ -54,8 +54,9 @@ impl Reader<'_> {
             question.is_out,
             Some(&question.edge_type),
         );
-        let mut subject = degrees_of_slot(&list);
-        let label_prefix = |label: &String| key::label_everywhere(label).in_slot(scan.first).0;
+        let database = scan.database();
+        let mut subject = degrees_of_slot(&database.stored(list));
+        let label_prefix = |label: &String| database.stored(key::label_everywhere(label).in_slot(scan.first).0);
         let mut label = question.counted_label.as_ref().map(label_prefix);
 
         let last_key = self.cache.loaded_keys + KEYS_AT_ONCE;
@@ -94,11 +95,13 @@ impl Reader<'_> {
             return Ok(kept.bytes);
         }
         let (mut summary, mut origin, mut list) = (Vec::new(), Origin::new(), Vec::new());
-        let nodes = self.nodes_under(&key::nodes_everywhere().in_slot(slot).0, &mut origin)?;
+        let database = DatabaseId::of(subject);
+        let nodes = self.nodes_under(&database.stored(key::nodes_everywhere().in_slot(slot).0), &mut origin)?;
         self.cache.loaded_keys += nodes.iter().len() / 8;
         for node in nodes.iter() {
             list.clear();
             key::put_halves_begin(&mut list, node, question.is_out, Some(&question.edge_type));
+            database.insert_prefix(&mut list, 0);
             let degree = self.length_of(&list, &mut origin)?;
             if degree > 0 {
                 summary.extend([node.number(), degree as u64].map(u64::to_be_bytes).as_flattened());

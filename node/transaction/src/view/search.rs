@@ -174,21 +174,29 @@ impl Loader<'_> {
     fn update_cache(&self, cache: &dyn SearchCache, index: u32, step: u64) -> Result<(Arc<Cached>, Slot), StoreError> {
         let mut outcome = None;
         let last_slot = self.entries.last.number();
-        cache.update(IndexPart { index, last_slot }, &mut |built| {
-            let kept = built.and_then(|built| built.value.clone().downcast::<Cached>().ok());
-            // After a restore, the same id can belong to another index.
-            let kept = kept.filter(|kept| kept.definition == *self.definition);
-            let kept = kept.unwrap_or_else(|| self.empty());
-            if !slots(self.entries.first, self.entries.last).any(|slot| is_due(&kept, slot, cache, step)) {
-                outcome = Some(Ok((kept, self.entries.last)));
-                return None;
-            }
-            let advanced = outcome.insert(self.advance(&kept, cache, step));
-            advanced.as_ref().ok().map(|(cached, _)| Built {
-                value: cached.clone(),
-                bytes: cached.rows.bytes() + size_of_val(&cached.scans.scans[..]),
-            })
-        });
+        let database = self.entries.database().0;
+        cache.update(
+            IndexPart {
+                database,
+                index,
+                last_slot,
+            },
+            &mut |built| {
+                let kept = built.and_then(|built| built.value.clone().downcast::<Cached>().ok());
+                // After a restore, the same id can belong to another index.
+                let kept = kept.filter(|kept| kept.definition == *self.definition);
+                let kept = kept.unwrap_or_else(|| self.empty());
+                if !slots(self.entries.first, self.entries.last).any(|slot| is_due(&kept, slot, cache, step)) {
+                    outcome = Some(Ok((kept, self.entries.last)));
+                    return None;
+                }
+                let advanced = outcome.insert(self.advance(&kept, cache, step));
+                advanced.as_ref().ok().map(|(cached, _)| Built {
+                    value: cached.clone(),
+                    bytes: cached.rows.bytes() + size_of_val(&cached.scans.scans[..]),
+                })
+            },
+        );
         outcome.expect("the cache has called the closure")
     }
 
@@ -238,6 +246,7 @@ impl Loader<'_> {
                 true => Locator::decode(locator).map_err(StoreError::new)?.out_half(id),
                 false => key::node(id),
             };
+            let key = self.entries.database().stored(key);
             let bytes = match read_at(self.view, &key, at, known)? {
                 ReadAt::Value { value: Some(bytes), .. } => bytes,
                 // An entity whose record was lost can be deleted, and its entries then stay.

@@ -7,6 +7,7 @@ use std::sync::Arc;
 use kotoba_cache::summary::{SLOTS_OF_A_REGION, counts_of_region, counts_of_slot};
 use kotoba_graph::count::{Counts, KEYS_AT_ONCE};
 use kotoba_graph::id::Slot;
+use kotoba_graph::key::database::split_suffix;
 use kotoba_graph::read::{Answer, Pair, Read, SlotScan};
 use kotoba_state::ids::Timestamp;
 use kotoba_state::kv::{Key, Known, ScanLimits, scan_at};
@@ -55,7 +56,7 @@ impl Walk<'_> {
 
 impl Reader<'_> {
     pub(super) fn count(&mut self, scan: &SlotScan) -> Result<Answer, StoreError> {
-        if scan.range.suffix_from.len() != 1 {
+        if split_suffix(&scan.range.suffix_from).1.len() != 1 {
             return Err(StoreError::new("a count must cover all keys of one kind"));
         }
         let mut walk = Walk {

@@ -85,7 +85,7 @@ async fn run_schema(call: &Invocation<'_>) -> Result<()> {
     let is_parameter = |name: &Argument| matches!(name, Argument::Parameter(_));
     let has_parameter = match &statement.plan.command {
         None => return give_rows(call, &permitted(call, statement)?).await,
-        Some(Command::User(_) | Command::Repair { .. }) => {
+        Some(Command::Administration(_) | Command::Repair { .. }) => {
             return Err(call.failure("a command must create, drop or await an index or a constraint"));
         }
         Some(Command::Create { name, options, .. }) => {

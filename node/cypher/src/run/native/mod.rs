@@ -1,5 +1,6 @@
 //! The code of the procedures in `builtin/procedures.cypher` that Cypher cannot express.
 
+mod administration;
 mod catalogue;
 mod changes;
 mod check;
@@ -22,7 +23,7 @@ use super::counts::counts;
 use super::cursor::candidates;
 use super::join::until;
 use super::procedure::{Invocation, NativeProcedure};
-use super::request::Request;
+use super::request::{Listing, Request};
 use super::update::set_property;
 use crate::changes::Entity;
 use crate::command::Command;
@@ -53,19 +54,29 @@ const PROCEDURES: &[(&str, NativeProcedure)] = &[
     ("db.indexes", |call| {
         Box::pin(call.give_all(rules::indexes(&call.context.schema)))
     }),
+    ("db.info", |call| {
+        Box::pin(call.give([Datum::Null, (&*call.context.database).into(), Datum::Null]))
+    }),
     ("dbms.functions", |call| Box::pin(catalogue::functions(call))),
     ("dbms.procedures", |call| Box::pin(catalogue::procedures(call))),
     ("kotoba.candidates", |call| Box::pin(candidates(call))),
     ("kotoba.checkConstraints", |call| Box::pin(check_constraints(call))),
     ("kotoba.checkIndexes", |call| Box::pin(check_indexes(call))),
-    ("kotoba.currentUser", |call| Box::pin(current_user(call))),
+    ("kotoba.currentUser", |call| {
+        Box::pin(administration::current_user(call))
+    }),
+    ("kotoba.databases", |call| {
+        Box::pin(administration::list(call, Listing::Databases))
+    }),
     ("kotoba.labelCounts", |call| {
         Box::pin(counts_by_name(call, Counted::Labels))
     }),
+    ("kotoba.privileges", |call| Box::pin(administration::privileges(call))),
     ("kotoba.readCsv", |call| Box::pin(csv::read(call))),
     ("kotoba.relationshipCounts", |call| {
         Box::pin(counts_by_name(call, Counted::EdgeTypes))
     }),
+    ("kotoba.roles", |call| Box::pin(administration::roles(call))),
     ("kotoba.settings", |call| Box::pin(settings(call))),
     ("kotoba.statementStatistics", |call| {
         Box::pin(statement_statistics(call))
@@ -75,7 +86,9 @@ const PROCEDURES: &[(&str, NativeProcedure)] = &[
         Box::pin(transactions::terminate(call))
     }),
     ("kotoba.transactions", |call| Box::pin(transactions::show(call))),
-    ("kotoba.users", |call| Box::pin(users(call))),
+    ("kotoba.users", |call| {
+        Box::pin(administration::list(call, Listing::Users))
+    }),
     ("tx.setMetaData", |call| Box::pin(set_metadata(call))),
 ];
 
@@ -157,29 +170,6 @@ async fn statement_statistics(call: &Invocation<'_>) -> Result<()> {
         call.give(row.into_iter().map(Datum::from).collect::<Vec<_>>()).await?;
     }
     Ok(())
-}
-
-async fn current_user(call: &Invocation<'_>) -> Result<()> {
-    let row = match &call.context.user {
-        Some(user) => user_row(user.name.as_str().into(), vec![user.role.as_str().into()]),
-        None => user_row(Datum::Null, Vec::new()),
-    };
-    call.give(row).await
-}
-
-async fn users(call: &Invocation<'_>) -> Result<()> {
-    for user in call.context.ask(Request::Users).await.into_rows() {
-        let mut values = user.into_iter().map(Datum::from);
-        let row = user_row(values.next().unwrap_or_default(), values.collect());
-        call.give(row).await?;
-    }
-    Ok(())
-}
-
-/// No user has to change a password, is suspended, or has a home database.
-fn user_row(name: Datum, roles: Vec<Datum>) -> [Datum; 5] {
-    let no = || Datum::Boolean(false);
-    [name, roles.into(), no(), no(), Datum::Null]
 }
 
 async fn settings(call: &Invocation<'_>) -> Result<()> {

@@ -1,14 +1,13 @@
-//! `USE`, and the commands for users.
+//! `USE`, and the commands for users and databases.
 //!
-//! Neo4j's commands for databases, roles and servers are refused with Neo4j's status code. Programs try such a command
+//! Neo4j's other commands, such as those for aliases and servers, are refused with Neo4j's status code. Programs try such a command
 //! and continue without it if they receive that code.
 
 use super::Parser;
-use crate::command::{Argument, Command, Password, UserCommand};
-use crate::error::{Error, ErrorKind, Result, quoted};
+use crate::command::{Administration, Argument, DatabaseCommand, Password, UserCommand, UserSettings};
+use crate::error::{Error, ErrorKind, Result};
 use crate::syntax::lexer::{self, Kind};
 
-const NAMES_OF_THE_DATABASE: [&str; 2] = ["neo4j", "kotoba"];
 const PRIVILEGE_VERBS: [&str; 3] = ["GRANT", "DENY", "REVOKE"];
 const VERBS: [&str; 11] = [
     "CREATE",
@@ -35,62 +34,111 @@ const MODIFIERS: [&str; 9] = [
     "DEALLOCATE",
     "REALLOCATE",
 ];
-const OBJECTS: [&str; 10] = [
-    "ALIAS",
-    "ALIASES",
+const OBJECTS: [&str; 4] = ["ALIAS", "ALIASES", "SERVER", "SERVERS"];
+/// SHOW supports these objects.
+const SHOWN_OBJECTS: [&str; 9] = [
+    "DATABASE",
+    "DATABASES",
+    "CURRENT",
     "USER",
     "USERS",
     "ROLE",
     "ROLES",
     "PRIVILEGE",
     "PRIVILEGES",
-    "SERVER",
-    "SERVERS",
 ];
-/// SHOW supports these objects, and no other verb does.
-const SHOWN_OBJECTS: [&str; 3] = ["DATABASE", "DATABASES", "CURRENT"];
 
 impl Parser<'_> {
-    /// A cluster has one database, so the clause only checks its name.
+    /// The caller of the statement has chosen the database by the leading clause. This only notes the name.
     pub(super) fn use_clause(&mut self) -> Result<()> {
-        if !self.eat("USE") {
+        let Some(name) = self.behind("USE", Self::used_name)? else {
             return Ok(());
-        }
-        if self.ahead(1).is_name() && self.peek().is("GRAPH") {
-            self.take();
-        }
-        let name = self.dotted_name()?;
-        let is_named = |own: &str| own.eq_ignore_ascii_case(&name.text);
-        if is_named("system") {
+        };
+        if name == "system" {
             let is_allowed =
                 self.peek().is("CALL") && self.ahead(1).is_name() || self.peek().is("SHOW") || self.is_administration();
             let refusal = || ErrorKind::Semantic.error("the database `system` has no graph: use the database `neo4j`");
             return is_allowed.then_some(()).ok_or_else(refusal);
         }
-        if !NAMES_OF_THE_DATABASE.into_iter().any(is_named) {
-            let message = format!(
-                "there is no database {}: a cluster has one, named neo4j or kotoba",
-                quoted(&name.text)
+        if *self.database.get_or_insert_with(|| name.clone()) != name {
+            return Err(
+                ErrorKind::Semantic.error("a statement runs in one database: let all of its USE clauses name the same")
             );
-            return Err(ErrorKind::Semantic
-                .error(message)
-                .with_code("Neo.ClientError.Database.DatabaseNotFound"));
         }
         Ok(())
     }
 
-    pub(super) fn user_command(&mut self) -> Result<Option<Command>> {
+    /// Returns the name in lower case, and that of the default database for its alias.
+    pub(super) fn used_name(&mut self) -> Result<String> {
+        if self.ahead(1).is_name() && self.peek().is("GRAPH") {
+            self.take();
+        }
+        let name = self.dotted_name()?.text.to_ascii_lowercase();
+        Ok(if name == "kotoba" { "neo4j".to_owned() } else { name })
+    }
+
+    pub(super) fn administration_command(&mut self) -> Result<Option<Administration>> {
         if !self.is_administration() {
             return Ok(None);
         }
+        if let Some(command) = self.database_command()? {
+            return Ok(Some(Administration::Database(command)));
+        }
+        if let Some(command) = self.role_command()? {
+            return Ok(Some(Administration::Role(command)));
+        }
+        Ok(self.user_command()?.map(Administration::User))
+    }
+
+    /// A command always waits, and a drop always deletes the data.
+    fn database_command(&mut self) -> Result<Option<DatabaseCommand>> {
+        let replaces = self.eat("CREATE OR REPLACE DATABASE");
+        let command = if replaces || self.eat("CREATE DATABASE") {
+            DatabaseCommand::Create {
+                name: self.database_argument()?,
+                if_not_exists: !replaces && self.eat("IF NOT EXISTS"),
+                replaces,
+            }
+        } else if self.eat("DROP DATABASE") {
+            let (name, if_exists) = (self.database_argument()?, self.eat("IF EXISTS"));
+            self.eat("RESTRICT");
+            self.eat("DESTROY DATA");
+            DatabaseCommand::Drop { name, if_exists }
+        } else {
+            return Ok(None);
+        };
+        if ["TOPOLOGY", "OPTIONS", "DUMP", "CASCADE", "DEFAULT"]
+            .iter()
+            .any(|word| self.peek().is(word))
+        {
+            let message = "a database has only a name: leave out this clause";
+            return Err(Error::administration(message).at(self.peek().offset));
+        }
+        if !self.eat("NOWAIT") && self.eat("WAIT") && self.peek().kind == Kind::Integer {
+            self.take();
+            let _ = self.eat("SECONDS") || self.eat("SECOND") || self.eat("SEC");
+        }
+        Ok(Some(command))
+    }
+
+    /// Parses the name of a database, which may contain dots, or a parameter that holds one.
+    pub(super) fn database_argument(&mut self) -> Result<Argument> {
+        match self.peek().is("$") {
+            true => self.name_argument(),
+            false => Ok(Argument::Literal(self.dotted_name()?.text)),
+        }
+    }
+
+    fn user_command(&mut self) -> Result<Option<UserCommand>> {
         let replaces = self.eat("CREATE OR REPLACE USER");
         let command = if replaces || self.eat("CREATE USER") {
             let name = self.name_argument()?;
             let if_not_exists = !replaces && self.eat("IF NOT EXISTS");
-            let password = self.user_settings()?.ok_or_else(|| self.expected("SET PASSWORD"))?;
+            let (password, settings) = self.user_settings()?;
             UserCommand::Create {
                 name,
-                password,
+                password: password.ok_or_else(|| self.expected("SET PASSWORD"))?,
+                settings,
                 if_not_exists,
                 replaces,
             }
@@ -100,10 +148,13 @@ impl Parser<'_> {
             let new = self.password()?;
             UserCommand::ChangeOwnPassword { old, new }
         } else if self.eat("ALTER USER") {
+            let (name, if_exists) = (self.name_argument()?, self.eat("IF EXISTS"));
+            let (password, settings) = self.user_settings()?;
             UserCommand::Alter {
-                name: self.name_argument()?,
-                if_exists: self.eat("IF EXISTS"),
-                password: self.user_settings()?,
+                name,
+                password,
+                settings,
+                if_exists,
             }
         } else if self.eat("DROP USER") {
             UserCommand::Drop {
@@ -113,27 +164,32 @@ impl Parser<'_> {
         } else {
             return Ok(None);
         };
-        Ok(Some(Command::User(command)))
+        Ok(Some(command))
     }
 
-    /// Returns the password, if one is set. A user is always active, and never has to change the password.
-    fn user_settings(&mut self) -> Result<Option<Password>> {
-        let mut password = None;
+    /// Returns the password, if one is set, and the other settings. A user never has to change the password.
+    fn user_settings(&mut self) -> Result<(Option<Password>, UserSettings)> {
+        let (mut password, mut settings) = (None, UserSettings::default());
         loop {
-            if self.eat("SET PASSWORD CHANGE NOT REQUIRED")
-                || self.eat("CHANGE NOT REQUIRED")
-                || self.eat("SET STATUS ACTIVE")
-            {
+            if self.eat("SET PASSWORD CHANGE NOT REQUIRED") || self.eat("CHANGE NOT REQUIRED") {
                 continue;
             }
             let changes = self.peek().is("CHANGE") || self.ahead(2).is("CHANGE");
             if !changes && (self.eat("SET PASSWORD") || self.eat("SET PLAINTEXT PASSWORD")) {
                 password = Some(self.password()?);
+            } else if self.eat("SET STATUS ACTIVE") {
+                settings.is_suspended = Some(false);
+            } else if self.eat("SET STATUS SUSPENDED") {
+                settings.is_suspended = Some(true);
+            } else if self.eat("SET HOME DATABASE") {
+                settings.home = Some(Some(self.database_argument()?));
+            } else if self.eat("REMOVE HOME DATABASE") {
+                settings.home = Some(None);
             } else if changes || self.peek().is("SET") || self.peek().is("REMOVE") {
-                let message = "a user has only a password and a role: leave out everything but SET PASSWORD and CHANGE NOT REQUIRED";
+                let message = "this setting of a user is not supported: use only SET PASSWORD, CHANGE NOT REQUIRED, SET STATUS and SET HOME DATABASE";
                 return Err(Error::administration(message));
             } else {
-                return Ok(password);
+                return Ok((password, settings));
             }
         }
     }
@@ -159,7 +215,8 @@ impl Parser<'_> {
         if !self.is_administration() {
             return Ok(());
         }
-        let message = "this administration command is not supported: a cluster has one database and fixed roles, which `kotoba user set` assigns";
+        let message =
+            "this administration command is not supported: docs/databases.md and docs/roles.md list those that are";
         Err(Error::administration(message).at(self.peek().offset))
     }
 
@@ -176,11 +233,6 @@ impl Parser<'_> {
         if self.ahead(object + 1).is("=") {
             return false;
         }
-        let shows_users = is_one_of(object, &["USER", "USERS"])
-            && !(1..=3).any(|after| is_one_of(object + after, &["PRIVILEGE", "PRIVILEGES"]));
-        if self.peek().is("SHOW") {
-            return is_one_of(object, &OBJECTS) && !shows_users;
-        }
-        is_one_of(object, &OBJECTS) || is_one_of(object, &SHOWN_OBJECTS)
+        is_one_of(object, &OBJECTS) || is_one_of(object, &SHOWN_OBJECTS) && !self.peek().is("SHOW")
     }
 }

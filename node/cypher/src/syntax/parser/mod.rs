@@ -6,6 +6,7 @@ mod case;
 mod clause;
 mod expression;
 mod pattern;
+mod privileges;
 mod schema;
 mod show;
 mod transactions;
@@ -13,6 +14,7 @@ mod value_type;
 
 use super::lexer::{Kind, Token};
 use super::tree::{DynamicLabels, Expr, Mode, Name, Place, Statement};
+use crate::command::Command;
 use crate::error::{Error, Result, quoted};
 
 /// Binder and evaluator recurse as deep as the tree is.
@@ -31,6 +33,8 @@ pub struct Parser<'a> {
     ends_at_bar: bool,
     /// The dynamic labels of the label expression that is being parsed.
     dynamic_labels: Vec<DynamicLabels>,
+    /// The database that the `USE` clauses so far have named.
+    database: Option<String>,
 }
 
 impl<'a> Parser<'a> {
@@ -43,10 +47,12 @@ impl<'a> Parser<'a> {
             has_aggregate: false,
             ends_at_bar: false,
             dynamic_labels: Vec::new(),
+            database: None,
         }
     }
 
-    pub fn statement(mut self) -> Result<Statement> {
+    /// Parses what may stand before `USE`.
+    fn mode(&mut self) -> Mode {
         self.options();
         let mode = if self.eat("EXPLAIN") {
             Mode::Explain
@@ -56,9 +62,20 @@ impl<'a> Parser<'a> {
             Mode::Run
         };
         self.options();
+        mode
+    }
+
+    pub fn leading_database(mut self) -> Option<String> {
+        self.mode();
+        self.behind("USE", Self::used_name).ok()?
+    }
+
+    /// Also returns the database that the `USE` clauses name.
+    pub fn statement(mut self) -> Result<(Statement, Option<String>)> {
+        let mode = self.mode();
         self.use_clause()?;
-        let command = match self.user_command()? {
-            Some(command) => Some(command),
+        let command = match self.administration_command()? {
+            Some(command) => Some(Command::Administration(command)),
             None => {
                 self.refuse_administration()?;
                 self.schema_command()?
@@ -80,7 +97,7 @@ impl<'a> Parser<'a> {
         };
         let is_ended = self.eat(";");
         match self.peek().kind {
-            Kind::End => Ok(statement),
+            Kind::End => Ok((statement, self.database)),
             _ if is_ended => Err(self.expected("the end: send one statement at a time")),
             _ => Err(self.expected("a clause or the end")),
         }

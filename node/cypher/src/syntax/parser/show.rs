@@ -41,6 +41,11 @@ const FILTERS: [(&str, &str); 15] = [
     ("EXISTENCE", "type"),
 ];
 
+/// `SHOW ROLE a, b PRIVILEGES` may have so many tokens before its last word.
+const MAX_LISTED_TOKENS: usize = 256;
+
+type ShownAccess = (&'static str, Vec<Expr>, Vec<&'static str>);
+
 impl Parser<'_> {
     pub(super) fn show(&mut self) -> Result<Query> {
         let at = self.place();
@@ -50,7 +55,13 @@ impl Parser<'_> {
             ExprKind::Test(Test::Contains, variable(column, at), word).at(at)
         };
         let mut filters = Vec::from_iter(FILTERS.iter().filter(|(word, _)| self.eat(word)).map(contains));
-        if self.eat("HOME") || self.eat("DEFAULT") {
+        if let Some((procedure, arguments, shown)) = self.shown_access(at)? {
+            let builtin = Builtin::procedure(procedure).expect("the procedure is built in");
+            return self.show_outputs(at, builtin, arguments, filters, shown);
+        }
+        if self.eat("HOME") {
+            filters.push(variable("home", at));
+        } else if self.eat("DEFAULT") {
             filters.push(variable("default", at));
         } else if self.eat("BUILT IN") {
             filters.push(variable("isBuiltIn", at));
@@ -61,7 +72,7 @@ impl Parser<'_> {
         let builtin = shown.and_then(|(_, procedure)| Builtin::procedure(procedure));
         let builtin = builtin.ok_or_else(|| {
             self.expected(
-                "INDEXES, CONSTRAINTS, DATABASES, PROCEDURES, FUNCTIONS, SETTINGS, TRANSACTIONS, USERS or CURRENT USER",
+                "INDEXES, CONSTRAINTS, DATABASES, PROCEDURES, FUNCTIONS, SETTINGS, TRANSACTIONS, USERS, CURRENT USER, ROLES or PRIVILEGES",
             )
         })?;
         let mut arguments = Vec::new();
@@ -78,6 +89,87 @@ impl Parser<'_> {
             }
             _ => {}
         }
+        let default_count = match builtin.name {
+            "dbms.databases" => DEFAULT_DATABASE_COLUMNS,
+            _ => builtin.outputs.len(),
+        };
+        let shown = builtin.output_names().take(default_count).collect();
+        self.show_outputs(at, builtin, arguments, filters, shown)
+    }
+
+    /// Parses what SHOW lists of roles or privileges. Returns the procedure, its arguments, and the columns without YIELD.
+    fn shown_access(&mut self, at: Place) -> Result<Option<ShownAccess>> {
+        let literal = |value: Value| ExprKind::Literal(value).at(at);
+        let is_named = |word: &str| self.peek().is(word) || self.peek().is(&format!("{word}S"));
+        let ends_list = |steps: &usize| {
+            ["PRIVILEGE", "PRIVILEGES"]
+                .iter()
+                .any(|word| self.ahead(*steps).is(word))
+        };
+        let names_end = (1..MAX_LISTED_TOKENS)
+            .take_while(|steps| !self.ahead(*steps).is("YIELD") && !self.ahead(*steps).is("WHERE"))
+            .find(ends_list);
+        let (of_users, mut names) = (is_named("USER"), Vec::new());
+        if names_end.is_some() && (of_users || is_named("ROLE")) {
+            self.take();
+            if names_end != Some(1) {
+                names = self.several(Self::name_argument)?;
+            }
+        }
+        if self.eat_one_of(&["PRIVILEGES", "PRIVILEGE"]) {
+            let verb = match self.eat("AS") {
+                true if self.eat_one_of(&["REVOKE COMMANDS", "REVOKE COMMAND"]) => "revoke",
+                true if self.eat_one_of(&["COMMANDS", "COMMAND"]) => "grant",
+                true => return Err(self.expected("COMMANDS or REVOKE COMMANDS")),
+                false => "",
+            };
+            let mut shown = vec!["access", "action", "resource", "graph", "segment", "role"];
+            shown.extend(of_users.then_some("user").into_iter().chain(["immutable"]));
+            let names = names.into_iter().map(|name| match name {
+                Argument::Literal(name) => literal(Value::String(name)),
+                Argument::Parameter(name) => ExprKind::Parameter(name).at(at),
+            });
+            let arguments = vec![
+                literal(of_users.into()),
+                ExprKind::List(names.collect()).at(at),
+                literal(verb.into()),
+            ];
+            return Ok(Some((
+                "kotoba.privileges",
+                arguments,
+                if verb.is_empty() { shown } else { vec!["command"] },
+            )));
+        }
+        let is_populated = self.eat("POPULATED");
+        if !self.eat_one_of(&["ROLES", "ROLE"]) {
+            return if is_populated {
+                Err(self.expected("ROLES"))
+            } else {
+                Ok(None)
+            };
+        }
+        let with_users = self.eat_one_of(&["WITH USERS", "WITH USER"]);
+        let shown = if with_users {
+            vec!["role", "member"]
+        } else {
+            vec!["role"]
+        };
+        Ok(Some((
+            "kotoba.roles",
+            vec![literal(with_users.into()), literal(is_populated.into())],
+            shown,
+        )))
+    }
+
+    /// Parses YIELD, WHERE and RETURN. Without YIELD, the result has the columns `shown`.
+    fn show_outputs(
+        &mut self,
+        at: Place,
+        builtin: &'static Builtin,
+        arguments: Vec<Expr>,
+        filters: Vec<Expr>,
+        shown: Vec<&str>,
+    ) -> Result<Query> {
         let name = |text: &str| Name {
             text: text.to_owned(),
             at,
@@ -89,13 +181,9 @@ impl Parser<'_> {
             yields: Yields::Named(builtin.output_names().map(|output| (name(output), None)).collect()),
             filter: (!filters.is_empty()).then(|| ExprKind::Logic(Logic::And, filters).at(at)),
         };
-        let default_count = match builtin.name {
-            "dbms.databases" => DEFAULT_DATABASE_COLUMNS,
-            _ => builtin.outputs.len(),
-        };
         let mut yielded = self
             .behind("YIELD", Self::projection)?
-            .unwrap_or_else(|| columns(builtin.output_names().take(default_count), at));
+            .unwrap_or_else(|| columns(shown.into_iter(), at));
         yielded.filter = self.filter()?;
         let all = builtin
             .output_names()
@@ -124,7 +212,7 @@ impl Parser<'_> {
 
     /// Parses the name of a database, and returns the condition that a row has this name or alias.
     fn is_database_named(&mut self, at: Place) -> Result<Expr> {
-        let wanted = match self.name_argument()? {
+        let wanted = match self.database_argument()? {
             Argument::Literal(name) => ExprKind::Literal(name.to_lowercase().as_str().into()),
             Argument::Parameter(name) => ExprKind::Parameter(name),
         };

@@ -20,7 +20,7 @@ impl Attempt {
         if let Some(earlier) = running.inputs.sequences.get(running.sequences_used - 1) {
             return Ok(earlier.clone());
         }
-        let taken = self.gateway.sequences.take(count).await;
+        let taken = self.gateway.take_sequences(count).await;
         let taken = taken.map_err(|error| Failure::new(code::OUTDATED, error))?;
         let inputs = &mut self.running().inputs;
         if !inputs.statement.plan.has_batches {
@@ -47,6 +47,7 @@ impl Attempt {
             keeps_counts: self.gateway.keeps_counts(),
             keeps_summaries: self.gateway.schemas.level() >= LEVEL_OF_SUMMARIES,
             scans_backward: self.gateway.schemas.level() >= LEVEL_OF_BACKWARD_SCANS,
+            database: self.gateway.name.clone(),
             user: self.running().inputs.statement.user.clone(),
         };
         self.changes.follow(&self.gateway.schemas.get()?.newest);

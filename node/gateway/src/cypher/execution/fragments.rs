@@ -81,13 +81,17 @@ impl Gateway {
             if self.closed_because().is_some() || job.text.len() > SHORT_TEXT_BYTES {
                 return None;
             }
-            let fragment = self.plan_for_peer(&job.text)?.fragment?;
+            let gateway = match request.database {
+                0 => self.clone(),
+                number => self.other_database(number).ok()?,
+            };
+            let fragment = gateway.plan_for_peer(&job.text)?.fragment?;
             if fragment.digest != job.digest {
                 return None;
             }
             // Each member counts as one client. The numbers of real clients begin at the other end.
             let client = ClientId((u64::MAX - 1).saturating_sub(request.envelope.as_ref()?.from_member_id));
-            let result = self.run_here(client, &fragment, job).await?;
+            let result = gateway.run_here(client, &fragment, job).await?;
             Some(message::encode(&result))
         })
     }
@@ -160,6 +164,7 @@ impl Gateway {
         let request = RunFragmentRequest {
             envelope: peers.envelope(member),
             body: message::encode(&job).into(),
+            database: self.database().0,
         };
         let answer = timeout(
             self.request_timeout / 2,

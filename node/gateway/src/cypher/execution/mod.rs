@@ -54,7 +54,7 @@ const CHECK_WITHIN: Duration = Duration::from_secs(600);
 /// A statement that is ready to run, more than once if need be.
 pub struct Prepared {
     pub plan: Arc<Plan>,
-    /// This is kept only if the plan has a fragment, which other members plan again.
+    /// This is kept only if the plan has a fragment, which other members plan again, or if its database may be replaced.
     pub text: Option<String>,
     pub parameters: BTreeMap<String, Value>,
     pub bytes: usize,

@@ -7,6 +7,7 @@ use futures::future::BoxFuture;
 use kotoba_cypher::{Cell, Command, Counters, ErrorKind, Handle, Reply, Request};
 use kotoba_graph::limits::shortened;
 use kotoba_graph::value::Properties;
+use kotoba_state::meta::Actions;
 use tokio::sync::Mutex;
 use tokio::time::sleep;
 
@@ -15,7 +16,7 @@ use crate::Gateway;
 use crate::admission::ClientId;
 use crate::changes::EventCursor;
 use crate::cypher::activity::Activity;
-use crate::cypher::command::configure;
+use crate::cypher::command::{actions_of, configure};
 use crate::cypher::contention::Fingerprint;
 use crate::cypher::import::read_csv;
 use crate::cypher::{Failure, Options, Rights, code};
@@ -23,12 +24,15 @@ use crate::cypher::{Failure, Options, Rights, code};
 impl Attempt {
     pub(super) async fn reply_to(&mut self, request: Request) -> Result<Reply, Failure> {
         let statement = self.running().inputs.statement.clone();
+        if matches!(request, Request::OpenCsv { .. } | Request::ReadText(_)) {
+            statement.rights()?.require(&self.gateway.name, Actions::LOAD)?;
+        }
         Ok(match request {
             Request::OpenCsv { url, delimiter } => self.gateway.open_csv(&url, delimiter).await?,
             Request::ReadCsv(handle) => read_csv(handle).await?,
             Request::ReadText(request) => self.gateway.read_text(*request).await?,
             Request::Settings => Reply::Rows(statement.rights()?.settings()),
-            Request::Users => Reply::Rows(statement.rights()?.users().await?),
+            Request::List(listing) => Reply::Rows(statement.rights()?.list(listing).await?),
             Request::Command(command) => {
                 self.run_command(&command, &statement).await?;
                 Reply::Done
@@ -116,10 +120,13 @@ impl Attempt {
             }
             _ => command,
         };
-        let Command::User(command) = command else {
+        let Command::Administration(command) = command else {
+            if let Some(rights) = &statement.rights {
+                rights.require(&self.gateway.name, actions_of(command))?;
+            }
             return self.gateway.run_command(command, &statement.parameters).await;
         };
-        let has_changed = statement.rights()?.change_user(command, &statement.parameters).await?;
+        let has_changed = statement.rights()?.administer(command, &statement.parameters).await?;
         Ok(Counters {
             system_updates: has_changed.into(),
             ..Counters::default()
@@ -186,7 +193,7 @@ pub async fn read_alone(
         user: None,
         is_admin: false,
         rights: None,
-        fingerprint: Fingerprint::of(text),
+        fingerprint: Fingerprint::of(text).in_database(gateway.database()),
         _plan_grant: planned.grant,
         lacked_memory: AtomicBool::new(false),
         was_short: Arc::default(),

@@ -19,6 +19,7 @@ use axum::response::{IntoResponse, Response};
 use axum::routing::{MethodRouter, post};
 use kotoba_gateway::admission::ClientId;
 use kotoba_gateway::cypher::{Failure, Session, code};
+use kotoba_state::meta::normal_database_name;
 use serde::Deserialize;
 use serde_json::json;
 
@@ -31,7 +32,7 @@ use super::{TOO_MANY, Web, text};
 use crate::access::Caller;
 use crate::access::table::STATEMENT;
 use crate::services::authorized::refusal_failure;
-use crate::services::bolt::{metadata, open_session};
+use crate::services::bolt::open_session;
 
 /// The label of its metrics.
 const METHOD: &str = "QueryApi";
@@ -104,31 +105,30 @@ pub fn failed(web: &Web, failure: &Failure) -> Response {
 struct Entered {
     caller: Caller,
     client: ClientId,
-    is_on_system: bool,
     open: Open,
 }
 
-fn enter(web: &Web, named: &Named, request: &Request) -> Result<Entered, Failure> {
+async fn enter(web: &Web, named: &Named, request: &mut Request) -> Result<Entered, Failure> {
     let caller = request.extensions().get::<Caller>().cloned();
     let caller = caller.ok_or_else(|| Failure::new(code::BROKEN, "the request has not been authorised"))?;
     let client = web.client(request).ok_or_else(|| Failure::new(code::BUSY, TOO_MANY))?;
     if web.process.clients_cancel.is_cancelled() {
         return Err(Failure::new(code::UNAVAILABLE, "this member is stopping"));
     }
-    let database = metadata::database(&metadata::of([("db", named.database.as_str().into())]))?;
+    let database = normal_database_name(&named.database);
     let open = match &named.transaction {
-        Some(id) => web.transactions.take(caller.name(), id)?,
-        None => Open {
-            session: open_session(&web.process, client)?,
-            impersonated: None,
-        },
+        Some(id) => web.transactions.take(caller.name(), &database, id)?,
+        None => {
+            let mut session = open_session(&web.process, client)?;
+            session.use_database(&database, &caller).await?;
+            Open {
+                session,
+                database,
+                impersonated: None,
+            }
+        }
     };
-    Ok(Entered {
-        caller,
-        client,
-        is_on_system: database == metadata::SYSTEM,
-        open,
-    })
+    Ok(Entered { caller, client, open })
 }
 
 /// Returns the user whose rights the statements have.
@@ -141,15 +141,17 @@ fn acting_user(web: &Web, caller: &Caller, impersonated: Option<&str>) -> Result
 }
 
 /// A failure drops the session, and so rolls its transaction back.
-async fn perform(web: &Web, action: Action, named: Named, format: Format, request: Request) -> Result<Answer, Failure> {
-    let Entered {
-        caller,
-        client,
-        is_on_system,
-        open,
-    } = enter(web, &named, &request)?;
+async fn perform(
+    web: &Web,
+    action: Action,
+    named: Named,
+    format: Format,
+    mut request: Request,
+) -> Result<Answer, Failure> {
+    let Entered { caller, client, open } = enter(web, &named, &mut request).await?;
     let Open {
         mut session,
+        database,
         mut impersonated,
     } = open;
     let admission = &web.process.admission;
@@ -158,7 +160,6 @@ async fn perform(web: &Web, action: Action, named: Named, format: Format, reques
         return Ok(answer);
     }
     let mut asked = request::read(request, client, admission, request::decode).await?;
-    asked.options.is_on_system = is_on_system;
     asked.options.wants_notifications = true;
     if named.transaction.is_none() {
         impersonated.clone_from(&asked.impersonated);
@@ -169,6 +170,10 @@ async fn perform(web: &Web, action: Action, named: Named, format: Format, reques
         ));
     }
     let acting = acting_user(web, &caller, impersonated.as_deref())?;
+    if named.transaction.is_none() && impersonated.is_some() {
+        // What `system` shows depends on the user.
+        session.use_database(&database, &acting).await?;
+    }
     if action == Action::Begin {
         web.transactions.check_room()?;
         session.begin(asked.options, &acting)?;
@@ -188,9 +193,15 @@ async fn perform(web: &Web, action: Action, named: Named, format: Format, reques
             let id = named
                 .transaction
                 .unwrap_or_else(|| uuid::Uuid::new_v4().simple().to_string());
-            let expires = web
-                .transactions
-                .keep(caller.name(), &id, Open { session, impersonated });
+            let expires = web.transactions.keep(
+                caller.name(),
+                &id,
+                Open {
+                    session,
+                    database,
+                    impersonated,
+                },
+            );
             answer.add("transaction", json!({"id": id, "expires": format!("{expires:.0}")}));
         }
     }

@@ -17,12 +17,14 @@ pub const NOT_FOUND: &str = "Neo.ClientError.Transaction.TransactionNotFound";
 /// A session between two requests.
 pub(super) struct Open {
     pub session: Session,
+    /// The normal name of the database in the path of the first request.
+    pub database: String,
     /// The user that the first request has named to act as.
     pub impersonated: Option<String>,
 }
 
-/// By user and id.
-type Waiting = HashMap<(String, String), (Open, Instant)>;
+/// By user, database and id.
+type Waiting = HashMap<(String, String, String), (Open, Instant)>;
 
 #[derive(Default)]
 pub struct Transactions(Mutex<Waiting>);
@@ -38,9 +40,11 @@ impl Transactions {
     }
 
     /// A request has its transaction to itself.
-    pub(super) fn take(&self, user: &str, id: &str) -> Result<Open, Failure> {
-        let message = "this member has no such transaction: it has ended, has expired, is in use, or was begun at another member or by another user";
-        let waiting = self.waiting().remove(&(user.to_owned(), id.to_owned()));
+    pub(super) fn take(&self, user: &str, database: &str, id: &str) -> Result<Open, Failure> {
+        let message = "this member has no such transaction: it has ended, has expired, is in use, or was begun at another member, in another database or by another user";
+        let waiting = self
+            .waiting()
+            .remove(&(user.to_owned(), database.to_owned(), id.to_owned()));
         waiting
             .map(|(open, _)| open)
             .ok_or_else(|| Failure::new(NOT_FOUND, message))
@@ -48,8 +52,10 @@ impl Transactions {
 
     /// Returns the time at which it expires.
     pub(super) fn keep(&self, user: &str, id: &str, open: Open) -> jiff::Timestamp {
-        self.waiting()
-            .insert((user.to_owned(), id.to_owned()), (open, Instant::now() + IDLE_WITHIN));
+        self.waiting().insert(
+            (user.to_owned(), open.database.clone(), id.to_owned()),
+            (open, Instant::now() + IDLE_WITHIN),
+        );
         jiff::Timestamp::now() + IDLE_WITHIN
     }
 

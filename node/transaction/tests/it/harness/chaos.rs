@@ -39,6 +39,7 @@ impl Told {
                 CommitError::Conflict(_)
                 | CommitError::Locked
                 | CommitError::ConditionFailed(_)
+                | CommitError::Dropped
                 | CommitError::Unavailable(_)
                 | CommitError::TooLarge(_)
                 | CommitError::DiskFull(_),

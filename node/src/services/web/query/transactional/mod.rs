@@ -54,14 +54,13 @@ fn new_transaction_id() -> String {
     (NEXT.fetch_add(1, Ordering::Relaxed) & i32::MAX.cast_unsigned()).to_string()
 }
 
-async fn respond(web: Web, action: Action, named: Named, request: Request) -> Response {
+async fn respond(web: Web, action: Action, named: Named, mut request: Request) -> Response {
     let _under_way = (web.metrics.requests.begin(METHOD), web.requests.token());
     let Entered {
         caller,
         client,
-        is_on_system,
         mut open,
-    } = match enter(&web, &named, &request) {
+    } = match enter(&web, &named, &mut request).await {
         Ok(entered) => entered,
         Err(failure) => return refuse(&web, &failure),
     };
@@ -75,7 +74,6 @@ async fn respond(web: Web, action: Action, named: Named, request: Request) -> Re
             return Ok(());
         }
         let options = Options {
-            is_on_system,
             wants_notifications: true,
             ..options?
         };

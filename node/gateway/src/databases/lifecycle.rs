@@ -1,0 +1,200 @@
+//! Takes databases from phase to phase, on the member that leads the meta group.
+//!
+//! Every step can be repeated, and a tombstone stops those that come late. So a new leader goes on where the catalogue says.
+
+use std::collections::BTreeMap;
+use std::time::Duration;
+
+use kotoba_graph::key::DatabaseId;
+use kotoba_graph::key::index::{RULES, fence};
+use kotoba_graph::read::{Read, SlotScan};
+use kotoba_graph::schema::Schema;
+use kotoba_state::ids::Timestamp;
+use kotoba_state::kv::{Key, Op};
+use kotoba_state::meta::{Catalogue, ClusterSchema, Database, DatabaseCommand, DatabasePhase, DatabaseSchema};
+use kotoba_transaction::{LocalViews, ReadFrom, Writes};
+use tokio::time::{Instant, sleep};
+use tracing::{info, warn};
+
+use crate::Gateway;
+use crate::failure::{Failure, code};
+
+/// A member looks so often whether it has become the leader.
+const LOOK_EVERY: Duration = Duration::from_millis(500);
+const RETRY_AFTER: Duration = Duration::from_millis(200);
+/// One transaction deletes so many keys of a partition, and keys of so many bytes in all.
+const PAGE_KEYS: usize = 1_024;
+const PAGE_BYTES: usize = 512 << 10;
+
+/// The scans that remain for each database whose keys are being deleted. A new leader begins them again.
+type Deletions = BTreeMap<u32, Vec<Read>>;
+
+impl Gateway {
+    /// Never returns.
+    pub(crate) async fn manage_databases(&self) {
+        let (mut deletions, mut said, mut closed_at) = (Deletions::new(), String::new(), 0);
+        loop {
+            let catalogue = self.schemas.catalogue();
+            let revision = catalogue.databases.counters.revision;
+            if std::mem::replace(&mut closed_at, revision) != revision {
+                self.close_dropped_databases();
+            }
+            match self.step_databases(&catalogue, &mut deletions).await {
+                Ok(()) if !deletions.is_empty() => {}
+                Ok(()) => {
+                    let has_changed = |now: &Catalogue| now.databases.counters.revision != revision;
+                    self.schemas.wait_for(Instant::now() + LOOK_EVERY, has_changed).await;
+                }
+                Err(failure) => {
+                    deletions.clear();
+                    if std::mem::replace(&mut said, failure.message) != said {
+                        warn!(error = said, "the work on databases waits");
+                    }
+                    sleep(RETRY_AFTER).await;
+                }
+            }
+        }
+    }
+
+    /// Clients wait for the first two phases, so only one page is deleted between them.
+    async fn step_databases(&self, catalogue: &Catalogue, deletions: &mut Deletions) -> Result<(), Failure> {
+        let rows = &catalogue.databases.rows;
+        let is_leader = self.schemas.meta().is_leader();
+        deletions.retain(|number, _| is_leader && rows.contains_key(number));
+        if !is_leader {
+            return Ok(());
+        }
+        for (number, row) in rows {
+            match row.phase {
+                DatabasePhase::Recording => self.record_database(*number, row).await?,
+                DatabasePhase::Dropping => self.write_tombstones(*number).await?,
+                DatabasePhase::Ready | DatabasePhase::Deleting => {}
+            }
+        }
+        let Some((&number, row)) = rows.iter().find(|(_, row)| row.phase == DatabasePhase::Deleting) else {
+            return Ok(());
+        };
+        let scan = |range| Read::ScanSlots(SlotScan::everywhere(range, PAGE_KEYS, true));
+        let scans = deletions
+            .entry(number)
+            .or_insert_with(|| DatabaseId(number).all_keys().map(scan).into());
+        self.delete_page(scans).await?;
+        if scans.is_empty() {
+            deletions.remove(&number);
+            self.note_step(DatabaseCommand::Forget { number }).await?;
+            info!(name = row.name, "the data of a dropped database are deleted");
+        }
+        Ok(())
+    }
+
+    async fn record_database(&self, number: u32, row: &Database) -> Result<(), Failure> {
+        let schema = Schema::decode(&row.schema.bytes, &[]).map_err(broken)?;
+        let is_hidden = row.restore.is_some();
+        let record = |all: &mut ClusterSchema| {
+            let listed = all.databases.entry(number).or_insert_with(|| DatabaseSchema {
+                name: row.name.clone(),
+                rules: schema.for_followers().encode(),
+                is_hidden,
+            });
+            listed.is_hidden &= is_hidden;
+        };
+        match self
+            .commit_with_rules(number, BTreeMap::new(), Some(schema.version), record)
+            .await
+        {
+            Err(failure) if failure.code == code::DATABASE_NOT_FOUND => Ok(()),
+            Err(failure) => Err(failure),
+            Ok(()) => {
+                self.note_step(DatabaseCommand::NoteRecorded { number, is_hidden })
+                    .await
+            }
+        }
+    }
+
+    /// The commit timestamp is the moment of the drop, for readers and writers as well as for followers and recoveries.
+    async fn write_tombstones(&self, number: u32) -> Result<(), Failure> {
+        let schema = self.schemas.get()?.newest;
+        // The fence of version 0 is the plain form of a tombstone.
+        let tombstones = schema
+            .first_slots()
+            .map(|slot| (fence(slot.number(), 0), Op::Put(Vec::new())));
+        let forget = |all: &mut ClusterSchema| drop(all.databases.remove(&number));
+        self.commit_with_rules(number, tombstones.collect(), None, forget)
+            .await?;
+        self.note_step(DatabaseCommand::NoteTombstones { number }).await
+    }
+
+    /// Commits some writes of a database together with a change of the history of the schema.
+    async fn commit_with_rules(
+        &self,
+        number: u32,
+        mut writes: BTreeMap<Key, Op>,
+        schema_version: Option<u64>,
+        change: impl FnOnce(&mut ClusterSchema),
+    ) -> Result<(), Failure> {
+        let _turn = self.rules_turn.lock().await;
+        let snapshot = self.coordinator.take_snapshot().await?;
+        let unknown = || Failure::new(code::OUTDATED, "the history of the schema has not begun yet");
+        let before = self.rules_at(snapshot).await?.ok_or_else(unknown)?;
+        let mut all = ClusterSchema::decode(&before).map_err(broken)?;
+        change(&mut all);
+        all.last_number = all.last_number.max(number);
+        writes.extend(
+            Some(all.encode())
+                .filter(|after| *after != before)
+                .map(|after| (RULES.to_vec(), Op::Put(after))),
+        );
+        self.commit_in(DatabaseId(number), snapshot, writes, schema_version)
+            .await
+    }
+
+    /// The scans have stored keys. The coordinator of the default database passes those on as they are.
+    async fn delete_page(&self, scans: &mut Vec<Read>) -> Result<(), Failure> {
+        let snapshot = self.coordinator.take_snapshot().await?;
+        let (mut views, scan) = (
+            LocalViews::new(snapshot, ReadFrom::Leaders),
+            Vec::from_iter(scans.pop()),
+        );
+        let step = self.coordinator.read_step(&mut views, scan, PAGE_BYTES, false).await?;
+        drop(views);
+        let mut deletions = BTreeMap::new();
+        for answer in step.answers {
+            let (pairs, more) = answer.into_pairs().map_err(broken)?;
+            deletions.extend(pairs.into_iter().map(|(key, _)| (key.to_vec(), Op::Delete)));
+            scans.extend(more);
+        }
+        self.commit_in(DatabaseId::DEFAULT, snapshot, deletions, None).await
+    }
+
+    async fn commit_in(
+        &self,
+        database: DatabaseId,
+        snapshot: Timestamp,
+        writes: BTreeMap<Key, Op>,
+        schema_version: Option<u64>,
+    ) -> Result<(), Failure> {
+        if !writes.is_empty() {
+            let writes = Writes {
+                writes,
+                conditions: Vec::new(),
+                schema_version,
+            };
+            self.coordinator
+                .in_database(database)
+                .resume(snapshot, Vec::new())
+                .commit(writes)
+                .await?;
+        }
+        Ok(())
+    }
+
+    async fn note_step(&self, command: DatabaseCommand) -> Result<(), Failure> {
+        self.change_databases(command)
+            .await?
+            .map_err(|reason| Failure::new(code::OUTDATED, reason))
+    }
+}
+
+fn broken(error: impl ToString) -> Failure {
+    Failure::new(code::BROKEN, error)
+}

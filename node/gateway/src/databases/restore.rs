@@ -1,0 +1,113 @@
+//! Restores one database into a running cluster. It stays hidden while a client sends its records as batches of changes.
+//!
+//! Each batch is a transaction that also writes a position, as on a follower. The client chooses the positions, so any process can
+//! go on with a restore. The indexes exist from the beginning, and the batches keep their entries.
+
+use kotoba_graph::schema::Schema;
+use kotoba_graph::short_id::USABLE_SEQUENCES;
+use kotoba_state::meta::{Database, DatabaseCommand, LEVEL_OF_BLOCKS, SEQUENCE_GAP, StoredSchema};
+use kotoba_transaction::Writes;
+
+use super::exists;
+use crate::failure::{Failure, code};
+use crate::{Applied, Gateway};
+
+const MAX_SOURCE_BYTES: usize = 512;
+
+pub struct DatabaseRestore {
+    /// The normal name of the new database.
+    pub name: String,
+    /// Says what is restored. A restore goes on only for the same text.
+    pub source: String,
+    pub rules: Vec<u8>,
+    /// All restored entities have smaller sequences.
+    pub next_sequence: u64,
+    /// The format level of the backup.
+    pub level: u32,
+}
+
+impl Gateway {
+    /// Creates the hidden database unless this restore has begun already. Returns its number and its position.
+    pub async fn begin_database_restore(&self, restore: DatabaseRestore) -> Result<(u32, u64), Failure> {
+        self.check_level_of_databases()?;
+        let catalogue = self.schemas.catalogue();
+        if restore.level > catalogue.level || (restore.level >= LEVEL_OF_BLOCKS && !catalogue.has_blocks) {
+            let message = "the backup can be restored only after the upgrade is finished: see `kotoba upgrade status`";
+            return Err(Failure::new(code::UNAVAILABLE, message));
+        }
+        let schema = Schema::decode(&restore.rules, &[])
+            .map_err(invalid)?
+            .unbuilt()?
+            .with_substrings();
+        if !(1..=MAX_SOURCE_BYTES).contains(&restore.source.len())
+            || restore.next_sequence >= USABLE_SEQUENCES - 2 * SEQUENCE_GAP
+        {
+            return Err(invalid(
+                "the name of the backup is too long, or its counters leave no room for new entities",
+            ));
+        }
+        let bytes = schema.encode();
+        crate::schema::check_total_size(&catalogue, None, bytes.len())?;
+        let row = Database {
+            name: restore.name.clone(),
+            schema: StoredSchema { revision: 1, bytes },
+            restore: Some(restore.source.clone()),
+            first_sequence: restore.next_sequence,
+            ..Database::default()
+        };
+        let (number, _) = self.add_database(row).await?;
+        match self
+            .schemas
+            .catalogue()
+            .databases
+            .get(number)
+            .and_then(|row| row.restore.as_ref())
+        {
+            Some(source) if *source == restore.source => {}
+            Some(source) => {
+                return Err(invalid(format!(
+                    "the database {} is being restored from {source}: finish that restore, or drop the database",
+                    restore.name
+                )));
+            }
+            None => return Err(exists(&restore.name)),
+        }
+        self.wait_until_recorded(number).await?;
+        let target = self.other_database(number)?;
+        target.await_indexes(None, self.request_timeout).await?;
+        Ok((number, target.applied().await?.through))
+    }
+
+    /// Returns the gateway that takes the batches of a restore.
+    pub async fn restored_database(&self, number: u32) -> Result<std::sync::Arc<Gateway>, Failure> {
+        if self.schemas.catalogue().databases.get(number).is_none() {
+            self.refresh_catalogue().await?;
+        }
+        Ok(self.other_database(number)?)
+    }
+
+    /// Opens a restored database for clients. No batch commits after this has begun.
+    pub async fn finish_database_restore(&self, number: u32, position: u64) -> Result<(), Failure> {
+        let target = self.restored_database(number).await?;
+        let close = |(_, applied): (_, Applied)| async move {
+            match applied.through == position && position > 0 {
+                true => Ok((
+                    Writes::default(),
+                    Applied {
+                        is_promoted: true,
+                        ..applied
+                    },
+                )),
+                false => Err(invalid("the database has not taken all of its backup")),
+            }
+        };
+        target.write_position(close).await?;
+        let revealed = self.change_databases(DatabaseCommand::Reveal { number }).await?;
+        revealed.map_err(|reason| Failure::new(code::ACCESS_MODE, reason))?;
+        self.wait_until_recorded(number).await
+    }
+}
+
+fn invalid(reason: impl ToString) -> Failure {
+    Failure::new(code::INVALID_REQUEST, reason)
+}

@@ -1,0 +1,81 @@
+//! What a caller may do in each database. The answers follow this member's catalogue as it is at the moment of the question.
+
+use kotoba_graph::limits::shortened;
+use kotoba_state::meta::{Actions, DEFAULT_DATABASE, Privileges, Role};
+
+use super::table::PRIVILEGE;
+use super::{BACKUP_JOB, Caller, Principal, Refusal};
+
+impl Caller {
+    /// Adds up all roles of the caller, and the anonymous role. A denial in any of them wins.
+    pub fn actions_in(&self, database: &str) -> Actions {
+        let Some(catalogue) = self.authorizer.catalogue() else {
+            return Actions::NONE;
+        };
+        let access = &catalogue.access;
+        let (own, of_roles) = match &self.principal {
+            Principal::Anonymous | Principal::Operator => (Role::None, Privileges::default()),
+            Principal::Member => (Role::Admin, Privileges::default()),
+            Principal::User { name, role } if name == BACKUP_JOB => (*role, Privileges::default()),
+            Principal::User { name, .. } => {
+                let role = access.users.get(name).map_or(Role::None, |user| user.role);
+                (role, access.roles.privileges_in(name, database))
+            }
+        };
+        let anonymous = access.anonymous.unwrap_or(self.anonymous);
+        let anonymous = if self.has_anonymous_rights(anonymous) {
+            anonymous
+        } else {
+            Role::None
+        };
+        (own.actions_in(database) | anonymous.actions_in(database) | of_roles.granted).without(of_roles.denied)
+    }
+
+    /// Writes only a refusal to the audit log.
+    pub fn require_in(&self, database: &str, needed: Actions) -> Result<(), Refusal> {
+        let Some(privilege) = needed.without(self.actions_in(database)).names().next() else {
+            return Ok(());
+        };
+        let (user, database) = (self.name().to_owned(), shortened(database));
+        Err(self.refuse(
+            PRIVILEGE,
+            Refusal::Privilege {
+                user,
+                privilege,
+                database,
+            },
+        ))
+    }
+
+    pub(super) fn has_granted_roles(&self, name: &str) -> bool {
+        let catalogue = self.authorizer.catalogue();
+        let profile = catalogue
+            .as_ref()
+            .and_then(|catalogue| catalogue.access.roles.profiles.get(name));
+        profile.is_some_and(|profile| !profile.roles.is_empty())
+    }
+
+    /// Returns the name that a request has given, or else that of the caller's home database.
+    pub fn chosen_database(&self, named: Option<&str>) -> String {
+        let home = || {
+            let catalogue = self.authorizer.catalogue()?;
+            catalogue.access.roles.profiles.get(self.name())?.home.clone()
+        };
+        let named = named.filter(|name| !name.is_empty()).map(str::to_ascii_lowercase);
+        named.or_else(home).unwrap_or_else(|| DEFAULT_DATABASE.to_owned())
+    }
+
+    /// None for an anonymous client, a member and the operator.
+    pub fn user(&self) -> Option<kotoba_cypher::User> {
+        let Principal::User { name, role } = &self.principal else {
+            return None;
+        };
+        let catalogue = self.authorizer.catalogue()?;
+        let profile = catalogue.access.roles.profiles.get(name);
+        Some(kotoba_cypher::User {
+            name: name.clone(),
+            roles: profile.map_or_else(|| vec![role.name().to_owned()], |_| catalogue.access.roles_of(name)),
+            home: profile.and_then(|profile| profile.home.clone()),
+        })
+    }
+}

@@ -1,0 +1,144 @@
+//! Backups, recoveries and followers of a cluster with several databases.
+
+use kotoba_harness::bolt::Bolt;
+use kotoba_harness::cluster::Cluster;
+use kotoba_harness::command::kill;
+use kotoba_harness::wait::run;
+
+use super::archive::{archived, archiver};
+use super::follower::Pair;
+use super::{command, done, graph, refused};
+use crate::changes::recording;
+use crate::changes::workload::Workload;
+use crate::databases::{assert_holds, client_in, create, fill, query_in, run_in, wait_for_level};
+
+const NAMES: &str = "SHOW DATABASES YIELD name";
+
+async fn filled(cluster: &Cluster) -> Bolt {
+    create(cluster, "shop").await;
+    let mut bolt = Bolt::connect(cluster.bolt(1));
+    fill(&mut bolt, "neo4j", 10);
+    fill(&mut bolt, "shop", 20);
+    bolt
+}
+
+#[test]
+fn a_backup_holds_all_databases_or_one_and_a_running_cluster_takes_one_with_its_ids() {
+    run(async {
+        let (source, folder) = (Cluster::of(1).await, tempfile::tempdir().unwrap());
+        let (folder, bolt) = (folder.path(), &mut filled(&source).await);
+        done(command(&source, folder, "backup create all")).await;
+        done(command(&source, folder, "backup create one --database shop")).await;
+        done(command(&source, folder, "backup verify one")).await;
+        let saved = graph(&client_in(&source, "shop"), None).await;
+
+        let whole = Cluster::with(Default::default(), 1, 3).await;
+        done(command(&whole, folder, "restore all")).await;
+        let restored = &mut Bolt::connect(whole.bolt(1));
+        assert_holds(restored, "neo4j", "neo4j", 10);
+        assert_holds(restored, "shop", "shop", 20);
+
+        // This cluster has handed out the same ids as the source, and still holds a lease of them.
+        let running = Cluster::of(1).await;
+        wait_for_level(&running).await;
+        let other = &mut Bolt::connect(running.bolt(1));
+        fill(other, "neo4j", 5);
+        done(command(&running, folder, "restore one --database shop")).await;
+        done(command(&running, folder, "restore all --database neo4j --as first")).await;
+        assert!(graph(&client_in(&running, "shop"), None).await == saved);
+        assert_holds(other, "shop", "shop", 20);
+        assert_holds(other, "first", "neo4j", 10);
+        assert_holds(other, "neo4j", "neo4j", 5);
+        let newest = query_in(bolt, "shop", "MATCH (n) RETURN max(id(n))");
+        assert_eq!(
+            query_in(other, "shop", &format!("CREATE (n) RETURN id(n) > {newest}")),
+            "true"
+        );
+        for (line, words) in [
+            ("restore all --database shop", "already exists"),
+            (
+                "restore one --database neo4j --as second",
+                "holds only the database shop",
+            ),
+            ("restore all --database absent", "absent"),
+        ] {
+            refused(command(&running, folder, line), &[words]).await;
+        }
+    });
+}
+
+#[test]
+fn a_database_that_was_dropped_by_mistake_is_recovered_while_another_takes_writes() {
+    run(async {
+        let (source, folder) = (recording(3).await, tempfile::tempdir().unwrap());
+        let (folder, bolt) = (folder.path(), &mut Bolt::connect(source.bolt(1)));
+        create(&source, "bank").await;
+        fill(bolt, "bank", 10);
+        done(command(&source, folder, "backup create store")).await;
+        let archiver = archiver(&source, folder);
+        // The backup does not know this database.
+        create(&source, "shop").await;
+        fill(bolt, "shop", 20);
+        run_in(bolt, "bank", &["MATCH (n:Item {k: 10}) DETACH DELETE n"]);
+        let saved = graph(&client_in(&source, "shop"), None).await;
+        let (before, _) = archived(&source, folder, "CREATE (:Early)").await;
+        run_in(bolt, "system", &["DROP DATABASE shop", "DROP DATABASE bank"]);
+        archived(&source, folder, "CREATE (:Later)").await;
+
+        let workload = Workload::start(&source.client());
+        for line in ["--database shop", "--database bank --as old-bank"] {
+            done(command(&source, folder, &format!("restore store --to {before} {line}"))).await;
+        }
+        workload.progress(10).await;
+        workload.finish().await;
+        assert!(graph(&client_in(&source, "shop"), None).await == saved);
+        assert_holds(bolt, "shop", "shop", 20);
+        assert_holds(bolt, "old-bank", "bank", 9);
+        archived(&source, folder, "CREATE (:Latest)").await;
+        kill(archiver);
+
+        for (target, bank) in [(before.to_string(), "bank"), ("latest".to_owned(), "old-bank")] {
+            let restored = Cluster::of(1).await;
+            done(command(&restored, folder, &format!("restore store --to {target}"))).await;
+            let bolt = &mut Bolt::connect(restored.bolt(1));
+            assert_eq!(bolt.query(NAMES).split("; ").count(), 4);
+            assert_holds(bolt, "shop", "shop", 20);
+            assert_holds(bolt, bank, "bank", 9);
+        }
+    });
+}
+
+#[test]
+fn a_follower_creates_fills_and_drops_the_databases_of_its_source() {
+    run(async {
+        let source = recording(1).await;
+        let bolt = &mut filled(&source).await;
+        let pair = Pair::new(source, 1).await;
+        let (carrier, follower) = (pair.run(), &mut Bolt::connect(pair.follower.bolt(1)));
+        create(&pair.source, "bank").await;
+        fill(bolt, "bank", 30);
+        run_in(bolt, "shop", &["MATCH (n:Item {k: 20}) DETACH DELETE n"]);
+        pair.caught_up().await;
+        for (name, nodes) in [("neo4j", 10), ("shop", 19), ("bank", 30)] {
+            run_in(follower, name, &["CALL db.awaitIndexes()"]);
+            assert_holds(follower, name, name, nodes);
+        }
+        for statement in ["CREATE ()", "CREATE DATABASE other", "DROP DATABASE shop"] {
+            assert_eq!(query_in(follower, "shop", statement), "AccessMode", "{statement}");
+        }
+        run_in(
+            bolt,
+            "system",
+            &["DROP DATABASE bank", "CREATE OR REPLACE DATABASE shop"],
+        );
+        fill(bolt, "shop", 5);
+        pair.caught_up().await;
+        assert_eq!(follower.query(NAMES), "'neo4j'; 'shop'; 'system'");
+        kill(carrier);
+        done(pair.follow("promote")).await;
+        run_in(follower, "shop", &["CALL db.awaitIndexes()"]);
+        assert_holds(follower, "shop", "shop", 5);
+        run_in(follower, "system", &["CREATE DATABASE bank"]);
+        assert_eq!(query_in(follower, "bank", "MATCH (n) RETURN count(n)"), "0");
+    });
+}
